@@ -21,6 +21,14 @@ endif()
 
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wno-sign-conversion -Werror
                     -fno-omit-frame-pointer -ffile-prefix-map=${CMAKE_SOURCE_DIR}/=)
+# Most of the time for one file goes into the headers of the standard library and of Boost. So a
+# release compiles each target as one unit, and a program keeps of a layer only what it calls.
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
+add_compile_options(-ffunction-sections -fdata-sections)
+add_link_options(-Wl,--gc-sections)
+if(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+  add_compile_options(-Wno-subobject-linkage)  # takes each file of such a unit for a header
+endif()
 if(WARDOM_SANITIZE)
   add_compile_options(-fsanitize=${WARDOM_SANITIZE})
   add_link_options(-fsanitize=${WARDOM_SANITIZE})

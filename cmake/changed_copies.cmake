@@ -1,8 +1,8 @@
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
-# Sets `copies`, for a target of this folder, to copies of the files of libha that `script` changes
-# (test/support/changed_copies.py), PREFIX_FILE.cpp each. What they define, the linker takes from
-# nowhere else.
+# Sets `copies`, for a target of this folder, to all sources of the layers of libha in which `script`
+# changes a file (test/support/changed_copies.py); in that one's place stands PREFIX_FILE.cpp. What
+# they define, the linker takes from nowhere else.
 function(wardom_changed_copies copies prefix script)
   set(script ${CMAKE_CURRENT_SOURCE_DIR}/${script})
   set(scripts ${script} ${CMAKE_SOURCE_DIR}/test/support/changed_copies.py)
@@ -11,6 +11,15 @@ function(wardom_changed_copies copies prefix script)
                   OUTPUT_VARIABLE files OUTPUT_STRIP_TRAILING_WHITESPACE
                   COMMAND_ERROR_IS_FATAL ANY)
   set(all)
+  list(TRANSFORM files REPLACE "/.*" "" OUTPUT_VARIABLE layers)
+  list(REMOVE_DUPLICATES layers)
+  foreach(layer ${layers})
+    get_target_property(sources wardom_${layer} SOURCES)
+    list(TRANSFORM sources PREPEND ${layer}/)
+    list(APPEND all ${sources})
+  endforeach()
+  list(REMOVE_ITEM all ${files})
+  list(TRANSFORM all PREPEND ${CMAKE_SOURCE_DIR}/libha/)
   foreach(file ${files})
     cmake_path(GET file FILENAME name)
     set(copy ${CMAKE_CURRENT_BINARY_DIR}/${prefix}_${name})

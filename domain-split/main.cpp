@@ -13,16 +13,13 @@
 #include "domain-split/write.hpp"
 #include "libha/config/config.hpp"
 #include "libha/config/values.hpp"
+#include "libha/core/exit_codes.hpp"
 #include "libha/text/help.hpp"
 
 namespace {
 
 using namespace wardom;
 using namespace wardom::split;
-
-constexpr int kFailed = 1;
-constexpr int kUsage = 2;
-constexpr int kRefused = 3;
 
 struct Options {
   std::string file;

@@ -1,5 +1,8 @@
 #include "agents/wardomctl/command.hpp"
 
+#include <unistd.h>
+
+#include <array>
 #include <iostream>
 
 namespace wardom::ctl {
@@ -11,6 +14,18 @@ void add_json_flag(CLI::App& command, bool& as_json) {
 int fail(int code, const std::string& message) {
   std::cerr << "wardomctl: " << message << "\n";
   return code;
+}
+
+std::string joined(const std::vector<std::string>& words, const char* between) {
+  std::string all;
+  for (const auto& word : words) all += (all.empty() ? "" : between) + word;
+  return all;
+}
+
+std::string own_name() {
+  std::array<char, 256> name{};
+  if (::gethostname(name.data(), name.size() - 1) != 0) return {};
+  return name.data();
 }
 
 int show(const std::string& socket, bool as_json, const boost::json::object& request,

@@ -7,6 +7,7 @@
 #include <chrono>
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "agents/wardomctl/client.hpp"
 #include "libha/text/table.hpp"
@@ -17,6 +18,10 @@ void add_json_flag(CLI::App& command, bool& as_json);
 
 // Prints the message on standard error. Returns the code.
 int fail(int code, const std::string& message);
+
+std::string joined(const std::vector<std::string>& words, const char* between = ", ");
+// As the kernel has it; empty where it has none.
+std::string own_name();
 
 // A result of wardomd as text for people.
 using Printer = std::function<std::string(const boost::json::value&, const Paint&)>;

@@ -212,12 +212,6 @@ json::object domain_json(const DomainSeen& seen) {
 
 TextCell number(std::size_t value) { return {std::to_string(value), Colour::none, true}; }
 
-std::string joined(const std::vector<std::string>& names) {
-  std::string text;
-  for (const auto& name : names) text += (text.empty() ? "" : " ") + printable(name);
-  return text;
-}
-
 void print_domains(const Cluster& cluster, const Paint& paint) {
   TextTable table({"DOMAIN", "HOSTS", "ALIVE", "DECIDER", "LOCK", "GUESTS", "WITHOUT A HOST"});
   for (const auto& seen : cluster.domains) {
@@ -229,8 +223,9 @@ void print_domains(const Cluster& cluster, const Paint& paint) {
                                        : TextCell{seen.decider->name},
                number(seen.lock.value),
                number(seen.guests()),
-               seen.homeless.empty() ? TextCell{"-"}
-                                     : TextCell{joined(seen.homeless), Colour::bad}});
+               seen.homeless.empty()
+                   ? TextCell{"-"}
+                   : TextCell{printable(joined(seen.homeless, " ")), Colour::bad}});
   }
   std::cout << table.print(paint);
 }
@@ -242,7 +237,7 @@ void print_hosts(const Cluster& cluster, const Paint& paint) {
       table.add({{host.host->name},
                  {seen.domain->name},
                  {to_text(host.life), colour_of(host.life)},
-                 {host.guests.empty() ? "-" : joined(host.guests)}});
+                 {host.guests.empty() ? "-" : printable(joined(host.guests, " "))}});
   std::cout << "\n" << table.print(paint);
 }
 

@@ -46,23 +46,17 @@ std::string boot_id() {
   return id;
 }
 
-std::string own_name() {
-  std::array<char, 256> name{};
-  if (::gethostname(name.data(), name.size() - 1) != 0) return {};
-  return name.data();
-}
-
 // What an earlier run has left: the watchdog's facts, and the marks, each the time since the feed.
-struct Marks {
+struct Trial {
   std::string boot;
   watchdog::Measurement measured;  // all but `worst`
   std::vector<Duration> times;
 };
 
-Result<Marks> read_marks(const std::string& path) {
+Result<Trial> read_marks(const std::string& path) {
   std::ifstream file(path);
   std::string first;
-  Marks marks;
+  Trial marks;
   std::int64_t timeout_ms = 0;
   if (!std::getline(file, first) || first != kFirstLine ||
       !(file >> marks.boot >> marks.measured.fingerprint >> timeout_ms) ||
@@ -78,7 +72,7 @@ Result<Marks> read_marks(const std::string& path) {
 
 // The host lived at the last mark and not at the next one, which was due within the longest pause
 // that was seen between two marks.
-Duration worst_of(const Marks& marks) {
+Duration worst_of(const Trial& marks) {
   Duration pause = kMarkEvery;
   for (std::size_t i = 1; i < marks.times.size(); ++i)
     pause = std::max(pause, marks.times[i] - marks.times[i - 1]);

@@ -13,20 +13,20 @@ namespace {
 namespace json = boost::json;
 using Clock = std::chrono::steady_clock;
 
-constexpr std::chrono::milliseconds kLookInterval{200};
-constexpr int kWaitDefaultSeconds = 60;
-constexpr int kWaitMostSeconds = 24 * 60 * 60;
+constexpr std::chrono::milliseconds kKeyLookInterval{200};
+constexpr int kKeyWaitSeconds = 60;
+constexpr int kKeyWaitMostSeconds = 24 * 60 * 60;
 
-struct Options {
+struct KeyOptions {
   const std::string& socket;
   int& exit_code;
   bool prepared{false};
   bool give_up{false};
-  int wait_s{kWaitDefaultSeconds};
+  int wait_s{kKeyWaitSeconds};
   bool as_json{false};
 };
 
-std::string text(const json::value& status, const char* key) {
+std::string said(const json::value& status, const char* key) {
   const auto* object = status.if_object();
   const auto* value = object == nullptr ? nullptr : object->if_contains(key);
   if (value == nullptr || value->is_null()) return "";
@@ -46,19 +46,19 @@ std::string waits_for(const json::value& status) {
 
 // One line: what is going on, and what it waits for.
 std::string progress(const json::value& status) {
-  const auto stage = text(status, "stage");
+  const auto stage = said(status, "stage");
   const auto waits = waits_for(status);
   std::string line = stage == "sending"   ? "sends with the next key"
                      : stage == "waiting" ? "hands out the next key"
                                           : "has one key";
   if (!waits.empty()) line += ", waits for " + waits;
-  if (const auto trouble = text(status, "trouble"); !trouble.empty()) line += ": " + trouble;
+  if (const auto trouble = said(status, "trouble"); !trouble.empty()) line += ": " + trouble;
   return line;
 }
 
-int ended(const Options& options, const json::value& status, const std::string& was,
+int ended(const KeyOptions& options, const json::value& status, const std::string& was,
           const std::string& target) {
-  const auto now = text(status, "present");
+  const auto now = said(status, "present");
   if (options.as_json) std::cout << status << "\n";
   if (options.give_up) {
     if (now != was) return fail(kFailed, "the change had come too far: the key is " + now + " now");
@@ -77,12 +77,12 @@ int ended(const Options& options, const json::value& status, const std::string& 
 
 // It is written, or waits for its turn to be: no word of its end yet.
 bool goes_on(const json::value& status) {
-  const auto stage = text(status, "stage");
+  const auto stage = said(status, "stage");
   return stage == "waiting" || stage == "sending";
 }
 
 // The change goes on by itself: this only looks until it has ended.
-int watch(const Options& options, const std::string& was, const std::string& target) {
+int watch(const KeyOptions& options, const std::string& was, const std::string& target) {
   const auto until = Clock::now() + std::chrono::seconds(options.wait_s);
   std::string told;
   while (true) {
@@ -102,18 +102,18 @@ int watch(const Options& options, const std::string& was, const std::string& tar
     if (Clock::now() >= until)
       return fail(kFailed, "not ended within " + std::to_string(options.wait_s) +
                                " s; it goes on by itself: `wardomctl key status`" +
-                               (text(answer.result, "stage") == "sending"
+                               (said(answer.result, "stage") == "sending"
                                     ? ""
                                     : "; `wardomctl key rotate --give-up` takes it back, as long "
                                       "as it waits"));
-    std::this_thread::sleep_for(kLookInterval);
+    std::this_thread::sleep_for(kKeyLookInterval);
   }
 }
 
-int rotate(const Options& options) {
+int rotate(const KeyOptions& options) {
   const auto before = ask(options.socket, {{"do", "key-status"}}, kAskPatience);
   if (before.exit_code != kDone) return fail(before.exit_code, before.error);
-  const auto was = text(before.result, "present");
+  const auto was = said(before.result, "present");
   const auto answer =
       options.give_up
           ? ask(options.socket, {{"do", "key-give-up"}, {"by", who()}}, kAskPatience)
@@ -121,16 +121,16 @@ int rotate(const Options& options) {
                 {{"do", "key-rotate"}, {"prepared", options.prepared}, {"by", who()}},
                 kAskPatience);
   if (answer.exit_code != kDone) return fail(answer.exit_code, answer.error);
-  return watch(options, was, text(answer.result, "next"));
+  return watch(options, was, said(answer.result, "next"));
 }
 
 std::string print_key(const json::value& status, const Paint& paint) {
-  const auto stage = text(status, "stage");
-  std::string out = "present  " + text(status, "present") + "\n";
-  const auto trouble = text(status, "trouble");
+  const auto stage = said(status, "stage");
+  std::string out = "present  " + said(status, "present") + "\n";
+  const auto trouble = said(status, "trouble");
   if (stage == "none")
     return out + (trouble.empty() ? "no change is under way here\n" : "trouble  " + trouble + "\n");
-  out += "next     " + text(status, "next") + "\n";
+  out += "next     " + said(status, "next") + "\n";
   out += stage == "held" ? "state    a next key is stored, and nobody wants it; `wardomctl key "
                            "rotate` changes to it, with --prepared if it was put there by hand\n"
                          : "state    " + progress(status) + "\n";
@@ -138,12 +138,12 @@ std::string print_key(const json::value& status, const Paint& paint) {
   TextTable table({"HOST", "IN RING", "HOLDS NEXT", "SENDS NEXT"});
   const auto* hosts = status.get_object().if_contains("hosts");
   const auto yes = [](const json::value& host, const char* key) -> TextCell {
-    return text(host, key) == "true" ? TextCell{"yes", Colour::good}
+    return said(host, key) == "true" ? TextCell{"yes", Colour::good}
                                      : TextCell{"no", Colour::warning};
   };
   if (hosts != nullptr && hosts->is_array())
     for (const auto& host : hosts->get_array())
-      table.add({{text(host, "name")},
+      table.add({{said(host, "name")},
                  yes(host, "in_ring"),
                  yes(host, "holds_next"),
                  yes(host, "sends_next")});
@@ -153,7 +153,7 @@ std::string print_key(const json::value& status, const Paint& paint) {
 }  // namespace
 
 void add_key_commands(CLI::App& app, const std::string& socket, int& exit_code) {
-  const auto options = std::make_shared<Options>(Options{socket, exit_code});
+  const auto options = std::make_shared<KeyOptions>(KeyOptions{socket, exit_code});
   auto* key = app.add_subcommand("key", "The cluster's key");
   key->require_subcommand(1);
   auto* status =
@@ -177,7 +177,7 @@ void add_key_commands(CLI::App& app, const std::string& socket, int& exit_code) 
   rotate_
       ->add_option("--wait", options->wait_s,
                    "Seconds to look on; the change goes on by itself after that")
-      ->check(CLI::Range(0, kWaitMostSeconds))
+      ->check(CLI::Range(0, kKeyWaitMostSeconds))
       ->capture_default_str();
   rotate_->callback([options] { options->exit_code = rotate(*options); });
 }

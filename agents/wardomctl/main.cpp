@@ -23,10 +23,7 @@
 namespace {
 
 namespace json = boost::json;
-namespace core = wardom::core;
-using wardom::Failure;
-using wardom::Paint;
-using wardom::printable;
+using namespace wardom;
 using namespace wardom::ctl;
 
 // What the command line said. One object for all subcommands: only one of them runs.

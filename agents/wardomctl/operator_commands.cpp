@@ -19,7 +19,7 @@ namespace json = boost::json;
 // The decider may be another host, and its verdict is written before it answers.
 constexpr std::chrono::seconds kOperatorPatience{20};
 
-struct Options {
+struct WordOptions {
   const std::string& socket;
   int& exit_code;
   std::string host{};
@@ -32,27 +32,27 @@ struct Options {
   bool no_wait{false};
 };
 
-std::string text(const json::object& from, const char* key) {
+std::string known(const json::object& from, const char* key) {
   const auto* value = from.if_contains(key);
   if (value == nullptr || value->is_null()) return "unknown";
   return value->is_string() ? printable(value->get_string()) : json::serialize(*value);
 }
 
-int say(const Options& options, json::object request, const std::string& done) {
+int say(const WordOptions& options, json::object request, const std::string& done) {
   request["by"] = who();
   const auto print = [&](const json::value&, const Paint&) { return done + "\n"; };
   return show(options.socket, options.as_json, request, print, kOperatorPatience);
 }
 
 // Shows what is at stake, and has the host's name and incarnation typed. nullopt: not confirmed.
-std::optional<std::string> confirmed(const Options& options, const json::object& host) {
-  const auto boot = text(host, "incarnation");
+std::optional<std::string> confirmed(const WordOptions& options, const json::object& host) {
+  const auto boot = known(host, "incarnation");
   std::cerr << "host         " << options.host << "\n"
             << "incarnation  " << boot << "\n"
-            << "state        " << text(host, "state") << ": " << text(host, "because") << "\n"
-            << "power        " << text(host, "power") << "\n"
-            << "last seen    " << text(host, "last_seen_ms") << " ms ago\n"
-            << "proof        " << text(host, "proof") << "\n\n"
+            << "state        " << known(host, "state") << ": " << known(host, "because") << "\n"
+            << "power        " << known(host, "power") << "\n"
+            << "last seen    " << known(host, "last_seen_ms") << " ms ago\n"
+            << "proof        " << known(host, "proof") << "\n\n"
             << "Its guests are then started on other hosts. Should this boot of " << options.host
             << " still run, two\nmachines write to the same disks. Go and see that it is off.\n\n"
             << "Type \"" << options.host << " " << boot << "\" to confirm: " << std::flush;
@@ -62,7 +62,7 @@ std::optional<std::string> confirmed(const Options& options, const json::object&
   return boot;
 }
 
-int confirm_dead(const Options& options) {
+int confirm_dead(const WordOptions& options) {
   std::string boot = options.seen_off;
   if (boot.empty()) {
     if (::isatty(STDIN_FILENO) != 1)
@@ -83,7 +83,7 @@ int confirm_dead(const Options& options) {
                  ", is recorded as dead; its guests start elsewhere after L_late");
 }
 
-int disarm(const Options& options) {
+int disarm(const WordOptions& options) {
   json::object request{{"do", "disarm"}};
   if (!options.time.empty()) {
     // Hours are minutes to the parser of wardom.toml.
@@ -121,29 +121,23 @@ Leaving leaving_of(const json::value& host) {
   const auto* on = word->get_object().if_contains("on");
   const auto* list = word->get_object().if_contains("leaving");
   left.known = on != nullptr && on->is_bool() && on->get_bool();
-  left.restart = text(word->get_object(), "restart") == "true";
+  left.restart = known(word->get_object(), "restart") == "true";
   if (list == nullptr || !list->is_array()) return left;
   for (const auto& guest : list->get_array()) {
     const auto& one = guest.as_object();
-    const auto name = text(one, "name");
-    if (text(one, "manager") == "pacemaker")
+    const auto name = known(one, "name");
+    if (known(one, "manager") == "pacemaker")
       left.others.push_back(name);
-    else if (text(one, "stays").empty())
+    else if (known(one, "stays").empty())
       left.go.push_back(name);
     else
-      left.stay.push_back(name + ": " + text(one, "stays"));
+      left.stay.push_back(name + ": " + known(one, "stays"));
   }
   return left;
 }
 
-std::string joined(const std::vector<std::string>& words, const char* between) {
-  std::string all;
-  for (const auto& word : words) all += (all.empty() ? "" : between) + word;
-  return all;
-}
-
 // Tells on standard error who is still there, until nobody is, or nobody goes any more.
-int wait_until_left(const Options& options, const std::string& host) {
+int wait_until_left(const WordOptions& options, const std::string& host) {
   constexpr std::chrono::milliseconds kPause{500};
   const auto known_by = std::chrono::steady_clock::now() + kOperatorPatience;
   std::string told;
@@ -183,7 +177,7 @@ int wait_until_left(const Options& options, const std::string& host) {
   }
 }
 
-int maintain(const Options& options) {
+int maintain(const WordOptions& options) {
   const bool on = options.change == "on";
   if (on && options.comes_home)
     return fail(kUsage, "host maintenance on --return: guests come home when it is off");
@@ -191,7 +185,7 @@ int maintain(const Options& options) {
     return fail(kUsage, "host maintenance off --restart: that is said with `on`");
   const auto status = ask(options.socket, {{"do", "host-here"}}, kAskPatience);
   if (status.exit_code != kDone) return fail(status.exit_code, status.error);
-  const auto host = options.host.empty() ? text(status.result.as_object(), "self") : options.host;
+  const auto host = options.host.empty() ? known(status.result.as_object(), "self") : options.host;
   const json::object request{{"do", "host-maintenance"},
                              {"host", host},
                              {"change", on ? (options.restart ? "restart" : "on")
@@ -210,7 +204,7 @@ int maintain(const Options& options) {
   return kDone;
 }
 
-void add_maintenance(CLI::App& host, const std::shared_ptr<Options>& options) {
+void add_maintenance(CLI::App& host, const std::shared_ptr<WordOptions>& options) {
   auto* command = host.add_subcommand(
       "maintenance",
       "Have a host's guests go elsewhere, live, and give it no new ones; or end that");
@@ -228,7 +222,7 @@ void add_maintenance(CLI::App& host, const std::shared_ptr<Options>& options) {
   command->callback([options] { options->exit_code = maintain(*options); });
 }
 
-void add_hosts(CLI::App& host, const std::shared_ptr<Options>& options) {
+void add_hosts(CLI::App& host, const std::shared_ptr<WordOptions>& options) {
   const auto add = [&](const char* name, const char* help, bool named) {
     auto* command = host.add_subcommand(name, help);
     add_json_flag(*command, options->as_json);
@@ -261,7 +255,7 @@ void add_hosts(CLI::App& host, const std::shared_ptr<Options>& options) {
 }  // namespace
 
 void add_operator_commands(CLI::App& app, const std::string& socket, int& exit_code) {
-  const auto options = std::make_shared<Options>(Options{socket, exit_code});
+  const auto options = std::make_shared<WordOptions>(WordOptions{socket, exit_code});
   const auto known =
       app.get_subcommands([](const CLI::App* one) { return one->get_name() == "host"; });
   auto* host = known.empty() ? app.add_subcommand("host", "The hosts of the domain") : known[0];

@@ -93,9 +93,9 @@ struct Obstacle {
   std::string text;
 };
 
-class Change {
+class DeviceChange {
  public:
-  Change(const QuorumOptions& options, bool remove) : options_(options), remove_(remove) {}
+  DeviceChange(const QuorumOptions& options, bool remove) : options_(options), remove_(remove) {}
 
   int run() {
     if (const int code = write_all(); code != kDone) return code;
@@ -275,7 +275,7 @@ std::string print_quorum(const json::value& result, const Paint& paint) {
 }  // namespace
 
 int change_quorum_on_all(const QuorumOptions& options, bool remove) {
-  return Change(options, remove).run();
+  return DeviceChange(options, remove).run();
 }
 
 int show_quorum_of_all(const QuorumOptions& options) {

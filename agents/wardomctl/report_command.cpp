@@ -14,9 +14,9 @@ using Clock = std::chrono::steady_clock;
 
 constexpr std::chrono::milliseconds kLookInterval{100};
 constexpr int kWaitDefaultSeconds = 15;
-constexpr int kWaitMostSeconds = 3600;
+constexpr int kReportWaitMostSeconds = 3600;
 
-struct Options {
+struct ReportOptions {
   const std::string& socket;
   int& exit_code;
   int wait_s{kWaitDefaultSeconds};
@@ -28,13 +28,13 @@ const json::value* field(const json::value& of, const char* key) {
   return object == nullptr ? nullptr : object->if_contains(key);
 }
 
-std::string text(const json::value& of, const char* key) {
+std::string shown(const json::value& of, const char* key) {
   const auto* value = field(of, key);
   if (value == nullptr || value->is_null()) return "-";
   return value->is_string() ? printable(value->get_string()) : json::serialize(*value);
 }
 
-json::array list(const json::value& of, const char* key) {
+json::array items(const json::value& of, const char* key) {
   const auto* value = field(of, key);
   return value != nullptr && value->is_array() ? value->get_array() : json::array{};
 }
@@ -42,16 +42,16 @@ json::array list(const json::value& of, const char* key) {
 TextCell state_of(const json::value& sink) {
   const auto* failing = field(sink, "failing_ms");
   if (failing == nullptr || !failing->is_int64()) return {"good", Colour::good};
-  return {"failing for " + span_text(failing->get_int64()) + ": " + text(sink, "why"), Colour::bad};
+  return {"failing for " + span_text(failing->get_int64()) + ": " + shown(sink, "why"), Colour::bad};
 }
 
 std::string print_reports(const json::value& reports, const Paint& paint) {
   TextTable table({"SINK", "ARRIVED", "WAITING", "LOST", "STATE"});
-  for (const auto& sink : list(reports, "sinks"))
-    table.add({{text(sink, "name")},
-               {text(sink, "delivered"), Colour::none, true},
-               {text(sink, "waiting"), Colour::none, true},
-               {text(sink, "lost"), Colour::none, true},
+  for (const auto& sink : items(reports, "sinks"))
+    table.add({{shown(sink, "name")},
+               {shown(sink, "delivered"), Colour::none, true},
+               {shown(sink, "waiting"), Colour::none, true},
+               {shown(sink, "lost"), Colour::none, true},
                state_of(sink)});
   return table.empty() ? "nobody is told: wardom.toml has no [[report]]\n" : table.print(paint);
 }
@@ -59,29 +59,29 @@ std::string print_reports(const json::value& reports, const Paint& paint) {
 // Why a report has not arrived at the sinks that it waits for.
 std::string reasons(const json::value& reports) {
   std::string reasons;
-  for (const auto& name : list(reports, "waits_for"))
-    for (const auto& sink : list(reports, "sinks"))
-      if (name.is_string() && text(sink, "name") == printable(name.get_string())) {
-        const auto why = text(sink, "why");
-        reasons += (reasons.empty() ? "" : "; ") + text(sink, "name") + ": " +
+  for (const auto& name : items(reports, "waits_for"))
+    for (const auto& sink : items(reports, "sinks"))
+      if (name.is_string() && shown(sink, "name") == printable(name.get_string())) {
+        const auto why = shown(sink, "why");
+        reasons += (reasons.empty() ? "" : "; ") + shown(sink, "name") + ": " +
                    (why.empty() ? "under way" : why);
       }
   return reasons;
 }
 
-int test(const Options& options) {
+int test(const ReportOptions& options) {
   const auto sent = ask(options.socket, {{"do", "report-test"}, {"by", who()}}, kAskPatience);
   if (sent.exit_code != kDone) return fail(sent.exit_code, sent.error);
-  const json::object look{{"do", "report-list"}, {"id", text(sent.result, "id")}};
+  const json::object look{{"do", "report-list"}, {"id", shown(sent.result, "id")}};
   const auto until = Clock::now() + std::chrono::seconds(options.wait_s);
   while (true) {
     const auto answer = ask(options.socket, look, kAskPatience);
     if (answer.exit_code != kDone) return fail(answer.exit_code, answer.error);
-    if (list(answer.result, "waits_for").empty()) {
+    if (items(answer.result, "waits_for").empty()) {
       if (options.as_json)
         std::cout << answer.result << "\n";
       else
-        std::cout << "the test has arrived at " << list(answer.result, "sinks").size()
+        std::cout << "the test has arrived at " << items(answer.result, "sinks").size()
                   << " sinks\n";
       return kDone;
     }
@@ -95,7 +95,7 @@ int test(const Options& options) {
 }  // namespace
 
 void add_report_commands(CLI::App& app, const std::string& socket, int& exit_code) {
-  const auto options = std::make_shared<Options>(Options{socket, exit_code});
+  const auto options = std::make_shared<ReportOptions>(ReportOptions{socket, exit_code});
   auto* report = app.add_subcommand("report", "Who is told of what happens");
   report->require_subcommand(1);
   auto* all =
@@ -108,7 +108,7 @@ void add_report_commands(CLI::App& app, const std::string& socket, int& exit_cod
   auto* test_ = report->add_subcommand("test", "Send a test to all of them, and see it arrive");
   add_json_flag(*test_, options->as_json);
   test_->add_option("--wait", options->wait_s, "Seconds to look on")
-      ->check(CLI::Range(0, kWaitMostSeconds))
+      ->check(CLI::Range(0, kReportWaitMostSeconds))
       ->capture_default_str();
   test_->callback([options] { options->exit_code = test(*options); });
 }

@@ -19,6 +19,7 @@
 #include <iostream>
 #include <map>
 
+#include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/volume_common.hpp"
 #include "agents/wardomctl/volume_json.hpp"
 #include "libha/core/check.hpp"
@@ -71,12 +72,6 @@ std::string name_of(const Holder& one) {
          " (slot " + std::to_string(one.host.value) + ")";
 }
 
-std::string joined(const std::vector<std::string>& words) {
-  std::string text;
-  for (const auto& word : words) text += (text.empty() ? "" : ", ") + word;
-  return text;
-}
-
 std::uint64_t new_change() {
   std::uint64_t number = 0;
   while (number == 0)
@@ -115,12 +110,6 @@ class OnlyOne {
   proc::Descriptor file_;
   std::string trouble_;
 };
-
-std::string own_name() {
-  char name[HOST_NAME_MAX + 1]{};
-  if (::gethostname(name, sizeof name - 1) != 0) return {};
-  return std::string(name).substr(0, wire::kMaxHostNameBytes);
-}
 
 Bits128 own_boot() {
   std::ifstream file("/proc/sys/kernel/random/boot_id");
@@ -170,7 +159,7 @@ class Change {
   int report(const char* state);
 
   VolumeState new_state(const std::string& path) const {
-    return {VolumeUse::held, new_change(), path, own_name(), own_boot()};
+    return {VolumeUse::held, new_change(), path, own_name().substr(0, wire::kMaxHostNameBytes), own_boot()};
   }
   bool excused(const Holder& one);
   void wait_for_takers();
@@ -237,7 +226,7 @@ int Change::may_begin() {
 
 // Of a command that has ended, for certain: the change is undone, and made from the beginning.
 int Change::end_interrupted() {
-  const bool same = found_.by == own_name() && found_.boot_id == own_boot();
+  const bool same = found_.by == own_name().substr(0, wire::kMaxHostNameBytes) && found_.boot_id == own_boot();
   if (!same && !options_.other_is_gone)
     return refuse(old_.path + ": is held " + target_text(found_) + " by a command on " +
                   printable(found_.by) + ", of which nothing can be seen from here, or of an "

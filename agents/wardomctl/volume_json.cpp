@@ -2,6 +2,7 @@
 
 #include <chrono>
 
+#include "agents/wardomctl/volume_text.hpp"
 #include "libha/core/failures.hpp"
 #include "libha/core/guest_life.hpp"
 #include "libha/core/timing.hpp"
@@ -15,8 +16,6 @@ namespace wardom::ctl {
 namespace {
 
 namespace json = boost::json;
-
-double to_s(std::int64_t ms) { return static_cast<double>(ms) / 1000; }
 
 json::value host_json(HostId host) {
   return host == kNoHost ? json::value() : json::value(host.value);

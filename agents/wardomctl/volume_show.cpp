@@ -13,8 +13,6 @@ namespace {
 
 namespace json = boost::json;
 
-double to_s(std::int64_t ms) { return static_cast<double>(ms) / 1000; }
-
 json::object head_json(const wire::CellView& view) {
   const bool valid = view.state == wire::ExtentState::valid;
   return {{"host", view.cell.index},

@@ -4,6 +4,7 @@
 #include <boost/json.hpp>
 #include <boost/outcome/try.hpp>
 
+#include "agents/wardomd/request_fields.hpp"
 #include "libha/config/values.hpp"
 #include "libha/core/failures.hpp"
 #include "libha/core/guest_life.hpp"
@@ -103,11 +104,6 @@ std::string overfull_group(const Sight& sight, const std::string& guest, const G
              ", and the domain has " + std::to_string(hosts) + " hosts to keep them apart on";
   }
   return {};
-}
-
-std::string text_of(const json::object& request, const char* key) {
-  const auto* value = request.if_contains(key);
-  return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
 }
 
 // What becomes of it, and how soon.

@@ -7,13 +7,14 @@
 #include <string>
 
 #include "agents/wardomd/daemon.hpp"
+#include "libha/core/exit_codes.hpp"
 #include "libha/corosync_conf/device_file.hpp"
 #include "libha/text/help.hpp"
 
 namespace {
 
-constexpr int kFailed = 1;
-constexpr int kUsage = 2;
+using wardom::kFailed;
+using wardom::kUsage;
 
 std::string own_name() {
   char name[256] = {};

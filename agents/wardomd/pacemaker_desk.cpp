@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <boost/json.hpp>
 
+#include "agents/wardomd/request_fields.hpp"
+#include "libha/core/exit_codes.hpp"
+
 namespace wardom::daemon {
 namespace {
 
@@ -10,8 +13,6 @@ namespace json = boost::json;
 using control::reply_error;
 using control::reply_with;
 
-constexpr int kFailed = 1;
-constexpr int kUsage = 2;
 constexpr const char* kSource = "hostguard";
 constexpr const char* kStarted = "guard-started";
 constexpr const char* kStopped = "guard-stopped";
@@ -26,10 +27,8 @@ RecoveryId guards_id() {
 }
 
 // For a log and a terminal: printable, and no longer than that.
-std::string text_of(const json::object& request, const char* key) {
-  const auto* value = request.if_contains(key);
-  if (value == nullptr || !value->is_string()) return {};
-  std::string text(value->get_string());
+std::string field_of(const json::object& request, const char* key) {
+  auto text = text_of(request, key);
   if (text.size() > kMaxAlertField) text.resize(kMaxAlertField);
   std::replace_if(text.begin(), text.end(), [](char c) { return c < 0x20 || c > 0x7e; }, '?');
   return text;
@@ -43,7 +42,7 @@ std::int64_t number_of(const json::object& request, const char* key, std::int64_
 
 // Pacemaker's name of a node, or corosync's id of it where the name is none of wardom.toml's.
 HostId host_of(const json::object& request, const Config& config) {
-  const auto* host = config.find_host(text_of(request, "node"));
+  const auto* host = config.find_host(field_of(request, "node"));
   const auto id = number_of(request, "nodeid", 0);
   if (host == nullptr && id > 0 && id <= kMaxHostId)
     host = config.find_host(HostId{static_cast<std::uint16_t>(id)});
@@ -54,9 +53,9 @@ std::string resource_text(const json::object& request) {
   const auto rc = number_of(request, "rc", -1);
   const auto target = number_of(request, "target_rc", 0);
   const auto interval = number_of(request, "interval", 0);
-  std::string text = text_of(request, "task") + " of " + text_of(request, "rsc");
+  std::string text = field_of(request, "task") + " of " + field_of(request, "rsc");
   if (interval > 0) text += " (every " + std::to_string(interval) + " ms)";
-  text += ": " + text_of(request, "desc");
+  text += ": " + field_of(request, "desc");
   if (rc != target) text += " (exit code " + std::to_string(rc) + ")";
   return text;
 }
@@ -65,9 +64,9 @@ std::string resource_text(const json::object& request) {
 
 Result<Alert> alert_of(const json::object& request, const Config& config, WallTime now) {
   Alert alert;
-  const auto kind = text_of(request, "kind");
-  const auto node = text_of(request, "node");
-  const auto desc = text_of(request, "desc");
+  const auto kind = field_of(request, "kind");
+  const auto node = field_of(request, "node");
+  const auto desc = field_of(request, "desc");
   if (node.empty()) return failure("pacemaker-alert: no node is named");
   alert.host = host_of(request, config);
   if (alert.host == kNoHost)
@@ -89,7 +88,7 @@ Result<Alert> alert_of(const json::object& request, const Config& config, WallTi
 }
 
 void PacemakerDesk::handle_alert(const json::object& request, const control::Answer& answer) {
-  if (text_of(request, "do") != "pacemaker-alert")
+  if (field_of(request, "do") != "pacemaker-alert")
     return answer(reply_error(kUsage, "only alerts of Pacemaker are taken here"));
   auto alert = alert_of(request, config_, now_());
   if (!alert) return answer(reply_error(kUsage, alert.error().message));
@@ -103,7 +102,7 @@ void PacemakerDesk::handle_alert(const json::object& request, const control::Ans
 }
 
 bool PacemakerDesk::handle(const json::object& request, const control::Answer& answer) {
-  const auto what = text_of(request, "do");
+  const auto what = field_of(request, "do");
   if (what == "pacemaker-alert") {
     handle_alert(request, answer);
   } else if (what == "guard") {

@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "agents/wardomd/journal.hpp"
+#include "agents/wardomd/request_fields.hpp"
+#include "libha/core/exit_codes.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -13,7 +15,6 @@ namespace json = boost::json;
 using control::reply_error;
 using control::reply_with;
 
-constexpr int kUsage = 2;
 constexpr std::chrono::seconds kTroublePatience{30};
 
 Bits128 drawn() {
@@ -29,11 +30,6 @@ Bits128 id_of(core::Event event, const Incarnation& boot) {
   Bits128 id = boot.id;
   id.bytes.front() ^= static_cast<std::uint8_t>(event);
   return id;
-}
-
-std::string text_of(const json::object& request, const char* key) {
-  const auto* value = request.if_contains(key);
-  return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
 }
 
 }  // namespace

@@ -7,6 +7,8 @@
 
 #include "agents/wardomd/guest_rules.hpp"
 #include "agents/wardomd/key_files.hpp"
+#include "agents/wardomd/request_fields.hpp"
+#include "libha/core/exit_codes.hpp"
 #include "libha/core/guest_life.hpp"
 #include "libha/core/local_formats.hpp"
 #include "libha/corosync_conf/device_section.hpp"
@@ -20,9 +22,6 @@ namespace json = boost::json;
 using control::reply_error;
 using control::reply_with;
 
-constexpr int kFailed = 1;
-constexpr int kUsage = 2;
-constexpr int kRefused = 3;
 constexpr std::size_t kMaxPending = 256;
 constexpr std::size_t kMaxWaives = 64;
 // Before the control socket gives the request up, with time left for the answer.
@@ -32,11 +31,6 @@ constexpr Duration kMostPatience = std::chrono::seconds{50};
 // Nobody can ask again for a migration that is under way.
 constexpr Duration kMostMigration = std::chrono::hours{1};
 constexpr Duration kUsualMigration = std::chrono::minutes{5};
-
-std::string text_of(const json::object& request, const char* key) {
-  const auto* value = request.if_contains(key);
-  return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
-}
 
 bool has_read_all(const core::Member& member) { return member.ready() && member.reads_all(); }
 

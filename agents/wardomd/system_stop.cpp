@@ -8,7 +8,7 @@
 namespace wardom::daemon {
 namespace {
 
-constexpr std::chrono::seconds kPatience{1};
+constexpr std::chrono::seconds kSystemdPatience{1};
 
 bool could_be_a_wish(const port::GuestState& guest) {
   using port::StopCause;
@@ -34,7 +34,7 @@ void SystemStop::explain(port::HypervisorUp& up) {
 // be shut down.
 bool SystemStop::under_way() {
   if (seen_) return true;
-  const auto stops = proc::system_stops(kPatience);
+  const auto stops = proc::system_stops(kSystemdPatience);
   seen_ = stops == true;
   return stops.value_or(true);
 }

@@ -27,7 +27,6 @@ namespace wardom {
 
 inline constexpr std::size_t kMaxConfigBytes = 4 * 1024 * 1024;
 inline constexpr std::size_t kMaxConfigProblems = 100;  // reported of one file
-inline constexpr std::uint16_t kMaxHostId = 2000;
 inline constexpr std::uint16_t kMaxDomainId = 250;
 inline constexpr std::size_t kMaxNameBytes = 64;
 inline constexpr std::size_t kMaxSharedPaths = 64;

@@ -9,6 +9,7 @@
 #include <cstring>
 #include <optional>
 
+#include "libha/core/exit_codes.hpp"
 #include "libha/core/local_formats.hpp"
 #include "libha/proc/descriptor.hpp"
 
@@ -21,10 +22,6 @@ namespace json = boost::json;
 using Clock = std::chrono::steady_clock;
 
 // As every Wardom tool ends.
-constexpr int kDone = 0;
-constexpr int kFailed = 1;
-constexpr int kUsage = 2;
-constexpr int kRefused = 3;
 
 std::string system_error() { return std::strerror(errno); }
 

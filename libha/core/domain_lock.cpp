@@ -16,10 +16,6 @@ BallotNumber above(BallotNumber seen, HostId self) {
   return BallotNumber{(seen.value / kNumberStride + 1) * kNumberStride + self.value};
 }
 
-std::string version_text(LockVersion version) {
-  return "lock version " + std::to_string(version.value);
-}
-
 Note note_of(Severity severity, HostId host, std::string text) {
   return {severity, "lock", host, {}, {}, "", std::move(text), {}};
 }

@@ -12,10 +12,6 @@ namespace {
 // So many readings in a row have to be off.
 constexpr int kOffs = 2;
 
-Duration counted(Duration late) {
-  return late == Duration::zero() ? late : counted_by_clock(late);
-}
-
 // The boot that the slot shows began later than that, by this host's clock: whatever ran before it
 // is gone. The newest heartbeat was written after the last read that did not show it.
 bool began_after(const SlotEvidence& disk, Instant at) {
@@ -123,7 +119,7 @@ std::optional<Fencing::Shown> Fencing::shown_by_reboot(const Asked& asked) const
   return Shown{Proof::rebooted,
                words(Proof::rebooted, asked.ask.host, asked.boot,
                      "the same machine has booted since it was to be fenced"),
-               counted(late_), {}};
+               late_wait(late_), {}};
 }
 
 // Its BMC says nothing, or nothing that counts. Then a verdict that rests on the silence of a boot
@@ -141,7 +137,7 @@ std::optional<Fencing::Shown> Fencing::shown_by_silence(const Verdict& verdict,
   if (member.slot_fresh(now, timing, evidence_.read_horizon())) return std::nullopt;
   return Shown{verdict.proof,
                words(verdict.proof, verdict.host, verdict.incarnation, verdict.detail),
-               2 * timing.bmc_timeout, said->second.at + counted(late_)};
+               2 * timing.bmc_timeout, said->second.at + late_wait(late_)};
 }
 
 std::optional<Fencing::Shown> Fencing::shown(const Asked& asked, Instant now) const {
@@ -168,7 +164,7 @@ std::optional<Fencing::Shown> Fencing::shown(const Asked& asked, Instant now) co
   return Shown{proof,
                words(proof, host, boot,
                      by_bmc && verdict->proof != proof ? "its BMC reads off" : verdict->detail),
-               counted(late_after_off_), {}, !all_since};
+               late_wait(late_after_off_), {}, !all_since};
 }
 
 std::vector<Fencing::Ended> Fencing::take_ended() { return std::exchange(ended_, {}); }

@@ -1,10 +1,12 @@
-// Hosts as people read them: "host 3", "host 1, host 2". Pure.
+// Hosts, and what is said of them, as people read it: "host 3", "host 1, host 2". Pure.
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
 #include "libha/core/ids.hpp"
+#include "libha/core/time.hpp"
 
 namespace wardom::core {
 
@@ -14,6 +16,15 @@ inline std::string hosts_text(const std::vector<HostId>& hosts) {
   std::string text;
   for (HostId host : hosts) text += (text.empty() ? "" : ", ") + host_text(host);
   return text;
+}
+
+inline std::string version_text(LockVersion version) {
+  return "lock version " + std::to_string(version.value);
+}
+
+inline std::string seconds_text(Duration d) {
+  const auto ms = std::max<std::int64_t>(whole_ms(d), 0);
+  return std::to_string(ms / 1000) + "." + std::to_string(ms % 1000 / 100) + " s";
 }
 
 }  // namespace wardom::core

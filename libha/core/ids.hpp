@@ -39,6 +39,7 @@ using Sequence = Number<struct SequenceTag, std::uint64_t>;
 using Ticket = Number<struct TicketTag, std::uint64_t>;
 
 inline constexpr HostId kNoHost{0};
+inline constexpr std::uint16_t kMaxHostId = 2000;
 
 // 128 bits, printed as 32 hex digits or as a UUID.
 struct Bits128 {

@@ -1,13 +1,8 @@
+#include "libha/core/host_text.hpp"
 #include "libha/core/judge.hpp"
 
 namespace wardom::core {
 namespace {
-
-std::string seconds_text(Duration d) {
-  const auto ms = whole_ms(d);
-  const auto tenths = std::to_string(ms % 1000 / 100);
-  return std::to_string(ms / 1000) + "." + tenths + " s";
-}
 
 // The slot has grown since the links fell silent: not what was already under way, but new life.
 bool slot_outlived_links(const MemberEvidence& member, const Timing& timing) {

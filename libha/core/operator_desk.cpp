@@ -2,14 +2,13 @@
 
 #include <algorithm>
 
+#include "libha/core/exit_codes.hpp"
 #include "libha/core/host_text.hpp"
 #include "libha/core/proofs.hpp"
 
 namespace wardom::core {
 namespace {
 
-constexpr int kFailed = 1;
-constexpr int kRefused = 3;
 // Whoever decides answers in time, and its answer has a way to go.
 constexpr Duration kFencingAnswerSlack = std::chrono::seconds{2};
 

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "libha/core/decider.hpp"
+#include "libha/core/exit_codes.hpp"
 #include "libha/core/guest_life.hpp"
 #include "libha/core/host_text.hpp"
 
@@ -9,7 +10,6 @@ namespace wardom::core {
 namespace {
 
 constexpr std::size_t kMaxOwed = 64;
-constexpr int kFailed = 1;
 
 }  // namespace
 

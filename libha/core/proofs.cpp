@@ -8,11 +8,6 @@
 namespace wardom::core {
 namespace {
 
-std::string seconds_text(Duration d) {
-  const auto ms = std::max<std::int64_t>(whole_ms(d), 0);
-  return std::to_string(ms / 1000) + "." + std::to_string(ms % 1000 / 100) + " s";
-}
-
 // A wait for silence: whether it is over, or when it is and what speaks against it.
 struct Wait {
   bool over{false};

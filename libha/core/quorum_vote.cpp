@@ -14,10 +14,6 @@ constexpr Duration kVoteAgain = std::chrono::milliseconds{200};
 // A read of the ballots that left a doubt is repeated after this.
 constexpr Duration kReadAgain = std::chrono::milliseconds{200};
 
-std::string version_text(LockVersion version) {
-  return "lock version " + std::to_string(version.value);
-}
-
 std::string ring_text(const RingId& ring) {
   return "ring " + std::to_string(ring.node) + "." + std::to_string(ring.sequence);
 }

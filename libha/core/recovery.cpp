@@ -231,17 +231,10 @@ Duration Decider::late_writes_after(Proof proof) const {
   return me_.late_writes;
 }
 
-namespace {
-// By a clock that may run fast; what is off at once needs no clock.
-Duration counted(Duration late) {
-  return late == Duration::zero() ? late : counted_by_clock(late);
-}
-}  // namespace
-
 // A released host has waited out L_late by itself. But where the storage stood still for all, it
 // has kept what it had: then L_late begins when it answers again.
 Instant Decider::drained_until(Instant now) const {
-  return evidence_.written_since().value_or(now) + counted(me_.late_writes);
+  return evidence_.written_since().value_or(now) + late_wait(me_.late_writes);
 }
 
 bool Decider::writes_may_land(const GuestFacts& facts, Instant now) {
@@ -257,7 +250,7 @@ bool Decider::writes_may_land(const GuestFacts& facts, Instant now) {
                           : std::max(me_.late_writes, me_.late_writes_after_off);
     const auto until =
         released ? drained_until(now)
-                 : late_until_.try_emplace({claim.host, claim.entry->holder}, now + counted(late))
+                 : late_until_.try_emplace({claim.host, claim.entry->holder}, now + late_wait(late))
                        .first->second;
     if (now >= until) continue;
     next_late_ = next_late_ ? std::min(*next_late_, until) : until;

@@ -67,6 +67,11 @@ constexpr Duration counted_by_clock(Duration real) {
   return real + real * kClockErrorPercent / 100 + Duration{1};
 }
 
+// The same for an L_late: what is off at once needs no clock.
+constexpr Duration late_wait(Duration late) {
+  return late == Duration::zero() ? late : counted_by_clock(late);
+}
+
 // One inequality that does not hold. `key` is the key of wardom.toml that should change, such as
 // "timing.suspect_after".
 struct TimingFault {

@@ -23,7 +23,6 @@ using std::chrono::milliseconds;
 constexpr milliseconds kSendAgain{10};  // totem is busy or re-forming: no event tells its end
 constexpr std::size_t kSendBatch = 64;  // messages sent between two looks at what came in
 constexpr std::size_t kMaxDomainNameBytes = 100;  // CPG's limit is 128 with the prefix
-constexpr std::uint32_t kMaxHostId = 2000;
 
 // 0: not a host of ours.
 HostId host_of(std::uint32_t node) {

@@ -25,7 +25,6 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr std::uint32_t kMaxHostId = 2000;
 constexpr const char* kReloading = "config.reload_in_progress";
 constexpr const char* kPrefixes[] = {"quorum.", "nodelist.node."};
 constexpr const char* kModel = "quorum.device.model";

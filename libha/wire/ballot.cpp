@@ -9,9 +9,8 @@ namespace wardom::wire {
 namespace {
 
 // Flags of the first byte.
-constexpr std::uint8_t kReleased = 1;
-constexpr std::uint8_t kOwnDirectory = 2;  // the input's directory differs from the decided one
-constexpr std::uint8_t kFlags = kReleased | kOwnDirectory;
+constexpr std::uint8_t kLockReleased = 1;
+constexpr std::uint8_t kFlags = kLockReleased | kOwnDirectory;
 
 // A proposer in 16 bits: host id, guardian, weight.
 constexpr unsigned kGuardianBit = 11;
@@ -40,7 +39,7 @@ void write(Writer& out, const std::vector<Proposer>& directory) {
                                        (unsigned{one.weight} << kWeightShift)));
 }
 
-std::vector<Proposer> read_directory(Reader& in) {
+std::vector<Proposer> read_proposers(Reader& in) {
   const std::size_t count = in.u8();
   if (count > kMaxProposers || count * 2 > in.left()) in.fail();
   std::vector<Proposer> directory(in.failed() ? 0 : count);
@@ -90,7 +89,7 @@ Result<Bytes> encode_ballot(const Ballot& ballot, Level level) {
   if (!sound(ballot)) return failure("ballot: fields out of range, or at odds with one another");
   const bool own = ballot.bal != BallotNumber{} && ballot.input.directory != ballot.value.directory;
   Writer out;
-  out.u8(static_cast<std::uint8_t>((ballot.released ? kReleased : 0) | (own ? kOwnDirectory : 0)));
+  out.u8(static_cast<std::uint8_t>((ballot.released ? kLockReleased : 0) | (own ? kOwnDirectory : 0)));
   out.u64(ballot.decided.value);
   write(out, ballot.value.owner);
   out.u64(ballot.version.value);
@@ -109,17 +108,17 @@ Result<Ballot> decode_ballot(View payload, Level level) {
   Ballot b;
   const auto flags = in.u8();
   if ((flags & ~kFlags) != 0) in.fail();
-  b.released = (flags & kReleased) != 0;
+  b.released = (flags & kLockReleased) != 0;
   b.decided = LockVersion{in.u64()};
   b.value.owner = read_owner(in);
   b.version = LockVersion{in.u64()};
   b.mbal = BallotNumber{in.u64()};
   b.bal = BallotNumber{in.u64()};
   b.input.owner = read_owner(in);
-  b.value.directory = read_directory(in);
+  b.value.directory = read_proposers(in);
   const bool own = (flags & kOwnDirectory) != 0;
   if (own)
-    b.input.directory = read_directory(in);
+    b.input.directory = read_proposers(in);
   else if (b.bal != BallotNumber{})
     b.input.directory = b.value.directory;
   if (!in.complete()) return failure("ballot: malformed");

@@ -7,6 +7,9 @@
 
 namespace wardom::wire {
 
+// A flag of the first byte: the input's directory differs from the decided one.
+inline constexpr std::uint8_t kOwnDirectory = 2;
+
 // Everything but a second directory stands in the extent's head, which cannot tear: a directory of
 // kMaxProposers takes 258 bytes, and the ballot's own one is written only where it differs.
 //

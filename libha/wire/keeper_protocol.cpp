@@ -75,13 +75,13 @@ GuestProcess read_process(Reader& in) {
   return process;
 }
 
-void write(Writer& out, const std::vector<HostId>& hosts) {
+void write_unasked(Writer& out, const std::vector<HostId>& hosts) {
   const auto count = std::min(hosts.size(), kMaxUnasked);
   out.u16(static_cast<std::uint16_t>(count));
   for (HostId host : std::span(hosts).first(count)) out.u16(host.value);
 }
 
-std::vector<HostId> read_hosts(Reader& in) {
+std::vector<HostId> read_unasked(Reader& in) {
   std::vector<HostId> hosts(in.count16(kMaxUnasked, 2));
   for (auto& host : hosts) host = HostId{in.u16()};
   return hosts;
@@ -130,7 +130,7 @@ struct Body {
     out.members(m.sees_storage);
     out.members(m.sees_disk);
     out.load(m.load);
-    write(out, m.unasked);
+    write_unasked(out, m.unasked);
     out.flag(m.votes_under.has_value());
     out.u64(m.votes_under.value_or(LockVersion{}).value);
     out.incarnation(m.yielded);
@@ -155,7 +155,7 @@ struct Body {
   }
   Type operator()(const ExtendRequest& m) {
     out.u64(m.stamp_ns);
-    write(out, m.unasked);
+    write_unasked(out, m.unasked);
     return Type::extend;
   }
   Type operator()(const AskStampMessage& m) {
@@ -278,7 +278,7 @@ PublishRequest publish_request(Reader& in, [[maybe_unused]] std::uint16_t versio
   m.sees_storage = in.members();
   m.sees_disk = in.members();
   m.load = in.load();
-  m.unasked = read_hosts(in);
+  m.unasked = read_unasked(in);
   const bool states = in.flag();
   const LockVersion under{in.u64()};
   if (states)
@@ -437,7 +437,7 @@ Result<DaemonMessage> decode_daemon_frame(View frame, std::uint16_t version) {
   } else if (type.value() == Type::extend) {
     ExtendRequest m;
     m.stamp_ns = in.u64();
-    m.unasked = read_hosts(in);
+    m.unasked = read_unasked(in);
     message = std::move(m);
   } else {
     return failure("keeper protocol: not a daemon's message");

@@ -3,10 +3,10 @@
 namespace wardom::wire {
 namespace {
 
-constexpr Levels kSpoken{Level{1}, Level{1}};
+constexpr Levels kSpokenLevels{Level{1}, Level{1}};
 
 }  // namespace
 
-const Levels& spoken_levels() { return kSpoken; }
+const Levels& spoken_levels() { return kSpokenLevels; }
 
 }  // namespace wardom::wire

@@ -185,7 +185,7 @@ core::OperatorAsk read_ask(Reader& in) {
   return ask;
 }
 
-core::OperatorAnswer read_answer(Reader& in) {
+core::OperatorAnswer read_operator_answer(Reader& in) {
   core::OperatorAnswer answer;
   answer.to = HostId{in.u16()};
   answer.request = Ticket{in.u64()};
@@ -284,7 +284,7 @@ Result<RingMessage> decode_ring_message(const Key& key, View sealed) {
   else if (opened.value().kind == kOperatorAskKind)
     message = read_ask(in);
   else if (opened.value().kind == kOperatorAnswerKind)
-    message = read_answer(in);
+    message = read_operator_answer(in);
   else if (opened.value().kind == kKeyWordKind)
     message = read_key_word(in);
   else if (opened.value().kind == kDeviceAskKind)

@@ -11,6 +11,7 @@ add_custom_command(OUTPUT ${corpus}/done
   DEPENDS seed_corpus)
 add_custom_target(fuzz_corpus ALL DEPENDS ${corpus}/done)
 
+add_library(fuzz_replay OBJECT replay_main.cpp)
 pkg_check_modules(FUZZ_ZSTD REQUIRED IMPORTED_TARGET libzstd)
 foreach(target ballot beat cell config decision envelope guest_list guest_xml hook_reply keeper_protocol
                ring_message slot superblock table volume_dump)
@@ -20,7 +21,7 @@ foreach(target ballot beat cell config decision envelope guest_list guest_xml ho
   if(WARDOM_FUZZ)
     target_link_options(fuzz_${target} PRIVATE -fsanitize=fuzzer)
   else()
-    target_sources(fuzz_${target} PRIVATE replay_main.cpp)
+    target_link_libraries(fuzz_${target} PRIVATE fuzz_replay)
     add_test(NAME fuzz.${target} COMMAND fuzz_${target} ${corpus}/${target})
     set_tests_properties(fuzz.${target} PROPERTIES TIMEOUT 60)
   endif()

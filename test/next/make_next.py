@@ -16,8 +16,8 @@ MARK = "0x5458454e"  # "NEXT"
 # file: (text, what to write for it)
 CHANGES = {
     "wire/level.cpp": [
-        ("constexpr Levels kSpoken{Level{1}, Level{1}};",
-         "constexpr Levels kSpoken{Level{1}, Level{2}};"),
+        ("constexpr Levels kSpokenLevels{Level{1}, Level{1}};",
+         "constexpr Levels kSpokenLevels{Level{1}, Level{2}};"),
     ],
     # A level 2 beat is four bytes longer, behind its flags.
     "wire/beat.cpp": [

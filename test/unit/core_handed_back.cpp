@@ -11,14 +11,14 @@ using namespace wardom::core::sample;
 namespace {
 
 // Host 2 claimed one guest by its daemon of epoch 3.
-struct Bench {
+struct Handing {
   Evidence evidence = domain();
   Board board{{kSelf, kPeer, kThird}};
   HandedBack handed_back;
   GuestEntry entry;
   std::uint64_t slots{1}, tables{0};
 
-  Bench() {
+  Handing() {
     entry.guest.bytes[0] = 1;
     entry.phase = GuestPhase::claimed;
     entry.holder = boot(5);
@@ -48,7 +48,7 @@ struct Bench {
 }  // namespace
 
 TEST_CASE("hand_back_a_claim_that_no_start_was_listed_for", "[handed_back]") {
-  Bench b;
+  Handing b;
   CHECK(b.show(3, false, 100));  // claims of epochs before this one may be over
   b.read_table(200);
   CHECK_FALSE(b.over());  // its daemon still stands
@@ -66,7 +66,7 @@ TEST_CASE("hand_back_a_claim_that_no_start_was_listed_for", "[handed_back]") {
 }
 
 TEST_CASE("hand_back_nothing_in_doubt", "[handed_back]") {
-  Bench b;
+  Handing b;
   b.show(4, false, 100);
   b.read_table(200);
   REQUIRE(b.over());

@@ -11,13 +11,13 @@ namespace {
 
 constexpr Level kLater{2};
 
-// Host 1 of a domain of three, ready, of a release that speaks the first level alone.
-struct Host {
+// Speaker 1 of a domain of three, ready, of a release that speaks the first level alone.
+struct Speaker {
   Orders orders;
   Member member;
   Instant now{at(0)};
 
-  explicit Host(const MemberSettings& chosen = settings()) : member(chosen) {
+  explicit Speaker(const MemberSettings& chosen = settings()) : member(chosen) {
     ready();
     tick();
   }
@@ -104,7 +104,7 @@ TEST_CASE("speak_in_common_what_both_do") {
 }
 
 TEST_CASE("a_decision_of_a_later_level_ends_this_daemons_part") {
-  Host host;
+  Speaker host;
   const auto read = host.answer(Region::decision, kLater);
   host.orders.clear();
   host.step(read);
@@ -124,7 +124,7 @@ TEST_CASE("a_decision_of_a_later_level_ends_this_daemons_part") {
 }
 
 TEST_CASE("a_keeper_that_found_a_later_level_does_so_too") {
-  Member member(Host::settings());
+  Member member(Speaker::settings());
   Orders orders;
   VolumeReady ready;
   ready.incarnation = boot(1);
@@ -140,7 +140,7 @@ TEST_CASE("a_keeper_that_found_a_later_level_does_so_too") {
 }
 
 TEST_CASE("a_decision_that_the_keeper_does_not_read_ends_it_until_another_keeper_is_there") {
-  Host host;
+  Speaker host;
   host.step(host.answer(Region::decision, kFirstLevel));
   CHECK(host.tells("wardom-keeper here is of an older release", "host 1"));
   CHECK_FALSE(host.tells("older release than the domain", "host 1"));
@@ -150,17 +150,17 @@ TEST_CASE("a_decision_that_the_keeper_does_not_read_ends_it_until_another_keeper
 
 // A host of this domain has decided in another one before: that is at a level of its own.
 TEST_CASE("a_decision_of_another_domain_ends_nothing") {
-  Host host;
+  Speaker host;
   host.step(host.answer(Region::decision, kLater, DomainId{2}));
   CHECK_FALSE(host.tells("older release than the domain", "host 1"));
   CHECK_FALSE(host.tells("no use of the state volume", "host 1"));
 }
 
 TEST_CASE("cells_of_a_level_that_is_read_no_more_end_this_daemons_part") {
-  MemberSettings settings = Host::settings();
+  MemberSettings settings = Speaker::settings();
   settings.speaks = {Level{2}, Level{3}};
   const auto region = GENERATE(Region::decision, Region::ballot, Region::table);
-  Host host(settings);
+  Speaker host(settings);
   host.step(host.answer(region, kFirstLevel));
   CHECK(host.tells("a release in between was left out", "host 1"));
   CHECK_FALSE(host.tells("older release than the domain", "host 1"));
@@ -168,7 +168,7 @@ TEST_CASE("cells_of_a_level_that_is_read_no_more_end_this_daemons_part") {
 
 // One member of a release that is too new must not silence all others.
 TEST_CASE("a_beat_or_a_slot_of_a_later_level_has_the_decisions_read_and_ends_nothing") {
-  Host host;
+  Speaker host;
   for (int i = 0; i < 20; ++i) host.answer_all();
   for (int i = 0; i < 3; ++i) host.tick();
   const auto slots = host.answer(Region::slot, kLater);
@@ -181,7 +181,7 @@ TEST_CASE("a_beat_or_a_slot_of_a_later_level_has_the_decisions_read_and_ends_not
 }
 
 TEST_CASE("a_beat_of_an_earlier_level_ends_nothing_and_says_whose_it_is") {
-  MemberSettings settings = Host::settings();
+  MemberSettings settings = Speaker::settings();
   settings.speaks = {Level{3}, Level{4}};
   Member member(settings);
   Orders orders;
@@ -199,7 +199,7 @@ TEST_CASE("a_beat_of_an_earlier_level_ends_nothing_and_says_whose_it_is") {
 }
 
 TEST_CASE("a_beat_without_an_incarnation_tells_what_its_sender_speaks_and_nothing_else") {
-  MemberSettings settings = Host::settings();
+  MemberSettings settings = Speaker::settings();
   settings.speaks = {Level{1}, Level{2}};
   Member member(settings);
   Orders orders;
@@ -230,7 +230,7 @@ TEST_CASE("a_beat_without_an_incarnation_tells_what_its_sender_speaks_and_nothin
 }
 
 TEST_CASE("a_hosts_own_cells_tell_the_level_to_go_on_in") {
-  MemberSettings settings = Host::settings();
+  MemberSettings settings = Speaker::settings();
   settings.speaks = {Level{1}, Level{2}};
   Member member(settings);
   Orders orders;

@@ -10,7 +10,7 @@ using sample::at;
 
 namespace {
 
-GuestEntry guest(std::uint8_t number, std::vector<std::string> needs = {}) {
+GuestEntry needing(std::uint8_t number, std::vector<std::string> needs = {}) {
   GuestEntry entry;
   entry.guest.bytes[0] = number;
   entry.name = "g" + std::to_string(number);
@@ -29,7 +29,7 @@ Waves two_of_a_store() {
 
 TEST_CASE("waves_let_a_guest_wait_for_another_and_no_longer_than_its_patience") {
   Waves waves({});
-  const auto web = guest(1), db = guest(2);
+  const auto web = needing(1), db = needing(2);
   const auto wait = waves.wait(web, &db, at(0));
   REQUIRE(wait.has_value());
   CHECK(wait->why == "waits for g2 to be up, for 5m at most");
@@ -44,7 +44,7 @@ TEST_CASE("waves_let_a_guest_wait_for_another_and_no_longer_than_its_patience") 
 
 TEST_CASE("waves_leave_a_guest_without_a_place_to_its_next_try") {
   Waves waves({});
-  const auto before = guest(1), after = guest(2);
+  const auto before = needing(1), after = needing(2);
   REQUIRE(waves.wait(after, &before, at(0)));
   CHECK(waves.waits(after.guest));
   waves.waits_no_more(after.guest);
@@ -54,9 +54,9 @@ TEST_CASE("waves_leave_a_guest_without_a_place_to_its_next_try") {
 
 TEST_CASE("waves_let_no_more_start_from_a_store_than_it_bears") {
   auto waves = two_of_a_store();
-  const auto a = guest(1, {"disk:/srv/nfs/a.qcow2"}), b = guest(2, {"disk:/srv/nfs/b.qcow2"});
-  const auto c = guest(3, {"machine:q35", "disk:/srv/nfs/more/c.qcow2"});
-  const auto other = guest(4, {"disk:/srv/nfs2/d.qcow2", "pool:fast"});
+  const auto a = needing(1, {"disk:/srv/nfs/a.qcow2"}), b = needing(2, {"disk:/srv/nfs/b.qcow2"});
+  const auto c = needing(3, {"machine:q35", "disk:/srv/nfs/more/c.qcow2"});
+  const auto other = needing(4, {"disk:/srv/nfs2/d.qcow2", "pool:fast"});
   for (const auto& one : {a, b}) {
     CHECK_FALSE(waves.wait(one, nullptr, at(0)).has_value());
     waves.begins(one, at(0));
@@ -71,7 +71,7 @@ TEST_CASE("waves_let_no_more_start_from_a_store_than_it_bears") {
 
 TEST_CASE("waves_forget_a_start_that_is_never_up") {
   auto waves = two_of_a_store();
-  const auto a = guest(1, {"pool:fast"}), b = guest(2, {"pool:fast"}), c = guest(3, {"pool:fast"});
+  const auto a = needing(1, {"pool:fast"}), b = needing(2, {"pool:fast"}), c = needing(3, {"pool:fast"});
   waves.begins(a, at(0));
   waves.begins(b, at(500));
   CHECK(waves.wait(c, nullptr, at(1000)).has_value());
@@ -82,7 +82,7 @@ TEST_CASE("waves_forget_a_start_that_is_never_up") {
 
 TEST_CASE("waves_let_a_guest_wait_for_another_once_until_a_host_has_it") {
   Waves waves({});
-  const auto web = guest(1), db = guest(2);
+  const auto web = needing(1), db = needing(2);
   CHECK(waves.wait(web, &db, at(0)).has_value());
   CHECK(waves.waits(web.guest));
   CHECK_FALSE(waves.wait(web, &db, at(300'000)).has_value());

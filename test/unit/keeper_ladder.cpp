@@ -2,6 +2,7 @@
 #include <catch2/catch.hpp>
 
 #include "agents/keeper/ladder.hpp"
+#include "keeper_times.hpp"
 
 using namespace wardom;
 using namespace wardom::keeper;
@@ -9,9 +10,7 @@ using namespace std::chrono_literals;
 
 namespace {
 
-constexpr Duration kTick{1};
 constexpr Duration kWindow = 20s;
-constexpr Instant at(Duration d) { return Instant{1000s + d}; }
 
 // A ladder under a lease whose window counts from at(0).
 Ladder begun(bool lease = true) {

@@ -2,6 +2,7 @@
 #include <catch2/catch.hpp>
 
 #include "agents/keeper/pulse.hpp"
+#include "keeper_times.hpp"
 
 using namespace wardom;
 using namespace wardom::keeper;
@@ -11,8 +12,6 @@ using Step = Pulse::Step;
 namespace {
 
 constexpr Duration kPatience = 5s;
-constexpr Duration kTick{1};
-constexpr Instant at(Duration d) { return Instant{1000s + d}; }
 
 // One heartbeat was submitted at(0), and has not ended.
 Pulse beating() {

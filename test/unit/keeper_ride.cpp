@@ -2,6 +2,7 @@
 #include <catch2/catch.hpp>
 
 #include "agents/keeper/ride.hpp"
+#include "keeper_times.hpp"
 
 using namespace wardom;
 using namespace wardom::keeper;
@@ -9,13 +10,12 @@ using namespace std::chrono_literals;
 
 namespace {
 
-constexpr Duration kWindow = 16s;
+constexpr Duration kRideWindow = 16s;
 constexpr HostId kTwo{2}, kThree{3};
-constexpr Instant at(Duration d) { return Instant{1000s + d}; }
 
 // Its newest heartbeat, at(0), is acknowledged and names these.
-Ride begun(std::vector<HostId> unasked = {}, bool takes_part = true) {
-  Ride ride(takes_part, kWindow);
+Ride new_ride(std::vector<HostId> unasked = {}, bool takes_part = true) {
+  Ride ride(takes_part, kRideWindow);
   ride.submitted(at(0s), std::move(unasked));
   ride.acknowledged(at(0s));
   return ride;
@@ -28,7 +28,7 @@ bool allows(const Ride& ride, Instant stamp, std::vector<HostId> unasked = {}) {
 }  // namespace
 
 TEST_CASE("only_a_moment_that_the_keeper_has_noted_counts") {
-  auto ride = begun();
+  auto ride = new_ride();
   CHECK_FALSE(allows(ride, at(5s)));
   CHECK(ride.stamp(at(5s)) == at(5s));
   CHECK(allows(ride, at(5s)));
@@ -37,7 +37,7 @@ TEST_CASE("only_a_moment_that_the_keeper_has_noted_counts") {
 }
 
 TEST_CASE("a_host_that_does_not_take_part_never_rides") {
-  auto ride = begun({}, false);
+  auto ride = new_ride({}, false);
   ride.stamp(at(5s));
   CHECK_FALSE(ride.takes_part());
   CHECK_FALSE(allows(ride, at(5s)));
@@ -45,7 +45,7 @@ TEST_CASE("a_host_that_does_not_take_part_never_rides") {
 
 // Others must be able to read that this host may do it, and whom it leaves out.
 TEST_CASE("nothing_counts_before_a_heartbeat_of_this_keeper_is_acknowledged") {
-  Ride ride(true, kWindow);
+  Ride ride(true, kRideWindow);
   ride.submitted(at(0s), {kTwo});
   ride.stamp(at(1s));
   CHECK_FALSE(allows(ride, at(1s)));
@@ -56,7 +56,7 @@ TEST_CASE("nothing_counts_before_a_heartbeat_of_this_keeper_is_acknowledged") {
 }
 
 TEST_CASE("whoever_is_left_out_is_named_by_every_heartbeat_that_may_be_read") {
-  auto ride = begun({kTwo});
+  auto ride = new_ride({kTwo});
   ride.stamp(at(1s));
   ride.submitted(at(2s), {kTwo, kThree});
   CHECK(allows(ride, at(1s), {kTwo}));
@@ -75,7 +75,7 @@ TEST_CASE("whoever_is_left_out_is_named_by_every_heartbeat_that_may_be_read") {
 }
 
 TEST_CASE("what_many_unacknowledged_heartbeats_have_said_is_not_forgotten") {
-  auto ride = begun({kTwo});
+  auto ride = new_ride({kTwo});
   ride.stamp(at(1s));
   for (int i = 0; i < 200; ++i)
     ride.submitted(at(2s + i * 1s), i == 150 ? std::vector<HostId>{} : std::vector{kTwo});
@@ -83,7 +83,7 @@ TEST_CASE("what_many_unacknowledged_heartbeats_have_said_is_not_forgotten") {
 }
 
 TEST_CASE("moments_are_noted_a_sixteenth_of_the_window_apart") {
-  auto ride = begun();
+  auto ride = new_ride();
   CHECK(ride.due(at(4s)) == at(4s));
   ride.stamp(at(4s));
   CHECK(ride.due(at(4s)) == at(5s));
