@@ -38,6 +38,8 @@ Evidence::Evidence(std::vector<HostId> members, HostId self, Timing timing)
   for (HostId host : members_) {
     MemberEvidence member;
     member.host = host;
+    places_.resize(std::max<std::size_t>(places_.size(), host.value + 1u), kNoPlace);
+    places_[host.value] = static_cast<std::uint8_t>(table_.size());
     table_.push_back(member);
   }
 }
@@ -45,9 +47,8 @@ Evidence::Evidence(std::vector<HostId> members, HostId self, Timing timing)
 MemberEvidence& Evidence::at(HostId host) { return const_cast<MemberEvidence&>(of(host)); }
 
 std::size_t Evidence::index_of(HostId host) const {
-  const auto found = std::lower_bound(members_.begin(), members_.end(), host);
-  if (found == members_.end() || *found != host) std::abort();
-  return static_cast<std::size_t>(found - members_.begin());
+  if (!has(host)) std::abort();
+  return places_[host.value];
 }
 
 // A sign of life after a reading "off" ends that run of readings. Long after the first of them,

@@ -235,11 +235,12 @@ class Evidence {
     return *member;
   }
   const MemberEvidence* find(HostId host) const {
-    const auto found = std::find(members_.begin(), members_.end(), host);
-    return found == members_.end() ? nullptr : &table_[index_at(found)];
+    return has(host) ? &table_[places_[host.value]] : nullptr;
   }
   std::size_t index_of(HostId host) const;
-  bool has(HostId host) const { return find(host) != nullptr; }
+  bool has(HostId host) const {
+    return host.value < places_.size() && places_[host.value] != kNoPlace;
+  }
   bool quorate() const { return quorate_; }
   // Most of the members are in corosync's ring here, whatever quorum it has.
   bool ring_has_most() const;
@@ -255,9 +256,7 @@ class Evidence {
   Instant first_silence(Instant now) const;
 
  private:
-  std::size_t index_at(std::vector<HostId>::const_iterator member) const {
-    return static_cast<std::size_t>(member - members_.begin());
-  }
+  static constexpr std::uint8_t kNoPlace = kMaxDomainHosts;
   MemberEvidence& at(HostId host);
   void note_life(MemberEvidence& member, Instant not_before, Duration late);
   static void note_lie(MemberEvidence& member);
@@ -273,6 +272,7 @@ class Evidence {
   Timing timing_;
   Duration read_horizon_{disk_silent_after(timing_)};
   std::vector<MemberEvidence> table_;  // one for each of `members_`
+  std::vector<std::uint8_t> places_;   // in both, by host id
   bool quorate_{false};
   HostId counted_;
   bool ring_up_{false};

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <array>
+#include <bit>
 #include <compare>
 #include <cstdint>
 #include <optional>
@@ -45,11 +46,14 @@ inline constexpr std::uint16_t kMaxHostId = 2000;
 struct Bits128 {
   std::array<std::uint8_t, 16> bytes{};
   friend constexpr auto operator<=>(const Bits128&, const Bits128&) = default;
-  constexpr bool is_zero() const {
-    for (auto b : bytes)
-      if (b != 0) return false;
-    return true;
+  // By halves: asked several times for each beat, and the array's own comparison calls memcmp.
+  friend constexpr bool operator==(const Bits128& a, const Bits128& b) {
+    using Halves = std::array<std::uint64_t, 2>;
+    const auto one = std::bit_cast<Halves>(a.bytes);
+    const auto other = std::bit_cast<Halves>(b.bytes);
+    return one[0] == other[0] && one[1] == other[1];
   }
+  constexpr bool is_zero() const { return *this == Bits128{}; }
 };
 
 // libvirt's UUID of a guest.

@@ -61,7 +61,7 @@ Outage::Asking Member::asking() const {
 // The asker is timed anew before it can have the grant: beats leave at the turn's end.
 void Member::take_grants(const Beat& beat, Turn& turn) {
   outage_.on_rights(rights_, ready_, turn.now.at);
-  outage_.on_beat(beat, asking());
+  if (beat.word.granted != 0) outage_.on_beat(beat, asking());
   if (beat.request == 0 || !outage_.grants(turn.now.at)) return;
   evidence_.grant(beat.from);
   outage_.granted(beat, turn.now.at);

@@ -93,6 +93,8 @@ const char* to_text(BeatError error) {
   return "?";
 }
 
+// Beats and slots are nearly all that is ever written and read: no call for each of their fields.
+[[gnu::flatten]]
 Bytes encode_beat(const Key& key, const Beat& beat, Bytes room) {
   room.resize(kBeatBytes);
   Writer out(std::move(room));
@@ -169,6 +171,7 @@ BeatResult<BeatHead> decode_beat_head(const Key& key, View datagram, HostId self
   return read_head(key, datagram, in, self, link);
 }
 
+[[gnu::flatten]]
 BeatResult<Beat> decode_beat(const Key& key, View datagram, HostId self, Link link) {
   if (datagram.size() < kBeatHeadBytes) return BeatError::wrong_size;
   if (Reader(datagram).u32() != kBeatMagic) return BeatError::bad_magic;

@@ -88,9 +88,10 @@ class Writer {
   std::uint8_t* extend(std::size_t count) {
     const std::size_t at = size_;
     size_ += count;
-    if (size_ > out_.size()) out_.resize(std::max(size_, 2 * out_.size()));
+    if (size_ > out_.size()) grow();
     return out_.data() + at;
   }
+  [[gnu::cold, gnu::noinline]] void grow() { out_.resize(std::max(size_, 2 * out_.size())); }
   Bytes out_;  // of which only the first `size_` bytes are written
   std::size_t size_{0};
 };
@@ -136,7 +137,7 @@ class Reader {
   Bits128 bits() {
     Bits128 out;
     const View raw = take(out.bytes.size());
-    std::copy(raw.begin(), raw.end(), out.bytes.begin());
+    if (!failed_) std::copy_n(raw.begin(), out.bytes.size(), out.bytes.begin());
     return out;
   }
   Incarnation incarnation() {

@@ -7,9 +7,10 @@
 
 namespace wardom::wire {
 
+[[gnu::flatten]]  // as a beat's
 Bytes encode_slot(const Slot& s, Level level) {
   WARDOM_CHECK(spoken_levels().has(level));
-  Writer out;
+  Writer out(kHeadPayload);
   out.u8(static_cast<std::uint8_t>(s.state));
   out.flag(s.start_listed);
   out.flag(s.rides_out);
@@ -37,6 +38,7 @@ Bytes encode_slot(const Slot& s, Level level) {
   return out.take();
 }
 
+[[gnu::flatten]]
 Result<Slot> decode_slot(View payload, Level level) {
   if (!spoken_levels().has(level)) return failure("slot: of a level that is not spoken here");
   Reader in(payload);
