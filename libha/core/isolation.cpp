@@ -9,17 +9,10 @@
 #include <algorithm>
 
 #include "libha/core/guest_life.hpp"
+#include "libha/core/host_text.hpp"
 #include "libha/core/target.hpp"
 
 namespace wardom::core {
-namespace {
-
-std::string tenths_text(Duration duration) {
-  const auto ms = whole_ms(duration);
-  return std::to_string(ms / 1000) + "." + std::to_string(ms % 1000 / 100) + " s";
-}
-
-}  // namespace
 
 const char* to_text(IsolationResponse response) {
   switch (response) {
@@ -62,7 +55,7 @@ void Target::begin_partings(Duration isolated, Turn& turn) {
   for (const auto& guest : parting) {
     auto* own = change_entry(guest);
     own->parting = true;
-    const std::string why = "isolated for " + tenths_text(isolated);
+    const std::string why = "isolated for " + seconds_text(isolated);
     partings_[guest] = {why, isolation_, Recording{cell_.revision()}, false};
     turn.note({Severity::warning, "target", evidence_.self(), guest, isolation_, "parting",
                own->name + ": " + why + ", isolation response " + to_text(response_of(*own))});
@@ -116,7 +109,7 @@ void Target::act_on_response(GuestId guest, Parting& parting, bool isolated, Tur
   if (parting.leaves && !parting.resumed && disarmed())
     return stay(guest, parting, "the domain is disarmed, or nobody decides", turn);
   if (parting.stop) {
-    parting.step = ShuttingDown{std::nullopt, false, turn.now.at, turn.now.at + *parting.stop};
+    parting.step = ShuttingDown{std::nullopt, turn.now.at, turn.now.at + *parting.stop};
     return;
   }
   if (parting.failed) return end_failed(guest, parting, turn);
@@ -127,7 +120,7 @@ void Target::act_on_response(GuestId guest, Parting& parting, bool isolated, Tur
   } else if (response == IsolationResponse::kill) {
     parting.step = Killing{"killed by its isolation response", std::nullopt, turn.now.at};
   } else {
-    parting.step = ShuttingDown{std::nullopt, false, turn.now.at,
+    parting.step = ShuttingDown{std::nullopt, turn.now.at,
                                 turn.now.at + evidence_.timing().shutdown_patience};
   }
 }
@@ -159,7 +152,7 @@ void Target::shut_down(GuestId guest, Parting& parting, ShuttingDown& step, Turn
                entry(guest)->name + " did not shut down within " + patience + ": it is killed"});
     parting.step = Killing{"asked to shut down" + by + ", killed after " + patience, std::nullopt,
                            turn.now.at};
-  } else if (hypervisor_ok_ && !step.pressed && !step.asked && turn.now.at >= step.next) {
+  } else if (hypervisor_ok_ && !step.asked && turn.now.at >= step.next) {
     order(Act::shutdown, *entry(guest), turn);
     step.asked = turn.orders.acts.back().ticket;
   }
@@ -186,8 +179,7 @@ void Target::on_parting_done(const ActDone& done, Turn& turn) {
   if (auto* step = std::get_if<ShuttingDown>(&found->second.step);
       step != nullptr && step->asked == done.ticket) {
     step->asked.reset();
-    step->pressed = done.ok;
-    step->next = turn.now.at + kActPause;
+    step->next = turn.now.at + (done.ok ? kPressAgain : kActPause);
   } else if (auto* killing = std::get_if<Killing>(&found->second.step);
              killing != nullptr && killing->asked == done.ticket) {
     killing->asked.reset();
@@ -221,7 +213,7 @@ Instant Target::parting_deadline() const {
   for (const auto& [guest, parting] : partings_) {
     if (const auto* step = std::get_if<ShuttingDown>(&parting.step)) {
       next = std::min(next, step->until);
-      if (hypervisor_ok_ && !step->pressed && !step->asked) next = std::min(next, step->next);
+      if (hypervisor_ok_ && !step->asked) next = std::min(next, step->next);
     }
     if (const auto* step = std::get_if<Killing>(&parting.step))
       if (hypervisor_ok_ && !step->asked) next = std::min(next, step->next);

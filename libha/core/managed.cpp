@@ -46,6 +46,26 @@ void Target::on_stop_guest(const StopGuest& stop, Turn& turn) {
   stops_[stop.guest] = std::move(fresh);
 }
 
+// Pacemaker starts on another host what this one holds, and is off. It has no stop for a guest that
+// its probes did not find, so its start stands for one. Only where libvirt says how it has ended:
+// one that was saved would lose its memory, and one that was migrated by hand runs somewhere.
+void Target::on_please(const PleaseAssign& please, Turn& turn) {
+  const GuestId guest = please.guest;
+  if (!please.start || please.from == evidence_.self() || !acts_ || condemned_ || !hypervisor_ok_)
+    return;
+  const auto* own = entry(guest);
+  if (own == nullptr || !holds(*own) || own->parting || own->hand_over || works_.contains(guest))
+    return;
+  if (own->wanted != Wanted::stopped && own->manager != Manager::pacemaker) return;
+  const auto* now = seen(guest);
+  const bool ended = now != nullptr && now->running == Running::no &&
+                     (now->stopped == Stopped::by_guest || now->stopped == Stopped::by_admin ||
+                      now->stopped == Stopped::failed);
+  if (!ended || turn.now.at < starts_by_hand_until_) return;
+  stop_own(guest, Stop{}, turn);
+  partings_.at(guest).drains = true;  // nothing says how its disks were when it ended
+}
+
 // Each start that waits goes on as soon as nothing stands in its way. What this host holds, and is
 // off, is given up first: its start is one like any other, with claims that are read.
 void Target::follow_starts(Turn& turn) {
@@ -209,7 +229,7 @@ void Target::stop_other(Stop& stop, Turn& turn) {
   const auto* now = seen(named.guest);
   const bool wait = runs(now) && now->running != Running::crashed &&
                     now->running != Running::io_error && turn.now.at < stop.until;
-  if (wait && stop.pressed) {
+  if (wait && turn.now.at < stop.next_press) {
     stop.next = std::min(stop.until, turn.now.at + kActPause);
     return;
   }
@@ -223,7 +243,7 @@ void Target::on_stop_done(const ActDone& done, Turn& turn) {
   auto& stop = found->second;
   if (stop.shutdown == done.ticket) {
     stop.shutdown.reset();
-    stop.pressed = done.ok;
+    if (done.ok) stop.next_press = turn.now.at + kPressAgain;
     stop.next = turn.now.at + kActPause;
   } else if (stop.kill == done.ticket) {
     stop.kill.reset();

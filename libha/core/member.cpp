@@ -223,8 +223,10 @@ void Member::take(const BeatSeen& seen, Turn& turn) {
     news = evidence_.on_beat(beat, turn.now.at);
   }
   if (news == BeatNews::none) return;
-  if (news == BeatNews::changed) news_ = true;
-  note_file(beat, turn);
+  if (news == BeatNews::changed) {
+    news_ = true;
+    note_file(beat, turn);
+  }
   take_grants(beat, turn);
   const bool wanted = board_.wants();
   board_.promise(beat.from, beat.decision_sequence, beat.ballot_sequence, beat.table_sequence);
@@ -274,7 +276,10 @@ void Member::take(const HostOffers& offers, Turn&) { target_.on_offers(offers); 
 void Member::take(const HostMisses& misses, Turn&) { target_.on_missing(misses); }
 void Member::take(const GuestUp& up, Turn&) { target_.on_up(up); }
 void Member::take(const ActDone& done, Turn& turn) { target_.on_done(done, turn); }
-void Member::take(const PleaseAssign& please, Turn& turn) { decider_.on_please(please, turn); }
+void Member::take(const PleaseAssign& please, Turn& turn) {
+  decider_.on_please(please, turn);
+  target_.on_please(please, turn);
+}
 void Member::take(const Load& load, Turn&) { load_ = load; }
 void Member::take(const OperatorAsk& ask, Turn& turn) { desk_.on_ask(ask, turn); }
 void Member::take(const OperatorAnswer& answer, Turn& turn) { desk_.on_answer(answer, turn); }

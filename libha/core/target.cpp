@@ -10,9 +10,6 @@
 namespace wardom::core {
 namespace {
 
-// A start that takes longer keeps no other guest waiting.
-constexpr Duration kStartCounts = std::chrono::seconds{30};
-
 bool same_assignment(const Assignment& a, const Assignment& b) {
   return a.guest == b.guest && a.generation == b.generation && a.target == b.target &&
          a.target_incarnation == b.target_incarnation && a.target_epoch == b.target_epoch;

@@ -27,6 +27,10 @@ inline constexpr Duration kRequestPatience = std::chrono::seconds{8};
 inline constexpr Duration kAskAgain = std::chrono::seconds{1};
 // A kill or a removal of a definition that failed is tried again after this pause.
 inline constexpr Duration kActPause = std::chrono::seconds{2};
+// A guest that still boots takes no notice of its power button.
+inline constexpr Duration kPressAgain = std::chrono::seconds{10};
+// A start that takes longer keeps no other guest waiting.
+inline constexpr Duration kStartCounts = std::chrono::seconds{30};
 
 // Its QEMU is there, and the guest in it goes on, or can.
 inline bool goes_on(const GuestSeen* seen) {
@@ -90,6 +94,7 @@ class Target {
   void on_unprotect(const Unprotect& unprotect, Turn& turn);
   void on_start_guest(const StartGuest& start, Turn& turn);
   void on_stop_guest(const StopGuest& stop, Turn& turn);
+  void on_please(const PleaseAssign& please, Turn& turn);
   void on_migrate_guest(const MigrateGuest& migrate, Turn& turn);
   void on_hook(const HookAllowed& allowed, Turn& turn);
   // This host shuts down: what of its guests is off is given up, and with `ends_guests` the others
@@ -187,7 +192,6 @@ class Target {
   };
   struct ShuttingDown {
     std::optional<Ticket> asked;
-    bool pressed{false};  // its power button, with libvirt's word for it
     Instant next;
     Instant until;
   };
@@ -226,7 +230,7 @@ class Target {
     Instant deadline;
     // Of a guest that is not this host's:
     std::optional<Ticket> shutdown;
-    bool pressed{false};
+    Instant next_press{};
     std::optional<Ticket> kill;
     Instant next;
     bool gone{false};  // libvirt says so, after a kill
@@ -437,6 +441,7 @@ class Target {
   std::map<GuestId, Request> protects_;  // and starts
   std::vector<std::pair<Ticket, std::uint64_t>> unprotects_;  // request, table revision
   std::map<GuestId, Stop> stops_;
+  Instant starts_by_hand_until_{};  // the hook has allowed one: a guest that is off may be starting
   std::map<GuestId, Move> moves_;
   std::map<GuestId, Staying> staying_;
   struct Asked {

@@ -582,6 +582,8 @@ void Script::set_host(const std::vector<std::string>& words) {
     set_way(host, words[3], GuestPhase::yielded, true);
   } else if (what == "asks") {
     step(core::PleaseAssign{host, peer.incarnation, peer.epoch, guest(words[3]), 0, false, kSelf});
+  } else if (what == "starts") {
+    step(core::PleaseAssign{host, peer.incarnation, peer.epoch, guest(words[3]), 0, true, kNoHost});
   } else if (what == "yields") {
     set_entry(peer, host, words[3], GuestPhase::yielded);
   } else if (what == "reboots") {

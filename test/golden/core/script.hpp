@@ -12,6 +12,7 @@
 //   host N bmc on|off|unreachable
 //   host N corosync member|gone
 //   host N claims|holds|refuses NAME    as its table says; the newest assignment to it
+//   host N starts NAME           Pacemaker there has asked for that
 //   host N reboots               its slot goes on under the next number
 //   host N lease MS              its slot publishes a lease with this W; 0: none
 //   host N leaves                its beats say so
