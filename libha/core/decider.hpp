@@ -224,6 +224,9 @@ class Decider {
   bool writes_may_land(const GuestFacts& facts, Instant now);
   void back_off(GuestId guest, const std::string& name, const std::string& why,
                 const RecoveryId& recovery, Turn& turn);
+  bool proof_is_coming(const Claim& claim, Instant now) const;
+  std::optional<std::int32_t> priority_to_come(Instant now);
+  bool gives_way(const Claim& newest, std::optional<std::int32_t> to_come, Instant now);
   std::vector<Seeker> seekers(const std::vector<Candidate>& fit, Turn& turn);
   bool failed_in_this_boot(const Claim& newest) const;
   std::optional<Seeker> seeker(GuestId guest, const GuestFacts& facts,

@@ -4,14 +4,25 @@
 #include "libha/core/decider.hpp"
 #include "libha/core/guest_life.hpp"
 #include "libha/core/host_text.hpp"
+#include "libha/core/proofs.hpp"
 
 namespace wardom::core {
 namespace {
+
+// What a guest gives way to may end without any word on the volume.
+constexpr Duration kGivesWayFor = std::chrono::seconds{1};
 
 // Why a guest whose newest entry this is needs a host.
 Cause cause_of(const GuestEntry& entry) {
   if (is_active(entry.phase)) return Cause::verdict;
   return entry.phase == GuestPhase::yielded ? Cause::yielded : Cause::retry;
+}
+
+// Pacemaker asks for what it manages.
+bool wanted_by_wardom(const GuestFacts& facts) {
+  const Claim* newest = facts.newest();
+  return newest != nullptr && newest->entry->wanted == Wanted::running &&
+         newest->entry->manager == Manager::wardom && !newest->entry->xml.empty();
 }
 
 }  // namespace
@@ -210,12 +221,9 @@ bool Decider::owned(const GuestFacts& facts) const {
                       [&](const Claim& claim) { return over(claim); });
 }
 
-// Wanted running by Wardom, and no living host's: its host is dead, or gave it up. Pacemaker asks
-// for what it manages.
+// No living host's: its host is dead, or gave it up.
 bool Decider::lost(const GuestFacts& facts) const {
-  const Claim* newest = facts.newest();
-  return newest != nullptr && newest->entry->wanted == Wanted::running &&
-         newest->entry->manager == Manager::wardom && !newest->entry->xml.empty() && !owned(facts);
+  return wanted_by_wardom(facts) && !owned(facts);
 }
 
 // How long a write that the dead had issued may still be on its way through the storage.
@@ -345,11 +353,51 @@ std::optional<Seeker> Decider::seeker(GuestId guest, const GuestFacts& facts,
   return seeker;
 }
 
+// The boot that holds it is silent, and time alone will prove that it is over.
+bool Decider::proof_is_coming(const Claim& claim, Instant now) const {
+  const auto* host = evidence_.find(claim.host);
+  if (host == nullptr || over(claim)) return false;
+  const auto& boot = claim.entry->holder;
+  if (boot == host->incarnation() &&
+      host->slot_fresh(now, evidence_.timing(), evidence_.read_horizon()))
+    return false;
+  const auto proof = proof_about(evidence_, claim.host, boot, now);
+  return proof.stands() || proof.lease_expires;
+}
+
+// After an outage of everything the hosts' last boots are proved over one by one, as the hosts come
+// back (doc/decisions/0030). The highest priority of the guests that still wait for that.
+std::optional<std::int32_t> Decider::priority_to_come(Instant now) {
+  std::optional<std::int32_t> highest;
+  const auto cold_start = 2 * (lease_silence(evidence_.timing()) + me_.late_writes);
+  if (now - evidence_.written_since().value_or(now) >= cold_start) return highest;
+  for (const auto& [guest, facts] : board_.guests()) {
+    if (!wanted_by_wardom(facts)) continue;
+    const Claim& newest = *facts.newest();
+    const auto priority = board_.wishes_of(*newest.entry).priority;
+    if (priority > highest &&
+        (owned(facts) ? proof_is_coming(newest, now) : writes_may_land(facts, now)))
+      highest = priority;
+  }
+  return highest;
+}
+
+// Only after the proofs that such an outage leaves: nobody has seen the power go.
+bool Decider::gives_way(const Claim& newest, std::optional<std::int32_t> to_come, Instant now) {
+  const auto* verdict = board_.verdict_on(newest.host, newest.entry->holder);
+  if (board_.wishes_of(*newest.entry).priority >= to_come || verdict == nullptr ||
+      (verdict->proof != Proof::lease_expired && verdict->proof != Proof::rebooted))
+    return false;
+  next_late_ = std::min(next_late_.value_or(Instant::never()), now + kGivesWayFor);
+  return true;
+}
+
 // The guests that are wanted running and that no living host owns.
 std::vector<Seeker> Decider::seekers(const std::vector<Candidate>& fit, Turn& turn) {
   std::vector<Seeker> seeking;
   std::set<GuestId> without_owner;
   waiting_.clear();
+  const auto to_come = priority_to_come(turn.now.at);
   for (const auto& [guest, facts] : board_.guests()) {
     if (open_assignment(guest) != nullptr) {
       without_owner.insert(guest);
@@ -363,7 +411,8 @@ std::vector<Seeker> Decider::seekers(const std::vector<Candidate>& fit, Turn& tu
     }
     const Claim* newest = facts.newest();
     without_owner.insert(guest);
-    const bool late = writes_may_land(facts, turn.now.at);
+    const bool late =
+        writes_may_land(facts, turn.now.at) || gives_way(*newest, to_come, turn.now.at);
     if (!late)
       if (auto one = seeker(guest, facts, fit, turn)) seeking.push_back(std::move(*one));
     const auto attempt = attempts_.find(guest);

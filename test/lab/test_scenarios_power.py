@@ -6,6 +6,7 @@ Run as root: /usr/bin/python3 test/lab/test_scenarios_power.py
 
 from __future__ import annotations
 
+import re
 import unittest
 
 from scenario_support import GUEST_XML, ScenarioCase, each, eventually, lab_hosts
@@ -117,9 +118,13 @@ class WholeDomain(ScenarioCase):
             for guest in self.guests_of(host):
                 self.cluster.must(host, "virsh", "autostart", guest)
                 self.addCleanup(self.cluster.run, host, "virsh", "autostart", "--disable", guest)
+        self.cluster.must("n3", "wardomctl", "guest", "set", "g3", "--priority", "9")
+        self.addCleanup(self.cluster.run, "n3", "wardomctl", "guest", "set", "g3", "--priority", "0")
         self.cut_all()
         self.power_on(self.cluster.host_names)
         self.assert_guests_return(self.cluster.host_names)
+        said = self.cluster.log_path(self.await_decider(), "wardomd").read_text()
+        self.assertEqual(re.findall(r"(g\d) to n\d, generation", said)[-len(self.before)], "g3")
         for host, before in boots.items():
             self.assertEqual(self.cluster.incarnation(host, host), before + 1)
 

@@ -97,7 +97,7 @@ void Domain::check_landed(Host& host, const Flight& flight) {
   const auto& [cell, payload, level] = std::tie(flight.cell, flight.payload, flight.level);
   for (auto byte : payload) hash = (hash ^ byte) * 1099511628211ULL;
   if (cell.region == Region::table) {
-    const auto table = wire::decode_table(payload, level);
+    const auto table = packer.decode(payload, level);
     if (!table) return fail(129, "a table that cannot be read was written");
     for (const auto& entry : table.value().guests) {
       if (entry.holder != host.incarnation || entry.phase != GuestPhase::holding) continue;
@@ -212,7 +212,7 @@ const HostTable* Domain::table_of(const Host& host) {
   if (newest == nullptr) return nullptr;
   auto& known = tables[host.id];
   if (known.first != newest->sequence)
-    known = {newest->sequence, wire::decode_table(newest->payload, newest->level).value()};
+    known = {newest->sequence, packer.decode(newest->payload, newest->level).value()};
   return &known.second;
 }
 

@@ -82,6 +82,7 @@ Domain::Domain(Options o)
         std::nullopt, IsolationResponse::leave, IsolationResponse::shutdown,
         IsolationResponse::kill};
     guest.isolation = options.isolation ? options.isolation : kResponses[responses.below(4)];
+    if (options.priorities) guest.priority = static_cast<std::int32_t>(i);
     guests.push_back(guest);
   }
   clock.in(ms(50), [this] { ring_tick(); });
@@ -670,6 +671,7 @@ void Domain::protect(Host& host, GuestTruth& guest) {
   protect.entry.name = guest.name;
   protect.entry.memory_kib = options.guest_gib * 1024 * 1024;
   protect.entry.vcpus = 1;
+  protect.entry.priority = guest.priority;
   protect.entry.isolation = guest.isolation;
   protect.entry.wanted = host.qemus.contains(guest.id) ? Wanted::running : Wanted::stopped;
   protect.entry.xml = xml_of(guest.id, host.definitions.contains(guest.id)

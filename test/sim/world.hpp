@@ -112,6 +112,7 @@ struct GuestTruth {
   bool wanted{true};          // not shut down by its administrator
   std::uint32_t version{1};   // of the definition
   std::optional<IsolationResponse> isolation;
+  std::int32_t priority{0};
   bool managed{false};        // by Pacemaker
   Time answer_due{0};         // to its newest order
 };
@@ -435,6 +436,7 @@ struct Options {
   bool migrates{false};        // guests are sent from host to host, live
   bool shutdowns{false};       // hosts are rebooted in good order
   std::uint64_t guest_gib{1};  // each host has 64
+  bool priorities{false};      // guests have different ones
   bool crashes{false};         // guests crash by themselves
   bool tends{false};           // hosts are in maintenance at times, and guests start after others
   bool moves{false};           // the volume is moved to another one at times
@@ -696,6 +698,7 @@ struct Domain {
   std::map<GuestId, Generation> held;
   std::map<GuestId, std::uint32_t> recorded;  // newest definition in a holder's table
   std::map<HostId, std::pair<Sequence, HostTable>> tables;  // as decoded last, by table_of()
+  wire::TablePacker packer;
   std::uint64_t hash{1469598103934665603ULL};
   std::uint64_t acts{1469598103934665603ULL};  // hash of which guest was started where and when
   std::uint64_t turns{0};
