@@ -9,6 +9,7 @@
 
 #include "libha/core/check.hpp"
 #include "libha/core/timing.hpp"
+#include "libha/proc/replace_file.hpp"
 #include "libha/wire/guest_list.hpp"
 #include "libha/wire/slot.hpp"
 
@@ -174,7 +175,9 @@ void Keeper::tick(Instant now) {
     return;
   }
   running_->store.tick(now);
-  if (running_->contested_until && now >= *running_->contested_until) exit_code_ = 1;
+  if (running_->contested_until && now >= *running_->contested_until)
+    fatal("another machine writes this host's slot: give each its own id in wardom.toml, and its "
+          "own /etc/machine-id");
   settle_doubts(now);
   watch_daemon(now);
   // Not once the hardware has the word: this end could close the watchdog, and closing feeds.
@@ -237,7 +240,9 @@ bool Keeper::begin_new_incarnation(Instant now) {
 
 void Keeper::fatal(const std::string& why) {
   log(Severity::error, why);
-  if (!exit_code_) exit_code_ = 1;
+  if (exit_code_) return;
+  exit_code_ = 1;
+  static_cast<void>(proc::replace_file(wire::last_word_path(options_.socket), why));
 }
 
 // --- joining
@@ -284,6 +289,7 @@ void Keeper::take(JoinResult result) {
     log(Severity::notice, "earlier writes of this host may still land: wardomd is served when "
                           "L_late has passed since they ended, or since this start");
   if (!held()) lease_.wake(raw_now());
+  ::unlink(wire::last_word_path(options_.socket).c_str());
   join_backoff_ = kJoinBackoffMin;
   join_trouble_.gone("the volume can be used again");
   if (told_ && *told_ != ready()) server_.drop_daemon("the volume is another one now");

@@ -20,7 +20,8 @@
 namespace wardom::corosync_conf {
 namespace {
 
-constexpr const char* kSbdDefaults = "/etc/default/sbd";
+constexpr const char* kSbdOfDebian = "/etc/default/sbd";
+constexpr const char* kSbdOfOthers = "/etc/sysconfig/sbd";
 constexpr unsigned kSbdDefaultSeconds = 5;
 constexpr const char* kQdevicePid = "/run/corosync-qdevice/corosync-qdevice.pid";
 constexpr std::chrono::milliseconds kTurnLook{20};
@@ -158,7 +159,8 @@ Result<std::string> carry_out(const Plan& plan) {
 }
 
 std::string sbd_warning(const DeviceTimes& times) {
-  std::ifstream in(kSbdDefaults);
+  const std::string file = ::access(kSbdOfDebian, F_OK) == 0 ? kSbdOfDebian : kSbdOfOthers;
+  std::ifstream in(file);
   if (!in) return {};
   unsigned seconds = kSbdDefaultSeconds;
   constexpr const char* kKey = "SBD_WATCHDOG_TIMEOUT=";
@@ -169,7 +171,7 @@ std::string sbd_warning(const DeviceTimes& times) {
           std::strtoul(value.c_str() + (value.rfind('"', 0) == 0 ? 1 : 0), nullptr, 10));
     }
   if (times.sync_timeout_ms < seconds * 1000) return {};
-  return std::string(kSbdDefaults) + ": SBD_WATCHDOG_TIMEOUT is " + std::to_string(seconds) +
+  return file + ": SBD_WATCHDOG_TIMEOUT is " + std::to_string(seconds) +
          " s, and must be above sync_timeout (" + std::to_string(times.sync_timeout_ms) +
          " ms): raise the one or lower the other";
 }

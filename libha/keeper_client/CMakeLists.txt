@@ -1,4 +1,4 @@
 wardom_layer(keeper_client
   SOURCES keeper_client.cpp
-  DEPENDS core wire port
+  DEPENDS core wire port proc
   LIBRARIES Threads::Threads)

@@ -18,6 +18,7 @@
 #include <utility>
 
 #include "libha/core/check.hpp"
+#include "libha/proc/process.hpp"
 #include "libha/wire/keeper_protocol.hpp"
 #include "libha/wire/layout.hpp"
 
@@ -188,9 +189,13 @@ class KeeperClient::Worker {
       events_.write_done({Ticket{ticket}, write.cell, false, {}, reason});
     for (auto& [ticket, list] : std::exchange(lists_, {}))
       events_.start_listed({Ticket{ticket}, list.guest, false, reason});
-    if (reason == reason_) return;
-    reason_ = reason;
-    events_.lost({reason});
+    // A keeper that ends each time it is started is hardly ever there to say why.
+    const auto word = proc::read_file(wire::last_word_path(socket_));
+    const auto why =
+        word ? "wardom-keeper has ended: " + word->substr(0, wire::kMaxErrorBytes) : reason;
+    if (why == reason_) return;
+    reason_ = why;
+    events_.lost({why});
   }
 
   void receive() {

@@ -227,10 +227,27 @@ class OtherVolume(Refusals):
         self.cluster.ask_manager("n3", "stop", "keeper")
         self.assert_refuses("n3", ("timeout", "10", "wardom-keeper", "--config", path,
                                    "--run-dir", "/run/wardom"), wrong, VOLUME_PATH)
+        self.await_problem("n3", "n3: ", "wardom-keeper has ended", wrong)
         self.cluster.ask_manager("n3", "start", "keeper")
         eventually("all hosts alive in all eyes", self.cluster.all_alive,
                    explain=self.cluster.picture)
         self.assert_all_untouched()
+
+    def test_the_slot_of_a_living_host_is_refused(self) -> None:
+        """n3 boots with n2's id."""
+        self.cluster.ask_manager("n3", "stop", "keeper")
+        self.assert_refuses("n3", ("timeout", "20", "wardom-keeper", "--host", "n2", "--run-dir",
+                                   "/run/other-boot", "--socket", "/run/wardom/keeper.sock"))
+        self.await_problem("n3", "slot 2 is being written by another machine", "give each its own")
+        self.assertEqual(self.cluster.state("n1", "n2"), "alive")
+        self.assert_all_untouched()
+
+    def test_a_sync_timeout_that_sbd_would_not_wait_for_is_told(self) -> None:
+        self.cluster.must("n3", "sh", "-c", "echo SBD_WATCHDOG_TIMEOUT=5 >/etc/default/sbd")
+        for ms, told in (("5000", True), ("4999", False)):
+            said = self.cluster.run("n3", "wardomctl", "quorum", "setup", "--print",
+                                    "--sync-timeout", ms)
+            self.assertEqual((said.returncode, "SBD_WATCHDOG_TIMEOUT" in said.stderr), (0, told))
 
 
 if __name__ == "__main__":
