@@ -10,8 +10,10 @@
 #include <thread>
 
 #include "libha/control_client/control_client.hpp"
+#include "libha/core/digest.hpp"
 #include "libha/core/local_formats.hpp"
 #include "libha/guestxml/guest_xml.hpp"
+#include "libha/proc/child.hpp"
 #include "libha/proc/process.hpp"
 #include "ocf/answer.hpp"
 #include "ocf/guest_note.hpp"
@@ -33,6 +35,8 @@ constexpr milliseconds kKillReserve{20000};
 // Of a migrate_to's time, for calling back what did not arrive in time.
 constexpr milliseconds kCallBackReserve{7000};
 constexpr milliseconds kLookAgain{200};
+constexpr milliseconds kAttributePatience{3000};  // of one call of attrd_updater
+constexpr std::size_t kUuidLength = 36;
 
 // What the resource is about. Of a guest whose XML is not readable here the UUID is remembered.
 struct Named {
@@ -63,6 +67,29 @@ std::string socket_path() {
   return parameter("socket").value_or(control::kDefaultSocket);
 }
 
+// What a monitor says of a guest whose QEMU is there and does not run it.
+struct Standstill {
+  const char* here;  // as wardomd calls it
+  const char* parameter;
+  const char* unless_said;
+  const char* reason;
+
+  // nullopt: the parameter makes no sense.
+  std::optional<Code> code() const {
+    const auto word = ocf::parameter(parameter).value_or(unless_said);
+    if (word == "failed") return failed;
+    if (word == "degraded") return degraded;
+    return word == "running" ? std::optional(success) : std::nullopt;
+  }
+};
+constexpr Standstill kStandstills[] = {
+    {"paused-ioerror", "on_io_error", "failed",
+     "paused by an error of its disks; `virsh domblkerror` names them"},
+    {"crashed", "on_crash", "failed",
+     "its system has crashed, or its watchdog has fired; QEMU is left"},
+    {"paused", "on_pause", "degraded",
+     "paused, and not by an error, or asleep; `virsh resume` or `virsh dompmwakeup` goes on"}};
+
 // What is wrong with the parameters, and the exit code for that.
 struct Fault {
   Code code;
@@ -75,6 +102,10 @@ std::optional<Fault> fault_of(const std::optional<std::string>& guest,
                  "hypervisor=" + *uri + ": Wardom's guests are those of qemu:///system"};
   if (!flag("force_stop", false))
     return Fault{configured, "force_stop=" + *parameter("force_stop") + ": is neither yes nor no"};
+  for (const auto& one : kStandstills)
+    if (!one.code())
+      return Fault{configured, one.parameter + ("=" + *parameter(one.parameter)) +
+                                   ": give failed, degraded or running"};
   if (!config && !guest)
     return Fault{configured, "no guest is named: give guest=NAME, or config=FILE with its XML"};
   return std::nullopt;
@@ -88,7 +119,7 @@ std::optional<Fault> read_parameters(const Call& call, Named& named) {
   const auto note = read_note(call, guest || config ? std::optional(guest_parameter())
                                                     : std::nullopt);
   if (note) named.uuid = note->uuid;
-  const auto by_uuid = guest && guest->size() == 36 ? parse_bits(*guest) : std::nullopt;
+  const auto by_uuid = guest && guest->size() == kUuidLength ? parse_bits(*guest) : std::nullopt;
   if (by_uuid) named.uuid = to_uuid(*by_uuid);  // as libvirt spells it
   named.guest = guest && !by_uuid ? *guest
                 : note && named.uuid.empty() ? note->guest
@@ -182,15 +213,11 @@ int monitor(const Call& call, const Named& named) {
         std::min(kMonitorPatience, call.left()));
   if (here == "running") return success;
   if (here == "stopped") return not_running;
-  if (here == "paused-ioerror")
-    return fail(failed, "paused by an error of its disks; `virsh domblkerror` names them");
-  if (here == "crashed")
-    return fail(failed, "its system has crashed, or its watchdog has fired; QEMU is left");
   // It is on its way here, live, and its source still has it.
   if (here == "paused" && call.probe && text_in(*shown, "owner") != text_in(*shown, "host"))
     return not_running;
-  if (here == "paused")
-    return fail(degraded, "paused, and not by an error; `virsh resume` goes on");
+  for (const auto& one : kStandstills)
+    if (here == one.here) return one.code() == success ? success : fail(*one.code(), one.reason);
   Named known = named;
   if (known.uuid.empty()) known.uuid = text_in(*shown, "uuid");
   if (process.pid > 0 && lives(process)) return success;
@@ -300,11 +327,37 @@ bool is_on(const json::object& shown, const std::string& host) {
   return text_in(shown, "owner") == host && text_in(shown, "state") == "running";
 }
 
+// Where `config` alone names the guest, the target of a migration may lack that file. It could then
+// neither watch nor stop what has arrived, and would be fenced. So the source leaves the UUID in a
+// private attribute of that node, which is in no CIB and moves nothing.
+proc::Ran arrival_attribute(const Call& call, std::vector<std::string> words) {
+  Digest resource;  // another one may get its name later
+  for (const char c : call.instance + " " + parameter("config").value_or(""))
+    resource.byte(static_cast<std::uint8_t>(c));
+  words.insert(words.begin(),
+               {"attrd_updater", "--name", "wardom-guest-" + std::to_string(resource.value())});
+  return proc::run_child(words, std::min(kAttributePatience, call.left() / 4));
+}
+
+// Also without a migrate_from: Pacemaker sends none after a migrate_to that was late.
+bool note_arrival(const Call& call) {
+  constexpr std::string_view kValue = "value=\"";
+  const auto said = arrival_attribute(call, {"--query"}).said;
+  const auto at = said.rfind(kValue);
+  if (at == std::string::npos) return false;
+  const auto uuid = parse_bits(said.substr(at + kValue.size(), kUuidLength));
+  return uuid && (has_note(call) || has_qemu(to_uuid(*uuid))) && leave_note(call, to_uuid(*uuid));
+}
+
 // On the source. wardomd refuses, before it touches the guest, what cannot succeed, and calls the
 // rest back while there is time: a failure means that the guest runs on here.
 int migrate_to(const Call& call, const Named& named) {
   const auto target = parameter("CRM_meta_migrate_target");
   if (!target) return fail(failed, "Pacemaker names no node to migrate to");
+  if (!parameter("guest") &&
+      arrival_attribute(call, {"--update", named.uuid, "--private", "--node", *target}).code != 0)
+    return fail(failed, "not migrated to " + *target + ": attrd_updater cannot tell it which "
+                        "guest comes; give the resource guest= beside config=");
   const auto reserve = std::min(kCallBackReserve, call.timeout / 4);
   bool asked = false;
   std::string why = "there was no time to ask wardomd";
@@ -364,7 +417,9 @@ int run_guest(const Call& call) {
       const auto noted = leave_note(call, "");
       if (!noted) return fail(failed, noted.error().message);
     }
-    const auto fault = read_parameters(call, named);
+    auto fault = read_parameters(call, named);
+    if (fault && fault->code == installed && named.guest.empty() && note_arrival(call))
+      fault = read_parameters(call, named);
     if (call.action == "stop") return stop(call, named, fault);
     // The file may be on storage that this host does not have.
     if (fault && fault->code == installed && call.action == "monitor" && call.probe)

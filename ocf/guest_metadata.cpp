@@ -19,6 +19,13 @@ constexpr Parameter kParameters[] = {
     {"isolation", R"(reloadable="1")", "string", nullptr, "What happens on an isolated host",
      "What becomes of the guest on a host that stands apart while others go on: leave, shutdown or "
      "kill. Default: as wardom.toml says."},
+    {"on_io_error", R"(reloadable="1")", "string", "failed", "A guest that a disk's error pauses",
+     "What a monitor says of a guest that an error of its disks has paused: failed, and Pacemaker "
+     "restarts it; degraded, which is shown and nothing else; or running."},
+    {"on_crash", R"(reloadable="1")", "string", "failed", "A crashed guest whose QEMU is left",
+     "The same for a guest that has crashed, and whose QEMU is kept, say for a dump."},
+    {"on_pause", R"(reloadable="1")", "string", "degraded", "A guest that is paused or asleep",
+     "The same for a guest that somebody has paused, or that has suspended itself to memory."},
     {"waive", R"(reloadable="1")", "string", nullptr, "Host-local things that are accepted",
      "Things of one host that the guest's XML names, and that exist on all hosts all the same, as "
      "`wardomctl guest protect` prints them, separated by spaces."},

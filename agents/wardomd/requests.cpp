@@ -34,6 +34,15 @@ constexpr Duration kUsualMigration = std::chrono::minutes{5};
 
 bool has_read_all(const core::Member& member) { return member.ready() && member.reads_all(); }
 
+// Adds to a success what its asker may not expect.
+control::Answer with_warning(control::Answer answer, const char* warning) {
+  return [answer = std::move(answer), warning](json::value reply) {
+    if (auto* result = reply.as_object().if_contains("result"))
+      result->as_object()["warning"] = warning;
+    answer(std::move(reply));
+  };
+}
+
 json::value not_yet() {
   return reply_error(kNotYet, "wardomd has not read the state volume yet; see `wardomctl status`");
 }
@@ -197,6 +206,11 @@ void Requests::protect(const json::object& request, control::Answer answer) {
       changed_wishes(sight, guest, before ? GuestWishes{before->entry} : GuestWishes{}, request);
   if (!wishes) return answer(reply_error(kUsage, "guest protect: " + wishes.error().message));
   protecting.wishes = std::move(wishes).value();
+  if (const auto view = sight_().loop.member().guest_called(guest);
+      view && view->entry.manager == Manager::pacemaker)
+    protecting.answer = with_warning(
+        answer, "it was Pacemaker's, and is so again with the next monitor unless its resource is "
+                "gone; `wardomctl guest set` changes its rules without that");
   if (describing_.size() + submitted_.size() >= kMaxPending)
     return answer(too_many());
   const auto asked = ticket();

@@ -18,6 +18,11 @@ from ocf_agent import (CONFIGURED, DEGRADED, FAILED, INSTALLED, NOT_RUNNING, SUC
                        UNIMPLEMENTED, UUID, XML, AgentTest, MetadataTests)
 
 PROGRAM = sys.argv.pop(1) if len(sys.argv) > 1 else "wardom-ocf-guest"
+# --name NAME --update VALUE …, or --name NAME --query.
+ATTRD_UPDATER = """#!/bin/sh
+if [ "$3" = --update ]; then printf 'name="%s" host="n2" value="%s"' "$2" "$4" >"$0.$2"; fi
+cat "$0.$2"
+"""
 
 
 def here(running, **more):
@@ -36,6 +41,12 @@ class Guest(AgentTest, MetadataTests):
         super().setUp()
         self.config = self.path / "g1.xml"
         self.config.write_text(XML)
+        self.attrd = self.path / "attrd_updater"
+        self.attrd.write_text(ATTRD_UPDATER)
+        self.attrd.chmod(0o755)
+
+    def environment(self, **how):
+        return {**super().environment(**how), "PATH": f"{self.path}:{os.environ['PATH']}"}
 
     # --- monitor ------------------------------------------------------------------------------
 
@@ -47,6 +58,21 @@ class Guest(AgentTest, MetadataTests):
             state["now"] = now
             self.assertEqual(self.run_agent("monitor", config=self.config), code, now)
         self.assertEqual(self.daemon.asked("guest-here")[0]["guest"], UUID)
+
+    def test_monitor_of_a_guest_that_stands_still_goes_by_policy(self):
+        state = {}
+        self.serve(lambda request: here(state["now"]))
+        for state["now"], name in (("paused-ioerror", "on_io_error"), ("crashed", "on_crash"),
+                                   ("paused", "on_pause")):
+            for word, code in (("failed", FAILED), ("degraded", DEGRADED), ("running", SUCCESS),
+                               ("perhaps", CONFIGURED)):
+                self.assertEqual(self.run_agent("monitor", guest="g1", **{name: word}), code)
+                self.assertEqual(bool(self.reasons), code != SUCCESS)
+
+    def test_reload_touches_nothing(self):
+        self.serve(lambda request: here("running"))
+        self.assertEqual(self.run_agent("reload-agent", guest="g1", on_pause="failed"), SUCCESS)
+        self.assertEqual(self.daemon.requests, [])
 
     def test_monitor_without_a_daemon_goes_by_the_process(self):
         with subprocess.Popen([sys.executable, "-c", "import time; time.sleep(60)", "-uuid", UUID,
@@ -304,6 +330,24 @@ class Guest(AgentTest, MetadataTests):
         self.assertEqual(self.migrate_to(), SUCCESS, self.said)
         self.assertEqual(len(self.daemon.asked("guest-migrate")), 1)
         self.assertEqual(len(looks), 3)
+
+    def test_a_target_without_the_file_watches_and_stops_what_has_arrived(self):
+        self.serve(lambda request: here("running"))
+        self.assertEqual(self.migrate_to(), SUCCESS, self.said)
+        self.config.unlink()
+        for action in ("migrate_from", "monitor", "stop"):
+            self.assertEqual(self.run_agent(action, config=self.config), SUCCESS, self.said)
+        self.assertEqual([one["guest"] for one in self.daemon.asked("guest-stop")], [UUID])
+        # Neither of what has gone, nor of another resource that has got its name.
+        self.assertEqual(self.run_agent("monitor", interval_ms=0, config=self.config), NOT_RUNNING)
+        self.assertEqual(self.run_agent("migrate_from", config="/other.xml"), INSTALLED)
+
+    def test_migrate_to_that_cannot_name_the_guest_there_leaves_it_alone(self):
+        self.serve(lambda request: here("running"))
+        self.attrd.write_text("#!/bin/sh\nexit 102\n")
+        self.assertEqual(self.migrate_to(), FAILED)
+        self.assertEqual(self.daemon.requests, [])
+        self.assertEqual(self.migrate_to(guest="g1"), SUCCESS, self.said)
 
     def test_migrate_to_nowhere(self):
         self.serve(lambda request: here("running"))

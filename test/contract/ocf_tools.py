@@ -143,6 +143,15 @@ cat $SCRATCH/cib.xml
             if level:
                 self.assertIn(f'name="OCF_CHECK_LEVEL" value="{level}"', said)
 
+    @unittest.skipUnless(shutil.which("pcs"), "SKIPPED: no pcs here")
+    def test_pcs_has_the_agent_validate(self):
+        create = "pcs -f $SCRATCH/cib.xml resource create --agent-validation"
+        code, said = self.inside("bash", "-ec", f"""cibadmin --empty >$SCRATCH/cib.xml
+{create} db ocf:wardom:Guest guest=db on_pause=running
+{create} web ocf:wardom:Guest guest=web on_pause=perhaps""")
+        self.assertNotEqual(code, 0, said)
+        self.assertIn("on_pause=perhaps: give failed, degraded or running", said)
+
 
 if __name__ == "__main__":
     unittest.main()

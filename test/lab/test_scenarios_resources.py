@@ -10,13 +10,13 @@ from __future__ import annotations
 import re
 import unittest
 
-from scenario_support import ScenarioCase, eventually, storage
+from scenario_support import GUEST_XML, ScenarioCase, eventually, storage
 
 LIMIT_S = 90.0
 RESOURCE = """\
 <primitive id="vm-{guest}" class="ocf" provider="wardom" type="Guest">
  <instance_attributes id="vm-{guest}-params">
-  <nvpair id="vm-{guest}-guest" name="guest" value="{guest}"/>
+  <nvpair id="vm-{guest}-guest" name="{by}" value="{named}"/>
   <nvpair id="vm-{guest}-force" name="force_stop" value="true"/>
  </instance_attributes>
  <meta_attributes id="vm-{guest}-meta">
@@ -99,13 +99,17 @@ class GuestResources(ScenarioCase):
         return self.cluster.run(by, "crm_resource", "--resource", f"vm-{guest}", "--locate",
                                 "--quiet").stdout.strip()
 
-    def manage(self, guest: str, live: bool = False) -> str:
+    def create(self, guest: str, live: bool = False, config: str = "") -> None:
+        self.cluster.must("n1", "cibadmin", "--create", "--scope", "resources", "--xml-text",
+                          RESOURCE.format(guest=guest, live=str(live).lower(),
+                                          by="config" if config else "guest", named=config or guest))
+        self.managed.append(guest)
+
+    def manage(self, guest: str, live: bool = False, config: str = "") -> str:
         """Pacemaker finds it running, and leaves it where it is. That host's name."""
         host = eventually(f"{guest} runs", lambda: self.where(guest), LIMIT_S)
         boot = self.cluster.truth()[guest]["boot"]
-        self.cluster.must("n1", "cibadmin", "--create", "--scope", "resources", "--xml-text",
-                          RESOURCE.format(guest=guest, live=str(live).lower()))
-        self.managed.append(guest)
+        self.create(guest, live, config)
         eventually(f"Pacemaker finds {guest} on {host}",
                    lambda: self.located(guest, "n1") == host, LIMIT_S, self.explain)
         self.assertEqual(self.cluster.truth()[guest]["boot"], boot)
@@ -177,6 +181,26 @@ class GuestResources(ScenarioCase):
         eventually(f"Pacemaker has found g1 again on {target}", lambda: "blocked" not in
                    self.explain() and self.located("g1", target) == target, LIMIT_S, self.explain)
 
+    def test_moved_live_to_a_host_without_its_file(self) -> None:
+        """It is watched there, and in the end stopped: a stop that fails would cost the host."""
+        self.cluster.must("n1", "cp", GUEST_XML.format("g1"), "/tmp/only-here.xml")
+        self.assertEqual(self.manage("g1", live=True, config="/tmp/only-here.xml"), "n1")
+        self.cluster.must("n2", "crm_resource", "--resource", "vm-g1", "--move", "--node", "n2")
+        self.await_on("g1", "n2")
+        self.cluster.must("n2", "crm_resource", "--wait", "--timeout", "60")
+        self.assertNotIn("fail-count", self.explain())
+        self.assertEqual(self.cluster.truth()["g1"]["boot"], self.before["g1"]["boot"])
+
+    def test_guest_that_is_off_starts_on_another_host(self) -> None:
+        self.cluster.must("n1", "virsh", "destroy", "g1")
+        self.cluster.must("n1", "crm_standby", "--node", "n1", "--update", "on")
+        self.create("g1")
+        host = self.await_on("g1", "n2", "n3")
+        self.cluster.must("n1", "crm_standby", "--node", "n1", "--delete")
+        self.assertNotIn("fail-count", self.explain())
+        self.assertIn("it was Pacemaker's",
+                      self.cluster.must(host, "wardomctl", "guest", "protect", "g1"))
+
     def test_killed_guest_runs_again(self) -> None:
         host = self.manage("g1")
         boot = self.cluster.truth()["g1"]["boot"]
@@ -205,6 +229,16 @@ class GuestResources(ScenarioCase):
         self.assertNotIn("fail-count", self.explain())
         self.assertEqual(self.located("g1", host), host)
         self.assert_nobody_dead()
+        self.assert_all_untouched()
+
+    def test_a_start_without_the_volume(self) -> None:
+        """It fails before its deadline, with one reason, and starts nothing."""
+        storage.control(self.cluster.record, "pause")
+        done = self.cluster.run("n3", "timeout", "5", "env", "OCF_RESOURCE_INSTANCE=by-hand",
+                                "OCF_RESKEY_guest=g1", "OCF_RESKEY_CRM_meta_timeout=5000",
+                                "/usr/lib/ocf/resource.d/wardom/Guest", "start")
+        storage.control(self.cluster.record, "resume")
+        self.assertEqual((done.returncode, done.stderr.count("ocf-exit-reason:")), (1, 1), done)
         self.assert_all_untouched()
 
     def test_resources_that_make_no_sense(self) -> None:
