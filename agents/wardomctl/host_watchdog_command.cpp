@@ -5,7 +5,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <csignal>
 #include <cstring>
@@ -16,12 +15,14 @@
 
 #include "agents/wardomctl/command.hpp"
 #include "libha/config/config.hpp"
+#include "libha/disk/block_io.hpp"
 #include "libha/watchdog/linux_watchdog.hpp"
 #include "libha/watchdog/measurement.hpp"
 
 namespace wardom::ctl {
 namespace {
 
+using disk::raw_now;
 using std::chrono::milliseconds;
 
 constexpr Duration kMarkEvery = milliseconds{100};
@@ -31,13 +32,8 @@ struct MeasureOptions {
   std::string config{kDefaultConfigFile};
   std::string file{watchdog::kDefaultMeasurement};
   bool yes{false};
+  bool as_json{false};
 };
-
-Instant raw_now() {
-  timespec now{};
-  ::clock_gettime(CLOCK_MONOTONIC_RAW, &now);
-  return Instant{std::chrono::seconds{now.tv_sec} + std::chrono::nanoseconds{now.tv_nsec}};
-}
 
 std::string boot_id() {
   std::ifstream file("/proc/sys/kernel/random/boot_id");
@@ -99,6 +95,10 @@ int conclude(const MeasureOptions& options, const std::string& path) {
   if (auto saved = watchdog::save_measurement(options.file, measured); !saved)
     return fail(kFailed, saved.error().message);
   ::unlink(path.c_str());
+  if (options.as_json) {
+    std::cout << watchdog::to_json(measured);
+    return kDone;
+  }
   std::cout << "W is " << whole_ms(measured.worst) << " ms (" << measured.driver << ", timeout "
             << whole_ms(measured.timeout) << " ms), kept in " << options.file << "\n"
             << "Measure again for a longer one to be found; the longest counts.\n";
@@ -107,7 +107,7 @@ int conclude(const MeasureOptions& options, const std::string& path) {
 
 bool confirmed(const std::string& device) {
   const auto name = own_name();
-  std::cout << "This host will be RESET by " << device << ": everything on it dies at once.\n"
+  std::cerr << "This host will be RESET by " << device << ": everything on it dies at once.\n"
             << "Move its guests away, then stop wardomd, then wardom-keeper, in this order.\n"
             << "Type the host's name to go on: " << std::flush;
   std::string typed;
@@ -135,7 +135,7 @@ int measure(const Config& config, const std::string& path) {
   // The marks have to go on until the reset, whatever becomes of the terminal.
   for (const int signal : {SIGINT, SIGTERM, SIGHUP}) std::signal(signal, SIG_IGN);
   ::sync();  // what else is on its way to the disk should not be lost
-  std::cout << "waits for the reset by \"" << dog.facts().driver << "\"; afterwards run `wardomctl "
+  std::cerr << "waits for the reset by \"" << dog.facts().driver << "\"; afterwards run `wardomctl "
             << "host measure-watchdog` again\n" << std::flush;
   // The time of a feed counts from before the call, so that W is never measured too short.
   const auto fed = raw_now();
@@ -178,6 +178,7 @@ void add_measure_watchdog(CLI::App& host, int& exit_code) {
   command->add_option("--file", options->file, "Where W is kept, on this host's own disk")
       ->capture_default_str();
   command->add_flag("--yes", options->yes, "Do not ask");
+  add_json_flag(*command, options->as_json);
   command->callback([options, &exit_code] { exit_code = run(*options); });
 }
 

@@ -132,6 +132,7 @@ std::string report(const Imported& imported) {
     text += one.id + (one.reasons.empty() ? ": becomes ocf:wardom:Guest\n"
                                           : ": stays ocf:heartbeat:VirtualDomain\n");
     for (const auto& out : one.left_out) text += "  left out: " + out + "\n";
+    for (const auto& warning : one.warnings) text += "  warning: " + warning + "\n";
     for (const auto& reason : one.reasons) text += "  " + reason + "\n";
   }
   return text.empty() ? "no resource is of ocf:heartbeat:VirtualDomain\n" : text;
@@ -143,6 +144,7 @@ json::value to_json(const Imported& imported, bool applied) {
     resources.push_back(json::object{{"id", one.id},
                                      {"becomes_guest", one.reasons.empty()},
                                      {"left_out", json::value_from(one.left_out)},
+                                     {"warnings", json::value_from(one.warnings)},
                                      {"reasons", json::value_from(one.reasons)}});
   return json::object{{"resources", std::move(resources)}, {"applied", applied}};
 }

@@ -23,14 +23,23 @@ int change(const QuorumOptions& options, const corosync_conf::Wish& wish) {
     std::cout << plan.value().after;
     return kDone;
   }
-  if (!plan.value().changes()) {
-    std::cout << options.file << ": nothing to change\n";
-    return kDone;
+  std::string backup;
+  const bool changes = plan.value().changes();
+  if (changes) {
+    const auto done = corosync_conf::carry_out(plan.value());
+    if (!done) return fail(kFailed, done.error().message);
+    backup = done.value();
   }
-  const auto backup = corosync_conf::carry_out(plan.value());
-  if (!backup) return fail(kFailed, backup.error().message);
-  std::cout << options.file << ": changed; as it was: " << backup.value() << "\n"
-            << "The same on every host first; then, once, on one of them: corosync-cfgtool -R\n";
+  if (options.as_json)
+    std::cout << json::object{{"file", options.file},
+                              {"changed", changes},
+                              {"backup", changes ? json::value(backup) : json::value()}}
+              << "\n";
+  else if (changes)
+    std::cout << options.file << ": changed; as it was: " << backup << "\n"
+              << "The same on every host first; then, once, on one of them: corosync-cfgtool -R\n";
+  else
+    std::cout << options.file << ": nothing to change\n";
   return kDone;
 }
 
@@ -130,6 +139,7 @@ void add_quorum_commands(CLI::App& app, const std::string& socket, int& exit_cod
                                 "This host's file alone; needs no wardomd");
     auto* file = made->add_option("--file", options->file, "The same for another file")
                      ->capture_default_str();
+    add_json_flag(*made, options->as_json);
     made->callback([options, file, run, &exit_code] {
       options->one_file = file->count() > 0;
       exit_code = run(*options);
@@ -146,14 +156,14 @@ void add_quorum_commands(CLI::App& app, const std::string& socket, int& exit_cod
       command("remove", "Take Wardom out of it on all hosts, and reload corosync", remove);
   for (auto* each : {set, out}) {
     each->add_flag("--print", options->print,
-                   "Print what this host's file would be, and change nothing");
+                   "Print what this host's file would be, and change nothing")
+        ->excludes("--json");
     each->add_option("--wait", options->wait_s,
                      "Seconds for a wardomd that is restarted meanwhile, and for corosync")
         ->check(CLI::Range(0, kWaitMostSeconds))
         ->capture_default_str();
   }
-  add_json_flag(*command("status", "What the files say, and what is in force", status).first,
-                options->as_json);
+  command("status", "What the files say, and what is in force", status);
 }
 
 }  // namespace wardom::ctl

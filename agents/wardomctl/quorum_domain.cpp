@@ -38,7 +38,7 @@ struct Row {
 };
 using Rows = std::vector<Row>;
 
-std::string text_of(const json::object& object, const char* key) {
+std::string word_in(const json::object& object, const char* key) {
   const auto* value = object.if_contains(key);
   if (value == nullptr || value->is_null()) return {};
   return printable(value->is_string() ? std::string(value->get_string())
@@ -53,15 +53,15 @@ Rows rows_of(const json::value& result) {
   for (const auto& one : hosts->get_array()) {
     const auto* host = one.if_object();
     if (host == nullptr) continue;
-    const auto flag = [&](const char* key) { return text_of(*host, key) == "true"; };
-    Row row{text_of(*host, "name"), text_of(*host, "heard"), flag("ok"), flag("changes"),
-            flag("in_force"), {}, {}, {}, text_of(*host, "digest"), text_of(*host, "pass"),
-            text_of(*host, "text")};
+    const auto flag = [&](const char* key) { return word_in(*host, key) == "true"; };
+    Row row{word_in(*host, "name"), word_in(*host, "heard"), flag("ok"), flag("changes"),
+            flag("in_force"), {}, {}, {}, word_in(*host, "digest"), word_in(*host, "pass"),
+            word_in(*host, "text")};
     const auto* device = host->if_contains("device");
     if (device != nullptr && device->is_object()) {
-      row.model = text_of(device->get_object(), "model");
-      row.timeout = text_of(device->get_object(), "timeout_ms");
-      row.sync_timeout = text_of(device->get_object(), "sync_timeout_ms");
+      row.model = word_in(device->get_object(), "model");
+      row.timeout = word_in(device->get_object(), "timeout_ms");
+      row.sync_timeout = word_in(device->get_object(), "sync_timeout_ms");
     }
     rows.push_back(std::move(row));
   }
@@ -100,7 +100,14 @@ class DeviceChange {
   int run() {
     if (const int code = write_all(); code != kDone) return code;
     if (const int code = reload(); code != kDone) return code;
-    return await_force();
+    if (const int code = await_force(); code != kDone) return code;
+    if (options_.as_json)
+      std::cout << json::object{{"hosts", hosts_}, {"in_force", !remove_}} << "\n";
+    else
+      std::cout << (remove_ ? "corosync has no quorum device any more\n"
+                            : "in force: Wardom is corosync's quorum device; whether each host "
+                              "casts its vote: wardomctl status\n");
+    return kDone;
   }
 
  private:
@@ -172,9 +179,14 @@ class DeviceChange {
     }
   }
 
-  static void tell(const Rows& tried, const Rows& wrote) {
+  void tell(const Rows& tried, const Rows& wrote) {
     for (const auto& row : tried)
       if (!row.text.empty()) std::cerr << "wardomctl: " << row.name << ": " << row.text << "\n";
+    for (const auto& row : wrote)
+      hosts_.push_back(json::object{{"name", row.name},
+                                    {"left_out", !row.answers()},
+                                    {"changed", row.answers() && row.changes}});
+    if (options_.as_json) return;
     const auto changed = names(wrote, [](const Row& row) { return row.answers() && row.changes; });
     const auto left = names(wrote, [](const Row& row) { return !row.answers(); });
     std::cout << (changed.empty() ? "all files say so already\n" : "changed on " + changed + "\n");
@@ -200,12 +212,7 @@ class DeviceChange {
       const auto missing = names(rows_of(answer.result), [&](const Row& row) {
         return !named(options_.without, row.name) && (!row.answers() || row.in_force == remove_);
       });
-      if (answer.exit_code == kDone && missing.empty()) {
-        std::cout << (remove_ ? "corosync has no quorum device any more\n"
-                              : "in force: Wardom is corosync's quorum device; whether each host "
-                                "casts its vote: wardomctl status\n");
-        return kDone;
-      }
+      if (answer.exit_code == kDone && missing.empty()) return kDone;
       if (Clock::now() >= until)
         return fail(kFailed, "the files are written and corosync was told, but it is not in force" +
                                  (answer.exit_code == kDone ? " on " + missing
@@ -217,6 +224,7 @@ class DeviceChange {
 
   const QuorumOptions& options_;
   bool remove_;
+  json::array hosts_;    // what became of their files
   bool written_{false};  // maybe, on some host
 };
 

@@ -149,9 +149,10 @@ class Importer {
     return found == by_id_.end() ? pugi::xml_node() : found->second;
   }
 
-  std::vector<Parameter> parameters_of(const pugi::xml_node& resource) const {
+  std::vector<Parameter> parameters_of(const pugi::xml_node& resource,
+                                       const char* sets = "instance_attributes") const {
     std::vector<Parameter> found;
-    for (const auto& child : resource.children("instance_attributes")) {
+    for (const auto& child : resource.children(sets)) {
       const auto set = meant(child);
       const bool shared = set != child || referred_.count(set.attribute("id").value()) > 0;
       for (const auto& written : set.children("nvpair")) {
@@ -174,6 +175,15 @@ class Importer {
     return config;
   }
 
+  // The nearest word counts.
+  bool migrates(const Unit& unit, const pugi::xml_node& primitive) const {
+    for (const auto& owner :
+         {primitive, unit.agents.front(), primitive.parent(), configuration_.child("rsc_defaults")})
+      for (const auto& one : parameters_of(owner, "meta_attributes"))
+        if (one.name == "allow-migrate") return is_yes(one.value);
+    return false;
+  }
+
   std::vector<ImportedResource> treat(const Unit& unit) {
     std::vector<Parameter> out;
     std::vector<ImportedResource> told;
@@ -183,14 +193,19 @@ class Importer {
       one.id = resource.attribute("id").value();
       judge(resource, one, out);
       if (std::find(unit.primitives.begin(), unit.primitives.end(), resource) !=
-          unit.primitives.end())
+          unit.primitives.end()) {
         judge_config(config_of(unit, resource), one);
+        if (migrates(unit, resource))
+          one.warnings.push_back("allow-migrate needs [migration] in wardom.toml of all hosts; "
+                                 "without it Pacemaker's moves stop the guest, and boot it anew");
+      }
       stays = stays || !one.reasons.empty();
       told.push_back(std::move(one));
     }
     if (stays) {
       for (auto& one : told) {
         one.left_out.clear();
+        one.warnings.clear();
         if (one.reasons.empty())
           one.reasons.push_back("shares a template with a resource that stays with VirtualDomain");
       }

@@ -16,6 +16,7 @@ struct ImportedResource {
   std::string id;                       // of a primitive or a template
   std::vector<std::string> left_out;    // "NAME=VALUE", which Guest does without
   std::vector<std::string> reasons;     // not empty: it stays with VirtualDomain
+  std::vector<std::string> warnings;    // what it needs besides, to go on as it does
 };
 
 struct Imported {

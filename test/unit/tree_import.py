@@ -114,7 +114,8 @@ class Import(unittest.TestCase):
                    CONSTRAINTS)
         self.assertEqual(self.converted(text), text.replace(VIRTUALDOMAIN, GUEST))
         said = self.run_it("-", text=text).stdout
-        self.assertIn("web: becomes ocf:wardom:Guest\ndb: becomes ocf:wardom:Guest\n", said)
+        self.assertRegex(said, "web: becomes ocf:wardom:Guest\n  warning: allow-migrate needs .*\n"
+                               "db: becomes ocf:wardom:Guest\n---")
         self.assertIn(f'-      <primitive id="web" {VIRTUALDOMAIN}>\n'
                       f'+      <primitive id="web" {GUEST}>\n', said)
         self.assertEqual(len(re.findall("^[-+] ", said, re.MULTILINE)), 4, said)

@@ -86,6 +86,15 @@ class Quorum(unittest.TestCase):
         self.assertEqual(self.file.read_text(), PLAIN)
         self.assertIn("nothing to change", self.run_it("remove").stdout)
 
+    def test_json_tells_what_was_changed(self):
+        self.file.write_text(WITH)
+        self.assertEqual(json.loads(self.run_it("setup", "--json").stdout),
+                         {"file": str(self.file), "changed": False, "backup": None})
+        said = json.loads(self.run_it("remove", "--json").stdout)
+        self.assertTrue(said["changed"])
+        self.assertEqual(pathlib.Path(said["backup"]).read_text(), WITH)
+        self.run_it("setup", "--json", "--print", code=2)
+
     def test_print_changes_nothing(self):
         self.file.write_text(PLAIN)
         self.assertEqual(self.run_it("setup", "--print").stdout, WITH)
@@ -234,6 +243,11 @@ class OnAllHosts(unittest.TestCase):
         self.assertEqual(self.reloaded(), ["-R"])
         self.assertIn("changed on n1, n2, n3", said.stdout)
         self.assertIn("in force", said.stdout)
+
+    def test_json_names_each_host(self):
+        self.assertEqual(json.loads(self.say("setup", "--json").stdout), {
+            "in_force": True, "hosts": [{"name": name, "left_out": False, "changed": True}
+                                        for name in ("n1", "n2", "n3")]})
 
     def test_remove(self):
         self.now = [row(name) for name in ("n1", "n2", "n3")]
