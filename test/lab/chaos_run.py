@@ -23,6 +23,8 @@ from chaos_schedule import Fault, Schedule
 from chaos_watch import LATE_S, Watch
 from scenario_support import ROOT, Cluster, errors, eventually, lab_hosts, run
 
+from labkit import pacemaker
+
 # A host that Wardom has switched off is switched on by somebody after this.
 DARK_S = 5.0
 # For hosts to boot, to see each other and to start a guest, on a loaded machine.
@@ -38,7 +40,8 @@ DESCRIPTION = """\
 A lab with Wardom on every host under mixed faults, drawn from a seed before it begins; then
 everything is healed. All the while nothing may run or write a guest twice; in the end every guest
 runs exactly once, and each of its stops and starts has a cause on record that the faults allow.
-With --own-faults only daemons are hurt, one at a time, and no guest may stop at all."""
+With --own-faults only daemons are hurt, one at a time, and no guest may stop at all;
+under odd seeds Pacemaker runs on Wardom's quorum device, and is hurt too."""
 
 
 class Run:
@@ -209,6 +212,8 @@ class Run:
         for remaining in reversed(range(HEAL_TRIES)):
             try:
                 self.cluster.heal()
+                if self.schedule.lab.pacemaker:
+                    pacemaker.wait_whole(self.hands.record)
                 return True
             except (AssertionError, errors.LabError) as error:
                 if remaining == 0:
@@ -282,7 +287,8 @@ def table(report: dict[str, Any]) -> str:
     lines = [f"seed {report['seed']}, {report['mode']} faults: {lab['hosts']} hosts, "
              f"{lab['guests']} guests, profile {lab['profile']}, outage {lab['outage']}"
              + (", stay_up" if lab["stay_up"] else "")
-             + ("" if lab["watchdog"] else ", no watchdog")]
+             + ("" if lab["watchdog"] else ", no watchdog")
+             + (", Pacemaker" if lab["pacemaker"] else "")]
     lines += [f"  {entry['at_s']:7.2f} s  {entry['guest']:4} {entry['what']:14} {entry['cause']}"
               + ("" if entry["good"] else "  NOT EXPLAINED") for entry in report["guests"]]
     lines += [f"  {guest} does not run, explained: {why}"

@@ -51,6 +51,11 @@ class LabPlan:
     outage: str
     stay_up: bool
     watchdog: bool
+    pacemaker: bool = False  # runs on Wardom's quorum device
+
+    @property
+    def own_services(self) -> tuple[str, ...]:
+        return (*OWN_SERVICES, "pacemaker") if self.pacemaker else OWN_SERVICES
 
     @property
     def host_names(self) -> list[str]:
@@ -86,7 +91,8 @@ class LabPlan:
     def up_words(self) -> list[str]:
         return ["--hosts", str(self.hosts), "--guests", str(self.guests), "--profile", self.profile,
                 "--outage", self.outage, *(["--stay-up"] if self.stay_up else []),
-                *([] if self.watchdog else ["--no-watchdog"])]
+                *([] if self.watchdog else ["--no-watchdog"]),
+                *(["--pacemaker"] if self.pacemaker else [])]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -312,7 +318,8 @@ def draw_lab(seed: int, mode: str) -> LabPlan:
     return LabPlan(hosts=hosts, guests=hosts + draw.randrange(0, 3),
                    profile=draw.choice(("fast", "fast", "fast", "default")),
                    outage=draw.choice(("fence", "ride-out")), stay_up=draw.random() < 0.3,
-                   watchdog=draw.random() < (0.9 if mode == "mixed" else 0.75))
+                   watchdog=draw.random() < (0.9 if mode == "mixed" else 0.75),
+                   pacemaker=mode == "own" and seed % 2 == 1)
 
 
 def duration(draw: random.Random, lab: LabPlan) -> float:
@@ -387,7 +394,7 @@ def draw_mixed(seed: int, minutes: float, lab: LabPlan) -> list[Fault]:
 def draw_own(seed: int, minutes: float, lab: LabPlan) -> list[Fault]:
     """Every way to hurt each daemon on each host, in an order of the seed's own."""
     draw = stream(seed, "own")
-    every = [(host, service, way) for host in lab.host_names for service in OWN_SERVICES
+    every = [(host, service, way) for host in lab.host_names for service in lab.own_services
              for way in WAYS]
     draw.shuffle(every)
     faults: list[Fault] = []

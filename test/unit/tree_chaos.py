@@ -99,10 +99,11 @@ class Drawing(unittest.TestCase):
 
     def test_own_faults_hurt_each_daemon_in_every_way_on_every_host_and_cost_nothing(self):
         for seed in range(20):
-            schedule = draw_schedule(seed, 12.0, "own")
+            schedule = draw_schedule(seed, 15.0, "own")
+            self.assertEqual("pacemaker" in schedule.lab.own_services, seed % 2 == 1)
             hurt = {(fault.host, fault.args["service"], fault.args["way"])
                     for fault in schedule.faults}
-            self.assertEqual(len(hurt), schedule.lab.hosts * len(chaos_schedule.OWN_SERVICES)
+            self.assertEqual(len(hurt), schedule.lab.hosts * len(schedule.lab.own_services)
                              * len(chaos_schedule.WAYS))
             for fault in schedule.faults:
                 self.assertEqual(chaos_schedule.whose_guests(fault, schedule.lab), ())
