@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::array kShared{Kind::network_switch, Kind::feed, Kind::rack};  // as Stand has them
 
-std::string joined(const std::vector<std::string>& names) {
+std::string store_key(const std::vector<std::string>& names) {
   std::string text;
   for (const auto& name : names) text += (text.empty() ? "" : "+") + name;
   return text;
@@ -130,7 +130,7 @@ struct ByName {
 Stores stores_of(const Site& site) {
   Stores stores;
   for (std::size_t i = 0; i < site.hosts.size(); ++i)
-    stores[joined(site.hosts[i].of(Kind::store))].push_back(i);
+    stores[store_key(site.hosts[i].of(Kind::store))].push_back(i);
   for (auto& [store, hosts] : stores) std::sort(hosts.begin(), hosts.end(), ByName{site});
   return stores;
 }

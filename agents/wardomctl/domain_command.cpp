@@ -21,7 +21,7 @@ namespace json = boost::json;
 // By its slot and by what was decided about it. `moves`: its disk heartbeat does.
 enum class Life : std::uint8_t { never, moves, stands, left, dead };
 
-const char* to_text(Life life) {
+const char* life_text(Life life) {
   switch (life) {
     case Life::never: return "never seen";
     case Life::moves: return "alive";
@@ -230,13 +230,13 @@ void print_domains(const Cluster& cluster, const Paint& paint) {
   std::cout << table.print(paint);
 }
 
-void print_hosts(const Cluster& cluster, const Paint& paint) {
+void print_members(const Cluster& cluster, const Paint& paint) {
   TextTable table({"HOST", "DOMAIN", "STATE", "GUESTS"});
   for (const auto& seen : cluster.domains)
     for (const auto& host : seen.hosts)
       table.add({{host.host->name},
                  {seen.domain->name},
-                 {to_text(host.life), colour_of(host.life)},
+                 {life_text(host.life), colour_of(host.life)},
                  {host.guests.empty() ? "-" : printable(joined(host.guests, " "))}});
   std::cout << "\n" << table.print(paint);
 }
@@ -262,7 +262,7 @@ int show_all_domains(bool as_json) {
   if (!as_json) {
     const Paint paint(stdout_takes_colours());
     print_domains(cluster.value(), paint);
-    print_hosts(cluster.value(), paint);
+    print_members(cluster.value(), paint);
     return kDone;
   }
   json::array domains;
@@ -272,7 +272,7 @@ int show_all_domains(bool as_json) {
     for (const auto& host : seen.hosts)
       hosts.push_back(json::object{{"name", host.host->name},
                                    {"id", host.host->id.value},
-                                   {"state", to_text(host.life)},
+                                   {"state", life_text(host.life)},
                                    {"guests", json::value_from(host.guests)}});
     one["hosts"] = std::move(hosts);
     domains.push_back(std::move(one));

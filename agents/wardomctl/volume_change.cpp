@@ -38,10 +38,9 @@ namespace json = boost::json;
 using disk::Holder;
 using disk::raw_now;
 using std::chrono::milliseconds;
-using std::chrono::seconds;
 
 constexpr timespec kLookEvery{0, 200'000'000};
-constexpr Duration kStorageTakes = seconds{10};  // besides what the lease times say
+constexpr Duration kStorageTakes = std::chrono::seconds{10};  // besides what the lease times say
 
 volatile sig_atomic_t interrupted = 0;
 
@@ -111,6 +110,9 @@ class OnlyOne {
   std::string trouble_;
 };
 
+// As much of this host's name as a superblock takes.
+std::string signature() { return own_name().substr(0, wire::kMaxHostNameBytes); }
+
 Bits128 own_boot() {
   std::ifstream file("/proc/sys/kernel/random/boot_id");
   std::string text;
@@ -159,7 +161,7 @@ class Change {
   int report(const char* state);
 
   VolumeState new_state(const std::string& path) const {
-    return {VolumeUse::held, new_change(), path, own_name().substr(0, wire::kMaxHostNameBytes), own_boot()};
+    return {VolumeUse::held, new_change(), path, signature(), own_boot()};
   }
   bool excused(const Holder& one);
   void wait_for_takers();
@@ -226,7 +228,7 @@ int Change::may_begin() {
 
 // Of a command that has ended, for certain: the change is undone, and made from the beginning.
 int Change::end_interrupted() {
-  const bool same = found_.by == own_name().substr(0, wire::kMaxHostNameBytes) && found_.boot_id == own_boot();
+  const bool same = found_.by == signature() && found_.boot_id == own_boot();
   if (!same && !options_.other_is_gone)
     return refuse(old_.path + ": is held " + target_text(found_) + " by a command on " +
                   printable(found_.by) + ", of which nothing can be seen from here, or of an "

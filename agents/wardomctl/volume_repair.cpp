@@ -210,7 +210,7 @@ Sequence highest(const Extents& extents) {
 // of another write or fails its check. The rest stands in the head.
 struct TornBallot {
   Ballot ballot;     // without that value
-  bool interrupted;  // the body is another write's: this one never ended, nobody counted on it
+  bool cut_short;  // the body is another write's: this one never ended, nobody counted on it
 };
 
 std::optional<TornBallot> torn_ballot(const disk::VolumeFile& volume, const Look& look) {
@@ -220,12 +220,12 @@ std::optional<TornBallot> torn_ballot(const disk::VolumeFile& volume, const Look
   if (!volume.io()->read(look.offset, block.bytes())) return std::nullopt;
   const wire::View bytes = block.bytes();
   wire::Reader body(bytes.subspan(wire::kHeadBytes));
-  const bool interrupted = Sequence{body.u64()} != look.extent.head.sequence;
+  const bool cut_short = Sequence{body.u64()} != look.extent.head.sequence;
   auto ballot =
       wire::decode_ballot_head(bytes.subspan(wire::kHeadFieldBytes, wire::kHeadPayload),
                                look.extent.head.level);
   if (!ballot) return std::nullopt;
-  return TornBallot{ballot.value(), interrupted};
+  return TornBallot{ballot.value(), cut_short};
 }
 
 struct Content {
@@ -242,7 +242,7 @@ std::optional<Content> ballot_content(const disk::VolumeFile& volume, const Exte
     if (good != nullptr && look.extent.head.sequence <= good->extent.head.sequence) continue;
     const auto torn = torn_ballot(volume, look);
     if (!torn) continue;
-    if (!torn->interrupted || good == nullptr) return std::nullopt;
+    if (!torn->cut_short || good == nullptr) return std::nullopt;
     auto ballot = torn->ballot;
     const auto before = wire::decode_ballot(good->extent.payload, good->extent.head.level).value();
     if (before.version == ballot.version) {

@@ -60,8 +60,6 @@ constexpr const char* kMoreTime = "EXTEND_TIMEOUT_USEC=10000000";  // as the uni
 constexpr const char* kNoLogin = "/run/nologin";
 // And so long for the last reports to be in their files.
 constexpr std::chrono::seconds kReportPatience{1};
-// It is asked whether the whole system stops.
-constexpr std::chrono::seconds kSystemdPatience{1};
 // A host that is to have a watchdog is armed by then.
 constexpr std::chrono::seconds kWatchdogPatience{10};
 // About corosync.conf, while its disk is slow. Who asks more gets no answer.

@@ -8,8 +8,6 @@
 namespace wardom::daemon {
 namespace {
 
-constexpr std::chrono::seconds kSystemdPatience{1};
-
 bool could_be_a_wish(const port::GuestState& guest) {
   using port::StopCause;
   return libvirt::is_off(guest.state) &&

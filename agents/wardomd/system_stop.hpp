@@ -6,11 +6,15 @@
 // system `stopping`.
 #pragma once
 
+#include <chrono>
 #include <utility>
 
 #include "libha/port/hypervisor.hpp"
 
 namespace wardom::daemon {
+
+// It is asked whether the whole system stops.
+inline constexpr std::chrono::seconds kSystemdPatience{1};
 
 // For one thread at a time.
 class SystemStop {

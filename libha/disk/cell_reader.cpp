@@ -76,7 +76,7 @@ CellView view_in(const Place& place, const Cell& cell, wire::View pair) {
   return to_view(cell, a, b, {});
 }
 
-struct Wanted {
+struct Sought {
   Offset at;
   std::size_t index;  // in the caller's list
 };
@@ -101,7 +101,7 @@ CellExtents read_pair(BlockIo& io, const Place& place, const Cell& cell, std::st
 // After a request for all of them has failed: one by one, since one bad sector spoils no other
 // cell. But not for long, should the storage be gone.
 void read_one_by_one(BlockIo& io, const Place& place, std::span<const Cell> cells,
-                     std::span<const Wanted> batch, std::string error,
+                     std::span<const Sought> batch, std::string error,
                      std::vector<CellView>& out) {
   std::size_t failed = 0;
   for (const auto& w : batch) {
@@ -117,7 +117,7 @@ void read_one_by_one(BlockIo& io, const Place& place, std::span<const Cell> cell
 
 // Answers wanted[from..to) by one request.
 void read_batch(BlockIo& io, const Place& place, std::span<const Cell> cells,
-                std::span<const Wanted> batch, std::vector<CellView>& out) {
+                std::span<const Sought> batch, std::vector<CellView>& out) {
   const Offset start = batch.front().at;
   const Offset end = batch.back().at + 2 * kBlockBytes;
   Buffer buffer(end - start);
@@ -129,9 +129,9 @@ void read_batch(BlockIo& io, const Place& place, std::span<const Cell> cells,
 }
 
 void read_single_blocks(BlockIo& io, const Place& place, std::span<const Cell> cells,
-                        std::vector<Wanted> wanted, std::vector<CellView>& out) {
+                        std::vector<Sought> wanted, std::vector<CellView>& out) {
   std::sort(wanted.begin(), wanted.end(),
-            [](const Wanted& a, const Wanted& b) { return a.at < b.at; });
+            [](const Sought& a, const Sought& b) { return a.at < b.at; });
   std::size_t from = 0;
   while (from < wanted.size()) {
     std::size_t to = from + 1;
@@ -223,7 +223,7 @@ std::vector<CellView> read_cells(BlockIo& io, const Bits128& volume, const wire:
   std::vector<CellView> out(cells.size());
   // In the caller's order, but for neighbours of one block each: who reads decisions before ballots
   // relies on it.
-  std::vector<Wanted> single;
+  std::vector<Sought> single;
   for (std::size_t i = 0; i < cells.size(); ++i) {
     const auto at = layout.offset(cells[i], wire::kTwinA);
     if (!at || cells[i].region == Region::superblock) {

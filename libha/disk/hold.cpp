@@ -13,14 +13,14 @@ namespace {
 using wire::ExtentState;
 using wire::Twin;
 
-struct Extent {
+struct Looked {
   Cell cell;
   Look look;
 };
 
 // What is not empty, by cell.
-std::vector<Extent> extents_in_use(const VolumeFile& volume) {
-  std::vector<Extent> all;
+std::vector<Looked> extents_in_use(const VolumeFile& volume) {
+  std::vector<Looked> all;
   for (auto region : wire::kPairRegions)
     for (const auto& cell : cells_in_use(volume, region))
       for (const auto twin : {wire::kTwinA, wire::kTwinB}) {
@@ -39,7 +39,7 @@ Cell place_of(const Cell& cell, const Geometry& from, const Geometry& to) {
 }
 
 // The bytes to write; of a torn one, those that stand there: its head may have been read by others.
-Result<std::vector<std::uint8_t>> image_of(const VolumeFile& from, const Extent& extent,
+Result<std::vector<std::uint8_t>> image_of(const VolumeFile& from, const Looked& extent,
                                            const Geometry& to, const Cell& place) {
   auto head = extent.look.extent.head;
   const auto name = wire::to_text(extent.cell) + " at offset " + std::to_string(extent.look.offset);
@@ -68,7 +68,7 @@ struct Copy {
   std::vector<std::uint8_t> image;
 };
 
-Result<Copy> copy_of(const VolumeFile& from, const Extent& extent, const Geometry& to) {
+Result<Copy> copy_of(const VolumeFile& from, const Looked& extent, const Geometry& to) {
   const auto place = place_of(extent.cell, from.geometry(), to);
   const auto at = wire::Layout(to).offset(place, extent.look.extent.head.twin);
   if (!at)

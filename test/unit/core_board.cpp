@@ -30,7 +30,7 @@ void put(Board& board, HostId host, Record record, std::uint64_t sequence,
   board.on_read(cell, at(++reads));
 }
 
-Decision dead(HostId host, std::uint64_t number, std::uint64_t version) {
+Decision pronouncing(HostId host, std::uint64_t number, std::uint64_t version) {
   Decision decision;
   decision.version = LockVersion{version};
   Verdict verdict;
@@ -56,7 +56,7 @@ HostId newest_of(Board& board) { return board.guests().at(guest()).newest()->hos
 
 TEST_CASE("verdict_covers_earlier_boots_only", "[board]") {
   Board board({kSelf, kPeer, kThird});
-  put(board, kSelf, dead(kThird, 5, 1), 1);
+  put(board, kSelf, pronouncing(kThird, 5, 1), 1);
   CHECK(board.verdict_on(kThird, boot(5)) != nullptr);
   CHECK(board.verdict_on(kThird, boot(4)) != nullptr);
   CHECK(board.verdict_on(kThird, boot(6)) == nullptr);
@@ -68,7 +68,7 @@ TEST_CASE("verdict_covers_earlier_boots_only", "[board]") {
 
 TEST_CASE("verdict_outlives_its_cell", "[board]") {
   Board board({kSelf, kPeer, kThird});
-  put(board, kSelf, dead(kThird, 5, 1), 1);
+  put(board, kSelf, pronouncing(kThird, 5, 1), 1);
   put(board, kSelf, Decision{LockVersion{2}, {}, {}}, 2);
   CHECK(board.verdict_on(kThird, boot(5)) != nullptr);
 }
@@ -227,7 +227,7 @@ TEST_CASE("who_is_named_no_more_counts_while_the_directory_has_it", "[board]") {
     CHECK(std::count(wanted.begin(), wanted.end(), Cell{region, kRemoved.value}) == 1);
   CHECK_FALSE(board.has(kRemoved));
   CHECK_FALSE(board.read_since(at(0)));
-  put(board, kRemoved, dead(kThird, 5, 8), 1);
+  put(board, kRemoved, pronouncing(kThird, 5, 8), 1);
   CHECK(board.verdict_on(kThird, boot(5)) != nullptr);
   CHECK(board.newest_decision().host == kRemoved);
   put(board, kPeer, table(GuestPhase::holding, 1), 1);
@@ -244,7 +244,7 @@ TEST_CASE("who_is_named_no_more_counts_while_the_directory_has_it", "[board]") {
 TEST_CASE("another_domains_decisions_count_for_their_verdicts_alone", "[board]") {
   Board board({kSelf, kPeer, kThird});
   board.set_domain(DomainId{2});
-  auto decision = dead(kThird, 5, 50);
+  auto decision = pronouncing(kThird, 5, 50);
   decision.domain = DomainId{1};
   decision.disarmed = Disarmed{};
   put(board, kPeer, decision, 1);

@@ -51,7 +51,7 @@ OperatorAsk asked_here(Wish wish) {
   return ask;
 }
 
-OperatorAsk dead(std::uint64_t number, HostId from = kSelf) {
+OperatorAsk confirming(std::uint64_t number, HostId from = kSelf) {
   auto ask = asked_here(Wish::confirm_dead);
   ask.from = from;
   ask.host = kPeer;
@@ -71,7 +71,7 @@ TEST_CASE("take_an_operators_word_about_a_silent_host", "[operator]") {
   Desk desk;
   desk.silent(at(0), at(5000));
   CHECK_FALSE(proof_about(desk.evidence, kPeer, boot(5), at(5000)).stands());
-  desk.take(dead(5), at(5000));
+  desk.take(confirming(5), at(5000));
   CHECK(desk.orders.replies.empty());
   REQUIRE(desk.orders.operator_asks.size() == 1);  // on to the decider
   const auto proof = proof_about(desk.evidence, kPeer, boot(5), at(5000));
@@ -102,7 +102,7 @@ TEST_CASE("refuse_an_operators_word_beside_a_life_sign", "[operator]") {
     desk.silent(at(0), at(5000));
     desk.evidence.on_observer(false);
   }
-  desk.take(dead(5), at(5000));
+  desk.take(confirming(5), at(5000));
   CHECK(refused(desk));
   CHECK_FALSE(proof_about(desk.evidence, kPeer, boot(5), at(5000)).stands());
 }
@@ -111,14 +111,14 @@ TEST_CASE("refuse_an_operators_word_about_another_boot", "[operator]") {
   Desk desk;
   desk.silent(at(0), at(5000));
   const auto number = GENERATE(4, 6);  // over, and holding nothing; not there yet
-  desk.take(dead(static_cast<std::uint64_t>(number)), at(5000));
+  desk.take(confirming(static_cast<std::uint64_t>(number)), at(5000));
   CHECK(refused(desk));
 }
 
 TEST_CASE("a_life_sign_voids_an_operators_word", "[operator]") {
   Desk desk;
   desk.silent(at(0), at(5000));
-  desk.take(dead(5), at(5000));
+  desk.take(confirming(5), at(5000));
   SECTION("of the same boot") {
     desk.evidence.on_beat(beat(kPeer, Link::mgmt, 1), at(5100));
     CHECK_FALSE(proof_about(desk.evidence, kPeer, boot(5), at(9000)).stands());
@@ -132,7 +132,7 @@ TEST_CASE("a_life_sign_voids_an_operators_word", "[operator]") {
 TEST_CASE("a_peers_word_is_kept_and_not_passed_on", "[operator]") {
   Desk desk;
   desk.silent(at(0), at(5000));
-  desk.take(dead(5, kThird), at(5000));
+  desk.take(confirming(5, kThird), at(5000));
   CHECK(desk.orders.operator_asks.empty());
   CHECK(proof_about(desk.evidence, kPeer, boot(5), at(5000)).stands());
 }
