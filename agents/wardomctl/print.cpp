@@ -132,8 +132,8 @@ std::string headline(const json::value& status, const Paint& paint) {
   else
     out += armed->get_bool() ? "armed" : paint(Colour::warning, disarmed_text(status));
   if (find(status, {"profile"}) != nullptr)
-    out += "\nlease T_F " + in_seconds(status, "t_f_s") + ", W " + in_seconds(status, "w_s") + ", D " +
-           in_seconds(status, "d_s") + ", L_late " + in_seconds(status, "l_late_s");
+    out += "\nlease T_F " + in_seconds(status, "t_f_s") + ", W " + in_seconds(status, "w_s") +
+           ", D " + in_seconds(status, "d_s") + ", L_late " + in_seconds(status, "l_late_s");
   return out + quorum_text(status, paint) + "\n";
 }
 

@@ -42,7 +42,8 @@ json::array items(const json::value& of, const char* key) {
 TextCell state_of(const json::value& sink) {
   const auto* failing = field(sink, "failing_ms");
   if (failing == nullptr || !failing->is_int64()) return {"good", Colour::good};
-  return {"failing for " + span_text(failing->get_int64()) + ": " + shown(sink, "why"), Colour::bad};
+  return {"failing for " + span_text(failing->get_int64()) + ": " + shown(sink, "why"),
+          Colour::bad};
 }
 
 std::string print_reports(const json::value& reports, const Paint& paint) {

@@ -89,7 +89,8 @@ Result<Bytes> encode_ballot(const Ballot& ballot, Level level) {
   if (!sound(ballot)) return failure("ballot: fields out of range, or at odds with one another");
   const bool own = ballot.bal != BallotNumber{} && ballot.input.directory != ballot.value.directory;
   Writer out;
-  out.u8(static_cast<std::uint8_t>((ballot.released ? kLockReleased : 0) | (own ? kOwnDirectory : 0)));
+  out.u8(
+      static_cast<std::uint8_t>((ballot.released ? kLockReleased : 0) | (own ? kOwnDirectory : 0)));
   out.u64(ballot.decided.value);
   write(out, ballot.value.owner);
   out.u64(ballot.version.value);

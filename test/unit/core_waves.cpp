@@ -71,7 +71,8 @@ TEST_CASE("waves_let_no_more_start_from_a_store_than_it_bears") {
 
 TEST_CASE("waves_forget_a_start_that_is_never_up") {
   auto waves = two_of_a_store();
-  const auto a = needing(1, {"pool:fast"}), b = needing(2, {"pool:fast"}), c = needing(3, {"pool:fast"});
+  const auto a = needing(1, {"pool:fast"}), b = needing(2, {"pool:fast"}),
+             c = needing(3, {"pool:fast"});
   waves.begins(a, at(0));
   waves.begins(b, at(500));
   CHECK(waves.wait(c, nullptr, at(1000)).has_value());

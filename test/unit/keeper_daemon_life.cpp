@@ -61,7 +61,8 @@ TEST_CASE("daemon_that_died_loses_its_standing_when_its_writes_are_settled") {
   life.gone(at(1s));
   CHECK(life.tick(at(1s), kFeedWindow, kInFlight) == Order::none);
   CHECK(life.next_deadline(kFeedWindow, at(1s)) == at(11s));
-  CHECK_FALSE(life.next_deadline(kFeedWindow, at(11s)).has_value());  // a loop that waits never spins
+  CHECK_FALSE(
+      life.next_deadline(kFeedWindow, at(11s)).has_value());  // a loop that waits never spins
   CHECK_FALSE(life.greet(8, at(1s)));
   CHECK(life.tick(at(50s), kFeedWindow, kInFlight) == Order::none);
   CHECK(life.tick(at(50s), kFeedWindow, kDead) == Order::epoch_raised);
