@@ -62,7 +62,8 @@ class LibvirtHypervisor::Impl : public std::enable_shared_from_this<Impl> {
   using Work = std::function<ActDone(virConnectPtr)>;
   void submit(Act act, Ticket ticket, const GuestId& guest, const std::string& key, Work work);
   void start(Ticket ticket, const GuestId& guest, std::string xml);
-  void resume(Ticket ticket, const GuestId& guest);
+  void submit_killable(Act act, Ticket ticket, const GuestId& guest,
+                       std::function<ActDone(virConnectPtr)> call);
   void ask_agent(GuestId guest, std::function<void(bool)> answer);
   void kill(Ticket ticket, const GuestId& guest);
   Migrations& migrations() { return *migrations_; }
@@ -120,7 +121,7 @@ class LibvirtHypervisor::Impl : public std::enable_shared_from_this<Impl> {
   std::optional<std::string> closed_;  // why that session is over
   std::set<GuestId> refreshing_;       // a refresh waits in the pool
   std::map<GuestId, std::uint64_t> kills_;
-  std::set<GuestId> starting_;
+  std::set<GuestId> may_hang_;  // a call of submit_killable() is under way
   std::map<GuestId, GuestProcess> processes_;  // the last one of each guest
 
   std::mutex emit_mutex_;  // guards what follows; held while up, down and changed are handed on
@@ -443,31 +444,26 @@ void LibvirtHypervisor::Impl::start(Ticket ticket, const GuestId& guest, std::st
     if (kills_asked(guest) != kills) return "the guest is to be killed; the start was not made";
     return std::nullopt;
   };
-  submit(Act::start, ticket, guest, to_hex(guest),
-         [this, guest, xml = std::move(xml), refusal](virConnectPtr conn) {
-           {
-             const std::lock_guard lock(mutex_);
-             starting_.insert(guest);
-           }
-           ActDone result = with_its_process(start_guest(conn, guest, xml, refusal));
-           const std::lock_guard lock(mutex_);
-           starting_.erase(guest);
-           return result;
-         });
+  submit_killable(Act::start, ticket, guest,
+                  [this, guest, xml = std::move(xml), refusal](virConnectPtr conn) {
+                    return with_its_process(start_guest(conn, guest, xml, refusal));
+                  });
 }
 
-// As a start it can hang in storage that does not answer.
-void LibvirtHypervisor::Impl::resume(Ticket ticket, const GuestId& guest) {
-  submit(Act::resume, ticket, guest, to_hex(guest), [this, guest](virConnectPtr conn) {
-    {
-      const std::lock_guard lock(mutex_);
-      starting_.insert(guest);
-    }
-    ActDone result = resume_guest(conn, guest);
-    const std::lock_guard lock(mutex_);
-    starting_.erase(guest);
-    return result;
-  });
+// A call that can hang with the guest's QEMU, or in storage that does not answer: see kill().
+void LibvirtHypervisor::Impl::submit_killable(Act act, Ticket ticket, const GuestId& guest,
+                                              std::function<ActDone(virConnectPtr)> call) {
+  submit(act, ticket, guest, to_hex(guest),
+         [this, guest, call = std::move(call)](virConnectPtr conn) {
+           {
+             const std::lock_guard lock(mutex_);
+             may_hang_.insert(guest);
+           }
+           ActDone result = call(conn);
+           const std::lock_guard lock(mutex_);
+           may_hang_.erase(guest);
+           return result;
+         });
 }
 
 // One after another, beside the other calls: nothing else waits for agents that do not answer.
@@ -480,19 +476,19 @@ void LibvirtHypervisor::Impl::ask_agent(GuestId guest, std::function<void(bool)>
 }
 
 void LibvirtHypervisor::Impl::kill(Ticket ticket, const GuestId& guest) {
-  bool starting = false;
+  bool may_hang = false;
   std::shared_ptr<Session> session;
   {
     const std::lock_guard lock(mutex_);
     ++kills_[guest];
-    starting = starting_.contains(guest);
+    may_hang = may_hang_.contains(guest);
     session = current_;
   }
   migrations_->call_off(guest);
   // A start can hang for minutes in storage that does not answer, and a call about a guest that is
   // being migrated waits for it. Killing its QEMU ends both; the kill that answers follows in its
   // place behind such a call, and makes sure.
-  if ((starting || migrations_->busy(guest)) && session)
+  if ((may_hang || migrations_->busy(guest)) && session)
     pool_->add(
         to_hex(guest) + "/now",
         [session, guest](bool stopping) {
@@ -521,8 +517,8 @@ void LibvirtHypervisor::start(Ticket ticket, GuestId guest, std::string xml) {
   impl_->start(ticket, guest, std::move(xml));
 }
 void LibvirtHypervisor::shutdown(Ticket ticket, GuestId guest) {
-  impl_->submit(Act::shutdown, ticket, guest, to_hex(guest),
-                [guest](virConnectPtr conn) { return shut_down_guest(conn, guest); });
+  impl_->submit_killable(Act::shutdown, ticket, guest,
+                         [guest](virConnectPtr conn) { return shut_down_guest(conn, guest); });
 }
 void LibvirtHypervisor::kill(Ticket ticket, GuestId guest) { impl_->kill(ticket, guest); }
 void LibvirtHypervisor::undefine(Ticket ticket, GuestId guest) {
@@ -552,7 +548,8 @@ void LibvirtHypervisor::abort_migration(Ticket ticket, GuestId guest) {
   impl_->migrations().abort(ticket, guest);
 }
 void LibvirtHypervisor::resume(Ticket ticket, GuestId guest) {
-  impl_->resume(ticket, guest);
+  impl_->submit_killable(Act::resume, ticket, guest,
+                         [guest](virConnectPtr conn) { return resume_guest(conn, guest); });
 }
 void LibvirtHypervisor::ask_agent(GuestId guest, std::function<void(bool)> answer) {
   impl_->ask_agent(guest, std::move(answer));

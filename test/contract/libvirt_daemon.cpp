@@ -196,6 +196,18 @@ TEST_CASE_METHOD(Fixture, "daemon_presses_the_power_button_and_a_kill_does_not_w
   remove(deaf);
 }
 
+TEST_CASE_METHOD(Fixture, "a_kill_ends_a_qemu_that_hangs_while_its_power_button_is_pressed") {
+  const auto guest = make_guest(1, host::kIdle);
+  start(guest);
+  REQUIRE(kill(host::qemu_of(guest.name), SIGSTOP) == 0);
+  hypervisor.shutdown(Ticket{++ticket}, guest.id);
+  CHECK_FALSE(record.stopped(guest.id, 500ms).has_value());
+  hypervisor.kill(Ticket{++ticket}, guest.id);
+  REQUIRE(record.stopped(guest.id, 30s).has_value());
+  CHECK(answer(record, ticket).ok);
+  remove(guest);
+}
+
 // But for one of a guest that has gone on elsewhere.
 TEST_CASE_METHOD(Fixture, "daemon_neither_resumes_nor_drops_a_managed_save") {
   const auto guest = make_guest(1, host::kIdle);
