@@ -105,7 +105,9 @@ def shut_down(hands: Hands, fault: Fault) -> str:
         hands.acted("crash", guest)
         done = hands.cluster.run(fault.host, "timeout", str(VIRSH_LIMIT_S), "virsh", "--quiet",
                                  "destroy", guest)
-        ended += done.returncode == 0
+        if done.returncode == 0:
+            hands.acted("crash", guest)  # only now, where its QEMU has waited for the storage
+            ended += 1
     for service in ("wardomd", "keeper"):
         hands.cluster.ask_manager(fault.host, "stop", service)
     cut(hands, fault)

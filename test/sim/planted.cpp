@@ -390,9 +390,11 @@ Options planted_options(Planted planted, std::uint64_t seed) {
       break;
     case Planted::rests_unsaid:
       // Held for nobody's sake, and cut off: its silence is taken for the end of its lease.
-      options.focus = {{FaultKind::volume_move, ms(0), ms(2500), false, 0},
-                       {FaultKind::cut_all, ms(2300), ms(25000), false, 2},
-                       {FaultKind::storage_stall, ms(2300), ms(25000), false, 2},
+      // A boot's first keeper publishes no lease while it serves nobody, which would hide the bug.
+      options.focus = {{FaultKind::keeper_kill, ms(0), ms(100), false, 2},
+                       {FaultKind::volume_move, ms(1000), ms(2500), false, 0},
+                       {FaultKind::cut_all, ms(3300), ms(25000), false, 2},
+                       {FaultKind::storage_stall, ms(3300), ms(25000), false, 2},
                        {FaultKind::bmc_unreachable, ms(0), ms(25000), false, 2}};
       break;
     case Planted::stop_unrecorded:
