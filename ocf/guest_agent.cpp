@@ -35,7 +35,6 @@ constexpr milliseconds kKillReserve{20000};
 // Of a migrate_to's time, for calling back what did not arrive in time.
 constexpr milliseconds kCallBackReserve{7000};
 constexpr milliseconds kLookAgain{200};
-constexpr milliseconds kAttributePatience{3000};  // of one call of attrd_updater
 constexpr std::size_t kUuidLength = 36;
 
 // What the resource is about. Of a guest whose XML is not readable here the UUID is remembered.
@@ -71,23 +70,29 @@ std::string socket_path() {
 struct Standstill {
   const char* here;  // as wardomd calls it
   const char* parameter;
-  const char* unless_said;
+  Code unless_said;
   const char* reason;
 
   // nullopt: the parameter makes no sense.
   std::optional<Code> code() const {
-    const auto word = ocf::parameter(parameter).value_or(unless_said);
+    const auto word = ocf::parameter(parameter);
+    if (!word) return unless_said;
     if (word == "failed") return failed;
     if (word == "degraded") return degraded;
     return word == "running" ? std::optional(success) : std::nullopt;
   }
+  // A typing error stops no guest that runs.
+  int tell() const {
+    const Code said = code().value_or(unless_said);
+    return said == success ? success : fail(said, reason);
+  }
 };
 constexpr Standstill kStandstills[] = {
-    {"paused-ioerror", "on_io_error", "failed",
+    {"paused-ioerror", "on_io_error", failed,
      "paused by an error of its disks; `virsh domblkerror` names them"},
-    {"crashed", "on_crash", "failed",
+    {"crashed", "on_crash", failed,
      "its system has crashed, or its watchdog has fired; QEMU is left"},
-    {"paused", "on_pause", "degraded",
+    {"paused", "on_pause", degraded,
      "paused, and not by an error, or asleep; `virsh resume` or `virsh dompmwakeup` goes on"}};
 
 // What is wrong with the parameters, and the exit code for that.
@@ -102,10 +107,6 @@ std::optional<Fault> fault_of(const std::optional<std::string>& guest,
                  "hypervisor=" + *uri + ": Wardom's guests are those of qemu:///system"};
   if (!flag("force_stop", false))
     return Fault{configured, "force_stop=" + *parameter("force_stop") + ": is neither yes nor no"};
-  for (const auto& one : kStandstills)
-    if (!one.code())
-      return Fault{configured, one.parameter + ("=" + *parameter(one.parameter)) +
-                                   ": give failed, degraded or running"};
   if (!config && !guest)
     return Fault{configured, "no guest is named: give guest=NAME, or config=FILE with its XML"};
   return std::nullopt;
@@ -217,7 +218,7 @@ int monitor(const Call& call, const Named& named) {
   if (here == "paused" && call.probe && text_in(*shown, "owner") != text_in(*shown, "host"))
     return not_running;
   for (const auto& one : kStandstills)
-    if (here == one.here) return one.code() == success ? success : fail(*one.code(), one.reason);
+    if (here == one.here) return one.tell();
   Named known = named;
   if (known.uuid.empty()) known.uuid = text_in(*shown, "uuid");
   if (process.pid > 0 && lives(process)) return success;
@@ -336,7 +337,7 @@ proc::Ran arrival_attribute(const Call& call, std::vector<std::string> words) {
     resource.byte(static_cast<std::uint8_t>(c));
   words.insert(words.begin(),
                {"attrd_updater", "--name", "wardom-guest-" + std::to_string(resource.value())});
-  return proc::run_child(words, std::min(kAttributePatience, call.left() / 4));
+  return proc::run_child(words, call.left() / 4);
 }
 
 // Also without a migrate_from: Pacemaker sends none after a migrate_to that was late.
@@ -426,6 +427,11 @@ int run_guest(const Call& call) {
       return not_running;
     if (fault) return fail(fault->code, fault->what);
   }
+  if (call.action == "start" || call.action == "validate-all")
+    for (const auto& one : kStandstills)
+      if (!one.code())
+        return fail(configured, one.parameter + ("=" + *parameter(one.parameter)) +
+                                    ": give failed, degraded or running");
   if (call.action == "start") return start(call, named);
   if (call.action == "monitor") return monitor(call, named);
   if (call.action == "migrate_to") return migrate_to(call, named);

@@ -260,6 +260,7 @@ void Keeper::begin_join(Instant now) {
 void Keeper::take(JoinResult result) {
   joining_ = false;
   if (const auto* refused = std::get_if<JoinRefused>(&result)) return fatal(refused->why);
+  ::unlink(wire::last_word_path(options_.socket).c_str());
   if (const auto* later = std::get_if<JoinLater>(&result)) return retry_join(later->why);
   const auto& joined = std::get<Joined>(result);
   const auto& g = joined.volume->geometry();
@@ -289,7 +290,6 @@ void Keeper::take(JoinResult result) {
     log(Severity::notice, "earlier writes of this host may still land: wardomd is served when "
                           "L_late has passed since they ended, or since this start");
   if (!held()) lease_.wake(raw_now());
-  ::unlink(wire::last_word_path(options_.socket).c_str());
   join_backoff_ = kJoinBackoffMin;
   join_trouble_.gone("the volume can be used again");
   if (told_ && *told_ != ready()) server_.drop_daemon("the volume is another one now");

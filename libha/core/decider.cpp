@@ -725,6 +725,10 @@ std::vector<Problem> Decider::problems(Instant now) const {
   for (const auto& [guest, waiting] : waves_.waiting())
     if (!waiting.why.empty())
       list.push_back({waiting.why, waiting.name, "look at what it waits for"});
+  if (given_way_to_ && deciding() && armed())
+    list.push_back({"guests wait for those of priority " + std::to_string(*given_way_to_) +
+                        ", whose last host is not proved dead yet, or not for L_late",
+                    "the whole domain", "nothing: they start by themselves"});
   for (const auto& [domain, what] : guard_.waits())
     list.push_back({what, "domain " + std::to_string(domain.value),
                     "look at its hosts: `wardomctl status --all`"});

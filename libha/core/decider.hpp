@@ -284,6 +284,7 @@ class Decider {
   std::set<std::pair<HostId, Incarnation>> holding_boots_;  // that own guests, without a verdict
   std::uint64_t holding_boots_at_{0};                       // the board's revision they are from
   std::optional<Instant> next_late_;
+  std::optional<std::int32_t> given_way_to_;  // a priority, as of the last look
   struct Owed {
     OperatorAsk ask;
     Instant until;

@@ -61,9 +61,10 @@ void Target::on_please(const PleaseAssign& please, Turn& turn) {
   const bool ended = now != nullptr && now->running == Running::no &&
                      (now->stopped == Stopped::by_guest || now->stopped == Stopped::by_admin ||
                       now->stopped == Stopped::failed);
-  if (!ended || turn.now.at < starts_by_hand_until_) return;
-  stop_own(guest, Stop{}, turn);
-  partings_.at(guest).drains = true;  // nothing says how its disks were when it ended
+  if (!ended) return;
+  // Nothing says how its disks were when it ended. The other host asks again.
+  const auto quiet_since = std::max(stirred_[guest], storage_failed_.value_or(Instant{}));
+  if (turn.now.at >= quiet_since + late_wait(me_.late_writes)) stop_own(guest, Stop{}, turn);
 }
 
 // Each start that waits goes on as soon as nothing stands in its way. What this host holds, and is
@@ -156,6 +157,9 @@ std::string Target::why_not_started(GuestId guest) const {
     for (const auto& claim : found->second.claims)
       if (claim.host != evidence_.self() && is_active(claim.entry->phase)) {
         const bool dead = board_.verdict_on(claim.host, claim.entry->holder) != nullptr;
+        if (!dead && claim.entry->wanted == Wanted::stopped)
+          return claim.entry->name + " is off and " + host_text(claim.host) +
+                 "'s, which has not given it up: start it there first";
         return claim.entry->name + (dead ? " was " : " is ") + host_text(claim.host) +
                (dead ? "'s, which is dead; what it wrote may still land"
                      : "'s, of which nothing proves that it does not run the guest");
@@ -222,7 +226,7 @@ void Target::stop_own(GuestId guest, const Stop& stop, Turn& turn) {
 
 // Not this host's, and running or not: libvirt has the last word on that.
 void Target::stop_other(Stop& stop, Turn& turn) {
-  if (!hypervisor_ok_ || stop.kill || stop.shutdown || turn.now.at < stop.next) return;
+  if (!hypervisor_ok_ || stop.kill || turn.now.at < stop.due()) return;
   GuestEntry named;
   named.guest = stop.asked.guest;
   named.name = stop.asked.name;
@@ -277,7 +281,7 @@ Instant Target::stop_deadline() const {
   for (const auto& [guest, stop] : stops_) {
     const auto* own = entry(guest);
     const bool other = !works_.contains(guest) && (own == nullptr || !holds(*own));
-    if (other && !stop.gone && !stop.kill && !stop.shutdown) next = std::min(next, stop.next);
+    if (other && !stop.gone && !stop.kill) next = std::min(next, stop.due());
   }
   return next;
 }

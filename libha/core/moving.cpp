@@ -453,7 +453,7 @@ bool Target::resume_again(GuestId guest, Work& work, Turn& turn) {
 void Target::on_hook(const HookAllowed& allowed, Turn& turn) {
   const auto found = works_.find(allowed.guest);
   if (found == works_.end()) {
-    starts_by_hand_until_ = turn.now.at + kStartCounts;
+    stirred_[allowed.guest] = turn.now.at + kStartCounts;
     return;
   }
   auto* arriving = std::get_if<Arriving>(&found->second.step);

@@ -388,6 +388,7 @@ bool Decider::gives_way(const Claim& newest, std::optional<std::int32_t> to_come
   if (board_.wishes_of(*newest.entry).priority >= to_come || verdict == nullptr ||
       (verdict->proof != Proof::lease_expired && verdict->proof != Proof::rebooted))
     return false;
+  given_way_to_ = to_come;
   next_late_ = std::min(next_late_.value_or(Instant::never()), now + kGivesWayFor);
   return true;
 }
@@ -397,6 +398,7 @@ std::vector<Seeker> Decider::seekers(const std::vector<Candidate>& fit, Turn& tu
   std::vector<Seeker> seeking;
   std::set<GuestId> without_owner;
   waiting_.clear();
+  given_way_to_.reset();
   const auto to_come = priority_to_come(turn.now.at);
   for (const auto& [guest, facts] : board_.guests()) {
     if (open_assignment(guest) != nullptr) {

@@ -714,12 +714,14 @@ void Target::on_up(const GuestUp& up) {
 void Target::on_guest(const GuestSeen& seen, Turn& turn) {
   ++libvirt_changes_;
   seen_[seen.guest] = seen;
+  stirred_[seen.guest] = turn.now.at;
   if (loaded_) update_wanted(seen, turn);
 }
 
 void Target::on_hypervisor_up(const HypervisorUp& up, Turn& turn) {
   hypervisor_ok_ = true;
   seen_.clear();
+  stirred_.clear();
   acted_.clear();
   kept_.clear();
   for (const auto& guest : up.guests) on_guest(guest, turn);

@@ -234,6 +234,8 @@ class Target {
     std::optional<Ticket> kill;
     Instant next;
     bool gone{false};  // libvirt says so, after a kill
+    // A press that hangs with its QEMU holds up no kill.
+    Instant due() const { return shutdown ? std::max(next, until) : next; }
   };
 
   // A guest of this host's that goes on elsewhere (moving.cpp).
@@ -441,7 +443,8 @@ class Target {
   std::map<GuestId, Request> protects_;  // and starts
   std::vector<std::pair<Ticket, std::uint64_t>> unprotects_;  // request, table revision
   std::map<GuestId, Stop> stops_;
-  Instant starts_by_hand_until_{};  // the hook has allowed one: a guest that is off may be starting
+  // libvirt's last word of each; or later, where the hook has allowed a start that may go on.
+  std::map<GuestId, Instant> stirred_;
   std::map<GuestId, Move> moves_;
   std::map<GuestId, Staying> staying_;
   struct Asked {

@@ -36,8 +36,8 @@ inline constexpr std::size_t kMaxReadCells = 256;  // port/volume.hpp
 inline constexpr std::size_t kMaxErrorBytes = 1024;
 inline constexpr std::size_t kMaxTroubles = 16;
 
-// A keeper that cannot go on leaves the reason in this file, as text; the next one that joins the
-// volume removes it. For people alone.
+// A keeper that cannot go on leaves the reason in this file, as text; the next one that the volume
+// does not refuse removes it. For people alone.
 inline std::string last_word_path(const std::string& socket) { return socket + ".why"; }
 
 // --- daemon to keeper

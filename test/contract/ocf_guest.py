@@ -65,9 +65,10 @@ class Guest(AgentTest, MetadataTests):
         for state["now"], name in (("paused-ioerror", "on_io_error"), ("crashed", "on_crash"),
                                    ("paused", "on_pause")):
             for word, code in (("failed", FAILED), ("degraded", DEGRADED), ("running", SUCCESS),
-                               ("perhaps", CONFIGURED)):
+                               ("perhaps", DEGRADED if name == "on_pause" else FAILED)):
                 self.assertEqual(self.run_agent("monitor", guest="g1", **{name: word}), code)
                 self.assertEqual(bool(self.reasons), code != SUCCESS)
+            self.assertEqual(self.run_agent("start", guest="g1", **{name: "perhaps"}), CONFIGURED)
 
     def test_reload_touches_nothing(self):
         self.serve(lambda request: here("running"))

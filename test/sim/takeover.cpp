@@ -72,6 +72,7 @@ TEST_CASE("a_guest_that_somebody_has_migrated_away_is_started_nowhere") {
 
 // Two of three hosts come back, one after the other, and have room for four of the six guests.
 TEST_CASE("after_an_outage_of_everything_the_highest_priorities_get_what_room_there_is") {
+  bool told = false;
   for_seeds(kSeeds, [&](std::uint64_t seed) {
     auto options = fast_options(seed, 3, 6);
     options.lease = options.priorities = true;
@@ -82,12 +83,17 @@ TEST_CASE("after_an_outage_of_everything_the_highest_priorities_get_what_room_th
     site.d.power_on(*site.d.hosts[seed % 3], ms(1000));
     site.run_for(ms(1000 * static_cast<int>(seed)));
     site.d.power_on(*site.d.hosts[(seed + 1) % 3], ms(1000));
-    site.run_for(ms(60000));
+    for (int second = 0; second < 60; ++second) {
+      site.run_for(ms(1000));
+      told = told || site.tells(seed % 3, "guests wait for those of priority 5");
+    }
+    CHECK_FALSE(site.tells(seed % 3, "guests wait for"));
     for (const auto& guest : site.d.guests) {
       INFO(guest.name);
       CHECK((site.d.runner(guest.id) != nullptr) == (guest.priority >= 2));
     }
   });
+  CHECK(told);
 }
 
 TEST_CASE("an_owners_guests_wait_little_longer_than_those_of_another_host") {
