@@ -342,7 +342,7 @@ void Lease::take(std::unique_ptr<port::Watchdog> watchdog, bool fresh) {
 
 void Lease::tick(Instant now, bool lists_guests) {
   lists_guests_ = lists_guests;
-  if (!ladder_) return;
+  if (!ladder_ || (feeder_ != nullptr && feeder_->lapse() == Lapse::left)) return;
   if (feeder_ != nullptr && feeder_->lapse() != Lapse::none && !ended()) {
     ladder_->lapse();
     log(Severity::error, std::string("the lease has ended: ") + to_text(feeder_->lapse()));

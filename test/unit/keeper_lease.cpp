@@ -409,6 +409,8 @@ TEST_CASE("lease_that_is_left_takes_the_device_from_the_supervisor") {
   Lease lease(site.options, site.boot, site.completions);
   REQUIRE(wait_for([] { return device.was_told("feed"); }));
   lease.leave();
+  lease.tick(raw_now(), false);
+  CHECK_FALSE(lease.ended());  // or its log would announce a reset
   CHECK(site.told_supervisor() == "FDSTOREREMOVE=1\nFDNAME=wardom-watchdog");
   CHECK_FALSE(held_is_open());
   CHECK(device.told().back() == "write V");
