@@ -31,6 +31,7 @@ GUEST_XML = "/etc/wardom-lab/guests/{}.xml"
 KEPT_LOGS = Path(os.environ.get("WARDOM_SCENARIO_LOGS", "/tmp/wardom-scenario-logs"))
 
 POLL_S = 0.03
+HAND_ON_S = 1.5
 # Deadlines of conditions. They are generous: several builds may share the machine.
 LIMIT_S = 30.0
 COMMAND_LIMIT_S = 120.0
@@ -254,10 +255,15 @@ class Cluster:
 
     def make_decider(self, wanted: str) -> None:
         """An owner keeps the domain lock for as long as it lives; an orderly stop of its wardomd
-        hands it to the next in line, young daemons last."""
+        hands it to the next in line, young daemons last. While all are young it goes round in vain,
+        so after the first round it goes slowly: each restart leaves a session open on every BMC."""
+        restarts: list[float] = []
+
         def decides() -> bool:
             decider = self.status(wanted)["decider"]
-            if decider is not None and decider != wanted:
+            due = len(restarts) < len(self.host_names) or time.monotonic() > restarts[-1] + HAND_ON_S
+            if decider is not None and decider != wanted and due:
+                restarts.append(time.monotonic())
                 self.ask_manager(decider, "stop", "wardomd")
                 eventually("another decides",
                            lambda: self.status(wanted)["decider"] not in (None, decider),
