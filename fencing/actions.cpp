@@ -87,11 +87,6 @@ class Errand {
   const HostConfig* host_{nullptr};  // to be fenced
 };
 
-std::string own_name() {
-  std::array<char, 256> name{};
-  return ::gethostname(name.data(), name.size() - 1) == 0 ? name.data() : "";
-}
-
 // wardom.toml, this host in it, and the one that is meant.
 Result<void> Errand::look_up(bool host_wanted) {
   auto config = load_config(request_.config);

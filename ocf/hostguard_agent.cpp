@@ -121,11 +121,6 @@ int read_parameters(Settings& settings) {
   return success;
 }
 
-std::string own_name() {
-  char name[256] = {};
-  return ::gethostname(name, sizeof name - 1) == 0 ? name : "";
-}
-
 // The host as wardomd and wardom-keeper will find it.
 int validate(const Settings& settings) {
   const auto config = load_config(settings.config);

@@ -47,12 +47,6 @@ struct Arguments {
   std::string replaces;
 };
 
-std::string own_name() {
-  std::array<char, 256> name{};
-  if (::gethostname(name.data(), name.size() - 1) != 0) return {};
-  return name.data();
-}
-
 std::string kept_config(const std::string& run_dir) { return run_dir + "/wardom.toml"; }
 
 // `known`: this host's id, where its name and its addresses do not tell.

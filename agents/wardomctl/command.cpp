@@ -2,7 +2,6 @@
 
 #include <unistd.h>
 
-#include <array>
 #include <iostream>
 
 namespace wardom::ctl {
@@ -22,10 +21,17 @@ std::string joined(const std::vector<std::string>& words, const char* between) {
   return all;
 }
 
-std::string own_name() {
-  std::array<char, 256> name{};
-  if (::gethostname(name.data(), name.size() - 1) != 0) return {};
-  return name.data();
+std::string field_text(const boost::json::value& of, const char* key, const char* none) {
+  const auto* value = of.is_object() ? of.get_object().if_contains(key) : nullptr;
+  if (value == nullptr || value->is_null()) return none;
+  return value->is_string() ? printable(value->get_string())
+                            : printable(boost::json::serialize(*value));
+}
+
+const boost::json::array& field_list(const boost::json::value& of, const char* key) {
+  static const boost::json::array kNone;
+  const auto* value = of.is_object() ? of.get_object().if_contains(key) : nullptr;
+  return value != nullptr && value->is_array() ? value->get_array() : kNone;
 }
 
 int show(const std::string& socket, bool as_json, const boost::json::object& request,

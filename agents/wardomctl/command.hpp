@@ -20,8 +20,10 @@ void add_json_flag(CLI::App& command, bool& as_json);
 int fail(int code, const std::string& message);
 
 std::string joined(const std::vector<std::string>& words, const char* between = ", ");
-// As the kernel has it; empty where it has none.
-std::string own_name();
+// A field of a result of wardomd, fit for a terminal. `none`: where it is missing or null.
+std::string field_text(const boost::json::value& of, const char* key, const char* none = "");
+// Empty where it is missing, or no list.
+const boost::json::array& field_list(const boost::json::value& of, const char* key);
 
 // A result of wardomd as text for people.
 using Printer = std::function<std::string(const boost::json::value&, const Paint&)>;

@@ -26,13 +26,6 @@ struct KeyOptions {
   bool as_json{false};
 };
 
-std::string said(const json::value& status, const char* key) {
-  const auto* object = status.if_object();
-  const auto* value = object == nullptr ? nullptr : object->if_contains(key);
-  if (value == nullptr || value->is_null()) return "";
-  return value->is_string() ? printable(value->get_string()) : json::serialize(*value);
-}
-
 std::string waits_for(const json::value& status) {
   std::string names;
   const auto* object = status.if_object();
@@ -46,19 +39,19 @@ std::string waits_for(const json::value& status) {
 
 // One line: what is going on, and what it waits for.
 std::string progress(const json::value& status) {
-  const auto stage = said(status, "stage");
+  const auto stage = field_text(status, "stage");
   const auto waits = waits_for(status);
   std::string line = stage == "sending"   ? "sends with the next key"
                      : stage == "waiting" ? "hands out the next key"
                                           : "has one key";
   if (!waits.empty()) line += ", waits for " + waits;
-  if (const auto trouble = said(status, "trouble"); !trouble.empty()) line += ": " + trouble;
+  if (const auto trouble = field_text(status, "trouble"); !trouble.empty()) line += ": " + trouble;
   return line;
 }
 
 int ended(const KeyOptions& options, const json::value& status, const std::string& was,
           const std::string& target) {
-  const auto now = said(status, "present");
+  const auto now = field_text(status, "present");
   if (options.as_json) std::cout << status << "\n";
   if (options.give_up) {
     if (now != was) return fail(kFailed, "the change had come too far: the key is " + now + " now");
@@ -77,7 +70,7 @@ int ended(const KeyOptions& options, const json::value& status, const std::strin
 
 // It is written, or waits for its turn to be: no word of its end yet.
 bool goes_on(const json::value& status) {
-  const auto stage = said(status, "stage");
+  const auto stage = field_text(status, "stage");
   return stage == "waiting" || stage == "sending";
 }
 
@@ -102,7 +95,7 @@ int watch(const KeyOptions& options, const std::string& was, const std::string& 
     if (Clock::now() >= until)
       return fail(kFailed, "not ended within " + std::to_string(options.wait_s) +
                                " s; it goes on by itself: `wardomctl key status`" +
-                               (said(answer.result, "stage") == "sending"
+                               (field_text(answer.result, "stage") == "sending"
                                     ? ""
                                     : "; `wardomctl key rotate --give-up` takes it back, as long "
                                       "as it waits"));
@@ -113,7 +106,7 @@ int watch(const KeyOptions& options, const std::string& was, const std::string& 
 int rotate(const KeyOptions& options) {
   const auto before = ask(options.socket, {{"do", "key-status"}}, kAskPatience);
   if (before.exit_code != kDone) return fail(before.exit_code, before.error);
-  const auto was = said(before.result, "present");
+  const auto was = field_text(before.result, "present");
   const auto answer =
       options.give_up
           ? ask(options.socket, {{"do", "key-give-up"}, {"by", who()}}, kAskPatience)
@@ -121,16 +114,16 @@ int rotate(const KeyOptions& options) {
                 {{"do", "key-rotate"}, {"prepared", options.prepared}, {"by", who()}},
                 kAskPatience);
   if (answer.exit_code != kDone) return fail(answer.exit_code, answer.error);
-  return watch(options, was, said(answer.result, "next"));
+  return watch(options, was, field_text(answer.result, "next"));
 }
 
 std::string print_key(const json::value& status, const Paint& paint) {
-  const auto stage = said(status, "stage");
-  std::string out = "present  " + said(status, "present") + "\n";
-  const auto trouble = said(status, "trouble");
+  const auto stage = field_text(status, "stage");
+  std::string out = "present  " + field_text(status, "present") + "\n";
+  const auto trouble = field_text(status, "trouble");
   if (stage == "none")
     return out + (trouble.empty() ? "no change is under way here\n" : "trouble  " + trouble + "\n");
-  out += "next     " + said(status, "next") + "\n";
+  out += "next     " + field_text(status, "next") + "\n";
   out += stage == "held" ? "state    a next key is stored, and nobody wants it; `wardomctl key "
                            "rotate` changes to it, with --prepared if it was put there by hand\n"
                          : "state    " + progress(status) + "\n";
@@ -138,12 +131,12 @@ std::string print_key(const json::value& status, const Paint& paint) {
   TextTable table({"HOST", "IN RING", "HOLDS NEXT", "SENDS NEXT"});
   const auto* hosts = status.get_object().if_contains("hosts");
   const auto yes = [](const json::value& host, const char* key) -> TextCell {
-    return said(host, key) == "true" ? TextCell{"yes", Colour::good}
+    return field_text(host, key) == "true" ? TextCell{"yes", Colour::good}
                                      : TextCell{"no", Colour::warning};
   };
   if (hosts != nullptr && hosts->is_array())
     for (const auto& host : hosts->get_array())
-      table.add({{said(host, "name")},
+      table.add({{field_text(host, "name")},
                  yes(host, "in_ring"),
                  yes(host, "holds_next"),
                  yes(host, "sends_next")});

@@ -33,9 +33,7 @@ struct WordOptions {
 };
 
 std::string known(const json::object& from, const char* key) {
-  const auto* value = from.if_contains(key);
-  if (value == nullptr || value->is_null()) return "unknown";
-  return value->is_string() ? printable(value->get_string()) : json::serialize(*value);
+  return field_text(from, key, "unknown");
 }
 
 int say(const WordOptions& options, json::object request, const std::string& done) {

@@ -5,6 +5,8 @@
 #include <cstdio>
 #include <optional>
 
+#include "agents/wardomctl/command.hpp"
+
 namespace wardom::ctl {
 namespace {
 
@@ -59,12 +61,6 @@ std::string span(const json::value& from, const char* key) {
   return ms ? span_text(*ms) : "-";
 }
 
-const json::array& list(const json::value& from, const char* key) {
-  static const json::array kNone;
-  const auto* value = find(from, {key});
-  return value != nullptr && value->is_array() ? value->get_array() : kNone;
-}
-
 // A link, a disk or a power state, whether it comes as a word or as true and false.
 TextCell signal(const json::value& from, std::initializer_list<const char*> path) {
   const auto* value = find(from, path);
@@ -88,7 +84,7 @@ std::string problems(const json::value& status, const Paint& paint) {
   if (known == nullptr || !known->is_array())
     return paint(Colour::warning, "problems: unknown, wardomd does not tell") + "\n";
   std::string out;
-  for (const auto& problem : list(status, "problems")) {
+  for (const auto& problem : field_list(status, "problems")) {
     out += paint(Colour::bad, "problem") + "  ";
     if (find(problem, {"where"}) != nullptr) out += text(problem, {"where"}) + ": ";
     out += text(problem, {"what"}) + "\n";
@@ -205,9 +201,9 @@ std::string offset(const json::value& step) {
 
 std::string print_status(const json::value& status, const Paint& paint) {
   std::string out = problems(status, paint) + "\n" + headline(status, paint);
-  const auto hosts = host_table(list(status, "hosts"), find(status, {"self"}));
+  const auto hosts = host_table(field_list(status, "hosts"), find(status, {"self"}));
   if (!hosts.empty()) out += "\n" + hosts.print(paint);
-  const auto guests = guest_table(list(status, "guests"), false);
+  const auto guests = guest_table(field_list(status, "guests"), false);
   return out + "\n" + (guests.empty() ? "no protected guests\n" : guests.print(paint));
 }
 
@@ -216,7 +212,7 @@ std::string print_why(const json::value& why, const Paint& paint) {
   std::string out = text(why, {"kind"}) + " " + paint(Colour::strong, text(why, {"about"})) +
                     " is " + paint(state.colour, state.text) + "\n";
   TextTable table({"TIME", "SOURCE", "WHAT"});
-  for (const auto& link : list(why, "chain"))
+  for (const auto& link : field_list(why, "chain"))
     table.add({{moment(link, "at_ms", true), Colour::faint},
                {text(link, {"source"})},
                {text(link, {"what"})}});
@@ -235,7 +231,7 @@ std::string print_timeline(const json::value& timeline, const Paint& paint) {
     out += finished->get_bool() ? ", finished" : ", " + paint(Colour::warning, "still going on");
   out += "\n";
   TextTable steps({"AFTER", "ON", "WHAT", "DETAIL"});
-  for (const auto& step : list(timeline, "steps")) {
+  for (const auto& step : field_list(timeline, "steps")) {
     const auto detail = text(step, {"detail"});
     steps.add({{offset(step), Colour::none, true},
                {text(step, {"on"})},
@@ -244,7 +240,7 @@ std::string print_timeline(const json::value& timeline, const Paint& paint) {
   }
   if (!steps.empty()) out += "\n" + steps.print(paint);
   TextTable guests({"GUEST", "FROM", "TO", "DOWN", "RESULT"});
-  for (const auto& guest : list(timeline, "guests"))
+  for (const auto& guest : field_list(timeline, "guests"))
     guests.add({{text(guest, {"name"})},
                 {text(guest, {"from"})},
                 {text(guest, {"to"})},
@@ -263,16 +259,16 @@ std::string print_guests(const json::value& guests, const Paint& paint) {
 
 std::string print_what_if(const json::value& foreseen, const Paint& paint) {
   std::string out;
-  for (const auto& name : list(foreseen, "placed_by_pacemaker"))
+  for (const auto& name : field_list(foreseen, "placed_by_pacemaker"))
     out += "guest " + scalar(name) + " is placed by Pacemaker\n";
   TextTable table({"GUEST", "FROM", "TO", "WHY", "NOT TO"});
-  const auto& guests = list(foreseen, "guests");
+  const auto& guests = field_list(foreseen, "guests");
   std::size_t unplaced = 0;
   for (const auto& guest : guests) {
     const bool placed = find(guest, {"to"}) != nullptr;
     if (!placed) ++unplaced;
     std::string rejected;
-    for (const auto& one : list(guest, "rejected"))
+    for (const auto& one : field_list(guest, "rejected"))
       rejected += (rejected.empty() ? "" : "; ") + text(one, {"host"}) + " " + text(one, {"why"});
     table.add({{text(guest, {"name"})},
                {text(guest, {"from"})},

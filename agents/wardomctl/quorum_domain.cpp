@@ -38,13 +38,6 @@ struct Row {
 };
 using Rows = std::vector<Row>;
 
-std::string word_in(const json::object& object, const char* key) {
-  const auto* value = object.if_contains(key);
-  if (value == nullptr || value->is_null()) return {};
-  return printable(value->is_string() ? std::string(value->get_string())
-                                      : json::serialize(*value));
-}
-
 Rows rows_of(const json::value& result) {
   Rows rows;
   const auto* object = result.if_object();
@@ -53,15 +46,15 @@ Rows rows_of(const json::value& result) {
   for (const auto& one : hosts->get_array()) {
     const auto* host = one.if_object();
     if (host == nullptr) continue;
-    const auto flag = [&](const char* key) { return word_in(*host, key) == "true"; };
-    Row row{word_in(*host, "name"), word_in(*host, "heard"), flag("ok"), flag("changes"),
-            flag("in_force"), {}, {}, {}, word_in(*host, "digest"), word_in(*host, "pass"),
-            word_in(*host, "text")};
+    const auto flag = [&](const char* key) { return field_text(*host, key) == "true"; };
+    Row row{field_text(*host, "name"), field_text(*host, "heard"), flag("ok"), flag("changes"),
+            flag("in_force"), {}, {}, {}, field_text(*host, "digest"), field_text(*host, "pass"),
+            field_text(*host, "text")};
     const auto* device = host->if_contains("device");
     if (device != nullptr && device->is_object()) {
-      row.model = word_in(device->get_object(), "model");
-      row.timeout = word_in(device->get_object(), "timeout_ms");
-      row.sync_timeout = word_in(device->get_object(), "sync_timeout_ms");
+      row.model = field_text(device->get_object(), "model");
+      row.timeout = field_text(device->get_object(), "timeout_ms");
+      row.sync_timeout = field_text(device->get_object(), "sync_timeout_ms");
     }
     rows.push_back(std::move(row));
   }

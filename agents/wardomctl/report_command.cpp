@@ -28,16 +28,7 @@ const json::value* field(const json::value& of, const char* key) {
   return object == nullptr ? nullptr : object->if_contains(key);
 }
 
-std::string shown(const json::value& of, const char* key) {
-  const auto* value = field(of, key);
-  if (value == nullptr || value->is_null()) return "-";
-  return value->is_string() ? printable(value->get_string()) : json::serialize(*value);
-}
-
-json::array items(const json::value& of, const char* key) {
-  const auto* value = field(of, key);
-  return value != nullptr && value->is_array() ? value->get_array() : json::array{};
-}
+std::string shown(const json::value& of, const char* key) { return field_text(of, key, "-"); }
 
 TextCell state_of(const json::value& sink) {
   const auto* failing = field(sink, "failing_ms");
@@ -48,7 +39,7 @@ TextCell state_of(const json::value& sink) {
 
 std::string print_reports(const json::value& reports, const Paint& paint) {
   TextTable table({"SINK", "ARRIVED", "WAITING", "LOST", "STATE"});
-  for (const auto& sink : items(reports, "sinks"))
+  for (const auto& sink : field_list(reports, "sinks"))
     table.add({{shown(sink, "name")},
                {shown(sink, "delivered"), Colour::none, true},
                {shown(sink, "waiting"), Colour::none, true},
@@ -60,8 +51,8 @@ std::string print_reports(const json::value& reports, const Paint& paint) {
 // Why a report has not arrived at the sinks that it waits for.
 std::string reasons(const json::value& reports) {
   std::string reasons;
-  for (const auto& name : items(reports, "waits_for"))
-    for (const auto& sink : items(reports, "sinks"))
+  for (const auto& name : field_list(reports, "waits_for"))
+    for (const auto& sink : field_list(reports, "sinks"))
       if (name.is_string() && shown(sink, "name") == printable(name.get_string())) {
         const auto why = shown(sink, "why");
         reasons += (reasons.empty() ? "" : "; ") + shown(sink, "name") + ": " +
@@ -78,11 +69,11 @@ int test(const ReportOptions& options) {
   while (true) {
     const auto answer = ask(options.socket, look, kAskPatience);
     if (answer.exit_code != kDone) return fail(answer.exit_code, answer.error);
-    if (items(answer.result, "waits_for").empty()) {
+    if (field_list(answer.result, "waits_for").empty()) {
       if (options.as_json)
         std::cout << answer.result << "\n";
       else
-        std::cout << "the test has arrived at " << items(answer.result, "sinks").size()
+        std::cout << "the test has arrived at " << field_list(answer.result, "sinks").size()
                   << " sinks\n";
       return kDone;
     }

@@ -22,6 +22,7 @@
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/volume_common.hpp"
 #include "agents/wardomctl/volume_json.hpp"
+#include "libha/config/config.hpp"
 #include "libha/core/check.hpp"
 #include "libha/core/timing.hpp"
 #include "libha/disk/format.hpp"

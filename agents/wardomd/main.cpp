@@ -16,11 +16,6 @@ namespace {
 using wardom::kFailed;
 using wardom::kUsage;
 
-std::string own_name() {
-  char name[256] = {};
-  return ::gethostname(name, sizeof name - 1) == 0 ? name : "";
-}
-
 int fail(int code, const std::string& message) {
   std::fprintf(stderr, "wardomd: %s\n", message.c_str());
   return code;
@@ -32,7 +27,7 @@ int main(int argc, char** argv) {
   std::signal(SIGPIPE, SIG_IGN);  // a log whose reader is gone
   std::string config_file = wardom::kDefaultConfigFile;
   wardom::daemon::DaemonOptions options;
-  options.host = own_name();
+  options.host = wardom::own_name();
   options.keeper_socket = "/run/wardom/keeper.sock";
   options.control_socket = "/run/wardom/wardomd.sock";
   options.alert_socket = "/run/wardom-alerts/socket";

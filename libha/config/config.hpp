@@ -175,6 +175,8 @@ struct Config {
   std::vector<const HostConfig*> members(DomainId domain) const;
 };
 
+// This machine's name, as the kernel has it; empty where it has none.
+std::string own_name();
 // This machine's own entry: the host of that name (as `uname -n` says) or, where the file has none,
 // the one whose two addresses this machine has now. So a file with a host's new name may come
 // before the name does. nullptr: there is none.

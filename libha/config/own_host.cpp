@@ -2,8 +2,10 @@
 #include <ifaddrs.h>
 #include <netdb.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <set>
 
 #include "libha/config/config.hpp"
@@ -31,6 +33,11 @@ std::set<std::string> own_addresses() {
 }
 
 }  // namespace
+
+std::string own_name() {
+  std::array<char, 256> name{};
+  return ::gethostname(name.data(), name.size() - 1) == 0 ? name.data() : "";
+}
 
 const HostConfig* own_host(const Config& config, std::string_view name) {
   if (const auto* named = config.find_host(name)) return named;

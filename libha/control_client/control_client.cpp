@@ -21,8 +21,6 @@ using proc::Descriptor;
 namespace json = boost::json;
 using Clock = std::chrono::steady_clock;
 
-// As every Wardom tool ends.
-
 std::string system_error() { return std::strerror(errno); }
 
 // One conversation. Each step returns what went wrong, or nothing.

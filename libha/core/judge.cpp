@@ -1,5 +1,6 @@
-#include "libha/core/host_text.hpp"
 #include "libha/core/judge.hpp"
+
+#include "libha/core/host_text.hpp"
 
 namespace wardom::core {
 namespace {

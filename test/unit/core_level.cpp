@@ -11,7 +11,7 @@ namespace {
 
 constexpr Level kLater{2};
 
-// Speaker 1 of a domain of three, ready, of a release that speaks the first level alone.
+// Host 1 of a domain of three, ready, of a release that speaks the first level alone.
 struct Speaker {
   Orders orders;
   Member member;
