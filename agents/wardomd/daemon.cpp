@@ -650,6 +650,8 @@ void Daemon::Impl::run() {
   sample_load();
   turn();
   io_.run();
+  // A BMC has few sessions, and keeps one that is not closed for a minute. No turn follows.
+  power_.reset();
   reports_->reporter().flush(kReportPatience);
   journal_.write(core::Severity::notice, "wardomd stops; guests and heartbeat go on");
 }

@@ -68,7 +68,7 @@ int main(int argc, char** argv) {
   auto daemon = wardom::daemon::Daemon::create(std::move(options));
   if (!daemon) return fail(kUsage, daemon.error().message);
   daemon.value()->run();
-  // Adapters' threads may sit in calls that outlast the daemon (libvirt, IPMI): nothing of theirs
+  // Adapters' threads may sit in calls that outlast the daemon (libvirt): nothing that is left
   // needs an orderly end, and a stop must not hang.
   std::fflush(nullptr);
   ::_exit(0);

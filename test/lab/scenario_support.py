@@ -31,7 +31,6 @@ GUEST_XML = "/etc/wardom-lab/guests/{}.xml"
 KEPT_LOGS = Path(os.environ.get("WARDOM_SCENARIO_LOGS", "/tmp/wardom-scenario-logs"))
 
 POLL_S = 0.03
-HAND_ON_S = 1.5
 # Deadlines of conditions. They are generous: several builds may share the machine.
 LIMIT_S = 30.0
 COMMAND_LIMIT_S = 120.0
@@ -255,15 +254,10 @@ class Cluster:
 
     def make_decider(self, wanted: str) -> None:
         """An owner keeps the domain lock for as long as it lives; an orderly stop of its wardomd
-        hands it to the next in line, young daemons last. While all are young it goes round in vain,
-        so after the first round it goes slowly: each restart leaves a session open on every BMC."""
-        restarts: list[float] = []
-
+        hands it to the next in line, young daemons last."""
         def decides() -> bool:
             decider = self.status(wanted)["decider"]
-            due = len(restarts) < len(self.host_names) or time.monotonic() > restarts[-1] + HAND_ON_S
-            if decider is not None and decider != wanted and due:
-                restarts.append(time.monotonic())
+            if decider is not None and decider != wanted:
                 self.ask_manager(decider, "stop", "wardomd")
                 eventually("another decides",
                            lambda: self.status(wanted)["decider"] not in (None, decider),

@@ -6,9 +6,10 @@ Run as root: /usr/bin/python3 test/lab/test_scenarios_services.py
 
 from __future__ import annotations
 
+import re
 import unittest
 
-from scenario_support import ScenarioCase, eventually
+from scenario_support import ScenarioCase, bmc, eventually
 
 WATCH_S = 2.0
 
@@ -63,6 +64,19 @@ class Services(ScenarioCase):
         self.await_problem("n1", "n3", "daemon-down")
         self.watch()
         self.service("n3", "wardomd", "resume")
+        self.healed()
+
+    def test_wardomd_closes_its_sessions_with_the_bmcs(self) -> None:
+        record = self.cluster.record
+
+        def sessions() -> int:
+            said = bmc.ipmitool(record, record.host("n1"), "session", "info", "active").stdout
+            return int(re.search(r"active sessions\s*: (\d+)", said).group(1))
+
+        before = sessions()
+        self.service("n3", "wardomd", "stop")
+        self.assertLess(sessions(), before)
+        self.service("n3", "wardomd", "start")
         self.healed()
 
     def test_wardomd_stopped(self) -> None:
