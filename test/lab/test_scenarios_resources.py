@@ -233,13 +233,23 @@ class GuestResources(ScenarioCase):
 
     def test_a_start_without_the_volume(self) -> None:
         """It fails before its deadline, with one reason, and starts nothing."""
+        def agent(host: str, action: str, limit_s: int):
+            return self.cluster.run(
+                host, "timeout", str(limit_s), "env", "OCF_RESOURCE_INSTANCE=by-hand",
+                "OCF_RESKEY_guest=g1", "OCF_RESKEY_force_stop=true",
+                f"OCF_RESKEY_CRM_meta_timeout={limit_s}000",
+                "/usr/lib/ocf/resource.d/wardom/Guest", action)
+
+        self.assertEqual(agent(self.where("g1"), "stop", 30).returncode, 0)
         storage.control(self.cluster.record, "pause")
-        done = self.cluster.run("n3", "timeout", "5", "env", "OCF_RESOURCE_INSTANCE=by-hand",
-                                "OCF_RESKEY_guest=g1", "OCF_RESKEY_CRM_meta_timeout=5000",
-                                "/usr/lib/ocf/resource.d/wardom/Guest", "start")
+        done = agent("n3", "start", 5)
         storage.control(self.cluster.record, "resume")
         self.assertEqual((done.returncode, done.stderr.count("ocf-exit-reason:")), (1, 1), done)
-        self.assert_all_untouched()
+        self.assertEqual(self.cluster.truth()["g1"]["running_on"], [])
+        done = agent("n3", "start", 30)  # nothing but the volume was missing
+        self.assertEqual(done.returncode, 0, done)
+        self.await_on("g1", "n3")
+        self.assertEqual(agent("n3", "stop", 30).returncode, 0)
 
     def test_resources_that_make_no_sense(self) -> None:
         """Each fails with one sentence, on every host; and nothing of it calls for a fencing."""
