@@ -14,6 +14,9 @@ namespace {
 // Level 1 packs a table of 50 guests in a millisecond and comes within a tenth of level 3's size:
 // every claim on the way to a started guest writes the table.
 constexpr int kLevel = 1;
+// What fits into a block anyhow is not worth a Huffman table, which is most of the time for it.
+constexpr std::size_t kSmallTableBytes = 3072;
+constexpr int kSmallTableLevel = -1;
 
 constexpr std::size_t kGuestLeast = kWishesLeast + 16 + 2 + 8 + 1 + 8 + 24 + 4 + 4 + 2 + 11 + 1 +
                                     10 + 8 + 4 + 8 + 16 + 8 + 2 + 2 + 2 + 4;
@@ -175,8 +178,9 @@ Result<Bytes> TablePacker::encode(const HostTable& table, std::size_t capacity, 
     return failure("host table: " + text_of(plain.size()) + " unpacked; the limit is " +
                    text_of(kMaxTableBytes));
   Bytes packed(ZSTD_compressBound(plain.size()));
+  const int effort = plain.size() <= kSmallTableBytes ? kSmallTableLevel : kLevel;
   const auto size = ZSTD_compressCCtx(contexts_->packer(), packed.data(), packed.size(),
-                                      plain.view().data(), plain.size(), kLevel);
+                                      plain.view().data(), plain.size(), effort);
   if (ZSTD_isError(size) != 0)
     return failure(std::string("host table: zstd: ") + ZSTD_getErrorName(size));
   if (size > capacity)
