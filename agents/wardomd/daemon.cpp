@@ -303,7 +303,7 @@ Result<void> Daemon::Impl::open_adapters() {
   if (!beats) return beats.error();
   beats_ = std::move(beats).value();
   const auto* domain = options_.config.find_domain(self_.domain);
-  auto ring = CorosyncRing::create({domain->name, self_.id},
+  auto ring = CorosyncRing::create({domain->name, self_.id, {self_.mgmt, self_.storage}},
                                    {[this](port::RingMembers members) {
                                       reports_->reporter().on_ring(members.daemons);
                                       inbox_.put(std::move(members));

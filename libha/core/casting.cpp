@@ -19,6 +19,11 @@ constexpr Duration kOutsideRingAgain = std::chrono::seconds{30};
 // in a ring later may be its next boot, of which nothing else is known yet.
 constexpr Duration kHurriedAtMost = std::chrono::seconds{10};
 
+// The last beat on the link that was silent for longer; nullopt: on one of them none ever came.
+std::optional<Instant> last_on_both(const BeatEvidence& beats) {
+  return *std::min_element(beats.last.begin(), beats.last.end());
+}
+
 }  // namespace
 
 void Member::take(const DeviceSet& device, Turn&) { quorum_.on_device(device); }
@@ -31,6 +36,8 @@ void Member::take(const RingQuorum& quorum, Turn& turn) {
     turn.note({Severity::notice, "ring", {}, {}, {}, "",
                quorum.quorate ? "corosync's ring has quorum" : "corosync's ring has no quorum"});
   evidence_.on_quorum(quorum.quorate, quorum.nodes);
+  ring_has_strangers_ = std::any_of(quorum.nodes.begin(), quorum.nodes.end(),
+                                    [&](HostId node) { return !evidence_.has(node); });
 }
 
 // What corosync agrees to. Where its vote follows the lock, a ring whose lock's owner hangs outside
@@ -116,10 +123,48 @@ bool Member::ring_waits_for_dead(Instant now) const {
   });
 }
 
+// Whether this host ends the ring's wait for the token (doc/decisions/0031). Only where the death
+// is all that has happened: who else is in the ring stays, and all of them hear one another on both
+// links; who is not in it is silent. One host does it, the last of the living, and the decider only
+// if it is alone: should it go wrong, that host is the likeliest to be left out.
+std::optional<FormRing> Member::ring_to_form(Instant now) const {
+  const HostId decider = last_lock_.decider;
+  if (ring_has_strangers_ || decider == kNoHost || machine_stops_ || leave_asked_) return {};
+  if (!evidence_.of(settings_.self).node_in_ring) return {};
+  const auto living = evidence_.fresh_on(Link::mgmt, now);
+  FormRing form;
+  HostId chosen = settings_.self;
+  for (HostId host : settings_.members) {
+    const auto& member = evidence_.of(host);
+    const bool heard = member.heard(now, settings_.timing);
+    if (host == settings_.self || (!heard && !member.node_in_ring)) continue;
+    const auto last = last_on_both(member.beats);
+    if (!last || !member.node_in_ring) return {};
+    if (!heard) {
+      if (!proved_dead(member)) return {};
+      form.silent = std::max(form.silent, now - *last);
+      continue;
+    }
+    const auto& beat = *member.beats.newest;
+    const bool linked = now - *last <= 2 * settings_.timing.beat_interval &&
+                        (beat.sees_mgmt & beat.sees_storage & living) == living;
+    if (!linked || beat.leaving || beat.restarting || names_others(host)) return {};
+    if (host != decider && (chosen == decider || host > chosen)) chosen = host;
+  }
+  if (chosen != settings_.self || form.silent == Duration::zero()) return {};
+  return form;
+}
+
 // Pacemaker acts in a ring without the dead host, and not before.
 void Member::hurry_ring(Turn& turn) {
   const bool hurry = ring_waits_for_dead(turn.now.at);
   if (std::exchange(hurries_, hurry) != hurry) turn.orders.hurries.push_back({hurry});
+  if (!hurry) forms_ring_ = false;
+  if (!hurry || forms_ring_) return;
+  if (const auto form = ring_to_form(turn.now.at)) {
+    forms_ring_ = true;
+    turn.orders.form_ring.push_back(*form);
+  }
 }
 
 void Member::add_quorum(std::vector<Problem>& list, Instant now) const {

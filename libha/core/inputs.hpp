@@ -384,6 +384,9 @@ struct Extend {
 struct HurryRing {
   bool hurry{false};
 };
+struct FormRing {
+  Duration silent{0};
+};
 
 enum class Severity : std::uint8_t { debug, info, notice, warning, error };
 
@@ -419,6 +422,7 @@ struct Orders {
   std::vector<Extend> extends;
   std::vector<Vote> votes;
   std::vector<HurryRing> hurries;
+  std::vector<FormRing> form_ring;
   std::vector<SwitchOff> switch_off;
   std::vector<AskPower> ask_power;
   std::vector<ReadCells> reads;
@@ -444,6 +448,7 @@ struct Orders {
     visit(extends);
     visit(votes);
     visit(hurries);
+    visit(form_ring);
     visit(switch_off);
     visit(ask_power);
     visit(reads);

@@ -257,6 +257,7 @@ class Member {
   VoteStanding vote_standing(Instant now) const;
   void vote(Turn& turn);
   bool ring_waits_for_dead(Instant now) const;
+  std::optional<FormRing> ring_to_form(Instant now) const;
   void hurry_ring(Turn& turn);
   void add_quorum(std::vector<Problem>& list, Instant now) const;
   std::optional<Duration> bmc_quiet(HostId host, Instant now) const;
@@ -321,6 +322,8 @@ class Member {
   std::optional<Instant> outside_since_;   // Contention::outside, as of the last tick
   std::optional<Instant> yielded_to_ring_; // when this host gave the lock up for that, since then
   bool hurries_{false};                    // the ring, as ordered last
+  bool forms_ring_{false};                 // it was asked for, in this hurry
+  bool ring_has_strangers_{false};         // nodes that are no members
   Instant next_board_{};       // not before: a cell that cannot be relied upon is not hammered
   int doubtful_reads_{0};
   std::optional<Instant> last_tick_;

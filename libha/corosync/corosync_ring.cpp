@@ -345,15 +345,22 @@ Result<std::unique_ptr<CorosyncRing>> CorosyncRing::create(RingOptions options,
     return failure("the detection domain's name must have 1 to 100 bytes");
   if (options.self == kNoHost || options.self.value > kMaxHostId)
     return failure("the host's id must be between 1 and 2000");
-  auto impl = std::make_shared<Impl>(std::move(options), std::move(events));
-  impl->start();
-  return std::unique_ptr<CorosyncRing>(new CorosyncRing(std::move(impl)));
+  return std::unique_ptr<CorosyncRing>(new CorosyncRing(std::move(options), std::move(events)));
 }
 
-CorosyncRing::CorosyncRing(std::shared_ptr<Impl> impl) : impl_(std::move(impl)) {}
+CorosyncRing::CorosyncRing(RingOptions options, port::RingEvents events)
+    : hurry_(options.self, options.addresses) {
+  events.quorum = [this, tell = std::move(events.quorum)](port::RingQuorum quorum) {
+    hurry_.on_ring();
+    if (tell) tell(std::move(quorum));
+  };
+  impl_ = std::make_shared<Impl>(std::move(options), std::move(events));
+  impl_->start();
+}
+
 // A corosync that does not run holds both threads, at the same time.
 CorosyncRing::~CorosyncRing() {
-  consensus_.begin_stop();
+  hurry_.begin_stop();
   impl_->stop();
 }
 bool CorosyncRing::send(std::vector<std::uint8_t> bytes) { return impl_->send(std::move(bytes)); }

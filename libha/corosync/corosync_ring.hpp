@@ -26,7 +26,7 @@
 #include <string>
 
 #include "libha/core/result.hpp"
-#include "libha/corosync/consensus_timer.hpp"
+#include "libha/corosync/ring_hurry.hpp"
 #include "libha/port/ring.hpp"
 
 namespace wardom {
@@ -42,6 +42,7 @@ inline constexpr std::size_t kMaxRingQueueBytes = 4 * 1024 * 1024;
 struct RingOptions {
   std::string domain;  // the group is "wardom.<domain>"; at most 100 bytes
   HostId self;         // must be corosync's nodeid
+  std::vector<std::string> addresses{};  // its own, that beats are sent from (ring_hurry.hpp)
 };
 
 struct RingCounters {
@@ -67,14 +68,15 @@ class CorosyncRing final : public port::Ring {
 
   // From any thread; never blocks.
   bool send(std::vector<std::uint8_t> bytes) override;
-  void hurry(bool on) override { consensus_.shorten(on); }
+  void hurry(bool on) override { hurry_.shorten(on); }
+  void form_anew(Duration silent) override { hurry_.gather(silent); }
   RingCounters counters() const;
 
  private:
   class Impl;
-  explicit CorosyncRing(std::shared_ptr<Impl> impl);
+  CorosyncRing(RingOptions options, port::RingEvents events);
   std::shared_ptr<Impl> impl_;  // shared with its thread, which may outlive this object
-  ConsensusTimer consensus_;
+  RingHurry hurry_;
 };
 
 }  // namespace wardom

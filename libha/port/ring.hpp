@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "libha/core/ids.hpp"
+#include "libha/core/time.hpp"
 
 namespace wardom::port {
 
@@ -53,6 +54,10 @@ class Ring {
   // false: as corosync.conf says, which is also so before the first call, whatever an earlier
   // wardomd has asked for. Never blocks, and forms no ring anew where nobody is missing.
   virtual void hurry(bool on) = 0;
+  // While it is hurried: the next ring is to begin to form now, not when the token is missed.
+  // `silent`: for how long the first of its dead has been. Only one host of a ring may ask for it.
+  // Never blocks; does nothing where a ring forms already, or soon will by itself.
+  virtual void form_anew(Duration silent) = 0;
 
  protected:
   ~Ring() = default;

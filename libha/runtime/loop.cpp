@@ -492,6 +492,13 @@ void Loop::carry_out(core::Orders& orders, core::Now now) {
     ports_.volume.extend(extend.stamp, std::move(extend.unasked));
   for (const auto& vote : orders.votes) ports_.quorum.vote(vote);
   for (const auto& one : orders.hurries) ports_.ring.hurry(one.hurry);
+  for (const auto& one : orders.form_ring) {
+    ports_.ring.form_anew(one.silent + (clock_.now().at - now.at));
+    tell({core::Severity::info, "ring", {}, {}, {}, "",
+          "a ring without the dead is asked for; where that is done, corosync says \"Forcing into "
+          "GATHER state\""},
+         now);
+  }
   // A stall since this turn began may have outlasted the right to act, and the silence as well.
   for (const auto& off : orders.switch_off) {
     if (!may_act())

@@ -155,26 +155,59 @@ TEST_CASE("a hurried ring forms without the dead node soon", "[corosync]") {
   if (!possible(&ring)) return;
   for (int id : {1, 2, 3}) ring.start(id);
   Client one(ring, 1);
-  const auto in_ring = [&](const Ids& nodes, std::chrono::milliseconds limit) {
-    return eventually(
-        [&] {
-          return one.look(
-              [&](Client& c) { return !c.quorum.empty() && c.quorum.back().nodes == nodes; });
-        },
-        limit);
-  };
-  REQUIRE(in_ring(ids({1, 2, 3}), 30s));
+  REQUIRE(one.in_ring(ids({1, 2, 3}), 30s));
   REQUIRE(becomes(ring, 1, kConsensusInUse, 720));
   REQUIRE(set(ring, 2, "totem.consensus", 10000));
 
   one.adapter->hurry(true);
   REQUIRE(becomes(ring, 1, kConsensusInUse, 300));  // half of the token's timeout
   ring.kill(3);
-  CHECK(in_ring(ids({1, 2}), 5s));
+  CHECK(one.in_ring(ids({1, 2}), 5s));
   one.adapter->hurry(false);
   CHECK(becomes(ring, 1, kConsensusInUse, 720));
   CHECK(becomes(ring, 1, "wardom.consensus", std::nullopt));
   CHECK_FALSE(value_of(ring, 1, "totem.consensus"));
+}
+
+// With a token of 8 s a hurried ring forms 4 s after it has begun to; else 12 s after a death.
+TEST_CASE("a ring begins to form before the token is missed, where that harms nobody",
+          "[corosync]") {
+  if (!possible()) return;
+  Ring ring(3);
+  if (!possible(&ring)) return;
+  for (int id : {1, 2, 3}) ring.start(id);
+  Client one(ring, 1), two(ring, 2), three(ring, 3, 3, 1);
+  for (Client* client : {&one, &two, &three}) REQUIRE(client->in_ring(ids({1, 2, 3}), 30s));
+  for (int id : {1, 2, 3}) REQUIRE(set(ring, id, "totem.token", 8000));
+  const auto sequence = [&] {
+    return one.look([](Client& c) { return c.quorum.back().ring_sequence; });
+  };
+  const auto stays = [&] {
+    return !eventually([&, before = sequence()] { return sequence() != before; }, 700ms);
+  };
+  REQUIRE(eventually(stays, 10s));
+
+  one.adapter->form_anew(0s);  // it is not hurried
+  CHECK(stays());
+  REQUIRE(set(ring, 2, "totem.consensus", 9000));  // as by corosync.conf
+  two.adapter->hurry(true);
+  two.adapter->form_anew(0s);
+  CHECK(stays());
+  three.adapter->hurry(true);
+  three.adapter->form_anew(0s);  // its beats say nothing of corosync's network
+  CHECK(stays());
+  one.adapter->hurry(true);
+  one.adapter->form_anew(4s);  // too near to the token's own timeout
+  CHECK(stays());
+
+  ring.kill(3);
+  ring.freeze(2);
+  one.adapter->form_anew(0s);
+  CHECK(stays());
+  one.adapter->form_anew(0s);  // it gathers already, and would give up the slow node
+  CHECK(stays());
+  ring.thaw(2);
+  CHECK(one.in_ring(ids({1, 2}), 6s));
 }
 
 TEST_CASE("a ring is not hurried for longer than its adapter lives", "[corosync]") {

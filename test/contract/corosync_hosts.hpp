@@ -74,11 +74,12 @@ class Ring {
 // A CorosyncRing inside a host, and everything that it has told.
 class Client {
  public:
-  Client(const Ring& ring, int host, int self) {
+  Client(const Ring& ring, int host, int self, int network_of_beats = 0) {
     ring.hosts.host(host).inside([&] {
       RingOptions options;
       options.domain = "contract";
       options.self = HostId{static_cast<std::uint16_t>(self)};
+      options.addresses = {sandbox::Hosts::address(network_of_beats, host)};
       auto made = CorosyncRing::create(options, events());
       if (made) adapter = std::move(made.value());
     });
@@ -108,6 +109,10 @@ class Client {
                                               c.quorum.back().quorate == wanted; });
         },
         limit);
+  }
+  bool in_ring(const Ids& nodes, std::chrono::milliseconds limit) {
+    const auto is = [&](Client& c) { return !c.quorum.empty() && c.quorum.back().nodes == nodes; };
+    return eventually([&] { return look(is); }, limit);
   }
   bool lost_with(const std::string& words, std::chrono::milliseconds limit = 5s) {
     return eventually(

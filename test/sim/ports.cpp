@@ -95,6 +95,8 @@ void Hands::hurry(bool on) {
   host.ring_hurried = on && host.corosync_up;
 }
 
+void Hands::form_anew(Duration silent) { domain.begin_ring(host, silent); }
+
 // ---- port::Hypervisor ---------------------------------------------------------------------------
 
 namespace {

@@ -35,6 +35,22 @@ Duration median(std::vector<Duration> all) {
 
 }  // namespace
 
+TEST_CASE("a_new_ring_is_begun_at_once_only_where_a_death_is_all_that_has_happened") {
+  for_seeds(kSeeds, [&](std::uint64_t seed) {
+    const std::size_t victim = seed % 4, other = (seed + 1) % 4;
+    const auto begun = [&](std::optional<FaultKind> beside) {
+      Takeover site(seed);
+      if (beside) site.strike_now(*beside, other, ms(5000));
+      site.strike_now(FaultKind::power_cut, victim, ms(0));
+      site.run_for(ms(3000));
+      return site.d.marks["a ring begun before the token was missed"];
+    };
+    CHECK(begun(std::nullopt) == 1);
+    CHECK(begun(FaultKind::cut_mgmt) == 0);
+    CHECK(begun(FaultKind::hang) == 0);
+  });
+}
+
 // A host that is back still has its old record, as long as its libvirtd is not up.
 TEST_CASE("a_guest_is_unprotected_where_it_is_and_not_where_it_was") {
   for_seeds(kSeeds, [&](std::uint64_t seed) {

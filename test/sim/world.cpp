@@ -442,7 +442,24 @@ namespace {
 constexpr Duration kRingLook = ms(100);
 constexpr Duration kReform = ms(2200);
 constexpr Duration kReformHurried = ms(1500);
+constexpr Duration kToken = ms(1000);
+// So long the adapter may not know yet that another host has begun.
+constexpr Duration kJoinUnseen = ms(10);
 }  // namespace
+
+void Domain::begin_ring(Host& host, Duration silent) {
+  if (!host.ring_formed || !host.ring_hurried || silent >= kToken) return;
+  if (clock.now() - host.ring_begun < kJoinUnseen)
+    return fail(129, "OneBegins: host " + std::to_string(host.id.value) +
+                         " begins a new ring just as another one does");
+  if (clock.now() - host.ring_begun < kToken) return;
+  ++marks["a ring begun before the token was missed"];
+  for (auto& one : mates(host)) {
+    if (!host.ring_pending.test(one->index)) continue;
+    one->ring_begun = clock.now();
+    one->ring_pending_since = std::min(one->ring_pending_since, clock.now() - kToken);
+  }
+}
 
 void Domain::ring_tick() {
   const auto up = [](const Host& h) {

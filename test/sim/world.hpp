@@ -206,6 +206,7 @@ struct Hands final : port::Volume,
   void power_off(Ticket ticket, HostId host) override;
   bool send(std::vector<std::uint8_t> bytes) override;
   void hurry(bool on) override;
+  void form_anew(Duration silent) override;
   void define(Ticket ticket, GuestId guest, std::string xml) override;
   void start(Ticket ticket, GuestId guest, std::string xml) override;
   void shutdown(Ticket ticket, GuestId guest) override;
@@ -370,6 +371,7 @@ struct Host {
   Time ring_pending_since{0};
   bool ring_formed{false};
   bool ring_hurried{false};  // waits less for the consent of those who are missing
+  Time ring_begun{-ms(60000)};  // when a host of its ring has ended the wait for the token
   Duration device_timeout{kDeviceTimeout};  // as its corosync.conf is read
   bool ring_apart{false};  // corosync's network alone is cut here
   std::uint64_t ring_sequence{0};  // of its newest ring, over lives of its corosync
@@ -542,6 +544,7 @@ struct Domain {
   void trace(const std::string& text) const;
   void fail(int code, const std::string& what);
   void ring_tick();
+  void begin_ring(Host& host, Duration silent);
   void tell_ring(Host& host);
   void lose_corosync(Host& host);
   void connect_device(Host& host);

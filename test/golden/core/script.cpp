@@ -313,6 +313,8 @@ void Script::carry_out(core::Orders orders) {
   }
   for (const auto& one : orders.hurries)
     if (tells_ring_) say(one.hurry ? "-> the ring is hurried" : "-> the ring is hurried no more");
+  for (const auto& one : orders.form_ring)
+    if (tells_ring_) say("-> a new ring is begun, after a silence of " + to_text(one.silent));
   for (const auto& off : orders.switch_off) {
     say("-> power off " + host_text(off.host));
     answers_.push_back(core::PowerOffTaken{off.ticket, off.host, true, ""});

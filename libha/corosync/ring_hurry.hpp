@@ -1,3 +1,5 @@
+// Shortens the two waits of totem for a node that is known to be dead (doc/decisions/0022, 0031).
+//
 // How long totem waits for the consent of a node that is missing, before a ring forms without it:
 // totem.consensus, 1.2 times the token's timeout unless corosync.conf says otherwise. corosync
 // takes another value while it runs, and it counts for every ring that begins to form from then on.
@@ -10,30 +12,45 @@
 // own memory (wardom.consensus), so the next wardomd undoes what one that was killed has left; with
 // corosync itself both end.
 //
+// Before that totem waits for the token, which runtime.force_gather ends. In a corosync that
+// gathers already the same key gives up everybody who has not answered yet, so it is set only where
+// no join message was sent since the ring has formed, and long before any token's timer runs out.
+//
 // One thread with a connection of its own for each change: cmap does not answer while membership is
 // being synchronised, and that waits for the quorum device's vote.
 #pragma once
 
 #include <chrono>
 #include <memory>
+#include <string>
+#include <vector>
+
+#include "libha/core/ids.hpp"
 
 namespace wardom {
 
-inline constexpr std::chrono::milliseconds kConsensusRetry{500};
+inline constexpr std::chrono::milliseconds kHurryRetry{500};
 // How long the destructor waits for a thread that a stopped corosync may hold for ever.
-inline constexpr std::chrono::milliseconds kConsensusStopLimit{1000};
+inline constexpr std::chrono::milliseconds kHurryStopLimit{1000};
 
-class ConsensusTimer {
+class RingHurry {
  public:
   // Undoes what an earlier one has left, once corosync is there.
-  ConsensusTimer();
+  // `watched`: this host's addresses on the networks that beats travel on. Nothing is gathered in a
+  // ring with a link elsewhere: that may have failed with the dead, and knet needs time for that.
+  RingHurry(HostId self, std::vector<std::string> watched);
   // Undoes what was changed, if corosync answers in time.
-  ~ConsensusTimer();
-  ConsensusTimer(const ConsensusTimer&) = delete;
-  ConsensusTimer& operator=(const ConsensusTimer&) = delete;
+  ~RingHurry();
+  RingHurry(const RingHurry&) = delete;
+  RingHurry& operator=(const RingHurry&) = delete;
 
   // From any thread; never blocks. The last word counts.
   void shorten(bool on);
+  // After shorten(true), from any thread; never blocks. `silent`: the token cannot have been lost
+  // for longer. Tried once, and never where it is too late or corosync.conf sets the consensus.
+  void gather(std::chrono::nanoseconds silent);
+  // From any thread, whenever a ring has formed.
+  void on_ring();
   // Begins what the destructor waits for.
   void begin_stop();
 
