@@ -12,6 +12,9 @@ import time
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 LOOK_S = 0.05
+# A look is a process, and one after the other takes most of a core from the measured hosts.
+# The times of a recovery are the recorder's, however seldom it is asked.
+RECOVERY_LOOK_S = 3.0
 RECOVERY_LIMIT_S = 90.0
 REJOIN_LIMIT_S = 120.0
 SETTLE_SAMPLES = 5  # looks in a row at which everything must be as it should
@@ -67,14 +70,15 @@ class Lab:
         return json.loads(self.run("recorder", "--json"))
 
 
-def wait_until(what: str, limit_s: float, condition, in_a_row: int = 1) -> None:
+def wait_until(what: str, limit_s: float, condition, in_a_row: int = 1,
+               look_s: float = LOOK_S) -> None:
     deadline = time.monotonic() + limit_s
     seen = 0
     while seen < in_a_row:
         seen = seen + 1 if condition() else 0
         if time.monotonic() > deadline:
             raise RuntimeError(f"{what}: not within {limit_s:g} s")
-        time.sleep(LOOK_S)
+        time.sleep(look_s)
 
 
 def all_count(lab: Lab) -> bool:
@@ -124,7 +128,7 @@ def cut_host(lab: Lab, victim: str) -> list[float]:
     affected = guests_by_host(lab)[victim]
     lab.run("cut", victim)
     wait_until(f"recovery of {victim}", RECOVERY_LIMIT_S,
-               lambda: affected <= set(down_times(lab, victim, affected)))
+               lambda: affected <= set(down_times(lab, victim, affected)), look_s=RECOVERY_LOOK_S)
     times = down_times(lab, victim, affected)
     wait_until("all guests counting", RECOVERY_LIMIT_S, lambda: all_count(lab))
     if any(e["event"] == "two writers" for e in lab.events()):
