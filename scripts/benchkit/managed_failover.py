@@ -7,7 +7,8 @@ import statistics
 import time
 
 from . import managed
-from .lab import Lab, cut_host, guests_by_host, summary, tell
+from .lab import (RECOVERY_LIMIT_S, Lab, all_count, cut_host, guests_by_host, summary, tell,
+                  wait_until)
 from .monitor_cost import target
 
 TIMES_FASTER = 2.0
@@ -56,13 +57,25 @@ def marks(lab: Lab, survivors: list[str], since: float, starts: list[str]) -> di
     return ended
 
 
-def one_cut(lab: Lab) -> dict:
+def send_home(lab: Lab) -> None:
+    """Else the stacks come to lose different numbers of guests with a host."""
+    setting = ("exec", "n1", "crm_attribute", "--type", "rsc_defaults", "--name",
+               "resource-stickiness")
+    for value in ("0", lab.run(*setting, "--query", "--quiet").strip()):
+        lab.run(*setting, "--update", value)
+        managed.settle(lab, "n1")
+    wait_until("all guests counting", RECOVERY_LIMIT_S, lambda: all_count(lab))
+
+
+def one_cut(lab: Lab, of_coordinator: bool) -> dict:
+    send_home(lab)
     by_host = guests_by_host(lab)
-    victim = max(sorted(by_host), key=lambda host: len(by_host[host]))
+    coordinator = managed.coordinator(lab, "n1")
+    victim = max(sorted(by_host),
+                 key=lambda host: ((host == coordinator) == of_coordinator, len(by_host[host])))
     survivors = [host["name"] for host in lab.hosts() if host["name"] != victim]
     resources = [managed.resource(guest) if lab.stack == "wardom" else guest
                  for guest in by_host[victim]]
-    decides = managed.coordinator(lab, survivors[0]) == victim
     times = cut_host(lab, victim)
     cut = max(e["t_ms"] for e in lab.events()
               if e["event"] == "power cut" and e["host"] == victim) / 1000
@@ -76,7 +89,7 @@ def one_cut(lab: Lab) -> dict:
         raise RuntimeError(f"{lab.stack}: no word in the logs of {', '.join(missing)}")
     managed.settle(lab, survivors[0])
     return {"first_s": min(times), "last_s": max(times), "guests": len(times),
-            "coordinator": decides, "steps_s": steps}
+            "coordinator": victim == coordinator, "steps_s": steps}
 
 
 def lab_of(kind: str, hosts: int, guests: int) -> Lab:
@@ -101,14 +114,15 @@ def told(cuts: list[dict]) -> dict:
 
 
 def failover(hosts: int, guests: int, rounds: int, cuts: int) -> dict:
-    """Labs of both kinds in turns, several cuts in each: always of the host with the most guests."""
+    """Labs of both kinds in turns, several cuts in each. Every second one is of Pacemaker's
+    coordinator, whose loss costs an election."""
     samples: dict[str, list[dict]] = {"wardom": [], "stock": []}
     for _ in range(rounds):
         for kind, found in samples.items():
             tell(f"{kind}, under Pacemaker: a lab of {hosts} hosts and {guests} guests")
             with lab_of(kind, hosts, guests) as lab:
                 for _ in range(cuts):
-                    found.append(one_cut(lab))
+                    found.append(one_cut(lab, of_coordinator=len(found) % 2 == 1))
     stacks = {kind: told(found) for kind, found in samples.items()}
     ratios = {which: round(stacks["stock"][which]["median_s"]
                            / stacks["wardom"][which]["median_s"], 2)

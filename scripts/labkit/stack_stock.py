@@ -31,8 +31,9 @@ def fence_device(lab: Lab) -> str:
 
 
 def virtual_domain(name: str) -> str:
+    """The lab's guests take no notice of a power button."""
     attributes = nvpairs(name, {"config": f"{GUEST_XML_DIR}/{name}.xml",
-                                "hypervisor": "qemu:///system"})
+                                "hypervisor": "qemu:///system", "force_stop": "true"})
     return (f'<primitive id="{name}" class="ocf" provider="heartbeat" type="VirtualDomain">'
             f'<instance_attributes id="{name}-attributes">{attributes}</instance_attributes>'
             + operations(name, [("monitor", "10s", "30s"), ("start", "0s", "90s"),
