@@ -132,7 +132,7 @@ std::string print_key(const json::value& status, const Paint& paint) {
   const auto* hosts = status.get_object().if_contains("hosts");
   const auto yes = [](const json::value& host, const char* key) -> TextCell {
     return field_text(host, key) == "true" ? TextCell{"yes", Colour::good}
-                                     : TextCell{"no", Colour::warning};
+                                           : TextCell{"no", Colour::warning};
   };
   if (hosts != nullptr && hosts->is_array())
     for (const auto& host : hosts->get_array())

@@ -52,9 +52,9 @@ Rows rows_of(const json::value& result) {
             field_text(*host, "text")};
     const auto* device = host->if_contains("device");
     if (device != nullptr && device->is_object()) {
-      row.model = field_text(device->get_object(), "model");
-      row.timeout = field_text(device->get_object(), "timeout_ms");
-      row.sync_timeout = field_text(device->get_object(), "sync_timeout_ms");
+      row.model = field_text(*device, "model");
+      row.timeout = field_text(*device, "timeout_ms");
+      row.sync_timeout = field_text(*device, "sync_timeout_ms");
     }
     rows.push_back(std::move(row));
   }
