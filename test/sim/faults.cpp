@@ -378,8 +378,10 @@ std::vector<Fault> drawn(const Options& options, std::size_t round) {
   for (auto& fault : faults) {
     if (fault.kind != FaultKind::bmc_lie) continue;
     bool alone = true;
-    for (const auto& other : faults)
-      alone = alone && (&other == &fault || other.kind > FaultKind::volume_outage);
+    for (const auto& other : faults) {
+      const bool falls_silent = other.kind == FaultKind::shutdown && other.host == fault.host;
+      alone = alone && other.kind > FaultKind::volume_outage && !falls_silent;
+    }
     if (!alone) fault.kind = FaultKind::bmc_glitch;
   }
   // Two false readings in a row, just as the host dies or resets, are such a lie too.
