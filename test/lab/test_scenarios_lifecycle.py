@@ -198,6 +198,9 @@ class ChangeAddress(Lifecycle):
         """corosync changes no address of a node: n3's is taken out, and put in anew."""
         at = text.index("    node {\n        name: n3\n")
         without = text[:at] + text[text.index("    }\n", at) + len("    }\n"):]
+        # A reload reaches only those who are in the ring, and n1 may have just booted.
+        eventually("all are in n1's ring", lambda: self.cluster.run(
+            "n1", "corosync-cmapctl", "runtime.members.").stdout.count("= joined") == 3)
         self.cluster.ask_manager("n3", "stop", "corosync")
         for conf in (without, text):
             self.reload_corosync(conf, "n1", "n2")
