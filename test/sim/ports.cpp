@@ -262,7 +262,7 @@ void Hands::describe(Ticket ticket, std::string name) {
     done.vcpus = 1;
     done.state = domain.state_of(host, done.guest).state;
   }
-  domain.to_daemon(host, ms(3), done);
+  domain.from_libvirt(host, ms(3), done);  // a later definition is read behind it, in one queue
 }
 
 void Hands::mark(Ticket ticket, GuestId guest, Generation) {
