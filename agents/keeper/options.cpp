@@ -2,7 +2,6 @@
 
 #include <unistd.h>
 
-#include <array>
 #include <string_view>
 
 #include "agents/keeper/identity.hpp"
