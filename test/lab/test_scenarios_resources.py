@@ -246,7 +246,8 @@ class GuestResources(ScenarioCase):
         storage.control(self.cluster.record, "resume")
         self.assertEqual((done.returncode, done.stderr.count("ocf-exit-reason:")), (1, 1), done)
         self.assertEqual(self.cluster.truth()["g1"]["running_on"], [])
-        self.assertEqual(self.cluster.truth()["g2"]["boot"], self.before["g2"]["boot"])
+        self.assert_untouched(["g2"])
+        self.assertEqual(self.cluster.starts(self.began_ms), [])
         done = agent("n3", "start", 30)  # nothing but the volume was missing
         self.assertEqual(done.returncode, 0, done)
         self.await_on("g1", "n3")
