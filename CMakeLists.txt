@@ -9,6 +9,7 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
 option(WARDOM_TESTS "Build the tests" ON)
 option(WARDOM_FUZZ "Build libFuzzer targets instead of their replay mains (needs clang)" OFF)
+option(WARDOM_FRAME_POINTERS "Keep frame pointers, for profilers" ON)
 set(WARDOM_SANITIZE "" CACHE STRING "Sanitizers, as for -fsanitize=")
 
 # Two checkouts of one state share what is cached: nothing that is compiled depends on where it lies.
@@ -20,7 +21,8 @@ if(CCACHE)
 endif()
 
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wno-sign-conversion -Werror
-                    -fno-omit-frame-pointer -ffile-prefix-map=${CMAKE_SOURCE_DIR}/=)
+                    $<$<BOOL:${WARDOM_FRAME_POINTERS}>:-fno-omit-frame-pointer>
+                    -ffile-prefix-map=${CMAKE_SOURCE_DIR}/=)
 # Most of the time for one file goes into the headers of the standard library and of Boost. So a
 # release compiles each target as one unit, and a program keeps of a layer only what it calls.
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)

@@ -202,7 +202,7 @@ std::string proof_text(const Sight& sight, const core::HostView& view, Instant n
   const auto& member = sight.loop.member();
   const auto proof = member.proof(view.host, now);
   if (proof.stands()) return std::string(core::to_text(proof.proof)) + ": " + proof.detail;
-  std::string text = proof.missing;
+  std::string text = proof.missing();
   if (proof.lease_expires)
     text += ", then its guests start after L_late " +
             wardom::to_text(Duration{std::chrono::milliseconds{sight.geometry.l_late_ms}});

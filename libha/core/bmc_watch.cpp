@@ -18,10 +18,10 @@ constexpr Duration kBmcPatience = std::chrono::seconds{10};
 // is asked about has words of its own.
 std::optional<Duration> Member::bmc_quiet(HostId host, Instant now) const {
   if (!last_lock_.mine && !last_lock_.backup) return std::nullopt;
-  if (host == settings_.self || verdict_on(host) || decider_.inquiries().contains(host))
-    return std::nullopt;
   const auto since = evidence_.of(host).power.unanswered_since;
   if (!since || now - *since < kBmcPatience) return std::nullopt;
+  if (host == settings_.self || verdict_on(host) || decider_.inquiries().contains(host))
+    return std::nullopt;
   return now - *since;
 }
 

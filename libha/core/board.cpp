@@ -107,14 +107,14 @@ bool Board::in_directory(HostId host) const {
 
 const Kept<Decision>& Board::decision(HostId host) const {
   static const Kept<Decision> never_read;
-  const auto found = decisions_.find(host);
-  return found == decisions_.end() ? never_read : found->second;
+  const auto* kept = decisions_.find(host);
+  return kept == nullptr ? never_read : *kept;
 }
 
 const Kept<HostTable>& Board::table(HostId host) const {
   static const Kept<HostTable> never_read;
-  const auto found = tables_.find(host);
-  return found == tables_.end() ? never_read : found->second;
+  const auto* kept = tables_.find(host);
+  return kept == nullptr ? never_read : *kept;
 }
 
 void Board::want_ballots() {
@@ -122,22 +122,21 @@ void Board::want_ballots() {
 }
 
 std::vector<Cell> Board::take_wanted() {
-  const auto rank = [](Region region) {
-    return region == Region::decision ? 0 : region == Region::ballot ? 1 : 2;
-  };
-  std::vector<Cell> cells(wanted_.begin(), wanted_.end());
-  std::stable_sort(cells.begin(), cells.end(), [&](const Cell& a, const Cell& b) {
-    return rank(a.region) < rank(b.region);
-  });
-  if (cells.size() > kReadAtMost) cells.resize(kReadAtMost);
-  for (const auto& cell : cells) wanted_.erase(cell);
+  std::vector<Cell> cells;
+  if (wanted_.empty()) return cells;
+  cells.reserve(std::min(wanted_.size(), kReadAtMost));
+  for (const Region region : {Region::decision, Region::ballot, Region::table})
+    for (auto at = wanted_.lower_bound({region, 0});
+         at != wanted_.end() && at->region == region && cells.size() < kReadAtMost;
+         at = wanted_.erase(at))
+      cells.push_back(*at);
   return cells;
 }
 
 const Kept<Ballot>& Board::ballot(HostId host) const {
   static const Kept<Ballot> never_read;
-  const auto found = ballots_.find(host);
-  return found == ballots_.end() ? never_read : found->second;
+  const auto* kept = ballots_.find(host);
+  return kept == nullptr ? never_read : *kept;
 }
 
 void Board::find_proposers() {
@@ -167,8 +166,10 @@ void Board::find_sources() {
   if (sources == sources_) return;
   for (HostId host : sources_)
     if (!sources.contains(host) && !decisions_.contains(host)) tables_.erase(host);
-  for (HostId host : sources)
-    if (tables_.try_emplace(host).second) want_table(host);
+  for (HostId host : sources) {
+    if (!tables_.contains(host)) want_table(host);
+    tables_[host];
+  }
   sources_ = std::move(sources);
 }
 
@@ -181,11 +182,16 @@ void Board::lock_changed() {
 
 namespace {
 
+template <class Record>
+bool same_write(const Kept<Record>& kept, const CellSeen& cell) {
+  return kept.health == cell.health && kept.writer == cell.incarnation &&
+         kept.sequence == cell.sequence;
+}
+
 // true: what stands there has changed.
 template <class Record>
 bool keep(Kept<Record>& kept, const CellSeen& cell, Instant issued) {
-  const bool same = kept.health == cell.health && kept.writer == cell.incarnation &&
-                    kept.sequence == cell.sequence;
+  const bool same = same_write(kept, cell);
   if (kept.read_issued && issued < *kept.read_issued) return false;  // a newer read has come before
   kept.read_issued = issued;
   kept.health = cell.health;
@@ -197,9 +203,14 @@ bool keep(Kept<Record>& kept, const CellSeen& cell, Instant issued) {
     kept.sequence = {};
     return first;
   }
-  const auto* record = std::get_if<Record>(&cell.content);
-  if (cell.health != CellHealth::valid || record == nullptr) return true;  // the last known stays
+  if (cell.health != CellHealth::valid) return true;  // the last known stays
   if (same) return false;
+  const auto* record = std::get_if<Record>(&cell.content);
+  if (record == nullptr) {
+    kept.health = CellHealth::damaged;
+    kept.error = "it was read without its content";
+    return true;
+  }
   if (cell.sequence < kept.sequence) {  // sequences never fall: the newer write cannot be read
     kept.health = CellHealth::damaged;
     kept.error = "an older write is read than was read before";
@@ -273,6 +284,14 @@ void Board::set_ballot_base(std::uint32_t base) {
   ballot_base_ = base;
 }
 
+// Not of another domain's table: a decision in the same read may have that one forgotten.
+bool Board::has_content(const CellSeen& cell) const {
+  const HostId host{static_cast<std::uint16_t>(cell.cell.index)};
+  if (cell.health != CellHealth::valid || !decisions_.contains(host)) return false;
+  if (cell.cell.region == Region::decision) return same_write(decisions_.at(host), cell);
+  return cell.cell.region == Region::table && same_write(tables_.at(host), cell);
+}
+
 void Board::on_read(const CellSeen& cell, Instant issued) {
   bool changed = false;
   if (cell.cell.region == Region::ballot) {
@@ -284,7 +303,7 @@ void Board::on_read(const CellSeen& cell, Instant issued) {
   }
   const HostId host{static_cast<std::uint16_t>(cell.cell.index)};
   if (cell.cell.region == Region::decision && decisions_.contains(host)) {
-    auto& kept = decisions_.at(host);
+    auto& kept = decisions_[host];
     changed = keep(kept, cell, issued);
     if (changed) note_verdicts(kept.record);
     if (kept.record.domain != domain_) kept.record = {};
@@ -292,7 +311,7 @@ void Board::on_read(const CellSeen& cell, Instant issued) {
     if (changed) find_sources();
   }
   if (cell.cell.region == Region::table && tables_.contains(host))
-    changed = keep(tables_.at(host), cell, issued);
+    changed = keep(tables_[host], cell, issued);
   if (changed) ++revision_;
 }
 
@@ -309,22 +328,22 @@ void Board::promise(HostId host, Sequence decision, Sequence ballot, Sequence ta
   auto& kept_ballot = ballots_[host];
   kept_ballot.promised = std::max(kept_ballot.promised, ballot);
   if (kept_ballot.behind()) wanted_.insert(ballot_cell(host));
-  auto& kept_decision = decisions_.at(host);
+  auto& kept_decision = decisions_[host];
   kept_decision.promised = std::max(kept_decision.promised, decision);
   if (kept_decision.behind()) {
     want_decision(host);
     want_ballots();  // it may be the first word of a new owner
   }
-  auto& kept_table = tables_.at(host);
+  auto& kept_table = tables_[host];
   kept_table.promised = std::max(kept_table.promised, table);
   if (kept_table.behind()) want_table(host);
 }
 
 void Board::note_verdicts(const Decision& decision) {
   for (const auto& verdict : decision.verdicts) {
-    const auto [found, fresh] = verdicts_.try_emplace(verdict.host, verdict);
-    if (!fresh && found->second.incarnation.number < verdict.incarnation.number)
-      found->second = verdict;
+    const auto* known = verdicts_.find(verdict.host);
+    if (known == nullptr || known->incarnation.number < verdict.incarnation.number)
+      verdicts_[verdict.host] = verdict;
   }
 }
 
@@ -366,8 +385,12 @@ bool Board::words_read_since(Instant since) const {
 namespace {
 
 template <class Record>
+bool in_doubt(const Kept<Record>& kept) {
+  return !kept.known() || kept.behind();
+}
+
+template <class Record>
 std::string doubt_about(const char* what, HostId host, const Kept<Record>& kept) {
-  if (kept.known() && !kept.behind()) return {};  // nearly always
   const std::string name = what + std::to_string(host.value) + ": ";
   if (!kept.known()) return name + kept.error;
   return name + "its owner has written sequence " + std::to_string(kept.promised.value) +
@@ -379,23 +402,20 @@ std::string doubt_about(const char* what, HostId host, const Kept<Record>& kept)
 std::string Board::unknown_cell() const {
   if (auto doubt = unknown_word(); !doubt.empty()) return doubt;
   for (HostId host : proposers())
-    if (auto doubt = doubt_about("host table of host ", host, tables_.at(host)); !doubt.empty())
-      return doubt;
+    if (in_doubt(table(host))) return doubt_about("host table of host ", host, table(host));
   return {};
 }
 
 std::string Board::unknown_source() const {
   for (HostId host : sources_)
-    if (auto doubt = doubt_about("host table of host ", host, table(host)); !doubt.empty())
-      return doubt;
+    if (in_doubt(table(host))) return doubt_about("host table of host ", host, table(host));
   return {};
 }
 
 std::string Board::unknown_word() const {
   for (HostId host : proposers())
-    if (auto doubt = doubt_about("decision cell of host ", host, decisions_.at(host));
-        !doubt.empty())
-      return doubt;
+    if (in_doubt(decision(host)))
+      return doubt_about("decision cell of host ", host, decision(host));
   for (HostId host : proposers())
     if (!ballot(host).known())
       return "ballot cell of host " + std::to_string(host.value) + ": " + ballot(host).error;
@@ -404,8 +424,7 @@ std::string Board::unknown_word() const {
 
 std::string Board::unknown_ballot() const {
   for (HostId host : proposers())
-    if (auto doubt = doubt_about("ballot cell of host ", host, ballot(host)); !doubt.empty())
-      return doubt;
+    if (in_doubt(ballot(host))) return doubt_about("ballot cell of host ", host, ballot(host));
   return conflict();
 }
 
@@ -427,11 +446,10 @@ std::string Board::conflict() const {
 }
 
 const Decision* Board::leading_decision() const {
-  const auto found = decisions_.find(lock_.value.owner.host);
-  if (lock_.conflict || found == decisions_.end()) return nullptr;
-  const auto& kept = found->second;
-  const bool same_life = kept.writer == lock_.value.owner.incarnation;
-  return kept.record.version == lock_.version && same_life ? &kept.record : nullptr;
+  const auto* kept = decisions_.find(lock_.value.owner.host);
+  if (lock_.conflict || kept == nullptr) return nullptr;
+  const bool same_life = kept->writer == lock_.value.owner.incarnation;
+  return kept->record.version == lock_.version && same_life ? &kept->record : nullptr;
 }
 
 const GuestWishes& Board::wishes_of(const GuestEntry& entry) const {
@@ -446,13 +464,6 @@ Lead Board::newest_decision() const {
   for (const auto& [host, kept] : decisions_)
     if (kept.record.version > lead.version) lead = {kept.record.version, host};
   return lead;
-}
-
-const Verdict* Board::verdict_on(HostId host, const Incarnation& incarnation) const {
-  const auto found = verdicts_.find(host);
-  if (found == verdicts_.end()) return nullptr;
-  const auto& dead = found->second.incarnation;
-  return dead == incarnation || dead.number > incarnation.number ? &found->second : nullptr;
 }
 
 Origin Board::origin_of(const Claim& claim) const {
@@ -479,9 +490,9 @@ void Board::add_taken(const Decision& leading, std::map<GuestId, GuestFacts>& al
   for (const auto& takeover : leading.takeovers) {
     if (!takeover.stands) continue;
     for (const auto& taken : takeover.guests) {
-      const auto table = tables_.find(taken.from);
-      if (taken.here || table == tables_.end()) continue;
-      for (const auto& entry : table->second.record.guests) {
+      const auto* table = tables_.find(taken.from);
+      if (taken.here || table == nullptr) continue;
+      for (const auto& entry : table->record.guests) {
         if (entry.guest != taken.guest || entry.generation != taken.generation) continue;
         auto& given_up = made_.emplace_back(entry);
         given_up.phase = GuestPhase::yielded;

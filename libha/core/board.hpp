@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "libha/core/by_host.hpp"
 #include "libha/core/inputs.hpp"
 #include "libha/core/records.hpp"
 
@@ -100,6 +101,8 @@ class Board {
   static constexpr std::size_t kReadAtMost = 64;
   std::vector<Cell> take_wanted();
   void on_read(const CellSeen& cell, Instant issued);
+  // This very write of a decision or a table is known: on_read() does without its content.
+  bool has_content(const CellSeen& cell) const;
   // A member's beat names the newest acknowledged writes of its cells: what is behind is read, and
   // cannot be relied upon until it has been.
   void promise(HostId host, Sequence decision, Sequence ballot, Sequence table);
@@ -158,9 +161,14 @@ class Board {
   // The verdict that covers this incarnation: on itself, or on a later boot of the same host, since
   // a machine that was proved off has none of its earlier boots left. Once seen it is kept, also
   // when the cell in which it stood is overwritten.
-  const Verdict* verdict_on(HostId host, const Incarnation& incarnation) const;
+  const Verdict* verdict_on(HostId host, const Incarnation& incarnation) const {
+    const auto* verdict = verdicts_.find(host);
+    if (verdict == nullptr) return nullptr;
+    const auto& dead = verdict->incarnation;
+    return dead == incarnation || dead.number > incarnation.number ? verdict : nullptr;
+  }
   // The newest verdict on each host, for the next decider to hand on.
-  const std::map<HostId, Verdict>& verdicts() const { return verdicts_; }
+  const ByHost<Verdict>& verdicts() const { return verdicts_; }
   // The newest that is known of some guest stands in this host's table, or may stand there.
   bool has_last_word(HostId host) const;
   // Of a claim as guests() has it, which may be of a guest that was taken over from another domain.
@@ -182,9 +190,9 @@ class Board {
   void add_ceded(const Decision& leading, std::map<GuestId, GuestFacts>& all) const;
 
   std::vector<HostId> members_;
-  std::map<HostId, Kept<Decision>> decisions_;
-  std::map<HostId, Kept<HostTable>> tables_;
-  std::map<HostId, Kept<Ballot>> ballots_;
+  ByHost<Kept<Decision>> decisions_;
+  ByHost<Kept<HostTable>> tables_;
+  ByHost<Kept<Ballot>> ballots_;
   // Reads in a row that left the newer extent in doubt, and which sequence the other one showed.
   std::map<HostId, Sequence> half_read_;
   DomainId domain_;
@@ -196,7 +204,7 @@ class Board {
   LockWord lock_;
   std::vector<HostId> proposers_;
   std::set<HostId> sources_;  // of other domains, whose tables have guests that were taken over
-  std::map<HostId, Verdict> verdicts_;
+  ByHost<Verdict> verdicts_;
   std::set<Cell> wanted_;
   std::uint64_t revision_{1};
   // Gathered anew only after a change: the guests are asked for on every beat.

@@ -46,8 +46,8 @@ void Member::take(const RingQuorum& quorum, Turn& turn) {
 // loss, and only if the lock was still the owner's after it fell silent.
 void Member::look_at_consent() {
   const HostId owner = board_.lock().value.owner.host;
-  const auto read = board_.ballots_read_issued();
-  const bool present = owner_suspect_since_ && read && *read >= *owner_suspect_since_ &&
+  const bool present = owner_suspect_since_ &&
+                       board_.ballots_read_issued() >= *owner_suspect_since_ &&
                        board_.unknown_ballot().empty();
   evidence_.set_counted(quorum_.is_set() && present ? owner : kNoHost);
 }
@@ -117,9 +117,9 @@ void Member::vote(Turn& turn) {
 bool Member::ring_waits_for_dead(Instant now) const {
   return std::any_of(settings_.members.begin(), settings_.members.end(), [&](HostId host) {
     const auto& member = evidence_.of(host);
+    if (host == settings_.self || !member.node_in_ring || !proved_dead(member)) return false;
     const auto life = member.last_life();
-    return host != settings_.self && member.node_in_ring && proved_dead(member) && life &&
-           now - *life < kHurriedAtMost;
+    return life && now - *life < kHurriedAtMost;
   });
 }
 

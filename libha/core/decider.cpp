@@ -624,19 +624,23 @@ std::set<std::pair<HostId, Incarnation>> Decider::boots_that_hold_guests() const
 void Decider::look_for_ended_boots(Turn& turn) {
   if (std::exchange(holding_boots_at_, board_.revision()) != board_.revision())
     holding_boots_ = boots_that_hold_guests();
-  auto boots = holding_boots_;
+  std::set<std::pair<HostId, Incarnation>> boots;
+  const auto consider = [&](HostId host, const Incarnation& boot) {
+    const auto* member = evidence_.find(host);
+    if (member == nullptr) return;
+    const auto& newest = host == evidence_.self() ? me_.incarnation : member->incarnation();
+    if ((boot.number < newest.number || member->released == boot) && !said_dead(host, boot))
+      boots.emplace(host, boot);
+  };
+  for (const auto& [host, boot] : holding_boots_) consider(host, boot);
   for (HostId host : evidence_.members()) {
     const auto& member = evidence_.of(host);
-    if (const auto& earlier = member.disk.rebooted) boots.emplace(host, *earlier);
-    if (member.released) boots.emplace(host, *member.released);
+    if (member.disk.rebooted) consider(host, *member.disk.rebooted);
+    if (member.released) consider(host, *member.released);
   }
   for (const auto& [host, boot] : boots) {
     if (!cell_.settled() || !armed()) return;  // a verdict waits for the decisions before it
-    if (!evidence_.has(host)) continue;
-    const auto newest =
-        host == evidence_.self() ? me_.incarnation : evidence_.of(host).incarnation();
     const bool released = evidence_.of(host).released == boot;
-    if ((boot.number >= newest.number && !released) || said_dead(host, boot)) continue;
     const auto proof = proof_about(evidence_, host, boot, turn.now.at);
     if (!proof.stands()) continue;
     const auto inquiry = inquiries_.find(host);
@@ -743,7 +747,7 @@ std::vector<Problem> Decider::problems(Instant now) const {
     if (!inquiry.held.empty()) what += "; " + inquiry.held;
     const auto proof = proof_about(evidence_, host, evidence_.of(host).incarnation(), now);
     what += proof.stands() ? "; proof " + std::string(to_text(proof.proof)) + " is at hand"
-                           : "; not proved dead; missing: " + proof.missing;
+                           : "; not proved dead; missing: " + proof.missing();
     if (proof.lease_expires) what += ", then its guests start after L_late " +
                                      wardom::to_text(me_.late_writes);
     if (const auto& error = evidence_.of(host).power.error; !error.empty())

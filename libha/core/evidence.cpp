@@ -23,11 +23,6 @@ void SlotEvidence::Silence::seen(Instant issued, Instant completed) {
     since = completed;
 }
 
-Incarnation MemberEvidence::incarnation() const {
-  const Incarnation by_beat = beats.newest ? beats.newest->incarnation : Incarnation{};
-  return by_beat.number > disk.incarnation.number ? by_beat : disk.incarnation;
-}
-
 bool MemberEvidence::slot_stands(Instant now, const Timing& timing, Duration horizon) const {
   if (!disk.timer_zero || !disk.shown) return false;
   return disk.stood() > disk_silent_after(timing) || now - *disk.shown > horizon;

@@ -134,7 +134,10 @@ struct MemberEvidence {
   // slot. None: never heard of since this daemon started.
   std::optional<Instant> last_life() const;
   // The newest incarnation that beats or slot have shown.
-  Incarnation incarnation() const;
+  const Incarnation& incarnation() const {
+    const bool by_beat = beats.newest && beats.newest->incarnation.number > disk.incarnation.number;
+    return by_beat ? beats.newest->incarnation : disk.incarnation;
+  }
   // Its BMC lies: nothing that it says about this boot, or an earlier one, counts. Of a boot that
   // only others have seen yet, they know more than this host.
   bool bmc_distrusted() const {

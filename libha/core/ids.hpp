@@ -45,7 +45,11 @@ inline constexpr std::uint16_t kMaxHostId = 2000;
 // 128 bits, printed as 32 hex digits or as a UUID.
 struct Bits128 {
   std::array<std::uint8_t, 16> bytes{};
-  friend constexpr auto operator<=>(const Bits128&, const Bits128&) = default;
+  // As the array's own, which calls memcmp: most ids are the same or differ in the first byte.
+  friend constexpr std::strong_ordering operator<=>(const Bits128& a, const Bits128& b) {
+    if (a.bytes[0] != b.bytes[0]) return a.bytes[0] <=> b.bytes[0];
+    return a == b ? std::strong_ordering::equal : a.bytes <=> b.bytes;
+  }
   // By halves: asked several times for each beat, and the array's own comparison calls memcmp.
   friend constexpr bool operator==(const Bits128& a, const Bits128& b) {
     using Halves = std::array<std::uint64_t, 2>;

@@ -78,7 +78,7 @@ struct CellSeen {
   HostId writer;
   Incarnation incarnation;
   Sequence sequence;
-  CellContent content;  // set when valid
+  CellContent content;  // set when valid, unless Member::has_content()
   std::string error;
   // The other extent cannot be judged, and may have been newer than this one.
   bool twin_damaged{false};

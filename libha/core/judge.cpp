@@ -113,8 +113,9 @@ PowerProof power_proof(const Evidence& evidence, HostId host, Instant now) {
   else if (member.heard(now, timing))
     proof.missing = "it is still heard";
   else if (proof.offs < 2 || !life_older)
-    proof.missing = "two readings off since the last life sign (now " +
-                    std::to_string(life_older ? proof.offs : 0) + ")";
+    proof.missing = life_older && proof.offs == 1
+                        ? "two readings off since the last life sign (now 1)"
+                        : "two readings off since the last life sign (now 0)";
   else if (!proof.credible)
     proof.missing = "a reading on within the poll period before the first missed sign";
   else if (!proof.slot_silent)

@@ -45,10 +45,10 @@ Judgement judge(const Evidence& evidence, HostId host, bool verdict, bool volume
 // What is still missing for the proof `power-off` (leases.md, Proofs).
 struct PowerProof {
   bool complete{false};
-  bool credible{false};   // the BMC's word counts for this silence
+  bool credible{false};     // the BMC's word counts for this silence
   bool slot_silent{false};
   int offs{0};
-  std::string missing;    // for people; empty when complete
+  const char* missing{""};  // for people; empty when complete
 };
 PowerProof power_proof(const Evidence& evidence, HostId host, Instant now);
 

@@ -91,17 +91,18 @@ bool Target::runs_for_certain(GuestId guest) const {
 // under way; of any other that is not certain.
 void Target::settle_listed(GuestId guest, Turn& turn) {
   const auto* now = seen(guest);
-  const auto [found, fresh] = listed_.try_emplace(guest, ListedGuest{guest, {}, {}});
+  const auto [found, fresh] = listed_.try_emplace(guest);
+  if (fresh) found->second.guest = guest;
   const bool known = now != nullptr && now->process.pid > 0;
-  const GuestProcess process = known ? now->process : found->second.process;
+  const GuestProcess& process = known ? now->process : found->second.process;
   const bool off = now != nullptr && now->running == Running::no;
   if (me_.stays_up && !off && !runs_for_certain(guest)) {
     if (fresh) found->second.start = me_.epoch;
     return;
   }
   if (!fresh && !found->second.start && found->second.process == process) return;
-  found->second = {guest, process, {}};
   turn.orders.settle_starts.push_back({guest, process});
+  found->second = {guest, process, {}};
 }
 
 }  // namespace wardom::core

@@ -321,7 +321,7 @@ bool Member::silent_member(Instant now) const {
 }
 
 bool Member::verdict_on(HostId host) const {
-  const auto incarnation =
+  const auto& incarnation =
       host == settings_.self ? me_.incarnation : evidence_.of(host).incarnation();
   return !incarnation.is_none() && board_.verdict_on(host, incarnation) != nullptr;
 }
@@ -437,8 +437,8 @@ bool Member::division_settled(Instant now) const {
 }
 
 void Member::look_at_division(const Contention& others, Instant now) {
-  if (auto division = others.groups.division(); division != division_) {
-    division_ = std::move(division);
+  if (!std::ranges::equal(others.groups.list, division_, {}, &Group::hosts)) {
+    division_ = others.groups.division();
     division_since_ = now;
   }
   if (!owner_suspect(now))
@@ -573,6 +573,7 @@ void Member::read_slots(Turn& turn) {
                                                  : seldom_read_interval(timing));
   reading_slots_ = Reading{turn.ticket(), turn.now.at};
   ReadCells read{reading_slots_->ticket, {}};
+  read.cells.reserve(settings_.members.size());
   for (HostId host : settings_.members) read.cells.push_back({Region::slot, host.value});
   turn.orders.reads.push_back(std::move(read));
 }

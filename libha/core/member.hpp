@@ -73,6 +73,11 @@ class Member {
   void step(const Input& input, Now now, Orders& orders);
   // Beats are nine inputs of ten: the same, without a copy.
   void step(const BeatSeen& beat, Now now, Orders& orders);
+  // Whether a valid cell of the read that is given to step() next need not be decoded: most tables
+  // and decisions are read only to see that they have not changed.
+  bool has_content(Ticket read, const CellSeen& cell) const {
+    return reading_board_ && reading_board_->ticket == read && board_.has_content(cell);
+  }
   void tick(Now now, Orders& orders);
   // The latest instant at which tick() must run again although no input came.
   Instant next_deadline() const { return std::min(next_beat_, next_full_look_); }
@@ -346,7 +351,7 @@ class Member {
     Instant at;
   };
   std::map<Ticket, Asked> asked_power_;
-  std::map<HostId, Instant> next_power_;
+  ByHost<Instant> next_power_;
   Instant next_poll_{Instant::never()};  // the earliest of them that is this host's to ask
   Load load_;
   Instant next_beat_{};
@@ -371,7 +376,7 @@ class Member {
   HostId told_decider_;
   LockVersion told_version_;
   bool told_volume_ok_{true};
-  std::map<HostId, std::uint64_t> digests_;  // of members' files, as they said last
+  ByHost<std::uint64_t> digests_;  // of members' files, as they said last
 };
 
 }  // namespace wardom::core

@@ -20,18 +20,18 @@ constexpr const char* kOtherFile =
 
 // As its newest beat has said.
 bool Member::has_other_file(HostId host) const {
-  const auto said = digests_.find(host);
-  return said != digests_.end() && said->second != settings_.config_digest;
+  const auto* said = digests_.find(host);
+  return said != nullptr && *said != settings_.config_digest;
 }
 
 bool Member::names_others(HostId host) const {
-  const auto said = digests_.find(host);
-  return said != digests_.end() && !same_members(said->second, settings_.config_digest);
+  const auto* said = digests_.find(host);
+  return said != nullptr && !same_members(*said, settings_.config_digest);
 }
 
 void Member::note_file(const Beat& beat, Turn& turn) {
-  const auto known = digests_.find(beat.from);
-  const auto before = known == digests_.end() ? settings_.config_digest : known->second;
+  const auto* known = digests_.find(beat.from);
+  const auto before = known == nullptr ? settings_.config_digest : *known;
   digests_[beat.from] = beat.config_digest;
   if (before == beat.config_digest) return;
   const bool others = names_others(beat.from);
@@ -68,6 +68,7 @@ std::vector<Proposer> Member::wanted_directory(Instant now) const {
   if (!decider_.knows_all(board_.lock().version)) return {};
   const auto& present = board_.lock().value.directory;
   std::vector<Proposer> wanted;
+  wanted.reserve(settings_.members.size());
   for (HostId host : settings_.members) {
     const auto found = std::find_if(present.begin(), present.end(),
                                     [&](const Proposer& one) { return one.host == host; });

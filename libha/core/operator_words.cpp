@@ -156,7 +156,7 @@ std::string Decider::why_not_fenced(const OperatorAsk& ask, Instant now) const {
     why += std::string("a verdict by ") + to_text(verdict->proof) +
            " stands, and does not tell whether it has power now";
   else
-    why += proof_about(evidence_, ask.host, boot, now).missing;
+    why += proof_about(evidence_, ask.host, boot, now).missing();
   if (member.node_in_ring) why += "; corosync counts it as a member";
   if (!member.power.error.empty()) why += "; its BMC: " + member.power.error;
   return why;

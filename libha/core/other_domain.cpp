@@ -141,7 +141,7 @@ std::string OtherDomain::find_life(Instant now) const {
     if (!disk.silence.lasted(disk_silent_after(timing_))) return host_text(host) + " lives";
     if (disk.slot->state == SlotState::left) continue;
     const auto proof = proof_about(evidence_, host, disk.incarnation, now);
-    if (!proof.stands()) return host_text(host) + " is not proved dead: " + proof.missing;
+    if (!proof.stands()) return host_text(host) + " is not proved dead: " + proof.missing();
   }
   return {};
 }

@@ -12,11 +12,11 @@ namespace {
 struct Wait {
   bool over{false};
   std::optional<Instant> until;  // nullopt: it cannot end by itself
-  std::string missing;
+  const char* missing{nullptr};  // then why
 };
 
-// Why a host that may outlive its window would do so without asking this one; empty: it would not.
-std::string why_not_asked(const Evidence& evidence, const MemberEvidence& member,
+// Why a host that may outlive its window would do so without asking this one; null: it would not.
+const char* why_not_asked(const Evidence& evidence, const MemberEvidence& member,
                           const Slot& slot) {
   if (!evidence.asked_since())
     return "this host has not been one of the domain lock's proposers for long enough, so that "
@@ -25,12 +25,12 @@ std::string why_not_asked(const Evidence& evidence, const MemberEvidence& member
   const auto& told = member.knows_me;
   const bool knows = told && told->incarnation == member.disk.incarnation &&
                      told->epoch >= slot.daemon_epoch;
-  if (knows) return {};
+  if (knows) return nullptr;
   if (member.disk.twin_damaged)
     return "one extent of its slot cannot be read, and may name this host as one that it does not "
            "ask before it lives through an outage of the volume";
   if (std::find(slot.unasked.begin(), slot.unasked.end(), evidence.self()) == slot.unasked.end())
-    return {};
+    return nullptr;
   return "it held this host for dead when it was last seen, and may live through an outage of the "
          "volume without asking it";
 }
@@ -46,7 +46,7 @@ Wait wait_for(SlotEvidence::Silence silence, Duration d, const Evidence& evidenc
   Wait wait;
   if (slot.rides_out) {
     wait.missing = why_not_asked(evidence, member, slot);
-    if (!wait.missing.empty()) return wait;
+    if (wait.missing != nullptr) return wait;
     if (silence.since) silence.since = std::max(silence.since, evidence.asked_since());
     // Until it knew this boot it may have left it out, and lived on by what others granted, or by
     // nobody's grant: only what came later was to be asked for here.
@@ -60,9 +60,6 @@ Wait wait_for(SlotEvidence::Silence silence, Duration d, const Evidence& evidenc
   }
   wait.until = silence.since.value_or(now) + d;
   wait.over = silence.lasted(d);
-  if (!wait.over)
-    wait.missing = "its lease expires in " + seconds_text(*wait.until - now) +
-                   " if it stays silent";
   return wait;
 }
 
@@ -137,6 +134,15 @@ std::optional<ProofAbout> without_waiting(const Evidence& evidence, const Member
 
 }  // namespace
 
+std::string ProofAbout::missing() const {
+  if (stands()) return {};
+  if (lacks.power_off == nullptr) return "it has never been seen on the state volume";
+  return std::string("power-off: ") + lacks.power_off + "; lease-expired: " +
+         (lacks.lease != nullptr
+              ? lacks.lease
+              : "its lease expires in " + seconds_text(lacks.lease_left) + " if it stays silent");
+}
+
 const char* to_text(Proof proof) {
   switch (proof) {
     case Proof::none: return "none";
@@ -181,10 +187,7 @@ ProofAbout proof_about(const Evidence& evidence, HostId host, const Incarnation&
                        Instant now) {
   const auto* member = evidence.find(host);
   ProofAbout about;
-  if (member == nullptr || incarnation.is_none()) {
-    about.missing = "it has never been seen on the state volume";
-    return about;
-  }
+  if (member == nullptr || incarnation.is_none()) return about;
   if (auto proved = without_waiting(evidence, *member, incarnation, now)) return *proved;
   const auto& disk = member->disk;
   Wait lease{false, {}, "its slot has not been read"};
@@ -201,8 +204,8 @@ ProofAbout proof_about(const Evidence& evidence, HostId host, const Incarnation&
     return about;
   }
   about.lease_expires = lease.until;
-  about.missing = "power-off: " + power_proof(evidence, host, now).missing +
-                  "; lease-expired: " + lease.missing;
+  about.lacks = {power_proof(evidence, host, now).missing, lease.missing,
+                 lease.until.value_or(now) - now};
   return about;
 }
 

@@ -13,16 +13,25 @@
 
 namespace wardom::core {
 
+// What each proof that is waited for lacks. Found in every turn while a host is silent, and seldom
+// told: it holds no text of its own.
+struct Missing {
+  const char* power_off{nullptr};  // nullptr: the host has never been seen
+  const char* lease{nullptr};      // nullptr: only time, `lease_left`
+  Duration lease_left{};
+};
+
 struct ProofAbout {
   Proof proof{Proof::none};  // none: nothing is proved
   std::string detail;        // what the proof rests on; for the verdict and for people
-  // Without a proof: which ones are waited for and what each lacks, for people.
-  std::string missing;
+  Missing lacks;             // without a proof
   // Without a proof: when `lease-expired` comes should the silence go on, on this host's clock.
   // nullopt: it cannot come by itself.
   std::optional<Instant> lease_expires;
 
   bool stands() const { return proof != Proof::none; }
+  // Which proofs are waited for and what each lacks, for people; empty: one stands.
+  std::string missing() const;
 };
 
 // What is proved about `incarnation` of `host`, which may be an earlier one than evidence shows

@@ -37,6 +37,12 @@ std::uint64_t digest_of(const DeviceSet& device) {
 
 }  // namespace
 
+std::string QuorumVote::Reason::text() const {
+  if (!lock) return fixed + made;
+  return version_text(lock->version) + " of the domain lock is of " + host_text(lock->host) +
+         ", which " + fixed;
+}
+
 bool QuorumVote::Ring::has(HostId host) const {
   return std::find(formed.nodes.begin(), formed.nodes.end(), host) != formed.nodes.end();
 }
@@ -144,13 +150,12 @@ QuorumVote::Answer QuorumVote::about_owner(const VoteStanding& standing) const {
     return {Kind::unsure, doubt};
   if (word.version == LockVersion{})
     return {Kind::unsure, "nobody has owned the domain lock yet"};
-  const auto whose = version_text(word.version) + " of the domain lock is of " + host_text(owner);
-  if (word.released) return {Kind::unsure, whose + ", which has given it up"};
+  const Lead lock = board_.lead();
+  if (word.released) return {Kind::unsure, {lock, "has given it up"}};
   if (standing.owner_gone)
-    return {Kind::unsure,
-            whose + (owner == self_ ? ", which cannot decide now" : ", which is gone")};
-  if (!ring_->has(owner)) return {Kind::no, whose + ", which is outside this ring"};
-  return {Kind::yes, whose + ", which is in this ring", true};
+    return {Kind::unsure, {lock, owner == self_ ? "cannot decide now" : "is gone"}};
+  if (!ring_->has(owner)) return {Kind::no, {lock, "is outside this ring"}};
+  return {Kind::yes, {lock, "is in this ring"}, true};
 }
 
 // Whether a vote of this host's under an earlier version may count, now or in a ring to come.
@@ -214,7 +219,7 @@ QuorumVote::Answer QuorumVote::answer(const VoteStanding& standing, Instant now)
     return {Kind::unsure, "the ballots were not read in this ring yet", false, true};
   auto found = about_owner(standing);
   if (found.kind != Kind::yes) return found;
-  const auto wait = [&](std::string why, bool reads) {
+  const auto wait = [&](Reason why, bool reads) {
     return Answer{Kind::unsure, std::move(why), true, reads};
   };
   if (auto why = not_withdrawn(now); !why.empty()) return wait(std::move(why), false);
@@ -262,7 +267,7 @@ Instant QuorumVote::unsure_until() const {
   return ring_->told + (ring_->formed.syncing ? kRingDecides : most);
 }
 
-void QuorumVote::vote(bool cast, const std::string& why, Turn& turn, std::vector<Vote>& votes) {
+void QuorumVote::vote(bool cast, const Reason& why, Turn& turn, std::vector<Vote>& votes) {
   const auto interval = poll_interval(*device_);
   Vote vote{turn.ticket(), ring_->formed.ring, cast, turn.now.at + interval};
   if (cast) {
@@ -288,12 +293,12 @@ void QuorumVote::vote(bool cast, const std::string& why, Turn& turn, std::vector
   tell(cast, why, turn);
 }
 
-void QuorumVote::tell(bool casts, const std::string& why, Turn& turn) {
+void QuorumVote::tell(bool casts, const Reason& why, Turn& turn) {
   if (std::exchange(told_casts_, casts) == casts) return;
   const auto where = ring_ ? " in " + ring_text(ring_->formed.ring) : std::string{};
   turn.note({casts ? Severity::notice : Severity::warning, "quorum", self_, {}, {}, "",
              (casts ? "casts the quorum device's vote" : "casts the quorum device's vote no more") +
-                 where + ": " + why,
+                 where + ": " + why.text(),
              {}});
 }
 
@@ -339,7 +344,7 @@ QuorumVoteView QuorumVote::view() const {
   const bool ordered = view.set_up && ring_ && ring_->cast.value_or(false);
   view.casts = ordered && ring_->took;
   view.refused = view.set_up && !refusal().empty();
-  view.why = view.refused ? refusal() : why_;
+  view.why = view.refused ? refusal() : why_.text();
   if (ordered && !ring_->took)
     view.why = ring_->untaken.empty() ? "corosync has not taken the vote yet"
                                       : "corosync did not take the vote: " + ring_->untaken;

@@ -22,6 +22,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "libha/core/board.hpp"
@@ -137,9 +138,20 @@ class QuorumVote {
 
  private:
   enum class Kind : std::uint8_t { yes, no, unsure };
+  // Found in every turn and seldom told, so the usual ones are put into words only then.
+  struct Reason {
+    Reason(const char* words = "") : fixed(words) {}
+    Reason(std::string words) : made(std::move(words)) {}
+    Reason(Lead of, const char* which) : fixed(which), lock(of) {}
+    std::string text() const;
+
+    const char* fixed{""};  // a literal
+    std::string made;
+    std::optional<Lead> lock;  // `fixed` is said of its owner
+  };
   struct Answer {
     Kind kind{Kind::unsure};
-    std::string why;
+    Reason why;
     bool claims{false};  // the slot is to state the present version
     bool reads{false};   // only a newer read of the ballots is missing
   };
@@ -177,8 +189,8 @@ class QuorumVote {
   void ask(Instant now);
   Instant ask_again() const;
   Instant unsure_until() const;
-  void vote(bool cast, const std::string& why, Turn& turn, std::vector<Vote>& votes);
-  void tell(bool casts, const std::string& why, Turn& turn);
+  void vote(bool cast, const Reason& why, Turn& turn, std::vector<Vote>& votes);
+  void tell(bool casts, const Reason& why, Turn& turn);
 
   HostId self_;
   std::vector<HostId> members_;
@@ -192,7 +204,7 @@ class QuorumVote {
   bool leaving_{false};
   Instant next_poll_{};
   std::optional<Instant> asked_;      // the ballots, for a poll
-  std::string why_{"no ring yet"};    // of the last tick
+  Reason why_{"no ring yet"};         // of the last tick
 
   LockVersion seen_;                  // the highest version, since when it is known here
   Instant seen_at_{};

@@ -145,7 +145,7 @@ void Loop::turn(std::span<const Arrival> arrivals) {
 }
 
 void Loop::take(const Arrival& arrival, core::Now now, core::Orders& orders) {
-  const auto step = [&](core::Input input) { member_.step(input, now, orders); };
+  const auto step = [&](const core::Input& input) { member_.step(input, now, orders); };
   std::visit(
       Overload{
           [&](const port::VolumeReady& ready) {
@@ -234,13 +234,13 @@ void Loop::take(const Arrival& arrival, core::Now now, core::Orders& orders) {
       arrival);
 }
 
-core::CellSeen Loop::decode(const port::CellRead& read) {
+core::CellSeen Loop::decode(Ticket ticket, const port::CellRead& read) {
   core::CellSeen seen{read.cell,     health_of(read.status), read.writer, read.incarnation,
                       read.sequence, {},                     read.error,  read.twin_damaged,
                       read.level,    read.speaks,             read.domain};
   if (seen.health == core::CellHealth::valid && !options_.member.speaks.has(read.level))
     seen.health = core::CellHealth::unknown_version;
-  if (seen.health != core::CellHealth::valid) return seen;
+  if (seen.health != core::CellHealth::valid || member_.has_content(ticket, seen)) return seen;
   const auto keep = [&](auto record) {
     if (record) {
       seen.content = std::move(record).value();
@@ -264,7 +264,7 @@ core::CellSeen Loop::decode(const port::CellRead& read) {
 void Loop::take_cells(const port::ReadDone& done, core::Now now, core::Orders& orders) {
   core::CellsRead read{done.ticket, {}};
   read.cells.reserve(done.cells.size());
-  for (const auto& cell : done.cells) read.cells.push_back(decode(cell));
+  for (const auto& cell : done.cells) read.cells.push_back(decode(done.ticket, cell));
   member_.step(std::move(read), now, orders);
 }
 
@@ -387,18 +387,17 @@ void Loop::write_records(const core::Orders& orders) {
 
 void Loop::send_beat(const Beat& content, const std::vector<BeatWord>& words) {
   const wire::Key& key = keys_.sends();
-  wire::Bytes bytes;
+  Beat beat = content;
+  beat.run = options_.run;
   for (const Link link : {Link::mgmt, Link::storage}) {
     auto& sequence = sequence_[static_cast<std::size_t>(link)];
     sequence = sequence.next();
-    Beat beat = content;
     beat.link = link;
-    beat.run = options_.run;
     beat.sequence = sequence;
     for (const auto& word : words) {
       beat.word = word;
-      bytes = wire::encode_beat(key, beat, std::move(bytes));
-      ports_.beats.send(word.to, link, bytes);
+      datagram_ = wire::encode_beat(key, beat, std::move(datagram_));
+      ports_.beats.send(word.to, link, datagram_);
     }
   }
 }

@@ -110,7 +110,7 @@ class Loop {
   void take_datagram(const port::Datagram& datagram, core::Now now, core::Orders& orders);
   void take_other_level(const port::Datagram& datagram, core::Now now, core::Orders& orders);
   void take_ring(const port::RingMessage& message, core::Now now, core::Orders& orders);
-  core::CellSeen decode(const port::CellRead& read);
+  core::CellSeen decode(Ticket ticket, const port::CellRead& read);
   void carry_out(core::Orders& orders, core::Now now);
   bool may_act() const;
   void write_records(const core::Orders& orders);
@@ -131,7 +131,8 @@ class Loop {
   core::Member member_;
   KeyChange keys_;
   DeviceRounds devices_;
-  core::Orders orders_;  // of this turn
+  core::Orders orders_;   // of this turn
+  wire::Bytes datagram_;  // the last one sent: room for the next
   RecordBook book_;
   Refusals refusals_;
   Pace pace_;

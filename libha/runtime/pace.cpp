@@ -21,14 +21,13 @@ std::optional<Duration> Pace::volume_write() const {
 }
 
 void Pace::on_beat(HostId from, Link link, Instant at) {
-  const auto [found, first] = gaps_.try_emplace({from, link}, Gaps{at, at, {}, {}});
-  auto& gaps = found->second;
-  if (first) return;
-  const auto gap = at - gaps.last;
-  if (gap > kMinute) {
-    gaps = {at, at, {}, {}};
+  auto& known = gaps_[from][static_cast<std::size_t>(link)];
+  if (!known || at - known->last > kMinute) {
+    known = Gaps{at, at, {}, {}};
     return;
   }
+  auto& gaps = *known;
+  const auto gap = at - gaps.last;
   gaps.last = at;
   if (at - gaps.begun > kMinute) {
     gaps.longest_before = gaps.longest;
@@ -39,9 +38,10 @@ void Pace::on_beat(HostId from, Link link, Instant at) {
 }
 
 std::optional<Duration> Pace::longest_gap(HostId from, Link link, Instant now) const {
-  const auto found = gaps_.find({from, link});
-  if (found == gaps_.end() || now - found->second.last > kMinute) return std::nullopt;
-  return std::max(found->second.longest, found->second.longest_before);
+  if (!gaps_.contains(from)) return std::nullopt;
+  const auto& gaps = gaps_.at(from)[static_cast<std::size_t>(link)];
+  if (!gaps || now - gaps->last > kMinute) return std::nullopt;
+  return std::max(gaps->longest, gaps->longest_before);
 }
 
 }  // namespace wardom::runtime

@@ -4,10 +4,9 @@
 
 #include <array>
 #include <cstddef>
-#include <map>
 #include <optional>
-#include <utility>
 
+#include "libha/core/by_host.hpp"
 #include "libha/core/records.hpp"
 #include "libha/core/time.hpp"
 
@@ -36,7 +35,7 @@ class Pace {
 
   std::array<Duration, kWrites> writes_{};
   std::size_t count_{0};
-  std::map<std::pair<HostId, Link>, Gaps> gaps_;
+  core::ByHost<std::array<std::optional<Gaps>, kLinks>> gaps_;
 };
 
 }  // namespace wardom::runtime

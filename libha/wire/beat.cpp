@@ -1,7 +1,5 @@
 #include "libha/wire/beat.hpp"
 
-#include <utility>
-
 #include "libha/core/check.hpp"
 
 namespace wardom::wire {
@@ -17,7 +15,7 @@ constexpr std::uint8_t kAllFlags =
 constexpr std::size_t kBeatLevelAt = 4;
 constexpr std::size_t kBeatHeadBytes = 12;  // what is the same in every level
 
-void write(Writer& out, const DirectoryWord& word) {
+void write(FixedWriter& out, const DirectoryWord& word) {
   out.u64(word.version.value);
   out.u64(word.digest);
 }
@@ -27,7 +25,7 @@ DirectoryWord read_directory(Reader& in) {
   return {version, in.u64()};
 }
 
-void write_word(Writer& out, const BeatWord& word) {
+void write_word(FixedWriter& out, const BeatWord& word) {
   out.u64(word.knows);
   out.incarnation(word.granted_to);
   out.u64(word.granted);
@@ -97,7 +95,7 @@ const char* to_text(BeatError error) {
 [[gnu::flatten]]
 Bytes encode_beat(const Key& key, const Beat& beat, Bytes room) {
   room.resize(kBeatBytes);
-  Writer out(std::move(room));
+  FixedWriter out(room);
   out.u32(kBeatMagic);
   WARDOM_CHECK(spoken_levels().has(beat.level));
   out.u8(beat.level.value);
@@ -137,7 +135,7 @@ Bytes encode_beat(const Key& key, const Beat& beat, Bytes room) {
   write_word(out, beat.word);
   out.bytes(key.beat_hash(out.view()));
   WARDOM_CHECK(out.size() == kBeatBytes);
-  return out.take();
+  return room;
 }
 
 namespace {

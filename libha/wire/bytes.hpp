@@ -1,5 +1,5 @@
 // Little-endian writing and bounded reading. Everything that Wardom puts on a wire or a volume goes
-// through these two, so that bounds and byte order are settled in one place. Pure; any thread.
+// through these, so that bounds and byte order are settled in one place. Pure; any thread.
 #pragma once
 
 #include <algorithm>
@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "libha/core/check.hpp"
 #include "libha/core/ids.hpp"
 #include "libha/core/records.hpp"
 
@@ -21,13 +22,10 @@ namespace wardom::wire {
 using Bytes = std::vector<std::uint8_t>;
 using View = std::span<const std::uint8_t>;
 
-class Writer {
+// The fields, for both kinds of writer. `Room` says where they go.
+template <class Room>
+class FieldWriter {
  public:
-  Writer() = default;
-  // expected: how many bytes will be written, so that they are allocated once.
-  explicit Writer(std::size_t expected) : out_(expected) {}
-  // Writes over what these bytes have said, in their room.
-  explicit Writer(Bytes room) : out_(std::move(room)) {}
   template <std::unsigned_integral T>
   void number(T value) {
     std::uint8_t* const raw = extend(sizeof(T));
@@ -75,6 +73,36 @@ class Writer {
     u32(static_cast<std::uint32_t>(v.size()));
     chars(v);
   }
+
+ private:
+  void chars(std::string_view v) { std::copy(v.begin(), v.end(), extend(v.size())); }
+  // Where so many bytes more are to be written.
+  std::uint8_t* extend(std::size_t count) { return static_cast<Room*>(this)->more(count); }
+};
+
+// Into bytes of the caller's, who knows that they suffice: else the program ends.
+class FixedWriter : public FieldWriter<FixedWriter> {
+ public:
+  explicit FixedWriter(std::span<std::uint8_t> room) : out_(room) {}
+  std::size_t size() const { return size_; }
+  View view() const { return out_.first(size_); }
+
+ private:
+  friend FieldWriter;
+  std::uint8_t* more(std::size_t count) {
+    WARDOM_CHECK(size_ + count <= out_.size());
+    return out_.data() + std::exchange(size_, size_ + count);
+  }
+  std::span<std::uint8_t> out_;
+  std::size_t size_{0};
+};
+
+// Into bytes of its own, which grow.
+class Writer : public FieldWriter<Writer> {
+ public:
+  Writer() = default;
+  // expected: how many bytes will be written, so that they are allocated once.
+  explicit Writer(std::size_t expected) : out_(expected) {}
   std::size_t size() const { return size_; }
   View view() const { return View(out_).first(size_); }
   Bytes take() {
@@ -83,9 +111,8 @@ class Writer {
   }
 
  private:
-  void chars(std::string_view v) { std::copy(v.begin(), v.end(), extend(v.size())); }
-  // Where so many bytes more are to be written.
-  std::uint8_t* extend(std::size_t count) {
+  friend FieldWriter;
+  std::uint8_t* more(std::size_t count) {
     const std::size_t at = size_;
     size_ += count;
     if (size_ > out_.size()) grow();

@@ -1,6 +1,7 @@
 #include "libha/wire/slot.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include "libha/core/check.hpp"
 #include "libha/wire/superblock.hpp"
@@ -10,7 +11,8 @@ namespace wardom::wire {
 [[gnu::flatten]]  // as a beat's
 Bytes encode_slot(const Slot& s, Level level) {
   WARDOM_CHECK(spoken_levels().has(level));
-  Writer out(kHeadPayload);
+  std::array<std::uint8_t, kHeadPayload> room;
+  FixedWriter out(room);
   out.u8(static_cast<std::uint8_t>(s.state));
   out.flag(s.start_listed);
   out.flag(s.rides_out);
@@ -34,8 +36,7 @@ Bytes encode_slot(const Slot& s, Level level) {
   for (std::size_t i = 0; i < kMaxUnasked; ++i)
     out.u16(i < s.unasked.size() ? s.unasked[i].value : kNoHost.value);
   out.text8(std::string_view(s.host_name).substr(0, kMaxHostNameBytes));
-  WARDOM_CHECK(out.size() <= kHeadPayload);
-  return out.take();
+  return Bytes(room.begin(), room.begin() + out.size());
 }
 
 [[gnu::flatten]]

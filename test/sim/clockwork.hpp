@@ -51,7 +51,8 @@ class Clockwork {
   Clockwork(const Clockwork&) = delete;
   Clockwork& operator=(const Clockwork&) = delete;
   ~Clockwork() {
-    for (const auto& entry : queue_) entry.event->finish(*entry.event, false);
+    for (const auto* queue : {&soon_, &later_})
+      for (const auto& entry : *queue) entry.event->finish(*entry.event, false);
   }
 
   Time now() const { return now_; }
@@ -74,8 +75,7 @@ class Clockwork {
         std::destroy_at(held);
       };
     }
-    queue_.push_back({std::max(when, now_), ++made_, event});
-    std::push_heap(queue_.begin(), queue_.end());
+    enqueue({std::max(when, now_), ++made_, event});
   }
   template <class Action>
   void in(Duration delay, Action action) {
@@ -84,10 +84,9 @@ class Clockwork {
   // Runs what is due up to `until`; stops early when stop() says so.
   template <class Stop>
   void run(Time until, const Stop& stop) {
-    while (!queue_.empty() && queue_.front().when <= until && !stop()) {
-      std::pop_heap(queue_.begin(), queue_.end());
-      const Entry entry = queue_.back();
-      queue_.pop_back();
+    while (find_next() && soon_.back().when <= until && !stop()) {
+      const Entry entry = soon_.back();
+      soon_.pop_back();
       now_ = entry.when;
       ++done_;
       entry.event->finish(*entry.event, true);
@@ -99,6 +98,8 @@ class Clockwork {
 
  private:
   static constexpr std::size_t kRoom = 88;
+  static constexpr Duration kSoon = ms(300);
+  static constexpr std::size_t kSoonAtMost = 64;
   struct Event {
     alignas(std::max_align_t) std::byte room[kRoom];
     void (*finish)(Event& self, bool run){nullptr};  // runs the action if so told, destroys it
@@ -112,6 +113,27 @@ class Clockwork {
     }
   };
 
+  // Most events are due before all but a few others: they never pass through the heap.
+  void enqueue(Entry entry) {
+    if (soon_.size() >= kSoonAtMost || entry.when - now_ > kSoon) {
+      later_.push_back(entry);
+      return std::push_heap(later_.begin(), later_.end());
+    }
+    auto at = soon_.size();
+    soon_.emplace_back();
+    for (; at > 0 && soon_[at - 1].when <= entry.when; --at) soon_[at] = soon_[at - 1];
+    soon_[at] = entry;
+  }
+  // Puts the earliest of all at the back of `soon_`. false: there is none.
+  bool find_next() {
+    if (!later_.empty() && (soon_.empty() || soon_.back() < later_.front())) {
+      soon_.push_back(later_.front());
+      std::pop_heap(later_.begin(), later_.end());
+      later_.pop_back();
+    }
+    return !soon_.empty();
+  }
+
   Event* fresh() {
     if (free_.empty()) return &pool_.emplace_back();
     Event* event = free_.back();
@@ -121,7 +143,8 @@ class Clockwork {
 
   std::deque<Event> pool_;
   std::vector<Event*> free_;
-  std::vector<Entry> queue_;  // a heap, the earliest in front
+  std::vector<Entry> soon_;   // sorted, the earliest at the back
+  std::vector<Entry> later_;  // a heap, the earliest in front
   Time now_{0};
   std::uint64_t made_{0};
   std::uint64_t done_{0};

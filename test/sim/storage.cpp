@@ -1,6 +1,7 @@
 // The keeper and the storage path of each simulated host.
 #include <algorithm>
-#include <set>
+#include <bitset>
+#include <span>
 
 #include "libha/wire/ballot.hpp"
 #include "libha/wire/layout.hpp"
@@ -16,15 +17,15 @@ constexpr Duration kIoMax = ms(4);
 
 // Cells of one block in one request for each region, else both heads (libha/disk/cell_reader.hpp).
 std::uint64_t requests_for(const std::vector<Cell>& cells) {
-  std::set<Region> batches;
+  std::bitset<8> batches;
   std::uint64_t heads = 0;
   for (const auto& cell : cells) {
     if (cell.region == Region::decision || cell.region == Region::table)
       heads += 2;
     else
-      batches.insert(cell.region);
+      batches.set(static_cast<std::size_t>(cell.region));
   }
-  return heads + batches.size();
+  return heads + batches.count();
 }
 
 Cell own_cell(const Host& host, Region region) {
@@ -582,17 +583,12 @@ void Hands::read(Ticket ticket, std::vector<Cell> cells) {
       Reading{ticket, h.daemon_life, std::move(cells), {}});
   const auto answer = [&d, &h, reading](bool good) {
     if (h.daemon_life != reading->daemon) return;
-    port::ReadDone done{reading->ticket, {}};
-    done.cells.reserve(reading->cells.size());
-    for (std::size_t i = 0; i < reading->cells.size(); ++i) {
-      const auto& cell = reading->cells[i];
-      auto& early = reading->early;
-      if (good)
-        done.cells.push_back(
-            d.bend(h, i < early.size() ? std::move(early[i]) : d.store.read(cell)));
-      else
-        done.cells.push_back(unanswered(cell));
-    }
+    port::ReadDone done{reading->ticket, std::move(reading->early)};
+    if (!good) done.cells.clear();
+    for (const auto& cell : std::span(reading->cells).subspan(done.cells.size()))
+      done.cells.push_back(good ? d.store.read(cell) : unanswered(cell));
+    if (good && d.options.planted != Planted::none)
+      for (auto& read : done.cells) read = d.bend(h, std::move(read));
     if (good) h.last_read_done = d.clock.now();
     d.to_daemon(h, us(50), std::move(done));
   };
@@ -602,7 +598,7 @@ void Hands::read(Ticket ticket, std::vector<Cell> cells) {
   const bool stuck = !h.storage_ok || h.reads_fail || h.answers_held > d.clock.now();
   const auto early = d.disk.below(reading->cells.size() + 1);  // so many cells are read at once
   d.clock.in(us(20), [&d, &h, reading, early, latency, answer, stuck] {
-    reading->early.reserve(early);
+    reading->early.reserve(reading->cells.size());
     for (std::size_t i = 0; i < early; ++i)
       reading->early.push_back(d.store.read(reading->cells[i]));
     const auto patience = d.options.timing.feed_window / 4;

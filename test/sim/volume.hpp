@@ -2,7 +2,7 @@
 #pragma once
 
 #include <array>
-#include <map>
+#include <memory>
 #include <vector>
 
 #include "libha/core/records.hpp"
@@ -36,12 +36,12 @@ struct CellState {
 
 class Store {
  public:
-  const CellState& cell(const Cell& cell) { return cells_[cell]; }
-  CellState& change(const Cell& cell) { return cells_[cell]; }
+  const CellState& cell(const Cell& cell) { return at(cell); }
+  CellState& change(const Cell& cell) { return at(cell); }
   port::CellRead read(const Cell& cell) {
     port::CellRead read;
     read.cell = cell;
-    const auto& state = cells_[cell];
+    const auto& state = at(cell);
     const Twin* newest = state.newest();
     if (state.damaged) {
       read.status = port::CellStatus::damaged;
@@ -67,7 +67,16 @@ class Store {
   }
 
  private:
-  std::map<Cell, CellState> cells_;
+  CellState& at(const Cell& cell) {
+    auto& region = regions_[static_cast<std::size_t>(cell.region)];
+    if (region.size() <= cell.index) region.resize(cell.index + 1);
+    auto& state = region[cell.index];
+    if (!state) state = std::make_unique<CellState>();
+    return *state;
+  }
+
+  static constexpr std::size_t kRegions = static_cast<std::size_t>(Region::table) + 1;
+  std::array<std::vector<std::unique_ptr<CellState>>, kRegions> regions_;
 };
 
 }  // namespace wardom::sim

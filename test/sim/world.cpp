@@ -356,10 +356,10 @@ void Domain::hang_daemon(Host& host, bool hung) {
 }
 
 void Domain::to_daemon(Host& host, Duration delay, runtime::Arrival arrival) {
-  on_host(host, delay,
-          [this, &host, life = host.daemon_life, arrival = std::move(arrival)]() mutable {
-            arrive(host, life, std::move(arrival));
-          });
+  on_host(host, delay, [this, &host, life = host.daemon_life,
+                        held = std::make_shared<runtime::Arrival>(std::move(arrival))] {
+    arrive(host, life, std::move(*held));
+  });
 }
 
 void Domain::from_libvirt(Host& host, Duration delay, runtime::Arrival arrival) {
@@ -373,19 +373,14 @@ void Domain::from_libvirt(Host& host, Duration delay, runtime::Arrival arrival) 
 
 void Domain::send_datagram(Host& to, Duration delay, Link link,
                            std::span<const std::uint8_t> bytes) {
-  std::vector<std::uint8_t> copy;
-  if (!spare_datagrams.empty()) {
-    copy = std::move(spare_datagrams.back());
-    spare_datagrams.pop_back();
-  }
-  copy.assign(bytes.begin(), bytes.end());
+  std::vector<std::uint8_t> copy(bytes.begin(), bytes.end());
   on_host(to, delay, [this, &to, life = to.daemon_life, link, copy = std::move(copy)]() mutable {
     if (to.inbox.size() > 200) return;  // the socket's buffer is full
     arrive(to, life, port::Datagram{link, std::move(copy)});
   });
 }
 
-void Domain::arrive(Host& host, std::uint64_t daemon_life, runtime::Arrival arrival) {
+void Domain::arrive(Host& host, std::uint64_t daemon_life, runtime::Arrival&& arrival) {
   if (host.daemon_life != daemon_life || !host.loop) return;
   host.inbox.push_back(std::move(arrival));
   wake(host);
@@ -423,9 +418,6 @@ void Domain::turn(Host& host) {
   ++turns;
   std::swap(host.inbox, taken);
   host.loop->turn(taken);
-  for (auto& arrival : taken)
-    if (auto* datagram = std::get_if<port::Datagram>(&arrival))
-      spare_datagrams.push_back(std::move(datagram->bytes));
   taken.clear();
   host.busy_till = clock.now() + us(30);
   const auto deadline = when(host, host.loop->deadline());

@@ -534,7 +534,7 @@ struct Domain {
   // By the one connection to libvirt: whatever the delays, nothing overtakes what was said before.
   void from_libvirt(Host& host, Duration delay, runtime::Arrival arrival);
   void send_datagram(Host& to, Duration delay, Link link, std::span<const std::uint8_t> bytes);
-  void arrive(Host& host, std::uint64_t daemon_life, runtime::Arrival arrival);
+  void arrive(Host& host, std::uint64_t daemon_life, runtime::Arrival&& arrival);
   void wake(Host& host);
   void schedule_turn(Host& host, Time at);
   void timer(Host& host);
@@ -664,6 +664,7 @@ struct Domain {
   bool same_domain(std::size_t a, std::size_t b) const { return domain_of(a) == domain_of(b); }
   // The hosts of its domain, and it is one of them.
   std::span<const std::unique_ptr<Host>> mates(const Host& host) const {
+    if (options.domains == 1) return hosts;
     const auto size = options.hosts / options.domains;
     return std::span(hosts).subspan(host.index / size * size, size);
   }
@@ -689,7 +690,6 @@ struct Domain {
   Ways<std::uint16_t> loss;  // permille
   Stream net, disk, machine, virt, ids, crm, movers, tenders;
   bool healed{false};  // no fault is under way
-  std::vector<std::vector<std::uint8_t>> spare_datagrams;
   std::vector<runtime::Arrival> taken;  // by the turn under way
   std::optional<Violation> violation;
   std::set<std::pair<HostId, Incarnation>> verdicts;  // every one that ever landed

@@ -66,6 +66,28 @@ TEST_CASE("verdict_covers_earlier_boots_only", "[board]") {
   CHECK(board.verdict_on(kThird, twin) == nullptr);
 }
 
+TEST_CASE("only_the_write_that_is_known_is_read_without_its_content", "[board]") {
+  Board board({kSelf, kPeer});
+  put(board, kPeer, table(GuestPhase::holding, 3), 7);
+  CellSeen again;
+  again.cell = {Region::table, kPeer.value};
+  again.health = CellHealth::valid;
+  again.incarnation = boot(5);
+  again.sequence = Sequence{7};
+  bool known = false;
+  SECTION("the same") { known = true; }
+  SECTION("a later write") { again.sequence = Sequence{8}; }
+  SECTION("another boot's") { again.incarnation = boot(6); }
+  SECTION("damaged in between") { put(board, kPeer, HostTable{}, 7, CellHealth::damaged); }
+  CHECK(board.has_content(again) == known);
+  const auto revision = board.revision();
+  board.on_read(again, at(1'000'000));
+  CHECK(board.table(kPeer).known() == known);
+  CHECK((board.revision() == revision) == known);
+  CHECK(board.table(kPeer).read_issued == at(1'000'000));
+  CHECK(newest_of(board) == kPeer);
+}
+
 TEST_CASE("verdict_outlives_its_cell", "[board]") {
   Board board({kSelf, kPeer, kThird});
   put(board, kSelf, pronouncing(kThird, 5, 1), 1);

@@ -91,6 +91,17 @@ TEST_CASE("only_a_read_that_shows_the_same_counts_as_silence", "[proofs]") {
   CHECK_FALSE(proof_about(evidence, kPeer, boot(5), after(kD_s + 1)).stands());
 }
 
+TEST_CASE("what_is_missing_for_a_proof_is_told", "[proofs]") {
+  CHECK(judged({}).missing().empty());
+  CHECK(judged({.issued = 1, .completed = kD_s - 2.55}).missing() ==
+        "power-off: two readings off since the last life sign (now 0); "
+        "lease-expired: its lease expires in 2.5 s if it stays silent");
+  CHECK_THAT(judged({.last = leased(7, 5, 0)}).missing(),
+             Catch::EndsWith("its slot publishes no lease that could expire"));
+  CHECK(proof_about(fit_domain(), HostId{99}, boot(5), at(0)).missing() ==
+        "it has never been seen on the state volume");
+}
+
 TEST_CASE("no_lease_expires_that_was_not_published", "[proofs]") {
   CHECK_FALSE(judged({.last = leased(7, 5, 0)}).stands());
   CHECK_FALSE(judged({.last = leased(7, 5, kW, 0)}).stands());
