@@ -334,6 +334,7 @@ void DomainLock::tick(const LockStanding& standing, Turn& turn) {
   const bool long_unfit =
       unfit_since_ && turn.now.at - *unfit_since_ >= timing_.feed_window / 2;
   if (standing.over || long_unfit) give_up();
+  if (standing.writes_wait) not_before_ = turn.now.at + inquiry_interval(timing_);
   if (!ready_ || me_.incarnation.is_none() || !load_own()) return;
   if (reading_ && turn.now.at - reading_->issued > volume_patience(timing_)) {
     reading_.reset();

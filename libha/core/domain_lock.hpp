@@ -40,6 +40,7 @@ struct LockStanding {
   // Who is to ballot for the versions to come, should that differ from the directory; empty: as is.
   std::vector<Proposer> directory;
   Level level{kFirstLevel};  // the domain's: what is written now is written in it
+  bool writes_wait{false};  // a write of the own ballot that has failed is not repeated now
 };
 
 class DomainLock {

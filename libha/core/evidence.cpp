@@ -147,6 +147,11 @@ void Evidence::on_own_heartbeat(Instant now) {
   own_written_ = now;
 }
 
+Duration Evidence::written_for(Instant now) const {
+  if (!own_written_ || now - *own_written_ > timing_.feed_window / 2) return {};
+  return *own_written_ - *written_since_;
+}
+
 void Evidence::grant(HostId host) {
   if (has(host)) time_anew(at(host));
 }

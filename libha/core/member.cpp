@@ -413,6 +413,7 @@ LockStanding Member::standing(const Contention& others, Instant now) const {
   LockStanding standing;
   standing.owner_gone = owner_gone(now);
   standing.over = released();
+  standing.writes_wait = volume_may_be_old(now);
   standing.fit = may_act(now) && target_.loaded() && !verdict_on(settings_.self);
   // The first owner of all is the member with the lowest id that is up in time.
   standing.place = others.place(settings_.self);
@@ -584,6 +585,7 @@ void Member::read_board(Turn& turn) {
     reading_board_.reset();
     board_.want_all();
   }
+  if (volume_may_be_old(turn.now.at)) next_board_ = turn.now.at + settings_.timing.beat_interval;
   if (!ready_ || reading_board_ || turn.now.at < next_board_) return;
   auto cells = board_.take_wanted();
   if (cells.empty()) return;

@@ -225,6 +225,7 @@ class Member {
   // The keeper has recorded that this incarnation is released.
   bool released() const;
   bool may_yield(Instant now) const;
+  bool volume_may_be_old(Instant now) const;
   // Why `protect` and `unprotect` are refused; empty: they are not.
   std::string why_no_change(Instant now) const;
   bool may_time(Instant now) const;

@@ -403,6 +403,10 @@ void Target::arrive(GuestId guest, Work& work, Turn& turn) {
         return refuse(guest, work, "this host shuts down", turn);
       if (!own->hand_over->done) change_entry(guest)->hand_over->done = true;
       if (!std::holds_alternative<Arriving>(work.step)) work.step = Arriving{};
+      // No beat tells of its next word.
+      if (const auto* sender = evidence_.find(word.claim->host);
+          sender == nullptr || !sender->heard(turn.now.at, evidence_.timing()))
+        read_source(word.claim->host, turn.now.at);
       return;
     case Offer::Word::sent:
       take_record(GuestEntry{*word.claim->entry});  // it may have been defined anew on the way

@@ -2,6 +2,8 @@
 // and when it may give its guests up on the volume.
 #include "libha/core/member.hpp"
 
+#include <algorithm>
+
 namespace wardom::core {
 
 void Member::take(const OwnHeartbeat& heartbeat, Turn& turn) {
@@ -14,7 +16,14 @@ void Member::take(const OwnHeartbeat& heartbeat, Turn& turn) {
 // L_late after the storage has answered again: one that stood still for all has kept what it had.
 bool Member::may_yield(Instant now) const {
   return writes_again_ && now - *writes_again_ >= counted_by_clock(me_.late_writes) &&
-         reads_ok(now);
+         reads_ok(now) && !volume_may_be_old(now);
+}
+
+// A move of the volume does not wait for a host that is released (doc/decisions/0015). What it
+// wrote or read on the old one would be newer than anything on the new one, for ever. Its keeper
+// looks for a move every T_F/4, and one that begins while its heartbeats are written waits for it.
+bool Member::volume_may_be_old(Instant now) const {
+  return released() && evidence_.written_for(now) < settings_.timing.feed_window / 3;
 }
 
 bool Member::released() const {
@@ -58,6 +67,10 @@ StartAnswer Member::may_start(GuestId guest, const std::string& name, HookOp op,
   if (released() && target_.knows(guest))
     return {false, true, name + ": this host's lease has ended; nothing of its table starts here"};
   if (!answer.allowed) return answer;
+  const auto unread = [&](HostId host) { return board_.table(host).behind(); };
+  if (volume_may_be_old(now) && std::ranges::any_of(board_.proposers(), unread))
+    return {false, false, "it may be protected: this host's lease has ended, and it has not read "
+                          "what others have recorded since", true};
   // Of a guest that the ladder has killed, writes may be under way, on this host as on any other.
   const auto late = counted_by_clock(me_.late_writes);
   if (const auto killed = target_.killed(guest); killed && now - *killed < late)

@@ -132,8 +132,8 @@ void Target::on_unprotect(const Unprotect& unprotect, Turn& turn) {
     return;
   }
   // Stopped by Pacemaker, whose resource may be gone: only its record is left.
-  const bool left = own != nullptr && own->phase == GuestPhase::yielded && !own->xml.empty() &&
-                    own->manager == Manager::pacemaker;
+  const bool left = own != nullptr && !is_active(own->phase) && !never_held(*own) &&
+                    !own->xml.empty() && own->manager == Manager::pacemaker;
   // What this host has of an earlier boot, or of a stop, may be history: then a tombstone of its
   // would end the protection of a guest that runs elsewhere.
   const auto& guests = board_.guests();

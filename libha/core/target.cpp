@@ -295,7 +295,6 @@ void Target::claim_protected(const Assignment& assignment, Turn& turn) {
 void Target::write_claim(const Assignment& assignment, GuestEntry claim, Turn& turn) {
   works_.erase(assignment.guest);
   const auto* before = entry(assignment.guest);
-  const bool ended = before != nullptr && is_tombstone(*before);
   const bool gave_up = before != nullptr && before->phase == GuestPhase::yielded;
   const bool had = gave_up || (before != nullptr && before->phase == GuestPhase::holding);
   const Generation held_before = had                 ? before->generation
@@ -308,6 +307,11 @@ void Target::write_claim(const Assignment& assignment, GuestEntry claim, Turn& t
     claim = std::move(stays);
   }
   const auto known = board_.guests().find(assignment.guest);
+  // A yield by this generation would make what this host once had the newest record. A refusal adds
+  // nothing to it; only a tombstone that still is the last word has to stand again.
+  const auto* record = known == board_.guests().end() ? nullptr : known->second.record();
+  const bool ended = before != nullptr && is_tombstone(*before) &&
+                     (record == nullptr || had_by(*record->entry) <= held_before);
   claim.parting = false;
   claim.renews = assignment.cause == Cause::protect && !ended && known != board_.guests().end() &&
                  recorded(known->second) != nullptr;
@@ -322,7 +326,7 @@ void Target::write_claim(const Assignment& assignment, GuestEntry claim, Turn& t
   if (claim.home.host == evidence_.self() || (!incoming && !away)) claim.home = {};
   claim.phase = incoming               ? GuestPhase::claimed_incoming
                 : claim.reason.empty() ? GuestPhase::claimed
-                : gave_up              ? GuestPhase::yielded
+                : ended                ? GuestPhase::yielded
                                        : GuestPhase::refused;
   claim.generation = assignment.generation;
   claim.holder = me_.incarnation;

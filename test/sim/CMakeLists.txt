@@ -35,6 +35,7 @@ sim_scenarios(rollout rollout.cpp 60)
 sim_scenarios(clocks clocks.cpp 120)
 sim_scenarios(told told.cpp 120)
 sim_scenarios(guard guard.cpp 300)
+sim_scenarios(unheard unheard.cpp 60)
 sim_scenarios(shutdown shutdown_scenarios.cpp 60)
 
 # Bounded in time; `scripts/sim` runs more.

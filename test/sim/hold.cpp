@@ -114,7 +114,10 @@ void Domain::look_at_use(Host& host, bool after_first_beat) {
       host.hold = seen;
       return drop_daemon(host);
     }
-    if (host.flying > 0) return;
+    if (host.flying > 0) {  // it serves nobody from now on (agents/keeper/keeper_hold.cpp)
+      host.may_serve = false;
+      return drop_daemon(host);
+    }
     ++marks["host follows the volume"];
     kill_keeper(host);
     return start_keeper(host);

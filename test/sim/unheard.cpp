@@ -1,0 +1,50 @@
+// What is written on the volume while no beat tells of it, or on a volume that is in use no more.
+#include "test/sim/site.hpp"
+
+namespace wardom::sim {
+
+TEST_CASE("a_guest_runs_where_it_has_arrived_though_its_source_is_not_heard_again") {
+  for_seeds(6, [](std::uint64_t seed) {
+    auto options = fast_options(seed, 3, 2);
+    options.lease = false;  // nothing will prove the source dead
+    Site site(options);
+    site.bring_up_guests(1, ms(10000));
+    auto& d = site.d;
+    auto& guest = d.guests[1];
+    auto& source = *d.hosts[1];
+    auto& destination = *d.hosts[2];
+    REQUIRE_FALSE(site.owns_lock(destination.index));  // a decider reads all tables anyway
+    const auto sent = [&] { return !source.has_qemu(guest.id) && source.sending.empty(); };
+    for (int tries = 0; tries < 10 && !site.within(ms(5000), sent); ++tries)
+      d.order_move(source, guest, destination);
+    REQUIRE(sent());
+    site.strike_now(FaultKind::cut_all, source.index, ms(60000));
+    site.run_for(ms(100));
+    site.strike_now(FaultKind::pull, source.index, ms(0));
+    CHECK(site.within(ms(2000), [&] { return d.runner(guest.id) == &destination; }));
+  });
+}
+
+TEST_CASE("a_released_host_relies_on_the_volume_that_was_moved_without_it") {
+  for_seeds(40, [](std::uint64_t seed) {
+    auto options = fast_options(seed, 3, 1);
+    options.lease = options.stays_up = true;
+    Site site(options);
+    site.bring_up_guests(1, ms(10000));
+    auto& d = site.d;
+    auto& host = *d.hosts[site.owns_lock(0) ? 0 : site.owns_lock(1) ? 1 : 2];
+    REQUIRE(site.owns_lock(host.index));  // so it has a ballot to write
+    const auto boot = host.incarnation;
+    d.set_storage(host, false);
+    REQUIRE(site.within(ms(40000), [&] { return d.verdict_seen(host.id, boot); }));
+    site.strike_now(FaultKind::volume_move, 1, ms(0));
+    site.run_for(ms(8000));
+    REQUIRE(d.volumes == 1);
+    d.set_storage(host, true);
+    site.run_for(ms(20000));
+    CHECK(host.incarnation != boot);
+    CHECK_FALSE(site.tells(host.index, "cannot be relied upon"));
+  });
+}
+
+}  // namespace wardom::sim
