@@ -30,11 +30,12 @@ void Domain::check_ballot(DomainId domain, const Ballot& ballot) {
 
 // What a host orders to be written, whatever becomes of it. A decision is taken only while the own
 // lease allows it; DECIDED says what this host will never deny again.
-void Domain::check_submitted(const Host& host, Cell cell,
+void Domain::check_submitted(Host& host, Cell cell,
                              const std::vector<std::uint8_t>& payload, Level level) {
   if (cell.region == Region::decision && clock.now() > host.may_decide_until)
     fail(129, "ActsInTime: host " + std::to_string(host.id.value) +
                   " decides later than T_F/2 after its newest acknowledged heartbeat");
+  if (cell.region == Region::table) host.tables_ordered.emplace_back(payload, level);
   if (cell.region != Region::ballot) return;
   const auto ballot = wire::decode_ballot(payload, level);
   if (ballot) check_ballot(host.domain, ballot.value());
@@ -97,6 +98,9 @@ void Domain::check_landed(Host& host, const Flight& flight) {
   const auto& [cell, payload, level] = std::tie(flight.cell, flight.payload, flight.level);
   for (auto byte : payload) hash = (hash ^ byte) * 1099511628211ULL;
   if (cell.region == Region::table) {
+    auto& ordered = host.tables_ordered;
+    if (const auto it = std::ranges::find(ordered, std::pair(payload, level)); it != ordered.end())
+      ordered.erase(ordered.begin(), it + 1);
     const auto table = packer.decode(payload, level);
     if (!table) return fail(129, "a table that cannot be read was written");
     for (const auto& entry : table.value().guests) {
@@ -196,17 +200,22 @@ void Domain::check_yielded(const Host& host, const Incarnation& incarnation) {
                            " by an incarnation that is over");
 }
 
-// The table as it stands on the storage now; nullptr: none.
-// Started again by hand, but its host ends before the volume could be told: it stays off.
+// Started again by hand, but it ends before the volume could be told: it stays off. The word that
+// it was shut down may itself be under way still.
 void Domain::lose_untold_wishes(const Host& host) {
-  const auto* table = table_of(host);
-  if (table == nullptr) return;
-  for (const auto& entry : table->guests)
-    if (host.qemus.contains(entry.guest) && entry.wanted == Wanted::stopped &&
-        entry.holder == host.incarnation)
-      truth(entry.guest)->wanted = false;
+  if (host.qemus.empty()) return;
+  const auto go_by = [&](const HostTable& table) {
+    for (const auto& entry : table.guests)
+      if (host.qemus.contains(entry.guest) && entry.wanted == Wanted::stopped &&
+          entry.holder == host.incarnation)
+        truth(entry.guest)->wanted = false;
+  };
+  if (const auto* table = table_of(host)) go_by(*table);
+  for (const auto& [payload, level] : host.tables_ordered)
+    go_by(packer.decode(payload, level).value());
 }
 
+// The table as it stands on the storage now; nullptr: none.
 const HostTable* Domain::table_of(const Host& host) {
   const auto* newest = store.cell({Region::table, host.id.value}).newest();
   if (newest == nullptr) return nullptr;
@@ -254,6 +263,15 @@ bool Domain::lock_unproved(DomainId domain) {
   return !member || !leased(owner.host, owner.incarnation);
 }
 
+// And that owner went before its first decision, for which every claim waits.
+bool Domain::never_decides(DomainId domain) {
+  if (!lock_unproved(domain)) return false;
+  const auto& [version, value] = *owners[domain].rbegin();
+  const auto* newest = store.cell({Region::decision, value.owner.host.value}).newest();
+  return newest == nullptr ||
+         wire::decode_decision(newest->payload, newest->level).value().version < version;
+}
+
 // Of a guest on its way: it goes on, or is refused. Else its source's end has to be proved first.
 bool Domain::source_lives(const GuestEntry& incoming) const {
   const auto& source = *hosts[incoming.hand_over->other.value - 1u];
@@ -286,7 +304,7 @@ std::string Domain::unsettled_guests() {
       const bool under_way = entry.phase == GuestPhase::claimed ||
                              entry.phase == GuestPhase::starting ||
                              (entry.phase == GuestPhase::claimed_incoming && source_lives(entry));
-      if (works && under_way)
+      if (works && under_way && !never_decides(host->domain))
         return name + " is still claimed by host " + std::to_string(host->id.value);
       auto& top = owner[entry.guest];
       const bool incoming = entry.phase == GuestPhase::claimed_incoming;

@@ -303,6 +303,7 @@ struct Host {
   std::set<std::pair<Region, Sequence>> forgotten;  // Planted::timeouts_forgotten
   int flying{0};               // writes that have not ended
   std::map<std::pair<Region, int>, InFlight> in_flight;  // by extent, over keepers of one boot
+  std::vector<std::pair<std::vector<std::uint8_t>, Level>> tables_ordered;  // and not landed
   std::optional<keeper::Pulse> pulse;
   bool overdue{false};         // a heartbeat waits for an answer
   int looks{0};                // reads of the own slot under way
@@ -642,7 +643,7 @@ struct Domain {
   // checker
   void check_landed(Host& host, const Flight& flight);
   void check_ballot(DomainId domain, const Ballot& ballot);
-  void check_submitted(const Host& host, Cell cell, const std::vector<std::uint8_t>& payload,
+  void check_submitted(Host& host, Cell cell, const std::vector<std::uint8_t>& payload,
                        Level level);
   void check_one_acts(const Host& of);
   void fenced(Host& host, const core::Reply& reply);
@@ -652,6 +653,7 @@ struct Domain {
   const HostTable* table_of(const Host& host);
   void lose_untold_wishes(const Host& host);
   bool lock_unproved(DomainId domain);
+  bool never_decides(DomainId domain);
   std::string unsettled_guests();  // empty: liveness holds
 
   bool link(std::size_t from, std::size_t to, Link l) const {
