@@ -78,7 +78,7 @@ void Board::want_all() {
 
 bool Board::has_last_word(HostId host) const {
   const auto& kept = table(host);
-  if (!kept.known() || kept.behind()) return true;
+  if (kept.in_doubt()) return true;
   // It has the only trace here of a guest that another domain has taken over.
   const auto last = newest_decision();
   for (const auto& ceded : decision(last.host).record.ceded)
@@ -385,11 +385,6 @@ bool Board::words_read_since(Instant since) const {
 namespace {
 
 template <class Record>
-bool in_doubt(const Kept<Record>& kept) {
-  return !kept.known() || kept.behind();
-}
-
-template <class Record>
 std::string doubt_about(const char* what, HostId host, const Kept<Record>& kept) {
   const std::string name = what + std::to_string(host.value) + ": ";
   if (!kept.known()) return name + kept.error;
@@ -402,19 +397,19 @@ std::string doubt_about(const char* what, HostId host, const Kept<Record>& kept)
 std::string Board::unknown_cell() const {
   if (auto doubt = unknown_word(); !doubt.empty()) return doubt;
   for (HostId host : proposers())
-    if (in_doubt(table(host))) return doubt_about("host table of host ", host, table(host));
+    if (table(host).in_doubt()) return doubt_about("host table of host ", host, table(host));
   return {};
 }
 
 std::string Board::unknown_source() const {
   for (HostId host : sources_)
-    if (in_doubt(table(host))) return doubt_about("host table of host ", host, table(host));
+    if (table(host).in_doubt()) return doubt_about("host table of host ", host, table(host));
   return {};
 }
 
 std::string Board::unknown_word() const {
   for (HostId host : proposers())
-    if (in_doubt(decision(host)))
+    if (decision(host).in_doubt())
       return doubt_about("decision cell of host ", host, decision(host));
   for (HostId host : proposers())
     if (!ballot(host).known())
@@ -424,7 +419,7 @@ std::string Board::unknown_word() const {
 
 std::string Board::unknown_ballot() const {
   for (HostId host : proposers())
-    if (in_doubt(ballot(host))) return doubt_about("ballot cell of host ", host, ballot(host));
+    if (ballot(host).in_doubt()) return doubt_about("ballot cell of host ", host, ballot(host));
   return conflict();
 }
 

@@ -30,6 +30,7 @@ struct Kept {
   bool known() const { return health == CellHealth::valid || health == CellHealth::empty; }
   // An acknowledged write cannot be read (yet): what it says is unknown.
   bool behind() const { return sequence < promised; }
+  bool in_doubt() const { return !known() || behind(); }
 };
 
 // One host's entry about a guest.

@@ -213,7 +213,7 @@ void Decider::keep_level(const LockView& lock, Turn& turn) {
 void Decider::rewrite(const LockView& lock, Turn& turn) {
   const auto& own = board_.decision(evidence_.self());
   const Level level = board_.level();
-  const bool behind = own.known() && !own.behind() && own.sequence != Sequence{} &&
+  const bool behind = !own.in_doubt() && own.sequence != Sequence{} &&
                       own.level < level && own.record.domain == lock_domain_ &&
                       own.record.version < lock.version;
   const bool last = cell_.settled() && own.sequence >= cell_.sequence();
@@ -504,7 +504,7 @@ bool Decider::death_awaited(HostId host) const {
   if (std::any_of(open.begin(), open.end(), [&](const Assignment& a) { return a.target == host; }))
     return true;
   const auto& table = board_.table(host);
-  if (!table.known() || table.behind()) return true;  // what it owns is unknown
+  if (table.in_doubt()) return true;  // what it owns is unknown
   const auto& guests = table.record.guests;
   return std::any_of(guests.begin(), guests.end(), [&](const GuestEntry& entry) {
     return is_active(entry.phase) && entry.wanted == Wanted::running &&

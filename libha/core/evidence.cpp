@@ -142,13 +142,17 @@ void Evidence::set_own(const Incarnation& incarnation) {
   for (auto& member : table_) member.knows_me.reset();
 }
 
+bool Evidence::in_gap(Instant now) const {
+  return !own_written_ || now - *own_written_ > timing_.feed_window / 2;
+}
+
 void Evidence::on_own_heartbeat(Instant now) {
-  if (!own_written_ || now - *own_written_ > timing_.feed_window / 2) written_since_ = now;
+  if (in_gap(now)) written_since_ = now;
   own_written_ = now;
 }
 
 Duration Evidence::written_for(Instant now) const {
-  if (!own_written_ || now - *own_written_ > timing_.feed_window / 2) return {};
+  if (in_gap(now)) return {};
   return *own_written_ - *written_since_;
 }
 

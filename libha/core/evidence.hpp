@@ -219,7 +219,7 @@ class Evidence {
   void on_own_heartbeat(Instant now);
   // Since when that has gone on without a gap above T_F/2: the storage has not stood still since.
   std::optional<Instant> written_since() const { return written_since_; }
-  // For how long by now; zero in such a gap.
+  // For how long, up to the newest of them; zero in such a gap.
   Duration written_for(Instant now) const;
   // A grant is a heartbeat seen: whatever has been timed of this member's silence is forgotten, and
   // what is being read now counts as no part of it.
@@ -261,6 +261,7 @@ class Evidence {
   Instant first_silence(Instant now) const;
 
  private:
+  bool in_gap(Instant now) const;  // of this host's own heartbeats
   static constexpr std::uint8_t kNoPlace = kMaxDomainHosts;
   MemberEvidence& at(HostId host);
   void note_life(MemberEvidence& member, Instant not_before, Duration late);

@@ -25,7 +25,7 @@ bool HandedBack::over(const Board& board, const Claim& claim) const {
   const auto& shown = found->second;
   const auto& table = board.table(claim.host);
   return shown.incarnation == claim.entry->holder && shown.epoch > claim.entry->epoch &&
-         !shown.start_listed && table.known() && !table.behind() && table.read_issued &&
+         !shown.start_listed && !table.in_doubt() && table.read_issued &&
          *table.read_issued >= shown.since;
 }
 

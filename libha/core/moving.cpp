@@ -388,7 +388,7 @@ void Target::arrive(GuestId guest, Work& work, Turn& turn) {
     return refuse(guest, work, "its claim is gone", turn);
   const auto& source = board_.table(own->hand_over->other);
   // The dead ask nobody to read what they have written.
-  if (!source.known() || source.behind()) return read_source(own->hand_over->other, turn.now.at);
+  if (source.in_doubt()) return read_source(own->hand_over->other, turn.now.at);
   const auto* now = seen(guest);
   const auto word = offer(found->second, own->hand_over->other, own->hand_over->generation,
                           own->generation);
@@ -434,7 +434,7 @@ void Target::check_arrived(GuestId guest, Work& work, Turn& turn) {
   const auto& source = board_.table(own->hand_over->other);
   const auto& guests = board_.guests();
   const auto found = guests.find(guest);
-  if (!source.known() || source.behind() || found == guests.end())
+  if (source.in_doubt() || found == guests.end())
     return read_source(own->hand_over->other, turn.now.at);
   const auto word = offer(found->second, own->hand_over->other, own->hand_over->generation,
                           own->generation);

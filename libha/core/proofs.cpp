@@ -101,8 +101,8 @@ std::string power_detail(const MemberEvidence& member) {
          " times, no life sign since the first, slot silent";
 }
 
-std::optional<ProofAbout> without_waiting(const Evidence& evidence, const MemberEvidence& member,
-                                          const Incarnation& incarnation, Instant now) {
+std::optional<ProofAbout> without_waiting(const MemberEvidence& member,
+                                          const Incarnation& incarnation, const PowerProof& power) {
   const auto& disk = member.disk;
   ProofAbout about;
   if (member.released && incarnation.number <= member.released->number) {
@@ -117,8 +117,7 @@ std::optional<ProofAbout> without_waiting(const Evidence& evidence, const Member
                    ", booted after the last sign of " + to_text(*disk.rebooted);
     return about;
   }
-  if (incarnation.number <= member.incarnation().number &&
-      power_proof(evidence, member.host, now).complete) {
+  if (incarnation.number <= member.incarnation().number && power.complete) {
     about.proof = Proof::power_off;
     about.detail = power_detail(member);
     return about;
@@ -188,7 +187,8 @@ ProofAbout proof_about(const Evidence& evidence, HostId host, const Incarnation&
   const auto* member = evidence.find(host);
   ProofAbout about;
   if (member == nullptr || incarnation.is_none()) return about;
-  if (auto proved = without_waiting(evidence, *member, incarnation, now)) return *proved;
+  const auto power = power_proof(evidence, host, now);
+  if (auto proved = without_waiting(*member, incarnation, power)) return *proved;
   const auto& disk = member->disk;
   Wait lease{false, {}, "its slot has not been read"};
   const bool on_volume = disk.slot && incarnation.number <= disk.incarnation.number;
@@ -204,8 +204,7 @@ ProofAbout proof_about(const Evidence& evidence, HostId host, const Incarnation&
     return about;
   }
   about.lease_expires = lease.until;
-  about.lacks = {power_proof(evidence, host, now).missing, lease.missing,
-                 lease.until.value_or(now) - now};
+  about.lacks = {power.missing, lease.missing, lease.until.value_or(now) - now};
   return about;
 }
 
