@@ -39,6 +39,21 @@ sim_scenarios(guard guard.cpp 300)
 sim_scenarios(unheard unheard.cpp 60)
 sim_scenarios(shutdown shutdown_scenarios.cpp 60)
 
+# Where no product could do better, and the checks once said that it must.
+function(sim_no_alarm name seed)
+  list(JOIN ARGN "," faults)
+  add_test(NAME sim.${name} COMMAND wardom-sim --seed ${seed} --faults ${faults})
+  set_tests_properties(sim.${name} PROPERTIES LABELS "sim;fast" TIMEOUT 60)
+endfunction()
+sim_no_alarm(unprotect_unanswered 101000005 power-cut/1/1/0/100000/4100000
+  storage-stall/2/1/0/5000000/1000000 unprotect/1/1/0/5100000/100000
+  daemon-kill/2/1/0/5500000/1000000 admin-start/1/1/0/17000000/10000000)
+sim_no_alarm(definition_lands_late 101000005 volume-outage/1/1/0/1000000/18000000
+  redefine/1/1/0/1100000/100000 storage-stall/2/1/0/1200000/500000
+  start-slow/2/1/0/12000000/8000000)
+sim_no_alarm(wish_lost_in_shutdown 101000020 admin-shutdown/1/1/0/1000000/1000000
+  admin-start/1/1/0/2100000/100000 io-errors/1/1/0/2000000/6000000 shutdown/1/1/0/2300000/2000000)
+
 # Bounded in time; `scripts/sim` runs more.
 set(SEEDS ${CMAKE_CURRENT_SOURCE_DIR}/seeds.txt)
 add_test(NAME sim.seeds COMMAND wardom-sim --seeds 1..100000 --seconds 15)

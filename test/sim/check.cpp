@@ -104,6 +104,10 @@ void Domain::check_landed(Host& host, const Flight& flight) {
     const auto table = packer.decode(payload, level);
     if (!table) return fail(129, "a table that cannot be read was written");
     for (const auto& entry : table.value().guests) {
+      // The answer that tells of it may be lost.
+      if (core::is_tombstone(entry) && core::recorded_by(entry) > held[entry.guest] &&
+          std::exchange(truth(entry.guest)->unprotect_asked, false))
+        truth(entry.guest)->is_protected = false;
       if (entry.holder != host.incarnation || entry.phase != GuestPhase::holding) continue;
       const auto [found, fresh] = holders.try_emplace({entry.guest, entry.generation}, host.id);
       if (!fresh && found->second != host.id)
@@ -115,6 +119,7 @@ void Domain::check_landed(Host& host, const Flight& flight) {
                              " is held anew");
       if (entry.generation < top) continue;  // lands late: somebody else has it since
       top = entry.generation;
+      if (verdict_seen(host.id, entry.holder) && claimed_after(entry)) continue;  // or starts it
       auto& version = recorded[entry.guest];
       version = std::max(version, version_of(entry.xml));
     }
@@ -178,6 +183,16 @@ void Domain::check_landed(Host& host, const Flight& flight) {
                            " of host " + std::to_string(victim.value) + " is gone");
 }
 
+bool Domain::claimed_after(const GuestEntry& entry) {
+  return std::ranges::any_of(hosts, [&](const auto& host) {
+    const auto* table = table_of(*host);
+    return table != nullptr && std::ranges::any_of(table->guests, [&](const GuestEntry& one) {
+             return one.guest == entry.guest && core::is_active(one.phase) &&
+                    one.generation > entry.generation;
+           });
+  });
+}
+
 // It stays up after the ladder, and nothing is left of its guests.
 bool Domain::harmless(const Host& host) const {
   const auto& ladder = host.ladder;
@@ -202,12 +217,12 @@ void Domain::check_yielded(const Host& host, const Incarnation& incarnation) {
 
 // Started again by hand, but it ends before the volume could be told: it stays off. The word that
 // it was shut down may itself be under way still.
-void Domain::lose_untold_wishes(const Host& host) {
+void Domain::lose_untold_wishes(const Host& host, std::optional<GuestId> only) {
   if (host.qemus.empty()) return;
   const auto go_by = [&](const HostTable& table) {
     for (const auto& entry : table.guests)
       if (host.qemus.contains(entry.guest) && entry.wanted == Wanted::stopped &&
-          entry.holder == host.incarnation)
+          entry.holder == host.incarnation && entry.guest == only.value_or(entry.guest))
         truth(entry.guest)->wanted = false;
   };
   if (const auto* table = table_of(host)) go_by(*table);
@@ -291,7 +306,7 @@ bool Domain::source_holds(const GuestEntry& incoming) {
 // After the faults have ended. Empty: every protected guest is where it should be.
 std::string Domain::unsettled_guests() {
   // What was refused, or is on its way, is elsewhere, if anywhere.
-  using Rank = std::pair<bool, Generation>;
+  using Rank = std::tuple<bool, Generation, bool>;
   std::set<GuestId> awaited;  // nothing proves the end of who was to take it in
   std::map<GuestId, std::pair<Rank, std::string>> owner;
   for (const auto& host : hosts) {
@@ -309,7 +324,7 @@ std::string Domain::unsettled_guests() {
       auto& top = owner[entry.guest];
       const bool incoming = entry.phase == GuestPhase::claimed_incoming;
       const bool here = !core::never_held(entry) && !(incoming && source_holds(entry));
-      const Rank rank{here, core::recorded_by(entry)};
+      const Rank rank{here, core::recorded_by(entry), !core::is_tombstone(entry)};
       const bool gone = incoming && !works && !verdict_seen(host->id, entry.holder);
       // Who was taken out of wardom.toml before it had the guest is asked about by nobody.
       if (gone && (!is_member(*host) || !leased(host->id, entry.holder)))
@@ -340,7 +355,7 @@ std::string Domain::unsettled_guests() {
     }
     if (runner(guest.id) == nullptr)
       return guest.name + " runs nowhere; its newest record is " + found->second.second +
-             ", generation " + std::to_string(found->second.first.second.value);
+             ", generation " + std::to_string(std::get<Generation>(found->second.first).value);
   }
   return {};
 }

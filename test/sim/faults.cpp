@@ -379,7 +379,10 @@ std::vector<Fault> drawn(const Options& options, std::size_t round) {
     if (fault.kind != FaultKind::bmc_lie) continue;
     bool alone = true;
     for (const auto& other : faults) {
-      const bool falls_silent = other.kind == FaultKind::shutdown && other.host == fault.host;
+      const bool falls_silent = other.host == fault.host &&
+                                (other.kind == FaultKind::shutdown ||
+                                 other.kind == FaultKind::io_errors ||  // these may end its lease
+                                 other.kind == FaultKind::acks_lost);
       alone = alone && other.kind > FaultKind::volume_outage && !falls_silent;
     }
     if (!alone) fault.kind = FaultKind::bmc_glitch;

@@ -56,7 +56,6 @@ void Domain::tend_lease(Host& host) {
   if (rung != keeper::Rung::killing && rung != keeper::Rung::ended) return;
   const bool early = options.planted == Planted::released_early && bent();
   bool found = false, open = false;
-  if (!early) lose_untold_wishes(host);
   for (const auto& [guest, listed] : host.listed) {
     open = open || listed.start.has_value();
     if (!host.has_qemu(guest) || early) continue;

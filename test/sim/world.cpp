@@ -625,7 +625,8 @@ void Domain::run_qemu(Host& host, GuestId guest, std::uint32_t version, const ch
 }
 
 void Domain::stop_qemu(Host& host, GuestId guest, port::StopCause cause) {
-  if (cause == port::StopCause::crashed) lose_untold_wishes(host);
+  if (cause == port::StopCause::crashed || cause == port::StopCause::host_signal)
+    lose_untold_wishes(host, guest);
   bool ended = host.qemus.erase(guest) + host.arrivals.erase(guest) > 0;
   if (const auto sent = host.sending.find(guest); sent != host.sending.end()) {
     ended = ended || sent->second.stopped;
@@ -695,6 +696,7 @@ void Domain::unprotect(Host& host, GuestTruth& guest) {
   core::Unprotect unprotect;
   unprotect.request = Ticket{ids.next() | (1ULL << 63)};
   unprotect.guest = guest.id;
+  guest.unprotect_asked = true;
   host.replies[unprotect.request.value] = {guest.id, false};
   to_daemon(host, us(10), core::Input{unprotect});
 }
@@ -798,11 +800,18 @@ bool Domain::addressed(std::size_t from, std::size_t to, Link link) const {
          sender.moved[l].test(from) == receiver.moved[l].test(from);
 }
 
-// Some other host that works names it.
+// Some other host that works names it; or it does so itself, and is the only one that works.
 bool Domain::is_member(const Host& host) const {
-  return std::any_of(hosts.begin(), hosts.end(), [&](const auto& one) {
-    return one.get() != &host && one->loop && one->running.members.test(host.index);
-  });
+  const auto names = [&](const Host& one) {
+    return one.loop && one.running.members.test(host.index);
+  };
+  bool alone = true;
+  for (const auto& one : hosts) {
+    if (one.get() == &host) continue;
+    if (names(*one)) return true;
+    alone = alone && !one->loop;
+  }
+  return alone && names(host);
 }
 
 void Domain::heal() {

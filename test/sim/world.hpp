@@ -109,6 +109,7 @@ struct GuestTruth {
   GuestId id;
   std::string name;
   bool is_protected{false};
+  bool unprotect_asked{false};  // and no tombstone has landed since
   bool wanted{true};          // not shut down by its administrator
   std::uint32_t version{1};   // of the definition
   std::optional<IsolationResponse> isolation;
@@ -651,8 +652,9 @@ struct Domain {
   bool verdict_seen(HostId host, const Incarnation& incarnation) const;
   bool leased(HostId host, const Incarnation& incarnation);
   const HostTable* table_of(const Host& host);
-  void lose_untold_wishes(const Host& host);
+  void lose_untold_wishes(const Host& host, std::optional<GuestId> only = {});
   bool lock_unproved(DomainId domain);
+  bool claimed_after(const GuestEntry& entry);
   bool never_decides(DomainId domain);
   std::string unsettled_guests();  // empty: liveness holds
 
