@@ -122,9 +122,9 @@ Records records_of(const disk::Survey& survey, const Config& config,
     for (const auto& guest : table->guests)
       take(theirs, {host, &guest}, [](const Record& record) {
         const auto& one = *record.entry;
-        const bool there =
-            one.phase != GuestPhase::refused && one.phase != GuestPhase::claimed_incoming;
-        return std::tuple(there, one.generation.value, core::is_active(one.phase));
+        const bool there = !core::never_held(one) && one.phase != GuestPhase::claimed_incoming;
+        return std::tuple(there, core::recorded_by(one), core::is_active(one.phase),
+                          !core::is_tombstone(one));
       });
   }
   Records records;

@@ -39,7 +39,8 @@ const Claim* GuestFacts::newest() const {
     const bool elsewhere =
         never_held(*claim.entry) ||
         (phase == GuestPhase::claimed_incoming && comes_from(claim) != nullptr);
-    return std::tuple(!elsewhere, recorded_by(*claim.entry), is_active(phase));
+    return std::tuple(!elsewhere, recorded_by(*claim.entry), is_active(phase),
+                      !is_tombstone(*claim.entry));
   });
 }
 
@@ -47,7 +48,7 @@ const Claim* GuestFacts::record() const {
   return highest(claims, [this](const Claim& claim) {
     const auto& entry = *claim.entry;
     const bool comes = entry.phase == GuestPhase::claimed_incoming && comes_from(claim) != nullptr;
-    return std::tuple(comes ? Generation{} : had_by(entry), entry.generation);
+    return std::tuple(comes ? Generation{} : had_by(entry), !is_tombstone(entry), entry.generation);
   });
 }
 

@@ -58,6 +58,7 @@ struct GuestFacts {
   // Whose guest it is: the highest generation among those who have it or gave it up, the active
   // one first. A refusal says only "not here": it counts where there is nothing else; and so does
   // what is on its way to a host: the one that it comes from knows it better until it is held.
+  // A tombstone takes its generation by itself: who was assigned the same one meanwhile goes first.
   const Claim* newest() const;
   // What is known of it: the newest that a host has recorded which had it. Where none had, the
   // newest claim.

@@ -187,7 +187,10 @@ void Target::end_failed(GuestId guest, Parting& parting, Turn& turn) {
   const auto* now = seen(guest);
   if (!hypervisor_ok_ || (now != nullptr && now->running == Running::unknown)) return;
   if (goes_on(now)) return stay(guest, parting, "it runs again", turn);
-  if (disarmed()) return stay(guest, parting, "the domain is disarmed, or nobody decides", turn);
+  // After an earlier daemon's kill nothing would tell of the failure any more.
+  const bool killed = parting.resumed && !failure_of(*entry(guest));
+  if (disarmed() && !killed)
+    return stay(guest, parting, "the domain is disarmed, or nobody decides", turn);
   parting.step = Killing{"ended", std::nullopt, turn.now.at};
 }
 

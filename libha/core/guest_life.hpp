@@ -2,8 +2,7 @@
 //
 //   phase             means                                         goes to
 //   assigned          the decider's word stands, nothing claimed    claimed, claimed_incoming
-//   claimed           own table says so; all others were not read   starting, refused; yielded
-//                                                                   where a tombstone stood
+//   claimed           own table says so; all others were not read   starting, refused
 //   starting          all claims read, the start is ordered         holding, refused
 //   holding           the guest is this host's, running or not      yielded
 //   claimed_incoming  it arrives here live, and is paused until     holding, refused
@@ -41,8 +40,7 @@ constexpr bool may_follow(GuestPhase from, GuestPhase to) {
     case GuestPhase::assigned:
       return to == GuestPhase::claimed || to == GuestPhase::claimed_incoming;
     case GuestPhase::claimed:
-      return to == GuestPhase::starting || to == GuestPhase::holding ||
-             to == GuestPhase::refused || to == GuestPhase::yielded;
+      return to == GuestPhase::starting || to == GuestPhase::holding || to == GuestPhase::refused;
     case GuestPhase::starting:
       return to == GuestPhase::holding || to == GuestPhase::refused;
     case GuestPhase::holding:
@@ -85,9 +83,14 @@ constexpr Generation had_by(const GuestEntry& entry) {
   return {};
 }
 
-// Its protection has ended (doc/decisions/0003): a yield with nothing to start anywhere.
+// Nothing of it is here, and nothing that could be started anywhere.
+inline bool records_nothing(const GuestEntry& entry) {
+  return !is_active(entry.phase) && entry.xml.empty();
+}
+
+// Its protection has ended (doc/decisions/0003): such a yield, or a refusal in its place.
 inline bool is_tombstone(const GuestEntry& entry) {
-  return entry.phase == GuestPhase::yielded && entry.xml.empty();
+  return records_nothing(entry) && !never_held(entry);
 }
 
 const char* to_text(GuestPhase phase);

@@ -71,11 +71,12 @@ void Target::follow_table(Turn& turn) {
   for (const auto& own : cell_.wanted().guests) {
     if (!own.parting || !holds(own) || partings_.contains(own.guest)) continue;
     Parting parting{"stopped by Pacemaker", {}, Recording{cell_.acknowledged()}, true};
+    parting.drains = own.anew != Anew::no;
     if (own.wanted == Wanted::stopped) {
       parting.stop = evidence_.timing().shutdown_patience;
     } else {
       if (isolation_.is_zero()) isolation_ = RecoveryId{turn.random.bits()};
-      parting.failed = parting.drains = own.anew != Anew::no;
+      parting.failed = own.anew != Anew::no;
       parting.leaves = !parting.failed && leaves(own);
       if (parting.leaves) parting.stop = evidence_.timing().shutdown_patience;
       parting.why = parting.failed   ? "had failed before wardomd was restarted"

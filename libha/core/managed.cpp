@@ -121,8 +121,7 @@ void Target::claim_start(const Assignment& assignment, Turn& turn) {
   const auto* newest = found == guests.end() ? nullptr : found->second.record();
   const auto request = protects_.find(assignment.guest);
   GuestEntry claim;
-  if (newest != nullptr) claim = *newest->entry;
-  if (newest != nullptr) take_wishes(claim, board_.wishes_of(*newest->entry));
+  if (newest != nullptr) claim = newest_record(*newest->entry);
   claim.guest = assignment.guest;
   claim.reason.clear();
   if (request == protects_.end() || !request->second.start) {
@@ -219,6 +218,8 @@ void Target::stop_own(GuestId guest, const Stop& stop, Turn& turn) {
   // Also where an isolation response was under way: it is begun anew, and nobody starts the guest.
   Parting parting{"stopped by Pacemaker", {}, Recording{cell_.revision()}};
   parting.stop = std::max(stop.until - turn.now.at, Duration::zero());
+  const auto earlier = partings_.find(guest);
+  parting.drains = earlier != partings_.end() && earlier->second.drains;
   partings_[guest] = std::move(parting);
   turn.note({Severity::notice, "target", evidence_.self(), guest, {}, "",
              own->name + " is stopped by Pacemaker"});

@@ -440,6 +440,7 @@ void Target::check_arrived(GuestId guest, Work& work, Turn& turn) {
                           own->generation);
   if (word.word != Offer::Word::sent)
     return refuse(guest, work, "it runs here, and its source has not yielded it", turn);
+  take_record(GuestEntry{*word.claim->entry});
   settle(guest, GuestPhase::holding, "", turn);
   order(Act::mark, *entry(guest), turn);
 }

@@ -36,18 +36,20 @@ void Member::set_pace(Instant now) {
 }
 
 // A host that is heard tells of every acknowledged write of its cells with each beat. One that is
-// not, and lives, may yield guests meanwhile.
+// not may take and yield guests meanwhile, and its last write lands up to L_late after its end.
 void Member::look_for_lost_nudges(Instant now) {
   if (now < next_look_) return;
   next_look_ = now + kLookInterval;
   for (HostId host : settings_.members) {
     const bool self = host == settings_.self;
     const bool news = self && decider_.sequence() > board_.decision(host).sequence;
-    if (news || (!self && !evidence_.of(host).heard(now, settings_.timing) && !verdict_on(host)))
+    const auto& member = evidence_.of(host);
+    const bool unheard = !self && !member.heard(now, settings_.timing);
+    if (news || (unheard && !verdict_on(host)) || board_.decision(host).in_doubt())
       board_.want_decision(host);
-    if (last_lock_.mine && !self && !evidence_.of(host).heard(now, settings_.timing) &&
-        evidence_.of(host).slot_fresh(now, settings_.timing, evidence_.read_horizon()))
-      board_.want_table(host);
+    const bool may_write =
+        member.disk.slot && !member.disk.silence.lasted(me_.late_writes + 2 * kLookInterval);
+    if ((unheard && may_write) || board_.table(host).in_doubt()) board_.want_table(host);
   }
   for (HostId host : board_.proposers())
     if (!evidence_.has(host)) {  // no beat of it is taken

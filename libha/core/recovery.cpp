@@ -316,7 +316,10 @@ std::optional<Seeker> Decider::seeker(GuestId guest, const GuestFacts& facts,
   const Claim& newest = *facts.newest();
   const auto& entry = *newest.entry;
   const auto attempt = attempts_.find(guest);
-  if (attempt != attempts_.end() && turn.now.at < attempt->second.next) return std::nullopt;
+  if (attempt != attempts_.end() && turn.now.at < attempt->second.next) {
+    waves_.waits_no_more(guest);  // it is its next round that it waits for
+    return std::nullopt;
+  }
   auto seeker = seeker_of(entry, board_.wishes_of(entry));
   if (const auto& home = entry.home; home.host != kNoHost) {
     const auto& word = board_.table(home.host).record.maintenance;

@@ -123,8 +123,28 @@ void Target::ask(GuestId guest, Request& request, Turn& turn) {
                               request.entry.priority, request.start, kNoHost});
 }
 
-// The entry stays as a tombstone, so that no older record of the guest comes back to life.
+// What this boot does not hold may be another host's by now, and no beat need have told of that.
 void Target::on_unprotect(const Unprotect& unprotect, Turn& turn) {
+  const auto* own = loaded_ ? entry(unprotect.guest) : nullptr;
+  if (own == nullptr || holds(*own) || condemned_) return end_protection(unprotect, turn);
+  unread_.push_back({unprotect, turn.now.at});
+  board_.want_all();
+}
+
+void Target::follow_unprotects(Turn& turn) {
+  std::erase_if(unread_, [&](const Unread& one) {
+    if (!board_.read_since(one.since)) return false;
+    const bool known = board_.unknown_cell().empty();
+    if (known)
+      end_protection(one.asked, turn);
+    else
+      board_.want_all();
+    return known;
+  });
+}
+
+// The entry stays as a tombstone, so that no older record of the guest comes back to life.
+void Target::end_protection(const Unprotect& unprotect, Turn& turn) {
   const auto* own = loaded_ ? entry(unprotect.guest) : nullptr;
   if (condemned_) {
     turn.orders.replies.push_back({unprotect.request, false, 3,
@@ -192,6 +212,13 @@ bool Target::asks(GuestId guest, const Request& request) const {
 }
 
 void Target::expire_requests(Turn& turn) {
+  std::erase_if(unread_, [&](const Unread& one) {
+    if (turn.now.at < one.since + kRequestPatience) return false;
+    turn.orders.replies.push_back({one.asked.request, false, 1,
+                                   "it may be another host's by now, and not all of the state "
+                                   "volume can be read; `wardomctl volume check` says more"});
+    return true;
+  });
   std::erase_if(stops_, [&](const auto& one) {
     if (turn.now.at < one.second.deadline) return false;
     turn.orders.replies.push_back(
@@ -224,11 +251,13 @@ void Target::drop_requests(Turn& turn) {
   };
   for (const auto& [guest, request] : protects_) refuse(request.ticket);
   for (const auto& [request, revision] : unprotects_) refuse(request);
+  for (const auto& one : unread_) refuse(one.asked.request);
   for (const auto& [guest, stop] : stops_) refuse(stop.asked.request);
   for (const auto& [guest, move] : moves_)
     if (move.asked && move.asked->request != Ticket{}) refuse(move.asked->request);
   protects_.clear();
   unprotects_.clear();
+  unread_.clear();
   stops_.clear();
   moves_.clear();
   staying_.clear();

@@ -57,7 +57,7 @@ void Target::drop_tombstones() {
   const auto& guests = board_.guests();
   const auto alone = [&](const GuestEntry& entry) {
     const auto found = guests.find(entry.guest);
-    return is_tombstone(entry) && found != guests.end() && found->second.claims.size() == 1 &&
+    return records_nothing(entry) && found != guests.end() && found->second.claims.size() == 1 &&
            found->second.standing.empty();
   };
   if (std::any_of(own.begin(), own.end(), alone)) std::erase_if(cell_.change().guests, alone);

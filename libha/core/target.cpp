@@ -20,11 +20,6 @@ const GuestEntry* recorded(const GuestFacts& facts) {
   return record == nullptr || record->entry->xml.empty() ? nullptr : record->entry;
 }
 
-// What a guest was asked to be protected with, and never was.
-bool never_protected(const GuestEntry& entry) {
-  return entry.phase == GuestPhase::refused && entry.xml.empty();
-}
-
 }  // namespace
 
 // After a rise of the epoch the claims that this very daemon has under way are an earlier one's.
@@ -39,6 +34,7 @@ void Target::on_ready(const VolumeReady& ready, Instant now) {
   works_.clear();
   partings_.clear();
   failing_.clear();
+  failures_looked_ = {};
   for (auto& [guest, move] : moves_)
     if (!std::holds_alternative<Asking>(move.step) && !std::holds_alternative<Sent>(move.step))
       move.step = Finding{std::nullopt, now};
@@ -136,6 +132,7 @@ void Target::tick(bool volume_ok, std::optional<Duration> isolated, Turn& turn) 
   acts_ = true;
   watch_over(turn);
   if (!condemned_) {
+    follow_unprotects(turn);
     take_back(turn);
     take_assignments(turn);
     for (auto at = works_.begin(); at != works_.end();) {
@@ -198,7 +195,7 @@ void Target::give_all_up(bool volume_ok, Turn& turn) {
       turn.note({Severity::warning, "target", evidence_.self(), guest, recovery, "",
                  own->name + ": " + own->reason});
     } else if (own->wanted == Wanted::stopped && own->phase != GuestPhase::claimed_incoming) {
-      withdraw_protection(guest, "this host's lease has ended", true, turn);
+      withdraw_protection(guest, "this host's lease has ended", turn);
     } else {
       settle(guest, GuestPhase::refused, "this host's lease has ended", turn);
     }
@@ -251,15 +248,23 @@ void Target::begin_claim(const Assignment& assignment, Turn& turn) {
   const auto* source = found == guests.end() ? nullptr : recorded(found->second);
   // Its table was not read yet, or cannot be.
   if (source == nullptr) return read_source(assignment.from, turn.now.at);
-  // What this host has recorded itself may not have been read back yet.
-  const auto* own = entry(assignment.guest);
-  const bool newer = own != nullptr && had_by(*own) != Generation{} && !own->xml.empty() &&
-                     had_by(*own) >= had_by(*source);
-  if (newer) source = own;
-  GuestEntry claim = *source;
-  take_wishes(claim, board_.wishes_of(*source));
+  GuestEntry claim = newest_record(*source);
+  // Nothing else is recovered. What was read here may be older than what the decider went by.
+  claim.wanted = Wanted::running;
+  claim.manager = Manager::wardom;
   claim.reason.clear();
   write_claim(assignment, std::move(claim), turn);
+}
+
+// With the newest wishes. What this host has recorded itself may not have been read back yet.
+GuestEntry Target::newest_record(const GuestEntry& read) const {
+  const auto* own = entry(read.guest);
+  const bool newer = own != nullptr && had_by(*own) != Generation{} && !own->xml.empty() &&
+                     had_by(*own) >= had_by(read);
+  const auto& source = newer ? *own : read;
+  GuestEntry record = source;
+  take_wishes(record, board_.wishes_of(source));
+  return record;
 }
 
 // What its table does not say yet comes with a later write, of which its beats tell at once. The
@@ -290,25 +295,27 @@ void Target::claim_protected(const Assignment& assignment, Turn& turn) {
     claim = request->second.entry;
   }
   write_claim(assignment, std::move(claim), turn);
+  if (request != protects_.end() && request->second.ticket == Ticket{})
+    works_.at(assignment.guest).takes_back = had_by(request->second.entry);
 }
 
 void Target::write_claim(const Assignment& assignment, GuestEntry claim, Turn& turn) {
   works_.erase(assignment.guest);
   const auto* before = entry(assignment.guest);
-  const bool gave_up = before != nullptr && before->phase == GuestPhase::yielded;
-  const bool had = gave_up || (before != nullptr && before->phase == GuestPhase::holding);
+  const bool had = before != nullptr &&
+                   (before->phase == GuestPhase::yielded || before->phase == GuestPhase::holding);
   const Generation held_before = had                 ? before->generation
                                  : before != nullptr ? before->held_before
                                                      : Generation{};
   // What was recorded before goes on to be the newest that is known.
-  if (!claim.reason.empty() && (gave_up || (before != nullptr && !before->xml.empty()))) {
+  if (!claim.reason.empty() && before != nullptr &&
+      (is_tombstone(*before) || !before->xml.empty())) {
     auto stays = *before;
     stays.reason = std::move(claim.reason);
     claim = std::move(stays);
   }
   const auto known = board_.guests().find(assignment.guest);
-  // A yield by this generation would make what this host once had the newest record. A refusal adds
-  // nothing to it; only a tombstone that still is the last word has to stand again.
+  // The own tombstone may not have been read back yet.
   const auto* record = known == board_.guests().end() ? nullptr : known->second.record();
   const bool ended = before != nullptr && is_tombstone(*before) &&
                      (record == nullptr || had_by(*record->entry) <= held_before);
@@ -326,7 +333,6 @@ void Target::write_claim(const Assignment& assignment, GuestEntry claim, Turn& t
   if (claim.home.host == evidence_.self() || (!incoming && !away)) claim.home = {};
   claim.phase = incoming               ? GuestPhase::claimed_incoming
                 : claim.reason.empty() ? GuestPhase::claimed
-                : ended                ? GuestPhase::yielded
                                        : GuestPhase::refused;
   claim.generation = assignment.generation;
   claim.holder = me_.incarnation;
@@ -338,7 +344,7 @@ void Target::write_claim(const Assignment& assignment, GuestEntry claim, Turn& t
   std::erase_if(guests, [&](const GuestEntry& old) { return old.guest == assignment.guest; });
   guests.push_back(claim);
   if (!is_active(claim.phase)) return;
-  works_[assignment.guest] = Work{assignment, Claiming{cell_.revision()}, false, ended};
+  works_[assignment.guest] = Work{assignment, Claiming{cell_.revision()}};
   turn.note({Severity::info, "target", evidence_.self(), assignment.guest, assignment.recovery,
              assignment.recovery.is_zero() ? "" : "claimed",
              claim.name + " claimed by " + host_text(evidence_.self())});
@@ -412,8 +418,10 @@ void Target::check(GuestId guest, Work& work, Turn& turn) {
   const auto* facts = found == guests.end() ? nullptr : &found->second;
   const bool protect = work.assignment.cause == Cause::protect;
   if (const auto no = objection(work.assignment, facts); !no.empty())
-    return protect ? withdraw_protection(guest, no, work.ended, turn)
-                   : refuse(guest, work, no, turn);
+    return protect ? withdraw_protection(guest, no, turn) : refuse(guest, work, no, turn);
+  const auto* record = facts->record();
+  if (work.takes_back && record != nullptr && had_by(*record->entry) > *work.takes_back)
+    return withdraw_protection(guest, host_text(record->host) + " has had it since", turn);
   if (protect) return finish_protect(guest, turn);
   if (!hypervisor_ok_) return refuse(guest, work, "libvirt does not answer on this host", turn);
   if (work.assignment.cause == Cause::migrate) return arrive(guest, work, turn);
@@ -437,7 +445,7 @@ void Target::check_resumed(GuestId guest, Work& work, Turn& turn) {
     settle(guest, GuestPhase::holding, "", turn);
     order(Act::mark, *entry(guest), turn);
   } else if (own->wanted == Wanted::stopped) {
-    withdraw_protection(guest, "wardomd was restarted in the middle of it", true, turn);
+    withdraw_protection(guest, "wardomd was restarted in the middle of it", turn);
   } else {
     refuse(guest, work, "wardomd was restarted in the middle of the start", turn);
   }
@@ -476,16 +484,12 @@ void Target::kill_before_refusal(GuestId guest, Ending& ending, Turn& turn) {
              own->name + " is given up here, after a kill: " + ending.reason});
 }
 
-// The guest stays as it was before it was asked for: unprotected, and running if it ran. Where the
-// claim took the place of a tombstone, or may have, a tombstone stands again, by this generation: a
-// refusal would leave what a dead host held before that one as the newest record, to be started.
-// What was protected before stays so.
-void Target::withdraw_protection(GuestId guest, const std::string& reason, bool ended,
-                                 Turn& turn) {
+// The guest stays as it was before it was asked for: unprotected, and running if it ran. What was
+// protected before stays so.
+void Target::withdraw_protection(GuestId guest, const std::string& reason, Turn& turn) {
   const auto* claimed = entry(guest);
   const bool renews = claimed != nullptr && claimed->renews;
-  const bool yields = ended && !renews;
-  settle(guest, yields ? GuestPhase::yielded : GuestPhase::refused, std::string(reason), turn);
+  settle(guest, GuestPhase::refused, std::string(reason), turn);
   if (auto* own = change_entry(guest)) {
     own->wanted = Wanted::stopped;
     if (!renews) own->xml.clear();
@@ -802,13 +806,11 @@ StartAnswer Target::may_start(GuestId guest, const std::string& name, HookOp op,
   if (!ours && me_.stays_up && protects_.contains(guest))
     return {false, true, name + " is being protected; start it when that is done"};
   if (!ours) {
-    const auto gone = [](const GuestEntry& e) {
-      return is_tombstone(e) || never_protected(e);
-    };
     // The own table may be newer than what was read of it.
-    const bool own_gone = own == nullptr || gone(*own) ||
-                          (newest != nullptr && newest->entry->generation > own->generation);
-    if ((newest == nullptr || gone(*newest->entry)) && own_gone) return {true, false, ""};
+    const bool own_gone = own == nullptr || records_nothing(*own) ||
+                          (newest != nullptr && recorded_by(*newest->entry) > had_by(*own));
+    if ((newest == nullptr || records_nothing(*newest->entry)) && own_gone)
+      return {true, false, ""};
     if (newest == nullptr) return {false, true, name + " is protected; its owner is unknown"};
     return {false, true,
             name + " is protected and is not assigned to this host: newest record is " +
@@ -849,6 +851,7 @@ Instant Target::next_deadline() const {
     if (asks(guest, request)) next = std::min(next, request.ask_again);
   }
   for (const auto& [guest, stop] : stops_) next = std::min(next, stop.deadline);
+  for (const auto& one : unread_) next = std::min(next, one.since + kRequestPatience);
   // Before the own table is read again nothing is written.
   if (const auto retry = cell_.retry_deadline(); retry && loaded_) next = std::min(next, *retry);
   if (condemned_) return std::min(next, looked_.again);  // nothing goes on here

@@ -132,7 +132,7 @@ class Target {
   // When it may last have killed this guest, so that writes of it may be under way. nullopt: it has
   // not, the guest was off before, or its start follows from an assignment, which has waited.
   std::optional<Instant> killed(GuestId guest) const;
-  bool busy() const { return !works_.empty() || !cell_.settled(); }
+  bool busy() const { return !works_.empty() || !unread_.empty() || !cell_.settled(); }
   Sequence sequence() const { return cell_.sequence(); }
   const HostTable& table() const { return cell_.wanted(); }
   const GuestSeen* seen(GuestId guest) const;
@@ -175,8 +175,8 @@ class Target {
     Assignment assignment;
     std::variant<Claiming, Listing, Checking, Arriving, Starting, Unsettled, Ending> step;
     bool resumed{false};  // claimed by an earlier daemon of this boot
-    bool ended{false};    // the claim took the place of a tombstone
     int resumptions{0};   // of what has arrived, in vain
+    std::optional<Generation> takes_back{};  // what this host had by this one, and is off
   };
   struct Request {
     Ticket ticket;
@@ -282,6 +282,7 @@ class Target {
   void resume(const GuestEntry& entry, Turn& turn);
   void take_assignments(Turn& turn);
   void begin_claim(const Assignment& assignment, Turn& turn);
+  GuestEntry newest_record(const GuestEntry& read) const;
   void read_source(HostId source, Instant now);
   void claim_listed(const Assignment& assignment, Turn& turn);
   void claim_protected(const Assignment& assignment, Turn& turn);
@@ -347,7 +348,7 @@ class Target {
   void await_libvirt(GuestId guest, Work& work, Instant look_again, Turn& turn);
   void refuse(GuestId guest, Work& work, const std::string& reason, Turn& turn);
   void kill_before_refusal(GuestId guest, Ending& ending, Turn& turn);
-  void withdraw_protection(GuestId guest, const std::string& reason, bool ended, Turn& turn);
+  void withdraw_protection(GuestId guest, const std::string& reason, Turn& turn);
   void refresh_record(const Assignment& assignment, const GuestFacts& facts);
   void take_record(const GuestEntry& newer);
   std::string objection(const Assignment& assignment, const GuestFacts* facts) const;
@@ -357,6 +358,8 @@ class Target {
   void list_again(GuestId guest, Work& work, Instant next, Turn& turn);
   void keep_list(Turn& turn);
   void settle_listed(GuestId guest, Turn& turn);
+  void follow_unprotects(Turn& turn);
+  void end_protection(const Unprotect& unprotect, Turn& turn);
   void drop_requests(Turn& turn);
   bool runs_for_certain(GuestId guest) const;
   void start(Work& work, Turn& turn);
@@ -442,6 +445,11 @@ class Target {
   std::optional<Instant> storage_failed_;  // the volume did not serve this host then
   std::map<GuestId, Request> protects_;  // and starts
   std::vector<std::pair<Ticket, std::uint64_t>> unprotects_;  // request, table revision
+  struct Unread {  // it waits for everybody's cells, as they are since then
+    Unprotect asked;
+    Instant since;
+  };
+  std::vector<Unread> unread_;
   std::map<GuestId, Stop> stops_;
   // libvirt's last word of each; or later, where the hook has allowed a start that may go on.
   std::map<GuestId, Instant> stirred_;

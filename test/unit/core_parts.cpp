@@ -14,8 +14,8 @@ TEST_CASE("guest_life_is_the_table_of_the_design", "[guest_life]") {
                             claimed_incoming};
   const std::pair<GuestPhase, GuestPhase> allowed[] = {
       {assigned, claimed}, {assigned, claimed_incoming}, {claimed, starting}, {claimed, holding},
-      {claimed, refused},  {claimed, yielded},           {starting, holding}, {starting, refused},
-      {holding, yielded},  {claimed_incoming, holding}, {claimed_incoming, refused}};
+      {claimed, refused},  {starting, holding},          {starting, refused}, {holding, yielded},
+      {claimed_incoming, holding}, {claimed_incoming, refused}};
   for (auto from : all)
     for (auto to : all) {
       const bool expected = std::find(std::begin(allowed), std::end(allowed),
@@ -30,7 +30,7 @@ TEST_CASE("guest_life_is_the_table_of_the_design", "[guest_life]") {
   CHECK_FALSE(is_active(assigned));
 }
 
-TEST_CASE("only_a_yield_without_xml_is_a_tombstone", "[guest_life]") {
+TEST_CASE("a_tombstone_is_a_yield_without_xml_or_a_refusal_in_its_place", "[guest_life]") {
   GuestEntry entry;
   entry.phase = GuestPhase::yielded;
   CHECK(is_tombstone(entry));
@@ -39,6 +39,20 @@ TEST_CASE("only_a_yield_without_xml_is_a_tombstone", "[guest_life]") {
   entry.xml.clear();
   entry.phase = GuestPhase::refused;
   CHECK_FALSE(is_tombstone(entry));
+  entry.held_before = Generation{3};
+  CHECK(is_tombstone(entry));
+}
+
+TEST_CASE("a_tombstone_gives_way_to_who_was_assigned_its_generation", "[guest_life]") {
+  GuestEntry tombstone;
+  tombstone.phase = GuestPhase::yielded;
+  tombstone.generation = Generation{3};
+  GuestEntry other = tombstone;
+  other.xml = "<domain/>";
+  other.phase = GENERATE(GuestPhase::holding, GuestPhase::yielded);
+  const GuestFacts facts{{{HostId{1}, &tombstone}, {HostId{2}, &other}}, {}, Generation{3}};
+  CHECK(facts.newest()->entry == &other);
+  CHECK(facts.record()->entry == &other);
 }
 
 namespace {

@@ -158,6 +158,8 @@ void Script::guests(HostId host, std::vector<std::string> names) {
     if (colon != std::string::npos)
       peer.table.guests.back().isolation = core::isolation_response(one.substr(colon + 1));
     if (one.ends_with(":managed")) peer.table.guests.back().manager = Manager::pacemaker;
+    if (one.find(":after=") != std::string::npos)
+      peer.table.guests.back().after = {guest(one.substr(one.find('=') + 1))};
   }
   ++peer.table_sequence;
   if (host == kSelf)
@@ -574,6 +576,7 @@ void Script::set_host(const std::vector<std::string>& words) {
     set_entry(peer, host, words[3], GuestPhase::claimed);
   } else if (what == "holds") {
     set_entry(peer, host, words[3], GuestPhase::holding);
+    peer.table.guests.back().up = words.back() == "up";
   } else if (what == "refuses") {
     set_entry(peer, host, words[3], GuestPhase::refused);
   } else if (what == "arrives") {
@@ -588,6 +591,13 @@ void Script::set_host(const std::vector<std::string>& words) {
     step(core::PleaseAssign{host, peer.incarnation, peer.epoch, guest(words[3]), 0, true, kNoHost});
   } else if (what == "yields") {
     set_entry(peer, host, words[3], GuestPhase::yielded);
+  } else if (what == "unprotects") {
+    set_entry(peer, host, words[3], GuestPhase::yielded);
+    peer.table.guests.back().xml.clear();
+  } else if (what == "records") {
+    peer.table.guests.back().name = words[3];
+    peer.table.guests.back().generation = Generation{std::stoull(words[4])};
+    ++peer.table_sequence;
   } else if (what == "reboots") {
     ++peer.incarnation.number;
     peer.booted = now_;

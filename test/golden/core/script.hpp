@@ -1,7 +1,7 @@
 // A script drives one member of a domain of three: it says what the world does, and the member's
 // orders and words come out as text. Lines:
 //
-//   guests HOST NAME[:RESPONSE|:managed]...    guests that HOST holds, before `start`
+//   guests HOST NAME[:RESPONSE|:managed|:after=NAME]...    guests that HOST holds, before `start`
 //   start                        the member (host 1) starts, all is well
 //   run MS                       time passes
 //   stall MS                     it passes without host 1's daemon; a beat of each host has waited
@@ -11,7 +11,9 @@
 //   host N epoch E [listed]      of its daemon; listed: a start of an earlier one is open
 //   host N bmc on|off|unreachable
 //   host N corosync member|gone
-//   host N claims|holds|refuses NAME    as its table says; the newest assignment to it
+//   host N claims|holds|refuses|unprotects NAME    as its table says; the newest assignment to it
+//   host N holds NAME up         and it has given its sign of being up
+//   host N records NAME G        its last entry has this name and this generation
 //   host N starts NAME           Pacemaker there has asked for that
 //   host N reboots               its slot goes on under the next number
 //   host N lease MS              its slot publishes a lease with this W; 0: none
