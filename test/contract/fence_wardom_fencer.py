@@ -3,6 +3,8 @@
     fence_wardom_fencer.py PROGRAM
 
 The fencer runs in namespaces of its own (root), over an overlay of /usr/sbin that holds the agent.
+It knows no fencing levels, and tries devices in any order: levels are tested in the lab
+(test_scenarios_resources.py).
 """
 
 import os
@@ -95,20 +97,6 @@ class Fencer(contract.Base):
                     (self.folder / "scratch").rmdir()
         asked = [r for r in daemon.requests if r["do"] == "host-fence"]
         self.assertEqual([r["host"] for r in asked], ["victim", "victim"])
-
-    def test_it_is_a_level_behind_a_device_that_fails(self):
-        with self.daemon(contract.WithDaemon.PROVED) as daemon:
-            result = self.alone("""set -e
-printf '#!/bin/sh\\ncat >>/run/asked; exit 1\\n' >/usr/sbin/fence_broken
-chmod 755 /usr/sbin/fence_broken
-stonith_admin --register b --agent fence_broken --option pcmk_host_list=victim
-stonith_admin --register-level victim --index 1 --device b
-stonith_admin --register-level victim --index 2 --device w
-stonith_admin --fence victim --timeout 20
-cat /run/asked""")
-        self.assertEqual(result.returncode, 0, result.stderr + self.log())
-        self.assertIn("action=off", result.stdout)
-        self.assertEqual([r["host"] for r in daemon.asked("host-fence")], ["victim"])
 
     def test_a_refusal_fails_it(self):
         with self.daemon({"ok": False, "exit": 3, "error": "the domain is disarmed"}):

@@ -72,6 +72,11 @@ GUARDS = """\
 ALERTS = """\
 <alerts><alert id="wardom" path="/usr/libexec/wardom/wardom-alert"/></alerts>
 """
+BROKEN_AGENT = """\
+#!/bin/sh
+cat >>/run/broken-was-asked
+exit 1
+"""
 
 
 class GuestResources(ScenarioCase):
@@ -366,6 +371,25 @@ class GuestResources(ScenarioCase):
         self.quiet_watch(3.0, also=self.assert_nobody_dead)
         self.assertEqual(self.cluster.state("n1", "n3"), "alive")
         self.assert_all_untouched()
+
+
+class FencingLevels(ScenarioCase):
+    up_words = ("--hosts", "3", "--guests", "3", "--profile", "default", "--pacemaker")
+
+    def test_it_is_a_level_behind_a_device_that_fails(self) -> None:
+        """Only n1 has the devices, so its fencer calls both."""
+        guests = self.guests_of("n3")
+        self.cluster.must("n1", "install", "/dev/stdin", "/usr/sbin/fence_broken",
+                          stdin=BROKEN_AGENT)
+        for level, agent in enumerate(("fence_broken", "fence_wardom"), start=1):
+            self.cluster.must("n1", "stonith_admin", "--register", agent, "--agent", agent,
+                              "--option", "pcmk_host_list=n3")
+            self.cluster.must("n1", "stonith_admin", "--register-level", "n3",
+                              "--index", str(level), "--device", agent)
+        self.cluster.must("n1", "stonith_admin", "--fence", "n3", "--timeout", "60")
+        self.assertIn("action=off", self.cluster.must("n1", "cat", "/run/broken-was-asked"))
+        self.assertFalse(self.cluster.is_powered("n3"))
+        self.await_started_once(guests, ["n1", "n2"])
 
 
 if __name__ == "__main__":
