@@ -31,6 +31,14 @@ enum class Barrier : std::uint8_t {
   asked_start_waits,      // a start that is asked for waits for what may still land
   sent_is_gone,           // a guest is yielded as sent once libvirt says that it is gone
   arrival_yielded,        // what has arrived runs by its source's word alone
+  timer_from_completion,  // a silence counts from the completion of the read that showed the newest
+  late_reads_dropped,     // a read of the slots that was given up says nothing
+  highest_version,        // A1: only the decision of the highest DECIDED version is obeyed
+  claims_read,            // A4: a claim that nothing has ended stops a start, also at the hook
+  assigned,               // a claim follows from an assignment
+  source_ended,           // M6: a guest on its way is its source's until that has yielded, or died
+  owner_has_epoch,        // L9: a daemon of a later epoch owns nothing
+  directory_decided,      // L7: a ballot reads, and is made by, the directory of the last version
   count
 };
 

@@ -58,6 +58,12 @@ const char* to_text(Planted planted) {
     case Planted::start_unwaited: return "Pacemaker's start does not wait for late writes";
     case Planted::sent_untrue: return "a guest is yielded as sent whatever libvirt said";
     case Planted::arrival_unyielded: return "what has arrived is run once its source is dead";
+    case Planted::timer_from_issue: return "a silence counts from a read's issue";
+    case Planted::older_decision: return "a decision of an older lock version is obeyed";
+    case Planted::unassigned: return "a claim without assignment";
+    case Planted::destination_alone: return "a guest on its way is lost with its destination";
+    case Planted::owner_without_epoch: return "ownership without daemon epoch";
+    case Planted::directory_undecided: return "a ballot among a directory that is not decided";
   }
   return "?";
 }
@@ -178,6 +184,14 @@ Removed removed_for(Planted planted) {
     case Planted::sent_untrue: return {Barrier::sent_is_gone, {}};
     case Planted::arrival_unyielded: return {Barrier::arrival_yielded, {}};
     case Planted::vote_by_old_read: return {Barrier::vote_reads_fresh, {Barrier::reads_in_time}};
+    case Planted::timer_from_issue:
+      return {Barrier::timer_from_completion,
+              {Barrier::late_reads_dropped, Barrier::observer_fit, Barrier::reads_in_time}};
+    case Planted::older_decision: return {Barrier::highest_version, {Barrier::claims_read}};
+    case Planted::unassigned: return {Barrier::assigned, {}};
+    case Planted::destination_alone: return {Barrier::source_ended, {}};
+    case Planted::owner_without_epoch: return {Barrier::owner_has_epoch, {}};
+    case Planted::directory_undecided: return {Barrier::directory_decided, {}};
     default: return {};
   }
 }
@@ -415,9 +429,48 @@ Options planted_options(Planted planted, std::uint64_t seed) {
       options.focus = {{FaultKind::hang, ms(0), ms(20000), false},
                        {FaultKind::bmc_unreachable, ms(0), ms(20000), false}};
       break;
+    case Planted::unassigned:
     case Planted::late_writes_forgotten:
       options.focus = {{FaultKind::hang, ms(0), ms(20000), false},
                        {FaultKind::bmc_unreachable, ms(0), ms(20000), false}};
+      break;
+    // One read of the decider takes 4 s, and shows the victim's last heartbeat, written just before
+    // its end. The second fault ends the first one.
+    case Planted::timer_from_issue:
+      options.stays_up = false;
+      options.focus = {{FaultKind::storage_slow, ms(0), ms(80000), false, 0},
+                       {FaultKind::storage_slow, ms(700), ms(20), false, 0},
+                       {FaultKind::cut_all, ms(3500), ms(25000), false, 2},
+                       {FaultKind::storage_stall, ms(3500), ms(25000), false, 2},
+                       {FaultKind::bmc_unreachable, ms(0), ms(25000), false, 2}};
+      break;
+    // The decider loses the volume as it assigns a dead host's guests; the next one assigns them to
+    // others; then it is back.
+    case Planted::older_decision:
+      options.hosts = 4;
+      options.lease = options.stays_up = false;
+      options.focus = {{FaultKind::storage_slow, ms(0), ms(2000), false, 0},
+                       {FaultKind::power_cut, ms(300), ms(1000), false, 1},
+                       {FaultKind::storage_stall, ms(1500), ms(14000), false, 0}};
+      break;
+    case Planted::destination_alone:
+      options.hosts = 4;
+      options.migrates = true;
+      options.focus = {{FaultKind::power_cut, ms(0), ms(1000), false}};
+      break;
+    // The owner's next daemon begins while another host ballots, and hears nothing of that.
+    case Planted::owner_without_epoch:
+      options.focus = {{FaultKind::daemon_kill, ms(0), ms(200), false, 0},
+                       {FaultKind::storage_slow, ms(0), ms(2000), true},
+                       {FaultKind::cut_all, ms(0), ms(3000), false, 0}};
+      break;
+    // Host 3 is being added as the lock falls free, and host 2 does not know of it yet.
+    case Planted::directory_undecided:
+      options.stays_up = false;
+      options.file.emplace().members.reset(2);
+      options.next_file.emplace();
+      options.focus = {{FaultKind::daemon_kill, ms(6000), ms(30000), false, 0},
+                       {FaultKind::storage_slow, ms(5500), ms(8000), false, 1}};
       break;
     // The lock's owner loses its daemon, and the host beside it its reads, in a ring that the third
     // host, which takes the lock, is not in.

@@ -33,8 +33,67 @@ BARRIERS = {
          "  if (word.version == LockVersion{} || word.released || standing.owner_gone) return true;\n",
          "  if ({removed}) return true;\n"
          "  if (word.version == LockVersion{} || word.released || standing.owner_gone) return true;\n"),
+        ("owner_has_epoch",
+         "bool DomainLock::own_word() const {\n",
+         "Owner with_epoch_of(Owner owner, const Owner& self) {\n"
+         "  if ({removed}) owner.epoch = self.epoch;\n"
+         "  return owner;\n"
+         "}\n"
+         "bool DomainLock::own_word() const {\n"),
+        ("owner_has_epoch",
+         "LockVersion{} && word.value.owner == self();",
+         "LockVersion{} && with_epoch_of(word.value.owner, self()) == self();"),
+        ("owner_has_epoch",
+         "!word.conflict && word.value.owner == self();",
+         "!word.conflict && with_epoch_of(word.value.owner, self()) == self();"),
+        ("owner_has_epoch",
+         "if (own_->value.owner == self() &&",
+         "if (with_epoch_of(own_->value.owner, self()) == self() &&"),
+        ("directory_decided",
+         "std::vector<HostId> DomainLock::acceptors() const {\n",
+         "std::vector<HostId> DomainLock::acceptors() const {\n"
+         "  if ({removed}) return members_;\n"),
+    ],
+    "core/board.cpp": [
+        ("highest_version",
+         "      if (&kept.record == leading) facts",
+         "      if (&kept.record == leading || {removed}) facts"),
+    ],
+    "core/target.cpp": [
+        ("highest_version",
+         "  for (const auto& assignment : leading->assignments) {\n",
+         "  auto obeyed = leading->assignments;\n"
+         "  if ({removed})\n"
+         "    for (HostId host : board_.proposers())\n"
+         "      for (const auto& one : board_.decision(host).record.assignments)\n"
+         "        obeyed.push_back(one);\n"
+         "  for (const auto& assignment : obeyed) {\n"),
+        ("assigned",
+         "  for (const auto& assignment : obeyed) {\n",
+         "  if ({removed})\n"
+         "    for (const auto& [guest, facts] : board_.guests()) {\n"
+         "      const auto* last = facts.newest();\n"
+         "      if (last == nullptr || !board_.verdict_on(last->host, last->entry->holder))\n"
+         "        continue;\n"
+         "      obeyed.push_back({guest, facts.top.next(), evidence_.self(), me_.incarnation,\n"
+         "                        me_.epoch, leading->version, Cause::verdict, last->host,\n"
+         "                        last->entry->holder,\n"
+         "                        {{last->host, last->entry->holder, last->entry->generation}},\n"
+         "                        {}, 0});\n"
+         "    }\n"
+         "  for (const auto& assignment : obeyed) {\n"),
+        ("assigned",
+         "  const Assignment* standing = nullptr;\n",
+         "  const Assignment* standing = {removed} ? &assignment : nullptr;\n"),
+        ("claims_read", "    if (!ended)\n", "    if (!ended && !{removed})\n"),
+        ("claims_read",
+         "  if (newest != nullptr && newest->entry->generation > own->generation)\n",
+         "  if (!{removed} && newest != nullptr && newest->entry->generation > own->generation)\n"),
     ],
     "core/evidence.cpp": [
+        ("timer_from_completion",
+         "    since = completed;\n",
+         "    since = {removed} ? issued : completed;\n"),
         ("observer_fit",
          "void Evidence::on_observer(bool fit) {\n",
          "void Evidence::on_observer(bool fit) {\n  if ({removed}) fit = true;\n"),
@@ -54,6 +113,12 @@ BARRIERS = {
          "  if ((slot.state == SlotState::left && !{removed}) || slot.t_f_ms == 0 || slot.w_ms == 0)"),
     ],
     "core/member.cpp": [
+        ("late_reads_dropped",
+         "  if (reading_slots_ && turn.now.at - reading_slots_->issued >",
+         "  if (!{removed} && reading_slots_ && turn.now.at - reading_slots_->issued >"),
+        ("directory_decided",
+         "|| board_.in_directory(host)) inputs.proposers.set(i);",
+         "|| board_.in_directory(host) || {removed}) inputs.proposers.set(i);"),
         ("acts_in_time",
          "bool Member::may_act(Instant now) const {",
          "bool Member::may_act(Instant now) const {\n"
@@ -61,6 +126,11 @@ BARRIERS = {
         ("reads_in_time",
          "bool Member::reads_ok(Instant now) const {\n",
          "bool Member::reads_ok(Instant now) const {\n  if ({removed}) return ready_;\n"),
+    ],
+    "core/next_look.cpp": [  # or the loop would spin, and be caught for that
+        ("acts_in_time",
+         "  next = std::min(next, act_until());\n",
+         "  if (!{removed}) next = std::min(next, act_until());\n"),
     ],
     "core/quorum_vote.cpp": [
         ("votes_waited_for",
@@ -82,6 +152,16 @@ BARRIERS = {
          "    if (!board_.in_directory(host) && !{removed}) continue;\n"),
     ],
     "core/recovery.cpp": [
+        ("source_ended",
+         "bool Decider::over(const Claim& claim) const {\n",
+         "bool Decider::over(const Claim& claim) const {\n"
+         "  if ({removed}) {\n"
+         "    const auto& facts = board_.guests().at(claim.entry->guest);\n"
+         "    for (const auto& one : facts.claims)\n"
+         "      if (one.entry->phase == GuestPhase::claimed_incoming &&\n"
+         "          facts.comes_from(one) == &claim && board_.verdict_on(one.host, one.entry->holder))\n"
+         "        return true;\n"
+         "  }\n"),
         ("asked_start_waits",
          "writes_may_land(*facts, turn.now.at)) continue;",
          "writes_may_land(*facts, turn.now.at) && !{removed}) continue;"),

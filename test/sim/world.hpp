@@ -74,8 +74,14 @@ enum class Planted : std::uint8_t {
   start_unwaited,        // Pacemaker's start does not wait for what may still land
   sent_untrue,           // a guest is yielded as sent whatever libvirt said
   arrival_unyielded,     // what has arrived is run once its source is dead
+  timer_from_issue,      // timer zero is the issue of a read
+  older_decision,        // a target obeys the decisions of every lock version
+  unassigned,            // a host claims the guests of the dead by itself
+  destination_alone,     // a guest on its way is another's once its destination is dead
+  owner_without_epoch,   // a new daemon owns the lock that its predecessor had
+  directory_undecided,   // a host ballots among those whom its wardom.toml names
 };
-inline constexpr int kPlanted = 48;
+inline constexpr int kPlanted = 54;
 const char* to_text(Planted planted);
 
 enum class FaultKind : std::uint8_t {
