@@ -423,6 +423,9 @@ void Target::check(GuestId guest, Work& work, Turn& turn) {
   if (work.takes_back && record != nullptr && had_by(*record->entry) > *work.takes_back)
     return withdraw_protection(guest, host_text(record->host) + " has had it since", turn);
   if (protect) return finish_protect(guest, turn);
+  if (ordered && work.assignment.cause != Cause::start && record != nullptr &&
+      is_tombstone(*record->entry))
+    return refuse(guest, work, "its protection has ended on " + host_text(record->host), turn);
   if (!hypervisor_ok_) return refuse(guest, work, "libvirt does not answer on this host", turn);
   if (work.assignment.cause == Cause::migrate) return arrive(guest, work, turn);
   const auto request = protects_.find(guest);
