@@ -148,7 +148,12 @@ bool Evidence::in_gap(Instant now) const {
 
 void Evidence::on_own_heartbeat(Instant now) {
   if (in_gap(now)) written_since_ = now;
+  stall_ended_ = storage_stalled(now);
   own_written_ = now;
+}
+
+std::optional<Instant> Evidence::storage_stalled(Instant now) const {
+  return own_written_ && now - *own_written_ > disk_silent_after(timing_) ? now : stall_ended_;
 }
 
 Duration Evidence::written_for(Instant now) const {

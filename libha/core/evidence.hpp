@@ -221,6 +221,9 @@ class Evidence {
   std::optional<Instant> written_since() const { return written_since_; }
   // For how long, up to the newest of them; zero in such a gap.
   Duration written_for(Instant now) const;
+  bool written_after(Instant then) const { return own_written_ > then; }
+  // The last moment of a gap for which another's slot would count as silent; nullopt: none so far.
+  std::optional<Instant> storage_stalled(Instant now) const;
   // A grant is a heartbeat seen: whatever has been timed of this member's silence is forgotten, and
   // what is being read now counts as no part of it.
   void grant(HostId host);
@@ -287,6 +290,7 @@ class Evidence {
   Incarnation own_;
   std::optional<Instant> own_written_;
   std::optional<Instant> written_since_;
+  std::optional<Instant> stall_ended_;
   std::optional<Instant> asked_since_;
 };
 

@@ -5,7 +5,8 @@
 // volume, and then it goes on to the yield, whatever becomes of the links or of this daemon. Else a
 // guest that was asked to shut down, and does so a minute later, would be taken for one that its
 // administrator wanted off. The yield is written on libvirt's word that no QEMU of the guest is
-// left, which is asked for by a kill, also where the guest is seen to be off.
+// left, which is asked for by a kill, also where the guest is seen to be off; and once nothing that
+// it wrote can land any more (doc/decisions/0032).
 #include <algorithm>
 
 #include "libha/core/guest_life.hpp"
@@ -98,9 +99,7 @@ void Target::advance(GuestId guest, Parting& parting, bool isolated, Turn& turn)
     parting.drains = parting.drains || may_write_late(guest, turn.now.at);
     kill(guest, *step, turn);
   }
-  if (const auto* step = std::get_if<Draining>(&parting.step);
-      step != nullptr && turn.now.at >= step->until)
-    finish_parting(guest, parting, std::string(step->how), turn);
+  if (auto* step = std::get_if<Draining>(&parting.step)) drain(guest, parting, *step, turn);
 }
 
 // The last moment at which nothing has been done to the guest yet.
@@ -168,6 +167,24 @@ bool Target::may_write_late(GuestId guest, Instant now) const {
          (struck != killed_.end() && now - struck->second < counted_by_clock(me_.late_writes));
 }
 
+// Storage that stood still for the volume may have for the guest's disks too, whose connections
+// outlive it and may go on later. That it did not as the guest ended only a later heartbeat shows.
+void Target::drain(GuestId guest, Parting& parting, Draining& step, Turn& turn) {
+  const auto now = turn.now.at;
+  const auto late = late_wait(me_.late_writes);
+  step.until = parting.drains ? step.gone + late : step.gone;
+  if (const auto stalled = evidence_.storage_stalled(now))
+    step.until = std::max(step.until, *stalled + late);
+  if (!evidence_.written_after(step.gone))
+    step.until = std::max(step.until, now + inquiry_interval(evidence_.timing()));
+  if (now >= step.until) finish_parting(guest, parting, std::string(step.how), turn);
+}
+
+bool Target::drains(GuestId guest) const {
+  const auto found = partings_.find(guest);
+  return found != partings_.end() && std::holds_alternative<Draining>(found->second.step);
+}
+
 void Target::kill(GuestId guest, Killing& step, Turn& turn) {
   if (!hypervisor_ok_ || step.asked || turn.now.at < step.next) return;
   order(Act::kill, *entry(guest), turn);
@@ -186,11 +203,7 @@ void Target::on_parting_done(const ActDone& done, Turn& turn) {
     killing->asked.reset();
     killing->next = turn.now.at + kActPause;
     if (!done.ok || done.running != Running::no) return;
-    const std::string how = killing->how;
-    if (found->second.drains)
-      found->second.step = Draining{how, turn.now.at + counted_by_clock(me_.late_writes)};
-    else
-      finish_parting(done.guest, found->second, how, turn);
+    found->second.step = Draining{killing->how, turn.now.at, turn.now.at};
   }
 }
 

@@ -202,7 +202,8 @@ class Target {
   };
   struct Draining {  // nothing of it is left but what its host may still write for it
     std::string how;
-    Instant until;
+    Instant gone;
+    Instant until;  // at the least, as far as is known
   };
   struct Parting {
     std::string why;
@@ -383,6 +384,8 @@ class Target {
   void act_on_response(GuestId guest, Parting& parting, bool isolated, Turn& turn);
   void shut_down(GuestId guest, Parting& parting, ShuttingDown& step, Turn& turn);
   bool may_write_late(GuestId guest, Instant now) const;
+  void drain(GuestId guest, Parting& parting, Draining& step, Turn& turn);
+  bool drains(GuestId guest) const;
   void kill(GuestId guest, Killing& step, Turn& turn);
   void on_parting_done(const ActDone& done, Turn& turn);
   void finish_parting(GuestId guest, const Parting& parting, const std::string& how, Turn& turn);

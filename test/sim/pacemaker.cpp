@@ -65,7 +65,7 @@ void Domain::order_start(Host& host, GuestTruth& guest) {
   trace("Pacemaker starts " + guest.name + " on host " + std::to_string(host.id.value));
   guest.wanted = true;
   guest.answer_due = clock.now() + start.patience;
-  host.orders[start.request.value] = {guest.id, true};
+  host.orders[start.request.value] = {guest.id, true, clock.now() + start.patience * 98 / 100};
   to_daemon(host, us(10), core::Input{start});
 }
 
@@ -79,14 +79,14 @@ void Domain::order_stop(Host& host, GuestTruth& guest) {
   stop.shutdown = crm.chance(500) ? Duration{0} : crm.between(Duration{0}, stop.patience);
   trace("Pacemaker stops " + guest.name + " on host " + std::to_string(host.id.value));
   guest.answer_due = clock.now() + stop.patience;
-  host.orders[stop.request.value] = {guest.id, false};
+  host.orders[stop.request.value] = {guest.id, false, clock.now() + stop.patience * 98 / 100};
   to_daemon(host, us(10), core::Input{stop});
 }
 
 bool Domain::take_answer(Host& host, const core::Reply& reply) {
   const auto found = host.orders.find(reply.request.value);
   if (found == host.orders.end()) return false;
-  const auto [id, start] = found->second;
+  const auto [id, start, due] = found->second;
   host.orders.erase(found);
   auto& guest = *truth(id);
   guest.answer_due = clock.now();
@@ -94,12 +94,13 @@ bool Domain::take_answer(Host& host, const core::Reply& reply) {
         guest.name + " for Pacemaker: " + (reply.ok ? "done" : reply.text));
   if (reply.ok) ++marks[start ? "guest started for Pacemaker" : "guest stopped for Pacemaker"];
   if (reply.ok && start) guest.is_protected = true;
-  if (reply.ok && !start) check_stopped(host, guest);
+  if (reply.ok && !start) check_stopped(host, guest, due);
   return true;
 }
 
-// StopIsTrue: Pacemaker goes on to start the guest elsewhere.
-void Domain::check_stopped(const Host& host, const GuestTruth& guest) {
+// StopIsTrue: Pacemaker goes on to start the guest elsewhere. That may have to wait for the yield
+// only where the stop's time was over.
+void Domain::check_stopped(const Host& host, const GuestTruth& guest, Time due) {
   if (host.has_qemu(guest.id))
     return fail(129, "StopIsTrue: " + guest.name + " is called stopped, and runs on host " +
                          std::to_string(host.id.value));
@@ -107,7 +108,7 @@ void Domain::check_stopped(const Host& host, const GuestTruth& guest) {
   if (table == nullptr) return;
   for (const auto& entry : table->guests)
     if (entry.guest == guest.id && entry.holder == host.incarnation &&
-        core::is_active(entry.phase))
+        core::is_active(entry.phase) && !(entry.parting && clock.now() >= due))
       return fail(129, "StopIsTrue: " + guest.name + " is called stopped, and is still " +
                            core::to_text(entry.phase) + " by host " +
                            std::to_string(host.id.value) + " on the volume");

@@ -369,7 +369,12 @@ struct Host {
   };
   std::map<std::uint64_t, FencingAsked> fencings;  // by ticket
   std::set<std::uint64_t> tended;                  // tickets of operators' words about maintenance
-  std::map<std::uint64_t, std::pair<GuestId, bool>> orders;   // of Pacemaker's; starts, or stops
+  struct Order {  // of Pacemaker's
+    GuestId guest;
+    bool start{false};  // else a stop
+    Time due{0};        // its patience may be over from then on, by a clock that runs fast
+  };
+  std::map<std::uint64_t, Order> orders;
   std::map<std::uint64_t, std::pair<GuestId, std::size_t>> moves;  // live; to which host
   // corosync
   bool corosync_up{true};
@@ -509,7 +514,7 @@ struct Domain {
   void order_start(Host& host, GuestTruth& guest);
   void order_stop(Host& host, GuestTruth& guest);
   bool take_answer(Host& host, const core::Reply& reply);
-  void check_stopped(const Host& host, const GuestTruth& guest);
+  void check_stopped(const Host& host, const GuestTruth& guest, Time due);
   // maintenance.cpp
   void begin_tending();
   void order_after(Host& host, GuestTruth& guest, const GuestTruth& before);
