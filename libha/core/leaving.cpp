@@ -48,7 +48,7 @@ void Member::leave_without_guests(Turn& turn) {
   const auto& guests = target_.table().guests;
   leaving_ = std::none_of(guests.begin(), guests.end(), [&](const GuestEntry& entry) {
     return is_active(entry.phase) && entry.holder == me_.incarnation &&
-           entry.wanted == Wanted::running;
+           (entry.wanted == Wanted::running || entry.parting);
   });
   if (!leaving_) return;
   restarting_ = false;
