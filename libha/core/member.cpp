@@ -594,13 +594,14 @@ void Member::read_board(Turn& turn) {
 }
 
 // The decider and the next in line keep every BMC under observation: a BMC whose word is to count
-// must have been read `on` just before the silence.
+// must have been read `on` just before the silence. They go on without the volume, which may be held
+// or away for all, so that nobody else takes their places.
 void Member::poll_power(const LockView& lock, Turn& turn) {
   const auto limit = 3 * settings_.timing.bmc_timeout;
   std::erase_if(asked_power_,
                 [&](const auto& asked) { return turn.now.at - asked.second.at > limit; });
-  next_poll_ = Instant::never();
-  if (!lock.mine && !lock.backup) return;
+  const bool polled = std::exchange(next_poll_, Instant::never()) != Instant::never();
+  if (!lock.mine && !lock.backup && !(polled && !may_act(turn.now.at))) return;
   for (HostId host : settings_.with_bmc) {
     if (host == settings_.self || decider_.inquiries().contains(host)) continue;
     auto& next = next_power_[host];
