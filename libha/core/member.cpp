@@ -594,8 +594,8 @@ void Member::read_board(Turn& turn) {
 }
 
 // The decider and the next in line keep every BMC under observation: a BMC whose word is to count
-// must have been read `on` just before the silence. They go on without the volume, which may be held
-// or away for all, so that nobody else takes their places.
+// must have been read `on` just before the silence. They go on without the volume, which may be
+// held or away for all, so that nobody else takes their places.
 void Member::poll_power(const LockView& lock, Turn& turn) {
   const auto limit = 3 * settings_.timing.bmc_timeout;
   std::erase_if(asked_power_,
