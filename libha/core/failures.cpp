@@ -172,7 +172,7 @@ void Target::begin_anew(GuestId guest, Failure failure, FailureResponse response
   const RecoveryId recovery{turn.random.bits()};
   Parting parting{words(failure), recovery, Recording{cell_.revision()}, false};
   parting.failed = true;
-  parting.drains = failure == Failure::io_error;
+  parting.writes_late = failure == Failure::io_error;
   partings_[guest] = std::move(parting);
   const bool told = failing_.at(guest).waited();
   failing_.erase(guest);

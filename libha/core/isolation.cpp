@@ -72,7 +72,7 @@ void Target::follow_table(Turn& turn) {
   for (const auto& own : cell_.wanted().guests) {
     if (!own.parting || !holds(own) || partings_.contains(own.guest)) continue;
     Parting parting{"stopped by Pacemaker", {}, Recording{cell_.acknowledged()}, true};
-    parting.drains = own.anew != Anew::no;
+    parting.writes_late = own.anew != Anew::no;
     if (own.wanted == Wanted::stopped) {
       parting.stop = evidence_.timing().shutdown_patience;
     } else {
@@ -96,10 +96,13 @@ void Target::advance(GuestId guest, Parting& parting, bool isolated, Turn& turn)
   }
   if (auto* step = std::get_if<ShuttingDown>(&parting.step)) shut_down(guest, parting, *step, turn);
   if (auto* step = std::get_if<Killing>(&parting.step)) {
-    parting.drains = parting.drains || may_write_late(guest, turn.now.at);
+    parting.writes_late = parting.writes_late || may_write_late(guest, turn.now.at);
     kill(guest, *step, turn);
   }
-  if (auto* step = std::get_if<Draining>(&parting.step)) drain(guest, parting, *step, turn);
+  if (auto* step = std::get_if<Draining>(&parting.step)) {
+    step->until = drained_at(step->gone, parting.writes_late, turn.now.at);
+    if (turn.now.at >= step->until) finish_parting(guest, parting, std::string(step->how), turn);
+  }
 }
 
 // The last moment at which nothing has been done to the guest yet.
@@ -167,20 +170,24 @@ bool Target::may_write_late(GuestId guest, Instant now) const {
          (struck != killed_.end() && now - struck->second < counted_by_clock(me_.late_writes));
 }
 
+// When nothing can land any more of a guest that is gone since then, as far as is known now.
 // Storage that stood still for the volume may have for the guest's disks too, whose connections
 // outlive it and may go on later. That it did not as the guest ended only a later heartbeat shows.
-void Target::drain(GuestId guest, Parting& parting, Draining& step, Turn& turn) {
-  const auto now = turn.now.at;
+Instant Target::drained_at(Instant gone, bool writes_late, Instant now) const {
   const auto late = late_wait(me_.late_writes);
-  step.until = parting.drains ? step.gone + late : step.gone;
-  if (const auto stalled = evidence_.storage_stalled(now))
-    step.until = std::max(step.until, *stalled + late);
-  if (!evidence_.written_after(step.gone))
-    step.until = std::max(step.until, now + inquiry_interval(evidence_.timing()));
-  if (now >= step.until) finish_parting(guest, parting, std::string(step.how), turn);
+  auto until = writes_late ? gone + late : gone;
+  if (const auto stalled = evidence_.storage_stalled(now)) until = std::max(until, *stalled + late);
+  if (!evidence_.written_after(gone))
+    until = std::max(until, now + inquiry_interval(evidence_.timing()));
+  return until;
 }
 
+// It is gone, and only that is waited for, before its yield or its refusal.
 bool Target::drains(GuestId guest) const {
+  if (const auto work = works_.find(guest); work != works_.end()) {
+    const auto* ending = std::get_if<Ending>(&work->second.step);
+    return ending != nullptr && ending->gone;
+  }
   const auto found = partings_.find(guest);
   return found != partings_.end() && std::holds_alternative<Draining>(found->second.step);
 }

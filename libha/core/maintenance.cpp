@@ -187,7 +187,7 @@ void Target::end_to_leave(GuestId guest, HostId to, Turn& turn) {
   const RecoveryId recovery{turn.random.bits()};
   Parting parting{"leaves for maintenance", recovery, Recording{cell_.revision()}, false};
   if (!failed) parting.stop = evidence_.timing().shutdown_patience;
-  parting.failed = parting.drains = failed;
+  parting.failed = parting.writes_late = failed;
   parting.leaves = true;
   partings_[guest] = std::move(parting);
   turn.note({Severity::notice, "target", evidence_.self(), guest, recovery, "parting",

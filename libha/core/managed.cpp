@@ -219,7 +219,7 @@ void Target::stop_own(GuestId guest, const Stop& stop, Turn& turn) {
   Parting parting{"stopped by Pacemaker", {}, Recording{cell_.revision()}};
   parting.stop = std::max(stop.until - turn.now.at, Duration::zero());
   const auto earlier = partings_.find(guest);
-  parting.drains = earlier != partings_.end() && earlier->second.drains;
+  parting.writes_late = earlier != partings_.end() && earlier->second.writes_late;
   partings_[guest] = std::move(parting);
   turn.note({Severity::notice, "target", evidence_.self(), guest, {}, "",
              own->name + " is stopped by Pacemaker"});

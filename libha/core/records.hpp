@@ -217,6 +217,10 @@ enum class Cause : std::uint8_t {
   protect = 0, verdict = 1, retry = 2, operator_word = 3, yielded = 4, start = 5,
   migrate = 6  // `from` holds it, and hands it over live
 };
+// The guest is started from its record, and nobody on the target has asked for that.
+constexpr bool is_recovery(Cause cause) {
+  return cause != Cause::protect && cause != Cause::start && cause != Cause::migrate;
+}
 
 // "Guest g, generation n, now belongs to host t." Sticky until t yields, refuses or is proved dead.
 struct Assignment {

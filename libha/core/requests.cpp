@@ -221,8 +221,8 @@ void Target::expire_requests(Turn& turn) {
   });
   std::erase_if(stops_, [&](const auto& one) {
     if (turn.now.at < one.second.deadline) return false;
-    // A stop that fails has this host fenced. What is gone, and only waited for, is still held on
-    // the volume: so it is the start elsewhere that waits.
+    // A stop that fails has this host fenced. What is gone, and only waited for, is still this
+    // host's on the volume: so it is the start elsewhere that waits.
     const bool gone = drains(one.first) && cell_.settled();
     turn.orders.replies.push_back({one.second.asked.request, gone, gone ? 0 : 1,
                                    gone ? "" : why_not_stopped(one.first)});

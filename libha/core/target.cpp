@@ -368,7 +368,7 @@ void Target::advance(GuestId guest, Work& work, Turn& turn) {
     else
       await_libvirt(guest, work, unsettled->look_again, turn);
   } else if (auto* ending = std::get_if<Ending>(&work.step)) {
-    kill_before_refusal(guest, *ending, turn);
+    end_before_refusal(guest, *ending, turn);
   }
 }
 
@@ -423,8 +423,7 @@ void Target::check(GuestId guest, Work& work, Turn& turn) {
   if (work.takes_back && record != nullptr && had_by(*record->entry) > *work.takes_back)
     return withdraw_protection(guest, host_text(record->host) + " has had it since", turn);
   if (protect) return finish_protect(guest, turn);
-  if (ordered && work.assignment.cause != Cause::start && record != nullptr &&
-      is_tombstone(*record->entry))
+  if (is_recovery(work.assignment.cause) && record != nullptr && is_tombstone(*record->entry))
     return refuse(guest, work, "its protection has ended on " + host_text(record->host), turn);
   if (!hypervisor_ok_) return refuse(guest, work, "libvirt does not answer on this host", turn);
   if (work.assignment.cause == Cause::migrate) return arrive(guest, work, turn);
@@ -467,24 +466,6 @@ void Target::await_libvirt(GuestId guest, Work& work, Instant look_again, Turn& 
   } else if (!arrived || !resume_again(guest, work, turn)) {
     refuse(guest, work, "the start's outcome was lost, and the guest is not seen to run", turn);
   }
-}
-
-// "Refused" says that no QEMU of the guest exists here and none will appear: another host starts it
-// on that word. Where a start was ever ordered, a kill settles it first.
-void Target::refuse(GuestId guest, Work& work, const std::string& reason, Turn& turn) {
-  if (!start_listed(guest) && !runs(seen(guest)))
-    return settle(guest, GuestPhase::refused, reason, turn);
-  work.step = Ending{reason, std::nullopt, turn.now.at};
-  kill_before_refusal(guest, std::get<Ending>(work.step), turn);
-}
-
-void Target::kill_before_refusal(GuestId guest, Ending& ending, Turn& turn) {
-  const auto* own = entry(guest);
-  if (own == nullptr || !hypervisor_ok_ || ending.killing || turn.now.at < ending.next) return;
-  order(Act::kill, *own, turn);
-  ending.killing = turn.orders.acts.back().ticket;
-  turn.note({Severity::warning, "target", evidence_.self(), guest, own->recovery, "",
-             own->name + " is given up here, after a kill: " + ending.reason});
 }
 
 // The guest stays as it was before it was asked for: unprotected, and running if it ran. What was
@@ -635,7 +616,6 @@ void Target::on_written(const CellWritten& written, Turn& turn) {
 void Target::on_done(const ActDone& done, Turn& turn) {
   ++libvirt_changes_;
   if (on_resumed(done, turn)) return;
-  const auto found = works_.find(done.guest);
   if (done.act != Act::start && done.act != Act::resume) {
     if (!done.ok)
       turn.note({Severity::warning, "libvirt", evidence_.self(), done.guest, {}, "",
@@ -644,21 +624,16 @@ void Target::on_done(const ActDone& done, Turn& turn) {
       acted_.erase(done.guest);
     // What libvirt keeps it for, such as snapshots, is its administrator's.
     if (!done.ok && done.act == Act::undefine && done.settled) kept_.insert(done.guest);
-    const bool killed = done.act == Act::kill && done.ok && done.running == Running::no;
-    if (killed)
+    if (done.act == Act::kill && done.ok && done.running == Running::no)
       if (const auto known = seen_.find(done.guest); known != seen_.end())
         known->second.running = Running::no;
     on_parting_done(done, turn);
     on_stop_done(done, turn);
     on_move_done(done, turn);
-    if (found == works_.end()) return;
-    auto* ending = std::get_if<Ending>(&found->second.step);
-    if (ending == nullptr || ending->killing != done.ticket) return;
-    ending->killing.reset();
-    ending->next = turn.now.at + kActPause;
-    if (killed) settle(done.guest, GuestPhase::refused, std::string(ending->reason), turn);
+    on_ending_done(done, turn.now.at);
     return;
   }
+  const auto found = works_.find(done.guest);
   if (found == works_.end()) return;
   const auto* starting = std::get_if<Starting>(&found->second.step);
   if (starting != nullptr && starting->ticket == done.ticket)

@@ -165,11 +165,14 @@ class Target {
     Instant look_again;
   };
   // Not to be started here, but a start may be under way in libvirt, by this daemon or by one that
-  // was killed. A kill that libvirt answers after it settles both: only then it is refused.
+  // was killed. A kill that libvirt answers after it settles both: only then it is refused, once
+  // nothing that it wrote can land any more (refusal.cpp).
   struct Ending {
     std::string reason;
     std::optional<Ticket> killing;
     Instant next;
+    bool writes_late{false};
+    std::optional<Instant> gone{};  // since the kill's answer
   };
   struct Work {
     Assignment assignment;
@@ -212,7 +215,7 @@ class Target {
     bool resumed{false};  // begun by an earlier daemon of this boot
     std::optional<Duration> stop{};  // Pacemaker has it stopped; its time to shut down
     bool failed{false};              // by itself (failures.cpp): there is nobody to be asked
-    bool drains{false};              // and its disks with it
+    bool writes_late{false};         // and its disks with it
     bool leaves{false};              // for maintenance, since it cannot go live
   };
   // A guest of this host's that has failed by itself, or runs again after that (failures.cpp).
@@ -348,7 +351,8 @@ class Target {
   void check_resumed(GuestId guest, Work& work, Turn& turn);
   void await_libvirt(GuestId guest, Work& work, Instant look_again, Turn& turn);
   void refuse(GuestId guest, Work& work, const std::string& reason, Turn& turn);
-  void kill_before_refusal(GuestId guest, Ending& ending, Turn& turn);
+  void end_before_refusal(GuestId guest, Ending& ending, Turn& turn);
+  void on_ending_done(const ActDone& done, Instant now);
   void withdraw_protection(GuestId guest, const std::string& reason, Turn& turn);
   void refresh_record(const Assignment& assignment, const GuestFacts& facts);
   void take_record(const GuestEntry& newer);
@@ -384,7 +388,7 @@ class Target {
   void act_on_response(GuestId guest, Parting& parting, bool isolated, Turn& turn);
   void shut_down(GuestId guest, Parting& parting, ShuttingDown& step, Turn& turn);
   bool may_write_late(GuestId guest, Instant now) const;
-  void drain(GuestId guest, Parting& parting, Draining& step, Turn& turn);
+  Instant drained_at(Instant gone, bool writes_late, Instant now) const;
   bool drains(GuestId guest) const;
   void kill(GuestId guest, Killing& step, Turn& turn);
   void on_parting_done(const ActDone& done, Turn& turn);

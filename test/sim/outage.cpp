@@ -167,4 +167,34 @@ TEST_CASE("a_dead_host_that_returns_takes_nothing_from_who_lives") {
   });
 }
 
+TEST_CASE("a_guest_that_is_refused_in_a_stall_starts_elsewhere_after_its_last_write") {
+  int struck = 0;
+  for_seeds(24, [&](std::uint64_t seed) {
+    Outage site(seed, 3);
+    auto& d = site.d;
+    auto& guest = d.guests.front();
+    auto& host = *d.hosts[1];
+    guest.managed = true;
+    const auto stopped = [&] { return d.runner(guest.id) == nullptr; };
+    d.order_stop(*d.hosts[0], guest);
+    if (!site.within(ms(20000), stopped)) return;
+    site.run_for(ms(2000));
+    host.start_slow = ms(500);
+    d.order_start(host, guest);
+    if (!site.within(ms(2000), [&] { return host.starting.contains(guest.id); })) return;
+    site.strike_now(FaultKind::storage_stall, host.index, ms(2000));
+    d.order_stop(host, guest);
+    site.run_for(ms(1500));
+    // The refusal waits for libvirt and the storage; the daemon that writes it may be the next.
+    if (seed % 2 == 0) site.strike_now(FaultKind::daemon_kill, host.index, ms(400));
+    struck += d.marks["guest killed by order in a stall"] > 0;
+    for (int asked = 0; asked < 30 && stopped(); ++asked) {
+      d.order_start(*d.hosts[2], guest);
+      site.run_for(ms(1000));
+    }
+    CHECK(d.runner(guest.id) == d.hosts[2].get());
+  });
+  CHECK(struck > 12);
+}
+
 }  // namespace wardom::sim

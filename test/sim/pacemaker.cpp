@@ -98,8 +98,8 @@ bool Domain::take_answer(Host& host, const core::Reply& reply) {
   return true;
 }
 
-// StopIsTrue: Pacemaker goes on to start the guest elsewhere. That may have to wait for the yield
-// only where the stop's time was over.
+// StopIsTrue: Pacemaker goes on to start the guest elsewhere. That may have to wait for the yield,
+// or the refusal, only where the stop's time was over.
 void Domain::check_stopped(const Host& host, const GuestTruth& guest, Time due) {
   if (host.has_qemu(guest.id))
     return fail(129, "StopIsTrue: " + guest.name + " is called stopped, and runs on host " +
@@ -108,7 +108,8 @@ void Domain::check_stopped(const Host& host, const GuestTruth& guest, Time due) 
   if (table == nullptr) return;
   for (const auto& entry : table->guests)
     if (entry.guest == guest.id && entry.holder == host.incarnation &&
-        core::is_active(entry.phase) && !(entry.parting && clock.now() >= due))
+        core::is_active(entry.phase) &&
+        !((entry.parting || entry.phase != GuestPhase::holding) && clock.now() >= due))
       return fail(129, "StopIsTrue: " + guest.name + " is called stopped, and is still " +
                            core::to_text(entry.phase) + " by host " +
                            std::to_string(host.id.value) + " on the volume");

@@ -222,6 +222,10 @@ void Hands::kill(Ticket ticket, GuestId guest) {
       return d.on_host(h, ms(10000),
                        [&d, &h, guest] { d.stop_qemu(h, guest, port::StopCause::destroyed); });
     }
+    if (!h.storage_ok && h.qemus.contains(guest)) {
+      ++d.marks["guest killed by order in a stall"];
+      d.written_until[guest] = {h.id, d.clock.now() + kLate, true};
+    }
     d.stop_qemu(h, guest, port::StopCause::destroyed);
     answer.give(true, true, "");
   });

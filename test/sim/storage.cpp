@@ -549,7 +549,13 @@ void Domain::set_storage(Host& host, bool ok) {
   if (host.storage_ok == ok) return;
   trace("storage of host " + std::to_string(host.id.value) + (ok ? " is back" : " stalls"));
   host.storage_ok = ok;
-  if (!ok) return;
+  if (!ok) return void(host.stalled_since = clock.now());
+  // A guest's connections go on with the volume's, unless they have backed off for long.
+  const bool brief =
+      clock.now() - host.stalled_since <= counted_by_clock(disk_silent_after(options.timing));
+  for (auto& [guest, last] : written_until)
+    if (last.from == host.id && std::exchange(last.in_stall, false) && brief)
+      last.until = std::min(last.until, clock.now());
   for (auto& io : std::exchange(host.stalled, {})) clock.in(disk.between(us(10), ms(300)), io);
 }
 

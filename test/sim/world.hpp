@@ -293,6 +293,7 @@ struct Host {
   bool has_qemu(GuestId guest) const { return qemus.contains(guest) || arrivals.contains(guest); }
   // storage as seen from here
   bool storage_ok{true};
+  Time stalled_since{0};
   Duration storage_slow{0};
   std::uint64_t acks_lost{1};  // permille
   bool reads_fail{false};      // of the daemon; heartbeats go on
@@ -737,6 +738,7 @@ struct Domain {
   struct LastWrite {
     HostId from;
     Time until;
+    bool in_stall{false};  // of its host's storage, which goes on
   };
   std::map<GuestId, LastWrite> written_until;  // by a runner that died
   std::set<GuestId> unproved;  // wait for a proof about their host, as last looked

@@ -1,0 +1,40 @@
+// The target's part that gives up a claim. "Refused" says that no QEMU of the guest exists here,
+// none will appear, and nothing that one wrote can land any more: another host starts it on that
+// word. Where a start was ever ordered, a kill settles it first (doc/decisions/0032).
+#include "libha/core/target.hpp"
+
+namespace wardom::core {
+
+void Target::refuse(GuestId guest, Work& work, const std::string& reason, Turn& turn) {
+  if (!start_listed(guest) && !runs(seen(guest)))
+    return settle(guest, GuestPhase::refused, reason, turn);
+  work.step = Ending{reason, std::nullopt, turn.now.at};
+  end_before_refusal(guest, std::get<Ending>(work.step), turn);
+}
+
+void Target::end_before_refusal(GuestId guest, Ending& ending, Turn& turn) {
+  if (ending.gone) {
+    ending.next = drained_at(*ending.gone, ending.writes_late, turn.now.at);
+    if (turn.now.at >= ending.next)
+      settle(guest, GuestPhase::refused, std::string(ending.reason), turn);
+    return;
+  }
+  ending.writes_late = ending.writes_late || may_write_late(guest, turn.now.at);
+  const auto* own = entry(guest);
+  if (own == nullptr || !hypervisor_ok_ || ending.killing || turn.now.at < ending.next) return;
+  order(Act::kill, *own, turn);
+  ending.killing = turn.orders.acts.back().ticket;
+  turn.note({Severity::warning, "target", evidence_.self(), guest, own->recovery, "",
+             own->name + " is given up here, after a kill: " + ending.reason});
+}
+
+void Target::on_ending_done(const ActDone& done, Instant now) {
+  const auto found = works_.find(done.guest);
+  auto* ending = found == works_.end() ? nullptr : std::get_if<Ending>(&found->second.step);
+  if (ending == nullptr || ending->killing != done.ticket) return;
+  ending->killing.reset();
+  ending->next = now + kActPause;
+  if (done.ok && done.running == Running::no) ending->gone = now;
+}
+
+}  // namespace wardom::core
