@@ -526,7 +526,7 @@ std::string Decider::why_doubtful(HostId host, const Inquiry& inquiry, Instant n
   if (heard_by_a_peer(host, now)) return "another member hears it";
   if (auto why = storm(host, inquiry, now); !why.empty()) return why;
   if (!death_awaited(host)) return "it owns no guest: nothing waits for its death";
-  if (member.disk.stood() <= disk_silent_after(evidence_.timing()))
+  if (!evidence_.slot_stood(member, disk_silent_after(evidence_.timing()), now))
     return "waiting for its slot to stay silent";
   return evidence_.disagrees(host);
 }

@@ -149,11 +149,23 @@ bool Evidence::in_gap(Instant now) const {
 void Evidence::on_own_heartbeat(Instant now) {
   if (in_gap(now)) written_since_ = now;
   stall_ended_ = storage_stalled(now);
-  own_written_ = now;
+  stalled_for_ += overdue(now);
+  expected_since_ = own_written_ = now;
+}
+
+Duration Evidence::overdue(Instant now) const {
+  if (!expected_since_) return {};
+  return std::max(now - *expected_since_ - disk_silent_after(timing_), Duration::zero());
 }
 
 std::optional<Instant> Evidence::storage_stalled(Instant now) const {
-  return own_written_ && now - *own_written_ > disk_silent_after(timing_) ? now : stall_ended_;
+  return storage_stalls(now) ? now : stall_ended_;
+}
+
+bool Evidence::slot_stood(const MemberEvidence& member, Duration least, Instant now) const {
+  const auto stalled = storage_stalled(now);
+  return member.disk.stood() > least &&
+         (!stalled || member.disk.same_read_issued > *stalled + disk_silent_after(timing_));
 }
 
 Duration Evidence::written_for(Instant now) const {

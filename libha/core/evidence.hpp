@@ -222,8 +222,17 @@ class Evidence {
   // For how long, up to the newest of them; zero in such a gap.
   Duration written_for(Instant now) const;
   bool written_after(Instant then) const { return own_written_ > then; }
-  // The last moment of a gap for which another's slot would count as silent; nullopt: none so far.
+  // Own heartbeats are to be told from now on.
+  void expect_heartbeats(Instant now) { expected_since_ = expected_since_.value_or(now); }
+  // A stall is a gap between them for which another's slot would count as silent.
+  bool storage_stalls(Instant now) const { return overdue(now) > Duration::zero(); }
+  // The last moment of one; nullopt: none so far.
   std::optional<Instant> storage_stalled(Instant now) const;
+  // By how much those that have ended were too long, in all.
+  Duration stalled_for() const { return stalled_for_; }
+  // Its slot was seen to stand for longer than that, and has had time to grow after the last stall:
+  // the storage does not come back for all in the same moment.
+  bool slot_stood(const MemberEvidence& member, Duration least, Instant now) const;
   // A grant is a heartbeat seen: whatever has been timed of this member's silence is forgotten, and
   // what is being read now counts as no part of it.
   void grant(HostId host);
@@ -265,6 +274,7 @@ class Evidence {
 
  private:
   bool in_gap(Instant now) const;  // of this host's own heartbeats
+  Duration overdue(Instant now) const;  // the next own heartbeat, beyond what is no stall
   static constexpr std::uint8_t kNoPlace = kMaxDomainHosts;
   MemberEvidence& at(HostId host);
   void note_life(MemberEvidence& member, Instant not_before, Duration late);
@@ -290,7 +300,9 @@ class Evidence {
   Incarnation own_;
   std::optional<Instant> own_written_;
   std::optional<Instant> written_since_;
+  std::optional<Instant> expected_since_;  // the next own heartbeat
   std::optional<Instant> stall_ended_;
+  Duration stalled_for_{0};
   std::optional<Instant> asked_since_;
 };
 

@@ -99,10 +99,9 @@ void Target::advance(GuestId guest, Parting& parting, bool isolated, Turn& turn)
     parting.writes_late = parting.writes_late || may_write_late(guest, turn.now.at);
     kill(guest, *step, turn);
   }
-  if (auto* step = std::get_if<Draining>(&parting.step)) {
-    step->until = drained_at(step->gone, parting.writes_late, turn.now.at);
-    if (turn.now.at >= step->until) finish_parting(guest, parting, std::string(step->how), turn);
-  }
+  if (auto* step = std::get_if<Draining>(&parting.step);
+      step != nullptr && drained(step->drain, parting.writes_late, turn.now.at))
+    finish_parting(guest, parting, std::string(step->how), turn);
 }
 
 // The last moment at which nothing has been done to the guest yet.
@@ -170,23 +169,30 @@ bool Target::may_write_late(GuestId guest, Instant now) const {
          (struck != killed_.end() && now - struck->second < counted_by_clock(me_.late_writes));
 }
 
-// When nothing can land any more of a guest that is gone since then, as far as is known now.
 // Storage that stood still for the volume may have for the guest's disks too, whose connections
 // outlive it and may go on later. That it did not as the guest ended only a later heartbeat shows.
-Instant Target::drained_at(Instant gone, bool writes_late, Instant now) const {
-  const auto late = late_wait(me_.late_writes);
-  auto until = writes_late ? gone + late : gone;
-  if (const auto stalled = evidence_.storage_stalled(now)) until = std::max(until, *stalled + late);
-  if (!evidence_.written_after(gone))
-    until = std::max(until, now + inquiry_interval(evidence_.timing()));
-  return until;
+// Stalls after that one do not count as waiting, but do not begin it anew: they may never cease.
+bool Target::drained(Drain& drain, bool writes_late, Instant now) const {
+  if (!evidence_.written_after(drain.gone) || evidence_.storage_stalls(now)) {
+    drain.next = now + inquiry_interval(evidence_.timing());
+    return false;
+  }
+  if (!drain.until) {
+    const auto late = late_wait(me_.late_writes);
+    auto until = writes_late ? drain.gone + late : drain.gone;
+    if (const auto stalled = evidence_.storage_stalled(now))
+      until = std::max(until, *stalled + late);
+    drain.until = until - evidence_.stalled_for();
+  }
+  drain.next = *drain.until + evidence_.stalled_for();
+  return now >= drain.next;
 }
 
 // It is gone, and only that is waited for, before its yield or its refusal.
 bool Target::drains(GuestId guest) const {
   if (const auto work = works_.find(guest); work != works_.end()) {
     const auto* ending = std::get_if<Ending>(&work->second.step);
-    return ending != nullptr && ending->gone;
+    return ending != nullptr && ending->drain;
   }
   const auto found = partings_.find(guest);
   return found != partings_.end() && std::holds_alternative<Draining>(found->second.step);
@@ -210,7 +216,7 @@ void Target::on_parting_done(const ActDone& done, Turn& turn) {
     killing->asked.reset();
     killing->next = turn.now.at + kActPause;
     if (!done.ok || done.running != Running::no) return;
-    found->second.step = Draining{killing->how, turn.now.at, turn.now.at};
+    found->second.step = Draining{killing->how, {turn.now.at}};
   }
 }
 
@@ -238,7 +244,8 @@ Instant Target::parting_deadline() const {
     }
     if (const auto* step = std::get_if<Killing>(&parting.step))
       if (hypervisor_ok_ && !step->asked) next = std::min(next, step->next);
-    if (const auto* step = std::get_if<Draining>(&parting.step)) next = std::min(next, step->until);
+    if (const auto* step = std::get_if<Draining>(&parting.step))
+      next = std::min(next, step->drain.next);
   }
   return next;
 }

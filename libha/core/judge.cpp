@@ -106,7 +106,7 @@ PowerProof power_proof(const Evidence& evidence, HostId host, Instant now) {
   proof.credible = !member.bmc_distrusted() && member.power.on_answered &&
                    *member.power.on_answered + bmc_word_lasts(timing) >= *life;
   // Silent for more than one interval, jitter included: a read *issued* so long after timer zero.
-  proof.slot_silent = member.disk.stood() > slot_misses_one(timing);
+  proof.slot_silent = evidence.slot_stood(member, slot_misses_one(timing), now);
   const bool life_older = member.power.first_off_asked && *life < *member.power.first_off_asked;
   if (member.bmc_distrusted())
     proof.missing = "its BMC read off beside a life sign and is distrusted";

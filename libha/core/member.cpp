@@ -96,6 +96,7 @@ void Member::take(const VolumeReady& ready, Turn& turn) {
     directory_seen_ = {};
   }
   evidence_.set_own(ready.incarnation);
+  evidence_.expect_heartbeats(turn.now.at);
   evidence_.set_late_after_off(ready.late_writes_after_off);
   outage_.on_ready(ready.incarnation);
   board_.set_domain(settings_.domain);

@@ -13,11 +13,10 @@ void Target::refuse(GuestId guest, Work& work, const std::string& reason, Turn& 
 }
 
 void Target::end_before_refusal(GuestId guest, Ending& ending, Turn& turn) {
-  if (ending.gone) {
-    ending.next = drained_at(*ending.gone, ending.writes_late, turn.now.at);
-    if (turn.now.at >= ending.next)
-      settle(guest, GuestPhase::refused, std::string(ending.reason), turn);
-    return;
+  if (ending.drain) {
+    if (!drained(*ending.drain, ending.writes_late, turn.now.at)) return;
+    if (const auto stop = stops_.find(guest); stop != stops_.end()) stop->second.gone = true;
+    return settle(guest, GuestPhase::refused, std::string(ending.reason), turn);
   }
   ending.writes_late = ending.writes_late || may_write_late(guest, turn.now.at);
   const auto* own = entry(guest);
@@ -34,7 +33,7 @@ void Target::on_ending_done(const ActDone& done, Instant now) {
   if (ending == nullptr || ending->killing != done.ticket) return;
   ending->killing.reset();
   ending->next = now + kActPause;
-  if (done.ok && done.running == Running::no) ending->gone = now;
+  if (done.ok && done.running == Running::no) ending->drain = Drain{now};
 }
 
 }  // namespace wardom::core

@@ -656,7 +656,8 @@ void Target::finish_start(GuestId guest, Work& work, const ActDone& done, Turn& 
   } else if (done.act == Act::resume && done.settled && runs(&now)) {
     if (!resume_again(guest, work, turn)) refuse(guest, work, "libvirt: " + done.error, turn);
   } else if (done.settled && done.running == Running::no) {
-    settle(guest, GuestPhase::refused, "libvirt: " + done.error, turn);
+    // A QEMU may have been there for a moment.
+    work.step = Ending{"libvirt: " + done.error, std::nullopt, {}, false, Drain{turn.now.at}};
   } else {
     work.step = Unsettled{turn.now.at + kActPause};
     turn.note({Severity::error, "libvirt", evidence_.self(), guest, {}, "",
@@ -846,7 +847,7 @@ Instant Target::next_deadline() const {
         unsettled != nullptr && !work.resumed)
       next = std::min(next, unsettled->look_again);
     if (const auto* ending = std::get_if<Ending>(&work.step); ending != nullptr && !ending->killing)
-      next = std::min(next, ending->next);
+      next = std::min(next, ending->drain ? ending->drain->next : ending->next);
   }
   return std::min(next, looked_.again);
 }

@@ -140,6 +140,12 @@ class Target {
   std::vector<Problem> problems() const;
 
  private:
+  // Nothing of a guest is left here but what this host may still write for it (isolation.cpp).
+  struct Drain {
+    Instant gone;
+    Instant next{gone};              // to look again
+    std::optional<Instant> until{};  // less Evidence::stalled_for; known after the next heartbeat
+  };
   // A claim under way. Each struct holds what exists at that step.
   struct Listing {  // the keeper is asked to list the start
     std::optional<Ticket> asked;
@@ -172,7 +178,7 @@ class Target {
     std::optional<Ticket> killing;
     Instant next;
     bool writes_late{false};
-    std::optional<Instant> gone{};  // since the kill's answer
+    std::optional<Drain> drain{};  // after the kill's answer
   };
   struct Work {
     Assignment assignment;
@@ -203,10 +209,9 @@ class Target {
     std::optional<Ticket> asked;
     Instant next;
   };
-  struct Draining {  // nothing of it is left but what its host may still write for it
+  struct Draining {
     std::string how;
-    Instant gone;
-    Instant until;  // at the least, as far as is known
+    Drain drain;
   };
   struct Parting {
     std::string why;
@@ -388,7 +393,7 @@ class Target {
   void act_on_response(GuestId guest, Parting& parting, bool isolated, Turn& turn);
   void shut_down(GuestId guest, Parting& parting, ShuttingDown& step, Turn& turn);
   bool may_write_late(GuestId guest, Instant now) const;
-  Instant drained_at(Instant gone, bool writes_late, Instant now) const;
+  bool drained(Drain& drain, bool writes_late, Instant now) const;
   bool drains(GuestId guest) const;
   void kill(GuestId guest, Killing& step, Turn& turn);
   void on_parting_done(const ActDone& done, Turn& turn);
