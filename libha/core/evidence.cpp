@@ -148,7 +148,7 @@ bool Evidence::in_gap(Instant now) const {
 
 void Evidence::on_own_heartbeat(Instant now) {
   if (in_gap(now)) written_since_ = now;
-  stall_ended_ = storage_stalled(now);
+  if (storage_stalls(now)) stall_ends_ = {now, stall_ends_[0], stall_ends_[1]};
   stalled_for_ += overdue(now);
   expected_since_ = own_written_ = now;
 }
@@ -159,13 +159,15 @@ Duration Evidence::overdue(Instant now) const {
 }
 
 std::optional<Instant> Evidence::storage_stalled(Instant now) const {
-  return storage_stalls(now) ? now : stall_ended_;
+  return storage_stalls(now) ? now : stall_ends_.front();
 }
 
 bool Evidence::slot_stood(const MemberEvidence& member, Duration least, Instant now) const {
   const auto stalled = storage_stalled(now);
-  return member.disk.stood() > least &&
-         (!stalled || member.disk.same_read_issued > *stalled + disk_silent_after(timing_));
+  const auto& disk = member.disk;
+  if (disk.stood() <= least) return false;
+  return !stalled || disk.same_read_issued > *stalled + disk_silent_after(timing_) ||
+         (stall_ends_.back() > disk.timer_zero && disk.same_read_issued > stall_ends_.front());
 }
 
 Duration Evidence::written_for(Instant now) const {

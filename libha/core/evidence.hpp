@@ -231,7 +231,8 @@ class Evidence {
   // By how much those that have ended were too long, in all.
   Duration stalled_for() const { return stalled_for_; }
   // Its slot was seen to stand for longer than that, and has had time to grow after the last stall:
-  // the storage does not come back for all in the same moment.
+  // the storage does not come back for all in the same moment. Where one stall follows another,
+  // it has stood over the ends of three.
   bool slot_stood(const MemberEvidence& member, Duration least, Instant now) const;
   // A grant is a heartbeat seen: whatever has been timed of this member's silence is forgotten, and
   // what is being read now counts as no part of it.
@@ -301,7 +302,7 @@ class Evidence {
   std::optional<Instant> own_written_;
   std::optional<Instant> written_since_;
   std::optional<Instant> expected_since_;  // the next own heartbeat
-  std::optional<Instant> stall_ended_;
+  std::array<std::optional<Instant>, 3> stall_ends_;  // the last ones, the newest first
   Duration stalled_for_{0};
   std::optional<Instant> asked_since_;
 };

@@ -171,7 +171,7 @@ bool Target::may_write_late(GuestId guest, Instant now) const {
 
 // Storage that stood still for the volume may have for the guest's disks too, whose connections
 // outlive it and may go on later. That it did not as the guest ended only a later heartbeat shows.
-// Stalls after that one do not count as waiting, but do not begin it anew: they may never cease.
+// Stalls after that one lengthen the wait, and do not begin it anew: they may never cease.
 bool Target::drained(Drain& drain, bool writes_late, Instant now) const {
   if (!evidence_.written_after(drain.gone) || evidence_.storage_stalls(now)) {
     drain.next = now + inquiry_interval(evidence_.timing());

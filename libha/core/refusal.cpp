@@ -8,7 +8,13 @@ namespace wardom::core {
 void Target::refuse(GuestId guest, Work& work, const std::string& reason, Turn& turn) {
   if (!start_listed(guest) && !runs(seen(guest)))
     return settle(guest, GuestPhase::refused, reason, turn);
-  work.step = Ending{reason, std::nullopt, turn.now.at};
+  begin_ending(guest, work, {reason, std::nullopt, turn.now.at}, turn);
+}
+
+// Who has asked for the start hears of it now: by the refusal's time another may have asked.
+void Target::begin_ending(GuestId guest, Work& work, Ending ending, Turn& turn) {
+  answer_start(guest, ending.reason, turn);
+  work.step = std::move(ending);
   end_before_refusal(guest, std::get<Ending>(work.step), turn);
 }
 

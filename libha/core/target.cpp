@@ -548,7 +548,8 @@ void Target::finish_protect(GuestId guest, Turn& turn) {
 }
 
 void Target::settle(GuestId guest, GuestPhase phase, const std::string& reason, Turn& turn) {
-  works_.erase(guest);
+  const auto work = works_.extract(guest);
+  const bool answered = work && std::holds_alternative<Ending>(work.mapped().step);
   auto* own = change_entry(guest);
   if (own == nullptr) return;
   const bool holds = phase == GuestPhase::holding;
@@ -571,7 +572,7 @@ void Target::settle(GuestId guest, GuestPhase phase, const std::string& reason, 
                           : step || started || incoming ? " runs here"
                                                         : " is protected here"),
              {}, holds && step ? Event::guest_restarted : Event::none});
-  if (!holds) answer_start(guest, reason, turn);
+  if (!holds && !answered) answer_start(guest, reason, turn);
 }
 
 void Target::yield(GuestEntry& entry, const std::string& why, Turn& turn) {
@@ -657,7 +658,8 @@ void Target::finish_start(GuestId guest, Work& work, const ActDone& done, Turn& 
     if (!resume_again(guest, work, turn)) refuse(guest, work, "libvirt: " + done.error, turn);
   } else if (done.settled && done.running == Running::no) {
     // A QEMU may have been there for a moment.
-    work.step = Ending{"libvirt: " + done.error, std::nullopt, {}, false, Drain{turn.now.at}};
+    begin_ending(guest, work,
+                 {"libvirt: " + done.error, std::nullopt, {}, false, Drain{turn.now.at}}, turn);
   } else {
     work.step = Unsettled{turn.now.at + kActPause};
     turn.note({Severity::error, "libvirt", evidence_.self(), guest, {}, "",

@@ -356,6 +356,7 @@ class Target {
   void check_resumed(GuestId guest, Work& work, Turn& turn);
   void await_libvirt(GuestId guest, Work& work, Instant look_again, Turn& turn);
   void refuse(GuestId guest, Work& work, const std::string& reason, Turn& turn);
+  void begin_ending(GuestId guest, Work& work, Ending ending, Turn& turn);
   void end_before_refusal(GuestId guest, Ending& ending, Turn& turn);
   void on_ending_done(const ActDone& done, Instant now);
   void withdraw_protection(GuestId guest, const std::string& reason, Turn& turn);
