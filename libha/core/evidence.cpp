@@ -11,6 +11,20 @@ std::optional<Instant> BeatEvidence::last_any() const {
   return std::max(last[0], last[1]);  // nullopt is lower than any instant
 }
 
+namespace {
+
+// SlotEvidence::not_after of `next`, read just now. Clocks of two hosts are not compared, only
+// durations; rates may differ by twice the clock error.
+Instant issued_by(const SlotEvidence& before, const Slot& next, Instant now) {
+  const auto then = before.slot->raw_ns;
+  if (then == 0 || next.raw_ns <= then) return now;
+  const auto most = static_cast<std::uint64_t>((now - *before.not_after).count());
+  const Duration between{static_cast<std::int64_t>(std::min(next.raw_ns - then, most))};
+  return std::min(now, *before.not_after + counted_by_clock(counted_by_clock(between)));
+}
+
+}  // namespace
+
 std::optional<Instant> MemberEvidence::last_life() const {
   const auto grown = disk.grew ? disk.timer_zero : std::optional<Instant>{};
   return std::max(beats.last_any(), grown);
@@ -281,6 +295,7 @@ SlotNews Evidence::on_slot(const CellSeen& cell, Instant issued, Instant now) {
       disk.later_boot = {};
     }
     if (cell.incarnation.number > member.incarnation().number) new_boot(member);
+    disk.not_after = same_boot && !first ? issued_by(disk, *slot, now) : now;
     disk.slot = *slot;
     disk.incarnation = cell.incarnation;
     if (slot->state == SlotState::released) note_released(member, cell.incarnation);

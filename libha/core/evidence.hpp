@@ -58,6 +58,9 @@ struct SlotEvidence {
   // The issue of the last read that showed an older sequence: no part of the newest write landed
   // before. That is as much as the slot tells of when its host was last alive.
   std::optional<Instant> not_before;
+  // Nor was that write issued after this, by the time between two of them on its host's clock.
+  // Long before timer zero where this host could not read meanwhile.
+  std::optional<Instant> not_after;
   std::optional<Instant> empty_issued;     // of the newest read that found it never written
   CellHealth health{CellHealth::empty};    // of the newest read
   bool twin_damaged{false};                // of the newest read of `sequence`

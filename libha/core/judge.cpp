@@ -103,8 +103,10 @@ PowerProof power_proof(const Evidence& evidence, HostId host, Instant now) {
   }
   // Read `on` within the last poll period before the first missed sign (or after it): then the
   // BMC was answering, and telling the truth, while the host lived.
+  const auto lived =
+      std::max(member.beats.last_any(), member.disk.grew ? member.disk.not_after : std::nullopt);
   proof.credible = !member.bmc_distrusted() && member.power.on_answered &&
-                   *member.power.on_answered + bmc_word_lasts(timing) >= *life;
+                   *member.power.on_answered + bmc_word_lasts(timing) >= lived;
   // Silent for more than one interval, jitter included: a read *issued* so long after timer zero.
   proof.slot_silent = evidence.slot_stood(member, slot_misses_one(timing), now);
   const bool life_older = member.power.first_off_asked && *life < *member.power.first_off_asked;

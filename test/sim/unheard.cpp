@@ -108,4 +108,18 @@ TEST_CASE("a_released_host_relies_on_the_volume_that_was_moved_without_it") {
   });
 }
 
+TEST_CASE("a_last_heartbeat_that_is_read_late_does_not_discredit_the_bmc") {
+  for_seeds(12, [](std::uint64_t seed) {
+    auto options = fast_options(seed, 3, 3);
+    options.lease = false;  // only its BMC can prove it dead
+    Site site(options);
+    site.bring_up_guests(1, ms(20000));
+    const auto victim = seed % 3;
+    for (std::size_t i = 0; i < 3; ++i) site.strike_now(FaultKind::reads_fail, i, ms(6000));
+    site.run_for(ms(700));
+    site.strike_now(FaultKind::power_cut, victim, ms(0));
+    CHECK(site.within(ms(20000), [&] { return site.d.runner(site.d.guests[victim].id); }));
+  });
+}
+
 }  // namespace wardom::sim
