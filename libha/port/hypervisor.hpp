@@ -67,6 +67,12 @@ struct HypervisorUp {
 struct HypervisorDown {
   std::string reason;
 };
+// Between `up` and `down`: libvirtd has not answered a probe for about two seconds (true), or
+// answers again (false). The connection and the calls in flight are kept, and new calls are taken.
+// `up` and `down` both end a silence without a further event.
+struct HypervisorSilent {
+  bool silent{false};
+};
 
 enum class Act : std::uint8_t {
   define, start, shutdown, kill, undefine, describe, mark, unmark, migrate, abort_migration, resume
@@ -86,6 +92,9 @@ struct ActDone {
   std::uint64_t memory_kib{0};
   std::uint32_t vcpus{0};
   std::vector<std::string> needs{};
+  // start only: it failed because another process holds a lock on one of the guest's images
+  // (QEMU's own image locking, virtlockd or sanlock).
+  bool image_locked{false};
 };
 
 struct HypervisorEvents {
@@ -95,6 +104,7 @@ struct HypervisorEvents {
   std::function<void(GuestDefined)> defined;
   std::function<void(ActDone)> done;
   std::function<void(HostOffers)> offers{};  // after `up`, and when they have changed
+  std::function<void(HypervisorSilent)> silent{};
 };
 
 class Hypervisor {
