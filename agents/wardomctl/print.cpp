@@ -79,19 +79,25 @@ TextCell state_cell(const std::string& state) {
   return {state, Colour::warning};
 }
 
+std::string findings(const json::array& list, const std::string& label, const Paint& paint) {
+  std::string out;
+  for (const auto& one : list) {
+    out += label + "  ";
+    if (find(one, {"where"}) != nullptr) out += text(one, {"where"}) + ": ";
+    out += text(one, {"what"}) + "\n";
+    if (text(one, {"do"}) != "-")
+      out += paint(Colour::strong, "     do") + "  " + text(one, {"do"}) + "\n";
+  }
+  return out;
+}
+
 std::string problems(const json::value& status, const Paint& paint) {
   const auto* known = find(status, {"problems"});
   if (known == nullptr || !known->is_array())
     return paint(Colour::warning, "problems: unknown, wardomd does not tell") + "\n";
-  std::string out;
-  for (const auto& problem : field_list(status, "problems")) {
-    out += paint(Colour::bad, "problem") + "  ";
-    if (find(problem, {"where"}) != nullptr) out += text(problem, {"where"}) + ": ";
-    out += text(problem, {"what"}) + "\n";
-    if (find(problem, {"do"}) != nullptr)
-      out += paint(Colour::strong, "     do") + "  " + text(problem, {"do"}) + "\n";
-  }
-  return out.empty() ? paint(Colour::good, "no problems") + "\n" : out;
+  const auto out = findings(field_list(status, "problems"), paint(Colour::bad, "problem"), paint);
+  return (out.empty() ? paint(Colour::good, "no problems") + "\n" : out) +
+         findings(field_list(status, "notes"), paint(Colour::warning, "   note"), paint);
 }
 
 std::string in_seconds(const json::value& status, const char* key) {

@@ -447,13 +447,20 @@ json::value status(const Sight& sight) {
   for (const auto& view : guests_by_name(sight))
     guests.push_back(guest_object(sight, names, view));
   json::array problems;
-  for (const auto& problem : member.problems(now.at))
-    problems.push_back(json::object{{"what", names.in_text(problem.what)},
-                                    {"where", names.in_text(problem.where)},
-                                    {"do", problem.remedy}});
+  json::array notes;
+  const auto add = [&](const std::vector<core::Problem>& list) {
+    for (const auto& one : list)
+      (one.note ? notes : problems)
+          .push_back(json::object{{"what", names.in_text(one.what)},
+                                  {"where", names.in_text(one.where)},
+                                  {"do", one.remedy}});
+  };
+  add(member.problems(now.at));
+  add(sight.problems);
   for (const auto& trouble : sight.loop.keeper_troubles())
-    problems.push_back(json::object{
-        {"what", trouble.what}, {"where", sight.self.name}, {"do", trouble.remedy}});
+    (trouble.remedy.empty() ? notes : problems)
+        .push_back(json::object{
+            {"what", trouble.what}, {"where", sight.self.name}, {"do", trouble.remedy}});
   if (!sight.archive_trouble.empty())
     problems.push_back(json::object{{"what", sight.archive_trouble},
                                     {"where", sight.self.name},
@@ -508,6 +515,7 @@ json::value status(const Sight& sight) {
       {"guests", guests},
       {"unprotected", unprotected(sight)},
       {"problems", problems},
+      {"notes", notes},
       {"volume_write_ms", ms_or_null(sight.loop.pace().volume_write())},
       {"reports_waiting", reports_waiting},
       {"refused", refusals_of(sight.loop.refusals())}};
@@ -813,10 +821,12 @@ json::value host_here(const Sight& sight) {
     if (problems.size() < kMostProblems) problems.emplace_back(what.substr(0, kMostBytes));
   };
   for (const auto& problem : member.problems(now.at))
-    if (names.in_text(problem.where) == sight.self.name) add(names.in_text(problem.what));
+    if (!problem.note && names.in_text(problem.where) == sight.self.name)
+      add(names.in_text(problem.what));
   json::array troubles;
   for (const auto& trouble : sight.loop.keeper_troubles())
-    if (troubles.size() < kMostProblems) troubles.emplace_back(trouble.what.substr(0, kMostBytes));
+    if (!trouble.remedy.empty() && troubles.size() < kMostProblems)
+      troubles.emplace_back(trouble.what.substr(0, kMostBytes));
   const auto guard = sight.pacemaker == nullptr ? std::nullopt
                                                 : sight.pacemaker->guard(sight.self.id);
   json::value state = nullptr;

@@ -43,6 +43,7 @@ struct Sight {
   std::vector<std::string> report_troubles{};  // of [[report]]s that take nothing
   std::map<std::string, std::size_t> reports_waiting{};  // by [[report]]
   bool hook_absent{false};  // libvirt has started a guest without asking Wardom's hook
+  std::vector<core::Problem> problems{};  // and notes, of the daemon's other parts
 };
 
 boost::json::value status(const Sight& sight);

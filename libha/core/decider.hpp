@@ -76,6 +76,7 @@ struct Problem {
   std::string what;
   std::string where;
   std::string remedy;
+  bool note{false};  // an accepted risk, or a fact worth knowing: nothing is broken
 };
 
 // What wardom.toml says about where guests go, and when.

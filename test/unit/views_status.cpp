@@ -20,6 +20,21 @@ std::vector<boost::json::object> problems(const daemon::Sight& sight, const std:
 
 }  // namespace
 
+TEST_CASE("status_lists_notes_apart_from_problems") {
+  const auto config = daemon::two_hosts();
+  daemon::TwoHosts two(0);
+  two.power_on();
+  two.run(sim::ms(5000));
+  const auto& host = *two.domain.hosts[0];
+  daemon::Sight sight{config, *config.find_host(host.id), *host.loop, {}, ""};
+  sight.problems = {{"a fault", "host 2", "mend it"}, {"a risk", "host 2", "know it", true}};
+  CHECK(problems(sight, "a fault").size() == 1);
+  CHECK(problems(sight, "a risk").empty());
+  const boost::json::value note{{"what", "a risk"}, {"where", "n2"}, {"do", "know it"}};
+  const auto notes = daemon::status(sight).at("notes").as_array();
+  CHECK(std::count(notes.begin(), notes.end(), note) == 1);
+}
+
 TEST_CASE("status_shows_what_the_keeper_has_for_an_operator") {
   const auto config = daemon::two_hosts();
   daemon::TwoHosts two(0);
