@@ -1,0 +1,153 @@
+#!/usr/bin/env python3
+"""Holds a build against a release, as far as no daemon is needed.
+
+    test_programs.py BIN_DIR COMMIT
+
+Each test also alters the release's data, to show that its check can fail.
+"""
+
+import gzip
+import json
+import os
+import re
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+from xml.etree import ElementTree
+
+from compatibility import HERE, lost_keys, lost_values
+
+UNLISTED_UUID = "11111111-2222-3333-4444-555555555555"
+
+
+def run(program, *words, stdin="", env=None):
+    return subprocess.run([BIN / program, *words], input=stdin, env=env, capture_output=True,
+                          text=True, timeout=60)
+
+
+def lost_commands(commands):
+    losses = []
+    for command, flags in commands.items():
+        words = command.split()
+        text = run(*words, "--help").stdout
+        # For an unknown subcommand, --help prints the help of its parent.
+        if len(words) > 1 and not re.search(rf"^Usage: \S*{command}( |$)", text, re.MULTILINE):
+            losses.append(f"{command} is gone")
+            continue
+        # Only the left column counts: a description may mention a flag that no longer exists.
+        options = " ".join(re.findall(r"^ {2}(-.*?)(?: {2}|$)", text, re.MULTILINE))
+        listed = re.findall(r"--[a-z0-9-]+", options)
+        losses += [f"{command} {flag} is gone" for flag in flags if flag not in listed]
+    return losses
+
+
+def lost_agent_items(agents):
+    losses = []
+    for agent, items in agents.items():
+        words = ["-o", "metadata"] if agent.startswith("fence_") else ["meta-data"]
+        metadata = ElementTree.fromstring(run(agent, *words).stdout)
+        offered = {f"{node.tag} {node.get('name')}" for node in metadata.iter()}
+        losses += [f"{agent}: {item} is gone" for item in items if item not in offered]
+    return losses
+
+
+def cells(dump):
+    return {f"{cell['region']}/{cell['index']}/{cell['extent']}": cell
+            for cell in map(json.loads, dump.splitlines())}
+
+
+class Released(unittest.TestCase):
+    maxDiff = None
+
+    def setUp(self):
+        # Not /tmp: a tmpfs has no direct I/O.
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory(dir="/var/tmp")))
+        self.interface = json.loads((RELEASE / "interface.json").read_text())
+
+    def test_commands_and_flags(self):
+        self.assertEqual(lost_commands(self.interface["commands"]), [])
+        self.assertEqual(lost_commands({"wardomctl guest fly": [], "wardomd": ["--conf"]}),
+                         ["wardomctl guest fly is gone", "wardomd --conf is gone"])
+
+    def test_parameters_and_actions_of_agents(self):
+        self.assertEqual(lost_agent_items(self.interface["agents"]), [])
+        self.assertEqual(lost_agent_items({"fence_wardom": ["action plug"]}),
+                         ["fence_wardom: action plug is gone"])
+
+    def check_config(self, text):
+        for name, secret in (("key", "ab" * 32), ("report-secret", "cd" * 32),
+                             ("bmc-password", "secret")):
+            (self.folder / name).write_text(secret + "\n")
+            (self.folder / name).chmod(0o600)
+        (self.folder / "wardom.toml").write_text(text.replace("/etc/wardom/", f"{self.folder}/"))
+        return run("wardomctl", "config", "check", self.folder / "wardom.toml")
+
+    def test_every_configuration_key(self):
+        text = (RELEASE / "every-key.toml").read_text()
+        done = self.check_config(text)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        self.assertNotEqual(self.check_config(text.replace("keep_free", "unknown")).returncode, 0)
+
+    def test_the_volume_reads_as_it_did(self):
+        volume = self.folder / "volume"
+        volume.write_bytes(gzip.decompress((RELEASE / "volume.gz").read_bytes()))
+        stored = cells((RELEASE / "volume-dump.jsonl").read_text())
+
+        def losses():
+            dump = run("wardomctl", "volume", "dump", volume, "--json").stdout
+            return lost_values(stored, cells(dump))
+
+        done = run("wardomctl", "volume", "check", volume)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        self.assertEqual(losses(), [])
+
+        table = next(c for c in stored.values() if c["region"] == "table" and c["record"])
+        with volume.open("r+b") as file:
+            file.seek(table["offset"])
+            file.write(b"\xff" * 512)
+        self.assertNotEqual(losses(), [])
+
+    def refused_by_hook(self, protected, uuids):
+        """With wardomd down, the libvirt hook has only the list."""
+        (self.folder / "protected").write_text(protected)
+        env = os.environ | {"WARDOM_RUN_DIR": str(self.folder)}
+        return [uuid for uuid in uuids if run(
+            "wardom-qemu-hook", "g", "prepare", "begin", "-", env=env,
+            stdin=f"<domain type='qemu'><name>g</name><uuid>{uuid}</uuid></domain>").returncode]
+
+    def test_the_hook_reads_the_list_of_protected_guests(self):
+        text = (RELEASE / "protected").read_text()
+        header, *listed = text.splitlines()
+        uuids = [*listed, UNLISTED_UUID]
+        self.assertEqual(self.refused_by_hook(text, uuids), listed)
+        self.assertEqual(self.refused_by_hook(text.replace(header, header + "99"), uuids), uuids)
+
+
+class Comparisons(unittest.TestCase):
+    def test_additions_and_other_values_lose_no_key(self):
+        self.assertEqual(lost_keys({"a": [{"b": 1}], "c": None, "d": []},
+                                   {"a": [{"b": 2, "x": 0}, {"b": 3}], "c": "", "d": [1]}), [])
+
+    def test_each_kind_of_lost_key(self):
+        for new, loss in (({}, ".a is gone"),
+                          ({"a": {}}, ".a was array, is object"),
+                          ({"a": []}, ".a[] has no element to compare"),
+                          ({"a": [{"b": 1}, {}]}, ".a[].b is gone"),
+                          ({"a": [{"b": True}]}, ".a[].b was integer, is boolean"),
+                          ({"a": [{"b": 1.5}]}, ".a[].b was integer, is float"),
+                          ({"a": [{"b": None}]}, ".a[].b was integer, is null")):
+            self.assertEqual(lost_keys({"a": [{"b": 1}]}, new), [loss])
+
+    def test_each_kind_of_lost_value(self):
+        self.assertEqual(lost_values({"a": [1]}, {"a": [1], "b": 2}), [])
+        for new in ({}, {"a": []}, {"a": [2]}, {"a": [True]}):
+            self.assertEqual(len(lost_values({"a": [1]}, new)), 1, new)
+
+
+if __name__ == "__main__":
+    if len(sys.argv) != 3:
+        sys.exit(__doc__)
+    BIN, RELEASE = Path(sys.argv[1]).resolve(), HERE / sys.argv[2]
+    unittest.main(argv=sys.argv[:1], verbosity=2)
