@@ -1,7 +1,9 @@
 #!/usr/bin/python3
 """Runs the lab's tests in lanes: each test class in a process and a lab of its own, so many at a time.
 
-    test/lab/lanes.py [--lanes N] [MODULE.CLASS[.TEST]...]      default: 2 lanes, every test
+    test/lab/lanes.py [--lanes N] [--slow] [MODULE.CLASS[.TEST]...]
+
+Default: 2 lanes, every test but those in slow_*.py. --slow runs only those.
 
 A class's output is printed whole when it has ended. The last lines are unittest's, over all classes:
 "Ran N tests in S s" and "OK" or "FAILED (failures=N, ...)". Exit code: 0 only if everything passed.
@@ -30,8 +32,8 @@ ENDED = re.compile(r"^(OK|FAILED)(?: \((.*)\))?$", re.MULTILINE)
 printing = threading.Lock()
 
 
-def classes() -> list[tuple[str, int]]:
-    """Every test class and how many tests it has, the largest first."""
+def classes(slow: bool) -> list[tuple[str, int]]:
+    """Every slow test class, or every other one, and how many tests it has, the largest first."""
     found: Counter[str] = Counter()
 
     def take(suite: unittest.TestSuite) -> None:
@@ -46,7 +48,8 @@ def classes() -> list[tuple[str, int]]:
                       else f"{kind.__module__}.{kind.__qualname__}"] += 1
 
     take(unittest.defaultTestLoader.discover(str(HERE), "*.py"))
-    return sorted(found.items(), key=lambda one: (-one[1], one[0]))
+    chosen = [one for one in found.items() if one[0].startswith("slow_") == slow]
+    return sorted(chosen, key=lambda one: (-one[1], one[0]))
 
 
 def run(name: str) -> Counter[str]:
@@ -72,9 +75,10 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--lanes", type=int, default=LANES)
+    parser.add_argument("--slow", action="store_true")
     parser.add_argument("names", nargs="*")
     arguments = parser.parse_args()
-    names = arguments.names or [name for name, _ in classes()]
+    names = arguments.names or [name for name, _ in classes(arguments.slow)]
     began = time.monotonic()
     totals: Counter[str] = Counter()
     with concurrent.futures.ThreadPoolExecutor(max(1, arguments.lanes)) as pool:

@@ -1,0 +1,121 @@
+"""The scenario that upgrade.py runs. scenario_support is the released commit's, not this tree's.
+
+The lab's program folder holds the released programs, and the current ones in new/.
+"""
+
+import os
+import time
+import unittest
+
+from scenario_support import ScenarioCase, eventually, layout, run
+
+NEW = layout.HOST_BIN_DIR / "new"
+# Where a lab host has each program, as a symbolic link.
+LINKS = {
+    "wardomd": "/usr/sbin/wardomd",
+    "wardom-keeper": "/usr/sbin/wardom-keeper",
+    "wardomctl": "/usr/sbin/wardomctl",
+    "fence_wardom": "/usr/sbin/fence_wardom",
+    "wardom-ocf-guest": "/usr/lib/ocf/resource.d/wardom/Guest",
+    "wardom-ocf-hostguard": "/usr/lib/ocf/resource.d/wardom/HostGuard",
+    "wardom-alert": "/usr/libexec/wardom/wardom-alert",
+    "wardom-qemu-hook": "/etc/libvirt/hooks/qemu.d/wardom",
+}
+SERVICES = ("keeper", "wardomd")
+
+
+class UpgradeFromRelease(ScenarioCase):
+    def test_cuts_before_during_and_after_a_rolling_upgrade(self):
+        self.upgraded = set()
+        self.expected_starts = []
+        self.boot_ids = self.read_boot_ids()
+        self.first_ms = self.began_ms
+
+        self.cut("n3", decider="n1")
+        self.upgrade("n1")
+        self.cut("n1", decider="n2")  # released hosts read what the new one stored
+        self.cut("n2", decider="n1")  # and follow a new decider
+        self.upgrade("n2")
+        self.upgrade("n3")
+        self.cut("n3", decider="n3")
+
+    def reset(self):
+        """No test follows in this lab."""
+
+    def read_boot_ids(self):
+        return {host: self.cluster.must(host, "cat", "/proc/sys/kernel/random/boot_id")
+                for host in self.cluster.host_names}
+
+    def await_agreement(self):
+        """All hosts are alive and in the ring, and know where each guest runs."""
+        def agrees(host):
+            status, truth = self.cluster.status(host), self.cluster.truth()
+            return (status and all(view["state"] == "alive" for view in status["hosts"])
+                    and {g["name"]: [g["owner"]] for g in status["guests"]
+                         if g["state"] == "running"} == {g: truth[g]["running_on"] for g in truth}
+                    and all(h["in_ring"] for h in self.cluster.ctl(host, "key", "status")["hosts"]))
+
+        for host in self.cluster.host_names:
+            eventually(f"{host} sees a whole cluster", lambda: agrees(host), 60.0,
+                       self.cluster.picture)
+
+    def begin_step(self, host):
+        """Migrates a guest to the host if it has none, and takes the state to compare with."""
+        self.await_agreement()
+        truth = self.cluster.truth()
+        if all(entry["running_on"] != [host] for entry in truth.values()):
+            guest = min(truth)
+            self.cluster.ctl(truth[guest]["running_on"][0], "guest", "migrate", guest, host)
+            self.await_agreement()
+        self.began_ms = run.now_ms()
+        self.before = self.cluster.truth()
+        self.generations = {g["name"]: g["generation"] for g in self.cluster.status(host)["guests"]}
+
+    def end_step(self):
+        """Since the lab came up: only cuts restarted guests or hosts, and no disk had two writers.
+        Each host runs the programs that it is meant to."""
+        self.assertCountEqual([start["guest"] for start in self.cluster.starts(self.first_ms)],
+                              self.expected_starts)
+        self.assertEqual(self.cluster.events(self.first_ms, "two writers"), [])
+        self.assert_no_two_writers()
+        self.assertEqual(self.read_boot_ids(), self.boot_ids)
+        for host in self.cluster.host_names:
+            for service in SERVICES:
+                program = os.readlink(f"/proc/{self.cluster.service_pid(host, service)}/exe")
+                self.assertEqual(program.startswith(f"{NEW}/"), host in self.upgraded, program)
+
+    def cut(self, host, decider):
+        self.cluster.make_decider(decider)
+        self.begin_step(host)
+        guests = self.guests_of(host)
+        began = time.monotonic()
+        self.cluster.lab("cut", host)
+        self.await_recovery(host)
+        print(f"\ncut {host}, upgraded {sorted(self.upgraded)}: {guests} run elsewhere after "
+              f"{time.monotonic() - began:.1f} s", end="", flush=True)
+        self.cluster.heal()
+        self.expected_starts += guests
+        self.boot_ids[host] = self.read_boot_ids()[host]
+        self.end_step()
+
+    def upgrade(self, host):
+        """As the package does: new files, two checks, a restart of each daemon."""
+        self.begin_step(host)
+        for program, link in LINKS.items():
+            self.cluster.must(host, "ln", "-sfT", str(NEW / program), link)
+        self.cluster.must(host, "wardomctl", "config", "check")
+        self.cluster.must(host, "wardom-keeper", "--check")
+        for service in SERVICES:
+            self.cluster.ask_manager(host, "stop", service)
+            self.cluster.ask_manager(host, "start", service)
+            self.await_agreement()
+        self.upgraded.add(host)
+        # A lease that the new keeper failed to renew would expire within D.
+        self.quiet_watch(self.cluster.status(host)["profile"]["d_s"], also=self.assert_nobody_dead)
+        self.assert_all_untouched()
+        print(f"\nupgraded {host} under {self.guests_of(host)}", end="", flush=True)
+        self.end_step()
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)
