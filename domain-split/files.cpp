@@ -77,7 +77,8 @@ std::string with_tables(std::string text, const Site& site, const std::vector<Do
                        [&](const DomainConfig& one) { return one.name == name; });
   };
   // A host that lives through outages of the volume is never proved dead by its silence.
-  const bool guarded = !check_config(text).config.volume.ride_out;
+  const auto volume = check_config(text).config.volume;
+  const bool guarded = !(volume.outage_given && volume.ride_out);
   for (const auto& domain : domains) {
     if (known(domain.name)) continue;
     text += "\n[[domain]]\nname = " + quoted(domain.name) +

@@ -16,6 +16,11 @@ struct Plan {
   std::vector<Domain> present;  // empty: the hosts are in none
 };
 
+inline constexpr const char* kGuardianCost =
+    "a guardian has a cost: with one, an outage of the state volume longer than 3/4 T_F (15 s by\n"
+    "default) kills all protected guests and resets their hosts. `outage = \"ride-out\"` under\n"
+    "[volume], and no guardian, avoids that; a dead domain's guests then wait for its hosts\n";
+
 boost::json::value to_json(const Plan& plan);
 // `all`: also failures that take no majority, and each domain's hosts.
 std::string to_text(const Plan& plan, bool all, const Paint& paint);

@@ -104,7 +104,9 @@ struct Config {
     std::optional<Bits128> uuid;  // refuse any other volume
     // `outage`: hosts outlive an outage that all of them see, by each other's grants; else each is
     // fenced by its own ladder. A host that does not take part grants nothing, so none does.
-    bool ride_out{false};
+    bool ride_out{true};
+    // The file has the key. If not, a guardian anywhere in it means `fence`.
+    bool outage_given{false};
   };
   struct Beats {
     std::uint16_t port{kDefaultBeatPort};  // UDP, on both links

@@ -118,8 +118,10 @@ class Reader {
         s.report(*node, "uuid",
                  "is " + in_quotes(*text) + "; give the UUID that `wardomctl volume show` prints");
     }
-    if (const auto outage = s.word("outage", {"ride-out", "fence"}))
+    if (const auto outage = s.word("outage", {"ride-out", "fence"})) {
       config_.volume.ride_out = *outage == 0;
+      config_.volume.outage_given = true;
+    }
     s.finish();
   }
 
@@ -521,6 +523,7 @@ class Reader {
   }
 
   void check_guardians() {
+    if (!guardians_.empty() && !config_.volume.outage_given) config_.volume.ride_out = false;
     const auto report = [&](const Place& place, std::string what) {
       problems_.push_back({place.line, place.column, "domain.guardian", std::move(what)});
     };

@@ -95,7 +95,7 @@ TEST_CASE("read_good_file") {
   CHECK(config.isolation.response == IsolationResponse::leave);
   CHECK(config.beats.port == 5415);
   CHECK_FALSE(config.volume.uuid);
-  CHECK_FALSE(config.volume.ride_out);
+  CHECK(config.volume.ride_out);
   CHECK_FALSE(config.watchdog.stay_up);
   REQUIRE(config.hosts.size() == 3);
   REQUIRE(config.find_host("n1") != nullptr);
@@ -408,6 +408,7 @@ TEST_CASE("a_domain_is_guarded_by_another_one") {
   REQUIRE(config.has_value());
   CHECK(config.value().find_domain(DomainId{2})->guardian == DomainId{1});
   CHECK(config.value().find_domain(DomainId{1})->guardian == DomainId{});
+  CHECK_FALSE(config.value().volume.ride_out);  // the file does not say
   expect_one(guarded("d3"), "domain.guardian names \"d3\", which no [[domain]] has");
   expect_one(guarded("d2"), "domain.guardian names the domain itself");
 }
