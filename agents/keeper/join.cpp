@@ -8,6 +8,7 @@
 #include "agents/keeper/lease.hpp"
 #include "agents/keeper/log.hpp"
 #include "libha/core/timing.hpp"
+#include "libha/disk/planned_hold.hpp"
 #include "libha/proc/process.hpp"
 #include "libha/wire/slot.hpp"
 
@@ -209,7 +210,9 @@ class Joiner {
     const bool has_part = load_incarnation(options_.run_dir, identity_.boot_id).has_value();
     const auto last = last_lease();
     const bool stands = last.lease && !last.rests;
-    const bool may = state.use == VolumeUse::in_use || (has_part && !(incoming && stands));
+    // A planned hold copies nothing, and may have no other keeper left to end it.
+    const bool may = state.use == VolumeUse::in_use || disk::planned_hold(state) ||
+                     (has_part && !(incoming && stands));
     return may ? std::string() : held_text(state);
   }
   disk::CellExtents read(Region region) const {
@@ -418,6 +421,7 @@ class Joiner {
 }  // namespace
 
 std::string held_text(const VolumeState& state) {
+  if (const auto hold = disk::planned_hold(state)) return "is " + disk::describe(*hold);
   return std::string("is held while an operator ") +
          (state.path.empty() ? "changes its lease times (`wardomctl volume profile` on "
                              : "moves it (`wardomctl volume move` on ") +

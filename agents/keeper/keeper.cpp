@@ -411,7 +411,9 @@ void Keeper::beaten(const disk::CellStore::Outcome& outcome, Instant submitted,
 }
 
 void Keeper::tell_heartbeat(Instant submitted, LockVersion votes) {
-  lease_.acknowledged(submitted, raw_now(), !running_->fresh || running_->may_serve);
+  lease_.acknowledged(submitted, raw_now(), !held() && (!running_->fresh || running_->may_serve));
+  if (!stops_by_ && !leaving_until_)
+    expiry_.heartbeat(running_->store.volume(), running_->state, raw_now());
   const auto session = server_.session();
   if (!session) return;
   server_.send(*session,
@@ -561,7 +563,7 @@ void Keeper::judge_foreign(const wire::Extent& extent) {
 bool Keeper::at_rest() const {
   const Running& r = *running_;
   return !r.store.in_flight() && r.read_backs == 0 && !r.asking && !r.settling &&
-         open_reads_.empty();
+         open_reads_.empty() && !expiry_.writing();
 }
 
 bool Keeper::reopen_if_due(Instant now) {
@@ -615,7 +617,7 @@ void Keeper::take_settled(const std::vector<std::pair<Cell, disk::CellExtents>>&
 // --- the daemon
 
 wire::KeeperMessage Keeper::hello(const wire::Hello& hello, std::int32_t pid) {
-  if (!running_) return wire::RefusedMessage{"no volume yet: " + not_running_why_};
+  if (!running_) return wire::RefusedMessage{why_no_volume()};
   if (leaving_until_ || stops_by_) return wire::RefusedMessage{"this keeper stops"};
   if (running_->contested_until)
     return wire::RefusedMessage{"another machine writes this host's slot"};

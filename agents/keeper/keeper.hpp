@@ -12,6 +12,7 @@
 #include "agents/keeper/daemon_life.hpp"
 #include "agents/keeper/daemon_server.hpp"
 #include "agents/keeper/guest_register.hpp"
+#include "agents/keeper/hold_expiry.hpp"
 #include "agents/keeper/join.hpp"
 #include "agents/keeper/lease.hpp"
 #include "agents/keeper/log.hpp"
@@ -93,6 +94,8 @@ class Keeper {
 
   void open_signals();
   void take_signal();
+  void tell_stop() const;
+  void stop_under_hold();
   bool may_leave() const;
   bool shuts_down() const;
   void wait(Instant until);
@@ -140,6 +143,7 @@ class Keeper {
   bool holds() const;
   void hold(Slot& slot) const;
   void held_acknowledged(std::uint64_t change, Instant now);
+  std::string why_no_volume() const;
 
   wire::ReadyMessage ready() const;
   wire::KeeperMessage hello(const wire::Hello& hello, std::int32_t pid);
@@ -174,6 +178,7 @@ class Keeper {
   disk::Lane joins_{"join", 1, 2};
   disk::Lane tries_{"new-volume", 1, 1};  // may hang without harm
   Lease lease_;
+  HoldExpiry expiry_{options_.run_dir, identity_.boot_id, completions_};
   DaemonServer server_;
   int signals_{-1};
   std::optional<int> exit_code_;

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "agents/keeper/keeper.hpp"
+#include "libha/core/no_lease.hpp"
 #include "libha/wire/slot.hpp"
 
 namespace wardom::keeper {
@@ -133,8 +134,12 @@ void Keeper::try_new_volume() {
   r.trying = tries_.submit(std::move(work));
 }
 
-// Nothing else of this host is on its way to the volume.
+// Nothing else of this host is on its way to the volume. Under a planned hold it may be stopped
+// for long, so its daemon's epoch has to be over too: that frees the domain lock.
 bool Keeper::holds() const {
+  const std::chrono::milliseconds late{running_->store.volume().geometry().l_late_ms};
+  if (!expiry_.settled(running_->state, late, raw_now())) return false;
+  if (disk::planned_hold(running_->state) && daemon_.owes_an_epoch()) return false;
   return held() && running_->state.use != VolumeUse::moved && !server_.session() &&
          own_writes_settled();
 }
@@ -142,14 +147,23 @@ bool Keeper::holds() const {
 void Keeper::hold(Slot& slot) const {
   slot.held = running_->state.change;
   slot.reaches = running_->reaches;
-  slot.w_ms = 0;
-  slot.w_fingerprint = 0;
+  publish_no_lease(slot, !disk::planned_hold(running_->state) ? NoLease::unspecified
+                         : lease_.runs()                      ? NoLease::hold_pending
+                                                              : NoLease::hold_acknowledged);
 }
 
 void Keeper::held_acknowledged(std::uint64_t change, Instant now) {
-  if (running_ && held() && running_->state.use != VolumeUse::moved &&
-      running_->state.change == change)
-    lease_.rest(now);
+  if (!running_ || !held() || running_->state.use == VolumeUse::moved ||
+      running_->state.change != change)
+    return;
+  lease_.rest(now);
+  expiry_.acknowledged(running_->state, now);
+}
+
+std::string Keeper::why_no_volume() const {
+  const auto hold = expiry_.hold();
+  if (!hold) return "no volume yet: " + not_running_why_;
+  return options_.volume_path + ": is " + disk::describe(*hold) + "; it cannot be opened now";
 }
 
 }  // namespace wardom::keeper

@@ -13,6 +13,18 @@ namespace wardom::keeper {
 
 using disk::raw_now;
 
+namespace {
+
+std::string reset_text(const Lease::Reset& reset) {
+  const auto seconds = [](Duration time) { return std::to_string(whole_ms(time) / 1000); };
+  const auto earliest = seconds(reset.earliest);
+  const auto latest = seconds(reset.latest + std::chrono::milliseconds{999});
+  return "this host will be RESET, with all its guests, " + earliest +
+         (latest == earliest ? "" : " to " + latest) + " s after this keeper has ended";
+}
+
+}  // namespace
+
 void Keeper::take_signal() {
   signalfd_siginfo info{};
   [[maybe_unused]] const auto got = ::read(signals_, &info, sizeof info);
@@ -28,6 +40,7 @@ void Keeper::take_signal() {
     running_->next_beat = raw_now();
     return;
   }
+  if (lease_.rests()) return stop_under_hold();
   const bool shutdown = shuts_down();
   // What is cut off in its midst keeps a successor from its cells until L_late. A lease is fed, and
   // the heart beats, until then.
@@ -37,12 +50,38 @@ void Keeper::take_signal() {
   } else {
     exit_code_ = 0;
   }
-  if (!shutdown)
-    return log(Severity::notice,
-               "stopped by a signal; the slot stays as it is, guests are not touched");
+  if (!shutdown) return tell_stop();
   log(Severity::notice,
       "stopped by a signal; this host shuts down, and no guest has run on it in this boot");
   lease_.await_shutdown();
+}
+
+void Keeper::tell_stop() const {
+  const auto reset = lease_.reset_after();
+  if (!reset)
+    return log(Severity::notice, "stopped by a signal; no watchdog is armed, the slot stays as it "
+                                 "is, guests are not touched");
+  log(Severity::warning,
+      "stopped by a signal while its watchdog is armed: " + reset_text(*reset) +
+          ", unless wardom-keeper is started again at once, as in a restart. To stop it safely, "
+          "run `wardomctl volume hold --for 1h` first; or move the protected guests away and stop "
+          "wardomd first");
+}
+
+// The acknowledged slot publishes no lease, so nobody counts on a reset (decision 0038).
+void Keeper::stop_under_hold() {
+  lease_.stop_resting();
+  server_.drop_daemon("this keeper stops");
+  if (running_)
+    stops_by_ = raw_now() + running_->patience;
+  else
+    exit_code_ = 0;
+  if (const auto reset = lease_.reset_after())
+    return log(Severity::error,
+               "stopped by a signal, and its watchdog cannot be disarmed (nowayout?): " +
+                   reset_text(*reset) + ", unless wardom-keeper is started again before that");
+  log(Severity::notice, "stopped by a signal while the volume is held: the watchdog is disarmed; "
+                        "guests run on, unprotected until wardom-keeper runs again");
 }
 
 // No guest, no start, no claim of this host: nothing depends on its lease. A claim of a daemon that
@@ -50,7 +89,7 @@ void Keeper::take_signal() {
 bool Keeper::may_leave() const {
   return running_ && !held() && !running_->contested_until &&
          running_->acknowledged != Sequence{} && !lease_.released() && !server_.session() &&
-         !daemon_.owes_an_epoch() &&
+         !daemon_.owes_an_epoch() && !expiry_.writing() &&
          guests_.guests().empty() &&
          guests_.trouble().empty() && own_writes_settled();
 }

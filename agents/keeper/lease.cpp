@@ -153,6 +153,7 @@ void Lease::extend(Instant stamp, const std::vector<HostId>& unasked, Instant no
 }
 
 void Lease::acknowledged(Instant submitted, Instant now, bool may_begin) {
+  if (stopped()) return;
   if (ride_) ride_->acknowledged(submitted);
   const bool anew = ladder_ && ladder_->renewed();
   if (anew) ladder_->set_window(t_f_);
@@ -195,8 +196,8 @@ void Lease::wake(Instant now) {
 
 // The run directory says so first. A keeper that is killed in the midst of it leaves a successor
 // that goes on leaving, and not one that feeds a watchdog which the next close would stop.
-void Lease::leave() {
-  if (!ladder_ || !ladder_->has_lease()) return;
+bool Lease::leave() {
+  if (!ladder_ || !ladder_->has_lease()) return true;
   if (feeder_ != nullptr) feeder_->stop(Lapse::left);
   ladder_->release_lease();
   const auto keep_left = [&](bool disarmed) {
@@ -204,20 +205,45 @@ void Lease::leave() {
         options_.run_dir + "/window",
         encode_window({boot_id_, ladder_->window(), ladder_->kept(), timeout_, disarmed}));
   };
-  if (auto kept = keep_left(true); !kept)
-    return log(Severity::error,
-               kept.error().message + ": the watchdog stays armed, and resets this host");
+  if (auto kept = keep_left(true); !kept) {
+    log(Severity::error, kept.error().message + ": the watchdog stays armed, and resets this host");
+    return false;
+  }
   const auto disarmed = watchdog_ == nullptr ? success() : watchdog_->disarm();
   if (!disarmed) {
     log(Severity::error, "the watchdog cannot be disarmed, and resets this host: " +
                              disarmed.error().message);
     if (auto kept = keep_left(false); !kept) log(Severity::error, kept.error().message);
-    return;
+    return false;
   }
-  if (watchdog_ == nullptr || watchdog_->facts().lab) return;
-  if (auto forgotten = watchdog::forget_descriptor(kKeptWatchdog); !forgotten)
+  if (watchdog_ == nullptr || watchdog_->facts().lab) return true;
+  const auto forgotten = watchdog::forget_descriptor(kKeptWatchdog);
+  if (!forgotten)
     log(Severity::error,
         forgotten.error().message + ": the watchdog stays open there, and resets this host");
+  return forgotten.has_value();
+}
+
+// With nowayout the run directory stays as it is: the next keeper feeds on, and sets the timeout
+// back before it publishes a lease.
+void Lease::stop_resting() {
+  if (watchdog_ == nullptr) return;
+  if (!watchdog_->facts().nowayout) {
+    if (leave()) watchdog_ = nullptr;
+    return;
+  }
+  feeder_->stop(Lapse::left);
+  if (const auto set = watchdog_->lengthen(kLongestTimeout))
+    lengthened_ = set.value();
+  else
+    log(Severity::error, set.error().message);
+}
+
+std::optional<Lease::Reset> Lease::reset_after() const {
+  if (watchdog_ == nullptr) return std::nullopt;
+  if (lengthened_) return Reset{*lengthened_, *lengthened_};
+  const auto timeout = watchdog_->facts().timeout;
+  return Reset{timeout, worst_.value_or(timeout)};
 }
 
 // What the slot says of W no longer holds then. It need not: no guest has run here that a reset
@@ -342,7 +368,7 @@ void Lease::take(std::unique_ptr<port::Watchdog> watchdog, bool fresh) {
 
 void Lease::tick(Instant now, bool lists_guests) {
   lists_guests_ = lists_guests;
-  if (!ladder_ || (feeder_ != nullptr && feeder_->lapse() == Lapse::left)) return;
+  if (!ladder_ || stopped()) return;
   if (feeder_ != nullptr && feeder_->lapse() != Lapse::none && !ended()) {
     ladder_->lapse();
     log(Severity::error, std::string("the lease has ended: ") + to_text(feeder_->lapse()));

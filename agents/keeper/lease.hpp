@@ -30,6 +30,9 @@ inline constexpr Duration kArmAgainAfter = std::chrono::seconds{10};
 // A shutdown that takes longer hangs, and is better ended by a reset.
 inline constexpr Duration kShutdownTakes = std::chrono::minutes{10};
 
+// Asked of a watchdog that cannot be disarmed; the driver may allow less.
+inline constexpr Duration kLongestTimeout = std::chrono::hours{48};
+
 // The window as kept in RUN-DIR/window.
 struct KeptWindow {
   Bits128 boot_id;
@@ -67,7 +70,20 @@ class Lease {
   void wake(Instant now);
   bool rests() const { return ladder_ && ladder_->rests(); }
   // The slot says `left`, acknowledged: no lease stands any more, and no watchdog needs to.
-  void leave();
+  // False: it stays armed.
+  bool leave();
+  // The keeper stops while the window rests: disarms the watchdog, or gives one that cannot be
+  // disarmed its longest timeout.
+  void stop_resting();
+  // The window runs: its end kills guests and resets the host.
+  bool runs() const { return ladder_ && ladder_->has_lease() && !ladder_->rests(); }
+  // How long after the last feed the host is reset.
+  struct Reset {
+    Duration earliest;
+    Duration latest;
+  };
+  // nullopt: no watchdog is armed.
+  std::optional<Reset> reset_after() const;
   // The host shuts down, and no guest has run on it in this boot: it is given the time for that.
   void await_shutdown();
   // lists_guests: guests have been listed, so there must be a list.
@@ -103,6 +119,7 @@ class Lease {
   Result<Duration> worst_of(const port::WatchdogFacts& facts) const;
   void take(std::unique_ptr<port::Watchdog> watchdog, bool fresh);
   bool keep();
+  bool stopped() const { return feeder_ != nullptr && feeder_->lapse() == Lapse::left; }
   void tell(Rung rung);
   void kill(Instant now);
   void look(Instant now);
@@ -121,6 +138,7 @@ class Lease {
   std::optional<int> held_;
   Duration timeout_{};             // that the lease stands on, and not the configuration's
   std::optional<Duration> worst_;  // W, measured
+  std::optional<Duration> lengthened_;  // its timeout since stop_resting()
   Instant arm_again_;
   std::uint64_t told_failures_{0};
   Rung told_rung_{Rung::no_window};

@@ -96,10 +96,12 @@ int disarm(const WordOptions& options) {
     request["for_ms"] = whole_ms(hours ? *parsed * 60 : *parsed);
   }
   return say(options, std::move(request),
-             options.time.empty()
-                 ? "disarmed until `wardomctl arm`: what happens is reported, nothing is acted on"
-                 : "disarmed for " + options.time +
-                       ": what happens is reported, nothing is acted on");
+             (options.time.empty() ? "disarmed until `wardomctl arm`"
+                                   : "disarmed for " + options.time) +
+                 ": what happens is reported, nothing is acted on\n"
+                 "not covered: leases run on, so a host that loses the storage of the state "
+                 "volume, or whose wardom-keeper is stopped, can still be reset with its guests. "
+                 "Before such work run `wardomctl volume hold --for 1h`");
 }
 
 // What is left on a host in maintenance, as `host show` has it.

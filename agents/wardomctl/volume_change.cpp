@@ -1,4 +1,5 @@
-// `wardomctl volume move` and `volume profile`: changes the volume as a whole while its hosts live.
+// `wardomctl volume move`, `profile`, `hold` and `resume`: changes the volume as a whole while its
+// hosts live.
 // What the superblocks say decides at any moment whether the change is done; see
 // libha/doc/decisions/0015-a-volume-is-changed-only-while-all-hold.md.
 #include <fcntl.h>
@@ -12,12 +13,14 @@
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
+#include <cmath>
 #include <cstring>
 #include <filesystem>
 #include <fstream>
 #include <functional>
 #include <iostream>
 #include <map>
+#include <set>
 
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/volume_common.hpp"
@@ -27,6 +30,7 @@
 #include "libha/core/timing.hpp"
 #include "libha/disk/format.hpp"
 #include "libha/disk/hold.hpp"
+#include "libha/disk/planned_hold.hpp"
 #include "libha/disk/survey.hpp"
 #include "libha/proc/descriptor.hpp"
 #include "libha/text/table.hpp"
@@ -80,6 +84,8 @@ std::uint64_t new_change() {
 }
 
 std::string target_text(const VolumeState& state) {
+  if (const auto hold = disk::planned_hold(state))
+    return "for planned work by " + printable(hold->host) + " until " + printable(hold->until);
   return state.path.empty() ? "for a change of its lease times" : "for the move to " + state.path;
 }
 
@@ -146,6 +152,8 @@ class Change {
   int move();
   int profile();
   int abandon();
+  int hold(std::chrono::seconds length);
+  int resume();
 
  private:
   // Each of these: kDone, or what the command ends with.
@@ -160,6 +168,8 @@ class Change {
   int decided(const VolumeState& moved);
   int give_up(int code, const std::string& why);
   int report(const char* state);
+  int confirm_hold();
+  bool planned() const { return disk::planned_hold(state_).has_value(); }
 
   VolumeState new_state(const std::string& path) const {
     return {VolumeUse::held, new_change(), path, signature(), own_boot()};
@@ -183,6 +193,7 @@ class Change {
   Geometry to_;        // of the new volume, or as this one is to be
   Motion motion_;                  // since the command began
   std::vector<std::string> gone_;  // hosts that need not hold
+  std::set<HostId> stopped_;       // silent since an earlier planned hold, so without a lease
 };
 
 // It left, or is proved dead, or an operator says that it is gone for good; and its slot stands
@@ -191,17 +202,19 @@ bool Change::excused(const Holder& one) {
   const bool moves = motion_.moves(one);
   const bool told = std::find(options_.gone.begin(), options_.gone.end(), one.host.value) !=
                     options_.gone.end();
-  return (one.left || told) && !moves;
+  return (one.left || told || stopped_.contains(one.host)) && !moves;
 }
 
 // --- before the volume is held
 
 int Change::may_begin() {
-  const auto report = disk::check_volume(*old_.volume);
-  if (!report.damages.empty())
-    return refuse(old_.path + ": " + std::to_string(report.damages.size()) +
-                  " extents are damaged; see `wardomctl volume check`, and repair them first");
-  if (auto ok = disk::can_copy(*old_.volume, to_); !ok) return refuse(ok.error().message);
+  if (!planned()) {
+    const auto report = disk::check_volume(*old_.volume);
+    if (!report.damages.empty())
+      return refuse(old_.path + ": " + std::to_string(report.damages.size()) +
+                    " extents are damaged; see `wardomctl volume check`, and repair them first");
+    if (auto ok = disk::can_copy(*old_.volume, to_); !ok) return refuse(ok.error().message);
+  }
   // A host that dies now is to be recovered first: while the volume is held, nobody decides.
   const auto until = raw_now() + t_f() / 2;
   std::vector<std::string> silent;
@@ -209,14 +222,16 @@ int Change::may_begin() {
   for (bool again = false;; again = true) {
     if (again) ::nanosleep(&kLookEvery, nullptr);
     silent.clear();
+    const bool over = raw_now() >= until;
     for (const auto& one : disk::holders(*old_.volume, 0)) {
+      if (over && planned() && one.rests) stopped_.insert(one.host);
       if (!one.trouble.empty()) return refuse(name_of(one) + ": " + one.trouble);
       votes = votes || one.votes;
       if (!excused(one) && !motion_.moves(one)) silent.push_back(name_of(one));
     }
     if (silent.empty()) break;
     if (interrupted) return refuse("interrupted; nothing was changed");
-    if (raw_now() >= until)
+    if (over)
       return refuse(joined(silent) + ": no heartbeat, and not proved dead. Wait until the domain "
                     "has decided about that host (`wardomctl status`), bring it back, or say "
                     "--gone with its id if it is gone for good; nothing was changed");
@@ -229,6 +244,9 @@ int Change::may_begin() {
 
 // Of a command that has ended, for certain: the change is undone, and made from the beginning.
 int Change::end_interrupted() {
+  if (disk::planned_hold(found_))
+    return refuse(old_.path + ": is held " + target_text(found_) +
+                  "; end that first: `wardomctl volume resume`");
   const bool same = found_.by == signature() && found_.boot_id == own_boot();
   if (!same && !options_.other_is_gone)
     return refuse(old_.path + ": is held " + target_text(found_) + " by a command on " +
@@ -255,7 +273,7 @@ int Change::begin() {
   if (auto kept = on_record("begins"); !kept)
     return fail(kFailed, "not begun, since it cannot be put on record: " + kept.error().message);
   if (interrupted) return fail(kFailed, "interrupted; nothing was changed");
-  if (auto done = disk::change_superblocks(io(), old_.path, {geometry_, {}}, held()); !done) {
+  if (auto done = disk::change_superblocks(io(), old_.path, {geometry_, found_}, held()); !done) {
     const auto now = disk::read_superblocks(io(), old_.path);
     if (now && now.value().state.use != VolumeUse::in_use && now.value().state != state_)
       return fail(kFailed, done.error().message + ": " + use_text(now.value().state));
@@ -278,13 +296,16 @@ int Change::wait_for_all() {
     gone_.clear();
     for (const auto& one : disk::holders(*old_.volume, state_.change)) {
       if (excused(one)) {
-        gone_.push_back(name_of(one) + ", " + (one.left ? one.left_how : "gone, you say"));
+        gone_.push_back(name_of(one) + ", " +
+                        (one.left                      ? one.left_how
+                         : stopped_.contains(one.host) ? "silent since an earlier hold"
+                                                       : "gone, you say"));
         continue;
       }
       ++all;
       if (!one.trouble.empty())
         missing.push_back(name_of(one) + ": " + one.trouble);
-      else if (!one.holds)
+      else if (!one.holds || (one.planned && !one.rests))
         missing.push_back(name_of(one));
       else if (moves && !one.reaches)
         missing.push_back(name_of(one) + " cannot use " + state_.path + " yet");
@@ -318,11 +339,15 @@ void Change::wait_for_takers() {
 }
 
 int Change::give_up(int code, const std::string& why) {
+  // The work that the earlier hold was made for may be under way.
+  if (disk::planned_hold(found_))
+    return fail(code, why + "; " + old_.path + " is still held; see `wardomctl volume show`");
   if (auto done = disk::change_superblocks(io(), old_.path, held(), {geometry_, {}}); !done)
     return fail(kFailed, why + "; and it cannot be undone: " + done.error().message + ". " +
-                             old_.path + " may be HELD: its guests run unprotected. Run `wardomctl "
-                             "volume move --abandon` (or the same command again) once it can be "
-                             "written");
+                             old_.path + " may be HELD: its guests run unprotected. Run " +
+                             (planned() ? "`wardomctl volume resume`"
+                                        : "`wardomctl volume move --abandon`") +
+                             " (or the same command again) once it can be written");
   tell_record("is abandoned");
   spoil_new();
   return fail(code, why + "; abandoned: " + old_.path + " is in use as before");
@@ -407,6 +432,7 @@ int Change::move() {
     return fail(kUsage, "the new volume cannot have room for fewer hosts or domains than the old "
                         "one: " + std::to_string(geometry_.hosts) + " and " +
                             std::to_string(geometry_.domains));
+  to_.l_late_ms = std::max(to_.l_late_ms, network_late_ms(path));
   if (auto ok = wire::check_geometry(to_); !ok) return fail(kUsage, ok.error().message);
   if (!std::filesystem::path(path).is_absolute() || path.size() > kMaxVolumePathBytes)
     return fail(kUsage, path + ": give an absolute path of at most " +
@@ -418,6 +444,10 @@ int Change::move() {
     return fail(kFailed, room.error().message);
   if (const int code = may_overwrite(path); code != kDone) return code;
   if (const int code = may_begin(); code != kDone) return code;
+  if (to_.l_late_ms != geometry_.l_late_ms)
+    tell(path + " is on a network file system: L_late is raised from " +
+         to_text(milliseconds{geometry_.l_late_ms}) + " to " +
+         to_text(milliseconds{to_.l_late_ms}));
   state_ = new_state(path);
   if (const int code = make_new(path); code != kDone) return code;
   // The same device under two names would have lost its own superblocks by now.
@@ -493,15 +523,19 @@ int Change::decided(const VolumeState& moved) {
 
 int Change::profile() {
   to_ = geometry_;
-  give_lease_times(to_, options_.new_profile);
+  if (!options_.new_profile.empty()) give_lease_times(to_, options_.new_profile);
+  if (options_.late_s >= 0)
+    to_.l_late_ms = static_cast<std::uint32_t>(std::lround(options_.late_s * 1000));
   const Duration new_t_f = milliseconds{to_.t_f_ms};
   if (found_.use == VolumeUse::moved || found_.use == VolumeUse::incoming)
     return refuse(old_.path + ": " + use_text(found_) + "; name the one that is in use");
   if (found_.use == VolumeUse::in_use && to_ == geometry_) {
-    tell(old_.path + ": has the profile " + options_.new_profile + " already");
+    tell(old_.path + (options_.new_profile.empty()
+                          ? ": has this L_late already"
+                          : ": has the profile " + options_.new_profile + " already"));
     return report("unchanged");
   }
-  if (new_t_f <= 8 * config_.timing.disk_interval)
+  if (!options_.new_profile.empty() && new_t_f <= 8 * config_.timing.disk_interval)
     return refuse(options_.config + ": timing.disk_interval is " +
                   to_text(config_.timing.disk_interval) + ", and with the profile " +
                   options_.new_profile + " it must be below T_F/8 = " + to_text(new_t_f / 8) +
@@ -516,7 +550,7 @@ int Change::profile() {
   tell_record("is done");
   geometry_ = to_;
   wait_for_hosts(*old_.volume);
-  if (config_.timing.feed_window != new_t_f)
+  if (!options_.new_profile.empty() && config_.timing.feed_window != new_t_f)
     tell(options_.config + ": timing.profile is another one. Set it to \"" + options_.new_profile +
          "\" on all hosts and restart wardom-keeper and wardomd there: until then no silence "
          "proves a host dead");
@@ -541,6 +575,57 @@ int Change::abandon() {
   return report("unchanged");
 }
 
+// --- a planned hold (decision 0038)
+
+// One that stands is replaced without a gap.
+int Change::hold(std::chrono::seconds length) {
+  if (found_.use != VolumeUse::in_use && !disk::planned_hold(found_))
+    return refuse(old_.path + ": " + use_text(found_) + "; complete or abandon that change first");
+  const auto plan = [&] {
+    const auto now = std::chrono::system_clock::now().time_since_epoch();
+    const WallTime wall{std::chrono::duration_cast<milliseconds>(now).count()};
+    return disk::to_state(disk::plan_hold(own_name(), length, wall), new_change(), own_boot());
+  };
+  state_ = plan();
+  if (const int code = may_begin(); code != kDone) return code;
+  state_ = plan();  // that took its time
+  if (const int code = begin(); code != kDone) return code;
+  if (const int code = wait_for_all(); code != kDone) return code;
+  if (const int code = confirm_hold(); code != kDone) return code;
+  tell_record("is done");
+  return report("held");
+}
+
+// A keeper of the first release does not say when its window rests: its next heartbeat shows that
+// this one has ended. And no keeper lifts the earlier hold once it holds for this one.
+int Change::confirm_hold() {
+  if (const int code = still_beating(); code != kDone) return code;
+  const auto now = disk::read_superblocks(io(), old_.path);
+  if (!now) return fail(kFailed, now.error().message);
+  if (now.value().state != state_)
+    return fail(kFailed, old_.path + ": the hold has ended meanwhile: " +
+                             use_text(now.value().state) + "; run the command again");
+  for (const auto& one : disk::holders(*old_.volume, state_.change))
+    if (one.holds && !one.planned)
+      tell(name_of(one) + " runs an older wardom-keeper: the storage may go away, but that host "
+           "is reset if its keeper is stopped, and it does not end the hold when the time is over");
+  return kDone;
+}
+
+int Change::resume() {
+  if (found_.use == VolumeUse::in_use) return abandon();
+  if (!disk::planned_hold(found_))
+    return refuse(old_.path + ": " + use_text(found_) + ", not for planned work; complete that "
+                  "change, or undo it with its --abandon");
+  state_ = found_;
+  if (auto done = disk::change_superblocks(io(), old_.path, held(), {geometry_, {}}); !done)
+    return fail(kFailed, done.error().message + "; " + old_.path + " may still be held: run the "
+                         "same command again once it can be written");
+  tell_record("is resumed");
+  wait_for_hosts(*old_.volume);
+  return report("resumed");
+}
+
 // Until the hosts beat with their leases again; a host that does not come has a message of its own.
 void Change::wait_for_hosts(const disk::VolumeFile& volume) {
   Motion since;
@@ -562,13 +647,17 @@ void Change::wait_for_hosts(const disk::VolumeFile& volume) {
 
 int Change::report(const char* state) {
   const bool moved = std::string_view(state) == "moved";
+  const auto hold = std::string_view(state) == "held" ? disk::planned_hold(state_) : std::nullopt;
   if (options_.as_json) {
-    json::array gone(gone_.begin(), gone_.end());
-    std::cout << json::object{{"state", state},
-                              {"path", old_.path},
-                              {"new_path", moved ? json::value(options_.path) : json::value()},
-                              {"without", std::move(gone)}}
-              << "\n";
+    json::object out{{"state", state},
+                     {"path", old_.path},
+                     {"new_path", moved ? json::value(options_.path) : json::value()},
+                     {"without", json::array(gone_.begin(), gone_.end())}};
+    if (hold) {
+      out["by"] = hold->host;
+      out["until"] = hold->until;
+    }
+    std::cout << out << "\n";
     return kDone;
   }
   for (const auto& one : gone_) std::cout << "without " << one << "\n";
@@ -576,16 +665,24 @@ int Change::report(const char* state) {
     std::cout << "moved: " << options_.path << " has taken the place of " << old_.path
               << "\nnow set volume.path to it in wardom.toml on every host; keep " << old_.path
               << " readable until then\n";
+  else if (hold)
+    std::cout << old_.path << ": " << disk::describe(*hold)
+              << "\nthe storage may go away now, and wardomd and wardom-keeper may be stopped; "
+                 "`wardomctl volume resume` ends the hold\n";
   else
     std::cout << old_.path << ": " << state << "\n";
   return kDone;
 }
 
 Result<void> Change::on_record(const char* what) const {
-  const json::object entry{{"do", state_.path.empty() ? "volume-profile" : "volume-move"},
+  const json::object entry{{"do", planned()              ? "volume-hold"
+                                  : state_.path.empty() ? "volume-profile"
+                                                        : "volume-move"},
                            {"path", old_.path},
                            {"uuid", to_uuid(geometry_.volume_uuid)},
-                           {"to", state_.path.empty() ? options_.new_profile : state_.path},
+                           {"to", planned()              ? state_.by
+                                  : state_.path.empty() ? options_.new_profile
+                                                        : state_.path},
                            {"change", state_.change},
                            {"what", what}};
   return put_on_record(options_.audit_file, entry);
@@ -621,11 +718,32 @@ int volume_move(const VolumeOptions& options) {
 }
 
 int volume_profile(const VolumeOptions& options) {
-  if (options.abandon != options.new_profile.empty())
-    return fail(kUsage, "give the new profile (fast, default or tolerant), or --abandon alone");
+  if (options.abandon != (options.new_profile.empty() && options.late_s < 0))
+    return fail(kUsage, "give the new profile (fast, default or tolerant), or --abandon alone; "
+                        "--l-late goes with a profile or in its place");
   return with_change(options, options.path, [&](Change& change) {
     return options.abandon ? change.abandon() : change.profile();
   });
+}
+
+int volume_hold(const VolumeOptions& options) {
+  // Hours are minutes to the parser of wardom.toml.
+  auto time = options.hold_for;
+  const bool hours = time.ends_with('h');
+  if (hours) time.back() = 'm';
+  const auto parsed = parse_duration(time);
+  const int factor = hours ? 60 : 1;
+  if (!parsed || *parsed > Duration{disk::kLongestHold} / factor ||
+      *parsed * factor < std::chrono::seconds{1})
+    return fail(kUsage, "volume hold --for " + options.hold_for +
+                            ": give a time from a second to a day, such as 90s, 30m or 2h");
+  return with_change(options, options.path, [&](Change& change) {
+    return change.hold(std::chrono::ceil<std::chrono::seconds>(*parsed * factor));
+  });
+}
+
+int volume_resume(const VolumeOptions& options) {
+  return with_change(options, options.path, [](Change& change) { return change.resume(); });
 }
 
 }  // namespace wardom::ctl

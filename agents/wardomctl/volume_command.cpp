@@ -6,6 +6,12 @@
 namespace wardom::ctl {
 namespace {
 
+// "30s" is taken for 30.
+std::string without_unit(std::string seconds) {
+  if (seconds.ends_with('s')) seconds.pop_back();
+  return seconds;
+}
+
 void add_format(CLI::App& command, VolumeOptions& options) {
   command.add_option("--hosts", options.hosts, "The highest host id")
       ->required()
@@ -32,6 +38,7 @@ void add_format(CLI::App& command, VolumeOptions& options) {
       .add_option("--l-late", options.late_s,
                   "Seconds: the longest life of a write in the storage path after its writer "
                   "stopped (default 10, on NFS 30)")
+      ->transform(without_unit)
       ->check(CLI::Range(0.0, 3600.0));
   command
       .add_option("--l-late-after-off", options.late_after_off_s,
@@ -100,6 +107,24 @@ void add_profile(CLI::App& command, VolumeOptions& options) {
   command.add_option("PROFILE", options.new_profile, "fast, default or tolerant")
       ->check(CLI::IsMember({"fast", "default", "tolerant"}));
   command.add_option("PATH", options.path, "Block device or file; default: volume.path");
+  command.add_option("--l-late", options.late_s, "Seconds: the new L_late, as in `volume format`")
+      ->transform(without_unit)
+      ->check(CLI::Range(0.0, 3600.0));
+}
+
+void add_resume(CLI::App& command, VolumeOptions& options) {
+  command.add_option("--audit-file", options.audit_file, "Where the hold is put on record")
+      ->capture_default_str();
+}
+
+void add_hold(CLI::App& command, VolumeOptions& options) {
+  add_resume(command, options);
+  command.add_option("--for", options.hold_for, "Resume by itself after this time, such as 1h")
+      ->required();
+  command
+      .add_option("--gone", options.gone,
+                  "A host, by its id, that is gone for good and did not leave in order")
+      ->check(CLI::Range(1u, wire::kMaxHosts));
 }
 
 }  // namespace
@@ -142,6 +167,11 @@ void add_volume_commands(CLI::App& app, const std::string& socket, int& exit_cod
   add_profile(*subcommand("profile", "Other lease times: fast, default, tolerant, while guests run",
                           false, volume_profile),
               *options);
+  add_hold(*subcommand("hold", "Suspend all leases, for work on the storage or on Wardom itself",
+                       false, volume_hold),
+           *options);
+  add_resume(*subcommand("resume", "End a hold: guests are protected again", false, volume_resume),
+             *options);
 
   add_format(*subcommand("format", "Lay out a new state volume", true, volume_format), *options);
 }

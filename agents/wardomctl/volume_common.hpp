@@ -42,7 +42,8 @@ struct VolumeOptions {
   std::uint16_t domain{0};  // 0: any
   bool raw{false};
   std::string audit_file{kDefaultAuditFile};
-  // move and profile
+  // move, profile and hold
+  std::string hold_for;
   std::string from;  // empty: volume.path
   std::string new_profile;
   bool abandon{false};
@@ -64,6 +65,9 @@ std::optional<Cell> named_cell(const VolumeOptions& options, Region region,
 
 // T_F and W of the profile of that name: fast, default or tolerant.
 void give_lease_times(Geometry& geometry, const std::string& profile);
+
+// The L_late that `volume format` chooses there, if that is a network file system; else 0.
+std::uint32_t network_late_ms(const std::string& path);
 
 // One line more in the audit file, and in the system's log. Error: it does not stand there.
 Result<void> put_on_record(const std::string& path, boost::json::object entry);
@@ -91,5 +95,7 @@ int volume_dump(const VolumeOptions& options);
 int volume_repair(const VolumeOptions& options);
 int volume_move(const VolumeOptions& options);
 int volume_profile(const VolumeOptions& options);
+int volume_hold(const VolumeOptions& options);
+int volume_resume(const VolumeOptions& options);
 
 }  // namespace wardom::ctl

@@ -17,6 +17,7 @@ namespace wardom::ctl {
 namespace {
 
 constexpr long kNfsMagic = 0x6969;  // statfs(2), NFS_SUPER_MAGIC
+constexpr std::uint32_t kBlockLateMs = 10'000;
 
 std::uint32_t to_ms(double seconds) { return static_cast<std::uint32_t>(seconds * 1000 + 0.5); }
 
@@ -25,8 +26,9 @@ std::uint32_t default_late_ms(const std::string& path) {
   // A file that does not exist yet lies where its directory does.
   const auto slash = path.find_last_of('/');
   const auto directory = slash == std::string::npos ? std::string(".") : path.substr(0, slash + 1);
-  if (::statfs(path.c_str(), &fs) != 0 && ::statfs(directory.c_str(), &fs) != 0) return 10'000;
-  return fs.f_type == kNfsMagic ? 30'000 : 10'000;
+  if (::statfs(path.c_str(), &fs) != 0 && ::statfs(directory.c_str(), &fs) != 0)
+    return kBlockLateMs;
+  return fs.f_type == kNfsMagic ? 30'000 : kBlockLateMs;
 }
 
 // The table's extent: as said, or for so many guests of one host.
@@ -105,6 +107,11 @@ int report(const VolumeOptions& options, const Geometry& geometry) {
 }
 
 }  // namespace
+
+std::uint32_t network_late_ms(const std::string& path) {
+  const auto late = default_late_ms(path);
+  return late > kBlockLateMs ? late : 0;
+}
 
 int volume_format(const VolumeOptions& options) {
   const auto geometry = wanted_geometry(options);

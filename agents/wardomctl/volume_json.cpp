@@ -6,6 +6,7 @@
 #include "libha/core/failures.hpp"
 #include "libha/core/guest_life.hpp"
 #include "libha/core/timing.hpp"
+#include "libha/disk/planned_hold.hpp"
 #include "libha/wire/ballot.hpp"
 #include "libha/wire/decision.hpp"
 #include "libha/wire/slot.hpp"
@@ -324,10 +325,15 @@ Sums sums_of(const Geometry& g) {
 
 json::object use_json(const VolumeState& state) {
   const char* const words[] = {"in-use", "held", "incoming", "moved"};
-  return {{"state", words[static_cast<std::size_t>(state.use)]},
-          {"change", state.change == 0 ? json::value() : json::value(state.change)},
-          {"path", state.path.empty() ? json::value() : json::value(state.path)},
-          {"by", state.by.empty() ? json::value() : json::value(state.by)}};
+  json::object out{{"state", words[static_cast<std::size_t>(state.use)]},
+                   {"change", state.change == 0 ? json::value() : json::value(state.change)},
+                   {"path", state.path.empty() ? json::value() : json::value(state.path)},
+                   {"by", state.by.empty() ? json::value() : json::value(state.by)}};
+  if (const auto hold = disk::planned_hold(state)) {
+    out["by"] = hold->host;
+    out["until"] = hold->until;
+  }
+  return out;
 }
 
 json::object geometry_json(const std::string& path, const Geometry& g) {

@@ -5,6 +5,7 @@
 #include "agents/wardomctl/volume_json.hpp"
 #include "agents/wardomctl/volume_locks.hpp"
 #include "agents/wardomctl/volume_text.hpp"
+#include "libha/disk/planned_hold.hpp"
 #include "libha/disk/survey.hpp"
 #include "libha/text/table.hpp"
 
@@ -243,7 +244,9 @@ int volume_show(const VolumeOptions& options) {
   }
   const Paint paint(stdout_takes_colours());
   print_geometry(opened.value().path, volume.geometry());
-  if (const auto& state = volume.state(); state.use != VolumeUse::in_use)
+  if (const auto hold = disk::planned_hold(volume.state()))
+    std::cout << paint(Colour::warning, "state      " + printable(disk::describe(*hold))) << "\n";
+  else if (const auto& state = volume.state(); state.use != VolumeUse::in_use)
     std::cout << paint(Colour::warning,
                        std::string("state      ") +
                            (state.use == VolumeUse::moved ? "moved to " + printable(state.path)

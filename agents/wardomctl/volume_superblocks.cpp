@@ -14,6 +14,7 @@
 
 #include "agents/wardomctl/volume_common.hpp"
 #include "agents/wardomctl/volume_json.hpp"
+#include "libha/disk/planned_hold.hpp"
 #include "libha/disk/survey.hpp"
 #include "libha/text/table.hpp"
 #include "libha/wire/superblock.hpp"
@@ -134,7 +135,8 @@ class Contradiction {
   static std::string use_text(const VolumeState& state) {
     switch (state.use) {
       case VolumeUse::in_use: return "in use";
-      case VolumeUse::held: return "held for a change";
+      case VolumeUse::held:
+        return disk::planned_hold(state) ? "held for planned work" : "held for a change";
       case VolumeUse::incoming: return "being filled from " + printable(state.path);
       case VolumeUse::moved: return "moved to " + printable(state.path);
     }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "libha/core/no_lease.hpp"
 #include "libha/disk/survey.hpp"
 #include "libha/wire/decision.hpp"
 #include "libha/wire/slot.hpp"
@@ -107,6 +108,8 @@ std::vector<Holder> holders(const VolumeFile& volume, std::uint64_t change) {
     one.name = slot->host_name;
     one.votes = slot->votes_under != LockVersion{};
     one.holds = slot->held == change;
+    one.planned = in_planned_hold(*slot);
+    one.rests = says(*slot, NoLease::hold_acknowledged);
     one.reaches = one.holds && slot->reaches;
     if (slot->state == SlotState::left) {
       one.left = true;

@@ -25,6 +25,8 @@ struct Holder {
   std::string left_how;  // for people
   bool holds{false};    // for this change
   bool reaches{false};
+  bool planned{false};  // for a planned hold, this one or an earlier one
+  bool rests{false};    // and its window rests
   bool votes{false};    // for Wardom as corosync's quorum device
   std::string trouble;  // the slot cannot be read or understood: nobody knows whether it holds
 };

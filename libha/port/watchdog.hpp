@@ -37,11 +37,11 @@ class Watchdog {
   virtual const WatchdogFacts& facts() const = 0;
   // What has to be kept open over a restart of the process; -1: nothing has to.
   virtual int descriptor() const = 0;
-  // From now on the host lives for so long, or as long as the driver can have it: it shuts down.
-  // Error: no longer than before.
-  virtual Result<void> lengthen(Duration timeout) = 0;
-  // Ends the watch, for a host that has left in good order and runs no guest. It may refuse
-  // (nowayout). Nothing else ever disarms.
+  // From now on the host lives for so long, or as long as the driver can have it; returns that
+  // time. Error: no longer than before.
+  virtual Result<Duration> lengthen(Duration timeout) = 0;
+  // Ends the watch, for a host whose acknowledged slot publishes no lease. It may refuse
+  // (nowayout).
   virtual Result<void> disarm() = 0;
 };
 

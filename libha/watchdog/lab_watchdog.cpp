@@ -43,10 +43,10 @@ Result<std::unique_ptr<LabWatchdog>> LabWatchdog::open(const std::string& path, 
 
 bool LabWatchdog::feed() noexcept { return say(fd_, "feed"); }
 
-Result<void> LabWatchdog::lengthen(Duration timeout) {
+Result<Duration> LabWatchdog::lengthen(Duration timeout) {
   if (!say(fd_, "arm " + std::to_string(whole_ms(timeout))))
     return failure(std::string("lab watchdog: ") + std::strerror(errno));
-  return success();
+  return timeout;
 }
 
 Result<void> LabWatchdog::disarm() {

@@ -25,7 +25,7 @@ class LabWatchdog final : public port::Watchdog {
   bool feed() noexcept override;
   const port::WatchdogFacts& facts() const override { return facts_; }
   int descriptor() const override { return -1; }
-  Result<void> lengthen(Duration timeout) override;
+  Result<Duration> lengthen(Duration timeout) override;
   Result<void> disarm() override;
 
  private:

@@ -118,10 +118,10 @@ std::optional<Duration> LinuxWatchdog::time_left() const {
   return seconds{left};
 }
 
-Result<void> LinuxWatchdog::lengthen(Duration timeout) {
+Result<Duration> LinuxWatchdog::lengthen(Duration timeout) {
   for (auto wanted = timeout; settable_ && wanted > facts_.timeout; wanted /= 2) {
     int set = static_cast<int>(wanted / seconds{1});
-    if (::ioctl(fd_, WDIOC_SETTIMEOUT, &set) == 0 && feed()) return success();
+    if (::ioctl(fd_, WDIOC_SETTIMEOUT, &set) == 0 && feed()) return Duration{seconds{set}};
   }
   return failure("watchdog " + path_ + " (" + facts_.driver + "): cannot be set to more than " +
                  std::to_string(facts_.timeout / seconds{1}) + " s");

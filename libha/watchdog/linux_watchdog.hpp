@@ -23,7 +23,7 @@ class LinuxWatchdog final : public port::Watchdog {
   bool feed() noexcept override;  // WDIOC_KEEPALIVE; never write(2), so that no byte is a magic one
   const port::WatchdogFacts& facts() const override { return facts_; }
   int descriptor() const override { return fd_; }
-  Result<void> lengthen(Duration timeout) override;
+  Result<Duration> lengthen(Duration timeout) override;
   Result<void> disarm() override;  // the magic close
   // WDIOC_GETTIMELEFT, whole seconds; nullopt: the driver does not tell.
   std::optional<Duration> time_left() const;

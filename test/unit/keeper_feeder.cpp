@@ -26,7 +26,7 @@ class CountingWatchdog final : public port::Watchdog {
   }
   const port::WatchdogFacts& facts() const override { return facts_; }
   int descriptor() const override { return -1; }
-  Result<void> lengthen(Duration) override { return success(); }
+  Result<Duration> lengthen(Duration timeout) override { return timeout; }
   Result<void> disarm() override { return success(); }
 
   std::atomic<int> feeds{0};
