@@ -230,6 +230,7 @@ Places places_from(const char* run_dir) {
     places.protected_list = std::string(run_dir) + "/protected";
     places.keeper = std::string(run_dir) + "/keeper.sock";
     places.listed = std::string(run_dir) + "/" + kListedInBoot;
+    places.pid_dir = run_dir;
   }
   return places;
 }

@@ -7,6 +7,8 @@
 #include <string>
 #include <string_view>
 
+#include "libha/proc/abort_start.hpp"
+
 namespace wardom::hook {
 
 inline constexpr std::size_t kMaxStdinBytes = 1024 * 1024;
@@ -22,6 +24,7 @@ struct Places {
   std::string protected_list{"/var/lib/wardom/protected"};  // core/local_formats.hpp
   std::string keeper{"/run/wardom/keeper.sock"};
   std::string listed{"/run/wardom/protected-listed"};
+  std::string pid_dir{proc::kLibvirtPidDir};
 };
 // With WARDOM_RUN_DIR set (tests), all lie there. libvirtd hands its hooks a clean environment, so
 // nobody can set this from outside.

@@ -48,7 +48,11 @@ int main(int argc, char** argv) {
   if (!operation) return 0;
   const auto places = wardom::hook::places_from(getenv("WARDOM_RUN_DIR"));
   const auto no = wardom::hook::refusal(places, argv[1], *operation, read_stdin());
-  if (!no) return 0;
+  if (!no) {
+    // libvirt has ended every earlier start of this guest, and asks again before this one spawns.
+    if (*operation == "prepare") wardom::proc::unblock_start(argv[1], places.pid_dir);
+    return 0;
+  }
   tell(*no);
   return 1;
 }

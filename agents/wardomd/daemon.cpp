@@ -29,6 +29,7 @@
 #include "agents/wardomd/pacemaker_desk.hpp"
 #include "agents/wardomd/report_desk.hpp"
 #include "agents/wardomd/requests.hpp"
+#include "agents/wardomd/start_aborter.hpp"
 #include "agents/wardomd/system_stop.hpp"
 #include "agents/wardomd/up_watch.hpp"
 #include "libha/core/local_formats.hpp"
@@ -280,6 +281,7 @@ class Daemon::Impl {
   std::unique_ptr<VotequorumDevice> quorum_;
   SystemStop system_stop_;  // its adapter's alone
   std::unique_ptr<libvirt::LibvirtHypervisor> hypervisor_;
+  StartAborter aborter_{is_input<core::ActDone>()};
   std::unique_ptr<runtime::Loop> loop_;
   std::unique_ptr<Requests> requests_;
   std::unique_ptr<control::ControlServer> control_;
@@ -330,7 +332,7 @@ Result<void> Daemon::Impl::open_adapters() {
                                  asio::post(io_, [this] { has_started_ = true; });
                                inbox_.put(std::move(done));
                              },
-                             arrives<port::HostOffers>()});
+                             arrives<port::HostOffers>(), arrives<port::HypervisorSilent>()});
   volume_ = std::make_unique<keeper_client::KeeperClient>(
       options_.keeper_socket, self_.id,
       port::VolumeEvents{[this](port::VolumeReady ready) {
@@ -435,7 +437,7 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
       runtime::LoopOptions{settings_of(options_.config, self_), key, std::move(next), key_store(),
                            draw()},
       runtime::Clock{read_clocks},
-      runtime::Ports{*volume_, *beats_, *power_, *ring_, *hypervisor_, *quorum_},
+      runtime::Ports{*volume_, *beats_, *power_, *ring_, *hypervisor_, *quorum_, aborter_},
       std::move(events));
   for (const auto& step : archive_.load()) {
     loop_->remember(step);

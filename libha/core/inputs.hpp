@@ -166,6 +166,10 @@ struct HypervisorUp {
 struct HypervisorDown {
   std::string reason;
 };
+// libvirtd does not answer, or does so again; the connection and the calls under way are kept.
+struct HypervisorSilent {
+  bool silent{true};
+};
 struct GuestDefinition {
   GuestId guest;
   std::string name;
@@ -183,7 +187,8 @@ struct HostMisses {
   std::vector<std::string> names;
 };
 enum class Act : std::uint8_t {
-  define, start, shutdown, kill, undefine, mark, unmark, migrate, abort_migration, resume
+  define, start, shutdown, kill, undefine, mark, unmark, migrate, abort_migration, resume,
+  abort_start
 };
 struct ActDone {
   Ticket ticket;
@@ -194,6 +199,7 @@ struct ActDone {
   Running running{Running::unknown};
   Stopped stopped{Stopped::none};  // after migrate and abort_migration
   std::string error;
+  bool image_locked{false};  // a start has failed, since somebody holds the lock of an image
 };
 
 // A local operator's request, already checked by the runtime (XML, host-local things).
@@ -315,7 +321,7 @@ using Input =
                  HostOffers, HostMisses, ActDone, Protect, Unprotect, GuestUp, StartGuest,
                  StopGuest, MigrateGuest, HookAllowed, PleaseAssign, Load, OperatorAsk,
                  OperatorAnswer, DeviceSet, DeviceLost, RingFormed, VoteTaken, MachineStops,
-                 Leaving>;
+                 HypervisorSilent, Leaving>;
 
 // ---- orders -------------------------------------------------------------------------------------
 

@@ -182,6 +182,9 @@ class Member {
   void take(const GuestSeen& seen, Turn& turn);
   void take(const HypervisorUp& up, Turn& turn);
   void take(const HypervisorDown& down, Turn& turn);
+  void take(const HypervisorSilent& is, Turn& turn) {
+    target_.on_hypervisor_silent(is.silent, turn);
+  }
   void take(const GuestDefinition& definition, Turn& turn);
   void take(const HostOffers& offers, Turn& turn);
   void take(const HostMisses& misses, Turn& turn);

@@ -169,7 +169,7 @@ void Target::end_protection(const Unprotect& unprotect, Turn& turn) {
                                  });
   const bool elsewhere = own != nullptr && (left || !mine(*own)) && (held || given);
   const bool known = own != nullptr && (is_active(own->phase) || left) && !elsewhere;
-  if (!known || works_.contains(unprotect.guest)) {
+  if (!known || (works_.contains(unprotect.guest) && !awaits_lock(unprotect.guest))) {
     turn.orders.replies.push_back({unprotect.request, false, 1,
                                    "not protected on this host; `wardomctl guest list` names its "
                                    "owner, run the command there"});
@@ -194,6 +194,7 @@ void Target::end_protection(const Unprotect& unprotect, Turn& turn) {
     answer(open->second, false, 1, "unprotected meanwhile", turn);
     protects_.erase(open);
   }
+  works_.erase(unprotect.guest);
   auto* changed = change_entry(unprotect.guest);
   if (!left) order(Act::unmark, *changed, turn);
   if (found != guests.end())

@@ -6,6 +6,7 @@
 
 #include "libha/core/guest_life.hpp"
 #include "libha/core/host_text.hpp"
+#include "libha/core/start_problems.hpp"
 
 namespace wardom::core {
 namespace {
@@ -106,7 +107,7 @@ void Target::refuse_unwritten(Turn& turn) {
 // earlier daemon's refusal may be on its way to the volume, and another host's start may follow
 // from it. What was never listed was never started, and is refused; of the others, what runs is
 // held, what does not run is refused after a kill (check_resumed).
-void Target::resume(const GuestEntry& entry, Turn&) {
+void Target::resume(const GuestEntry& entry, Turn& turn) {
   if (!mine(entry)) return;
   const bool incoming = entry.phase == GuestPhase::claimed_incoming;
   if (entry.phase != GuestPhase::claimed && entry.phase != GuestPhase::starting && !incoming)
@@ -119,6 +120,8 @@ void Target::resume(const GuestEntry& entry, Turn&) {
   work.assignment.target_incarnation = me_.incarnation;
   work.resumed = true;
   work.step = Unsettled{};
+  // Any other claim may be of a guest that ran before it.
+  if (!incoming && !entry.recovery.is_zero()) work.watch = watch_of(entry, turn.now.at);
   works_[entry.guest] = std::move(work);
 }
 
@@ -352,6 +355,8 @@ void Target::write_claim(const Assignment& assignment, GuestEntry claim, Turn& t
 
 // Moves a claim on by one step when what it waits for is there.
 void Target::advance(GuestId guest, Work& work, Turn& turn) {
+  if (call_off_overdue(guest, work, turn)) return;
+  if (awaits_lock(guest)) return retry_locked(guest, work, turn);
   if (const auto* listing = std::get_if<Listing>(&work.step)) {
     if (!listing->asked) list_again(guest, work, listing->next, turn);
   } else if (const auto* claiming = std::get_if<Claiming>(&work.step)) {
@@ -425,7 +430,7 @@ void Target::check(GuestId guest, Work& work, Turn& turn) {
   if (protect) return finish_protect(guest, turn);
   if (is_recovery(work.assignment.cause) && record != nullptr && is_tombstone(*record->entry))
     return refuse(guest, work, "its protection has ended on " + host_text(record->host), turn);
-  if (!hypervisor_ok_) return refuse(guest, work, "libvirt does not answer on this host", turn);
+  if (!hypervisor_ok()) return refuse(guest, work, "libvirt does not answer on this host", turn);
   if (work.assignment.cause == Cause::migrate) return arrive(guest, work, turn);
   const auto request = protects_.find(guest);
   const bool named = request != protects_.end() && !request->second.entry.xml.empty();
@@ -457,8 +462,12 @@ void Target::check_resumed(GuestId guest, Work& work, Turn& turn) {
 // to start what runs, but it proves nothing about the first one: the guest is given up here, after
 // a kill, unless it is seen to run.
 void Target::await_libvirt(GuestId guest, Work& work, Instant look_again, Turn& turn) {
-  if (!hypervisor_ok_ || turn.now.at < look_again) return;
+  if (!hypervisor_ok() || turn.now.at < look_again) return;
   const auto* now = seen(guest);
+  if (work.watch && now != nullptr && now->running == Running::paused) {  // it is starting up
+    work.step = Unsettled{turn.now.at + kActPause};
+    return;
+  }
   const bool arrived = work.assignment.cause == Cause::migrate;
   if (arrived ? now != nullptr && now->running == Running::yes : runs(now)) {
     settle(guest, GuestPhase::holding, "", turn);
@@ -536,6 +545,8 @@ void Target::start(Work& work, Turn& turn) {
   act.generation = own->generation;
   turn.orders.acts.push_back(act);
   work.step = Starting{act.ticket, turn.now.at};
+  if (work.watch) return;  // once more, after an image lock
+  if (!arrived && !runs(seen(own->guest))) work.watch = watch_of(*own, turn.now.at);
   turn.note({Severity::info, "target", evidence_.self(), own->guest, own->recovery, "starting",
              own->name + (arrived ? ": all of it has arrived and was yielded, libvirt resumes it"
                                   : ": all claims read, the start is listed, libvirt starts it")});
@@ -556,6 +567,7 @@ void Target::settle(GuestId guest, GuestPhase phase, const std::string& reason, 
   // What is on its way here is still its source's, or was given over by it.
   const bool incoming = own->phase == GuestPhase::claimed_incoming;
   const bool started = own->manager == Manager::pacemaker && !incoming;
+  if (holds) start_timeouts_.erase(guest);
   own->phase = phase;
   own->renews = false;
   if (holds || incoming) own->held_before = {};
@@ -616,6 +628,7 @@ void Target::on_written(const CellWritten& written, Turn& turn) {
 
 void Target::on_done(const ActDone& done, Turn& turn) {
   ++libvirt_changes_;
+  if (done.act == Act::abort_start) return on_ending_done(done, turn);
   if (on_resumed(done, turn)) return;
   if (done.act != Act::start && done.act != Act::resume) {
     if (!done.ok)
@@ -631,7 +644,7 @@ void Target::on_done(const ActDone& done, Turn& turn) {
     on_parting_done(done, turn);
     on_stop_done(done, turn);
     on_move_done(done, turn);
-    on_ending_done(done, turn.now.at);
+    on_ending_done(done, turn);
     return;
   }
   const auto found = works_.find(done.guest);
@@ -657,6 +670,7 @@ void Target::finish_start(GuestId guest, Work& work, const ActDone& done, Turn& 
   } else if (done.act == Act::resume && done.settled && runs(&now)) {
     if (!resume_again(guest, work, turn)) refuse(guest, work, "libvirt: " + done.error, turn);
   } else if (done.settled && done.running == Running::no) {
+    if (done.image_locked && work.watch) return await_lock(guest, work, done.error, turn);
     // A QEMU may have been there for a moment.
     begin_ending(guest, work,
                  {"libvirt: " + done.error, std::nullopt, {}, false, Drain{turn.now.at}}, turn);
@@ -709,6 +723,8 @@ void Target::on_guest(const GuestSeen& seen, Turn& turn) {
 
 void Target::on_hypervisor_up(const HypervisorUp& up, Turn& turn) {
   hypervisor_ok_ = true;
+  silent_ = false;
+  await_open_starts(turn.now.at);
   seen_.clear();
   stirred_.clear();
   acted_.clear();
@@ -808,9 +824,10 @@ StartAnswer Target::may_start(GuestId guest, const std::string& name, HookOp op,
     return {false, true, name + " is being handed over live to " +
                              host_text(own->hand_over->other) + "; it may be there already"};
   const auto work = works_.find(guest);
-  const bool begins = work != works_.end() && (std::holds_alternative<Starting>(work->second.step)
-                                                   ? work->second.assignment.cause != Cause::migrate
-                                                   : arrives(work->second, op, now));
+  const bool begins =
+      work != works_.end() && (start_goes_on(work->second) || arrives(work->second, op, now));
+  if (work != works_.end() && !begins && !own->reason.empty())
+    return {false, true, name + " " + own->reason};
   if (work != works_.end() && !begins)
     return {false, true,
             name + (std::holds_alternative<Arriving>(work->second.step)
@@ -842,15 +859,8 @@ Instant Target::next_deadline() const {
         listing != nullptr && !listing->asked)
       next = std::min(next, listing->next);
   next = std::min({next, parting_deadline(), stop_deadline(), move_deadline(), failure_deadline(),
-                   maintenance_deadline()});
+                   maintenance_deadline(), acts_ ? start_deadline() : Instant::never()});
   if (!hypervisor_ok_) return next;  // its return is an input
-  for (const auto& [guest, work] : works_) {
-    if (const auto* unsettled = std::get_if<Unsettled>(&work.step);
-        unsettled != nullptr && !work.resumed)
-      next = std::min(next, unsettled->look_again);
-    if (const auto* ending = std::get_if<Ending>(&work.step); ending != nullptr && !ending->killing)
-      next = std::min(next, ending->drain ? ending->drain->next : ending->next);
-  }
   return std::min(next, looked_.again);
 }
 
@@ -862,9 +872,10 @@ std::vector<Problem> Target::problems() const {
   if (load_failed_)
     list.push_back({"the own host table cannot be read", host_text(evidence_.self()),
                     "run `wardomctl volume check`"});
-  if (!hypervisor_ok_)
+  if (!hypervisor_ok())
     list.push_back({"libvirt does not answer", host_text(evidence_.self()),
                     "start libvirtd or virtqemud on this host"});
+  add_start_problems(board_, evidence_, list);
   add_failures(list);
   add_maintenance(list);
   return list;

@@ -16,6 +16,7 @@
 #include "libha/core/board.hpp"
 #include "libha/core/decider.hpp"
 #include "libha/core/evidence.hpp"
+#include "libha/core/start_watch.hpp"
 #include "libha/core/target_settings.hpp"
 #include "libha/core/turn.hpp"
 
@@ -83,6 +84,7 @@ class Target {
   void on_guest(const GuestSeen& seen, Turn& turn);
   void on_hypervisor_up(const HypervisorUp& up, Turn& turn);
   void on_hypervisor_down(const HypervisorDown& down, Turn& turn);
+  void on_hypervisor_silent(bool silent, Turn& turn);
   void on_definition(const GuestDefinition& definition, Turn& turn);
   void on_offers(const HostOffers& offers) { offers_ = offers.names; }
   void on_missing(const HostMisses& misses) { missing_ = misses.names; }
@@ -122,7 +124,7 @@ class Target {
   // As Member::may_start, without the lease's say.
   StartAnswer may_start(GuestId guest, const std::string& name, HookOp op, Instant now) const;
 
-  bool hypervisor_ok() const { return hypervisor_ok_; }
+  bool hypervisor_ok() const { return hypervisor_ok_ && !silent_; }
   bool loaded() const { return loaded_; }
   // This host holds, or held, the guest, as its own table says.
   bool knows(GuestId guest) const { return entry(guest) != nullptr; }
@@ -170,6 +172,9 @@ class Target {
   struct Unsettled {  // the create call failed in a way that leaves its effect open
     Instant look_again;
   };
+  struct Locked {  // the start has failed on an image lock, and is tried again
+    Instant next;
+  };
   // Not to be started here, but a start may be under way in libvirt, by this daemon or by one that
   // was killed. A kill that libvirt answers after it settles both: only then it is refused, once
   // nothing that it wrote can land any more (refusal.cpp).
@@ -179,13 +184,17 @@ class Target {
     Instant next;
     bool writes_late{false};
     std::optional<Drain> drain{};  // after the kill's answer
+    Instant abort_at{Instant::never()};  // from then on it is ended without libvirt
+    std::optional<Ticket> aborting{};
   };
   struct Work {
     Assignment assignment;
-    std::variant<Claiming, Listing, Checking, Arriving, Starting, Unsettled, Ending> step;
+    std::variant<Claiming, Listing, Checking, Arriving, Starting, Unsettled, Locked, Ending> step;
     bool resumed{false};  // claimed by an earlier daemon of this boot
     int resumptions{0};   // of what has arrived, in vain
     std::optional<Generation> takes_back{};  // what this host had by this one, and is off
+    // Of a start from cold; none for a guest that ran before it, or arrives by migration.
+    std::optional<StartWatch> watch{};
   };
   struct Request {
     Ticket ticket;
@@ -358,7 +367,16 @@ class Target {
   void refuse(GuestId guest, Work& work, const std::string& reason, Turn& turn);
   void begin_ending(GuestId guest, Work& work, Ending ending, Turn& turn);
   void end_before_refusal(GuestId guest, Ending& ending, Turn& turn);
-  void on_ending_done(const ActDone& done, Instant now);
+  void on_ending_done(const ActDone& done, Turn& turn);
+  void tell_start(GuestId guest, const char* step, const std::string& what, Turn& turn);
+  StartWatch watch_of(const GuestEntry& own, Instant now) const;
+  bool call_off_overdue(GuestId guest, Work& work, Turn& turn);
+  void await_lock(GuestId guest, Work& work, const std::string& error, Turn& turn);
+  void retry_locked(GuestId guest, Work& work, Turn& turn);
+  bool awaits_lock(GuestId guest) const;
+  static bool start_goes_on(const Work& work);
+  void await_open_starts(Instant now);
+  Instant start_deadline() const;
   void withdraw_protection(GuestId guest, const std::string& reason, Turn& turn);
   void refresh_record(const Assignment& assignment, const GuestFacts& facts);
   void take_record(const GuestEntry& newer);
@@ -448,6 +466,8 @@ class Target {
   bool gives_up_{false};  // give_all_up() has begun under this incarnation
   bool condemned_{false};
   bool hypervisor_ok_{false};
+  bool silent_{false};  // libvirtd, while the connection to it stands
+  std::map<GuestId, unsigned> start_timeouts_;  // since the guest last ran here
   std::map<GuestId, Work> works_;
   std::map<GuestId, Parting> partings_;
   RecoveryId isolation_;  // of all guests that are ended by one isolation

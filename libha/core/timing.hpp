@@ -103,6 +103,14 @@ constexpr Duration inquiry_interval(const Timing& t) { return t.beat_interval / 
 // How long a request to the volume may stay unanswered before it counts as failed.
 constexpr Duration volume_patience(const Timing& t) { return t.feed_window / 4; }
 
+// A start that libvirt has not finished by then is called off (core/start_watch.hpp).
+constexpr Duration start_timeout(const Timing& t) {
+  constexpr Duration kLeast = std::chrono::seconds{20};
+  return 2 * t.feed_window > kLeast ? 2 * t.feed_window : kLeast;
+}
+// So long a libvirtd that answers has to go on with a start whose answer was lost, or to end one.
+constexpr Duration libvirt_grace(const Timing& t) { return t.feed_window / 4; }
+
 // How often a member reads its domain's slots that neither decides nor stands by, while nobody is
 // silent: only to know that its reads complete.
 constexpr Duration seldom_read_interval(const Timing& t) { return t.feed_window / 4; }

@@ -108,7 +108,8 @@ core::Input input_of(const port::HypervisorUp& up) {
 
 core::Input input_of(const port::ActDone& done) {
   return core::ActDone{done.ticket,  act_of(done.act),       done.guest,             done.ok,
-                       done.settled, running_of(done.state), stopped_of(done.cause), done.error};
+                       done.settled, running_of(done.state), stopped_of(done.cause), done.error,
+                       done.image_locked};
 }
 
 // The core has just taken it: it is no replay.
@@ -216,6 +217,7 @@ void Loop::take(const Arrival& arrival, core::Now now, core::Orders& orders) {
             hypervisor_up_ = false;
             step(core::HypervisorDown{down.reason});
           },
+          [&](const port::HypervisorSilent& is) { step(core::HypervisorSilent{is.silent}); },
           [&](const port::GuestChanged& changed) { step(seen_of(changed.now)); },
           [&](const port::GuestDefined& defined) {
             step(core::GuestDefinition{defined.guest, defined.name, defined.xml,
@@ -415,7 +417,7 @@ void Loop::act(const core::GuestAct& act) {
     own_inputs_.push_back(std::move(refused));
     return;
   }
-  acts_.insert(act.ticket);
+  if (act.act != core::Act::abort_start) acts_.insert(act.ticket);  // that is answered as an input
   auto& hypervisor = ports_.hypervisor;
   switch (act.act) {
     case core::Act::define: hypervisor.define(act.ticket, act.guest, act.xml); break;
@@ -427,6 +429,7 @@ void Loop::act(const core::GuestAct& act) {
     case core::Act::unmark: hypervisor.unmark(act.ticket, act.guest); break;
     case core::Act::migrate: hypervisor.migrate(act.ticket, act.guest, act.to); break;
     case core::Act::abort_migration: hypervisor.abort_migration(act.ticket, act.guest); break;
+    case core::Act::abort_start: ports_.aborter.abort_start(act.ticket, act.guest, act.name); break;
     case core::Act::resume: hypervisor.resume(act.ticket, act.guest); break;
   }
 }

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "libha/core/member.hpp"
+#include "libha/port/start_aborter.hpp"
 #include "libha/runtime/device_rounds.hpp"
 #include "libha/runtime/inbox.hpp"
 #include "libha/runtime/key_change.hpp"
@@ -39,6 +40,7 @@ struct Ports {
   port::Ring& ring;
   port::Hypervisor& hypervisor;
   port::QuorumDevice& quorum;
+  port::StartAborter& aborter;
 };
 
 struct LoopEvents {

@@ -1,6 +1,6 @@
 add_library(wardom_sim STATIC
   check.cpp faults.cpp hold.cpp lease.cpp maintenance.cpp migration.cpp pacemaker.cpp planted.cpp
-  ports.cpp quorum.cpp run.cpp shutdown.cpp storage.cpp world.cpp)
+  hung_libvirt.cpp ports.cpp quorum.cpp run.cpp shutdown.cpp storage.cpp world.cpp)
 target_include_directories(wardom_sim PUBLIC ${CMAKE_SOURCE_DIR})
 target_link_libraries(wardom_sim PUBLIC wardom_runtime wardom_disk)
 add_executable(wardom-sim main.cpp)
@@ -37,6 +37,7 @@ sim_scenarios(clocks clocks.cpp 120)
 sim_scenarios(told told.cpp 120)
 sim_scenarios(guard guard.cpp 300)
 sim_scenarios(unheard unheard.cpp 60)
+sim_scenarios(starts start_scenarios.cpp 120)
 sim_scenarios(shutdown shutdown_scenarios.cpp 60)
 
 # Where no product could do better, and the checks once said that it must.

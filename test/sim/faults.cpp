@@ -15,7 +15,8 @@ constexpr const char* kNames[] = {
     "bmc-unreachable", "bmc-slow", "bmc-deaf", "bmc-lie", "bmc-glitch", "start-fails", "start-open",
     "start-slow", "admin-start", "admin-shutdown", "redefine", "unprotect", "protect",
     "cell-damaged", "acks-lost", "io-errors", "answers-held", "leave", "suspend", "reads-fail",
-    "volume-flaps", "bmc-lies-for", "volume-move", "fence", "guest-crash", "shutdown"};
+    "volume-flaps", "bmc-lies-for", "volume-move", "fence", "guest-crash", "shutdown",
+    "libvirt-hang", "image-lock"};
 static_assert(std::size(kNames) == kFaultKinds);
 
 // Boundary lengths mixed with uniform ones: bugs sit on the timeouts.
@@ -178,6 +179,9 @@ void strike_guests(Domain& d, Host& h, const Fault& fault) {
     case FaultKind::start_slow:
       h.start_slow = fault.lasts;
       return d.clock.in(2 * fault.lasts, [&h] { h.start_slow = Duration{0}; });
+    case FaultKind::libvirt_hang:  // at which step, its milliseconds say
+      return d.hang_libvirt(h, static_cast<StartStep>(whole_ms(fault.lasts) % 4), fault.lasts);
+    case FaultKind::image_lock: d.images_locked_until = d.clock.now() + fault.lasts; return;
     case FaultKind::admin_start:
       for (int i = 0; i < 5; ++i)
         d.clock.in(i * fault.lasts / 5, [&d, &h, &guest] { d.admin_start(h, guest); });
@@ -372,6 +376,14 @@ std::vector<Fault> drawn(const Options& options, std::size_t round) {
                                                     : reboot.between(Time{0}, kFaultsLast));
     fault.lasts = whole_us(reboot.between(ms(500), ms(20000)));
     faults.push_back(fault);
+  }
+  // Shorter and longer than a start's deadline.
+  Stream starts(options.seed, 1000 + 1000 * round + 35);
+  for (auto times = options.start_troubles ? 1 + starts.below(3) : 0; times > 0; --times) {
+    const auto kind = starts.chance(750) ? FaultKind::libvirt_hang : FaultKind::image_lock;
+    const auto host = starts.below(options.hosts);
+    faults.push_back({round, whole_us(starts.between(Time{0}, centre)), kind, host, host,
+                      whole_us(starts.between(ms(500), ms(50000)))});
   }
   // A lie that begins just as every path is lost cannot be told from a power cut: outside the
   // promise. So a lie comes alone on its host, and early enough to be seen beside life.

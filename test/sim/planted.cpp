@@ -64,6 +64,8 @@ const char* to_text(Planted planted) {
     case Planted::destination_alone: return "a guest on its way is lost with its destination";
     case Planted::owner_without_epoch: return "ownership without daemon epoch";
     case Planted::directory_undecided: return "a ballot among a directory that is not decided";
+    case Planted::spawn_unblocked: return "a start that is called off can still spawn";
+    case Planted::abort_spares_qemu: return "a start that is called off leaves its QEMU";
   }
   return "?";
 }
@@ -244,6 +246,12 @@ Options planted_options(Planted planted, std::uint64_t seed) {
                        {FaultKind::start_slow, ms(0), ms(3000), true},
                        {FaultKind::daemon_kill, ms(1600), ms(400), true},
                        {FaultKind::start_slow, ms(1600), ms(1), true}};
+      break;
+    case Planted::spawn_unblocked:
+    case Planted::abort_spares_qemu:
+      options.focus = {{FaultKind::libvirt_hang, ms(0),
+                        ms(planted == Planted::spawn_unblocked ? 45002 : 45003), false, 1},
+                       {FaultKind::power_cut, ms(400), ms(1000), false}};
       break;
     case Planted::window_ignored:
     case Planted::watchdog_slower:

@@ -101,6 +101,8 @@ void Hands::form_anew(Duration silent) { domain.begin_ring(host, silent); }
 
 namespace {
 
+constexpr const char* kLockError = "Failed to get \"write\" lock";
+
 struct Answer {
   Domain& d;
   Host& h;
@@ -126,6 +128,7 @@ struct Answer {
     done.settled = settled;
     done.error = error;
     done.state = state;
+    done.image_locked = error == kLockError;
     d.to_daemon(h, us(80), done);
   }
 };
@@ -159,27 +162,38 @@ void Hands::start(Ticket ticket, GuestId guest, std::string xml) {
   const bool fails = d.virt.chance(static_cast<std::uint64_t>(h.start_failures));
   const bool open = d.virt.chance(static_cast<std::uint64_t>(h.start_open));
   const auto version = Domain::version_of(xml);
-  d.on_host(h, begin, [&d, &h, answer, guest, takes, version, fails, open] {
-    if (h.libvirt_life != answer.libvirt) return answer.give(false, false, "the connection broke");
-    const bool allowed = d.hook_allows(h, guest, core::HookOp::start);
-    if (h.loop && !h.daemon_hung && !allowed) ++d.marks["hook refused an ordered start"];
-    h.starting[guest] = {version, allowed && !fails,
-                         [answer] { answer.give(false, false, "the connection broke"); }};
-    d.on_host(h, takes, [&d, &h, answer, guest, version, fails, open, allowed] {
-      if (h.libvirt_life != answer.libvirt) return;  // Domain::restart_libvirt has settled it
-      h.starting.erase(guest);
-      const bool runs_already = h.has_qemu(guest);
-      if (!runs_already) h.definitions[guest] = version;
-      if (allowed && !fails && !runs_already) {
-        d.run_qemu(h, guest, version, "its target");
+  h.last_start = ticket;
+  const auto spawn = [&d, &h, answer, guest, version, fails, open](bool allowed) {
+    if (h.libvirt_life != answer.libvirt) return;  // Domain::restart_libvirt has settled it
+    h.starting.erase(guest);
+    const bool runs_already = h.has_qemu(guest);
+    const bool locked = d.clock.now() < d.images_locked_until;
+    const bool comes_up = allowed && !fails && !locked && !h.blocked.contains(guest);
+    if (!runs_already) h.definitions[guest] = version;
+    if (comes_up && !runs_already) d.run_qemu(h, guest, version, "its target");
+    d.in_libvirt(h, StartStep::answer, [=, &d, &h] {
+      if (h.libvirt_life != answer.libvirt) return answer.give(false, false, "connection broke");
+      if (comes_up && !runs_already)
         d.from_libvirt(h, us(60), port::GuestChanged{d.state_of(h, guest)});
-      }
       if (open) return answer.give(false, false, "the connection broke");
       if (runs_already) return answer.give(false, true, "the guest is active here already");
       if (!allowed) return answer.give(false, true, "the hook refused it");
-      answer.give(!fails, true, fails ? "cannot open the disk" : "");
+      if (locked) ++d.marks["start failed on an image lock"];
+      answer.give(comes_up, true, comes_up ? "" : locked ? kLockError : "cannot open the disk");
     });
-  });
+  };
+  const auto ask_hook = [&d, &h, answer, guest, takes, version, fails, spawn] {
+    if (h.libvirt_life != answer.libvirt) return answer.give(false, false, "the connection broke");
+    const bool allowed = d.hook_allows(h, guest, core::HookOp::start);
+    if (h.loop && !h.daemon_hung && !allowed) ++d.marks["hook refused an ordered start"];
+    h.busy_until[guest] = std::max(h.busy_until[guest], d.clock.now() + takes);  // after a hang
+    h.starting[guest] = {version, allowed && !fails,
+                         [answer] { answer.give(false, false, "the connection broke"); }};
+    d.on_host(h, takes, [&d, &h, spawn, allowed] {
+      d.in_libvirt(h, StartStep::spawn, [spawn, allowed] { spawn(allowed); });
+    });
+  };
+  d.on_host(h, begin, [&d, &h, ask_hook] { d.in_libvirt(h, StartStep::hook, ask_hook); });
 }
 
 void Hands::shutdown(Ticket ticket, GuestId guest) {
@@ -214,7 +228,7 @@ void Hands::kill(Ticket ticket, GuestId guest) {
     return answer.give(true, true, "");
   const auto ends = turn_of(d, h, guest, d.virt.between(ms(5), ms(100)));
   const bool lasts = d.options.planted == Planted::yield_unsettled && d.bent();
-  d.on_host(h, ends, [&d, &h, answer, guest, lasts] {
+  const auto destroy = [&d, &h, answer, guest, lasts] {
     if (h.libvirt_life != answer.libvirt) return answer.give(false, false, "connection broke");
     ++d.marks["guest killed by order"];
     if (lasts) {
@@ -228,7 +242,8 @@ void Hands::kill(Ticket ticket, GuestId guest) {
     }
     d.stop_qemu(h, guest, port::StopCause::destroyed);
     answer.give(true, true, "");
-  });
+  };
+  d.on_host(h, ends, [&d, &h, destroy] { d.in_libvirt(h, StartStep::none, destroy); });
 }
 
 void Hands::undefine(Ticket ticket, GuestId guest) {

@@ -136,6 +136,7 @@ Options options_of(std::uint64_t seed) {
   options.shutdowns = (seed < 100'000 || seed > 99'600'000) && Stream(seed, 67).chance(300);
   options.tends = (seed < 100'000 || seed > 95'200'000) && Stream(seed, 66).chance(400);
   options.priorities = seed > 100'000'000 && Stream(seed, 68).chance(500);
+  options.start_troubles = (seed < 100'000 || seed > 102'000'000) && Stream(seed, 135).chance(300);
   options.upgrades = wire::spoken_levels().newest > kFirstLevel;
   // A schedule has little more time than the default delay.
   Stream isolation(seed, 51);

@@ -165,6 +165,9 @@ void Domain::power_off(Host& host, bool pull, Duration late) {
   host.flying = 0;
   host.busy_until.clear();
   host.starting.clear();
+  host.libvirt_hung = false;
+  host.libvirt_queue.clear();
+  host.blocked.clear();
   host.turn_at = host.timer_at = Time::max();
   host.busy_till = Time{0};
   host.listed.clear();
@@ -279,6 +282,7 @@ void Domain::start_daemon(Host& host) {
   member.speaks = host.speaks;
   runtime::LoopEvents events;
   events.note = [this, &host](const core::Note& note, WallTime) {
+    ++notes;
     if (note.event != core::Event::none)
       told.push_back({note.event, host.id, note.host, note.guest});
     if (note.source == "target" && note.step == "stays") ++marks["isolation response called off"];
@@ -317,15 +321,17 @@ void Domain::start_daemon(Host& host) {
                           host.wall_off_ms}};
       }},
       runtime::Ports{*host.hands, *host.hands, *host.hands, *host.hands, *host.hands,
-                     *host.hands},
+                     *host.hands, *host.hands},
       std::move(events));
   host.last_now = Duration{0};
   greet(host);
   if (host.libvirt_up) {
     const auto life = host.libvirt_life;
     on_host(host, machine.between(ms(5), ms(200)), [this, &host, life] {
-      if (!host.libvirt_up || host.libvirt_life != life) return;
-      from_libvirt(host, us(50), port::HypervisorUp{guests_of(host)});
+      in_libvirt(host, StartStep::none, [this, &host, life] {
+        if (!host.libvirt_up || host.libvirt_life != life) return;
+        from_libvirt(host, us(50), port::HypervisorUp{guests_of(host)});
+      });
     });
   }
   to_daemon(host, ms(1), core::Input{Load{
@@ -648,6 +654,7 @@ void Domain::restart_libvirt(Host& host, Duration away) {
   trace("libvirtd " + std::to_string(host.id.value) + " goes down");
   host.libvirt_up = false;
   ++host.libvirt_life;
+  wake_libvirt(host);
   std::erase_if(host.arrivals, [this](const auto& one) {
     return !one.second.whole || movers.chance(300);
   });
@@ -658,7 +665,7 @@ void Domain::restart_libvirt(Host& host, Duration away) {
     start.breaks();
     if (!start.comes_up || !virt.chance(500)) continue;
     on_host(host, away * static_cast<int>(virt.next() % 100) / 100, [=, this, &host] {
-      if (host.libvirt_up || host.has_qemu(guest)) return;
+      if (host.libvirt_up || host.has_qemu(guest) || host.blocked.contains(guest)) return;
       host.definitions[guest] = start.version;
       run_qemu(host, guest, start.version, "its target");
     });
@@ -715,13 +722,14 @@ bool Domain::hook_allows(Host& host, GuestId guest, core::HookOp op) {
       host.loop->member().may_start(guest, truth(guest)->name, op, host.loop->now().at);
   if (answer.allowed && answer.known)
     to_daemon(host, us(50), core::Input{core::HookAllowed{guest, op}});
+  if (answer.allowed) host.blocked.erase(guest);
   return answer.allowed;
 }
 
 // `virsh start`.
 bool Domain::admin_start(Host& host, GuestTruth& guest) {
   if (!host.powered || host.frozen || !host.libvirt_up || host.has_qemu(guest.id) ||
-      !host.definitions.contains(guest.id) || !guest.is_protected)
+      host.libvirt_hung || !host.definitions.contains(guest.id) || !guest.is_protected)
     return false;
   if (!hook_allows(host, guest.id, core::HookOp::prepare) ||
       !hook_allows(host, guest.id, core::HookOp::start))
@@ -830,6 +838,7 @@ void Domain::heal() {
     host->corosync_up = true;
     host->start_failures = host->start_open = 0;
     host->start_slow = Duration{0};
+    host->hangs_at = {};
     host->bmc = Bmc{};
     if (!host->powered) continue;
     if (host->joined && !host->keeper_up) start_keeper(*host);

@@ -80,8 +80,10 @@ enum class Planted : std::uint8_t {
   destination_alone,     // a guest on its way is another's once its destination is dead
   owner_without_epoch,   // a new daemon owns the lock that its predecessor had
   directory_undecided,   // a host ballots among those whom its wardom.toml names
+  spawn_unblocked,       // a start that is called off can still spawn its QEMU
+  abort_spares_qemu,     // or leaves one running
 };
-inline constexpr int kPlanted = 54;
+inline constexpr int kPlanted = 56;
 const char* to_text(Planted planted);
 
 enum class FaultKind : std::uint8_t {
@@ -92,8 +94,12 @@ enum class FaultKind : std::uint8_t {
   unprotect, protect, cell_damaged, acks_lost, io_errors,
   // drawn apart from the others, or only asked for
   answers_held, leave, suspend, reads_fail, volume_flaps, bmc_lies_for,
-  volume_move, fence, guest_crash, shutdown
+  volume_move, fence, guest_crash, shutdown,
+  libvirt_hang, image_lock
 };
+
+// Of libvirtd's work on a start.
+enum class StartStep : std::uint8_t { none, hook, spawn, answer };
 
 // A fault that a schedule must contain: so long after its beginning.
 struct Focus {
@@ -198,6 +204,7 @@ struct Hands final : port::Volume,
                      port::Power,
                      port::Ring,
                      port::Hypervisor,
+                     port::StartAborter,
                      port::QuorumDevice {
   Hands(Domain& d, Host& h) : domain(d), host(h) {}
   virtual ~Hands() = default;
@@ -225,6 +232,7 @@ struct Hands final : port::Volume,
   void migrate(Ticket ticket, GuestId guest, HostId to) override;
   void abort_migration(Ticket ticket, GuestId guest) override;
   void resume(Ticket ticket, GuestId guest) override;
+  void abort_start(Ticket ticket, GuestId guest, std::string name) override;
   void vote(const core::Vote& vote) override;
   Domain& domain;
   Host& host;
@@ -404,6 +412,12 @@ struct Host {
   int start_failures{0};               // permille of starts that fail, settled
   int start_open{0};                   // permille of starts whose answer is lost
   Duration start_slow{0};
+  Ticket last_start;
+  bool libvirt_hung{false};
+  std::uint64_t libvirt_hangs{0};
+  std::pair<StartStep, Duration> hangs_at{};         // of its next start, and for how long
+  std::vector<std::function<void()>> libvirt_queue;  // what it does when it wakes
+  std::set<GuestId> blocked;                         // their pid files
   std::uint64_t deaf_guests{300};      // permille of shutdowns that the guest takes no notice of
   Bmc bmc;
   bool bmc_lied{false};        // ever, in this run
@@ -453,6 +467,7 @@ struct Options {
   bool shutdowns{false};       // hosts are rebooted in good order
   std::uint64_t guest_gib{1};  // each host has 64
   bool priorities{false};      // guests have different ones
+  bool start_troubles{false};  // libvirtd hangs in starts, and images are locked
   bool crashes{false};         // guests crash by themselves
   bool tends{false};           // hosts are in maintenance at times, and guests start after others
   bool moves{false};           // the volume is moved to another one at times
@@ -507,6 +522,10 @@ struct Domain {
   void redefine(GuestTruth& guest);
   // Pacemaker on that host has another fenced. wait: not while it lives in another split group.
   void fence(Host& host, Host& victim, Duration patience, bool wait, bool switches_on);
+  // hung_libvirt.cpp
+  void hang_libvirt(Host& host, StartStep step, Duration lasts);  // none: at once
+  void wake_libvirt(Host& host);
+  void in_libvirt(Host& host, StartStep step, std::function<void()> what);  // now, or on waking
   // pacemaker.cpp
   void begin_managing();
   void manage(GuestTruth& guest);
@@ -722,6 +741,8 @@ struct Domain {
   std::uint64_t acts{1469598103934665603ULL};  // hash of which guest was started where and when
   std::uint64_t turns{0};
   std::uint64_t qemus_started{0};
+  std::uint64_t notes{0};
+  Time images_locked_until{0};
   std::map<GuestId, std::uint64_t> newest_qemu;  // that has run it anywhere
   std::uint64_t migrations{0};
   // Requests of the daemons and heartbeats, as the storage would count them.
