@@ -25,9 +25,16 @@
  * acknowledged at any time, in any order, or never. The slot shows the newest that has landed. LASTTS is
  * the mutation in which any acknowledgement counts from the newest submission.
  *
+ * -DSTALL: the observer's daemon stalls, any number of times and for any time, and its clock may leap
+ * meanwhile. The timer stands during a stall and goes on after it; a read under way then gives no
+ * verdict. Second invariant, StallCostsItsLength: no tick in which the observer ran is lost. Mutations:
+ * STALLANEW (a stall restarts the timer), STALLCOUNTS (its time counts as silence), REDATED (a read under
+ * way counts as issued at the stall's end), KEEPS (with OUTAGE: the timer that was kept over a stall
+ * outlasts the grant of a request that waited).
+ *
  * Mutations: LEFTEXP (`left` read as expiry), DISARM (disarmed before the acknowledgement), FROMACK (window from the acknowledgement), FROMISSUE (timer zero is the read's issue),
  * EARLYREAD (the last read may be issued sooner than D), SHORTD (D without W), NORHO (D without rho),
- * NOLATCH with READTF (last read issued T_F after timer zero), NOSTALL is outside.
+ * NOLATCH with READTF (last read issued T_F after timer zero).
  */
 #ifndef TF
 #define TF 4
@@ -94,6 +101,17 @@ byte hold = NEVER;    /* observer's clock since the grant, for the candidate rul
 byte extra;
 #endif
 
+#ifdef STALL
+bit stalled;
+byte ran = NEVER;     /* what the timer would show had only the stalls been left out */
+#ifdef KEEPS
+bit resumed;          /* nothing was read since a stall */
+#endif
+#define RUNS (!stalled)
+#else
+#define RUNS 1
+#endif
+
 #ifdef OUTAGE
 #define IO_WORKS !outage
 #else
@@ -126,8 +144,14 @@ inline hclock() {
 #endif
 }
 inline oclock() {
+#ifdef STALLCOUNTS
   if :: timer != NEVER -> BUMP(timer, D) :: else fi;
-  
+#else
+  if :: timer != NEVER && RUNS -> BUMP(timer, D) :: else fi;
+#endif
+#ifdef STALL
+  if :: ran != NEVER && RUNS -> BUMP(ran, D) :: else fi;
+#endif
 #ifdef FROMISSUE
   if :: rd -> BUMP(rissue, D) :: else fi;
 #endif
@@ -218,8 +242,25 @@ active proctype Everything() {
 #endif
      }
 #endif
+#ifdef STALL
+  :: atomic { !stalled && !dead -> stalled = 1 }
+  :: atomic { stalled -> oclock() }                 /* a leap: no real time passes */
+  :: atomic { stalled -> stalled = 0;
+#ifdef REDATED
+       rvalid = (rd && timer != NEVER && timer >= D);
+#else
+       rvalid = 0;
+#endif
+#ifdef STALLANEW
+       timer = NEVER;
+#endif
+#ifdef KEEPS
+       resumed = 1;
+#endif
+       assert(ran == NEVER || (timer != NEVER && timer >= ran)) }   /* StallCostsItsLength */
+#endif
   /* the observer's reads: issue, sample, completion */
-  :: atomic { !rd && IO_WORKS -> rd = 1; sampled = 0; rnew = 0; rissue = 0;
+  :: atomic { !rd && IO_WORKS && RUNS -> rd = 1; sampled = 0; rnew = 0; rissue = 0;
 #if defined(EARLYREAD)
        rvalid = 1
 #elif defined(READTF)
@@ -238,10 +279,16 @@ active proctype Everything() {
        ; rleft = left
 #endif
      }
-  :: atomic { rd && sampled ->
+  :: atomic { rd && sampled && RUNS ->
        rd = 0; sampled = 0;
+#ifdef KEEPS
+       resumed = 0;
+#endif
        if
        :: rnew || timer == NEVER ->
+#ifdef STALL
+          ran = 0;
+#endif
 #ifdef FROMISSUE
           timer = rissue
 #else
@@ -265,8 +312,13 @@ active proctype Everything() {
 #ifdef PARTIAL
   :: atomic { !stopped && req != NEVER && !granted -> granted = 1 }     /* the observer is not heard */
 #else
-  :: atomic { req != NEVER && !granted && !dead -> granted = 1;
-#ifdef REPAIRED
+  :: atomic { req != NEVER && !granted && !dead && RUNS -> granted = 1;
+#ifdef STALL
+       if :: ran != NEVER -> ran = 0 :: else fi;
+#endif
+#ifdef KEEPS
+       if :: timer != NEVER && !resumed -> timer = 0 :: else fi; rvalid = 0
+#elif defined(REPAIRED)
        if :: timer != NEVER -> timer = 0 :: else fi; rvalid = 0
 #else
        hold = 0
