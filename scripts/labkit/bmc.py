@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import uuid
+
 from . import errors, flight, procs, run
 from .layout import (BMC_CIPHER_SUITE, BMC_PASSWORD, BMC_PORT, BMC_USER, Host, Lab)
 
@@ -18,7 +20,7 @@ set_working_mc 0x20
     allowed_auths_user none md2 md5 straight
     allowed_auths_operator none md2 md5 straight
     allowed_auths_admin none md2 md5 straight
-    guid a123456789abcdefa1234567{id:08x}
+    guid {guid}
   endlan
   chassis_control "{chassis} {lab_dir} {lab} {name}"
   user 1 true "" "" user 10 none md2 md5 straight
@@ -33,11 +35,19 @@ mc_enable 0x20
 """
 
 
-def configure(lab: Lab, host: Host) -> None:
+def machine_uuid(lab: Lab, host: Host) -> uuid.UUID:
+    """The host's DMI UUID, which its BMC reports as its system GUID."""
+    return uuid.uuid5(uuid.NAMESPACE_DNS, f"{host.name}.{lab.name}.invalid")
+
+
+def configure(lab: Lab, host: Host, anonymous: bool = False) -> None:
     directory = lab.bmc_dir(host)
-    (directory / "state" / "ipmi_sim" / host.name).mkdir(parents=True)
+    (directory / "state" / "ipmi_sim" / host.name).mkdir(parents=True, exist_ok=True)
+    # Real BMCs differ in their byte order: that of RFC 4122, of SMBIOS, or of IPMI.
+    own = uuid.UUID(int=0) if anonymous else machine_uuid(lab, host)
+    guid = (own.bytes, own.bytes_le, own.bytes[::-1])[host.id % 3]
     (directory / "lan.conf").write_text(LAN_CONF.format(
-        name=host.name, address=host.bmc, port=BMC_PORT, id=host.id, lab_dir=lab.dir,
+        name=host.name, address=host.bmc, port=BMC_PORT, guid=guid.hex(), lab_dir=lab.dir,
         chassis=lab.code / "labkit" / "chassis.sh", lab=lab.name, user=BMC_USER,
         password=BMC_PASSWORD))
     (directory / "sim.emu").write_text(EMULATION)
@@ -62,10 +72,14 @@ def stop(lab: Lab, host: Host) -> None:
 
 
 def set_mode(lab: Lab, host: Host, mode: str) -> None:
-    """`up`: answers the truth; `down`: the BMC is dead; `lie`: it says off and does nothing."""
+    """`up`: answers the truth; `down`: the BMC is dead; `lie`: it says off and does nothing;
+    `anonymous`: as `up`, but its system GUID is zero."""
     need_bmc(lab)
     path = lab.host_dir(host) / "bmc-mode"
-    path.write_text("lie\n" if mode == "lie" else "up\n")
+    if (mode == "anonymous") != (mode_of(lab, host) == "anonymous"):
+        stop(lab, host)
+    configure(lab, host, anonymous=mode == "anonymous")
+    path.write_text("up\n" if mode == "down" else f"{mode}\n")
     if mode == "down":
         stop(lab, host)
     else:

@@ -14,6 +14,7 @@ import sys
 import uuid
 from pathlib import Path
 
+from .bmc import machine_uuid
 from .configs import OWN_DIRECTORIES
 from .layout import HOST_BIN_DIR, HOST_CODE_DIR, HOST_LAB_DIR, Host, Lab
 from .run import CLEAN_ENV
@@ -89,6 +90,7 @@ def build_root(lab: Lab, host: Host) -> Path:
     boot_id = root / "run" / "lab" / "boot_id"
     boot_id.write_text(f"{uuid.uuid4()}\n")
     bind(boot_id, root / "proc/sys/kernel/random/boot_id")
+    add_dmi(root, str(machine_uuid(lab, host)))
     disk = directory / "disk"
     for name in OWN_DIRECTORIES:
         bind(disk / name, root / name)
@@ -99,6 +101,17 @@ def build_root(lab: Lab, host: Host) -> Path:
     if lab.wardom_bin and Path(lab.wardom_bin).is_dir():
         bind(Path(lab.wardom_bin), root / HOST_BIN_DIR.relative_to("/"), read_only=True)
     return root
+
+
+def add_dmi(root: Path, product_uuid: str) -> None:
+    """A DMI UUID of the host's own. sysfs takes no new names, so its classes move to a copy."""
+    classes = root / "run/lab/class"
+    (classes / "dmi/id").mkdir(parents=True)
+    (classes / "dmi/id/product_uuid").write_text(f"{product_uuid}\n")
+    for one in (root / "sys/class").iterdir():
+        if one.name != "dmi":
+            bind(one, classes / one.name)
+    mount(str(classes), root / "sys/class", flags=MS_BIND | MS_REC)
 
 
 def make_devices(dev: Path) -> None:

@@ -82,8 +82,8 @@ def parser() -> Parser:
     add("hang", "stop every process of a host", "host").add_argument(
         "--but", choices=SERVICES, metavar="SERVICE", help="this service's process goes on")
     add("resume", "let a hung host go on", "host")
-    add("bmc", "the BMC answers, is dead, or says `off` of a running host", "host").add_argument(
-        "action", choices=("up", "down", "lie"))
+    add("bmc", "the BMC answers, is dead, says `off` of a running host, or has no GUID",
+        "host").add_argument("action", choices=("up", "down", "lie", "anonymous"))
     link = add("link", "one cable of a host", "host")
     link.add_argument("link", choices=layout.LINKS)
     link.add_argument("action", choices=("up", "down"))
