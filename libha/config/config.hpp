@@ -55,6 +55,7 @@ struct BmcConfig {
   unsigned cipher_suite{3};              // 0..17
   std::vector<std::string> workarounds;  // ipmipower's names, such as "opensesspriv"
   BmcPrivilege privilege{BmcPrivilege::operator_level};
+  std::optional<Bits128> guid{};  // the system GUID that it must report; none: the host's DMI UUID
 };
 
 struct HostConfig {

@@ -462,6 +462,10 @@ class Reader {
       Section own(*table, s.prefix() + "bmc.", problems_);
       address = own.need("address", "\"host[:port]\"");
       read_bmc_access(own, bmc);
+      const auto* guid = own.get("guid");
+      if (const auto text = own.text(guid, "guid"); text && !(bmc.guid = parse_bits(*text)))
+        own.report(*guid, "guid", "is " + in_quotes(*text) + "; give the BMC's system GUID as "
+                   "`wardomctl status` prints it: 32 hex digits, grouped 8-4-4-4-12");
       own.finish();
     }
     const auto text = s.text(address, "bmc");

@@ -563,3 +563,15 @@ TEST_CASE("reports_that_cannot_go_out_are_named") {
     many += "[[report]]\nname = \"m" + std::to_string(i) + "\"\ncommand = \"b\"\n";
   CHECK(any(report("command = \"a\"\n" + many), "report.m7.name is one too many"));
 }
+
+TEST_CASE("read_the_guid_that_a_bmc_must_report", "[config]") {
+  const auto with = [](const std::string& guid) {
+    auto text = kHead + kHosts;
+    return parse_config(text.insert(text.find("cipher_suite = 17"), "guid = \"" + guid + "\", "),
+                        "f");
+  };
+  const auto config = with("4C4C4544-0030-3010-8043-b4c04f4e4d32").value();
+  CHECK(config.hosts[0].bmc->guid == parse_bits("4c4c4544003030108043b4c04f4e4d32"));
+  CHECK_FALSE(config.hosts[1].bmc->guid.has_value());
+  CHECK_THAT(with("4c4c4544").error().message, Catch::Contains("give the BMC's system GUID"));
+}
