@@ -1,5 +1,13 @@
 pkg_check_modules(LIBVIRT REQUIRED IMPORTED_TARGET libvirt)
+find_package(pugixml REQUIRED)
+# The same build of it as guestxml links.
+set(pugixml pugixml::pugixml)
+if(TARGET pugixml::static)
+  set(pugixml pugixml::static)
+endif()
 wardom_layer(libvirt SOURCES call_pool.cpp definition_watch.cpp guest_answers.cpp guest_calls.cpp
                      host_offers.cpp hypervisor.cpp job_lane.cpp migration_calls.cpp migrations.cpp session.cpp
                      states.cpp
-             DEPENDS port guestxml proc LIBRARIES PkgConfig::LIBVIRT Threads::Threads)
+                     definition_reader.cpp dump_watch.cpp guest_state_files.cpp overlay_check.cpp
+                     running_disks.cpp silence_watch.cpp storage_pools.cpp xml_facts.cpp
+             DEPENDS port guestxml proc LIBRARIES PkgConfig::LIBVIRT ${pugixml} Threads::Threads)

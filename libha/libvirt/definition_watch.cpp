@@ -59,6 +59,7 @@ void DefinitionWatch::on_readable(int, int fd, int, void* opaque) {
     // The kernel pads the name with NUL bytes; an event without a name has length 0.
     const char* name_begin = buffer + at + sizeof event;
     const std::string_view name(name_begin, strnlen(name_begin, event.len));
+    if (event.mask & IN_Q_OVERFLOW) watch.touched({});
     if (name == kAutostart && (event.mask & IN_ISDIR)) watch.watch_autostart();
     if (name.ends_with(kSuffix) && name.size() > kSuffix.size())
       watch.touched(std::string(name.substr(0, name.size() - kSuffix.size())));

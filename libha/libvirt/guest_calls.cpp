@@ -1,7 +1,13 @@
 #include "libha/libvirt/guest_calls.hpp"
 
+#include <algorithm>
+#include <array>
+
 #include "libha/guestxml/guest_xml.hpp"
 #include "libha/libvirt/guest_answers.hpp"
+#include "libha/libvirt/guest_state_files.hpp"
+#include "libha/libvirt/storage_pools.hpp"
+#include "libha/libvirt/xml_facts.hpp"
 
 namespace wardom::libvirt {
 
@@ -10,8 +16,15 @@ using port::RunState;
 
 namespace {
 
-constexpr unsigned kRecordedXml =
-    VIR_DOMAIN_XML_INACTIVE | VIR_DOMAIN_XML_SECURE | VIR_DOMAIN_XML_MIGRATABLE;
+// libvirt passes the messages of QEMU, swtpm, virtlockd and sanlock on as text.
+bool tells_of_lock(const std::string& error) {
+  constexpr std::array kPhrases{"Is another process using the image", "Failed to lock byte",
+                                "Failed to get \"", "Failed to get shared \"",
+                                "Could not lock access to lockfile", "Lockspace resource",
+                                "Failed to acquire lock"};
+  return std::any_of(kPhrases.begin(), kPhrases.end(),
+                     [&](const char* phrase) { return error.find(phrase) != std::string::npos; });
+}
 
 // The XML must be about this guest: libvirt goes by the XML alone, and would define another.
 std::optional<std::string> wrong_xml(const GuestId& guest, const std::string& xml) {
@@ -36,10 +49,11 @@ std::optional<std::string> managed_save(virDomainPtr guest) {
 // refuses things that its drivers take, and that it has written into the XML itself.
 std::optional<std::string> define_quietly(virConnectPtr conn, const std::string& xml,
                                           Domain& out) {
-  out.reset(virDomainDefineXMLFlags(conn, xml.c_str(), 0));
+  out.reset(virDomainDefineXMLFlags(conn, with_persistent_tpm(xml).c_str(), 0));
   if (!out) return "define: " + last_fault().text;
   // libvirt's autostart on a host that returns is a way to run a guest twice.
   if (virDomainSetAutostart(out.get(), 0) != 0) return "autostart off: " + last_fault().text;
+  refresh_pools(conn, xml);
   return std::nullopt;
 }
 
@@ -53,6 +67,7 @@ ActDone define_guest(virConnectPtr conn, GuestId guest, const std::string& xml) 
 }
 
 ActDone start_guest(virConnectPtr conn, GuestId guest, const std::string& xml,
+                    const std::string& archive,
                     const std::function<std::optional<std::string>()>& refusal) {
   if (auto wrong = wrong_xml(guest, xml)) return failed(conn, guest, *wrong);
   const Found before = find(conn, guest);
@@ -62,15 +77,19 @@ ActDone start_guest(virConnectPtr conn, GuestId guest, const std::string& xml,
     if (is_active(state)) return failed(conn, guest, "the guest is active here already");
     if (state == RunState::unknown) return failed(conn, guest, "the guest's state is unknown");
     if (auto saved = managed_save(before.guest.get())) return failed(conn, guest, *saved);
+    // The guest was renamed on another host; libvirt refuses a known UUID under a new name.
+    if (guestxml::summarize(xml).value().name != virDomainGetName(before.guest.get()))
+      if (auto removed = undefine_guest(conn, guest, archive); !removed.ok) return removed;
   }
   Domain defined;
   if (auto error = define_quietly(conn, xml, defined)) return failed(conn, guest, *error);
   // Asked again: an image can outlast the definition that it belonged to.
   if (auto saved = managed_save(defined.get())) return failed(conn, guest, *saved);
   if (auto no = refusal()) return failed(conn, guest, *no);
-  if (virDomainCreateWithFlags(defined.get(), 0) != 0)
-    return failed(conn, guest, "start: " + last_fault().text);
-  return done(conn, guest);
+  if (virDomainCreateWithFlags(defined.get(), 0) == 0) return done(conn, guest);
+  ActDone answer = failed(conn, guest, "start: " + last_fault().text);
+  answer.image_locked = is_off(answer.state) && tells_of_lock(answer.error);
+  return answer;
 }
 
 ActDone shut_down_guest(virConnectPtr conn, GuestId guest) {
@@ -93,40 +112,46 @@ ActDone kill_guest(virConnectPtr conn, GuestId guest) {
   const Found found = find(conn, guest);
   if (!found.answered) return failed(conn, guest, "look-up: " + found.fault.text);
   if (!found.guest) return done(conn, guest);
+  // If that fails the kill goes on: a second writer is worse than a lost TPM.
+  keep_tpm_state(found.guest.get());
   if (virDomainDestroyFlags(found.guest.get(), 0) == 0) return done(conn, guest);
   return off_or_failed(conn, guest, "destroy: " + last_fault().text);
 }
 
-ActDone undefine_guest(virConnectPtr conn, GuestId guest) {
+ActDone undefine_guest(virConnectPtr conn, GuestId guest, const std::string& archive) {
   const Found found = find(conn, guest);
   if (!found.answered) return failed(conn, guest, "look-up: " + found.fault.text);
   if (!found.guest) return done(conn, guest);
+  const CText xml(virDomainGetXMLDesc(found.guest.get(), kDefinedXml));
+  if (!xml && last_fault().code == VIR_ERR_NO_DOMAIN) return done(conn, guest);
+  if (!xml) return failed(conn, guest, "undefine: " + last_fault().text);
+  const bool tpm = has_emulated_tpm(xml.get());
+  if (tpm && virDomainIsActive(found.guest.get()) != 0)
+    return failed(conn, guest, "undefine: it runs here, and its TPM state would end with it");
+  if (auto error = archive_snapshots(found.guest.get(), archive))
+    return failed(conn, guest, "keep a copy of its snapshots' metadata: " + *error);
   // Its disks have gone on elsewhere: to resume what was saved here would ruin them.
   const int saved = virDomainHasManagedSaveImage(found.guest.get(), 0);
   if (saved > 0 && virDomainManagedSaveRemove(found.guest.get(), 0) != 0)
     return failed(conn, guest, "remove its managed save: " + last_fault().text);
-  constexpr unsigned kKeep = VIR_DOMAIN_UNDEFINE_KEEP_NVRAM | VIR_DOMAIN_UNDEFINE_KEEP_TPM;
-  if (virDomainUndefineFlags(found.guest.get(), kKeep) == 0) return done(conn, guest);
+  // Only the metadata of snapshots and checkpoints goes: no image is touched.
+  constexpr unsigned kMetadata =
+      VIR_DOMAIN_UNDEFINE_SNAPSHOTS_METADATA | VIR_DOMAIN_UNDEFINE_CHECKPOINTS_METADATA;
+  constexpr unsigned kKeepNvram = kMetadata | VIR_DOMAIN_UNDEFINE_KEEP_NVRAM;
+  if (virDomainUndefineFlags(found.guest.get(), kKeepNvram | VIR_DOMAIN_UNDEFINE_KEEP_TPM) == 0)
+    return done(conn, guest);
   const Fault fault = last_fault();
-  // A driver without these flags (libvirt before 8.9 knows no KEEP_TPM) may be asked without them
-  // only when there is nothing to keep.
+  // libvirt before 8.9 knows no KEEP_TPM, and its test driver no KEEP_NVRAM. Without the latter
+  // libvirt refuses to undefine a guest that has NVRAM.
   const bool unsupported = fault.code == VIR_ERR_INVALID_ARG || fault.code == VIR_ERR_NO_SUPPORT;
-  if (unsupported) {
-    const CText xml(virDomainGetXMLDesc(found.guest.get(), kRecordedXml));
-    const auto things = xml ? guestxml::host_local_things(xml.get(), {})
-                            : Result<std::vector<guestxml::LocalThing>>(failure("no XML"));
-    bool keeps_nothing = things.has_value();
-    if (things.has_value())
-      for (const auto& t : things.value())
-        if (t.kind == guestxml::LocalKind::nvram || t.kind == guestxml::LocalKind::vtpm)
-          keeps_nothing = false;
-    if (keeps_nothing && virDomainUndefineFlags(found.guest.get(), 0) == 0)
-      return done(conn, guest);
-  }
+  if (unsupported && (!tpm || with_persistent_tpm(xml.get()) == xml.get()))
+    for (const unsigned flags : {kKeepNvram, 0U})
+      if (virDomainUndefineFlags(found.guest.get(), flags) == 0) return done(conn, guest);
   return failed(conn, guest, "undefine: " + fault.text);
 }
 
-ActDone describe_guest(virConnectPtr conn, const std::string& name_or_uuid) {
+ActDone describe_guest(virConnectPtr conn, const std::string& name_or_uuid,
+                       DefinitionReader& reader) {
   Domain found;
   if (const auto bits = parse_bits(name_or_uuid))
     found.reset(virDomainLookupByUUID(conn, bits->bytes.data()));
@@ -140,12 +165,12 @@ ActDone describe_guest(virConnectPtr conn, const std::string& name_or_uuid) {
     return answer;
   }
   const GuestId guest = id_of(found.get());
-  const CText xml(virDomainGetXMLDesc(found.get(), kRecordedXml));
+  const auto xml = reader.recorded_xml(found.get());
   if (!xml) return failed(conn, guest, "describe: " + last_fault().text);
-  const auto summary = guestxml::summarize(xml.get());
+  const auto summary = guestxml::summarize(*xml);
   if (summary.has_error()) return failed(conn, guest, summary.error().message);
   ActDone answer = done(conn, guest);
-  answer.xml = xml.get();
+  answer.xml = *xml;
   answer.name = summary.value().name;
   answer.memory_kib = summary.value().memory_kib;
   answer.vcpus = summary.value().vcpus;
@@ -174,7 +199,10 @@ int set_mark(virDomainPtr guest, const char* element) {
 ActDone mark_guest(virConnectPtr conn, GuestId guest, Generation generation) {
   const Found found = find(conn, guest);
   if (!found.guest) return failed(conn, guest, "look-up: " + found.fault.text);
-  if (set_mark(found.guest.get(), guestxml::mark_element(generation).c_str()) != 0)
+  // A clone copies the mark; the UUID in it tells the hook that it is not the clone's.
+  std::string element = guestxml::mark_element(generation);
+  element.insert(element.rfind("/>"), " uuid='" + to_uuid(guest) + "'");
+  if (set_mark(found.guest.get(), element.c_str()) != 0)
     return failed(conn, guest, "mark: " + last_fault().text);
   return done(conn, guest);
 }
@@ -198,36 +226,6 @@ bool agent_answers(virConnectPtr conn, GuestId guest) {
   long long seconds = 0;
   unsigned nanoseconds = 0;
   return found.guest && virDomainGetTime(found.guest.get(), &seconds, &nanoseconds, 0) == 0;
-}
-
-Definition read_definition(virConnectPtr conn, GuestId guest) {
-  Definition out;
-  out.now.guest = guest;
-  const Found found = find(conn, guest);
-  out.known = found.answered;
-  if (!found.guest) return out;
-  const int persistent = virDomainIsPersistent(found.guest.get());
-  if (persistent != 1) {
-    out.known = persistent == 0 || last_fault().code == VIR_ERR_NO_DOMAIN;
-    return out;
-  }
-  int autostart = 0;
-  virDomainGetAutostart(found.guest.get(), &autostart);
-  out.autostart = autostart != 0;
-  const CText xml(virDomainGetXMLDesc(found.guest.get(), kRecordedXml));
-  if (!xml) {
-    out.known = last_fault().code == VIR_ERR_NO_DOMAIN;
-    return out;
-  }
-  // Too large to record: the name goes out with the XML all the same, and its reader refuses it.
-  out.now.xml = xml.get();
-  out.now.name = virDomainGetName(found.guest.get());
-  if (const auto summary = guestxml::summarize(out.now.xml); summary.has_value()) {
-    out.now.memory_kib = summary.value().memory_kib;
-    out.now.vcpus = summary.value().vcpus;
-    out.now.needs = summary.value().needs;
-  }
-  return out;
 }
 
 std::optional<port::GuestState> read_guest(virDomainPtr guest) {

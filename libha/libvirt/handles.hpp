@@ -4,10 +4,13 @@
 #include <libvirt/libvirt.h>
 #include <libvirt/virterror.h>
 
+#include <algorithm>
+#include <chrono>
 #include <memory>
 #include <string>
 
 #include "libha/core/ids.hpp"
+#include "libha/libvirt/limits.hpp"
 
 namespace wardom::libvirt {
 
@@ -36,6 +39,19 @@ inline Fault last_fault() {
   const virErrorPtr error = virGetLastError();
   if (error == nullptr) return {VIR_ERR_INTERNAL_ERROR, VIR_FROM_NONE, "libvirt gave no reason"};
   return {error->code, error->domain, error->message ? error->message : "libvirt gave no reason"};
+}
+
+// A guest's XML as another host's libvirt takes it: the persistent definition, and the live one.
+inline constexpr unsigned kRunningXml = VIR_DOMAIN_XML_SECURE | VIR_DOMAIN_XML_MIGRATABLE;
+inline constexpr unsigned kDefinedXml = kRunningXml | VIR_DOMAIN_XML_INACTIVE;
+
+// libvirt closes the connection once its peer has been silent for that long. A driver inside our
+// own process (test:///) has no peer that could fall silent.
+inline bool set_keep_alive(virConnectPtr conn, std::chrono::milliseconds give_up_after) {
+  const auto count = std::max<long long>(give_up_after / kKeepAliveInterval - 1, 1);
+  return virConnectSetKeepAlive(conn, static_cast<int>(kKeepAliveInterval.count()),
+                                static_cast<unsigned>(count)) >= 0 ||
+         last_fault().code == VIR_ERR_NO_SUPPORT;
 }
 
 inline GuestId id_of(virDomainPtr domain) {

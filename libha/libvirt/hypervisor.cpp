@@ -11,12 +11,16 @@
 #include <vector>
 
 #include "libha/libvirt/call_pool.hpp"
+#include "libha/libvirt/definition_reader.hpp"
+#include "libha/libvirt/dump_watch.hpp"
 #include "libha/libvirt/guest_calls.hpp"
 #include "libha/libvirt/limits.hpp"
 #include "libha/libvirt/migration_calls.hpp"
 #include "libha/libvirt/migrations.hpp"
+#include "libha/libvirt/overlay_check.hpp"
 #include "libha/libvirt/quiet_signals.hpp"
 #include "libha/libvirt/session.hpp"
+#include "libha/libvirt/silence_watch.hpp"
 #include "libha/libvirt/states.hpp"
 #include "libha/proc/process.hpp"
 
@@ -31,19 +35,25 @@ using Clock = std::chrono::steady_clock;
 class LibvirtHypervisor::Impl : public std::enable_shared_from_this<Impl> {
  public:
   Impl(HypervisorOptions options, port::HypervisorEvents events)
-      : options_(std::move(options)), events_(std::move(events)) {}
+      : options_(std::move(options)), events_(std::move(events)), reader_(options_.last_runs_dir) {}
 
   void begin() {
     const QuietSignals quiet;
     start_event_loop();
     pool_ = std::make_unique<CallPool>(kWorkers, kStackBytes, kMaxWaitingCalls);
     migrations_ = std::make_shared<Migrations>(
-        options_.migration, options_.uri,
+        options_.migration, options_.uri, options_.give_up_after,
         [weak = weak_from_this()] {
           const auto self = weak.lock();
           return self ? self->life() : 0;
         },
         events_.done);
+    dumps_ =
+        std::make_unique<DumpWatch>(options_.uri, options_.dump_within,
+                                    [weak = weak_from_this()](const GuestId& guest, bool dumping) {
+                                      const auto self = weak.lock();
+                                      return self && self->on_dump(guest, dumping);
+                                    });
     connector_ = std::thread([this] { keep_connected(); });
   }
 
@@ -56,6 +66,10 @@ class LibvirtHypervisor::Impl : public std::enable_shared_from_this<Impl> {
     wake_.notify_all();
     connector_.join();
     migrations_->stop();
+    {
+      const std::lock_guard lock(emit_mutex_);
+      listed_ = false;  // the watches' threads hand nothing on any more
+    }
     pool_.reset();
   }
 
@@ -67,8 +81,16 @@ class LibvirtHypervisor::Impl : public std::enable_shared_from_this<Impl> {
   void ask_agent(GuestId guest, std::function<void(bool)> answer);
   void kill(Ticket ticket, const GuestId& guest);
   Migrations& migrations() { return *migrations_; }
+  DefinitionReader& reader() { return reader_; }
+  const HypervisorOptions& options() const { return options_; }
+  std::map<GuestId, std::vector<Finding>> findings();
+  void note_mark(const GuestId& guest, bool marked);
+  void restore_mark(const GuestId& guest, Generation generation);
 
  private:
+  // libvirtd rewrites a status file for many reasons that change nothing that is reported.
+  enum class Tell { always, if_changed };
+
   struct Early {
     GuestId guest;
     std::string name;
@@ -92,7 +114,12 @@ class LibvirtHypervisor::Impl : public std::enable_shared_from_this<Impl> {
   void note_process(GuestState& state);
   void on_closed(std::uint64_t number, std::string reason);
   void on_file(const std::string& name);
-  void refresh(const GuestId& guest);
+  void on_silence(std::uint64_t number, bool silent);
+  bool on_dump(const GuestId& guest, bool dumping);
+  void refresh(const GuestId& guest, Tell tell = Tell::always);
+  void read_and_tell(virConnectPtr conn, const GuestId& guest, Tell tell);
+  void begin_sweep();
+  void continue_sweep(const GuestId& read);
 
   std::shared_ptr<Session> current() {
     const std::lock_guard lock(mutex_);
@@ -112,26 +139,33 @@ class LibvirtHypervisor::Impl : public std::enable_shared_from_this<Impl> {
 
   const HypervisorOptions options_;
   const port::HypervisorEvents events_;
+  DefinitionReader reader_;
+  OverlayCheck overlays_;
 
   std::mutex mutex_;  // guards what follows; held only for moments
   std::condition_variable wake_;
   bool stopping_{false};
-  std::shared_ptr<Session> current_;   // null: calls are refused
-  std::uint64_t number_{0};            // of the session that counts now
-  std::optional<std::string> closed_;  // why that session is over
-  std::set<GuestId> refreshing_;       // a refresh waits in the pool
+  std::shared_ptr<Session> current_;    // null: calls are refused
+  std::uint64_t number_{0};             // of the session that counts now
+  std::optional<std::string> closed_;   // why that session is over
+  std::map<GuestId, Tell> refreshing_;  // a refresh waits in the pool
+  std::vector<GuestId> sweep_;          // still to be read; the last one is asked for
+  std::set<GuestId> unmarked_;          // by order
   std::map<GuestId, std::uint64_t> kills_;
-  std::set<GuestId> may_hang_;  // a call of submit_killable() is under way
+  std::set<GuestId> may_hang_;                 // a call of submit_killable() is under way
   std::map<GuestId, GuestProcess> processes_;  // the last one of each guest
 
   std::mutex emit_mutex_;  // guards what follows; held while up, down and changed are handed on
   bool listed_{false};
   std::vector<Early> early_;  // events that came before the listing was handed on
   std::map<GuestId, GuestState> known_;
+  std::map<GuestId, std::size_t> told_xml_;  // its hash
+  std::set<GuestId> dumping_;
   LifecycleTable lifecycle_;
 
   std::unique_ptr<CallPool> pool_;
   std::shared_ptr<Migrations> migrations_;
+  std::unique_ptr<DumpWatch> dumps_;
   std::thread connector_;
 };
 
@@ -179,14 +213,17 @@ Result<std::shared_ptr<Session>> LibvirtHypervisor::Impl::connect(std::uint64_t 
     const std::lock_guard lock(mutex_);
     number_ = number;
     closed_.reset();
+    sweep_.clear();
   }
   {
     const std::lock_guard lock(emit_mutex_);
     listed_ = false;
     early_.clear();
     lifecycle_.forget();
+    dumping_.clear();
   }
-  auto session = Session::open(options_.uri, options_.definitions_dir, session_events(number));
+  auto session = Session::open(options_.uri, {options_.definitions_dir, options_.pid_dir},
+                               options_.give_up_after, session_events(number));
   if (session.has_error()) return session;
   auto guests = session.value()->list();
   if (guests.has_error()) return failure(guests.error().message);
@@ -200,6 +237,8 @@ Result<std::shared_ptr<Session>> LibvirtHypervisor::Impl::connect(std::uint64_t 
   known_.clear();
   for (const auto& guest : guests.value()) known_[guest.guest] = guest;
   events_.up({guests.value()});
+  for (const auto& guest : guests.value())
+    if (guest.state == RunState::crashed) dumps_->on_crash(guest.guest);
   // Some of these are older than the listing; the last one of each guest is not.
   for (const auto& event : std::exchange(early_, {})) apply(event);
   listed_ = true;
@@ -209,15 +248,29 @@ Result<std::shared_ptr<Session>> LibvirtHypervisor::Impl::connect(std::uint64_t 
 std::string LibvirtHypervisor::Impl::serve(const std::shared_ptr<Session>& session) {
   std::optional<std::vector<std::string>> told;
   const auto over = [&] { return stopping_ || closed_.has_value(); };
+  const SilenceWatch silence([session] { session->probe(); },
+                             [weak = weak_from_this(), number = life()](bool silent) {
+                               if (const auto self = weak.lock()) self->on_silence(number, silent);
+                             });
+  const auto interval = session->watches_all_folders() ? kSweepInterval : kUnwatchedSweepInterval;
+  auto next_offers = Clock::now();
+  auto next_sweep = Clock::now();
   std::unique_lock lock(mutex_);
   while (!over()) {
     lock.unlock();
-    if (const auto offers = session->offers(); offers && offers != told) {
-      if (events_.offers) events_.offers({*offers});
-      told = offers;
+    if (Clock::now() >= next_sweep) {
+      begin_sweep();
+      next_sweep = Clock::now() + interval;
+    }
+    if (Clock::now() >= next_offers) {
+      if (const auto offers = session->offers(); offers && offers != told) {
+        if (events_.offers) events_.offers({*offers});
+        told = offers;
+      }
+      next_offers = Clock::now() + kOffersInterval;
     }
     lock.lock();
-    wake_.wait_for(lock, kOffersInterval, over);
+    wake_.wait_until(lock, std::min(next_offers, next_sweep), over);
   }
   if (current_ == session) current_.reset();
   return closed_.value_or("stopping");
@@ -252,6 +305,19 @@ void LibvirtHypervisor::Impl::on_closed(std::uint64_t number, std::string reason
   wake_.notify_all();
 }
 
+void LibvirtHypervisor::Impl::on_silence(std::uint64_t number, bool silent) {
+  const std::lock_guard lock(emit_mutex_);
+  if (listed_ && life() == number && events_.silent) events_.silent({silent});
+}
+
+bool LibvirtHypervisor::Impl::on_dump(const GuestId& guest, bool dumping) {
+  const std::lock_guard lock(emit_mutex_);
+  const auto at = known_.find(guest);
+  if (!listed_ || at == known_.end() || at->second.state != RunState::crashed) return false;
+  if (dumping ? dumping_.insert(guest).second : dumping_.erase(guest) > 0) emit(at->second);
+  return true;
+}
+
 void LibvirtHypervisor::Impl::on_lifecycle(std::uint64_t number, Early event) {
   {
     const std::lock_guard lock(mutex_);
@@ -273,7 +339,13 @@ void LibvirtHypervisor::Impl::on_lifecycle(std::uint64_t number, Early event) {
 
 void LibvirtHypervisor::Impl::emit(GuestState& state) {
   note_process(state);
-  events_.changed({state});
+  if (state.state != RunState::crashed) dumping_.erase(state.guest);
+  GuestState told = state;
+  if (dumping_.contains(state.guest)) {
+    told.state = RunState::paused;
+    told.cause = port::StopCause::none;
+  }
+  events_.changed({told});
 }
 
 void LibvirtHypervisor::Impl::note_process(GuestState& state) {
@@ -286,8 +358,7 @@ void LibvirtHypervisor::Impl::note_process(GuestState& state) {
 }
 
 // Of guests that run here, or did last, by number and start time.
-std::map<std::int32_t, std::uint64_t> LibvirtHypervisor::Impl::processes_but(
-    const GuestId& guest) {
+std::map<std::int32_t, std::uint64_t> LibvirtHypervisor::Impl::processes_but(const GuestId& guest) {
   std::map<std::int32_t, std::uint64_t> others;
   const std::lock_guard lock(mutex_);
   for (const auto& [other, process] : processes_)
@@ -308,6 +379,9 @@ void LibvirtHypervisor::Impl::apply(const Early& event) {
   const bool gone = state.state == RunState::shut_off && !state.persistent;
   if (gone) state.state = RunState::absent;
   emit(state);
+  if (state.state == RunState::crashed) dumps_->on_crash(event.guest);
+  if (event.event == VIR_DOMAIN_EVENT_STARTED || event.event == VIR_DOMAIN_EVENT_STOPPED)
+    refresh(event.guest, Tell::if_changed);
   if (gone) known_.erase(at);
 }
 
@@ -339,42 +413,74 @@ void LibvirtHypervisor::Impl::apply_definition(const Early& event) {
   if (gone) known_.erase(at);
 }
 
-// A file of a guest that is not known yet belongs to a DEFINED event.
+// A file of a guest that is not known yet belongs to a DEFINED or STARTED event.
 void LibvirtHypervisor::Impl::on_file(const std::string& name) {
-  std::optional<GuestId> guest;
+  const std::lock_guard lock(emit_mutex_);
+  for (const auto& [id, state] : known_)
+    if (name.empty() || state.name == name) refresh(id, Tell::if_changed);
+}
+
+// One guest after another, so that a sweep holds one thread of the pool at most.
+void LibvirtHypervisor::Impl::begin_sweep() {
+  std::vector<GuestId> guests;
   {
     const std::lock_guard lock(emit_mutex_);
-    for (const auto& [id, state] : known_)
-      if (state.name == name) guest = id;
+    for (const auto& [id, state] : known_) guests.push_back(id);
   }
-  if (guest) refresh(*guest);
+  {
+    const std::lock_guard lock(mutex_);
+    if (guests.empty() || !sweep_.empty()) return;
+    sweep_ = guests;
+  }
+  refresh(guests.back());
+}
+
+void LibvirtHypervisor::Impl::continue_sweep(const GuestId& read) {
+  std::unique_lock lock(mutex_);
+  if (sweep_.empty() || sweep_.back() != read) return;
+  sweep_.pop_back();
+  if (sweep_.empty()) return;
+  const GuestId next = sweep_.back();
+  lock.unlock();
+  refresh(next);
+}
+
+void LibvirtHypervisor::Impl::read_and_tell(virConnectPtr conn, const GuestId& guest, Tell tell) {
+  const Definition definition = reader_.read(conn, guest);
+  if (!definition.known) return;
+  {
+    const std::lock_guard lock(emit_mutex_);
+    const auto at = known_.find(guest);
+    if (at != known_.end() && at->second.autostart != definition.autostart) {
+      at->second.autostart = definition.autostart;
+      emit(at->second);
+    }
+    const auto hash = std::hash<std::string>{}(definition.now.xml);
+    const bool same = std::exchange(told_xml_[guest], hash) == hash;
+    if (definition.now.xml.empty()) told_xml_.erase(guest);
+    if (same && tell == Tell::if_changed) return;
+  }
+  events_.defined(definition.now);
 }
 
 // Reads the definition in the pool, where it keeps its place among the calls about this guest.
-void LibvirtHypervisor::Impl::refresh(const GuestId& guest) {
+void LibvirtHypervisor::Impl::refresh(const GuestId& guest, Tell tell) {
   {
     const std::lock_guard lock(mutex_);
-    if (stopping_ || !refreshing_.insert(guest).second) return;
+    if (stopping_) return;
+    const auto [at, fresh] = refreshing_.try_emplace(guest, tell);
+    if (tell == Tell::always) at->second = tell;
+    if (!fresh) return;
   }
   const bool taken = pool_->add(to_hex(guest), [this, guest](bool stopping) {
-    std::shared_ptr<Session> session;
-    {
-      const std::lock_guard lock(mutex_);
-      refreshing_.erase(guest);  // first: a change from here on asks for another reading
-      session = current_;
-    }
+    std::unique_lock lock(mutex_);
+    // First: a change from here on asks for another reading.
+    const Tell asked = refreshing_.extract(guest).mapped();
+    const auto session = current_;
+    lock.unlock();
     if (stopping || !session) return;
-    const Definition definition = read_definition(session->calls(), guest);
-    if (!definition.known) return;
-    {
-      const std::lock_guard lock(emit_mutex_);
-      const auto at = known_.find(guest);
-      if (at != known_.end() && at->second.autostart != definition.autostart) {
-        at->second.autostart = definition.autostart;
-        emit(at->second);
-      }
-    }
-    events_.defined(definition.now);
+    read_and_tell(session->calls(), guest, asked);
+    continue_sweep(guest);
   });
   if (taken) return;
   // Nothing may be missed silently: a new connection makes the caller look at everything again.
@@ -439,15 +545,19 @@ ActDone LibvirtHypervisor::Impl::with_its_process(ActDone answer) {
 void LibvirtHypervisor::Impl::start(Ticket ticket, const GuestId& guest, std::string xml) {
   const auto latest = Clock::now() + options_.start_within;
   const auto kills = kills_asked(guest);
-  const auto refusal = [this, guest, latest, kills]() -> std::optional<std::string> {
-    if (Clock::now() > latest) return "the start waited too long and was not made";
-    if (kills_asked(guest) != kills) return "the guest is to be killed; the start was not made";
-    return std::nullopt;
-  };
-  submit_killable(Act::start, ticket, guest,
-                  [this, guest, xml = std::move(xml), refusal](virConnectPtr conn) {
-                    return with_its_process(start_guest(conn, guest, xml, refusal));
-                  });
+  submit_killable(
+      Act::start, ticket, guest,
+      [this, guest, xml = std::move(xml), latest, kills](virConnectPtr conn) {
+        const auto refusal = [&]() -> std::optional<std::string> {
+          if (options_.last_check)
+            if (auto no = options_.last_check(guest, xml)) return no;
+          if (auto no = overlays_.refusal(conn, guest, xml)) return no;
+          if (Clock::now() > latest) return "the start waited too long and was not made";
+          if (kills_asked(guest) == kills) return std::nullopt;
+          return "the guest is to be killed; the start was not made";
+        };
+        return with_its_process(start_guest(conn, guest, xml, options_.snapshot_archive, refusal));
+      });
 }
 
 // A call that can hang with the guest's QEMU, or in storage that does not answer: see kill().
@@ -499,6 +609,34 @@ void LibvirtHypervisor::Impl::kill(Ticket ticket, const GuestId& guest) {
          [this, guest](virConnectPtr conn) { return with_its_process(kill_guest(conn, guest)); });
 }
 
+std::map<GuestId, std::vector<Finding>> LibvirtHypervisor::Impl::findings() {
+  auto all = reader_.findings();
+  const auto minutes = std::chrono::ceil<std::chrono::minutes>(options_.dump_within).count();
+  const std::lock_guard lock(emit_mutex_);
+  for (const auto& guest : dumping_)
+    all[guest].push_back({"has crashed, and libvirt is writing its core dump",
+                          "wait: its on_crash response follows the dump, after " +
+                              std::to_string(minutes) + " min at the latest"});
+  return all;
+}
+
+void LibvirtHypervisor::Impl::note_mark(const GuestId& guest, bool marked) {
+  const std::lock_guard lock(mutex_);
+  if (marked)
+    unmarked_.erase(guest);
+  else
+    unmarked_.insert(guest);
+}
+
+void LibvirtHypervisor::Impl::restore_mark(const GuestId& guest, Generation generation) {
+  pool_->add(to_hex(guest), [this, guest, generation](bool stopping) {
+    std::unique_lock lock(mutex_);
+    const auto session = unmarked_.contains(guest) ? nullptr : current_;
+    lock.unlock();
+    if (!stopping && session) mark_guest(session->calls(), guest, generation);
+  });
+}
+
 // ---------------------------------------------------------------- the port
 
 LibvirtHypervisor::LibvirtHypervisor(HypervisorOptions options, port::HypervisorEvents events)
@@ -508,10 +646,9 @@ LibvirtHypervisor::LibvirtHypervisor(HypervisorOptions options, port::Hypervisor
 LibvirtHypervisor::~LibvirtHypervisor() { impl_->stop(); }
 
 void LibvirtHypervisor::define(Ticket ticket, GuestId guest, std::string xml) {
-  impl_->submit(Act::define, ticket, guest, to_hex(guest),
-                [guest, xml = std::move(xml)](virConnectPtr conn) {
-                  return define_guest(conn, guest, xml);
-                });
+  impl_->submit(
+      Act::define, ticket, guest, to_hex(guest),
+      [guest, xml = std::move(xml)](virConnectPtr conn) { return define_guest(conn, guest, xml); });
 }
 void LibvirtHypervisor::start(Ticket ticket, GuestId guest, std::string xml) {
   impl_->start(ticket, guest, std::move(xml));
@@ -523,23 +660,32 @@ void LibvirtHypervisor::shutdown(Ticket ticket, GuestId guest) {
 void LibvirtHypervisor::kill(Ticket ticket, GuestId guest) { impl_->kill(ticket, guest); }
 void LibvirtHypervisor::undefine(Ticket ticket, GuestId guest) {
   impl_->submit(Act::undefine, ticket, guest, to_hex(guest),
-                [guest](virConnectPtr conn) { return undefine_guest(conn, guest); });
+                [guest, archive = impl_->options().snapshot_archive](virConnectPtr conn) {
+                  return undefine_guest(conn, guest, archive);
+                });
 }
 void LibvirtHypervisor::describe(Ticket ticket, std::string name_or_uuid) {
   const auto bits = parse_bits(name_or_uuid);
   const std::string key = bits ? to_hex(*bits) : "name/" + name_or_uuid;
   impl_->submit(Act::describe, ticket, GuestId{bits.value_or(Bits128{})}, key,
-                [name_or_uuid](virConnectPtr conn) { return describe_guest(conn, name_or_uuid); });
-}
-void LibvirtHypervisor::mark(Ticket ticket, GuestId guest, Generation generation) {
-  impl_->submit(Act::mark, ticket, guest, to_hex(guest),
-                [guest, generation](virConnectPtr conn) {
-                  return mark_guest(conn, guest, generation);
+                [name_or_uuid, reader = &impl_->reader()](virConnectPtr conn) {
+                  return describe_guest(conn, name_or_uuid, *reader);
                 });
 }
+void LibvirtHypervisor::mark(Ticket ticket, GuestId guest, Generation generation) {
+  impl_->note_mark(guest, true);
+  impl_->submit(Act::mark, ticket, guest, to_hex(guest), [guest, generation](virConnectPtr conn) {
+    return mark_guest(conn, guest, generation);
+  });
+}
 void LibvirtHypervisor::unmark(Ticket ticket, GuestId guest) {
+  impl_->note_mark(guest, false);
   impl_->submit(Act::unmark, ticket, guest, to_hex(guest),
-                [guest](virConnectPtr conn) { return unmark_guest(conn, guest); });
+                [guest, reader = &impl_->reader()](virConnectPtr conn) {
+                  auto answer = unmark_guest(conn, guest);
+                  reader->forget(guest);
+                  return answer;
+                });
 }
 void LibvirtHypervisor::migrate(Ticket ticket, GuestId guest, HostId to) {
   impl_->migrations().migrate(ticket, guest, to);
@@ -553,6 +699,13 @@ void LibvirtHypervisor::resume(Ticket ticket, GuestId guest) {
 }
 void LibvirtHypervisor::ask_agent(GuestId guest, std::function<void(bool)> answer) {
   impl_->ask_agent(guest, std::move(answer));
+}
+std::map<GuestId, std::vector<Finding>> LibvirtHypervisor::findings() const {
+  return impl_->findings();
+}
+std::set<GuestId> LibvirtHypervisor::take_unmarked() { return impl_->reader().take_unmarked(); }
+void LibvirtHypervisor::restore_mark(GuestId guest, Generation generation) {
+  impl_->restore_mark(guest, generation);
 }
 
 }  // namespace wardom::libvirt

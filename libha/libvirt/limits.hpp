@@ -15,13 +15,29 @@ inline constexpr std::size_t kStackBytes = 768 * 1024;
 inline constexpr std::size_t kMaxWaitingCalls = 4096;
 // Events that arrive while the first listing is under way.
 inline constexpr std::size_t kMaxEarlyEvents = 16384;
-// A silent libvirtd is given up after interval * (count + 1) = 4 s.
-inline constexpr int kKeepAliveSeconds = 1;
-inline constexpr unsigned kKeepAliveCount = 3;
+// A silent libvirtd is reported after 1.5 to 2 s, and given up by HypervisorOptions::give_up_after.
+inline constexpr std::chrono::milliseconds kProbeInterval{500};
+inline constexpr int kSilentAfterProbes = 3;
+inline constexpr std::chrono::seconds kKeepAliveInterval{2};
 inline constexpr std::chrono::milliseconds kFirstBackOff{50};
 inline constexpr std::chrono::milliseconds kLastBackOff{2000};
 // Networks, pools and interfaces come and go seldom; placement learns of it this late.
 inline constexpr std::chrono::seconds kOffersInterval{60};
+// Every definition is read anew that often in any case; and where libvirtd's files cannot be
+// watched.
+inline constexpr std::chrono::seconds kSweepInterval{60};
+inline constexpr std::chrono::seconds kUnwatchedSweepInterval{2};
+
+// The search for an unrecorded overlay: as a whole, and for files not named after the image.
+inline constexpr std::chrono::seconds kOverlayCheckWithin{3};
+inline constexpr std::chrono::milliseconds kOtherOverlaysWithin{100};
+inline constexpr std::size_t kOverlayChecks = 16;  // at a time
+// A block commit closes its overlay a moment after the last write to the base.
+inline constexpr std::chrono::seconds kOverlayNewerBy{1};
+
+inline constexpr std::size_t kDumpWatches = 32;  // at a time
+inline constexpr std::chrono::milliseconds kDumpLook{250};
+inline constexpr int kDumpIdleLooks = 6;
 
 // A QEMU that libvirt calls off is looked for this long; one that ends needs milliseconds.
 inline constexpr std::chrono::milliseconds kEndsWithin{1000};

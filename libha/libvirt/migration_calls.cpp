@@ -2,6 +2,7 @@
 
 
 #include "libha/libvirt/guest_answers.hpp"
+#include "libha/libvirt/guest_state_files.hpp"
 #include "libha/libvirt/states.hpp"
 
 namespace wardom::libvirt {
@@ -71,6 +72,9 @@ ActDone migrate_guest(virConnectPtr conn, GuestId guest, const MigrationWay& way
   if (!found.answered) return failed(conn, guest, "look-up: " + found.fault.text);
   if (!found.guest || state_of(conn, guest) != RunState::running)
     return failed(conn, guest, "it does not run here, and only a running guest is migrated");
+  if (auto error = keep_tpm_state(found.guest.get()))
+    return failed(conn, guest, "define it, so that its TPM state is kept: " + *error);
+  keep_tpm_state_at(way.uri, found.guest.get());
   Params params;
   if (!params.add(VIR_MIGRATE_PARAM_URI, way.data_uri) ||
       (way.bandwidth_mib > 0 && !params.add(VIR_MIGRATE_PARAM_BANDWIDTH, way.bandwidth_mib)))

@@ -23,9 +23,11 @@ ActDone not_done(const GuestId& guest, std::string why) {
 }  // namespace
 
 Migrations::Migrations(MigrationOptions options, std::string uri,
-                       std::function<std::uint64_t()> life, std::function<void(ActDone)> done)
+                       std::chrono::milliseconds give_up_after, std::function<std::uint64_t()> life,
+                       std::function<void(ActDone)> done)
     : options_(std::move(options)),
       uri_(std::move(uri)),
+      give_up_after_(give_up_after),
       life_(std::move(life)),
       done_(std::move(done)),
       outgoing_(std::make_shared<JobLane>(options_.most, kMaxWaitingMigrations)),
@@ -61,8 +63,7 @@ bool Migrations::pause() {
 ActDone Migrations::carry_out(const GuestId& guest, std::uint64_t life, const Work& work) const {
   const Connect own(virConnectOpen(uri_.c_str()));
   if (!own) return not_done(guest, "cannot connect to " + uri_ + ": " + last_fault().text);
-  if (virConnectSetKeepAlive(own.get(), kKeepAliveSeconds, kKeepAliveCount) < 0 &&
-      last_fault().code != VIR_ERR_NO_SUPPORT)
+  if (!set_keep_alive(own.get(), give_up_after_))
     return not_done(guest, "cannot watch the connection to " + uri_ + ": " + last_fault().text);
   if (life_() != life)
     return not_done(guest, "the connection to libvirtd broke before it began; nothing was done");
@@ -78,11 +79,11 @@ void Migrations::submit(const std::shared_ptr<JobLane>& lane, Act act, Ticket ti
   };
   const auto life = life_();
   if (life == 0) return tell(not_done(guest, "libvirtd is away; nothing was done"));
-  const bool taken = lane->add(guest, [self = shared_from_this(), tell, guest, life,
-                                       work = std::move(work)](bool now) {
-    tell(now ? self->carry_out(guest, life, work)
-             : not_done(guest, "it was called off before it began; nothing was done"));
-  });
+  const bool taken = lane->add(
+      guest, [self = shared_from_this(), tell, guest, life, work = std::move(work)](bool now) {
+        tell(now ? self->carry_out(guest, life, work)
+                 : not_done(guest, "it was called off before it began; nothing was done"));
+      });
   if (!taken) tell(not_done(guest, "too many migrations are waiting; nothing was done"));
 }
 

@@ -2,6 +2,7 @@
 
 #include <pthread.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 #include <mutex>
@@ -70,33 +71,37 @@ void start_event_loop() {
 }
 
 Result<std::shared_ptr<Session>> Session::open(const std::string& uri,
-                                                const std::string& definitions_dir,
-                                                SessionEvents events) {
+                                               const std::vector<std::string>& watched_folders,
+                                               std::chrono::milliseconds give_up_after,
+                                               SessionEvents events) {
   std::shared_ptr<Session> session(new Session);
   session->events_ = std::make_shared<const SessionEvents>(std::move(events));
   for (Connect* connection : {&session->watcher_, &session->calls_}) {
     connection->reset(virConnectOpen(uri.c_str()));
-    if (!*connection || !session->watch(connection->get()))
+    if (!*connection || !session->watch(connection->get(), give_up_after))
       return failure("cannot connect to " + uri + ": " + last_fault().text);
   }
   if (!session->subscribe())
     return failure("cannot subscribe to the events of " + uri + ": " + last_fault().text);
-  if (!definitions_dir.empty())
-    session->files_ = std::make_unique<DefinitionWatch>(
-        definitions_dir,
-        [held = session->events_](const std::string& name) { held->file_touched(name); });
+  for (const auto& folder : watched_folders)
+    if (!folder.empty())
+      session->files_.push_back(std::make_unique<DefinitionWatch>(
+          folder,
+          [held = session->events_](const std::string& name) { held->file_touched(name); }));
   return session;
 }
 
-bool Session::watch(virConnectPtr conn) {
+bool Session::watches_all_folders() const {
+  return std::all_of(files_.begin(), files_.end(), [](const auto& one) { return one->ok(); });
+}
+
+bool Session::watch(virConnectPtr conn, std::chrono::milliseconds give_up_after) {
   void* data = hold(events_);
   if (virConnectRegisterCloseCallback(conn, on_close, data, release) != 0) {
     release(data);
     return false;
   }
-  // A driver inside our own process (test:///) has no peer that could fall silent.
-  return virConnectSetKeepAlive(conn, kKeepAliveSeconds, kKeepAliveCount) >= 0 ||
-         last_fault().code == VIR_ERR_NO_SUPPORT;
+  return set_keep_alive(conn, give_up_after);
 }
 
 bool Session::subscribe() {
@@ -108,8 +113,8 @@ bool Session::subscribe() {
   };
   for (const auto& [id, callback] : wanted) {
     void* data = hold(events_);
-    const int number = virConnectDomainEventRegisterAny(watcher_.get(), nullptr, id, callback,
-                                                        data, release);
+    const int number =
+        virConnectDomainEventRegisterAny(watcher_.get(), nullptr, id, callback, data, release);
     if (number < 0) {
       release(data);
       return false;

@@ -1,6 +1,7 @@
 // One life of the connection to libvirtd: one connection for events and listing, one for calls.
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -30,25 +31,29 @@ class Session {
  public:
   // Blocks as long as libvirtd takes. Events may come before this returns.
   static Result<std::shared_ptr<Session>> open(const std::string& uri,
-                                               const std::string& definitions_dir,
+                                               const std::vector<std::string>& watched_folders,
+                                               std::chrono::milliseconds give_up_after,
                                                SessionEvents events);
   ~Session();
   Session(const Session&) = delete;
   Session& operator=(const Session&) = delete;
 
   virConnectPtr calls() const { return calls_.get(); }
+  // One cheap call that needs an ordinary worker of libvirtd, as a start does.
+  void probe() const { virNodeGetCPUMap(watcher_.get(), nullptr, nullptr, 0); }
+  bool watches_all_folders() const;
   Result<std::vector<port::GuestState>> list() const;
   // look_at_host(); nullopt: the connection was lost meanwhile.
   std::optional<std::vector<std::string>> offers() const;
 
  private:
   Session() = default;
-  bool watch(virConnectPtr conn);
+  bool watch(virConnectPtr conn, std::chrono::milliseconds give_up_after);
   bool subscribe();
 
   std::shared_ptr<const SessionEvents> events_;
   std::vector<int> subscriptions_;
-  std::unique_ptr<DefinitionWatch> files_;
+  std::vector<std::unique_ptr<DefinitionWatch>> files_;
   Connect watcher_;  // events and listing
   Connect calls_;
 };

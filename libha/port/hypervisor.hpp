@@ -46,7 +46,8 @@ struct GuestChanged {
   GuestState now;
 };
 
-// A definition was added, changed or removed (xml empty).
+// What is to be recorded of a guest has changed: its definition, with the disks that it really uses
+// (doc/decisions/0034). Empty xml: it is neither defined nor running.
 struct GuestDefined {
   GuestId guest;
   std::string name;
@@ -109,7 +110,7 @@ struct HypervisorEvents {
 
 class Hypervisor {
  public:
-  // Defines the guest from xml and clears autostart.
+  // Defines the guest from xml, clears autostart, and has libvirt find its pool volumes.
   virtual void define(Ticket ticket, GuestId guest, std::string xml) = 0;
   // define, then start. Never resumes a managed save, never starts a guest that runs.
   virtual void start(Ticket ticket, GuestId guest, std::string xml) = 0;
@@ -119,9 +120,9 @@ class Hypervisor {
   // Ends the guest's QEMU now (destroy). ok: no process of it is left, so nothing that it has begun
   // to write can land any more.
   virtual void kill(Ticket ticket, GuestId guest) = 0;
-  // Removes the definition of a guest that has gone on elsewhere, and with it a managed save, which
-  // would bring back old memory over newer disks; keeps NVRAM, TPM state and disks. Never ends a
-  // QEMU.
+  // Removes the definition of a guest that has gone on elsewhere, the metadata of its snapshots,
+  // and a managed save, which would bring back old memory over newer disks; keeps NVRAM, TPM state
+  // and disks. Never ends a QEMU.
   virtual void undefine(Ticket ticket, GuestId guest) = 0;
   // By name or UUID text; answers with xml, memory and state.
   virtual void describe(Ticket ticket, std::string name_or_uuid) = 0;

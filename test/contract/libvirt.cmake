@@ -29,3 +29,13 @@ add_dependencies(contract-libvirt-migration wardom-qemu-hook)
 add_test(NAME contract-libvirt-migration COMMAND contract-libvirt-migration)
 set_tests_properties(contract-libvirt-migration PROPERTIES LABELS contract TIMEOUT 180
                      SKIP_REGULAR_EXPRESSION "SKIPPED:")
+
+add_executable(contract-libvirt-virsh libvirt_virsh.cpp)
+target_link_libraries(contract-libvirt-virsh PRIVATE wardom_libvirt wardom_guestxml
+                      Catch2::Catch2 Threads::Threads)
+target_compile_definitions(contract-libvirt-virsh PRIVATE
+                           WARDOM_HOOK="$<TARGET_FILE:wardom-qemu-hook>")
+add_dependencies(contract-libvirt-virsh wardom-qemu-hook)
+add_test(NAME contract-libvirt-virsh COMMAND contract-libvirt-virsh)
+set_tests_properties(contract-libvirt-virsh PROPERTIES LABELS contract TIMEOUT 400
+                     SKIP_REGULAR_EXPRESSION "SKIPPED:")

@@ -312,7 +312,10 @@ TEST_CASE_METHOD(Fixture, "daemon_killed_and_restarted_leaves_the_guest_and_is_f
   remove(guest);
 }
 
-TEST_CASE_METHOD(Fixture, "daemon_that_hangs_is_given_up_and_found_again") {
+TEST_CASE("daemon_that_hangs_is_given_up_and_found_again") {
+  Recorder record;
+  LibvirtHypervisor hypervisor{{.give_up_after = 4s}, record.events()};
+  REQUIRE(record.up().has_value());
   libvirtd.signal(SIGSTOP);
   hypervisor.describe(Ticket{1}, "nobody");
   const auto down = record.down();

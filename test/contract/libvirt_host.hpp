@@ -38,7 +38,10 @@ inline bool furnish_libvirt(const std::string& libvirtd_conf) {
   write("/etc/libvirt/qemu.conf",
         "user=\"root\"\ngroup=\"root\"\ndynamic_ownership=0\nsecurity_driver=\"none\"\n"
         "cgroup_controllers=[]\nnamespaces=[]\nstdio_handler=\"file\"\nkeepalive_interval=1\n"
-        "keepalive_count=3\n");
+        "keepalive_count=3\nswtpm_user=\"root\"\nswtpm_group=\"root\"\n");
+  // swtpm_setup makes its certificate authority and its logs there, where it is installed.
+  for (const char* folder : {"/var/lib/swtpm-localca", "/var/log/swtpm"})
+    mount("tmpfs", folder, "tmpfs", 0, "mode=0755");
   write("/etc/libvirt/libvirtd.conf", "auth_unix_rw=\"none\"\n" + libvirtd_conf);
   return true;
 }

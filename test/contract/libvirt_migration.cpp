@@ -99,7 +99,7 @@ struct Fixture {
     std::string xml;
   };
   // Read-only, its disk is shared enough for libvirt.
-  Guest guest(int number, const std::string& code) {
+  Guest guest(int number, const std::string& code, const std::string& devices = "") {
     Guest one;
     one.name = "m" + std::to_string(number);
     one.id.bytes = {0x4d, 0xea, 0x22, 0xb3, 0x1d, 0x52, 0xd8, 0xf3, 0x25, 0x17};
@@ -112,7 +112,7 @@ struct Fixture {
               sandbox::find_program("qemu-system-x86_64") +
               "</emulator><disk type='file' device='disk'><driver name='qemu' type='raw' "
               "cache='none'/><source file='" + disk +
-              "'/><target dev='vda' bus='virtio'/><readonly/></disk>"
+              "'/><target dev='vda' bus='virtio'/><readonly/></disk>" + devices +
               "<memballoon model='none'/></devices></domain>";
     here->start(Ticket{++ticket}, one.id, one.xml);
     const auto done = answer(here_record, ticket);
@@ -167,8 +167,8 @@ struct Fixture {
 struct Slow : Fixture {
   Slow() : Fixture(1) {}
   // Changes its memory faster than that goes, and may not stand still for it.
-  Guest never_arrives(int number) {
-    auto one = guest(number, kRestless);
+  Guest never_arrives(int number, const std::string& devices = "") {
+    auto one = guest(number, kRestless, devices);
     REQUIRE(host::virsh({"migrate-setmaxdowntime", one.name, "1"}));
     return one;
   }
@@ -270,6 +270,37 @@ TEST_CASE_METHOD(Slow, "an_abort_leaves_the_guest_here_and_nothing_there") {
   CHECK(done.state == RunState::running);
   expect_runs_here(one);
   remove(one);
+}
+
+TEST_CASE_METHOD(Slow, "no_migration_deletes_tpm_state") {
+  if (sandbox::find_program("swtpm_setup").empty()) {
+    WARN("not run: needs swtpm_setup");
+    return;
+  }
+  const auto one =
+      never_arrives(1, "<tpm model='tpm-tis'><backend type='emulator' version='2.0'/></tpm>");
+  const std::string state = "/var/lib/libvirt/swtpm/" + to_uuid(one.id) + "/tpm2";
+  const std::string state_there = "/proc/" + std::to_string(other.pid()) + "/root" + state;
+  REQUIRE(host::virsh({"undefine", one.name}));
+  auto sent = migrate(one);
+  await_begun(one);
+  REQUIRE(std::filesystem::exists(state_there));
+  CHECK(answer(here_record, abort(one)).ok);
+  CHECK_FALSE(answer(here_record, sent).ok);
+  end_there(one);
+  CHECK(std::filesystem::exists(state_there));
+
+  sent = migrate(one);
+  REQUIRE(sandbox::eventually(
+      [&] { return host::virsh({"migrate-setmaxdowntime", one.name, "100000"}); }, 10s));
+  const auto done = answer(here_record, sent);
+  INFO(done.error);
+  CHECK(done.ok);
+  here->undefine(Ticket{1}, one.id);
+  CHECK(answer(here_record, 1).ok);
+  remove(one, there, there_record);
+  CHECK(std::filesystem::exists(state + "/tpm2-00.permall"));
+  CHECK(std::filesystem::exists(state_there + "/tpm2-00.permall"));
 }
 
 TEST_CASE_METHOD(Slow, "one_after_the_other_and_what_waits_is_called_off") {

@@ -28,6 +28,7 @@ class Recorder {
     e.defined = [this](port::GuestDefined v) { put(defined_, std::move(v)); };
     e.done = [this](port::ActDone v) { put(done_, std::move(v)); };
     e.offers = [this](port::HostOffers v) { put(offers_, std::move(v)); };
+    e.silent = [this](port::HypervisorSilent v) { put(silent_, v); };
     return e;
   }
 
@@ -38,8 +39,11 @@ class Recorder {
   std::optional<port::HypervisorUp> up() {
     return take(up_, [](auto&) { return true; });
   }
-  std::optional<port::HypervisorDown> down() {
-    return take(down_, [](auto&) { return true; });
+  std::optional<port::HypervisorDown> down(std::chrono::milliseconds patience = kPatience) {
+    return take(down_, [](auto&) { return true; }, patience);
+  }
+  std::optional<port::HypervisorSilent> silent() {
+    return take(silent_, [](auto&) { return true; });
   }
   std::optional<port::GuestState> changed(GuestId guest, port::RunState state) {
     return take(changed_, [&](auto& s) { return s.guest == guest && s.state == state; });
@@ -103,6 +107,7 @@ class Recorder {
   std::list<port::GuestDefined> defined_;
   std::list<port::ActDone> done_;
   std::list<port::HostOffers> offers_;
+  std::list<port::HypervisorSilent> silent_;
 };
 
 }  // namespace contract

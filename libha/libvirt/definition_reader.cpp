@@ -1,0 +1,127 @@
+#include "libha/libvirt/definition_reader.hpp"
+
+#include <filesystem>
+#include <fstream>
+#include <utility>
+
+#include "libha/guestxml/guest_xml.hpp"
+#include "libha/libvirt/guest_answers.hpp"
+#include "libha/libvirt/guest_state_files.hpp"
+#include "libha/libvirt/xml_facts.hpp"
+#include "libha/proc/replace_file.hpp"
+
+namespace wardom::libvirt {
+
+Definition DefinitionReader::read(virConnectPtr conn, const GuestId& guest) {
+  Definition out;
+  out.now.guest = guest;
+  const Found found = find(conn, guest);
+  const auto xml = found.guest ? recorded_xml(found.guest.get()) : std::nullopt;
+  if (!xml) {
+    out.known = found.guest ? last_fault().code == VIR_ERR_NO_DOMAIN : found.answered;
+    if (out.known) forget(guest);
+    return out;
+  }
+  out.known = true;
+  if (mark_of(*xml, guest) != Mark::none) keep_tpm_state(found.guest.get());
+  int autostart = 0;
+  virDomainGetAutostart(found.guest.get(), &autostart);
+  out.autostart = autostart != 0;
+  // Too large to record: the name goes out with the XML all the same, and its reader refuses it.
+  out.now.xml = *xml;
+  out.now.name = virDomainGetName(found.guest.get());
+  if (const auto summary = guestxml::summarize(out.now.xml); summary.has_value()) {
+    out.now.memory_kib = summary.value().memory_kib;
+    out.now.vcpus = summary.value().vcpus;
+    out.now.needs = summary.value().needs;
+  }
+  return out;
+}
+
+std::optional<std::string> DefinitionReader::recorded_xml(virDomainPtr domain) {
+  const GuestId guest = id_of(domain);
+  const CText defined(virDomainGetXMLDesc(domain, kDefinedXml));
+  if (!defined) return std::nullopt;
+  int active = virDomainIsActive(domain);
+  CText running;
+  if (active == 1) {
+    running.reset(virDomainGetXMLDesc(domain, kRunningXml));
+    // Of a guest that has stopped meanwhile, libvirt has given the definition instead.
+    active = running ? virDomainIsActive(domain) : -1;
+  }
+  if (active < 0) return std::nullopt;
+
+  const Mark mark = mark_of(defined.get(), guest);
+  const Mark running_mark = active == 1 ? mark_of(running.get(), guest) : mark;
+  Followed followed;
+  if (active == 1) {
+    const LastRun run = next_run(last_run(guest), defined.get(), running.get());
+    followed = follow_running(run);
+    if (mark == Mark::none && running_mark == Mark::none)
+      forget(guest);
+    else
+      remember(guest, run);
+  } else {
+    followed = follow_stopped(last_run(guest), defined.get());
+  }
+  const std::lock_guard lock(mutex_);
+  findings_.erase(guest);
+  if (!followed.findings.empty()) findings_[guest] = std::move(followed.findings);
+  unmarked_.erase(guest);
+  if (mark != Mark::own || running_mark != Mark::own) unmarked_.insert(guest);
+  return std::move(followed.xml);
+}
+
+void DefinitionReader::forget(const GuestId& guest) {
+  std::error_code ignored;
+  if (!folder_.empty()) std::filesystem::remove(file_of(guest), ignored);
+  const std::lock_guard lock(mutex_);
+  runs_.erase(guest);
+  findings_.erase(guest);
+  unmarked_.erase(guest);
+}
+
+std::map<GuestId, std::vector<Finding>> DefinitionReader::findings() const {
+  const std::lock_guard lock(mutex_);
+  return findings_;
+}
+
+std::set<GuestId> DefinitionReader::take_unmarked() {
+  const std::lock_guard lock(mutex_);
+  return std::exchange(unmarked_, {});
+}
+
+std::string DefinitionReader::file_of(const GuestId& guest) const {
+  return folder_ + "/" + to_uuid(guest);
+}
+
+// The file holds the fields of LastRun in their order, each ended by a NUL byte.
+LastRun DefinitionReader::last_run(const GuestId& guest) const {
+  {
+    const std::lock_guard lock(mutex_);
+    if (const auto found = runs_.find(guest); found != runs_.end()) return found->second;
+  }
+  if (folder_.empty()) return {};
+  LastRun run;
+  std::ifstream file(file_of(guest));
+  if (!std::getline(file, run.defined, '\0') || !std::getline(file, run.running, '\0')) return {};
+  for (std::string target; std::getline(file, target, '\0');) run.unplugged.insert(target);
+  return run;
+}
+
+void DefinitionReader::remember(const GuestId& guest, const LastRun& run) {
+  {
+    const std::lock_guard lock(mutex_);
+    if (std::exchange(runs_[guest], run) == run) return;
+  }
+  if (folder_.empty()) return;
+  std::string content = run.defined + '\0' + run.running + '\0';
+  for (const auto& target : run.unplugged) content += target + '\0';
+  std::error_code ignored;
+  std::filesystem::create_directories(folder_, ignored);
+  // An outdated file would bring back the disks of an earlier day.
+  if (!proc::replace_file(file_of(guest), content))
+    std::filesystem::remove(file_of(guest), ignored);
+}
+
+}  // namespace wardom::libvirt

@@ -1,0 +1,106 @@
+#include "libha/libvirt/overlay_check.hpp"
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <fstream>
+#include <future>
+#include <string_view>
+#include <vector>
+
+#include "libha/libvirt/limits.hpp"
+#include "libha/libvirt/storage_pools.hpp"
+#include "libha/libvirt/xml_facts.hpp"
+
+namespace wardom::libvirt {
+namespace {
+
+namespace fs = std::filesystem;
+
+struct Overlay {
+  fs::path path;
+  fs::path image;
+  bool certain{true};  // false: named and dated like one, but wardomd may not read it
+};
+
+std::uint64_t big_endian(std::string_view bytes) {
+  std::uint64_t value = 0;
+  for (const char byte : bytes) value = value << 8U | static_cast<unsigned char>(byte);
+  return value;
+}
+
+// By the header in QEMU's docs/interop/qcow2.txt. Empty: no qcow2, or none. nullopt: unreadable.
+std::optional<std::string> backing_file_of(const fs::path& path) {
+  constexpr std::uint64_t kMaxNameBytes = 1023;
+  std::ifstream file(path, std::ios::binary);
+  if (!file) return std::nullopt;
+  std::array<char, 20> bytes{};
+  const std::string_view header(bytes.data(), bytes.size());
+  if (!file.read(bytes.data(), bytes.size()) || !header.starts_with("QFI\xfb")) return "";
+  const auto offset = big_endian(header.substr(8, 8));
+  std::string name(std::min(big_endian(header.substr(16, 4)), kMaxNameBytes), '\0');
+  if (offset == 0 || !file.seekg(static_cast<std::streamoff>(offset)) ||
+      !file.read(name.data(), static_cast<std::streamsize>(name.size())))
+    return "";
+  return name;
+}
+
+// libvirt names an overlay after its base: web.qcow2 becomes web.SNAPSHOT.
+bool named_after(const fs::path& file, const fs::path& image) {
+  return file.filename().native().starts_with(image.stem().native() + ".");
+}
+
+// Files that are named after the image are all examined, the others for as long as is cheap.
+void find_overlays(const fs::path& image, std::vector<Overlay>& found) {
+  std::error_code error;
+  const auto written = fs::last_write_time(image, error);
+  if (error || !fs::is_regular_file(image, error)) return;
+  std::vector<fs::path> files;
+  for (fs::directory_iterator at(image.parent_path(), error), end; !error && at != end;
+       at.increment(error))
+    files.push_back(at->path());
+  std::partition(files.begin(), files.end(),
+                 [&](const fs::path& file) { return named_after(file, image); });
+  const auto until = std::chrono::steady_clock::now() + kOtherOverlaysWithin;
+  for (const auto& file : files) {
+    const bool likely = named_after(file, image);
+    if (!likely && std::chrono::steady_clock::now() > until) return;
+    if (!fs::is_regular_file(file, error) ||
+        fs::last_write_time(file, error) <= written + kOverlayNewerBy)
+      continue;
+    const auto backing = backing_file_of(file);
+    if (!backing && likely) found.push_back({file, image, false});
+    if (backing && !backing->empty() && fs::equivalent(file.parent_path() / *backing, image, error))
+      found.push_back({file, image});
+  }
+}
+
+}  // namespace
+
+OverlayCheck::OverlayCheck() : scans_(std::make_shared<JobLane>(kOverlayChecks, kOverlayChecks)) {}
+
+std::optional<std::string> OverlayCheck::refusal(virConnectPtr conn, const GuestId& guest,
+                                                 const std::string& xml) const {
+  auto images = written_images(xml);
+  for (const auto& volume : images.volumes)
+    if (auto path = path_of(conn, volume)) images.files.push_back(std::move(*path));
+  if (images.files.empty()) return std::nullopt;
+  const auto promise = std::make_shared<std::promise<std::vector<Overlay>>>();
+  auto result = promise->get_future();
+  const bool taken = scans_->add(guest, [promise, files = images.files](bool now) {
+    std::vector<Overlay> found;
+    if (now)
+      for (const auto& file : files) find_overlays(file, found);
+    promise->set_value(std::move(found));
+  });
+  if (!taken || result.wait_for(kOverlayCheckWithin) != std::future_status::ready)
+    return std::nullopt;
+  for (const auto& overlay : result.get())
+    if (overlay.certain || fs::path(backing_file_in_pool(conn, overlay.path)) == overlay.image)
+      return overlay.path.string() + " is an overlay of its disk " + overlay.image.string() +
+             " and has newer data. If the guest last ran on the overlay, unprotect it, define it "
+             "with that disk and protect it again; if not, move the overlay to another folder";
+  return std::nullopt;
+}
+
+}  // namespace wardom::libvirt

@@ -1,0 +1,37 @@
+// The XML to record of a guest: its persistent definition, with the disks that it really uses.
+// Pure. The rules and their reasons: libha/doc/decisions/0034.
+#pragma once
+
+#include <set>
+#include <string>
+#include <vector>
+
+namespace wardom::libvirt {
+
+// Something that an administrator should know about one guest.
+struct Finding {
+  std::string what;
+  std::string remedy;
+  bool note{false};  // nothing is at risk
+};
+
+// A guest as it was last seen running.
+struct LastRun {
+  std::string defined;  // its persistent definition then; for a transient guest, its inactive XML
+  std::string running;  // its live XML
+  std::set<std::string> unplugged;  // targets of defined disks that were detached from it
+  friend bool operator==(const LastRun&, const LastRun&) = default;
+};
+
+// `before`: the previous reading, or an empty one.
+LastRun next_run(const LastRun& before, std::string defined, std::string running);
+
+struct Followed {
+  std::string xml;  // the very text of the definition where no disk differs
+  std::vector<Finding> findings;
+};
+Followed follow_running(const LastRun& run);
+// A stop changes nothing: each disk stays as it ran until its definition is changed.
+Followed follow_stopped(const LastRun& run, const std::string& defined_now);
+
+}  // namespace wardom::libvirt
