@@ -8,6 +8,7 @@
 #include <algorithm>
 
 #include "libha/core/guest_life.hpp"
+#include "libha/core/host_text.hpp"
 #include "libha/core/target.hpp"
 
 namespace wardom::core {
@@ -241,6 +242,14 @@ void Target::add_failures(std::vector<Problem>& list) const {
       list.push_back({"is to end here, and libvirt has not ended it yet", own->name,
                       "look at its QEMU: it may hang in storage that does not answer"});
   }
+  for (const auto& guest : kept_)
+    if (const auto* now = seen(guest); now != nullptr && now->defined)
+      list.push_back({"its stale definition on " + host_text(evidence_.self()) +
+                          " could not be removed",
+                      now->name,
+                      "`wardomctl why " + now->name + "` there has libvirt's reason; remove it " +
+                          "with `virsh undefine --keep-nvram --keep-tpm --snapshots-metadata " +
+                          "--checkpoints-metadata " + now->name + "`"});
 }
 
 }  // namespace wardom::core

@@ -24,6 +24,12 @@ constexpr Duration kPreparePatience = std::chrono::seconds{5};
 constexpr Duration kArrivalPatience = std::chrono::seconds{20};
 constexpr int kResumptions = 5;
 
+// Without a definition an incoming guest is transient, and libvirt deletes its TPM state when the
+// migration fails. Defining it also makes libvirt find its pool volumes. The XML is libvirt's own.
+bool is_defined_first(const std::string& xml) {
+  return xml.find("<tpm") != std::string::npos || xml.find(" pool=") != std::string::npos;
+}
+
 }  // namespace
 
 // ---- source -------------------------------------------------------------------------------------
@@ -174,6 +180,14 @@ std::string Target::why_given_up(const GuestEntry& own, const Move& move, Instan
 }
 
 void Target::on_move_done(const ActDone& done, Turn& turn) {
+  if (const auto work = works_.find(done.guest); work != works_.end()) {
+    auto* arriving = std::get_if<Arriving>(&work->second.step);
+    if (arriving != nullptr && arriving->defining == done.ticket) {
+      arriving->defining.reset();
+      if (!done.ok) refuse(done.guest, work->second, "libvirt: " + done.error, turn);
+      return;
+    }
+  }
   const auto found = moves_.find(done.guest);
   if (found == moves_.end()) return;
   auto& move = found->second;
@@ -401,8 +415,17 @@ void Target::arrive(GuestId guest, Work& work, Turn& turn) {
         return refuse(guest, work, "it runs here, and " + from + " has not yielded it", turn);
       if (machine_stops_ && !std::holds_alternative<Arriving>(work.step))
         return refuse(guest, work, "this host shuts down", turn);
-      if (!own->hand_over->done) change_entry(guest)->hand_over->done = true;
-      if (!std::holds_alternative<Arriving>(work.step)) work.step = Arriving{};
+      if (!std::holds_alternative<Arriving>(work.step)) {
+        Arriving arriving{};
+        if (!own->hand_over->done && is_defined_first(own->xml)) {
+          order(Act::define, *own, turn);
+          turn.orders.acts.back().xml = own->xml;
+          arriving.defining = turn.orders.acts.back().ticket;
+        }
+        work.step = arriving;
+      }
+      if (!own->hand_over->done && !std::get<Arriving>(work.step).defining)
+        change_entry(guest)->hand_over->done = true;
       // No beat tells of its next word.
       if (const auto* sender = evidence_.find(word.claim->host);
           sender == nullptr || !sender->heard(turn.now.at, evidence_.timing()))
@@ -472,7 +495,7 @@ StartAnswer Target::may_arrive(GuestId guest, const std::string& name) const {
   const auto work = works_.find(guest);
   const auto* arriving =
       work == works_.end() ? nullptr : std::get_if<Arriving>(&work->second.step);
-  if (arriving == nullptr || !cell_.settled())
+  if (arriving == nullptr || arriving->defining || !cell_.settled())
     return {false, true,
             name + " is protected, and nothing has assigned its migration to this host"};
   if (arriving->begun)

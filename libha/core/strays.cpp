@@ -91,6 +91,7 @@ void Target::watch_guest(GuestId guest, const GuestFacts& facts, Turn& turn) {
   const auto* own = entry(guest);
   const bool mine_now = own != nullptr && mine(*own) && is_active(own->phase);
   const bool stopped = hypervisor_ok_ && (now == nullptr || now->running == Running::no);
+  if (mine_now) kept_.erase(guest);
   if (mine_now && condemned_) {
     if (runs(now)) end_here(guest, own->name, "a verdict names this host's incarnation", turn);
     return;

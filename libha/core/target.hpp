@@ -164,6 +164,7 @@ class Target {
   struct Arriving {  // it may be sent here, and waits for its source's last word (moving.cpp)
     std::optional<Instant> begun;  // libvirt was told that it may
     HookOp last{HookOp::migrate};  // the latest that it was allowed
+    std::optional<Ticket> defining{};  // its source is told to send once libvirt has answered
   };
   struct Starting {  // or resuming
     Ticket ticket;

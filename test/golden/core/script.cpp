@@ -62,7 +62,7 @@ GuestEntry Script::entry(const std::string& name, Incarnation holder) const {
   entry.holder = holder;
   entry.memory_kib = 1024 * 1024;
   entry.vcpus = 1;
-  entry.xml = "<domain/>";
+  entry.xml = name.starts_with("tpm") ? "<domain><tpm/></domain>" : "<domain/>";
   return entry;
 }
 
@@ -138,6 +138,9 @@ std::string Script::feed(const std::string& line) {
                        : words[2] == "open" ? core::Running::unknown
                                             : core::Running::no,
                        core::Stopped::none, words[2] == "ok" ? "" : "cannot open the disk"});
+  else if (words[0] == "define-answer")
+    step(core::ActDone{starts_[words[1]], core::Act::define, guest(words[1]), words[2] == "ok",
+                       true, core::Running::no, core::Stopped::none, "no space left"});
   else if (words[0] == "migrate")
     step(core::MigrateGuest{Ticket{75}, guest(words[1]), host_of(words[2]),
                             milliseconds{std::stoi(words[3])}});
@@ -343,6 +346,9 @@ void Script::carry_out(core::Orders orders) {
     if (act.act == core::Act::start) {
       starts_[act.name] = act.ticket;
       say("-> libvirt starts " + act.name);
+    } else if (act.act == core::Act::define) {
+      starts_[act.name] = act.ticket;
+      say("-> libvirt defines " + act.name + " as " + act.xml);
     } else if (act.act == core::Act::resume) {
       starts_[act.name] = act.ticket;
       say("-> libvirt resumes " + act.name);

@@ -27,6 +27,7 @@
 //   operator disarm MS           at host 1; 0: until somebody arms
 //   libvirt runs|lacks NAME      on host 1
 //   start-answer NAME ok|failed|open    of the start ordered on host 1
+//   define-answer NAME ok|failed        likewise; a guest whose NAME begins with tpm has a TPM
 //   libvirt is-ended NAME        by host 1's shutdown
 //   machine stops                host 1 has begun to shut down
 //   machine ends wardomd         and stops this daemon
