@@ -11,7 +11,9 @@
 #include <cstring>
 #include <optional>
 #include <thread>
+#include <utility>
 
+#include "fencing/bmc_check.hpp"
 #include "fencing/bmcs.hpp"
 #include "fencing/metadata.hpp"
 #include "fencing/said.hpp"
@@ -165,17 +167,29 @@ bool Errand::off_by_bmc() {
   auto bmcs = Bmcs::create(config_.timing, {host_});
   if (!bmcs) return gives_up("no wardomd runs here, and " + bmcs.error().message);
   warned("no wardomd runs here: asking the BMC of " + host_->name + " without it");
+  BmcCheck check(config_, *self_);
+  const auto witnesses = std::filesystem::path(request_.socket)
+                             .replace_filename("fence-witnesses-" + host_->name);
+  bool told = false;
   int offs = 0;
   int orders = 0;
   std::optional<Clock::time_point> ordered;
   std::string last = "its BMC was not asked";
   while (may_ask_by(until_)) {
     const auto reading = bmcs.value()->read(host_->id);
+    const auto identity = check.identity(host_->id, *bmcs.value());
+    if (identity.disabled() || (!identity.may_switch() && reading.state == port::PowerState::on))
+      return gives_up(check.describe(host_->id));
+    if (reading.state != port::PowerState::unknown && !std::exchange(told, true) &&
+        identity.state != core::BmcIdentity::State::verified)
+      warned(host_->name + ": " + check.describe(host_->id));
     switch (reading.state) {
       case port::PowerState::off:
         if (++offs < kOffs) break;
+        if (const auto why = check.doubt_off(host_->id, witnesses); !why.empty())
+          return gives_up(why);
         said(host_->name + " is fenced: its BMC reads off, " + std::to_string(offs) +
-             " times in a row (no wardomd runs here; nothing else was weighed)");
+             " times in a row (no wardomd runs here)");
         return true;
       case port::PowerState::unknown:
         offs = 0;
@@ -185,6 +199,7 @@ bool Errand::off_by_bmc() {
         offs = 0;
         last = "its BMC reads on";
         if (orders >= kOrders || (ordered && Clock::now() - *ordered < kBetweenOrders)) break;
+        if (orders == 0) check.record_witnesses(host_->id, witnesses);
         if (!may_ask_by(until_ - config_.timing.bmc_timeout)) break;
         ++orders;
         ordered = Clock::now();
@@ -205,8 +220,13 @@ bool Errand::on(Clock::time_point until) {
   }
   std::optional<Clock::time_point> ordered;
   std::string last = "no time was left";
+  BmcCheck check(config_, *self_);
   while (may_ask_by(until)) {
     const auto reading = bmcs.value()->read(host_->id);
+    if (!check.identity(host_->id, *bmcs.value()).may_switch()) {
+      last = check.describe(host_->id);
+      break;
+    }
     if (reading.state == port::PowerState::on) {
       said(host_->name + " is on, as its BMC reads");
       return true;
@@ -251,7 +271,9 @@ void Errand::on_by_itself() {
 int Errand::status() {
   std::string why;
   if (auto bmcs = Bmcs::create(config_.timing, {host_}); bmcs) {
-    const auto reading = bmcs.value()->read(host_->id);
+    auto reading = bmcs.value()->read(host_->id);
+    if (BmcCheck check(config_, *self_); check.identity(host_->id, *bmcs.value()).disabled())
+      reading = {{}, host_->id, port::PowerState::unknown, check.describe(host_->id)};
     if (reading.state == port::PowerState::on) return kDone;
     if (reading.state == port::PowerState::off) return kOff;
     why = reading.error;
@@ -279,8 +301,12 @@ int Errand::list(bool with_status) {
     std::vector<HostId> with_bmc;
     for (const auto* host : members)
       if (host->bmc) with_bmc.push_back(host->id);
-    if (auto bmcs = Bmcs::create(config_.timing, members); bmcs)
+    if (auto bmcs = Bmcs::create(config_.timing, members); bmcs) {
       readings = bmcs.value()->read(with_bmc);
+      BmcCheck check(config_, *self_);
+      for (const HostId host : with_bmc)
+        if (check.identity(host, *bmcs.value()).disabled()) readings.erase(host);
+    }
   }
   for (const auto* host : members) {
     const auto found = readings.find(host->id);

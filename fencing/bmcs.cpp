@@ -13,7 +13,11 @@ class Bmcs::Impl {
   Result<void> open(IpmiOptions options) {
     auto power = IpmiPower::create(
         std::move(options), {[this](port::PowerReading one) { keep(readings_, std::move(one)); },
-                             [this](port::PowerOffSent one) { keep(sent_, std::move(one)); }});
+                             [this](port::PowerOffSent one) { keep(sent_, std::move(one)); },
+                             [this](const port::BmcIdentified& one) {
+                               const std::lock_guard lock(mutex_);
+                               told_[one.host] = one.guid;
+                             }});
     if (!power) return power.error();
     power_ = std::move(power).value();
     return success();
@@ -26,14 +30,17 @@ class Bmcs::Impl {
       auto reading = wait(readings_, one);
       all.emplace(reading.host, std::move(reading));
     }
+    const std::lock_guard lock(mutex_);
+    guids_ = told_;
     return all;
   }
+  const std::map<HostId, Bits128>& guids() const { return guids_; }
   port::PowerOffSent order(HostId host, bool on) {
     const auto one = ticket();
     if (on)
-      power_->power_on(one, host);
+      power_->power_on(one, host, guids_[host]);
     else
-      power_->power_off(one, host);
+      power_->power_off(one, host, guids_[host]);
     return wait(sent_, one);
   }
 
@@ -58,6 +65,8 @@ class Bmcs::Impl {
   std::condition_variable came_;
   std::map<Ticket, port::PowerReading> readings_;
   std::map<Ticket, port::PowerOffSent> sent_;
+  std::map<HostId, Bits128> told_;
+  std::map<HostId, Bits128> guids_;  // as of the last reading
   Ticket last_;
   std::unique_ptr<IpmiPower> power_;  // the last: its threads use what is above
 };
@@ -89,8 +98,12 @@ std::map<HostId, port::PowerReading> Bmcs::read(const std::vector<HostId>& hosts
   return impl_->read(hosts);
 }
 port::PowerReading Bmcs::read(HostId host) {
-  return std::move(impl_->read({host}).begin()->second);
+  auto reading = impl_->read({host}).at(host);
+  for (int i = 0; i < kGuidTries && reading.error == kGuidUnanswered; ++i)
+    reading = impl_->read({host}).at(host);
+  return reading;
 }
+std::map<HostId, Bits128> Bmcs::guids() const { return impl_->guids(); }
 port::PowerOffSent Bmcs::power_off(HostId host) { return impl_->order(host, false); }
 port::PowerOffSent Bmcs::power_on(HostId host) { return impl_->order(host, true); }
 

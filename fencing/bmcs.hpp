@@ -24,6 +24,9 @@ class Bmcs {
   // All at once; each is answered within [bmc] session_timeout.
   std::map<HostId, port::PowerReading> read(const std::vector<HostId>& hosts);
   port::PowerReading read(HostId host);
+  // The system GUIDs of those that have answered.
+  std::map<HostId, Bits128> guids() const;
+  // Sent only to the BMC that was read last.
   port::PowerOffSent power_off(HostId host);
   port::PowerOffSent power_on(HostId host);
 

@@ -85,9 +85,12 @@ std::uint64_t draw() {
 Result<IpmiOptions> bmcs_of(const Config& config, const HostConfig& self) {
   auto options = configured_times(config.timing);
   for (const auto* host : config.members(self.domain)) {
-    if (!host->bmc || host->id == self.id) continue;
+    if (!host->bmc) continue;
     auto access = configured_bmc(*host);
+    // The own BMC is asked only for its GUID, which tells whether another one's is a duplicate.
+    if (!access && host->id == self.id) continue;
     if (!access) return access.error();
+    access.value().guid_only = host->id == self.id;
     options.bmcs.push_back(std::move(access).value());
   }
   return options;
@@ -128,6 +131,8 @@ core::MemberSettings settings_of(const Config& config, const HostConfig& self) {
   settings.members = member_ids(config, self.domain);
   for (const auto* host : config.members(self.domain))
     if (host->bmc && host->id != self.id) settings.with_bmc.push_back(host->id);
+  for (const auto* host : config.members(self.domain))
+    if (host->bmc && host->bmc->guid) settings.bmc_guids[host->id] = *host->bmc->guid;
   settings.guard = guard_of(config, self.domain);
   settings.timing = config.timing;
   settings.config_digest = told_digest(config, self.domain);
@@ -297,8 +302,12 @@ class Daemon::Impl {
 Result<void> Daemon::Impl::open_adapters() {
   auto bmcs = bmcs_of(options_.config, self_);
   if (!bmcs) return bmcs.error();
-  auto power = IpmiPower::create(std::move(bmcs).value(), {arrives<port::PowerReading>(),
-                                                           arrives<port::PowerOffSent>()});
+  const auto identified = [put = arrives<core::Input>()](const port::BmcIdentified& bmc) {
+    put(core::BmcIdentified{bmc.host, bmc.guid});
+  };
+  auto power = IpmiPower::create(
+      std::move(bmcs).value(),
+      {arrives<port::PowerReading>(), arrives<port::PowerOffSent>(), identified});
   if (!power) return power.error();
   power_ = std::move(power).value();
   auto beats = UdpBeats::create(links_of(options_.config, self_), {arrives<port::Datagram>()});

@@ -114,6 +114,7 @@ void Decider::tick(const LockView& lock, bool volume_ok, bool hypervisor_ok, Tur
   guard_.note_company(volume_ok, turn.now.at);
   keep_fencing(turn);
   if (!take_over(lock, turn)) {
+    guard_.wait_to_resume(turn.now.at);
     rewrite(lock, turn);
     return ask_about_owner(lock, turn);
   }
@@ -242,7 +243,7 @@ void Decider::stop_deciding(Turn& turn) {
   requests_.clear();
   owed_.clear();
   reconcile_since_.reset();
-  guard_.rest();
+  guard_.pause(turn.now.at);
   turn.note({Severity::notice, "decider", {}, {}, {}, "", "no longer the decider"});
 }
 
@@ -264,6 +265,7 @@ bool Decider::take_over(const LockView& lock, Turn& turn) {
     }
   } else if (catching == nullptr || catching->version != lock.version) {
     state_ = CatchingUp{turn.now.at, lock.version};
+    guard_.rest();
     board_.want_all();
   } else if (board_.words_read_since(catching->since)) {
     // Other members' silence is asked about at once; verdicts wait until what others have said is
@@ -531,6 +533,19 @@ std::string Decider::why_doubtful(HostId host, const Inquiry& inquiry, Instant n
   return evidence_.disagrees(host);
 }
 
+// Why a power-off may hit another machine; empty: nothing shows that.
+std::string Decider::why_wrong_bmc(HostId host, const OperatorAsk* wish) const {
+  const auto identity = evidence_.identities().of(host);
+  if (!identity.may_switch()) return "its BMC may be that of " + host_text(identity.owner);
+  if (identity.state == BmcIdentity::State::verified) return {};
+  if (const auto silenced = evidence_.of(host).power.silenced; silenced != kNoHost)
+    return host_text(silenced) + " fell silent when this BMC went off before";
+  for (HostId other : evidence_.members())
+    if (wish == nullptr && evidence_.of(other).power.silenced == host)
+      return "it fell silent when the BMC of " + host_text(other) + " went off";
+  return {};
+}
+
 // Why a host that has power is not powered off; empty: nothing speaks against it.
 std::string Decider::power_off_held(HostId host, const Inquiry& inquiry, const OperatorAsk* wish,
                                     Instant now) const {
@@ -538,6 +553,7 @@ std::string Decider::power_off_held(HostId host, const Inquiry& inquiry, const O
   if (!board_.words_read_since(inquiry.since)) return "reading what others have decided";
   if (const auto unknown = board_.unknown_word(); !unknown.empty())
     return "a cell of the state volume cannot be relied upon: " + unknown;
+  if (auto why = why_wrong_bmc(host, wish); !why.empty()) return why;
   // Who asks for it knows why; none of the signs of life that count against a silence do.
   if (wish == nullptr)
     if (auto why = why_doubtful(host, inquiry, now); !why.empty()) return why;
@@ -571,7 +587,8 @@ void Decider::consider_power_off(HostId host, Inquiry& inquiry, const OperatorAs
   inquiry.off_asked_at = turn.now.at;
   const std::string why = wish != nullptr ? "to be fenced, says " + wish->by
                                           : "silent on both links and on disk";
-  turn.orders.switch_off.push_back({*inquiry.off_asked, host, why});
+  turn.orders.switch_off.push_back(
+      {*inquiry.off_asked, host, why, evidence_.identities().reported(host)});
   turn.note({Severity::warning, "decider", host, {}, inquiry.recovery, "power-off",
              why + (wish != nullptr ? ", power on: powering it off"
                                     : ", power on, quorum agrees: powering it off")});

@@ -114,7 +114,7 @@ class Decider {
     rewriting_.reset();
   }
   void on_written(const CellWritten& written, Turn& turn);
-  void on_stall(Instant now) { guard_.on_stall(now); }
+  void on_stall(Instant now, Duration length) { guard_.on_stall(now, length); }
   // false: no other domain's cells.
   bool on_read_elsewhere(const CellsRead& read, Instant now) { return guard_.on_read(read, now); }
   void on_power(const PowerSeen& seen, Instant asked, Turn& turn);
@@ -187,6 +187,7 @@ class Decider {
   void ask(HostId host, Inquiry& inquiry, Turn& turn);
   std::string power_off_held(HostId host, const Inquiry& inquiry, const OperatorAsk* wish,
                              Instant now) const;
+  std::string why_wrong_bmc(HostId host, const OperatorAsk* wish) const;
   std::string why_doubtful(HostId host, const Inquiry& inquiry, Instant now) const;
   void consider_power_off(HostId host, Inquiry& inquiry, const OperatorAsk* wish, Turn& turn);
   void pronounce(HostId host, const Incarnation& incarnation, const ProofAbout& proof,

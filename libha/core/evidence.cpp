@@ -13,6 +13,9 @@ std::optional<Instant> BeatEvidence::last_any() const {
 
 namespace {
 
+// A host that gives signs of life so long after a power-off has outlived it.
+constexpr Duration kPowerOffActsWithin = std::chrono::seconds{60};
+
 // SlotEvidence::not_after of `next`, read just now. Clocks of two hosts are not compared, only
 // durations; rates may differ by twice the clock error.
 Instant issued_by(const SlotEvidence& before, const Slot& next, Instant now) {
@@ -21,6 +24,13 @@ Instant issued_by(const SlotEvidence& before, const Slot& next, Instant now) {
   const auto most = static_cast<std::uint64_t>((now - *before.not_after).count());
   const Duration between{static_cast<std::int64_t>(std::min(next.raw_ns - then, most))};
   return std::min(now, *before.not_after + counted_by_clock(counted_by_clock(between)));
+}
+
+void forget_readings(PowerEvidence& power) {
+  power.last = Power::unknown;
+  power.on_answered = power.first_off_asked = power.off_since = power.unanswered_since =
+      std::nullopt;
+  power.offs = 0;
 }
 
 }  // namespace
@@ -37,9 +47,15 @@ void SlotEvidence::Silence::seen(Instant issued, Instant completed) {
     since = completed;
 }
 
+void SlotEvidence::Silence::leave_out(Duration stall, Instant now) {
+  if (since) since = std::min(*since + stall, now);
+  seen_issued.reset();
+}
+
 bool MemberEvidence::slot_stands(Instant now, const Timing& timing, Duration horizon) const {
   if (!disk.timer_zero || !disk.shown) return false;
-  return disk.stood() > disk_silent_after(timing) || now - *disk.shown > horizon;
+  return disk.stood() > disk_silent_after(timing) || now - *disk.shown > horizon ||
+         disk.silence.lasted(disk_silent_after(timing) + Duration{1});  // over stalls
 }
 
 Evidence::Evidence(std::vector<HostId> members, HostId self, Timing timing)
@@ -74,6 +90,8 @@ void Evidence::note_life(MemberEvidence& member, Instant not_before, Duration la
   }
   power.offs = 0;
   power.first_off_asked.reset();
+  if (power.off_ordered && not_before - power.off_ordered->last > kPowerOffActsWithin)
+    power.off_ordered.reset();
   if (member.operator_word &&
       member.incarnation().number <= member.operator_word->incarnation.number)
     member.operator_word.reset();
@@ -98,6 +116,8 @@ void Evidence::note_released(MemberEvidence& member, const Incarnation& incarnat
 // What a BMC said about an earlier boot neither convicts nor acquits it now.
 void Evidence::new_boot(MemberEvidence& member) {
   member.power.lied = false;
+  member.power.silenced = kNoHost;
+  member.power.off_ordered.reset();
   member.power.off_since.reset();
   member.power.offs = 0;
   member.power.first_off_asked.reset();
@@ -126,7 +146,11 @@ void Evidence::note_reboot(MemberEvidence& member, const CellSeen& cell, const S
     member.disk.rebooted = member.disk.incarnation;
 }
 
-void Evidence::on_stall(Instant now) {
+void Evidence::on_stall(Instant now, Duration length) {
+  stall_ended_ = now;
+  // Stalls that follow one another do not keep an observer from being found unfit.
+  resumes_by_ = observer_fit_ ? now + volume_patience(timing_) : resumes_by_ + length;
+  if (asked_since_) asked_since_ = std::min(*asked_since_ + length, now);
   for (auto& member : table_) {
     auto& power = member.power;
     power.on_answered.reset();
@@ -135,7 +159,9 @@ void Evidence::on_stall(Instant now) {
     power.off_since.reset();
     if (member.disk.timer_zero) member.disk.timer_zero = now;
     member.disk.same_read_issued.reset();
-    time_anew(member);
+    member.disk.silence.leave_out(length, now);
+    member.disk.later_boot.leave_out(length, now);
+    member.knows_since = std::min(member.knows_since + length, now);
   }
 }
 
@@ -146,8 +172,9 @@ void Evidence::time_anew(MemberEvidence& member) {
 
 void Evidence::on_observer(bool fit) {
   observer_fit_ = fit;
-  if (!fit)
-    for (auto& member : table_) time_anew(member);
+  if (fit) return;
+  resumes_by_ = {};
+  for (auto& member : table_) time_anew(member);
 }
 
 void Evidence::set_own(const Incarnation& incarnation) {
@@ -249,7 +276,10 @@ BeatNews Evidence::on_beat(const Beat& beat, Instant now) {
     beats.run = beat.run;
     beats.sequence = {};
   }
-  if (beat.incarnation.number > member.incarnation().number) new_boot(member);
+  if (beat.incarnation.number > member.incarnation().number) {
+    new_boot(member);
+    member.boot_seen = now;
+  }
   beats.sequence[link] = beat.sequence;
   beats.last[link] = now;
   member.foreign_speaks.reset();
@@ -294,7 +324,11 @@ SlotNews Evidence::on_slot(const CellSeen& cell, Instant issued, Instant now) {
       disk.earlier = {disk.incarnation, *disk.slot};
       disk.later_boot = {};
     }
-    if (cell.incarnation.number > member.incarnation().number) new_boot(member);
+    if (cell.incarnation.number > member.incarnation().number) {
+      new_boot(member);
+      member.boot_seen = now;
+    }
+    if (!same && identities_.set_dmi(host, slot->dmi_uuid)) forget_disabled_bmcs();
     disk.not_after = same_boot && !first ? issued_by(disk, *slot, now) : now;
     disk.slot = *slot;
     disk.incarnation = cell.incarnation;
@@ -310,7 +344,7 @@ SlotNews Evidence::on_slot(const CellSeen& cell, Instant issued, Instant now) {
     disk.same_read_issued.reset();
     disk.silence = {};
     disk.silence.seen(issued, now);
-    disk.later_boot.seen(issued, now);
+    if (issued >= stall_ended_ || !disk.later_boot.since) disk.later_boot.seen(issued, now);
     if (!first) {
       disk.grew = true;
       if (cell.incarnation.number < member.incarnation().number) member.power.off_since.reset();
@@ -324,8 +358,10 @@ SlotNews Evidence::on_slot(const CellSeen& cell, Instant issued, Instant now) {
     disk.same_read_issued = issued;
     disk.shown_issued = issued;
     disk.shown = now;
-    disk.silence.seen(issued, now);
-    disk.later_boot.seen(issued, now);
+    if (issued >= stall_ended_) {  // else it shows what was before the stall
+      disk.silence.seen(issued, now);
+      disk.later_boot.seen(issued, now);
+    }
     return same ? SlotNews::stands : SlotNews::changed;
   }
   if (!same_boot) disk.later_boot = {};
@@ -340,6 +376,7 @@ void Evidence::on_power(HostId host, Power power, const std::string& error, Inst
   evidence.error = error;
   evidence.last_answered = now;
   evidence.asked = asked;
+  if (identities_.of(host).disabled()) return forget_disabled_bmcs();
   if (power != Power::unknown)
     evidence.unanswered_since.reset();
   else if (!evidence.unanswered_since)
@@ -349,6 +386,7 @@ void Evidence::on_power(HostId host, Power power, const std::string& error, Inst
       return;  // says nothing either way: neither ends a run of "off" nor adds to it
     case Power::on:
       evidence.on_answered = now;
+      evidence.on_asked = asked;
       evidence.off_since.reset();
       evidence.offs = 0;
       evidence.first_off_asked.reset();
@@ -361,9 +399,34 @@ void Evidence::on_power(HostId host, Power power, const std::string& error, Inst
         evidence.offs = 0;
       if (evidence.offs == 0) evidence.first_off_asked = asked;
       if (!evidence.off_since) evidence.off_since = now;
+      evidence.off_asked = asked;
       ++evidence.offs;
       return;
   }
+}
+
+void Evidence::on_bmc_guid(HostId host, const Bits128& guid) {
+  if (!has(host)) return;
+  if (identities_.reported(host) != guid) {  // what was read was another BMC's
+    auto& power = at(host).power;
+    forget_readings(power);
+    power.silenced = kNoHost;
+  }
+  if (identities_.set_reported(host, guid)) forget_disabled_bmcs();
+}
+
+void Evidence::forget_disabled_bmcs() {
+  for (auto& member : table_) {
+    if (!identities_.of(member.host).disabled()) continue;
+    forget_readings(member.power);
+    member.power.error = "it is another machine's";
+  }
+}
+
+void Evidence::on_power_off_ordered(HostId host, Instant now) {
+  if (!has(host)) return;
+  auto& ordered = at(host).power.off_ordered;
+  ordered = {ordered ? ordered->first : now, now};
 }
 
 bool Evidence::on_lying_bmc(const LyingBmc& liar) {

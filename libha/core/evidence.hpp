@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "libha/core/bmc_identities.hpp"
 #include "libha/core/ids.hpp"
 #include "libha/core/inputs.hpp"
 #include "libha/core/records.hpp"
@@ -37,6 +38,8 @@ struct SlotEvidence {
     std::optional<Instant> since;        // completion of the first read that showed it
     std::optional<Instant> seen_issued;  // issue of the newest read that still did
     void seen(Instant issued, Instant completed);
+    // Leaves out a stall of this host, which ended `now`. A read issued since has to show it again.
+    void leave_out(Duration stall, Instant now);
     // A read issued so long after the first one's completion still showed it.
     bool lasted(Duration d) const { return since && seen_issued && *seen_issued - *since >= d; }
   };
@@ -85,6 +88,16 @@ struct PowerEvidence {
   std::optional<Instant> last_answered;
   std::optional<Instant> asked;             // when the newest reading was, whatever it said
   std::optional<Instant> on_answered;       // newest reading "on"
+  std::optional<Instant> on_asked;          // of the newest "on"; a stall does not void it
+  std::optional<Instant> off_asked;         // of the newest "off"
+  // Power-offs that this host has sent, or that a fencing has asked for, about one silence.
+  struct Ordered {
+    Instant first;
+    Instant last;
+  };
+  std::optional<Ordered> off_ordered;
+  // The host that fell silent when this BMC went off, in this boot; kNoHost: none did.
+  HostId silenced;
   // A run of readings "off" without a life sign after the first one was asked.
   int offs{0};
   std::optional<Instant> first_off_asked;
@@ -129,6 +142,7 @@ struct MemberEvidence {
   std::optional<Levels> foreign_speaks;
   // When a wardomd there was heard last that has no keeper yet: the host runs, in whichever boot.
   std::optional<Instant> boots;
+  std::optional<Instant> boot_seen;  // when its newest incarnation first showed
   bool daemon_in_ring{false};
   bool node_in_ring{false};
   std::uint64_t ring_joins{0};  // so often its node was seen to come into the ring
@@ -136,6 +150,10 @@ struct MemberEvidence {
   // The newest sign that the host's software ran: a beat's arrival or the first read of a grown
   // slot. None: never heard of since this daemon started.
   std::optional<Instant> last_life() const;
+  // The same, but a heartbeat is dated by when it was written at the latest.
+  std::optional<Instant> last_activity() const {
+    return std::max(beats.last_any(), disk.grew ? disk.not_after : std::nullopt);
+  }
   // The newest incarnation that beats or slot have shown.
   const Incarnation& incarnation() const {
     const bool by_beat = beats.newest && beats.newest->incarnation.number > disk.incarnation.number;
@@ -192,6 +210,17 @@ class Evidence {
   void on_other_level(HostId host, const Levels& speaks) { at(host).foreign_speaks = speaks; }
   SlotNews on_slot(const CellSeen& cell, Instant issued, Instant now);
   void on_power(HostId host, Power power, const std::string& error, Instant asked, Instant now);
+  // What wardom.toml says that the BMC must report, and what it does report in a new session.
+  void expect_bmc_guid(HostId host, const Bits128& guid) { identities_.set_configured(host, guid); }
+  void on_bmc_guid(HostId host, const Bits128& guid);
+  const BmcIdentities& identities() const { return identities_; }
+  void on_power_off_ordered(HostId host, Instant now);
+  void set_silenced(HostId host, HostId witness) { at(host).power.silenced = witness; }
+  // Since when this host has held the domain lock without a break; none: it does not.
+  void set_deciding(bool holds, Instant now) {
+    deciding_since_ = holds ? std::optional(deciding_since_.value_or(now)) : std::nullopt;
+  }
+  std::optional<Instant> deciding_since() const { return deciding_since_; }
   // Some host has seen a BMC lie, or an operator calls it mended, as a beat or a decision says.
   // true: that is news.
   bool on_lying_bmc(const LyingBmc& liar);
@@ -205,12 +234,18 @@ class Evidence {
   void on_quorum(bool quorate, const std::vector<HostId>& nodes);
   void on_ring_lost();
   // This host was stalled: it cannot know what it has missed. What BMCs read before says nothing
-  // about a silence that began meanwhile, and every slot is timed anew.
-  void on_stall(Instant now);
+  // about a silence that began meanwhile. The timing of leases goes on without `length`
+  // (libha/doc/decisions/0036).
+  void on_stall(Instant now, Duration length);
+  // This host was fit until a stall, and has not had the time to show it again.
+  bool resumes(Instant now) const { return now < resumes_by_; }
+  // Meanwhile nothing expires, and no timer is restarted.
+  void pause_observer() { observer_fit_ = false; }
   // Within this time every slot is read again as long as reads complete.
   void set_read_horizon(Duration horizon) { read_horizon_ = horizon; }
   // How long after a power-off a write of that host may still land: L_late_after_off.
   void set_late_after_off(Duration late) { late_after_off_ = late; }
+  Duration late_after_off() const { return late_after_off_; }
   // Whether this host can time others' silence now: it reads the volume, and is within half the
   // feed window of its own lease. When it cannot, every lease is timed anew from then on.
   void on_observer(bool fit);
@@ -285,6 +320,7 @@ class Evidence {
   static void note_lie(MemberEvidence& member);
   static void note_released(MemberEvidence& member, const Incarnation& incarnation);
   static void new_boot(MemberEvidence& member);
+  void forget_disabled_bmcs();
   static void weigh_anew(MemberEvidence& member);
   static void time_anew(MemberEvidence& member);
   static void note_reboot(MemberEvidence& member, const CellSeen& cell, const Slot& slot,
@@ -308,6 +344,10 @@ class Evidence {
   std::array<std::optional<Instant>, 3> stall_ends_;  // the last ones, the newest first
   Duration stalled_for_{0};
   std::optional<Instant> asked_since_;
+  Instant stall_ended_{};
+  Instant resumes_by_{};
+  std::optional<Instant> deciding_since_;
+  BmcIdentities identities_;
 };
 
 }  // namespace wardom::core

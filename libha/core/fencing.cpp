@@ -151,10 +151,12 @@ std::optional<Fencing::Shown> Fencing::shown(const Asked& asked, Instant now) co
     return std::nullopt;
   const auto& power = member.power;
   if (!power.asked || *power.asked < asked.at || power.last == Power::on) return std::nullopt;
-  if (power.last == Power::unknown || member.bmc_distrusted())
+  const auto by_power = power_proof(evidence_, host, now);
+  if (power.last == Power::unknown || member.bmc_distrusted() || by_power.witness != kNoHost ||
+      power.silenced != kNoHost)
     return shown_by_silence(*verdict, now);
   if (power.offs < kOffs) return std::nullopt;
-  const bool by_bmc = power_proof(evidence_, host, now).complete;
+  const bool by_bmc = by_power.complete;
   // A BMC that has not been weighed against this very silence may be another machine's.
   const bool outside = evidence_.ring_up() && evidence_.quorate() && !member.node_in_ring;
   if ((!by_bmc || asked.said_before) && !outside) return std::nullopt;

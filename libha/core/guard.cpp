@@ -23,8 +23,18 @@ void Guard::on_ready(const VolumeReady& ready) {
   rest();
 }
 
-void Guard::on_stall(Instant now) {
-  for (auto& [domain, seen] : others_) seen.on_stall(now);
+void Guard::on_stall(Instant now, Duration length) {
+  for (auto& [domain, seen] : others_) seen.on_stall(now, length);
+}
+
+void Guard::pause(Instant now) {
+  auto timed = std::exchange(others_, {});
+  rest();
+  if (evidence_.resumes(now)) others_ = std::move(timed);
+}
+
+void Guard::wait_to_resume(Instant now) {
+  if (!evidence_.resumes(now)) others_.clear();
 }
 
 bool Guard::on_read(const CellsRead& read, Instant now) {

@@ -36,7 +36,11 @@ class Guard {
         overflow_(settings_.own, board, given) {}
 
   void on_ready(const VolumeReady& ready);
-  void on_stall(Instant now);
+  void on_stall(Instant now, Duration length);
+  // This host stops deciding. Where a stall is the cause, what it has timed of other domains is
+  // kept for as long as it may resume under the same lock version.
+  void pause(Instant now);
+  void wait_to_resume(Instant now);
   bool on_read(const CellsRead& read, Instant now);  // false: not asked for here
 
   // At each look around; able: this host may act now.

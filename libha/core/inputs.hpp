@@ -116,6 +116,11 @@ struct PowerSeen {
   Power power{Power::unknown};
   std::string error;
 };
+// port::BmcIdentified
+struct BmcIdentified {
+  HostId host;
+  Bits128 guid;
+};
 struct PowerOffTaken {
   Ticket ticket;
   HostId host;
@@ -321,6 +326,7 @@ using Input =
                  HostOffers, HostMisses, ActDone, Protect, Unprotect, GuestUp, StartGuest,
                  StopGuest, MigrateGuest, HookAllowed, PleaseAssign, Load, OperatorAsk,
                  OperatorAnswer, DeviceSet, DeviceLost, RingFormed, VoteTaken, MachineStops,
+                 BmcIdentified,
                  HypervisorSilent, Leaving>;
 
 // ---- orders -------------------------------------------------------------------------------------
@@ -349,6 +355,7 @@ struct SwitchOff {
   Ticket ticket;
   HostId host;
   std::string why;
+  Bits128 guid{};  // that its BMC has reported
 };
 // The keeper's guest list, port/volume.hpp.
 struct ListStart {

@@ -1,6 +1,7 @@
 #include "libha/core/judge.hpp"
 
 #include "libha/core/host_text.hpp"
+#include "libha/core/witnesses.hpp"
 
 namespace wardom::core {
 namespace {
@@ -91,20 +92,26 @@ Judgement judge(const Evidence& evidence, HostId host, bool verdict, bool volume
   return judge_unheard(evidence, member, volume_ok, now);
 }
 
-PowerProof power_proof(const Evidence& evidence, HostId host, Instant now) {
+namespace {
+
+// By the host's own signs and its own BMC.
+PowerProof power_readings(const Evidence& evidence, HostId host, Instant now) {
   const auto& member = evidence.of(host);
   const auto& timing = evidence.timing();
   PowerProof proof;
   proof.offs = member.power.offs;
   const auto life = member.last_life();
+  if (evidence.identities().of(host).disabled()) {
+    proof.missing = "its BMC is another machine's and is disabled";
+    return proof;
+  }
   if (!life) {
     proof.missing = "no life sign seen before the silence, so the BMC's word cannot be weighed";
     return proof;
   }
   // Read `on` within the last poll period before the first missed sign (or after it): then the
   // BMC was answering, and telling the truth, while the host lived.
-  const auto lived =
-      std::max(member.beats.last_any(), member.disk.grew ? member.disk.not_after : std::nullopt);
+  const auto lived = member.last_activity();
   proof.credible = !member.bmc_distrusted() && member.power.on_answered &&
                    *member.power.on_answered + bmc_word_lasts(timing) >= lived;
   // Silent for more than one interval, jitter included: a read *issued* so long after timer zero.
@@ -124,6 +131,32 @@ PowerProof power_proof(const Evidence& evidence, HostId host, Instant now) {
     proof.missing = "its slot silent for more than one heartbeat interval";
   else
     proof.complete = true;
+  return proof;
+}
+
+}  // namespace
+
+// A witness that reads off explains its own silence, if its own witnesses do not doubt that.
+PowerProof power_proof(const Evidence& evidence, HostId host, Instant now) {
+  auto proof = power_readings(evidence, host, now);
+  if (!proof.complete) return proof;
+  MemberSet explained;
+  explained.set(evidence.index_of(host));
+  auto missing = missing_witnesses(evidence, host, now);
+  while ((missing &= ~explained).any()) {
+    std::size_t next = 0;
+    while (!missing.test(next)) ++next;
+    const HostId witness = evidence.members()[next];
+    if (!power_readings(evidence, witness, now).complete) {
+      proof.complete = false;
+      proof.missing = "a sign of life from every other host since its BMC read off, to show that "
+                      "no other machine was powered off";
+      proof.witness = witness;
+      break;
+    }
+    explained.set(next);
+    missing |= missing_witnesses(evidence, witness, now);
+  }
   return proof;
 }
 

@@ -49,6 +49,9 @@ struct PowerProof {
   bool slot_silent{false};
   int offs{0};
   const char* missing{""};  // for people; empty when complete
+  // All that is missing is a sign of life from this host, whose own BMC does not explain its
+  // silence: a power-off may have hit it instead (witnesses.hpp).
+  HostId witness;
 };
 PowerProof power_proof(const Evidence& evidence, HostId host, Instant now);
 

@@ -51,7 +51,9 @@ Member::Member(MemberSettings settings)
       outage_({settings_.self, settings_.ride_out, settings_.grants_always}, settings_.timing),
       quorum_(settings_.self, settings_.members, settings_.timing, board_),
       random_(settings_.seed),
-      told_(settings_.members.size()) {}
+      told_(settings_.members.size()) {
+  for (const auto& [host, guid] : settings_.bmc_guids) evidence_.expect_bmc_guid(host, guid);
+}
 
 void Member::step(const Input& input, Now now, Orders& orders) {
   if (const auto* beat = std::get_if<BeatSeen>(&input)) return step(*beat, now, orders);
@@ -72,8 +74,10 @@ void Member::step(const BeatSeen& beat, Now now, Orders& orders) {
 bool Member::look_for_stall(Instant now) {
   if (!last_tick_ || now - *last_tick_ <= bmc_word_lasts(settings_.timing)) return false;
   if (stalled_until_ != now) {
-    evidence_.on_stall(now);
-    decider_.on_stall(now);
+    const auto due = *last_tick_ + settings_.timing.beat_interval;  // of the next tick
+    const auto length = now - std::max(due, stalled_until_.value_or(due));
+    evidence_.on_stall(now, length);
+    decider_.on_stall(now, length);
   }
   stalled_until_ = now;
   return true;
@@ -117,6 +121,7 @@ void Member::take(const VolumeLost& lost, Turn& turn) {
                "no use of the state volume: " + lost.reason});
   ready_ = false;
   rights_ = {};
+  evidence_.on_observer(false);  // also where it is back before the next tick
   domain_lock_.on_lost();
   quorum_.on_volume_lost();
   volume_error_ = lost.reason;
@@ -235,15 +240,6 @@ void Member::take(const BeatSeen& seen, Turn& turn) {
   news_ = news_ || board_.wants() != wanted;
 }
 
-void Member::take(const PowerSeen& seen, Turn& turn) {
-  const auto found = asked_power_.find(seen.ticket);
-  if (found == asked_power_.end()) return;
-  const Asked asked = found->second;
-  asked_power_.erase(found);
-  evidence_.on_power(asked.host, seen.power, seen.error, asked.at, turn.now.at);
-  decider_.on_power(seen, asked.at, turn);
-}
-
 void Member::take(const PowerOffTaken& taken, Turn& turn) { decider_.on_power_off(taken, turn); }
 
 void Member::take(const RingMembers& members, Turn& turn) {
@@ -282,7 +278,6 @@ void Member::take(const PleaseAssign& please, Turn& turn) {
   target_.on_please(please, turn);
 }
 void Member::take(const Load& load, Turn&) { load_ = load; }
-void Member::take(const OperatorAsk& ask, Turn& turn) { desk_.on_ask(ask, turn); }
 void Member::take(const OperatorAnswer& answer, Turn& turn) { desk_.on_answer(answer, turn); }
 
 // The keeper says until when: half of T_F after the newest acknowledged heartbeat was submitted.
@@ -492,19 +487,22 @@ void Member::tick(Now now, Orders& orders) {
   if (!news_ && now.at < next_deadline()) return;
   Turn turn{now, orders, last_ticket_, random_};
   if (look_for_stall(now.at)) {
-    evidence_.on_stall(now.at);
-    decider_.on_stall(now.at);
+    evidence_.on_stall(now.at, {});
+    decider_.on_stall(now.at, {});
     apart_since_.reset();
     news_ = true;
     turn.note({Severity::warning, "beats", settings_.self, {}, {}, "",
                "this wardomd was stalled for " + wardom::to_text(now.at - *last_tick_) +
-                   ": what it saw of others before does not count"});
+                   ": that time does not count as anybody's silence"});
   }
   last_tick_ = now.at;
   if (!std::exchange(news_, false) && now.at < next_full_look_) return beat(turn);
   set_pace(now.at);
   look_at_directory(now.at);
-  evidence_.on_observer(may_time(now.at));
+  if (const bool fit = may_time(now.at); fit || !evidence_.resumes(now.at))
+    evidence_.on_observer(fit);
+  else
+    evidence_.pause_observer();
   const Contention others = contention(now.at);
   look_at_division(others, now.at);
   look_at_ring(others, now.at);
@@ -517,6 +515,7 @@ void Member::tick(Now now, Orders& orders) {
   domain_lock_.tick(stands, turn);
   const LockView lock = lock_among(others, now.at);
   last_lock_ = lock;
+  evidence_.set_deciding(lock.mine, now.at);
   look_for_lost_nudges(now.at);
   look_at_lock(lock, turn);
   acting_ = may_act(now.at) && !leaving_;

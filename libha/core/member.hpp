@@ -33,6 +33,7 @@ struct MemberSettings {
   DomainId domain{1};
   std::vector<HostId> members;           // sorted by id, self included
   std::vector<HostId> with_bmc;          // members whose BMC is configured
+  std::map<HostId, Bits128> bmc_guids{};  // what wardom.toml says that their BMCs report
   GuardSettings guard{};
   Timing timing;
   std::uint64_t config_digest{0};        // as in a beat
@@ -174,7 +175,8 @@ class Member {
   void take(const CellWritten& written, Turn& turn);
   void take(const BeatSeen& seen, Turn& turn);
   void take(const OtherLevel& seen, Turn& turn);
-  void take(const PowerSeen& seen, Turn& turn);
+  void take(const BmcIdentified& bmc, Turn& turn);
+  void take(const PowerSeen& answer, Turn& turn);
   void take(const PowerOffTaken& taken, Turn& turn);
   void take(const RingMembers& members, Turn& turn);
   void take(const RingQuorum& quorum, Turn& turn);
@@ -271,6 +273,7 @@ class Member {
   void add_quorum(std::vector<Problem>& list, Instant now) const;
   std::optional<Duration> bmc_quiet(HostId host, Instant now) const;
   std::string bmc_quiet_text(HostId host, Duration quiet) const;
+  void watch_bmcs(Turn& turn);
   void tell_bmcs(Turn& turn);
   void add_bmcs(std::vector<Problem>& list, Instant now) const;
   void read_slots(Turn& turn);
@@ -368,6 +371,7 @@ class Member {
     std::optional<Instant> silent_since;
     bool distrusted{false};
     bool bmc_quiet{false};
+    bool bmc_disabled{false};
   };
   std::vector<Told> told_;  // by member
   struct ToldLink {

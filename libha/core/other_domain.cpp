@@ -84,9 +84,14 @@ bool OtherDomain::on_read(const CellsRead& read, Instant now) {
   return true;
 }
 
-void OtherDomain::on_stall(Instant now) {
-  evidence_.on_stall(now);
-  begin_anew("this host was stalled, and times the silence there anew");
+// Nothing follows before the next read of the slots, which ends the silence or lets it go on.
+void OtherDomain::on_stall(Instant now, Duration length) {
+  evidence_.on_stall(now, length);
+  const auto gone = gone_;
+  begin_anew("this host was stalled, and has not read the slots there since");
+  if (gone) gone_ = std::min(*gone + length, now);
+  reading_.reset();
+  look_again();
 }
 
 void OtherDomain::begin_anew(std::string why) {

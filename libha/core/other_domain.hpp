@@ -30,7 +30,7 @@ class OtherDomain {
   // Has its decisions read anew, once in a while: when that is due again.
   Instant poll_words(Instant now, Duration interval = kWordsInterval);
   bool on_read(const CellsRead& read, Instant now);  // false: not asked for here
-  void on_stall(Instant now);
+  void on_stall(Instant now, Duration length);
   // As Evidence::on_observer, of this host.
   void on_observer(bool fit);
 
@@ -45,7 +45,7 @@ class OtherDomain {
   // nullptr: that is not known.
   const Decision* word() const;
   // Since when each has been gone; none: see life().
-  std::optional<Instant> gone() const { return gone_; }
+  std::optional<Instant> gone() const { return life_.empty() ? gone_ : std::nullopt; }
   std::optional<Instant> slots_issued() const { return slots_issued_; }
   // It was all read since, and can be relied upon.
   bool known_since(Instant since) const;

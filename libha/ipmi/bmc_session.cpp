@@ -169,6 +169,20 @@ port::PowerState BmcSession::read(BmcFailure* failure) {
   return on != 0 ? port::PowerState::on : port::PowerState::off;
 }
 
+std::optional<Bits128> BmcSession::system_guid(BmcFailure* failure) {
+  const Response answer(tmpl_cmd_get_system_guid_rs);
+  if (answer.get() == nullptr || ipmi_cmd_get_system_guid(context_->ipmi, answer.get()) < 0) {
+    *failure = failure_of(context_->ipmi);
+    const bool busy = ipmi_ctx_errnum(context_->ipmi) == IPMI_ERR_BMC_BUSY;
+    if (busy || failure->kind != BmcFailure::Kind::refused) return std::nullopt;
+    return Bits128{};
+  }
+  Bits128 guid;
+  const auto size = static_cast<unsigned>(guid.bytes.size());
+  const int got = fiid_obj_get_data(answer.get(), "guid", guid.bytes.data(), size);
+  return got == static_cast<int>(size) ? guid : Bits128{};
+}
+
 bool BmcSession::control(unsigned what, BmcFailure* failure) {
   const Response answer(tmpl_cmd_chassis_control_rs);
   if (answer.get() != nullptr &&

@@ -50,6 +50,9 @@ class BmcSession {
 
   // Get Chassis Status. unknown: *failure says why.
   port::PowerState read(BmcFailure* failure);
+  // Get System GUID. The command is optional: zero where the BMC declines it. nullopt: no answer,
+  // or the BMC is busy; *failure says why.
+  std::optional<Bits128> system_guid(BmcFailure* failure);
   // Chassis Control, power down: never cycle or reset, which end with a running host. false:
   // *failure says why. true proves nothing about the power state.
   bool power_down(BmcFailure* failure);

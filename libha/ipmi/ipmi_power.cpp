@@ -50,6 +50,7 @@ struct Request {
   HostId host;
   Want want{Want::read};
   Clock::time_point limit;  // the BMC is not bothered after this
+  Bits128 guid{};           // of the BMC that is to be switched
 };
 
 // One answer, ready to be handed out: what the request was and how it ended.
@@ -82,7 +83,7 @@ class IpmiPower::Impl {
  public:
   Impl(IpmiOptions options, port::PowerEvents events);
   ~Impl();
-  void submit(Ticket ticket, HostId host, Want want);
+  void submit(Ticket ticket, HostId host, Want want, const Bits128& guid = {});
   std::uint64_t sessions_opened(HostId host) const;
 
  private:
@@ -98,6 +99,8 @@ class IpmiPower::Impl {
     milliseconds hold_for{kPowerHoldMin};
     Clock::time_point held_until;
     std::string held_because;
+    Bits128 guid;  // as told last
+    int guid_unanswered{0};
     std::atomic<std::uint64_t> opened{0};
     // shared
     pthread_t thread{};
@@ -134,6 +137,7 @@ class IpmiPower::Impl {
   Answer serve(Worker& worker, const Request& request);
   bool attempt(Worker& worker, const Request& request, Clock::time_point until, Answer* answer);
   bool open_session(Worker& worker, Clock::time_point until, std::string* error);
+  bool identify(Worker& worker);
   void tend(Worker& worker);
   static void drop_session(Worker& worker);
   void close_spent(Worker& worker);
@@ -197,8 +201,8 @@ IpmiPower::Impl::~Impl() {
   pthread_join(supervisor_, nullptr);
 }
 
-void IpmiPower::Impl::submit(Ticket ticket, HostId host, Want want) {
-  const Request request{ticket, host, want, Clock::now() + options_.session_timeout};
+void IpmiPower::Impl::submit(Ticket ticket, HostId host, Want want, const Bits128& guid) {
+  const Request request{ticket, host, want, Clock::now() + options_.session_timeout, guid};
   const std::lock_guard lock(mutex_);
   const auto found = std::find_if(workers_.begin(), workers_.end(),
                                   [&](const auto& worker) { return worker->access.host == host; });
@@ -269,6 +273,10 @@ bool IpmiPower::Impl::attempt(Worker& worker, const Request& request, Clock::tim
     answer->error = "no time was left to ask the BMC";
     return true;
   }
+  if (request.want != Want::read && request.guid != worker.guid) {
+    answer->error = "the BMC at this address reports another system GUID now; nothing was sent";
+    return true;
+  }
   BmcFailure failure;
   bool answered = false;
   {
@@ -309,6 +317,10 @@ bool IpmiPower::Impl::open_session(Worker& worker, Clock::time_point until, std:
                              options_.retransmission};
     worker.session = BmcSession::open(worker.access, times, &failure);
   }
+  if (worker.session && !identify(worker)) {
+    drop_session(worker);
+    failure = {BmcFailure::Kind::session, std::string(kGuidUnanswered)};
+  }
   if (worker.session) {
     ++worker.opened;
     worker.reopen_after = kPowerReopenMin;
@@ -327,13 +339,33 @@ bool IpmiPower::Impl::open_session(Worker& worker, Clock::time_point until, std:
   return false;
 }
 
+// With a time limit of its own: an opening that was slow must not pass for a BMC that ignores the
+// question. false: the new session is of no use.
+bool IpmiPower::Impl::identify(Worker& worker) {
+  if (worker.guid_unanswered >= kGuidTries) {
+    worker.guid_unanswered = kGuidTries - 1;
+  } else {
+    BmcFailure failure;
+    const Cut cut(*this, worker, Clock::now() + options_.session_timeout / 2);
+    const auto guid = worker.session->system_guid(&failure);
+    worker.guid_unanswered = guid ? 0 : worker.guid_unanswered + 1;
+    if (!guid) return false;
+    worker.guid = *guid;
+  }
+  if (events_.identified) events_.identified({worker.access.host, worker.guid});
+  return true;
+}
+
 // While nobody asks: keeps the session known to the BMC, or opens one, so that the request that
 // matters finds it standing.
 void IpmiPower::Impl::tend(Worker& worker) {
   const auto until = Clock::now() + options_.session_timeout / 2;
   std::string error;
   if (!worker.session) {
-    open_session(worker, until, &error);
+    if (open_session(worker, until, &error) && worker.access.guid_only) {
+      drop_session(worker);
+      worker.tend_at = Clock::now() + kGuidOnlyInterval;
+    }
   } else {
     Answer unasked;
     unasked.request.limit = until;
@@ -439,11 +471,11 @@ Result<std::unique_ptr<IpmiPower>> IpmiPower::create(IpmiOptions options,
 IpmiPower::IpmiPower(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 IpmiPower::~IpmiPower() = default;
 void IpmiPower::ask(Ticket ticket, HostId host) { impl_->submit(ticket, host, Want::read); }
-void IpmiPower::power_off(Ticket ticket, HostId host) {
-  impl_->submit(ticket, host, Want::power_down);
+void IpmiPower::power_off(Ticket ticket, HostId host, const Bits128& guid) {
+  impl_->submit(ticket, host, Want::power_down, guid);
 }
-void IpmiPower::power_on(Ticket ticket, HostId host) {
-  impl_->submit(ticket, host, Want::power_up);
+void IpmiPower::power_on(Ticket ticket, HostId host, const Bits128& guid) {
+  impl_->submit(ticket, host, Want::power_up, guid);
 }
 std::uint64_t IpmiPower::sessions_opened(HostId host) const {
   return impl_->sessions_opened(host);

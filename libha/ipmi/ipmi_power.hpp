@@ -5,6 +5,8 @@
 //    wall clock or FreeIPMI do;
 //  * a session that the BMC has forgotten (it was restarted) costs half of session_timeout: then
 //    the request is made once more over a new session, within the same limit;
+//  * every new session begins with Get System GUID. A BMC that leaves the question unanswered in
+//    kGuidTries sessions in a row gets one without it, and keeps the GUID that it told last;
 //  * a request whose limit has passed is never carried out later;
 //  * after a refusal of user or password the BMC is left alone for a while (kPowerHoldMin doubling
 //    to kPowerHoldMax) and requests are answered `unknown` at once, since BMCs lock accounts.
@@ -20,6 +22,7 @@
 
 #include <chrono>
 #include <memory>
+#include <string_view>
 #include <vector>
 
 #include "libha/core/result.hpp"
@@ -37,6 +40,11 @@ inline constexpr std::chrono::milliseconds kPowerHoldMin{2000};
 inline constexpr std::chrono::milliseconds kPowerHoldMax{60'000};
 // BMCs end a session after 60 s without a packet (IPMI 2.0, section 6.12.15).
 inline constexpr std::chrono::milliseconds kPowerKeepAliveMax{50'000};
+inline constexpr int kGuidTries = 2;
+// The error of a request whose session was given up for that.
+inline constexpr std::string_view kGuidUnanswered = "no answer to Get System GUID";
+// Between two sessions with a BMC of which only the GUID is wanted.
+inline constexpr std::chrono::minutes kGuidOnlyInterval{10};
 
 struct IpmiOptions {
   std::vector<BmcAccess> bmcs;
@@ -55,10 +63,10 @@ class IpmiPower final : public port::Power {
   IpmiPower& operator=(const IpmiPower&) = delete;
 
   void ask(Ticket ticket, HostId host) override;
-  void power_off(Ticket ticket, HostId host) override;
+  void power_off(Ticket ticket, HostId host, const Bits128& guid) override;
   // Not the daemon's to order, so no part of the port. Answered by the event that answers
   // power_off(), and proves as little.
-  void power_on(Ticket ticket, HostId host);
+  void power_on(Ticket ticket, HostId host, const Bits128& guid);
   // Sessions opened with this host's BMC so far. One that grows while nothing is wrong tells of a
   // BMC that restarts or forgets its sessions. 0: no BMC. From any thread.
   std::uint64_t sessions_opened(HostId host) const;

@@ -29,15 +29,25 @@ struct PowerOffSent {
   std::string error;
 };
 
+// The system GUID (IPMI 2.0, section 22.14) that a BMC reports in a new session, in its own byte
+// order; zero: it has none. Told before any answer from that session, and whether or not anybody
+// asks.
+struct BmcIdentified {
+  HostId host;
+  Bits128 guid;
+};
+
 struct PowerEvents {
   std::function<void(PowerReading)> reading;
   std::function<void(PowerOffSent)> off_sent;
+  std::function<void(BmcIdentified)> identified{};
 };
 
 class Power {
  public:
   virtual void ask(Ticket ticket, HostId host) = 0;
-  virtual void power_off(Ticket ticket, HostId host) = 0;
+  // guid: as told last of that BMC. Nothing is sent to one that reports another by now.
+  virtual void power_off(Ticket ticket, HostId host, const Bits128& guid) = 0;
 
  protected:
   ~Power() = default;

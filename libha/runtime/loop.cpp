@@ -508,7 +508,7 @@ void Loop::carry_out(core::Orders& orders, core::Now now) {
                                                 "this host may not act now; nothing was sent",
                                                 false});
     else
-      ports_.power.power_off(off.ticket, off.host);
+      ports_.power.power_off(off.ticket, off.host, off.guid);
   }
   for (const auto& ask : orders.ask_power) ports_.power.ask(ask.ticket, ask.host);
   for (auto& read : orders.reads) ports_.volume.read(read.ticket, std::move(read.cells));

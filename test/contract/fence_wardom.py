@@ -305,6 +305,32 @@ class WithoutDaemon(Base):
         after = calls[calls.index("x set power 0"):]
         self.assertGreaterEqual(after.count("x get power"), 2)
 
+    def expect_guid(self, guid):
+        address = f'"127.0.0.1:{self.port}"'
+        self.config.write_text(self.config.read_text().replace(
+            address, f'{{ address = {address}, guid = "{guid}" }}'))
+
+    def test_a_bmc_with_another_guid_is_neither_switched_nor_believed(self):
+        bmc = self.bmc()
+        self.expect_guid("00112233-4455-6677-8899-aabbccddeeff")
+        for action, on in (("off", True), ("off", False), ("on", False), ("status", False)):
+            bmc.set_power(on)
+            result = self.fence(action)
+            self.assertEqual(result.returncode, 1, action)
+            self.assertIn("reports system GUID 674523a1-ab89-efcd-a123-456789abcd01; wardom.toml "
+                          "expects 00112233-4455-6677-8899-aabbccddeeff", result.stderr)
+        self.assertEqual([c for c in bmc.calls() if "set" in c], [])
+
+    def test_a_bmc_that_cannot_be_verified_is_used_with_a_warning(self):
+        bmc = self.bmc()
+        result = self.fence()
+        self.assertEqual((result.returncode, bmc.power), (0, "0"))
+        self.assertIn("cannot be verified", result.stderr)
+        self.expect_guid("a1234567-89ab-cdef-a123-456789abcd01")
+        result = self.fence()
+        self.assertEqual(result.returncode, 0)
+        self.assertNotIn("cannot be verified", result.stderr)
+
     def test_what_is_off_is_read_twice_too(self):
         bmc = self.bmc()
         bmc.set_power(False)

@@ -70,6 +70,14 @@ class SimulatedBmc {
     sim_ = sandbox::Process({"/usr/bin/ipmi_sim", "-n", "-c", folder_ / "lan.conf", "-f",
                              folder_ / "bmc.emu", "-s", folder_ / "state"}, folder_ / "log");
   }
+  // As if the address reached another BMC.
+  void restart_with_guid(const std::string& guid) {
+    kill();
+    std::ifstream file(folder_ / "lan.conf");
+    std::string text{std::istreambuf_iterator<char>(file), {}};
+    folder_.write("lan.conf", text.replace(text.find("guid ") + 5, guid.size(), guid));
+    start();
+  }
   void kill() { sim_.end(SIGKILL); }
   void freeze() { sim_.signal(SIGSTOP); }
   void thaw() { sim_.signal(SIGCONT); }
@@ -106,7 +114,15 @@ class Answers {
  public:
   port::PowerEvents events() {
     return {[this](port::PowerReading r) { keep(readings_, r); },
-            [this](port::PowerOffSent s) { keep(sent_, s); }};
+            [this](port::PowerOffSent s) { keep(sent_, s); },
+            [this](port::BmcIdentified bmc) {
+              const std::lock_guard lock(mutex_);
+              guid_ = bmc.guid;
+            }};
+  }
+  Bits128 guid() {
+    const std::lock_guard lock(mutex_);
+    return guid_;
   }
   std::optional<port::PowerReading> reading(Ticket ticket, milliseconds limit = kLimit) {
     return wait(readings_, ticket, limit);
@@ -141,6 +157,7 @@ class Answers {
   std::map<Ticket, port::PowerReading> readings_;
   std::map<Ticket, port::PowerOffSent> sent_;
   std::size_t repeated_{0};
+  Bits128 guid_;
 };
 
 bool have_sim() {
@@ -174,7 +191,7 @@ struct Rig {
   }
   port::PowerOffSent off(HostId host = kHost) {
     const Ticket ticket = next();
-    power->power_off(ticket, host);
+    power->power_off(ticket, host, answers.guid());
     auto answer = answers.sent(ticket);
     REQUIRE(answer.has_value());
     return *answer;
@@ -220,6 +237,35 @@ TEST_CASE("ask reads on and off; power_off turns off", "[ipmi]") {
   CHECK(bmc.calls().find("set power 0") != std::string::npos);
   CHECK(bmc.calls().find("reset") == std::string::npos);
   CHECK(bmc.calls().find("set power 1") == std::string::npos);  // off, never a cycle
+}
+
+TEST_CASE("each session tells the GUID, and another BMC is not switched off", "[ipmi]") {
+  if (!have_sim()) return;
+  SimulatedBmc bmc;
+  Rig rig(bmc.access());
+  rig.until_known();
+  const auto first = rig.answers.guid();
+  CHECK(to_hex(first) == "a123456789abcdefa123456789abcd01");
+  bmc.restart_with_guid("00112233445566778899aabbccddeeff");
+  rig.until_known();
+  CHECK(to_hex(rig.answers.guid()) == "00112233445566778899aabbccddeeff");
+  const auto ticket = rig.next();
+  rig.power->power_off(ticket, kHost, first);
+  const auto sent = rig.answers.sent(ticket);
+  REQUIRE(sent.has_value());
+  CHECK_THAT(sent->error, Catch::Contains("another system GUID"));
+  CHECK(bmc.power());
+}
+
+TEST_CASE("a BMC tells its GUID though nobody asks", "[ipmi]") {
+  if (!have_sim()) return;
+  SimulatedBmc bmc;
+  auto access = bmc.access();
+  access.guid_only = GENERATE(false, true);
+  Rig rig(access);
+  CHECK(sandbox::eventually([&] { return !rig.answers.guid().is_zero(); }, 10s));
+  rig.until_known();
+  CHECK(rig.power->sessions_opened(kHost) == (access.guid_only ? 2 : 1));
 }
 
 TEST_CASE("a chassis that refuses is reported and the session stays", "[ipmi]") {
@@ -327,7 +373,7 @@ TEST_CASE("each request is answered exactly once, also in overload and at the en
   for (auto ticket : tickets) CHECK(rig->answers.reading(ticket).has_value());
   CHECK(rig->answers.count() == before + tickets.size());
 
-  for (int i = 0; i < 3; ++i) rig->power->power_off(rig->next(), kHost);
+  for (int i = 0; i < 3; ++i) rig->power->power_off(rig->next(), kHost, {});
   const auto stop = Clock::now();
   rig->power.reset();
   CHECK(Clock::now() - stop < 1500ms);

@@ -1,6 +1,6 @@
 add_library(wardom_sim STATIC
   check.cpp faults.cpp hold.cpp lease.cpp maintenance.cpp migration.cpp pacemaker.cpp planted.cpp
-  hung_libvirt.cpp ports.cpp quorum.cpp run.cpp shutdown.cpp storage.cpp world.cpp)
+  hung_libvirt.cpp ports.cpp quorum.cpp run.cpp shutdown.cpp storage.cpp wiring.cpp world.cpp)
 target_include_directories(wardom_sim PUBLIC ${CMAKE_SOURCE_DIR})
 target_link_libraries(wardom_sim PUBLIC wardom_runtime wardom_disk)
 add_executable(wardom-sim main.cpp)
@@ -32,6 +32,8 @@ sim_scenarios(outage outage.cpp 120)
 sim_scenarios(quorum quorum_scenarios.cpp 60)
 sim_scenarios(takeover takeover.cpp 60)
 sim_scenarios(bmc_lies bmc_lies.cpp 60)
+sim_scenarios(wiring wiring_scenarios.cpp 120)
+sim_scenarios(stalls stall_scenarios.cpp 120)
 sim_scenarios(rollout rollout.cpp 60)
 sim_scenarios(clocks clocks.cpp 120)
 sim_scenarios(told told.cpp 120)

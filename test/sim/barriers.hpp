@@ -39,6 +39,8 @@ enum class Barrier : std::uint8_t {
   source_ended,           // M6: a guest on its way is its source's until that has yielded, or died
   owner_has_epoch,        // L9: a daemon of a later epoch owns nothing
   directory_decided,      // L7: a ballot reads, and is made by, the directory of the last version
+  stall_left_out,         // what the own clock shows of a stall is no part of another's silence
+  witnesses,              // no verdict by a power-off that has silenced another host
   count
 };
 

@@ -16,7 +16,8 @@ constexpr const char* kNames[] = {
     "start-slow", "admin-start", "admin-shutdown", "redefine", "unprotect", "protect",
     "cell-damaged", "acks-lost", "io-errors", "answers-held", "leave", "suspend", "reads-fail",
     "volume-flaps", "bmc-lies-for", "volume-move", "fence", "guest-crash", "shutdown",
-    "libvirt-hang", "image-lock"};
+    "libvirt-hang", "image-lock",
+    "bmcs-swapped", "daemon-stalls", "clock-leap"};
 static_assert(std::size(kNames) == kFaultKinds);
 
 // Boundary lengths mixed with uniform ones: bugs sit on the timeouts.
@@ -80,6 +81,15 @@ void strike_machine(Domain& d, Host& h, const Fault& fault) {
     case FaultKind::daemon_hang:
       d.hang_daemon(h, true);
       return d.clock.in(fault.lasts, [&d, &h] { d.hang_daemon(h, false); });
+    case FaultKind::daemon_stalls:
+      for (Duration at{0}; at < fault.lasts; at += ms(3500)) {
+        d.clock.in(at, [&d, &h] { d.hang_daemon(h, true); });
+        d.clock.in(at + ms(2300), [&d, &h] { d.hang_daemon(h, false); });
+      }
+      return;
+    case FaultKind::clock_leap:  // to its wardomd a stall, in which no time has passed
+      h.booted -= fault.lasts;
+      return;
     case FaultKind::keeper_kill:
       d.kill_keeper(h);
       return d.on_host(h, fault.lasts / 4, [&d, &h] {
@@ -115,6 +125,9 @@ void strike_bmc(Domain& d, Host& h, const Fault& fault) {
       bmc.lies_off = true;
       return d.clock.in(fault.lasts, [&bmc] { bmc.lies_off = false; });
     case FaultKind::bmc_glitch: bmc.false_offs = 1; return;
+    case FaultKind::bmcs_swapped:
+      return d.swap_bmcs(h, *d.hosts[fault.other == fault.host ? (fault.host + 1) % d.hosts.size()
+                                                               : fault.other]);
     default: return;
   }
 }
@@ -234,6 +247,41 @@ std::vector<Fault> focused(const Options& options) {
         faults.push_back({0, whole_us(start + focus.after + draw.between(ms(0), ms(300))),
                           focus.kind, host, draw.below(options.hosts), focus.lasts});
   return faults;
+}
+
+// Without GUIDs, a wrong address shows only by a host that lived until the power-off and then fell
+// silent: so one host hangs, and nothing else silences a host or is wrong with a BMC.
+void draw_swapped_bmcs(const Options& options, std::size_t round, std::vector<Fault>& faults) {
+  Stream draw(options.seed, 1000 * round + 37);
+  if (!options.swaps_bmcs || !draw.chance(400)) return;
+  const auto hung = draw.below(options.hosts);
+  if (options.anonymous_bmcs)
+    std::erase_if(faults, [&](const Fault& fault) {
+      const auto kind = fault.kind;
+      return kind != FaultKind::daemon_kill && kind != FaultKind::libvirt_restart &&
+             (kind < FaultKind::start_fails || kind > FaultKind::protect) &&
+             (kind != FaultKind::fence || fault.other != hung);
+    });
+  for (auto swaps = 1 + draw.below(2); swaps > 0; --swaps) {
+    const auto at = options.anonymous_bmcs ? Time{0} : draw.between(Time{0}, kFaultsLast / 2);
+    faults.push_back({round, whole_us(at), FaultKind::bmcs_swapped, hung,
+                      draw.below(options.hosts), Duration{0}});
+  }
+  faults.push_back({round, whole_us(draw.between(ms(2000), kFaultsLast / 2)), FaultKind::hang, hung,
+                    hung, whole_us(draw.between(ms(3000), ms(20000)))});
+}
+
+// A host goes with its BMC, and one that times its lease stalls again and again.
+void draw_stalls(const Options& options, std::size_t round, std::vector<Fault>& faults) {
+  Stream draw(options.seed, 1000 * round + 38);
+  if (!options.stalls || !draw.chance(400)) return;
+  const auto at = draw.between(Time{0}, ms(6000));
+  const auto lost = draw.below(options.hosts);
+  if (draw.chance(700))
+    faults.push_back({round, whole_us(at), FaultKind::pull, lost, lost, ms(1000)});
+  const auto stalls = draw.chance(600) ? 0 : draw.below(options.hosts);
+  faults.push_back({round, whole_us(at + draw.between(ms(0), ms(8000))), FaultKind::daemon_stalls,
+                    stalls, stalls, whole_us(draw.between(ms(1000), ms(15000)))});
 }
 
 std::vector<Fault> drawn(const Options& options, std::size_t round) {
@@ -385,6 +433,8 @@ std::vector<Fault> drawn(const Options& options, std::size_t round) {
     faults.push_back({round, whole_us(starts.between(Time{0}, centre)), kind, host, host,
                       whole_us(starts.between(ms(500), ms(50000)))});
   }
+  draw_stalls(options, round, faults);
+  draw_swapped_bmcs(options, round, faults);
   // A lie that begins just as every path is lost cannot be told from a power cut: outside the
   // promise. So a lie comes alone on its host, and early enough to be seen beside life.
   for (auto& fault : faults) {
@@ -395,7 +445,8 @@ std::vector<Fault> drawn(const Options& options, std::size_t round) {
                                 (other.kind == FaultKind::shutdown ||
                                  other.kind == FaultKind::io_errors ||  // these may end its lease
                                  other.kind == FaultKind::acks_lost);
-      alone = alone && other.kind > FaultKind::volume_outage && !falls_silent;
+      alone = alone && other.kind > FaultKind::volume_outage && !falls_silent &&
+              other.kind != FaultKind::daemon_stalls && other.kind != FaultKind::bmcs_swapped;
     }
     if (!alone) fault.kind = FaultKind::bmc_glitch;
   }

@@ -11,6 +11,9 @@ namespace wardom::sim {
 const char* to_text(Planted planted) {
   switch (planted) {
     case Planted::none: return "none";
+    case Planted::stall_counted: return "a stall counts as another's silence";
+    case Planted::guid_read_once: return "a BMC's GUID is read in the first session only";
+    case Planted::witnesses_ignored: return "a verdict though the power-off silenced another host";
     case Planted::one_off_suffices: return "one off reading suffices";
     case Planted::unknown_is_off: return "an unknown reading counts as off";
     case Planted::slot_silence_ignored: return "slot silence not required";
@@ -194,6 +197,8 @@ Removed removed_for(Planted planted) {
     case Planted::destination_alone: return {Barrier::source_ended, {}};
     case Planted::owner_without_epoch: return {Barrier::owner_has_epoch, {}};
     case Planted::directory_undecided: return {Barrier::directory_decided, {}};
+    case Planted::stall_counted: return {Barrier::stall_left_out, {}};
+    case Planted::witnesses_ignored: return {Barrier::witnesses, {}};
     default: return {};
   }
 }
@@ -219,6 +224,22 @@ Options planted_options(Planted planted, std::uint64_t seed) {
       planted >= Planted::granted_untimed && planted < Planted::released_early;
   switch (planted) {
     case Planted::none: break;
+    // The decider's clock leaps ahead, each time by more than passes without a stall.
+    case Planted::stall_counted:
+      options.stays_up = false;
+      options.focus = {{FaultKind::hang, ms(0), ms(25000), false, 2},
+                       {FaultKind::bmc_unreachable, ms(0), ms(25000), false, 2},
+                       {FaultKind::clock_leap, ms(1500), ms(2300), false, 0},
+                       {FaultKind::clock_leap, ms(2800), ms(2300), false, 0},
+                       {FaultKind::clock_leap, ms(4100), ms(2300), false, 0}};
+      break;
+    case Planted::guid_read_once:
+    case Planted::witnesses_ignored:
+      options.anonymous_bmcs = planted == Planted::witnesses_ignored;
+      options.lease = options.stays_up = false;
+      options.focus = {{FaultKind::bmcs_swapped, ms(0), ms(0), false, 2},
+                       {FaultKind::hang, ms(3000), ms(12000), false, 2}};
+      break;
     case Planted::one_off_suffices:
       options.focus = {{FaultKind::hang, ms(0), ms(6000), false},
                        {FaultKind::bmc_glitch, ms(200), ms(0), false}};

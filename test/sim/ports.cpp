@@ -32,7 +32,7 @@ void Hands::send(HostId to, Link link, std::span<const std::uint8_t> bytes) {
 void Hands::ask(Ticket ticket, HostId to) {
   auto& d = domain;
   auto& h = host;
-  auto& peer = *d.hosts[to.value - 1u];
+  auto& peer = d.reached_by(to);
   if (!peer.bmc.powered || !peer.bmc.reachable)
     return d.to_daemon(h, d.options.timing.bmc_timeout,
                        port::PowerReading{ticket, to, d.bend(h, peer, port::PowerState::unknown),
@@ -40,31 +40,37 @@ void Hands::ask(Ticket ticket, HostId to) {
   const auto life = h.daemon_life;
   d.on_host(h, peer.bmc.latency / 2, [&d, &h, &peer, ticket, to, life] {
     if (h.daemon_life != life) return;
-    if (d.clock.now() - peer.bmc.heard >= 2 * d.options.timing.bmc_timeout)
-      peer.bmc.speaks_again = d.clock.now();
-    peer.bmc.heard = d.clock.now();
+    auto& named = *d.hosts[to.value - 1u];
+    if (&named == &peer) {
+      if (d.clock.now() - peer.bmc.heard >= 2 * d.options.timing.bmc_timeout)
+        peer.bmc.speaks_again = d.clock.now();
+      peer.bmc.heard = d.clock.now();
+    }
+    if (h.loop) h.hands->identify(to, peer, peer.bmc.latency / 2);
     auto state = peer.powered ? port::PowerState::on : port::PowerState::off;
     if (peer.bmc.lies_off && peer.bmc.lies_to.test(h.index)) state = port::PowerState::off;
     if (peer.bmc.false_offs > 0) {
       --peer.bmc.false_offs;
       state = port::PowerState::off;
     }
-    peer.bmc_lied = peer.bmc_lied || (peer.powered && state == port::PowerState::off);
+    named.bmc_lied = named.bmc_lied || (named.powered && state == port::PowerState::off);
     d.to_daemon(h, peer.bmc.latency / 2,
                 port::PowerReading{ticket, to, d.bend(h, peer, state), ""});
   });
 }
 
-void Hands::power_off(Ticket ticket, HostId to) {
+void Hands::power_off(Ticket ticket, HostId to, const Bits128& guid) {
   auto& d = domain;
   auto& h = host;
-  auto& peer = *d.hosts[to.value - 1u];
+  auto& peer = d.reached_by(to);
   ++d.marks["power-off ordered"];
   d.trace("host " + std::to_string(h.id.value) + " orders host " + std::to_string(to.value) +
           " off");
   if (!peer.bmc.powered || !peer.bmc.reachable)
     return d.to_daemon(h, d.options.timing.bmc_timeout,
                        port::PowerOffSent{ticket, to, false, "no answer"});
+  if (!may_switch(to, peer, guid))
+    return d.to_daemon(h, peer.bmc.latency, port::PowerOffSent{ticket, to, false, "another GUID"});
   d.to_daemon(h, peer.bmc.latency, port::PowerOffSent{ticket, to, true, ""});
   if (peer.bmc.deaf) return;
   d.clock.in(peer.bmc.latency + peer.bmc.off_delay, [&d, &peer] {

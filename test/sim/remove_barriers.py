@@ -90,7 +90,15 @@ BARRIERS = {
          "  if (newest != nullptr && newest->entry->generation > own->generation)\n",
          "  if (!{removed} && newest != nullptr && newest->entry->generation > own->generation)\n"),
     ],
+    "core/witnesses.cpp": [
+        ("witnesses",
+         "  if (!cause) return missing;\n",
+         "  if ({removed} || !cause) return missing;\n"),
+    ],
     "core/evidence.cpp": [
+        ("stall_left_out",
+         "  if (since) since = std::min(*since + stall, now);\n",
+         "  if (since && !{removed}) since = std::min(*since + stall, now);\n"),
         ("timer_from_completion",
          "    since = completed;\n",
          "    since = {removed} ? issued : completed;\n"),

@@ -137,6 +137,10 @@ Options options_of(std::uint64_t seed) {
   options.tends = (seed < 100'000 || seed > 95'200'000) && Stream(seed, 66).chance(400);
   options.priorities = seed > 100'000'000 && Stream(seed, 68).chance(500);
   options.start_troubles = (seed < 100'000 || seed > 102'000'000) && Stream(seed, 135).chance(300);
+  const bool recent = seed < 100'000 || seed > 102'000'000;
+  options.swaps_bmcs = recent && Stream(seed, 81).chance(300);
+  options.anonymous_bmcs = recent && Stream(seed, 82).chance(400);
+  options.stalls = recent && Stream(seed, 83).chance(300);
   options.upgrades = wire::spoken_levels().newest > kFirstLevel;
   // A schedule has little more time than the default delay.
   Stream isolation(seed, 51);
@@ -170,6 +174,7 @@ void draw_rollout(Options& options) {
   if (kind == 9) next.moved[draw.below(kLinks)].set(one);
   if (kind < 7 && draw.chance(200) && options.hosts > 3) next.members.reset(other);
   if (before.members.count() < 2) before.members = all;
+  options.swaps_bmcs = options.swaps_bmcs && !options.anonymous_bmcs;  // strangers are no witnesses
   options.file = before;
   options.next_file = next;
   options.taken_back = draw.chance(300);
@@ -180,6 +185,8 @@ void draw_domains(Options& options) {
   options.domains = 2;
   options.hosts = draw.chance(500) ? 4 : 6;
   options.guests = 2 + draw.below(5);
+  // The hosts of another domain are no witnesses of a power-off.
+  options.swaps_bmcs = options.swaps_bmcs && !options.anonymous_bmcs;
   options.lease = draw.chance(900);
   if (draw.chance(300)) {  // a third one guards one of them, and is guarded by the other
     options.hosts += options.hosts / options.domains;

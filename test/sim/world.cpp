@@ -827,6 +827,7 @@ void Domain::heal() {
   healed = true;
   cut.clear();
   loss.clear();
+  miswired.clear();
   abandon_hold(use.change);
   for (auto& host : hosts) {
     thaw(*host);

@@ -82,8 +82,11 @@ enum class Planted : std::uint8_t {
   directory_undecided,   // a host ballots among those whom its wardom.toml names
   spawn_unblocked,       // a start that is called off can still spawn its QEMU
   abort_spares_qemu,     // or leaves one running
+  stall_counted,         // what the own clock shows of a stall counts as another's silence
+  guid_read_once,        // a BMC's GUID is read in the first session only
+  witnesses_ignored,     // a verdict although another host fell silent by the power-off
 };
-inline constexpr int kPlanted = 56;
+inline constexpr int kPlanted = 59;
 const char* to_text(Planted planted);
 
 enum class FaultKind : std::uint8_t {
@@ -95,7 +98,8 @@ enum class FaultKind : std::uint8_t {
   // drawn apart from the others, or only asked for
   answers_held, leave, suspend, reads_fail, volume_flaps, bmc_lies_for,
   volume_move, fence, guest_crash, shutdown,
-  libvirt_hang, image_lock
+  libvirt_hang, image_lock,
+  bmcs_swapped, daemon_stalls, clock_leap
 };
 
 // Of libvirtd's work on a start.
@@ -217,7 +221,9 @@ struct Hands final : port::Volume,
   void extend(Instant stamp, std::vector<HostId> unasked) override;
   void send(HostId to, Link link, std::span<const std::uint8_t> bytes) override;
   void ask(Ticket ticket, HostId host) override;
-  void power_off(Ticket ticket, HostId host) override;
+  void power_off(Ticket ticket, HostId host, const Bits128& guid) override;
+  void identify(HostId address, const Host& machine, Duration delay);
+  bool may_switch(HostId address, const Host& machine, const Bits128& guid);
   bool send(std::vector<std::uint8_t> bytes) override;
   void hurry(bool on) override;
   void form_anew(Duration silent) override;
@@ -236,6 +242,7 @@ struct Hands final : port::Volume,
   void vote(const core::Vote& vote) override;
   Domain& domain;
   Host& host;
+  std::map<HostId, Bits128> guids;  // of the sessions with BMCs
 };
 
 struct Bmc {
@@ -480,6 +487,9 @@ struct Options {
   // The wardom.toml that hosts get one after another in the first round; `taken_back`: and lose.
   std::optional<HostsFile> next_file;
   bool taken_back{false};
+  bool swaps_bmcs{false};      // BMC addresses reach other machines at times
+  bool anonymous_bmcs{false};  // no BMC has a GUID
+  bool stalls{false};          // daemons stall again and again
   bool wall_steps{false};      // the hosts' wall clocks are set, by seconds or years, at any time
   bool keeper_greets_at_once{false};  // a new daemon is greeted with writes of the old in flight
 };
@@ -526,6 +536,10 @@ struct Domain {
   void hang_libvirt(Host& host, StartStep step, Duration lasts);  // none: at once
   void wake_libvirt(Host& host);
   void in_libvirt(Host& host, StartStep step, std::function<void()> what);  // now, or on waking
+  // wiring.cpp
+  Bits128 guid_of(const Host& host) const;
+  Host& reached_by(HostId address);
+  void swap_bmcs(const Host& one, const Host& other);
   // pacemaker.cpp
   void begin_managing();
   void manage(GuestTruth& guest);
@@ -721,6 +735,7 @@ struct Domain {
   std::map<HostId, Sequence> slots_at_first;  // when the volume began to be held
   std::vector<std::unique_ptr<Host>> hosts;
   std::vector<GuestTruth> guests;
+  std::map<HostId, HostId> miswired;  // whose BMC the address of a host reaches
   Ways<bool> cut;
   Ways<std::uint16_t> loss;  // permille
   Stream net, disk, machine, virt, ids, crm, movers, tenders;

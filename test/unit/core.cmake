@@ -1,4 +1,4 @@
-add_executable(unit-core core_evidence.cpp core_judge.cpp core_lock.cpp
+add_executable(unit-core core_bmc_identities.cpp core_evidence.cpp core_judge.cpp core_lock.cpp
                          core_placement.cpp core_parts.cpp core_board.cpp core_by_host.cpp
                          core_domain_lock.cpp
                          core_proofs.cpp core_fencing.cpp core_operator.cpp

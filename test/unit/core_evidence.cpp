@@ -239,7 +239,7 @@ TEST_CASE("forget_the_bmc_after_a_stall", "[evidence]") {
   evidence.on_slot(slot(kPeer, 10), at(0), at(0));
   evidence.on_slot(slot(kPeer, 11), at(10), at(10));
   evidence.on_power(kPeer, Power::on, "", at(10), at(12));
-  evidence.on_stall(at(9000));
+  evidence.on_stall(at(9000), milliseconds{8000});
   evidence.on_slot(slot(kPeer, 11), at(10000), at(10001));
   for (int i = 0; i < 2; ++i) evidence.on_power(kPeer, Power::off, "", at(10002), at(10003));
   const auto proof = power_proof(evidence, kPeer, at(10010));

@@ -173,21 +173,51 @@ TEST_CASE("no_lease_expires_while_its_host_is_heard", "[proofs]") {
 }
 
 TEST_CASE("an_observer_that_was_unfit_times_every_lease_anew", "[proofs]") {
-  const bool stalled = GENERATE(false, true);
   auto evidence = fit_domain();
   evidence.on_slot(leased(7), at(0), at(0));
-  if (stalled) {
-    evidence.on_stall(after(9));
-  } else {
-    evidence.on_observer(false);
-    CHECK_FALSE(proof_about(evidence, kPeer, boot(5), after(9)).lease_expires.has_value());
-    evidence.on_observer(true);
-  }
+  evidence.on_observer(false);
+  CHECK_FALSE(proof_about(evidence, kPeer, boot(5), after(9)).lease_expires.has_value());
+  evidence.on_observer(true);
   evidence.on_slot(leased(7), after(9.5), after(10));  // the first read since
   evidence.on_slot(leased(7), after(10 + kD_s - 0.01), after(10 + kD_s));
   CHECK_FALSE(proof_about(evidence, kPeer, boot(5), after(10 + kD_s)).stands());
   evidence.on_slot(leased(7), after(10 + kD_s + 0.01), after(10 + kD_s + 0.02));
   CHECK(proof_about(evidence, kPeer, boot(5), after(10 + kD_s + 0.02)).stands());
+}
+
+TEST_CASE("a_stall_puts_a_lease_off_by_its_own_length", "[proofs]") {
+  auto evidence = fit_domain();
+  evidence.on_slot(leased(7), at(0), at(0));
+  evidence.on_stall(after(9), std::chrono::seconds{3});
+  evidence.pause_observer();
+  evidence.on_observer(true);
+  evidence.on_stall(after(20), std::chrono::seconds{2});
+  evidence.on_slot(leased(7), after(5 + kD_s - 0.01), after(5 + kD_s));
+  CHECK_FALSE(proof_about(evidence, kPeer, boot(5), after(5 + kD_s)).stands());
+  evidence.on_slot(leased(7), after(5 + kD_s + 0.01), after(5 + kD_s + 0.02));
+  CHECK(proof_about(evidence, kPeer, boot(5), after(5 + kD_s + 0.02)).stands());
+}
+
+TEST_CASE("only_a_read_issued_after_a_stall_expires_a_lease", "[proofs]") {
+  const bool granted = GENERATE(false, true);  // a request that has waited through the stall
+  auto evidence = fit_domain();
+  evidence.on_slot(leased(7), at(0), at(0));
+  evidence.on_slot(leased(7), after(80), after(80));
+  evidence.on_stall(after(90), std::chrono::seconds{3});
+  if (granted) evidence.grant(kPeer);
+  evidence.on_slot(leased(7), after(86), after(90));
+  CHECK_FALSE(proof_about(evidence, kPeer, boot(5), after(90)).stands());
+  evidence.on_slot(leased(7), after(90), after(90.1));
+  CHECK(proof_about(evidence, kPeer, boot(5), after(90.1)).stands() == !granted);
+}
+
+TEST_CASE("stalls_do_not_renew_the_time_to_be_fit_again", "[proofs]") {
+  auto evidence = fit_domain();
+  evidence.on_stall(after(10), std::chrono::seconds{3});
+  evidence.pause_observer();
+  evidence.on_stall(after(17), std::chrono::seconds{3});  // it has run for 4 s of T_F/4 = 5 s
+  CHECK(evidence.resumes(after(17.9)));
+  CHECK_FALSE(evidence.resumes(after(18.1)));
 }
 
 TEST_CASE("no_verdict_while_the_observer_is_unfit", "[proofs]") {
