@@ -14,7 +14,10 @@
 #include <ctime>
 #include <thread>
 
+#include "disk_check.hpp"
 #include "libha/core/local_formats.hpp"
+#include "libha/guestdisks/disk_list.hpp"
+#include "libha/guestxml/document.hpp"
 #include "libha/guestxml/guest_xml.hpp"
 #include "libha/proc/descriptor.hpp"
 
@@ -213,12 +216,27 @@ constexpr std::chrono::milliseconds kAskAgain{200};
 // The list is of an earlier boot: since then guests may have been protected elsewhere.
 bool is_old(const Places& places) { return access(places.listed.c_str(), F_OK) != 0; }
 
-// wardomd comes up, and will know. Not for long where it does not, since libvirtd waits.
-bool boots(const Places& places) {
-  struct stat keeper {};
-  if (stat(places.keeper.c_str(), &keeper) != 0) return false;
-  const auto age = std::chrono::seconds{std::time(nullptr) - keeper.st_mtime};
+bool is_recent(const std::string& path) {
+  struct stat file {};
+  if (stat(path.c_str(), &file) != 0) return false;
+  const auto age = std::chrono::seconds{std::time(nullptr) - file.st_mtime};
   return age >= std::chrono::seconds::zero() && age < kBootPatience;
+}
+
+// wardomd comes up, and will know. Not for long where it does not, since libvirtd waits, and not
+// anew for a keeper that is restarted.
+bool boots(const Places& places) {
+  if (!is_recent(places.keeper)) return false;
+  const Descriptor first(open(places.waited.c_str(), O_CREAT | O_WRONLY | O_CLOEXEC, S_IRUSR));
+  return first.get() < 0 || is_recent(places.waited);
+}
+
+// nullopt: the mark names nobody, as those of the first release do.
+std::optional<Bits128> marked_uuid(std::string_view xml) {
+  pugi::xml_document doc;
+  const auto domain = guestxml::load(doc, xml, guestxml::Keep::meaning, kMaxStdinBytes);
+  if (!domain) return std::nullopt;
+  return parse_bits(guestxml::find_mark(domain.value()).attribute("uuid").value());
 }
 
 }  // namespace
@@ -230,6 +248,7 @@ Places places_from(const char* run_dir) {
     places.protected_list = std::string(run_dir) + "/protected";
     places.keeper = std::string(run_dir) + "/keeper.sock";
     places.listed = std::string(run_dir) + "/" + kListedInBoot;
+    places.waited = std::string(run_dir) + "/hook-waited";
     places.pid_dir = run_dir;
   }
   return places;
@@ -252,7 +271,10 @@ Guest guest_from(std::string_view xml) {
   }
   guest.known = true;
   guest.uuid = to_uuid(summary.value().uuid);
-  guest.marked = summary.value().marked.has_value();
+  if (!summary.value().marked) return guest;
+  const auto named = marked_uuid(xml);
+  guest.mark_names_it = named && GuestId{*named} == summary.value().uuid;
+  guest.marked = !named || guest.mark_names_it;
   return guest;
 }
 
@@ -309,6 +331,35 @@ std::optional<Reply> ask(const std::string& socket, const std::string& line,
   return reply;
 }
 
+namespace {
+
+// `why`: wardomd does not say it.
+std::optional<std::string> refusal_by_list(const Places& places, const Guest& guest,
+                                           const std::string& name, std::string_view xml,
+                                           const std::string& why) {
+  const List list = read_list(places.protected_list);
+  const bool listed = is_listed(list.text, guest, xml);
+  // A mark that names nobody may have been copied with the XML: the list of this boot knows better.
+  const bool marked = guest.marked && (guest.mark_names_it || !guest.known || is_old(places));
+  if (!marked && list.readable && !listed) return std::nullopt;
+  const std::string because =
+      marked || list.readable
+          ? "is protected by Wardom"
+          : "may be protected by Wardom (" + places.protected_list + " cannot be read)";
+  const std::string clone = marked && !listed && !guest.mark_names_it
+                                ? ". If it is a clone of a protected guest, remove the copied "
+                                  "mark: 'virsh metadata " +
+                                      name + " " + std::string(guestxml::kMarkUri) +
+                                      " --config --remove'"
+                                : "";
+  return "guest " + name + " " + because + ", and " + why +
+         ": it may be running on another host. Start wardomd ('systemctl start wardomd'), then "
+         "try again; 'wardomctl why " +
+         name + "' on another host shows where it belongs" + clone;
+}
+
+}  // namespace
+
 std::optional<std::string> refusal(const Places& places, std::string_view name,
                                    std::string_view operation, std::string_view xml,
                                    std::chrono::milliseconds deadline) {
@@ -320,25 +371,16 @@ std::optional<std::string> refusal(const Places& places, std::string_view name,
     std::this_thread::sleep_for(kAskAgain);
     reply = ask(places.socket, request(guest, name, operation), deadline, why);
   }
-  if (reply && reply->unread && !is_old(places)) {
+  if (reply && reply->unread) {
     why = "wardomd cannot read the state volume";
     reply.reset();
   }
-  if (reply) {
-    if (reply->ok) return std::nullopt;
+  if (reply && !reply->ok)
     return "Wardom refuses " + std::string(operation) + " of guest " + std::string(name) + ": " +
            (reply->error.empty() ? "no reason given" : reply->error);
-  }
-  const List list = read_list(places.protected_list);
-  if (!guest.marked && list.readable && !is_listed(list.text, guest, xml)) return std::nullopt;
-  const std::string because =
-      guest.marked || list.readable
-          ? "is protected by Wardom"
-          : "may be protected by Wardom (" + places.protected_list + " cannot be read)";
-  return "guest " + std::string(name) + " " + because + ", and " + why +
-         ": it may be running on another host. Start wardomd ('systemctl start wardomd'), then "
-         "try again; 'wardomctl why " +
-         std::string(name) + "' on another host shows where it belongs";
+  if (!reply)
+    if (auto no = refusal_by_list(places, guest, std::string(name), xml, why)) return no;
+  return disk_refusal(places.protected_list + guestdisks::kDiskListSuffix, xml);
 }
 
 }  // namespace wardom::hook

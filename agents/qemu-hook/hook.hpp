@@ -16,7 +16,7 @@ inline constexpr std::size_t kMaxReplyBytes = 16 * 1024;
 inline constexpr std::size_t kMaxListBytes = 1024 * 1024;  // about 28,000 protected guests
 inline constexpr std::chrono::milliseconds kDeadline{2000};
 // A host that boots: libvirtd starts its guests before wardomd knows whose they are by now. So long
-// after the start of wardom-keeper its word is waited for.
+// after the start of wardom-keeper its word is waited for, once in a boot.
 inline constexpr std::chrono::seconds kBootPatience{60};
 
 struct Places {
@@ -24,6 +24,7 @@ struct Places {
   std::string protected_list{"/var/lib/wardom/protected"};  // core/local_formats.hpp
   std::string keeper{"/run/wardom/keeper.sock"};
   std::string listed{"/run/wardom/protected-listed"};
+  std::string waited{"/run/wardom/hook-waited"};  // made by the first such wait
   std::string pid_dir{proc::kLibvirtPidDir};
 };
 // With WARDOM_RUN_DIR set (tests), all lie there. libvirtd hands its hooks a clean environment, so
@@ -38,7 +39,8 @@ std::optional<std::string_view> guarded(std::string_view operation, std::string_
 struct Guest {
   bool known{false};
   std::string uuid;  // empty when unknown
-  bool marked{false};
+  bool marked{false};  // and the mark does not name another UUID, as a clone's does
+  bool mark_names_it{false};
 };
 Guest guest_from(std::string_view xml);
 

@@ -3,7 +3,7 @@ add_executable(contract-libvirt libvirt_test_driver.cpp)
 target_link_libraries(contract-libvirt PRIVATE wardom_libvirt wardom_guestxml wardom_catch_main)
 add_test(NAME contract-libvirt COMMAND contract-libvirt)
 
-add_executable(contract-qemu-hook libvirt_hook.cpp)
+add_executable(contract-qemu-hook libvirt_hook.cpp hook_disks.cpp abort_start.cpp)
 target_link_libraries(contract-qemu-hook PRIVATE wardom_qemu_hook wardom_catch_main Threads::Threads)
 target_compile_definitions(contract-qemu-hook PRIVATE
                            WARDOM_HOOK="$<TARGET_FILE:wardom-qemu-hook>")

@@ -143,17 +143,43 @@ TEST_CASE("hook_waits_for_the_daemon_of_a_host_that_boots") {
   boot.join();
 }
 
-TEST_CASE("hook_goes_by_the_list_of_this_boot_while_the_volume_cannot_be_read") {
+TEST_CASE("hook_goes_by_the_list_while_the_volume_cannot_be_read") {
   const RunDir run;
   DaemonDouble daemon(run.path + "/wardomd.sock", [&](auto&) {
     return std::string(R"({"ok":false,"unread":true,"error":"the volume is not read yet"})") + "\n";
   });
   run.list("wardom protected 1\n");
-  CHECK_THAT(*refusal(run, kPlain), Catch::Contains("is not read yet"));  // of an earlier boot
+  CHECK_FALSE(refusal(run, kPlain));  // of an earlier boot
+  CHECK_THAT(*refusal(run, kMarked), Catch::Contains("cannot read the state volume"));
   std::ofstream(run.path + "/protected-listed") << "";
   CHECK_FALSE(refusal(run, kPlain));
   run.list("wardom protected 1\n" + kUuid + "\n");
   CHECK_THAT(*refusal(run, kPlain), Catch::Contains("cannot read the state volume"));
+}
+
+TEST_CASE("hook_waits_once_in_a_boot") {
+  const RunDir run;
+  std::ofstream(run.path + "/keeper.sock") << "";
+  std::ofstream(run.path + "/hook-waited") << "";
+  std::filesystem::last_write_time(run.path + "/hook-waited",
+                                   std::filesystem::file_time_type::clock::now() - 61s);
+  const auto began = std::chrono::steady_clock::now();
+  CHECK_FALSE(refusal(run, kPlain));
+  CHECK(std::chrono::steady_clock::now() - began < 30s);
+}
+
+TEST_CASE("hook_without_daemon_lets_a_clone_start_that_carries_the_mark") {
+  const RunDir run;
+  const std::string original = "00000000-0000-0000-0000-000000000001";
+  const auto marked_for = [](const std::string& uuid) {
+    return std::string(kMarked).insert(kMarked.find("generation"), "uuid='" + uuid + "' ");
+  };
+  run.list("wardom protected 1\n" + original + "\n");
+  CHECK_FALSE(refusal(run, marked_for(original)));
+  CHECK_THAT(*refusal(run, kMarked), Catch::Contains("virsh metadata g1"));
+  std::ofstream(run.path + "/protected-listed") << "";
+  CHECK_FALSE(refusal(run, kMarked));
+  CHECK_THAT(*refusal(run, marked_for(kUuid)), Catch::Contains("is protected by Wardom"));
 }
 
 TEST_CASE("hook_without_daemon_and_with_unreadable_xml_errs_on_the_safe_side") {

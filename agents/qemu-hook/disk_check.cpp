@@ -1,0 +1,92 @@
+#include "disk_check.hpp"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <climits>
+#include <csignal>
+#include <fstream>
+#include <sstream>
+#include <vector>
+
+#include "libha/guestdisks/disk_list.hpp"
+#include "libha/guestdisks/resolve.hpp"
+#include "libha/proc/descriptor.hpp"
+
+namespace wardom::hook {
+namespace {
+
+using guestdisks::GuestDisks;
+
+constexpr std::chrono::milliseconds kChildSlack{1000};
+
+std::optional<std::vector<GuestDisks>> read_disk_list(const std::string& path) {
+  const std::ifstream file(path);
+  if (!file) {
+    if (errno == ENOENT || errno == ENOTDIR) return std::vector<GuestDisks>{};
+    return std::nullopt;
+  }
+  std::ostringstream text;
+  text << file.rdbuf();
+  return guestdisks::decode_disk_list(text.str());
+}
+
+// A protected guest was compared in depth when it was protected, and its recovery is not to wait
+// for the storage of all others: only its own disks are looked at.
+std::optional<std::string> resolved_conflict(const GuestDisks& guest, std::vector<GuestDisks> all,
+                                             std::chrono::milliseconds timeout) {
+  const bool is_protected =
+      std::ranges::any_of(all, [&](const GuestDisks& one) { return one.guest == guest.guest; });
+  all.insert(all.begin(), guest);
+  guestdisks::resolve(std::span(all).first(is_protected ? 1 : all.size()), timeout);
+  return guestdisks::conflict(all.front(), all);
+}
+
+std::optional<std::string> conflict_by_child(const GuestDisks& guest,
+                                             const std::vector<GuestDisks>& owners,
+                                             std::chrono::milliseconds timeout) {
+  std::array<int, 2> ends{};
+  if (::pipe2(ends.data(), O_CLOEXEC) != 0) return resolved_conflict(guest, owners, timeout);
+  const proc::Descriptor from_child(ends[0]);
+  const proc::Descriptor to_parent(ends[1]);
+  const pid_t child = ::fork();
+  if (child < 0) return resolved_conflict(guest, owners, timeout);
+  if (child == 0) {
+    // libvirtd reads these until they are closed.
+    for (const int inherited : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) ::close(inherited);
+    const auto line =
+        resolved_conflict(guest, owners, timeout).value_or("").substr(0, PIPE_BUF - 1);
+    ::_exit(::write(to_parent.get(), line.c_str(), line.size() + 1) > 0 ? 0 : 1);
+  }
+  std::array<char, PIPE_BUF + 1> line{};
+  pollfd answer{from_child.get(), POLLIN, 0};
+  const bool answered =
+      ::poll(&answer, 1, static_cast<int>((timeout + kChildSlack).count())) == 1 &&
+      ::read(from_child.get(), line.data(), PIPE_BUF) > 0;
+  if (!answered) ::kill(child, SIGKILL);
+  return line[0] == '\0' ? std::nullopt : std::optional<std::string>(line.data());
+}
+
+}  // namespace
+
+std::optional<std::string> disk_refusal(const std::string& list_path, std::string_view xml,
+                                        std::chrono::milliseconds timeout) {
+  const auto guest = guestdisks::disks_of(xml);
+  if (!guest || !guestdisks::writes_any(*guest)) return std::nullopt;
+  const auto owners = read_disk_list(list_path);
+  if (!owners)
+    return "guest " + guest->name + " may write a protected guest's disk: " + list_path +
+           " cannot be read. Restart wardomd ('systemctl restart wardomd'), which writes it anew";
+  auto found = guestdisks::conflict(*guest, *owners);
+  if (!found && !owners->empty()) found = conflict_by_child(*guest, *owners, timeout);
+  if (!found) return std::nullopt;
+  return "Wardom refuses guest " + guest->name + ": it would write " + *found +
+         ", which may be running on any host. Give it a disk of its own, or make this one "
+         "<readonly/>; if both are meant to write it, declare it <shareable/> in both";
+}
+
+}  // namespace wardom::hook

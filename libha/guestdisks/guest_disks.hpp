@@ -1,0 +1,46 @@
+// Which disks a guest uses, and whether it would write another guest's. Pure; any thread.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "libha/core/ids.hpp"
+
+namespace wardom::guestdisks {
+
+enum class Access : std::uint8_t {
+  reads,  // read-only, a CD-ROM, <transient/>, or a backing image
+  writes,
+  shares,  // writes, and is declared <shareable/>
+};
+
+struct Disk {
+  std::string source;  // an absolute path as written, "volume:POOL/NAME", or a network disk's key
+  Access access{Access::reads};
+  bool qcow2{false};  // its header may name a backing image
+  // Every name by which it is known (disk_keys.hpp). Two disks with a common key are one.
+  std::vector<std::string> keys;
+  friend bool operator==(const Disk&, const Disk&) = default;
+};
+
+struct GuestDisks {
+  GuestId guest;
+  std::string name;
+  std::vector<Disk> disks;
+  friend bool operator==(const GuestDisks&, const GuestDisks&) = default;
+};
+
+// From a <domain>, or from libvirt's <domstatus> of a running one. nullopt: it is neither.
+std::optional<GuestDisks> disks_of(std::string_view xml);
+
+bool writes_any(const GuestDisks& guest);
+
+// The first disk that `writer` writes and that one of `owners` uses without declaring it shareable,
+// as "SOURCE, a disk of protected guest NAME". An owner with the writer's UUID is passed over.
+std::optional<std::string> conflict(const GuestDisks& writer, std::span<const GuestDisks> owners);
+
+}  // namespace wardom::guestdisks

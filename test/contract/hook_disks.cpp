@@ -1,0 +1,175 @@
+// The hook keeps other guests off the disks of protected ones, by whatever name. Real files.
+#include <catch2/catch.hpp>
+#include <filesystem>
+#include <fstream>
+
+#include "hook.hpp"
+#include "libha/guestdisks/disk_list.hpp"
+#include "libha/guestdisks/resolve.hpp"
+#include "libvirt_daemon_double.hpp"
+
+namespace wardom::contract {
+namespace {
+
+namespace fs = std::filesystem;
+using guestdisks::GuestDisks;
+
+std::string domain_xml(const std::string& name, const std::string& disks) {
+  return "<domain type='kvm'><name>" + name + "</name><uuid>00000000-0000-4000-8000-00000000000" +
+         (name == "db" ? "1" : "2") + "</uuid><memory>1024</memory><devices>" + disks +
+         "</devices></domain>";
+}
+std::string file_disk(const std::string& path, const std::string& more = "") {
+  return "<disk type='file'><driver type='qcow2'/><source file='" + path + "'/>" + more + "</disk>";
+}
+std::string block_disk(const std::string& path) {
+  return "<disk type='block'><source dev='" + path + "'/></disk>";
+}
+std::string net_disk(const std::string& protocol, const std::string& name,
+                     const std::string& host) {
+  return "<disk type='network'><source protocol='" + protocol + "' name='" + name + "'><host " +
+         host + "/></source></disk>";
+}
+std::string volume_disk(const std::string& pool, const std::string& volume) {
+  return "<disk type='volume'><source pool='" + pool + "' volume='" + volume + "'/></disk>";
+}
+GuestDisks disks_of(const std::string& name, const std::string& disks) {
+  return guestdisks::disks_of(domain_xml(name, disks)).value();
+}
+
+struct Store {
+  std::string dir{"/tmp/wardom-disks-XXXXXX"};
+  Store() { REQUIRE(::mkdtemp(dir.data()) != nullptr); }
+  ~Store() { fs::remove_all(dir); }
+
+  std::string image(const std::string& name, const std::string& backing = "") const {
+    std::string header("QFI\xfb\0\0\0\3\0\0\0\0\0\0\0\x14\0\0\0", 19);
+    std::ofstream(dir + "/" + name) << header << static_cast<char>(backing.size()) << backing;
+    return dir + "/" + name;
+  }
+  void protect(const std::string& disks) const {
+    std::ofstream(dir + "/protected-disks")
+        << guestdisks::encode_disk_list(std::vector{disks_of("db", disks)});
+  }
+  std::string refusal(const std::string& disks, const std::string& name = "twin",
+                      const char* operation = "prepare") const {
+    return hook::refusal(hook::places_from(dir.c_str()), name, operation, domain_xml(name, disks))
+        .value_or("");
+  }
+  bool refuses(const std::string& disks) const {
+    return refusal(disks).find("of protected guest db") != std::string::npos;
+  }
+};
+
+}  // namespace
+
+TEST_CASE("hook_refuses_a_second_writer_whatever_wardomd_says") {
+  const Store store;
+  const auto disk = file_disk(store.image("db"));
+  store.protect(disk);
+  CHECK(store.refuses(disk));
+  const DaemonDouble daemon(store.dir + "/wardomd.sock", [](auto&) { return "{\"ok\":true}\n"; });
+  for (const char* operation : {"prepare", "start", "restore", "migrate"})
+    CHECK_THAT(store.refusal(disk, "twin", operation),
+               Catch::Contains(store.dir + "/db, a disk of protected guest db"));
+  CHECK(store.refusal(disk, "db").empty());
+  CHECK(store.refusal(file_disk(store.image("own"))).empty());
+}
+
+TEST_CASE("hook_knows_a_file_by_its_other_names") {
+  const Store store;
+  const auto image = store.image("db");
+  fs::create_directory(store.dir + "/sub");
+  fs::create_symlink("db", store.dir + "/link");
+  fs::create_directory_symlink(store.dir, store.dir + "/sub/up");
+  fs::create_hard_link(image, store.dir + "/hard");
+  for (const char* name : {"//db", "/./db", "/sub/../db", "/link", "/sub/up/db", "/hard"}) {
+    INFO(name);
+    store.protect(file_disk(image));
+    CHECK(store.refuses(file_disk(store.dir + name)));
+    CHECK(store.refuses(block_disk(store.dir + name)));
+    store.protect(file_disk(store.dir + name));
+    CHECK(store.refuses(file_disk(image)));
+  }
+}
+
+TEST_CASE("hook_guards_backing_images_and_allows_a_shared_base") {
+  const Store store;
+  const auto base = store.image("base");
+  const auto middle = store.image("middle", base);
+  store.protect(file_disk(store.image("db", "middle")));
+  CHECK_THAT(store.refusal(file_disk(base)), Catch::Contains("a backing image"));
+  CHECK(store.refuses(file_disk(middle)));
+  CHECK(store.refusal(file_disk(store.image("own", "base"))).empty());
+  store.protect(file_disk("/away/db", "<backingStore><source file='/away/base'/></backingStore>"));
+  CHECK(store.refuses(file_disk("/away/base")));
+  store.protect(file_disk(store.image("loop", "loop")));
+  CHECK(store.refusal(file_disk(base)).empty());
+}
+
+TEST_CASE("hook_allows_reading_and_what_the_protected_guest_declares_shareable") {
+  const Store store;
+  const auto image = store.image("db");
+  store.protect(file_disk(image));
+  CHECK(store.refusal(file_disk(image, "<readonly/>")).empty());
+  CHECK(store.refusal(file_disk(image, "<transient/>")).empty());
+  CHECK(store.refusal("<disk device='cdrom'><source file='" + image + "'/></disk>").empty());
+  CHECK(store.refuses(file_disk(image, "<shareable/>")));
+  store.protect(file_disk(image, "<shareable/>"));
+  CHECK(store.refusal(file_disk(image, "<shareable/>")).empty());
+}
+
+TEST_CASE("hook_knows_network_disks_and_devices_by_their_other_names") {
+  const Store store;
+  store.protect(net_disk("nbd", "db", "name='Store.example'") +
+                net_disk("iscsi", "iqn.2026-01.example:t", "name='a'") +
+                net_disk("rbd", "vms/db", "name='mon1'") + block_disk("/dev/my-vg/db"));
+  CHECK(store.refuses(net_disk("nbd", "db", "name='store.example' port='10809'")));
+  CHECK(store.refuses(net_disk("iscsi", "iqn.2026-01.example:t/0", "name='b' port='3260'")));
+  CHECK(store.refuses(block_disk("/dev/disk/by-path/ip-a:3260-iscsi-iqn.2026-01.example:t-lun-0")));
+  CHECK(store.refuses(net_disk("rbd", "vms/db", "name='mon2' port='6789'")));
+  CHECK(store.refuses(block_disk("/dev/rbd/vms/db")));
+  CHECK(store.refuses(block_disk("/dev/mapper/my--vg-db")));
+  CHECK(store
+            .refusal(net_disk("nbd", "db", "name='store.example' port='10810'") +
+                     net_disk("nbd", "web", "name='store.example'") +
+                     net_disk("iscsi", "iqn.2026-01.example:t/1", "name='a'") +
+                     net_disk("rbd", "vms/web", "name='mon1'") + block_disk("/dev/my-vg/web"))
+            .empty());
+}
+
+TEST_CASE("pool_volumes_and_host_names_are_resolved_from_files") {
+  const Store store;
+  std::ofstream(store.dir + "/nfs.xml") << "<poolstate><pool type='netfs'><target><path>"
+                                        << store.dir << "</path></target></pool></poolstate>";
+  std::ofstream(store.dir + "/ceph.xml")
+      << "<pool type='rbd'><source><name>vms</name></source></pool>";
+  std::ofstream(store.dir + "/san.xml")
+      << "<pool type='iscsi'><source><device path='iqn.x:t'/></source></pool>";
+  std::ofstream(store.dir + "/hosts") << "192.0.2.7 store.example store # the array\n";
+  const auto same = [&](const std::string& one, const std::string& other) {
+    std::vector guests{disks_of("twin", one), disks_of("db", other)};
+    guestdisks::resolve(guests, std::chrono::seconds{20}, {{store.dir}, store.dir + "/hosts"});
+    return guestdisks::conflict(guests.front(), guests).has_value();
+  };
+  CHECK(same(volume_disk("nfs", "db"), file_disk(store.image("db"))));
+  CHECK_FALSE(same(volume_disk("nfs", "web"), volume_disk("nfs", "db")));
+  CHECK(same(volume_disk("unknown", "db"), volume_disk("unknown", "db")));
+  CHECK(same(volume_disk("ceph", "db"), net_disk("rbd", "vms/db", "name='m'")));
+  CHECK(same(volume_disk("san", "unit:0:0:3"), net_disk("iscsi", "iqn.x:t/3", "name='a'")));
+  CHECK(same(net_disk("nbd", "db", "name='store'"), net_disk("nbd", "db", "name='192.0.2.7'")));
+}
+
+TEST_CASE("disk_list_keeps_odd_names_and_is_refused_when_damaged") {
+  const std::vector guests{
+      disks_of("db", file_disk("/a b/100%&#9;&#10;x") + block_disk("/dev/v/l"))};
+  CHECK(guestdisks::decode_disk_list(guestdisks::encode_disk_list(guests)) == guests);
+  const Store store;
+  for (const char* text : {"wardom disks 2\n", "wardom disks 1\nhalf a line"}) {
+    std::ofstream(store.dir + "/protected-disks") << text;
+    CHECK_THAT(store.refusal(file_disk("/x")), Catch::Contains("cannot be read"));
+    CHECK(store.refusal("").empty());
+  }
+}
+
+}  // namespace wardom::contract
