@@ -116,7 +116,8 @@ void Evidence::note_released(MemberEvidence& member, const Incarnation& incarnat
 // What a BMC said about an earlier boot neither convicts nor acquits it now.
 void Evidence::new_boot(MemberEvidence& member) {
   member.power.lied = false;
-  member.power.silenced = kNoHost;
+  // A host that boots while its BMC reads off confirms that the BMC is another's.
+  if (member.power.last != Power::off) member.power.silenced = kNoHost;
   member.power.off_ordered.reset();
   member.power.off_since.reset();
   member.power.offs = 0;
