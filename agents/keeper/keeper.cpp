@@ -132,7 +132,7 @@ Instant Keeper::next_deadline() const {
     if (at && *at < next) next = *at;
   };
   consider(server_.next_deadline());
-  for (const auto& read : open_reads_) consider(read.deadline);
+  consider(cell_reads_.next_deadline());
   consider(lease_.next_deadline(raw_now()));
   consider(leaving_until_);
   if (!lease_.ended()) consider(stops_by_);
@@ -159,7 +159,7 @@ void Keeper::tick(Instant now) {
   log_lines().flush();
   look_at_run_dir(now);
   server_.tick(now);
-  expire_reads(now);
+  cell_reads_.expire(now);
   lease_.tick(now, !guests_.guests().empty());
   if (lease_.may_release()) record_release(now);
   if (leaving_until_ && now >= *leaving_until_) exit_code_ = 0;
@@ -281,7 +281,8 @@ void Keeper::take(JoinResult result) {
   stays_up_ = joined.stays_up;
   options_.volume_path = joined.path;
   options_.held_for.reset();
-  running_ = std::make_unique<Running>(joined, options_, identity_, completions_, opened_, used_);
+  running_ = std::make_unique<Running>(joined, options_, identity_, completions_, opened_,
+                                       rollback_.on_join(g, joined.slot, used_, raw_now()));
   if (options_.config_fault.empty())
     if (const auto kept = keep_config(options_); !kept)
       log(Severity::warning, kept.error().message + ": a fault in wardom.toml will keep the next "
@@ -380,8 +381,8 @@ void Keeper::write_slot(const Slot& slot, disk::CellStore::Done done) {
   auto& store = running_->store;
   const auto& spoken = wire::spoken_levels();
   store.set_speaks(common(spoken, daemon_speaks_.value_or(spoken)));
-  store.write(beats_, wire::slot_cell(options_.self), wire::encode_slot(slot, running_->level),
-              std::move(done), running_->level);
+  write_own(beats_, wire::slot_cell(options_.self), wire::encode_slot(slot, running_->level),
+            running_->level, std::move(done));
 }
 
 void Keeper::beaten(const disk::CellStore::Outcome& outcome, Instant submitted,
@@ -406,6 +407,7 @@ void Keeper::beaten(const disk::CellStore::Outcome& outcome, Instant submitted,
     if (first) look_at_slot();
     beat_trouble_.gone("heartbeats are written again");
     tell_heartbeat(submitted, votes);
+    mend_lost_writes(now);
   }
   beat_if_overdue();
 }
@@ -468,8 +470,9 @@ void Keeper::look_at_slot() {
   auto work = [this, io = r.store.volume().io(), uuid = r.store.volume().geometry().volume_uuid,
                layout = r.store.volume().layout(), cell = wire::slot_cell(options_.self),
                acknowledged = r.acknowledged, issued] {
-    const ReadBack back{disk::read_extents(*io, uuid, layout, cell), disk::read_volume_now(*io),
-                        acknowledged, issued};
+    ReadBack back{disk::read_extents(*io, uuid, layout, cell), disk::read_volume_now(*io),
+                  acknowledged, issued};
+    back.wiped = back.volume.answered && !back.volume.said && disk::is_wiped(*io);
     completions_.post([this, back] { take(back); });
   };
   if (read_backs_.submit(std::move(work))) ++r.read_backs;
@@ -507,6 +510,7 @@ void Keeper::judge_read_back(const ReadBack& back) {
                  ": it was formatted or replaced under a living cluster; stops writing");
   const auto choice = wire::choose(back.slot.twins[0], back.slot.twins[1]);
   if (choice.twin) heed_own(back.slot.twins[choice.twin->value]);
+  if (said || (back.wiped && !held())) rollback_.on_superblocks(!back.wiped, raw_now());
   if (back.volume.answered) heed(back.volume, back.acknowledged != Sequence{});
   if (back.acknowledged == Sequence{}) return;  // it was only to be seen whether it is answered
   for (const auto& extent : back.slot.twins) judge_foreign(extent);
@@ -523,6 +527,7 @@ void Keeper::judge_read_back(const ReadBack& back) {
     return read_back_trouble_.present(
         slot + " cannot be read back: it is " + wire::to_text(choice.state), raw_now());
   const auto newest = back.slot.twins[choice.twin->value].head.sequence;
+  if (newest < back.acknowledged && !choice.twin_damaged) rollback_.on_slot_lost(raw_now());
   if (newest < back.acknowledged)
     return read_back_trouble_.present(
         slot + " reads back older (" + std::to_string(newest.value) +
@@ -563,7 +568,7 @@ void Keeper::judge_foreign(const wire::Extent& extent) {
 bool Keeper::at_rest() const {
   const Running& r = *running_;
   return !r.store.in_flight() && r.read_backs == 0 && !r.asking && !r.settling &&
-         open_reads_.empty() && !expiry_.writing();
+         cell_reads_.idle() && !expiry_.writing();
 }
 
 bool Keeper::reopen_if_due(Instant now) {
@@ -764,70 +769,41 @@ void Keeper::note_list(const Result<void>& kept) {
     list_trouble_.gone(guests_.path() + " is kept again");
 }
 
-namespace {
-
-std::vector<wire::CellView> unreadable(std::span<const Cell> cells, const std::string& why) {
-  std::vector<wire::CellView> views(cells.size());
-  for (std::size_t i = 0; i < cells.size(); ++i) {
-    views[i].cell = cells[i];
-    views[i].error = wire::to_text(cells[i]) + ": " + why;
-  }
-  return views;
-}
-
-// How many of the cells to read and answer in one step: as many single blocks as follow one
-// another, or one large cell, so that an answer always fits a frame.
-std::size_t step_of(std::span<const Cell> cells, const wire::Layout& layout) {
-  std::size_t count = 0;
-  while (count < cells.size() && layout.blocks(cells[count].region) == 1) ++count;
-  return std::max<std::size_t>(count, 1);
-}
-
-}  // namespace
-
 void Keeper::start_read(Session session, wire::ReadRequest request) {
-  const auto refuse = [&](const std::string& why) {
-    server_.send(session, wire::ReadAnswer{request.ticket, true, unreadable(request.cells, why)});
-  };
-  if (!running_) return refuse("no volume: " + not_running_why_);
-  if (request.cells.empty() || open_reads_.size() >= kMaxReads)
-    return refuse("too many reads at a time");
-  const auto number = ++last_read_;
-  auto work = [this, number, io = running_->store.volume().io(), cells = request.cells,
-               uuid = running_->store.volume().geometry().volume_uuid,
-               layout = running_->store.volume().layout()] {
-    std::span<const Cell> left(cells);
-    while (!left.empty()) {
-      const auto step = step_of(left, layout);
-      auto views = disk::read_cells(*io, uuid, layout, left.first(step));
-      completions_.post([this, number, views = std::move(views)]() mutable {
-        take_read(number, std::move(views));
-      });
-      left = left.subspan(step);
-    }
-  };
-  if (!reads_.submit(std::move(work))) return refuse("all I/O threads are stuck or busy");
-  open_reads_.push_back({session, std::move(request), 0, raw_now() + running_->patience, number});
+  if (!running_)
+    return cell_reads_.refuse(session, request.ticket, request.cells,
+                              "no volume: " + not_running_why_);
+  cell_reads_.start(session, std::move(request), running_->store.volume(),
+                    raw_now() + running_->patience);
 }
 
-void Keeper::take_read(std::uint64_t number, std::vector<wire::CellView> cells) {
-  const auto found = std::find_if(open_reads_.begin(), open_reads_.end(),
-                                  [&](const Read& read) { return read.number == number; });
-  if (found == open_reads_.end()) return;  // was given up
-  found->answered += cells.size();
-  const bool last = found->answered == found->request.cells.size();
-  server_.send(found->session, wire::ReadAnswer{found->request.ticket, last, std::move(cells)});
-  if (last) open_reads_.erase(found);
+// An acknowledged write is the rollback guard's before anybody else hears of it.
+void Keeper::write_own(disk::Lane& lane, const Cell& cell, wire::Bytes payload, Level level,
+                       disk::CellStore::Done done) {
+  wire::CellView view{cell, wire::ExtentState::valid, false, options_.self, running_->incarnation,
+                      {},   payload, {}, level, wire::spoken_levels(), options_.domain};
+  auto written = [this, view = std::move(view), done = std::move(done)](
+                     const disk::CellStore::Outcome& outcome) mutable {
+    view.sequence = outcome.sequence;
+    if (outcome.acknowledged) rollback_.on_written(view, raw_now());
+    done(outcome);
+  };
+  running_->store.write(lane, cell, std::move(payload), std::move(written), level);
 }
 
-void Keeper::expire_reads(Instant now) {
-  std::erase_if(open_reads_, [&](const Read& read) {
-    if (now < read.deadline) return false;
-    const auto left = std::span(read.request.cells).subspan(read.answered);
-    server_.send(read.session, wire::ReadAnswer{read.request.ticket, true,
-                                                unreadable(left, "the read does not end")});
-    return true;
-  });
+// After an acknowledged heartbeat. A cell with a write under way or in doubt is left to that one.
+void Keeper::mend_lost_writes(Instant now) {
+  Running& r = *running_;
+  if (!r.may_serve || r.reopen || held() || stops_by_ || leaving_until_ || renew_) return;
+  for (auto& copy : rollback_.to_rewrite())
+    if (r.store.settled(copy.head.cell))
+      write_own(writes_, copy.head.cell, std::move(copy.payload), copy.head.level,
+                [cell = copy.head.cell](const disk::CellStore::Outcome& outcome) {
+                  if (outcome.acknowledged)
+                    log(Severity::notice, wire::to_text(cell) + " is written again");
+                });
+  if (auto cells = rollback_.to_check(now); !cells.empty())
+    cell_reads_.start(std::nullopt, {{}, std::move(cells)}, r.store.volume(), now + r.patience);
 }
 
 void Keeper::start_write(Session session, wire::WriteRequest request) {
@@ -851,8 +827,7 @@ void Keeper::start_write(Session session, wire::WriteRequest request) {
   daemon_.wrote();
   if (!keep_daemon(daemon_.record()))
     return answer({false, {}, no_record(options_.run_dir)});
-  running_->store.write(writes_, request.cell, std::move(request.payload), std::move(answer),
-                        request.level);
+  write_own(writes_, request.cell, std::move(request.payload), request.level, std::move(answer));
 }
 
 }  // namespace wardom::keeper

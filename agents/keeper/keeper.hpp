@@ -4,11 +4,11 @@
 #include <signal.h>
 
 #include <atomic>
-#include <list>
 #include <map>
 #include <memory>
 #include <optional>
 
+#include "agents/keeper/cell_reads.hpp"
 #include "agents/keeper/daemon_life.hpp"
 #include "agents/keeper/daemon_server.hpp"
 #include "agents/keeper/guest_register.hpp"
@@ -29,7 +29,6 @@ inline constexpr Duration kJoinBackoffMax = std::chrono::seconds{1};
 // mount that went away and came back leaves dead descriptors behind). With a short T_F after a
 // quarter of it, well before guests are killed.
 inline constexpr Duration kReopenAfter = std::chrono::seconds{5};
-inline constexpr std::size_t kMaxReads = 64;  // of the daemon, at a time
 inline constexpr std::size_t kMaxReadBacks = 2;
 
 // To be blocked before the first thread begins, and so before there is a Keeper: one that resumes a
@@ -83,13 +82,7 @@ class Keeper {
     disk::VolumeNow volume;
     Sequence acknowledged;  // when the read was submitted
     Instant issued;
-  };
-  struct Read {
-    Session session;
-    wire::ReadRequest request;
-    std::size_t answered{0};
-    Instant deadline;
-    std::uint64_t number{0};
+    bool wiped{false};
   };
 
   void open_signals();
@@ -156,8 +149,9 @@ class Keeper {
   bool own_writes_settled() const;
   void take(Session session, wire::DaemonMessage message);
   void start_read(Session session, wire::ReadRequest request);
-  void take_read(std::uint64_t number, std::vector<wire::CellView> cells);
-  void expire_reads(Instant now);
+  void write_own(disk::Lane& lane, const Cell& cell, wire::Bytes payload, Level level,
+                 disk::CellStore::Done done);
+  void mend_lost_writes(Instant now);
   void start_write(Session session, wire::WriteRequest request);
   void list_start(Session session, const wire::ListStartRequest& request);
   void note_list(const Result<void>& kept);
@@ -209,8 +203,8 @@ class Keeper {
   std::optional<Levels> daemon_speaks_;
   // What the slot states of the quorum device's vote; none: the volume was not joined yet.
   std::optional<LockVersion> votes_under_;
-  std::list<Read> open_reads_;
-  std::uint64_t last_read_{0};
+  RollbackGuard rollback_{options_.run_dir, options_.self, options_.domain};
+  CellReads cell_reads_{reads_, completions_, server_, rollback_};
   LastingTrouble join_trouble_, beat_trouble_, read_back_trouble_, list_trouble_, settle_trouble_,
       release_trouble_, reach_trouble_, moved_trouble_, daemon_trouble_;
 };

@@ -33,6 +33,7 @@ void Keeper::look_at_run_dir(Instant now) {
 
 std::vector<wire::KeeperTrouble> Keeper::troubles() const {
   auto found = lease_.troubles();
+  for (auto& trouble : rollback_.troubles(disk::raw_now())) found.push_back(std::move(trouble));
   if (options_.wanted_self) found.push_back(bound(options_));
   if (!options_.config_fault.empty())
     found.push_back({"wardom-keeper goes on with the wardom.toml that it was started with first: " +

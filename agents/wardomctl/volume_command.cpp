@@ -127,6 +127,14 @@ void add_hold(CLI::App& command, VolumeOptions& options) {
       ->check(CLI::Range(1u, wire::kMaxHosts));
 }
 
+void add_restore(CLI::App& command, VolumeOptions& options) {
+  command.add_flag("--force", options.force, "Also over a file system or partition table");
+  command.add_option("--run-dir", options.run_dir, "Of wardom-keeper, which keeps the copies")
+      ->capture_default_str();
+  command.add_option("--audit-file", options.audit_file, "Where it is put on record")
+      ->capture_default_str();
+}
+
 }  // namespace
 
 void add_volume_commands(CLI::App& app, const std::string& socket, int& exit_code) {
@@ -160,6 +168,9 @@ void add_volume_commands(CLI::App& app, const std::string& socket, int& exit_cod
   add_repair(*subcommand("repair", "Rewrite a damaged cell of a dead or removed host", true,
                          volume_repair),
              *options);
+  add_restore(*subcommand("restore", "Put back what a rollback or a wipe has taken from it", false,
+                          volume_restore),
+              *options);
 
   add_move(*subcommand("move", "Move it to another device or file, while guests run", false,
                        volume_move),

@@ -42,6 +42,7 @@ struct VolumeOptions {
   std::uint16_t domain{0};  // 0: any
   bool raw{false};
   std::string audit_file{kDefaultAuditFile};
+  std::string run_dir{"/run/wardom"};  // restore
   // move, profile and hold
   std::string hold_for;
   std::string from;  // empty: volume.path
@@ -93,6 +94,7 @@ int volume_show(const VolumeOptions& options);
 int volume_check(const VolumeOptions& options);
 int volume_dump(const VolumeOptions& options);
 int volume_repair(const VolumeOptions& options);
+int volume_restore(const VolumeOptions& options);
 int volume_move(const VolumeOptions& options);
 int volume_profile(const VolumeOptions& options);
 int volume_hold(const VolumeOptions& options);

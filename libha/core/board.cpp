@@ -212,7 +212,10 @@ bool keep(Kept<Record>& kept, const CellSeen& cell, Instant issued) {
     kept.error = "it was read without its content";
     return true;
   }
-  if (cell.sequence < kept.sequence) {  // sequences never fall: the newer write cannot be read
+  // A later boot that began on a rolled-back volume cannot make up for what was lost.
+  if (cell.sequence < kept.sequence && cell.incarnation.number > kept.writer.number) {
+    kept.promised = {};
+  } else if (cell.sequence < kept.sequence) {  // sequences never fall: the newer one cannot be read
     kept.health = CellHealth::damaged;
     kept.error = "an older write is read than was read before";
     return true;

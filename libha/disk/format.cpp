@@ -26,30 +26,6 @@ using proc::Descriptor;
 constexpr Offset kLook = 1024 * 1024;
 constexpr std::size_t kZeroStep = 1024 * 1024;
 
-// What libblkid recognises: partition tables, file systems, RAID and volume manager members.
-std::string signature(const std::string& path) {
-  const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (file.get() < 0) return {};
-  blkid_probe probe = blkid_new_probe();
-  if (probe == nullptr) return {};
-  std::string found;
-  if (blkid_probe_set_device(probe, file.get(), 0, 0) == 0) {
-    blkid_probe_enable_partitions(probe, 1);
-    blkid_probe_enable_superblocks(probe, 1);
-    blkid_probe_set_superblocks_flags(probe, BLKID_SUBLKS_TYPE | BLKID_SUBLKS_LABEL);
-    blkid_do_safeprobe(probe);
-    const char* value = nullptr;
-    if (blkid_probe_lookup_value(probe, "PTTYPE", &value, nullptr) == 0)
-      found = std::string("a partition table (") + value + ")";
-    else if (blkid_probe_lookup_value(probe, "TYPE", &value, nullptr) == 0)
-      found = std::string("a signature of ") + value;
-    if (!found.empty() && blkid_probe_lookup_value(probe, "LABEL", &value, nullptr) == 0)
-      found += std::string(", label \"") + value + "\"";
-  }
-  blkid_free_probe(probe);
-  return found;
-}
-
 Result<bool> zero_within(BlockIo& io, Offset from, Offset to) {
   if (to <= from) return true;
   Buffer buffer(to - from);
@@ -163,6 +139,29 @@ Result<void> make_room(const std::string& path, Offset size) {
 }
 
 }  // namespace
+
+std::string signature(const std::string& path) {
+  const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (file.get() < 0) return {};
+  blkid_probe probe = blkid_new_probe();
+  if (probe == nullptr) return {};
+  std::string found;
+  if (blkid_probe_set_device(probe, file.get(), 0, 0) == 0) {
+    blkid_probe_enable_partitions(probe, 1);
+    blkid_probe_enable_superblocks(probe, 1);
+    blkid_probe_set_superblocks_flags(probe, BLKID_SUBLKS_TYPE | BLKID_SUBLKS_LABEL);
+    blkid_do_safeprobe(probe);
+    const char* value = nullptr;
+    if (blkid_probe_lookup_value(probe, "PTTYPE", &value, nullptr) == 0)
+      found = std::string("a partition table (") + value + ")";
+    else if (blkid_probe_lookup_value(probe, "TYPE", &value, nullptr) == 0)
+      found = std::string("a signature of ") + value;
+    if (!found.empty() && blkid_probe_lookup_value(probe, "LABEL", &value, nullptr) == 0)
+      found += std::string(", label \"") + value + "\"";
+  }
+  blkid_free_probe(probe);
+  return found;
+}
 
 Result<Contents> inspect(const std::string& path) {
   Contents contents;

@@ -24,6 +24,10 @@ struct Contents {
   bool unknown_version{false};
 };
 
+// What libblkid recognises: partition tables, file systems, RAID and volume manager members.
+// Empty: nothing.
+std::string signature(const std::string& path);
+
 // Looks without writing. A Wardom volume with slots in use is watched for up to kObserveSlots; the
 // function returns as soon as one moves. Blocks.
 Result<Contents> inspect(const std::string& path);

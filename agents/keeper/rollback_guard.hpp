@@ -1,0 +1,71 @@
+// Notices that the state volume was rolled back or wiped, keeps what is outdated from the daemon,
+// and says which own cells are to be written again (libha/doc/decisions/0040). It does no I/O on
+// the volume. The keeper's loop alone.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "agents/keeper/log.hpp"
+#include "libha/disk/cell_copies.hpp"
+#include "libha/disk/cell_reader.hpp"
+
+namespace wardom::keeper {
+
+class RollbackGuard {
+ public:
+  RollbackGuard(const std::string& run_dir, HostId self, DomainId domain)
+      : copies_(run_dir), self_(self), domain_(domain) {}
+
+  // The volume is opened, and the own slot is as found. Returns `used`, raised to the sequences
+  // that earlier keepers of this boot have used.
+  std::map<Cell, Sequence> on_join(const Geometry& geometry, const disk::CellExtents& slot,
+                                   std::map<Cell, Sequence> used, Instant now);
+  // An own write was acknowledged.
+  void on_written(const wire::CellView& view, Instant now);
+  // The own slot was read back older than it was written.
+  void on_slot_lost(Instant now) { suspect_all(now); }
+  // Whether a superblock is found.
+  void on_superblocks(bool found, Instant now);
+
+  // To be taken when a read of these cells is issued, and given to screen() with its answer.
+  std::vector<disk::WriteMark> marks(const std::vector<Cell>& cells) const;
+  // Keeps what is new, and turns what is outdated into a damaged cell.
+  void screen(wire::CellView& view, const disk::WriteMark& known, Instant now);
+
+  // The cells to read now, for screen(); mostly none.
+  std::vector<Cell> to_check(Instant now);
+  // The copies of own cells that were lost, each once, until a read shows it lost again.
+  std::vector<wire::Extent> to_rewrite();
+
+  std::vector<wire::KeeperTrouble> troubles(Instant now) const;
+
+ private:
+  bool is_own(const Cell& cell) const;
+  void keep(const wire::CellView& view, Instant now);
+  void screen_slot(wire::CellView& view, Instant now);
+  void suspect_all(Instant now);
+
+  disk::CellCopies copies_;
+  HostId self_;
+  DomainId domain_;
+  Geometry geometry_;
+  // If any own write was rolled back, the last one was.
+  std::optional<Cell> written_last_;
+  bool checks_all_{true};
+  Instant next_check_{};
+  std::map<Cell, Instant> lost_;  // since when
+  std::set<Cell> rewrites_;
+  std::optional<Instant> noticed_;
+  bool wiped_{false};
+  bool was_wiped_{false};
+  std::set<Cell> left_;  // slots whose copy says so
+  // The first sequence that was read of each slot after a rollback.
+  std::map<Cell, Sequence> slots_found_;
+  LastingTrouble copy_trouble_;
+};
+
+}  // namespace wardom::keeper

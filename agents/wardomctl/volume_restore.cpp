@@ -1,0 +1,152 @@
+// `wardomctl volume restore`: puts back what a rollback or a wipe has taken from the state volume,
+// from the copies that this host's keeper has (libha/doc/decisions/0040). Hosts that beat write
+// their own cells again; this writes those of the others, and the superblocks.
+#include <algorithm>
+#include <filesystem>
+#include <iostream>
+
+#include "agents/wardomctl/volume_common.hpp"
+#include "libha/disk/cell_copies.hpp"
+#include "libha/disk/cell_reader.hpp"
+#include "libha/disk/format.hpp"
+#include "libha/wire/slot.hpp"
+
+namespace wardom::ctl {
+namespace {
+
+class Restore {
+ public:
+  Restore(const disk::CellCopies& copies, disk::VolumeFile volume, bool wiped)
+      : copies_(copies), volume_(std::move(volume)), wiped_(wiped) {}
+
+  // The lost cells of hosts whose slots stand still.
+  std::vector<Cell> find_lost() const {
+    std::vector<Cell> lost;
+    for (const auto& [cell, mark] : copies_.marks())
+      if (is_lost(cell)) lost.push_back(cell);
+    if (lost.empty()) return lost;
+    std::cerr << "wardomctl: watching which hosts write their own records again\n";
+    std::map<Cell, Sequence> before;
+    for (const auto& cell : lost) before[slot_of(cell)] = read(slot_of(cell)).sequence;
+    watch_for(std::chrono::milliseconds{volume_.geometry().t_f_ms}, [&] {
+      std::erase_if(lost, [&](const Cell& cell) {
+        return read(slot_of(cell)).sequence > before.at(slot_of(cell));
+      });
+      return lost.empty();
+    });
+    return lost;
+  }
+
+  // The superblocks last: no keeper joins before the rest is there.
+  Result<void> write(const std::vector<Cell>& cells) const {
+    for (const auto& cell : cells)
+      if (auto done = is_lost(cell) ? write(cell) : success(); !done) return done;
+    return wiped_ ? disk::write_superblocks(*volume_.io(), {volume_.geometry(), {}}) : success();
+  }
+
+ private:
+  Cell slot_of(const Cell& cell) const {
+    return cell.region == Region::ballot
+               ? wire::slot_cell(wire::ballot_owner(volume_.geometry(), cell).host)
+               : Cell{Region::slot, cell.index};
+  }
+
+  wire::CellView read(const Cell& cell) const {
+    return disk::read_cells(*volume_.io(), volume_.geometry().volume_uuid, volume_.layout(),
+                            std::span(&cell, 1))
+        .front();
+  }
+
+  bool is_lost(const Cell& cell) const {
+    const auto view = read(cell);
+    return disk::is_lost(copies_.mark(cell), view) ||
+           (wiped_ && view.state != wire::ExtentState::valid &&
+            view.state != wire::ExtentState::unknown_version);
+  }
+
+  // The very write that stood there, under its own sequence: what its owner writes later is newer.
+  // Into both extents, of which the other may hold anything.
+  Result<void> write(const Cell& cell) const {
+    auto copy = copies_.load(cell);
+    if (!copy)
+      return failure("this host has no whole copy of " + wire::to_text(cell) +
+                     "; run the command on another host");
+    if (cell.region == Region::slot) {  // its host may have given up the lease since
+      auto slot = wire::decode_slot(copy->payload, copy->head.level);
+      if (!slot) return failure("the copy of " + wire::to_text(cell) + " cannot be read");
+      slot.value().w_ms = 0;
+      copy->payload = wire::encode_slot(slot.value(), copy->head.level);
+    }
+    for (const auto twin : {wire::kTwinA, wire::kTwinB}) {
+      copy->head.twin = twin;
+      const auto at = volume_.layout().offset(cell, twin).value();
+      const auto image = wire::encode_extent(copy->head, copy->payload);
+      if (auto done = disk::write_image(*volume_.io(), at, image); !done) return done;
+    }
+    return success();
+  }
+
+  const disk::CellCopies& copies_;
+  disk::VolumeFile volume_;
+  bool wiped_;
+};
+
+// A volume without superblocks, as it was laid out. Error: it is not to be written.
+Result<disk::VolumeFile> open_wiped(const std::string& path, const Geometry& geometry, bool force) {
+  if (const auto found = disk::signature(path); !found.empty() && !force)
+    return failure(path + " holds " + found + "; to lose that, say --force");
+  const auto size = wire::Layout(geometry).size();
+  std::error_code error;
+  if (std::filesystem::is_regular_file(path, error) &&
+      std::filesystem::file_size(path, error) < size)
+    std::filesystem::resize_file(path, size, error);
+  auto io = disk::open_direct(path, disk::Access::read_write);
+  if (!io) return failure(io.error().message);
+  if (io.value()->size() < size)
+    return failure(path + " is smaller than the volume's " + std::to_string(size) + " bytes");
+  return disk::VolumeFile::supposed(std::move(io).value(), {geometry, {}});
+}
+
+}  // namespace
+
+int volume_restore(const VolumeOptions& options) {
+  std::string path = options.path;
+  if (path.empty()) {
+    const auto config = load_config(options.config);
+    if (!config) return fail(kUsage, config.error().message);
+    path = config.value().volume.path;
+  }
+  const disk::CellCopies copies(options.run_dir);
+  if (!copies.geometry())
+    return fail(kFailed, options.run_dir +
+                             " has no copies of the state volume: run this on a host "
+                             "whose wardom-keeper has used it since the last boot");
+  const auto& geometry = *copies.geometry();
+  auto opened = disk::VolumeFile::open(path, disk::Access::read_write, {{}, geometry.volume_uuid});
+  const auto io = disk::open_direct(path, disk::Access::read_only);
+  const bool wiped = io && disk::is_wiped(*io.value());
+  if (!opened && !wiped) return fail(kFailed, opened.error().message);
+  if (opened && (opened.value().state().use != VolumeUse::in_use ||
+                 opened.value().geometry().hosts != geometry.hosts))
+    return refuse_repair(path + " is held, or was moved; see `wardomctl volume show`");
+  auto volume = wiped ? open_wiped(path, geometry, options.force)
+                      : Result<disk::VolumeFile>(std::move(opened).value());
+  if (!volume) return refuse_repair(volume.error().message);
+  const Restore restore(copies, std::move(volume).value(), wiped);
+  const auto lost = restore.find_lost();
+  boost::json::array names;
+  std::vector<std::string> told;
+  if (wiped) told.emplace_back("the superblocks");
+  for (const auto& cell : lost) {
+    names.emplace_back(wire::to_text(cell));
+    told.push_back(wire::to_text(cell));
+  }
+  return repair_on_record(
+      options, {{"do", "volume-restore"}, {"path", path}, {"superblocks", wiped}, {"cells", names}},
+      path, [&] { return restore.write(lost); },
+      (told.empty() ? "nothing had to be restored" : "restored: " + joined(told)) +
+          "\nhosts that run write their own records again within T_F; then see `wardomctl status` "
+          "on each");
+}
+
+}  // namespace wardom::ctl

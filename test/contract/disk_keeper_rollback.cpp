@@ -1,0 +1,139 @@
+// Real keepers and the real wardomctl on a volume that is rolled back or wiped under them.
+#include <cstdlib>
+
+#include "keeper_fixture.hpp"
+
+namespace wardom::fixture {
+namespace {
+
+constexpr Cell kTableOf1{Region::table, 1};
+constexpr Cell kTableOf2{Region::table, 2};
+
+std::string snapshot_of(const Site& site) {
+  std::ostringstream image;
+  image << std::ifstream(site.volume, std::ios::binary).rdbuf();
+  return image.str();
+}
+
+void put_back(const Site& site, const std::string& image) {
+  std::fstream(site.volume, std::ios::binary | std::ios::in | std::ios::out) << image;
+  ::sync();
+}
+
+wire::Bytes table_offering(const std::string& offer) {
+  return wire::encode_table({{}, {offer}}, 4096).value();
+}
+
+// Reads until the table says `offer`. It may be unknown meanwhile, and never says anything else.
+void await_table(Daemon& daemon, const Cell& cell, const std::string& offer) {
+  const auto until = std::chrono::steady_clock::now() + kLimit;
+  for (std::uint64_t turn = 100; std::chrono::steady_clock::now() < until; ++turn) {
+    daemon.publish(turn);
+    const auto read = daemon.read(turn, {cell}).cells.at(0);
+    REQUIRE(read.status != port::CellStatus::empty);
+    if (read.status == port::CellStatus::valid) {
+      REQUIRE(read.payload == table_offering(offer));
+      return;
+    }
+    daemon.heartbeat();
+  }
+  FAIL("the table is not written again");
+}
+
+int restore_from(const Site& site, const std::string& host) {
+  const auto command = std::string(WARDOMCTL) + " volume restore --config " + site.config +
+                       " --run-dir " + site.run_dir(host) + " --audit-file " +
+                       site.directory.file("audit");
+  const int status = std::system(command.c_str());  // NOLINT(cert-env33-c): the test's own words
+  return WEXITSTATUS(status);
+}
+
+// Host 2 has written its table twice, with a snapshot in between; host 1 has read the second.
+struct Migrated {
+  Migrated() {
+    site.format();
+    first.emplace(site.config, "n1", site.run_dir("1"));
+    second.emplace(site.config, "n2", site.run_dir("2"));
+    Daemon one(first->socket());
+    Daemon two(second->socket(), HostId{2});
+    one.ready();
+    two.ready();
+    REQUIRE(two.write(1, kTableOf2, table_offering("old")).acknowledged);
+    snapshot = snapshot_of(site);
+    REQUIRE(two.write(2, kTableOf2, table_offering("new")).acknowledged);
+    REQUIRE(one.write(3, kTableOf1, table_offering("own")).acknowledged);
+    REQUIRE(one.read(4, {kTableOf2, {Region::slot, 2}}).cells[0].payload == table_offering("new"));
+  }
+  Site site;
+  std::optional<KeeperProcess> first;
+  std::optional<KeeperProcess> second;
+  std::string snapshot;
+};
+
+}  // namespace
+
+TEST_CASE("keepers_write_again_what_a_rollback_has_taken") {
+  Migrated hosts;
+  put_back(hosts.site, hosts.snapshot);
+  hosts.first->wait_for("was rolled back or wiped");
+  hosts.second->wait_for("table 2 is written again");  // with no daemon there
+  Daemon daemon(hosts.first->socket());
+  daemon.ready();
+  await_table(daemon, kTableOf1, "own");
+  await_table(daemon, kTableOf2, "new");
+}
+
+TEST_CASE("keeper_that_starts_on_a_rolled_back_volume_serves_nothing_outdated") {
+  Migrated hosts;
+  const auto beaten = hosts.site.slot(2).sequence;
+  hosts.second->end(SIGTERM);
+  put_back(hosts.site, hosts.snapshot);
+  hosts.second.emplace(hosts.site.config, "n2", hosts.site.run_dir("2"));
+  Daemon daemon(hosts.second->socket(), HostId{2});
+  daemon.ready();
+  CHECK(daemon.heartbeat().sequence > beaten);
+  await_table(daemon, kTableOf2, "new");
+}
+
+TEST_CASE("restore_puts_back_the_cells_of_a_host_that_is_down") {
+  Migrated hosts;
+  hosts.second->end(SIGKILL);
+  const bool wipes = GENERATE(false, true);
+  put_back(hosts.site, wipes ? std::string(hosts.snapshot.size(), '\0') : hosts.snapshot);
+  Daemon daemon(hosts.first->socket());
+  daemon.ready();
+  const auto until = std::chrono::steady_clock::now() + kLimit;
+  const auto advised = [&] {
+    const auto told = daemon.troubles().troubles;
+    return !told.empty() && told[0].remedy.find("volume restore") != std::string::npos;
+  };
+  while (!advised()) REQUIRE(std::chrono::steady_clock::now() < until);
+  CHECK(daemon.read(5, {kTableOf2}).cells[0].status == port::CellStatus::damaged);
+  CHECK(restore_from(hosts.site, "none") == 1);
+  REQUIRE(restore_from(hosts.site, "1") == 0);
+  await_table(daemon, kTableOf1, "own");
+  await_table(daemon, kTableOf2, "new");
+  CHECK(hosts.site.slot(2).incarnation.number == 1);
+}
+
+TEST_CASE("a_slot_that_has_not_moved_since_a_rollback_publishes_no_lease") {
+  const Site site;
+  site.format();
+  write_slot(site, 7);
+  KeeperProcess keeper(site.config, "n2", site.run_dir("2"));
+  Daemon daemon(keeper.socket(), HostId{2});
+  daemon.ready();
+  const auto lease = [&] {
+    return wire::decode_slot(daemon.read(1, {{Region::slot, 1}}).cells[0].payload).value().w_ms;
+  };
+  CHECK(lease() == 500);
+  const auto snapshot = snapshot_of(site);
+  REQUIRE(daemon.write(2, kTableOf2, table_offering("new")).acknowledged);
+  put_back(site, snapshot);
+  await_table(daemon, kTableOf2, "new");
+  CHECK(lease() == 0);
+  write_slot(site, 8);
+  CHECK(lease() == 500);
+}
+
+}  // namespace wardom::fixture
