@@ -2,7 +2,7 @@ find_package(CLI11 REQUIRED)
 
 add_executable(wardomd main.cpp archive.cpp daemon.cpp device_files.cpp disk_sight.cpp foresight.cpp guest_rules.cpp journal.cpp
                        key_files.cpp load.cpp metrics.cpp metrics_server.cpp pacemaker_desk.cpp report_desk.cpp
-                       requests.cpp start_aborter.cpp system_stop.cpp up_watch.cpp views.cpp)
+                       guest_findings.cpp requests.cpp start_aborter.cpp system_stop.cpp up_watch.cpp views.cpp)
 set(root ${CMAKE_BINARY_DIR}/layers/wardomd)
 file(MAKE_DIRECTORY ${root}/agents)
 file(CREATE_LINK ${CMAKE_CURRENT_SOURCE_DIR} ${root}/agents/wardomd SYMBOLIC)

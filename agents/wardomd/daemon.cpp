@@ -21,6 +21,7 @@
 #include "agents/wardomd/device_files.hpp"
 #include "agents/wardomd/disk_sight.hpp"
 #include "agents/wardomd/foresight.hpp"
+#include "agents/wardomd/guest_findings.hpp"
 #include "agents/wardomd/journal.hpp"
 #include "agents/wardomd/key_files.hpp"
 #include "agents/wardomd/load.hpp"
@@ -39,6 +40,7 @@
 #include "libha/ipmi/configured.hpp"
 #include "libha/ipmi/ipmi_power.hpp"
 #include "libha/libvirt/hypervisor.hpp"
+#include "libha/libvirt/limits.hpp"
 #include "libha/net/udp_beats.hpp"
 #include "libha/proc/child.hpp"
 #include "libha/proc/notify.hpp"
@@ -332,6 +334,12 @@ Result<void> Daemon::Impl::open_adapters() {
   libvirt::HypervisorOptions libvirt_options;
   libvirt_options.uri = options_.libvirt_uri;
   libvirt_options.migration = migration_of(options_.config, self_);
+  libvirt_options.give_up_after = libvirt::give_up_after(options_.config.timing.feed_window);
+  libvirt_options.start_within = libvirt_options.give_up_after;
+  libvirt_options.last_runs_dir =
+      std::filesystem::path(options_.control_socket).parent_path() / "last-runs";
+  libvirt_options.snapshot_archive =
+      std::filesystem::path(options_.protected_list).parent_path() / "snapshots";
   hypervisor_ = std::make_unique<libvirt::LibvirtHypervisor>(
       std::move(libvirt_options),
       port::HypervisorEvents{explained<port::HypervisorUp>(), arrives<port::HypervisorDown>(),
@@ -369,6 +377,7 @@ Sight Daemon::Impl::sight() {
   for (const auto& sink : reports_->reporter().views())
     sight.reports_waiting[sink.sink] = sink.waiting;
   sight.hook_absent = has_started_ && !requests_->hook_has_asked();
+  add_guest_findings(*hypervisor_, loop_->member(), self_.id, sight.problems);
   return sight;
 }
 
@@ -567,6 +576,7 @@ void Daemon::Impl::sample_load() {
     told_trouble_ = std::move(trouble);
     if (!told_trouble_.empty()) journal_.write(core::Severity::error, told_trouble_);
   }
+  restore_marks(*hypervisor_, loop_->member(), self_.id);
   look_at_watchdog();
   look_for_shutdown();
   complete_list();

@@ -150,7 +150,8 @@ class LibvirtHypervisor::Impl : public std::enable_shared_from_this<Impl> {
   std::optional<std::string> closed_;   // why that session is over
   std::map<GuestId, Tell> refreshing_;  // a refresh waits in the pool
   std::vector<GuestId> sweep_;          // still to be read; the last one is asked for
-  std::set<GuestId> unmarked_;          // by order
+  std::set<GuestId> dumping_;
+  std::set<GuestId> unmarked_;  // by order
   std::map<GuestId, std::uint64_t> kills_;
   std::set<GuestId> may_hang_;                 // a call of submit_killable() is under way
   std::map<GuestId, GuestProcess> processes_;  // the last one of each guest
@@ -160,7 +161,6 @@ class LibvirtHypervisor::Impl : public std::enable_shared_from_this<Impl> {
   std::vector<Early> early_;  // events that came before the listing was handed on
   std::map<GuestId, GuestState> known_;
   std::map<GuestId, std::size_t> told_xml_;  // its hash
-  std::set<GuestId> dumping_;
   LifecycleTable lifecycle_;
 
   std::unique_ptr<CallPool> pool_;
@@ -214,13 +214,13 @@ Result<std::shared_ptr<Session>> LibvirtHypervisor::Impl::connect(std::uint64_t 
     number_ = number;
     closed_.reset();
     sweep_.clear();
+    dumping_.clear();
   }
   {
     const std::lock_guard lock(emit_mutex_);
     listed_ = false;
     early_.clear();
     lifecycle_.forget();
-    dumping_.clear();
   }
   auto session = Session::open(options_.uri, {options_.definitions_dir, options_.pid_dir},
                                options_.give_up_after, session_events(number));
@@ -314,7 +314,10 @@ bool LibvirtHypervisor::Impl::on_dump(const GuestId& guest, bool dumping) {
   const std::lock_guard lock(emit_mutex_);
   const auto at = known_.find(guest);
   if (!listed_ || at == known_.end() || at->second.state != RunState::crashed) return false;
-  if (dumping ? dumping_.insert(guest).second : dumping_.erase(guest) > 0) emit(at->second);
+  std::unique_lock state_lock(mutex_);
+  const bool changed = dumping ? dumping_.insert(guest).second : dumping_.erase(guest) > 0;
+  state_lock.unlock();
+  if (changed) emit(at->second);
   return true;
 }
 
@@ -339,11 +342,14 @@ void LibvirtHypervisor::Impl::on_lifecycle(std::uint64_t number, Early event) {
 
 void LibvirtHypervisor::Impl::emit(GuestState& state) {
   note_process(state);
-  if (state.state != RunState::crashed) dumping_.erase(state.guest);
   GuestState told = state;
-  if (dumping_.contains(state.guest)) {
-    told.state = RunState::paused;
-    told.cause = port::StopCause::none;
+  {
+    const std::lock_guard lock(mutex_);
+    if (state.state != RunState::crashed) dumping_.erase(state.guest);
+    if (dumping_.contains(state.guest)) {
+      told.state = RunState::paused;
+      told.cause = port::StopCause::none;
+    }
   }
   events_.changed({told});
 }
@@ -612,7 +618,7 @@ void LibvirtHypervisor::Impl::kill(Ticket ticket, const GuestId& guest) {
 std::map<GuestId, std::vector<Finding>> LibvirtHypervisor::Impl::findings() {
   auto all = reader_.findings();
   const auto minutes = std::chrono::ceil<std::chrono::minutes>(options_.dump_within).count();
-  const std::lock_guard lock(emit_mutex_);
+  const std::lock_guard lock(mutex_);
   for (const auto& guest : dumping_)
     all[guest].push_back({"has crashed, and libvirt is writing its core dump",
                           "wait: its on_crash response follows the dump, after " +

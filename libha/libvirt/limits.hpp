@@ -1,6 +1,7 @@
 // Every limit of the libvirt adapter.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 
@@ -15,10 +16,15 @@ inline constexpr std::size_t kStackBytes = 768 * 1024;
 inline constexpr std::size_t kMaxWaitingCalls = 4096;
 // Events that arrive while the first listing is under way.
 inline constexpr std::size_t kMaxEarlyEvents = 16384;
-// A silent libvirtd is reported after 1.5 to 2 s, and given up by HypervisorOptions::give_up_after.
+// A silent libvirtd is reported after 1.5 to 2 s, and given up much later: the calls in flight
+// are lost with the connection.
 inline constexpr std::chrono::milliseconds kProbeInterval{500};
 inline constexpr int kSilentAfterProbes = 3;
 inline constexpr std::chrono::seconds kKeepAliveInterval{2};
+constexpr std::chrono::milliseconds give_up_after(std::chrono::nanoseconds feed_window) {
+  return std::max(std::chrono::ceil<std::chrono::milliseconds>(3 * feed_window),
+                  std::chrono::milliseconds{30'000});
+}
 inline constexpr std::chrono::milliseconds kFirstBackOff{50};
 inline constexpr std::chrono::milliseconds kLastBackOff{2000};
 // Networks, pools and interfaces come and go seldom; placement learns of it this late.

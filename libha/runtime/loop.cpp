@@ -470,6 +470,7 @@ void Loop::take_description(const port::ActDone& done, core::Now now, core::Orde
 }
 
 void Loop::describe_own() {
+  if (!member_.ready()) described_ = false;  // the core records no definition meanwhile
   if (described_ || !hypervisor_up_ || !member_.ready()) return;
   described_ = true;
   for (const auto& view : member_.guests()) {

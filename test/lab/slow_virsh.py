@@ -1,0 +1,91 @@
+#!/usr/bin/python3
+"""Changes made with virsh to a running guest, followed by the death of its host.
+
+Run as root: /usr/bin/python3 test/lab/slow_virsh.py
+"""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import unittest
+
+from scenario_support import ScenarioCase, eventually
+
+SERVER = "<host name='10.78.0.200' port='10809'/>"
+
+
+class Virsh(ScenarioCase):
+    """n1 has g1, g4 and g7. The guests do not go home afterwards: their disks have changed."""
+
+    up_words = ("--profile", "default", "--hosts", "3", "--guests", "7")
+
+    def reset(self) -> None:
+        pass
+
+    def virsh(self, host, *words, stdin=None):
+        return self.cluster.must(host, "virsh", *words, stdin=stdin)
+
+    def export(self, name):
+        return f"/run/wardom-lab/{self.cluster.name}/disks/guests/{name}"
+
+    def snapshot(self, guest):
+        """Onto the export GUEST-top."""
+        top = self.export(f"{guest}-top")
+        subprocess.run(["qemu-img", "create", "-q", "-f", "qcow2", "-u", "-F", "raw", "-b",
+                        f"nbd://10.78.0.200:10809/{guest}", top, "1M"], check=True)
+        os.truncate(top, 4 << 20)
+        self.virsh("n1", "snapshot-create", guest, "/dev/stdin", "--disk-only", "--reuse-external",
+                   stdin="<domainsnapshot><disks><disk name='hda' snapshot='external' "
+                   f"type='network'><driver type='qcow2'/><source protocol='nbd' name='{guest}-top'>"
+                   f"{SERVER}</source></disk></disks></domainsnapshot>")
+
+    def hot_plug(self, guest):
+        with open(self.export("data"), "wb") as image:
+            image.truncate(1 << 20)
+        self.virsh("n1", "attach-device", guest, "/dev/stdin",
+                   stdin="<disk type='network'><driver type='raw' cache='none'/>"
+                   f"<source protocol='nbd' name='data'>{SERVER}</source>"
+                   "<target dev='vdb' bus='virtio'/></disk>")
+
+    def record(self, guest):
+        return self.cluster.ctl("n3", "guest", "show", guest)["xml"]
+
+    def disks_elsewhere(self, guest):
+        view = self.cluster.guest_view("n3", guest)
+        if view.get("owner") not in ("n2", "n3") or view.get("state") != "running":
+            return None
+        return self.virsh(view["owner"], "domblklist", guest)
+
+    def test_guests_come_back_on_the_disks_that_they_used(self):
+        self.virsh("n1", "undefine", "g1")
+        self.snapshot("g1")
+
+        older = self.virsh("n1", "dumpxml", "--inactive", "g4")
+        older = older[:older.index("<metadata>")] + older.split("</metadata>")[1]
+        self.snapshot("g4")
+        self.virsh("n1", "define", "/dev/stdin", stdin=older)
+        self.await_problem("n1", "g4", "g4-top", "virsh start")
+        eventually("g4 has its mark again",
+                   lambda: "urn:wardom" in self.virsh("n1", "dumpxml", "--inactive", "g4"))
+
+        self.hot_plug("g7")
+
+        wanted = {"g1": "g1-top", "g4": "g4-top", "g7": "data"}
+        eventually("all is recorded",
+                   lambda: all(f"name='{disk}'" in self.record(g) for g, disk in wanted.items()))
+        self.cluster.lab("cut", "n1")
+        for guest, disk in wanted.items():
+            self.assertIn(disk, eventually(f"{guest} runs elsewhere",
+                                           lambda g=guest: self.disks_elsewhere(g), 90.0,
+                                           self.cluster.picture))
+
+        self.cluster.lab("power", "n1", "on")
+        self.await_state("n1", "alive", "n1")
+        eventually("the stale definitions are gone, the one with a snapshot too",
+                   lambda: not self.cluster.defined("n1"), explain=self.cluster.picture)
+        self.assertIn("snapshot-", self.cluster.must("n1", "ls", "-R", "/var/lib/wardom/snapshots"))
+
+
+if __name__ == "__main__":
+    unittest.main()
