@@ -19,6 +19,7 @@
 
 #include "agents/wardomd/archive.hpp"
 #include "agents/wardomd/device_files.hpp"
+#include "agents/wardomd/disk_guard.hpp"
 #include "agents/wardomd/disk_sight.hpp"
 #include "agents/wardomd/foresight.hpp"
 #include "agents/wardomd/guest_findings.hpp"
@@ -33,15 +34,18 @@
 #include "agents/wardomd/start_aborter.hpp"
 #include "agents/wardomd/system_stop.hpp"
 #include "agents/wardomd/up_watch.hpp"
+#include "libha/core/exit_codes.hpp"
 #include "libha/core/local_formats.hpp"
 #include "libha/corosync/corosync_ring.hpp"
 #include "libha/corosync/votequorum_device.hpp"
+#include "libha/guestdisks/disk_list.hpp"
 #include "libha/keeper_client/keeper_client.hpp"
 #include "libha/ipmi/configured.hpp"
 #include "libha/ipmi/ipmi_power.hpp"
 #include "libha/libvirt/hypervisor.hpp"
 #include "libha/libvirt/limits.hpp"
 #include "libha/net/udp_beats.hpp"
+#include "libha/proc/abort_start.hpp"
 #include "libha/proc/child.hpp"
 #include "libha/proc/notify.hpp"
 #include "libha/proc/process.hpp"
@@ -243,6 +247,7 @@ class Daemon::Impl {
   void open_reports();
   void write_protected(const std::vector<GuestId>& guests);
   void complete_list();
+  void submit(core::Input input);
   Result<void> open_adapters();
   void make_loop(const ClusterKey& key);
   void open_alerts();
@@ -273,6 +278,8 @@ class Daemon::Impl {
   LoadSampler sampler_;
   Foresight foresight_;
   DiskSight disks_;
+  DiskGuard disk_guard_{options_.protected_list + guestdisks::kDiskListSuffix,
+                        proc::kLibvirtPidDir};
   std::vector<std::string> told_missing_;
   UpWatch up_watch_;
   std::string told_trouble_;
@@ -376,6 +383,9 @@ Sight Daemon::Impl::sight() {
   sight.report_troubles = reports_->troubles();
   for (const auto& sink : reports_->reporter().views())
     sight.reports_waiting[sink.sink] = sink.waiting;
+  if (const auto trouble = disk_guard_.trouble(); !trouble.empty())
+    sight.problems.push_back({"the libvirt hook does not know all protected disks: " + trouble,
+                              self_.name, "make room on that disk"});
   sight.hook_absent = has_started_ && !requests_->hook_has_asked();
   add_guest_findings(*hypervisor_, loop_->member(), self_.id, sight.problems);
   return sight;
@@ -463,7 +473,7 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
   }
   requests_ = std::make_unique<Requests>([this] { return sight(); }, *hypervisor_,
                                          [this](core::Input input) {
-                                           inbox_.put(std::move(input));
+                                           submit(std::move(input));
                                          },
                                          KeyWishes{[this](const auto& drawn, const auto& by) {
                                                      wake();
@@ -478,6 +488,18 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
                                          [this](wire::DeviceAsk ask) {
                                            return ask_devices(std::move(ask));
                                          });
+}
+
+// An operator's request. A guest is protected only if no protected guest shares a disk with it.
+void Daemon::Impl::submit(core::Input input) {
+  const auto* protect = std::get_if<core::Protect>(&input);
+  if (protect == nullptr) return inbox_.put(std::move(input));
+  disk_guard_.check(protect->entry.xml, [this, asked = *protect](std::optional<std::string> no) {
+    if (!no) return inbox_.put(core::Input{asked});
+    asio::post(io_, [this, reply = core::Reply{asked.request, false, kRefused, std::move(*no)}] {
+      requests_->on_reply(reply);
+    });
+  });
 }
 
 Result<void> Daemon::Impl::start() {
@@ -568,7 +590,9 @@ void Daemon::Impl::sample_load() {
   inbox_.put(core::Input{sampler_.sample()});
   foresight_.look(loop_->member(), read_clocks().at);
   up_watch_.look(loop_->member(), read_clocks().at);
-  if (auto missing = disks_.look(loop_->member()); missing != told_missing_) {
+  disk_guard_.look(loop_->member());
+  if (auto missing = disk_guard_.with_conflicts(disks_.look(loop_->member()));
+      missing != told_missing_) {
     told_missing_ = missing;
     inbox_.put(core::Input{core::HostMisses{std::move(missing)}});
   }
@@ -614,6 +638,7 @@ void Daemon::Impl::look_at_watchdog() {
 // Replaced as a whole, so that the hook never reads half a list. While something of the volume
 // cannot be read, what the list named before stays on it.
 void Daemon::Impl::write_protected(const std::vector<GuestId>& guests) {
+  disk_guard_.look(loop_->member());
   const bool all = loop_->member().reads_all();
   std::set<GuestId> named(guests.begin(), guests.end());
   if (!all) {
