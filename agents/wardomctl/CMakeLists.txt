@@ -2,7 +2,7 @@ find_package(CLI11 REQUIRED)
 find_package(pugixml REQUIRED)
 
 add_executable(wardomctl main.cpp client.cpp command.cpp config_command.cpp domain_command.cpp
-               host_watchdog_command.cpp import_command.cpp key_command.cpp operator_commands.cpp
+               guest_check_command.cpp host_watchdog_command.cpp import_command.cpp key_command.cpp operator_commands.cpp
                print.cpp quorum_command.cpp quorum_domain.cpp report_command.cpp virtualdomain.cpp
                volume_change.cpp volume_command.cpp volume_common.cpp volume_dump.cpp
                volume_format.cpp volume_json.cpp volume_locks.cpp volume_repair.cpp volume_show.cpp
@@ -14,4 +14,4 @@ file(CREATE_LINK ${CMAKE_CURRENT_SOURCE_DIR} ${root}/agents/wardomctl SYMBOLIC)
 target_include_directories(wardomctl PRIVATE ${root})
 target_compile_definitions(wardomctl PRIVATE WARDOM_VERSION="${PROJECT_VERSION}")
 target_link_libraries(wardomctl PRIVATE wardom_config wardom_control_client wardom_corosync_conf wardom_disk
-                      wardom_json wardom_proc wardom_text wardom_watchdog CLI11::CLI11 pugixml::pugixml)
+                      wardom_json wardom_needs wardom_proc wardom_text wardom_watchdog CLI11::CLI11 pugixml::pugixml)

@@ -8,6 +8,7 @@
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/config_command.hpp"
 #include "agents/wardomctl/domain_command.hpp"
+#include "agents/wardomctl/guest_check_command.hpp"
 #include "agents/wardomctl/host_watchdog_command.hpp"
 #include "agents/wardomctl/import_command.hpp"
 #include "agents/wardomctl/key_command.hpp"
@@ -89,7 +90,10 @@ void add_views(CLI::App& app, Options& options, int& exit_code) {
 // What a change of a guest leads to: the daemon's own words, or a plain confirmation.
 int change_guest(const Options& options, const json::object& request, const char* done) {
   const auto print = [&](const json::value& result, const Paint& paint) {
-    return "guest " + options.subject + " is " + done + "\n" + print_plain(result, paint);
+    auto plain = result;
+    if (plain.is_object()) plain.get_object().erase("remarks");
+    return "guest " + options.subject + " is " + done + "\n" + print_plain(plain, paint) +
+           print_remarks(result, paint);
   };
   return show(options.socket, options.as_json, request, print, kProtectPatience);
 }
@@ -182,6 +186,7 @@ void add_guest_commands(CLI::App& app, Options& options, int& exit_code) {
   named("show", "All that is recorded about one guest")->callback([&] {
     exit_code = view(options, {{"do", "guest-show"}, {"guest", options.subject}}, print_plain);
   });
+  add_guest_check(*guest, options.socket, exit_code);
   auto* protect = named("protect", "Let Wardom restart the guest when its host dies");
   protect->add_option("--waive", options.waived,
                       "Accept a host-local thing that the guest needs, by the name that the "

@@ -20,9 +20,9 @@
 #include "agents/wardomd/archive.hpp"
 #include "agents/wardomd/device_files.hpp"
 #include "agents/wardomd/disk_guard.hpp"
-#include "agents/wardomd/disk_sight.hpp"
 #include "agents/wardomd/foresight.hpp"
 #include "agents/wardomd/guest_findings.hpp"
+#include "agents/wardomd/guest_needs.hpp"
 #include "agents/wardomd/journal.hpp"
 #include "agents/wardomd/key_files.hpp"
 #include "agents/wardomd/load.hpp"
@@ -203,6 +203,9 @@ class Daemon::Impl {
                              "pacemaker: " + options_.config.find_host(alert.host)->name + ": " +
                                  alert.text);
             }),
+        needs_(io_, options_.config, self_.id, options_.libvirt_uri,
+               {[this](core::Input input) { inbox_.put(std::move(input)); },
+                [this](const core::Note& note) { loop_->tell(note); }}),
         up_watch_(io_, {[this](GuestId guest) {
                           hypervisor_->ask_agent(guest, [this, guest](bool answers) {
                             asio::post(io_, [this, guest, answers] {
@@ -277,10 +280,10 @@ class Daemon::Impl {
   std::optional<Instant> without_watchdog_;
   LoadSampler sampler_;
   Foresight foresight_;
-  DiskSight disks_;
+  GuestNeeds needs_;
   DiskGuard disk_guard_{options_.protected_list + guestdisks::kDiskListSuffix,
                         proc::kLibvirtPidDir};
-  std::vector<std::string> told_missing_;
+  std::optional<std::vector<std::string>> told_missing_;
   UpWatch up_watch_;
   std::string told_trouble_;
   bool has_started_{false};  // a guest: libvirt asks its hook before that
@@ -340,6 +343,9 @@ Result<void> Daemon::Impl::open_adapters() {
       is_input<core::VoteTaken>()});
   libvirt::HypervisorOptions libvirt_options;
   libvirt_options.uri = options_.libvirt_uri;
+  libvirt_options.last_check = [this](const GuestId& guest, const std::string& xml) {
+    return needs_.last_check(guest, xml);
+  };
   libvirt_options.migration = migration_of(options_.config, self_);
   libvirt_options.give_up_after = libvirt::give_up_after(options_.config.timing.feed_window);
   libvirt_options.start_within = libvirt_options.give_up_after;
@@ -356,7 +362,9 @@ Result<void> Daemon::Impl::open_adapters() {
                                  asio::post(io_, [this] { has_started_ = true; });
                                inbox_.put(std::move(done));
                              },
-                             arrives<port::HostOffers>(), arrives<port::HypervisorSilent>()});
+                             [this](const port::HostOffers& offers) {
+                               asio::post(io_, [this, offers] { needs_.on_offers(offers.names); });
+                             }, arrives<port::HypervisorSilent>()});
   volume_ = std::make_unique<keeper_client::KeeperClient>(
       options_.keeper_socket, self_.id,
       port::VolumeEvents{[this](port::VolumeReady ready) {
@@ -379,6 +387,7 @@ Sight Daemon::Impl::sight() {
     sight.strangers.push_back(one.address +
                               (one.link == Link::mgmt ? " (mgmt)" : " (storage)"));
   sight.pacemaker = &pacemaker_;
+  sight.problems.insert(sight.problems.end(), needs_.problems().begin(), needs_.problems().end());
   sight.unplaced = foresight_.unplaced();
   sight.report_troubles = reports_->troubles();
   for (const auto& sink : reports_->reporter().views())
@@ -472,6 +481,7 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
     if (step.teller != self_.id) pacemaker_.on_step(step);  // this host may have booted since
   }
   requests_ = std::make_unique<Requests>([this] { return sight(); }, *hypervisor_,
+                                         needs_.inspections(),
                                          [this](core::Input input) {
                                            submit(std::move(input));
                                          },
@@ -577,6 +587,7 @@ void Daemon::Impl::open_alerts() {
 
 void Daemon::Impl::turn() {
   loop_->turn(inbox_.take_all());
+  needs_.after_turn(loop_->member());
   if (leaves_ && loop_->member().left()) return io_.stop();
   const auto wait = loop_->deadline() - read_clocks().at;
   timer_.expires_after(std::max(wait, Duration::zero()));
@@ -591,7 +602,8 @@ void Daemon::Impl::sample_load() {
   foresight_.look(loop_->member(), read_clocks().at);
   up_watch_.look(loop_->member(), read_clocks().at);
   disk_guard_.look(loop_->member());
-  if (auto missing = disk_guard_.with_conflicts(disks_.look(loop_->member()));
+  needs_.every_second(loop_->member(), geometry_, read_clocks().at);
+  if (auto missing = disk_guard_.with_conflicts(needs_.missing());
       missing != told_missing_) {
     told_missing_ = missing;
     inbox_.put(core::Input{core::HostMisses{std::move(missing)}});

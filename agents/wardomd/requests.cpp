@@ -14,6 +14,7 @@
 #include "libha/corosync_conf/device_section.hpp"
 #include "libha/guestxml/guest_xml.hpp"
 #include "libha/libvirt/states.hpp"
+#include "libha/needs/report_json.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -80,12 +81,19 @@ json::value of(Result<json::value> view) {
   return view ? reply_with(std::move(view).value()) : reply_error(kFailed, view.error().message);
 }
 
-std::string list_text(const std::vector<guestxml::LocalThing>& things) {
-  std::string text;
-  for (const auto& thing : things)
-    text += "\n  " + thing.name + "  (" + std::string(guestxml::to_text(thing.kind)) + ", at " +
-            thing.where + "): " + thing.why;
-  return text;
+control::Answer with_remarks(control::Answer answer, const needs::Report& report) {
+  if (report.remarks.empty()) return answer;
+  return [answer = std::move(answer),
+          remarks = needs::findings_json(report.remarks)](json::value reply) {
+    if (auto* result = reply.as_object().if_contains("result"))
+      result->as_object()["remarks"] = remarks;
+    answer(std::move(reply));
+  };
+}
+
+// Storage or libvirt may answer the next time.
+json::value refusal_of(const needs::Report& report) {
+  return reply_error(report.incomplete ? kFailed : kRefused, needs::refusal_text(report));
 }
 
 std::optional<core::HookOp> hook_op(const std::string& word) {
@@ -157,6 +165,7 @@ void Requests::handle(const json::object& request, control::Answer answer) {
   if (what == "disarm") return disarm(request, std::move(answer));
   if (what == "may-start") return may_start(request, answer);
   if (what == "guest-protect") return protect(request, std::move(answer));
+  if (what == "guest-check") return check_guest(request, std::move(answer));
   if (what == "guest-set") return set_guest(request, std::move(answer));
   if (what == "guest-unprotect") return unprotect(request, std::move(answer));
   if (what == "guest-here")
@@ -223,70 +232,97 @@ void Requests::on_described(const port::ActDone& done) {
     auto [start, waive, answer] = std::move(starting->second);
     starting_.erase(starting);
     if (!done.ok) return answer(reply_error(kFailed, "libvirt on this host: " + done.error));
-    auto waived = check_local(done.name, done.xml, waive);
-    if (waived.refusal) return answer(*waived.refusal);
     start.entry.name = done.name;
     start.entry.memory_kib = done.memory_kib;
     start.entry.vcpus = done.vcpus;
-    start.entry.needs = done.needs;
-    start.entry.waived = std::move(waived.names);
     start.entry.xml = done.xml;
-    return submit_start(std::move(start), std::move(answer));
+    return check_start(std::move(start), std::move(waive), answer);
   }
   const auto found = describing_.find(done.ticket);
   if (found == describing_.end()) return;
   auto protecting = std::move(found->second);
   describing_.erase(found);
+  if (!protecting.checks.empty()) return answer_check(done, protecting);
   if (!done.ok) {
     protecting.answer(reply_error(kFailed, "libvirt on this host: " + done.error));
     return;
   }
-  submit_protection(done, std::move(protecting));
+  check_protection(done, std::move(protecting));
 }
 
-// Everything host-local that the XML names must be shared, copied along or waived by name. Returns
-// what is waived; refuses by a reply.
-Requests::Waived Requests::check_local(const std::string& name, const std::string& xml,
-                                       const std::vector<std::string>& waive) const {
-  const auto sight = sight_();
-  std::vector<std::string> shared;
-  for (const auto& path : sight.config.guests.shared_paths) shared.push_back(path.string());
-  auto things = guestxml::host_local_things(xml, shared);
-  if (!things) return {{}, reply_error(kFailed, name + ": " + things.error().message)};
-  Waived waived;
-  std::vector<guestxml::LocalThing> blocking;
-  for (auto& thing : things.value()) {
-    if (thing.severity != guestxml::Severity::blocking) continue;
-    if (std::find(waive.begin(), waive.end(), thing.name) != waive.end())
-      waived.names.push_back(thing.name);
-    else
-      blocking.push_back(std::move(thing));
+void Requests::inspect(needs::Subject subject, const control::Answer& answer,
+                       std::function<void(needs::Report)> then) {
+  if (inspections_.waiting() >= kMaxPending) return answer(too_many());
+  inspections_.run(std::move(subject), [answer, then = std::move(then)](auto report) {
+    if (!report) return answer(reply_error(kFailed, report.error().message));
+    then(std::move(report).value());
+  });
+}
+
+void Requests::check_guest(const json::object& request, control::Answer answer) {
+  const auto guest = text_of(request, "guest");
+  if (guest.empty()) return answer(reply_error(kUsage, "guest check: no guest is named"));
+  if (describing_.size() >= kMaxPending) return answer(too_many());
+  const auto asked = ticket();
+  describing_.emplace(asked, Protecting{std::move(answer), waives_of(request), {}, guest});
+  hypervisor_.describe(asked, guest);
+}
+
+// A protected guest that libvirt does not have on this host is checked as it is recorded.
+void Requests::answer_check(const port::ActDone& done, const Protecting& checking) {
+  const auto& answer = checking.answer;
+  const auto view = sight_().loop.member().guest_called(checking.checks);
+  if (!done.ok && !view) return answer(reply_error(kFailed, "libvirt on this host: " + done.error));
+  inspect({done.ok ? done.xml : view->entry.xml, checking.waive}, answer,
+          [answer](const auto& report) { answer(reply_with(needs::report_json(report))); });
+}
+
+// Pacemaker names the definition with each start; what it started before there were such checks,
+// it still may.
+void Requests::check_start(core::StartGuest start, std::vector<std::string> waive,
+                           const control::Answer& answer) {
+  needs::Subject subject{start.entry.xml, std::move(waive)};
+  if (const auto view = sight_().loop.member().guest_called(to_uuid(start.entry.guest))) {
+    subject.recorded = view->entry.needs;
+    if (!need::has_kind(subject.recorded, need::kChecked))
+      subject.tolerance = needs::Tolerance::beyond_xml;
   }
-  if (!blocking.empty())
-    waived.refusal = reply_error(
-        kRefused, name + " names things of this host, and would not run elsewhere, or with " +
-                      "other data:" + list_text(blocking) +
-                      "\nput each on shared storage (and under guests.shared_paths), or accept it "
-                      "with --waive NAME");
-  return waived;
+  checked_starts_.insert(start.entry.guest);
+  inspect(std::move(subject), answer, [this, start, answer](needs::Report report) mutable {
+    const auto wanted = checked_starts_.find(start.entry.guest);
+    if (wanted == checked_starts_.end())
+      return answer(reply_error(kFailed, report.name + " was stopped while it was being checked"));
+    checked_starts_.erase(wanted);
+    if (!report.refusals.empty()) return answer(refusal_of(report));
+    start.entry.needs = std::move(report.needs);
+    start.entry.waived = std::move(report.waived);
+    submit_start(std::move(start), answer);
+  });
 }
 
-void Requests::submit_protection(const port::ActDone& done, Protecting protecting) {
-  auto waived = check_local(done.name, done.xml, protecting.waive);
-  if (waived.refusal) return protecting.answer(*waived.refusal);
+void Requests::check_protection(const port::ActDone& done, Protecting protecting) {
+  inspect({done.xml, protecting.waive}, protecting.answer,
+          [this, done, protecting](const needs::Report& report) {
+            if (!report.refusals.empty()) return protecting.answer(refusal_of(report));
+            submit_protection(done, protecting, report);
+          });
+}
+
+void Requests::submit_protection(const port::ActDone& done, Protecting protecting,
+                                 const needs::Report& report) {
   core::Protect protect;
   protect.request = ticket();
   auto& entry = protect.entry;
   static_cast<GuestWishes&>(entry) = std::move(protecting.wishes);
   entry.guest = done.guest;
   entry.name = done.name;
-  entry.needs = done.needs;
+  entry.needs = report.needs;
   entry.memory_kib = done.memory_kib;
   entry.vcpus = done.vcpus;
-  entry.waived = std::move(waived.names);
+  entry.waived = report.waived;
   entry.xml = done.xml;
   entry.wanted = libvirt::is_off(done.state) ? Wanted::stopped : Wanted::running;
-  submitted_.emplace(protect.request, std::move(protecting.answer));
+  submitted_.emplace(protect.request, with_remarks(std::move(protecting.answer), report));
   submit_(protect);
 }
 
@@ -344,15 +380,12 @@ void Requests::start_guest(const json::object& request, control::Answer answer) 
     if (!guest.empty() && guest != summary.value().name && guest != to_uuid(summary.value().uuid))
       return answer(reply_error(kUsage, "guest start: the XML is of " + summary.value().name +
                                             ", and " + guest + " is asked for"));
-    auto waived = check_local(summary.value().name, xml, waives_of(request));
-    if (waived.refusal) return answer(*waived.refusal);
     entry.guest = summary.value().uuid;
     entry.name = summary.value().name;
     entry.memory_kib = summary.value().memory_kib;
     entry.vcpus = summary.value().vcpus;
-    entry.needs = summary.value().needs;
-    entry.waived = std::move(waived.names);
     entry.xml = xml;
+    return check_start(std::move(start), waives_of(request), answer);
   } else {
     const auto found = known_guest(guest);
     // What libvirt has of it here may be an old definition.
@@ -401,6 +434,7 @@ void Requests::stop_guest(const json::object& request, control::Answer answer) {
                                           "\" is known here; give its UUID"));
   if (submitted_.size() >= kMaxPending)
     return answer(too_many());
+  checked_starts_.erase(found->guest);
   stop.request = ticket();
   stop.guest = found->guest;
   stop.name = found->name;

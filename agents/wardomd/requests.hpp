@@ -5,7 +5,9 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 
+#include "agents/wardomd/inspections.hpp"
 #include "agents/wardomd/views.hpp"
 #include "libha/control/control_server.hpp"
 #include "libha/port/hypervisor.hpp"
@@ -22,11 +24,12 @@ struct KeyWishes {
 class Requests {
  public:
   // submit: gives an input to the loop. ask_devices: see runtime::DeviceRounds.
-  Requests(std::function<Sight()> sight, port::Hypervisor& hypervisor,
+  Requests(std::function<Sight()> sight, port::Hypervisor& hypervisor, Inspections& inspections,
            std::function<void(core::Input)> submit, KeyWishes key,
            std::function<Result<void>(wire::DeviceAsk)> ask_devices)
       : sight_(std::move(sight)),
         hypervisor_(hypervisor),
+        inspections_(inspections),
         submit_(std::move(submit)),
         key_(std::move(key)),
         ask_devices_(std::move(ask_devices)),
@@ -45,6 +48,7 @@ class Requests {
     control::Answer answer;
     std::vector<std::string> waive;
     GuestWishes wishes{};
+    std::string checks{};  // the guest, if it is only to be checked
   };
 
   struct Known {
@@ -57,13 +61,13 @@ class Requests {
     std::vector<std::string> waive;
     control::Answer answer;
   };
-  struct Waived {
-    std::vector<std::string> names;
-    std::optional<boost::json::value> refusal{};
-  };
 
-  Waived check_local(const std::string& name, const std::string& xml,
-                     const std::vector<std::string>& waive) const;
+  void inspect(needs::Subject subject, const control::Answer& answer,
+               std::function<void(needs::Report)> then);
+  void check_guest(const boost::json::object& request, control::Answer answer);
+  void answer_check(const port::ActDone& done, const Protecting& checking);
+  void check_start(core::StartGuest start, std::vector<std::string> waive,
+                   const control::Answer& answer);
   std::optional<Known> known_guest(const std::string& guest) const;
   void may_start(const boost::json::object& request, const control::Answer& answer);
   void protect(const boost::json::object& request, control::Answer answer);
@@ -87,18 +91,22 @@ class Requests {
   void arm(const boost::json::object& request, control::Answer answer);
   void disarm(const boost::json::object& request, control::Answer answer);
   void submit(core::OperatorAsk ask, const boost::json::object& request, control::Answer answer);
-  void submit_protection(const port::ActDone& done, Protecting protecting);
+  void check_protection(const port::ActDone& done, Protecting protecting);
+  void submit_protection(const port::ActDone& done, Protecting protecting,
+                         const needs::Report& report);
   Ticket ticket();
   static std::uint64_t first_ticket();
 
   bool hook_has_asked_{false};
   std::function<Sight()> sight_;
   port::Hypervisor& hypervisor_;
+  Inspections& inspections_;
   std::function<void(core::Input)> submit_;
   KeyWishes key_;
   std::function<Result<void>(wire::DeviceAsk)> ask_devices_;
   std::map<Ticket, Protecting> describing_;
   std::map<Ticket, Starting> starting_;
+  std::multiset<GuestId> checked_starts_;  // under inspection, and no stop was asked for since
   std::map<Ticket, control::Answer> submitted_;
   std::uint64_t last_;  // from a number of its own for each run: answers to an earlier run's
                         // requests may still be on the ring

@@ -5,5 +5,5 @@ wardom_layer(core SOURCES
   member.cpp membership.cpp moving.cpp next_look.cpp on_grants.cpp operator_desk.cpp other_domain.cpp
   operator_words.cpp outage.cpp overflow.cpp packing.cpp placement.cpp proofs.cpp quorum_vote.cpp
   recovery.cpp refusal.cpp released.cpp releases.cpp requests.cpp strays.cpp target.cpp telling.cpp
-  start_problems.cpp start_watch.cpp timing.cpp waves.cpp
+  start_problems.cpp start_watch.cpp timing.cpp needs.cpp waves.cpp
   bmc_identities.cpp machine_guid.cpp witnesses.cpp)

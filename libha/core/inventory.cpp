@@ -62,7 +62,7 @@ std::vector<Candidate> Decider::candidates(Instant now) const {
     const auto facts = guests.find(assignment.guest);
     if (target == nullptr || facts == guests.end() || facts->second.newest() == nullptr) return;
     const auto& entry = *facts->second.newest()->entry;
-    target->promised_mib += need_mib(entry.memory_kib);
+    promise_memory(*target, entry);
     target->promised_vcpus += entry.vcpus;
     add_guest(*target, entry);
   };

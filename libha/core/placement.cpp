@@ -41,9 +41,30 @@ std::optional<Rejection> barred(const Seeker& seeker, const Candidate& host) {
   if (has(seeker.rules.avoid, host.host)) return Rejection{host.host, Obstacle::avoided};
   for (std::size_t i = 0; i < seeker.rules.labels.size(); ++i)
     if (!has(host.labels, seeker.rules.labels[i])) return Rejection{host.host, Obstacle::label, i};
-  for (std::size_t i = 0; i < seeker.needs.size(); ++i)
-    if (lacks(host, seeker.needs[i])) return Rejection{host.host, Obstacle::need, i};
+  if (need::suspended_on(seeker.needs, host.host)) return Rejection{host.host, Obstacle::suspended};
+  for (std::size_t i = 0; i < seeker.needs.size(); ++i) {
+    const auto& wanted = seeker.needs[i];
+    if (wanted == need::kSuspendedForOld || !lacks(host, wanted)) continue;
+    const bool down = wanted.starts_with(need::kInterface) && has(host.offers, wanted);
+    return Rejection{host.host, down ? Obstacle::link_down : Obstacle::need, i};
+  }
   return std::nullopt;
+}
+
+// What a guest takes of a host. On one that does not tell its huge pages, all is ordinary memory.
+struct Demand {
+  std::uint64_t mib{0};
+  need::HugePages huge{};
+};
+
+Demand demand_on(const Candidate& host, std::uint64_t memory_kib, const need::Needs& needs) {
+  Demand demand{need_mib(memory_kib)};
+  if (!need::has_kind(needs, need::kHugePages) || !need::free_huge_pages(host.offers))
+    return demand;
+  demand.huge = need::huge_pages(needs, host.offers);
+  for (const auto& [size, mib] : demand.huge)
+    demand.mib -= std::min(mib, demand.mib - kGuestOverheadMib);
+  return demand;
 }
 
 // A guest touches its memory little by little: what is free now is partly spoken for.
@@ -78,6 +99,7 @@ struct Spot {
   std::uint32_t vcpus{0};  // promised
   std::uint32_t guests{0};
   bool kept_free{false};
+  need::HugePages huge{};  // free, and not promised
 };
 
 // The lowest is the best.
@@ -102,6 +124,12 @@ class Planner {
     Kind* kind;
     PackItem item;  // its size, and where it is
     bool placed{false};
+    bool huge{false};  // it has huge pages, which packing does not know: once placed it stays
+
+    bool movable() const { return placed && !huge; }
+    Demand on(const Spot& spot) const {
+      return huge ? demand_on(*spot.host, seeker->memory_kib, seeker->needs) : Demand{item.size};
+    }
   };
 
   void number_groups();
@@ -141,6 +169,7 @@ Planner::Planner(const std::vector<Seeker>& seekers, const std::vector<Candidate
   set_up_hosts(candidates);
   for (auto& turn : turns_) {
     turn.kind = kind_of(*turn.seeker);
+    turn.huge = need::has_kind(turn.seeker->needs, need::kHugePages);
     turn.item.allowed = &turn.kind->allowed;
     turn.item.apart = &turn.kind->apart;
   }
@@ -162,6 +191,9 @@ void Planner::set_up_hosts(const std::vector<Candidate>& candidates) {
       if (const auto found = groups_.find(group); found != groups_.end())
         spot.before.apart[found->second] = true;
     spot.now = spot.before;
+    spot.huge = need::free_huge_pages(host.offers).value_or(need::HugePages{});
+    for (const auto& [size, mib] : host.promised_huge)
+      spot.huge[size] -= std::min(spot.huge[size], mib);
     all_guests_ += host.guests;
     spots_.push_back(std::move(spot));
   }
@@ -199,7 +231,13 @@ std::optional<Rejection> Planner::obstacle(const Turn& turn, std::size_t at) con
   const auto& spot = spots_[at];
   for (std::size_t i = 0; i < kind.apart.size(); ++i)
     if (spot.now.apart[kind.apart[i]]) return Rejection{spot.host->host, Obstacle::apart, i};
-  if (spot.now.room < turn.item.size)
+  const auto demand = turn.on(spot);
+  for (const auto& [size, mib] : demand.huge) {
+    const auto found = spot.huge.find(size);
+    const auto free = found == spot.huge.end() ? 0 : found->second;
+    if (free < mib) return Rejection{spot.host->host, Obstacle::huge_pages, free};
+  }
+  if (spot.now.room < demand.mib)
     return Rejection{spot.host->host, Obstacle::memory, spot.now.room};
   return std::nullopt;
 }
@@ -215,7 +253,7 @@ Rank Planner::rank(const Turn& turn, const Spot& spot) const {
   const auto& seeker = *turn.seeker;
   const auto memory = std::max<std::uint64_t>(spot.host->load.memory_total_mib, 1);
   const auto left =
-      std::min(kWhole, (spot.now.room - turn.item.size) * kWhole / memory);
+      std::min(kWhole, (spot.now.room - turn.on(spot).mib) * kWhole / memory);
   std::uint64_t cost = policy_.cpu * cpu_load(spot, seeker);
   cost += policy_.memory * (kWhole - left) + policy_.pack * left;
   cost += policy_.spread * ((spot.guests + 1) * kWhole / all_guests_);
@@ -255,6 +293,10 @@ std::string Planner::why(const Rank& rank, std::size_t able) const {
 
 std::string Planner::why_nowhere(const Turn& turn, const std::vector<Rejection>& rejected) const {
   if (spots_.empty()) return "no host is fit to take it";
+  if (std::all_of(rejected.begin(), rejected.end(),
+                  [](const Rejection& no) { return no.obstacle == Obstacle::suspended; }))
+    return "its recovery is suspended: its definition is unsafe on other hosts; see `wardomctl "
+           "status`";
   std::string why = "needs " + std::to_string(turn.item.size) + " MiB";
   for (std::size_t i = 0; i < rejected.size() && i < kMostNamed; ++i)
     why += "; " + host_text(rejected[i].host) + " " + to_text(rejected[i], *turn.seeker);
@@ -267,8 +309,14 @@ void Planner::put(Turn& turn, std::size_t at) {
   auto& spot = spots_[at];
   turn.item.bin = at;
   turn.placed = true;
-  spot.now.room -= turn.item.size;
+  const auto demand = turn.on(spot);
+  spot.now.room -= demand.mib;
   for (const auto group : turn.kind->apart) spot.now.apart[group] = true;
+  if (turn.huge) {
+    spot.before.room -= demand.mib;
+    for (const auto group : turn.kind->apart) spot.before.apart[group] = true;
+    for (const auto& [size, mib] : demand.huge) spot.huge[size] -= mib;
+  }
   spot.vcpus += std::max<std::uint32_t>(turn.seeker->vcpus, 1);
   ++spot.guests;
 }
@@ -285,10 +333,10 @@ void Planner::take(Turn& turn) {
 // Guests that had their turn go elsewhere, so that this one fits too.
 bool Planner::make_room(Turn& turn, std::vector<Place>& places) {
   auto& too_much = turn.kind->too_much;
-  if (turn.item.size >= too_much) return false;
+  if (turn.huge || turn.item.size >= too_much) return false;
   std::vector<PackItem> items;
   for (const auto& before : turns_)
-    if (before.placed) items.push_back(before.item);
+    if (before.movable()) items.push_back(before.item);
   std::vector<PackItem*> movable;
   for (auto& item : items) movable.push_back(&item);
   std::vector<PackBin> bins;
@@ -303,7 +351,7 @@ bool Planner::make_room(Turn& turn, std::vector<Place>& places) {
   }
   std::vector<std::pair<std::size_t, std::size_t>> moves;
   for (std::size_t i = 0, next = 0; i < places.size(); ++i)
-    if (turns_[i].placed)
+    if (turns_[i].movable())
       if (const auto to = items[next++].bin; to != turns_[i].item.bin) moves.emplace_back(i, to);
   for (const auto& [i, to] : moves) take(turns_[i]);
   for (const auto& [i, to] : moves) {
@@ -338,6 +386,12 @@ std::uint64_t need_mib(std::uint64_t memory_kib) {
   return (memory_kib + kKibPerMib - 1) / kKibPerMib + kGuestOverheadMib;
 }
 
+void promise_memory(Candidate& host, const GuestEntry& entry) {
+  const auto demand = demand_on(host, entry.memory_kib, entry.needs);
+  host.promised_mib += demand.mib;
+  for (const auto& [size, mib] : demand.huge) host.promised_huge[size] += mib;
+}
+
 Seeker seeker_of(const GuestEntry& entry, const GuestWishes& wishes) {
   return {entry.guest, entry.name, wishes.priority, entry.memory_kib, entry.vcpus, {}, {},
           wishes.rules, entry.needs, kNoHost};
@@ -348,7 +402,11 @@ std::string to_text(const Rejection& rejection, const Seeker& seeker) {
     case Obstacle::tried: return "refused it or did not answer";
     case Obstacle::avoided: return "is to be avoided";
     case Obstacle::label: return "has no label " + seeker.rules.labels[rejection.detail];
-    case Obstacle::need: return "has no " + seeker.needs[rejection.detail];
+    case Obstacle::need: return need::lack_text(seeker.needs[rejection.detail], seeker.name);
+    case Obstacle::link_down: return "has no link on " + seeker.needs[rejection.detail];
+    case Obstacle::suspended: return "is excluded: recovery is suspended";
+    case Obstacle::huge_pages:
+      return "has " + std::to_string(rejection.detail) + " MiB of free huge pages";
     case Obstacle::apart:
       return "has a guest of group " + seeker.rules.apart[rejection.detail];
     case Obstacle::memory: return "has " + std::to_string(rejection.detail) + " MiB";

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "libha/core/ids.hpp"
+#include "libha/core/needs.hpp"
 #include "libha/core/records.hpp"
 
 namespace wardom::core {
@@ -42,7 +43,11 @@ struct Candidate {
   std::vector<std::string> offers{};  // HostTable
   std::vector<std::string> missing{};  // HostTable
   bool last_choice{false};            // not quite well: only where nothing else will do
+  need::HugePages promised_huge{};    // of those that are assigned to it and do not run yet
 };
+
+// Counts a guest that is assigned to the host, and does not run yet, against its memory.
+void promise_memory(Candidate& host, const GuestEntry& entry);
 
 struct Seeker {
   GuestId guest;
@@ -60,7 +65,9 @@ struct Seeker {
 // `wishes`: the newest word on it, which may be newer than its record.
 Seeker seeker_of(const GuestEntry& entry, const GuestWishes& wishes);
 
-enum class Obstacle : std::uint8_t { tried, avoided, label, need, apart, memory };
+enum class Obstacle : std::uint8_t {
+  tried, avoided, label, need, apart, memory, suspended, link_down, huge_pages
+};
 
 // Why a host could not take a guest when that had its turn.
 struct Rejection {

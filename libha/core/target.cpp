@@ -759,6 +759,12 @@ void Target::on_hypervisor_down(const HypervisorDown& down, Turn& turn) {
 }
 
 void Target::on_definition(const GuestDefinition& definition, Turn& turn) {
+  // No news from libvirt: the result of a check, which counts for the definition that was checked.
+  if (need::has_kind(definition.needs, need::kChecked)) {
+    if (const auto* own = entry(definition.guest); own && holds(*own) && own->xml == definition.xml)
+      change_entry(definition.guest)->needs = definition.needs;
+    return;
+  }
   ++libvirt_changes_;
   auto& seen = seen_[definition.guest];
   seen.guest = definition.guest;
@@ -776,7 +782,9 @@ void Target::on_definition(const GuestDefinition& definition, Turn& turn) {
   }
   if (own->xml == definition.xml) return;
   auto* changed = change_entry(definition.guest);
+  auto needs = need::carry_over(changed->needs, definition.needs, definition.guest);
   redefine(*changed, definition);
+  changed->needs = std::move(needs);
   turn.note({Severity::info, "libvirt", evidence_.self(), definition.guest, {}, "",
              changed->name + ": changed definition recorded"});
 }

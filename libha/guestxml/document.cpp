@@ -1,6 +1,7 @@
 #include "libha/guestxml/document.hpp"
 
 #include <algorithm>
+#include <cctype>
 #include <charconv>
 #include <cstring>
 #include <limits>
@@ -8,6 +9,8 @@
 
 #define XXH_INLINE_ALL
 #include <xxhash.h>
+
+#include "libha/core/needs.hpp"
 
 namespace wardom::guestxml {
 namespace {
@@ -34,36 +37,79 @@ bool deeper_than(pugi::xml_node root, std::size_t limit) {
 
 template <class T>
 bool parse_number(std::string_view text, T& out) {
+  if (text.starts_with('+')) text.remove_prefix(1);
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), out);
   return error == std::errc{} && end == text.data() + text.size();
 }
 
-// libvirt's units for memory: bytes per unit, 0 when unknown (formatdomain, "Memory Allocation").
-std::uint64_t bytes_per(std::string_view unit) {
-  struct Unit {
-    std::string_view name;
-    std::uint64_t bytes;
-  };
-  static constexpr Unit kUnits[] = {
-      {"", 1024},          {"b", 1},           {"bytes", 1},       {"KB", 1000},
-      {"k", 1024},         {"KiB", 1024},      {"MB", 1000000},    {"M", 1ULL << 20},
-      {"MiB", 1ULL << 20}, {"GB", 1000000000}, {"G", 1ULL << 30},  {"GiB", 1ULL << 30},
-      {"T", 1ULL << 40},   {"TiB", 1ULL << 40}, {"TB", 1000000000000ULL}};
-  for (const auto& u : kUnits)
-    if (u.name == unit) return u.bytes;
-  return 0;
+// libvirt's units, in any case: bytes per unit, 0 when unknown (formatdomain, "Memory Allocation").
+std::uint64_t bytes_per(std::string_view given) {
+  std::string unit(given);
+  for (auto& c : unit) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  if (unit.empty()) return 1024;
+  if (unit == "b" || unit == "byte" || unit == "bytes") return 1;
+  const auto power = std::string_view("kmgtpe").find(unit.front());
+  const auto suffix = unit.substr(1);
+  if (power == std::string_view::npos || (!suffix.empty() && suffix != "ib" && suffix != "b"))
+    return 0;
+  std::uint64_t bytes = 1;
+  for (std::size_t i = 0; i <= power; ++i) bytes *= suffix == "b" ? 1000U : 1024U;
+  return bytes;
 }
 
+// With NUMA cells, libvirt takes their sum and that of the memory devices, whatever <memory> says.
 Result<std::uint64_t> memory_kib(pugi::xml_node domain) {
+  std::uint64_t sum = 0;
+  for (auto cell : domain.child("cpu").child("numa").children("cell"))
+    sum += kib_of(cell.attribute("memory").value(), cell.attribute("unit").value()).value_or(0);
+  if (sum > 0) {
+    for (auto device : domain.child("devices").children("memory")) {
+      const auto size = device.child("target").child("size");
+      sum += kib_of(size.child_value(), size.attribute("unit").value()).value_or(0);
+    }
+    return sum;
+  }
   const auto element = domain.child("memory");
   if (!element) return failure("the guest's XML has no <memory>");
-  std::uint64_t amount = 0;
-  const auto unit = bytes_per(element.attribute("unit").value());
-  if (!parse_number(trimmed(element.child_value()), amount) || unit == 0 ||
-      amount > std::numeric_limits<std::uint64_t>::max() / 2 / unit)
+  const auto kib = kib_of(element.child_value(), element.attribute("unit").value());
+  if (!kib)
     return failure("the guest's XML has a <memory> that is no size: '" +
                    trimmed(element.child_value()) + " " + element.attribute("unit").value() + "'");
-  return (amount * unit + 1023) / 1024;
+  return *kib;
+}
+
+// libvirt skips dashes and spaces between the digits.
+std::optional<Bits128> parse_uuid(std::string_view text) {
+  auto digits = trimmed(text);
+  std::erase_if(digits, [](char c) { return c == '-' || c == ' '; });
+  return digits.size() == 32 ? parse_bits(digits) : std::nullopt;
+}
+
+bool is_text(pugi::xml_node node) {
+  return node.type() == pugi::node_pcdata || node.type() == pugi::node_cdata;
+}
+
+// Text that comments or CDATA sections divide is one value.
+void join_text(pugi::xml_node element) {
+  for (auto child = element.first_child(); child; child = child.next_sibling()) {
+    if (child.type() == pugi::node_element) join_text(child);
+    if (!is_text(child) || !is_text(child.next_sibling())) continue;
+    std::string text = child.value();
+    for (; is_text(child.next_sibling()); element.remove_child(child.next_sibling()))
+      text += child.next_sibling().value();
+    child.set_value(text.c_str());
+  }
+}
+
+// libvirt finds these by XPath, and so reads the children of all that have the name.
+void join_sections(pugi::xml_node domain) {
+  for (const char* name : {"devices", "os", "memoryBacking", "cputune"}) {
+    auto first = domain.child(name);
+    for (auto more = first.next_sibling(name); more; more = first.next_sibling(name)) {
+      while (more.first_child()) first.append_move(more.first_child());
+      domain.remove_child(more);
+    }
+  }
 }
 
 std::optional<Generation> marked_generation(pugi::xml_node domain) {
@@ -146,8 +192,9 @@ Result<pugi::xml_node> load(pugi::xml_document& doc, std::string_view xml, Keep 
                    ": " + parsed.description());
   pugi::xml_node domain;
   for (auto child : doc.children()) {
-    if (child.type() == pugi::node_doctype)
-      return failure("the guest's XML has a document type declaration; libvirt writes none");
+    if (child.type() == pugi::node_doctype && std::strchr(child.value(), '[') != nullptr)
+      return failure("the guest's XML has a document type that declares entities or defaults; "
+                     "define it, and use what `virsh dumpxml --inactive` writes");
     if (child.type() != pugi::node_element) continue;
     if (domain) return failure("the guest's XML has more than one root element");
     domain = child;
@@ -156,6 +203,10 @@ Result<pugi::xml_node> load(pugi::xml_document& doc, std::string_view xml, Keep 
     return failure("this is not a guest's XML: the root element is not <domain>");
   if (deeper_than(domain, kMaxXmlDepth))
     return failure("the guest's XML nests deeper than " + std::to_string(kMaxXmlDepth));
+  if (keep == Keep::meaning) {
+    join_text(domain);
+    join_sections(domain);
+  }
   return domain;
 }
 
@@ -178,16 +229,31 @@ pugi::xml_node find_mark(pugi::xml_node domain) {
   return {};
 }
 
+std::optional<std::uint64_t> kib_of(std::string_view amount, std::string_view unit) {
+  std::uint64_t number = 0;
+  const auto bytes = bytes_per(unit);
+  if (!parse_number(trimmed(amount), number) || bytes == 0 ||
+      number > std::numeric_limits<std::uint64_t>::max() / 2 / bytes)
+    return std::nullopt;
+  return (number * bytes + 1023) / 1024;
+}
+
 Result<Summary> summarize(std::string_view xml, std::size_t max_bytes) {
   pugi::xml_document doc;
   BOOST_OUTCOME_TRY(auto domain, load(doc, xml, Keep::meaning, max_bytes));
+  BOOST_OUTCOME_TRY(auto summary, summary_of(domain));
+  summary.needs = need::fit(summary.needs, summary.uuid);
+  return summary;
+}
+
+Result<Summary> summary_of(pugi::xml_node domain) {
   Summary summary;
   summary.name = trimmed(domain.child_value("name"));
   if (summary.name.empty() || summary.name.size() > kMaxNameBytes)
     return failure("the guest's XML has no usable <name> (1 to " + std::to_string(kMaxNameBytes) +
                    " bytes)");
-  if (const auto uuid = domain.child("uuid")) {
-    const auto bits = parse_bits(trimmed(uuid.child_value()));
+  if (const auto uuid = domain.child("uuid"); uuid.first_child()) {
+    const auto bits = parse_uuid(uuid.child_value());
     if (!bits) return failure("guest " + summary.name + ": its XML has a damaged <uuid>");
     summary.uuid = GuestId{*bits};
   }

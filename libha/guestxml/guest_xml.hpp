@@ -1,8 +1,8 @@
 // What a guest's libvirt XML says, as far as Wardom must know it. Pure functions on text; any
 // thread; no file, network or external entity is ever touched. Format: libvirt's formatdomain.
 //
-// Every function refuses, with a sentence, text that is larger than its limit, has a document type
-// or a NUL byte, nests deeper than kMaxXmlDepth, is not well-formed or is not one <domain>.
+// Every function refuses, with a sentence, text that is larger than its limit, declares entities,
+// has a NUL byte, nests deeper than kMaxXmlDepth, is not well-formed or is not one <domain>.
 #pragma once
 
 #include <cstdint>
@@ -71,6 +71,7 @@ struct LocalThing {
   std::string name;   // stable, for --waive: "nvram:/var/…/g1_VARS.fd", "pci:0000:03:00.0"
   std::string where;  // path of the element: "domain/devices/disk[vda]/source"
   std::string why;    // a sentence for people
+  std::string path{};  // where that is absolute: the thing is shared if this path is
   friend bool operator==(const LocalThing&, const LocalThing&) = default;
 };
 
@@ -80,6 +81,12 @@ struct LocalThing {
 // The backing chain inside an image is not seen: only what the XML names is.
 Result<std::vector<LocalThing>> host_local_things(std::string_view xml,
                                                   std::span<const std::string> shared_paths);
+
+// Whether `path` is one of `folders` or below one, by its spelling alone.
+bool is_below(std::string_view path, std::span<const std::string> folders);
+
+// The bytes of a file as UTF-8, by its byte order mark or its XML declaration.
+Result<std::string> to_utf8(std::string_view bytes);
 
 // 64 bits that stay the same while the definition means the same: attribute order, white space
 // between elements, comments, quoting and Wardom's own mark do not count. XXH3: it may be stored.

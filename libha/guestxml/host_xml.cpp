@@ -36,4 +36,39 @@ std::vector<std::string> cpus_of_host(std::string_view domain_capabilities) {
   return offers;
 }
 
+std::optional<bool> host_supports(std::string_view domain_capabilities, std::string_view what) {
+  pugi::xml_document doc;
+  if (!doc.load_buffer(domain_capabilities.data(), domain_capabilities.size())) return std::nullopt;
+  const auto root = doc.child("domainCapabilities");
+  const bool efi = what == "efi";
+  const auto holder = efi ? root.child("os") : root.child("devices").child("tpm");
+  const auto list =
+      holder.find_child_by_attribute("enum", "name", efi ? "firmware" : "backendModel");
+  if (!list) return std::nullopt;
+  for (const auto value : list.children("value"))
+    if (value.child_value() == std::string_view(efi ? "efi" : "emulator")) return true;
+  return false;
+}
+
+std::optional<Pool> read_pool(std::string_view xml) {
+  pugi::xml_document doc;
+  if (!doc.load_buffer(xml.data(), xml.size()) || !doc.child("pool")) return std::nullopt;
+  const auto root = doc.child("pool");
+  Pool pool{root.attribute("type").value(), {}, false};
+  for (const char* type : {"dir", "fs", "netfs", "vstorage", "logical", "disk", "zfs"})
+    if (pool.type == type) pool.folder = root.child("target").child_value("path");
+  for (const char* type : {"netfs", "vstorage", "iscsi", "iscsi-direct", "rbd", "gluster"})
+    pool.remote = pool.remote || pool.type == type;
+  if (root.child("source").find_child_by_attribute("adapter", "type", "fc_host"))
+    pool.remote = true;
+  return pool;
+}
+
+Backing backing_of_volume(std::string_view xml) {
+  pugi::xml_document doc;
+  doc.load_buffer(xml.data(), xml.size());
+  const auto store = doc.child("volume").child("backingStore");
+  return {store.child_value("path"), store.child("format").attribute("type").value()};
+}
+
 }  // namespace wardom::guestxml

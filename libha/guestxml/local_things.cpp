@@ -3,6 +3,7 @@
 // path that no rule has judged is reported too, since a thing that Wardom does not understand is
 // not thereby shared.
 #include <cstring>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -43,10 +44,8 @@ string squeezed(string_view path) {  // "//" to "/", no "/" at the end
 
 class Finder {
  public:
-  explicit Finder(std::span<const string> shared_paths) {
-    for (const auto& path : shared_paths)
-      if (path.starts_with('/') && !has_dots(path)) shared_.push_back(squeezed(path));
-  }
+  Finder(std::span<const string> shared_paths, Summary guest)
+      : shared_(shared_paths), guest_(std::move(guest)) {}
 
   std::vector<LocalThing> find(xml_node domain) {
     os(domain.child("os"));
@@ -60,9 +59,14 @@ class Finder {
  private:
   // ---- results
 
-  void add(LocalKind kind, Severity severity, string name, xml_node where, string why) {
-    if (!names_.insert(name).second) return;
-    found_.push_back({kind, severity, std::move(name), place(where), std::move(why)});
+  void add(LocalKind kind, Severity severity, string name, xml_node where, string why,
+           string_view path = {}) {
+    const auto [known, fresh] = names_.try_emplace(name, found_.size());
+    if (fresh)
+      found_.push_back({kind, severity, std::move(name), place(where), std::move(why),
+                        string(path.starts_with('/') ? path : "")});
+    else if (severity == Severity::blocking)
+      found_[known->second].severity = severity;
   }
   void blocking(LocalKind kind, string name, xml_node where, string why) {
     add(kind, Severity::blocking, std::move(name), where, std::move(why));
@@ -82,15 +86,7 @@ class Finder {
     return out;
   }
 
-  bool is_shared(string_view path) const {
-    if (!path.starts_with('/') || has_dots(path)) return false;
-    const string clean = squeezed(path);
-    for (const auto& root : shared_)
-      if (root == "/" || clean == root ||
-          (clean.size() > root.size() && clean.starts_with(root) && clean[root.size()] == '/'))
-        return true;
-    return false;
-  }
+  bool is_shared(string_view path) const { return is_below(path, shared_); }
 
   void judged(string_view path) { judged_.insert(string(path)); }
 
@@ -100,7 +96,7 @@ class Finder {
     if (path.empty()) return;
     judged(path);
     if (!is_shared(path))
-      add(kind, severity, string(to_text(kind)) + ":" + string(path), where, why);
+      add(kind, severity, string(to_text(kind)) + ":" + string(path), where, why, path);
   }
 
   // ---- <os>
@@ -137,9 +133,15 @@ class Finder {
     }
     const bool uefi = attribute(os, "firmware") == "efi" || attribute(loader, "type") == "pflash";
     const bool named = !trimmed(nvram.child_value()).empty() || nvram.child("source");
-    if (uefi && !named && attribute(loader, "stateless") != "yes")
-      blocking(LocalKind::nvram, "nvram:auto", os,
-               "UEFI variables: libvirt keeps them below /var/lib/libvirt/qemu/nvram of this host");
+    const string format(attribute(nvram, "format"));
+    const string place = "/var/lib/libvirt/qemu/nvram/" + guest_.name + "_VARS." +
+                         (format.empty() || format == "raw" ? "fd" : format);
+    // Firmware that libvirt has chosen as a ROM has no variables.
+    const bool stateless =
+        attribute(loader, "stateless") == "yes" || attribute(loader, "type") == "rom";
+    if (uefi && !named && !stateless && !is_shared(place))
+      add(LocalKind::nvram, Severity::blocking, "nvram:auto", os,
+          "UEFI variables, which libvirt keeps below /var/lib/libvirt/qemu/nvram", place);
   }
 
   // ---- the guest as a whole
@@ -202,7 +204,7 @@ class Finder {
 
   // Anything built like a disk: a type, a <source>, and perhaps a backing chain below it.
   void storage(xml_node node, const string& what, LocalKind kind, Severity severity) {
-    const auto type = attribute(node, "type");
+    const auto type = node.attribute("type").as_string("file");
     const auto source = node.child("source");
     if (source) this->source(type, source, what, kind, severity);
     for (const char* deeper : {"backingStore", "mirror"})
@@ -222,11 +224,11 @@ class Finder {
            severity);
     } else if (type == "block") {
       path(LocalKind::block, attribute(source, "dev"), source,
-           what + " on a block device: check that it is shared, then declare its path as shared",
-           severity);
+           what + " on a block device", severity);
     } else if (type == "network") {
       network_source(source, what);
     } else if (type == "volume") {
+      if (!source.attribute("pool")) return;  // an empty drive
       const string name =
           string(attribute(source, "pool")) + "/" + string(attribute(source, "volume"));
       judged(attribute(source, "volume"));
@@ -388,12 +390,11 @@ class Finder {
 
   // libvirt keeps the state of its own swtpm in a fixed place (qemu_tpm.c).
   void vtpm_state(xml_node tpm) {
-    const string uuid = trimmed(tpm.parent().parent().child_value("uuid"));
-    const string place = "/var/lib/libvirt/swtpm/" + uuid;
-    if (!uuid.empty() && is_shared(place)) return;
-    blocking(LocalKind::vtpm, "vtpm:emulator", tpm,
-             "state of the guest's TPM below /var/lib/libvirt/swtpm of this host: without it "
-             "sealed disk keys are lost");
+    const string place = "/var/lib/libvirt/swtpm/" + to_uuid(guest_.uuid);
+    if (is_shared(place)) return;
+    add(LocalKind::vtpm, Severity::blocking, "vtpm:emulator", tpm,
+        "state of the guest's TPM below /var/lib/libvirt/swtpm: without it sealed disk keys are "
+        "lost", place);
   }
 
   void filesystem(xml_node fs) {
@@ -427,15 +428,10 @@ class Finder {
     judged(attribute(graphics.child("gl"), "rendernode"));
     if (const auto node = attribute(graphics.child("gl"), "rendernode"); !node.empty())
       remark(LocalKind::host_device, "gpu:" + string(node), graphics, "needs a GPU of the host");
-    for (auto listen : graphics.children("listen")) {
-      judged(attribute(listen, "socket"));
-      const auto address = attribute(listen, "address");
-      if (address.empty() || address == "127.0.0.1" || address == "0.0.0.0" || address == "::" ||
-          address == "::1")
-        continue;
-      remark(LocalKind::network, "listen:" + string(address), listen,
-             "a console listens on an address that another host may not have");
-    }
+    for (auto listen : graphics.children("listen")) judged(attribute(listen, "socket"));
+    for (const auto& address : listen_addresses(graphics))
+      remark(LocalKind::network, "listen:" + address, graphics,
+             "a console listens on this address: only a host that has it can start the guest");
   }
 
   void emulator(xml_node emulator) {
@@ -483,7 +479,7 @@ class Finder {
 
   void unjudged(xml_node node) {
     for (const char* harmless : {"metadata", "title", "description", "resource", "seclabel",
-                                 "alias", "name"})
+                                 "alias", "name", "sysinfo", "cmdline"})
       if (is(node, harmless)) return;
     for (auto a : node.attributes())
       if (std::strncmp(a.name(), "xmlns", 5) != 0) unjudged(a.value(), node);
@@ -496,13 +492,14 @@ class Finder {
 
   void unjudged(string_view value, xml_node where) {
     if (!value.starts_with('/') || judged_.contains(value) || is_shared(value)) return;
-    blocking(LocalKind::other, "path:" + string(value), where,
-             "a path in a place that Wardom does not know");
+    add(LocalKind::other, Severity::blocking, "path:" + string(value), where,
+        "a path in a place that Wardom does not know", value);
   }
 
-  std::vector<string> shared_;
+  std::span<const string> shared_;
+  Summary guest_;
   std::vector<LocalThing> found_;
-  std::set<string> names_;
+  std::map<string, std::size_t> names_;  // index in found_
   std::set<string, std::less<>> judged_;
 };
 
@@ -535,7 +532,19 @@ Result<std::vector<LocalThing>> host_local_things(string_view xml,
                                                   std::span<const string> shared_paths) {
   pugi::xml_document doc;
   BOOST_OUTCOME_TRY(auto domain, load(doc, xml, Keep::meaning));
-  return Finder(shared_paths).find(domain);
+  BOOST_OUTCOME_TRY(auto guest, summary_of(domain));
+  return Finder(shared_paths, std::move(guest)).find(domain);
+}
+
+bool is_below(string_view path, std::span<const string> folders) {
+  if (!path.starts_with('/') || has_dots(path)) return false;
+  const string clean = squeezed(path) + "/";
+  for (const auto& folder : folders) {
+    if (!folder.starts_with('/') || has_dots(folder)) continue;
+    if (const auto root = squeezed(folder); root == "/" || clean.starts_with(root + "/"))
+      return true;
+  }
+  return false;
 }
 
 }  // namespace wardom::guestxml

@@ -1,3 +1,5 @@
+#include <algorithm>
+#include <bit>
 #include <cstring>
 #include <utility>
 
@@ -24,6 +26,22 @@ std::string written(const pugi::xml_document& doc) {
   return writer.take();
 }
 
+// Of the longest beginning that consists of whole UTF-8 sequences.
+std::size_t utf8_length(std::string_view text) {
+  const auto ones = [&](std::size_t at) {
+    return static_cast<std::size_t>(std::countl_one(static_cast<unsigned char>(text[at])));
+  };
+  std::size_t at = 0;
+  while (at < text.size()) {
+    const auto size = ones(at);
+    if (size == 1 || size > 4 || at + size > text.size()) return at;
+    for (std::size_t i = 1; i < size; ++i)
+      if (ones(at + i) != 1) return at;
+    at += std::max<std::size_t>(size, 1);
+  }
+  return at;
+}
+
 void remove_marks(pugi::xml_node domain) {
   for (auto mark = find_mark(domain); mark; mark = find_mark(domain))
     mark.parent().remove_child(mark);
@@ -46,6 +64,22 @@ pugi::xml_node metadata_of(pugi::xml_node domain) {
 }
 
 }  // namespace
+
+Result<std::string> to_utf8(std::string_view bytes) {
+  pugi::xml_document doc;
+  const auto parsed =
+      doc.load_buffer(bytes.data(), bytes.size(), pugi::parse_full | pugi::parse_ws_pcdata);
+  if (parsed.encoding == pugi::encoding_utf8) {
+    const auto valid = bytes.substr(0, utf8_length(bytes));
+    if (valid.size() == bytes.size()) return std::string(bytes);
+    return failure("line " + std::to_string(1 + std::count(valid.begin(), valid.end(), '\n')) +
+                   " of the guest's XML is not UTF-8; save the file as UTF-8");
+  }
+  if (!parsed)
+    return failure(std::string("the guest's XML is not well-formed: ") + parsed.description());
+  if (doc.first_child().type() == pugi::node_declaration) doc.remove_child(doc.first_child());
+  return written(doc);
+}
 
 Result<std::string> mark_protected(std::string_view xml, Generation generation) {
   pugi::xml_document doc;

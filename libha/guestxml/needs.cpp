@@ -21,27 +21,31 @@ std::string store_of(pugi::xml_node source) {
 
 }  // namespace
 
+// Other modes take what the host has; and an emulated processor can be any.
+pugi::xml_node checked_cpu(pugi::xml_node domain) {
+  const auto cpu = domain.child("cpu");
+  const std::string_view mode = cpu.attribute("mode").value();
+  const bool checked = domain.attribute("type").value() == std::string_view("kvm") &&
+                       (mode == "custom" || mode.empty()) && cpu.child("model") &&
+                       cpu.attribute("check").value() != std::string_view("none");
+  return checked ? cpu : pugi::xml_node{};
+}
+
 std::vector<std::string> needs_of(pugi::xml_node domain) {
   std::set<std::string> needs;
   const auto add = [&](const char* kind, const std::string& name) {
-    const auto need = std::string(kind) + ":" + name;
-    if (!name.empty() && need.size() <= kMaxOfferBytes && needs.size() < kMaxNeeds)
-      needs.insert(need);
+    if (!name.empty()) needs.insert(std::string(kind) + ":" + name);
   };
   const std::string accelerator = domain.attribute("type").value();
   add("accelerator", accelerator);
   add("machine", domain.child("os").child("type").attribute("machine").value());
-  // Other modes take what the host has; and an emulated processor can be any.
-  const auto cpu = domain.child("cpu");
-  const std::string mode = cpu.attribute("mode").value();
-  const bool named = mode == "custom" || mode.empty();
-  if (accelerator == "kvm" && named && cpu.attribute("check").value() != std::string("none"))
-    add("cpu", trimmed(cpu.child_value("model")));
+  add("cpu", trimmed(checked_cpu(domain).child_value("model")));
   const auto devices = domain.child("devices");
   for (auto device : devices.children("interface")) {
     const auto source = device.child("source");
     add("network", source.attribute("network").value());
-    add("interface", source.attribute("bridge").value());
+    // Beside a network it is the bridge that this host's network has; another host's may differ.
+    if (!source.attribute("network")) add("interface", source.attribute("bridge").value());
     if (device.attribute("type").value() == std::string("direct"))
       add("interface", source.attribute("dev").value());
   }

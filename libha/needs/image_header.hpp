@@ -1,0 +1,26 @@
+// What a qcow2 image refers to, by its header (QEMU's docs/interop/qcow2). Pure.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace wardom::needs {
+
+inline constexpr std::size_t kImageHeaderBytes = 64 * 1024;
+
+struct ImageHeader {
+  std::string backing;         // as it is written there; empty: none
+  std::string backing_format;  // empty: not recorded
+  std::string data_file;       // an external one; empty: none
+};
+
+// Of an image's first bytes. What is no qcow2 refers to nothing. nullopt: the header is damaged, or
+// longer than `head`.
+std::optional<ImageHeader> read_image_header(std::string_view head);
+
+// The file that such a reference in the image at `image` means; empty: it is on the network.
+std::string referred_path(const std::string& image, const std::string& reference);
+
+}  // namespace wardom::needs

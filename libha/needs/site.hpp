@@ -1,0 +1,20 @@
+// Where the checks of this layer look.
+#pragma once
+
+#include <chrono>
+#include <string>
+#include <vector>
+
+namespace wardom::needs {
+
+struct Site {
+  std::vector<std::string> shared_paths{};  // guests.shared_paths
+  std::string libvirt_uri{"qemu:///system"};
+  std::chrono::milliseconds timeout{5000};  // of one look at a path, or one exchange with libvirtd
+  std::string mountinfo{"/proc/self/mountinfo"};
+  std::string exports{"/var/lib/nfs/etab"};        // what this host's NFS server exports
+  std::string pool_files{"/etc/libvirt/storage"};  // read where no libvirtd runs
+  std::string sysfs{"/sys"};
+};
+
+}  // namespace wardom::needs

@@ -1,0 +1,8 @@
+find_package(Catch2 2 REQUIRED)
+add_executable(contract-needs needs_libvirt.cpp)
+target_link_libraries(contract-needs PRIVATE wardom_needs Catch2::Catch2 Threads::Threads)
+target_compile_definitions(contract-needs PRIVATE WARDOM_HOOK="$<TARGET_FILE:wardom-qemu-hook>")
+add_dependencies(contract-needs wardom-qemu-hook)
+add_test(NAME contract-needs COMMAND contract-needs)
+set_tests_properties(contract-needs PROPERTIES LABELS contract TIMEOUT 120
+                     SKIP_REGULAR_EXPRESSION "SKIPPED:")

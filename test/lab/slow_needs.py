@@ -1,0 +1,113 @@
+#!/usr/bin/python3
+"""What guests need of their hosts is known before a host dies, and decides where they go.
+
+Run as root: /usr/bin/python3 test/lab/slow_needs.py
+"""
+
+from __future__ import annotations
+
+import json
+import unittest
+
+from scenario_support import GUEST_XML, ScenarioCase, eventually
+
+TOML = "/etc/wardom/wardom.toml"
+BRIDGE = ("ip link add br0 type bridge && ip link add up0 type veth peer name sw0 && "
+          "ip link set up0 master br0 up && ip link set sw0 up && ip link set br0 up")
+LUN = "/dev/san/g1"
+NVRAM = "/srv/shared/g1_VARS.fd"
+
+
+class Needs(ScenarioCase):
+    """One guest, g1 on n1, whose definition each test changes."""
+
+    up_words = ("--hosts", "3", "--guests", "1", "--profile", "default")
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        for host in cls.cluster.host_names:
+            toml = cls.cluster.must(host, "cat", TOML).replace("[guests]\n", "")
+            toml += '\n[guests]\nshared_paths = ["/dev/san", "/srv/shared"]\n'
+            cls.cluster.must(host, "tee", TOML, stdin=toml)
+            cls.cluster.lab("service", host, "wardomd", "restart")
+            eventually("all hosts are alive", cls.cluster.all_alive, 60)
+
+    def reset(self):
+        if self.cluster.is_powered("n1"):
+            self.define()
+            self.await_rejections({})
+
+    def sh(self, host, line):
+        return self.cluster.must(host, "sh", "-c", line)
+
+    def define(self, devices="", boot=""):
+        xml = self.cluster.must("n1", "cat", GUEST_XML.format("g1"))
+        xml = xml.replace("<devices>", f"<devices>{devices}").replace("</os>", f"{boot}</os>")
+        self.cluster.must("n1", "virsh", "define", "/dev/stdin", stdin=xml)
+
+    def await_rejections(self, expected):
+        """Until whatif rejects exactly these hosts, with these words."""
+        def rejected():
+            guests = self.cluster.ctl("n3", "whatif", "--fail", "n1")["guests"]
+            return {one["host"]: one["why"] for guest in guests for one in guest["rejected"]}
+
+        def agrees():
+            found = rejected()
+            return found.keys() == expected.keys() and all(
+                words in found[host] for host, words in expected.items())
+
+        eventually(f"whatif rejects {expected}", agrees, explain=rejected)
+
+    def test_1_a_namesake_is_foretold(self):
+        for host in ("n2", "n3"):
+            self.sh(host, f"grep -v '<uuid>' {GUEST_XML.format('g1')} | virsh define /dev/stdin")
+        self.await_rejections(dict.fromkeys(("n2", "n3"), "has another guest called g1"))
+        self.await_problem("n2", "would find no place", "g1")
+        for host in ("n2", "n3"):
+            self.sh(host, "virsh undefine g1")
+
+    def test_2_an_unsafe_change_suspends_recovery_until_it_is_waived(self):
+        self.define("<serial type='dev'><source path='/dev/ttyS7'/></serial>")
+        for host in self.cluster.host_names:
+            self.await_problem(host, "g1", "recovery is suspended", "chardev:/dev/ttyS7")
+        self.assertIn("ttyS7", self.cluster.ctl("n2", "guest", "show", "g1")["xml"])
+        self.await_rejections(dict.fromkeys(("n2", "n3"), "suspended"))
+        for host in ("n1", "n2"):
+            done = self.cluster.run(host, "wardomctl", "guest", "check", "g1", "--json")
+            self.assertEqual(done.returncode, 3, done.stderr)
+            self.assertEqual(json.loads(done.stdout)["refusals"][0]["id"], "chardev:/dev/ttyS7")
+        said = self.sh("n1", "wardomctl guest protect g1 --waive chardev:/dev/ttyS7")
+        self.assertIn("remark  chardev:/dev/ttyS7: waived", said)
+        self.await_rejections({})
+        eventually("n2 notes the waiver", lambda: "ttyS7" in str(self.cluster.status("n2")["notes"]))
+
+    def test_3_an_address_a_device_and_nvram_are_needs(self):
+        self.define("<graphics type='vnc' autoport='yes' listen='192.0.2.11'/>")
+        self.sh("n3", "ip address add 192.0.2.11 dev lo")
+        self.await_rejections({"n2": "has no address:192.0.2.11"})
+        for host in ("n1", "n2"):
+            self.sh(host, f"mkdir -p /dev/san && touch {LUN}")
+        self.define(f"<disk type='block' device='cdrom'><source dev='{LUN}'/>"
+                    "<target dev='hdc'/></disk>")
+        self.await_rejections({"n3": f"has no device:{LUN}"})
+        for host in ("n1", "n3"):
+            self.sh(host, f"mkdir -p /srv/shared && touch {NVRAM}")
+        self.define(boot=f"<loader type='pflash'>/usr/bin/true</loader><nvram>{NVRAM}</nvram>"
+                         "</os><features><acpi/></features><os>")
+        self.await_rejections({"n2": f"does not see its TPM state or NVRAM {NVRAM}"})
+
+    def test_4_a_guest_goes_where_its_bridge_has_a_link(self):
+        """The last one: n1 stays off."""
+        for host in self.cluster.host_names:
+            self.sh(host, BRIDGE)
+        self.define("<interface type='bridge'><source bridge='br0'/></interface>")
+        self.sh("n1", "wardomctl guest set g1 --prefer n2")
+        self.sh("n2", "ip link set sw0 down")
+        self.await_rejections({"n2": "interface:br0"})
+        self.cluster.lab("cut", "n1")
+        self.assertEqual(self.await_recovery("n1", 90), {"g1": "n3"})
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,10 @@
+# What guests need of their hosts: the check of a definition, and a host's answer to it.
+add_executable(unit-needs needs_host.cpp needs_inspection.cpp
+               ${CMAKE_SOURCE_DIR}/agents/wardomd/need_problems.cpp)
+target_include_directories(unit-needs PRIVATE ${CMAKE_SOURCE_DIR})
+target_link_libraries(unit-needs PRIVATE wardom_needs wardom_catch_main)
+add_test(NAME unit.needs COMMAND unit-needs)
+set_tests_properties(unit.needs PROPERTIES LABELS "unit;fast" TIMEOUT 60)
+add_test(NAME unit.wardomctl.guest_check COMMAND Python3::Interpreter
+         ${CMAKE_CURRENT_SOURCE_DIR}/tree_guest_check.py $<TARGET_FILE:wardomctl>)
+set_tests_properties(unit.wardomctl.guest_check PROPERTIES LABELS "unit;fast" TIMEOUT 60)
