@@ -438,6 +438,7 @@ TEST_CASE("keeper_takes_a_slot_after_silence_with_the_next_number") {
 TEST_CASE("keeper_joins_a_slot_that_rides_outages_out_only_by_word") {
   const Site site;
   site.format();
+  site.configure("test", "outage = \"fence\"\n");
   write_slot(site, 10, true, true);
   {
     KeeperProcess keeper(site.config, "n1", site.run_dir("1"));
@@ -447,7 +448,7 @@ TEST_CASE("keeper_joins_a_slot_that_rides_outages_out_only_by_word") {
   KeeperProcess keeper(site.config, "n1", site.run_dir("1"),
                        {"--replaces", "2a" + std::string(30, '0')});
   keeper.wait_for("joins as incarnation 7/");
-  // Nor does this one ride them out: wardom.toml does not say so.
+  // Nor does this one ride them out: its wardom.toml says `fence`.
   CHECK_FALSE(wait_for_slot(site, 1, [](const Slot& s) { return s.host_name == "n1"; }).rides_out);
 }
 

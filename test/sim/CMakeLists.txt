@@ -1,6 +1,6 @@
 add_library(wardom_sim STATIC
   check.cpp faults.cpp hold.cpp lease.cpp maintenance.cpp migration.cpp pacemaker.cpp planted.cpp
-  hung_libvirt.cpp ports.cpp quorum.cpp run.cpp shutdown.cpp storage.cpp wiring.cpp world.cpp)
+  hung_libvirt.cpp ports.cpp quorum.cpp rollback.cpp run.cpp shutdown.cpp storage.cpp wiring.cpp world.cpp)
 target_include_directories(wardom_sim PUBLIC ${CMAKE_SOURCE_DIR})
 target_link_libraries(wardom_sim PUBLIC wardom_runtime wardom_disk)
 add_executable(wardom-sim main.cpp)
@@ -38,6 +38,7 @@ sim_scenarios(rollout rollout.cpp 60)
 sim_scenarios(clocks clocks.cpp 120)
 sim_scenarios(told told.cpp 120)
 sim_scenarios(guard guard.cpp 300)
+sim_scenarios(rollback rollback_scenarios.cpp 60)
 sim_scenarios(unheard unheard.cpp 60)
 sim_scenarios(starts start_scenarios.cpp 120)
 sim_scenarios(shutdown shutdown_scenarios.cpp 60)

@@ -17,7 +17,8 @@ constexpr const char* kNames[] = {
     "cell-damaged", "acks-lost", "io-errors", "answers-held", "leave", "suspend", "reads-fail",
     "volume-flaps", "bmc-lies-for", "volume-move", "fence", "guest-crash", "shutdown",
     "libvirt-hang", "image-lock",
-    "bmcs-swapped", "daemon-stalls", "clock-leap"};
+    "bmcs-swapped", "daemon-stalls", "clock-leap",
+    "volume-rollback"};
 static_assert(std::size(kNames) == kFaultKinds);
 
 // Boundary lengths mixed with uniform ones: bugs sit on the timeouts.
@@ -168,6 +169,7 @@ void strike_storage(Domain& d, Host& h, const Fault& fault) {
     case FaultKind::reads_fail:
       h.reads_fail = true;
       return d.clock.in(fault.lasts, [&h] { h.reads_fail = false; });
+    case FaultKind::volume_rollback: return d.rollbacks.strike(fault.lasts);
     case FaultKind::volume_move:
       // Some of those who move it are killed in the middle of it.
       return d.hold_volume(fault.lasts);

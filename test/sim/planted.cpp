@@ -68,6 +68,7 @@ const char* to_text(Planted planted) {
     case Planted::owner_without_epoch: return "ownership without daemon epoch";
     case Planted::directory_undecided: return "a ballot among a directory that is not decided";
     case Planted::spawn_unblocked: return "a start that is called off can still spawn";
+    case Planted::rollback_believed: return "a rolled-back volume is believed";
     case Planted::abort_spares_qemu: return "a start that is called off leaves its QEMU";
   }
   return "?";
@@ -267,6 +268,14 @@ Options planted_options(Planted planted, std::uint64_t seed) {
                        {FaultKind::start_slow, ms(0), ms(3000), true},
                        {FaultKind::daemon_kill, ms(1600), ms(400), true},
                        {FaultKind::start_slow, ms(1600), ms(1), true}};
+      break;
+    // Guests are recovered, the volume forgets that, and so do the daemons.
+    case Planted::rollback_believed:
+      options.rollbacks = true;
+      options.moves = options.stays_up = false;
+      options.focus = {{FaultKind::volume_rollback, ms(0), ms(9000), false},
+                       {FaultKind::power_cut, ms(500), ms(60000), false},
+                       {FaultKind::daemon_kill, ms(9500), ms(300), true}};
       break;
     case Planted::spawn_unblocked:
     case Planted::abort_spares_qemu:

@@ -87,7 +87,8 @@ void Domain::start_keeper(Host& host) {
         doubts[static_cast<std::size_t>(twin)] =
             disk::Doubt{listed->second.sequence, *listed->second.until};
     const auto found = extents_of(own_cell(host, region));
-    care.writer.recover(found[0], found[1], doubts);
+    care.writer.recover(found[0], found[1], doubts,
+                        rollbacks.mark(host, own_cell(host, region)).sequence);
   }
   host.pulse.emplace(options.timing.feed_window / 2);
   host.overdue = host.leaving = false;
@@ -279,6 +280,7 @@ void Domain::beaten(Host& host, bool ok, Sequence sequence, Duration submitted,
     const Instant until{submitted + options.timing.feed_window / 2};
     host.may_decide_until = std::max(host.may_decide_until, when(host, until));
     host.ride->acknowledged({submitted});
+    if (options.rollbacks) rollbacks.mend(host);
     if (host.volume_told) {
       to_daemon(host, us(50), port::HeartbeatDone{sequence, {submitted}, votes});
       to_daemon(host, us(51), rights(host));
@@ -323,6 +325,14 @@ void Domain::look_at_slot(Host& host) {
 void Domain::write_cell(Host& host, Region region, std::vector<std::uint8_t> payload, Level level,
                         Care::Done done) {
   auto& care = host.cares[region];
+  if (options.rollbacks)
+    done = [this, &host, region, payload, level, done](bool ok, Sequence sequence) {
+      if (ok)
+        rollbacks.on_written(host, own_cell(host, region),
+                             {true, false, host.id, host.incarnation, sequence, payload, level,
+                              host.speaks});
+      done(ok, sequence);
+    };
   Care::Job job{std::move(payload), std::move(done), level};
   if (care.writer.awaited() && region == Region::slot) {
     care.overtaken[care.writer.last_used()] = std::exchange(care.done, nullptr);
@@ -569,6 +579,7 @@ struct Reading {
   std::uint64_t daemon;  // the life that asks
   std::vector<Cell> cells;
   std::vector<port::CellRead> early;  // the first ones, as they stood when the request came
+  std::vector<disk::WriteMark> known{};  // of each cell then, with Options::rollbacks
 };
 
 port::CellRead unanswered(const Cell& cell) {
@@ -587,12 +598,16 @@ void Hands::read(Ticket ticket, std::vector<Cell> cells) {
   d.volume.reads += requests;
   const auto reading = std::make_shared<Reading>(
       Reading{ticket, h.daemon_life, std::move(cells), {}});
+  if (d.options.rollbacks)
+    for (const auto& cell : reading->cells) reading->known.push_back(d.rollbacks.mark(h, cell));
   const auto answer = [&d, &h, reading](bool good) {
     if (h.daemon_life != reading->daemon) return;
     port::ReadDone done{reading->ticket, std::move(reading->early)};
     if (!good) done.cells.clear();
     for (const auto& cell : std::span(reading->cells).subspan(done.cells.size()))
       done.cells.push_back(good ? d.store.read(cell) : unanswered(cell));
+    for (std::size_t i = 0; i < reading->known.size(); ++i)
+      d.rollbacks.screen(h, done.cells[i], reading->known[i]);
     if (good && d.options.planted != Planted::none)
       for (auto& read : done.cells) read = d.bend(h, std::move(read));
     if (good) h.last_read_done = d.clock.now();

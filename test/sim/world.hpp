@@ -20,6 +20,7 @@
 #include "libha/wire/level.hpp"
 #include "test/sim/barriers.hpp"
 #include "test/sim/clockwork.hpp"
+#include "test/sim/rollback.hpp"
 #include "test/sim/volume.hpp"
 
 namespace wardom::sim {
@@ -85,8 +86,9 @@ enum class Planted : std::uint8_t {
   stall_counted,         // what the own clock shows of a stall counts as another's silence
   guid_read_once,        // a BMC's GUID is read in the first session only
   witnesses_ignored,     // a verdict although another host fell silent by the power-off
+  rollback_believed,     // a keeper keeps no copies, and serves what a rollback has left
 };
-inline constexpr int kPlanted = 59;
+inline constexpr int kPlanted = 60;
 const char* to_text(Planted planted);
 
 enum class FaultKind : std::uint8_t {
@@ -99,7 +101,7 @@ enum class FaultKind : std::uint8_t {
   answers_held, leave, suspend, reads_fail, volume_flaps, bmc_lies_for,
   volume_move, fence, guest_crash, shutdown,
   libvirt_hang, image_lock,
-  bmcs_swapped, daemon_stalls, clock_leap
+  bmcs_swapped, daemon_stalls, clock_leap, volume_rollback
 };
 
 // Of libvirtd's work on a start.
@@ -478,6 +480,7 @@ struct Options {
   bool crashes{false};         // guests crash by themselves
   bool tends{false};           // hosts are in maintenance at times, and guests start after others
   bool moves{false};           // the volume is moved to another one at times
+  bool rollbacks{false};       // keepers keep copies of cells, for FaultKind::volume_rollback
   bool upgrades{false};        // hosts begin with a release of the first level, and are upgraded
   // So many domains of as many hosts each, by their ids; each guards the next one.
   std::size_t domains{1};
@@ -727,6 +730,7 @@ struct Domain {
   Options options;
   Clockwork clock;
   Store store;
+  Rollbacks rollbacks{*this};
   VolumeState use;             // as the superblocks of the present volume say
   std::uint64_t changes{0};
   std::uint64_t volumes{0};    // so many times it was moved
