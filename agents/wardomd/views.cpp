@@ -9,6 +9,7 @@
 #include <tuple>
 
 #include "agents/wardomd/guest_rules.hpp"
+#include "agents/wardomd/outage_notes.hpp"
 #include "libha/core/guest_life.hpp"
 
 namespace wardom::daemon {
@@ -457,6 +458,7 @@ json::value status(const Sight& sight) {
   };
   add(member.problems(now.at));
   add(sight.problems);
+  add(outage_notes(sight.config, member.hosts(now.at)));
   for (const auto& trouble : sight.loop.keeper_troubles())
     (trouble.remedy.empty() ? notes : problems)
         .push_back(json::object{

@@ -210,7 +210,7 @@ class StorageAway(AwayCase):
 class StorageAwayFenced(AwayCase):
     """Where the cluster does not want that, each host has its own lease and no more."""
 
-    up_words = (*AwayCase.up_words, "--outage", "fence")  # as by default
+    up_words = (*AwayCase.up_words, "--outage", "fence")
 
     def test_away_for_longer_than_every_lease(self) -> None:
         """Every host kills its guests and is reset, and nobody takes anything over. When the
