@@ -1,4 +1,5 @@
-// What `status` says beforehand of an outage of the state volume that this domain would not survive.
+// What `status` says beforehand of an outage of the state volume that this domain would not
+// survive.
 #pragma once
 
 #include <vector>
