@@ -30,7 +30,7 @@ def plain_start(lab: Lab, guests: set[str]) -> float:
     asked = time.time() + LEAD_S * len(places)
     wait = f"python3 -c 'import time; time.sleep(max(0, {asked} - time.time()))'"
     for host, names in places.items():
-        starts = " ".join(f"({wait}; echo start {name}) | virsh >/dev/null 2>&1 &" for name in names)
+        starts = " ".join(f"({wait}; echo start {name}) | virsh &" for name in names)
         lab.run("exec", host, "sh", "-c", f"({starts}) >/dev/null 2>&1")
 
     def first_writes() -> dict[str, float]:
