@@ -9,8 +9,7 @@ from __future__ import annotations
 import time
 import unittest
 
-from labkit import bmc
-from scenario_support import ScenarioCase, each, eventually
+from scenario_support import ScenarioCase, bmc, each, eventually
 
 CONFIG = "/etc/wardom/wardom.toml"
 SWAP = r"s/0\.102:/0.X:/; s/0\.103:/0.102:/; s/0\.X:/0.103:/"

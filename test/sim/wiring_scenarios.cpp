@@ -85,12 +85,16 @@ TEST_CASE("a_successor_waits_for_the_lease_where_the_decider_has_powered_itself_
   for_seeds(kWiringSeeds, [](std::uint64_t seed) {
     Wired sim(seed, true, true);
     sim.swap(2, 0);
-    sim.d.on_verdict = [](const Verdict& verdict) {
-      if (verdict.host == HostId{3}) CHECK(verdict.proof != Proof::power_off);
-    };
+    std::map<HostId, Proof> proofs;
+    sim.d.on_verdict = [&](const Verdict& verdict) { proofs[verdict.host] = verdict.proof; };
+    // Hosts further down the line have not read both BMCs, and may try to power the decider off.
+    sim.d.hosts[2]->bmc.deaf = true;
     sim.strike_now(FaultKind::hang, 2, ms(60000));
-    sim.time_to_prove({2});
-    CHECK(sim.d.marks["power-off sent to the wrong machine"] >= 1);
+    REQUIRE(sim.within(ms(40000), [&] { return proofs.size() == 2; }));
+    CHECK(proofs[HostId{1}] == Proof::lease_expired);
+    CHECK(proofs[HostId{3}] != Proof::power_off);
+    // Also after the hung host's reset and return.
+    CHECK(sim.tells(1, "host 1 fell silent when", "host 3"));
   });
 }
 
