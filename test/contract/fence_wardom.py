@@ -331,6 +331,35 @@ class WithoutDaemon(Base):
         self.assertEqual(result.returncode, 0)
         self.assertNotIn("cannot be verified", result.stderr)
 
+    def test_a_bmc_that_ignores_get_system_guid_is_used(self):
+        bmc = self.bmc()
+        relay = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+        self.addCleanup(relay.close)
+        relay.bind(("127.0.0.1", 0))
+        behind, dropped = ("127.0.0.1", self.port), []
+
+        def forward():
+            client = None
+            with contextlib.suppress(OSError):
+                while True:
+                    packet, sender = relay.recvfrom(2048)
+                    if sender == behind:
+                        relay.sendto(packet, client)
+                    elif packet[17:18] == b"\x18" and packet[21:22] == b"\x37":  # netfn, command
+                        dropped.append(packet)
+                    else:
+                        client = sender
+                        relay.sendto(packet, behind)
+
+        threading.Thread(target=forward, daemon=True).start()
+        self.config.write_text(self.config.read_text()
+                               .replace(f":{self.port}", f":{relay.getsockname()[1]}")
+                               .replace("[bmc]\n", "[bmc]\ncipher_suite = 2\n"))  # not encrypted
+        self.assertEqual(self.fence("status").returncode, 0)
+        result = self.fence(seconds=15)
+        self.assertEqual((result.returncode, bmc.power), (0, "0"), result.stderr)
+        self.assertTrue(dropped)
+
     def test_what_is_off_is_read_twice_too(self):
         bmc = self.bmc()
         bmc.set_power(False)
