@@ -17,10 +17,11 @@ namespace {
 
 namespace fs = std::filesystem;
 
-struct Overlay {
-  fs::path path;
+struct Scan {
   fs::path image;
-  bool certain{true};  // false: named and dated like one, but wardomd may not read it
+  std::optional<fs::path> overlay{};
+  // Named and dated like an overlay, but wardomd, which has no capabilities, may not read them.
+  std::vector<fs::path> unreadable{};
 };
 
 std::uint64_t big_endian(std::string_view bytes) {
@@ -45,13 +46,16 @@ std::optional<std::string> backing_file_of(const fs::path& path) {
   return name;
 }
 
-// libvirt names an overlay after its base: web.qcow2 becomes web.SNAPSHOT.
+// As web.snap, which is libvirt's choice, or web-snap.qcow2 for web.qcow2.
 bool named_after(const fs::path& file, const fs::path& image) {
-  return file.filename().native().starts_with(image.stem().native() + ".");
+  const std::string name = file.filename();
+  const std::string stem = image.stem();
+  return name.starts_with(stem) && name.find_first_of(".-_", stem.size()) == stem.size();
 }
 
 // Files that are named after the image are all examined, the others for as long as is cheap.
-void find_overlays(const fs::path& image, std::vector<Overlay>& found) {
+void find_overlay(Scan& scan) {
+  const auto& image = scan.image;
   std::error_code error;
   const auto written = fs::last_write_time(image, error);
   if (error || !fs::is_regular_file(image, error)) return;
@@ -69,9 +73,9 @@ void find_overlays(const fs::path& image, std::vector<Overlay>& found) {
         fs::last_write_time(file, error) <= written + kOverlayNewerBy)
       continue;
     const auto backing = backing_file_of(file);
-    if (!backing && likely) found.push_back({file, image, false});
+    if (!backing && likely) scan.unreadable.push_back(file);
     if (backing && !backing->empty() && fs::equivalent(file.parent_path() / *backing, image, error))
-      found.push_back({file, image});
+      scan.overlay = file;
   }
 }
 
@@ -85,21 +89,25 @@ std::optional<std::string> OverlayCheck::refusal(virConnectPtr conn, const Guest
   for (const auto& volume : images.volumes)
     if (auto path = path_of(conn, volume)) images.files.push_back(std::move(*path));
   if (images.files.empty()) return std::nullopt;
-  const auto promise = std::make_shared<std::promise<std::vector<Overlay>>>();
+  const auto promise = std::make_shared<std::promise<std::vector<Scan>>>();
   auto result = promise->get_future();
   const bool taken = scans_->add(guest, [promise, files = images.files](bool now) {
-    std::vector<Overlay> found;
+    std::vector<Scan> scans;
     if (now)
-      for (const auto& file : files) find_overlays(file, found);
-    promise->set_value(std::move(found));
+      for (const auto& file : files) find_overlay(scans.emplace_back(Scan{file}));
+    promise->set_value(std::move(scans));
   });
   if (!taken || result.wait_for(kOverlayCheckWithin) != std::future_status::ready)
     return std::nullopt;
-  for (const auto& overlay : result.get())
-    if (overlay.certain || fs::path(backing_file_in_pool(conn, overlay.path)) == overlay.image)
-      return overlay.path.string() + " is an overlay of its disk " + overlay.image.string() +
+  for (auto& scan : result.get()) {
+    for (const auto& own : images.files) std::erase(scan.unreadable, fs::path(own));
+    if (!scan.overlay && !scan.unreadable.empty())
+      scan.overlay = overlay_among(conn, scan.image, scan.unreadable);
+    if (scan.overlay)
+      return scan.overlay->string() + " is an overlay of its disk " + scan.image.string() +
              " and has newer data. If the guest last ran on the overlay, unprotect it, define it "
              "with that disk and protect it again; if not, move the overlay to another folder";
+  }
   return std::nullopt;
 }
 

@@ -133,7 +133,7 @@ class Merge {
     }
   }
 
-  Followed result() const { return {changed_ ? print_domain(document_) : defined_, findings_}; }
+  Followed result() const { return {changed_ ? print_xml(document_) : defined_, findings_}; }
 
  private:
   void drop_unused(const Disks& used, const std::set<std::string>& unplugged) {

@@ -1,8 +1,10 @@
 // Questions to libvirt's storage pools. Blocking calls.
 #pragma once
 
+#include <filesystem>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "libha/libvirt/handles.hpp"
 #include "libha/libvirt/xml_facts.hpp"
@@ -15,8 +17,10 @@ void refresh_pools(virConnectPtr conn, const std::string& xml);
 
 std::optional<std::string> path_of(virConnectPtr conn, const PoolVolume& volume);
 
-// The backing file of the image `path`, after a refresh of the pool that has its folder. Empty:
-// none, or no such pool.
-std::string backing_file_in_pool(virConnectPtr conn, const std::string& path);
+// Which of `candidates`, files in the folder of `image`, has it as its backing file, as libvirtd
+// reads them. Where that folder is no active pool, it is a transient one for the moment.
+std::optional<std::filesystem::path> overlay_among(
+    virConnectPtr conn, const std::filesystem::path& image,
+    const std::vector<std::filesystem::path>& candidates);
 
 }  // namespace wardom::libvirt

@@ -30,7 +30,7 @@ std::string with_persistent_tpm(const std::string& xml) {
     backend.append_attribute("persistent_state") = "yes";
     changed = true;
   }
-  return changed ? print_domain(document) : xml;
+  return changed ? print_xml(document) : xml;
 }
 
 std::vector<PoolVolume> pool_volumes(const std::string& xml) {

@@ -16,7 +16,7 @@ inline pugi::xml_node parse_domain(pugi::xml_document& document, const std::stri
 }
 
 // Indented and quoted as libvirt does.
-inline std::string print_domain(const pugi::xml_document& document) {
+inline std::string print_xml(const pugi::xml_document& document) {
   std::ostringstream text;
   document.save(
       text, "  ",

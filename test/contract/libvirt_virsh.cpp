@@ -2,6 +2,8 @@
 // adapter reports an XML from which the guest restarts on the disks it really used, or names the
 // difference. And what libvirt would delete or cut short if the adapter took no care.
 #define CATCH_CONFIG_RUNNER
+#include <sys/fsuid.h>
+
 #include <catch2/catch.hpp>
 #include <ctime>
 
@@ -344,6 +346,21 @@ TEST_CASE_METHOD(Site, "start_beneath_an_unrecorded_overlay_is_refused") {
        "virsh blockcommit g vda --active --pivot --wait");
     CHECK_THAT(restart(recorded), Contains("g.qcow2"));
   }
+}
+
+TEST_CASE_METHOD(Site, "overlay_that_only_libvirtd_may_read_is_found") {
+  sh("touch -d '-5 sec' g.qcow2; qemu-img create -q -f qcow2 -F qcow2 -b g.qcow2 g-top; "
+     "chmod 600 g-top");
+  const bool in_pool = GENERATE(false, true);
+  if (in_pool) sh("virsh pool-create-as images dir --target /run/images");
+  // The adapter's threads inherit this, and with it no right to read other users' files.
+  setfsuid(65534);
+  const bool readable = std::ifstream("/run/images/g-top").is_open();
+  connect();
+  setfsuid(0);
+  REQUIRE_FALSE(readable);
+  CHECK_THAT(call(&LibvirtHypervisor::start, xml()).error, Contains("g-top is an overlay"));
+  CHECK_THAT(sh("virsh pool-list"), !Contains("wardom"));
 }
 
 TEST_CASE_METHOD(Site, "volume_made_by_another_host_is_found") {
