@@ -16,9 +16,9 @@ SERVER = "<host name='10.78.0.200' port='10809'/>"
 
 
 class Virsh(ScenarioCase):
-    """n1 has g1, g4 and g7. The guests do not go home afterwards: their disks have changed."""
+    """n1 has g1 and g4. The guests do not go home afterwards: their disks have changed."""
 
-    up_words = ("--profile", "default", "--hosts", "3", "--guests", "7")
+    up_words = ("--profile", "default", "--hosts", "3", "--guests", "4")
 
     def reset(self) -> None:
         pass
@@ -46,7 +46,7 @@ class Virsh(ScenarioCase):
         self.virsh("n1", "attach-device", guest, "/dev/stdin",
                    stdin="<disk type='network'><driver type='raw' cache='none'/>"
                    f"<source protocol='nbd' name='data'>{SERVER}</source>"
-                   "<target dev='vdb' bus='virtio'/></disk>")
+                   "<target dev='sdb' bus='scsi'/></disk>")
 
     def record(self, guest):
         return self.cluster.ctl("n3", "guest", "show", guest)["xml"]
@@ -61,6 +61,11 @@ class Virsh(ScenarioCase):
         self.virsh("n1", "undefine", "g1")
         self.snapshot("g1")
 
+        # The lab's guests have no PCI hot-plug.
+        self.virsh("n1", "destroy", "g4")
+        self.virsh("n1", "attach-device", "g4", "/dev/stdin", "--config",
+                   stdin="<controller type='scsi' model='virtio-scsi'/>")
+        self.virsh("n1", "start", "g4")
         older = self.virsh("n1", "dumpxml", "--inactive", "g4")
         older = older[:older.index("<metadata>")] + older.split("</metadata>")[1]
         self.snapshot("g4")
@@ -68,14 +73,13 @@ class Virsh(ScenarioCase):
         self.await_problem("n1", "g4", "g4-top", "virsh start")
         eventually("g4 has its mark again",
                    lambda: "urn:wardom" in self.virsh("n1", "dumpxml", "--inactive", "g4"))
+        self.hot_plug("g4")
 
-        self.hot_plug("g7")
-
-        wanted = {"g1": "g1-top", "g4": "g4-top", "g7": "data"}
+        wanted = (("g1", "g1-top"), ("g4", "g4-top"), ("g4", "data"))
         eventually("all is recorded",
-                   lambda: all(f"name='{disk}'" in self.record(g) for g, disk in wanted.items()))
+                   lambda: all(f"name='{disk}'" in self.record(g) for g, disk in wanted))
         self.cluster.lab("cut", "n1")
-        for guest, disk in wanted.items():
+        for guest, disk in wanted:
             self.assertIn(disk, eventually(f"{guest} runs elsewhere",
                                            lambda g=guest: self.disks_elsewhere(g), 90.0,
                                            self.cluster.picture))
