@@ -12,18 +12,19 @@ import unittest
 from scenario_support import REPOSITORY, ScenarioCase, eventually
 
 GUIDE = REPOSITORY / "libha/doc/guide.md"
-BLOCK = re.compile(r"^```sh ?([a-z-]*)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
+BLOCK = re.compile(r"^```sh ?([a-z:-]*)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 NOT_HERE = "on-real-hosts"
-AFTER_A_DEATH = "## 6. See that it works"
+# test/hosts runs all blocks whose kind begins like this; a lab can run these three too.
+HOSTS_TEST = "hosts:"
+BEFORE_PACEMAKER = ("hosts:status", "hosts:quorum")
+AFTER_A_DEATH = "hosts:timeline"
 LIMIT_S = 90.0
 RESOURCES = ("g1", "g2", "guard", "wardom")
 
 
 def blocks() -> list[tuple[str, list[str]]]:
-    """What each block is for, and its commands. Those of the last step follow a host's death."""
-    before, after = GUIDE.read_text().split(AFTER_A_DEATH)
-    return [(kind, text.splitlines()) for kind, text in BLOCK.findall(before)] + [
-        (kind or AFTER_A_DEATH, text.splitlines()) for kind, text in BLOCK.findall(after)]
+    """What each block is for, and its commands."""
+    return [(kind, text.splitlines()) for kind, text in BLOCK.findall(GUIDE.read_text())]
 
 
 class Guide(ScenarioCase):
@@ -61,7 +62,7 @@ class Guide(ScenarioCase):
         return entry["running_on"] if entry["counting"] else []
 
     def follow(self, chapter: str) -> None:
-        self.run_blocks("", chapter)
+        self.run_blocks(*BEFORE_PACEMAKER, chapter)
         for guest, home in (("g1", "n1"), ("g2", "n2")):
             self.await_on(guest, home)
             shown, = [one for one in self.cluster.status("n1")["guests"] if one["name"] == guest]
@@ -86,8 +87,10 @@ class Guide(ScenarioCase):
         self.assertIn("n2", self.cluster.must("n1", "wardomctl", "timeline"))
 
     def test_has_no_block_that_nobody_runs(self) -> None:
-        self.assertEqual({kind for kind, _ in blocks()},
-                         {"", "pcs", "crm", NOT_HERE, AFTER_A_DEATH})
+        kinds = {kind for kind, _ in blocks()}
+        self.assertLessEqual({*BEFORE_PACEMAKER, AFTER_A_DEATH}, kinds)
+        self.assertEqual({kind for kind in kinds if not kind.startswith(HOSTS_TEST)},
+                         {"pcs", "crm", NOT_HERE})
         self.assertTrue(all(commands for _, commands in blocks()))
 
 

@@ -1,0 +1,222 @@
+"""The cases. Each begins and ends with both hosts alive and the guest running on one of them."""
+
+from __future__ import annotations
+
+import json
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+
+import guest
+import install
+from cluster import Cluster, status
+from machine import Machine
+from support import in_parallel, progress, require, wait_for
+
+# A case returns its measurements, in seconds.
+Times = dict[str, float]
+
+DAEMONS = ("wardomd", "wardom-keeper")
+MARGIN_S = 10
+
+# Ends when the NFS server honours no more locks of this client. Linux keeps a client whose lease
+# has ended as a "courtesy" client, until another one asks for its locks.
+WAIT_FOR_LEASE_END = """\
+info=$(grep -l 'address: "{address}:' /proc/fs/nfsd/clients/*/info) || exit
+while [[ $(<"$info") == *"status: confirmed"* ]]; do sleep 0.2; done
+echo $EPOCHREALTIME
+"""
+
+
+def owner(cluster: Cluster) -> Machine:
+    running = [host for host in cluster.hosts if guest.has_process(host)]
+    require(len(running) == 1, f"{guest.NAME} runs on {len(running)} hosts")
+    return running[0]
+
+
+def wait_until_settled(cluster: Cluster) -> None:
+    cluster.wait_until_healthy()
+    expected = [(owner(cluster).name, "running")]
+    for host in cluster.hosts:
+        wait_for(f"{host} shows {guest.NAME} as {expected}", lambda: expected == [
+            (one["owner"], one["state"]) for one in status(host).get("guests", [])], 300)
+
+
+def self_fence_s(cluster: Cluster) -> tuple[float, float]:
+    """T_F and W."""
+    profile = status(cluster.hosts[0])["profile"]
+    return profile["t_f_s"], profile["w_s"]
+
+
+def sleep_without_reset(cluster: Cluster, seconds: float) -> None:
+    boots = [host.boots() for host in cluster.hosts]
+    end = time.monotonic() + seconds
+    while time.monotonic() < end:
+        time.sleep(1)
+        for host, before in zip(cluster.hosts, boots, strict=True):
+            require(host.boots() == before, f"{host} was reset")
+
+
+@contextmanager
+def undisturbed(cluster: Cluster) -> Iterator[None]:
+    """What happens within restarts no guest and resets no host."""
+    host = owner(cluster)
+    before = guest.wait_for_counts(host)
+    boots = [one.boots() for one in cluster.hosts]
+    starts = [guest.start_calls(one) for one in cluster.hosts]
+    yield
+    require([one.boots() for one in cluster.hosts] == boots, "a host was reset")
+    wait_until_settled(cluster)
+    require(owner(cluster) is host, f"{guest.NAME} has left {host}")
+    after = guest.wait_for_counts(host)
+    require(after.boots() == before.boots() and after.writes > before.writes,
+            f"{guest.NAME} went from {before} to {after}")
+    require([guest.start_calls(one) for one in cluster.hosts] == starts, "a guest was started")
+    require([one.boots() for one in cluster.hosts] == boots, "a host was reset")
+
+
+def require_same_guest(host: Machine, before: guest.Counts) -> None:
+    """The guest has booted exactly once more, with all that it had stored."""
+    after = guest.wait_for_counts(host)
+    progress(f"before: {before}")
+    progress(f"on {host}: {after}")
+    require(after.boots() == tuple(count + 1 for count in before.boots()),
+            "disk, NVRAM and TPM do not all count one more boot")
+    require(after.writes_at_boot >= before.writes, "flushed writes are lost")
+    guest.require_ordinary(host)
+
+
+def power_cut(cluster: Cluster) -> Times:
+    """The guest's host loses power; the other one runs it from the same disk, NVRAM and TPM."""
+    victim = owner(cluster)
+    survivor, storage = cluster.other(victim), cluster.storage
+    survivor_ahead, storage_ahead = survivor.clock_offset(), storage.clock_offset()
+    boots, earlier_starts = survivor.boots(), len(guest.start_calls(survivor))
+    before = guest.wait_for_counts(victim)
+
+    cut = time.time()
+    victim.cut_power()
+    progress(f"{victim} has lost power")
+    lease_end = storage.run(WAIT_FOR_LEASE_END.format(address=victim.address("storage")))
+    released = float(lease_end) - storage_ahead
+    progress("the NFS server has released its locks")
+    wait_for(f"{guest.NAME} runs on {survivor}", lambda: [(survivor.name, "running")] == [
+        (one["owner"], one["state"]) for one in status(survivor).get("guests", [])])
+    guest.wait_for_counts(survivor)
+    writing = time.time()
+    require_same_guest(survivor, before)
+    require(survivor.boots() == boots, f"{survivor} was reset")
+
+    install.follow(survivor, "timeline")
+    print(survivor.run("wardomctl timeline"), flush=True)
+    timeline = json.loads(survivor.run("wardomctl timeline --json"))
+    steps = {step["what"]: (timeline["first_sign"] + step["t_ms"]) / 1000 - survivor_ahead
+             for step in reversed(timeline["steps"])}
+    asked = [at - survivor_ahead for at in guest.start_calls(survivor)[earlier_starts:]]
+    progress(f"proof {timeline['proof']}; libvirt was asked {len(asked)} times")
+
+    victim.power_on()
+    victim.wait_for_boot()
+    wait_until_settled(cluster)
+    require(owner(cluster) is survivor, f"{guest.NAME} has left {survivor}")
+    return {
+        "cut -> proof": steps["verdict"] - cut,
+        "proof -> first start asked": asked[0] - steps["verdict"],
+        "cut -> lock released": released - cut,
+        "lock released -> successful start asked": asked[-1] - released,
+        "cut -> running": steps["running"] - cut,
+        "cut -> guest has booted and writes": writing - cut,
+    }
+
+
+def daemons(cluster: Cluster) -> Times:
+    """Each daemon is restarted, then killed, on the guest's host and on the other one."""
+    times = {}
+    host = owner(cluster)
+    _, w_s = self_fence_s(cluster)
+    with undisturbed(cluster):
+        for unit in DAEMONS:
+            for verb, options in (("restart", ""), ("kill", "--signal=KILL")):
+                began = time.monotonic()
+                for one in (host, cluster.other(host)):
+                    progress(f"{one}: {verb} {unit}")
+                    main_pid = f"systemctl show --value --property=MainPID {unit}"
+                    old = one.run(main_pid)
+                    one.run(f"systemctl {verb} {options} {unit}")
+                    wait_for(f"a new {unit} runs", lambda: one.run(main_pid) not in (old, "0\n"))
+                    cluster.wait_until_healthy()
+                times[f"{verb} of {unit} on both hosts -> all alive"] = time.monotonic() - began
+        sleep_without_reset(cluster, w_s + MARGIN_S)
+    return times
+
+
+def reboot(cluster: Cluster) -> Times:
+    """`systemctl reboot` on the guest's host: a clean shutdown, and the guest moves."""
+    host = owner(cluster)
+    other = cluster.other(host)
+    before = guest.wait_for_counts(host)
+    boot_id, boots, other_boots = host.boot_id(), host.boots(), other.boots()
+    console = host.directory / "console.log"
+    console_before = console.stat().st_size
+
+    began = time.monotonic()
+    host.run("systemd-run --quiet --on-active=1 --timer-property=AccuracySec=1 systemctl reboot")
+    host.disconnect()
+    wait_for(f"{host} goes down", lambda: host.boots() > boots)
+    down = time.monotonic()
+    require(b"reboot: Restarting system" in console.read_bytes()[console_before:],
+            f"{host} was reset before its shutdown was complete")
+    require_same_guest(other, before)
+    writing = time.monotonic()
+    host.wait_for_boot(boot_id)
+    wait_until_settled(cluster)
+    require(owner(cluster) is other, f"{guest.NAME} has left {other}")
+    require(other.boots() == other_boots, f"{other} was reset")
+    return {"reboot -> host down": down - began,
+            "reboot -> guest writes on the other host": writing - began,
+            "reboot -> all alive": time.monotonic() - began}
+
+
+def storage_pause(cluster: Cluster) -> Times:
+    """The storage machine stands still for longer than a watchdog would take to reset a host."""
+    pause_s = sum(self_fence_s(cluster)) + MARGIN_S
+    with undisturbed(cluster):
+        progress(f"the storage stands still for {pause_s} s")
+        cluster.storage.monitor("stop")
+        try:
+            sleep_without_reset(cluster, pause_s)
+        finally:
+            cluster.storage.monitor("cont")
+        resumed = time.monotonic()
+        cluster.wait_until_healthy()
+        alive = time.monotonic()
+    return {"pause": pause_s, "its end -> all alive": alive - resumed}
+
+
+def hold(cluster: Cluster) -> Times:
+    """Under `volume hold` both daemons are stopped on both hosts, for longer than T_F + W."""
+    stop_s = sum(self_fence_s(cluster)) + MARGIN_S
+    first = cluster.hosts[0]
+    with undisturbed(cluster):
+        first.run("wardomctl volume hold --for 1h")
+        for unit in DAEMONS:
+            in_parallel(lambda host: host.run(f"systemctl stop {unit}"), cluster.hosts)
+        progress(f"both daemons stay stopped for {stop_s} s")
+        sleep_without_reset(cluster, stop_s)
+        started = time.monotonic()
+        in_parallel(lambda host: host.run(f"systemctl start {' '.join(DAEMONS)}"), cluster.hosts)
+        wait_for("wardomd answers", lambda: all(map(status, cluster.hosts)))
+        first.run("wardomctl volume resume")
+        cluster.wait_until_healthy()
+        alive = time.monotonic()
+        sleep_without_reset(cluster, self_fence_s(cluster)[1] + MARGIN_S)
+    return {"stopped": stop_s, "start -> all alive": alive - started}
+
+
+CASES: dict[str, Callable[[Cluster], Times]] = {
+    "power-cut": power_cut,
+    "daemons": daemons,
+    "storage-pause": storage_pause,
+    "hold": hold,
+    "reboot": reboot,
+}

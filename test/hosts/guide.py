@@ -1,0 +1,22 @@
+"""The commands of the install guide. A block that opens with "```sh hosts:NAME" is run here."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+GUIDE = Path(__file__).resolve().parents[2] / "libha/doc/guide.md"
+BLOCK = re.compile(r"^```sh hosts:([a-z-]+)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
+BLOCKS = {name: text.splitlines() for name, text in BLOCK.findall(GUIDE.read_text())}
+
+_used: set[str] = set()
+
+
+def commands(name: str) -> list[str]:
+    """The lines of a block; each is one command."""
+    _used.add(name)
+    return BLOCKS[name]
+
+
+def unused() -> list[str]:
+    return sorted(BLOCKS.keys() - _used)
