@@ -227,8 +227,11 @@ Options planted_options(Planted planted, std::uint64_t seed) {
     case Planted::none: break;
     // The decider's clock leaps ahead, each time by more than passes without a stall.
     case Planted::stall_counted:
-      options.stays_up = false;
-      options.focus = {{FaultKind::hang, ms(0), ms(25000), false, 2},
+      // Nothing else is timed: a clock that leaps is outside of the promise.
+      options.stays_up = options.quorum = options.pacemaker = options.migrates = options.tends =
+          false;
+      options.focus = {{FaultKind::cut_all, ms(0), ms(25000), false, 2},
+                       {FaultKind::storage_stall, ms(0), ms(25000), false, 2},
                        {FaultKind::bmc_unreachable, ms(0), ms(25000), false, 2},
                        {FaultKind::clock_leap, ms(1500), ms(2300), false, 0},
                        {FaultKind::clock_leap, ms(2800), ms(2300), false, 0},
