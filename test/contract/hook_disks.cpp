@@ -68,7 +68,8 @@ TEST_CASE("hook_refuses_a_second_writer_whatever_wardomd_says") {
   const auto disk = file_disk(store.image("db"));
   store.protect(disk);
   CHECK(store.refuses(disk));
-  const DaemonDouble daemon(store.dir + "/wardomd.sock", [](auto&) { return "{\"ok\":true}\n"; });
+  const ::contract::DaemonDouble daemon(store.dir + "/wardomd.sock",
+                                        [](auto&) { return "{\"ok\":true}\n"; });
   for (const char* operation : {"prepare", "start", "restore", "migrate"})
     CHECK_THAT(store.refusal(disk, "twin", operation),
                Catch::Contains(store.dir + "/db, a disk of protected guest db"));
