@@ -147,9 +147,7 @@ class Merge {
       if (!beneath && !unplugged.contains(target)) continue;
       if (beneath)
         add({"libvirt's definition has " + location_of(disk) + " as disk " + target +
-                 ", an image that belongs to another of the guest's disks; Wardom restarts the "
-                 "guest without " +
-                 target,
+                 ", but that image belongs to another disk; Wardom restarts the guest without it",
              kCorrectIt});
       domain_.child("devices").remove_child(disk);
       disks_.erase(target);

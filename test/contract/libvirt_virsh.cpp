@@ -232,7 +232,7 @@ TEST_CASE_METHOD(Site, "older_xml_over_a_running_guest_is_named_and_not_followed
   SECTION("under another target") {
     xml(disk("g.qcow2", "vdb"));
     sh("virsh define g.xml");
-    CHECK_THAT(findings(), Contains("without vdb"));
+    CHECK_THAT(findings(), Contains("as disk vdb, but that image belongs"));
     CHECK_THAT(restart(described()), Contains("g.s1") && !Contains("vdb"));
   }
 }

@@ -37,8 +37,9 @@ class Virsh(ScenarioCase):
         os.truncate(top, 4 << 20)
         self.virsh("n1", "snapshot-create", guest, "/dev/stdin", "--disk-only", "--reuse-external",
                    stdin="<domainsnapshot><disks><disk name='hda' snapshot='external' "
-                   f"type='network'><driver type='qcow2'/><source protocol='nbd' name='{guest}-top'>"
-                   f"{SERVER}</source></disk></disks></domainsnapshot>")
+                   "type='network'><driver type='qcow2'/>"
+                   f"<source protocol='nbd' name='{guest}-top'>{SERVER}"
+                   "</source></disk></disks></domainsnapshot>")
 
     def hot_plug(self, guest):
         with open(self.export("data"), "wb") as image:
