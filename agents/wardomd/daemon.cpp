@@ -482,6 +482,11 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
   }
   requests_ = std::make_unique<Requests>([this] { return sight(); }, *hypervisor_,
                                          needs_.inspections(),
+                                         [this](const std::string& xml, auto answer) {
+                                           disk_guard_.check(xml, [this, answer](auto why) {
+                                             asio::post(io_, [answer, why] { answer(why); });
+                                           });
+                                         },
                                          [this](core::Input input) {
                                            submit(std::move(input));
                                          },

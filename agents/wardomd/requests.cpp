@@ -273,8 +273,15 @@ void Requests::answer_check(const port::ActDone& done, const Protecting& checkin
   const auto& answer = checking.answer;
   const auto view = sight_().loop.member().guest_called(checking.checks);
   if (!done.ok && !view) return answer(reply_error(kFailed, "libvirt on this host: " + done.error));
-  inspect({done.ok ? done.xml : view->entry.xml, checking.waive}, answer,
-          [answer](const auto& report) { answer(reply_with(needs::report_json(report))); });
+  const auto xml = done.ok ? done.xml : view->entry.xml;
+  inspect({xml, checking.waive}, answer, [this, xml, answer](needs::Report report) {
+    conflict_(xml, [answer, report = std::move(report)](std::optional<std::string> why) mutable {
+      if (why)
+        report.refusals.push_back(
+            {"disk-conflict", std::move(*why), "give it disks of its own; there is no waiver"});
+      answer(reply_with(needs::report_json(report)));
+    });
+  });
 }
 
 // Pacemaker names the definition with each start; what it started before there were such checks,

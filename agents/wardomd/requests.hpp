@@ -21,15 +21,20 @@ struct KeyWishes {
   std::function<Result<void>(const std::string& by)> give_up;
 };
 
+// Answers, in the loop's thread, why the definition must not be protected beside those that are.
+using ConflictCheck =
+    std::function<void(const std::string& xml, std::function<void(std::optional<std::string>)>)>;
+
 class Requests {
  public:
   // submit: gives an input to the loop. ask_devices: see runtime::DeviceRounds.
   Requests(std::function<Sight()> sight, port::Hypervisor& hypervisor, Inspections& inspections,
-           std::function<void(core::Input)> submit, KeyWishes key,
+           ConflictCheck conflict, std::function<void(core::Input)> submit, KeyWishes key,
            std::function<Result<void>(wire::DeviceAsk)> ask_devices)
       : sight_(std::move(sight)),
         hypervisor_(hypervisor),
         inspections_(inspections),
+        conflict_(std::move(conflict)),
         submit_(std::move(submit)),
         key_(std::move(key)),
         ask_devices_(std::move(ask_devices)),
@@ -101,6 +106,7 @@ class Requests {
   std::function<Sight()> sight_;
   port::Hypervisor& hypervisor_;
   Inspections& inspections_;
+  ConflictCheck conflict_;
   std::function<void(core::Input)> submit_;
   KeyWishes key_;
   std::function<Result<void>(wire::DeviceAsk)> ask_devices_;
