@@ -98,7 +98,7 @@ TEST_CASE("an_address_counts_once_the_host_has_it") {
   CHECK(missing_for(console).empty());
 }
 
-// Compared with QEMU's emulated processor, which is the same on every machine and has no AVX-512.
+// Compared with QEMU's emulated processor: the same on every machine, without VME and AVX-512.
 TEST_CASE("the_whole_cpu_definition_is_compared") {
   const auto lacks = [](const std::string& inside) {
     auto xml = definition("<cpu>" + inside + "</cpu>");
@@ -107,12 +107,12 @@ TEST_CASE("the_whole_cpu_definition_is_compared") {
     cpu.accelerator = "qemu";
     return !needs::ask_needs(site(), {{"cpu-definition:x", "g", cpu}}).lacking.empty();
   };
-  CHECK_FALSE(lacks("<model>pentium3</model><topology sockets='1' cores='1' threads='1'/>"));
-  CHECK(lacks("<model>pentium3</model><feature policy='require' name='avx512f'/>"));
-  CHECK(lacks("<model>kvm64</model><feature policy='require' name='no-such-feature'/>"));
-  CHECK(lacks("<model>NoSuchModel</model>"));
+  const std::string fitting = "<model>core2duo</model><feature policy='disable' name='vme'/>";
   CHECK(lacks("<model>core2duo</model>"));
-  CHECK_FALSE(lacks("<model>core2duo</model><feature policy='disable' name='vme'/>"));
+  CHECK_FALSE(lacks(fitting + "<topology sockets='1' cores='1' threads='1'/>"));
+  CHECK(lacks(fitting + "<feature policy='require' name='avx512f'/>"));
+  CHECK(lacks(fitting + "<feature policy='require' name='no-such-feature'/>"));
+  CHECK(lacks("<model>NoSuchModel</model>"));
 }
 
 TEST_CASE("backing_and_data_files_are_read_from_what_qemu_img_writes") {

@@ -30,7 +30,8 @@ class Needs(ScenarioCase):
             toml = cls.cluster.must(host, "cat", TOML).replace("[guests]\n", "")
             toml += '\n[guests]\nshared_paths = ["/dev/san", "/srv/shared"]\n'
             cls.cluster.must(host, "tee", TOML, stdin=toml)
-            cls.cluster.lab("service", host, "wardomd", "restart")
+            for action in ("stop", "start"):
+                cls.cluster.lab("service", host, "wardomd", action)
             eventually("all hosts are alive", cls.cluster.all_alive, 60)
 
     def reset(self):
@@ -57,7 +58,8 @@ class Needs(ScenarioCase):
             return found.keys() == expected.keys() and all(
                 words in found[host] for host, words in expected.items())
 
-        eventually(f"whatif rejects {expected}", agrees, explain=rejected)
+        # A host tells of a new interface once a minute.
+        eventually(f"whatif rejects {expected}", agrees, 90, explain=rejected)
 
     def test_1_a_namesake_is_foretold(self):
         for host in ("n2", "n3"):
