@@ -5,6 +5,7 @@ file(CREATE_LINK ${CMAKE_CURRENT_SOURCE_DIR} ${root}/agents/keeper SYMBOLIC)
 
 add_library(keeper_parts STATIC
   daemon_server.cpp drain.cpp feeder.cpp guest_killer.cpp guest_register.cpp hold_expiry.cpp
+  idle_check.cpp idle_lease.cpp
   identity.cpp join.cpp keeper.cpp keeper_hold.cpp keeper_stop.cpp keeper_troubles.cpp lease.cpp
   options.cpp peer_process.cpp run_versions.cpp cell_reads.cpp rollback_guard.cpp)
 target_include_directories(keeper_parts PUBLIC ${root})
@@ -14,5 +15,5 @@ target_link_libraries(keeper_parts PUBLIC wardom_core wardom_wire wardom_disk wa
 
 add_executable(wardom-keeper main.cpp)
 target_link_libraries(wardom-keeper PRIVATE keeper_parts)
-# What only the daemon and the tools use (zstd, blkid) is not loaded.
+# What only the daemon and the tools use (blkid) is not loaded.
 target_link_options(wardom-keeper PRIVATE -Wl,--as-needed)

@@ -65,7 +65,9 @@ Keeper::Keeper(Options options, Identity identity)
       identity_(identity),
       lease_(options_, identity_.boot_id, completions_),
       server_({[this](const wire::Hello& h, std::int32_t pid) { return hello(h, pid); },
-               [this](Session s, wire::DaemonMessage m) { take(s, std::move(m)); },
+               [this](Session s, wire::DaemonMessage m) {
+                 if (!idle_.defers(s, m, raw_now())) take(s, std::move(m));
+               },
                [this](Session s) {
                  tell_rights(s);
                  tell_troubles(s);
@@ -102,6 +104,7 @@ int Keeper::run() {
     wait(next_deadline());
     tick(raw_now());
   }
+  if (lease_.idle()) disarm();
   stop_ = true;
   server_.stop();
   return *exit_code_;
@@ -162,6 +165,7 @@ void Keeper::tick(Instant now) {
   cell_reads_.expire(now);
   lease_.tick(now, !guests_.guests().empty());
   if (lease_.may_release()) record_release(now);
+  idle_.tick(server_.session(), running_ ? running_->patience : Duration{}, now);
   if (leaving_until_ && now >= *leaving_until_) exit_code_ = 0;
   if (const auto session = server_.session(); session && lease_.rights(now) != told_rights_)
     tell_rights(*session);
@@ -186,6 +190,7 @@ void Keeper::tick(Instant now) {
   if (reopen_if_due(now)) return;
   if (renew_ && begin_new_incarnation(now)) return;
   if (renew_) {  // what is under way is waited for
+    if (lease_.idle()) renew_ = now + running_->patience;  // nobody counts on its reset
     if (now >= *renew_) lease_.lapse("its own I/O does not end, so no new incarnation can begin");
     return;
   }
@@ -369,9 +374,12 @@ void Keeper::beat(Instant now) {
   }
   if (holds()) hold(slot);
   lease_.submitted(submitted, slot.unasked);
-  write_slot(slot, [this, submitted, votes = slot.votes_under, held = slot.held](const auto& done) {
+  const auto stamp = idle_.mark(slot);
+  write_slot(slot, [this, submitted, stamp, votes = slot.votes_under,
+                    held = slot.held](const auto& done) {
     beaten(done, submitted, votes);
     if (done.acknowledged && held != 0) held_acknowledged(held, raw_now());
+    if (done.acknowledged) idle_acknowledged(stamp);
   });
 }
 
@@ -664,7 +672,7 @@ bool Keeper::own_writes_settled() const {
   for (const auto& cell : {wire::ballot_cell(geometry, options_.domain, options_.self),
                            wire::decision_cell(options_.self), wire::table_cell(options_.self)})
     if (!running_->store.settled(cell)) return false;
-  return true;
+  return !idle_.has_deferred();
 }
 
 void Keeper::watch_daemon(Instant now) {

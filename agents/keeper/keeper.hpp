@@ -13,6 +13,7 @@
 #include "agents/keeper/daemon_server.hpp"
 #include "agents/keeper/guest_register.hpp"
 #include "agents/keeper/hold_expiry.hpp"
+#include "agents/keeper/idle_lease.hpp"
 #include "agents/keeper/join.hpp"
 #include "agents/keeper/lease.hpp"
 #include "agents/keeper/log.hpp"
@@ -89,6 +90,7 @@ class Keeper {
   void take_signal();
   void tell_stop() const;
   void stop_under_hold();
+  void disarm();
   bool may_leave() const;
   bool shuts_down() const;
   void wait(Instant until);
@@ -137,6 +139,8 @@ class Keeper {
   void hold(Slot& slot) const;
   void held_acknowledged(std::uint64_t change, Instant now);
   std::string why_no_volume() const;
+  IdleLease::Actions idle_actions();
+  void idle_acknowledged(IdleGate::Stamp stamp);
 
   wire::ReadyMessage ready() const;
   wire::KeeperMessage hello(const wire::Hello& hello, std::int32_t pid);
@@ -173,6 +177,7 @@ class Keeper {
   disk::Lane tries_{"new-volume", 1, 1};  // may hang without harm
   Lease lease_;
   HoldExpiry expiry_{options_.run_dir, identity_.boot_id, completions_};
+  IdleLease idle_{lease_, completions_, idle_actions()};
   DaemonServer server_;
   int signals_{-1};
   std::optional<int> exit_code_;

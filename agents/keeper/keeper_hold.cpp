@@ -1,4 +1,5 @@
-// The keeper while the volume is held (libha/disk/hold.hpp).
+// The keeper while its slot publishes no lease: the volume is held (libha/disk/hold.hpp), or the
+// host is idle (idle_lease.hpp).
 #include <utility>
 
 #include "agents/keeper/keeper.hpp"
@@ -158,6 +159,29 @@ void Keeper::held_acknowledged(std::uint64_t change, Instant now) {
     return;
   lease_.rest(now);
   expiry_.acknowledged(running_->state, now);
+}
+
+IdleLease::Actions Keeper::idle_actions() {
+  return {[this] {
+            if (running_ && !leaving_until_) running_->next_beat = raw_now();
+          },
+          [this](Session session, wire::DaemonMessage request) {
+            take(session, std::move(request));
+          },
+          [this](Session session, const wire::KeeperMessage& answer) {
+            server_.send(session, answer);
+          }};
+}
+
+void Keeper::idle_acknowledged(IdleGate::Stamp stamp) {
+  if (!running_) return;
+  const Running& r = *running_;
+  idle_.acknowledged(
+      stamp,
+      {&r.store.volume(), options_.domain, {options_.self, r.incarnation, daemon_.epoch()},
+       guests_.guests().empty() && guests_.trouble().empty() && own_writes_settled(),
+       r.may_serve && !held() && !r.contested_until && !stops_by_ && !leaving_until_},
+      raw_now());
 }
 
 std::string Keeper::why_no_volume() const {

@@ -41,7 +41,7 @@ void Keeper::take_signal() {
     return;
   }
   if (lease_.rests()) return stop_under_hold();
-  const bool shutdown = shuts_down();
+  const bool shutdown = !lease_.idle() && shuts_down();
   // What is cut off in its midst keeps a successor from its cells until L_late. A lease is fed, and
   // the heart beats, until then.
   if (running_ && !shutdown) {
@@ -57,6 +57,7 @@ void Keeper::take_signal() {
 }
 
 void Keeper::tell_stop() const {
+  if (lease_.idle()) return log(Severity::notice, "stopped by a signal; this host is idle");
   const auto reset = lease_.reset_after();
   if (!reset)
     return log(Severity::notice, "stopped by a signal; no watchdog is armed, the slot stays as it "
@@ -70,18 +71,23 @@ void Keeper::tell_stop() const {
 
 // The acknowledged slot publishes no lease, so nobody counts on a reset (decision 0038).
 void Keeper::stop_under_hold() {
-  lease_.stop_resting();
   server_.drop_daemon("this keeper stops");
   if (running_)
     stops_by_ = raw_now() + running_->patience;
   else
     exit_code_ = 0;
+  log(Severity::notice, "stopped by a signal while the volume is held; guests run on, unprotected "
+                        "until wardom-keeper runs again");
+  disarm();
+}
+
+void Keeper::disarm() {
+  lease_.stop_unleased();
   if (const auto reset = lease_.reset_after())
-    return log(Severity::error,
-               "stopped by a signal, and its watchdog cannot be disarmed (nowayout?): " +
-                   reset_text(*reset) + ", unless wardom-keeper is started again before that");
-  log(Severity::notice, "stopped by a signal while the volume is held: the watchdog is disarmed; "
-                        "guests run on, unprotected until wardom-keeper runs again");
+    return log(Severity::error, "the watchdog cannot be disarmed (nowayout?): " +
+                                    reset_text(*reset) +
+                                    ", unless wardom-keeper is started again before that");
+  log(Severity::notice, "the watchdog is disarmed");
 }
 
 // No guest, no start, no claim of this host: nothing depends on its lease. A claim of a daemon that

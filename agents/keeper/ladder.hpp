@@ -22,6 +22,9 @@
 // A window that *rests* (libha/disk/hold.hpp) takes no rung: the slot says, acknowledged, that no
 // lease is published, so nobody can count on its end. The watchdog is fed for as long as the
 // keeper's loop runs. A heartbeat that is acknowledged after wake() begins it anew.
+//
+// An *idle* host (idle_gate.hpp) takes the same rungs, but has nothing to kill: it stays up, and
+// its incarnation is released at once.
 #pragma once
 
 #include <algorithm>
@@ -47,6 +50,7 @@ class Ladder {
     bool ended{false};
     bool released{false};
     bool rests{false};
+    bool idle{false};
   };
   void resume(const Kept& kept, Instant now) {
     submitted_ = kept.submitted;
@@ -54,6 +58,7 @@ class Ladder {
     lease_ = kept.lease;
     killing_ = kept.killing;
     ended_ = kept.ended;
+    idle_ = kept.idle && lease_;
     owed_since_ = now;
     if (kept.released && !ended_) release(now);
     if (kept.rests && lease_ && !killing_ && !ended_) {
@@ -63,13 +68,23 @@ class Ladder {
     climb(now);
   }
   Kept kept() const {
-    return {submitted_.value_or(Instant{}), granted_, lease_, killing_, ended_, released_, rests_};
+    return {submitted_.value_or(Instant{}), granted_, lease_, killing_, ended_, released_, rests_,
+            idle_};
   }
 
   // A lease is about to be published: from now on observers may count on this window.
   void hold_lease() { lease_ = true; }
   // It was not published after all, and no watchdog runs.
-  void release_lease() { lease_ = false; }
+  void release_lease() { lease_ = idle_ = false; }
+  // True: the slot says so, acknowledged. False: it is about to publish the lease again. Returns
+  // false where that comes too late.
+  bool set_idle(bool idle, Instant now) {
+    climb(now);
+    if (killing_ || ended_) return false;
+    idle_ = idle && lease_ && !rests_;
+    return true;
+  }
+  bool idle() const { return idle_ && !ended_; }
   // Whoever cannot say when the window ends has reached its end.
   void lapse() { ended_ = true; }
 
@@ -79,7 +94,7 @@ class Ladder {
     climb(now);
     if (!lease_ || killing_ || ended_) return false;
     rests_ = true;
-    wakes_ = false;
+    wakes_ = idle_ = false;
     fed_until_ = now + t_f_;
     return true;
   }
@@ -154,7 +169,7 @@ class Ladder {
   void stay_up(Instant now) {
     climb(now);
     if (rests_ && !ended_) fed_until_ = now + t_f_;
-    if ((quiet_since_ || released_) && !ended_) stays_until_ = now + t_f_;
+    if (stays() && !ended_) stays_until_ = now + t_f_;
   }
 
   // The own slot was read back, by a read issued at `issued`: with the own incarnation and a
@@ -208,20 +223,21 @@ class Ladder {
  private:
   // Every look at the clock takes the rungs that it shows, so that none is missed or taken back.
   void climb(Instant now) {
-    const auto end = window_end();
-    if (!lease_ || !end) return;
+    if (!lease_ || !window_end()) return;
     if (!rests_ && submitted_ && now >= kill_at()) killing_ = true;
-    if (now >= *end) ended_ = true;
+    if (idle_ && killing_ && !stays_until_) stays_until_ = now + t_f_;
+    if (now >= *window_end()) ended_ = true;
   }
+  bool stays() const { return quiet_since_ || released_ || (idle_ && killing_); }
   std::optional<Instant> window_end() const {
     std::optional<Instant> end;
     if (rests_) return fed_until_;
     if (submitted_) end = base() + t_f_;
-    if ((quiet_since_ || released_) && stays_until_) end = std::max(end, stays_until_);
+    if (stays() && stays_until_) end = std::max(end, stays_until_);
     return end;
   }
   void begin_anew(Instant now) {
-    killing_ = released_ = renewed_ = distrusted_ = rests_ = wakes_ = false;
+    killing_ = released_ = renewed_ = distrusted_ = rests_ = wakes_ = idle_ = false;
     quiet_since_.reset();
     stays_until_.reset();
     submitted_.reset();
@@ -245,6 +261,7 @@ class Ladder {
   bool renewed_{false};
   bool rests_{false};
   bool wakes_{false};
+  bool idle_{false};
   Instant woken_at_;
   Instant fed_until_;  // while it rests
 };

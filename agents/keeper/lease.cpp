@@ -32,7 +32,8 @@ std::string encode_window(const KeptWindow& w) {
        << w.ladder.granted.since_boot.count() << ' ' << w.ladder.lease << ' '
        << w.ladder.killing << ' ' << w.ladder.ended << ' ' << w.ladder.released << ' '
        << w.timeout.count() << ' '
-       << w.disarmed << ' ' << w.ladder.rests << " end\n";
+       << w.disarmed << ' ' << w.ladder.rests << " end\n"
+       << (w.ladder.idle ? "idle\n" : "");  // the first release reads no further than `end`
   return text.str();
 }
 
@@ -49,6 +50,8 @@ std::optional<KeptWindow> decode_window(const std::string& text, const Bits128& 
   if (!bits || *bits != boot_id || t_f <= 0 || submitted < 0 || granted < 0 || timeout < 0 ||
       end != "end")
     return std::nullopt;
+  std::string more;
+  w.ladder.idle = (in >> more) && more == "idle";
   w.boot_id = *bits;
   w.t_f = Duration{t_f};
   w.ladder.submitted = Instant{Duration{submitted}};
@@ -98,6 +101,8 @@ void Lease::resume(Instant now) {
     lingers_ = "an earlier keeper has begun to kill the guests, and what it saw is not known";
   timeout_ = kept.timeout;
   if (ladder_->rung(now) == Rung::ended) return;
+  // An idle host's keeper has stopped. Its window counts on without a watchdog.
+  if (kept.disarmed) return held_ ? finish_leaving(kept.timeout) : void();
   auto opened = open_watchdog();
   if (!opened) {
     ladder_->lapse();
@@ -167,6 +172,11 @@ void Lease::acknowledged(Instant submitted, Instant now, bool may_begin) {
   }
   if (std::exchange(on_grants_, false))
     log(Severity::notice, "heartbeats are acknowledged again: the window rests on them");
+  // That heartbeat said neither `idle` nor a lease: the watchdog is armed as after a boot.
+  if (feeder_ == nullptr && ladder_->has_lease()) {
+    ladder_->release_lease();
+    keep();
+  }
   // Kept first: a successor then never feeds longer than this, and never less by more than a beat.
   if (ladder_->has_lease()) keep();
   if (feeder_ != nullptr && !feeder_->extend(ladder_->feed_until())) ladder_->lapse();
@@ -190,6 +200,30 @@ void Lease::rest(Instant now) {
   if (feeder_ != nullptr && !feeder_->extend(ladder_->feed_until())) ladder_->lapse();
 }
 
+void Lease::begin_idle(Instant now) {
+  if (!ladder_ || idle() || !ladder_->set_idle(true, now) || !idle()) return;
+  keep();
+  log(Severity::notice, "this host is idle: it publishes no lease, and is not reset if it loses "
+                        "the volume");
+}
+
+// Kept first: a successor that took the host for idle would outlive a published lease.
+bool Lease::end_idle(Instant now) {
+  if (!idle()) return true;
+  if (!ladder_->set_idle(false, now)) return false;
+  if (!keep()) {
+    ladder_->set_idle(true, now);
+    return false;
+  }
+  log(Severity::notice, "this host takes its lease again");
+  return true;
+}
+
+bool Lease::in_window(Instant now) {
+  const auto rung = ladder_ ? ladder_->rung(now) : Rung::no_window;
+  return rung == Rung::full || rung == Rung::no_starts;
+}
+
 void Lease::wake(Instant now) {
   if (ladder_) ladder_->wake(now);
 }
@@ -198,8 +232,12 @@ void Lease::wake(Instant now) {
 // that goes on leaving, and not one that feeds a watchdog which the next close would stop.
 bool Lease::leave() {
   if (!ladder_ || !ladder_->has_lease()) return true;
-  if (feeder_ != nullptr) feeder_->stop(Lapse::left);
   ladder_->release_lease();
+  return disarm();
+}
+
+bool Lease::disarm() {
+  if (feeder_ != nullptr) feeder_->stop(Lapse::left);
   const auto keep_left = [&](bool disarmed) {
     return proc::swap_file(
         options_.run_dir + "/window",
@@ -225,11 +263,12 @@ bool Lease::leave() {
 }
 
 // With nowayout the run directory stays as it is: the next keeper feeds on, and sets the timeout
-// back before it publishes a lease.
-void Lease::stop_resting() {
-  if (watchdog_ == nullptr) return;
+// back before it publishes a lease. An idle host's window stays on record: if it ends before the
+// next keeper writes a heartbeat, others may have called this incarnation released.
+void Lease::stop_unleased() {
+  if (watchdog_ == nullptr || stopped()) return;
   if (!watchdog_->facts().nowayout) {
-    if (leave()) watchdog_ = nullptr;
+    if (idle() ? disarm() : leave()) watchdog_ = nullptr;
     return;
   }
   feeder_->stop(Lapse::left);
@@ -379,15 +418,19 @@ void Lease::tick(Instant now, bool lists_guests) {
   }
   ladder_->stay_up(now);
   if (feeder_ != nullptr && !ended() &&
-      (ladder_->quiet_since() || ladder_->released() || ladder_->rests()) &&
+      (ladder_->quiet_since() || ladder_->released() || ladder_->rests() || idle()) &&
       !feeder_->extend(ladder_->feed_until()))
     ladder_->lapse();
+  if (idle() && ladder_->rung(now) == Rung::killing) {
+    if (lists_guests) lapse("a guest is listed, though this host was idle when its window ended");
+    may_release_ = !lists_guests && !ladder_->released();
+  }
   if (const auto rung = ladder_->rung(now); rung != told_rung_) {
     told_rung_ = rung;
     if (ladder_->has_lease()) keep();
     if (rung == Rung::ended && feeder_ != nullptr) feeder_->stop(Lapse::window_ended);
     tell(rung);
-    if (rung == Rung::killing || rung == Rung::ended) kill(now);
+    if ((rung == Rung::killing && !idle()) || rung == Rung::ended) kill(now);
   }
   if (look_at_ && now >= *look_at_ && !looking_ && !ladder_->renewed()) look(now);
 }
@@ -407,6 +450,9 @@ void Lease::tell(Rung rung) {
       log(Severity::warning, "no heartbeat was acknowledged for T_F/2: no guest is started here");
       break;
     case Rung::killing:
+      if (idle())
+        return log(Severity::warning, "no heartbeat was acknowledged for 3/4 T_F: this host is "
+                                      "idle and stays up, and its incarnation is over");
       log(Severity::error, "no heartbeat was acknowledged for 3/4 T_F: kills the protected guests");
       break;
     case Rung::ended:
@@ -516,7 +562,8 @@ std::optional<Instant> Lease::next_deadline(Instant now) const {
 bool Lease::keep() {
   const auto kept = proc::swap_file(
       options_.run_dir + "/window",
-      encode_window({boot_id_, ladder_->window(), ladder_->kept(), timeout_, false}));
+      encode_window({boot_id_, ladder_->window(), ladder_->kept(), timeout_,
+                     idle() && watchdog_ == nullptr}));
   if (!kept) {
     keep_trouble_.present(kept.error().message + ": a restarted keeper could not feed on",
                           raw_now());

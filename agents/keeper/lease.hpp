@@ -40,7 +40,7 @@ struct KeptWindow {
   Ladder::Kept ladder;
   // What the watchdog was asked for, at most; W was published for that. Zero: none was opened.
   Duration timeout{};
-  bool disarmed{false};  // by a keeper that left: the watchdog resets nobody
+  bool disarmed{false};  // by a keeper that left or stopped: the watchdog resets nobody
 };
 std::string encode_window(const KeptWindow& window);
 // nullopt: malformed, or another boot's.
@@ -72,9 +72,16 @@ class Lease {
   // The slot says `left`, acknowledged: no lease stands any more, and no watchdog needs to.
   // False: it stays armed.
   bool leave();
-  // The keeper stops while the window rests: disarms the watchdog, or gives one that cannot be
-  // disarmed its longest timeout.
-  void stop_resting();
+  // The keeper stops while the window rests or the host is idle: disarms the watchdog, or gives
+  // one that cannot be disarmed its longest timeout.
+  void stop_unleased();
+  // The slot says, acknowledged, that this host is idle: the window's end does not reset it.
+  void begin_idle(Instant now);
+  // Before a heartbeat publishes the lease again. False: the host stays idle.
+  bool end_idle(Instant now);
+  bool idle() const { return ladder_ && ladder_->idle(); }
+  // The window neither rests nor has come to the rung that cannot be taken back.
+  bool in_window(Instant now);
   // The window runs: its end kills guests and resets the host.
   bool runs() const { return ladder_ && ladder_->has_lease() && !ladder_->rests(); }
   // How long after the last feed the host is reset.
@@ -119,6 +126,7 @@ class Lease {
   Result<Duration> worst_of(const port::WatchdogFacts& facts) const;
   void take(std::unique_ptr<port::Watchdog> watchdog, bool fresh);
   bool keep();
+  bool disarm();
   bool stopped() const { return feeder_ != nullptr && feeder_->lapse() == Lapse::left; }
   void tell(Rung rung);
   void kill(Instant now);
@@ -138,7 +146,7 @@ class Lease {
   std::optional<int> held_;
   Duration timeout_{};             // that the lease stands on, and not the configuration's
   std::optional<Duration> worst_;  // W, measured
-  std::optional<Duration> lengthened_;  // its timeout since stop_resting()
+  std::optional<Duration> lengthened_;  // its timeout since stop_unleased()
   Instant arm_again_;
   std::uint64_t told_failures_{0};
   Rung told_rung_{Rung::no_window};

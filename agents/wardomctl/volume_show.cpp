@@ -5,6 +5,7 @@
 #include "agents/wardomctl/volume_json.hpp"
 #include "agents/wardomctl/volume_locks.hpp"
 #include "agents/wardomctl/volume_text.hpp"
+#include "libha/core/no_lease.hpp"
 #include "libha/disk/planned_hold.hpp"
 #include "libha/disk/survey.hpp"
 #include "libha/text/table.hpp"
@@ -35,6 +36,7 @@ json::array slots_json(const disk::Survey& survey) {
     entry["t_f_s"] = known([](const Slot& s) { return to_s(s.t_f_ms); });
     // No watchdog is fed: the host publishes no lease.
     entry["w_s"] = slot && slot->w_ms != 0 ? json::value(to_s(slot->w_ms)) : json::value();
+    entry["idle"] = known([](const Slot& s) { return says(s, NoLease::idle); });
     entry["daemon_epoch"] = known([](const Slot& s) { return s.daemon_epoch.value; });
     entry["daemon_progress"] = known([](const Slot& s) { return s.daemon_progress; });
     out.push_back(std::move(entry));

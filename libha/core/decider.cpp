@@ -6,6 +6,7 @@
 #include "libha/core/check.hpp"
 #include "libha/core/guest_life.hpp"
 #include "libha/core/host_text.hpp"
+#include "libha/core/no_lease.hpp"
 
 namespace wardom::core {
 namespace {
@@ -525,6 +526,8 @@ bool Decider::armed() const {
 std::string Decider::why_doubtful(HostId host, const Inquiry& inquiry, Instant now) const {
   const auto& member = evidence_.of(host);
   if (!inquiry.seen_alive) return "it was silent before this wardomd started: it may be booting";
+  if (member.disk.slot && in_planned_hold(*member.disk.slot))
+    return "it fell silent under a planned hold: its keeper may only have been stopped";
   if (heard_by_a_peer(host, now)) return "another member hears it";
   if (auto why = storm(host, inquiry, now); !why.empty()) return why;
   if (!death_awaited(host)) return "it owns no guest: nothing waits for its death";
@@ -654,6 +657,11 @@ void Decider::look_for_ended_boots(Turn& turn) {
     const auto& member = evidence_.of(host);
     if (member.disk.rebooted) consider(host, *member.disk.rebooted);
     if (member.released) consider(host, *member.released);
+    // An idle host whose keeper is stopped is still heard, so there is no inquiry about it.
+    const auto& disk = member.disk;
+    if (disk.slot && says(*disk.slot, NoLease::idle) && !inquiries_.contains(host) &&
+        disk.silence.lasted(evidence_.timing().feed_window) && !said_dead(host, disk.incarnation))
+      boots.emplace(host, disk.incarnation);
   }
   for (const auto& [host, boot] : boots) {
     if (!cell_.settled() || !armed()) return;  // a verdict waits for the decisions before it

@@ -6,6 +6,7 @@
 #include "libha/core/apart.hpp"
 #include "libha/core/guest_life.hpp"
 #include "libha/core/host_text.hpp"
+#include "libha/core/no_lease.hpp"
 
 namespace wardom::core {
 namespace {
@@ -830,7 +831,10 @@ std::vector<Problem> Member::problems(Instant now) const {
   if (!ready_ && !outdated_)
     list.push_back({"no use of the state volume: " +
                         (volume_error_.empty() ? "wardom-keeper does not answer" : volume_error_),
-                    host_text(settings_.self), "start wardom-keeper, look at its log"});
+                    host_text(settings_.self),
+                    volume_error_.find("held for planned work") != std::string::npos
+                        ? "run `wardomctl volume resume` when the work is done"
+                        : "start wardom-keeper, look at its log"});
   else if (!reads_ok(now) && !reads_begin(now))
     list.push_back({"reads of the state volume do not complete", host_text(settings_.self),
                     "look at this host's storage network and at the volume's store"});
@@ -841,7 +845,10 @@ std::vector<Problem> Member::problems(Instant now) const {
                     "mend its path to the state volume; it goes on by itself"});
   for (HostId host : settings_.members) {
     const auto& slot = evidence_.of(host).disk.slot;
-    if (slot && slot->state == SlotState::up && slot->w_ms == 0)
+    if (slot && in_planned_hold(*slot))
+      list.push_back({"has not come back from a planned hold: its guests are unprotected",
+                      host_text(host), "start wardom-keeper there, look at its log"});
+    else if (slot && slot->state == SlotState::up && slot->w_ms == 0 && !says(*slot, NoLease::idle))
       list.push_back({"holds no lease, so its silence proves nothing: only a power-off, a reboot "
                       "or an operator's word does", host_text(host),
                       "give it a watchdog: [watchdog] in wardom.toml, `wardomctl host "

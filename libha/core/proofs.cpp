@@ -4,6 +4,7 @@
 
 #include "libha/core/host_text.hpp"
 #include "libha/core/judge.hpp"
+#include "libha/core/no_lease.hpp"
 
 namespace wardom::core {
 namespace {
@@ -68,8 +69,12 @@ Wait newest_lease(const Evidence& evidence, const MemberEvidence& member, Instan
   const auto& disk = member.disk;
   const auto d = published_lease(*disk.slot, evidence.timing());
   if (!d) return {false, {}, "its slot publishes no lease that could expire"};
-  // A host that speaks has not been reset, whatever its slot says: its watchdog has failed.
-  if (member.heard(now, evidence.timing()) &&
+  const bool idle = says(*disk.slot, NoLease::idle);
+  if (idle && disk.twin_damaged)
+    return {false, {}, "one extent of its slot cannot be read, and may say that it is not idle"};
+  // A host that speaks has not been reset, whatever its slot says: its watchdog has failed. Nothing
+  // rests on the reset of an idle one.
+  if (!idle && member.heard(now, evidence.timing()) &&
       member.beats.newest->incarnation.number <= disk.incarnation.number)
     return {false, {}, "it is still heard"};
   return wait_for(disk.silence, *d, evidence, member, *disk.slot, now);
@@ -157,6 +162,8 @@ const char* to_text(Proof proof) {
 std::optional<Duration> published_lease(const Slot& slot, const Timing& timing) {
   const std::chrono::milliseconds t_f{slot.t_f_ms};
   const std::chrono::milliseconds w{slot.w_ms};
+  // An idle host's window ends as any other, without a reset (decision 0039).
+  if (says(slot, NoLease::idle) && t_f == timing.feed_window) return lease_silence(timing);
   if (slot.state == SlotState::left || slot.t_f_ms == 0 || slot.w_ms == 0) return std::nullopt;
   if (t_f != timing.feed_window) return std::nullopt;
   return lease_silence(t_f, w);
@@ -196,6 +203,13 @@ ProofAbout proof_about(const Evidence& evidence, HostId host, const Incarnation&
     lease = newest_lease(evidence, *member, now);
     if (!lease.over && incarnation.number < disk.incarnation.number)
       lease = earlier_lease(evidence, *member, incarnation, now);
+  }
+  if (lease.over && incarnation.number == disk.incarnation.number &&
+      says(*disk.slot, NoLease::idle)) {
+    about.proof = Proof::released;
+    about.detail = "it was idle, and its slot has stood still for longer than D: it held no guest, "
+                   "and this incarnation starts none any more";
+    return about;
   }
   if (lease.over) {
     about.proof = Proof::lease_expired;

@@ -16,6 +16,7 @@ target_compile_definitions(contract_keeper PRIVATE
                            WARDOMCTL="$<TARGET_FILE:wardomctl>"
                            WARDOM_VOLUME_FAULTS="$<TARGET_FILE:volume_faults>")
 target_link_libraries(contract_keeper PRIVATE wardom_disk wardom_keeper_client wardom_catch_main)
+target_sources(contract_keeper PRIVATE disk_keeper_no_lease.cpp)
 add_dependencies(contract_keeper wardom-keeper wardomctl volume_faults)
 add_test(NAME contract.keeper COMMAND contract_keeper)
-set_tests_properties(contract.keeper PROPERTIES TIMEOUT 120 COST 60)
+set_tests_properties(contract.keeper PROPERTIES TIMEOUT 240 COST 120)

@@ -61,7 +61,8 @@ class HeldVolume(ScenarioCase):
         def protected() -> bool:
             shown = json.loads(self.cluster.must("n1", "wardomctl", "volume", "show", self.path,
                                                  "--json"))
-            return all(slot["w_s"] for slot in shown["slots"] if slot["state"] == "up")
+            return all(slot["w_s"] or slot["idle"]
+                       for slot in shown["slots"] if slot["state"] == "up")
 
         eventually("all hosts alive", self.cluster.all_alive, explain=self.cluster.picture)
         eventually("all leases published", protected, explain=self.cluster.picture)

@@ -156,12 +156,12 @@ def healthy_then_stopped_disk(bench: Bench) -> None:
         vm.stays_up(3 * T_F_S)
         print(f"  up for {time.monotonic() - stopped:.0f} s with wardomd stopped, then dead")
 
+        vm.tell("start guest")  # the next keeper finds it listed, so the host is not idle
         vm.tell(f"signal keeper {signal.SIGKILL}")
         vm.expect("goes on feeding", since=before)
         vm.stays_up(T_F_S + bench.w_s + 1)
         print("  keeper killed and restarted: no reset")
 
-        vm.tell("start guest")
         at = disk.pause()
         no_starts = vm.expect("no guest is started here", T_F_S, since=at)
         within("no starts after", no_starts - at, T_F_S / 2 - EARLY_S, T_F_S / 2 + 1)
