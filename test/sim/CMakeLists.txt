@@ -1,4 +1,5 @@
 add_library(wardom_sim STATIC
+  idle.cpp planned_hold.cpp
   check.cpp faults.cpp hold.cpp lease.cpp maintenance.cpp migration.cpp pacemaker.cpp planted.cpp
   hung_libvirt.cpp ports.cpp quorum.cpp rollback.cpp run.cpp shutdown.cpp storage.cpp wiring.cpp world.cpp)
 target_include_directories(wardom_sim PUBLIC ${CMAKE_SOURCE_DIR})
@@ -40,6 +41,7 @@ sim_scenarios(told told.cpp 120)
 sim_scenarios(guard guard.cpp 300)
 sim_scenarios(rollback rollback_scenarios.cpp 60)
 sim_scenarios(unheard unheard.cpp 60)
+sim_scenarios(no_lease no_lease_scenarios.cpp 60)
 sim_scenarios(starts start_scenarios.cpp 120)
 sim_scenarios(shutdown shutdown_scenarios.cpp 60)
 

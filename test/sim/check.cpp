@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "libha/core/guest_life.hpp"
+#include "libha/core/no_lease.hpp"
 #include "libha/core/proofs.hpp"
 #include "libha/wire/ballot.hpp"
 #include "libha/wire/decision.hpp"
@@ -138,8 +139,10 @@ void Domain::check_landed(Host& host, const Flight& flight) {
     ++marks[std::string("verdicts by ") + core::to_text(verdict.proof)];
     if (on_verdict) on_verdict(verdict);
     const auto& victim = *hosts[verdict.host.value - 1u];
-    if (victim.powered && victim.incarnation == verdict.incarnation && victim.joined &&
-        !harmless(victim))
+    // An idle host is not reset, and Pacemaker takes any other proof for a fenced node.
+    const bool idle = victim.ladder && victim.ladder->kept().idle;
+    const bool may_live = idle ? verdict.proof == Proof::released : harmless(victim);
+    if (victim.powered && victim.incarnation == verdict.incarnation && victim.joined && !may_live)
       return fail(129, "DeadMeansStopped: host " + std::to_string(verdict.host.value) +
                            " lives, and a verdict says that it is dead");
     // Where blind hosts decide behind another bug, that one is looked for.
@@ -255,7 +258,7 @@ bool Domain::leased(HostId host, const Incarnation& incarnation) {
   const bool some = std::any_of(hosts.begin(), hosts.end(), [&](const auto& one) {
     return one->powered && one->id != host && one->file.members.test(one->index) && judges(*one);
   });
-  return slot.w_ms != 0 && some && (!decides || judges(decider));
+  return (slot.w_ms != 0 || says(slot, NoLease::idle)) && some && (!decides || judges(decider));
 }
 
 // The domain lock is of a host that is gone for good, or is no member any more, and nothing but a

@@ -18,7 +18,8 @@ constexpr const char* kNames[] = {
     "volume-flaps", "bmc-lies-for", "volume-move", "fence", "guest-crash", "shutdown",
     "libvirt-hang", "image-lock",
     "bmcs-swapped", "daemon-stalls", "clock-leap",
-    "volume-rollback"};
+    "volume-rollback",
+    "volume-hold", "keeper-stop"};
 static_assert(std::size(kNames) == kFaultKinds);
 
 // Boundary lengths mixed with uniform ones: bugs sit on the timeouts.
@@ -73,6 +74,8 @@ void strike_machine(Domain& d, Host& h, const Fault& fault) {
       d.suspend(h);
       return d.clock.in(fault.lasts, [&d, &h] { d.resume(h); });
     case FaultKind::leave: return d.leave(h);
+    case FaultKind::volume_hold: return plan_hold(d, fault.lasts, d.options.holds);
+    case FaultKind::keeper_stop: return stop_keeper(d, h, fault.lasts);
     case FaultKind::shutdown: return d.shut_down(h, fault.lasts);
     case FaultKind::daemon_kill:
       d.kill_daemon(h);
@@ -437,6 +440,13 @@ std::vector<Fault> drawn(const Options& options, std::size_t round) {
   }
   draw_stalls(options, round, faults);
   draw_swapped_bmcs(options, round, faults);
+  Stream planned(options.seed, 1000 + 1000 * round + 38);
+  for (const auto kind : {FaultKind::volume_hold, FaultKind::keeper_stop}) {
+    if (!options.holds || !planned.chance(500)) continue;
+    const auto host = planned.below(options.hosts);
+    faults.push_back({round, whole_us(planned.between(Time{0}, kFaultsLast)), kind, host, host,
+                      whole_us(planned.between(ms(100), ms(20000)))});
+  }
   // A lie that begins just as every path is lost cannot be told from a power cut: outside the
   // promise. So a lie comes alone on its host, and early enough to be seen beside life.
   for (auto& fault : faults) {
@@ -448,7 +458,8 @@ std::vector<Fault> drawn(const Options& options, std::size_t round) {
                                  other.kind == FaultKind::io_errors ||  // these may end its lease
                                  other.kind == FaultKind::acks_lost);
       alone = alone && other.kind > FaultKind::volume_outage && !falls_silent &&
-              other.kind != FaultKind::daemon_stalls && other.kind != FaultKind::bmcs_swapped;
+              other.kind != FaultKind::daemon_stalls && other.kind != FaultKind::bmcs_swapped &&
+              other.kind != FaultKind::volume_hold && other.kind != FaultKind::keeper_stop;
     }
     if (!alone) fault.kind = FaultKind::bmc_glitch;
   }

@@ -4,6 +4,7 @@
 // what a host still writes to the old one is lost.
 #include <algorithm>
 
+#include "libha/disk/planned_hold.hpp"
 #include "libha/wire/slot.hpp"
 #include "test/sim/world.hpp"
 
@@ -93,7 +94,8 @@ VolumeState Domain::use_as_seen(const Host& host) const {
 bool Domain::may_join(Host& host) {
   const bool follows = host.on_volume < volumes;
   const bool leased = host.ladder && host.ladder->has_lease() && !host.ladder->rests();
-  if (use.use == VolumeUse::held && (!host.joined || (follows && leased))) return false;
+  const bool changes_hands = use.use == VolumeUse::held && !disk::planned_hold(use);
+  if (changes_hands && (!host.joined || (follows && leased))) return false;
   host.on_volume = volumes;
   host.hold = use;
   host.may_serve = false;
@@ -138,7 +140,7 @@ void Domain::look_at_use(Host& host, bool after_first_beat) {
     }
     if (options.planted == Planted::rests_unsaid && bent())
       host.ladder->rest({local(host, clock.now())});
-    return;
+    return count_hold(*this, host);
   }
   if (!after_first_beat || host.may_serve) return;
   host.may_serve = true;
@@ -147,6 +149,7 @@ void Domain::look_at_use(Host& host, bool after_first_beat) {
 
 void Domain::drop_daemon(Host& host) {
   // What it has under way goes on, and is answered to nobody.
+  refuse_deferred(host);
   const auto nobody = [](bool, Sequence) {};
   for (auto& [region, care] : host.cares) {
     if (region == Region::slot) continue;

@@ -22,6 +22,7 @@ void Domain::begin_lease(Host& host) {
   host.ladder = ladder;
   if (host.hold.use != VolumeUse::held) host.ladder->wake(now);
   host.ride.emplace(rides_out(host), options.timing.feed_window);
+  begin_idle_gate(*this, host);
   tend_lease(host);
   read_back(host);
 }
@@ -46,13 +47,15 @@ void Domain::tend_lease(Host& host) {
   ladder.stay_up(now);
   const auto rung = ladder.rung(now);
   const bool may = !options.may_suspend || options.planted == Planted::lease_with_suspend;
-  const bool knows = !host.fresh || host.may_serve;
+  const bool knows = (!host.fresh || host.may_serve) && host.hold.use != VolumeUse::held;
   if (options.lease && may && knows && !host.dog.armed && rung == keeper::Rung::full) {
     ladder.hold_lease();
     host.dog = {true, clock.now(), machine.between(options.timing.watchdog / 4,
                                                    options.timing.watchdog)};
     watch_dog(host);
   }
+  check_hold_harmless(*this, host);
+  if (tend_idle(*this, host)) return;
   if (rung != keeper::Rung::killing && rung != keeper::Rung::ended) return;
   const bool early = options.planted == Planted::released_early && bent();
   bool found = false, open = false;

@@ -70,6 +70,10 @@ const char* to_text(Planted planted) {
     case Planted::spawn_unblocked: return "a start that is called off can still spawn";
     case Planted::rollback_believed: return "a rolled-back volume is believed";
     case Planted::abort_spares_qemu: return "a start that is called off leaves its QEMU";
+    case Planted::disarms_unacknowledged: return "disarms before the hold is acknowledged";
+    case Planted::hold_ends_locally: return "a hold ends by time without the volume";
+    case Planted::idle_unacknowledged: return "idle before the slot says so";
+    case Planted::idle_ungated: return "an idle host claims without its lease";
   }
   return "?";
 }
@@ -215,6 +219,7 @@ Options planted_options(Planted planted, std::uint64_t seed) {
   Options options = options_of(seed);
   options.hosts = 3;
   options.planted = planted;
+  options.idles = options.holds = false;
   options.lease = planted >= Planted::window_ignored;
   options.stays_up = planted >= Planted::released_early;
   const auto removed = removed_for(planted);
@@ -451,6 +456,28 @@ Options planted_options(Planted planted, std::uint64_t seed) {
                        {FaultKind::cut_all, ms(3300), ms(25000), false, 2},
                        {FaultKind::storage_stall, ms(3300), ms(25000), false, 2},
                        {FaultKind::bmc_unreachable, ms(0), ms(25000), false, 2}};
+      break;
+    case Planted::disarms_unacknowledged:
+      options.focus = {{FaultKind::volume_hold, ms(0), ms(2000), false, 0},
+                       {FaultKind::keeper_stop, ms(10), ms(40000), false, 2},
+                       {FaultKind::cut_all, ms(0), ms(40000), false, 2},
+                       {FaultKind::bmc_unreachable, ms(0), ms(40000), false, 2}};
+      break;
+    case Planted::hold_ends_locally:
+      options.focus = {{FaultKind::volume_hold, ms(0), ms(5000), false, 0},
+                       {FaultKind::volume_outage, ms(4000), ms(20000), false, 0}};
+      break;
+    case Planted::idle_unacknowledged:
+      options.guests = 1;
+      options.stays_up = false;
+      options.idles = options.idles_into_stall = true;
+      options.focus = {{FaultKind::cut_all, ms(0), ms(40000), false, 2},
+                       {FaultKind::bmc_unreachable, ms(0), ms(40000), false, 2}};
+      break;
+    case Planted::idle_ungated:
+      options.guests = 1;
+      options.idles = true;
+      options.focus = {{FaultKind::power_cut, ms(10000), ms(1000), false, 0}};
       break;
     case Planted::stop_unrecorded:
       options.pacemaker = true;

@@ -141,6 +141,9 @@ Options options_of(std::uint64_t seed) {
   options.swaps_bmcs = recent && Stream(seed, 81).chance(300);
   options.anonymous_bmcs = recent && Stream(seed, 82).chance(400);
   options.stalls = recent && Stream(seed, 83).chance(300);
+  const bool newest = seed < 100'000 || seed > 200'000'000;
+  options.idles = newest && Stream(seed, 139).chance(700);
+  options.holds = newest && Stream(seed, 138).chance(250);
   options.upgrades = wire::spoken_levels().newest > kFirstLevel;
   // A schedule has little more time than the default delay.
   Stream isolation(seed, 51);
@@ -196,6 +199,7 @@ void draw_domains(Options& options) {
   options.quorum = options.moves = options.fences = options.pacemaker = options.migrates =
       options.tends = options.shutdowns = options.upgrades = options.ride_out =
           options.grants_always = false;
+  options.holds = false;
   options.fenced.clear();
 }
 

@@ -114,6 +114,7 @@ void Domain::kill_keeper(Host& host) {
   feed(host);
   host.keeper_up = false;
   ++host.keeper_life;
+  refuse_deferred(host);
   // What is open is answered, as not acknowledged, before the daemon hears of the loss.
   for (auto& [region, care] : host.cares) {
     if (region != Region::slot && care.done) std::exchange(care.done, nullptr)(false, {});
@@ -190,7 +191,7 @@ bool Domain::own_writes_settled(const Host& host) const {
     if (care.writer.awaited() || !care.waiting.empty() || care.writer.quarantined() > 0)
       return false;
   }
-  return true;
+  return host.no_lease.deferred.empty();
 }
 
 void Domain::heartbeat(Host& host) {
@@ -216,14 +217,16 @@ void Domain::beat(Host& host) {
   on_host(host, options.timing.disk_interval / 2, [this, &host, keeper = host.keeper_life] {
     if (host.keeper_life == keeper) ask_if_open(host);
   });
-  const auto slot = slot_of(host, SlotState::up);
+  auto slot = slot_of(host, SlotState::up);
+  const auto stamp = mark_slot(*this, host, slot);
   const Duration submitted{static_cast<std::int64_t>(slot.raw_ns)};
   host.ride->submitted({submitted}, slot.unasked);
   write_cell(host, Region::slot, wire::encode_slot(slot, host.level), host.level,
-             [this, &host, submitted, votes = slot.votes_under,
+             [this, &host, submitted, stamp, votes = slot.votes_under,
               held = slot.held](bool ok, Sequence sequence) {
                beaten(host, ok, sequence, submitted, votes);
                if (ok && held != 0) held_acknowledged(host, held);
+               if (ok) idle_acknowledged(*this, host, stamp);
              });
 }
 
@@ -640,7 +643,10 @@ void Hands::write(Ticket ticket, Cell cell, std::vector<std::uint8_t> payload, L
   };
   if (!h.keeper_up || !h.volume_told) return answer(false, {});
   d.check_submitted(h, cell, payload, level);
-  d.write_cell(h, cell.region, std::move(payload), level, answer);
+  through_gate(d, h, true, [&d, &h, cell, level, answer, payload = std::move(payload)](bool ok) {
+    if (!ok) return answer(false, {});
+    d.write_cell(h, cell.region, payload, level, answer);
+  });
 }
 
 void Hands::publish(const port::SelfView& view) {
@@ -655,9 +661,9 @@ void Hands::list_start(Ticket ticket, GuestId guest) {
   auto& h = host;
   const auto life = h.daemon_life;
   const auto keeper = h.keeper_life;
-  d.on_host(h, us(20), [&d, &h, ticket, guest, life, keeper] {
+  const auto list = [&d, &h, ticket, guest, life, keeper](bool passes) {
     if (h.daemon_life != life) return;
-    const bool may = h.keeper_up && h.keeper_life == keeper && h.volume_told &&
+    const bool may = passes && h.keeper_up && h.keeper_life == keeper && h.volume_told &&
                      Instant{d.local(h, d.clock.now())} < h.ladder->act_until();
     if (may) {
       auto& listed = h.listed[guest];
@@ -665,11 +671,14 @@ void Hands::list_start(Ticket ticket, GuestId guest) {
       listed.start = h.epoch;
     }
     d.to_daemon(h, us(20), port::StartListed{ticket, guest, may, may ? "" : "no rights"});
-  });
+  };
+  d.on_host(h, us(20), [&d, &h, list] { through_gate(d, h, true, list); });
 }
 
 void Hands::settle_start(GuestId guest, const GuestProcess& process) {
-  host.listed[guest] = {guest, process, {}};
+  through_gate(domain, host, false, [&h = host, guest, process](bool) {
+    h.listed[guest] = {guest, process, {}};
+  });
 }
 
 void Hands::extend(Instant stamp, std::vector<HostId> unasked) {
@@ -680,6 +689,8 @@ void Hands::extend(Instant stamp, std::vector<HostId> unasked) {
   });
 }
 
-void Hands::unlist(GuestId guest) { host.listed.erase(guest); }
+void Hands::unlist(GuestId guest) {
+  through_gate(domain, host, false, [&h = host, guest](bool) { h.listed.erase(guest); });
+}
 
 }  // namespace wardom::sim

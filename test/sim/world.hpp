@@ -21,6 +21,7 @@
 #include "test/sim/barriers.hpp"
 #include "test/sim/clockwork.hpp"
 #include "test/sim/rollback.hpp"
+#include "test/sim/no_lease.hpp"
 #include "test/sim/volume.hpp"
 
 namespace wardom::sim {
@@ -87,8 +88,12 @@ enum class Planted : std::uint8_t {
   guid_read_once,        // a BMC's GUID is read in the first session only
   witnesses_ignored,     // a verdict although another host fell silent by the power-off
   rollback_believed,     // a keeper keeps no copies, and serves what a rollback has left
+  disarms_unacknowledged,  // a keeper that is stopped disarms before its slot says that it holds
+  hold_ends_locally,     // the end of a hold's time begins the window without the volume
+  idle_unacknowledged,   // a host counts as idle before its slot says so
+  idle_ungated,          // an idle host writes and starts without taking its lease
 };
-inline constexpr int kPlanted = 60;
+inline constexpr int kPlanted = 64;
 const char* to_text(Planted planted);
 
 enum class FaultKind : std::uint8_t {
@@ -101,7 +106,8 @@ enum class FaultKind : std::uint8_t {
   answers_held, leave, suspend, reads_fail, volume_flaps, bmc_lies_for,
   volume_move, fence, guest_crash, shutdown,
   libvirt_hang, image_lock,
-  bmcs_swapped, daemon_stalls, clock_leap, volume_rollback
+  bmcs_swapped, daemon_stalls, clock_leap, volume_rollback,
+  volume_hold, keeper_stop
 };
 
 // Of libvirtd's work on a start.
@@ -351,6 +357,7 @@ struct Host {
   bool renew{false};                     // a new incarnation is due
   bool renewed{false};                   // and was drawn for the next keeper
   Dog dog;
+  NoLeaseState no_lease;
   std::map<GuestId, ListedGuest> listed;
   VolumeState hold;                   // as it has read in the superblocks
   std::uint64_t on_volume{0};         // which of Domain::volumes it has open
@@ -479,6 +486,9 @@ struct Options {
   bool start_troubles{false};  // libvirtd hangs in starts, and images are locked
   bool crashes{false};         // guests crash by themselves
   bool tends{false};           // hosts are in maintenance at times, and guests start after others
+  bool idles{false};           // a host that holds nothing publishes no lease
+  bool idles_into_stall{false};  // and its storage stalls as it begins to say so
+  bool holds{false};           // the volume is held for planned work, and keepers are stopped
   bool moves{false};           // the volume is moved to another one at times
   bool rollbacks{false};       // keepers keep copies of cells, for FaultKind::volume_rollback
   bool upgrades{false};        // hosts begin with a release of the first level, and are upgraded
