@@ -67,6 +67,8 @@ class Waves(ScenarioCase):
         xml = self.cluster.must("n2", "virsh", "dumpxml", "--inactive", guest)
         self.cluster.must("n2", "virsh", "define", "/dev/stdin",
                           stdin=xml.replace("<devices>", f"<devices>{disk}", 1))
+        self.await_problem("n1", guest, "recovery is suspended", IMAGE)
+        self.cluster.must("n2", "wardomctl", "guest", "protect", guest, "--waive", f"file:{IMAGE}")
 
         def foreseen() -> dict:
             guests = self.cluster.ctl("n1", "whatif", "--fail", "n2")["guests"]
