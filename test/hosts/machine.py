@@ -20,7 +20,7 @@ NETWORKS = {"mgmt": "192.0.2", "storage": "198.51.100"}
 # QEMU emulates AMD's virtualisation, so guests run under KVM and are emulated once, not twice.
 CPU = "qemu64,+svm,+npt,+nx,+ssse3,+sse4.1,+sse4.2,+popcnt,+rdrand,+x2apic"
 # A machine that gets no processor for long is reset by its watchdog.
-NICE = "-5"
+NICE = "-10"
 # Fixed addresses let QEMU reuse translated code from one process to the next.
 KERNEL_OPTIONS = ("root=/dev/vda rw console=ttyS0 quiet norandmaps nokaslr mitigations=off "
                   "net.ifnames=0 ipv6.disable=1 tsc=reliable no_timer_check nowatchdog "
