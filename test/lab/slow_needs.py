@@ -82,7 +82,7 @@ class Needs(ScenarioCase):
         said = self.sh("n1", "wardomctl guest protect g1 --waive chardev:/dev/ttyS7")
         self.assertIn("remark  chardev:/dev/ttyS7: waived", said)
         self.await_rejections({})
-        eventually("n2 notes the waiver", lambda: "ttyS7" in str(self.cluster.status("n2")["notes"]))
+        eventually("n2 notes it", lambda: "ttyS7" in str(self.cluster.status("n2")["notes"]))
 
     def test_3_an_address_a_device_and_nvram_are_needs(self):
         self.define("<graphics type='vnc' autoport='yes' listen='192.0.2.11'/>")
