@@ -85,7 +85,7 @@ class Machine:
     def has_power(self) -> bool:
         """False after `cut_power`, after a power-off by its BMC, and after a crash of QEMU."""
         try:
-            return bool(Path(f"/proc/{self.pid()}/cmdline").read_bytes())
+            return "(zombie)" not in Path(f"/proc/{self.pid()}/status").read_text()
         except (FileNotFoundError, ProcessLookupError):
             return False
 
