@@ -13,7 +13,7 @@ namespace wardom::daemon {
 inline std::vector<core::Problem> outage_notes(const Config& config,
                                                const std::vector<core::HostView>& hosts) {
   const auto cost = "an outage of the state volume longer than " +
-                    to_text(config.timing.feed_window * 3 / 4) +
+                    wardom::to_text(config.timing.feed_window * 3 / 4) +
                     " kills all protected guests and resets their hosts";
   std::vector<core::Problem> notes;
   const bool guardians = std::ranges::any_of(
