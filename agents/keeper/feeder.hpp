@@ -14,7 +14,7 @@
 namespace wardom::keeper {
 
 inline constexpr std::size_t kFeederStackBytes = 64 * 1024;
-inline constexpr int kFeederPriority = 20;  // SCHED_RR, 1..99: above what others use by default
+inline constexpr int kFeederPriority = 99;  // SCHED_RR, 1..99: no lower than corosync's default
 inline constexpr Duration kFeedEveryMost = std::chrono::milliseconds{500};
 // BOOTTIME runs on in suspend, RAW does not. BOOTTIME is also slewed, by at most 10 %, and a thread
 // may be held up between reading the two.

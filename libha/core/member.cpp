@@ -840,8 +840,8 @@ std::vector<Problem> Member::problems(Instant now) const {
                     "look at this host's storage network and at the volume's store"});
   add_outage(list, now);
   if (released())
-    list.push_back({"its lease ended, its guests were killed: incarnation " + to_text(released_) +
-                        " is released", host_text(settings_.self),
+    list.push_back({"its lease ended, and no protected guest runs here: incarnation " +
+                        to_text(released_) + " is released", host_text(settings_.self),
                     "mend its path to the state volume; it goes on by itself"});
   for (HostId host : settings_.members) {
     const auto& slot = evidence_.of(host).disk.slot;

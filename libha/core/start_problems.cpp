@@ -32,7 +32,8 @@ void add_start_problems(const Board& board, const Evidence& evidence, std::vecto
                           ? kImageLockRemedy
                           : "look at libvirtd and the guest's storage on that host; another host "
                             "starts the guest once no QEMU of it is left there, or that host is "
-                            "powered off"});
+                            "powered off. On NFS a start can wait for a dead host's delegation: "
+                            "set fs.leases-enable=0 on a Linux server"});
     }
   add_disk_conflicts(board, evidence, list);
 }
