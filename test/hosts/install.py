@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from pathlib import Path
 
@@ -155,6 +156,9 @@ def start_wardom(cluster: Cluster) -> None:
     in_parallel(lambda host: follow(host, "start"), cluster.hosts)
     cluster.wait_until_healthy()
     follow(cluster.hosts[0], "status")
+    wait_for("corosync's ring has both hosts", lambda: all(
+        host["in_ring"]
+        for host in json.loads(cluster.hosts[0].run("wardomctl key status --json"))["hosts"]))
     follow(cluster.hosts[0], "quorum")
 
 
