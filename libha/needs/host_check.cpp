@@ -82,7 +82,8 @@ need::Needs needs_beyond_record(const GuestEntry& guest, const guestxml::Binding
   return all;
 }
 
-// A guest that Wardom recovers has run, and so has its state, whether or not a check has seen it.
+// A guest that Wardom recovers has run, and so has its state, unless a check has seen that there is
+// none yet: a TPM or UEFI that was added for the next boot.
 need::Needs needs_before_start(const GuestEntry& guest) {
   need::Needs vital;
   for (const auto& one : guest.needs)
@@ -92,8 +93,11 @@ need::Needs needs_before_start(const GuestEntry& guest) {
   for (const auto& thing : things.value()) {
     const bool state =
         thing.kind == guestxml::LocalKind::vtpm || thing.kind == guestxml::LocalKind::nvram;
-    if (state && !thing.path.empty() && !is_waived(guest, thing.name))
-      vital.push_back(need::make(need::kState, thing.path));
+    if (!state || thing.path.empty() || is_waived(guest, thing.name)) continue;
+    const auto unmade = need::make(need::kNewState, thing.path);
+    vital.push_back(std::ranges::count(guest.needs, unmade) != 0
+                        ? unmade
+                        : need::make(need::kState, thing.path));
   }
   return vital;
 }

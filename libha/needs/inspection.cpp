@@ -217,7 +217,7 @@ class Inspector {
            {"/tpm2/tpm2-00.permall", "/tpm1.2/tpm-00.permall", "/tpm2-00.permall"})
         if (probe_.look(thing.path + file).presence == Presence::present)
           return vital_.push_back(need::make(need::kState, thing.path + file));
-    const bool exists = probe_.look(thing.path).presence == Presence::present;
+    const bool exists = probe_.look(thing.path).presence != Presence::absent;
     vital_.push_back(need::make(exists ? need::kState : need::kNewState, thing.path));
   }
 

@@ -79,6 +79,16 @@ TEST_CASE_METHOD(Storage, "never_start_with_new_tpm_state_or_nvram") {
   }
 }
 
+TEST_CASE_METHOD(Storage, "recover_a_guest_whose_tpm_was_added_for_its_next_boot") {
+  const auto entry =
+      entry_of(*this, guest("<tpm><backend type='emulator'><source type='dir' path='" + nfs +
+                            "/tpm'/></backend></tpm>"));
+  REQUIRE(has(entry.needs, "new-state:" + nfs + "/tpm"));
+  CHECK(needs::start_refusal(site, entry, kOther).value_or("").empty());
+  unmount();
+  CHECK_THAT(needs::start_refusal(site, entry, kOther).value_or(""), Catch::Contains("mounted"));
+}
+
 TEST_CASE_METHOD(Storage, "check_a_change_before_the_start_if_its_host_died_first") {
   auto entry = entry_of(*this, guest(disk(nfs + "/a")));
   const auto change = [&](const std::string& path) {
