@@ -80,6 +80,15 @@ void drop_runtime_state(pugi::xml_node device) {
   }
 }
 
+// A medium that only the running guest has, such as a local ISO or the cloud-init seed that
+// virt-install deletes, must not keep the guest from starting where it is missing.
+void make_medium_optional(pugi::xml_node disk) {
+  auto source = disk.child("source");
+  if (attribute_of(disk, "device") == "cdrom" && !source.attribute("startupPolicy") &&
+      source.attribute("file"))
+    source.append_attribute("startupPolicy") = "optional";
+}
+
 std::string address_of(pugi::xml_node device) {
   const auto address = device.child("address");
   if (!address) return {};
@@ -129,6 +138,7 @@ class Merge {
     if (!copies_.empty()) copy_controllers(running);
     for (const auto copy : copies_) {
       drop_runtime_state(copy);
+      make_medium_optional(copy);
       fit_in(copy, domain_);
     }
   }

@@ -265,6 +265,16 @@ TEST_CASE_METHOD(Site, "unplugged_disk_and_changed_medium_are_recorded") {
   CHECK_THAT(restart(reported("hdc", ".iso")), Contains("hdc") && !Contains(".iso"));
 }
 
+TEST_CASE_METHOD(Site, "medium_of_the_running_guest_alone_may_be_missing") {
+  sh("truncate -s 1M seed.iso");
+  run(xml(disk("g.qcow2") +
+          "<disk type='file' device='cdrom'><target dev='hdc' bus='ide'/></disk>"));
+  sh("virsh change-media g hdc /run/images/seed.iso --insert --live");
+  const auto recorded = reported(source("seed.iso"));
+  sh("rm seed.iso");
+  CHECK_THAT(restart(recorded), Contains("g.qcow2") && !Contains("seed.iso"));
+}
+
 TEST_CASE_METHOD(Site, "hot_plugged_interface_is_named") {
   run(xml());
   host::write("/run/images/n.xml",
