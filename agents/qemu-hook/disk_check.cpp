@@ -43,7 +43,7 @@ std::optional<std::string> resolved_conflict(const GuestDisks& guest, std::vecto
       std::ranges::any_of(all, [&](const GuestDisks& one) { return one.guest == guest.guest; });
   all.insert(all.begin(), guest);
   guestdisks::resolve(std::span(all).first(is_protected ? 1 : all.size()), timeout);
-  return guestdisks::conflict(all.front(), all);
+  return guestdisks::conflict(all.front(), std::span(all).subspan(1));
 }
 
 std::optional<std::string> conflict_by_child(const GuestDisks& guest,

@@ -75,7 +75,7 @@ std::optional<std::string> why_not_protected(const GuestDisks& guest, std::vecto
   guestdisks::resolve(all, kResolveTimeout);
   const std::string remedy =
       "; give each guest disks of its own, or declare the disk <shareable/> in both";
-  if (const auto found = guestdisks::conflict(all.front(), all))
+  if (const auto found = guestdisks::conflict(all.front(), std::span(all).subspan(1)))
     return guest.name + " writes " + *found + remedy;
   for (const auto& other : all)
     if (const auto found = guestdisks::conflict(other, std::span(all).first(1)))

@@ -8,7 +8,7 @@
 namespace wardom::guestdisks {
 namespace {
 
-constexpr std::string_view kAccessLetters = "rws";
+constexpr std::string_view kAccessLetters = "rwsv";
 constexpr std::size_t kFirstKeyField = 5;
 
 void append_field(std::string& line, std::string_view field) {

@@ -44,14 +44,25 @@ void add_chain(pugi::xml_node top, Access access, std::vector<Disk>& disks) {
 }
 
 Access access_of(pugi::xml_node disk) {
-  if (disk.child("readonly") || disk.child("transient") ||
-      std::string_view(disk.attribute("device").value()) == "cdrom")
-    return Access::reads;
+  if (disk.child("transient")) return Access::reads;
+  if (disk.child("readonly") || std::string_view(disk.attribute("device").value()) == "cdrom")
+    return Access::views;
   return disk.child("shareable") ? Access::shares : Access::writes;
 }
 
 bool same_disk(const Disk& a, const Disk& b) {
   return std::ranges::find_first_of(a.keys, b.keys) != a.keys.end();
+}
+
+bool is_written(const Disk& disk) {
+  return disk.access == Access::writes || disk.access == Access::shares;
+}
+
+bool is_recorded_for(GuestId guest, const Disk& disk, std::span<const GuestDisks> owners) {
+  const auto own = std::ranges::find(owners, guest, &GuestDisks::guest);
+  return own != owners.end() && std::ranges::any_of(own->disks, [&](const Disk& recorded) {
+           return is_written(recorded) && same_disk(recorded, disk);
+         });
 }
 
 }  // namespace
@@ -77,21 +88,20 @@ std::optional<GuestDisks> disks_of(std::string_view xml) {
   return guest;
 }
 
-bool writes_any(const GuestDisks& guest) {
-  return std::ranges::any_of(guest.disks,
-                             [](const Disk& disk) { return disk.access != Access::reads; });
-}
+bool writes_any(const GuestDisks& guest) { return std::ranges::any_of(guest.disks, is_written); }
 
 std::optional<std::string> conflict(const GuestDisks& writer, std::span<const GuestDisks> owners) {
   for (const auto& written : writer.disks) {
-    if (written.access == Access::reads) continue;
+    if (!is_written(written)) continue;
     for (const auto& owner : owners)
       for (const auto& used : owner.disks) {
         if (owner.guest == writer.guest || used.access == Access::shares ||
             !same_disk(written, used))
           continue;
+        if (used.access == Access::views && is_recorded_for(writer.guest, written, owners))
+          continue;
         return written.source + ", " +
-               (used.access == Access::reads ? "a backing image or read-only disk" : "a disk") +
+               (is_written(used) ? "a disk" : "a backing image or read-only disk") +
                " of protected guest " + owner.name +
                (owner.name == writer.name ? " with UUID " + to_uuid(owner.guest) : "") +
                (used.source == written.source ? "" : " (there " + used.source + ")");

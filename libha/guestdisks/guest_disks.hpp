@@ -13,9 +13,10 @@
 namespace wardom::guestdisks {
 
 enum class Access : std::uint8_t {
-  reads,  // read-only, a CD-ROM, <transient/>, or a backing image
+  reads,  // <transient/>, or a backing image
   writes,
   shares,  // writes, and is declared <shareable/>
+  views,   // read-only or a CD-ROM: nothing is built on it
 };
 
 struct Disk {
@@ -41,6 +42,7 @@ bool writes_any(const GuestDisks& guest);
 
 // The first disk that `writer` writes and that one of `owners` uses without declaring it shareable,
 // as "SOURCE, a disk of protected guest NAME". An owner with the writer's UUID is passed over.
+// A disk that this owner writes stays its own when another attaches it read-only.
 std::optional<std::string> conflict(const GuestDisks& writer, std::span<const GuestDisks> owners);
 
 }  // namespace wardom::guestdisks

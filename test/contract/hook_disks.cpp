@@ -120,6 +120,21 @@ TEST_CASE("hook_allows_reading_and_what_the_protected_guest_declares_shareable")
   CHECK(store.refusal(file_disk(image, "<shareable/>")).empty());
 }
 
+TEST_CASE("hook_starts_a_protected_guest_whose_disk_another_has_attached_read_only") {
+  const Store store;
+  const auto image = store.image("db");
+  const auto list = [&](const std::string& of_backup) {
+    std::ofstream(store.dir + "/protected-disks") << guestdisks::encode_disk_list(
+        std::vector{disks_of("db", file_disk(image)), disks_of("backup", of_backup)});
+  };
+  list(file_disk(image, "<readonly/>"));
+  CHECK(store.refusal(file_disk(image), "db").empty());
+  list(file_disk("/away/top", "<backingStore><source file='" + image + "'/></backingStore>"));
+  CHECK_THAT(store.refusal(file_disk(image), "db"), Catch::Contains("protected guest backup"));
+  store.protect(file_disk(image, "<readonly/>"));
+  CHECK(store.refuses(file_disk(image)));
+}
+
 TEST_CASE("hook_knows_network_disks_and_devices_by_their_other_names") {
   const Store store;
   store.protect(net_disk("nbd", "db", "name='Store.example'") +
