@@ -9,7 +9,8 @@ constexpr Parameter kParameters[] = {
      "Name or UUID of the guest, as libvirt knows it. Needed unless config is given."},
     {"config", R"(unique-group="config")", "string", nullptr, "File with the guest's XML",
      "Absolute path of a file with the guest's libvirt XML, with its uuid, the same on all hosts. "
-     "The guest is started with what stands there. Without it, the guest is started with what is "
+     "The guest is started with what stands there, but a disk that is unchanged there follows "
+     "snapshots and block jobs. Without it, the guest is started with what is "
      "recorded on the state volume, changes made by virsh included."},
     {"hypervisor", R"(reloadable="1")", "string", "qemu:///system", "libvirt's URI",
      "Accepted for resources that were made for VirtualDomain: qemu:///system and nothing else."},

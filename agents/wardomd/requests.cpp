@@ -11,8 +11,10 @@
 #include "libha/core/exit_codes.hpp"
 #include "libha/core/guest_life.hpp"
 #include "libha/core/local_formats.hpp"
+#include "libha/core/named_disk.hpp"
 #include "libha/corosync_conf/device_section.hpp"
 #include "libha/guestxml/guest_xml.hpp"
+#include "libha/libvirt/running_disks.hpp"
 #include "libha/libvirt/states.hpp"
 #include "libha/needs/report_json.hpp"
 
@@ -293,7 +295,15 @@ void Requests::check_start(core::StartGuest start, std::vector<std::string> waiv
     subject.recorded = view->entry.needs;
     if (!need::has_kind(subject.recorded, need::kChecked))
       subject.tolerance = needs::Tolerance::beyond_xml;
+    // The file knows nothing of snapshots and block jobs since the last start.
+    subject.xml = libvirt::follow_record(start.entry.xml, view->entry.xml,
+                                         need::names(subject.recorded, need::kNamedDisk));
   }
+  std::erase_if(subject.recorded,
+                [](const auto& one) { return one.starts_with(need::kNamedDisk); });
+  for (const auto& digest : libvirt::disk_digests(start.entry.xml))
+    subject.recorded.push_back(need::make(need::kNamedDisk, digest));
+  start.entry.xml = subject.xml;
   checked_starts_.insert(start.entry.guest);
   inspect(std::move(subject), answer, [this, start, answer](needs::Report report) mutable {
     const auto wanted = checked_starts_.find(start.entry.guest);

@@ -4,6 +4,9 @@
 #include <map>
 #include <utility>
 
+#define XXH_INLINE_ALL
+#include <xxhash.h>
+
 #include "libha/libvirt/xml_tree.hpp"
 
 namespace wardom::libvirt {
@@ -260,6 +263,21 @@ void name_the_rest(Merge& merge, pugi::xml_node running, const Disks& used) {
                  "if that is not meant: `virsh detach-disk --config`", true});
 }
 
+// In a file that a person wrote, the device may be left out.
+Disks written_disks(pugi::xml_node domain) {
+  auto disks = disks_of(domain);
+  std::erase_if(disks, [](const auto& one) {
+    return one.second.child("readonly") || attribute_of(one.second, "device") == "cdrom";
+  });
+  return disks;
+}
+
+std::string digest_of(const std::string& target, pugi::xml_node disk) {
+  std::string text = target + "\n" + attribute_of(disk.child("driver"), "type");
+  for (const auto& location : chain_of(disk)) text += "\n" + location;
+  return std::to_string(XXH3_64bits(text.data(), text.size()));
+}
+
 }  // namespace
 
 LastRun next_run(const LastRun& before, std::string defined, std::string running) {
@@ -304,6 +322,33 @@ Followed follow_stopped(const LastRun& run, const std::string& defined_now) {
   std::erase_if(unplugged, redefined);
   merge.follow(used, running, unplugged);
   return merge.result();
+}
+
+std::vector<std::string> disk_digests(const std::string& xml) {
+  pugi::xml_document document;
+  std::vector<std::string> digests;
+  for (const auto& [target, disk] : written_disks(parse_domain(document, xml)))
+    digests.push_back(digest_of(target, disk));
+  return digests;
+}
+
+std::string follow_record(const std::string& named, const std::string& recorded,
+                          const std::vector<std::string>& last_named) {
+  Merge merge(named);
+  pugi::xml_document document;
+  const auto record = parse_domain(document, recorded);
+  const auto stated = written_disks(merge.domain());
+  auto used = written_disks(record);
+  std::erase_if(used, [&](const auto& one) {
+    const auto found = stated.find(one.first);
+    if (found == stated.end()) return true;
+    if (!last_named.empty())
+      return std::ranges::count(last_named, digest_of(one.first, found->second)) == 0;
+    const auto chain = chain_of(one.second);
+    return std::find(chain.begin() + 1, chain.end(), location_of(found->second)) == chain.end();
+  });
+  merge.follow(used, record, {});
+  return merge.result().xml;
 }
 
 }  // namespace wardom::libvirt

@@ -34,4 +34,12 @@ Followed follow_running(const LastRun& run);
 // A stop changes nothing: each disk stays as it ran until its definition is changed.
 Followed follow_stopped(const LastRun& run, const std::string& defined_now);
 
+// Of each written disk: its target, format and images. The same on every host.
+std::vector<std::string> disk_digests(const std::string& xml);
+// An XML file that Pacemaker names, with the recorded image for each written disk that the file
+// has as it had at the last start. `last_named`: disk_digests() of then. Where there are none, only
+// an image that has become a backing file is replaced.
+std::string follow_record(const std::string& named, const std::string& recorded,
+                          const std::vector<std::string>& last_named);
+
 }  // namespace wardom::libvirt

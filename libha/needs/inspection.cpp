@@ -7,6 +7,7 @@
 #include <set>
 #include <sstream>
 
+#include "libha/core/named_disk.hpp"
 #include "libha/guestxml/bindings.hpp"
 #include "libha/needs/image_header.hpp"
 #include "libha/needs/libvirt_facts.hpp"
@@ -314,6 +315,8 @@ class Inspector {
     need::Needs wanted{checked_need(subject_.xml)};
     wanted.insert(wanted.end(), bindings_.needs.begin(), bindings_.needs.end());
     wanted.insert(wanted.end(), vital_.begin(), vital_.end());
+    for (const auto& one : subject_.recorded)
+      if (one.starts_with(need::kNamedDisk)) wanted.push_back(one);
     auto of_xml = bindings_.guest.needs;
     if (!bindings_.cpu.xml.empty())
       std::erase_if(of_xml, [](const auto& one) { return one.starts_with(need::kCpuModel); });
