@@ -16,16 +16,6 @@ using port::RunState;
 
 namespace {
 
-// libvirt passes the messages of QEMU, swtpm, virtlockd and sanlock on as text.
-bool tells_of_lock(const std::string& error) {
-  constexpr std::array kPhrases{"Is another process using the image", "Failed to lock byte",
-                                "Failed to get \"", "Failed to get shared \"",
-                                "Could not lock access to lockfile", "Lockspace resource",
-                                "Failed to acquire lock"};
-  return std::any_of(kPhrases.begin(), kPhrases.end(),
-                     [&](const char* phrase) { return error.find(phrase) != std::string::npos; });
-}
-
 // The XML must be about this guest: libvirt goes by the XML alone, and would define another.
 std::optional<std::string> wrong_xml(const GuestId& guest, const std::string& xml) {
   const auto summary = guestxml::summarize(xml);
@@ -58,6 +48,19 @@ std::optional<std::string> define_quietly(virConnectPtr conn, const std::string&
 }
 
 }  // namespace
+
+// libvirt passes the messages of QEMU, swtpm, virtlockd and sanlock on as text.
+bool tells_of_lock(const std::string& error) {
+  constexpr std::array kPhrases{"Is another process using the image", "Failed to lock byte",
+                                "Failed to get \"", "Failed to get shared \"",
+                                "Could not lock access to lockfile", "Lockspace resource",
+                                "Failed to acquire lock"};
+  // This host cannot lock at all (no rpc.statd, a lockspace that it has not joined): another may.
+  constexpr std::array kOwnFaults{"No locks available", "Operation not supported",
+                                  "Function not implemented", "No space left on device"};
+  const auto says = [&](const char* phrase) { return error.find(phrase) != std::string::npos; };
+  return std::ranges::any_of(kPhrases, says) && std::ranges::none_of(kOwnFaults, says);
+}
 
 ActDone define_guest(virConnectPtr conn, GuestId guest, const std::string& xml) {
   if (auto wrong = wrong_xml(guest, xml)) return failed(conn, guest, *wrong);

@@ -15,6 +15,9 @@
 
 namespace wardom::libvirt {
 
+// Whether a start has failed on a lock that somebody else holds.
+bool tells_of_lock(const std::string& error);
+
 port::ActDone define_guest(virConnectPtr conn, GuestId guest, const std::string& xml);
 // `refusal` is asked right before the guest is created; a sentence from it ends the start.
 // `archive`: see archive_snapshots().

@@ -7,6 +7,7 @@
 #include <catch2/catch.hpp>
 #include <ctime>
 
+#include "libha/libvirt/guest_calls.hpp"
 #include "libha/libvirt/hypervisor.hpp"
 #include "libha/libvirt/xml_facts.hpp"
 #include "libha/proc/process.hpp"
@@ -273,6 +274,12 @@ TEST_CASE_METHOD(Site, "medium_of_the_running_guest_alone_may_be_missing") {
   const auto recorded = reported(source("seed.iso"));
   sh("rm seed.iso");
   CHECK_THAT(restart(recorded), Contains("g.qcow2") && !Contains("seed.iso"));
+}
+
+TEST_CASE("a_host_that_cannot_lock_waits_for_no_lock") {
+  using wardom::libvirt::tells_of_lock;
+  CHECK(tells_of_lock("Failed to lock byte 100: Resource temporarily unavailable"));
+  CHECK_FALSE(tells_of_lock("Failed to lock byte 100: No locks available"));
 }
 
 TEST_CASE_METHOD(Site, "hot_plugged_interface_is_named") {
