@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "libha/core/no_lease.hpp"
 #include "libha/wire/layout.hpp"
 #include "libha/wire/slot.hpp"
 
@@ -123,8 +124,8 @@ void RollbackGuard::screen(wire::CellView& view, const disk::WriteMark& known, I
 
 // A copy of another host's slot is for its next boot, which has to draw a higher number.
 //
-// After a rollback a slot may show a lease that its host has given up since, for a hold: it counts
-// again once the slot has been seen to move.
+// After a rollback a slot may show a lease that its host has given up since, for a hold, or call a
+// host idle that has guests by now: either counts again once the slot has been seen to move.
 void RollbackGuard::screen_slot(wire::CellView& view, Instant now) {
   auto slot = wire::decode_slot(view.payload, view.level);
   if (!slot || is_own(view.cell)) return;
@@ -141,7 +142,7 @@ void RollbackGuard::screen_slot(wire::CellView& view, Instant now) {
   }
   if (!noticed_) return;
   if (slots_found_.try_emplace(view.cell, view.sequence).first->second < view.sequence) return;
-  slot.value().w_ms = 0;
+  if (!in_planned_hold(slot.value())) publish_no_lease(slot.value(), NoLease::unspecified);
   view.payload = wire::encode_slot(slot.value(), view.level);
 }
 

@@ -6,6 +6,7 @@
 #include <iostream>
 
 #include "agents/wardomctl/volume_common.hpp"
+#include "libha/core/no_lease.hpp"
 #include "libha/disk/cell_copies.hpp"
 #include "libha/disk/cell_reader.hpp"
 #include "libha/disk/format.hpp"
@@ -71,10 +72,10 @@ class Restore {
     if (!copy)
       return failure("this host has no whole copy of " + wire::to_text(cell) +
                      "; run the command on another host");
-    if (cell.region == Region::slot) {  // its host may have given up the lease since
+    if (cell.region == Region::slot) {  // its lease, or its being idle, may have ended since
       auto slot = wire::decode_slot(copy->payload, copy->head.level);
       if (!slot) return failure("the copy of " + wire::to_text(cell) + " cannot be read");
-      slot.value().w_ms = 0;
+      publish_no_lease(slot.value(), NoLease::unspecified);
       copy->payload = wire::encode_slot(slot.value(), copy->head.level);
     }
     for (const auto twin : {wire::kTwinA, wire::kTwinB}) {

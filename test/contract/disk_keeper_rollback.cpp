@@ -2,6 +2,7 @@
 #include <cstdlib>
 
 #include "keeper_fixture.hpp"
+#include "libha/core/no_lease.hpp"
 
 namespace wardom::fixture {
 namespace {
@@ -47,6 +48,61 @@ int restore_from(const Site& site, const std::string& host) {
   const int status = std::system(command.c_str());  // NOLINT(cert-env33-c): the test's own words
   return WEXITSTATUS(status);
 }
+
+disk::VolumeFile open_volume(const std::string& path) {
+  return disk::VolumeFile::open(path, disk::Access::read_write, {}).value();
+}
+
+// Slot 1, as a host of the domain would have left it.
+void write_slot_1(const Site& site, std::uint64_t sequence, const Slot& slot) {
+  const auto volume = open_volume(site.volume);
+  wire::Head head;
+  head.volume = volume.geometry().volume_uuid;
+  head.cell = wire::slot_cell(HostId{1});
+  head.twin = sequence % 2 == 0 ? wire::kTwinA : wire::kTwinB;
+  head.writer = HostId{1};
+  head.domain = DomainId{1};
+  head.incarnation = {6, {}};
+  head.sequence = Sequence{sequence};
+  REQUIRE(disk::write_image(*volume.io(), volume.layout().offset(head.cell, head.twin).value(),
+                            wire::encode_extent(head, wire::encode_slot(slot))));
+}
+
+Slot leased_slot() {
+  Slot slot;
+  slot.state = SlotState::up;
+  slot.t_f_ms = quick_geometry().t_f_ms;
+  slot.w_ms = 500;
+  return slot;
+}
+
+// Host 2 serves a daemon and watches slot 1, which stands still.
+struct Watcher {
+  Watcher() {
+    site.format();
+    start();
+  }
+  void start() {
+    daemon.reset();
+    keeper.emplace(site.config, "n2", site.run_dir("2"));
+    daemon.emplace(keeper->socket(), HostId{2});
+    daemon->ready();
+  }
+  Slot slot_1() {
+    const auto read = daemon->read(1, {{Region::slot, 1}});
+    return wire::decode_slot(read.cells.at(0).payload).value();
+  }
+  void roll_back_one_write() {
+    const auto snapshot = snapshot_of(site);
+    REQUIRE(daemon->write(2, kTableOf2, table_offering("new")).acknowledged);
+    put_back(site, snapshot);
+    await_table(*daemon, kTableOf2, "new");
+  }
+  void wipe() const { put_back(site, std::string(snapshot_of(site).size(), '\0')); }
+  Site site;
+  std::optional<KeeperProcess> keeper;
+  std::optional<Daemon> daemon;
+};
 
 // Host 2 has written its table twice, with a snapshot in between; host 1 has read the second.
 struct Migrated {
@@ -134,6 +190,22 @@ TEST_CASE("a_slot_that_has_not_moved_since_a_rollback_publishes_no_lease") {
   CHECK(lease() == 0);
   write_slot(site, 8);
   CHECK(lease() == 500);
+}
+
+TEST_CASE_METHOD(Watcher, "a_slot_from_before_a_rollback_does_not_call_its_host_idle") {
+  auto idle = leased_slot();
+  publish_no_lease(idle, NoLease::idle);
+  write_slot_1(site, 7, idle);
+  REQUIRE(says(slot_1(), NoLease::idle));
+  SECTION("as the daemon is told") {
+    roll_back_one_write();
+    CHECK_FALSE(says(slot_1(), NoLease::idle));
+  }
+  SECTION("as it is restored") {
+    wipe();
+    REQUIRE(restore_from(site, "2") == 0);
+    CHECK_FALSE(says(wire::decode_slot(site.slot(1).payload).value(), NoLease::idle));
+  }
 }
 
 }  // namespace wardom::fixture
