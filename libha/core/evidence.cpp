@@ -355,7 +355,13 @@ SlotNews Evidence::on_slot(const CellSeen& cell, Instant issued, Instant now) {
   }
   // Equal is silence. Lower, or another incarnation with a number not above, is a stale write.
   if (same_boot && cell.sequence == disk.sequence) {
-    const bool same = std::exchange(disk.twin_damaged, cell.twin_damaged) == cell.twin_damaged;
+    bool same = std::exchange(disk.twin_damaged, cell.twin_damaged) == cell.twin_damaged;
+    // The keeper withdraws the lease of a slot once it has noticed a rollback (decision 0040).
+    if (slot->w_ms == 0 && *slot != *disk.slot) {
+      disk.slot->w_ms = 0;
+      disk.slot->w_fingerprint = slot->w_fingerprint;
+      same = false;
+    }
     disk.same_read_issued = issued;
     disk.shown_issued = issued;
     disk.shown = now;

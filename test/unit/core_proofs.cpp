@@ -185,6 +185,14 @@ TEST_CASE("an_observer_that_was_unfit_times_every_lease_anew", "[proofs]") {
   CHECK(proof_about(evidence, kPeer, boot(5), after(10 + kD_s + 0.02)).stands());
 }
 
+TEST_CASE("a_lease_that_the_keeper_withdraws_after_a_rollback_does_not_expire", "[proofs]") {
+  auto evidence = fit_domain();
+  evidence.on_slot(leased(7), at(0), at(0));
+  evidence.on_slot(leased(7, 5, 0), after(10), after(10));
+  evidence.on_slot(leased(7, 5, 0), after(kD_s + 1), after(kD_s + 1));
+  CHECK_FALSE(proof_about(evidence, kPeer, boot(5), after(kD_s + 1)).stands());
+}
+
 TEST_CASE("a_stall_puts_a_lease_off_by_its_own_length", "[proofs]") {
   auto evidence = fit_domain();
   evidence.on_slot(leased(7), at(0), at(0));
