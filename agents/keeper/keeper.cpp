@@ -519,6 +519,7 @@ void Keeper::judge_read_back(const ReadBack& back) {
   const auto choice = wire::choose(back.slot.twins[0], back.slot.twins[1]);
   if (choice.twin) heed_own(back.slot.twins[choice.twin->value]);
   if (said || (back.wiped && !held())) rollback_.on_superblocks(!back.wiped, raw_now());
+  if (said) rollback_.on_use(said->state.use, back.volume.sequence, back.issued, raw_now());
   if (back.volume.answered) heed(back.volume, back.acknowledged != Sequence{});
   if (back.acknowledged == Sequence{}) return;  // it was only to be seen whether it is answered
   for (const auto& extent : back.slot.twins) judge_foreign(extent);

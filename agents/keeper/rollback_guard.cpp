@@ -39,6 +39,7 @@ std::map<Cell, Sequence> RollbackGuard::on_join(const Geometry& geometry,
   checks_all_ = true;
   next_check_ = now;
   wiped_ = false;
+  held_ = {};
   const auto choice = wire::choose(slot.twins[0], slot.twins[1]);
   const auto found = choice.twin ? slot.twins[choice.twin->value].head.sequence : Sequence{};
   if (!choice.twin_damaged && found < copies_.mark(wire::slot_cell(self_)).sequence)
@@ -73,6 +74,18 @@ void RollbackGuard::on_superblocks(bool found, Instant now) {
   suspect_all(now);
   checks_all_ = true;
   next_check_ = now;
+}
+
+// Under a hold nothing is written but slots, and heartbeats cover up the loss of those. A hold that
+// is ended raises the superblock's sequence; one that is rolled back lowers it.
+void RollbackGuard::on_use(VolumeUse use, Sequence sequence, Instant issued, Instant now) {
+  if (use == VolumeUse::held && sequence > held_) {
+    held_ = sequence;
+    held_seen_ = now;
+  } else if (sequence < held_ && issued > held_seen_) {
+    held_ = {};
+    suspect_all(now);
+  }
 }
 
 void RollbackGuard::suspect_all(Instant now) {

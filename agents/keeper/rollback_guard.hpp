@@ -30,6 +30,8 @@ class RollbackGuard {
   void on_slot_lost(Instant now) { suspect_all(now); }
   // Whether a superblock is found.
   void on_superblocks(bool found, Instant now);
+  // The first superblock, by a read that was issued at `issued`.
+  void on_use(VolumeUse use, Sequence sequence, Instant issued, Instant now);
 
   // To be taken when a read of these cells is issued, and given to screen() with its answer.
   std::vector<disk::WriteMark> marks(const std::vector<Cell>& cells) const;
@@ -60,6 +62,9 @@ class RollbackGuard {
   std::map<Cell, Instant> lost_;  // since when
   std::set<Cell> rewrites_;
   std::optional<Instant> noticed_;
+  // The newest superblock that said "held", and when it was first seen.
+  Sequence held_;
+  Instant held_seen_{};
   bool wiped_{false};
   bool was_wiped_{false};
   std::set<Cell> left_;  // slots whose copy says so

@@ -173,6 +173,7 @@ VolumeNow read_volume_now(BlockIo& io) {
   auto copy = read_copy(io, 0);
   VolumeNow now;
   now.said = std::move(copy.said);
+  now.sequence = copy.sequence;
   now.unknown_version = copy.state == wire::ExtentState::unknown_version;
   now.answered = copy.state != wire::ExtentState::unreadable;
   return now;

@@ -73,6 +73,7 @@ struct VolumeNow {
   std::optional<wire::Superblock> said;
   bool unknown_version{false};  // it is a whole one of another version
   bool answered{false};         // it could be read, whatever stands there
+  Sequence sequence;            // of `said`; grows with every change
 };
 VolumeNow read_volume_now(BlockIo& io);
 

@@ -3,6 +3,7 @@
 
 #include "keeper_fixture.hpp"
 #include "libha/core/no_lease.hpp"
+#include "libha/disk/planned_hold.hpp"
 
 namespace wardom::fixture {
 namespace {
@@ -206,6 +207,22 @@ TEST_CASE_METHOD(Watcher, "a_slot_from_before_a_rollback_does_not_call_its_host_
     REQUIRE(restore_from(site, "2") == 0);
     CHECK_FALSE(says(wire::decode_slot(site.slot(1).payload).value(), NoLease::idle));
   }
+}
+
+// Only the superblocks and slot 1 go back: as where a heartbeat comes before the next read-back.
+TEST_CASE_METHOD(Watcher, "a_rollback_that_undoes_a_hold_is_noticed") {
+  write_slot_1(site, 7, leased_slot());
+  const auto volume = open_volume(site.volume);
+  const wire::Superblock in_use{volume.geometry(), {}};
+  const wire::Superblock held{volume.geometry(),
+                              disk::to_state(disk::plan_hold("n1", 1h, WallTime{0}), 7, {})};
+  REQUIRE(disk::change_superblocks(*volume.io(), site.volume, in_use, held));
+  wait_for_slot(site, 2, [](const Slot& slot) { return slot.held == 7; });
+  const bool rolled_back = GENERATE(false, true);
+  REQUIRE((rolled_back ? disk::write_superblocks(*volume.io(), in_use)
+                       : disk::change_superblocks(*volume.io(), site.volume, held, in_use)));
+  daemon->ready();
+  CHECK(slot_1().w_ms == (rolled_back ? 0 : 500));
 }
 
 }  // namespace wardom::fixture
