@@ -33,6 +33,12 @@ std::map<Cell, Sequence> RollbackGuard::on_join(const Geometry& geometry,
   geometry_ = geometry;
   if (const auto done = copies_.use(geometry); !done)
     copy_trouble_.present(done.error().message, now);
+  slots_.load();
+  for (const auto& [cell, mark] : copies_.marks())
+    if (const auto copy = cell.region == Region::slot ? copies_.load(cell) : std::nullopt)
+      if (const auto kept = wire::decode_slot(copy->payload, copy->head.level);
+          kept && kept.value().state == SlotState::left)
+        left_.insert(cell);
   lost_.clear();
   rewrites_.clear();
   written_last_.reset();
@@ -89,12 +95,12 @@ void RollbackGuard::on_use(VolumeUse use, Sequence sequence, Instant issued, Ins
 }
 
 void RollbackGuard::suspect_all(Instant now) {
-  const bool known = noticed_ && (!lost_.empty() || now - *noticed_ < feed_window_of(geometry_));
+  const auto noticed = slots_.since();
+  const bool known = noticed && (!lost_.empty() || now - *noticed < feed_window_of(geometry_));
   if (known) return;
   log(Severity::error,
       "the state volume has lost acknowledged writes: it was rolled back or wiped");
-  noticed_ = now;
-  slots_found_.clear();
+  slots_.begin(now);
   checks_all_ = true;
   next_check_ = now;
 }
@@ -153,8 +159,7 @@ void RollbackGuard::screen_slot(wire::CellView& view, Instant now) {
     else
       left_.erase(view.cell);
   }
-  if (!noticed_) return;
-  if (slots_found_.try_emplace(view.cell, view.sequence).first->second < view.sequence) return;
+  if (!slots_.suspect(view.cell.index, view.sequence)) return;
   if (!in_planned_hold(slot.value())) publish_no_lease(slot.value(), NoLease::unspecified);
   view.payload = wire::encode_slot(slot.value(), view.level);
 }
@@ -163,7 +168,7 @@ std::vector<Cell> RollbackGuard::to_check(Instant now) {
   if (now < next_check_) return {};
   next_check_ = now + (lost_.empty() ? feed_window_of(geometry_) / 2 : kLostCheckedEvery);
   // Which own cell an earlier keeper wrote last is not known.
-  const bool all = std::exchange(checks_all_, false) && noticed_;
+  const bool all = std::exchange(checks_all_, false) && slots_.since();
   std::vector<Cell> cells;
   for (const auto& [cell, mark] : copies_.marks()) {
     const bool own = is_own(cell) && cell.region != Region::slot;
@@ -198,7 +203,8 @@ std::vector<wire::KeeperTrouble> RollbackGuard::troubles(Instant now) const {
          "them (" +
              names + "): guests run on, and may not be recovered",
          "run `wardomctl volume restore` on this host, before those hosts boot again"}};
-  if (!noticed_ || now - *noticed_ > kRollbackShownFor) return {};
+  const auto noticed = slots_.since();
+  if (!noticed || now - *noticed > kRollbackShownFor) return {};
   return {
       {"the state volume was rolled back or wiped within the last day, and the hosts have "
        "written their records again; guests' disks on the same storage may have gone back too",

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "agents/keeper/log.hpp"
+#include "agents/keeper/suspect_slots.hpp"
 #include "libha/disk/cell_copies.hpp"
 #include "libha/disk/cell_reader.hpp"
 
@@ -18,7 +19,7 @@ namespace wardom::keeper {
 class RollbackGuard {
  public:
   RollbackGuard(const std::string& run_dir, HostId self, DomainId domain)
-      : copies_(run_dir), self_(self), domain_(domain) {}
+      : copies_(run_dir), slots_(run_dir + "/cells/rollback"), self_(self), domain_(domain) {}
 
   // The volume is opened, and the own slot is as found. Returns `used`, raised to the sequences
   // that earlier keepers of this boot have used.
@@ -52,6 +53,7 @@ class RollbackGuard {
   void suspect_all(Instant now);
 
   disk::CellCopies copies_;
+  SuspectSlots slots_;
   HostId self_;
   DomainId domain_;
   Geometry geometry_;
@@ -61,15 +63,12 @@ class RollbackGuard {
   Instant next_check_{};
   std::map<Cell, Instant> lost_;  // since when
   std::set<Cell> rewrites_;
-  std::optional<Instant> noticed_;
   // The newest superblock that said "held", and when it was first seen.
   Sequence held_;
   Instant held_seen_{};
   bool wiped_{false};
   bool was_wiped_{false};
   std::set<Cell> left_;  // slots whose copy says so
-  // The first sequence that was read of each slot after a rollback.
-  std::map<Cell, Sequence> slots_found_;
   LastingTrouble copy_trouble_;
 };
 

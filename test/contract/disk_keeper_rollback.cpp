@@ -225,4 +225,29 @@ TEST_CASE_METHOD(Watcher, "a_rollback_that_undoes_a_hold_is_noticed") {
   CHECK(slot_1().w_ms == (rolled_back ? 0 : 500));
 }
 
+TEST_CASE_METHOD(Watcher, "a_restarted_keeper_knows_which_slots_have_not_moved_since_a_rollback") {
+  write_slot_1(site, 7, leased_slot());
+  roll_back_one_write();
+  REQUIRE(slot_1().w_ms == 0);
+  const bool moves = GENERATE(false, true);
+  if (moves) write_slot_1(site, 8, leased_slot());
+  REQUIRE(keeper->end(SIGTERM) == 0);
+  start();
+  CHECK(slot_1().w_ms == (moves ? 500 : 0));
+}
+
+TEST_CASE_METHOD(Watcher, "a_host_that_left_and_came_back_is_not_restored_as_left") {
+  Slot left;
+  left.state = SlotState::left;
+  write_slot_1(site, 7, left);
+  REQUIRE(slot_1().state == SlotState::left);
+  REQUIRE(keeper->end(SIGTERM) == 0);
+  write_slot_1(site, 8, leased_slot());
+  start();
+  REQUIRE(slot_1().state == SlotState::up);
+  wipe();
+  REQUIRE(restore_from(site, "2") == 0);
+  CHECK(wire::decode_slot(site.slot(1).payload).value().state == SlotState::up);
+}
+
 }  // namespace wardom::fixture
