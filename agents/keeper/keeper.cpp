@@ -286,8 +286,8 @@ void Keeper::take(JoinResult result) {
   stays_up_ = joined.stays_up;
   options_.volume_path = joined.path;
   options_.held_for.reset();
-  running_ = std::make_unique<Running>(joined, options_, identity_, completions_, opened_,
-                                       rollback_.on_join(g, joined.slot, used_, raw_now()));
+  const auto used = rollback_.on_join(g, joined.path, joined.slot, used_, raw_now());
+  running_ = std::make_unique<Running>(joined, options_, identity_, completions_, opened_, used);
   if (options_.config_fault.empty())
     if (const auto kept = keep_config(options_); !kept)
       log(Severity::warning, kept.error().message + ": a fault in wardom.toml will keep the next "

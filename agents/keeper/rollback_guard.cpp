@@ -27,11 +27,13 @@ std::string cell_name(const Geometry& geometry, const Cell& cell) {
 
 }  // namespace
 
-std::map<Cell, Sequence> RollbackGuard::on_join(const Geometry& geometry,
+std::map<Cell, Sequence> RollbackGuard::on_join(const Geometry& geometry, const std::string& path,
                                                 const disk::CellExtents& slot,
                                                 std::map<Cell, Sequence> used, Instant now) {
   geometry_ = geometry;
-  if (const auto done = copies_.use(geometry); !done)
+  // A move copies the slots while their hosts go on beating on the old volume.
+  const bool moved = path != copies_.place();
+  if (const auto done = copies_.use(geometry, path); !done)
     copy_trouble_.present(done.error().message, now);
   slots_.load();
   for (const auto& [cell, mark] : copies_.marks())
@@ -48,7 +50,7 @@ std::map<Cell, Sequence> RollbackGuard::on_join(const Geometry& geometry,
   held_ = {};
   const auto choice = wire::choose(slot.twins[0], slot.twins[1]);
   const auto found = choice.twin ? slot.twins[choice.twin->value].head.sequence : Sequence{};
-  if (!choice.twin_damaged && found < copies_.mark(wire::slot_cell(self_)).sequence)
+  if (!moved && !choice.twin_damaged && found < copies_.mark(wire::slot_cell(self_)).sequence)
     suspect_all(now);
   for (const auto& [cell, mark] : copies_.marks())
     if (is_own(cell)) used[cell] = std::max(used[cell], mark.sequence);

@@ -21,10 +21,11 @@ class RollbackGuard {
   RollbackGuard(const std::string& run_dir, HostId self, DomainId domain)
       : copies_(run_dir), slots_(run_dir + "/cells/rollback"), self_(self), domain_(domain) {}
 
-  // The volume is opened, and the own slot is as found. Returns `used`, raised to the sequences
-  // that earlier keepers of this boot have used.
-  std::map<Cell, Sequence> on_join(const Geometry& geometry, const disk::CellExtents& slot,
-                                   std::map<Cell, Sequence> used, Instant now);
+  // The volume is opened at `path`, and the own slot is as found. Returns `used`, raised to the
+  // sequences that earlier keepers of this boot have used.
+  std::map<Cell, Sequence> on_join(const Geometry& geometry, const std::string& path,
+                                   const disk::CellExtents& slot, std::map<Cell, Sequence> used,
+                                   Instant now);
   // An own write was acknowledged.
   void on_written(const wire::CellView& view, Instant now);
   // The own slot was read back older than it was written.

@@ -14,6 +14,7 @@ namespace wardom::disk {
 namespace {
 
 constexpr const char* kGeometryFile = "/geometry";
+constexpr const char* kPlaceFile = "/place";
 
 wire::Bytes bytes_in(const std::string& path) {
   const auto text = proc::read_file(path).value_or("");
@@ -41,6 +42,7 @@ CellCopies::CellCopies(const std::string& run_dir) : folder_(run_dir + "/cells")
   const auto superblock = wire::decode_superblock(bytes_in(folder_ + kGeometryFile));
   if (!superblock) return;
   geometry_ = superblock.value().geometry;
+  place_ = proc::read_file(folder_ + kPlaceFile).value_or("");
   std::error_code error;
   for (std::filesystem::directory_iterator at(folder_, error), end; !error && at != end;
        at.increment(error)) {
@@ -50,8 +52,8 @@ CellCopies::CellCopies(const std::string& run_dir) : folder_(run_dir + "/cells")
   }
 }
 
-Result<void> CellCopies::use(const Geometry& geometry) {
-  if (geometry_ == geometry) return success();
+Result<void> CellCopies::use(const Geometry& geometry, const std::string& place) {
+  if (geometry_ == geometry && place_ == place) return success();
   std::error_code error;
   // The number of hosts decides which cell a host's ballot is.
   if (!geometry_ || geometry_->volume_uuid != geometry.volume_uuid ||
@@ -60,7 +62,9 @@ Result<void> CellCopies::use(const Geometry& geometry) {
     std::filesystem::remove_all(folder_, error);
   }
   geometry_ = geometry;
+  place_ = place;
   std::filesystem::create_directory(folder_, error);
+  if (auto done = proc::replace_file(folder_ + kPlaceFile, place); !done) return done;
   return store_bytes(folder_ + kGeometryFile, wire::encode_superblock({geometry, {}}));
 }
 

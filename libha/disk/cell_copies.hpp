@@ -21,8 +21,10 @@ class CellCopies {
 
   // Of the volume that the copies are of; nullopt: there are none.
   const std::optional<Geometry>& geometry() const { return geometry_; }
+  // Where the keeper has last opened it; empty: not known.
+  const std::string& place() const { return place_; }
   // This volume is in use from now on. Copies of another one, or of another layout, are removed.
-  Result<void> use(const Geometry& geometry);
+  Result<void> use(const Geometry& geometry, const std::string& place);
 
   const std::map<Cell, WriteMark>& marks() const { return marks_; }
   WriteMark mark(const Cell& cell) const;
@@ -36,6 +38,7 @@ class CellCopies {
   std::optional<wire::Extent> read(const Cell& cell) const;
 
   std::string folder_;
+  std::string place_;
   std::optional<Geometry> geometry_;
   std::map<Cell, WriteMark> marks_;
 };

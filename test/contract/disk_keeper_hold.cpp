@@ -75,6 +75,9 @@ TEST_CASE_METHOD(Serving, "keeper_holds_and_follows_a_volume_that_is_moved") {
   tool.lay_out();
   wait_for_slot(site, 1, [](const Slot& s) { return s.reaches; });
   tool.copy();
+  // The command commits only after further heartbeats, which the new volume lacks.
+  const auto copied = wait_for_slot(site, 1, holds);
+  wait_for_slot(site, 1, [&](const Slot& s) { return s.raw_ns > copied.raw_ns; });
   tool.say(site.volume, {VolumeUse::moved, 7, tool.fresh, "n1", {}});
   // There it holds on until that is in use.
   keeper.wait_for("at " + tool.fresh);
@@ -87,8 +90,11 @@ TEST_CASE_METHOD(Serving, "keeper_holds_and_follows_a_volume_that_is_moved") {
   const auto read = daemon.read(3, {{Region::decision, 1}});
   CHECK(read.cells[0].payload == payload);
   REQUIRE(daemon.write(4, {Region::decision, 1}, payload).acknowledged);
-  for (auto troubles = daemon.troubles().troubles;; troubles = daemon.troubles().troubles)
-    if (!troubles.empty() && troubles[0].what.find("volume.path") != std::string::npos) break;
+  for (auto troubles = daemon.troubles().troubles;; troubles = daemon.troubles().troubles) {
+    if (troubles.empty()) continue;
+    REQUIRE_THAT(troubles[0].what, !Catch::Contains("rolled back"));
+    if (troubles[0].what.find("volume.path") != std::string::npos) break;
+  }
   // A keeper that starts by the old path is led on.
   REQUIRE(keeper.end(SIGTERM) == 0);
   KeeperProcess again(site.config, "n1", site.run_dir("1"));
