@@ -128,7 +128,8 @@ void add_hold(CLI::App& command, VolumeOptions& options) {
 }
 
 void add_restore(CLI::App& command, VolumeOptions& options) {
-  command.add_flag("--force", options.force, "Also over a file system or partition table");
+  command.add_flag("--force", options.force,
+                   "Also over a file system or partition table, or in another place");
   command.add_option("--run-dir", options.run_dir, "Of wardom-keeper, which keeps the copies")
       ->capture_default_str();
   command.add_option("--audit-file", options.audit_file, "Where it is put on record")

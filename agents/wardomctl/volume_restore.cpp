@@ -130,6 +130,12 @@ int volume_restore(const VolumeOptions& options) {
   if (opened && (opened.value().state().use != VolumeUse::in_use ||
                  opened.value().geometry().hosts != geometry.hosts))
     return refuse_repair(path + " is held, or was moved; see `wardomctl volume show`");
+  std::error_code error;
+  if (wiped && !options.force && path != copies.place() &&
+      !std::filesystem::equivalent(path, copies.place(), error))
+    return refuse_repair(path + " is not where this host uses the state volume, " + copies.place() +
+                         ": what it holds would be lost, and two volumes would be in use. Name "
+                         "that one; say --force only if it is gone for good, for all hosts");
   auto volume = wiped ? open_wiped(path, geometry, options.force)
                       : Result<disk::VolumeFile>(std::move(opened).value());
   if (!volume) return refuse_repair(volume.error().message);

@@ -42,10 +42,10 @@ void await_table(Daemon& daemon, const Cell& cell, const std::string& offer) {
   FAIL("the table is not written again");
 }
 
-int restore_from(const Site& site, const std::string& host) {
+int restore_from(const Site& site, const std::string& host, const std::string& more = "") {
   const auto command = std::string(WARDOMCTL) + " volume restore --config " + site.config +
                        " --run-dir " + site.run_dir(host) + " --audit-file " +
-                       site.directory.file("audit");
+                       site.directory.file("audit") + " " + more;
   const int status = std::system(command.c_str());  // NOLINT(cert-env33-c): the test's own words
   return WEXITSTATUS(status);
 }
@@ -248,6 +248,16 @@ TEST_CASE_METHOD(Watcher, "a_host_that_left_and_came_back_is_not_restored_as_lef
   wipe();
   REQUIRE(restore_from(site, "2") == 0);
   CHECK(wire::decode_slot(site.slot(1).payload).value().state == SlotState::up);
+}
+
+TEST_CASE_METHOD(Watcher, "restore_refuses_a_file_that_was_never_the_volume") {
+  Site other;
+  const std::string guest_disk = "QFI\xfb" + std::string(1 << 20, 'x');
+  std::ofstream(other.volume, std::ios::binary) << guest_disk;
+  CHECK(restore_from(site, "2", other.volume) == 3);
+  CHECK((snapshot_of(other) == guest_disk));
+  REQUIRE(keeper->end(SIGTERM) == 0);
+  CHECK(restore_from(site, "2", other.volume + " --force") == 0);
 }
 
 }  // namespace wardom::fixture
