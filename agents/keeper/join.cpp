@@ -36,7 +36,7 @@ JoinResult cannot_open(const disk::VolumeError& error) {
     // A superblock may be read while a formatter writes it, so damage can pass as well.
     case disk::Trouble::unreachable:
     case disk::Trouble::damaged: return JoinLater{error.message};
-    case disk::Trouble::not_formatted:
+    case disk::Trouble::not_formatted: return JoinRefused{error.message, true};
     case disk::Trouble::unknown_version:
     case disk::Trouble::wrong_cluster:
     case disk::Trouble::wrong_uuid:

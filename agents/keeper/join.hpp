@@ -21,6 +21,7 @@ struct JoinLater {
 // A person has to do something first.
 struct JoinRefused {
   std::string why;
+  bool blank{false};  // there is no volume at all
 };
 struct Joined {
   std::shared_ptr<disk::VolumeFile> volume;

@@ -264,7 +264,12 @@ void Keeper::begin_join(Instant now) {
 
 void Keeper::take(JoinResult result) {
   joining_ = false;
-  if (const auto* refused = std::get_if<JoinRefused>(&result)) return fatal(refused->why);
+  if (const auto* refused = std::get_if<JoinRefused>(&result)) {
+    if (!refused->blank || used_.empty()) return fatal(refused->why);
+    // Back from an outage, and empty. An exit would end the ride-out, and reset every host.
+    rollback_.on_superblocks(false, raw_now());
+    return retry_join(options_.volume_path + ": was wiped; run `wardomctl volume restore`");
+  }
   ::unlink(wire::last_word_path(options_.socket).c_str());
   if (const auto* later = std::get_if<JoinLater>(&result)) return retry_join(later->why);
   const auto& joined = std::get<Joined>(result);

@@ -1,5 +1,7 @@
 // Real keepers and the real wardomctl on a volume that is rolled back or wiped under them.
+#include <atomic>
 #include <cstdlib>
+#include <thread>
 
 #include "keeper_fixture.hpp"
 #include "libha/core/no_lease.hpp"
@@ -258,6 +260,33 @@ TEST_CASE_METHOD(Watcher, "restore_refuses_a_file_that_was_never_the_volume") {
   CHECK((snapshot_of(other) == guest_disk));
   REQUIRE(keeper->end(SIGTERM) == 0);
   CHECK(restore_from(site, "2", other.volume + " --force") == 0);
+}
+
+TEST_CASE("keeper_waits_for_the_restore_of_a_volume_that_comes_back_blank") {
+  const Site site;
+  site.format();
+  const Faults faults(site.directory.file("faults"));
+  KeeperProcess keeper(site.config, "n2", site.run_dir("2"), {}, &faults);
+  Daemon daemon(keeper.socket(), HostId{2});
+  daemon.ready();
+  REQUIRE(daemon.write(1, kTableOf2, table_offering("new")).acknowledged);
+  faults.set("fail-reads");
+  faults.set("fail-writes");
+  daemon.publish(1);
+  keeper.wait_for("opens the volume anew");
+  put_back(site, std::string(snapshot_of(site).size(), '\0'));
+  daemon.publish(2);
+  faults.clear("fail-writes");
+  faults.clear("fail-reads");
+  REQUIRE_FALSE(keeper.exit_within(400ms));
+  std::atomic<std::uint64_t> progress{2};
+  // The keeper kills a daemon that shows no progress: this process.
+  const std::jthread turns([&](const std::stop_token& stop) {
+    while (!stop.stop_requested() && ::poll(nullptr, 0, 50) == 0) daemon.publish(++progress);
+  });
+  REQUIRE(restore_from(site, "2") == 0);
+  keeper.wait_for("goes on as incarnation");
+  CHECK(daemon.read(2, {kTableOf2}).cells.at(0).payload == table_offering("new"));
 }
 
 }  // namespace wardom::fixture
