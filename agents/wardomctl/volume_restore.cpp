@@ -15,6 +15,9 @@
 namespace wardom::ctl {
 namespace {
 
+// watch_for() waits for 3/8 of this many T_F. A keeper looks at its cells every T_F/2.
+constexpr int kOwnersWindows = 4;
+
 class Restore {
  public:
   Restore(const disk::CellCopies& copies, disk::VolumeFile volume, bool wiped)
@@ -43,6 +46,22 @@ class Restore {
     for (const auto& cell : cells)
       if (auto done = is_lost(cell) ? write(cell) : success(); !done) return done;
     return wiped_ ? disk::write_superblocks(*volume_.io(), {volume_.geometry(), {}}) : success();
+  }
+
+  // The cells that stay lost although their hosts beat, and so have had the time to write them.
+  std::vector<std::string> await_owners() const {
+    std::vector<std::string> left;
+    const auto mended = [&] {
+      left.clear();
+      for (const auto& [cell, mark] : copies_.marks())
+        if (cell.region != Region::slot && is_lost(cell))
+          left.push_back(std::string(wire::to_text(cell.region)) + " of host " +
+                         std::to_string(slot_of(cell).index));
+      return left.empty();
+    };
+    if (!mended())
+      watch_for(kOwnersWindows * std::chrono::milliseconds{volume_.geometry().t_f_ms}, mended);
+    return left;
   }
 
  private:
@@ -148,12 +167,20 @@ int volume_restore(const VolumeOptions& options) {
     names.emplace_back(wire::to_text(cell));
     told.push_back(wire::to_text(cell));
   }
+  const auto write = [&]() -> Result<void> {
+    if (auto done = restore.write(lost); !done) return done;
+    const auto left = restore.await_owners();
+    if (left.empty()) return success();
+    return failure("still lost: " + joined(left) +
+                   ". A host that has booted since, or runs an older wardom-keeper, does not write "
+                   "its records again, and nobody else may while it beats. Once it has no "
+                   "protected guest, stop wardomd and wardom-keeper there, and run this again");
+  };
   return repair_on_record(
       options, {{"do", "volume-restore"}, {"path", path}, {"superblocks", wiped}, {"cells", names}},
-      path, [&] { return restore.write(lost); },
+      path, write,
       (told.empty() ? "nothing had to be restored" : "restored: " + joined(told)) +
-          "\nhosts that run write their own records again within T_F; then see `wardomctl status` "
-          "on each");
+          "\nhosts that run have written their own records again; see `wardomctl status` on each");
 }
 
 }  // namespace wardom::ctl

@@ -289,4 +289,19 @@ TEST_CASE("keeper_waits_for_the_restore_of_a_volume_that_comes_back_blank") {
   CHECK(daemon.read(2, {kTableOf2}).cells.at(0).payload == table_offering("new"));
 }
 
+TEST_CASE("restore_fails_while_a_beating_host_does_not_write_its_lost_cell_again") {
+  Migrated hosts;
+  hosts.second->end(SIGTERM);
+  std::filesystem::remove_all(hosts.site.run_dir("2") + "/cells");  // as a boot does
+  put_back(hosts.site, hosts.snapshot);
+  hosts.second.emplace(hosts.site.config, "n2", hosts.site.run_dir("2"));
+  hosts.second->wait_for("goes on as incarnation");
+  CHECK(restore_from(hosts.site, "1") == 1);
+  hosts.second->end(SIGTERM);
+  REQUIRE(restore_from(hosts.site, "1") == 0);
+  Daemon daemon(hosts.first->socket());
+  daemon.ready();
+  await_table(daemon, kTableOf2, "new");
+}
+
 }  // namespace wardom::fixture
