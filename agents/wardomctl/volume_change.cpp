@@ -340,8 +340,13 @@ void Change::wait_for_takers() {
 
 int Change::give_up(int code, const std::string& why) {
   // The work that the earlier hold was made for may be under way.
-  if (disk::planned_hold(found_))
+  if (disk::planned_hold(found_)) {
+    const auto now = disk::read_superblocks(io(), old_.path);
+    if (now && now.value().state.use == VolumeUse::in_use)
+      return fail(code, why + "; the earlier hold has ended, and " + old_.path +
+                            " is NOT held: run the command again");
     return fail(code, why + "; " + old_.path + " is still held; see `wardomctl volume show`");
+  }
   if (auto done = disk::change_superblocks(io(), old_.path, held(), {geometry_, {}}); !done)
     return fail(kFailed, why + "; and it cannot be undone: " + done.error().message + ". " +
                              old_.path + " may be HELD: its guests run unprotected. Run " +

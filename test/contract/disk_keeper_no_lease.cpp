@@ -227,3 +227,25 @@ TEST_CASE_METHOD(LeasedHost, "idle_keeper_that_is_stopped_disarms_and_its_window
   }
   CHECK_FALSE(watchdog.fired());
 }
+
+// The command waits T_F/2 for the stopped host, and the hold ends meanwhile.
+TEST_CASE_METHOD(LeasedHost, "a_hold_that_ends_while_it_is_extended_is_not_called_held") {
+  hold(1h);
+  REQUIRE(keeper->end(SIGTERM) == 0);
+  const auto said = site.directory.file("said");
+  const auto command = std::string(WARDOMCTL) + " volume hold --for 1h --config " + site.config +
+                       " --audit-file " + site.directory.file("audit") + " 2>" + said;
+  int status = 0;
+  {
+    // NOLINTNEXTLINE(cert-env33-c): the test's own words
+    const std::jthread extends([&] { status = std::system(command.c_str()); });
+    ::poll(nullptr, 0, 600);
+    const auto opened = volume();
+    REQUIRE(disk::change_superblocks(*opened.io(), site.volume, {opened.geometry(), opened.state()},
+                                     {opened.geometry(), {}}));
+  }
+  if (status == 0) return;  // it began after the end, and made a hold of its own
+  std::ostringstream text;
+  text << std::ifstream(said).rdbuf();
+  CHECK_THAT(text.str(), Catch::Contains("is NOT held"));
+}
