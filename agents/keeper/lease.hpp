@@ -83,7 +83,9 @@ class Lease {
   // The window neither rests nor has come to the rung that cannot be taken back.
   bool in_window(Instant now);
   // The window runs: its end kills guests and resets the host.
-  bool runs() const { return ladder_ && ladder_->has_lease() && !ladder_->rests(); }
+  bool runs() const {
+    return ladder_ && ladder_->has_lease() && !ladder_->rests() && !(idle() && released());
+  }
   // How long after the last feed the host is reset.
   struct Reset {
     Duration earliest;

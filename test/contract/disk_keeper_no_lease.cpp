@@ -249,3 +249,17 @@ TEST_CASE_METHOD(LeasedHost, "a_hold_that_ends_while_it_is_extended_is_not_calle
   text << std::ifstream(said).rdbuf();
   CHECK_THAT(text.str(), Catch::Contains("is NOT held"));
 }
+
+TEST_CASE_METHOD(LeasedHost, "idle_keeper_that_is_released_acknowledges_a_planned_hold") {
+  await_idle();
+  faults.set("hang");
+  keeper->wait_for("is released");
+  faults.clear("hang");
+  wait_for_slot(site, 1, released);
+  const auto opened = volume();
+  const auto state = disk::to_state(disk::plan_hold("n2", 1h, WallTime{0}), 7, {});
+  REQUIRE(disk::change_superblocks(*opened.io(), site.volume, {opened.geometry(), {}},
+                                   {opened.geometry(), state}));
+  wait_for_slot(site, 1, resting);
+  CHECK_FALSE(watchdog.fired());
+}
