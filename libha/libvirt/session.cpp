@@ -76,7 +76,7 @@ Result<std::shared_ptr<Session>> Session::open(const std::string& uri,
                                                SessionEvents events) {
   std::shared_ptr<Session> session(new Session);
   session->events_ = std::make_shared<const SessionEvents>(std::move(events));
-  for (Connect* connection : {&session->watcher_, &session->calls_}) {
+  for (Connect* connection : {&session->watcher_, &session->calls_, &session->probes_}) {
     connection->reset(virConnectOpen(uri.c_str()));
     if (!*connection || !session->watch(connection->get(), give_up_after))
       return failure("cannot connect to " + uri + ": " + last_fault().text);
@@ -126,7 +126,7 @@ bool Session::subscribe() {
 
 Session::~Session() {
   for (int number : subscriptions_) virConnectDomainEventDeregisterAny(watcher_.get(), number);
-  for (const Connect* connection : {&watcher_, &calls_})
+  for (const Connect* connection : {&watcher_, &calls_, &probes_})
     if (*connection) virConnectUnregisterCloseCallback(connection->get(), on_close);
 }
 

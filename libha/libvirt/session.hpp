@@ -40,7 +40,7 @@ class Session {
 
   virConnectPtr calls() const { return calls_.get(); }
   // One cheap call that needs an ordinary worker of libvirtd, as a start does.
-  void probe() const { virNodeGetCPUMap(watcher_.get(), nullptr, nullptr, 0); }
+  void probe() const { virNodeGetCPUMap(probes_.get(), nullptr, nullptr, 0); }
   bool watches_all_folders() const;
   Result<std::vector<port::GuestState>> list() const;
   // look_at_host(); nullopt: the connection was lost meanwhile.
@@ -56,6 +56,8 @@ class Session {
   std::vector<std::unique_ptr<DefinitionWatch>> files_;
   Connect watcher_;  // events and listing
   Connect calls_;
+  // Its own: libvirt 9 can crash when the keepalive ends a connection on which two threads wait.
+  Connect probes_;
 };
 
 }  // namespace wardom::libvirt
