@@ -60,7 +60,8 @@ class LostWrites(DefaultSettings):
         eventually("g1 runs on n2", lambda: self.cluster.truth()["g1"]["running_on"] == ["n2"])
         self.before = self.cluster.truth()
         self.volume(snapshot)
-        self.cluster.lab("service", "n2", "wardomd", "restart")
+        for action in ("stop", "start"):
+            self.cluster.lab("service", "n2", "wardomd", action)
         for host in ("n1", "n2"):
             self.await_rollback_note(host)
         eventually("n3 knows where g1 is",
@@ -74,7 +75,8 @@ class LostWrites(DefaultSettings):
         self.volume(bytes(len(self.volume())))
         for host in self.cluster.host_names:
             self.await_problem(host, "was wiped")
-        self.cluster.lab("service", "n2", "wardomd", "restart")
+        for action in ("stop", "start"):
+            self.cluster.lab("service", "n2", "wardomd", action)
         self.quiet_watch(T_F_S)
         self.assertIn("the superblocks", self.cluster.must("n3", "wardomctl", "volume", "restore"))
         eventually("no host has a problem",
