@@ -357,7 +357,8 @@ SlotNews Evidence::on_slot(const CellSeen& cell, Instant issued, Instant now) {
   if (same_boot && cell.sequence == disk.sequence) {
     bool same = std::exchange(disk.twin_damaged, cell.twin_damaged) == cell.twin_damaged;
     // The keeper withdraws the lease of a slot once it has noticed a rollback (decision 0040).
-    if (slot->w_ms == 0 && *slot != *disk.slot) {
+    if (slot->w_ms == 0 &&
+        (disk.slot->w_ms != 0 || disk.slot->w_fingerprint != slot->w_fingerprint)) {
       disk.slot->w_ms = 0;
       disk.slot->w_fingerprint = slot->w_fingerprint;
       same = false;

@@ -59,6 +59,7 @@ class LostWrites(DefaultSettings):
         self.cluster.ctl("n1", "guest", "migrate", "g1", "n2")
         eventually("g1 runs on n2", lambda: self.cluster.truth()["g1"]["running_on"] == ["n2"])
         self.before = self.cluster.truth()
+        self.generations["g1"] += 1
         self.volume(snapshot)
         for action in ("stop", "start"):
             self.cluster.lab("service", "n2", "wardomd", action)
