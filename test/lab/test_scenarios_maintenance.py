@@ -68,6 +68,11 @@ class Maintenance(ScenarioCase):
         self.cluster.must("n2", "virsh", "destroy", guest)
         self.cluster.must("n2", "virsh", "start", guest)
         eventually(f"{guest} counts", lambda: self.cluster.truth()[guest]["counting"])
+        self.await_problem("n1", guest, "recovery is suspended", SCRATCH)
+        self.cluster.must("n2", "wardomctl", "guest", "protect", guest,
+                          "--waive", f"file:{SCRATCH}")
+        eventually("other hosts can take it", lambda: all(
+            one["to"] for one in self.cluster.ctl("n2", "whatif", "--fail", "n2")["guests"]))
 
         told = self.maintenance("on", "n2", code=1)
         self.assertIn(f"{guest}: libvirt: ", told)

@@ -148,7 +148,8 @@ class OnTheDevice(ScenarioCase):
 
 
 class TwoHosts(OnTheDevice):
-    up_words = ("--hosts", "2", "--guests", "2", "--pacemaker")
+    # With ride-out, silence does not prove a host dead that last held the survivor for dead.
+    up_words = ("--hosts", "2", "--guests", "2", "--pacemaker", "--outage", "fence")
 
     def test_each_of_them_alone(self) -> None:
         """The lock's owner dies. Then the other one does too, and the first starts alone: nobody
