@@ -177,7 +177,8 @@ class TwoHosts(OnTheDevice):
 
 
 class ThreeHosts(OnTheDevice):
-    up_words = ("--hosts", "3", "--guests", "2", "--pacemaker")
+    # `fence` for the reason given at TwoHosts.
+    up_words = ("--hosts", "3", "--guests", "2", "--pacemaker", "--outage", "fence")
 
     def test_the_group_without_the_lock_loses_it(self) -> None:
         """The lock's owner is cut off from the two others, to whom it leaves the lock."""
