@@ -50,5 +50,7 @@ int main(int argc, char** argv) {
   // Never destroyed: a thread that is stuck in the storage may use it until the very end, and must
   // not be waited for.
   auto* const keeper = new Keeper(options, identity.value());
-  std::_Exit(keeper->run());
+  const int code = keeper->run();
+  log_lines().drain(std::chrono::milliseconds{200});  // its last lines say whether a reset follows
+  std::_Exit(code);
 }

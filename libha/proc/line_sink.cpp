@@ -55,6 +55,17 @@ void LineSink::flush() {
   write_waiting();
 }
 
+void LineSink::drain(std::chrono::milliseconds timeout) {
+  constexpr std::chrono::milliseconds kPollFor{10};
+  const std::scoped_lock lock(mutex_);
+  const auto until = std::chrono::steady_clock::now() + timeout;
+  for (write_waiting(); !waiting_.empty() && std::chrono::steady_clock::now() < until;
+       write_waiting()) {
+    pollfd ready{descriptor_, POLLOUT, 0};
+    ::poll(&ready, 1, static_cast<int>(kPollFor.count()));
+  }
+}
+
 void LineSink::write_waiting() {
   while (!waiting_.empty() && write_front()) {
   }

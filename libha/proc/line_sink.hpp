@@ -7,6 +7,7 @@
 // is ignored, which both daemons do. Any thread.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <deque>
 #include <mutex>
@@ -27,6 +28,8 @@ class LineSink {
   void write(std::string line);
   // Tries again to write what waits.
   void flush();
+  // Before the program ends: waits at most so long for the reader to take what waits.
+  void drain(std::chrono::milliseconds timeout);
 
  private:
   void write_waiting();

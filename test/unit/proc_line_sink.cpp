@@ -7,6 +7,7 @@
 #include <catch2/catch.hpp>
 #include <csignal>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "libha/proc/line_sink.hpp"
@@ -114,4 +115,20 @@ TEST_CASE("a_reader_that_is_gone_matters_to_nobody") {
   for (int i = 0; i < 10'000; ++i) sink.write(line(i));
   sink.flush();
   std::signal(SIGPIPE, before);
+}
+
+TEST_CASE("drain_waits_for_a_reader_that_comes_back_and_not_for_one_that_does_not") {
+  Ends ends(false);
+  REQUIRE(::fcntl(ends.writer, F_SETPIPE_SZ, 4096) > 0);
+  LineSink sink(ends.writer);
+  sink.write("first");  // fills the pipe's only page
+  sink.write("last");
+  sink.drain(std::chrono::milliseconds{20});
+  std::string all;
+  std::thread reader([&] {
+    while (all.empty()) all = ends.read_all();
+  });
+  sink.drain(std::chrono::seconds{10});
+  reader.join();
+  CHECK(all + ends.read_all() == "first\nlast\n");
 }
