@@ -37,7 +37,7 @@ class NoLease(ScenarioCase):
         self.assertIsNone(self.slot("n3")["w_s"])
 
     def longer_than_a_lease(self) -> float:
-        shown = self.volume("show")
+        shown = self.volume("show")["profile"]
         return shown["t_f_s"] + shown["w_s"] + 5
 
     def assert_nobody_reset(self) -> None:
@@ -71,7 +71,7 @@ class NoLease(ScenarioCase):
         self.volume("hold", "--for", "1h")
         self.assertEqual(self.volume("resume")["state"], "resumed")
         self.assertEqual(self.volume("resume")["state"], "unchanged")
-        late_s = self.volume("show")["l_late_s"] + 1
+        late_s = self.volume("show")["profile"]["l_late_s"] + 1
         self.assertEqual(self.volume("profile", "--l-late", f"{late_s:g}s")["state"], "changed")
         self.await_leases()
         self.assertEqual(self.cluster.ctl("n2", "status")["profile"]["l_late_s"], late_s)
@@ -91,6 +91,7 @@ class NoLease(ScenarioCase):
         self.assert_nobody_reset()
 
     def test_idle_host_takes_guests_over_under_a_lease(self) -> None:
+        self.cluster.ctl("n2", "guest", "set", "g2", "--prefer", "n3")
         self.await_idle()
         self.cluster.lab("cut", "n2")
         self.assertEqual(set(self.await_recovery("n2").values()), {"n3"})
