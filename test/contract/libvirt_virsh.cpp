@@ -252,17 +252,23 @@ TEST_CASE_METHOD(Site, "hot_plugged_disk_is_recorded_with_its_controller") {
   CHECK_THAT(restart(recorded), Contains("data.qcow2") && Contains("next.qcow2"));
 }
 
+// Paused meanwhile: a BIOS that is still booting closes the tray.
+static std::string change_media(const std::string& how) {
+  return "virsh suspend g && virsh change-media g hdc " + how + " --live && virsh resume g";
+}
+
 TEST_CASE_METHOD(Site, "unplugged_disk_and_changed_medium_are_recorded") {
   sh("truncate -s 1M a.iso b.iso");
   run(xml(disk("g.qcow2") + named(disk("data.qcow2", "sdb"), "virtio", "scsi") +
           "<controller type='scsi' model='virtio-scsi'/><disk type='file' device='cdrom'>" +
           source("a.iso") + "/><target dev='hdc' bus='ide'/></disk>"));
-  sh("virsh detach-disk g sdb; virsh change-media g hdc /run/images/b.iso --update --live");
+  sh("virsh detach-disk g sdb");
+  sh(change_media("/run/images/b.iso --update"));
   reported(source("b.iso"), "data.qcow2");
   connect();
   CHECK(findings().empty());
   CHECK_THAT(restart(described()), Contains("b.iso") && !Contains("data.qcow2"));
-  sh("virsh change-media g hdc --eject --live");
+  sh(change_media("--eject"));
   CHECK_THAT(restart(reported("hdc", ".iso")), Contains("hdc") && !Contains(".iso"));
 }
 
@@ -270,7 +276,7 @@ TEST_CASE_METHOD(Site, "medium_of_the_running_guest_alone_may_be_missing") {
   sh("truncate -s 1M seed.iso");
   run(xml(disk("g.qcow2") +
           "<disk type='file' device='cdrom'><target dev='hdc' bus='ide'/></disk>"));
-  sh("virsh change-media g hdc /run/images/seed.iso --insert --live");
+  sh(change_media("/run/images/seed.iso --insert"));
   const auto recorded = reported(source("seed.iso"));
   sh("rm seed.iso");
   CHECK_THAT(restart(recorded), Contains("g.qcow2") && !Contains("seed.iso"));
