@@ -23,7 +23,7 @@ MARGIN_S = 10
 # has ended as a "courtesy" client, until another one asks for its locks.
 WAIT_FOR_LEASE_END = """\
 info=$(grep -l 'address: "{address}:' /proc/fs/nfsd/clients/*/info) || exit
-while [[ $(<"$info") == *"status: confirmed"* ]]; do sleep 0.2; done
+while grep -qs "status: confirmed" $info; do sleep 0.2; done
 echo $EPOCHREALTIME
 """
 
