@@ -350,7 +350,7 @@ Result<void> Daemon::Impl::open_adapters() {
   libvirt_options.give_up_after = libvirt::give_up_after(options_.config.timing.feed_window);
   libvirt_options.start_within = libvirt_options.give_up_after;
   libvirt_options.last_runs_dir =
-      std::filesystem::path(options_.control_socket).parent_path() / "last-runs";
+      std::filesystem::path(options_.protected_list).parent_path() / "last-runs";
   libvirt_options.snapshot_archive =
       std::filesystem::path(options_.protected_list).parent_path() / "snapshots";
   hypervisor_ = std::make_unique<libvirt::LibvirtHypervisor>(

@@ -81,6 +81,21 @@ void DefinitionReader::forget(const GuestId& guest) {
   unmarked_.erase(guest);
 }
 
+void DefinitionReader::forget_all_but(const std::set<GuestId>& present) {
+  std::set<GuestId> known;
+  std::error_code error;
+  for (std::filesystem::directory_iterator file(folder_, error), end; !error && file != end;
+       file.increment(error))
+    if (const auto bits = parse_bits(file->path().filename().string()))
+      known.insert(GuestId{*bits});
+  {
+    const std::lock_guard lock(mutex_);
+    for (const auto& [guest, run] : runs_) known.insert(guest);
+  }
+  for (const auto& guest : known)
+    if (!present.contains(guest)) forget(guest);
+}
+
 std::map<GuestId, std::vector<Finding>> DefinitionReader::findings() const {
   const std::lock_guard lock(mutex_);
   return findings_;
@@ -120,7 +135,7 @@ void DefinitionReader::remember(const GuestId& guest, const LastRun& run) {
   std::error_code ignored;
   std::filesystem::create_directories(folder_, ignored);
   // An outdated file would bring back the disks of an earlier day.
-  if (!proc::replace_file(file_of(guest), content))
+  if (!proc::replace_file(file_of(guest), content, proc::Flush::all))
     std::filesystem::remove(file_of(guest), ignored);
 }
 

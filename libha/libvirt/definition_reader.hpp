@@ -23,7 +23,7 @@ struct Definition {
 
 class DefinitionReader {
  public:
-  // `folder`: where the last runs outlive this process, not this boot. Empty: nowhere.
+  // `folder`: where the last runs outlive this process and this boot. Empty: nowhere.
   explicit DefinitionReader(std::string folder) : folder_(std::move(folder)) {}
 
   // Empty XML where the guest is neither defined nor running. Defines a transient guest that is
@@ -32,6 +32,8 @@ class DefinitionReader {
   // The XML alone; nullopt: libvirt's last error says why.
   std::optional<std::string> recorded_xml(virDomainPtr domain);
   void forget(const GuestId& guest);
+  // A guest that was undefined unseen may have run elsewhere, on other disks, when it returns.
+  void forget_all_but(const std::set<GuestId>& present);
 
   // As of each guest's last reading, protected or not.
   std::map<GuestId, std::vector<Finding>> findings() const;

@@ -35,14 +35,16 @@ using Clock = std::chrono::steady_clock;
 class LibvirtHypervisor::Impl : public std::enable_shared_from_this<Impl> {
  public:
   Impl(HypervisorOptions options, port::HypervisorEvents events)
-      : options_(std::move(options)), events_(std::move(events)), reader_(options_.last_runs_dir) {}
+      : options_(std::move(options)),
+        events_(std::move(events)),
+        reader_(std::make_shared<DefinitionReader>(options_.last_runs_dir)) {}
 
   void begin() {
     const QuietSignals quiet;
     start_event_loop();
     pool_ = std::make_unique<CallPool>(kWorkers, kStackBytes, kMaxWaitingCalls);
     migrations_ = std::make_shared<Migrations>(
-        options_.migration, options_.uri, options_.give_up_after,
+        options_.migration, options_.uri, options_.give_up_after, reader_,
         [weak = weak_from_this()] {
           const auto self = weak.lock();
           return self ? self->life() : 0;
@@ -81,7 +83,7 @@ class LibvirtHypervisor::Impl : public std::enable_shared_from_this<Impl> {
   void ask_agent(GuestId guest, std::function<void(bool)> answer);
   void kill(Ticket ticket, const GuestId& guest);
   Migrations& migrations() { return *migrations_; }
-  DefinitionReader& reader() { return reader_; }
+  DefinitionReader& reader() { return *reader_; }
   const HypervisorOptions& options() const { return options_; }
   std::map<GuestId, std::vector<Finding>> findings();
   void note_mark(const GuestId& guest, bool marked);
@@ -139,7 +141,7 @@ class LibvirtHypervisor::Impl : public std::enable_shared_from_this<Impl> {
 
   const HypervisorOptions options_;
   const port::HypervisorEvents events_;
-  DefinitionReader reader_;
+  const std::shared_ptr<DefinitionReader> reader_;
   OverlayCheck overlays_;
 
   std::mutex mutex_;  // guards what follows; held only for moments
@@ -227,7 +229,12 @@ Result<std::shared_ptr<Session>> LibvirtHypervisor::Impl::connect(std::uint64_t 
   if (session.has_error()) return session;
   auto guests = session.value()->list();
   if (guests.has_error()) return failure(guests.error().message);
-  for (auto& guest : guests.value()) note_process(guest);
+  std::set<GuestId> present;
+  for (auto& guest : guests.value()) {
+    note_process(guest);
+    present.insert(guest.guest);
+  }
+  reader_->forget_all_but(present);
   {
     const std::lock_guard lock(mutex_);
     if (stopping_) return failure("stopping");
@@ -452,7 +459,7 @@ void LibvirtHypervisor::Impl::continue_sweep(const GuestId& read) {
 }
 
 void LibvirtHypervisor::Impl::read_and_tell(virConnectPtr conn, const GuestId& guest, Tell tell) {
-  const Definition definition = reader_.read(conn, guest);
+  const Definition definition = reader_->read(conn, guest);
   if (!definition.known) return;
   {
     const std::lock_guard lock(emit_mutex_);
@@ -616,7 +623,7 @@ void LibvirtHypervisor::Impl::kill(Ticket ticket, const GuestId& guest) {
 }
 
 std::map<GuestId, std::vector<Finding>> LibvirtHypervisor::Impl::findings() {
-  auto all = reader_.findings();
+  auto all = reader_->findings();
   const auto minutes = std::chrono::ceil<std::chrono::minutes>(options_.dump_within).count();
   const std::lock_guard lock(mutex_);
   for (const auto& guest : dumping_)

@@ -67,7 +67,8 @@ void resume_if_left_paused(virConnectPtr conn, const GuestId& guest) {
 
 }  // namespace
 
-ActDone migrate_guest(virConnectPtr conn, GuestId guest, const MigrationWay& way) {
+ActDone migrate_guest(virConnectPtr conn, GuestId guest, const MigrationWay& way,
+                      DefinitionReader& reader) {
   const Found found = find(conn, guest);
   if (!found.answered) return failed(conn, guest, "look-up: " + found.fault.text);
   if (!found.guest || state_of(conn, guest) != RunState::running)
@@ -75,8 +76,11 @@ ActDone migrate_guest(virConnectPtr conn, GuestId guest, const MigrationWay& way
   if (auto error = keep_tpm_state(found.guest.get()))
     return failed(conn, guest, "define it, so that its TPM state is kept: " + *error);
   keep_tpm_state_at(way.uri, found.guest.get());
+  const auto recorded = reader.recorded_xml(found.guest.get());
+  if (!recorded) return failed(conn, guest, "read its definition: " + last_fault().text);
   Params params;
   if (!params.add(VIR_MIGRATE_PARAM_URI, way.data_uri) ||
+      !params.add(VIR_MIGRATE_PARAM_PERSIST_XML, *recorded) ||
       (way.bandwidth_mib > 0 && !params.add(VIR_MIGRATE_PARAM_BANDWIDTH, way.bandwidth_mib)))
     return failed(conn, guest, "migrate: " + last_fault().text);
   unsigned flags = VIR_MIGRATE_LIVE | VIR_MIGRATE_PEER2PEER | VIR_MIGRATE_PERSIST_DEST |

@@ -5,6 +5,7 @@
 #include <functional>
 #include <string>
 
+#include "libha/libvirt/definition_reader.hpp"
 #include "libha/libvirt/handles.hpp"
 #include "libha/port/hypervisor.hpp"
 
@@ -17,8 +18,10 @@ struct MigrationWay {
   bool auto_converge{false};
 };
 
-// Returns when libvirt does: after minutes, maybe.
-port::ActDone migrate_guest(virConnectPtr conn, GuestId guest, const MigrationWay& way);
+// Returns when libvirt does: after minutes, maybe. The target defines the guest as `reader` would
+// record it, since the target cannot know which disks it has stopped using.
+port::ActDone migrate_guest(virConnectPtr conn, GuestId guest, const MigrationWay& way,
+                            DefinitionReader& reader);
 
 // Has the guest's outgoing migration aborted again and again until there is none. `wait` is called
 // in between; false ends the attempt. `expected`: one may begin at any moment, also where libvirt

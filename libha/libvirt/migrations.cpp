@@ -23,11 +23,13 @@ ActDone not_done(const GuestId& guest, std::string why) {
 }  // namespace
 
 Migrations::Migrations(MigrationOptions options, std::string uri,
-                       std::chrono::milliseconds give_up_after, std::function<std::uint64_t()> life,
-                       std::function<void(ActDone)> done)
+                       std::chrono::milliseconds give_up_after,
+                       std::shared_ptr<DefinitionReader> reader,
+                       std::function<std::uint64_t()> life, std::function<void(ActDone)> done)
     : options_(std::move(options)),
       uri_(std::move(uri)),
       give_up_after_(give_up_after),
+      reader_(std::move(reader)),
       life_(std::move(life)),
       done_(std::move(done)),
       outgoing_(std::make_shared<JobLane>(options_.most, kMaxWaitingMigrations)),
@@ -95,9 +97,10 @@ void Migrations::migrate(Ticket ticket, const GuestId& guest, HostId to) {
     refusal.ticket = ticket;
     return answer(std::move(refusal));
   }
-  submit(outgoing_, Act::migrate, ticket, guest, [guest, way = way->second](virConnectPtr conn) {
-    return migrate_guest(conn, guest, way);
-  });
+  submit(outgoing_, Act::migrate, ticket, guest,
+         [guest, way = way->second, reader = reader_](virConnectPtr conn) {
+           return migrate_guest(conn, guest, way, *reader);
+         });
 }
 
 void Migrations::abort(Ticket ticket, const GuestId& guest) {

@@ -25,7 +25,8 @@ class Migrations : public std::enable_shared_from_this<Migrations> {
  public:
   // life: a number of the connection to libvirtd that counts now, 0 where there is none.
   Migrations(MigrationOptions options, std::string uri, std::chrono::milliseconds give_up_after,
-             std::function<std::uint64_t()> life, std::function<void(port::ActDone)> done);
+             std::shared_ptr<DefinitionReader> reader, std::function<std::uint64_t()> life,
+             std::function<void(port::ActDone)> done);
 
   void migrate(Ticket ticket, const GuestId& guest, HostId to);
   void abort(Ticket ticket, const GuestId& guest);
@@ -46,6 +47,7 @@ class Migrations : public std::enable_shared_from_this<Migrations> {
   const MigrationOptions options_;
   const std::string uri_;
   const std::chrono::milliseconds give_up_after_;
+  const std::shared_ptr<DefinitionReader> reader_;
   const std::function<std::uint64_t()> life_;
   const std::function<void(port::ActDone)> done_;
   const std::shared_ptr<JobLane> outgoing_;

@@ -219,6 +219,26 @@ TEST_CASE_METHOD(Fixture, "a_guest_arrives_whole_and_paused_and_is_resumed") {
   CHECK(answer(here_record, 5).ok);
 }
 
+TEST_CASE_METHOD(Fixture, "the_target_defines_the_disks_that_are_in_use") {
+  const auto one = guest(1, host::kIdle);
+  const auto abandoned = disks.write("abandoned", std::string(512, '\0'));
+  auto older = one.xml;
+  const auto path = older.find("<source file='") + 14;
+  older.replace(path, older.find('\'', path) - path, abandoned);
+  REQUIRE(host::virsh({"define", disks.write("older.xml", older)}));
+  REQUIRE(answer(here_record, migrate(one)).ok);
+
+  there.kill(Ticket{1}, one.id);
+  REQUIRE(answer(there_record, 1).ok);
+  there.describe(Ticket{2}, one.name);
+  const auto defined = answer(there_record, 2).xml;
+  CHECK_THAT(defined, Catch::Contains("/m1'") && !Catch::Contains("abandoned"));
+  there.undefine(Ticket{3}, one.id);
+  CHECK(answer(there_record, 3).ok);
+  here->undefine(Ticket{4}, one.id);
+  CHECK(answer(here_record, 4).ok);
+}
+
 TEST_CASE_METHOD(Fixture, "what_cannot_be_sent_is_refused") {
   const auto one = guest(1, host::kIdle);
   auto done = answer(here_record, migrate(one, HostId{9}));

@@ -224,6 +224,13 @@ TEST_CASE_METHOD(Site, "older_xml_over_a_running_guest_is_named_and_not_followed
     CHECK_THAT(restart(described()), Contains("g.s1"));
     CHECK(findings().empty());
   }
+  SECTION("not after it was undefined unseen") {
+    hypervisor.reset();
+    sh("virsh destroy g; virsh undefine g");
+    connect();
+    sh("virsh define g.xml");
+    CHECK_THAT(described(), !Contains("g.s1"));
+  }
   SECTION("until the disk is changed while the guest is off") {
     xml(disk("data.qcow2"));
     sh("virsh destroy g; virsh define g.xml");
