@@ -145,6 +145,12 @@ class Interrupted(HeldVolume):
 
 
 class NotMoved(HeldVolume):
+    def reset(self) -> None:
+        """A move may have gone through, and the next test expects the first volume."""
+        super().reset()
+        if self.path == NEW:
+            self.cluster.renew()
+
     def test_a_host_that_cannot_reach_the_new_one(self) -> None:
         self.make_new()
         self.attach("n1", "n2")
