@@ -13,7 +13,7 @@
 #include "domain-split/write.hpp"
 #include "libha/config/config.hpp"
 #include "libha/config/values.hpp"
-#include "libha/core/exit_codes.hpp"
+#include "libha/core/base/exit_codes.hpp"
 #include "libha/text/help.hpp"
 
 namespace {

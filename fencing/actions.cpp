@@ -32,7 +32,7 @@ constexpr int kOff = 2;
 
 // Left of the time when everything else has to be over.
 constexpr milliseconds kLastWords{500};
-// A decider answers by then, and its answer comes through (core/operator_desk.cpp).
+// A decider answers by then, and its answer comes through (core/member/operator_desk.cpp).
 constexpr seconds kAnswerSlack{3};
 // One request's, at most: the control socket gives a longer one up.
 constexpr seconds kPatience{50};

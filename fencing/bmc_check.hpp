@@ -11,7 +11,7 @@
 
 #include "fencing/bmcs.hpp"
 #include "fencing/slots.hpp"
-#include "libha/core/bmc_identities.hpp"
+#include "libha/core/detect/bmc_identities.hpp"
 
 namespace wardom::fencing {
 

@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
 
 namespace wardom::fencing {
 

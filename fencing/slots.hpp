@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "libha/config/config.hpp"
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
 
 namespace wardom::fencing {
 

@@ -10,8 +10,8 @@
 #include <thread>
 
 #include "libha/control_client/control_client.hpp"
-#include "libha/core/digest.hpp"
-#include "libha/core/local_formats.hpp"
+#include "libha/core/base/digest.hpp"
+#include "libha/core/base/local_formats.hpp"
 #include "libha/guestxml/guest_xml.hpp"
 #include "libha/proc/child.hpp"
 #include "libha/proc/process.hpp"

@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
-#include "libha/core/records.hpp"
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
+#include "libha/core/model/records.hpp"
 #include "ocf/agent.hpp"
 
 namespace wardom::ocf {

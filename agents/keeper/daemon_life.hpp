@@ -9,8 +9,8 @@
 #include <optional>
 #include <string>
 
-#include "libha/core/ids.hpp"
-#include "libha/core/time.hpp"
+#include "libha/core/base/ids.hpp"
+#include "libha/core/base/time.hpp"
 
 namespace wardom::keeper {
 

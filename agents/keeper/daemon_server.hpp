@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "libha/core/time.hpp"
+#include "libha/core/base/time.hpp"
 #include "libha/wire/keeper_protocol.hpp"
 
 namespace wardom::keeper {

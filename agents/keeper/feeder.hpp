@@ -7,8 +7,8 @@
 #include <atomic>
 #include <optional>
 
-#include "libha/core/result.hpp"
-#include "libha/core/timing.hpp"
+#include "libha/core/base/result.hpp"
+#include "libha/core/base/timing.hpp"
 #include "libha/port/watchdog.hpp"
 
 namespace wardom::keeper {

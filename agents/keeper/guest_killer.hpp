@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "libha/core/time.hpp"
+#include "libha/core/base/time.hpp"
 #include "libha/wire/guest_list.hpp"
 
 namespace wardom::keeper {

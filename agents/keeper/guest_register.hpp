@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "libha/core/records.hpp"
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
+#include "libha/core/model/records.hpp"
 #include "libha/wire/keeper_protocol.hpp"
 
 namespace wardom::keeper {

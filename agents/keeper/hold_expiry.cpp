@@ -4,7 +4,7 @@
 
 #include <sstream>
 
-#include "libha/core/timing.hpp"
+#include "libha/core/base/timing.hpp"
 #include "libha/proc/process.hpp"
 #include "libha/proc/replace_file.hpp"
 

@@ -12,7 +12,7 @@
 #include <sstream>
 
 #include "agents/keeper/run_versions.hpp"
-#include "libha/core/check.hpp"
+#include "libha/core/base/check.hpp"
 #include "libha/proc/replace_file.hpp"
 
 namespace wardom::keeper {

@@ -4,8 +4,8 @@
 #include <optional>
 #include <string>
 
-#include "libha/core/ids.hpp"
-#include "libha/core/result.hpp"
+#include "libha/core/base/ids.hpp"
+#include "libha/core/base/result.hpp"
 
 namespace wardom::keeper {
 

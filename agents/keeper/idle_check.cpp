@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <array>
 
-#include "libha/core/guest_life.hpp"
-#include "libha/core/timing.hpp"
+#include "libha/core/base/timing.hpp"
+#include "libha/core/model/guest_life.hpp"
 #include "libha/disk/cell_reader.hpp"
 #include "libha/proc/process.hpp"
 #include "libha/wire/ballot.hpp"

@@ -1,6 +1,6 @@
 #include "agents/keeper/idle_lease.hpp"
 
-#include "libha/core/no_lease.hpp"
+#include "libha/core/model/no_lease.hpp"
 
 namespace wardom::keeper {
 

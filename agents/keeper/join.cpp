@@ -7,7 +7,7 @@
 
 #include "agents/keeper/lease.hpp"
 #include "agents/keeper/log.hpp"
-#include "libha/core/timing.hpp"
+#include "libha/core/base/timing.hpp"
 #include "libha/disk/planned_hold.hpp"
 #include "libha/proc/process.hpp"
 #include "libha/wire/slot.hpp"

@@ -7,8 +7,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "libha/core/check.hpp"
-#include "libha/core/timing.hpp"
+#include "libha/core/base/check.hpp"
+#include "libha/core/base/timing.hpp"
 #include "libha/proc/replace_file.hpp"
 #include "libha/wire/guest_list.hpp"
 #include "libha/wire/slot.hpp"

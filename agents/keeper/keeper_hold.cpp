@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "agents/keeper/keeper.hpp"
-#include "libha/core/no_lease.hpp"
+#include "libha/core/model/no_lease.hpp"
 #include "libha/wire/slot.hpp"
 
 namespace wardom::keeper {

@@ -6,7 +6,7 @@
 //   t_s + 3/4 T_F     protected guests are killed                        (only under a lease)
 //   t_s + T_F         the watchdog is fed no more, for the rest of this boot  (only under a lease)
 //
-// Grants of the others (libha/core/outage.hpp) put the request's time in the place of t_s for the
+// Grants of the others (outage.hpp) put the request's time in the place of t_s for the
 // last two, and for nothing else.
 //
 // The last two cannot be taken back: killed guests belong to nobody any more, and an observer may
@@ -30,8 +30,8 @@
 #include <algorithm>
 #include <optional>
 
-#include "libha/core/records.hpp"
-#include "libha/core/time.hpp"
+#include "libha/core/base/time.hpp"
+#include "libha/core/model/records.hpp"
 
 namespace wardom::keeper {
 

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "libha/core/time.hpp"
+#include "libha/core/base/time.hpp"
 #include "libha/proc/line_sink.hpp"
 
 namespace wardom::keeper {

@@ -8,7 +8,7 @@
 #include "agents/keeper/join.hpp"
 #include "agents/keeper/keeper.hpp"
 #include "agents/keeper/run_versions.hpp"
-#include "libha/core/check.hpp"
+#include "libha/core/base/check.hpp"
 
 int main(int argc, char** argv) {
   using namespace wardom::keeper;

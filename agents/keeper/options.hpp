@@ -5,9 +5,9 @@
 #include <string>
 #include <variant>
 
-#include "libha/core/ids.hpp"
-#include "libha/core/result.hpp"
-#include "libha/core/time.hpp"
+#include "libha/core/base/ids.hpp"
+#include "libha/core/base/result.hpp"
+#include "libha/core/base/time.hpp"
 
 namespace wardom::keeper {
 
@@ -29,7 +29,7 @@ struct Options {
   DomainId domain{1};
   Duration disk_interval{};
   Duration feed_window{};  // T_F of timing.profile; what counts is the volume's
-  bool ride_out{false};  // libha/core/outage.hpp
+  bool ride_out{false};  // libha/core/detect/outage.hpp
   std::string run_dir{"/run/wardom"};
   std::string socket;
   std::optional<std::string> watchdog_device;  // nullopt: none, and so no lease

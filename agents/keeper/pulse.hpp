@@ -10,7 +10,7 @@
 
 #include <optional>
 
-#include "libha/core/time.hpp"
+#include "libha/core/base/time.hpp"
 
 namespace wardom::keeper {
 

@@ -1,5 +1,5 @@
 // What the keeper itself knows before it lets this host outlive its window by the grants of others
-// (libha/core/outage.hpp): which moments it has noted, and what its heartbeats have said about
+// (outage.hpp): which moments it has noted, and what its heartbeats have said about
 // whom it asks. A state machine without I/O.
 //
 // The daemon collects the grants, and is believed about them; it can name no moment that the keeper
@@ -12,8 +12,8 @@
 #include <span>
 #include <vector>
 
-#include "libha/core/ids.hpp"
-#include "libha/core/time.hpp"
+#include "libha/core/base/ids.hpp"
+#include "libha/core/base/time.hpp"
 
 namespace wardom::keeper {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "libha/core/no_lease.hpp"
+#include "libha/core/model/no_lease.hpp"
 #include "libha/wire/layout.hpp"
 #include "libha/wire/slot.hpp"
 

@@ -8,8 +8,8 @@
 #include <string>
 #include <utility>
 
-#include "libha/core/ids.hpp"
-#include "libha/core/time.hpp"
+#include "libha/core/base/ids.hpp"
+#include "libha/core/base/time.hpp"
 
 namespace wardom::keeper {
 

@@ -15,7 +15,7 @@
 #include <thread>
 
 #include "disk_check.hpp"
-#include "libha/core/local_formats.hpp"
+#include "libha/core/base/local_formats.hpp"
 #include "libha/guestdisks/disk_list.hpp"
 #include "libha/guestxml/document.hpp"
 #include "libha/guestxml/guest_xml.hpp"

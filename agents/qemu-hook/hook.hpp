@@ -21,7 +21,7 @@ inline constexpr std::chrono::seconds kBootPatience{60};
 
 struct Places {
   std::string socket{"/run/wardom/wardomd.sock"};
-  std::string protected_list{"/var/lib/wardom/protected"};  // core/local_formats.hpp
+  std::string protected_list{"/var/lib/wardom/protected"};  // core/base/local_formats.hpp
   std::string keeper{"/run/wardom/keeper.sock"};
   std::string listed{"/run/wardom/protected-listed"};
   std::string waited{"/run/wardom/hook-waited"};  // made by the first such wait

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "libha/control_client/control_client.hpp"
-#include "libha/core/exit_codes.hpp"
+#include "libha/core/base/exit_codes.hpp"
 
 namespace wardom::ctl {
 

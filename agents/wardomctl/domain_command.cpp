@@ -10,7 +10,7 @@
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/volume_common.hpp"
 #include "agents/wardomctl/volume_locks.hpp"
-#include "libha/core/guest_life.hpp"
+#include "libha/core/model/guest_life.hpp"
 #include "libha/disk/survey.hpp"
 
 namespace wardom::ctl {
@@ -104,7 +104,7 @@ struct Record {
 };
 using Records = std::map<GuestId, Record>;
 
-// The entry that knows a guest best (core/board.hpp, GuestFacts::newest): of the highest
+// The entry that knows a guest best (core/model/board.hpp, GuestFacts::newest): of the highest
 // generation, but for what was refused, or is on its way to a host. Two domains that have had the
 // guest count for themselves: there it is who has it now, else who has told of it last.
 Records records_of(const disk::Survey& survey, const Config& config,

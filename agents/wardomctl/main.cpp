@@ -18,7 +18,7 @@
 #include "agents/wardomctl/report_command.hpp"
 #include "agents/wardomctl/volume_command.hpp"
 #include "libha/config/values.hpp"
-#include "libha/core/failures.hpp"
+#include "libha/core/model/failures.hpp"
 #include "libha/text/help.hpp"
 
 namespace {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
 
 namespace wardom::ctl {
 

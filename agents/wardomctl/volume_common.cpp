@@ -11,7 +11,7 @@
 #include <iostream>
 #include <memory>
 
-#include "libha/core/timing.hpp"
+#include "libha/core/base/timing.hpp"
 #include "libha/wire/layout.hpp"
 
 namespace wardom::ctl {

@@ -9,7 +9,7 @@
 #include "agents/wardomctl/volume_common.hpp"
 #include "agents/wardomctl/volume_json.hpp"
 #include "agents/wardomctl/volume_text.hpp"
-#include "libha/core/check.hpp"
+#include "libha/core/base/check.hpp"
 #include "libha/disk/format.hpp"
 #include "libha/text/table.hpp"
 

@@ -3,9 +3,9 @@
 #include <chrono>
 
 #include "agents/wardomctl/volume_text.hpp"
-#include "libha/core/failures.hpp"
-#include "libha/core/guest_life.hpp"
-#include "libha/core/timing.hpp"
+#include "libha/core/base/timing.hpp"
+#include "libha/core/model/failures.hpp"
+#include "libha/core/model/guest_life.hpp"
 #include "libha/disk/planned_hold.hpp"
 #include "libha/wire/ballot.hpp"
 #include "libha/wire/decision.hpp"

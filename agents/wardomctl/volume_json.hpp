@@ -4,7 +4,7 @@
 #include <boost/json.hpp>
 #include <string>
 
-#include "libha/core/records.hpp"
+#include "libha/core/model/records.hpp"
 #include "libha/wire/layout.hpp"
 
 namespace wardom::ctl {

@@ -6,7 +6,7 @@
 #include <iostream>
 
 #include "agents/wardomctl/volume_common.hpp"
-#include "libha/core/no_lease.hpp"
+#include "libha/core/model/no_lease.hpp"
 #include "libha/disk/cell_copies.hpp"
 #include "libha/disk/cell_reader.hpp"
 #include "libha/disk/format.hpp"

@@ -5,7 +5,7 @@
 #include "agents/wardomctl/volume_json.hpp"
 #include "agents/wardomctl/volume_locks.hpp"
 #include "agents/wardomctl/volume_text.hpp"
-#include "libha/core/no_lease.hpp"
+#include "libha/core/model/no_lease.hpp"
 #include "libha/disk/planned_hold.hpp"
 #include "libha/disk/survey.hpp"
 #include "libha/text/table.hpp"

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "libha/config/config.hpp"
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
 
 namespace wardom::daemon {
 
@@ -15,7 +15,7 @@ struct DaemonOptions {
   std::string keeper_socket;  // wardom-keeper's
   std::string control_socket;
   std::string alert_socket;  // for Pacemaker's alert agent; its folder is made
-  std::string protected_list;  // the hook's fallback: core/local_formats.hpp
+  std::string protected_list;  // the hook's fallback: core/base/local_formats.hpp
   std::string archive;         // recoveries' steps, one JSON object per line
   std::string reports;         // a folder: what is still to be brought to its receivers
   std::string libvirt_uri;

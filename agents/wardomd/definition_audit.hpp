@@ -6,7 +6,7 @@
 #include <map>
 
 #include "agents/wardomd/inspections.hpp"
-#include "libha/core/member.hpp"
+#include "libha/core/member/member.hpp"
 
 namespace wardom::daemon {
 

@@ -8,7 +8,7 @@
 #include <thread>
 #include <utility>
 
-#include "libha/core/start_problems.hpp"
+#include "libha/core/guests/start_problems.hpp"
 #include "libha/guestdisks/disk_list.hpp"
 #include "libha/guestdisks/resolve.hpp"
 #include "libha/proc/process.hpp"

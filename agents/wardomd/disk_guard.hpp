@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "libha/core/member.hpp"
+#include "libha/core/member/member.hpp"
 #include "libha/guestdisks/guest_disks.hpp"
 
 namespace wardom::daemon {

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "libha/core/member.hpp"
+#include "libha/core/member/member.hpp"
 #include "libha/libvirt/hypervisor.hpp"
 
 namespace wardom::daemon {

@@ -6,8 +6,8 @@
 
 #include "agents/wardomd/request_fields.hpp"
 #include "libha/config/values.hpp"
-#include "libha/core/failures.hpp"
-#include "libha/core/guest_life.hpp"
+#include "libha/core/model/failures.hpp"
+#include "libha/core/model/guest_life.hpp"
 
 namespace wardom::daemon {
 namespace {

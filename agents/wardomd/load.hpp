@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <deque>
 
-#include "libha/core/records.hpp"
+#include "libha/core/model/records.hpp"
 
 namespace wardom::daemon {
 

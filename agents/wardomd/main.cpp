@@ -7,7 +7,7 @@
 #include <string>
 
 #include "agents/wardomd/daemon.hpp"
-#include "libha/core/exit_codes.hpp"
+#include "libha/core/base/exit_codes.hpp"
 #include "libha/corosync_conf/device_file.hpp"
 #include "libha/text/help.hpp"
 

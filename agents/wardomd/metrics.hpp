@@ -11,7 +11,7 @@
 #include <map>
 #include <string>
 
-#include "libha/core/ids.hpp"
+#include "libha/core/base/ids.hpp"
 #include "libha/wire/ring_messages.hpp"
 
 namespace wardom::daemon {

@@ -6,7 +6,7 @@
 #include <memory>
 #include <string>
 
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
 
 namespace wardom::daemon {
 

@@ -2,7 +2,7 @@
 
 #include <map>
 
-#include "libha/core/needs.hpp"
+#include "libha/core/model/needs.hpp"
 #include "libha/needs/inspection.hpp"
 
 namespace wardom::daemon {

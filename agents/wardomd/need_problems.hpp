@@ -5,7 +5,7 @@
 #include <chrono>
 #include <vector>
 
-#include "libha/core/member.hpp"
+#include "libha/core/member/member.hpp"
 
 namespace wardom::daemon {
 

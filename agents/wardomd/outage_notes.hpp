@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "libha/config/config.hpp"
-#include "libha/core/member.hpp"
+#include "libha/core/member/member.hpp"
 
 namespace wardom::daemon {
 

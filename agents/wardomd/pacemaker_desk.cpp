@@ -4,7 +4,7 @@
 #include <boost/json.hpp>
 
 #include "agents/wardomd/request_fields.hpp"
-#include "libha/core/exit_codes.hpp"
+#include "libha/core/base/exit_codes.hpp"
 
 namespace wardom::daemon {
 namespace {

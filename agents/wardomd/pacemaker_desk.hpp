@@ -11,7 +11,7 @@
 
 #include "libha/config/config.hpp"
 #include "libha/control/control_server.hpp"
-#include "libha/core/inputs.hpp"
+#include "libha/core/model/inputs.hpp"
 #include "libha/wire/ring_messages.hpp"
 
 namespace wardom::daemon {

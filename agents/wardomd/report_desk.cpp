@@ -6,7 +6,7 @@
 
 #include "agents/wardomd/journal.hpp"
 #include "agents/wardomd/request_fields.hpp"
-#include "libha/core/exit_codes.hpp"
+#include "libha/core/base/exit_codes.hpp"
 
 namespace wardom::daemon {
 namespace {

@@ -6,7 +6,7 @@
 #include <memory>
 #include <string>
 
-#include "libha/core/inputs.hpp"
+#include "libha/core/model/inputs.hpp"
 #include "libha/port/start_aborter.hpp"
 
 namespace wardom::daemon {

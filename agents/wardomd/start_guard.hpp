@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "libha/core/member.hpp"
+#include "libha/core/member/member.hpp"
 #include "libha/needs/site.hpp"
 
 namespace wardom::daemon {

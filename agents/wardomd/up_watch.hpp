@@ -7,7 +7,7 @@
 #include <map>
 #include <memory>
 
-#include "libha/core/member.hpp"
+#include "libha/core/member/member.hpp"
 
 namespace wardom::daemon {
 

@@ -10,7 +10,7 @@
 
 #include "agents/wardomd/guest_rules.hpp"
 #include "agents/wardomd/outage_notes.hpp"
-#include "libha/core/guest_life.hpp"
+#include "libha/core/model/guest_life.hpp"
 
 namespace wardom::daemon {
 namespace {

@@ -10,7 +10,7 @@
 
 #include "agents/wardomd/pacemaker_desk.hpp"
 #include "libha/config/config.hpp"
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
 #include "libha/runtime/loop.hpp"
 
 namespace wardom::daemon {

@@ -10,7 +10,7 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
-#include "libha/core/event.hpp"
+#include "libha/core/base/event.hpp"
 
 namespace wardom {
 namespace {

@@ -14,14 +14,14 @@
 #include <string_view>
 #include <vector>
 
-#include "libha/core/bmc.hpp"
-#include "libha/core/ids.hpp"
-#include "libha/core/placement.hpp"
-#include "libha/core/records.hpp"
-#include "libha/core/result.hpp"
-#include "libha/core/target_settings.hpp"
-#include "libha/core/timing.hpp"
-#include "libha/core/waves.hpp"
+#include "libha/core/base/bmc.hpp"
+#include "libha/core/base/ids.hpp"
+#include "libha/core/base/result.hpp"
+#include "libha/core/base/timing.hpp"
+#include "libha/core/model/records.hpp"
+#include "libha/core/model/target_settings.hpp"
+#include "libha/core/placement/placement.hpp"
+#include "libha/core/placement/waves.hpp"
 
 namespace wardom {
 

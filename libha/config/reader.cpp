@@ -9,7 +9,7 @@
 #include <set>
 #include <utility>
 
-#include "libha/core/event.hpp"
+#include "libha/core/base/event.hpp"
 
 namespace wardom {
 namespace {

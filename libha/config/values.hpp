@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "libha/core/time.hpp"
+#include "libha/core/base/time.hpp"
 
 namespace wardom {
 

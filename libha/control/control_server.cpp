@@ -13,7 +13,7 @@
 #include <boost/json.hpp>
 #include <chrono>
 
-#include "libha/core/local_formats.hpp"
+#include "libha/core/base/local_formats.hpp"
 
 namespace wardom::control {
 namespace {

@@ -1,6 +1,6 @@
 // The local control socket: one JSON object on one line comes in, one JSON value on one line goes
 // out, then the connection ends. Operators' tools and the libvirt hook ask here. A request of
-// another version (core/local_formats.hpp) is refused.
+// another version (core/base/local_formats.hpp) is refused.
 //
 // The socket is 0600, so that only root (or the daemon's own user) can ask, unless users are named.
 // Runs on the io_context of its creator; a request's handler is called there and may answer later.
@@ -16,7 +16,7 @@
 #include <string>
 #include <vector>
 
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
 
 namespace wardom::control {
 

@@ -9,8 +9,8 @@
 #include <cstring>
 #include <optional>
 
-#include "libha/core/exit_codes.hpp"
-#include "libha/core/local_formats.hpp"
+#include "libha/core/base/exit_codes.hpp"
+#include "libha/core/base/local_formats.hpp"
 #include "libha/proc/descriptor.hpp"
 
 namespace wardom::control {

@@ -25,7 +25,7 @@
 #include <memory>
 #include <string>
 
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
 #include "libha/corosync/ring_hurry.hpp"
 #include "libha/port/ring.hpp"
 

@@ -25,7 +25,7 @@
 #include <string>
 #include <vector>
 
-#include "libha/core/ids.hpp"
+#include "libha/core/base/ids.hpp"
 
 namespace wardom {
 

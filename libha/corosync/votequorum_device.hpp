@@ -15,8 +15,8 @@
 #include <chrono>
 #include <memory>
 
-#include "libha/core/ids.hpp"
-#include "libha/core/result.hpp"
+#include "libha/core/base/ids.hpp"
+#include "libha/core/base/result.hpp"
 #include "libha/port/quorum_device.hpp"
 
 namespace wardom {

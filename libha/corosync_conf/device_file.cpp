@@ -14,7 +14,7 @@
 #include <thread>
 #include <utility>
 
-#include "libha/core/digest.hpp"
+#include "libha/core/base/digest.hpp"
 #include "libha/proc/replace_file.hpp"
 
 namespace wardom::corosync_conf {

@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
 #include "libha/corosync_conf/device_section.hpp"
 #include "libha/proc/descriptor.hpp"
 

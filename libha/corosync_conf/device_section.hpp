@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
 
 namespace wardom::corosync_conf {
 
@@ -43,7 +43,7 @@ Result<std::string> with_node(const std::string& text, const RingNode& node);
 // The text without the node of that id; as it is where there is none.
 Result<std::string> without_node(const std::string& text, std::uint32_t id);
 
-// Within the limits of core/quorum_vote.hpp, beyond which no host casts.
+// Within the limits of core/lock/quorum_vote.hpp, beyond which no host casts.
 inline constexpr unsigned kTimeoutMinMs = 2000;
 inline constexpr unsigned kTimeoutMaxMs = 60'000;
 inline constexpr unsigned kSyncTimeoutMaxMs = 120'000;

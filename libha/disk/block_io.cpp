@@ -12,7 +12,7 @@
 #include <cerrno>
 #include <cstring>
 
-#include "libha/core/check.hpp"
+#include "libha/core/base/check.hpp"
 #include "libha/proc/descriptor.hpp"
 
 namespace wardom::disk {

@@ -10,8 +10,8 @@
 #include <span>
 #include <string>
 
-#include "libha/core/result.hpp"
-#include "libha/core/time.hpp"
+#include "libha/core/base/result.hpp"
+#include "libha/core/base/time.hpp"
 #include "libha/wire/layout.hpp"
 
 namespace wardom::disk {

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
 #include "libha/disk/block_io.hpp"
 #include "libha/disk/lost_write.hpp"
 #include "libha/wire/keeper_protocol.hpp"

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "libha/core/check.hpp"
-#include "libha/core/timing.hpp"
+#include "libha/core/base/check.hpp"
+#include "libha/core/base/timing.hpp"
 
 namespace wardom::disk {
 namespace {

@@ -20,8 +20,8 @@
 #include <string>
 #include <vector>
 
-#include "libha/core/records.hpp"
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
+#include "libha/core/model/records.hpp"
 #include "libha/disk/twin_writer.hpp"
 
 namespace wardom::disk {

@@ -9,7 +9,7 @@
 #include <mutex>
 #include <utility>
 
-#include "libha/core/check.hpp"
+#include "libha/core/base/check.hpp"
 
 namespace wardom::disk {
 

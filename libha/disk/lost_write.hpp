@@ -1,7 +1,7 @@
 // How a write that the storage has lost is recognised: by a rollback to a snapshot, or a wipe.
 #pragma once
 
-#include "libha/core/ids.hpp"
+#include "libha/core/base/ids.hpp"
 
 namespace wardom::disk {
 

@@ -10,7 +10,7 @@
 #include <optional>
 #include <string>
 
-#include "libha/core/records.hpp"
+#include "libha/core/model/records.hpp"
 
 namespace wardom::disk {
 

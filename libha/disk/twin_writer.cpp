@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "libha/core/check.hpp"
+#include "libha/core/base/check.hpp"
 
 namespace wardom::disk {
 namespace {

@@ -15,7 +15,7 @@
 #include <array>
 #include <optional>
 
-#include "libha/core/time.hpp"
+#include "libha/core/base/time.hpp"
 #include "libha/wire/block.hpp"
 
 namespace wardom::disk {

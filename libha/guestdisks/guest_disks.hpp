@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "libha/core/ids.hpp"
+#include "libha/core/base/ids.hpp"
 
 namespace wardom::guestdisks {
 

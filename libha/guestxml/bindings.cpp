@@ -7,7 +7,7 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
-#include "libha/core/needs.hpp"
+#include "libha/core/model/needs.hpp"
 #include "libha/guestxml/cpu_list.hpp"
 #include "libha/guestxml/document.hpp"
 

@@ -32,7 +32,7 @@ struct CpuDefinition {
 
 struct Bindings {
   Summary guest;                   // its needs are not cut to the record's limits
-  std::vector<std::string> needs;  // beyond those (libha/core/needs.hpp)
+  std::vector<std::string> needs;  // beyond those (libha/core/model/needs.hpp)
   std::vector<LocalThing> things;  // another manager's claim, and remarks
   std::vector<Image> images;
   CpuDefinition cpu;

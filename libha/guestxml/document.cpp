@@ -10,7 +10,7 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
-#include "libha/core/needs.hpp"
+#include "libha/core/model/needs.hpp"
 
 namespace wardom::guestxml {
 namespace {

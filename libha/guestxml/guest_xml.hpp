@@ -12,9 +12,9 @@
 #include <string_view>
 #include <vector>
 
-#include "libha/core/ids.hpp"
-#include "libha/core/records.hpp"
-#include "libha/core/result.hpp"
+#include "libha/core/base/ids.hpp"
+#include "libha/core/base/result.hpp"
+#include "libha/core/model/records.hpp"
 
 namespace wardom::guestxml {
 

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <set>
 
-#include "libha/core/records.hpp"
+#include "libha/core/model/records.hpp"
 #include "libha/guestxml/document.hpp"
 
 namespace wardom::guestxml {

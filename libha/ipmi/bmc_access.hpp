@@ -6,9 +6,9 @@
 #include <string_view>
 #include <vector>
 
-#include "libha/core/bmc.hpp"
-#include "libha/core/ids.hpp"
-#include "libha/core/result.hpp"
+#include "libha/core/base/bmc.hpp"
+#include "libha/core/base/ids.hpp"
+#include "libha/core/base/result.hpp"
 
 namespace wardom {
 

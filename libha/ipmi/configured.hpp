@@ -2,7 +2,7 @@
 #pragma once
 
 #include "libha/config/config.hpp"
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
 #include "libha/ipmi/bmc_access.hpp"
 
 namespace wardom {

@@ -25,7 +25,7 @@
 #include <string_view>
 #include <vector>
 
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
 #include "libha/ipmi/bmc_access.hpp"
 #include "libha/port/power.hpp"
 

@@ -17,7 +17,7 @@
 #include <thread>
 #include <utility>
 
-#include "libha/core/check.hpp"
+#include "libha/core/base/check.hpp"
 #include "libha/proc/process.hpp"
 #include "libha/wire/keeper_protocol.hpp"
 #include "libha/wire/layout.hpp"

@@ -9,7 +9,7 @@
 #include <memory>
 #include <string>
 
-#include "libha/core/ids.hpp"
+#include "libha/core/base/ids.hpp"
 #include "libha/libvirt/limits.hpp"
 
 namespace wardom::libvirt {

@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <filesystem>
 
-#include "libha/core/records.hpp"
+#include "libha/core/model/records.hpp"
 #include "libha/guestxml/host_xml.hpp"
 #include "libha/libvirt/handles.hpp"
 

@@ -11,7 +11,7 @@
 #include <set>
 #include <utility>
 
-#include "libha/core/ids.hpp"
+#include "libha/core/base/ids.hpp"
 
 namespace wardom::libvirt {
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
 #include "libha/libvirt/definition_watch.hpp"
 #include "libha/libvirt/handles.hpp"
 #include "libha/port/hypervisor.hpp"

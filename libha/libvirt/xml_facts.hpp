@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "libha/core/ids.hpp"
+#include "libha/core/base/ids.hpp"
 
 namespace wardom::libvirt {
 

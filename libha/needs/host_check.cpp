@@ -5,7 +5,7 @@
 #include <map>
 #include <set>
 
-#include "libha/core/needs.hpp"
+#include "libha/core/model/needs.hpp"
 #include "libha/needs/inspection.hpp"
 #include "libha/needs/kernel_facts.hpp"
 #include "libha/needs/libvirt_facts.hpp"

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "libha/core/records.hpp"
+#include "libha/core/model/records.hpp"
 #include "libha/needs/site.hpp"
 
 namespace wardom::needs {

@@ -7,7 +7,7 @@
 #include <set>
 #include <sstream>
 
-#include "libha/core/named_disk.hpp"
+#include "libha/core/base/named_disk.hpp"
 #include "libha/guestxml/bindings.hpp"
 #include "libha/needs/image_header.hpp"
 #include "libha/needs/libvirt_facts.hpp"

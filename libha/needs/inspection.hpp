@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "libha/core/needs.hpp"
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
+#include "libha/core/model/needs.hpp"
 #include "libha/needs/site.hpp"
 
 namespace wardom::needs {

@@ -11,7 +11,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "libha/core/needs.hpp"
+#include "libha/core/model/needs.hpp"
 #include "libha/guestxml/cpu_list.hpp"
 
 namespace wardom::needs {

@@ -11,7 +11,7 @@
 #include <mutex>
 #include <sstream>
 
-#include "libha/core/needs.hpp"
+#include "libha/core/model/needs.hpp"
 #include "libha/needs/within.hpp"
 #include "libha/proc/process.hpp"
 

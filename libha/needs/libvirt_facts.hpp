@@ -23,7 +23,7 @@ PoolAnswer ask_pool(const Site& site, const std::string& name);
 // What libvirt knows to be beneath the image; nullopt: it is in no pool, or there is no answer.
 std::optional<guestxml::Backing> ask_backing(const Site& site, const std::string& path);
 
-// One need (libha/core/needs.hpp), with what else it takes to look for it.
+// One need (libha/core/model/needs.hpp), with what else it takes to look for it.
 struct Wanted {
   std::string need;
   std::string guest_name{};       // need::kName

@@ -21,7 +21,7 @@
 #include <string>
 #include <vector>
 
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
 #include "libha/port/beats.hpp"
 
 namespace wardom {

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "libha/core/ids.hpp"
-#include "libha/core/records.hpp"
+#include "libha/core/base/ids.hpp"
+#include "libha/core/model/records.hpp"
 
 namespace wardom::port {
 

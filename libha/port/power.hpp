@@ -7,7 +7,7 @@
 #include <functional>
 #include <string>
 
-#include "libha/core/ids.hpp"
+#include "libha/core/base/ids.hpp"
 
 namespace wardom::port {
 

@@ -1,5 +1,5 @@
 // Port: corosync's quorum device as votequorum knows it (votequorum_qdevice_register(3)). Who may
-// vote is the core's (core/quorum_vote.hpp); this carries its word and corosync's questions.
+// vote is the core's (core/lock/quorum_vote.hpp); this carries its word and corosync's questions.
 //
 // Nothing is set up as long as corosync.conf does not name "wardom" as quorum.device.model. Events
 // come from the adapter's thread: `set` once the device is registered and whenever its values have
@@ -12,7 +12,7 @@
 
 #include <functional>
 
-#include "libha/core/quorum_device.hpp"
+#include "libha/core/model/quorum_device.hpp"
 
 namespace wardom::port {
 

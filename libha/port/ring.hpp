@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "libha/core/ids.hpp"
-#include "libha/core/time.hpp"
+#include "libha/core/base/ids.hpp"
+#include "libha/core/base/time.hpp"
 
 namespace wardom::port {
 

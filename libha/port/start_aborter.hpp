@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "libha/core/ids.hpp"
+#include "libha/core/base/ids.hpp"
 
 namespace wardom::port {
 

@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-#include "libha/core/ids.hpp"
-#include "libha/core/records.hpp"
-#include "libha/core/time.hpp"
+#include "libha/core/base/ids.hpp"
+#include "libha/core/base/time.hpp"
+#include "libha/core/model/records.hpp"
 
 namespace wardom::port {
 
@@ -90,10 +90,10 @@ struct StartListed {
 struct Rights {
   LeaseState lease{LeaseState::none};
   Instant act_until;   // t_s + T_F/2 of the newest acknowledged heartbeat; zero: not at all
-  // Until when the host is certain to live: t_s + T_F, or by others' grants (core/outage.hpp).
+  // Until when the host is certain to live: t_s + T_F, or by others' grants (outage.hpp).
   Instant feed_until;
   bool granted{false};  // it rests on those grants
-  // The incarnation of which the keeper has recorded that it is released (core/records.hpp, Beat):
+  // The incarnation of which the keeper has recorded that it is released (records.hpp, Beat):
   // from then on it may be said, and nothing may be started or decided under it. None: no such
   // word.
   Incarnation released;

@@ -12,8 +12,8 @@
 #include <cstdint>
 #include <string>
 
-#include "libha/core/result.hpp"
-#include "libha/core/time.hpp"
+#include "libha/core/base/result.hpp"
+#include "libha/core/base/time.hpp"
 
 namespace wardom::port {
 

@@ -8,8 +8,8 @@
 
 #include <string>
 
-#include "libha/core/ids.hpp"
-#include "libha/core/result.hpp"
+#include "libha/core/base/ids.hpp"
+#include "libha/core/base/result.hpp"
 
 namespace wardom::proc {
 

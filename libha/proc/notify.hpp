@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
 
 namespace wardom::proc {
 

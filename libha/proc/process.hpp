@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "libha/core/records.hpp"
+#include "libha/core/model/records.hpp"
 
 namespace wardom::proc {
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
 
 namespace wardom::proc {
 

@@ -16,7 +16,7 @@
 #include <thread>
 #include <vector>
 
-#include "libha/core/inputs.hpp"
+#include "libha/core/model/inputs.hpp"
 #include "libha/report/queue.hpp"
 #include "libha/report/sink.hpp"
 #include "libha/wire/ring_messages.hpp"

@@ -5,9 +5,9 @@
 #include <string>
 #include <string_view>
 
-#include "libha/core/ids.hpp"
-#include "libha/core/result.hpp"
-#include "libha/core/time.hpp"
+#include "libha/core/base/ids.hpp"
+#include "libha/core/base/result.hpp"
+#include "libha/core/base/time.hpp"
 
 namespace wardom::report {
 

@@ -7,7 +7,7 @@
 #include <variant>
 #include <vector>
 
-#include "libha/core/inputs.hpp"
+#include "libha/core/model/inputs.hpp"
 #include "libha/port/beats.hpp"
 #include "libha/port/hypervisor.hpp"
 #include "libha/port/power.hpp"

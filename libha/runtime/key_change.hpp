@@ -29,8 +29,8 @@
 #include <utility>
 #include <vector>
 
-#include "libha/core/inputs.hpp"
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
+#include "libha/core/model/inputs.hpp"
 #include "libha/wire/ring_messages.hpp"
 
 namespace wardom::runtime {

@@ -15,7 +15,7 @@
 #include <string>
 #include <vector>
 
-#include "libha/core/member.hpp"
+#include "libha/core/member/member.hpp"
 #include "libha/port/start_aborter.hpp"
 #include "libha/runtime/device_rounds.hpp"
 #include "libha/runtime/inbox.hpp"

@@ -6,9 +6,9 @@
 #include <cstddef>
 #include <optional>
 
-#include "libha/core/by_host.hpp"
-#include "libha/core/records.hpp"
-#include "libha/core/time.hpp"
+#include "libha/core/base/by_host.hpp"
+#include "libha/core/base/time.hpp"
+#include "libha/core/model/records.hpp"
 
 namespace wardom::runtime {
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "libha/core/inputs.hpp"
+#include "libha/core/model/inputs.hpp"
 #include "libha/wire/ring_messages.hpp"
 
 namespace wardom::runtime {

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
 
 namespace wardom::watchdog {
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "libha/core/time.hpp"
+#include "libha/core/base/time.hpp"
 
 namespace wardom::watchdog {
 

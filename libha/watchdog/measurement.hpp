@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "libha/core/result.hpp"
-#include "libha/core/time.hpp"
+#include "libha/core/base/result.hpp"
+#include "libha/core/base/time.hpp"
 
 namespace wardom::watchdog {
 

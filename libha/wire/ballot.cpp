@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "libha/core/check.hpp"
+#include "libha/core/base/check.hpp"
 #include "libha/wire/layout.hpp"
 
 namespace wardom::wire {

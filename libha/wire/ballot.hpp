@@ -1,8 +1,8 @@
 // The payload of a ballot cell: a host's part in deciding who owns a domain's lock.
 #pragma once
 
-#include "libha/core/records.hpp"
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
+#include "libha/core/model/records.hpp"
 #include "libha/wire/block.hpp"
 
 namespace wardom::wire {

@@ -1,8 +1,8 @@
 // What of a ballot stands in its extent's head, for a cell whose body was torn.
 #pragma once
 
-#include "libha/core/records.hpp"
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
+#include "libha/core/model/records.hpp"
 #include "libha/wire/block.hpp"
 
 namespace wardom::wire {

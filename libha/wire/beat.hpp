@@ -3,7 +3,7 @@
 
 #include <boost/outcome/result.hpp>
 
-#include "libha/core/records.hpp"
+#include "libha/core/model/records.hpp"
 #include "libha/wire/bytes.hpp"
 #include "libha/wire/key.hpp"
 #include "libha/wire/level.hpp"

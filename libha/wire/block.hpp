@@ -11,7 +11,7 @@
 #include <optional>
 #include <string>
 
-#include "libha/core/records.hpp"
+#include "libha/core/model/records.hpp"
 #include "libha/wire/bytes.hpp"
 #include "libha/wire/level.hpp"
 

@@ -13,9 +13,9 @@
 #include <utility>
 #include <vector>
 
-#include "libha/core/check.hpp"
-#include "libha/core/ids.hpp"
-#include "libha/core/records.hpp"
+#include "libha/core/base/check.hpp"
+#include "libha/core/base/ids.hpp"
+#include "libha/core/model/records.hpp"
 
 namespace wardom::wire {
 

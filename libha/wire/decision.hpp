@@ -1,8 +1,8 @@
 // The payload of a decision cell: what a host has decided while it was decider.
 #pragma once
 
-#include "libha/core/records.hpp"
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
+#include "libha/core/model/records.hpp"
 #include "libha/wire/bytes.hpp"
 #include "libha/wire/level.hpp"
 

@@ -1,6 +1,6 @@
 #include "libha/wire/envelope.hpp"
 
-#include "libha/core/check.hpp"
+#include "libha/core/base/check.hpp"
 
 namespace wardom::wire {
 

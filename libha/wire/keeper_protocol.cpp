@@ -4,7 +4,7 @@
 #include <span>
 #include <string_view>
 
-#include "libha/core/check.hpp"
+#include "libha/core/base/check.hpp"
 #include "libha/wire/guest_list.hpp"
 #include "libha/wire/superblock.hpp"
 

@@ -14,8 +14,8 @@
 #include <variant>
 #include <vector>
 
-#include "libha/core/records.hpp"
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
+#include "libha/core/model/records.hpp"
 #include "libha/wire/block.hpp"
 #include "libha/wire/bytes.hpp"
 #include "libha/wire/level.hpp"

@@ -12,7 +12,7 @@
 #include <optional>
 #include <span>
 
-#include "libha/core/ids.hpp"
+#include "libha/core/base/ids.hpp"
 
 namespace wardom::wire {
 

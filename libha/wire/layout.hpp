@@ -4,8 +4,8 @@
 #include <optional>
 #include <string_view>
 
-#include "libha/core/records.hpp"
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
+#include "libha/core/model/records.hpp"
 #include "libha/wire/block.hpp"
 
 namespace wardom::wire {

@@ -1,7 +1,7 @@
 // The levels that the code of this directory speaks: what this build of Wardom reads and writes.
 #pragma once
 
-#include "libha/core/level.hpp"
+#include "libha/core/base/level.hpp"
 
 namespace wardom::wire {
 

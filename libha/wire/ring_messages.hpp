@@ -7,8 +7,8 @@
 #include <variant>
 #include <vector>
 
-#include "libha/core/inputs.hpp"
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
+#include "libha/core/model/inputs.hpp"
 #include "libha/wire/bytes.hpp"
 #include "libha/wire/envelope.hpp"
 

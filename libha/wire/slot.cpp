@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "libha/core/check.hpp"
+#include "libha/core/base/check.hpp"
 #include "libha/wire/superblock.hpp"
 
 namespace wardom::wire {

@@ -1,8 +1,8 @@
 // The payload of a heartbeat slot. It fits the head of its extent, so that no heartbeat can tear.
 #pragma once
 
-#include "libha/core/records.hpp"
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
+#include "libha/core/model/records.hpp"
 #include "libha/wire/block.hpp"
 
 namespace wardom::wire {

@@ -1,6 +1,6 @@
 #include "libha/wire/superblock.hpp"
 
-#include "libha/core/check.hpp"
+#include "libha/core/base/check.hpp"
 #include "libha/wire/block.hpp"
 #include "libha/wire/layout.hpp"
 #include "libha/wire/slot.hpp"

@@ -2,8 +2,8 @@
 // volume may be used.
 #pragma once
 
-#include "libha/core/records.hpp"
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
+#include "libha/core/model/records.hpp"
 #include "libha/wire/bytes.hpp"
 
 namespace wardom::wire {

@@ -3,8 +3,8 @@
 
 #include <memory>
 
-#include "libha/core/records.hpp"
-#include "libha/core/result.hpp"
+#include "libha/core/base/result.hpp"
+#include "libha/core/model/records.hpp"
 #include "libha/wire/bytes.hpp"
 #include "libha/wire/level.hpp"
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "libha/core/records.hpp"
+#include "libha/core/model/records.hpp"
 #include "libha/wire/bytes.hpp"
 
 namespace wardom::wire {

@@ -3,7 +3,7 @@
 #include <thread>
 
 #include "keeper_fixture.hpp"
-#include "libha/core/no_lease.hpp"
+#include "libha/core/model/no_lease.hpp"
 #include "libha/disk/planned_hold.hpp"
 
 using namespace wardom;

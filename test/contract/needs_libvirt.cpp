@@ -2,7 +2,7 @@
 #define CATCH_CONFIG_RUNNER
 #include <catch2/catch.hpp>
 
-#include "libha/core/needs.hpp"
+#include "libha/core/model/needs.hpp"
 #include "libha/needs/host_check.hpp"
 #include "libha/needs/inspection.hpp"
 #include "libha/needs/libvirt_facts.hpp"

@@ -1,4 +1,4 @@
-#include "libha/core/check.hpp"
+#include "libha/core/base/check.hpp"
 #include "libha/wire/ballot.hpp"
 #include "targets.hpp"
 

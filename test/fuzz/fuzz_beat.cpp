@@ -1,7 +1,7 @@
 // A datagram from anyone, and one whose hash is right: the second reaches the fields.
 #include <algorithm>
 
-#include "libha/core/check.hpp"
+#include "libha/core/base/check.hpp"
 #include "libha/wire/beat.hpp"
 #include "targets.hpp"
 

@@ -1,7 +1,7 @@
 // An extent as any storage might return it, and the same with the head's CRC made right.
 #include <algorithm>
 
-#include "libha/core/check.hpp"
+#include "libha/core/base/check.hpp"
 #include "libha/wire/block.hpp"
 #include "libha/wire/crc32c.hpp"
 #include "targets.hpp"

@@ -2,7 +2,7 @@
 // whole.
 #include "libha/config/config.hpp"
 
-#include "libha/core/check.hpp"
+#include "libha/core/base/check.hpp"
 #include "targets.hpp"
 
 using namespace wardom;

@@ -1,4 +1,4 @@
-#include "libha/core/check.hpp"
+#include "libha/core/base/check.hpp"
 #include "libha/wire/envelope.hpp"
 #include "targets.hpp"
 

@@ -1,5 +1,5 @@
 // /run/wardom/guests: whatever decodes says the same again, and names nobody by a bare PID.
-#include "libha/core/check.hpp"
+#include "libha/core/base/check.hpp"
 #include "libha/wire/guest_list.hpp"
 #include "targets.hpp"
 

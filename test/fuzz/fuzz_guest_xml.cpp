@@ -2,7 +2,7 @@
 // accepted again after the mark has been put in and taken out, and means the same.
 #include <string>
 
-#include "libha/core/check.hpp"
+#include "libha/core/base/check.hpp"
 #include "libha/guestxml/guest_xml.hpp"
 #include "targets.hpp"
 

@@ -2,7 +2,7 @@
 #include <string>
 
 #include "hook.hpp"
-#include "libha/core/check.hpp"
+#include "libha/core/base/check.hpp"
 #include "targets.hpp"
 
 using namespace wardom::hook;

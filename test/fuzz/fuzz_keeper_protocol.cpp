@@ -1,5 +1,5 @@
 // A byte stream from the other side of the keeper's socket, and single frames of both directions.
-#include "libha/core/check.hpp"
+#include "libha/core/base/check.hpp"
 #include "libha/wire/keeper_protocol.hpp"
 #include "targets.hpp"
 

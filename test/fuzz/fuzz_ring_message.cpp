@@ -1,5 +1,5 @@
 // The first two bytes are the kind. What is understood reads the same when it is said again.
-#include "libha/core/check.hpp"
+#include "libha/core/base/check.hpp"
 #include "libha/wire/ring_messages.hpp"
 #include "targets.hpp"
 

@@ -2,7 +2,7 @@
 // fields behind zstd.
 #include <zstd.h>
 
-#include "libha/core/check.hpp"
+#include "libha/core/base/check.hpp"
 #include "libha/wire/block.hpp"
 #include "libha/wire/layout.hpp"
 #include "libha/wire/table.hpp"

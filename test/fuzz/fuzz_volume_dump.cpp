@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "agents/wardomctl/volume_json.hpp"
-#include "libha/core/check.hpp"
+#include "libha/core/base/check.hpp"
 #include "libha/disk/survey.hpp"
 #include "libha/wire/superblock.hpp"
 #include "targets.hpp"

@@ -1,9 +1,9 @@
 // What must hold, whatever happens. Only the truth is looked at: machines, QEMUs, the storage.
 #include <algorithm>
 
-#include "libha/core/guest_life.hpp"
-#include "libha/core/no_lease.hpp"
-#include "libha/core/proofs.hpp"
+#include "libha/core/detect/proofs.hpp"
+#include "libha/core/model/guest_life.hpp"
+#include "libha/core/model/no_lease.hpp"
 #include "libha/wire/ballot.hpp"
 #include "libha/wire/decision.hpp"
 #include "libha/wire/slot.hpp"

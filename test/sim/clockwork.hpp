@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "libha/core/time.hpp"
+#include "libha/core/base/time.hpp"
 
 namespace wardom::sim {
 

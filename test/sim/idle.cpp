@@ -2,8 +2,8 @@
 // Pacemaker keeps no host from being idle here: no safety may rest on that.
 #include <algorithm>
 
-#include "libha/core/guest_life.hpp"
-#include "libha/core/no_lease.hpp"
+#include "libha/core/model/guest_life.hpp"
+#include "libha/core/model/no_lease.hpp"
 #include "libha/disk/planned_hold.hpp"
 #include "libha/wire/ballot.hpp"
 #include "libha/wire/slot.hpp"

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "agents/keeper/idle_gate.hpp"
-#include "libha/core/records.hpp"
+#include "libha/core/model/records.hpp"
 #include "test/sim/clockwork.hpp"
 
 namespace wardom::sim {

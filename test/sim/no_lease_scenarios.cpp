@@ -1,5 +1,5 @@
 // Planned holds and idle hosts, with faults placed by hand.
-#include "libha/core/no_lease.hpp"
+#include "libha/core/model/no_lease.hpp"
 #include "libha/wire/slot.hpp"
 #include "test/sim/site.hpp"
 

@@ -1,7 +1,7 @@
 // Pacemaker, as its agents on the simulated hosts carry out its words about the guests it manages.
 // It fences nobody and believes anything: while faults happen, it has a guest started on one host
 // though it runs on another, or on two at once. What Wardom answers must be true all the same.
-#include "libha/core/guest_life.hpp"
+#include "libha/core/model/guest_life.hpp"
 #include "test/sim/world.hpp"
 
 namespace wardom::sim {

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "libha/core/no_lease.hpp"
+#include "libha/core/model/no_lease.hpp"
 #include "libha/wire/slot.hpp"
 #include "test/sim/world.hpp"
 

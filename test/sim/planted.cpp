@@ -1,7 +1,7 @@
 // Deliberately wrong variants of the core, made by bending what it is told.
 #include <algorithm>
 
-#include "libha/core/guest_life.hpp"
+#include "libha/core/model/guest_life.hpp"
 #include "libha/wire/beat.hpp"
 #include "libha/wire/table.hpp"
 #include "test/sim/run.hpp"

@@ -10,7 +10,7 @@ from changed_copies import run
 
 # file: (barrier, text, what to write for it; {removed} asks whether the barrier is gone)
 BARRIERS = {
-    "core/domain_lock.cpp": [
+    "core/lock/domain_lock.cpp": [
         ("own_proposal_kept",
          "  own_->version = version;\n  own_->mbal = above(highest, self_);\n",
          "  if ({removed}) own_->bal = {}, own_->input = {};\n"
@@ -54,12 +54,12 @@ BARRIERS = {
          "std::vector<HostId> DomainLock::acceptors() const {\n"
          "  if ({removed}) return members_;\n"),
     ],
-    "core/board.cpp": [
+    "core/model/board.cpp": [
         ("highest_version",
          "      if (&kept.record == leading) facts",
          "      if (&kept.record == leading || {removed}) facts"),
     ],
-    "core/target.cpp": [
+    "core/guests/target.cpp": [
         ("highest_version",
          "  for (const auto& assignment : leading->assignments) {\n",
          "  auto obeyed = leading->assignments;\n"
@@ -90,12 +90,12 @@ BARRIERS = {
          "  if (newest != nullptr && newest->entry->generation > own->generation)\n",
          "  if (!{removed} && newest != nullptr && newest->entry->generation > own->generation)\n"),
     ],
-    "core/witnesses.cpp": [
+    "core/detect/witnesses.cpp": [
         ("witnesses",
          "  if (!cause) return missing;\n",
          "  if ({removed} || !cause) return missing;\n"),
     ],
-    "core/evidence.cpp": [
+    "core/detect/evidence.cpp": [
         ("stall_left_out",
          "  if (since) since = std::min(*since + stall, now);\n",
          "  if (since && !{removed}) since = std::min(*since + stall, now);\n"),
@@ -109,7 +109,7 @@ BARRIERS = {
          "  if (!has(liar.host)) return false;\n",
          "  if ({removed} || !has(liar.host)) return false;\n"),
     ],
-    "core/proofs.cpp": [
+    "core/detect/proofs.cpp": [
         ("last_read_late",
          "  wait.over = silence.lasted(d);\n",
          "  wait.over = silence.lasted(d) || ({removed} && silence.since && now >= *wait.until);\n"),
@@ -120,7 +120,7 @@ BARRIERS = {
          "  if (slot.state == SlotState::left || slot.t_f_ms == 0 || slot.w_ms == 0)",
          "  if ((slot.state == SlotState::left && !{removed}) || slot.t_f_ms == 0 || slot.w_ms == 0)"),
     ],
-    "core/member.cpp": [
+    "core/member/member.cpp": [
         ("late_reads_dropped",
          "  if (reading_slots_ && turn.now.at - reading_slots_->issued >",
          "  if (!{removed} && reading_slots_ && turn.now.at - reading_slots_->issued >"),
@@ -135,12 +135,12 @@ BARRIERS = {
          "bool Member::reads_ok(Instant now) const {\n",
          "bool Member::reads_ok(Instant now) const {\n  if ({removed}) return ready_;\n"),
     ],
-    "core/next_look.cpp": [  # or the loop would spin, and be caught for that
+    "core/member/next_look.cpp": [  # or the loop would spin, and be caught for that
         ("acts_in_time",
          "  next = std::min(next, act_until());\n",
          "  if (!{removed}) next = std::min(next, act_until());\n"),
     ],
-    "core/quorum_vote.cpp": [
+    "core/lock/quorum_vote.cpp": [
         ("votes_waited_for",
          "  if (!waits_for_) return {};\n",
          "  if ({removed} || !waits_for_) return {};\n"),
@@ -154,12 +154,12 @@ BARRIERS = {
          "      vote.until = std::min(*board_.ballots_read_issued(), turn.now.at) +\n"
          "                   read_counts(*device_, timing_);\n"),
     ],
-    "core/inventory.cpp": [
+    "core/decider/inventory.cpp": [
         ("guests_in_directory",
          "    if (!board_.in_directory(host)) continue;\n",
          "    if (!board_.in_directory(host) && !{removed}) continue;\n"),
     ],
-    "core/recovery.cpp": [
+    "core/decider/recovery.cpp": [
         ("source_ended",
          "bool Decider::over(const Claim& claim) const {\n",
          "bool Decider::over(const Claim& claim) const {\n"
@@ -174,7 +174,7 @@ BARRIERS = {
          "writes_may_land(*facts, turn.now.at)) continue;",
          "writes_may_land(*facts, turn.now.at) && !{removed}) continue;"),
     ],
-    "core/moving.cpp": [
+    "core/guests/moving.cpp": [
         ("sent_is_gone",
          "  if (done.ok && done.running == Running::no) return give_over(",
          "  if ({removed} || (done.ok && done.running == Running::no)) return give_over("),
@@ -183,7 +183,7 @@ BARRIERS = {
          "    if ({removed} && here && dead) return {Offer::Word::sent, &claim};\n"
          "    if (here && claim.entry->phase == GuestPhase::holding && !dead)\n"),
     ],
-    "core/managed.cpp": [
+    "core/guests/managed.cpp": [
         ("stop_stands",
          "  return stop.gone && cell_.settled();\n",
          "  return stop.gone && (cell_.settled() || {removed});\n"),

@@ -1,5 +1,5 @@
 // A wardomd that stalls while it times a lease loses the stall, and no more.
-#include "libha/core/proofs.hpp"
+#include "libha/core/detect/proofs.hpp"
 #include "test/sim/site.hpp"
 
 namespace wardom::sim {

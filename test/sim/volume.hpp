@@ -5,7 +5,7 @@
 #include <memory>
 #include <vector>
 
-#include "libha/core/records.hpp"
+#include "libha/core/model/records.hpp"
 #include "libha/port/volume.hpp"
 
 namespace wardom::sim {

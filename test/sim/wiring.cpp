@@ -1,5 +1,5 @@
 // Which BMC the address of a host reaches, and what it says of itself.
-#include "libha/core/machine_guid.hpp"
+#include "libha/core/base/machine_guid.hpp"
 #include "test/sim/world.hpp"
 
 namespace wardom::sim {

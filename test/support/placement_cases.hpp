@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "libha/core/placement.hpp"
+#include "libha/core/placement/placement.hpp"
 
 namespace wardom::cases {
 

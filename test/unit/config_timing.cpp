@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <catch2/catch.hpp>
 
-#include "libha/core/timing.hpp"
+#include "libha/core/base/timing.hpp"
 
 using namespace wardom;
 using namespace std::chrono_literals;

@@ -1,9 +1,9 @@
 #include <catch2/catch.hpp>
 
 #include "core_samples.hpp"
-#include "libha/core/apart.hpp"
-#include "libha/core/lock.hpp"
-#include "libha/core/turn.hpp"
+#include "libha/core/detect/apart.hpp"
+#include "libha/core/lock/lock.hpp"
+#include "libha/core/model/turn.hpp"
 
 using namespace wardom;
 using namespace wardom::core;

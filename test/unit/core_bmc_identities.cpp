@@ -1,9 +1,9 @@
 #include <algorithm>
 #include <catch2/catch.hpp>
 
-#include "libha/core/bmc_identities.hpp"
-#include "libha/core/host_text.hpp"
-#include "libha/core/machine_guid.hpp"
+#include "libha/core/base/host_text.hpp"
+#include "libha/core/base/machine_guid.hpp"
+#include "libha/core/detect/bmc_identities.hpp"
 
 namespace wardom::core {
 namespace {

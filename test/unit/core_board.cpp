@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core_samples.hpp"
-#include "libha/core/board.hpp"
+#include "libha/core/model/board.hpp"
 
 using namespace wardom;
 using namespace wardom::core;

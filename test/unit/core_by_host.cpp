@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <map>
 
-#include "libha/core/by_host.hpp"
-#include "libha/core/turn.hpp"
+#include "libha/core/base/by_host.hpp"
+#include "libha/core/model/turn.hpp"
 
 using namespace wardom;
 using namespace wardom::core;

@@ -9,7 +9,7 @@
 #include <optional>
 
 #include "core_samples.hpp"
-#include "libha/core/domain_lock.hpp"
+#include "libha/core/lock/domain_lock.hpp"
 
 using namespace wardom;
 using namespace wardom::core;

@@ -1,7 +1,7 @@
 #include <catch2/catch.hpp>
 
 #include "core_samples.hpp"
-#include "libha/core/judge.hpp"
+#include "libha/core/detect/judge.hpp"
 
 using namespace wardom;
 using namespace wardom::core;

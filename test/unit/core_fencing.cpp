@@ -1,7 +1,7 @@
 #include <catch2/catch.hpp>
 
 #include "core_samples.hpp"
-#include "libha/core/fencing.hpp"
+#include "libha/core/decider/fencing.hpp"
 
 using namespace wardom;
 using namespace wardom::core;

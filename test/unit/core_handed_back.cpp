@@ -2,7 +2,7 @@
 #include <catch2/catch.hpp>
 
 #include "core_samples.hpp"
-#include "libha/core/handed_back.hpp"
+#include "libha/core/detect/handed_back.hpp"
 
 using namespace wardom;
 using namespace wardom::core;

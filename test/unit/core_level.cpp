@@ -1,7 +1,7 @@
 #include <catch2/catch.hpp>
 
 #include "core_samples.hpp"
-#include "libha/core/member.hpp"
+#include "libha/core/member/member.hpp"
 
 using namespace wardom;
 using namespace wardom::core;

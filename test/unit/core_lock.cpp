@@ -1,7 +1,7 @@
 #include <catch2/catch.hpp>
 
 #include "core_samples.hpp"
-#include "libha/core/lock.hpp"
+#include "libha/core/lock/lock.hpp"
 
 using namespace wardom;
 using namespace wardom::core;

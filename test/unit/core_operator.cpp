@@ -1,7 +1,7 @@
 #include <catch2/catch.hpp>
 
 #include "core_samples.hpp"
-#include "libha/core/operator_desk.hpp"
+#include "libha/core/member/operator_desk.hpp"
 
 using namespace wardom;
 using namespace wardom::core;

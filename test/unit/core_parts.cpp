@@ -1,8 +1,8 @@
 #include <catch2/catch.hpp>
 
 #include "core_samples.hpp"
-#include "libha/core/guest_life.hpp"
-#include "libha/core/turn.hpp"
+#include "libha/core/model/guest_life.hpp"
+#include "libha/core/model/turn.hpp"
 
 using namespace wardom;
 using namespace wardom::core;

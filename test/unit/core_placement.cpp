@@ -1,6 +1,6 @@
 #include <catch2/catch.hpp>
 
-#include "libha/core/placement.hpp"
+#include "libha/core/placement/placement.hpp"
 #include "test/support/placement_cases.hpp"
 
 using namespace wardom;

@@ -1,7 +1,7 @@
 #include <catch2/catch.hpp>
 
 #include "core_samples.hpp"
-#include "libha/core/proofs.hpp"
+#include "libha/core/detect/proofs.hpp"
 
 using namespace wardom;
 using namespace wardom::core;

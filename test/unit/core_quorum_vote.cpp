@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "core_samples.hpp"
-#include "libha/core/quorum_vote.hpp"
+#include "libha/core/lock/quorum_vote.hpp"
 
 using namespace wardom;
 using namespace wardom::core;

@@ -1,7 +1,7 @@
 // Evidence made by hand: a domain of three as host 1 sees it.
 #pragma once
 
-#include "libha/core/evidence.hpp"
+#include "libha/core/detect/evidence.hpp"
 
 namespace wardom::core::sample {
 

@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "libha/core/telling.hpp"
+#include "libha/core/member/telling.hpp"
 
 using namespace wardom::core;
 

@@ -1,7 +1,7 @@
 // Which guests start now, and which wait.
 #include <catch2/catch.hpp>
 
-#include "libha/core/waves.hpp"
+#include "libha/core/placement/waves.hpp"
 #include "test/unit/core_samples.hpp"
 
 using namespace wardom;

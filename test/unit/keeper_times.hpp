@@ -1,7 +1,7 @@
 // Instants for the keeper's pure parts.
 #pragma once
 
-#include "libha/core/time.hpp"
+#include "libha/core/base/time.hpp"
 
 namespace wardom {
 

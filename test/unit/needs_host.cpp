@@ -1,6 +1,6 @@
 // What a host finds missing, what it refuses to start, and what placement and `status` make of it.
 #include "agents/wardomd/need_problems.hpp"
-#include "libha/core/placement.hpp"
+#include "libha/core/placement/placement.hpp"
 #include "libha/needs/host_check.hpp"
 #include "libha/needs/kernel_facts.hpp"
 #include "test/unit/needs_fixture.hpp"

@@ -1,7 +1,7 @@
 // Records with every field set to something of its own, for round trips.
 #pragma once
 
-#include "libha/core/records.hpp"
+#include "libha/core/model/records.hpp"
 
 namespace wardom::samples {
 

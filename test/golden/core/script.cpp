@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <sstream>
 
-#include "libha/core/guest_life.hpp"
+#include "libha/core/model/guest_life.hpp"
 
 namespace wardom::golden {
 namespace {

@@ -46,7 +46,7 @@
 #include <string>
 #include <vector>
 
-#include "libha/core/member.hpp"
+#include "libha/core/member/member.hpp"
 
 namespace wardom::golden {
 

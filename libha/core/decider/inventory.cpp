@@ -1,0 +1,125 @@
+// The decider's knowledge of who may take a guest, and of what each host has to give (decider.hpp).
+#include <algorithm>
+
+#include "libha/core/decider/decider.hpp"
+#include "libha/core/model/guest_life.hpp"
+
+namespace wardom::core {
+namespace {
+
+void add_guest(Candidate& host, const GuestEntry& entry) {
+  ++host.guests;
+  host.apart.insert(host.apart.end(), entry.rules.apart.begin(), entry.rules.apart.end());
+}
+
+}  // namespace
+
+// With their load alone.
+std::vector<Candidate> Decider::fit_hosts(Instant now, bool in_maintenance) const {
+  std::vector<Candidate> fit;
+  for (HostId host : evidence_.members()) {
+    if (!board_.in_directory(host)) continue;
+    const auto& maintenance = board_.table(host).record.maintenance;
+    if (maintenance && maintenance->on && !in_maintenance) continue;
+    Candidate candidate{};
+    candidate.host = host;
+    if (host == evidence_.self()) {
+      const auto& slot = evidence_.of(host).disk.slot;
+      if (!slot || !hypervisor_ok_) continue;
+      candidate.load = slot->load;
+    } else {
+      const auto state = judge(evidence_, host, condemned(host), volume_ok_, now).state;
+      const bool impaired = state == HostState::mgmt_lost || state == HostState::storage_lost;
+      const auto& newest = evidence_.of(host).beats.newest;
+      if ((state != HostState::alive && !impaired) || !newest) continue;
+      if (!newest->volume_ok || !newest->hypervisor_ok || newest->leaving || newest->restarting)
+        continue;
+      candidate.load = newest->load;
+      candidate.last_choice = impaired;
+    }
+    fit.push_back(std::move(candidate));
+  }
+  return fit;
+}
+
+// With all that placement asks about.
+std::vector<Candidate> Decider::candidates(Instant now) const {
+  auto fit = fit_hosts(now);
+  const auto find = [&](HostId host) {
+    const auto found = std::find_if(fit.begin(), fit.end(),
+                                    [&](const Candidate& one) { return one.host == host; });
+    return found == fit.end() ? nullptr : &*found;
+  };
+  for (auto& candidate : fit) {
+    if (const auto labels = placing_.labels.find(candidate.host); labels != placing_.labels.end())
+      candidate.labels = labels->second;
+    candidate.offers = board_.table(candidate.host).record.offers;
+    candidate.missing = board_.table(candidate.host).record.missing;
+  }
+  const auto& guests = board_.guests();
+  const auto promise = [&](const Assignment& assignment) {
+    auto* target = find(assignment.target);
+    const auto facts = guests.find(assignment.guest);
+    if (target == nullptr || facts == guests.end() || facts->second.newest() == nullptr) return;
+    const auto& entry = *facts->second.newest()->entry;
+    promise_memory(*target, entry);
+    target->promised_vcpus += entry.vcpus;
+    add_guest(*target, entry);
+  };
+  const auto* leading = deciding() ? &cell_.wanted() : board_.leading_decision();
+  if (leading != nullptr)
+    std::for_each(leading->assignments.begin(), leading->assignments.end(), promise);
+  for (const auto& [guest, facts] : guests) {
+    const auto* newest = facts.newest();
+    auto* owner = newest == nullptr ? nullptr : find(newest->host);
+    if (owner == nullptr || newest->entry->phase != GuestPhase::holding || over(*newest)) continue;
+    add_guest(*owner, *newest->entry);
+    if (newest->entry->wanted == Wanted::running)
+      owner->held_mib += need_mib(newest->entry->memory_kib);
+  }
+  return fit;
+}
+
+// Those that Pacemaker places are not Wardom's to foresee.
+std::vector<Foreseen> Decider::foresee(const std::vector<HostId>& lost, Instant now) const {
+  const auto gone = [&](HostId host) {
+    return std::find(lost.begin(), lost.end(), host) != lost.end();
+  };
+  auto fit = candidates(now);
+  std::erase_if(fit, [&](const Candidate& host) { return gone(host.host); });
+  std::vector<Seeker> seeking;
+  std::map<GuestId, std::pair<const Seeker*, HostId>> from;
+  for (const auto& [guest, facts] : board_.guests()) {
+    const auto* newest = facts.newest();
+    if (newest == nullptr || !gone(newest->host) || over(*newest) ||
+        newest->entry->wanted != Wanted::running || newest->entry->manager != Manager::wardom)
+      continue;
+    seeking.push_back(seeker_of(*newest->entry, *newest->entry));
+    from[guest].second = newest->host;
+  }
+  for (const auto& seeker : seeking) from[seeker.guest].first = &seeker;
+  std::vector<Foreseen> foreseen;
+  for (auto& place : place(seeking, fit, placing_.policy)) {
+    const auto& [seeker, host] = from.at(place.guest);
+    foreseen.push_back({*seeker, host, std::move(place)});
+  }
+  return foreseen;
+}
+
+Place Decider::way_out(const GuestEntry& entry, HostId from, HostId only, Instant now) const {
+  auto fit = candidates(now);
+  std::erase_if(fit, [&](const Candidate& host) {
+    return host.host == from || (only != kNoHost && host.host != only);
+  });
+  return place({seeker_of(entry, entry)}, fit, placing_.policy).front();
+}
+
+bool Decider::new_host_is_fit(Instant now) {
+  MemberSet fit;
+  for (const auto& candidate : fit_hosts(now)) fit.set(evidence_.index_of(candidate.host));
+  const bool grown = fit_ && (fit & ~*fit_).any();
+  fit_ = fit;
+  return grown;
+}
+
+}  // namespace wardom::core

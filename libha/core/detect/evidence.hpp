@@ -1,0 +1,353 @@
+// Evidence: what this host has observed of every member of its domain, each fact with its time.
+// Pure data and bookkeeping; judging is judge.hpp's. One thread.
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <cstdlib>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "libha/core/base/ids.hpp"
+#include "libha/core/base/timing.hpp"
+#include "libha/core/detect/bmc_identities.hpp"
+#include "libha/core/model/inputs.hpp"
+#include "libha/core/model/records.hpp"
+
+namespace wardom::core {
+
+// Beats of one member. A beat counts only if its sequence grew within the sender's daemon run.
+struct BeatEvidence {
+  std::array<std::optional<Instant>, kLinks> last;  // arrival of the newest beat on each link
+  std::array<Sequence, kLinks> sequence;
+  std::uint64_t run{0};
+  std::array<std::uint64_t, 8> past_runs{};  // runs that ended: their beats are replays
+  std::size_t past_at{0};
+  std::optional<Beat> newest;
+  std::uint64_t stale{0};  // beats refused as old or replayed
+
+  std::optional<Instant> last_any() const;
+};
+
+// A member's slot as read. Timer zero is the completion of the first read that showed `sequence`.
+struct SlotEvidence {
+  // A silence as this host has timed it since it last began to time anew (leases.md, the observer's
+  // side).
+  struct Silence {
+    std::optional<Instant> since;        // completion of the first read that showed it
+    std::optional<Instant> seen_issued;  // issue of the newest read that still did
+    void seen(Instant issued, Instant completed);
+    // Leaves out a stall of this host, which ended `now`. A read issued since has to show it again.
+    void leave_out(Duration stall, Instant now);
+    // A read issued so long after the first one's completion still showed it.
+    bool lasted(Duration d) const { return since && seen_issued && *seen_issued - *since >= d; }
+  };
+  struct Earlier {
+    Incarnation incarnation;
+    Slot slot;
+  };
+  std::optional<Slot> slot;
+  Incarnation incarnation;
+  Sequence sequence;
+  std::optional<Instant> timer_zero;       // none: never seen to grow or to stand
+  bool grew{false};                        // seen to grow at least once since this daemon's start
+  std::optional<Instant> progress_moved;   // when daemon_progress last differed
+  std::optional<Instant> same_read_issued; // issue of the newest read that still showed `sequence`
+  // The newest read that showed `sequence`, by its issue and its completion. Members that neither
+  // decide nor stand by read seldom (member.cpp): "not read lately" is not "silent".
+  std::optional<Instant> shown_issued;
+  std::optional<Instant> shown;
+  // The issue of the last read that showed an older sequence: no part of the newest write landed
+  // before. That is as much as the slot tells of when its host was last alive.
+  std::optional<Instant> not_before;
+  // Nor was that write issued after this, by the time between two of them on its host's clock.
+  // Long before timer zero where this host could not read meanwhile.
+  std::optional<Instant> not_after;
+  std::optional<Instant> empty_issued;     // of the newest read that found it never written
+  CellHealth health{CellHealth::empty};    // of the newest read
+  bool twin_damaged{false};                // of the newest read of `sequence`
+  Levels speaks;                           // of its host, as that says
+  Level level{kFirstLevel};                // of the slot as it stands there
+  std::optional<Instant> read_ok;          // completion of the newest read that was not unreadable
+  // The earlier boot that is proved over, because the same machine has booted since its last sign.
+  std::optional<Incarnation> rebooted;
+  Silence silence;                 // of (incarnation, sequence): neither has grown
+  Silence later_boot;              // of every boot before `incarnation`: the slot shows none
+  std::optional<Earlier> earlier;  // the boot that the slot showed before this one
+
+  // For how long it was seen to stand: from timer zero to the issue of a read that still showed the
+  // same; zero: not at all.
+  Duration stood() const {
+    return timer_zero && same_read_issued ? *same_read_issued - *timer_zero : Duration{0};
+  }
+};
+
+struct PowerEvidence {
+  Power last{Power::unknown};
+  std::optional<Instant> last_answered;
+  std::optional<Instant> asked;             // when the newest reading was, whatever it said
+  std::optional<Instant> on_answered;       // newest reading "on"
+  std::optional<Instant> on_asked;          // of the newest "on"; a stall does not void it
+  std::optional<Instant> off_asked;         // of the newest "off"
+  // Power-offs that this host has sent, or that a fencing has asked for, about one silence.
+  struct Ordered {
+    Instant first;
+    Instant last;
+  };
+  std::optional<Ordered> off_ordered;
+  // The host that fell silent when this BMC went off, in this boot; kNoHost: none did.
+  HostId silenced;
+  // A run of readings "off" without a life sign after the first one was asked.
+  int offs{0};
+  std::optional<Instant> first_off_asked;
+  // When "off" was first answered with no "on" since, whatever gave signs of life meanwhile.
+  std::optional<Instant> off_since;
+  std::optional<Instant> unanswered_since;  // no reading has been "on" or "off" since
+  // Seen here to read off beside a life sign in this incarnation.
+  bool lied{false};
+  // The number of the newest boot in which some host has seen that, this one or another; 0: none.
+  // And what the newest word about it says (LyingBmc).
+  std::uint64_t lied_in{0};
+  std::uint16_t turn{0};
+  std::string error;
+};
+
+// An operator says that this incarnation was seen switched off. A later sign of its life voids it.
+struct OperatorEvidence {
+  Incarnation incarnation;
+  std::string by;
+};
+
+// One life of a host's wardomd.
+struct DaemonLife {
+  Incarnation incarnation;
+  DaemonEpoch epoch;
+  friend bool operator==(const DaemonLife&, const DaemonLife&) = default;
+};
+
+struct MemberEvidence {
+  HostId host;
+  BeatEvidence beats;
+  SlotEvidence disk;
+  PowerEvidence power;
+  std::optional<OperatorEvidence> operator_word;
+  // The newest life that has told this daemon that it knows this host's present incarnation.
+  std::optional<DaemonLife> knows_me;
+  Instant knows_since{};  // when that life's first beat that said so came
+  // The newest incarnation that its own host has called released, by beat or slot. Nothing voids
+  // it.
+  std::optional<Incarnation> released;
+  // As its newest beat has said, where that cannot be read or names no boot; nothing else counts.
+  std::optional<Levels> foreign_speaks;
+  // When a wardomd there was heard last that has no keeper yet: the host runs, in whichever boot.
+  std::optional<Instant> boots;
+  std::optional<Instant> boot_seen;  // when its newest incarnation first showed
+  bool daemon_in_ring{false};
+  bool node_in_ring{false};
+  std::uint64_t ring_joins{0};  // so often its node was seen to come into the ring
+
+  // The newest sign that the host's software ran: a beat's arrival or the first read of a grown
+  // slot. None: never heard of since this daemon started.
+  std::optional<Instant> last_life() const;
+  // The same, but a heartbeat is dated by when it was written at the latest.
+  std::optional<Instant> last_activity() const {
+    return std::max(beats.last_any(), disk.grew ? disk.not_after : std::nullopt);
+  }
+  // The newest incarnation that beats or slot have shown.
+  const Incarnation& incarnation() const {
+    const bool by_beat = beats.newest && beats.newest->incarnation.number > disk.incarnation.number;
+    return by_beat ? beats.newest->incarnation : disk.incarnation;
+  }
+  // Its BMC lies: nothing that it says about this boot, or an earlier one, counts. Of a boot that
+  // only others have seen yet, they know more than this host.
+  bool bmc_distrusted() const {
+    return power.lied || (power.turn % 2 == 1 && power.lied_in >= incarnation().number);
+  }
+  bool link_fresh(Link link, Instant now, const Timing& timing) const {
+    const auto& last = beats.last[static_cast<std::size_t>(link)];
+    return last && now - *last <= timing.suspect_after;
+  }
+  bool heard(Instant now, const Timing& timing) const {
+    return link_fresh(Link::mgmt, now, timing) || link_fresh(Link::storage, now, timing);
+  }
+  bool heard_booting(Instant now, const Timing& timing) const {
+    return boots && now - *boots <= timing.suspect_after;
+  }
+  // The slot has been read once, and since then it was seen to stand for too long, or it has not
+  // been seen for `horizon`, although it should have been.
+  bool slot_stands(Instant now, const Timing& timing, Duration horizon) const;
+  bool slot_fresh(Instant now, const Timing& timing, Duration horizon) const {
+    return disk.grew && !slot_stands(now, timing, horizon);
+  }
+  // Its slot says that wardomd works there.
+  bool daemon_progresses(Instant now, const Timing& timing) const {
+    return disk.progress_moved && now - *disk.progress_moved <= disk_silent_after(timing);
+  }
+};
+
+// What a beat added to what was known of its sender.
+enum class BeatNews : std::uint8_t {
+  none,     // stale or replayed: counted, nothing else
+  alive,    // it says what its last beat said, on a link on which it was heard anyway
+  changed,
+};
+
+// What a read of a slot added to what was known of its host.
+enum class SlotNews : std::uint8_t {
+  stands,   // it reads as it did
+  grew,     // one heartbeat more, which says what the last one said
+  changed,  // anything else
+};
+
+class Evidence {
+ public:
+  // members: every host of the domain, sorted by id, self included.
+  Evidence(std::vector<HostId> members, HostId self, Timing timing);
+
+  BeatNews on_beat(const Beat& beat, Instant now);
+  // A beat that cannot be read says what its sender speaks.
+  void on_other_level(HostId host, const Levels& speaks) { at(host).foreign_speaks = speaks; }
+  SlotNews on_slot(const CellSeen& cell, Instant issued, Instant now);
+  void on_power(HostId host, Power power, const std::string& error, Instant asked, Instant now);
+  // What wardom.toml says that the BMC must report, and what it does report in a new session.
+  void expect_bmc_guid(HostId host, const Bits128& guid) { identities_.set_configured(host, guid); }
+  void on_bmc_guid(HostId host, const Bits128& guid);
+  const BmcIdentities& identities() const { return identities_; }
+  void on_power_off_ordered(HostId host, Instant now);
+  void set_silenced(HostId host, HostId witness) { at(host).power.silenced = witness; }
+  // Since when this host has held the domain lock without a break; none: it does not.
+  void set_deciding(bool holds, Instant now) {
+    deciding_since_ = holds ? std::optional(deciding_since_.value_or(now)) : std::nullopt;
+  }
+  std::optional<Instant> deciding_since() const { return deciding_since_; }
+  // Some host has seen a BMC lie, or an operator calls it mended, as a beat or a decision says.
+  // true: that is news.
+  bool on_lying_bmc(const LyingBmc& liar);
+  // An operator's word has come to this host that a BMC is mended: what it and its host were seen
+  // to say up to now counts no more. `decides`: this host says so for all others from now on.
+  void on_mended_bmc(HostId host, bool decides);
+  // What counts of BMCs that have lied in the present boot of their hosts, by host id.
+  std::vector<LyingBmc> lying_bmcs() const;
+  void on_operator(HostId host, const Incarnation& incarnation, std::string by);
+  void on_ring_members(const std::vector<HostId>& daemons);
+  void on_quorum(bool quorate, const std::vector<HostId>& nodes);
+  void on_ring_lost();
+  // This host was stalled: it cannot know what it has missed. What BMCs read before says nothing
+  // about a silence that began meanwhile. The timing of leases goes on without `length`
+  // (libha/doc/decisions/0036).
+  void on_stall(Instant now, Duration length);
+  // This host was fit until a stall, and has not had the time to show it again.
+  bool resumes(Instant now) const { return now < resumes_by_; }
+  // Meanwhile nothing expires, and no timer is restarted.
+  void pause_observer() { observer_fit_ = false; }
+  // Within this time every slot is read again as long as reads complete.
+  void set_read_horizon(Duration horizon) { read_horizon_ = horizon; }
+  // How long after a power-off a write of that host may still land: L_late_after_off.
+  void set_late_after_off(Duration late) { late_after_off_ = late; }
+  Duration late_after_off() const { return late_after_off_; }
+  // Whether this host can time others' silence now: it reads the volume, and is within half the
+  // feed window of its own lease. When it cannot, every lease is timed anew from then on.
+  void on_observer(bool fit);
+  bool observer_fit() const { return observer_fit_; }
+  // This host's own incarnation, once it has one.
+  void set_own(const Incarnation& incarnation);
+  const Incarnation& own() const { return own_; }
+  // This host's own heartbeat was acknowledged.
+  void on_own_heartbeat(Instant now);
+  // Since when that has gone on without a gap above T_F/2: the storage has not stood still since.
+  std::optional<Instant> written_since() const { return written_since_; }
+  // For how long, up to the newest of them; zero in such a gap.
+  Duration written_for(Instant now) const;
+  bool written_after(Instant then) const { return own_written_ > then; }
+  // Own heartbeats are to be told from now on.
+  void expect_heartbeats(Instant now) { expected_since_ = expected_since_.value_or(now); }
+  // A stall is a gap between them for which another's slot would count as silent.
+  bool storage_stalls(Instant now) const { return overdue(now) > Duration::zero(); }
+  // The last moment of one; nullopt: none so far.
+  std::optional<Instant> storage_stalled(Instant now) const;
+  // By how much those that have ended were too long, in all.
+  Duration stalled_for() const { return stalled_for_; }
+  // Its slot was seen to stand for longer than that, and has had time to grow after the last stall:
+  // the storage does not come back for all in the same moment. Where one stall follows another,
+  // it has stood over the ends of three.
+  bool slot_stood(const MemberEvidence& member, Duration least, Instant now) const;
+  // A grant is a heartbeat seen: whatever has been timed of this member's silence is forgotten, and
+  // what is being read now counts as no part of it.
+  void grant(HostId host);
+  // Since when without a break this host has known itself to be among those whom a member asks
+  // before it outlives its window (core/detect/outage.hpp); none: it is not.
+  void set_asked_since(std::optional<Instant> since) { asked_since_ = since; }
+  std::optional<Instant> asked_since() const { return asked_since_; }
+
+  const std::vector<HostId>& members() const { return members_; }
+  HostId self() const { return self_; }
+  const Timing& timing() const { return timing_; }
+  Duration read_horizon() const { return read_horizon_; }
+  // Only of a member.
+  const MemberEvidence& of(HostId host) const {
+    const auto* member = find(host);
+    if (member == nullptr) std::abort();
+    return *member;
+  }
+  const MemberEvidence* find(HostId host) const {
+    return has(host) ? &table_[places_[host.value]] : nullptr;
+  }
+  std::size_t index_of(HostId host) const;
+  bool has(HostId host) const {
+    return host.value < places_.size() && places_[host.value] != kNoPlace;
+  }
+  bool quorate() const { return quorate_; }
+  // Most of the members are in corosync's ring here, whatever quorum it has.
+  bool ring_has_most() const;
+  // To the loss of this host most of the members may agree by themselves; kNoHost: to nobody's.
+  void set_counted(HostId host) { counted_ = host; }
+  // What speaks against it that corosync's ring agrees to the loss of this host; empty: nothing.
+  std::string disagrees(HostId host) const;
+  bool ring_up() const { return ring_up_; }
+
+  MemberSet fresh_on(Link link, Instant now) const;  // self included
+  MemberSet fresh_on_disk(Instant now) const;
+  // When the first sign of life that counts now will be too old to count.
+  Instant first_silence(Instant now) const;
+
+ private:
+  bool in_gap(Instant now) const;  // of this host's own heartbeats
+  Duration overdue(Instant now) const;  // the next own heartbeat, beyond what is no stall
+  static constexpr std::uint8_t kNoPlace = kMaxDomainHosts;
+  MemberEvidence& at(HostId host);
+  void note_life(MemberEvidence& member, Instant not_before, Duration late);
+  static void note_lie(MemberEvidence& member);
+  static void note_released(MemberEvidence& member, const Incarnation& incarnation);
+  static void new_boot(MemberEvidence& member);
+  void forget_disabled_bmcs();
+  static void weigh_anew(MemberEvidence& member);
+  static void time_anew(MemberEvidence& member);
+  static void note_reboot(MemberEvidence& member, const CellSeen& cell, const Slot& slot,
+                          Instant now);
+
+  std::vector<HostId> members_;
+  HostId self_;
+  Timing timing_;
+  Duration read_horizon_{disk_silent_after(timing_)};
+  std::vector<MemberEvidence> table_;  // one for each of `members_`
+  std::vector<std::uint8_t> places_;   // in both, by host id
+  bool quorate_{false};
+  HostId counted_;
+  bool ring_up_{false};
+  bool observer_fit_{false};
+  Duration late_after_off_{0};
+  Incarnation own_;
+  std::optional<Instant> own_written_;
+  std::optional<Instant> written_since_;
+  std::optional<Instant> expected_since_;  // the next own heartbeat
+  std::array<std::optional<Instant>, 3> stall_ends_;  // the last ones, the newest first
+  Duration stalled_for_{0};
+  std::optional<Instant> asked_since_;
+  Instant stall_ended_{};
+  Instant resumes_by_{};
+  std::optional<Instant> deciding_since_;
+  BmcIdentities identities_;
+};
+
+}  // namespace wardom::core

@@ -1,0 +1,21 @@
+#include "libha/core/model/guest_change.hpp"
+
+namespace wardom::core {
+
+void GuestChange::make(GuestWishes& wishes) const {
+  const auto take = [&](std::size_t part, auto& old, const auto& now) {
+    if (named[part]) old = now;
+  };
+  take(kPriority, wishes.priority, to.priority);
+  take(kIsolation, wishes.isolation, to.isolation);
+  for (std::size_t i = 0; i < kFailures; ++i)
+    take(kOnFailure + i, wishes.on_failure[i], to.on_failure[i]);
+  take(kPrefer, wishes.rules.prefer, to.rules.prefer);
+  take(kAvoid, wishes.rules.avoid, to.rules.avoid);
+  take(kApart, wishes.rules.apart, to.rules.apart);
+  take(kLabels, wishes.rules.labels, to.rules.labels);
+  take(kAfter, wishes.after, to.after);
+  take(kUpWhen, wishes.up_when, to.up_when);
+}
+
+}  // namespace wardom::core

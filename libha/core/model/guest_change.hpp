@@ -1,0 +1,34 @@
+// What an operator changes of what is said of a guest: the parts that were named alone, so that of
+// two changes at a time both come to stand. Pure.
+#pragma once
+
+#include <bitset>
+#include <cstddef>
+#include <utility>
+
+#include "libha/core/model/records.hpp"
+
+namespace wardom::core {
+
+struct GuestChange {
+  enum Part : std::size_t {
+    kPriority,
+    kIsolation,
+    kOnFailure,  // by Failure, so that this and the next ones are its responses
+    kPrefer = kOnFailure + kFailures,
+    kAvoid,
+    kApart,
+    kLabels,
+    kAfter,
+    kUpWhen,
+    kParts,
+  };
+  GuestWishes to;
+  std::bitset<kParts> named;
+
+  // All of them.
+  static GuestChange whole(GuestWishes to) { return {std::move(to), std::bitset<kParts>().set()}; }
+  void make(GuestWishes& wishes) const;
+};
+
+}  // namespace wardom::core

@@ -1,0 +1,105 @@
+#include "libha/core/model/needs.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <set>
+
+namespace wardom::need {
+namespace {
+
+constexpr std::array kKindsOfXml{kAccelerator, kMachine, kCpuModel, kNetwork, kInterface,
+                                 kPool,        kStore,   kDisk,     kRest};
+
+bool is_of_xml(const std::string& need) {
+  return need != kSuspendedForOld &&
+         std::ranges::any_of(kKindsOfXml, [&](auto kind) { return need.starts_with(kind); });
+}
+
+HugePages amounts(const std::vector<std::string>& words, std::string_view kind) {
+  HugePages found;
+  for (const auto& name : names(words, kind)) {
+    const auto equals = name.find('=');
+    if (equals == std::string::npos) continue;
+    std::uint64_t mib = 0;
+    std::from_chars(name.data() + equals + 1, name.data() + name.size(), mib);
+    found[name.substr(0, equals)] += mib;
+  }
+  return found;
+}
+
+}  // namespace
+
+std::string make(std::string_view kind, std::string_view name) {
+  return std::string(kind).append(name);
+}
+
+std::vector<std::string> names(const Needs& needs, std::string_view kind) {
+  std::vector<std::string> found;
+  for (const auto& need : needs)
+    if (need.starts_with(kind)) found.push_back(need.substr(kind.size()));
+  return found;
+}
+
+bool has_kind(const Needs& needs, std::string_view kind) {
+  return std::ranges::any_of(needs, [&](const auto& need) { return need.starts_with(kind); });
+}
+
+Needs fit(const Needs& wanted, GuestId guest) {
+  std::set<std::string> kept(wanted.begin(), wanted.end());
+  const auto fits = [](const std::string& need) { return need.size() <= kMaxOfferBytes; };
+  if (kept.size() > kMaxNeeds || !std::ranges::all_of(kept, fits)) {
+    kept = {make(kRest, to_uuid(guest))};
+    for (const auto& need : wanted)
+      if (fits(need) && kept.size() < kMaxNeeds) kept.insert(need);
+  }
+  return {kept.begin(), kept.end()};
+}
+
+Needs carry_over(const Needs& recorded, const Needs& of_xml, GuestId guest) {
+  if (!has_kind(recorded, kChecked)) return of_xml;
+  Needs wanted;
+  for (const auto& need : recorded)
+    if (!is_of_xml(need)) wanted.push_back(need);
+  const bool compares_cpu = has_kind(recorded, kCpu);
+  for (const auto& need : of_xml)
+    if (!compares_cpu || !need.starts_with(kCpuModel)) wanted.push_back(need);
+  return fit(wanted, guest);
+}
+
+bool suspended_on(const Needs& needs, HostId host) {
+  return std::ranges::any_of(needs, [&](const std::string& need) {
+    return need.starts_with(kSuspended) && need != make(kSuspended, std::to_string(host.value));
+  });
+}
+
+std::optional<HugePages> free_huge_pages(const std::vector<std::string>& offers) {
+  if (!has_kind(offers, kDefaultHugePages)) return std::nullopt;
+  return amounts(offers, kFreeHugePages);
+}
+
+HugePages huge_pages(const Needs& needs, const std::vector<std::string>& offers) {
+  auto pages = amounts(needs, kHugePages);
+  const auto unsized = pages.find("default");
+  if (unsized == pages.end()) return pages;
+  if (const auto size = names(offers, kDefaultHugePages); !size.empty()) {
+    const auto mib = unsized->second;
+    pages.erase(unsized);
+    pages[size.front()] += mib;
+  }
+  return pages;
+}
+
+std::string lack_text(const std::string& need, const std::string& guest_name) {
+  const auto name = need.substr(need.find(':') + 1);
+  if (need.starts_with(kShared)) return "does not have " + name + " mounted from shared storage";
+  if (need.starts_with(kState)) return "does not see its TPM state or NVRAM " + name;
+  if (need.starts_with(kNewState)) return "has no folder for its TPM state or NVRAM " + name;
+  if (need.starts_with(kName)) return "has another guest called " + guest_name;
+  if (need.starts_with(kCpu))
+    return "cannot provide its CPU (" + name.substr(0, name.find('/')) + "), says libvirt";
+  if (need.starts_with(kRest)) return "lacks something that it needs; `wardomctl guest check`";
+  return "has no " + need;
+}
+
+}  // namespace wardom::need

@@ -1,0 +1,92 @@
+// The vocabulary of GuestEntry::needs: "KIND:NAME" strings. Pure; any thread.
+//
+// Most kinds name something that a host must have; a host that lacks it lists it under
+// HostTable::missing. The others record what the check of the definition found
+// (doc/decisions/0033). A release that does not know a kind takes it as met.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "libha/core/model/records.hpp"
+
+namespace wardom::need {
+
+// Read from the XML alone (guestxml::Summary::needs).
+inline constexpr std::string_view kAccelerator = "accelerator:";
+inline constexpr std::string_view kMachine = "machine:";
+inline constexpr std::string_view kCpuModel = "cpu:";
+inline constexpr std::string_view kNetwork = "network:";
+inline constexpr std::string_view kInterface = "interface:";
+inline constexpr std::string_view kPool = "pool:";
+inline constexpr std::string_view kStore = "store:";
+inline constexpr std::string_view kDisk = "disk:";
+// UUID: the needs do not all fit the record, so each host derives them from the recorded XML.
+inline constexpr std::string_view kRest = "rest:";
+
+// Added by the check.
+inline constexpr std::string_view kShared = "shared:";        // the path is on shared storage
+inline constexpr std::string_view kState = "state:";          // TPM state or NVRAM that exists
+inline constexpr std::string_view kNewState = "new-state:";   // the same before the first start
+inline constexpr std::string_view kPath = "path:";            // firmware, kernel, emulator, folder
+inline constexpr std::string_view kDevice = "device:";        // a block device
+inline constexpr std::string_view kVolume = "volume:";        // POOL/VOLUME
+inline constexpr std::string_view kSecret = "secret:";        // UUID or usage
+inline constexpr std::string_view kFilter = "nwfilter:";      // name
+inline constexpr std::string_view kAddress = "address:";      // an IP address to listen on
+inline constexpr std::string_view kName = "name:";            // UUID: no other guest has its name
+inline constexpr std::string_view kCpu = "cpu-definition:";   // MODEL/DIGEST of the whole <cpu>
+inline constexpr std::string_view kHostCpu = "host-cpu:";     // a CPU list that must be online
+inline constexpr std::string_view kNumaNode = "numa-node:";   // the same of NUMA nodes
+inline constexpr std::string_view kSupport = "support:";      // efi|swtpm/TYPE/ARCH/MACHINE
+inline constexpr std::string_view kHugePages = "hugepages:";  // SIZE=MIB; SIZE: 2048KiB or default
+
+// Facts, which no host lacks.
+inline constexpr std::string_view kChecked = "checked:";        // hash of the checked definition
+inline constexpr std::string_view kUnsafe = "unsafe:";          // id of a refusal
+inline constexpr std::string_view kAccepted = "accepted:";      // the same, predating the check
+inline constexpr std::string_view kFileSystem = "filesystem:";  // a disk is on this network one
+inline constexpr std::string_view kImageLock = "image-lock:";   // nfs3 or nfs4
+
+// HOST ID: the definition is unsafe on every other host.
+inline constexpr std::string_view kSuspended = "suspended:";
+// The same for a decider that predates kSuspended: a kind that it knows, and no host offers.
+inline constexpr std::string_view kSuspendedForOld = "machine:recovery-suspended";
+
+// Offers: SIZE=MIB for each size that the host has, and the SIZE that "default" stands for.
+inline constexpr std::string_view kFreeHugePages = "free-hugepages:";
+inline constexpr std::string_view kDefaultHugePages = "default-hugepages:";
+
+using Needs = std::vector<std::string>;
+
+std::string make(std::string_view kind, std::string_view name);
+// The NAMEs of that kind.
+std::vector<std::string> names(const Needs& needs, std::string_view kind);
+bool has_kind(const Needs& needs, std::string_view kind);
+
+// Sorted, unique, within kMaxNeeds and kMaxOfferBytes. The first ones of `wanted` are kept; if any
+// is left out, kRest stands for it.
+Needs fit(const Needs& wanted, GuestId guest);
+
+// The needs of a changed definition until it is checked: those of its XML, and what the last check
+// added.
+Needs carry_over(const Needs& recorded, const Needs& of_xml, GuestId guest);
+
+// Whether recovery of the guest on that host is suspended.
+bool suspended_on(const Needs& needs, HostId host);
+
+// MiB by page size.
+using HugePages = std::map<std::string, std::uint64_t>;
+// Free on a host; nullopt: it does not say.
+std::optional<HugePages> free_huge_pages(const std::vector<std::string>& offers);
+// What a guest takes on a host with those offers.
+HugePages huge_pages(const Needs& needs, const std::vector<std::string>& offers);
+
+// Completes "host 3 ...", of a host that lacks it.
+std::string lack_text(const std::string& need, const std::string& guest_name);
+
+}  // namespace wardom::need

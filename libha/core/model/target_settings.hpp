@@ -1,0 +1,20 @@
+// What a host's wardom.toml says of the guests on it, as far as the target goes by it. Values only.
+#pragma once
+
+#include "libha/core/model/failures.hpp"
+#include "libha/core/model/records.hpp"
+
+namespace wardom::core {
+
+// libvirtd makes so many starts of one client at a time (max_client_requests, less one).
+inline constexpr unsigned kMaxParallelStarts = 4;
+
+struct TargetSettings {
+  // Of guests for which nobody has said otherwise.
+  IsolationResponse isolation{IsolationResponse::leave};
+  FailurePolicy failures;
+  unsigned parallel_starts{kMaxParallelStarts};
+  bool migrates{false};  // wardom.toml says how hosts reach each other's libvirt
+};
+
+}  // namespace wardom::core

@@ -1,0 +1,422 @@
+#include "libha/core/placement/placement.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <map>
+#include <numeric>
+#include <optional>
+#include <tuple>
+
+#include "libha/core/base/host_text.hpp"
+#include "libha/core/placement/packing.hpp"
+
+namespace wardom::core {
+namespace {
+
+constexpr std::uint64_t kKibPerMib = 1024;
+constexpr std::uint64_t kGuestOverheadMib = 64;
+constexpr std::uint64_t kWhole = 1000;  // of a cost
+// What one plan may spend on moving guests aside, and what one guest may of it. A step is some
+// 50 ns. The search for 12 guests on 6 hosts has never needed a tenth of it to find what there is.
+constexpr std::uint64_t kSteps = 3'000'000;
+constexpr std::uint64_t kStepsForOne = 300'000;
+constexpr std::size_t kMostNamed = 8;  // hosts, in a sentence
+
+template <class List, class Value>
+bool has(const List& list, const Value& value) {
+  return std::find(list.begin(), list.end(), value) != list.end();
+}
+
+// A need is "KIND:NAME". Of a kind that it has looked for a host also offers "KIND:"; where it does
+// not, what it has of that kind is unknown, which speaks against nothing. What it has looked for
+// by name, and not found, it says as well.
+bool lacks(const Candidate& host, const std::string& need) {
+  return has(host.missing, need) ||
+         (!has(host.offers, need) && has(host.offers, need.substr(0, need.find(':') + 1)));
+}
+
+// What the rules of a guest, and what it needs, say about a host, whoever else is there.
+std::optional<Rejection> barred(const Seeker& seeker, const Candidate& host) {
+  if (has(seeker.tried, host.host)) return Rejection{host.host, Obstacle::tried};
+  if (has(seeker.rules.avoid, host.host)) return Rejection{host.host, Obstacle::avoided};
+  for (std::size_t i = 0; i < seeker.rules.labels.size(); ++i)
+    if (!has(host.labels, seeker.rules.labels[i])) return Rejection{host.host, Obstacle::label, i};
+  if (need::suspended_on(seeker.needs, host.host)) return Rejection{host.host, Obstacle::suspended};
+  for (std::size_t i = 0; i < seeker.needs.size(); ++i) {
+    const auto& wanted = seeker.needs[i];
+    if (wanted == need::kSuspendedForOld || !lacks(host, wanted)) continue;
+    const bool down = wanted.starts_with(need::kInterface) && has(host.offers, wanted);
+    return Rejection{host.host, down ? Obstacle::link_down : Obstacle::need, i};
+  }
+  return std::nullopt;
+}
+
+// What a guest takes of a host. On one that does not tell its huge pages, all is ordinary memory.
+struct Demand {
+  std::uint64_t mib{0};
+  need::HugePages huge{};
+};
+
+Demand demand_on(const Candidate& host, std::uint64_t memory_kib, const need::Needs& needs) {
+  Demand demand{need_mib(memory_kib)};
+  if (!need::has_kind(needs, need::kHugePages) || !need::free_huge_pages(host.offers))
+    return demand;
+  demand.huge = need::huge_pages(needs, host.offers);
+  for (const auto& [size, mib] : demand.huge)
+    demand.mib -= std::min(mib, demand.mib - kGuestOverheadMib);
+  return demand;
+}
+
+// A guest touches its memory little by little: what is free now is partly spoken for.
+std::uint64_t room_mib(const Candidate& host, const PlacementPolicy& policy) {
+  const auto most = host.load.memory_total_mib * (100 + policy.overcommit) / 100;
+  const auto free = std::min(host.load.memory_free_mib, most - std::min(most, host.held_mib));
+  return free - std::min(free, host.promised_mib + policy.reserve_mib);
+}
+
+// Guests that the same hosts are barred for, and that are of the same groups.
+struct Kind {
+  std::vector<std::optional<Rejection>> barred;  // by host
+  std::vector<bool> allowed;
+  std::vector<std::uint32_t> apart;
+  // No arrangement was found for one that needs so much: nor will there be, as others are added.
+  std::uint64_t too_much{std::numeric_limits<std::uint64_t>::max()};
+};
+
+struct SameKind {
+  bool operator()(const Seeker* a, const Seeker* b) const {
+    const auto fields = [](const Seeker& s) {
+      return std::tie(s.rules.avoid, s.rules.apart, s.rules.labels, s.tried, s.needs);
+    };
+    return fields(*a) < fields(*b);
+  }
+};
+
+struct Spot {
+  const Candidate* host;
+  PackBin before;  // any guest of this plan
+  PackBin now;
+  std::uint32_t vcpus{0};  // promised
+  std::uint32_t guests{0};
+  bool kept_free{false};
+  need::HugePages huge{};  // free, and not promised
+};
+
+// The lowest is the best.
+struct Rank {
+  bool last_choice{false};
+  bool failed_there{false};
+  bool not_preferred{false};
+  bool kept_free{false};
+  std::uint64_t cost{0};
+  friend auto operator<=>(const Rank&, const Rank&) = default;
+};
+
+class Planner {
+ public:
+  Planner(const std::vector<Seeker>& seekers, const std::vector<Candidate>& candidates,
+          const PlacementPolicy& policy);
+  std::vector<Place> run();
+
+ private:
+  struct Turn {
+    const Seeker* seeker;
+    Kind* kind;
+    PackItem item;  // its size, and where it is
+    bool placed{false};
+    bool huge{false};  // it has huge pages, which packing does not know: once placed it stays
+
+    bool movable() const { return placed && !huge; }
+    Demand on(const Spot& spot) const {
+      return huge ? demand_on(*spot.host, seeker->memory_kib, seeker->needs) : Demand{item.size};
+    }
+  };
+
+  void number_groups();
+  void set_up_hosts(const std::vector<Candidate>& candidates);
+  void keep_free();
+  Kind* kind_of(const Seeker& seeker);
+  std::optional<Rejection> obstacle(const Turn& turn, std::size_t spot) const;
+  std::uint64_t cpu_load(const Spot& spot, const Seeker& seeker) const;
+  Rank rank(const Turn& turn, const Spot& spot) const;
+  Place choose(Turn& turn);
+  std::string why(const Rank& rank, std::size_t able) const;
+  std::string why_nowhere(const Turn& turn, const std::vector<Rejection>& rejected) const;
+  void put(Turn& turn, std::size_t spot);
+  void take(Turn& turn);
+  bool make_room(Turn& turn, std::vector<Place>& places);
+  void set_target(Place& place, std::size_t at, std::string why) const;
+
+  const PlacementPolicy& policy_;
+  std::vector<Turn> turns_;
+  std::vector<Spot> spots_;
+  std::map<std::string, std::uint32_t> groups_;
+  std::map<const Seeker*, Kind, SameKind> kinds_;
+  std::uint64_t all_guests_{0};
+  std::uint64_t steps_{kSteps};
+};
+
+Planner::Planner(const std::vector<Seeker>& seekers, const std::vector<Candidate>& candidates,
+                 const PlacementPolicy& policy)
+    : policy_(policy) {
+  for (const auto& seeker : seekers)
+    turns_.push_back({&seeker, nullptr, {need_mib(seeker.memory_kib), nullptr, nullptr, 0}});
+  std::stable_sort(turns_.begin(), turns_.end(), [](const Turn& a, const Turn& b) {
+    return std::tie(b.seeker->priority, b.seeker->memory_kib, a.seeker->name, a.seeker->guest) <
+           std::tie(a.seeker->priority, a.seeker->memory_kib, b.seeker->name, b.seeker->guest);
+  });
+  number_groups();
+  set_up_hosts(candidates);
+  for (auto& turn : turns_) {
+    turn.kind = kind_of(*turn.seeker);
+    turn.huge = need::has_kind(turn.seeker->needs, need::kHugePages);
+    turn.item.allowed = &turn.kind->allowed;
+    turn.item.apart = &turn.kind->apart;
+  }
+}
+
+void Planner::number_groups() {
+  for (const auto& turn : turns_)
+    for (const auto& group : turn.seeker->rules.apart)
+      groups_.try_emplace(group, static_cast<std::uint32_t>(groups_.size()));
+}
+
+void Planner::set_up_hosts(const std::vector<Candidate>& candidates) {
+  all_guests_ = turns_.size();
+  for (const auto& host : candidates) {
+    Spot spot{&host, {}, {}, host.promised_vcpus, host.guests};
+    spot.before.room = room_mib(host, policy_);
+    spot.before.apart.resize(groups_.size());
+    for (const auto& group : host.apart)
+      if (const auto found = groups_.find(group); found != groups_.end())
+        spot.before.apart[found->second] = true;
+    spot.now = spot.before;
+    spot.huge = need::free_huge_pages(host.offers).value_or(need::HugePages{});
+    for (const auto& [size, mib] : host.promised_huge)
+      spot.huge[size] -= std::min(spot.huge[size], mib);
+    all_guests_ += host.guests;
+    spots_.push_back(std::move(spot));
+  }
+  std::sort(spots_.begin(), spots_.end(),
+            [](const Spot& a, const Spot& b) { return a.host->host < b.host->host; });
+  keep_free();
+}
+
+void Planner::keep_free() {
+  std::vector<Spot*> emptiest;
+  for (auto& spot : spots_)
+    if (!spot.host->last_choice) emptiest.push_back(&spot);
+  std::stable_sort(emptiest.begin(), emptiest.end(), [](const Spot* a, const Spot* b) {
+    return a->before.room > b->before.room;
+  });
+  for (std::size_t i = 0; i < emptiest.size() && i < policy_.keep_free; ++i)
+    emptiest[i]->kept_free = true;
+}
+
+Kind* Planner::kind_of(const Seeker& seeker) {
+  const auto [found, fresh] = kinds_.try_emplace(&seeker);
+  auto& kind = found->second;
+  if (!fresh) return &kind;
+  for (const auto& spot : spots_) {
+    kind.barred.push_back(barred(seeker, *spot.host));
+    kind.allowed.push_back(!kind.barred.back());
+  }
+  for (const auto& group : seeker.rules.apart) kind.apart.push_back(groups_.at(group));
+  return &kind;
+}
+
+std::optional<Rejection> Planner::obstacle(const Turn& turn, std::size_t at) const {
+  const auto& kind = *turn.kind;
+  if (!kind.allowed[at]) return kind.barred[at];
+  const auto& spot = spots_[at];
+  for (std::size_t i = 0; i < kind.apart.size(); ++i)
+    if (spot.now.apart[kind.apart[i]]) return Rejection{spot.host->host, Obstacle::apart, i};
+  const auto demand = turn.on(spot);
+  for (const auto& [size, mib] : demand.huge) {
+    const auto found = spot.huge.find(size);
+    const auto free = found == spot.huge.end() ? 0 : found->second;
+    if (free < mib) return Rejection{spot.host->host, Obstacle::huge_pages, free};
+  }
+  if (spot.now.room < demand.mib)
+    return Rejection{spot.host->host, Obstacle::memory, spot.now.room};
+  return std::nullopt;
+}
+
+// Expected, in permille of the host, were every guest that comes to it busy on all its vCPUs.
+std::uint64_t Planner::cpu_load(const Spot& spot, const Seeker& seeker) const {
+  const std::uint64_t vcpus = spot.vcpus + std::max<std::uint32_t>(seeker.vcpus, 1);
+  return spot.host->load.cpu_permille +
+         vcpus * kWhole / std::max<std::uint32_t>(spot.host->load.cpus, 1);
+}
+
+Rank Planner::rank(const Turn& turn, const Spot& spot) const {
+  const auto& seeker = *turn.seeker;
+  const auto memory = std::max<std::uint64_t>(spot.host->load.memory_total_mib, 1);
+  const auto left =
+      std::min(kWhole, (spot.now.room - turn.on(spot).mib) * kWhole / memory);
+  std::uint64_t cost = policy_.cpu * cpu_load(spot, seeker);
+  cost += policy_.memory * (kWhole - left) + policy_.pack * left;
+  cost += policy_.spread * ((spot.guests + 1) * kWhole / all_guests_);
+  if (!has(seeker.previous, spot.host->host)) cost += policy_.previous * kWhole;
+  return {spot.host->last_choice, spot.host->host == seeker.failed_on,
+          !has(seeker.rules.prefer, spot.host->host), spot.kept_free, cost};
+}
+
+Place Planner::choose(Turn& turn) {
+  Place place{turn.seeker->guest, kNoHost, {}, {}};
+  std::optional<std::pair<Rank, std::size_t>> best;
+  for (std::size_t at = 0; at < spots_.size(); ++at) {
+    if (const auto no = obstacle(turn, at)) {
+      place.rejected.push_back(*no);
+      continue;
+    }
+    const std::pair one{rank(turn, spots_[at]), at};
+    if (!best || one < *best) best = one;
+  }
+  if (!best) return place;
+  place.target = spots_[best->second].host->host;
+  place.why = why(best->first, spots_.size() - place.rejected.size());
+  put(turn, best->second);
+  return place;
+}
+
+std::string Planner::why(const Rank& rank, std::size_t able) const {
+  if (able == 1) return "the only host that can take it";
+  const auto of_these = " of the " + std::to_string(able) + " hosts that can take it";
+  if (!rank.not_preferred) return "preferred" + of_these;
+  const auto& p = policy_;
+  const bool by_cpu = p.memory + p.spread + p.pack + p.previous == 0 && p.cpu > 0;
+  return (by_cpu ? "lowest CPU load (" + std::to_string(rank.cost / p.cpu) + " permille)"
+                 : "lowest cost (" + std::to_string(rank.cost) + ")") +
+         of_these;
+}
+
+std::string Planner::why_nowhere(const Turn& turn, const std::vector<Rejection>& rejected) const {
+  if (spots_.empty()) return "no host is fit to take it";
+  if (std::all_of(rejected.begin(), rejected.end(),
+                  [](const Rejection& no) { return no.obstacle == Obstacle::suspended; }))
+    return "its recovery is suspended: its definition is unsafe on other hosts; see `wardomctl "
+           "status`";
+  std::string why = "needs " + std::to_string(turn.item.size) + " MiB";
+  for (std::size_t i = 0; i < rejected.size() && i < kMostNamed; ++i)
+    why += "; " + host_text(rejected[i].host) + " " + to_text(rejected[i], *turn.seeker);
+  if (rejected.size() > kMostNamed)
+    why += "; so with " + std::to_string(rejected.size() - kMostNamed) + " more hosts";
+  return why;
+}
+
+void Planner::put(Turn& turn, std::size_t at) {
+  auto& spot = spots_[at];
+  turn.item.bin = at;
+  turn.placed = true;
+  const auto demand = turn.on(spot);
+  spot.now.room -= demand.mib;
+  for (const auto group : turn.kind->apart) spot.now.apart[group] = true;
+  if (turn.huge) {
+    spot.before.room -= demand.mib;
+    for (const auto group : turn.kind->apart) spot.before.apart[group] = true;
+    for (const auto& [size, mib] : demand.huge) spot.huge[size] -= mib;
+  }
+  spot.vcpus += std::max<std::uint32_t>(turn.seeker->vcpus, 1);
+  ++spot.guests;
+}
+
+void Planner::take(Turn& turn) {
+  auto& spot = spots_[turn.item.bin];
+  turn.placed = false;
+  spot.now.room += turn.item.size;
+  for (const auto group : turn.kind->apart) spot.now.apart[group] = false;
+  spot.vcpus -= std::max<std::uint32_t>(turn.seeker->vcpus, 1);
+  --spot.guests;
+}
+
+// Guests that had their turn go elsewhere, so that this one fits too.
+bool Planner::make_room(Turn& turn, std::vector<Place>& places) {
+  auto& too_much = turn.kind->too_much;
+  if (turn.huge || turn.item.size >= too_much) return false;
+  std::vector<PackItem> items;
+  for (const auto& before : turns_)
+    if (before.movable()) items.push_back(before.item);
+  std::vector<PackItem*> movable;
+  for (auto& item : items) movable.push_back(&item);
+  std::vector<PackBin> bins;
+  for (const auto& spot : spots_) bins.push_back(spot.before);
+  auto patience = std::min(steps_, kStepsForOne);
+  const auto given = patience;
+  const bool found = pack(turn.item, movable, bins, patience);
+  steps_ -= given - patience;
+  if (!found) {
+    too_much = turn.item.size;
+    return false;
+  }
+  std::vector<std::pair<std::size_t, std::size_t>> moves;
+  for (std::size_t i = 0, next = 0; i < places.size(); ++i)
+    if (turns_[i].movable())
+      if (const auto to = items[next++].bin; to != turns_[i].item.bin) moves.emplace_back(i, to);
+  for (const auto& [i, to] : moves) take(turns_[i]);
+  for (const auto& [i, to] : moves) {
+    put(turns_[i], to);
+    set_target(places[i], to, "so that " + turn.seeker->name + " finds room as well");
+  }
+  put(turn, turn.item.bin);
+  return true;
+}
+
+void Planner::set_target(Place& place, std::size_t at, std::string why) const {
+  place.target = spots_[at].host->host;
+  place.why = std::move(why);
+  std::erase_if(place.rejected, [&](const Rejection& no) { return no.host == place.target; });
+}
+
+std::vector<Place> Planner::run() {
+  std::vector<Place> places;
+  for (auto& turn : turns_) {
+    auto place = choose(turn);
+    if (place.target == kNoHost && make_room(turn, places))
+      set_target(place, turn.item.bin, "it has room once others of this plan go elsewhere");
+    if (place.target == kNoHost) place.why = why_nowhere(turn, place.rejected);
+    places.push_back(std::move(place));
+  }
+  return places;
+}
+
+}  // namespace
+
+std::uint64_t need_mib(std::uint64_t memory_kib) {
+  return (memory_kib + kKibPerMib - 1) / kKibPerMib + kGuestOverheadMib;
+}
+
+void promise_memory(Candidate& host, const GuestEntry& entry) {
+  const auto demand = demand_on(host, entry.memory_kib, entry.needs);
+  host.promised_mib += demand.mib;
+  for (const auto& [size, mib] : demand.huge) host.promised_huge[size] += mib;
+}
+
+Seeker seeker_of(const GuestEntry& entry, const GuestWishes& wishes) {
+  return {entry.guest, entry.name, wishes.priority, entry.memory_kib, entry.vcpus, {}, {},
+          wishes.rules, entry.needs, kNoHost};
+}
+
+std::string to_text(const Rejection& rejection, const Seeker& seeker) {
+  switch (rejection.obstacle) {
+    case Obstacle::tried: return "refused it or did not answer";
+    case Obstacle::avoided: return "is to be avoided";
+    case Obstacle::label: return "has no label " + seeker.rules.labels[rejection.detail];
+    case Obstacle::need: return need::lack_text(seeker.needs[rejection.detail], seeker.name);
+    case Obstacle::link_down: return "has no link on " + seeker.needs[rejection.detail];
+    case Obstacle::suspended: return "is excluded: recovery is suspended";
+    case Obstacle::huge_pages:
+      return "has " + std::to_string(rejection.detail) + " MiB of free huge pages";
+    case Obstacle::apart:
+      return "has a guest of group " + seeker.rules.apart[rejection.detail];
+    case Obstacle::memory: return "has " + std::to_string(rejection.detail) + " MiB";
+  }
+  return "?";
+}
+
+std::vector<Place> place(const std::vector<Seeker>& seekers,
+                         const std::vector<Candidate>& candidates, const PlacementPolicy& policy) {
+  return Planner(seekers, candidates, policy).run();
+}
+
+}  // namespace wardom::core

@@ -1,0 +1,91 @@
+// Placement: which host each guest goes to. Pure and deterministic: recovery and `whatif` run it.
+//
+// Guests have their turn in order of priority (higher first), then memory (larger first), then
+// name. Each goes where the policy likes it best. Where one fits nowhere as things stand, guests of
+// the same plan that had their turn before are moved aside; none of them loses its place by that.
+// So a guest is left out only where it fits beside those before it in no arrangement (packing.hpp).
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "libha/core/base/ids.hpp"
+#include "libha/core/model/needs.hpp"
+#include "libha/core/model/records.hpp"
+
+namespace wardom::core {
+
+// What a guest of so much memory takes of its host: QEMU's own share, tables and buffers as well.
+std::uint64_t need_mib(std::uint64_t memory_kib);
+
+// How hosts are compared that can take a guest: each weight multiplies a cost of about 0 to 1000,
+// and the lowest sum wins; of equal ones the lower id.
+struct PlacementPolicy {
+  std::uint64_t reserve_mib{512};  // of memory, left free on every host
+  std::uint32_t overcommit{0};     // percent of its memory that its guests may have beyond it
+  std::uint32_t cpu{1};            // the host's CPU load, were all guests busy that come to it
+  std::uint32_t memory{0};         // the share of its memory that would be in use
+  std::uint32_t spread{0};         // the share of all guests that it would have
+  std::uint32_t pack{0};           // the share of its memory that would be left: fills host by host
+  std::uint32_t previous{0};       // it has not had the guest before
+  std::uint32_t keep_free{0};      // so many hosts, the emptiest, are taken only for want of others
+};
+
+struct Candidate {
+  HostId host;
+  Load load;
+  std::uint64_t held_mib{0};          // need of the protected guests that it runs
+  std::uint64_t promised_mib{0};      // of those that are assigned to it and do not run yet
+  std::uint32_t promised_vcpus{0};
+  std::uint32_t guests{0};            // that it has, and that are assigned to it
+  std::vector<std::string> apart{};   // the groups of these guests (GuestRules)
+  std::vector<std::string> labels{};
+  std::vector<std::string> offers{};  // HostTable
+  std::vector<std::string> missing{};  // HostTable
+  bool last_choice{false};            // not quite well: only where nothing else will do
+  need::HugePages promised_huge{};    // of those that are assigned to it and do not run yet
+};
+
+// Counts a guest that is assigned to the host, and does not run yet, against its memory.
+void promise_memory(Candidate& host, const GuestEntry& entry);
+
+struct Seeker {
+  GuestId guest;
+  std::string name;
+  std::int32_t priority{0};
+  std::uint64_t memory_kib{0};
+  std::uint32_t vcpus{0};
+  std::vector<HostId> tried{};     // refused it, or never answered, in this recovery
+  std::vector<HostId> previous{};  // had it before
+  GuestRules rules{};
+  std::vector<std::string> needs{};  // GuestEntry
+  HostId failed_on{};  // this host has it only for want of others
+};
+
+// `wishes`: the newest word on it, which may be newer than its record.
+Seeker seeker_of(const GuestEntry& entry, const GuestWishes& wishes);
+
+enum class Obstacle : std::uint8_t {
+  tried, avoided, label, need, apart, memory, suspended, link_down, huge_pages
+};
+
+// Why a host could not take a guest when that had its turn.
+struct Rejection {
+  HostId host;
+  Obstacle obstacle{Obstacle::memory};
+  std::uint64_t detail{0};  // the MiB that it had; or which of the guest's labels, needs or groups
+};
+std::string to_text(const Rejection& rejection, const Seeker& seeker);
+
+struct Place {
+  GuestId guest;
+  HostId target;    // kNoHost: it fits nowhere
+  std::string why;  // for people: the choice, or what is missing
+  std::vector<Rejection> rejected{};  // by host id
+};
+
+// One for each seeker, in the order of their turns.
+std::vector<Place> place(const std::vector<Seeker>& seekers,
+                         const std::vector<Candidate>& candidates, const PlacementPolicy& policy);
+
+}  // namespace wardom::core

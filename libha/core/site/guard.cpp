@@ -1,0 +1,475 @@
+#include "libha/core/site/guard.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "libha/core/base/host_text.hpp"
+#include "libha/core/model/guest_life.hpp"
+
+namespace wardom::core {
+namespace {
+
+// How soon another domain's cells are read again that have not said what is waited for.
+constexpr Duration kAskAgainInterval = std::chrono::milliseconds{250};
+
+std::string domain_text(DomainId domain) { return "domain " + std::to_string(domain.value); }
+
+}  // namespace
+
+void Guard::on_ready(const VolumeReady& ready) {
+  me_ = ready;
+  company_ = {};
+  rest();
+}
+
+void Guard::on_stall(Instant now, Duration length) {
+  for (auto& [domain, seen] : others_) seen.on_stall(now, length);
+}
+
+void Guard::pause(Instant now) {
+  auto timed = std::exchange(others_, {});
+  rest();
+  if (evidence_.resumes(now)) others_ = std::move(timed);
+}
+
+void Guard::wait_to_resume(Instant now) {
+  if (!evidence_.resumes(now)) others_.clear();
+}
+
+bool Guard::on_read(const CellsRead& read, Instant now) {
+  for (auto& [domain, seen] : others_)
+    if (seen.on_read(read, now)) return true;
+  return false;
+}
+
+void Guard::rest() {
+  others_.clear();
+  wards_.clear();
+  overflow_.rest();
+  gone_since_.clear();
+  look_back_.reset();
+  missing_.clear();
+  next_ = Instant::never();
+}
+
+OtherDomain* Guard::other(DomainId domain) {
+  const auto hosts = settings_.others.find(domain);
+  if (hosts == settings_.others.end()) return nullptr;
+  const auto [found, fresh] =
+      others_.try_emplace(domain, domain, hosts->second, evidence_.timing(), me_);
+  if (fresh) found->second.on_observer(evidence_.observer_fit());
+  return &found->second;
+}
+
+const OtherDomain* Guard::known(DomainId domain) const {
+  const auto found = others_.find(domain);
+  return found == others_.end() ? nullptr : &found->second;
+}
+
+bool Guard::has_bid(const Decision& said) const {
+  const auto* seen = said.seeks.empty() ? nullptr : known(settings_.guardian);
+  return seen != nullptr && overflow_.has_bid(settings_.guardian, *seen, said);
+}
+
+void Guard::offer(OwnCell<Decision>& cell, std::vector<GuestId> unplaced, bool certain,
+                  Turn& turn) {
+  if (settings_.guardian == DomainId{}) unplaced.clear();
+  overflow_.give(cell, std::move(unplaced), settings_.guardian, known(settings_.guardian), certain,
+                 turn);
+}
+
+void Guard::note_company(bool able, Instant now) {
+  const auto& word = board_.lock();
+  const auto& owner = word.value.owner;
+  if (!able || word.version == LockVersion{} || word.released || word.conflict) return;
+  if (owner.host == evidence_.self()) {
+    const bool mine = owner.incarnation == me_.incarnation && owner.epoch == me_.epoch;
+    if (mine) company_ = word.version;
+    return;
+  }
+  const auto* member = evidence_.find(owner.host);
+  if (member == nullptr || !member->heard(now, evidence_.timing())) return;
+  const auto& beat = *member->beats.newest;
+  const bool same_life = beat.incarnation == owner.incarnation && beat.epoch == owner.epoch;
+  if (same_life && beat.volume_ok && !beat.released) company_ = word.version;
+}
+
+// By which generation this domain knows the record that its guardian has taken over. What was a
+// third domain's before counts here by another one than there.
+Generation Guard::counted_here(const TakenGuest& taken) const {
+  const auto found = board_.guests().find(taken.guest);
+  if (found != board_.guests().end())
+    for (const auto& claim : found->second.claims)
+      if (const auto origin = board_.origin_of(claim);
+          origin.host == taken.from && origin.generation == taken.generation)
+        return claim.entry->generation;
+  return taken.generation;
+}
+
+// What the guardian has taken over since the last decision, if anything, is known only when the
+// word of its decider was read after this domain's lock had gone on.
+void Guard::look_back(OwnCell<Decision>& cell, Turn& turn) {
+  const auto guardian = cell.wanted().guardian;
+  missing_ = "wardom.toml has no domain " + std::to_string(guardian.value) + " any more";
+  auto* seen = other(guardian);
+  if (seen == nullptr) return;
+  missing_ = "its decider's word cannot be read yet";
+  const auto now = turn.now.at;
+  if (!look_back_) look_back_ = LookBack{now};
+  auto& since = look_back_->since;
+  wake_at(now + kAskAgainInterval);
+  seen->read(true, turn);
+  if (now < since) return;
+  const auto again = [&] {  // what is read from then on
+    since = now + kAskAgainInterval;
+    look_back_->asked = false;
+  };
+  if (!std::exchange(look_back_->asked, true)) {
+    seen->board().want_words();
+    seen->read(true, turn);
+  }
+  if (!seen->words_known_since(since)) {
+    if (seen->board().words_read_since(since)) again();  // a cell cannot be relied upon
+    return;
+  }
+  // Whoever decides there next asks anew. Until then nothing that a dead decider wrote lands late.
+  const auto gone = seen->gone();
+  const bool over = gone && since >= *gone + counted_by_clock(me_.late_writes);
+  const auto& board = seen->board();
+  const auto* said = board.leading_decision();
+  if (said == nullptr && (over || board.highest_version() == LockVersion{}))
+    said = &board.decision(board.newest_decision().host).record;
+  if (said == nullptr) return again();
+  std::vector<CededGuest> ceded;
+  for (const auto& takeover : said->takeovers) {
+    if (takeover.domain != settings_.own) continue;
+    if (!takeover.stands && !over) return again();
+    for (const auto& taken : takeover.guests)
+      ceded.push_back({taken.guest, counted_here(taken), guardian, board.lead().host, taken.here,
+                       taken.bid});
+  }
+  auto& mine = cell.change();
+  for (const auto& one : ceded) {
+    std::erase_if(mine.ceded, [&](const CededGuest& old) { return old.guest == one.guest; });
+    mine.ceded.push_back(one);
+    // It may have been the guardian's own before, and found no place here in time. A third domain's
+    // stays listed: that one is to find it here.
+    for (auto& takeover : mine.takeovers)
+      if (takeover.domain == guardian) std::erase_if(takeover.guests,
+                    [&](const TakenGuest& taken) { return taken.guest == one.guest; });
+  }
+  mine.looks_back = false;
+  look_back_.reset();
+  missing_.clear();
+  if (!ceded.empty())
+    turn.note({Severity::warning, "guard", {}, {}, {}, "",
+               "all hosts were dead: " + domain_text(guardian) + " has taken over " +
+                   std::to_string(ceded.size()) + " guests, which stay there"});
+}
+
+void Guard::tick(OwnCell<Decision>& cell, bool armed, std::set<GuestId> unplaced,
+                 const FindRoom& room, Turn& turn) {
+  unplaced_ = std::move(unplaced);
+  for (auto& [domain, seen] : others_) seen.on_observer(evidence_.observer_fit());
+  if (cell.wanted().looks_back) return look_back(cell, turn);
+  if (cell.wanted().guardian != settings_.guardian) cell.change().guardian = settings_.guardian;
+  std::set<DomainId> theirs, ours;
+  for (const auto& one : cell.wanted().ceded) theirs.insert(one.domain);
+  for (const auto& one : cell.wanted().takeovers) ours.insert(one.domain);
+  for (const auto domain : theirs) settle_ceded(domain, cell, turn);
+  for (const auto domain : settings_.wards) ours.insert(domain);
+  const auto unguarded = [&](const Bid& bid) { return !ours.contains(bid.domain); };
+  const auto& bids = cell.wanted().bids;
+  if (std::any_of(bids.begin(), bids.end(), unguarded))
+    std::erase_if(cell.change().bids, unguarded);
+  for (const auto domain : ours) watch(domain, cell, armed, room, turn);
+  auto* guardian = cell.wanted().seeks.empty() ? nullptr : other(settings_.guardian);
+  if (guardian != nullptr) wake_at(overflow_.await_bids(*guardian, turn));
+}
+
+void Guard::watch(DomainId domain, OwnCell<Decision>& cell, bool armed, const FindRoom& room,
+                  Turn& turn) {
+  auto* seen = other(domain);
+  if (seen == nullptr) return;
+  auto& ward = wards_[domain];
+  const auto now = turn.now.at;
+  seen->read(true, turn);
+  wake_at(now + kWatchInterval);
+  settle_taken(domain, *seen, cell, turn.now.at);
+  const auto asked = [&] {
+    const auto& all = cell.wanted().takeovers;
+    return std::find_if(all.begin(), all.end(), [&](const Takeover& one) {
+      return one.domain == domain && !one.stands;
+    });
+  };
+  const auto& wards = settings_.wards;
+  const bool guarded = std::find(wards.begin(), wards.end(), domain) != wards.end();
+  if (!armed || !guarded)
+    overflow_.drop_bids(domain, cell);
+  else if (!seen->life().empty())
+    wake_at(overflow_.help(domain, *seen, cell, room, turn));
+  if (!seen->life().empty() || !armed) {
+    if (const auto at = asked(); at != cell.wanted().takeovers.end()) {
+      auto& all = cell.change().takeovers;
+      std::erase_if(all, [&](const Takeover& one) { return one.domain == domain && !one.stands; });
+      turn.note({Severity::notice, "guard", {}, {}, {}, "",
+                 "the guests of " + domain_text(domain) + " are left to it: " +
+                     (armed ? seen->life() : "this domain is disarmed")});
+    }
+    ward = {};
+    return;
+  }
+  if (!guarded) return;
+  const bool ever_lived = seen->board().highest_version() != LockVersion{};
+  if (ever_lived && !std::exchange(ward.told, true))
+    turn.note({Severity::warning, "guard", {}, {}, {}, "",
+               "every host of " + domain_text(domain) + " is dead or has left"});
+  // What they had under way may still land, also in the cells that are to be read.
+  const auto drained = *seen->gone() + counted_by_clock(me_.late_writes);
+  if (now < drained) return wake_at(drained);
+  if (ward.seen_to || !cell.settled()) return;
+  if (!ward.reads_from) {
+    ward.reads_from = now;
+    seen->look_again();
+    seen->read(true, turn);
+  }
+  const bool read = seen->known_since(*ward.reads_from) && seen->slots_issued() &&
+                    *seen->slots_issued() >= *ward.reads_from;
+  if (!read) {
+    const auto unknown = seen->board().unknown_cell();
+    ward.why = unknown.empty() ? "" : "a cell cannot be relied upon: " + unknown;
+    if (!seen->board().wants() && !unknown.empty()) seen->board().want_all();
+    seen->read(true, turn);
+    return wake_at(now + kAskAgainInterval);
+  }
+  ward.reads_from.reset();
+  const auto at = asked();
+  if (at == cell.wanted().takeovers.end())
+    ask(domain, ward, *seen, cell, turn);
+  else
+    take(ward, *seen, cell, static_cast<std::size_t>(at - cell.wanted().takeovers.begin()), turn);
+}
+
+// The record of a guest that was ceded to this domain, and that this one has not taken, or has left
+// to that domain again; nullptr: it is not so.
+const Claim* Guard::given_in_vain(GuestId guest, const OtherDomain& seen,
+                                  const std::vector<Takeover>& standing) const {
+  const auto& said = seen.board().decision(seen.board().newest_decision().host).record;
+  for (const auto& ceded : said.ceded) {
+    if (ceded.guest != guest || ceded.domain != settings_.own || ceded.there) continue;
+    for (const auto& takeover : standing)
+      for (const auto& taken : takeover.guests)
+        if (takeover.stands && taken.guest == guest && taken.bid == ceded.bid) return nullptr;
+    return record_of(seen.board(), ceded);
+  }
+  return nullptr;
+}
+
+// What no host of that domain can run any more, and nobody else has. `standing`: what was taken
+// over before.
+std::vector<TakenGuest> Guard::lost_guests(const OtherDomain& seen,
+                                           const std::vector<Takeover>& standing) const {
+  std::vector<TakenGuest> lost;
+  const auto has = [&](GuestId guest, const Origin& origin) {
+    for (const auto& takeover : standing)
+      for (const auto& taken : takeover.guests)
+        if (takeover.stands && taken.guest == guest && taken.from == origin.host &&
+            taken.generation == origin.generation)
+          return true;
+    return false;
+  };
+  for (const auto& [guest, facts] : seen.board().guests()) {
+    const auto* record = facts.record();
+    // Of a host that is not of that domain: it was ceded, or taken over there and had no place yet.
+    if (record != nullptr && !seen.board().has(record->host) &&
+        record->entry->phase != GuestPhase::yielded)
+      record = given_in_vain(guest, seen, standing);
+    if (record == nullptr) continue;
+    const auto& entry = *record->entry;
+    const auto origin = seen.board().origin_of(*record);
+    if (has(guest, origin)) continue;
+    if (entry.wanted != Wanted::running || entry.manager != Manager::wardom || entry.xml.empty() ||
+        lost.size() >= kMaxCeded)
+      continue;
+    // It may have been this domain's before: a record of then must not outlast this one.
+    lost.push_back({guest, origin.generation, origin.host,
+                    std::max(overflow_.last_of(guest).next(), entry.generation),
+                    board_.has(origin.host)});
+  }
+  return lost;
+}
+
+void Guard::ask(DomainId domain, Ward& ward, OtherDomain& seen, OwnCell<Decision>& cell,
+                Turn& turn) {
+  const auto last = seen.board().newest_decision();
+  const auto& said = seen.board().decision(last.host).record;
+  const bool ours = last.host != kNoHost && said.guardian == settings_.own;
+  ward.why = !ours           ? "its own hosts have not recorded this domain as its guardian"
+             : said.disarmed ? "it is disarmed"
+                             : "";
+  const bool room = cell.wanted().takeovers.size() < kMaxTakeovers;
+  if (!ward.why.empty() || !room || lost_guests(seen, cell.wanted().takeovers).empty()) {
+    ward.seen_to = true;
+    return;
+  }
+  cell.change().takeovers.push_back({domain, seen.board().highest_version(), false, {}});
+  turn.note({Severity::notice, "guard", {}, {}, {}, "",
+             "the guests of " + domain_text(domain) + " are asked for"});
+}
+
+// The asking stands, and nobody of that domain has taken its lock before.
+void Guard::take(Ward& ward, OtherDomain& seen, OwnCell<Decision>& cell, std::size_t at,
+                 Turn& turn) {
+  ward.seen_to = true;
+  auto& takeover = cell.change().takeovers[at];
+  const auto domain = takeover.domain;
+  if (seen.board().highest_version() != takeover.version) {
+    cell.change().takeovers.erase(cell.change().takeovers.begin() +
+                                  static_cast<std::ptrdiff_t>(at));
+    ward.seen_to = false;
+    return;
+  }
+  takeover.guests = lost_guests(seen, cell.wanted().takeovers);
+  takeover.stands = true;
+  overflow_.drop_bids(domain, cell);
+  // What it had taken over of this domain's is this domain's again, and so is what it had not taken
+  // yet. What was there and is not wanted stays its own.
+  const auto& theirs = seen.board().decision(seen.board().newest_decision().host).record.takeovers;
+  std::erase_if(cell.change().ceded, [&](const CededGuest& ceded) {
+    const bool left = ceded.domain == domain && !ceded.there &&
+                      std::none_of(theirs.begin(), theirs.end(), [&](const Takeover& one) {
+                        return one.domain == settings_.own && tells_of(one.guests, ceded.guest);
+                      });
+    return left || tells_of(takeover.guests, ceded.guest);
+  });
+  turn.note({Severity::error, "guard", {}, {}, {}, "",
+             domain_text(domain) + " is dead: this domain takes over its " +
+                 std::to_string(takeover.guests.size()) + " guests"});
+}
+
+// A guest is here once a host of this domain has had it. Its own domain is told by that, and once
+// it has taken note of all, the takeover is over. What found no place here until a host of its own
+// domain is back is left to that.
+void Guard::settle_taken(DomainId domain, OtherDomain& seen, OwnCell<Decision>& cell, Instant now) {
+  const auto& guests = board_.guests();
+  const auto known_of = [&](const TakenGuest& taken) -> const Claim* {
+    const auto found = guests.find(taken.guest);
+    return found == guests.end() ? nullptr : found->second.record();
+  };
+  const auto arrived = [&](const TakenGuest& taken) {
+    const auto* record = known_of(taken);
+    return record != nullptr && record->host != taken.from && had_by(*record->entry) > taken.as &&
+           (board_.has(record->host) || record->entry->phase == GuestPhase::holding);
+  };
+  const auto assigned = [&](const TakenGuest& taken) {
+    const auto& open = cell.wanted().assignments;
+    return std::any_of(open.begin(), open.end(),
+                       [&](const Assignment& one) { return one.guest == taken.guest; });
+  };
+  const auto unplaced = [&](const TakenGuest& taken) {
+    const auto* record = known_of(taken);
+    return !taken.here && !assigned(taken) && unplaced_.contains(taken.guest) &&
+           record != nullptr && record->host == taken.from;
+  };
+  const auto concerns = [&](const Takeover& one) { return one.domain == domain && one.stands; };
+  const auto& all = cell.wanted().takeovers;
+  if (std::none_of(all.begin(), all.end(), concerns)) return;
+  for (std::size_t i = 0; i < all.size(); ++i)
+    for (std::size_t k = 0; concerns(all[i]) && k < all[i].guests.size(); ++k)
+      if (!all[i].guests[k].here && arrived(all[i].guests[k]))
+        cell.change().takeovers[i].guests[k].here = true;
+  if (!seen.lives()) return;  // there is nobody to take note
+  wake_at(seen.poll_words(now));
+  const auto* leading = seen.word();
+  if (leading == nullptr || leading->looks_back) return;
+  // As of now nobody here has it, or can claim it any more.
+  const bool known = cell.settled() && cell.acknowledged_at() &&
+                     board_.read_since(*cell.acknowledged_at()) && board_.unknown_cell().empty();
+  for (std::size_t i = 0; known && i < all.size(); ++i) {
+    if (!concerns(all[i]) || leading->version <= all[i].version) continue;
+    std::vector<CededGuest> home;  // what hosts here have refused is no record of it any more
+    for (const auto& taken : all[i].guests)
+      if (unplaced(taken))
+        home.push_back({taken.guest, guests.at(taken.guest).top, domain, seen.board().lead().host,
+                        true});
+    for (const auto& one : home) overflow_.went_home(one.guest, now);
+    if (home.empty()) continue;
+    auto& mine = cell.change();
+    std::erase_if(mine.takeovers[i].guests, unplaced);
+    std::erase_if(mine.ceded, [&](const CededGuest& old) {
+      return std::any_of(home.begin(), home.end(),
+                         [&](const CededGuest& one) { return one.guest == old.guest; });
+    });
+    mine.ceded.insert(mine.ceded.end(), home.begin(), home.end());
+  }
+  const auto noted = [&](const TakenGuest& taken) {
+    return taken.here && std::any_of(leading->ceded.begin(), leading->ceded.end(),
+                                     [&](const CededGuest& ceded) {
+                                       return ceded.guest == taken.guest && ceded.there &&
+                                              ceded.bid == taken.bid;
+                                     });
+  };
+  const auto over = [&](const Takeover& one) {
+    return concerns(one) && leading->version > one.version &&
+           std::all_of(one.guests.begin(), one.guests.end(), noted);
+  };
+  if (std::any_of(all.begin(), all.end(), over)) std::erase_if(cell.change().takeovers, over);
+}
+
+// What was ceded, and whether a host there has had it. What is not on that domain's list any more
+// it has left to this one, or it is forgotten when nothing here tells of it.
+void Guard::settle_ceded(DomainId domain, OwnCell<Decision>& cell, Turn& turn) {
+  auto* seen = other(domain);
+  if (seen == nullptr) return;
+  wake_at(seen->poll_words(turn.now.at));
+  seen->read(false, turn);
+  wake_at(overflow_.ask_back(domain, *seen, cell, counted_by_clock(me_.late_writes), turn));
+  const auto* leading = seen->word();
+  if (leading == nullptr) return;
+  const auto taken = [&](const CededGuest& ceded) -> const TakenGuest* {
+    for (const auto& takeover : leading->takeovers)
+      for (const auto& one : takeover.guests)
+        if (takeover.domain == settings_.own && one.guest == ceded.guest && one.bid == ceded.bid)
+          return &one;
+    return nullptr;
+  };
+  const auto bidden = [&](const CededGuest& ceded) {
+    return std::any_of(leading->bids.begin(), leading->bids.end(), [&](const Bid& bid) {
+      return bid.domain == settings_.own && bid.number == ceded.bid;
+    });
+  };
+  const auto& guests = board_.guests();
+  const auto over = [&](const CededGuest& ceded) {
+    if (ceded.domain != domain || taken(ceded) != nullptr || bidden(ceded)) return false;
+    if (!ceded.there) return true;
+    // A claim of a host that is cut off may still land.
+    const auto since = gone_since_.try_emplace(ceded.guest, turn.now.at).first->second;
+    const auto most =
+        lease_silence(evidence_.timing()) + counted_by_clock(me_.late_writes);
+    return turn.now.at >= since + most && !guests.contains(ceded.guest) &&
+           board_.unknown_cell().empty();
+  };
+  const auto& all = cell.wanted().ceded;
+  for (std::size_t i = 0; i < all.size(); ++i)
+    if (const auto* one = taken(all[i]);
+        all[i].domain == domain && one != nullptr && one->here && !all[i].there)
+      cell.change().ceded[i].there = true;
+  if (std::any_of(all.begin(), all.end(), over)) std::erase_if(cell.change().ceded, over);
+}
+
+std::vector<std::pair<DomainId, std::string>> Guard::waits() const {
+  std::vector<std::pair<DomainId, std::string>> list;
+  if (!missing_.empty())
+    list.emplace_back(settings_.own,
+                      "all its hosts may have been dead at once, and what its guardian has taken "
+                      "over is not known: no guest is started before; " + missing_);
+  if (const auto unknown = board_.unknown_source(); !unknown.empty())
+    list.emplace_back(settings_.own, "guests that were taken over cannot be started: " + unknown);
+  for (const auto& [domain, ward] : wards_)
+    if (!ward.why.empty())
+      list.emplace_back(domain, "is dead, and its guests are not taken over: " + ward.why);
+  return list;
+}
+
+}  // namespace wardom::core
