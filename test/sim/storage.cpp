@@ -3,6 +3,7 @@
 #include <bitset>
 #include <span>
 
+#include "libha/core/decider/decider.hpp"
 #include "libha/wire/ballot.hpp"
 #include "libha/wire/layout.hpp"
 #include "libha/wire/slot.hpp"

@@ -19,8 +19,10 @@
 #include "libha/core/detect/proofs.hpp"
 #include "libha/core/lock/lock.hpp"
 #include "libha/core/model/board.hpp"
+#include "libha/core/model/problem.hpp"
 #include "libha/core/model/turn.hpp"
 #include "libha/core/placement/placement.hpp"
+#include "libha/core/placement/placing.hpp"
 #include "libha/core/placement/waves.hpp"
 #include "libha/core/site/guard.hpp"
 
@@ -70,27 +72,6 @@ struct Inquiry {
   std::optional<Power> last_told;
   int offs_told{0};
   std::string held;  // why no active power-off is made; for people
-};
-
-struct Problem {
-  std::string what;
-  std::string where;
-  std::string remedy;
-  bool note{false};  // an accepted risk, or a fact worth knowing: nothing is broken
-};
-
-// What wardom.toml says about where guests go, and when.
-struct Placing {
-  PlacementPolicy policy;
-  WaveSettings waves{};
-  std::map<HostId, std::vector<std::string>> labels{};
-};
-
-// A guest whose host would be dead, and its place then.
-struct Foreseen {
-  Seeker seeker;
-  HostId from;
-  Place place;
 };
 
 class Decider {

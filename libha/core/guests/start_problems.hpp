@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "libha/core/decider/decider.hpp"
 #include "libha/core/detect/evidence.hpp"
 #include "libha/core/model/board.hpp"
+#include "libha/core/model/problem.hpp"
 
 namespace wardom::core {
 

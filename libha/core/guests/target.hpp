@@ -17,6 +17,8 @@
 #include "libha/core/detect/evidence.hpp"
 #include "libha/core/guests/start_watch.hpp"
 #include "libha/core/model/board.hpp"
+#include "libha/core/model/local_guest.hpp"
+#include "libha/core/model/problem.hpp"
 #include "libha/core/model/target_settings.hpp"
 #include "libha/core/model/turn.hpp"
 
@@ -33,15 +35,6 @@ inline constexpr Duration kPressAgain = std::chrono::seconds{10};
 // A start that takes longer keeps no other guest waiting.
 inline constexpr Duration kStartCounts = std::chrono::seconds{30};
 
-// Its QEMU is there, and the guest in it goes on, or can.
-inline bool goes_on(const GuestSeen* seen) {
-  return seen != nullptr && (seen->running == Running::yes || seen->running == Running::paused);
-}
-// Its QEMU is there.
-inline bool runs(const GuestSeen* seen) {
-  return seen != nullptr && has_process(seen->running);
-}
-
 // The record's definition is that one from now on.
 inline void redefine(GuestEntry& record, const auto& from) {
   record.xml = from.xml;
@@ -55,21 +48,6 @@ inline void redefine(GuestEntry& record, const auto& from) {
 inline void take_wishes(GuestEntry& record, const GuestWishes& wishes) {
   static_cast<GuestWishes&>(record) = wishes;
 }
-
-// What of a guest is on this host.
-struct GuestHere {
-  GuestId guest;
-  std::string name;
-  Running running{Running::unknown};
-  GuestProcess process;  // all zero: not known
-};
-
-struct StartAnswer {
-  bool allowed{false};
-  bool known{false};   // the guest is protected somewhere in this domain
-  std::string reason;  // for people, when refused
-  bool unread{false};  // refused since the volume is not read, and nothing here says whose it is
-};
 
 class Target {
  public:

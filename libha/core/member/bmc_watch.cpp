@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "libha/core/base/host_text.hpp"
+#include "libha/core/decider/decider.hpp"
 #include "libha/core/member/member.hpp"
+#include "libha/core/member/operator_desk.hpp"
 
 namespace wardom::core {
 namespace {
@@ -28,13 +30,13 @@ void Member::take(const PowerSeen& answer, Turn& turn) {
   asked_power_.erase(found);
   evidence_.on_power(asked.host, answer.power, answer.error, asked.at, turn.now.at);
   const auto& counts = evidence_.of(asked.host).power;
-  decider_.on_power({answer.ticket, asked.host, counts.last, counts.error}, asked.at, turn);
+  decider_->on_power({answer.ticket, asked.host, counts.last, counts.error}, asked.at, turn);
 }
 
 // Any daemon may have to judge by the reading that follows a fencing.
 void Member::take(const OperatorAsk& ask, Turn& turn) {
   if (asks_to_fence(ask)) evidence_.on_power_off_ordered(ask.host, turn.now.at);
-  desk_.on_ask(ask, turn);
+  desk_->on_ask(ask, turn);
 }
 
 // What follows from power-offs and from the BMCs' identities.
@@ -68,7 +70,7 @@ std::optional<Duration> Member::bmc_quiet(HostId host, Instant now) const {
   if (!last_lock_.mine && !last_lock_.backup) return std::nullopt;
   const auto since = evidence_.of(host).power.unanswered_since;
   if (!since || now - *since < kBmcPatience) return std::nullopt;
-  if (host == settings_.self || verdict_on(host) || decider_.inquiries().contains(host))
+  if (host == settings_.self || verdict_on(host) || decider_->inquiries().contains(host))
     return std::nullopt;
   return now - *since;
 }

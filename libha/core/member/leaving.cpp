@@ -5,6 +5,7 @@
 // switches off what is about to boot.
 #include <algorithm>
 
+#include "libha/core/guests/target.hpp"
 #include "libha/core/member/member.hpp"
 #include "libha/core/model/guest_life.hpp"
 
@@ -23,7 +24,7 @@ void Member::take(const MachineStops&, Turn& turn) {
   if (std::exchange(machine_stops_, true)) return;
   domain_lock_.leave();
   restarting_ = true;  // it takes no guest, and its place in the line is another's
-  target_.on_machine_stops(false);
+  target_->on_machine_stops(false);
   turn.note({Severity::notice, "target", settings_.self, {}, {}, "",
              "this host shuts down: its guests start elsewhere as soon as they are off"});
 }
@@ -32,8 +33,8 @@ void Member::take(const Leaving& leaving, Turn& turn) {
   domain_lock_.leave();
   if (leaving.machine_stops) take(MachineStops{}, turn);
   if (machine_stops_) {
-    target_.on_machine_stops(true);
-    target_.hurry_moves(turn.now.at + kMovesEnd);
+    target_->on_machine_stops(true);
+    target_->hurry_moves(turn.now.at + kMovesEnd);
     hands_over_until_ = turn.now.at + kMovesEnd + settings_.timing.shutdown_patience +
                         counted_by_clock(me_.late_writes) + kGivingUp;
   }
@@ -44,8 +45,8 @@ void Member::take(const Leaving& leaving, Turn& turn) {
 
 // Who has a guest to look after is missed when its daemon stops: it does not say that it leaves.
 void Member::leave_without_guests(Turn& turn) {
-  if (!leave_asked_ || leaving_ || !ready() || target_.busy()) return;
-  const auto& guests = target_.table().guests;
+  if (!leave_asked_ || leaving_ || !ready() || target_->busy()) return;
+  const auto& guests = target_->table().guests;
   leaving_ = std::none_of(guests.begin(), guests.end(), [&](const GuestEntry& entry) {
     return is_active(entry.phase) && entry.holder == me_.incarnation &&
            (entry.wanted == Wanted::running || entry.parting);
@@ -74,7 +75,7 @@ bool Member::another_stops() const {
 // What cannot be written is not waited for. That reads are late for a moment says nothing.
 bool Member::hands_over() const {
   return machine_stops_ && !leaving_ && last_tick_ && *last_tick_ < act_until() &&
-         *last_tick_ < hands_over_until_ && target_.hands_over();
+         *last_tick_ < hands_over_until_ && target_->hands_over();
 }
 
 bool Target::hands_over() const {

@@ -4,7 +4,10 @@
 #include <utility>
 
 #include "libha/core/base/host_text.hpp"
+#include "libha/core/decider/decider.hpp"
 #include "libha/core/detect/apart.hpp"
+#include "libha/core/guests/target.hpp"
+#include "libha/core/member/operator_desk.hpp"
 #include "libha/core/model/guest_life.hpp"
 #include "libha/core/model/no_lease.hpp"
 
@@ -40,22 +43,6 @@ const char* remedy_for(HostState state) {
 
 }  // namespace
 
-Member::Member(MemberSettings settings)
-    : settings_(std::move(settings)),
-      evidence_(settings_.members, settings_.self, settings_.timing),
-      board_(settings_.members),
-      domain_lock_(settings_.self, settings_.members, settings_.timing, board_),
-      decider_(evidence_, board_, settings_.placing, settings_.speaks,
-               settings_.stay_up, settings_.guard),
-      target_(evidence_, board_, decider_, settings_.guests),
-      desk_(evidence_, board_, decider_, target_),
-      outage_({settings_.self, settings_.ride_out, settings_.grants_always}, settings_.timing),
-      quorum_(settings_.self, settings_.members, settings_.timing, board_),
-      random_(settings_.seed),
-      told_(settings_.members.size()) {
-  for (const auto& [host, guid] : settings_.bmc_guids) evidence_.expect_bmc_guid(host, guid);
-}
-
 void Member::step(const Input& input, Now now, Orders& orders) {
   if (const auto* beat = std::get_if<BeatSeen>(&input)) return step(*beat, now, orders);
   news_ = news_ || is_news(input, now);
@@ -78,7 +65,7 @@ bool Member::look_for_stall(Instant now) {
     const auto due = *last_tick_ + settings_.timing.beat_interval;  // of the next tick
     const auto length = now - std::max(due, stalled_until_.value_or(due));
     evidence_.on_stall(now, length);
-    decider_.on_stall(now, length);
+    decider_->on_stall(now, length);
   }
   stalled_until_ = now;
   return true;
@@ -108,9 +95,9 @@ void Member::take(const VolumeReady& ready, Turn& turn) {
   board_.set_ballot_base(ready.ballot_base);
   domain_lock_.on_ready(ready, turn.now.at);
   quorum_.on_volume_lost();  // what was stated on an earlier connection
-  decider_.on_ready(ready, settings_.domain);
-  target_.on_ready(ready, turn.now.at);
-  target_.on_ladder(turn.now.at);  // nothing was heard of it before
+  decider_->on_ready(ready, settings_.domain);
+  target_->on_ready(ready, turn.now.at);
+  target_->on_ladder(turn.now.at);  // nothing was heard of it before
   board_.want_all();
   turn.note({Severity::info, "disk", settings_.self, {}, {}, "",
              "state volume ready, incarnation " + to_text(ready.incarnation)});
@@ -147,7 +134,7 @@ void Member::take(const Rights& rights, Turn& turn) {
                words});
   }
   if (rights_.lease == LeaseState::ending || rights.lease == LeaseState::ending)
-    target_.on_ladder(turn.now.at);
+    target_->on_ladder(turn.now.at);
   rights_ = rights;
   // Irrevocable, whatever comes later.
   if (!rights.released.is_none() && rights.released != released_) {
@@ -158,10 +145,10 @@ void Member::take(const Rights& rights, Turn& turn) {
 
 void Member::take(const AskStamp& stamp, Turn&) { outage_.on_stamp(stamp); }
 
-void Member::take(const StartListed& answer, Turn& turn) { target_.on_start_listed(answer, turn); }
+void Member::take(const StartListed& answer, Turn& turn) { target_->on_start_listed(answer, turn); }
 
 void Member::take(const CellsRead& read, Turn& turn) {
-  if (decider_.on_read_elsewhere(read, turn.now.at)) {
+  if (decider_->on_read_elsewhere(read, turn.now.at)) {
     news_ = true;
     return;
   }
@@ -212,8 +199,8 @@ void Member::take(const CellsRead& read, Turn& turn) {
 
 void Member::take(const CellWritten& written, Turn& turn) {
   if (written.cell.region == Region::ballot) domain_lock_.on_written(written, turn);
-  if (written.cell.region == Region::decision) decider_.on_written(written, turn);
-  if (written.cell.region == Region::table) target_.on_written(written, turn);
+  if (written.cell.region == Region::decision) decider_->on_written(written, turn);
+  if (written.cell.region == Region::table) target_->on_written(written, turn);
 }
 
 void Member::take(const BeatSeen& seen, Turn& turn) {
@@ -241,7 +228,7 @@ void Member::take(const BeatSeen& seen, Turn& turn) {
   news_ = news_ || board_.wants() != wanted;
 }
 
-void Member::take(const PowerOffTaken& taken, Turn& turn) { decider_.on_power_off(taken, turn); }
+void Member::take(const PowerOffTaken& taken, Turn& turn) { decider_->on_power_off(taken, turn); }
 
 void Member::take(const RingMembers& members, Turn& turn) {
   evidence_.on_ring_members(members.daemons);
@@ -260,26 +247,26 @@ void Member::take(const RingLost& lost, Turn& turn) {
 
 void Member::take(const GuestSeen& seen, Turn& turn) {
   const bool struck = seen.stopped == Stopped::by_host || seen.stopped == Stopped::failed;
-  if (struck && turn.now.at >= act_until()) target_.on_ladder(seen.guest, turn.now.at);
-  target_.on_guest(seen, turn);
+  if (struck && turn.now.at >= act_until()) target_->on_ladder(seen.guest, turn.now.at);
+  target_->on_guest(seen, turn);
 }
-void Member::take(const HypervisorUp& up, Turn& turn) { target_.on_hypervisor_up(up, turn); }
+void Member::take(const HypervisorUp& up, Turn& turn) { target_->on_hypervisor_up(up, turn); }
 void Member::take(const HypervisorDown& down, Turn& turn) {
-  target_.on_hypervisor_down(down, turn);
+  target_->on_hypervisor_down(down, turn);
 }
 void Member::take(const GuestDefinition& definition, Turn& turn) {
-  target_.on_definition(definition, turn);
+  target_->on_definition(definition, turn);
 }
-void Member::take(const HostOffers& offers, Turn&) { target_.on_offers(offers); }
-void Member::take(const HostMisses& misses, Turn&) { target_.on_missing(misses); }
-void Member::take(const GuestUp& up, Turn&) { target_.on_up(up); }
-void Member::take(const ActDone& done, Turn& turn) { target_.on_done(done, turn); }
+void Member::take(const HostOffers& offers, Turn&) { target_->on_offers(offers); }
+void Member::take(const HostMisses& misses, Turn&) { target_->on_missing(misses); }
+void Member::take(const GuestUp& up, Turn&) { target_->on_up(up); }
+void Member::take(const ActDone& done, Turn& turn) { target_->on_done(done, turn); }
 void Member::take(const PleaseAssign& please, Turn& turn) {
-  decider_.on_please(please, turn);
-  target_.on_please(please, turn);
+  decider_->on_please(please, turn);
+  target_->on_please(please, turn);
 }
 void Member::take(const Load& load, Turn&) { load_ = load; }
-void Member::take(const OperatorAnswer& answer, Turn& turn) { desk_.on_answer(answer, turn); }
+void Member::take(const OperatorAnswer& answer, Turn& turn) { desk_->on_answer(answer, turn); }
 
 // The keeper says until when: half of T_F after the newest acknowledged heartbeat was submitted.
 bool Member::may_act(Instant now) const { return now < act_until() && reads_ok(now); }
@@ -325,7 +312,7 @@ bool Member::verdict_on(HostId host) const {
 
 // Disarmed, nothing is assigned elsewhere, so nothing is given up here.
 void Member::look_around(const Contention& others, const LockView& lock, Instant now) {
-  const OwnStanding own{acting_, lock.mine || decider_.deciding(), lock.decider};
+  const OwnStanding own{acting_, lock.mine || decider_->deciding(), lock.decider};
   if (!stands_apart(evidence_, others.groups, own, now) || disarmed())
     apart_since_.reset();
   else if (!apart_since_)
@@ -341,15 +328,15 @@ std::optional<Duration> Member::isolated(Instant now) const {
 // This host's decisions do not reach the volume. For a while it leaves the lock to others, then it
 // tries again: nobody else may be there.
 bool Member::cannot_decide(Instant now) const {
-  const auto failing = decider_.failing_since();
+  const auto failing = decider_->failing_since();
   return failing && now - *failing >= settings_.timing.feed_window / 2 &&
-         now - *decider_.failed_at() < kDecisionPause;
+         now - *decider_->failed_at() < kDecisionPause;
 }
 
 Contention Member::contention(Instant now) const {
   RuleInputs inputs;
   inputs.own_beats = beats_made_;
-  inputs.able = may_act(now) && target_.loaded() && !cannot_decide(now);
+  inputs.able = may_act(now) && target_->loaded() && !cannot_decide(now);
   inputs.ring = own_ring(now);
   inputs.level = level();
   const auto& word = board_.lock();
@@ -385,7 +372,7 @@ bool Member::owner_gone(Instant now) const {
     return true;
   const auto proof = proof_about(evidence_, owner.host, owner.incarnation, now).proof;
   return proof != Proof::none &&
-         (proof != Proof::power_off || decider_.knows_lying_bmcs(owner.host));
+         (proof != Proof::power_off || decider_->knows_lying_bmcs(owner.host));
 }
 
 // The owner gives no sign of life: nobody decides until it does, or until it is proved to be gone.
@@ -403,7 +390,7 @@ bool Member::owner_suspect(Instant now) const {
   if (owner == settings_.self || !evidence_.has(owner)) return false;
   const auto state = judge(evidence_, owner, verdict_on(owner), reads_ok(now), now).state;
   return state == HostState::suspect || state == HostState::unknown || state == HostState::left ||
-         decider_.fences_owner(owner, state);
+         decider_->fences_owner(owner, state);
 }
 
 LockStanding Member::standing(const Contention& others, Instant now) const {
@@ -411,7 +398,7 @@ LockStanding Member::standing(const Contention& others, Instant now) const {
   standing.owner_gone = owner_gone(now);
   standing.over = released();
   standing.writes_wait = volume_may_be_old(now);
-  standing.fit = may_act(now) && target_.loaded() && !verdict_on(settings_.self);
+  standing.fit = may_act(now) && target_->loaded() && !verdict_on(settings_.self);
   // The first owner of all is the member with the lowest id that is up in time.
   standing.place = others.place(settings_.self);
   if (standing.place && board_.lock().version == LockVersion{})
@@ -489,7 +476,7 @@ void Member::tick(Now now, Orders& orders) {
   Turn turn{now, orders, last_ticket_, random_};
   if (look_for_stall(now.at)) {
     evidence_.on_stall(now.at, {});
-    decider_.on_stall(now.at, {});
+    decider_->on_stall(now.at, {});
     apart_since_.reset();
     news_ = true;
     turn.note({Severity::warning, "beats", settings_.self, {}, {}, "",
@@ -520,16 +507,16 @@ void Member::tick(Now now, Orders& orders) {
   look_for_lost_nudges(now.at);
   look_at_lock(lock, turn);
   acting_ = may_act(now.at) && !leaving_;
-  decider_.tick(lock, acting_, target_.hypervisor_ok(), turn);
+  decider_->tick(lock, acting_, target_->hypervisor_ok(), turn);
   look_around(others, lock, now.at);
-  target_.keep_level(level());
+  target_->keep_level(level());
   if (released())
-    target_.give_all_up(may_yield(now.at), turn);
+    target_->give_all_up(may_yield(now.at), turn);
   else
-    target_.tick(acting_, isolated(now.at), turn);
+    target_->tick(acting_, isolated(now.at), turn);
   leave_without_guests(turn);
-  desk_.tick(turn);
-  desk_.keep_own(turn);
+  desk_->tick(turn);
+  desk_->keep_own(turn);
   for (const auto& ask : orders.ask_power)
     asked_power_.try_emplace(ask.ticket, Asked{ask.host, now.at});
   poll_power(lock, turn);
@@ -538,7 +525,7 @@ void Member::tick(Now now, Orders& orders) {
   read_slots(turn);
   // Nobody's beats tell this host what it has itself written: one read of the own table that fails
   // would leave an older one on the board.
-  board_.promise(settings_.self, {}, {}, target_.sequence());
+  board_.promise(settings_.self, {}, {}, target_->sequence());
   read_board(turn);
   tell_changes(lock, turn);
   live_on_grants(turn);
@@ -566,7 +553,7 @@ void Member::read_slots(Turn& turn) {
   const auto& timing = settings_.timing;
   if (reading_slots_ && turn.now.at - reading_slots_->issued > volume_patience(timing))
     reading_slots_.reset();
-  const bool urgent = decider_.urgent(turn.now.at);
+  const bool urgent = decider_->urgent(turn.now.at);
   if (urgent)
     next_slots_ = std::min(next_slots_, turn.now.at + inquiry_interval(timing));
   if (!ready_ || reading_slots_ || turn.now.at < next_slots_) return;
@@ -604,7 +591,7 @@ void Member::poll_power(const LockView& lock, Turn& turn) {
   const bool polled = std::exchange(next_poll_, Instant::never()) != Instant::never();
   if (!lock.mine && !lock.backup && !(polled && !may_act(turn.now.at))) return;
   for (HostId host : settings_.with_bmc) {
-    if (host == settings_.self || decider_.inquiries().contains(host)) continue;
+    if (host == settings_.self || decider_->inquiries().contains(host)) continue;
     auto& next = next_power_[host];
     const bool due = turn.now.at >= next;
     if (due) next = turn.now.at + settings_.timing.power_poll;
@@ -671,12 +658,12 @@ Beat Member::make_beat(Instant now) const {
   beat.sees_storage = evidence_.fresh_on(Link::storage, now);
   beat.sees_disk = evidence_.fresh_on_disk(now);
   beat.slot_sequence = slot_sequence_;
-  beat.decision_sequence = decider_.sequence();
+  beat.decision_sequence = decider_->sequence();
   beat.ballot_sequence = domain_lock_.sequence();
-  beat.table_sequence = target_.sequence();
+  beat.table_sequence = target_->sequence();
   beat.given_up = domain_lock_.given_up();
-  beat.volume_ok = may_act(now) && target_.loaded();
-  beat.hypervisor_ok = target_.hypervisor_ok();
+  beat.volume_ok = may_act(now) && target_->loaded();
+  beat.hypervisor_ok = target_->hypervisor_ok();
   beat.leaving = leaving_;
   beat.restarting = restarting_;
   beat.released = released();
@@ -715,8 +702,8 @@ void Member::beat(Turn& turn) {
     published_votes_ = quorum_.states();
     turn.orders.publish.push_back(
         {beat.sees_mgmt, beat.sees_storage, beat.sees_disk, load_, dead_proposers(),
-         published_votes_, released() && target_.gave_all_up() ? me_.incarnation : Incarnation{},
-         std::max(level_found_, board_.level()), settings_.speaks, decider_.seeks()});
+         published_votes_, released() && target_->gave_all_up() ? me_.incarnation : Incarnation{},
+         std::max(level_found_, board_.level()), settings_.speaks, decider_->seeks()});
   }
   if (!due && !news) return;
   turn.orders.words = words(turn.now.at);
@@ -768,7 +755,7 @@ GuestView Member::view_of(const Claim& record) const {
   else
     static_cast<GuestWishes&>(view.entry) = board_.wishes_of(*record.entry);
   if (record.host == settings_.self)
-    if (const auto* seen = target_.seen(record.entry->guest)) view.running = seen->running;
+    if (const auto* seen = target_->seen(record.entry->guest)) view.running = seen->running;
   return view;
 }
 
@@ -800,7 +787,7 @@ std::optional<GuestView> Member::guest_called(const std::string& guest) const {
 }
 
 std::optional<GuestHere> Member::guest_here(const std::string& guest) const {
-  return target_.here(guest);
+  return target_->here(guest);
 }
 
 std::vector<std::vector<HostId>> Member::split_groups() const {
@@ -891,8 +878,8 @@ std::vector<Problem> Member::problems(Instant now) const {
                       host_text(view.host), remedy_for(state)});
   }
   add_membership(list, now);
-  for (auto& problem : decider_.problems(now)) list.push_back(std::move(problem));
-  for (auto& problem : target_.problems()) list.push_back(std::move(problem));
+  for (auto& problem : decider_->problems(now)) list.push_back(std::move(problem));
+  for (auto& problem : target_->problems()) list.push_back(std::move(problem));
   return list;
 }
 

@@ -5,25 +5,32 @@
 
 #include <algorithm>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
-#include "libha/core/decider/decider.hpp"
 #include "libha/core/detect/evidence.hpp"
 #include "libha/core/detect/judge.hpp"
 #include "libha/core/detect/outage.hpp"
 #include "libha/core/detect/proofs.hpp"
-#include "libha/core/guests/target.hpp"
 #include "libha/core/lock/domain_lock.hpp"
 #include "libha/core/lock/lock.hpp"
 #include "libha/core/lock/quorum_vote.hpp"
-#include "libha/core/member/operator_desk.hpp"
 #include "libha/core/member/telling.hpp"
 #include "libha/core/model/board.hpp"
+#include "libha/core/model/local_guest.hpp"
+#include "libha/core/model/problem.hpp"
+#include "libha/core/model/target_settings.hpp"
+#include "libha/core/placement/placing.hpp"
+#include "libha/core/site/guard.hpp"
 
 namespace wardom::core {
+
+class Decider;
+class OperatorDesk;
+class Target;
 
 // How often decisions are looked at of whom no nudge can come.
 inline constexpr Duration kLookInterval = std::chrono::seconds{2};
@@ -70,6 +77,7 @@ struct GuestView {
 class Member {
  public:
   explicit Member(MemberSettings settings);
+  ~Member();
 
   void step(const Input& input, Now now, Orders& orders);
   // Beats are nine inputs of ten: the same, without a copy.
@@ -114,25 +122,23 @@ class Member {
   // Every table and decision of the domain was read, and made sense.
   bool reads_all() const { return board_.unknown_cell().empty(); }
   // What this host says of its own guests on the volume, or is about to.
-  const HostTable& own_table() const { return target_.table(); }
+  const HostTable& own_table() const;
   // As libvirt has said last of a guest on this host; nullptr: it knows none.
-  const GuestSeen* seen_here(GuestId guest) const { return target_.seen(guest); }
+  const GuestSeen* seen_here(GuestId guest) const;
   // All that the domain's guests need of their hosts (GuestEntry::needs).
   std::set<std::string> needs() const;
   // none: the host is in service, and nobody is to come home to it.
   const std::optional<Maintenance>& maintenance(HostId host) const {
     return board_.table(host).record.maintenance;
   }
-  bool hypervisor_answers() const { return target_.hypervisor_ok(); }
+  bool hypervisor_answers() const;
   // What of a guest is on this host, as libvirt has said it last and the keeper lists it, whether
   // or not it is protected. By name or UUID; nullopt: nothing is known of it here.
   std::optional<GuestHere> guest_here(const std::string& guest) const;
   std::vector<Problem> problems(Instant now) const;
   // By the same planner that recovers them: where the guests of these hosts would go now, were the
   // hosts dead. By what this host knows of the others.
-  std::vector<Foreseen> foresee(const std::vector<HostId>& lost, Instant now) const {
-    return decider_.foresee(lost, now);
-  }
+  std::vector<Foreseen> foresee(const std::vector<HostId>& lost, Instant now) const;
   // The split groups as the leading decider has recorded them, its own first; empty: the domain is
   // whole, or nobody decides.
   std::vector<std::vector<HostId>> split_groups() const;
@@ -141,7 +147,7 @@ class Member {
   // Since when this host has lived on the others' grants; none: it does not.
   std::optional<Instant> on_grants_since() const { return outage_.riding_since(); }
   // What a person may confirm dead, newest first.
-  std::vector<Incarnation> boots(HostId host) const { return desk_.boots(host); }
+  std::vector<Incarnation> boots(HostId host) const;
   // What is proved about the newest incarnation of a member, and what is missing.
   ProofAbout proof(HostId host, Instant now) const;
   // Every protected guest of the domain that is known now.
@@ -150,7 +156,7 @@ class Member {
   std::uint64_t board_revision() const { return board_.revision(); }
   const Evidence& evidence() const { return evidence_; }
   const Incarnation& incarnation() const { return me_.incarnation; }
-  bool ready() const { return ready_ && target_.loaded(); }
+  bool ready() const;
   // After Leaving: the others were told, and nothing of this host's has to reach the volume before
   // the process may end.
   bool left() const;
@@ -184,9 +190,7 @@ class Member {
   void take(const GuestSeen& seen, Turn& turn);
   void take(const HypervisorUp& up, Turn& turn);
   void take(const HypervisorDown& down, Turn& turn);
-  void take(const HypervisorSilent& is, Turn& turn) {
-    target_.on_hypervisor_silent(is.silent, turn);
-  }
+  void take(const HypervisorSilent& is, Turn& turn);
   void take(const GuestDefinition& definition, Turn& turn);
   void take(const HostOffers& offers, Turn& turn);
   void take(const HostMisses& misses, Turn& turn);
@@ -295,9 +299,10 @@ class Member {
   Evidence evidence_;
   Board board_;
   DomainLock domain_lock_;
-  Decider decider_;
-  Target target_;
-  OperatorDesk desk_;
+  // Behind pointers, so that a change of their headers compiles nothing outside the core.
+  const std::unique_ptr<Decider> decider_;
+  const std::unique_ptr<Target> target_;
+  const std::unique_ptr<OperatorDesk> desk_;
   Outage outage_;
   QuorumVote quorum_;
   Random random_;

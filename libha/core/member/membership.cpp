@@ -5,7 +5,10 @@
 #include <algorithm>
 
 #include "libha/core/base/host_text.hpp"
+#include "libha/core/decider/decider.hpp"
+#include "libha/core/guests/target.hpp"
 #include "libha/core/member/member.hpp"
+#include "libha/core/member/operator_desk.hpp"
 #include "libha/core/model/guest_life.hpp"
 
 namespace wardom::core {
@@ -65,7 +68,7 @@ std::vector<Proposer> Member::wanted_directory(Instant now) const {
   if (!domain_lock_.holds() || !in_the_way(now).empty() || !asked_by_all(evidence_, board_))
     return {};
   // What a host that is left out has said and has must have been read first: nobody reads it later.
-  if (!decider_.knows_all(board_.lock().version)) return {};
+  if (!decider_->knows_all(board_.lock().version)) return {};
   const auto& present = board_.lock().value.directory;
   std::vector<Proposer> wanted;
   wanted.reserve(settings_.members.size());
@@ -82,7 +85,7 @@ std::vector<Proposer> Member::wanted_directory(Instant now) const {
   // long as it may still claim one.
   for (const auto& one : present)
     if (!evidence_.has(one.host) &&
-        (board_.has_last_word(one.host) || decider_.awaits_claims_of(one.host)))
+        (board_.has_last_word(one.host) || decider_->awaits_claims_of(one.host)))
       wanted.push_back(one);
   std::sort(wanted.begin(), wanted.end(),
             [](const Proposer& a, const Proposer& b) { return a.host < b.host; });
@@ -124,6 +127,52 @@ void Member::add_membership(std::vector<Problem>& list, Instant now) const {
                       "name it in wardom.toml on every host again, until its guests are elsewhere "
                       "or unprotected; then remove it"});
   }
+}
+
+Member::Member(MemberSettings settings)
+    : settings_(std::move(settings)),
+      evidence_(settings_.members, settings_.self, settings_.timing),
+      board_(settings_.members),
+      domain_lock_(settings_.self, settings_.members, settings_.timing, board_),
+      decider_(std::make_unique<Decider>(evidence_, board_, settings_.placing, settings_.speaks,
+                                         settings_.stay_up, settings_.guard)),
+      target_(std::make_unique<Target>(evidence_, board_, *decider_, settings_.guests)),
+      desk_(std::make_unique<OperatorDesk>(evidence_, board_, *decider_, *target_)),
+      outage_({settings_.self, settings_.ride_out, settings_.grants_always}, settings_.timing),
+      quorum_(settings_.self, settings_.members, settings_.timing, board_),
+      random_(settings_.seed),
+      told_(settings_.members.size()) {
+  for (const auto& [host, guid] : settings_.bmc_guids) evidence_.expect_bmc_guid(host, guid);
+}
+
+Member::~Member() = default;
+
+const HostTable& Member::own_table() const {
+  return target_->table();
+}
+
+const GuestSeen* Member::seen_here(GuestId guest) const {
+  return target_->seen(guest);
+}
+
+bool Member::hypervisor_answers() const {
+  return target_->hypervisor_ok();
+}
+
+std::vector<Foreseen> Member::foresee(const std::vector<HostId>& lost, Instant now) const {
+  return decider_->foresee(lost, now);
+}
+
+std::vector<Incarnation> Member::boots(HostId host) const {
+  return desk_->boots(host);
+}
+
+bool Member::ready() const {
+  return ready_ && target_->loaded();
+}
+
+void Member::take(const HypervisorSilent& is, Turn& turn) {
+  target_->on_hypervisor_silent(is.silent, turn);
 }
 
 }  // namespace wardom::core

@@ -1,4 +1,6 @@
 // The member's part that tells when all has to be looked at again: by what comes, and by time.
+#include "libha/core/decider/decider.hpp"
+#include "libha/core/guests/target.hpp"
 #include "libha/core/member/member.hpp"
 
 #include <algorithm>
@@ -22,7 +24,7 @@ constexpr std::int64_t kLookAtLeastEvery = 4;
 void Member::set_pace(Instant now) {
   const auto& timing = settings_.timing;
   const bool watch = last_lock_.mine || last_lock_.backup || last_lock_.decider == kNoHost ||
-                     target_.busy() || silent_member(now) || quorum_.waits_for_slots();
+                     target_->busy() || silent_member(now) || quorum_.waits_for_slots();
   if (watch && !watching_since_) {
     watching_since_ = now;
     next_slots_ = std::min(next_slots_, now);
@@ -42,7 +44,7 @@ void Member::look_for_lost_nudges(Instant now) {
   next_look_ = now + kLookInterval;
   for (HostId host : settings_.members) {
     const bool self = host == settings_.self;
-    const bool news = self && decider_.sequence() > board_.decision(host).sequence;
+    const bool news = self && decider_->sequence() > board_.decision(host).sequence;
     const auto& member = evidence_.of(host);
     const bool unheard = !self && !member.heard(now, settings_.timing);
     if (news || (unheard && !verdict_on(host)) || board_.decision(host).in_doubt())
@@ -93,7 +95,7 @@ bool Member::routine(const PowerSeen& seen) const {
   const HostId host = found->second.host;
   const auto* member = evidence_.find(host);
   return member != nullptr && seen.power == Power::on && member->power.last == Power::on &&
-         !decider_.inquiries().contains(host);
+         !decider_->inquiries().contains(host);
 }
 
 // Every host is heard or gone, and nothing is under way that time alone could move.
@@ -101,7 +103,7 @@ bool Member::calm(const Contention& others, const LockView& lock, Instant now) c
   const bool paced = (lock.mine || lock.backup) == watching_since_.has_value();
   return acting_ && !leaving_ && paced && lock.decider != kNoHost && !others.groups.split() &&
          !apart_since_ && !outside_since_ && !quorum_.waits_for_slots() && !silent_member(now) &&
-         !target_.busy() && !outage_.asks() && !outage_.riding_since();
+         !target_->busy() && !outage_.asks() && !outage_.riding_since();
 }
 
 // When all has to be looked at again without news. Unless the domain is calm, each beat does.
@@ -118,8 +120,8 @@ Instant Member::find_next_look(const Contention& others, const LockView& lock,
   if (!acting_) return next;
   next = std::min(next, act_until());
   next = std::min(next, domain_lock_.next_deadline());
-  next = std::min(next, decider_.next_deadline());
-  next = std::min(next, target_.next_deadline());
+  next = std::min(next, decider_->next_deadline());
+  next = std::min(next, target_->next_deadline());
   if (apart_since_ && !isolated(now))
     next = std::min(next, *apart_since_ + settings_.timing.isolation_delay);
   return next;

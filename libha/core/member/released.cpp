@@ -1,5 +1,6 @@
 // The member of a host whose right to act has ended, or whose incarnation is over: what it refuses,
 // and when it may give its guests up on the volume.
+#include "libha/core/guests/target.hpp"
 #include "libha/core/member/member.hpp"
 
 #include <algorithm>
@@ -34,7 +35,7 @@ bool Member::released() const {
 std::string Member::why_no_change(Instant now) const {
   if (released())
     return "this host's lease has ended, and its guests are given up: try again when it goes on";
-  if (target_.loaded() && now >= act_until())
+  if (target_->loaded() && now >= act_until())
     return "no heartbeat of this host was written for half of T_F; see `wardomctl status`";
   return {};
 }
@@ -42,29 +43,29 @@ std::string Member::why_no_change(Instant now) const {
 void Member::take(const Protect& protect, Turn& turn) {
   if (auto why = why_no_change(turn.now.at); !why.empty())
     return turn.orders.replies.push_back({protect.request, false, 1, std::move(why)});
-  target_.on_protect(protect, lock(turn.now.at), turn);
+  target_->on_protect(protect, lock(turn.now.at), turn);
 }
 void Member::take(const Unprotect& unprotect, Turn& turn) {
   if (auto why = why_no_change(turn.now.at); !why.empty())
     return turn.orders.replies.push_back({unprotect.request, false, 1, std::move(why)});
-  target_.on_unprotect(unprotect, turn);
+  target_->on_unprotect(unprotect, turn);
 }
 
 // These two wait until their time is over: Pacemaker takes a failure for the host's.
-void Member::take(const StartGuest& start, Turn& turn) { target_.on_start_guest(start, turn); }
-void Member::take(const StopGuest& stop, Turn& turn) { target_.on_stop_guest(stop, turn); }
+void Member::take(const StartGuest& start, Turn& turn) { target_->on_start_guest(start, turn); }
+void Member::take(const StopGuest& stop, Turn& turn) { target_->on_stop_guest(stop, turn); }
 
 void Member::take(const MigrateGuest& migrate, Turn& turn) {
   if (auto why = why_no_change(turn.now.at); !why.empty())
     return turn.orders.replies.push_back({migrate.request, false, 1, std::move(why)});
-  target_.on_migrate_guest(migrate, turn);
+  target_->on_migrate_guest(migrate, turn);
 }
-void Member::take(const HookAllowed& allowed, Turn& turn) { target_.on_hook(allowed, turn); }
+void Member::take(const HookAllowed& allowed, Turn& turn) { target_->on_hook(allowed, turn); }
 
 StartAnswer Member::may_start(GuestId guest, const std::string& name, HookOp op,
                               Instant now) const {
-  auto answer = target_.may_start(guest, name, op, now);
-  if (released() && target_.knows(guest))
+  auto answer = target_->may_start(guest, name, op, now);
+  if (released() && target_->knows(guest))
     return {false, true, name + ": this host's lease has ended; nothing of its table starts here"};
   if (!answer.allowed) return answer;
   const auto unread = [&](HostId host) { return board_.table(host).behind(); };
@@ -73,7 +74,7 @@ StartAnswer Member::may_start(GuestId guest, const std::string& name, HookOp op,
                           "what others have recorded since", true};
   // Of a guest that the ladder has killed, writes may be under way, on this host as on any other.
   const auto late = counted_by_clock(me_.late_writes);
-  if (const auto killed = target_.killed(guest); killed && now - *killed < late)
+  if (const auto killed = target_->killed(guest); killed && now - *killed < late)
     return {false, true,
             name + ": wardom-keeper may have killed it, and what it wrote may land until L_late "
                    "has passed; try again in " +
