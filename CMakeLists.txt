@@ -10,6 +10,7 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 option(WARDOM_TESTS "Build the tests" ON)
 option(WARDOM_FUZZ "Build libFuzzer targets instead of their replay mains (needs clang)" OFF)
 option(WARDOM_FRAME_POINTERS "Keep frame pointers, for profilers" ON)
+option(WARDOM_PRECOMPILE "Precompile the headers of the standard library and of Catch" OFF)
 set(WARDOM_SANITIZE "" CACHE STRING "Sanitizers, as for -fsanitize=")
 
 # Two checkouts of one state share what is cached: nothing that is compiled depends on where it lies.
@@ -17,7 +18,8 @@ find_program(CCACHE ccache)
 if(CCACHE)
   set(CMAKE_CXX_COMPILER_LAUNCHER
       ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=true
-      "CCACHE_IGNOREOPTIONS=-ffile-prefix-map=*" ${CCACHE})
+      "CCACHE_IGNOREOPTIONS=-ffile-prefix-map=*"
+      CCACHE_SLOPPINESS=pch_defines,time_macros ${CCACHE})
 endif()
 
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wno-sign-conversion -Werror
@@ -36,6 +38,12 @@ if(WARDOM_SANITIZE)
   add_link_options(-fsanitize=${WARDOM_SANITIZE})
 endif()
 
+# mold links in a tenth of the time. What a release installs is linked by the system's linker.
+find_program(MOLD mold)
+if(MOLD AND NOT CMAKE_UNITY_BUILD)
+  add_link_options(-fuse-ld=mold)
+endif()
+
 include(cmake/layers.cmake)
 
 find_package(PkgConfig REQUIRED)
@@ -50,4 +58,8 @@ add_subdirectory(ocf)
 add_subdirectory(packaging)
 if(WARDOM_TESTS)
   add_subdirectory(test)
+endif()
+if(WARDOM_PRECOMPILE)
+  include(cmake/precompiled.cmake)
+  wardom_precompile()
 endif()

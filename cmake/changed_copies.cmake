@@ -1,8 +1,8 @@
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
-# Sets `copies`, for a target of this folder, to all sources of the layers of libha in which `script`
-# changes a file (test/support/changed_copies.py); in that one's place stands PREFIX_FILE.cpp. What
-# they define, the linker takes from nowhere else.
+# Sets `copies`, for a target of this folder, to a PREFIX_FILE.cpp for each file of libha that `script`
+# changes (test/support/changed_copies.py). What they define, the linker takes from nowhere else.
+# Where a layer is compiled as one unit, its other sources have to come along.
 function(wardom_changed_copies copies prefix script)
   set(script ${CMAKE_CURRENT_SOURCE_DIR}/${script})
   set(scripts ${script} ${CMAKE_SOURCE_DIR}/test/support/changed_copies.py)
@@ -13,6 +13,9 @@ function(wardom_changed_copies copies prefix script)
   set(all)
   list(TRANSFORM files REPLACE "/.*" "" OUTPUT_VARIABLE layers)
   list(REMOVE_DUPLICATES layers)
+  if(NOT CMAKE_UNITY_BUILD)
+    set(layers)
+  endif()
   foreach(layer ${layers})
     get_target_property(sources wardom_${layer} SOURCES)
     list(TRANSFORM sources PREPEND ${layer}/)

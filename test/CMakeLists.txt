@@ -1,4 +1,7 @@
 find_package(Catch2 2.13 REQUIRED)
+if(MOLD)
+  add_link_options(-fuse-ld=mold)
+endif()
 add_library(wardom_catch_main STATIC support/catch_main.cpp)
 target_link_libraries(wardom_catch_main PUBLIC Catch2::Catch2)
 # Catch's macros take long to optimise, and a suite's own speed does not matter.

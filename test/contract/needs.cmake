@@ -1,6 +1,7 @@
 find_package(Catch2 2 REQUIRED)
 add_executable(contract-needs needs_libvirt.cpp)
 target_link_libraries(contract-needs PRIVATE wardom_needs Catch2::Catch2 Threads::Threads)
+target_compile_options(contract-needs PRIVATE -O0)
 target_compile_definitions(contract-needs PRIVATE WARDOM_HOOK="$<TARGET_FILE:wardom-qemu-hook>")
 add_dependencies(contract-needs wardom-qemu-hook)
 add_test(NAME contract-needs COMMAND contract-needs)
