@@ -18,12 +18,14 @@ function(wardom_precompile)
     get_directory_property(below DIRECTORY ${folder} SUBDIRECTORIES)
     list(APPEND folders ${below})
     get_directory_property(targets DIRECTORY ${folder} BUILDSYSTEM_TARGETS)
-    list(FILTER targets EXCLUDE REGEX "^(precompiled_.*|wardom_catch_main)$")
+    # corosync's libraries define _REENTRANT, with which the compiler refuses the header.
+    list(FILTER targets EXCLUDE REGEX "^(precompiled_.*|wardom_catch_main|wardom_corosync)$")
     foreach(target ${targets})
       get_target_property(type ${target} TYPE)
       get_target_property(libraries ${target} LINK_LIBRARIES)
-      if(type MATCHES "^(INTERFACE_LIBRARY|UTILITY)$" OR Catch2::Catch2 IN_LIST libraries)
-        continue()  # nothing to compile, or it configures Catch for a main() of its own
+      if(type MATCHES "^(INTERFACE_LIBRARY|MODULE_LIBRARY|UTILITY)$"
+         OR Catch2::Catch2 IN_LIST libraries)
+        continue()  # nothing to compile, other flags, or Catch configured for a main() of its own
       elseif(wardom_catch_main IN_LIST libraries)
         target_precompile_headers(${target} REUSE_FROM precompiled_catch)
       else()

@@ -25,6 +25,7 @@
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/volume_common.hpp"
 #include "agents/wardomctl/volume_json.hpp"
+#include "libha/config/values.hpp"
 #include "libha/config/config.hpp"
 #include "libha/core/base/check.hpp"
 #include "libha/core/base/timing.hpp"

@@ -1,6 +1,7 @@
 #include <catch2/catch.hpp>
 
 #include "core_samples.hpp"
+#include "libha/core/model/board.hpp"
 #include "libha/core/model/guest_life.hpp"
 #include "libha/core/model/turn.hpp"
 
