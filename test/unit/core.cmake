@@ -7,3 +7,19 @@ target_include_directories(unit-core PRIVATE ${CMAKE_CURRENT_LIST_DIR} ${CMAKE_S
 target_link_libraries(unit-core PRIVATE wardom_core wardom_catch_main)
 add_test(NAME unit.core COMMAND unit-core)
 set_tests_properties(unit.core PROPERTIES LABELS "unit;fast" TIMEOUT 60)
+
+# One suite for each folder of the core, one file for each class.
+file(GLOB_RECURSE class_tests RELATIVE ${CMAKE_CURRENT_LIST_DIR} CONFIGURE_DEPENDS
+     ${CMAKE_CURRENT_LIST_DIR}/core/*_test.cpp)
+foreach(file ${class_tests})
+  string(REGEX REPLACE "^core/([^/]+)/.*" "\\1" folder ${file})
+  set(suite unit-core-${folder})
+  if(NOT TARGET ${suite})
+    add_executable(${suite})
+    target_include_directories(${suite} PRIVATE ${CMAKE_CURRENT_LIST_DIR} ${CMAKE_SOURCE_DIR})
+    target_link_libraries(${suite} PRIVATE wardom_core wardom_catch_main)
+    add_test(NAME unit.core.${folder} COMMAND ${suite})
+    set_tests_properties(unit.core.${folder} PROPERTIES LABELS "unit;fast" TIMEOUT 60)
+  endif()
+  target_sources(${suite} PRIVATE ${file})
+endforeach()
