@@ -154,15 +154,15 @@ BARRIERS = {
          "      vote.until = std::min(*board_.ballots_read_issued(), turn.now.at) +\n"
          "                   read_counts(*device_, timing_);\n"),
     ],
-    "core/decider/inventory.cpp": [
+    "core/placement/capacity.cpp": [
         ("guests_in_directory",
          "    if (!board_.in_directory(host)) continue;\n",
          "    if (!board_.in_directory(host) && !{removed}) continue;\n"),
     ],
-    "core/decider/recovery.cpp": [
+    "core/detect/liveness.cpp": [
         ("source_ended",
-         "bool Decider::over(const Claim& claim) const {\n",
-         "bool Decider::over(const Claim& claim) const {\n"
+         "bool Liveness::ended(const Claim& claim) const {\n",
+         "bool Liveness::ended(const Claim& claim) const {\n"
          "  if ({removed}) {\n"
          "    const auto& facts = board_.guests().at(claim.entry->guest);\n"
          "    for (const auto& one : facts.claims)\n"
@@ -170,6 +170,8 @@ BARRIERS = {
          "          facts.comes_from(one) == &claim && board_.verdict_on(one.host, one.entry->holder))\n"
          "        return true;\n"
          "  }\n"),
+    ],
+    "core/decider/recovery.cpp": [
         ("asked_start_waits",
          "writes_may_land(*facts, turn.now.at)) continue;",
          "writes_may_land(*facts, turn.now.at) && !{removed}) continue;"),

@@ -76,17 +76,6 @@ void Decider::on_please(const PleaseAssign& please, Turn&) {
   work_ = true;
 }
 
-bool Decider::condemned(HostId host) const {
-  const auto incarnation =
-      host == evidence_.self() ? me_.incarnation : evidence_.of(host).incarnation();
-  if (incarnation.is_none()) return false;
-  const auto& mine = cell_.wanted().verdicts;  // also while its write is under way
-  return board_.verdict_on(host, incarnation) != nullptr ||
-         std::any_of(mine.begin(), mine.end(), [&](const Verdict& verdict) {
-           return verdict.host == host && verdict.incarnation == incarnation;
-         });
-}
-
 bool Decider::knows_all(LockVersion version) const {
   const auto* deciding = std::get_if<Deciding>(&state_);
   return deciding != nullptr && cell_.wanted().version == version && cell_.settled() &&
@@ -109,12 +98,15 @@ bool Decider::urgent(Instant now) const {
 
 void Decider::tick(const LockView& lock, bool volume_ok, bool hypervisor_ok, Turn& turn) {
   volume_ok_ = volume_ok;
-  hypervisor_ok_ = hypervisor_ok;
+  liveness_.set_volume_ok(volume_ok);
+  capacity_.set_hypervisor_ok(hypervisor_ok);
   owner_awaited_ = lock.owner_awaited ? lock.owner : kNoHost;
   guard_.begin_turn();
   guard_.note_company(volume_ok, turn.now.at);
   keep_fencing(turn);
-  if (!take_over(lock, turn)) {
+  const bool holds_lock = take_over(lock, turn);
+  capacity_.set_deciding(deciding());
+  if (!holds_lock) {
     guard_.wait_to_resume(turn.now.at);
     rewrite(lock, turn);
     return ask_about_owner(lock, turn);
@@ -133,10 +125,7 @@ void Decider::tick(const LockView& lock, bool volume_ok, bool hypervisor_ok, Tur
       for (const auto& [guest, attempt] : attempts_)
         if (attempt.rounds > 0 && free_here(guest, turn.now.at)) unplaced.insert(guest);
     const auto room = [&](const std::vector<Seeker>& seekers) {
-      std::vector<GuestId> placed;
-      for (const auto& one : place(seekers, candidates(turn.now.at), placing_.policy))
-        if (one.target != kNoHost) placed.push_back(one.guest);
-      return placed;
+      return capacity_.with_room(seekers, turn.now.at);
     };
     guard_.tick(cell_, armed(), std::move(unplaced), room, turn);
     look_for_sources(turn.now.at);
@@ -451,13 +440,13 @@ std::vector<HostId> Decider::silent_with(HostId host, Instant now) const {
 // What all of these have, and no host that is heard: as a list; empty: nothing.
 std::string Decider::shared_labels(const std::vector<HostId>& hosts, Instant now) const {
   const auto has = [&](HostId host, const std::string& label) {
-    const auto found = placing_.labels.find(host);
-    return found != placing_.labels.end() &&
+    const auto found = capacity_.settings().labels.find(host);
+    return found != capacity_.settings().labels.end() &&
            std::find(found->second.begin(), found->second.end(), label) != found->second.end();
   };
-  const auto first = placing_.labels.find(hosts.front());
+  const auto first = capacity_.settings().labels.find(hosts.front());
   std::string shared;
-  if (first == placing_.labels.end()) return shared;
+  if (first == capacity_.settings().labels.end()) return shared;
   for (const auto& label : first->second) {
     const bool all = std::all_of(hosts.begin(), hosts.end(),
                                  [&](HostId host) { return has(host, label); });
@@ -619,15 +608,6 @@ void Decider::pronounce(HostId host, const Incarnation& incarnation, const Proof
   open_recoveries_[verdict.recovery] = host;
 }
 
-// A verdict covers this boot, also while its write is under way.
-bool Decider::said_dead(HostId host, const Incarnation& incarnation) const {
-  const auto& mine = cell_.wanted().verdicts;
-  return board_.verdict_on(host, incarnation) != nullptr ||
-         std::any_of(mine.begin(), mine.end(), [&](const Verdict& verdict) {
-           return verdict.host == host && verdict.incarnation.number >= incarnation.number;
-         });
-}
-
 std::set<std::pair<HostId, Incarnation>> Decider::boots_that_hold_guests() const {
   std::set<std::pair<HostId, Incarnation>> boots;
   for (const auto& [guest, facts] : board_.guests())
@@ -693,18 +673,6 @@ Assignment Decider::new_assignment(GuestId guest, const GuestFacts* facts, Cause
     if (is_active(claim.entry->phase) && over(claim))
       assignment.ended.push_back({claim.host, claim.entry->holder, claim.entry->generation});
   return assignment;
-}
-
-// The target is still the boot and the daemon that an assignment names, as far as is known here.
-bool Decider::present(HostId host, const Incarnation& incarnation, DaemonEpoch epoch) const {
-  if (host == evidence_.self()) return incarnation == me_.incarnation && epoch == me_.epoch;
-  if (!evidence_.has(host)) return false;  // wardom.toml names it no more
-  const auto& member = evidence_.of(host);
-  if (member.incarnation().number > incarnation.number) return false;
-  const auto& disk = member.disk;
-  if (disk.slot && disk.incarnation == incarnation && disk.slot->daemon_epoch > epoch) return false;
-  const auto& newest = member.beats.newest;
-  return !newest || newest->incarnation != incarnation || newest->epoch <= epoch;
 }
 
 // Only what tick() can act upon now: a deadline that has come and stays would spin the loop.

@@ -14,14 +14,13 @@
 
 #include "libha/core/decider/fencing.hpp"
 #include "libha/core/detect/evidence.hpp"
-#include "libha/core/detect/handed_back.hpp"
 #include "libha/core/detect/judge.hpp"
 #include "libha/core/detect/proofs.hpp"
 #include "libha/core/lock/lock.hpp"
 #include "libha/core/model/board.hpp"
 #include "libha/core/model/problem.hpp"
 #include "libha/core/model/turn.hpp"
-#include "libha/core/placement/placement.hpp"
+#include "libha/core/placement/capacity.hpp"
 #include "libha/core/placement/placing.hpp"
 #include "libha/core/placement/waves.hpp"
 #include "libha/core/site/guard.hpp"
@@ -81,14 +80,16 @@ class Decider {
           bool stay_up = false, GuardSettings guard = {})
       : evidence_(evidence),
         board_(board),
-        placing_(std::move(placing)),
-        waves_(placing_.waves),
+        liveness_(evidence, board, cell_),
+        capacity_(evidence, board, cell_, liveness_, std::move(placing)),
+        waves_(capacity_.settings().waves),
         speaks_(speaks),
         fencing_(evidence, board, stay_up),
         guard_(std::move(guard), evidence, board, given_) {}
 
   void on_ready(const VolumeReady& ready, DomainId domain) {
     me_ = ready;
+    liveness_.on_ready(ready);
     fencing_.on_ready(ready);
     guard_.on_ready(ready);
     lock_domain_ = domain;
@@ -134,9 +135,14 @@ class Decider {
   // Boots of hosts that hold guests by the tables, and that no verdict names.
   std::set<std::pair<HostId, Incarnation>> boots_that_hold_guests() const;
   std::vector<Problem> problems(Instant now) const;
-  std::vector<Foreseen> foresee(const std::vector<HostId>& lost, Instant now) const;
+  std::vector<Foreseen> foresee(const std::vector<HostId>& lost, Instant now) const {
+    return capacity_.foresee(lost, now);
+  }
+  const Capacity& capacity() const { return capacity_; }
   // Where a guest of a host that lives could go now: to `only`, or, kNoHost, to any other host.
-  Place way_out(const GuestEntry& entry, HostId from, HostId only, Instant now) const;
+  Place way_out(const GuestEntry& entry, HostId from, HostId only, Instant now) const {
+    return capacity_.way_out(entry, from, only, now);
+  }
 
  private:
   struct Idle {};
@@ -180,7 +186,9 @@ class Decider {
   bool heard_by_a_peer(HostId host, Instant now) const;
   bool death_awaited(HostId host) const;
   void look_for_ended_boots(Turn& turn);
-  bool said_dead(HostId host, const Incarnation& incarnation) const;
+  bool said_dead(HostId host, const Incarnation& boot) const {
+    return liveness_.declared_dead(host, boot);
+  }
   bool armed() const;
   void count_disarmed(Turn& turn);
   void rewrite(const LockView& lock, Turn& turn);
@@ -199,9 +207,9 @@ class Decider {
   bool look_due(Turn& turn);
   bool unanswered(const Assignment& assignment, Instant now);
   bool retire_settled(Turn& turn);
-  bool over(const Claim& claim) const;
-  bool owned(const GuestFacts& facts) const;
-  bool lost(const GuestFacts& facts) const;
+  bool over(const Claim& claim) const { return liveness_.ended(claim); }
+  bool owned(const GuestFacts& facts) const { return liveness_.owned(facts); }
+  bool lost(const GuestFacts& facts) const { return liveness_.needs_host(facts); }
   Duration late_writes_after(Proof proof) const;
   Instant drained_until(Instant now) const;
   bool writes_may_land(const GuestFacts& facts, Instant now);
@@ -219,9 +227,6 @@ class Decider {
   bool held_back(const GuestEntry& entry, const RecoveryId& recovery, Turn& turn);
   void look_at_starts();
   bool tries(GuestId guest) const;
-  // in_maintenance: those hosts too.
-  std::vector<Candidate> fit_hosts(Instant now, bool in_maintenance = false) const;
-  std::vector<Candidate> candidates(Instant now) const;
   bool new_host_is_fit(Instant now);
   void assign(const std::vector<Seeker>& seekers, const std::vector<Candidate>& fit, Turn& turn);
   bool free_here(GuestId guest, Instant now);
@@ -235,12 +240,16 @@ class Decider {
   void answer_move(const PleaseAssign& please, const GuestFacts* facts, Turn& turn);
   const Assignment* open_assignment(GuestId guest) const;
   std::string guest_text(GuestId guest) const;
-  bool condemned(HostId host) const;
-  bool present(HostId host, const Incarnation& incarnation, DaemonEpoch epoch) const;
+  bool condemned(HostId host) const { return liveness_.condemned(host); }
+  bool present(HostId host, const Incarnation& incarnation, DaemonEpoch epoch) const {
+    return liveness_.is_current(host, incarnation, epoch);
+  }
 
   const Evidence& evidence_;
   Board& board_;
-  Placing placing_;
+  OwnCell<Decision> cell_;
+  Liveness liveness_;
+  Capacity capacity_;
   Waves waves_;
   Levels speaks_;
   Fencing fencing_;
@@ -250,7 +259,6 @@ class Decider {
   std::variant<Idle, CatchingUp, Deciding> state_;
   std::optional<Ticket> rewriting_;
   Instant next_rewrite_{};
-  OwnCell<Decision> cell_;
   std::map<HostId, Inquiry> inquiries_;
   std::map<HostId, Instant> powered_off_;  // without being asked to, and when last
   std::map<GuestId, Attempt> attempts_;
@@ -261,7 +269,6 @@ class Decider {
   std::map<RecoveryId, HostId> open_recoveries_;
   std::set<RecoveryId> waiting_;            // recoveries with a guest that has no place yet
   std::map<GuestId, std::pair<Generation, Instant>> open_since_;  // unanswered assignments
-  HandedBack handed_back_;
   Given given_;                             // a withdrawn generation is not given again
   std::map<std::pair<HostId, Incarnation>, Instant> late_until_;  // of boots that a verdict covers
   std::set<std::pair<HostId, Incarnation>> holding_boots_;  // that own guests, without a verdict
@@ -280,7 +287,6 @@ class Decider {
   HostId owner_awaited_;                    // the lock's owner, until its life is over
   bool asks_{false};                        // goes on asking about the silent
   bool volume_ok_{false};
-  bool hypervisor_ok_{false};
 };
 
 }  // namespace wardom::core

@@ -18,18 +18,19 @@ Cause cause_of(const GuestEntry& entry) {
   return entry.phase == GuestPhase::yielded ? Cause::yielded : Cause::retry;
 }
 
-// Pacemaker asks for what it manages.
-bool wanted_by_wardom(const GuestFacts& facts) {
-  const Claim* newest = facts.newest();
-  return newest != nullptr && newest->entry->wanted == Wanted::running &&
-         newest->entry->manager == Manager::wardom && !newest->entry->xml.empty();
-}
-
 }  // namespace
 
 // What found no place is looked at again at its time, unless it has one by now.
 bool Decider::tries(GuestId guest) const {
   return open_assignment(guest) == nullptr && !waves_.waits(guest);
+}
+
+bool Decider::new_host_is_fit(Instant now) {
+  MemberSet fit;
+  for (const auto& one : capacity_.fit_hosts(now)) fit.set(evidence_.index_of(one.host));
+  const bool grown = fit_ && (fit & ~*fit_).any();
+  fit_ = fit;
+  return grown;
 }
 
 // Something may have to be assigned, and the time has come to look.
@@ -60,7 +61,7 @@ bool Decider::look_due(Turn& turn) {
 // read after the newest decision was acknowledged, so that a dead host's last writes, and claims
 // made under decisions that no longer stand, are seen.
 void Decider::reconcile(Turn& turn) {
-  if (handed_back_.look(evidence_, turn.now.at)) work_ = true;
+  if (liveness_.poll_daemon_epochs(turn.now.at)) work_ = true;
   if (!cell_.settled()) return;
   for (const auto& assignment : cell_.wanted().assignments) {
     if (!evidence_.has(assignment.target)) continue;
@@ -84,7 +85,7 @@ void Decider::reconcile(Turn& turn) {
   forget_wishes();
   if (!armed()) return guard_.offer(cell_, {}, false, turn);
   look_at_starts();
-  const auto fit = candidates(turn.now.at);
+  const auto fit = capacity_.candidates(turn.now.at);
   const auto seeking = seekers(fit, turn);
   if (!seeking.empty()) assign(seeking, fit, turn);
   offer_unplaced(turn);
@@ -178,7 +179,7 @@ bool Decider::retire_settled(Turn& turn) {
     const bool silent =
         !dead && entry == nullptr && (orphaned || unanswered(assignment, turn.now.at));
     const bool handed_back =
-        entry != nullptr && handed_back_.over(board_, Claim{assignment.target, entry});
+        entry != nullptr && liveness_.handed_back(Claim{assignment.target, entry});
     if (!dead && !answered && !silent && !handed_back) {
       open.push_back(assignment);
       continue;
@@ -206,24 +207,6 @@ bool Decider::retire_settled(Turn& turn) {
                 [&](const auto& since) { return open_assignment(since.first) == nullptr; });
   work_ = true;
   return true;
-}
-
-// Nothing follows from it any more, whatever its host does.
-bool Decider::over(const Claim& claim) const {
-  return !is_active(claim.entry->phase) ||
-         board_.verdict_on(claim.host, claim.entry->holder) != nullptr ||
-         handed_back_.over(board_, claim);
-}
-
-// A living host has a claim on it, of whatever generation.
-bool Decider::owned(const GuestFacts& facts) const {
-  return !std::all_of(facts.claims.begin(), facts.claims.end(),
-                      [&](const Claim& claim) { return over(claim); });
-}
-
-// No living host's: its host is dead, or gave it up.
-bool Decider::lost(const GuestFacts& facts) const {
-  return wanted_by_wardom(facts) && !owned(facts);
 }
 
 // How long a write that the dead had issued may still be on its way through the storage.
@@ -375,7 +358,7 @@ std::optional<std::int32_t> Decider::priority_to_come(Instant now) {
   const auto cold_start = 2 * (lease_silence(evidence_.timing()) + me_.late_writes);
   if (now - evidence_.written_since().value_or(now) >= cold_start) return highest;
   for (const auto& [guest, facts] : board_.guests()) {
-    if (!wanted_by_wardom(facts)) continue;
+    if (!kept_running_by_wardom(facts)) continue;
     const Claim& newest = *facts.newest();
     const auto priority = board_.wishes_of(*newest.entry).priority;
     if (priority > highest &&
@@ -486,11 +469,11 @@ void Decider::assign(const std::vector<Seeker>& seeking, const std::vector<Candi
                      Turn& turn) {
   const auto& guests = board_.guests();
   const auto is_fit = [&](HostId host) {  // or would be, but for its maintenance
-    const auto all = fit_hosts(turn.now.at, true);
+    const auto all = capacity_.fit_hosts(turn.now.at, true);
     return std::any_of(all.begin(), all.end(),
                        [&](const Candidate& one) { return one.host == host; });
   };
-  for (auto chosen : place(seeking, fit, placing_.policy)) {
+  for (auto chosen : place(seeking, fit, capacity_.settings().policy)) {
     const auto& facts = guests.at(chosen.guest);
     const auto& old = *facts.newest();
     if (chosen.target == kNoHost && failed_in_this_boot(old) && is_fit(old.host)) {
@@ -536,7 +519,7 @@ void Decider::answer_move(const PleaseAssign& please, const GuestFacts* facts, T
                         entry.phase == GuestPhase::holding && !entry.parting && !entry.hand_over;
     return holder || over(one);
   });
-  const auto fit = fit_hosts(turn.now.at);
+  const auto fit = capacity_.fit_hosts(turn.now.at);
   const bool there = std::any_of(fit.begin(), fit.end(),
                                  [&](const Candidate& one) { return one.host == please.to; });
   if (!sole || !owned(*facts) || !there) return;

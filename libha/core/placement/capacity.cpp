@@ -1,26 +1,24 @@
-// The decider's knowledge of who may take a guest, and of what each host has to give (decider.hpp).
-#include <algorithm>
+#include "libha/core/placement/capacity.hpp"
 
-#include "libha/core/decider/decider.hpp"
-#include "libha/core/model/guest_life.hpp"
+#include <algorithm>
+#include <map>
 
 namespace wardom::core {
 namespace {
 
-void add_guest(Candidate& host, const GuestEntry& entry) {
+void count_guest(Candidate& host, const GuestEntry& entry) {
   ++host.guests;
   host.apart.insert(host.apart.end(), entry.rules.apart.begin(), entry.rules.apart.end());
 }
 
 }  // namespace
 
-// With their load alone.
-std::vector<Candidate> Decider::fit_hosts(Instant now, bool in_maintenance) const {
+std::vector<Candidate> Capacity::fit_hosts(Instant now, bool include_maintenance) const {
   std::vector<Candidate> fit;
   for (HostId host : evidence_.members()) {
     if (!board_.in_directory(host)) continue;
     const auto& maintenance = board_.table(host).record.maintenance;
-    if (maintenance && maintenance->on && !in_maintenance) continue;
+    if (maintenance && maintenance->on && !include_maintenance) continue;
     Candidate candidate{};
     candidate.host = host;
     if (host == evidence_.self()) {
@@ -28,7 +26,7 @@ std::vector<Candidate> Decider::fit_hosts(Instant now, bool in_maintenance) cons
       if (!slot || !hypervisor_ok_) continue;
       candidate.load = slot->load;
     } else {
-      const auto state = judge(evidence_, host, condemned(host), volume_ok_, now).state;
+      const auto state = liveness_.judgement(host, now).state;
       const bool impaired = state == HostState::mgmt_lost || state == HostState::storage_lost;
       const auto& newest = evidence_.of(host).beats.newest;
       if ((state != HostState::alive && !impaired) || !newest) continue;
@@ -42,8 +40,7 @@ std::vector<Candidate> Decider::fit_hosts(Instant now, bool in_maintenance) cons
   return fit;
 }
 
-// With all that placement asks about.
-std::vector<Candidate> Decider::candidates(Instant now) const {
+std::vector<Candidate> Capacity::candidates(Instant now) const {
   auto fit = fit_hosts(now);
   const auto find = [&](HostId host) {
     const auto found = std::find_if(fit.begin(), fit.end(),
@@ -64,62 +61,61 @@ std::vector<Candidate> Decider::candidates(Instant now) const {
     const auto& entry = *facts->second.newest()->entry;
     promise_memory(*target, entry);
     target->promised_vcpus += entry.vcpus;
-    add_guest(*target, entry);
+    count_guest(*target, entry);
   };
-  const auto* leading = deciding() ? &cell_.wanted() : board_.leading_decision();
+  const auto* leading = deciding_ ? &cell_.wanted() : board_.leading_decision();
   if (leading != nullptr)
     std::for_each(leading->assignments.begin(), leading->assignments.end(), promise);
   for (const auto& [guest, facts] : guests) {
     const auto* newest = facts.newest();
     auto* owner = newest == nullptr ? nullptr : find(newest->host);
-    if (owner == nullptr || newest->entry->phase != GuestPhase::holding || over(*newest)) continue;
-    add_guest(*owner, *newest->entry);
+    if (owner == nullptr || newest->entry->phase != GuestPhase::holding || liveness_.ended(*newest))
+      continue;
+    count_guest(*owner, *newest->entry);
     if (newest->entry->wanted == Wanted::running)
       owner->held_mib += need_mib(newest->entry->memory_kib);
   }
   return fit;
 }
 
-// Those that Pacemaker places are not Wardom's to foresee.
-std::vector<Foreseen> Decider::foresee(const std::vector<HostId>& lost, Instant now) const {
+std::vector<GuestId> Capacity::with_room(const std::vector<Seeker>& guests, Instant now) const {
+  std::vector<GuestId> placed;
+  for (const auto& one : place(guests, candidates(now), placing_.policy))
+    if (one.target != kNoHost) placed.push_back(one.guest);
+  return placed;
+}
+
+std::vector<Foreseen> Capacity::foresee(const std::vector<HostId>& lost, Instant now) const {
   const auto gone = [&](HostId host) {
     return std::find(lost.begin(), lost.end(), host) != lost.end();
   };
   auto fit = candidates(now);
   std::erase_if(fit, [&](const Candidate& host) { return gone(host.host); });
-  std::vector<Seeker> seeking;
+  std::vector<Seeker> requests;
   std::map<GuestId, std::pair<const Seeker*, HostId>> from;
   for (const auto& [guest, facts] : board_.guests()) {
     const auto* newest = facts.newest();
-    if (newest == nullptr || !gone(newest->host) || over(*newest) ||
+    if (newest == nullptr || !gone(newest->host) || liveness_.ended(*newest) ||
         newest->entry->wanted != Wanted::running || newest->entry->manager != Manager::wardom)
       continue;
-    seeking.push_back(seeker_of(*newest->entry, *newest->entry));
+    requests.push_back(seeker_of(*newest->entry, *newest->entry));
     from[guest].second = newest->host;
   }
-  for (const auto& seeker : seeking) from[seeker.guest].first = &seeker;
+  for (const auto& request : requests) from[request.guest].first = &request;
   std::vector<Foreseen> foreseen;
-  for (auto& place : place(seeking, fit, placing_.policy)) {
-    const auto& [seeker, host] = from.at(place.guest);
-    foreseen.push_back({*seeker, host, std::move(place)});
+  for (auto& place : place(requests, fit, placing_.policy)) {
+    const auto& [request, host] = from.at(place.guest);
+    foreseen.push_back({*request, host, std::move(place)});
   }
   return foreseen;
 }
 
-Place Decider::way_out(const GuestEntry& entry, HostId from, HostId only, Instant now) const {
+Place Capacity::way_out(const GuestEntry& entry, HostId from, HostId only, Instant now) const {
   auto fit = candidates(now);
   std::erase_if(fit, [&](const Candidate& host) {
     return host.host == from || (only != kNoHost && host.host != only);
   });
   return place({seeker_of(entry, entry)}, fit, placing_.policy).front();
-}
-
-bool Decider::new_host_is_fit(Instant now) {
-  MemberSet fit;
-  for (const auto& candidate : fit_hosts(now)) fit.set(evidence_.index_of(candidate.host));
-  const bool grown = fit_ && (fit & ~*fit_).any();
-  fit_ = fit;
-  return grown;
 }
 
 }  // namespace wardom::core

@@ -1,0 +1,53 @@
+// Which hosts can take guests now and what each has free: the input of placement.hpp, gathered from
+// heartbeats, guest tables and open assignments. Answers on every host, not only on the decider.
+// One thread, pure.
+#pragma once
+
+#include <utility>
+#include <vector>
+
+#include "libha/core/detect/liveness.hpp"
+#include "libha/core/placement/placing.hpp"
+
+namespace wardom::core {
+
+class Capacity {
+ public:
+  // cell: this host's decision cell.
+  Capacity(const Evidence& evidence, const Board& board, const OwnCell<Decision>& cell,
+           const Liveness& liveness, Placing placing)
+      : evidence_(evidence),
+        board_(board),
+        cell_(cell),
+        liveness_(liveness),
+        placing_(std::move(placing)) {}
+
+  // libvirt answers on this host.
+  void set_hypervisor_ok(bool ok) { hypervisor_ok_ = ok; }
+  // While this host decides, its own assignments count against their targets, written or not.
+  // Otherwise those of the leading decision on the volume do.
+  void set_deciding(bool deciding) { deciding_ = deciding; }
+
+  const Placing& settings() const { return placing_; }
+  // The hosts that can take a guest, with their load only.
+  std::vector<Candidate> fit_hosts(Instant now, bool include_maintenance = false) const;
+  // The same hosts with everything that placement considers.
+  std::vector<Candidate> candidates(Instant now) const;
+  // Those of these guests that fit now, all together.
+  std::vector<GuestId> with_room(const std::vector<Seeker>& guests, Instant now) const;
+  // Where the guests of these hosts would go if the hosts died. Leaves out Pacemaker's guests.
+  std::vector<Foreseen> foresee(const std::vector<HostId>& lost, Instant now) const;
+  // Where a guest of the live host `from` could go now: to `only`, or with kNoHost to any other.
+  Place way_out(const GuestEntry& entry, HostId from, HostId only, Instant now) const;
+
+ private:
+  const Evidence& evidence_;
+  const Board& board_;
+  const OwnCell<Decision>& cell_;
+  const Liveness& liveness_;
+  Placing placing_;
+  bool hypervisor_ok_{false};
+  bool deciding_{false};
+};
+
+}  // namespace wardom::core
