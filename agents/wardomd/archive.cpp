@@ -16,7 +16,7 @@ std::string line_of(const wire::StepMessage& step) {
                                       {"host", step.host.value},
                                       {"guest", to_uuid(step.guest)},
                                       {"source", step.source},
-                                      {"step", step.step},
+                                      {"step", step.step.text()},
                                       {"text", step.text}}) +
          "\n";
 }
@@ -38,7 +38,7 @@ wire::StepMessage step_of(const std::string& line) {
   step.host = HostId{host_of(fields, "host")};
   step.guest = GuestId{bits("guest")};
   step.source = text("source");
-  step.step = text("step");
+  step.step = core::StepName(text("step"));
   step.text = text("text");
   return step;
 }

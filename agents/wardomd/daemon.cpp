@@ -429,7 +429,7 @@ void Daemon::Impl::look_at_device(const wire::DeviceAsk& ask) {
       answer.in_force = loop_->member().quorum_vote().set_up;
       if (ask.step == wire::DeviceStep::write)
         loop_->tell({answer.ok ? core::Severity::notice : core::Severity::error, "operator",
-                     self_.id, {}, {}, "", device_news(ask, answer)});
+                     self_.id, {}, {}, {}, device_news(ask, answer)});
       loop_->say(answer);
       turn();
     });
@@ -646,7 +646,7 @@ void Daemon::Impl::look_at_watchdog() {
   if (!without_watchdog_) without_watchdog_ = now + kWatchdogPatience;
   if (now < *without_watchdog_) return;
   without_watchdog_ = Instant::never();
-  loop_->tell({core::Severity::error, "disk", self_.id, {}, {}, "",
+  loop_->tell({core::Severity::error, "disk", self_.id, {}, {}, {},
                "holds no lease, though wardom.toml names a watchdog: its silence proves nothing; "
                "wardom-keeper's log says why",
                {}, core::Event::watchdog_missing});

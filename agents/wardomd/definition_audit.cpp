@@ -62,7 +62,7 @@ void DefinitionAudit::finish(GuestId guest, const Result<needs::Report>& result,
                    self_,
                    guest,
                    {},
-                   "",
+                   {},
                    unsafe ? report.name + ": recovery is suspended: " + report.refusals.front().id +
                                 ": " + report.refusals.front().why
                           : report.name + ": recovery is no longer suspended"});

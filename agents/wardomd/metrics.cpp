@@ -139,7 +139,7 @@ std::string Histogram::text(const std::string& name) const {
 void Metrics::on_step(const wire::StepMessage& step, WallTime first_sign, HostId self) {
   if (step.teller != self) return;
   const double since = static_cast<double>(step.at.ms - first_sign.ms) / 1000;
-  if (step.step == "verdict") {
+  if (step.step == core::Step::verdict) {
     // "dead, by PROOF: detail"
     const auto from = step.text.find("by ");
     const auto to = step.text.find(':');
@@ -147,8 +147,8 @@ void Metrics::on_step(const wire::StepMessage& step, WallTime first_sign, HostId
       ++recoveries_[step.text.substr(from + 3, to - from - 3)];
     decided_.add(since);
   }
-  if (step.step == "failed") ++restarted_;
-  if (step.step == "running") down_.add(since);
+  if (step.step == core::Step::failed) ++restarted_;
+  if (step.step == core::Step::running) down_.add(since);
 }
 
 std::string Metrics::text(const json::value& status) const {

@@ -14,8 +14,6 @@ using control::reply_error;
 using control::reply_with;
 
 constexpr const char* kSource = "hostguard";
-constexpr const char* kStarted = "guard-started";
-constexpr const char* kStopped = "guard-stopped";
 
 // Of all that is said of HostGuard, so that it takes one place among the recoveries on record:
 // "hostguard" in its first bytes.
@@ -127,7 +125,7 @@ void PacemakerDesk::take_guard(const json::object& request, const control::Answe
     note.source = kSource;
     note.host = self_;
     note.recovery = guards_id();
-    note.step = runs ? kStarted : kStopped;
+    note.step = runs ? core::Step::guard_started : core::Step::guard_stopped;
     note.text = runs ? "Pacemaker has ocf:wardom:HostGuard run here"
                      : "Pacemaker has stopped ocf:wardom:HostGuard here: guests, lease and wardomd "
                        "go on";
@@ -140,7 +138,7 @@ void PacemakerDesk::take_guard(const json::object& request, const control::Answe
 void PacemakerDesk::on_step(const wire::StepMessage& step) {
   if (step.recovery != guards_id() || step.host != step.teller) return;
   auto& known = guards_[step.host];
-  if (known.at < step.at) known = {step.at, step.step == kStarted};
+  if (known.at < step.at) known = {step.at, step.step == core::Step::guard_started};
 }
 
 const std::deque<Alert>& PacemakerDesk::alerts(HostId host) const {

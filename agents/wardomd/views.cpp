@@ -256,13 +256,14 @@ json::array recovered(const Names& names, const runtime::Recovery& recovery) {
     if (fresh) found = rows.insert(rows.end(), {step.guest, {}});
     auto& row = found->second;
     if (fresh) row.since_ms = first.ms;
-    if (step.step == "yielded") row.since_ms = step.at.ms;
-    if (step.step == "yielded" && fresh) row.result = "yielded";
-    if (step.step == "assigned") row = {step.host, std::nullopt, "assigned", row.since_ms};
-    if (step.step == "starting") row.result = "starting";
-    if (step.step == "unplaced") row = {kNoHost, std::nullopt, "unplaced", row.since_ms};
-    if (step.step == "refused" && row.result != "running") row.result = "refused";
-    if (step.step == "running")
+    if (step.step == core::Step::yielded) row.since_ms = step.at.ms;
+    if (step.step == core::Step::yielded && fresh) row.result = "yielded";
+    if (step.step == core::Step::assigned)
+      row = {step.host, std::nullopt, "assigned", row.since_ms};
+    if (step.step == core::Step::starting) row.result = "starting";
+    if (step.step == core::Step::unplaced) row = {kNoHost, std::nullopt, "unplaced", row.since_ms};
+    if (step.step == core::Step::refused && row.result != "running") row.result = "refused";
+    if (step.step == core::Step::running)
       row = {step.host, step.at.ms - row.since_ms, "running", row.since_ms};
   }
   json::array guests;
@@ -629,12 +630,12 @@ Result<json::value> timeline(const Sight& sight, const std::optional<std::string
   json::array steps;
   std::string proof = "none";
   for (const auto& step : recovery->steps) {
-    if (step.step == "verdict") proof = proof_in(step.text);
-    if (step.step == "yielded") proof = "yielded";
+    if (step.step == core::Step::verdict) proof = proof_in(step.text);
+    if (step.step == core::Step::yielded) proof = "yielded";
     std::string detail = names.in_text(step.text);
     steps.push_back(json::object{{"t_ms", step.at.ms - first.ms},
                                  {"on", names.host(step.teller)},
-                                 {"what", step.step},
+                                 {"what", step.step.text()},
                                  {"detail", detail}});
   }
   add_alert_steps(sight, *recovery, steps);

@@ -282,7 +282,7 @@ void Loop::take_datagram(const port::Datagram& datagram, core::Now now, core::Or
     if (beat.error() == wire::BeatError::unknown_version) take_other_level(datagram, now, orders);
     const auto reason = static_cast<std::size_t>(beat.error());
     if (reason < refusals_.beats.size() && refusals_.beats[reason]++ == 0)
-      tell({core::Severity::warning, "beats", {}, {}, {}, "",
+      tell({core::Severity::warning, "beats", {}, {}, {}, {},
             std::string("datagrams are refused: ") + wire::to_text(beat.error()) +
                 "; told once, counted in `wardomctl status --json`"},
            now);
@@ -313,7 +313,7 @@ void Loop::take_ring(const port::RingMessage& message, core::Now now, core::Orde
   if (under_next) decoded = wire::decode_ring_message(*next, message.bytes);
   if (!decoded) {
     if (refusals_.ring_messages++ == 0)
-      tell({core::Severity::warning, "ring", message.from, {}, {}, "",
+      tell({core::Severity::warning, "ring", message.from, {}, {}, {},
             "messages are refused: " + decoded.error().message + "; told once"},
            now);
     return;
@@ -438,7 +438,7 @@ void Loop::tell(const core::Note& note, core::Now now) {
   const WallTime at = note.at.ms != 0 ? note.at : now.wall;
   book_.add(note, now.wall);
   events_.note(note, at);
-  if (note.recovery.is_zero() || note.step.empty()) return;
+  if (note.recovery.is_zero() || note.step == core::Step::none) return;
   const wire::StepMessage step{options_.member.self, note.recovery, at,        note.host,
                                note.guest,           note.source,   note.step, note.text};
   if (book_.add(step)) events_.step(step);
@@ -453,7 +453,7 @@ void Loop::send_to_ring(const wire::RingMessage& message) {
 void Loop::change_keys(core::Now now) {
   for (const auto& word : keys_.tick(now.at)) send_to_ring(word);
   for (auto& news : keys_.take_news())
-    tell({core::Severity::notice, "key", {}, {}, {}, "", std::move(news)}, now);
+    tell({core::Severity::notice, "key", {}, {}, {}, {}, std::move(news)}, now);
 }
 
 void Loop::ask_about_devices(core::Now now) {
@@ -497,7 +497,7 @@ void Loop::carry_out(core::Orders& orders, core::Now now) {
   for (const auto& one : orders.hurries) ports_.ring.hurry(one.hurry);
   for (const auto& one : orders.form_ring) {
     ports_.ring.form_anew(one.silent + (clock_.now().at - now.at));
-    tell({core::Severity::info, "ring", {}, {}, {}, "",
+    tell({core::Severity::info, "ring", {}, {}, {}, {},
           "a ring without the dead is asked for; where that is done, corosync says \"Forcing into "
           "GATHER state\""},
          now);

@@ -18,20 +18,20 @@ const std::deque<Fact> kNothing;
 
 // What guests are moved upon.
 bool is_ground(const wire::StepMessage& step) {
-  return step.step == "verdict" || step.step == "yielded";
+  return step.step == core::Step::verdict || step.step == core::Step::yielded;
 }
 
 }  // namespace
 
 HostId Recovery::victim() const {
   for (const auto& step : steps)
-    if (step.step == "last-sign" || is_ground(step)) return step.host;
+    if (step.step == core::Step::last_sign || is_ground(step)) return step.host;
   return kNoHost;
 }
 
 WallTime Recovery::first_sign() const {
   for (const auto& step : steps)
-    if (step.step == "last-sign") return step.at;
+    if (step.step == core::Step::last_sign) return step.at;
   return steps.empty() ? WallTime{} : steps.front().at;
 }
 
@@ -65,7 +65,7 @@ bool RecordBook::add(const wire::StepMessage& step) {
       steps.begin(), steps.end(), step,
       [](const auto& a, const auto& b) { return a.at < b.at; });
   steps.insert(place, step);
-  if (step.step == "finished") recovery.finished = true;
+  if (step.step == core::Step::finished) recovery.finished = true;
   if (is_ground(step)) recovery.grounded = true;
   if (recoveries_.size() <= kMaxRecoveries) return true;
   const auto oldest = std::min_element(

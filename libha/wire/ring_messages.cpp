@@ -30,7 +30,7 @@ Bytes body(const StepMessage& step) {
   out.u16(step.host.value);
   out.bits(step.guest);
   out.text8(cut(step.source, kMaxStepNameBytes));
-  out.text8(cut(step.step, kMaxStepNameBytes));
+  out.text8(cut(step.step.text(), kMaxStepNameBytes));
   out.text16(cut(step.text, kMaxStepTextBytes));
   return out.take();
 }
@@ -159,7 +159,7 @@ StepMessage read_step(Reader& in) {
   step.host = HostId{in.u16()};
   step.guest = GuestId{in.bits()};
   step.source = in.text8(kMaxStepNameBytes);
-  step.step = in.text8(kMaxStepNameBytes);
+  step.step = core::StepName(in.text8(kMaxStepNameBytes));
   step.text = in.text16(kMaxStepTextBytes);
   return step;
 }

@@ -38,7 +38,7 @@ struct StepMessage {
   HostId host;    // kNoHost: about no host
   GuestId guest;  // zero: about no guest
   std::string source;
-  std::string step;
+  core::StepName step;
   std::string text;
   friend bool operator==(const StepMessage&, const StepMessage&) = default;
 };

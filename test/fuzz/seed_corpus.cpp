@@ -110,7 +110,8 @@ void seed_ring_messages() {
     seed("ring_message", name, bytes);
   };
   message("please", core::PleaseAssign{HostId{1}, {}, {}, {}, 5, true, HostId{2}});
-  message("step", StepMessage{HostId{1}, {}, {}, HostId{2}, {}, "judge", "suspect", "silent"});
+  message("step", StepMessage{HostId{1}, {}, {}, HostId{2}, {}, "judge",
+                              core::Step::suspect, "silent"});
   message("ask", core::OperatorAsk{});
   message("answer", core::OperatorAnswer{HostId{1}, Ticket{2}, 1, "no"});
   message("key", KeyWord{HostId{1}, KeyId{2}, KeyId{3}, KeyStep::wanted, 4, 5, Box{}});

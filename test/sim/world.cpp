@@ -285,7 +285,8 @@ void Domain::start_daemon(Host& host) {
     ++notes;
     if (note.event != core::Event::none)
       told.push_back({note.event, host.id, note.host, note.guest});
-    if (note.source == "target" && note.step == "stays") ++marks["isolation response called off"];
+    if (note.source == "target" && note.step == core::Step::stays)
+      ++marks["isolation response called off"];
     if (options.trace)
       trace("  [" + std::to_string(host.id.value) + "] " + note.source +
             (note.host == kNoHost ? "" : " host " + std::to_string(note.host.value)) +

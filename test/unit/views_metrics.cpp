@@ -12,7 +12,7 @@ using namespace wardom;
 
 namespace {
 
-wire::StepMessage step(const char* what, std::int64_t at_ms, const char* text) {
+wire::StepMessage step(core::Step what, std::int64_t at_ms, const char* text) {
   wire::StepMessage message;
   message.teller = HostId{1};
   message.step = what;
@@ -39,10 +39,10 @@ std::string told() {
   sight.reports_waiting["pager"] = 3;
   daemon::Metrics metrics;
   const WallTime first{1000};
-  metrics.on_step(step("verdict", 1500, "dead, by power-off: BMC read off 2 times"), first,
-                  HostId{1});
-  metrics.on_step(step("running", 4000, "g1 runs here"), first, HostId{1});
-  metrics.on_step(step("running", 4000, "told by another host"), first, HostId{2});
+  metrics.on_step(step(core::Step::verdict, 1500, "dead, by power-off: BMC read off 2 times"),
+                  first, HostId{1});
+  metrics.on_step(step(core::Step::running, 4000, "g1 runs here"), first, HostId{1});
+  metrics.on_step(step(core::Step::running, 4000, "told by another host"), first, HostId{2});
   return metrics.text(daemon::status(sight));
 }
 

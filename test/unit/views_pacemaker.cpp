@@ -94,7 +94,7 @@ TEST_CASE("alert_is_bounded") {
 
 TEST_CASE("alert_socket_takes_nothing_else") {
   Desk d;
-  for (const char* what : {"status", "guard", "guest-start", ""}) {
+  for (core::Step what : {"status", "guard", "guest-start", ""}) {
     json::value answer;
     d.desk.handle_alert({{"do", what}, {"runs", true}},
                         [&](json::value said) { answer = std::move(said); });
@@ -107,10 +107,10 @@ TEST_CASE("guard_is_told_once") {
   Desk d;
   for (int i = 0; i < 3; ++i) CHECK(d.ask({{"do", "guard"}, {"runs", true}}).at("ok") == true);
   REQUIRE(d.told.size() == 1);
-  CHECK(d.told[0].step == "guard-started");
+  CHECK(d.told[0].step == core::Step::guard_started);
   for (int i = 0; i < 3; ++i) CHECK(d.ask({{"do", "guard"}, {"runs", false}}).at("ok") == true);
   REQUIRE(d.told.size() == 2);
-  CHECK(d.told[1].step == "guard-stopped");
+  CHECK(d.told[1].step == core::Step::guard_stopped);
   CHECK_FALSE(d.desk.guard(HostId{1})->runs);
   CHECK(d.ask({{"do", "guard"}, {"runs", "no"}}).at("ok") == false);
   // Another host's, by the ring; one about a third host is nobody's to say.
@@ -118,12 +118,12 @@ TEST_CASE("guard_is_told_once") {
   step.teller = step.host = HostId{2};
   step.recovery = d.told[0].recovery;
   step.at = WallTime{kNow};
-  step.step = "guard-started";
+  step.step = core::Step::guard_started;
   d.desk.on_step(step);
   CHECK(d.desk.guard(HostId{2})->runs);
   step.at = WallTime{kNow + 1};
   step.teller = HostId{1};
-  step.step = "guard-stopped";
+  step.step = core::Step::guard_stopped;
   d.desk.on_step(step);
   CHECK(d.desk.guard(HostId{2})->runs);
 }
@@ -188,7 +188,8 @@ TEST_CASE("timeline_shows_what_pacemaker_said_of_the_victim_meanwhile") {
   step.teller = HostId{1};
   step.host = HostId{2};
   step.recovery.bytes[0] = 7;
-  for (const auto& [name, at] : {std::pair{"last-sign", -1000}, std::pair{"verdict", 500}}) {
+  for (const auto& [name, at] :
+       {std::pair{core::Step::last_sign, -1000}, std::pair{core::Step::verdict, 500}}) {
     step.step = name;
     step.at = WallTime{kNow + at};
     step.text = "dead, by power-off: read off twice";

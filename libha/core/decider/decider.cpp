@@ -5,6 +5,7 @@
 
 #include "libha/core/base/check.hpp"
 #include "libha/core/base/host_text.hpp"
+#include "libha/core/detect/verdict_text.hpp"
 #include "libha/core/model/guest_life.hpp"
 #include "libha/core/model/no_lease.hpp"
 
@@ -28,7 +29,7 @@ void Decider::on_written(const CellWritten& written, Turn& turn) {
   if (rewritten(written, turn)) return;
   if (!cell_.on_written(written, turn.now.at, inquiry_interval(evidence_.timing()))) return;
   if (!written.acknowledged) {
-    turn.note({Severity::warning, "decider", {}, {}, {}, "",
+    turn.note({Severity::warning, "decider", {}, {}, {}, {},
                "decision not acknowledged: " + written.error});
     return;
   }
@@ -54,7 +55,7 @@ void Decider::on_power(const PowerSeen& seen, Instant, Turn& turn) {
   std::string text = std::string("BMC reads ") + power_text(seen.power);
   if (seen.power == Power::off) text += " (reading " + std::to_string(offs) + ")";
   if (!seen.error.empty()) text += ": " + seen.error;
-  turn.note({Severity::notice, "power", seen.host, {}, inquiry.recovery, "power", text});
+  turn.note({Severity::notice, "power", seen.host, {}, inquiry.recovery, Step::power, text});
 }
 
 void Decider::on_power_off(const PowerOffTaken& taken, Turn& turn) {
@@ -65,7 +66,7 @@ void Decider::on_power_off(const PowerOffTaken& taken, Turn& turn) {
   inquiry.next_ask = turn.now.at;
   if (!taken.sent) --inquiry.off_tries;
   turn.note({taken.accepted ? Severity::notice : Severity::error, "power", taken.host, {},
-             inquiry.recovery, "power-off",
+             inquiry.recovery, Step::power_off,
              taken.accepted ? "BMC took the power-off; reading until it is off"
                             : "BMC refused the power-off: " + taken.error});
 }
@@ -151,7 +152,7 @@ void Decider::keep_groups(const LockView& lock, Turn& turn) {
     for (HostId host : group)
       text += (host == group.front() ? "host " : ", host ") + std::to_string(host.value);
   }
-  turn.note({lock.groups->empty() ? Severity::notice : Severity::error, "decider", {}, {}, {}, "",
+  turn.note({lock.groups->empty() ? Severity::notice : Severity::error, "decider", {}, {}, {}, {},
              text.empty() ? "the domain is whole again"
                           : "the domain is split; this host's group, the first, decides: " + text});
 }
@@ -188,7 +189,7 @@ void Decider::keep_level(const LockView& lock, Turn& turn) {
   const Level level = std::max(cell_.wanted().level, board_.level());
   if (highest > level && knows_all(lock.version)) {
     cell_.change().level = highest;
-    turn.note({Severity::notice, "decider", {}, {}, {}, "",
+    turn.note({Severity::notice, "decider", {}, {}, {}, {},
                "every host speaks format level " + std::to_string(highest.value) +
                    ": the domain goes on in it, and hosts of a release that does not speak it are "
                    "refused from now on"});
@@ -234,7 +235,7 @@ void Decider::stop_deciding(Turn& turn) {
   owed_.clear();
   reconcile_since_.reset();
   guard_.pause(turn.now.at);
-  turn.note({Severity::notice, "decider", {}, {}, {}, "", "no longer the decider"});
+  turn.note({Severity::notice, "decider", {}, {}, {}, {}, "no longer the decider"});
 }
 
 // false: this host decides nothing now.
@@ -301,7 +302,7 @@ void Decider::ask_about_silent(Turn& turn) {
     if (wish != nullptr || to_be_asked_about(host, judged.state)) {
       inquire(host, wish, turn);
     } else if (inquiries_.erase(host) > 0 && judged.state != HostState::dead) {
-      turn.note({Severity::notice, "decider", host, {}, {}, "",
+      turn.note({Severity::notice, "decider", host, {}, {}, {},
                  std::string("inquiry ended: ") + to_text(judged.state) + ", " + judged.because()});
     }
   }
@@ -364,7 +365,7 @@ void Decider::start_deciding(LockVersion version, Turn& turn) {
   state_ = Deciding{turn.now.at};
   open_since_.clear();
   work_ = true;
-  turn.note({Severity::notice, "decider", {}, {}, {}, "",
+  turn.note({Severity::notice, "decider", {}, {}, {}, {},
              "this host decides, version " + std::to_string(cell_.wanted().version.value)});
 }
 
@@ -378,13 +379,13 @@ void Decider::begin(HostId host, Inquiry& inquiry, const OperatorAsk* wish, Turn
   if (said_dead(host, evidence_.of(host).incarnation())) return;  // no recovery of its own
   inquiry.recovery = RecoveryId{turn.random.bits()};
   if (life)
-    turn.note({Severity::info, "judge", host, {}, inquiry.recovery, "last-sign",
+    turn.note({Severity::info, "judge", host, {}, inquiry.recovery, Step::last_sign,
                "the last sign of life", inquiry.first_sign});
   if (wish != nullptr)
-    turn.note({Severity::warning, "decider", host, {}, inquiry.recovery, "fence",
+    turn.note({Severity::warning, "decider", host, {}, inquiry.recovery, Step::fence,
                "it is to be fenced, says " + wish->by});
   else
-    turn.note({Severity::warning, "judge", host, {}, inquiry.recovery, "suspect",
+    turn.note({Severity::warning, "judge", host, {}, inquiry.recovery, Step::suspect,
                life ? "silent on both links and on disk for " +
                           std::to_string(whole_ms(turn.now.at - *life)) + " ms"
                     : "not heard of since this wardomd started, and its slot stands still"});
@@ -567,7 +568,7 @@ void Decider::consider_power_off(HostId host, Inquiry& inquiry, const OperatorAs
   if (held != inquiry.held) {
     inquiry.held = held;
     if (!held.empty())
-      turn.note({Severity::notice, "decider", host, {}, inquiry.recovery, "held",
+      turn.note({Severity::notice, "decider", host, {}, inquiry.recovery, Step::held,
                  "power is on; no power-off yet: " + held});
   }
   if (!held.empty() || inquiry.off_asked || turn.now.at < inquiry.next_off) return;
@@ -581,7 +582,7 @@ void Decider::consider_power_off(HostId host, Inquiry& inquiry, const OperatorAs
                                           : "silent on both links and on disk";
   turn.orders.switch_off.push_back(
       {*inquiry.off_asked, host, why, evidence_.identities().reported(host)});
-  turn.note({Severity::warning, "decider", host, {}, inquiry.recovery, "power-off",
+  turn.note({Severity::warning, "decider", host, {}, inquiry.recovery, Step::power_off,
              why + (wish != nullptr ? ", power on: powering it off"
                                     : ", power on, quorum agrees: powering it off")});
 }
@@ -602,9 +603,8 @@ void Decider::pronounce(HostId host, const Incarnation& incarnation, const Proof
   // The newest verdict on a host covers its earlier boots (board.hpp).
   std::erase_if(mine.verdicts, [&](const Verdict& v) { return v.host == host; });
   mine.verdicts.push_back(verdict);
-  turn.note({Severity::warning, "decider", host, {}, verdict.recovery, "verdict",
-             std::string("dead, by ") + to_text(proof.proof) + ": " + verdict.detail,
-             {}, Event::host_dead, incarnation});
+  turn.note({Severity::warning, "decider", host, {}, verdict.recovery, Step::verdict,
+             verdict_text(proof.proof, verdict.detail), {}, Event::host_dead, incarnation});
   open_recoveries_[verdict.recovery] = host;
 }
 

@@ -18,7 +18,7 @@ void Decider::on_operator(const OperatorAsk& ask, Turn& turn) {
   if (ask.wish == Wish::set_guest) return set_lost_guest(ask, turn);
   if (!deciding() || owed_.size() >= kMaxOwed) return;
   owed_.push_back({ask, turn.now.at + kOperatorPatience});
-  const auto note = [&](HostId host, const RecoveryId& recovery, const char* step,
+  const auto note = [&](HostId host, const RecoveryId& recovery, Step step,
                         std::string text) {
     turn.note({Severity::notice, "operator", host, {}, recovery, step,
                std::move(text) + ", says " + ask.by});
@@ -27,23 +27,23 @@ void Decider::on_operator(const OperatorAsk& ask, Turn& turn) {
     case Wish::confirm_dead: {
       const auto inquiry = inquiries_.find(ask.host);
       note(ask.host, inquiry == inquiries_.end() ? RecoveryId{} : inquiry->second.recovery,
-           "confirm-dead", "incarnation " + to_text(ask.incarnation) + " was seen off");
+           Step::confirm_dead, "incarnation " + to_text(ask.incarnation) + " was seen off");
       return;
     }
     case Wish::trust_bmc:
       keep_lying_bmcs();  // the answer waits until that stands
-      note(ask.host, {}, "", "its BMC is mended, and trusted again");
+      note(ask.host, {}, {}, "its BMC is mended, and trusted again");
       return;
     case Wish::arm:
       if (armed()) return;
       cell_.change().disarmed.reset();
       work_ = true;
-      note(kNoHost, {}, "", "the domain is armed");
+      note(kNoHost, {}, {}, "the domain is armed");
       return;
     case Wish::disarm:
       cell_.change().disarmed = Disarmed{ask.time, turn.now.wall, ask.by};
       disarmed_counted_ = turn.now.at;
-      note(kNoHost, {}, "",
+      note(kNoHost, {}, {},
            "the domain is disarmed " + (ask.time == ask.time.zero()
                                             ? std::string("until somebody arms it")
                                             : "for " + wardom::to_text(Duration{ask.time})));
@@ -87,7 +87,7 @@ void Decider::set_lost_guest(const OperatorAsk& ask, Turn& turn) {
   attempts_.erase(ask.guest);
   work_ = true;
   owed_.push_back({ask, turn.now.at + kOperatorPatience});
-  turn.note({Severity::notice, "operator", {}, ask.guest, {}, "",
+  turn.note({Severity::notice, "operator", {}, ask.guest, {}, {},
              newest->entry->name + " is set anew, says " + ask.by});
 }
 
@@ -113,7 +113,7 @@ void Decider::count_disarmed(Turn& turn) {
   if (passed >= standing->left) {
     cell_.change().disarmed.reset();
     work_ = true;
-    turn.note({Severity::notice, "operator", {}, {}, {}, "",
+    turn.note({Severity::notice, "operator", {}, {}, {}, {},
                "the disarmed time is over: the domain is armed"});
   } else if (passed >= kDisarmedRecord) {
     const auto whole = std::chrono::floor<std::chrono::milliseconds>(passed);
@@ -131,7 +131,7 @@ std::optional<Instant> Decider::disarmed_deadline() const {
 void Decider::on_fence(const OperatorAsk& ask, Turn& turn) {
   const bool kept = fencing_.take(ask, turn.now.at);
   if (!deciding()) return;
-  turn.note({Severity::notice, "operator", ask.host, {}, {}, "",
+  turn.note({Severity::notice, "operator", ask.host, {}, {}, {},
              std::string("is to be fenced") +
                  (ask.wish == Wish::fence ? "" : ", unless it lives in another split group") +
                  ", says " + ask.by});
@@ -170,7 +170,7 @@ void Decider::keep_fencing(Turn& turn) {
     const auto how = ended.done ? ended.how : why_not_fenced(ask, turn.now.at);
     turn.orders.operator_answers.push_back(
         {ask.from, ask.request, ended.done ? 0 : kFailed, how});
-    turn.note({ended.done ? Severity::notice : Severity::error, "operator", ask.host, {}, {}, "",
+    turn.note({ended.done ? Severity::notice : Severity::error, "operator", ask.host, {}, {}, {},
                (ended.done ? "is fenced, by " : "could not be fenced: ") + how});
   }
 }

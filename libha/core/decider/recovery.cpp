@@ -136,7 +136,7 @@ void Decider::close_recoveries(Turn& turn) {
       return attempt.second.recovery == recovery;
     });
     turn.note({left == 0 ? Severity::notice : Severity::error, "decider", victim, {}, recovery,
-               "finished",
+               Step::finished,
                left == 0 ? "every guest of " + host_text(victim) + " is settled"
                          : "settled but for " + std::to_string(left) +
                                " guests that found no place; no more is tried"});
@@ -188,17 +188,17 @@ bool Decider::retire_settled(Turn& turn) {
       if (evidence_.has(assignment.target) && !orphaned)
         attempts_[assignment.guest].silent.set(evidence_.index_of(assignment.target));
       turn.note({Severity::warning, "decider", assignment.target, assignment.guest,
-                 assignment.recovery, "withdrawn",
+                 assignment.recovery, Step::withdrawn,
                  host_text(assignment.target) + " did not claim it: withdrawn"});
     }
     if (handed_back)
       turn.note({Severity::warning, "decider", assignment.target, assignment.guest,
-                 assignment.recovery, "withdrawn",
+                 assignment.recovery, Step::withdrawn,
                  "the wardomd of " + host_text(assignment.target) +
                      " claimed it, and was gone before it started it: withdrawn"});
     if (answered && entry->phase == GuestPhase::refused)
       turn.note({Severity::warning, "decider", assignment.target, assignment.guest,
-                 assignment.recovery, "refused",
+                 assignment.recovery, Step::refused,
                  entry->name + ": " + host_text(assignment.target) + " refused: " + entry->reason});
   }
   if (open.size() == cell_.wanted().assignments.size()) return false;
@@ -279,7 +279,7 @@ void Decider::back_off(GuestId guest, const std::string& name, const std::string
   attempt.recovery = recovery;
   attempt.silent.reset();
   if (told) return;
-  turn.note({Severity::error, "decider", {}, guest, recovery, "unplaced",
+  turn.note({Severity::error, "decider", {}, guest, recovery, Step::unplaced,
              name + " has no place: " + why,
              {}, attempt.rounds == 1 ? Event::guest_unplaced : Event::none});
 }
@@ -437,7 +437,7 @@ const GuestEntry* Decider::awaited(const GuestEntry& entry) const {
 bool Decider::held_back(const GuestEntry& entry, const RecoveryId& recovery, Turn& turn) {
   const auto wait = waves_.wait(entry, awaited(entry), turn.now.at);
   if (wait && wait->fresh)
-    turn.note({Severity::notice, "decider", {}, entry.guest, recovery, "waits",
+    turn.note({Severity::notice, "decider", {}, entry.guest, recovery, Step::waits,
                entry.name + " " + wait->why});
   return wait.has_value();
 }
@@ -500,11 +500,11 @@ void Decider::assign(const std::vector<Seeker>& seeking, const std::vector<Candi
     cell_.change().assignments.push_back(assignment);
     // Its host may have had nobody to tell.
     if (assignment.cause == Cause::yielded && facts.top == old.entry->generation)
-      turn.note({Severity::notice, "decider", old.host, chosen.guest, recovery, "yielded",
+      turn.note({Severity::notice, "decider", old.host, chosen.guest, recovery, Step::yielded,
                  old.entry->name + " was yielded by " + host_text(old.host) + ": " +
                      old.entry->reason,
                  old.entry->since});
-    turn.note({Severity::notice, "decider", chosen.target, chosen.guest, recovery, "assigned",
+    turn.note({Severity::notice, "decider", chosen.target, chosen.guest, recovery, Step::assigned,
                old.entry->name + " to " + host_text(chosen.target) + ", generation " +
                    std::to_string(assignment.generation.value) + ": " + chosen.why});
   }
@@ -530,7 +530,7 @@ void Decider::answer_move(const PleaseAssign& please, const GuestFacts* facts, T
   assignment.priority = please.priority;
   given_[assignment.guest] = assignment.generation;
   cell_.change().assignments.push_back(assignment);
-  turn.note({Severity::info, "decider", please.to, please.guest, {}, "",
+  turn.note({Severity::info, "decider", please.to, please.guest, {}, {},
              "assigned to go live from " + host_text(please.from) + " to " +
                  host_text(please.to)});
 }
@@ -581,7 +581,7 @@ void Decider::answer_requests(Turn& turn) {
     // It is brought home: nothing here tells of it any more but that it went to another domain.
     std::erase_if(cell_.change().ceded,
                   [&](const CededGuest& one) { return one.guest == please.guest; });
-    turn.note({Severity::info, "decider", please.from, please.guest, {}, "",
+    turn.note({Severity::info, "decider", please.from, please.guest, {}, {},
                (please.start ? "assigned, to be started, to " : "assigned for protection to ") +
                    host_text(please.from)});
   }

@@ -116,7 +116,7 @@ void Target::answer_failure(GuestId guest, Turn& turn) {
   if (fresh || failing.now != failure) {
     failing = {failure, turn.now.at, begins(own, failure, turn.now.at), std::nullopt, false};
     if (failure && failing.next > turn.now.at)
-      turn.note({Severity::warning, "target", evidence_.self(), guest, {}, "",
+      turn.note({Severity::warning, "target", evidence_.self(), guest, {}, {},
                  own.name + " " + words(*failure) + "; something is done about it in " +
                      std::to_string(whole_ms(failing.next - turn.now.at) / 1000) + " s",
                  {}, Event::guest_failed});
@@ -146,7 +146,7 @@ void Target::answer_failure(GuestId guest, Turn& turn) {
     failing.resuming = turn.orders.acts.back().ticket;
   } else if (response == FailureResponse::leave || own.failures >= settings_.failures.restarts) {
     failing.left = true;
-    turn.note({Severity::error, "target", evidence_.self(), guest, {}, "",
+    turn.note({Severity::error, "target", evidence_.self(), guest, {}, {},
                own.name + " " + words(*failure) + " and is left so: " + why_left(own, response),
                {}, failing.waited() ? Event::guest_unplaced : Event::guest_failed});
   } else {
@@ -177,7 +177,7 @@ void Target::begin_anew(GuestId guest, Failure failure, FailureResponse response
   partings_[guest] = std::move(parting);
   const bool told = failing_.at(guest).waited();
   failing_.erase(guest);
-  turn.note({Severity::warning, "target", evidence_.self(), guest, recovery, "failed",
+  turn.note({Severity::warning, "target", evidence_.self(), guest, recovery, Step::failed,
              own->name + " " + words(failure) + ": it starts anew" +
                  (own->anew == Anew::elsewhere ? ", on another host if one is fit" : ""),
              {}, told ? Event::none : Event::guest_failed});
@@ -203,7 +203,7 @@ bool Target::on_resumed(const ActDone& done, Turn& turn) {
   failing.resuming.reset();
   failing.next = turn.now.at + kResumePause;
   if (!done.ok)
-    turn.note({Severity::warning, "libvirt", evidence_.self(), done.guest, {}, "",
+    turn.note({Severity::warning, "libvirt", evidence_.self(), done.guest, {}, {},
                "libvirt: " + done.error});
   return true;
 }

@@ -58,7 +58,7 @@ void Target::begin_partings(Duration isolated, Turn& turn) {
     own->parting = true;
     const std::string why = "isolated for " + seconds_text(isolated);
     partings_[guest] = {why, isolation_, Recording{cell_.revision()}, false};
-    turn.note({Severity::warning, "target", evidence_.self(), guest, isolation_, "parting",
+    turn.note({Severity::warning, "target", evidence_.self(), guest, isolation_, Step::parting,
                own->name + ": " + why + ", isolation response " + to_text(response_of(*own))});
   }
 }
@@ -131,7 +131,7 @@ void Target::stay(GuestId guest, Parting& parting, const std::string& why, Turn&
   auto* own = change_entry(guest);
   own->parting = false;
   own->anew = Anew::no;
-  turn.note({Severity::notice, "target", evidence_.self(), guest, parting.recovery, "stays",
+  turn.note({Severity::notice, "target", evidence_.self(), guest, parting.recovery, Step::stays,
              own->name + " stays after all: " + why});
   parting.step = Recording{cell_.revision()};  // removed once the table is followed again
 }
@@ -150,7 +150,7 @@ void Target::shut_down(GuestId guest, Parting& parting, ShuttingDown& step, Turn
     parting.step = Killing{"killed", std::nullopt, turn.now.at};  // it hears no power button
   } else if (turn.now.at >= step.until) {
     turn.note({Severity::warning, "target", evidence_.self(), guest, parting.recovery,
-               parting.recovery.is_zero() ? "" : "parting",
+               parting.recovery.is_zero() ? Step::none : Step::parting,
                entry(guest)->name + " did not shut down within " + patience + ": it is killed"});
     parting.step = Killing{"asked to shut down" + by + ", killed after " + patience, std::nullopt,
                            turn.now.at};
@@ -228,7 +228,7 @@ void Target::finish_parting(GuestId guest, const Parting& parting, const std::st
   yield(*own, parting.why + ": " + how + ", then yielded", turn);
   own->recovery = parting.recovery;
   turn.note({parting.stop ? Severity::notice : Severity::warning, "target", evidence_.self(), guest,
-             own->recovery, own->recovery.is_zero() ? "" : "yielded",
+             own->recovery, own->recovery.is_zero() ? Step::none : Step::yielded,
              own->name + ": " + own->reason});
   if (const auto stop = stops_.find(guest); stop != stops_.end()) stop->second.gone = true;
   partings_.erase(guest);

@@ -49,7 +49,7 @@ void Target::on_start_listed(const StartListed& answer, Turn& turn) {
     return listing->claims ? claim_listed(Assignment(work.assignment), turn) : start(work, turn);
   *listing = {std::nullopt, turn.now.at + kActPause, listing->claims};
   turn.note({Severity::warning, "target", evidence_.self(), answer.guest,
-             work.assignment.recovery, "", "not listed, so not started: " + answer.error});
+             work.assignment.recovery, {}, "not listed, so not started: " + answer.error});
 }
 
 // A refusal to list may be long past: everything that spoke for the start is looked at anew.

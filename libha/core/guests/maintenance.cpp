@@ -65,7 +65,7 @@ bool Target::set_maintenance(const OperatorAsk& ask, Turn& turn) {
   const char* text = begins                         ? "is in maintenance, and its guests leave it"
                      : ask.wish == Wish::bring_home ? "is in service again; its guests come home"
                                                     : "is in service again";
-  turn.note({Severity::notice, "operator", evidence_.self(), {}, {}, "",
+  turn.note({Severity::notice, "operator", evidence_.self(), {}, {}, {},
              std::string(text) + ", says " + ask.by});
   return true;
 }
@@ -190,7 +190,7 @@ void Target::end_to_leave(GuestId guest, HostId to, Turn& turn) {
   parting.failed = parting.writes_late = failed;
   parting.leaves = true;
   partings_[guest] = std::move(parting);
-  turn.note({Severity::notice, "target", evidence_.self(), guest, recovery, "parting",
+  turn.note({Severity::notice, "target", evidence_.self(), guest, recovery, Step::parting,
              own->name + " is " + (failed ? "ended" : "shut down") +
                  ", to start elsewhere, such as on " + host_text(to) + ": " +
                  staying_[guest].why});

@@ -221,7 +221,7 @@ void Target::stop_own(GuestId guest, const Stop& stop, Turn& turn) {
   const auto earlier = partings_.find(guest);
   parting.writes_late = earlier != partings_.end() && earlier->second.writes_late;
   partings_[guest] = std::move(parting);
-  turn.note({Severity::notice, "target", evidence_.self(), guest, {}, "",
+  turn.note({Severity::notice, "target", evidence_.self(), guest, {}, {},
              own->name + " is stopped by Pacemaker"});
 }
 

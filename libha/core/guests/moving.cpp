@@ -130,7 +130,7 @@ void Target::follow_move(GuestId guest, Move& move, Turn& turn) {
   order(Act::migrate, *own, turn);
   turn.orders.acts.back().to = own->hand_over->other;
   move.step = Sending{turn.orders.acts.back().ticket, std::nullopt, turn.now.at};
-  turn.note({Severity::notice, "target", evidence_.self(), guest, {}, "",
+  turn.note({Severity::notice, "target", evidence_.self(), guest, {}, {},
              own->name + " is sent live to " + host_text(own->hand_over->other)});
 }
 
@@ -261,7 +261,7 @@ void Target::give_over(GuestId guest, Turn& turn) {
   changed->hand_over = HandOver{way.other, way.generation, true};
   auto& move = moves_[guest];
   move.step = Sent{};
-  turn.note({Severity::notice, "target", evidence_.self(), guest, {}, "",
+  turn.note({Severity::notice, "target", evidence_.self(), guest, {}, {},
              changed->name + ": " + changed->reason});
   if (!move.asked) moves_.erase(guest);  // nobody waits for it
 }
@@ -298,7 +298,7 @@ void Target::await_arrival(GuestId guest, Move& move, Turn& turn) {
 void Target::take_back(GuestId guest, const std::string& why, Turn& turn) {
   auto* own = change_entry(guest);
   own->hand_over.reset();
-  turn.note({Severity::warning, "target", evidence_.self(), guest, {}, "",
+  turn.note({Severity::warning, "target", evidence_.self(), guest, {}, {},
              own->name + " stays here: " + why});
   end_move(guest, std::string(why), turn);
 }

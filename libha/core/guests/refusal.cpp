@@ -41,7 +41,7 @@ void Target::end_before_refusal(GuestId guest, Ending& ending, Turn& turn) {
   if (own == nullptr || !hypervisor_ok_ || ending.killing || turn.now.at < ending.next) return;
   order(Act::kill, *own, turn);
   ending.killing = turn.orders.acts.back().ticket;
-  turn.note({Severity::warning, "target", evidence_.self(), guest, own->recovery, "",
+  turn.note({Severity::warning, "target", evidence_.self(), guest, own->recovery, {},
              own->name + " is given up here, after a kill: " + ending.reason});
 }
 
@@ -57,12 +57,12 @@ void Target::on_ending_done(const ActDone& done, Turn& turn) {
     ending->aborting.reset();
     ending->abort_at = now + kActPause;
     if (done.ok)
-      tell_start(done.guest, "aborted",
+      tell_start(done.guest, Step::aborted,
                  "was stopped without libvirt: no QEMU of it is left, and none can be spawned; "
                  "waiting for writes in flight",
                  turn);
     else if (!ending->drain)
-      tell_start(done.guest, "stuck", "cannot be called off yet: " + done.error, turn);
+      tell_start(done.guest, Step::stuck, "cannot be called off yet: " + done.error, turn);
   } else {
     return;
   }
@@ -70,7 +70,7 @@ void Target::on_ending_done(const ActDone& done, Turn& turn) {
 }
 
 // Once into the log and the timeline, and into the claim, where every host's `status` finds it.
-void Target::tell_start(GuestId guest, const char* step, const std::string& what, Turn& turn) {
+void Target::tell_start(GuestId guest, Step step, const std::string& what, Turn& turn) {
   constexpr std::size_t kMaxReasonBytes = 500;
   const auto reason = what.substr(0, kMaxReasonBytes);
   const auto* own = entry(guest);
@@ -93,7 +93,7 @@ bool Target::call_off_overdue(GuestId guest, Work& work, Turn& turn) {
   ++start_timeouts_[guest];
   const auto why = "did not start within " + wardom::to_text(work.watch->timeout()) +
                    (hypervisor_ok() ? "" : ", and libvirt does not answer");
-  tell_start(guest, "timeout", why + "; the start is called off", turn);
+  tell_start(guest, Step::timeout, why + "; the start is called off", turn);
   begin_ending(guest, work, {"it " + why, std::nullopt, turn.now.at}, turn);
   return true;
 }
@@ -102,8 +102,9 @@ bool Target::call_off_overdue(GuestId guest, Work& work, Turn& turn) {
 void Target::await_lock(GuestId guest, Work& work, const std::string& error, Turn& turn) {
   work.step = Locked{turn.now.at + kActPause};
   if (!work.watch->on_locked(turn.now.at)) return;
-  tell_start(guest, "locked", image_lock_reason(error), turn);
-  turn.note({Severity::notice, "target", evidence_.self(), guest, entry(guest)->recovery, "locked",
+  tell_start(guest, Step::locked, image_lock_reason(error), turn);
+  turn.note({Severity::notice, "target", evidence_.self(), guest, entry(guest)->recovery,
+             Step::locked,
              kImageLockRemedy});
 }
 
@@ -155,7 +156,7 @@ void Target::on_hypervisor_silent(bool silent, Turn& turn) {
   if (silent == silent_) return;
   silent_ = silent;
   if (!silent) await_open_starts(turn.now.at);
-  turn.note({silent ? Severity::warning : Severity::info, "libvirt", evidence_.self(), {}, {}, "",
+  turn.note({silent ? Severity::warning : Severity::info, "libvirt", evidence_.self(), {}, {}, {},
              silent ? "libvirt does not answer: this host takes no guests meanwhile"
                     : "libvirt answers again"});
 }

@@ -20,7 +20,7 @@ void Target::end_here(GuestId guest, const std::string& name, const std::string&
   named.guest = guest;
   named.name = name;
   order(Act::kill, named, turn);
-  turn.note({Severity::error, "target", evidence_.self(), guest, {}, "",
+  turn.note({Severity::error, "target", evidence_.self(), guest, {}, {},
              name + " is ended here: " + why});
 }
 
@@ -35,7 +35,7 @@ void Target::clean_definition(GuestId guest, const GuestSeen& seen, const Claim&
   named.guest = guest;
   named.name = seen.name;
   order(Act::undefine, named, turn);
-  turn.note({Severity::notice, "target", evidence_.self(), guest, {}, "",
+  turn.note({Severity::notice, "target", evidence_.self(), guest, {}, {},
              seen.name + ": stale definition removed, it belongs to " + host_text(owner.host) +
                  " (generation " + std::to_string(owner.entry->generation.value) + ")"});
 }
@@ -73,7 +73,7 @@ void Target::watch_over(Turn& turn) {
   }
   const bool verdict = board_.verdict_on(evidence_.self(), me_.incarnation) != nullptr;
   if (verdict && !condemned_)
-    turn.note({Severity::error, "target", evidence_.self(), {}, {}, "",
+    turn.note({Severity::error, "target", evidence_.self(), {}, {}, {},
                "this host's incarnation was declared dead: its guests are ended, reboot it"});
   condemned_ = verdict;
   if (weighs) weigh_wishes(turn);

@@ -68,7 +68,7 @@ void Target::load_own_table(Turn& turn) {
   if (!own.known()) {
     // Nothing is written over a table that cannot be read: it may be the only record.
     if (!load_failed_)
-      turn.note({Severity::error, "target", evidence_.self(), {}, {}, "",
+      turn.note({Severity::error, "target", evidence_.self(), {}, {}, {},
                  "own host table cannot be read, nothing is claimed or recorded: " + own.error});
     load_failed_ = true;
     board_.want_table(evidence_.self());
@@ -195,7 +195,7 @@ void Target::give_all_up(bool volume_ok, Turn& turn) {
     if (own->phase == GuestPhase::holding) {
       yield(*own, "killed when this host's lease ended, then yielded", turn);
       own->recovery = recovery;
-      turn.note({Severity::warning, "target", evidence_.self(), guest, recovery, "",
+      turn.note({Severity::warning, "target", evidence_.self(), guest, recovery, {},
                  own->name + ": " + own->reason});
     } else if (own->wanted == Wanted::stopped && own->phase != GuestPhase::claimed_incoming) {
       withdraw_protection(guest, "this host's lease has ended", turn);
@@ -349,7 +349,7 @@ void Target::write_claim(const Assignment& assignment, GuestEntry claim, Turn& t
   if (!is_active(claim.phase)) return;
   works_[assignment.guest] = Work{assignment, Claiming{cell_.revision()}};
   turn.note({Severity::info, "target", evidence_.self(), assignment.guest, assignment.recovery,
-             assignment.recovery.is_zero() ? "" : "claimed",
+             assignment.recovery.is_zero() ? Step::none : Step::claimed,
              claim.name + " claimed by " + host_text(evidence_.self())});
 }
 
@@ -547,7 +547,7 @@ void Target::start(Work& work, Turn& turn) {
   work.step = Starting{act.ticket, turn.now.at};
   if (work.watch) return;  // once more, after an image lock
   if (!arrived && !runs(seen(own->guest))) work.watch = watch_of(*own, turn.now.at);
-  turn.note({Severity::info, "target", evidence_.self(), own->guest, own->recovery, "starting",
+  turn.note({Severity::info, "target", evidence_.self(), own->guest, own->recovery, Step::starting,
              own->name + (arrived ? ": all of it has arrived and was yielded, libvirt resumes it"
                                   : ": all claims read, the start is listed, libvirt starts it")});
 }
@@ -579,7 +579,7 @@ void Target::settle(GuestId guest, GuestPhase phase, const std::string& reason, 
   own->since = turn.now.wall;
   const bool step = !own->recovery.is_zero();
   turn.note({holds ? Severity::notice : Severity::error, "target", evidence_.self(), guest,
-             own->recovery, step ? (holds ? "running" : "refused") : "",
+             own->recovery, step ? (holds ? Step::running : Step::refused) : Step::none,
              own->name + (!holds                         ? " refused: " + reason
                           : step || started || incoming ? " runs here"
                                                         : " is protected here"),
@@ -608,7 +608,7 @@ void Target::order(Act act, const GuestEntry& entry, Turn& turn) {
 void Target::on_written(const CellWritten& written, Turn& turn) {
   if (!cell_.on_written(written, turn.now.at, inquiry_interval(evidence_.timing()))) return;
   if (!written.acknowledged) {
-    turn.note({Severity::warning, "target", evidence_.self(), {}, {}, "",
+    turn.note({Severity::warning, "target", evidence_.self(), {}, {}, {},
                "host table not acknowledged: " + written.error});
     return;
   }
@@ -632,7 +632,7 @@ void Target::on_done(const ActDone& done, Turn& turn) {
   if (on_resumed(done, turn)) return;
   if (done.act != Act::start && done.act != Act::resume) {
     if (!done.ok)
-      turn.note({Severity::warning, "libvirt", evidence_.self(), done.guest, {}, "",
+      turn.note({Severity::warning, "libvirt", evidence_.self(), done.guest, {}, {},
                  "libvirt: " + done.error});
     else if (done.act == Act::kill || done.act == Act::undefine)
       acted_.erase(done.guest);
@@ -676,7 +676,7 @@ void Target::finish_start(GuestId guest, Work& work, const ActDone& done, Turn& 
                  {"libvirt: " + done.error, std::nullopt, {}, false, Drain{turn.now.at}}, turn);
   } else {
     work.step = Unsettled{turn.now.at + kActPause};
-    turn.note({Severity::error, "libvirt", evidence_.self(), guest, {}, "",
+    turn.note({Severity::error, "libvirt", evidence_.self(), guest, {}, {},
                "start left open, waiting for libvirt's word: " + done.error});
   }
 }
@@ -703,7 +703,7 @@ void Target::update_wanted(const GuestSeen& seen, Turn& turn) {
       wanted == Wanted::running ? " is wanted running again"
       : taken_away              ? " was migrated away, and not by Wardom: it is started nowhere"
                                 : " was shut down on purpose; it stays off";
-  turn.note({Severity::notice, "libvirt", evidence_.self(), seen.guest, {}, "",
+  turn.note({Severity::notice, "libvirt", evidence_.self(), seen.guest, {}, {},
              changed->name + wish_text,
              {}, wanted == Wanted::stopped ? Event::guest_shut_down : Event::none});
 }
@@ -730,7 +730,7 @@ void Target::on_hypervisor_up(const HypervisorUp& up, Turn& turn) {
   acted_.clear();
   kept_.clear();
   for (const auto& guest : up.guests) on_guest(guest, turn);
-  turn.note({Severity::info, "libvirt", evidence_.self(), {}, {}, "",
+  turn.note({Severity::info, "libvirt", evidence_.self(), {}, {}, {},
              "libvirt answers: " + std::to_string(up.guests.size()) + " guests defined"});
 }
 
@@ -754,7 +754,7 @@ void Target::on_hypervisor_down(const HypervisorDown& down, Turn& turn) {
   }
   moves_without_libvirt();
   for (auto& [guest, seen] : seen_) seen.running = Running::unknown;
-  turn.note({Severity::warning, "libvirt", evidence_.self(), {}, {}, "",
+  turn.note({Severity::warning, "libvirt", evidence_.self(), {}, {}, {},
              "libvirt does not answer: " + down.reason});
 }
 
@@ -776,7 +776,7 @@ void Target::on_definition(const GuestDefinition& definition, Turn& turn) {
   // stale one of an earlier stay.
   if (own == nullptr || own->phase != GuestPhase::holding || !mine(*own)) return;
   if (definition.xml.empty()) {
-    turn.note({Severity::warning, "libvirt", evidence_.self(), definition.guest, {}, "",
+    turn.note({Severity::warning, "libvirt", evidence_.self(), definition.guest, {}, {},
                own->name + " has lost its definition here; the recorded one is kept"});
     return;
   }
@@ -785,7 +785,7 @@ void Target::on_definition(const GuestDefinition& definition, Turn& turn) {
   auto needs = need::carry_over(changed->needs, definition.needs, definition.guest);
   redefine(*changed, definition);
   changed->needs = std::move(needs);
-  turn.note({Severity::info, "libvirt", evidence_.self(), definition.guest, {}, "",
+  turn.note({Severity::info, "libvirt", evidence_.self(), definition.guest, {}, {},
              changed->name + ": changed definition recorded"});
 }
 

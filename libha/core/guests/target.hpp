@@ -347,7 +347,7 @@ class Target {
   void begin_ending(GuestId guest, Work& work, Ending ending, Turn& turn);
   void end_before_refusal(GuestId guest, Ending& ending, Turn& turn);
   void on_ending_done(const ActDone& done, Turn& turn);
-  void tell_start(GuestId guest, const char* step, const std::string& what, Turn& turn);
+  void tell_start(GuestId guest, Step step, const std::string& what, Turn& turn);
   StartWatch watch_of(const GuestEntry& own, Instant now) const;
   bool call_off_overdue(GuestId guest, Work& work, Turn& turn);
   void await_lock(GuestId guest, Work& work, const std::string& error, Turn& turn);

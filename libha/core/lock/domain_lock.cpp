@@ -17,7 +17,7 @@ BallotNumber above(BallotNumber seen, HostId self) {
 }
 
 Note note_of(Severity severity, HostId host, std::string text) {
-  return {severity, "lock", host, {}, {}, "", std::move(text), {}};
+  return {severity, "lock", host, {}, {}, {}, std::move(text), {}};
 }
 
 }  // namespace

@@ -296,7 +296,7 @@ void QuorumVote::vote(bool cast, const Reason& why, Turn& turn, std::vector<Vote
 void QuorumVote::tell(bool casts, const Reason& why, Turn& turn) {
   if (std::exchange(told_casts_, casts) == casts) return;
   const auto where = ring_ ? " in " + ring_text(ring_->formed.ring) : std::string{};
-  turn.note({casts ? Severity::notice : Severity::warning, "quorum", self_, {}, {}, "",
+  turn.note({casts ? Severity::notice : Severity::warning, "quorum", self_, {}, {}, {},
              (casts ? "casts the quorum device's vote" : "casts the quorum device's vote no more") +
                  where + ": " + why.text(),
              {}});

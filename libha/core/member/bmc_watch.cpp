@@ -48,7 +48,7 @@ void Member::watch_bmcs(Turn& turn) {
     const auto identity = evidence_.identities().of(host);
     if (std::exchange(told_[i].bmc_disabled, identity.disabled()) != identity.disabled())
       turn.note({identity.disabled() ? Severity::error : Severity::notice, "power", host, {}, {},
-                 "", identity.disabled() ? evidence_.identities().describe(host, host_text).what
+                 {}, identity.disabled() ? evidence_.identities().describe(host, host_text).what
                                          : "its BMC is no longer disabled"});
     const auto& power = evidence_.of(host).power;
     if (power.offs == 0) continue;
@@ -60,7 +60,7 @@ void Member::watch_bmcs(Turn& turn) {
         !witness.disk.silence.lasted(disk_silent_after(settings_.timing)))
       continue;
     evidence_.set_silenced(host, proof.witness);
-    turn.note({Severity::error, "power", host, {}, {}, "", silenced_text(proof.witness)});
+    turn.note({Severity::error, "power", host, {}, {}, {}, silenced_text(proof.witness)});
   }
 }
 
@@ -88,7 +88,7 @@ void Member::tell_bmcs(Turn& turn) {
     // An old entry about a host that has not been seen yet is mostly about an earlier boot.
     const bool distrusted = member.bmc_distrusted() && !member.incarnation().is_none();
     if (std::exchange(told_[i].distrusted, distrusted) == distrusted) continue;
-    turn.note({distrusted ? Severity::error : Severity::notice, "power", host, {}, {}, "",
+    turn.note({distrusted ? Severity::error : Severity::notice, "power", host, {}, {}, {},
                !distrusted
                    ? member.power.lied_in >= member.incarnation().number
                          ? "an operator calls its BMC mended: it is trusted again"
@@ -103,10 +103,10 @@ void Member::tell_bmcs(Turn& turn) {
     const auto quiet = bmc_quiet(host, turn.now.at);
     if (std::exchange(told_[i].bmc_quiet, quiet.has_value()) == quiet.has_value()) continue;
     if (quiet)
-      turn.note({Severity::warning, "power", host, {}, {}, "", bmc_quiet_text(host, *quiet),
+      turn.note({Severity::warning, "power", host, {}, {}, {}, bmc_quiet_text(host, *quiet),
                  {}, last_lock_.mine ? Event::bmc_unreachable : Event::none});
     else if (!evidence_.of(host).power.unanswered_since)
-      turn.note({Severity::notice, "power", host, {}, {}, "", "its BMC answers again",
+      turn.note({Severity::notice, "power", host, {}, {}, {}, "its BMC answers again",
                  {}, last_lock_.mine ? Event::bmc_back : Event::none});
   }
 }

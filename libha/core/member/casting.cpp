@@ -33,7 +33,7 @@ void Member::take(const VoteTaken& taken, Turn& turn) { quorum_.on_taken(taken, 
 
 void Member::take(const RingQuorum& quorum, Turn& turn) {
   if (quorum.quorate != evidence_.quorate())
-    turn.note({Severity::notice, "ring", {}, {}, {}, "",
+    turn.note({Severity::notice, "ring", {}, {}, {}, {},
                quorum.quorate ? "corosync's ring has quorum" : "corosync's ring has no quorum"});
   evidence_.on_quorum(quorum.quorate, quorum.nodes);
   ring_has_strangers_ = std::any_of(quorum.nodes.begin(), quorum.nodes.end(),

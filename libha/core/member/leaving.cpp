@@ -25,7 +25,7 @@ void Member::take(const MachineStops&, Turn& turn) {
   domain_lock_.leave();
   restarting_ = true;  // it takes no guest, and its place in the line is another's
   target_->on_machine_stops(false);
-  turn.note({Severity::notice, "target", settings_.self, {}, {}, "",
+  turn.note({Severity::notice, "target", settings_.self, {}, {}, {},
              "this host shuts down: its guests start elsewhere as soon as they are off"});
 }
 
@@ -54,7 +54,7 @@ void Member::leave_without_guests(Turn& turn) {
   if (!leaving_) return;
   restarting_ = false;
   told_from_ = beats_made_;
-  turn.note({Severity::notice, "beats", settings_.self, {}, {}, "",
+  turn.note({Severity::notice, "beats", settings_.self, {}, {}, {},
              "says that it leaves: wardomd stops here, and no protected guest runs"});
   if (machine_stops_) quorum_.leave();
 }
@@ -117,7 +117,7 @@ void Target::follow_shutdown(Turn& turn) {
     const bool hears = now != nullptr && now->running == Running::yes;  // its power button
     parting.stop = hears ? evidence_.timing().shutdown_patience : Duration::zero();
     partings_[guest] = std::move(parting);
-    turn.note({Severity::notice, "target", evidence_.self(), guest, shutdown_, "parting",
+    turn.note({Severity::notice, "target", evidence_.self(), guest, shutdown_, Step::parting,
                own->name + ": this host shuts down, and it is to start " +
                    (wardoms ? "elsewhere" : "by Pacemaker's word")});
   }

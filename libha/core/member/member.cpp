@@ -99,13 +99,13 @@ void Member::take(const VolumeReady& ready, Turn& turn) {
   target_->on_ready(ready, turn.now.at);
   target_->on_ladder(turn.now.at);  // nothing was heard of it before
   board_.want_all();
-  turn.note({Severity::info, "disk", settings_.self, {}, {}, "",
+  turn.note({Severity::info, "disk", settings_.self, {}, {}, {},
              "state volume ready, incarnation " + to_text(ready.incarnation)});
 }
 
 void Member::take(const VolumeLost& lost, Turn& turn) {
   if (ready_ || volume_error_ != lost.reason)
-    turn.note({Severity::error, "disk", settings_.self, {}, {}, "",
+    turn.note({Severity::error, "disk", settings_.self, {}, {}, {},
                "no use of the state volume: " + lost.reason});
   ready_ = false;
   rights_ = {};
@@ -130,7 +130,7 @@ void Member::take(const Rights& rights, Turn& turn) {
         break;
     }
     const bool bad = rights.lease != LeaseState::none && rights.lease != LeaseState::held;
-    turn.note({bad ? Severity::error : Severity::notice, "disk", settings_.self, {}, {}, "",
+    turn.note({bad ? Severity::error : Severity::notice, "disk", settings_.self, {}, {}, {},
                words});
   }
   if (rights_.lease == LeaseState::ending || rights.lease == LeaseState::ending)
@@ -233,14 +233,14 @@ void Member::take(const PowerOffTaken& taken, Turn& turn) { decider_->on_power_o
 void Member::take(const RingMembers& members, Turn& turn) {
   evidence_.on_ring_members(members.daemons);
   for (HostId host : members.gone_process)
-    turn.note({Severity::notice, "ring", host, {}, {}, "", "its wardomd left the ring's group"});
+    turn.note({Severity::notice, "ring", host, {}, {}, {}, "its wardomd left the ring's group"});
   for (HostId host : members.gone_host)
-    turn.note({Severity::notice, "ring", host, {}, {}, "", "its node left corosync's ring"});
+    turn.note({Severity::notice, "ring", host, {}, {}, {}, "its node left corosync's ring"});
 }
 
 void Member::take(const RingLost& lost, Turn& turn) {
   if (evidence_.ring_up())
-    turn.note({Severity::warning, "ring", settings_.self, {}, {}, "",
+    turn.note({Severity::warning, "ring", settings_.self, {}, {}, {},
                "no corosync here: " + lost.reason});
   evidence_.on_ring_lost();
 }
@@ -479,7 +479,7 @@ void Member::tick(Now now, Orders& orders) {
     decider_->on_stall(now.at, {});
     apart_since_.reset();
     news_ = true;
-    turn.note({Severity::warning, "beats", settings_.self, {}, {}, "",
+    turn.note({Severity::warning, "beats", settings_.self, {}, {}, {},
                "this wardomd was stalled for " + wardom::to_text(now.at - *last_tick_) +
                    ": that time does not count as anybody's silence"});
   }
@@ -619,7 +619,7 @@ void Member::tell_changes(const LockView& lock, Turn& turn) {
     const std::string before = changed ? to_text(told.state) + std::string(" -> ") : "still ";
     if (changed) told.state = judged.state;
     turn.note({judged.state == HostState::alive ? Severity::notice : Severity::warning, "judge",
-               host, {}, {}, "", before + to_text(judged.state) + ": " + judged.because(), {},
+               host, {}, {}, {}, before + to_text(judged.state) + ": " + judged.because(), {},
                event});
   }
   tell_links(turn);
@@ -628,7 +628,7 @@ void Member::tell_changes(const LockView& lock, Turn& turn) {
       (lock.decider != kNoHost && told_version_ != lock.version)) {
     told_decider_ = lock.decider;
     told_version_ = lock.version;
-    turn.note({Severity::notice, "lock", lock.decider, {}, {}, "",
+    turn.note({Severity::notice, "lock", lock.decider, {}, {}, {},
                lock.decider == kNoHost
                    ? "nobody decides: " + domain_lock_.why_idle(standing(contention(turn.now.at),
                                                                          turn.now.at))
@@ -639,7 +639,7 @@ void Member::tell_changes(const LockView& lock, Turn& turn) {
   const bool ok = reads_ok(turn.now.at) || reads_begin(turn.now.at);
   if (ok != told_volume_ok_ && (ok || slots_read_at_)) {
     told_volume_ok_ = ok;
-    turn.note({ok ? Severity::notice : Severity::error, "disk", settings_.self, {}, {}, "",
+    turn.note({ok ? Severity::notice : Severity::error, "disk", settings_.self, {}, {}, {},
                ok ? "the state volume answers again"
                   : "reads of the state volume do not complete here",
                {}, ok ? Event::storage_back : Event::storage_lost});

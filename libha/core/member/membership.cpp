@@ -38,7 +38,7 @@ void Member::note_file(const Beat& beat, Turn& turn) {
   digests_[beat.from] = beat.config_digest;
   if (before == beat.config_digest) return;
   const bool others = names_others(beat.from);
-  turn.note({others ? Severity::error : Severity::notice, "beats", beat.from, {}, {}, "",
+  turn.note({others ? Severity::error : Severity::notice, "beats", beat.from, {}, {}, {},
              others                      ? kNamesOthers
              : has_other_file(beat.from) ? kOtherFile
                                          : "its wardom.toml is the same file as this host's"});

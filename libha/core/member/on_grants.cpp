@@ -91,11 +91,11 @@ void Member::live_on_grants(Turn& turn) {
   const auto riding = outage_.riding_since();
   if (riding.has_value() == told_riding_.has_value()) return;
   if (riding)
-    turn.note({Severity::warning, "disk", settings_.self, {}, {}, "",
+    turn.note({Severity::warning, "disk", settings_.self, {}, {}, {},
                "the state volume is away for every host: this one lives on by the grants of the "
                "others, keeps its guests, starts and decides nothing"});
   else if (rights_.lease == LeaseState::held)
-    turn.note({Severity::notice, "disk", settings_.self, {}, {}, "",
+    turn.note({Severity::notice, "disk", settings_.self, {}, {}, {},
                "heartbeats are written again, after " +
                    std::to_string(whole_ms(turn.now.at - *told_riding_) / 1000) +
                    " s on the grants of the others"});

@@ -128,7 +128,7 @@ void Member::tell_links(Turn& turn) {
                settings_.self,
                {},
                {},
-               "",
+               {},
                up[i] ? "the " + link + " link carries heartbeats again"
                      : "the " + link + " link carries no heartbeats to and from this host",
                {},

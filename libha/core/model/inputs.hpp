@@ -11,6 +11,7 @@
 
 #include "libha/core/base/event.hpp"
 #include "libha/core/base/ids.hpp"
+#include "libha/core/base/step.hpp"
 #include "libha/core/base/time.hpp"
 #include "libha/core/model/guest_change.hpp"
 #include "libha/core/model/quorum_device.hpp"
@@ -411,7 +412,7 @@ struct Note {
   HostId host;         // kNoHost: about no host
   GuestId guest;       // zero: about no guest
   RecoveryId recovery; // zero: part of no recovery
-  std::string step;    // timeline step name, empty: not a step
+  Step step{Step::none};
   std::string text;
   WallTime at{};       // zero: now
   Event event{Event::none};

@@ -163,7 +163,7 @@ void Guard::look_back(OwnCell<Decision>& cell, Turn& turn) {
   look_back_.reset();
   missing_.clear();
   if (!ceded.empty())
-    turn.note({Severity::warning, "guard", {}, {}, {}, "",
+    turn.note({Severity::warning, "guard", {}, {}, {}, {},
                "all hosts were dead: " + domain_text(guardian) + " has taken over " +
                    std::to_string(ceded.size()) + " guests, which stay there"});
 }
@@ -213,7 +213,7 @@ void Guard::watch(DomainId domain, OwnCell<Decision>& cell, bool armed, const Fi
     if (const auto at = asked(); at != cell.wanted().takeovers.end()) {
       auto& all = cell.change().takeovers;
       std::erase_if(all, [&](const Takeover& one) { return one.domain == domain && !one.stands; });
-      turn.note({Severity::notice, "guard", {}, {}, {}, "",
+      turn.note({Severity::notice, "guard", {}, {}, {}, {},
                  "the guests of " + domain_text(domain) + " are left to it: " +
                      (armed ? seen->life() : "this domain is disarmed")});
     }
@@ -223,7 +223,7 @@ void Guard::watch(DomainId domain, OwnCell<Decision>& cell, bool armed, const Fi
   if (!guarded) return;
   const bool ever_lived = seen->board().highest_version() != LockVersion{};
   if (ever_lived && !std::exchange(ward.told, true))
-    turn.note({Severity::warning, "guard", {}, {}, {}, "",
+    turn.note({Severity::warning, "guard", {}, {}, {}, {},
                "every host of " + domain_text(domain) + " is dead or has left"});
   // What they had under way may still land, also in the cells that are to be read.
   const auto drained = *seen->gone() + counted_by_clock(me_.late_writes);
@@ -314,7 +314,7 @@ void Guard::ask(DomainId domain, Ward& ward, OtherDomain& seen, OwnCell<Decision
     return;
   }
   cell.change().takeovers.push_back({domain, seen.board().highest_version(), false, {}});
-  turn.note({Severity::notice, "guard", {}, {}, {}, "",
+  turn.note({Severity::notice, "guard", {}, {}, {}, {},
              "the guests of " + domain_text(domain) + " are asked for"});
 }
 
@@ -343,7 +343,7 @@ void Guard::take(Ward& ward, OtherDomain& seen, OwnCell<Decision>& cell, std::si
                       });
     return left || tells_of(takeover.guests, ceded.guest);
   });
-  turn.note({Severity::error, "guard", {}, {}, {}, "",
+  turn.note({Severity::error, "guard", {}, {}, {}, {},
              domain_text(domain) + " is dead: this domain takes over its " +
                  std::to_string(takeover.guests.size()) + " guests"});
 }

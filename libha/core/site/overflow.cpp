@@ -103,7 +103,7 @@ void Overflow::give(OwnCell<Decision>& cell, std::vector<GuestId> unplaced, Doma
     const auto& entry = *board_.guests().at(guest).record()->entry;
     given.push_back({guest, entry.generation, guardian, seen->board().lead().host, false,
                      bid->number});
-    turn.note({Severity::notice, "guard", {}, guest, entry.recovery, "given",
+    turn.note({Severity::notice, "guard", {}, guest, entry.recovery, Step::given,
                entry.name + " has no place here: domain " + std::to_string(guardian.value) +
                    " has room, and takes it over"});
   }
@@ -197,7 +197,7 @@ bool Overflow::take(DomainId ward, const Decision& word, const Board& theirs,
     taken.push_back({ceded.guest, origin.generation, origin.host,
                      std::max(last_of(ceded.guest).next(), ceded.generation),
                      board_.has(origin.host), ceded.bid});
-    turn.note({Severity::notice, "guard", {}, ceded.guest, {}, "",
+    turn.note({Severity::notice, "guard", {}, ceded.guest, {}, {},
                record->entry->name + " has no place in domain " + std::to_string(ward.value) +
                    ": this domain takes it over"});
   }
