@@ -24,6 +24,8 @@ class ReleasedAnswers(ScenarioCase):
         self.cluster.heal()
         eventually("all hosts are in the ring", lambda: all(
             host["in_ring"] for host in self.cluster.ctl("n2", "key", "status")["hosts"]))
+        # As in the samples, every host has a lease: without a guest n1 would give its lease up.
+        self.cluster.ctl("n3", "guest", "migrate", "g3", "n1")
         eventually("n2 has timed enough heartbeats",
                    lambda: self.cluster.status("n2")["volume_write_ms"] is not None)
         # `whatif` needs a guest on n2, so the migration of g2 away from it comes last.
