@@ -31,6 +31,9 @@ GUEST_XML = "/etc/wardom-lab/guests/{}.xml"
 KEPT_LOGS = Path(os.environ.get("WARDOM_SCENARIO_LOGS", "/tmp/wardom-scenario-logs"))
 
 POLL_S = 0.03
+# A probe starts processes on the hosts. A long wait pauses for a twentieth of its length so far, at
+# most this long, and leaves the processors to the other labs.
+LONGEST_POLL_S = 0.25
 # Deadlines of conditions. They are generous: several builds may share the machine.
 LIMIT_S = 30.0
 COMMAND_LIMIT_S = 120.0
@@ -45,7 +48,8 @@ ROOT = os.geteuid() == 0
 def eventually(what: str, probe: Callable[[], T], limit_s: float = LIMIT_S,
                explain: Callable[[], object] | None = None) -> T:
     """The first true answer of the probe; the deadline is a failure."""
-    deadline = time.monotonic() + limit_s
+    began = time.monotonic()
+    deadline = began + limit_s
     while True:
         found = probe()
         if found:
@@ -53,7 +57,7 @@ def eventually(what: str, probe: Callable[[], T], limit_s: float = LIMIT_S,
         if time.monotonic() > deadline:
             told = f"\n{explain()}" if explain else ""
             raise AssertionError(f"not within {limit_s:g} s: {what}{told}")
-        time.sleep(POLL_S)
+        time.sleep(min(max(POLL_S, (time.monotonic() - began) / 20), LONGEST_POLL_S))
 
 
 def each(action: Callable[[T], object], items: Iterable[T]) -> None:
@@ -428,6 +432,7 @@ class ScenarioCase(unittest.TestCase):
                 self.assertEqual(beyond, set(), f"{guest} was started: {entry}")
             if also:
                 also()
+            time.sleep(POLL_S)
         self.assertEqual(self.cluster.starts(since_ms), [], "a guest came to life")
 
     # --- judgements by Wardom's word ---------------------------------------------------------
