@@ -34,7 +34,8 @@ if(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   add_compile_options(-Wno-subobject-linkage)  # takes each file of such a unit for a header
 endif()
 if(WARDOM_SANITIZE)
-  add_compile_options(-fsanitize=${WARDOM_SANITIZE})
+  # Instrumented code gives GCC false warnings about the standard library.
+  add_compile_options(-fsanitize=${WARDOM_SANITIZE} -fno-sanitize-recover=undefined -Wno-error)
   add_link_options(-fsanitize=${WARDOM_SANITIZE})
 endif()
 

@@ -57,14 +57,10 @@ def guests() -> list[dict]:
 
 
 def build() -> None:
-    for argv in (["cmake", "--preset", "release"],
+    for argv in (["cmake", "--preset", "release", "-Wno-dev", "--log-level=WARNING"],
                  ["cmake", "--build", "--preset", "release", "--target", "installed"]):
-        # On a terminal the builder shows its progress; elsewhere only what goes wrong.
-        done = subprocess.run(argv, cwd=ROOT, check=False, text=True,
-                              stdout=None if ON_TERMINAL else subprocess.PIPE,
-                              stderr=None if ON_TERMINAL else subprocess.STDOUT)
-        if done.returncode != 0:
-            print(done.stdout or "", file=sys.stderr)
+        # The builder shows its progress: on a terminal in one line, elsewhere a line for each step.
+        if subprocess.run(argv, cwd=ROOT, check=False).returncode != 0:
             stop(f"`{' '.join(argv)}` failed")
 
 

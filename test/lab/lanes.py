@@ -1,9 +1,10 @@
 #!/usr/bin/python3
 """Runs the lab's tests in lanes: each test class in a process and a lab of its own, so many at a time.
 
-    test/lab/lanes.py [--lanes N] [--slow] [MODULE.CLASS[.TEST]...]
+    test/lab/lanes.py [--lanes N] [--slow] [MODULE[.CLASS[.TEST]]...]
 
-Default: 2 lanes, every test but those in slow_*.py. --slow runs only those.
+Default: 3 lanes, every test but the slow ones: those in slow_*.py, and those marked @slow. --slow
+runs only these. What is named runs, slow or not.
 
 A class's output is printed whole when it has ended. The last lines are unittest's, over all classes:
 "Ran N tests in S s" and "OK" or "FAILED (failures=N, ...)". Exit code: 0 only if everything passed.
@@ -23,7 +24,7 @@ from collections import Counter
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-LANES = 2
+LANES = 3
 BAD = ("failures", "errors", "unexpected successes")
 KINDS = (*BAD, "skipped", "expected failures")
 RAN = re.compile(r"^Ran (\d+) tests? in ", re.MULTILINE)
@@ -32,29 +33,39 @@ ENDED = re.compile(r"^(OK|FAILED)(?: \((.*)\))?$", re.MULTILINE)
 printing = threading.Lock()
 
 
-def classes(slow: bool) -> list[tuple[str, int]]:
-    """Every slow test class, or every other one, and how many tests it has, the largest first."""
-    found: Counter[str] = Counter()
+def classes(names: list[str], slow: bool) -> list[tuple[str, list[str]]]:
+    """The chosen tests by their class, the largest class first."""
+    found: dict[str, list[str]] = {}
 
     def take(suite: unittest.TestSuite) -> None:
         for test in suite:
             if isinstance(test, unittest.TestSuite):
                 take(test)
-            else:
-                kind = type(test)
+            elif type(test).__module__ == "unittest.loader":
                 # A module that cannot be imported stands for its tests, under its own name.
-                broken = kind.__module__ == "unittest.loader"
-                found[test._testMethodName if broken
-                      else f"{kind.__module__}.{kind.__qualname__}"] += 1
+                found[test._testMethodName] = [test._testMethodName]
+            elif is_named(test.id(), names) if names else is_slow(test) == slow:
+                found.setdefault(test.id().rpartition(".")[0], []).append(test.id())
 
     take(unittest.defaultTestLoader.discover(str(HERE), "*.py"))
-    chosen = [one for one in found.items() if one[0].startswith("slow_") == slow]
-    return sorted(chosen, key=lambda one: (-one[1], one[0]))
+    for name in names:
+        if not any(is_named(test, [name]) for tests in found.values() for test in tests):
+            found[name] = [name]  # unittest says what is wrong with it
+    return sorted(found.items(), key=lambda one: (-len(one[1]), one[0]))
 
 
-def run(name: str) -> Counter[str]:
+def is_named(test: str, names: list[str]) -> bool:
+    return any(f"{test}.".startswith(f"{name}.") for name in names)
+
+
+def is_slow(test: unittest.TestCase) -> bool:
+    marked = (test, getattr(test, test._testMethodName))
+    return test.id().startswith("slow_") or any(hasattr(one, "is_slow") for one in marked)
+
+
+def run(name: str, tests: list[str]) -> Counter[str]:
     began = time.monotonic()
-    done = subprocess.run([sys.executable, "-m", "unittest", "-v", name], cwd=HERE, text=True,
+    done = subprocess.run([sys.executable, "-m", "unittest", "-v", *tests], cwd=HERE, text=True,
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
     totals: Counter[str] = Counter()
     ran, ended = RAN.findall(done.stdout), ENDED.findall(done.stdout)
@@ -78,11 +89,11 @@ def main() -> int:
     parser.add_argument("--slow", action="store_true")
     parser.add_argument("names", nargs="*")
     arguments = parser.parse_args()
-    names = arguments.names or [name for name, _ in classes(arguments.slow)]
+    chosen = classes(arguments.names, arguments.slow)
     began = time.monotonic()
     totals: Counter[str] = Counter()
     with concurrent.futures.ThreadPoolExecutor(max(1, arguments.lanes)) as pool:
-        for one in pool.map(run, names):
+        for one in pool.map(lambda job: run(*job), chosen):
             totals.update(one)
     print(f"Ran {totals['ran']} tests in {time.monotonic() - began:.3f}s\n")
     bad = any(totals[kind] for kind in BAD)

@@ -60,6 +60,12 @@ def eventually(what: str, probe: Callable[[], T], limit_s: float = LIMIT_S,
         time.sleep(min(max(POLL_S, (time.monotonic() - began) / 20), LONGEST_POLL_S))
 
 
+def slow(test: T) -> T:
+    """Marks a test or a class for `scripts/test incidents`, in place of CI."""
+    test.is_slow = True
+    return test
+
+
 def each(action: Callable[[T], object], items: Iterable[T]) -> None:
     """At once for all of them; the first error is the answer."""
     with concurrent.futures.ThreadPoolExecutor() as pool:

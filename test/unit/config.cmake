@@ -26,7 +26,9 @@ add_test(NAME tree.layers_can_fail COMMAND Python3::Interpreter
 # The faults of a chaos run, and its judgement.
 add_test(NAME tree.chaos COMMAND Python3::Interpreter
          ${CMAKE_CURRENT_SOURCE_DIR}/tree_chaos.py ${CMAKE_SOURCE_DIR})
-set_tests_properties(tree.layers tree.layers_can_fail tree.chaos PROPERTIES LABELS "unit;fast" TIMEOUT 60)
+add_test(NAME tree.areas COMMAND Python3::Interpreter
+         ${CMAKE_SOURCE_DIR}/scripts/test-areas check ${CMAKE_BINARY_DIR})
+set_tests_properties(tree.layers tree.layers_can_fail tree.chaos tree.areas PROPERTIES LABELS "unit;fast" TIMEOUT 60)
 
 # What is installed as an example must be good.
 add_test(NAME unit.config_example
