@@ -94,7 +94,7 @@ TEST_CASE("alert_is_bounded") {
 
 TEST_CASE("alert_socket_takes_nothing_else") {
   Desk d;
-  for (core::Step what : {"status", "guard", "guest-start", ""}) {
+  for (const char* what : {"status", "guard", "guest-start", ""}) {
     json::value answer;
     d.desk.handle_alert({{"do", what}, {"runs", true}},
                         [&](json::value said) { answer = std::move(said); });
