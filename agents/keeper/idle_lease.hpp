@@ -9,8 +9,8 @@
 
 #include "agents/keeper/daemon_server.hpp"
 #include "agents/keeper/idle_check.hpp"
-#include "agents/keeper/idle_gate.hpp"
 #include "agents/keeper/lease.hpp"
+#include "libha/core/lease/idle_gate.hpp"
 
 namespace wardom::keeper {
 

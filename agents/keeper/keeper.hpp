@@ -9,7 +9,6 @@
 #include <optional>
 
 #include "agents/keeper/cell_reads.hpp"
-#include "agents/keeper/daemon_life.hpp"
 #include "agents/keeper/daemon_server.hpp"
 #include "agents/keeper/guest_register.hpp"
 #include "agents/keeper/hold_expiry.hpp"
@@ -18,7 +17,8 @@
 #include "agents/keeper/lease.hpp"
 #include "agents/keeper/log.hpp"
 #include "agents/keeper/peer_process.hpp"
-#include "agents/keeper/pulse.hpp"
+#include "libha/core/lease/daemon_life.hpp"
+#include "libha/core/lease/pulse.hpp"
 #include "libha/disk/cell_store.hpp"
 #include "libha/disk/lane.hpp"
 

@@ -13,10 +13,10 @@
 
 #include "agents/keeper/feeder.hpp"
 #include "agents/keeper/guest_killer.hpp"
-#include "agents/keeper/ladder.hpp"
 #include "agents/keeper/log.hpp"
 #include "agents/keeper/options.hpp"
-#include "agents/keeper/ride.hpp"
+#include "libha/core/lease/ladder.hpp"
+#include "libha/core/lease/ride.hpp"
 #include "libha/disk/lane.hpp"
 #include "libha/wire/keeper_protocol.hpp"
 

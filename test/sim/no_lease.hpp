@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "agents/keeper/idle_gate.hpp"
+#include "libha/core/lease/idle_gate.hpp"
 #include "libha/core/model/records.hpp"
 #include "test/sim/clockwork.hpp"
 

@@ -12,16 +12,16 @@
 #include <span>
 #include <string>
 
-#include "agents/keeper/ladder.hpp"
-#include "agents/keeper/pulse.hpp"
-#include "agents/keeper/ride.hpp"
+#include "libha/core/lease/ladder.hpp"
+#include "libha/core/lease/pulse.hpp"
+#include "libha/core/lease/ride.hpp"
 #include "libha/disk/twin_writer.hpp"
 #include "libha/runtime/loop.hpp"
 #include "libha/wire/level.hpp"
 #include "test/sim/barriers.hpp"
 #include "test/sim/clockwork.hpp"
-#include "test/sim/rollback.hpp"
 #include "test/sim/no_lease.hpp"
+#include "test/sim/rollback.hpp"
 #include "test/sim/volume.hpp"
 
 namespace wardom::sim {

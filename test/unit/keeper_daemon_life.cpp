@@ -1,7 +1,7 @@
 #include <catch2/catch.hpp>
 
-#include "agents/keeper/daemon_life.hpp"
 #include "keeper_times.hpp"
+#include "libha/core/lease/daemon_life.hpp"
 
 using namespace wardom;
 using namespace wardom::keeper;

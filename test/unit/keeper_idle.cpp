@@ -4,8 +4,8 @@
 #include <fstream>
 
 #include "agents/keeper/idle_check.hpp"
-#include "agents/keeper/idle_gate.hpp"
 #include "agents/keeper/lease.hpp"
+#include "libha/core/lease/idle_gate.hpp"
 #include "libha/disk/planned_hold.hpp"
 #include "libha/wire/slot.hpp"
 

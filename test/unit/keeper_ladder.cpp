@@ -1,8 +1,8 @@
 // The ladder at every boundary, against the rules as leases.md states them.
 #include <catch2/catch.hpp>
 
-#include "agents/keeper/ladder.hpp"
 #include "keeper_times.hpp"
+#include "libha/core/lease/ladder.hpp"
 
 using namespace wardom;
 using namespace wardom::keeper;

@@ -1,8 +1,8 @@
 // When a heartbeat goes out beside one that has not ended.
 #include <catch2/catch.hpp>
 
-#include "agents/keeper/pulse.hpp"
 #include "keeper_times.hpp"
+#include "libha/core/lease/pulse.hpp"
 
 using namespace wardom;
 using namespace wardom::keeper;

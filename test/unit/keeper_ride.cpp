@@ -1,8 +1,8 @@
 // What the keeper requires before grants lengthen its host's window.
 #include <catch2/catch.hpp>
 
-#include "agents/keeper/ride.hpp"
 #include "keeper_times.hpp"
+#include "libha/core/lease/ride.hpp"
 
 using namespace wardom;
 using namespace wardom::keeper;

@@ -70,6 +70,8 @@ BAD = {
     "layers in a circle": ("libha/core/CMakeLists.txt", "wardom_layer(core DEPENDS wire)\n",
                            "core and wire depend on each other"),
     "libha knows no program": ("libha/disk/d.cpp", '#include "agents/x/x.hpp"\n', "no program"),
+    "the simulator knows no program": ("test/sim/s.cpp", '#include "agents/x/x.hpp"\n',
+                                       "the simulator knows no program"),
     "nothing includes test": ("agents/x/main.cpp", '#include "test/unit/t.hpp"\n',
                               "nothing includes test"),
     "third party in a port": ("libha/port/p.hpp", "#include <libvirt/libvirt.h>\n",
