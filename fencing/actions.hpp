@@ -1,5 +1,5 @@
 // What fence_wardom does. Composes requests and waits; wardomd decides what is proved. Where no
-// wardomd runs here, the BMC is asked by this program (libha/doc/decisions/0016).
+// wardomd runs here, the BMC is asked by this program (docs/internals/decisions/0016).
 #pragma once
 
 #include <chrono>

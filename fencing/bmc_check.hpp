@@ -1,5 +1,5 @@
 // Whether a BMC that this program uses without wardomd is its host's own
-// (libha/doc/decisions/0037): by its system GUID, and by who still writes heartbeats after a
+// (docs/internals/decisions/0037): by its system GUID, and by who still writes heartbeats after a
 // power-off.
 #pragma once
 

@@ -147,7 +147,7 @@ struct Config {
     IsolationResponse response{IsolationResponse::leave};
   };
 
-  // What resets a host that cannot write its heartbeat any more. See libha/doc/watchdog.md.
+  // What resets a host that cannot write its heartbeat any more. See docs/internals/watchdog.md.
   struct Watchdog {
     std::optional<std::filesystem::path> device;  // nullopt: no host publishes a lease
     Duration timeout{kDefaultWatchdogTimeout};    // whole seconds; nominal, W is measured

@@ -1,4 +1,4 @@
-// Shortens the two waits of totem for a node that is known to be dead (doc/decisions/0022, 0031).
+// Shortens the two waits of totem for a node that is known to be dead (decisions 0022, 0031).
 //
 // How long totem waits for the consent of a node that is missing, before a ring forms without it:
 // totem.consensus, 1.2 times the token's timeout unless corosync.conf says otherwise. corosync

@@ -1,6 +1,6 @@
 // Copies of the newest cells that this host has written or read, in its run directory. They outlive
 // a keeper, and let it and `wardomctl volume restore` put back what the storage has lost
-// (libha/doc/decisions/0040). One file a cell, in the volume's own extent format. One thread.
+// (docs/internals/decisions/0040). One file a cell, in the volume's own extent format. One thread.
 #pragma once
 
 #include <map>

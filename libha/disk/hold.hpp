@@ -4,7 +4,7 @@
 // of it is in flight or will be written but that slot, and it publishes no lease, so its guests run
 // on and nobody concludes anything from its silence. Once no host is left that does not hold, the
 // volume is nobody's but the tool's. What the superblocks say next is the change, done or not done,
-// and the hosts go on from there. See libha/doc/decisions/0015.
+// and the hosts go on from there. See docs/internals/decisions/0015.
 #pragma once
 
 #include <functional>

@@ -1,5 +1,5 @@
 // The XML to record of a guest: its persistent definition, with the disks that it really uses.
-// Pure. The rules and their reasons: libha/doc/decisions/0034.
+// Pure. The rules and their reasons: docs/internals/decisions/0034.
 #pragma once
 
 #include <set>

@@ -1,5 +1,5 @@
 // The check of a guest's definition on this host: what speaks against running it elsewhere, and
-// what another host must have (doc/decisions/0033). Changes nothing. It blocks for a few
+// what another host must have (docs/internals/decisions/0033). Changes nothing. It blocks for a few
 // Site::timeout at most, so it is not for the daemon's loop.
 #pragma once
 

@@ -47,7 +47,7 @@ struct GuestChanged {
 };
 
 // What is to be recorded of a guest has changed: its definition, with the disks that it really uses
-// (doc/decisions/0034). Empty xml: it is neither defined nor running.
+// (docs/internals/decisions/0034). Empty xml: it is neither defined nor running.
 struct GuestDefined {
   GuestId guest;
   std::string name;

@@ -63,7 +63,7 @@ struct VolumeReady {
   DaemonEpoch epoch;
   Geometry geometry;
   std::vector<ListedGuest> listed;  // by this boot's daemons so far
-  // The host may stay up when its lease ends (libha/doc/watchdog.md). Then no start may be under
+  // The host may stay up when its lease ends (watchdog.md). Then no start may be under
   // way in libvirt that the keeper does not have on its list.
   bool stays_up{false};
   Level level{kFirstLevel};  // the highest one that the host's own cells were found in

@@ -1,4 +1,4 @@
-// Ends a guest's start without libvirt (doc/decisions/0035). Any thread.
+// Ends a guest's start without libvirt (docs/internals/decisions/0035). Any thread.
 //
 // The process that libvirt forks for a guest creates and locks PID_DIR/NAME.pid before it becomes
 // QEMU, keeps that lock for life, and exits if it cannot get it (libvirt 6.2 and later: virExec,

@@ -7,7 +7,7 @@
 namespace wardom::wire {
 namespace {
 
-// libha/doc/volume-format.md, "Ballot".
+// docs/internals/volume-format.md, "Ballot".
 constexpr std::size_t kOwnerBytes = 2 + 24 + 4;
 constexpr std::size_t kProposal = 1 + 8 + kOwnerBytes + 8 + 8;  // bal and the proposed owner
 constexpr std::size_t kDirectory = kProposal + 8 + kOwnerBytes;

@@ -1,4 +1,4 @@
-// The cell format of the state volume (libha/doc/volume-format.md has it to the byte).
+// The cell format of the state volume (docs/internals/volume-format.md has it to the byte).
 //
 // A cell is a pair of extents, A and B, written in turn; an extent is one or more blocks of 4 KiB.
 // The first 512 bytes of an extent, its head, are what a disk writes whole or not at all. They say

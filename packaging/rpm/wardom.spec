@@ -1,5 +1,5 @@
 # Builds from a source archive with `rpmbuild -ta wardom-VERSION.tar.gz`. What the scripts do at an
-# upgrade and a removal, and why: libha/doc/decisions/0020. The Debian package is the tested one.
+# upgrade and a removal, and why: decision 0020. The Debian package is the tested one.
 
 Name:           wardom
 Version:        0.1.0

@@ -9,7 +9,7 @@ from labkit.pacemaker import nvpairs
 from .lab import Lab
 
 SETTLE_LIMIT_S = 240
-# As libha/doc/guide.md has it: longer than the longest proof.
+# As docs/install.md has it: longer than the longest proof.
 FENCE_PARAMETERS = {"power_timeout": 50, "pcmk_reboot_timeout": "90s", "pcmk_off_timeout": "90s"}
 FENCING_LIMIT = "120s"
 FENCE = "wardom"

@@ -7,8 +7,8 @@ import sys
 
 from .lab import ROOT, printed_by, tell
 
-DOC = ROOT / "libha/doc/scale.md"
-PLOT = ROOT / "libha/doc/scale.svg"
+DOC = ROOT / "docs/performance.md"
+PLOT = ROOT / "docs/scale.svg"
 BEGIN, END = "<!-- figures: `scripts/bench scale --write` -->\n", "<!-- end of the figures -->\n"
 # Domains, and how many sites of so many: small ones have few hosts to lose in each.
 SITES = ((1, 40), (5, 8), (25, 2), (100, 1), (250, 1))

@@ -1,1 +1,1 @@
-"""The lab: a real cluster of namespaced hosts on one machine (see libha/doc/lab.md)."""
+"""The lab: a real cluster of namespaced hosts on one machine (see docs/internals/lab.md)."""

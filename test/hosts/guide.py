@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-GUIDE = Path(__file__).resolve().parents[2] / "libha/doc/guide.md"
+GUIDE = Path(__file__).resolve().parents[2] / "docs/install.md"
 BLOCK = re.compile(r"^```sh hosts:([a-z-]+)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 BLOCKS = {name: text.splitlines() for name, text in BLOCK.findall(GUIDE.read_text())}
 

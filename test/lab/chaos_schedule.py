@@ -75,7 +75,7 @@ class LabPlan:
 
     @property
     def d_s(self) -> float:
-        """How long an observer must see silence (leases.md, without its derivation)."""
+        """How long an observer must see silence (docs/proofs.md, without its derivation)."""
         return 1.01 * (self.t_f_s / 0.99 + self.w_s * 1.05 + 1.0)
 
     @property
@@ -350,7 +350,7 @@ def holds(fault: Fault) -> set[Resource]:
 
 def fits(new: Fault, others: Iterable[Fault]) -> bool:
     """No two hold the same thing at once. And a BMC begins to lie while all is well: a lie that
-    begins as its host falls silent cannot be told from a power cut, as README says."""
+    begins as its host falls silent cannot be told from a power cut, see docs/limits.md."""
     for other in others:
         if new.at_s < other.end_s + 0.5 and other.at_s < new.end_s + 0.5 and \
                 holds(new) & holds(other):

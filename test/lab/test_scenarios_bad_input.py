@@ -133,7 +133,7 @@ for size in (0, 1, 50, 96, 100, 128, 150, 200, 256, 512, 1400):
         self.assert_all_untouched()
 
     def cell_offsets(self, region: str, host: int) -> tuple[int, int]:
-        """Where the two extents of a host's cell lie (libha/doc/volume-format.md)."""
+        """Where the two extents of a host's cell lie (docs/internals/volume-format.md)."""
         shown = self.cluster.ctl("n1", "volume", "show")
         hosts, domains = shown["hosts"], shown["domains"]
         at = 1024 * 1024

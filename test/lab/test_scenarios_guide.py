@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""The guide's commands, run as they are written there (libha/doc/guide.md).
+"""The guide's commands, run as they are written there (docs/install.md).
 
 Run as root: /usr/bin/python3 test/lab/test_scenarios_guide.py
 """
@@ -11,7 +11,7 @@ import unittest
 
 from scenario_support import REPOSITORY, ScenarioCase, eventually
 
-GUIDE = REPOSITORY / "libha/doc/guide.md"
+GUIDE = REPOSITORY / "docs/install.md"
 BLOCK = re.compile(r"^```sh ?([a-z:-]*)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 NOT_HERE = "on-real-hosts"
 # test/hosts runs all blocks whose kind begins like this; a lab can run these three too.

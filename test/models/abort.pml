@@ -1,7 +1,7 @@
 /* A start that is called off while libvirtd hangs. libvirtd may stall before any of its steps for
  * any length of time, and may have further start requests for the guest in its queue.
  *
- * Clauses (libha/doc/models.md, "Calling off a start"): S1 the hook denies from the call-off on,
+ * Clauses (models.md, "Calling off a start"): S1 the hook denies from the call-off on,
  * also without wardomd and after its restart; S2 then the pid file is blocked, so that a start
  * which the hook has allowed cannot spawn; S3 then every QEMU of the guest is killed and gone; S4
  * its writes are drained; S5 only then the refusal is recorded, and only that frees the guest. The

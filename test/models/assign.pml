@@ -1,7 +1,7 @@
 /* Assignments of one guest across lock versions: deciders that crash between any two steps, targets
  * whose daemons and hosts die at any step, claims, refusals and the hand-back by daemon epoch.
  *
- * Clauses (libha/doc/models.md, "Assignments"): A1 only the highest version's block counts; A2 a new
+ * Clauses (models.md, "Assignments"): A1 only the highest version's block counts; A2 a new
  * decider re-issues what is open, unchanged, before anything else; A3 slot first, table second;
  * A4 claim acknowledged, then decisions, DECIDED, all claims; A5 refusal only after the create is
  * settled; A6 an epoch hands back what was not claimed, and what was claimed but is not listed; A7

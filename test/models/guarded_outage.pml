@@ -1,6 +1,6 @@
 /* Can a domain that rides outages out have a guardian?
  *
- * Clauses (libha/doc/models.md, "A guardian and ride-out"): domain A runs a guest. At every tick
+ * Clauses (models.md, "A guardian and ride-out"): domain A runs a guest. At every tick
  * each of A and the two hosts of its guardian B has a path to the volume, or not. With a path, A
  * writes its slot and renews its window. Without one, its hosts grant each other a new window.
  * A host of B that can read times A's silence, and B's decider takes the guest over after D.

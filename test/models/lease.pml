@@ -1,6 +1,6 @@
 /* Lease, watchdog, observer, with clocks that err; and the volume-outage rule (-DOUTAGE).
  *
- * Clauses (libha/doc/models.md, "Lease"): t_s read before the write is submitted; only an
+ * Clauses (docs/internals/models.md, "The lease"): t_s read before the write is submitted; only an
  * acknowledgement extends, to t_s + T_F; latch; the watchdog fires at any time up to W after the last
  * feed; timer zero is the completion of the first read that showed the newest sequence; a verdict
  * needs a read issued D later that shows nothing newer.

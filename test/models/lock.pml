@@ -1,6 +1,6 @@
 /* Domain lock: Disk Paxos on one volume, over versions, with deaths, restarts and RELEASED.
  *
- * Clauses of the rules (libha/doc/models.md, "The lock"):
+ * Clauses of the rules (docs/internals/models.md, "The lock"):
  *   - phase 1 keeps bal/inp (L4), phase 2, DECIDED apart from the ballot (L6), RELEASED (L8);
  *   - owner and inp are one life of a host's daemon (incarnation, daemon epoch) (L2);
  *   - a takeover needs the owner's life to be over, or RELEASED (L3);

@@ -1,6 +1,6 @@
 /* Live migration as a hand-over of a guest that arrives paused.
  *
- * Clauses (libha/doc/models.md, "Migration"): M1 A's table says that it offers the guest to B before
+ * Clauses (models.md, "Migration"): M1 A's table says that it offers the guest to B before
  * libvirt sends anything; M2 B's claim stands, and all claims were read, before its libvirt takes
  * anything in; M3 what arrives at B is run by B alone, and only on A's word `sent` on the volume; M4
  * A writes `sent` once its QEMU is gone, and what was sent has not run on; M5 without that word B

@@ -1,6 +1,6 @@
 /* A living domain has no place for a guest, and the domain that guards it has one.
  *
- * Clauses (libha/doc/models.md, "A guest without a place"): domain A has one guest, and its
+ * Clauses (docs/internals/models.md, "A guest without a place"): domain A has one guest, and its
  * guardian B may take it. Both have two deciders, of which the first may die at any step and leave
  * a write in flight. B bids for the guest in its own decision, by a number that no bid had before:
  * its lock's version, and a count. A alone gives the guest away: while nobody in A has it, A says

@@ -1,6 +1,6 @@
 /* An A/B pair: what a reader may take from it, with torn, late and timed-out writes and restarts.
  *
- * Clauses (libha/doc/models.md, "The pair"):
+ * Clauses (docs/internals/models.md, "The pair"):
  *   P1 one write at a time is awaited; a timed-out block is quarantined until its I/O completes;
  *   P2 a write never goes over the twin that holds the newest acknowledged content;
  *   P3 a restarted keeper knows which blocks were in flight and with which sequence, writes above

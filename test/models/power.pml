@@ -1,6 +1,6 @@
 /* The proof `power-off`: a BMC's word against signs of life.
  *
- * Clauses (libha/doc/models.md, "Power"): two readings off; no sign of life after the first of them was
+ * Clauses (models.md, "Power"): two readings off; no sign of life after the first of them was
  * asked; the slot silent; the BMC read on within a poll period before the last sign of life; it has not
  * read off beside a sign of life in this boot, else it is distrusted.
  *

@@ -1,6 +1,6 @@
 /* The statement `released`, and the ladder that stays up, of one host (H) with one guest.
  *
- * Clauses (libha/doc/models.md, "Released"): the ladder kills at K; the host is *quiet* once no QEMU
+ * Clauses (models.md, "Released"): the ladder kills at K; the host is *quiet* once no QEMU
  * of its guests lives, every start is settled and its kernel has none of their writes queued. Quiet by
  * T_F it stays up; else it feeds no more, and is reset by T_F + W. Quiet for L_late it records
  * `released`, for this incarnation, and only then says so, by messages that may be lost, repeated

@@ -1,6 +1,6 @@
 /* The state volume is put back to an earlier state, or wiped, under living hosts.
  *
- * Clauses (libha/doc/models.md, "Lost writes"): one guest migrates between hosts 0 and 1. Each step
+ * Clauses (models.md, "Lost writes"): one guest migrates between hosts 0 and 1. Each step
  * is recorded in the tables of both. The storage takes a snapshot at any time (the first state is a
  * wiped volume), and goes back to it at any later time. A keeper keeps a copy of the newest write of
  * its own table, and of the newest one that it has read of the other's. It serves no table that is

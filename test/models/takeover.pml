@@ -1,6 +1,6 @@
 /* A dead domain's guests go to the domain that guards it, and its hosts come back at any time.
  *
- * Clauses (libha/doc/models.md, "A dead domain"): domain A has one guest. Its guardian B has two
+ * Clauses (models.md, "A dead domain"): domain A has one guest. Its guardian B has two
  * deciders, of which the first may die at any step and leave a write in flight. A decider of B reads
  * A's lock version v, then has the proof that every host of A is dead, then writes "asked, v" into its
  * own decision; when that stands, it looks at A's lock again. A newer version: it takes the word back.

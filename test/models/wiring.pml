@@ -1,6 +1,6 @@
 /* The proof `power-off` where the address of a host's BMC may reach another host's BMC.
  *
- * Clauses (libha/doc/models.md, "Wiring"): a BMC that reports another machine's GUID in its present
+ * Clauses (models.md, "Wiring"): a BMC that reports another machine's GUID in its present
  * session is neither read nor sent a power-off; an off reading that came late enough to follow a
  * power-off counts only once every host that lived until then has given a sign of life after it, or
  * is itself read off by the same rule.

@@ -79,7 +79,7 @@ void Domain::fenced(Host& host, const core::Reply& reply) {
   if (!reply.ok) return void(++marks["fencings in vain"]);
   ++marks["fencings by " + reply.text.substr(0, reply.text.find(':'))];
   // With a BMC that says nothing, or lies, a machine is called fenced that is in no ring and not
-  // heard, though it may be booting (doc/decisions/0016).
+  // heard, though it may be booting (docs/internals/decisions/0016).
   const auto patience = options.timing.bmc_timeout;
   const bool mute = clock.now() - victim.bmc.heard >= 2 * patience ||
                     clock.now() - victim.bmc.speaks_again < patience;  // that answer is on its way

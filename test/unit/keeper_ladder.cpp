@@ -1,4 +1,4 @@
-// The ladder at every boundary, against the rules as leases.md states them.
+// The ladder at every boundary, against the rules as docs/proofs.md states them.
 #include <catch2/catch.hpp>
 
 #include "keeper_times.hpp"

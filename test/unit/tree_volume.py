@@ -45,7 +45,7 @@ def crc32c(data):
 
 
 def extent(uuid, region, index, twin, writer, number, sequence, payload):
-    """One extent, from libha/doc/volume-format.md and from nothing else."""
+    """One extent, from docs/internals/volume-format.md and from nothing else."""
     head = struct.pack("<8sHBBI16sHHIQ16sQQ", b"WRDMBLK\0", 1, region, twin, index,
                        uuid, writer, 0, len(payload), number, bytes([number]) * 16, sequence, 0)
     rest = payload[428:]

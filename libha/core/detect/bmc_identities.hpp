@@ -1,5 +1,5 @@
 // Whether the BMC address of each host reaches that host's own BMC: the system GUID that the BMC
-// reports, held against the DMI UUID in the host's slot (libha/doc/decisions/0037). Pure.
+// reports, held against the DMI UUID in the host's slot (docs/internals/decisions/0037). Pure.
 #pragma once
 
 #include <cstdint>

@@ -129,7 +129,7 @@ void Evidence::weigh_anew(MemberEvidence& member) {
   member.power.on_answered.reset();
 }
 
-// The proof `rebooted` (leases.md): a higher number of the same machine, and the earlier boot
+// The proof `rebooted` (docs/proofs.md): a higher number of the same machine, and the earlier boot
 // silent for at least as long as the new one is up. Clocks of two hosts are not compared, only
 // durations; rates may differ by twice the clock error.
 void Evidence::note_reboot(MemberEvidence& member, const CellSeen& cell, const Slot& slot,

@@ -32,7 +32,7 @@ struct BeatEvidence {
 
 // A member's slot as read. Timer zero is the completion of the first read that showed `sequence`.
 struct SlotEvidence {
-  // A silence as this host has timed it since it last began to time anew (leases.md, the observer's
+  // A silence as this host has timed it since it last began to time anew (proofs.md, the observer's
   // side).
   struct Silence {
     std::optional<Instant> since;        // completion of the first read that showed it
@@ -235,7 +235,7 @@ class Evidence {
   void on_ring_lost();
   // This host was stalled: it cannot know what it has missed. What BMCs read before says nothing
   // about a silence that began meanwhile. The timing of leases goes on without `length`
-  // (libha/doc/decisions/0036).
+  // (docs/internals/decisions/0036).
   void on_stall(Instant now, Duration length);
   // This host was fit until a stall, and has not had the time to show it again.
   bool resumes(Instant now) const { return now < resumes_by_; }

@@ -1,5 +1,5 @@
-// How hosts live through an outage of the state volume that all of them see (libha/doc/models.md,
-// finding 8; decision 0010): a grant is a heartbeat seen.
+// How hosts live through an outage of the state volume that all of them see (models.md,
+// "Ride-out"; decision 0010): a grant is a heartbeat seen.
 //
 // A grant names the directory of the highest DECIDED version that its giver knows, and counts only
 // if that is the asker's own: else there may be a judge who was not asked. (Equal versions have

@@ -46,7 +46,7 @@ std::string life_sign(const Evidence& evidence, HostId host, Instant now);
 
 const char* to_text(Proof proof);  // "power-off", "lease-expired", …
 
-// D as an observer counts it for the host that wrote `slot` (leases.md, the observer's side).
+// D as an observer counts it for the host that wrote `slot` (docs/proofs.md, the observer's side).
 // nullopt: the slot publishes no lease that could expire: no watchdog, `left`, or a feed window
 // that is not the one of this cluster's profile.
 std::optional<Duration> published_lease(const Slot& slot, const Timing& timing);

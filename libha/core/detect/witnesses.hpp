@@ -1,6 +1,6 @@
 // A power-off that went to the wrong BMC makes that BMC read off, and silences a healthy host.
 // So where an off reading may follow from a power-off, the other hosts are its witnesses: each must
-// be seen alive after it (libha/doc/decisions/0037). Pure.
+// be seen alive after it (docs/internals/decisions/0037). Pure.
 #pragma once
 
 #include "libha/core/detect/evidence.hpp"

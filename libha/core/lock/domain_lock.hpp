@@ -1,5 +1,5 @@
 // The domain lock: which host decides. Disk Paxos over versions on the members' ballot cells, as
-// libha/doc/models.md states it ("The lock", rules L1-L9). One machine per host; pure, one thread.
+// models.md states it ("The lock", rules L1-L9). One machine per host; pure, one thread.
 //
 // Each version has one owner, for ever: one life of a host's wardomd (host, incarnation, daemon
 // epoch). The owner of the highest version decides, until it writes RELEASED or its life is proved
@@ -69,7 +69,7 @@ class DomainLock {
   std::optional<Instant> reading_since(Ticket ticket) const;
   std::string why_idle(const LockStanding& standing) const;  // for people
   // The highest version that this life has owned and will never act under again. Told with every
-  // beat, it is as good as RELEASED (leases.md): the word of a life that cannot write.
+  // beat, it is as good as RELEASED (docs/proofs.md): the word of a life that cannot write.
   LockVersion given_up() const { return given_up_; }
   // Nothing of this host's is under way, or may still be completed by others, that makes other
   // hosts proposers than those of the highest version that it knows.

@@ -1,7 +1,7 @@
 // When this host casts the vote of corosync's quorum device. The device has as many votes as the
 // cluster has hosts, less one, so the ring that has its vote is quorate down to a single host, and
 // no other ring is. votequorum counts that vote on each node by the node's own flag, so every host
-// of the ring casts it, each by the same rules (libha/doc/decisions/0011):
+// of the ring casts it, each by the same rules (docs/internals/decisions/0011):
 //
 // * The ring that holds the host of the domain lock's owner casts, and no other. What is known of
 //   the owner rests on a read of the ballot cells that was issued in this ring, shortly before the

@@ -88,7 +88,7 @@ inline bool records_nothing(const GuestEntry& entry) {
   return !is_active(entry.phase) && entry.xml.empty();
 }
 
-// Its protection has ended (doc/decisions/0003): such a yield, or a refusal in its place.
+// Its protection has ended (decision 0003): such a yield, or a refusal in its place.
 inline bool is_tombstone(const GuestEntry& entry) {
   return records_nothing(entry) && !never_held(entry);
 }

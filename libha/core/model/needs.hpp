@@ -2,7 +2,7 @@
 //
 // Most kinds name something that a host must have; a host that lacks it lists it under
 // HostTable::missing. The others record what the check of the definition found
-// (doc/decisions/0033). A release that does not know a kind takes it as met.
+// (docs/internals/decisions/0033). A release that does not know a kind takes it as met.
 #pragma once
 
 #include <cstdint>

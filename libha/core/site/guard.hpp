@@ -1,5 +1,5 @@
 // What becomes of a domain's guests once all its hosts are dead: the domain that guards it takes
-// them over, and its own hosts, should they come back, leave them there (libha/doc/models.md, "A
+// them over, and its own hosts, should they come back, leave them there (models.md, "A
 // dead domain"; decisions/0027). Both sides, as the decider of either domain acts them out. One
 // thread, pure.
 //

@@ -1,5 +1,5 @@
 // A guest that its living domain has no place for, and that the one which guards it has room for:
-// who gives it away, and who takes it (libha/doc/models.md, "A guest without a place";
+// who gives it away, and who takes it (docs/internals/models.md, "A guest without a place";
 // decisions/0028). Both sides, as the decider of either domain acts them out. One thread, pure.
 //
 // The guardian bids, the guest's domain gives the guest to that bid, and the guardian writes that
