@@ -22,6 +22,9 @@ install(DIRECTORY DESTINATION /etc/wardom DIRECTORY_PERMISSIONS ${owner_only})
 install(DIRECTORY DESTINATION /var/lib/wardom DIRECTORY_PERMISSIONS ${owner_only})
 install(FILES needrestart/wardom.conf DESTINATION /etc/needrestart/conf.d)
 install(FILES wardom.toml.example DESTINATION /usr/share/doc/wardom)
+# The manual keeps the repository's layout, so that its links work.
+install(FILES ../README.md ../CHANGELOG.md ../HACKING.md DESTINATION /usr/share/doc/wardom)
+install(DIRECTORY ../docs DESTINATION /usr/share/doc/wardom)
 install(FILES monitoring/wardom.rules.yml monitoring/wardom-dashboard.json
         DESTINATION /usr/share/wardom/monitoring)
 install(FILES systemd/wardom-keeper.service systemd/wardomd.service

@@ -108,7 +108,6 @@ fi
 
 %files
 %license LICENSE
-%doc README.md CHANGELOG.md
 %{_sbindir}/wardomd
 %{_sbindir}/wardom-keeper
 %{_sbindir}/wardomctl
@@ -129,7 +128,8 @@ fi
 %{_mandir}/man8/*.8*
 %{_datadir}/bash-completion/completions/wardomctl
 %{_datadir}/wardom
-%doc %{_docdir}/wardom/wardom.toml.example
+%doc %{_docdir}/wardom/*
+%dir %{_docdir}/wardom
 
 %changelog
 * Sun Nov 22 2026 Wardom maintainers <maintainers@users.noreply.github.com> - 0.1.0-1

@@ -46,6 +46,8 @@ INSTALLED = {
     "usr/share/bash-completion/completions/wardomctl": 0o644,
     "usr/share/doc/wardom/wardom.toml.example": 0o644,
     "usr/share/doc/wardom/copyright": 0o644,
+    **{f"usr/share/doc/wardom/{name}.md": 0o644
+       for name in ("README", "CHANGELOG", "docs/install", "docs/internals/volume-format")},
 }
 
 
@@ -131,6 +133,13 @@ class Package(unittest.TestCase):
                           machine.run("/usr/lib/ocf/resource.d/wardom/Guest", "meta-data"))
             self.assertIn("<resource-agent name=\"fence_wardom\"",
                           machine.run("fence_wardom", "-o", "metadata"))
+
+    def test_links_of_the_manual_work(self) -> None:
+        pages = list((OUT / "root/usr/share/doc/wardom").rglob("*.md"))
+        links = [page.parent / link for page in pages
+                 for link in re.findall(r"\]\(([^):#]+)[)#]", page.read_text())]
+        self.assertGreater(len(links), len(pages))
+        self.assertEqual([link for link in links if not link.exists()], [])
 
     def test_units_are_sound(self) -> None:
         with scratch.Machine(systemd=False) as machine:
