@@ -1,12 +1,10 @@
 #include "agents/wardomctl/import_command.hpp"
 
-#include <fcntl.h>
-#include <spawn.h>
-#include <sys/wait.h>
-#include <unistd.h>
+#include <stdlib.h>
 
 #include <boost/json.hpp>
 #include <cerrno>
+#include <chrono>
 #include <cstring>
 #include <filesystem>
 #include <fstream>
@@ -17,7 +15,7 @@
 
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/virtualdomain.hpp"
-#include "libha/proc/descriptor.hpp"
+#include "libha/proc/child.hpp"
 
 namespace wardom::ctl {
 namespace {
@@ -26,6 +24,8 @@ namespace fs = std::filesystem;
 namespace json = boost::json;
 
 constexpr std::size_t kMaxCibBytes = 64 * 1024 * 1024;
+// For each run of cibadmin, crm_diff or diff, which take seconds on the largest CIB.
+constexpr std::chrono::minutes kToolTimeout{5};
 
 struct ImportOptions {
   std::string file;  // empty: this cluster's CIB; "-": standard input
@@ -39,34 +39,17 @@ struct ImportOptions {
 
 // A program of Pacemaker's, or diff(1): what it prints, if it ends with 0 or `fine`.
 Result<std::string> said_by(const std::vector<std::string>& words, int fine = 0) {
-  int ends[2];
-  if (::pipe2(ends, O_CLOEXEC) != 0) return failure(std::string("pipe: ") + std::strerror(errno));
-  const proc::Descriptor out(ends[0]);
-  std::vector<char*> argv;
-  for (const auto& word : words) argv.push_back(const_cast<char*>(word.c_str()));
-  argv.push_back(nullptr);
-  posix_spawn_file_actions_t actions;
-  ::posix_spawn_file_actions_init(&actions);
-  ::posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO);
-  pid_t pid = 0;
-  const int failed = ::posix_spawnp(&pid, argv[0], &actions, nullptr, argv.data(), environ);
-  ::posix_spawn_file_actions_destroy(&actions);
-  ::close(ends[1]);
-  if (failed != 0) return failure(words[0] + ": " + std::strerror(failed));
-  std::string text;
-  char buffer[65536];
-  for (ssize_t got = 1; got != 0;) {
-    got = ::read(out.get(), buffer, sizeof buffer);
-    if (got < 0 && errno != EINTR) break;
-    if (got > 0 && text.size() <= kMaxCibBytes)
-      text.append(buffer, static_cast<std::size_t>(got));
-  }
-  int status = 0;
-  while (::waitpid(pid, &status, 0) < 0 && errno == EINTR) {
-  }
-  if (!WIFEXITED(status) || (WEXITSTATUS(status) != 0 && WEXITSTATUS(status) != fine))
+  auto ran = proc::run_child(words, kToolTimeout, {}, {kMaxCibBytes, /*inherit=*/true});
+  if (ran.start_error != 0) return failure(words[0] + ": " + std::strerror(ran.start_error));
+  if (ran.timed_out)
+    return failure(words[0] + " did not end within " + std::to_string(kToolTimeout.count()) +
+                   " minutes and was killed; check " +
+                   (words[0] == "cibadmin" ? "that Pacemaker answers (`crm_mon -1`)"
+                                           : "this host's load and its temporary directory") +
+                   ", then run this command without --apply to see what is left to change");
+  if (ran.code != 0 && ran.code != fine)
     return failure(words[0] + " failed; what it said stands above");
-  return text;
+  return std::move(ran.said);
 }
 
 // A directory of our own, gone with its owner. A CIB holds passwords of fencing devices.

@@ -29,7 +29,7 @@ int left_until(Clock::time_point until) {
 }
 
 // What it says until it closes the pipe, or has ended: a child of its own may hold the pipe open.
-void listen(int pipe, int process, Clock::time_point until, std::string& said) {
+void listen(int pipe, int process, Clock::time_point until, std::size_t limit, std::string& said) {
   std::array<char, 1024> buffer;
   for (;;) {
     std::array<pollfd, 2> both{pollfd{pipe, POLLIN, 0}, pollfd{process, POLLIN, 0}};
@@ -40,7 +40,8 @@ void listen(int pipe, int process, Clock::time_point until, std::string& said) {
       const auto got = ::read(pipe, buffer.data(), buffer.size());
       if (got <= 0) return;
       const auto size = static_cast<std::size_t>(got);
-      said.append(buffer.data(), std::min(size, kMaxChildOutput - said.size()));
+      said.append(buffer.data(), std::min(size, limit - said.size()));
+      if (said.size() == limit && left_until(until) == 0) return;  // it may never stop writing
     } else if (both[1].revents != 0) {
       return;
     }
@@ -60,34 +61,39 @@ Descriptor readable(const std::string& text) {
 }  // namespace
 
 Ran run_child(const std::vector<std::string>& argv, milliseconds patience,
-              const std::string& input) {
+              const std::string& input, const ChildStreams& streams) {
   Ran ran;
+  const auto not_started = [&ran](int error) {
+    ran.start_error = error;
+    return ran;
+  };
   const auto until = Clock::now() + patience;
   const Descriptor text = readable(input);
-  if (text.get() < 0) return ran;
+  if (text.get() < 0) return not_started(errno);
   std::array<int, 2> ends{};
-  if (::pipe2(ends.data(), O_CLOEXEC) != 0) return ran;
+  if (::pipe2(ends.data(), O_CLOEXEC) != 0) return not_started(errno);
   const Descriptor reader(ends[0]);
   std::vector<char*> words;
   for (const auto& word : argv) words.push_back(const_cast<char*>(word.c_str()));
   words.push_back(nullptr);
   posix_spawn_file_actions_t actions;
   ::posix_spawn_file_actions_init(&actions);
-  ::posix_spawn_file_actions_adddup2(&actions, text.get(), 0);
+  if (!streams.inherit) ::posix_spawn_file_actions_adddup2(&actions, text.get(), 0);
   ::posix_spawn_file_actions_adddup2(&actions, ends[1], 1);
-  ::posix_spawn_file_actions_adddup2(&actions, ends[1], 2);
+  if (!streams.inherit) ::posix_spawn_file_actions_adddup2(&actions, ends[1], 2);
   pid_t pid = 0;
   const int failed = ::posix_spawnp(&pid, words[0], &actions, nullptr, words.data(), environ);
   ::posix_spawn_file_actions_destroy(&actions);
   ::close(ends[1]);
-  if (failed != 0) return ran;
+  if (failed != 0) return not_started(failed);
   const Descriptor process(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0)));
-  listen(reader.get(), process.get(), until, ran.said);
+  listen(reader.get(), process.get(), until, streams.max_output, ran.said);
   pollfd one{process.get(), POLLIN, 0};
   while (::poll(&one, 1, left_until(until)) < 0 && errno == EINTR) {
   }
   int status = 0;
   if (::waitpid(pid, &status, WNOHANG) == 0) {
+    ran.timed_out = true;
     ::kill(pid, SIGKILL);
     // One that hangs in the kernel is left to whoever comes after this process.
     constexpr int kKillPatienceMs = 200;

@@ -13,12 +13,20 @@ inline constexpr std::size_t kMaxChildOutput = 4096;  // of what it says; the re
 struct Ran {
   std::optional<int> code;  // nullopt: not started, ended by a signal, or not in time and killed
   std::string said;         // on standard output and standard error
+  int start_error{0};       // errno, where it was not started
+  bool timed_out{false};
+};
+
+struct ChildStreams {
+  std::size_t max_output{kMaxChildOutput};
+  // The child shares the caller's standard input and error: `said` is its standard output alone.
+  bool inherit{false};
 };
 
 // argv[0] is looked for in PATH. What the child has started itself is not waited for. `input` is
 // what it reads on standard input.
 Ran run_child(const std::vector<std::string>& argv, std::chrono::milliseconds patience,
-              const std::string& input = {});
+              const std::string& input = {}, const ChildStreams& streams = {});
 
 // The system shuts down, by systemd's word; false also where there is no systemd. nullopt: it did
 // not answer in time.
