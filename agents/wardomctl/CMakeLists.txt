@@ -14,4 +14,4 @@ file(CREATE_LINK ${CMAKE_CURRENT_SOURCE_DIR} ${root}/agents/wardomctl SYMBOLIC)
 target_include_directories(wardomctl PRIVATE ${root})
 target_compile_definitions(wardomctl PRIVATE WARDOM_VERSION="${PROJECT_VERSION}")
 target_link_libraries(wardomctl PRIVATE wardom_config wardom_control_client wardom_corosync_conf wardom_disk
-                      wardom_json wardom_needs wardom_proc wardom_text wardom_watchdog CLI11::CLI11 pugixml::pugixml)
+                      wardom_json wardom_needs wardom_proc wardom_text wardom_volume_admin wardom_watchdog CLI11::CLI11 pugixml::pugixml)

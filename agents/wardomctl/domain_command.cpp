@@ -12,6 +12,7 @@
 #include "agents/wardomctl/volume_locks.hpp"
 #include "libha/core/model/guest_life.hpp"
 #include "libha/disk/survey.hpp"
+#include "libha/volume_admin/polling.hpp"
 
 namespace wardom::ctl {
 namespace {
@@ -89,7 +90,7 @@ std::set<HostId> moving(const disk::VolumeFile& volume, const disk::Survey& firs
   for (const auto& [view, slot] : first.slots)
     if (slot && (slot->state == SlotState::up || slot->state == SlotState::joining))
       waited.insert(HostId{static_cast<std::uint16_t>(view.cell.index)});
-  watch_for(std::chrono::milliseconds{volume.geometry().t_f_ms}, [&] {
+  volume_admin::watch_for(std::chrono::milliseconds{volume.geometry().t_f_ms}, [&] {
     for (const auto& [host, now] : boots_of(disk::survey_hosts(volume)))
       if (const auto old = before.find(host); old == before.end() || old->second != now)
         moved.insert(host);

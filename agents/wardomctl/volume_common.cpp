@@ -1,13 +1,7 @@
 #include "agents/wardomctl/volume_common.hpp"
 
-#include <fcntl.h>
 #include <syslog.h>
-#include <time.h>
-#include <unistd.h>
 
-#include <cerrno>
-#include <chrono>
-#include <cstring>
 #include <iostream>
 #include <memory>
 
@@ -48,60 +42,39 @@ std::optional<Cell> named_cell(const VolumeOptions& options, Region region, cons
   return Cell{region, options.host};
 }
 
-void give_lease_times(Geometry& geometry, const std::string& profile) {
-  const auto timing = timing_of(profile == "fast"       ? Profile::fast
-                                : profile == "tolerant" ? Profile::tolerant
-                                                        : Profile::normal);
-  geometry.t_f_ms = static_cast<std::uint32_t>(whole_ms(timing.feed_window));
-  geometry.w_ms = static_cast<std::uint32_t>(whole_ms(timing.watchdog));
+Profile profile_named(const std::string& name) {
+  return name == "fast" ? Profile::fast : name == "tolerant" ? Profile::tolerant : Profile::normal;
 }
 
-Result<void> put_on_record(const std::string& path, boost::json::object entry) {
-  entry["ms"] = std::chrono::duration_cast<std::chrono::milliseconds>(
-                    std::chrono::system_clock::now().time_since_epoch())
-                    .count();
-  entry["uid"] = ::getuid();
-  const auto line = boost::json::serialize(entry) + "\n";
-  ::openlog("wardomctl", LOG_PID, LOG_AUTHPRIV);
-  ::syslog(LOG_WARNING, "%s", boost::json::serialize(entry).c_str());
-  const int fd = ::open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
-  if (fd < 0) return failure(path + ": " + std::strerror(errno));
-  const bool written = ::write(fd, line.data(), line.size()) == static_cast<ssize_t>(line.size()) &&
-                       ::fsync(fd) == 0;
-  const int error = errno;
-  ::close(fd);
-  if (!written) return failure(path + ": " + std::strerror(error));
-  return success();
+volume_admin::AuditLog audit_log(const VolumeOptions& options) {
+  return {options.audit_file, [](const std::string& line) {
+            ::openlog("wardomctl", LOG_PID, LOG_AUTHPRIV);
+            ::syslog(LOG_WARNING, "%s", line.c_str());
+          }};
 }
 
-bool watch_for(std::chrono::milliseconds t_f, const std::function<bool()>& seen) {
-  constexpr timespec kLookEvery{0, 250'000'000};
-  const auto until = disk::raw_now() + t_f * 3 / 8;
-  while (disk::raw_now() < until) {
-    ::nanosleep(&kLookEvery, nullptr);
-    if (seen()) return true;
+void print_notice(volume_admin::Notice notice, const std::string& text) {
+  std::cerr << (notice == volume_admin::Notice::status ? "" : "wardomctl: ") << text << "\n";
+}
+
+int fail_with(const volume_admin::AdminError& error) {
+  switch (error.kind) {
+    case volume_admin::ErrorKind::invalid:
+      return fail(kUsage, error.message);
+    case volume_admin::ErrorKind::refused:
+      return fail(kRefused, error.message);
+    case volume_admin::ErrorKind::failed:
+      break;
   }
-  return false;
+  return fail(kFailed, error.message);
 }
 
-int refuse_repair(const std::string& why) { return fail(kRefused, "not repaired: " + why); }
-
-int repair_on_record(const VolumeOptions& options, boost::json::object entry,
-                     const std::string& name, const std::function<Result<void>()>& write,
-                     const std::string& told) {
-  entry["done"] = nullptr;
-  if (auto kept = put_on_record(options.audit_file, entry); !kept)
-    return fail(kFailed, "not repaired, since it cannot be put on record: " + kept.error().message);
-  const auto done = write();
-  entry["done"] = done.has_value();
-  if (!done) entry["error"] = done.error().message;
-  if (auto kept = put_on_record(options.audit_file, entry); !kept)
-    std::cerr << "wardomctl: " << kept.error().message << "\n";
-  if (!done) return fail(kFailed, name + ": " + done.error().message);
+int print_repaired(const VolumeOptions& options, const boost::json::object& audit_entry,
+                   const std::string& text) {
   if (options.as_json)
-    std::cout << entry << "\n";
+    std::cout << audit_entry << "\n";
   else
-    std::cout << told << "\n";
+    std::cout << text << "\n";
   return kDone;
 }
 

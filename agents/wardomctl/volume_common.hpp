@@ -1,9 +1,7 @@
 // What the subcommands of `wardomctl volume` share.
 #pragma once
 
-#include <chrono>
 #include <cstdint>
-#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -12,6 +10,8 @@
 #include "agents/wardomctl/command.hpp"
 #include "libha/config/config.hpp"
 #include "libha/disk/volume_file.hpp"
+#include "libha/volume_admin/audit_log.hpp"
+#include "libha/volume_admin/outcome.hpp"
 
 namespace wardom::ctl {
 
@@ -64,27 +64,18 @@ Result<OpenedVolume> open_volume(const VolumeOptions& options, disk::Access acce
 std::optional<Cell> named_cell(const VolumeOptions& options, Region region,
                                const Geometry& geometry);
 
-// T_F and W of the profile of that name: fast, default or tolerant.
-void give_lease_times(Geometry& geometry, const std::string& profile);
+// fast, default or tolerant.
+Profile profile_named(const std::string& name);
 
-// The L_late that `volume format` chooses there, if that is a network file system; else 0.
-std::uint32_t network_late_ms(const std::string& path);
-
-// One line more in the audit file, and in the system's log. Error: it does not stand there.
-Result<void> put_on_record(const std::string& path, boost::json::object entry);
-
-// Looks again and again, for three of the longest disk intervals that this T_F allows (timing.cpp:
-// T_F/8), until `seen` says yes. Whether it did.
-bool watch_for(std::chrono::milliseconds t_f, const std::function<bool()>& seen);
-
-// Of a repair that is not begun: the exit code, its reason told.
-int refuse_repair(const std::string& why);
-// Writes `name`, with a line in the audit file before and one after, and prints what became of it;
-// `told` where all went well. Nothing is written unless the first line stands. Returns the exit
-// code.
-int repair_on_record(const VolumeOptions& options, boost::json::object entry,
-                     const std::string& name, const std::function<Result<void>()>& write,
-                     const std::string& told);
+// The audit file of the command line, with a copy of each line in the system's log.
+volume_admin::AuditLog audit_log(const VolumeOptions& options);
+// On standard error.
+void print_notice(volume_admin::Notice notice, const std::string& text);
+// Prints the message on standard error. Returns the exit code.
+int fail_with(const volume_admin::AdminError& error);
+// Prints the audit entry for --json, or else `text`. Returns the exit code.
+int print_repaired(const VolumeOptions& options, const boost::json::object& audit_entry,
+                   const std::string& text);
 
 // Where no two superblocks say the same. nullopt: they do not contradict each other.
 std::optional<int> settle_contradiction(const VolumeOptions& options);

@@ -1,6 +1,5 @@
 // `wardomctl volume format`.
 #include <sys/random.h>
-#include <sys/vfs.h>
 
 #include <algorithm>
 #include <chrono>
@@ -12,24 +11,12 @@
 #include "libha/core/base/check.hpp"
 #include "libha/disk/format.hpp"
 #include "libha/text/table.hpp"
+#include "libha/volume_admin/lease_times.hpp"
 
 namespace wardom::ctl {
 namespace {
 
-constexpr long kNfsMagic = 0x6969;  // statfs(2), NFS_SUPER_MAGIC
-constexpr std::uint32_t kBlockLateMs = 10'000;
-
 std::uint32_t to_ms(double seconds) { return static_cast<std::uint32_t>(seconds * 1000 + 0.5); }
-
-std::uint32_t default_late_ms(const std::string& path) {
-  struct statfs fs {};
-  // A file that does not exist yet lies where its directory does.
-  const auto slash = path.find_last_of('/');
-  const auto directory = slash == std::string::npos ? std::string(".") : path.substr(0, slash + 1);
-  if (::statfs(path.c_str(), &fs) != 0 && ::statfs(directory.c_str(), &fs) != 0)
-    return kBlockLateMs;
-  return fs.f_type == kNfsMagic ? 30'000 : kBlockLateMs;
-}
 
 // The table's extent: as said, or for so many guests of one host.
 Result<std::uint32_t> wanted_table_blocks(const VolumeOptions& options) {
@@ -65,8 +52,9 @@ Result<Geometry> wanted_geometry(const VolumeOptions& options) {
   const auto table_blocks = wanted_table_blocks(options);
   if (!table_blocks) return failure(table_blocks.error().message);
   g.table_blocks = table_blocks.value();
-  give_lease_times(g, profile);
-  g.l_late_ms = options.late_s < 0 ? default_late_ms(options.path) : to_ms(options.late_s);
+  volume_admin::set_lease_times(g, profile_named(profile));
+  g.l_late_ms =
+      options.late_s < 0 ? volume_admin::default_late_ms(options.path) : to_ms(options.late_s);
   g.l_late_after_off_ms = to_ms(options.late_after_off_s);
   g.formatted = WallTime{std::chrono::duration_cast<std::chrono::milliseconds>(
                              std::chrono::system_clock::now().time_since_epoch())
@@ -107,11 +95,6 @@ int report(const VolumeOptions& options, const Geometry& geometry) {
 }
 
 }  // namespace
-
-std::uint32_t network_late_ms(const std::string& path) {
-  const auto late = default_late_ms(path);
-  return late > kBlockLateMs ? late : 0;
-}
 
 int volume_format(const VolumeOptions& options) {
   const auto geometry = wanted_geometry(options);

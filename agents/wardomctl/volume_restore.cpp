@@ -1,185 +1,24 @@
-// `wardomctl volume restore`: puts back what a rollback or a wipe has taken from the state volume,
-// from the copies that this host's keeper has (libha/doc/decisions/0040). Hosts that beat write
-// their own cells again; this writes those of the others, and the superblocks.
-#include <algorithm>
-#include <filesystem>
-#include <iostream>
-
+// `wardomctl volume restore`. The protocol is in libha/volume_admin.
 #include "agents/wardomctl/volume_common.hpp"
-#include "libha/core/model/no_lease.hpp"
-#include "libha/disk/cell_copies.hpp"
-#include "libha/disk/cell_reader.hpp"
-#include "libha/disk/format.hpp"
-#include "libha/wire/slot.hpp"
+#include "libha/volume_admin/restore.hpp"
 
 namespace wardom::ctl {
-namespace {
-
-// watch_for() waits for 3/8 of this many T_F. A keeper looks at its cells every T_F/2.
-constexpr int kOwnersWindows = 4;
-
-class Restore {
- public:
-  Restore(const disk::CellCopies& copies, disk::VolumeFile volume, bool wiped)
-      : copies_(copies), volume_(std::move(volume)), wiped_(wiped) {}
-
-  // The lost cells of hosts whose slots stand still.
-  std::vector<Cell> find_lost() const {
-    std::vector<Cell> lost;
-    for (const auto& [cell, mark] : copies_.marks())
-      if (is_lost(cell)) lost.push_back(cell);
-    if (lost.empty()) return lost;
-    std::cerr << "wardomctl: watching which hosts write their own records again\n";
-    std::map<Cell, Sequence> before;
-    for (const auto& cell : lost) before[slot_of(cell)] = read(slot_of(cell)).sequence;
-    watch_for(std::chrono::milliseconds{volume_.geometry().t_f_ms}, [&] {
-      std::erase_if(lost, [&](const Cell& cell) {
-        return read(slot_of(cell)).sequence > before.at(slot_of(cell));
-      });
-      return lost.empty();
-    });
-    return lost;
-  }
-
-  // The superblocks last: no keeper joins before the rest is there.
-  Result<void> write(const std::vector<Cell>& cells) const {
-    for (const auto& cell : cells)
-      if (auto done = is_lost(cell) ? write(cell) : success(); !done) return done;
-    return wiped_ ? disk::write_superblocks(*volume_.io(), {volume_.geometry(), {}}) : success();
-  }
-
-  // The cells that stay lost although their hosts beat, and so have had the time to write them.
-  std::vector<std::string> await_owners() const {
-    std::vector<std::string> left;
-    const auto mended = [&] {
-      left.clear();
-      for (const auto& [cell, mark] : copies_.marks())
-        if (cell.region != Region::slot && is_lost(cell))
-          left.push_back(std::string(wire::to_text(cell.region)) + " of host " +
-                         std::to_string(slot_of(cell).index));
-      return left.empty();
-    };
-    if (!mended())
-      watch_for(kOwnersWindows * std::chrono::milliseconds{volume_.geometry().t_f_ms}, mended);
-    return left;
-  }
-
- private:
-  Cell slot_of(const Cell& cell) const {
-    return cell.region == Region::ballot
-               ? wire::slot_cell(wire::ballot_owner(volume_.geometry(), cell).host)
-               : Cell{Region::slot, cell.index};
-  }
-
-  wire::CellView read(const Cell& cell) const {
-    return disk::read_cells(*volume_.io(), volume_.geometry().volume_uuid, volume_.layout(),
-                            std::span(&cell, 1))
-        .front();
-  }
-
-  bool is_lost(const Cell& cell) const {
-    const auto view = read(cell);
-    return disk::is_lost(copies_.mark(cell), view) ||
-           (wiped_ && view.state != wire::ExtentState::valid &&
-            view.state != wire::ExtentState::unknown_version);
-  }
-
-  // The very write that stood there, under its own sequence: what its owner writes later is newer.
-  // Into both extents, of which the other may hold anything.
-  Result<void> write(const Cell& cell) const {
-    auto copy = copies_.load(cell);
-    if (!copy)
-      return failure("this host has no whole copy of " + wire::to_text(cell) +
-                     "; run the command on another host");
-    if (cell.region == Region::slot) {  // its lease, or its being idle, may have ended since
-      auto slot = wire::decode_slot(copy->payload, copy->head.level);
-      if (!slot) return failure("the copy of " + wire::to_text(cell) + " cannot be read");
-      publish_no_lease(slot.value(), NoLease::unspecified);
-      copy->payload = wire::encode_slot(slot.value(), copy->head.level);
-    }
-    for (const auto twin : {wire::kTwinA, wire::kTwinB}) {
-      copy->head.twin = twin;
-      const auto at = volume_.layout().offset(cell, twin).value();
-      const auto image = wire::encode_extent(copy->head, copy->payload);
-      if (auto done = disk::write_image(*volume_.io(), at, image); !done) return done;
-    }
-    return success();
-  }
-
-  const disk::CellCopies& copies_;
-  disk::VolumeFile volume_;
-  bool wiped_;
-};
-
-// A volume without superblocks, as it was laid out. Error: it is not to be written.
-Result<disk::VolumeFile> open_wiped(const std::string& path, const Geometry& geometry, bool force) {
-  if (const auto found = disk::signature(path); !found.empty() && !force)
-    return failure(path + " holds " + found + "; to lose that, say --force");
-  const auto size = wire::Layout(geometry).size();
-  std::error_code error;
-  if (std::filesystem::is_regular_file(path, error) &&
-      std::filesystem::file_size(path, error) < size)
-    std::filesystem::resize_file(path, size, error);
-  auto io = disk::open_direct(path, disk::Access::read_write);
-  if (!io) return failure(io.error().message);
-  if (io.value()->size() < size)
-    return failure(path + " is smaller than the volume's " + std::to_string(size) + " bytes");
-  return disk::VolumeFile::supposed(std::move(io).value(), {geometry, {}});
-}
-
-}  // namespace
 
 int volume_restore(const VolumeOptions& options) {
-  std::string path = options.path;
-  if (path.empty()) {
+  volume_admin::RestoreRequest request{options.path, options.run_dir, options.force};
+  if (request.path.empty()) {
     const auto config = load_config(options.config);
     if (!config) return fail(kUsage, config.error().message);
-    path = config.value().volume.path;
+    request.path = config.value().volume.path;
   }
-  const disk::CellCopies copies(options.run_dir);
-  if (!copies.geometry())
-    return fail(kFailed, options.run_dir +
-                             " has no copies of the state volume: run this on a host "
-                             "whose wardom-keeper has used it since the last boot");
-  const auto& geometry = *copies.geometry();
-  auto opened = disk::VolumeFile::open(path, disk::Access::read_write, {{}, geometry.volume_uuid});
-  const auto io = disk::open_direct(path, disk::Access::read_only);
-  const bool wiped = io && disk::is_wiped(*io.value());
-  if (!opened && !wiped) return fail(kFailed, opened.error().message);
-  if (opened && (opened.value().state().use != VolumeUse::in_use ||
-                 opened.value().geometry().hosts != geometry.hosts))
-    return refuse_repair(path + " is held, or was moved; see `wardomctl volume show`");
-  std::error_code error;
-  if (wiped && !options.force && path != copies.place() &&
-      !std::filesystem::equivalent(path, copies.place(), error))
-    return refuse_repair(path + " is not where this host uses the state volume, " + copies.place() +
-                         ": what it holds would be lost, and two volumes would be in use. Name "
-                         "that one; say --force only if it is gone for good, for all hosts");
-  auto volume = wiped ? open_wiped(path, geometry, options.force)
-                      : Result<disk::VolumeFile>(std::move(opened).value());
-  if (!volume) return refuse_repair(volume.error().message);
-  const Restore restore(copies, std::move(volume).value(), wiped);
-  const auto lost = restore.find_lost();
-  boost::json::array names;
-  std::vector<std::string> told;
-  if (wiped) told.emplace_back("the superblocks");
-  for (const auto& cell : lost) {
-    names.emplace_back(wire::to_text(cell));
-    told.push_back(wire::to_text(cell));
-  }
-  const auto write = [&]() -> Result<void> {
-    if (auto done = restore.write(lost); !done) return done;
-    const auto left = restore.await_owners();
-    if (left.empty()) return success();
-    return failure("still lost: " + joined(left) +
-                   ". A host that has booted since, or runs an older wardom-keeper, does not write "
-                   "its records again, and nobody else may while it beats. Once it has no "
-                   "protected guest, stop wardomd and wardom-keeper there, and run this again");
-  };
-  return repair_on_record(
-      options, {{"do", "volume-restore"}, {"path", path}, {"superblocks", wiped}, {"cells", names}},
-      path, write,
-      (told.empty() ? "nothing had to be restored" : "restored: " + joined(told)) +
+  const auto result = volume_admin::restore_volume(request, audit_log(options), print_notice);
+  if (!result) return fail_with(result.error());
+  std::vector<std::string> restored;
+  if (result.value().superblocks) restored.emplace_back("the superblocks");
+  for (const auto& cell : result.value().cells) restored.push_back(wire::to_text(cell));
+  return print_repaired(
+      options, result.value().audit_entry,
+      (restored.empty() ? "nothing had to be restored" : "restored: " + joined(restored)) +
           "\nhosts that run have written their own records again; see `wardomctl status` on each");
 }
 
