@@ -8,3 +8,7 @@ foreach(adapter json text control control_client guestxml proc guestdisks report
     add_subdirectory(${adapter})
   endif()
 endforeach()
+add_subdirectory(history)
+add_subdirectory(host_files)
+add_subdirectory(probe)
+add_subdirectory(api)

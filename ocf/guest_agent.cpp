@@ -27,7 +27,7 @@ using std::chrono::milliseconds;
 
 // wardomd answers from what it knows; it may be busy, and libvirt is not waited for.
 constexpr milliseconds kMonitorPatience{2000};
-// As wardomd takes it at most in one request (agents/wardomd/requests.cpp).
+// As wardomd takes it at most in one request (libha/api/requests.cpp).
 constexpr milliseconds kMostPatience{50000};
 constexpr milliseconds kAskAgain{500};
 // Of a stop's time, for the kill that follows when the guest has not shut down.

@@ -7,6 +7,8 @@
 #include <cstdlib>
 #include <ctime>
 
+#include "libha/core/model/severity_text.hpp"
+
 namespace wardom::daemon {
 namespace {
 
@@ -36,17 +38,6 @@ std::string stamp() {
 }
 
 }  // namespace
-
-const char* to_text(core::Severity severity) {
-  switch (severity) {
-    case core::Severity::debug: return "debug";
-    case core::Severity::info: return "info";
-    case core::Severity::notice: return "notice";
-    case core::Severity::warning: return "warning";
-    case core::Severity::error: return "error";
-  }
-  return "error";
-}
 
 // systemd names the journal's socket in JOURNAL_STREAM when stderr goes there (systemd.exec(5)).
 Journal::Journal()

@@ -5,12 +5,10 @@
 
 #include <string>
 
-#include "agents/wardomd/views.hpp"
+#include "libha/api/views.hpp"
 #include "libha/proc/line_sink.hpp"
 
 namespace wardom::daemon {
-
-const char* to_text(core::Severity severity);
 
 class Journal {
  public:

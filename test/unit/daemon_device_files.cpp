@@ -15,7 +15,7 @@
 #include <sstream>
 #include <vector>
 
-#include "agents/wardomd/device_files.hpp"
+#include "libha/host_files/device_files.hpp"
 #include "libha/runtime/device_rounds.hpp"
 
 using namespace wardom;

@@ -8,8 +8,8 @@
 #include <filesystem>
 #include <fstream>
 
-#include "agents/wardomd/key_files.hpp"
 #include "libha/config/config.hpp"
+#include "libha/host_files/key_files.hpp"
 
 using namespace wardom;
 using namespace wardom::daemon;

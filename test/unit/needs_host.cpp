@@ -1,8 +1,8 @@
 // What a host finds missing, what it refuses to start, and what placement and `status` make of it.
-#include "agents/wardomd/need_problems.hpp"
 #include "libha/core/placement/placement.hpp"
 #include "libha/needs/host_check.hpp"
 #include "libha/needs/kernel_facts.hpp"
+#include "libha/probe/need_problems.hpp"
 #include "test/unit/needs_fixture.hpp"
 
 using namespace wardom;

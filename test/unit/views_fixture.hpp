@@ -1,7 +1,7 @@
 // What tests of wardomd's views look at: a domain of two hosts, n1 and n2, as the simulator has it.
 #pragma once
 
-#include "agents/wardomd/views.hpp"
+#include "libha/api/views.hpp"
 #include "test/sim/world.hpp"
 
 namespace wardom::daemon {

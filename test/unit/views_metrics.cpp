@@ -5,7 +5,7 @@
 #include <regex>
 #include <set>
 
-#include "agents/wardomd/metrics.hpp"
+#include "libha/api/metrics.hpp"
 #include "test/unit/views_fixture.hpp"
 
 using namespace wardom;

@@ -2,9 +2,9 @@
 #include <boost/json.hpp>
 #include <catch2/catch.hpp>
 
-#include "agents/wardomd/foresight.hpp"
-#include "agents/wardomd/guest_rules.hpp"
-#include "agents/wardomd/load.hpp"
+#include "libha/api/foresight.hpp"
+#include "libha/api/guest_rules.hpp"
+#include "libha/probe/load.hpp"
 #include "test/unit/views_fixture.hpp"
 
 using namespace wardom;

@@ -2,7 +2,7 @@
 #include <boost/json.hpp>
 #include <catch2/catch.hpp>
 
-#include "agents/wardomd/outage_notes.hpp"
+#include "libha/api/outage_notes.hpp"
 #include "test/unit/views_fixture.hpp"
 
 using namespace wardom;

@@ -1,0 +1,191 @@
+#include "libha/api/metrics.hpp"
+
+#include <cstdio>
+
+namespace wardom::daemon {
+namespace {
+
+namespace json = boost::json;
+
+std::string number(double value) {
+  char text[32];
+  std::snprintf(text, sizeof text, "%.15g", value);
+  return text;
+}
+
+// As the format wants it inside quotes.
+std::string escaped(std::string_view text) {
+  std::string out;
+  for (const char c : text) {
+    if (c == '\\' || c == '"') out += '\\';
+    out += c == '\n' ? std::string("\\n") : std::string(1, c);
+  }
+  return out;
+}
+
+std::string head(const std::string& name, const char* type, const char* help) {
+  return "# HELP " + name + " " + help + "\n# TYPE " + name + " " + type + "\n";
+}
+
+std::string word(const json::object& object, const char* key) {
+  const auto* value = object.if_contains(key);
+  return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
+}
+
+std::string label(const char* name, const std::string& value) {
+  return std::string(name) + "=\"" + escaped(value) + "\"";
+}
+
+std::string one(const std::string& name, const char* help, double value) {
+  return head(name, "gauge", help) + name + " " + number(value) + "\n";
+}
+
+// One line for each host: `figure` gives the labels beside the host's name, and the value.
+template <class Figure>
+std::string each_host(const json::array& hosts, const std::string& name, const char* help,
+                      Figure figure) {
+  std::string text = head(name, "gauge", help);
+  for (const auto& host : hosts) {
+    const auto& object = host.get_object();
+    const auto line = [&](const std::string& labels, double value) {
+      text += name + "{" + label("host", word(object, "name")) + labels + "} " + number(value) +
+              "\n";
+    };
+    figure(object, line);
+  }
+  return text;
+}
+
+std::string hosts_text(const json::array& hosts) {
+  std::string text = each_host(hosts, "wardom_host_state", "1 for the state that a host is in.",
+                               [](const json::object& host, const auto& line) {
+                                 line("," + label("state", word(host, "state")), 1);
+                               });
+  text += each_host(hosts, "wardom_link_up", "Whether a host is heard on a link.",
+                    [](const json::object& host, const auto& line) {
+                      for (const char* link : {"mgmt", "storage"})
+                        line("," + label("link", link),
+                             word(host.at("links").get_object(), link) == "up" ? 1 : 0);
+                    });
+  text += each_host(hosts, "wardom_disk_heartbeat_up", "Whether a host's disk heartbeat moves.",
+                    [](const json::object& host, const auto& line) {
+                      line("", word(host, "disk") == "ok" ? 1 : 0);
+                    });
+  text += each_host(hosts, "wardom_last_seen_seconds", "Since a host's last sign of life.",
+                    [](const json::object& host, const auto& line) {
+                      const auto& seen = host.at("last_seen_ms");
+                      if (seen.is_number()) line("", seen.to_number<double>() / 1000);
+                    });
+  text += each_host(hosts, "wardom_slot_age_seconds",
+                    "Since a host's heartbeat on the state volume was seen to move.",
+                    [](const json::object& host, const auto& line) {
+                      const auto& age = host.at("slot_age_ms");
+                      if (age.is_number()) line("", age.to_number<double>() / 1000);
+                    });
+  text += each_host(hosts, "wardom_link_longest_gap_seconds",
+                    "Longest silence between two heartbeats of the last minute or two.",
+                    [](const json::object& host, const auto& line) {
+                      for (const char* link : {"mgmt", "storage"}) {
+                        const auto& gap = host.at("longest_gap_ms").get_object().at(link);
+                        if (gap.is_number())
+                          line("," + label("link", link), gap.to_number<double>() / 1000);
+                      }
+                    });
+  return text;
+}
+
+std::string guests_text(const json::array& guests) {
+  std::map<std::string, std::uint64_t> states;
+  std::uint64_t down = 0;
+  for (const auto& guest : guests) {
+    const auto state = word(guest.get_object(), "state");
+    ++states[state];
+    if (word(guest.get_object(), "wanted") == "running" && state != "running") ++down;
+  }
+  std::string text = head("wardom_guests", "gauge", "Protected guests of the domain by state.");
+  for (const auto& [state, count] : states)
+    text += "wardom_guests{" + label("state", state) + "} " + std::to_string(count) + "\n";
+  return text + one("wardom_guests_down", "Protected guests that are to run, and do not.",
+                    static_cast<double>(down));
+}
+
+std::string unprotected_text(const json::object& status) {
+  const auto* list = status.if_contains("unprotected");
+  const bool known = list != nullptr && list->is_array();
+  return one("wardom_guests_unprotected_now",
+             "Guests that would find no place if their host died now.",
+             known ? static_cast<double>(list->get_array().size()) : 0);
+}
+
+}  // namespace
+
+void Histogram::add(double seconds) {
+  for (std::size_t i = 0; i < kBounds.size(); ++i)
+    if (seconds <= kBounds[i]) ++within_[i];
+  ++count_;
+  sum_ += seconds;
+}
+
+std::string Histogram::text(const std::string& name) const {
+  std::string text;
+  for (std::size_t i = 0; i < kBounds.size(); ++i)
+    text += name + "_bucket{le=\"" + number(kBounds[i]) + "\"} " + std::to_string(within_[i]) +
+            "\n";
+  text += name + "_bucket{le=\"+Inf\"} " + std::to_string(count_) + "\n";
+  return text + name + "_sum " + number(sum_) + "\n" + name + "_count " + std::to_string(count_) +
+         "\n";
+}
+
+void Metrics::on_step(const wire::StepMessage& step, WallTime first_sign, HostId self) {
+  if (step.teller != self) return;
+  const double since = static_cast<double>(step.at.ms - first_sign.ms) / 1000;
+  if (step.step == core::Step::verdict) {
+    // "dead, by PROOF: detail"
+    const auto from = step.text.find("by ");
+    const auto to = step.text.find(':');
+    if (from < to && to != std::string::npos)
+      ++recoveries_[step.text.substr(from + 3, to - from - 3)];
+    decided_.add(since);
+  }
+  if (step.step == core::Step::failed) ++restarted_;
+  if (step.step == core::Step::running) down_.add(since);
+}
+
+std::string Metrics::text(const json::value& status) const {
+  const auto& all = status.get_object();
+  std::string text = one("wardom_decides", "Whether this host decides for its domain.",
+                         word(all, "decider") == word(all, "self") ? 1 : 0);
+  text += one("wardom_decider_known", "Whether any host decides.",
+              word(all, "decider").empty() ? 0 : 1);
+  text += one("wardom_lock_version", "How often the domain lock has changed hands.",
+              all.at("lock_version").to_number<double>());
+  text += one("wardom_armed", "0 while the domain only observes.",
+              all.at("armed").get_bool() ? 1 : 0);
+  text += one("wardom_problems", "What `wardomctl status` names on this host.",
+              static_cast<double>(all.at("problems").get_array().size()));
+  if (const auto& write = all.at("volume_write_ms"); write.is_number())
+    text += one("wardom_volume_write_seconds",
+                "Median of this host's newest heartbeats on the state volume.",
+                write.to_number<double>() / 1000);
+  text += head("wardom_reports_waiting", "gauge", "Reports that their sink has not taken yet.");
+  for (const auto& sink : all.at("reports_waiting").get_object())
+    text += "wardom_reports_waiting{" + label("sink", std::string(sink.key())) + "} " +
+            number(sink.value().to_number<double>()) + "\n";
+  text += hosts_text(all.at("hosts").get_array());
+  text += guests_text(all.at("guests").get_array()) + unprotected_text(all);
+  text += head("wardom_recoveries_total", "counter",
+               "Deaths that this host has decided, by proof.");
+  for (const auto& [proof, count] : recoveries_)
+    text += "wardom_recoveries_total{" + label("proof", proof) + "} " + std::to_string(count) +
+            "\n";
+  text += head("wardom_guest_failures_total", "counter",
+               "New starts of guests that had failed on this host while it lived.");
+  text += "wardom_guest_failures_total " + std::to_string(restarted_) + "\n";
+  text += head("wardom_decision_seconds", "histogram", "From a host's last sign to its verdict.");
+  text += decided_.text("wardom_decision_seconds");
+  text += head("wardom_guest_down_seconds", "histogram",
+               "From the first sign of a failure until a guest runs on this host.");
+  return text + down_.text("wardom_guest_down_seconds");
+}
+
+}  // namespace wardom::daemon

@@ -1,0 +1,44 @@
+// From what this host tells people to the reports that go out (libha/report), and what operators
+// ask about them.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "libha/api/views.hpp"
+#include "libha/control/control_server.hpp"
+#include "libha/report/reporter.hpp"
+
+namespace wardom::daemon {
+
+class ReportDesk {
+ public:
+  ReportDesk(const Config& config, const HostConfig& self, const std::filesystem::path& folder,
+             report::Hands hands)
+      : config_(config),
+        self_(self),
+        wall_(hands.wall),
+        reporter_(config.reports, folder, std::move(hands)) {}
+
+  // One without an event stays in the log.
+  void on_note(const core::Note& note, WallTime at, const Names& names);
+  // false: the request is none of this desk's.
+  bool handle(const boost::json::object& request, const control::Answer& answer);
+  // Sinks that take nothing for a while, for `status`.
+  std::vector<std::string> troubles() const;
+  report::Reporter& reporter() { return reporter_; }
+
+ private:
+  report::Report new_report(core::Event event, core::Severity severity, WallTime at) const;
+  void test(const boost::json::object& request, const control::Answer& answer);
+  boost::json::value list(const boost::json::object& request) const;
+
+  const Config& config_;
+  const HostConfig& self_;
+  std::function<WallTime()> wall_;
+  report::Reporter reporter_;
+};
+
+}  // namespace wardom::daemon

@@ -1,0 +1,52 @@
+// Connects the checks of what guests need of their hosts (libha/needs) to the daemon's loop, whose
+// thread makes every call but last_check().
+#pragma once
+
+#include <functional>
+
+#include "libha/config/config.hpp"
+#include "libha/probe/definition_audit.hpp"
+#include "libha/probe/inspections.hpp"
+#include "libha/probe/need_sight.hpp"
+#include "libha/probe/start_guard.hpp"
+
+namespace wardom::daemon {
+
+class GuestNeeds {
+ public:
+  struct Outputs {
+    std::function<void(core::Input)> submit;
+    std::function<void(core::Note)> tell;
+  };
+  GuestNeeds(boost::asio::io_context& io, const Config& config, HostId self,
+             const std::string& libvirt_uri, Outputs outputs);
+
+  void every_second(const core::Member& member, const Geometry& geometry, Instant now);
+  void after_turn(const core::Member& member) { guard_.look(member); }
+  // What libvirt offers; it goes on to the core with this host's free huge pages.
+  void on_offers(std::vector<std::string> offers);
+
+  std::optional<std::string> last_check(GuestId guest, const std::string& xml) {
+    return guard_.refusal(guest, xml);
+  }
+  std::vector<std::string> missing() const { return sight_.missing(); }
+  Inspections& inspections() { return inspections_; }
+  const std::vector<core::Problem>& problems() const { return problems_; }
+
+ private:
+  void tell_offers();
+
+  const needs::Site site_;
+  Outputs outputs_;
+  NeedSight sight_;
+  StartGuard guard_;
+  Inspections inspections_;
+  DefinitionAudit audit_;
+  std::uint64_t revision_{0};  // of the board, when its guests were read
+  std::uint32_t l_late_ms_{0};
+  std::vector<core::Problem> problems_;
+  std::optional<std::vector<std::string>> libvirt_offers_;
+  std::vector<std::string> told_offers_;
+};
+
+}  // namespace wardom::daemon
