@@ -18,13 +18,13 @@
 #include <sstream>
 
 #include "agents/wardomd/journal.hpp"
+#include "libha/api/commands.hpp"
 #include "libha/api/foresight.hpp"
 #include "libha/api/metrics.hpp"
 #include "libha/api/metrics_server.hpp"
 #include "libha/api/pacemaker_desk.hpp"
 #include "libha/api/report_desk.hpp"
 #include "libha/api/requests.hpp"
-#include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/local_formats.hpp"
 #include "libha/corosync/corosync_ring.hpp"
 #include "libha/corosync/votequorum_device.hpp"
@@ -250,7 +250,7 @@ class Daemon::Impl {
   void open_reports();
   void write_protected(const std::vector<GuestId>& guests);
   void complete_list();
-  void submit(core::Input input);
+  control::Handler serve(Socket socket);
   Result<void> open_adapters();
   void make_loop(const ClusterKey& key);
   void open_alerts();
@@ -487,9 +487,7 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
                                              asio::post(io_, [answer, why] { answer(why); });
                                            });
                                          },
-                                         [this](core::Input input) {
-                                           submit(std::move(input));
-                                         },
+                                         arrives<core::Input>(),
                                          KeyWishes{[this](const auto& drawn, const auto& by) {
                                                      wake();
                                                      return loop_->keys().begin(drawn, by,
@@ -505,27 +503,19 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
                                          });
 }
 
-// An operator's request. A guest is protected only if no protected guest shares a disk with it.
-void Daemon::Impl::submit(core::Input input) {
-  const auto* protect = std::get_if<core::Protect>(&input);
-  if (protect == nullptr) return inbox_.put(std::move(input));
-  disk_guard_.check(protect->entry.xml, [this, asked = *protect](std::optional<std::string> no) {
-    if (!no) return inbox_.put(core::Input{asked});
-    asio::post(io_, [this, reply = core::Reply{asked.request, false, kRefused, std::move(*no)}] {
-      requests_->on_reply(reply);
-    });
-  });
+control::Handler Daemon::Impl::serve(Socket socket) {
+  return [this, socket](const boost::json::object& request, const control::Answer& answer) {
+    dispatch({[this] { return sight(); }, *requests_, pacemaker_, *reports_}, socket, request,
+             answer);
+  };
 }
 
 Result<void> Daemon::Impl::start() {
   auto key = load_key(options_.config.cluster.key_file);
   if (!key) return key.error();
   // The first: two daemons would bring the same reports.
-  auto control = control::ControlServer::create(
-      io_, {options_.control_socket}, [this](const auto& request, control::Answer answer) {
-        if (!pacemaker_.handle(request, answer) && !reports_->handle(request, answer))
-          requests_->handle(request, std::move(answer));
-      });
+  auto control =
+      control::ControlServer::create(io_, {options_.control_socket}, serve(Socket::control));
   if (!control) return control.error();
   control_ = std::move(control).value();
   open_reports();
@@ -577,11 +567,7 @@ void Daemon::Impl::open_alerts() {
   const auto folder = std::filesystem::path(options_.alert_socket).parent_path();
   const bool made = ::mkdir(folder.c_str(), 0711) == 0 || errno == EEXIST;
   const bool open = made && ::chmod(folder.c_str(), 0711) == 0;
-  auto server = open ? control::ControlServer::create(
-                           io_, std::move(alerts),
-                           [this](const auto& request, control::Answer answer) {
-                             pacemaker_.handle_alert(request, answer);
-                           })
+  auto server = open ? control::ControlServer::create(io_, std::move(alerts), serve(Socket::alerts))
                      : failure(folder.native() + ": " + std::strerror(errno));
   if (server)
     alerts_ = std::move(server).value();

@@ -1,6 +1,6 @@
 # What wardomd answers: the commands of its sockets, their JSON views, and the metrics.
 wardom_layer(api
-  SOURCES foresight.cpp guest_rules.cpp metrics.cpp metrics_server.cpp pacemaker_desk.cpp
-          report_desk.cpp requests.cpp views.cpp
+  SOURCES commands.cpp foresight.cpp guest_rules.cpp metrics.cpp metrics_server.cpp
+          pacemaker_desk.cpp report_desk.cpp requests.cpp views.cpp
   DEPENDS config control corosync_conf guestxml host_files json libvirt needs probe report runtime
   LIBRARIES Threads::Threads)

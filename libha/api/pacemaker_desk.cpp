@@ -85,9 +85,7 @@ Result<Alert> alert_of(const json::object& request, const Config& config, WallTi
   return alert;
 }
 
-void PacemakerDesk::handle_alert(const json::object& request, const control::Answer& answer) {
-  if (field_of(request, "do") != "pacemaker-alert")
-    return answer(reply_error(kUsage, "only alerts of Pacemaker are taken here"));
+void PacemakerDesk::take_alert(const json::object& request, const control::Answer& answer) {
   auto alert = alert_of(request, config_, now_());
   if (!alert) return answer(reply_error(kUsage, alert.error().message));
   heard_(alert.value());
@@ -97,18 +95,6 @@ void PacemakerDesk::handle_alert(const json::object& request, const control::Ans
   known.insert(place, std::move(alert).value());
   if (known.size() > kMaxAlerts) known.pop_front();
   answer(reply_with(json::object{{"done", true}}));
-}
-
-bool PacemakerDesk::handle(const json::object& request, const control::Answer& answer) {
-  const auto what = field_of(request, "do");
-  if (what == "pacemaker-alert") {
-    handle_alert(request, answer);
-  } else if (what == "guard") {
-    take_guard(request, answer);
-  } else {
-    return false;
-  }
-  return true;
 }
 
 // `runs`: whether Pacemaker has HostGuard run on this host. Said at each change, and by a monitor

@@ -49,10 +49,9 @@ class PacemakerDesk {
         tell_(std::move(tell)),
         heard_(std::move(heard)) {}
 
-  // What Pacemaker's alert agent may ask, who is not root: its alerts, and nothing else.
-  void handle_alert(const boost::json::object& request, const control::Answer& answer);
-  // false: the request is none of this desk's.
-  bool handle(const boost::json::object& request, const control::Answer& answer);
+  // The handlers of commands (commands.cpp).
+  void take_alert(const boost::json::object& request, const control::Answer& answer);
+  void take_guard(const boost::json::object& request, const control::Answer& answer);
   // One that this host or another has taken, now or before this daemon's start.
   void on_step(const wire::StepMessage& step);
 
@@ -61,8 +60,6 @@ class PacemakerDesk {
   std::optional<Guard> guard(HostId host) const;
 
  private:
-  void take_guard(const boost::json::object& request, const control::Answer& answer);
-
   const Config& config_;
   HostId self_;
   std::function<WallTime()> now_;

@@ -59,17 +59,6 @@ void ReportDesk::on_note(const core::Note& note, WallTime at, const Names& names
   reporter_.add(report);
 }
 
-bool ReportDesk::handle(const json::object& request, const control::Answer& answer) {
-  const auto what = text_of(request, "do");
-  if (what == "report-list")
-    answer(reply_with(list(request)));
-  else if (what == "report-test")
-    test(request, answer);
-  else
-    return false;
-  return true;
-}
-
 void ReportDesk::test(const json::object& request, const control::Answer& answer) {
   if (config_.reports.empty())
     return answer(reply_error(kUsage, "wardom.toml names nobody who is told: add a [[report]]"));
@@ -80,7 +69,7 @@ void ReportDesk::test(const json::object& request, const control::Answer& answer
   answer(reply_with(json::object{{"id", to_hex(report.id)}}));
 }
 
-json::value ReportDesk::list(const json::object& request) const {
+void ReportDesk::list(const json::object& request, const control::Answer& answer) const {
   json::array sinks;
   for (const auto& view : reporter_.views())
     sinks.push_back(json::object{
@@ -93,7 +82,7 @@ json::value ReportDesk::list(const json::object& request) const {
   json::array waits;
   if (const auto id = parse_bits(text_of(request, "id")))
     for (const auto& sink : reporter_.waits_for(*id)) waits.emplace_back(sink);
-  return json::object{{"sinks", std::move(sinks)}, {"waits_for", std::move(waits)}};
+  answer(reply_with(json::object{{"sinks", std::move(sinks)}, {"waits_for", std::move(waits)}}));
 }
 
 std::vector<std::string> ReportDesk::troubles() const {

@@ -24,16 +24,15 @@ class ReportDesk {
 
   // One without an event stays in the log.
   void on_note(const core::Note& note, WallTime at, const Names& names);
-  // false: the request is none of this desk's.
-  bool handle(const boost::json::object& request, const control::Answer& answer);
+  // The handlers of commands (commands.cpp).
+  void list(const boost::json::object& request, const control::Answer& answer) const;
+  void test(const boost::json::object& request, const control::Answer& answer);
   // Sinks that take nothing for a while, for `status`.
   std::vector<std::string> troubles() const;
   report::Reporter& reporter() { return reporter_; }
 
  private:
   report::Report new_report(core::Event event, core::Severity severity, WallTime at) const;
-  void test(const boost::json::object& request, const control::Answer& answer);
-  boost::json::value list(const boost::json::object& request) const;
 
   const Config& config_;
   const HostConfig& self_;

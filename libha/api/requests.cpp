@@ -79,10 +79,6 @@ std::optional<Duration> time_of(const json::object& request, const char* key, Du
   return std::chrono::milliseconds{*ms};
 }
 
-json::value of(Result<json::value> view) {
-  return view ? reply_with(std::move(view).value()) : reply_error(kFailed, view.error().message);
-}
-
 control::Answer with_remarks(control::Answer answer, const needs::Report& report) {
   if (report.remarks.empty()) return answer;
   return [answer = std::move(answer),
@@ -133,51 +129,6 @@ std::uint64_t Requests::first_ticket() {
 }
 
 Ticket Requests::ticket() { return Ticket{(std::uint64_t{1} << 63) | ++last_}; }
-
-void Requests::handle(const json::object& request, control::Answer answer) {
-  const auto what = text_of(request, "do");
-  if (what == "status") return answer(reply_with(status(sight_())));
-  if (what == "why") return answer(of(why(sight_(), text_of(request, "about"))));
-  if (what == "timeline") {
-    const auto id = text_of(request, "id");
-    return answer(of(timeline(sight_(), id.empty() ? std::nullopt : std::optional(id))));
-  }
-  if (what == "whatif") {
-    std::vector<std::string> hosts;
-    if (const auto* fail = request.if_contains("fail"); fail != nullptr && fail->is_array())
-      for (const auto& host : fail->get_array())
-        if (host.is_string()) hosts.emplace_back(host.get_string());
-    return answer(of(what_if(sight_(), hosts)));
-  }
-  if (what == "guest-list") return answer(reply_with(guest_list(sight_())));
-  if (what == "guest-show") return answer(of(guest_show(sight_(), text_of(request, "guest"))));
-  if (what == "host-list") return answer(reply_with(host_list(sight_())));
-  if (what == "host-show") return answer(of(host_show(sight_(), text_of(request, "host"))));
-  if (what == "host-confirm-dead") return confirm_dead(request, std::move(answer));
-  if (what == "host-trust-bmc") return trust_bmc(request, std::move(answer));
-  if (what == "host-fence") return fence(request, std::move(answer));
-  if (what == "host-maintenance") return maintain(request, std::move(answer));
-  if (what == "key-status") return answer(reply_with(key_status(sight_())));
-  if (what == "key-rotate") return change_key(request, answer);
-  if (what == "key-give-up") return give_up_key(request, answer);
-  if (what == "quorum-look") return ask_devices(wire::DeviceStep::look, request, answer);
-  if (what == "quorum-try") return ask_devices(wire::DeviceStep::trial, request, answer);
-  if (what == "quorum-write") return ask_devices(wire::DeviceStep::write, request, answer);
-  if (what == "arm") return arm(request, std::move(answer));
-  if (what == "disarm") return disarm(request, std::move(answer));
-  if (what == "may-start") return may_start(request, answer);
-  if (what == "guest-protect") return protect(request, std::move(answer));
-  if (what == "guest-check") return check_guest(request, std::move(answer));
-  if (what == "guest-set") return set_guest(request, std::move(answer));
-  if (what == "guest-unprotect") return unprotect(request, std::move(answer));
-  if (what == "guest-here")
-    return answer(reply_with(guest_here(sight_(), text_of(request, "guest"))));
-  if (what == "host-here") return answer(reply_with(host_here(sight_())));
-  if (what == "guest-start") return start_guest(request, std::move(answer));
-  if (what == "guest-stop") return stop_guest(request, std::move(answer));
-  if (what == "guest-migrate") return migrate_guest(request, std::move(answer));
-  answer(reply_error(kUsage, "unknown request \"" + what + "\"; is wardomctl of another release?"));
-}
 
 void Requests::may_start(const json::object& request, const control::Answer& answer) {
   hook_has_asked_ = true;
@@ -325,6 +276,7 @@ void Requests::check_protection(const port::ActDone& done, Protecting protecting
           });
 }
 
+// A guest is protected only if no protected guest shares a disk with it.
 void Requests::submit_protection(const port::ActDone& done, Protecting protecting,
                                  const needs::Report& report) {
   core::Protect protect;
@@ -340,7 +292,10 @@ void Requests::submit_protection(const port::ActDone& done, Protecting protectin
   entry.xml = done.xml;
   entry.wanted = libvirt::is_off(done.state) ? Wanted::stopped : Wanted::running;
   submitted_.emplace(protect.request, with_remarks(std::move(protecting.answer), report));
-  submit_(protect);
+  conflict_(done.xml, [this, protect](std::optional<std::string> why) {
+    if (why) return on_reply({protect.request, false, kRefused, std::move(*why)});
+    submit_(protect);
+  });
 }
 
 // What the request does not name stays as it is recorded.

@@ -40,7 +40,26 @@ class Requests {
         ask_devices_(std::move(ask_devices)),
         last_(first_ticket()) {}
 
-  void handle(const boost::json::object& request, control::Answer answer);
+  // The handlers of commands (commands.cpp).
+  void check_guest(const boost::json::object& request, control::Answer answer);
+  void may_start(const boost::json::object& request, const control::Answer& answer);
+  void protect(const boost::json::object& request, control::Answer answer);
+  void set_guest(const boost::json::object& request, control::Answer answer);
+  void unprotect(const boost::json::object& request, control::Answer answer);
+  void start_guest(const boost::json::object& request, control::Answer answer);
+  void migrate_guest(const boost::json::object& request, control::Answer answer);
+  void stop_guest(const boost::json::object& request, control::Answer answer);
+  void confirm_dead(const boost::json::object& request, control::Answer answer);
+  void trust_bmc(const boost::json::object& request, control::Answer answer);
+  void fence(const boost::json::object& request, control::Answer answer);
+  void maintain(const boost::json::object& request, control::Answer answer);
+  void change_key(const boost::json::object& request, const control::Answer& answer);
+  void give_up_key(const boost::json::object& request, const control::Answer& answer);
+  void ask_devices(wire::DeviceStep step, const boost::json::object& request,
+                   control::Answer answer);
+  void arm(const boost::json::object& request, control::Answer answer);
+  void disarm(const boost::json::object& request, control::Answer answer);
+
   // The loop's answers to what was submitted or asked.
   void on_reply(const core::Reply& reply);
   void on_described(const port::ActDone& done);
@@ -69,32 +88,14 @@ class Requests {
 
   void inspect(needs::Subject subject, const control::Answer& answer,
                std::function<void(needs::Report)> then);
-  void check_guest(const boost::json::object& request, control::Answer answer);
   void answer_check(const port::ActDone& done, const Protecting& checking);
   void check_start(core::StartGuest start, std::vector<std::string> waive,
                    const control::Answer& answer);
   std::optional<Known> known_guest(const std::string& guest) const;
-  void may_start(const boost::json::object& request, const control::Answer& answer);
-  void protect(const boost::json::object& request, control::Answer answer);
-  void set_guest(const boost::json::object& request, control::Answer answer);
-  void unprotect(const boost::json::object& request, control::Answer answer);
-  void start_guest(const boost::json::object& request, control::Answer answer);
   void start_as_defined(core::StartGuest start, const boost::json::object& request,
                         const control::Answer& answer);
   void submit_start(core::StartGuest start, control::Answer answer);
-  void migrate_guest(const boost::json::object& request, control::Answer answer);
-  void stop_guest(const boost::json::object& request, control::Answer answer);
-  void confirm_dead(const boost::json::object& request, control::Answer answer);
-  void trust_bmc(const boost::json::object& request, control::Answer answer);
-  void fence(const boost::json::object& request, control::Answer answer);
-  void maintain(const boost::json::object& request, control::Answer answer);
-  void change_key(const boost::json::object& request, const control::Answer& answer);
-  void give_up_key(const boost::json::object& request, const control::Answer& answer);
-  void ask_devices(wire::DeviceStep step, const boost::json::object& request,
-                   control::Answer answer);
   std::string asker(const boost::json::object& request) const;
-  void arm(const boost::json::object& request, control::Answer answer);
-  void disarm(const boost::json::object& request, control::Answer answer);
   void submit(core::OperatorAsk ask, const boost::json::object& request, control::Answer answer);
   void check_protection(const port::ActDone& done, Protecting protecting);
   void submit_protection(const port::ActDone& done, Protecting protecting,

@@ -2,14 +2,14 @@
 #include <boost/json.hpp>
 #include <catch2/catch.hpp>
 
-#include "test/unit/views_fixture.hpp"
+#include "test/unit/api_fixture.hpp"
 
 using namespace wardom;
 namespace json = boost::json;
 
 namespace {
 
-constexpr std::int64_t kNow = 1'700'000'000'000;
+constexpr std::int64_t kNow = daemon::ApiFixture::kNowMs;
 
 json::object fencing(const char* node, int rc = 0) {
   return {{"do", "pacemaker-alert"},
@@ -20,19 +20,7 @@ json::object fencing(const char* node, int rc = 0) {
           {"desc", std::string("Operation reboot of ") + node + " by n1: OK"}};
 }
 
-struct Desk {
-  Config config = daemon::two_hosts();
-  std::vector<core::Note> told;
-  int heard{0};
-  daemon::PacemakerDesk desk{config, HostId{1}, [] { return WallTime{kNow}; },
-                             [this](const core::Note& note) { told.push_back(note); },
-                             [this](const daemon::Alert&) { ++heard; }};
-  json::value ask(const json::object& request) {
-    json::value answer;
-    CHECK(desk.handle(request, [&](json::value said) { answer = std::move(said); }));
-    return answer;
-  }
-};
+using Desk = daemon::ApiFixture;
 
 }  // namespace
 
@@ -95,9 +83,7 @@ TEST_CASE("alert_is_bounded") {
 TEST_CASE("alert_socket_takes_nothing_else") {
   Desk d;
   for (const char* what : {"status", "guard", "guest-start", ""}) {
-    json::value answer;
-    d.desk.handle_alert({{"do", what}, {"runs", true}},
-                        [&](json::value said) { answer = std::move(said); });
+    const auto answer = d.ask({{"do", what}, {"runs", true}}, daemon::Socket::alerts);
     CHECK(answer.at("ok") == false);
   }
   CHECK(d.told.empty());
