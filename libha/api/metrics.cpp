@@ -2,6 +2,8 @@
 
 #include <cstdio>
 
+#include "libha/wire/step_proof.hpp"
+
 namespace wardom::daemon {
 namespace {
 
@@ -140,11 +142,7 @@ void Metrics::on_step(const wire::StepMessage& step, WallTime first_sign, HostId
   if (step.teller != self) return;
   const double since = static_cast<double>(step.at.ms - first_sign.ms) / 1000;
   if (step.step == core::Step::verdict) {
-    // "dead, by PROOF: detail"
-    const auto from = step.text.find("by ");
-    const auto to = step.text.find(':');
-    if (from < to && to != std::string::npos)
-      ++recoveries_[step.text.substr(from + 3, to - from - 3)];
+    if (const auto proof = wire::proof_of(step); proof != Proof::none) ++recoveries_[proof.text()];
     decided_.add(since);
   }
   if (step.step == core::Step::failed) ++restarted_;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <boost/json.hpp>
-#include <cctype>
 #include <cinttypes>
 #include <cstdio>
 #include <set>
@@ -10,7 +9,9 @@
 
 #include "libha/api/guest_rules.hpp"
 #include "libha/api/outage_notes.hpp"
+#include "libha/core/base/host_names.hpp"
 #include "libha/core/model/guest_life.hpp"
+#include "libha/wire/step_proof.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -23,13 +24,6 @@ json::value power_word(const core::HostView& view, bool self) {
   if (self) return "on";
   if (!view.power_known || view.power == core::Power::unknown) return nullptr;
   return view.power == core::Power::on ? "on" : "off";
-}
-
-// "dead, by power-off: …" -> "power-off"
-std::string proof_in(const std::string& verdict) {
-  constexpr std::string_view kLead = "dead, by ";
-  if (!verdict.starts_with(kLead)) return "none";
-  return verdict.substr(kLead.size(), verdict.find(':') - kLead.size());
 }
 
 // The boot of the owner that held the guest is over, and no verdict about it stands yet.
@@ -406,25 +400,10 @@ std::string Names::guest(const GuestId& id) const {
 }
 
 std::string Names::in_text(const std::string& text) const {
-  std::string out;
-  constexpr std::string_view kWord = "host ";
-  for (std::size_t at = 0; at < text.size();) {
-    const bool word = text.compare(at, kWord.size(), kWord) == 0 &&
-                      (at == 0 || std::isalnum(static_cast<unsigned char>(text[at - 1])) == 0);
-    std::size_t end = at + kWord.size();
-    unsigned id = 0;
-    while (word && end < text.size() && std::isdigit(static_cast<unsigned char>(text[end])) != 0 &&
-           id <= kMaxHostId)
-      id = id * 10 + static_cast<unsigned>(text[end++] - '0');
-    const auto* host = word ? config_.find_host(HostId{static_cast<std::uint16_t>(id)}) : nullptr;
-    if (host != nullptr) {
-      out += host->name;
-      at = end;
-    } else {
-      out += text[at++];
-    }
-  }
-  return out;
+  return core::with_host_names(text, [this](HostId id) {
+    const auto* host = config_.find_host(id);
+    return host == nullptr ? nullptr : &host->name;
+  });
 }
 
 // A store that slows down is told before leases end by it.
@@ -630,7 +609,7 @@ Result<json::value> timeline(const Sight& sight, const std::optional<std::string
   json::array steps;
   std::string proof = "none";
   for (const auto& step : recovery->steps) {
-    if (step.step == core::Step::verdict) proof = proof_in(step.text);
+    if (step.step == core::Step::verdict) proof = wire::proof_of(step).text();
     if (step.step == core::Step::yielded) proof = "yielded";
     std::string detail = names.in_text(step.text);
     steps.push_back(json::object{{"t_ms", step.at.ms - first.ms},
