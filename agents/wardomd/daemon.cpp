@@ -14,8 +14,6 @@
 #include <ctime>
 #include <filesystem>
 #include <random>
-#include <set>
-#include <sstream>
 
 #include "agents/wardomd/journal.hpp"
 #include "libha/api/commands.hpp"
@@ -32,6 +30,7 @@
 #include "libha/history/archive.hpp"
 #include "libha/host_files/device_files.hpp"
 #include "libha/host_files/key_files.hpp"
+#include "libha/host_files/protected_list.hpp"
 #include "libha/ipmi/configured.hpp"
 #include "libha/ipmi/ipmi_power.hpp"
 #include "libha/keeper_client/keeper_client.hpp"
@@ -49,7 +48,6 @@
 #include "libha/proc/child.hpp"
 #include "libha/proc/notify.hpp"
 #include "libha/proc/process.hpp"
-#include "libha/proc/replace_file.hpp"
 #include "libha/wire/level.hpp"
 
 namespace wardom::daemon {
@@ -287,9 +285,9 @@ class Daemon::Impl {
   UpWatch up_watch_;
   std::string told_trouble_;
   bool has_started_{false};  // a guest: libvirt asks its hook before that
-  // The hook's list, as written last.
-  bool list_complete_{true};
-  bool list_unwritable_{false};
+  ProtectedList protected_list_{
+      options_.protected_list,
+      std::filesystem::path(options_.control_socket).parent_path() / kListedInBoot};
   Geometry geometry_;
   std::unique_ptr<keeper_client::KeeperClient> volume_;
   std::unique_ptr<UdpBeats> beats_;
@@ -638,33 +636,16 @@ void Daemon::Impl::look_at_watchdog() {
                {}, core::Event::watchdog_missing});
 }
 
-// Replaced as a whole, so that the hook never reads half a list. While something of the volume
-// cannot be read, what the list named before stays on it.
 void Daemon::Impl::write_protected(const std::vector<GuestId>& guests) {
   disk_guard_.look(loop_->member());
-  const bool all = loop_->member().reads_all();
-  std::set<GuestId> named(guests.begin(), guests.end());
-  if (!all) {
-    std::istringstream before(proc::read_file(options_.protected_list).value_or(""));
-    for (std::string line; std::getline(before, line);)
-      if (const auto bits = parse_bits(line)) named.insert(GuestId{*bits});
-  }
-  std::string list = std::string(kProtectedListLine) + "\n";
-  for (const auto& guest : named) list += to_uuid(guest) + "\n";
-  const auto folder = std::filesystem::path(options_.control_socket).parent_path();
-  const bool written = proc::replace_file(options_.protected_list, list) &&
-                       (!all || proc::replace_file(folder / kListedInBoot, ""));
-  list_complete_ = written && all;
-  if (!std::exchange(list_unwritable_, !written) && !written)
-    journal_.write(core::Severity::error,
-                   options_.protected_list + ": cannot be written; while wardomd is down the " +
-                       "libvirt hook knows protected guests only by the mark in their XML");
+  if (const auto error = protected_list_.write(guests, loop_->member().reads_all()))
+    journal_.write(core::Severity::error, *error);
 }
 
 // As soon as it can be.
 void Daemon::Impl::complete_list() {
   const auto& member = loop_->member();
-  if (!list_complete_ && member.ready() && (list_unwritable_ || member.reads_all()))
+  if (member.ready() && protected_list_.needs_rewrite(member.reads_all()))
     write_protected(member.protected_guests());
 }
 
