@@ -171,10 +171,10 @@ BARRIERS = {
          "        return true;\n"
          "  }\n"),
     ],
-    "core/decider/recovery.cpp": [
+    "core/decider/assign_requests.cpp": [
         ("asked_start_waits",
-         "writes_may_land(*facts, turn.now.at)) continue;",
-         "writes_may_land(*facts, turn.now.at) && !{removed}) continue;"),
+         "writes_may_land(*facts, turn.now.at)) return;",
+         "writes_may_land(*facts, turn.now.at) && !{removed}) return;"),
     ],
     "core/guests/moving.cpp": [
         ("sent_is_gone",

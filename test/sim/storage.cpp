@@ -369,7 +369,7 @@ void Domain::submit(Host& host, Region region, Care::Job job) {
   // The storage does not ask whether the host still thinks.
   auto takes = disk.between(kIoMin, kIoMax) + host.storage_slow + storage_queue(1);
   if (options.planted == Planted::late_writes && bent() && region == Region::table) {
-    takes += 2 * core::kClaimPatience;
+    takes += 2 * core::kClaimTimeout;
     on_host(host, ms(1), [this, &host, flight] {
       if (host.keeper_life != flight->keeper) return;
       auto& c = host.cares[flight->region];

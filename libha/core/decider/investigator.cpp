@@ -1,0 +1,331 @@
+#include "libha/core/decider/investigator.hpp"
+
+#include <algorithm>
+#include <string>
+
+#include "libha/core/base/check.hpp"
+#include "libha/core/base/host_text.hpp"
+#include "libha/core/detect/verdict_text.hpp"
+#include "libha/core/model/guest_life.hpp"
+#include "libha/core/model/no_lease.hpp"
+
+namespace wardom::core {
+namespace {
+
+const char* power_text(Power power) {
+  switch (power) {
+    case Power::on:
+      return "on";
+    case Power::off:
+      return "off";
+    case Power::unknown:
+      return "unknown";
+  }
+  return "?";
+}
+
+}  // namespace
+
+void Investigator::on_power(const PowerSeen& seen, Turn& turn) {
+  const auto found = inquiries_.find(seen.host);
+  if (found == inquiries_.end() || found->second.asked != seen.ticket) return;
+  auto& inquiry = found->second;
+  inquiry.asked.reset();
+  const bool fresh = turn.now.at - inquiry.since < kUrgentInquiry;
+  inquiry.next_ask =
+      turn.now.at + (fresh ? inquiry_interval(evidence_.timing()) : evidence_.timing().power_poll);
+  const int offs = evidence_.of(seen.host).power.offs;
+  // Only the first two "off" readings are reported: later ones add nothing.
+  const int reported = std::min(offs, 2);
+  if (seen.power == inquiry.reported_power && reported == inquiry.reported_offs) return;
+  inquiry.reported_power = seen.power;
+  inquiry.reported_offs = reported;
+  std::string text = std::string("BMC reads ") + power_text(seen.power);
+  if (seen.power == Power::off) text += " (reading " + std::to_string(offs) + ")";
+  if (!seen.error.empty()) text += ": " + seen.error;
+  turn.note({Severity::notice, "power", seen.host, GuestId{}, inquiry.recovery, Step::power, text});
+}
+
+void Investigator::on_power_off(const PowerOffTaken& taken, Turn& turn) {
+  const auto found = inquiries_.find(taken.host);
+  if (found == inquiries_.end() || found->second.off_asked != taken.ticket) return;
+  auto& inquiry = found->second;
+  inquiry.off_asked.reset();
+  inquiry.next_ask = turn.now.at;
+  if (!taken.sent) --inquiry.off_tries;
+  turn.note({taken.accepted ? Severity::notice : Severity::error, "power", taken.host, GuestId{},
+             inquiry.recovery, Step::power_off,
+             taken.accepted ? "BMC took the power-off; reading until it is off"
+                            : "BMC refused the power-off: " + taken.error});
+}
+
+std::vector<Investigator::Death> Investigator::investigate_members(const Authority& authority,
+                                                                   Turn& turn) {
+  polling_ = true;
+  std::vector<Death> deaths;
+  for (HostId host : evidence_.members()) {
+    if (host == evidence_.self()) continue;
+    const auto judged = liveness_.judgement(host, turn.now.at);
+    const auto* fence = liveness_.volume_ok() ? fencing_.wish(host, judged.state) : nullptr;
+    if (fence != nullptr || needs_inquiry(host, judged.state, authority)) {
+      if (const auto death = inquire(host, fence, authority, turn)) deaths.push_back(*death);
+    } else if (inquiries_.erase(host) > 0 && judged.state != HostState::dead) {
+      turn.note({Severity::notice, "decider", host, GuestId{}, RecoveryId{}, Step::none,
+                 std::string("inquiry ended: ") + to_text(judged.state) + ", " + judged.because()});
+    }
+  }
+  return deaths;
+}
+
+void Investigator::investigate_owner(const LockView& lock, const Authority& authority, Turn& turn) {
+  WARDOM_CHECK(!authority.deciding);
+  const HostId owner = lock.owner;
+  const OperatorAsk* fence = nullptr;
+  const auto in_doubt = [&] {
+    const auto state = liveness_.judgement(owner, turn.now.at).state;
+    // Of two live groups the one with the lock decides; the other must not power it off.
+    if (fences_owner(owner, state)) fence = fencing_.wish(owner, state);
+    return fence != nullptr || needs_inquiry(owner, state, authority);
+  };
+  const bool silent =
+      liveness_.volume_ok() && evidence_.has(owner) && owner != evidence_.self() && in_doubt();
+  // Polling stops once there is proof; the inquiry is kept for the recovery under the new lock.
+  std::erase_if(inquiries_, [&](const auto& inquiry) { return !silent || inquiry.first != owner; });
+  polling_ = silent && lock.asks;
+  if (!polling_) return;
+  const bool fresh = !inquiries_.contains(owner);
+  inquire(owner, fence, authority, turn);
+  if (const auto found = inquiries_.find(owner); fresh && found != inquiries_.end())
+    found->second.next_off = turn.now.at + static_cast<std::int64_t>(lock.place) * kPowerOffPause;
+}
+
+// Suspects, and hosts that were gone before this daemon started if their slot stands still.
+bool Investigator::needs_inquiry(HostId host, HostState state, const Authority& authority) const {
+  if (state == HostState::suspect) return true;
+  // A host that has left has no guests, unless one was assigned to it meanwhile.
+  if (state == HostState::left) return policy_.death_awaited(host, authority);
+  const auto& disk = evidence_.of(host).disk;
+  return state == HostState::unknown && liveness_.volume_ok() &&
+         disk.silence.lasted(disk_silent_after(evidence_.timing()));
+}
+
+// fence: the request to power the host off; nullptr: it is only silent.
+std::optional<Investigator::Death> Investigator::inquire(HostId host, const OperatorAsk* fence,
+                                                         const Authority& authority, Turn& turn) {
+  auto [found, fresh] = inquiries_.try_emplace(host);
+  auto& inquiry = found->second;
+  if (fresh) open_inquiry(host, inquiry, fence, turn);
+  const auto incarnation = evidence_.of(host).incarnation();
+  const auto proof = proof_about(evidence_, host, incarnation, turn.now.at);
+  // A verdict must rest on a known board and wait for the decisions before it.
+  if (proof.stands() && authority.deciding && cell_.settled() && authority.armed &&
+      !liveness_.declared_dead(host, incarnation)) {
+    const auto death = pronounce(host, incarnation, proof, &inquiry, turn);
+    inquiries_.erase(found);
+    return death;
+  }
+  poll_bmc(host, inquiry, turn);
+  consider_power_off(host, inquiry, fence, authority, turn);
+  return std::nullopt;
+}
+
+void Investigator::open_inquiry(HostId host, Inquiry& inquiry, const OperatorAsk* fence,
+                                Turn& turn) {
+  board_.want_all();  // an earlier decider may have dealt with it already
+  const auto life = evidence_.of(host).last_life();
+  inquiry.seen_alive = life.has_value();
+  inquiry.since = turn.now.at;
+  inquiry.first_sign = {turn.now.wall.ms - whole_ms(turn.now.at - life.value_or(turn.now.at))};
+  inquiry.next_ask = turn.now.at;
+  if (liveness_.declared_dead(host, evidence_.of(host).incarnation()))
+    return;  // no recovery of its own
+  inquiry.recovery = RecoveryId{turn.random.bits()};
+  if (life)
+    turn.note({Severity::info, "judge", host, GuestId{}, inquiry.recovery, Step::last_sign,
+               "the last sign of life", inquiry.first_sign});
+  if (fence != nullptr)
+    turn.note({Severity::warning, "decider", host, GuestId{}, inquiry.recovery, Step::fence,
+               "it is to be fenced, says " + fence->by});
+  else
+    turn.note({Severity::warning, "judge", host, GuestId{}, inquiry.recovery, Step::suspect,
+               life ? "silent on both links and on disk for " +
+                          std::to_string(whole_ms(turn.now.at - *life)) + " ms"
+                    : "not heard of since this wardomd started, and its slot stands still"});
+}
+
+// Twice the BMC's own timeout: the adapter normally answers before that.
+Duration Investigator::bmc_reply_timeout() const { return 2 * evidence_.timing().bmc_timeout; }
+
+void Investigator::poll_bmc(HostId host, Inquiry& inquiry, Turn& turn) {
+  const auto timeout = bmc_reply_timeout();
+  if (inquiry.asked && turn.now.at - inquiry.asked_at > timeout) inquiry.asked.reset();
+  if (inquiry.off_asked && turn.now.at - inquiry.off_asked_at > timeout) inquiry.off_asked.reset();
+  if (inquiry.asked || inquiry.off_asked || turn.now.at < inquiry.next_ask) return;
+  inquiry.asked = turn.ticket();
+  inquiry.asked_at = turn.now.at;
+  turn.orders.ask_power.push_back({*inquiry.asked, host});
+}
+
+// The host is silent everywhere or is to be fenced, and has power: a power-off makes the proof.
+void Investigator::consider_power_off(HostId host, Inquiry& inquiry, const OperatorAsk* fence,
+                                      const Authority& authority, Turn& turn) {
+  const auto& member = evidence_.of(host);
+  if (member.power.last != Power::on || !member.power.on_answered ||
+      *member.power.on_answered < inquiry.since)
+    return;
+  const std::string held =
+      policy_.objection(host, inquiry, fence != nullptr, authority, turn.now.at);
+  if (held != inquiry.held) {
+    inquiry.held = held;
+    if (!held.empty())
+      turn.note({Severity::notice, "decider", host, GuestId{}, inquiry.recovery, Step::held,
+                 "power is on; no power-off yet: " + held});
+  }
+  if (!held.empty() || inquiry.off_asked || turn.now.at < inquiry.next_off) return;
+  ++inquiry.off_tries;
+  if (fence == nullptr && inquiry.off_tries == 1) policy_.count_power_off(host, turn.now.at);
+  inquiry.next_off =
+      turn.now.at + (inquiry.off_tries < kPowerOffTries ? kPowerOffPause : kPowerOffLongPause);
+  inquiry.off_asked = turn.ticket();
+  inquiry.off_asked_at = turn.now.at;
+  const std::string why =
+      fence != nullptr ? "to be fenced, says " + fence->by : "silent on both links and on disk";
+  turn.orders.switch_off.push_back(
+      {*inquiry.off_asked, host, why, evidence_.identities().reported(host)});
+  turn.note({Severity::warning, "decider", host, GuestId{}, inquiry.recovery, Step::power_off,
+             why + (fence != nullptr ? ", power on: powering it off"
+                                     : ", power on, quorum agrees: powering it off")});
+}
+
+Investigator::Death Investigator::pronounce(HostId host, const Incarnation& incarnation,
+                                            const ProofAbout& proof, const Inquiry* inquiry,
+                                            Turn& turn) {
+  WARDOM_CHECK(proof.stands());
+  Verdict verdict;
+  verdict.host = host;
+  verdict.incarnation = incarnation;
+  verdict.proof = proof.proof;
+  verdict.version = cell_.wanted().version;
+  verdict.recovery = inquiry != nullptr ? inquiry->recovery : RecoveryId{turn.random.bits()};
+  verdict.first_sign = inquiry != nullptr ? inquiry->first_sign : turn.now.wall;
+  verdict.judged = turn.now.wall;
+  verdict.detail = proof.detail;
+  auto& decision = cell_.change();
+  // The newest verdict on a host covers its earlier boots (board.hpp).
+  std::erase_if(decision.verdicts, [&](const Verdict& v) { return v.host == host; });
+  decision.verdicts.push_back(verdict);
+  turn.note({Severity::warning, "decider", host, GuestId{}, verdict.recovery, Step::verdict,
+             verdict_text(proof.proof, verdict.detail), WallTime{}, Event::host_dead, incarnation});
+  return {host, verdict.recovery};
+}
+
+std::vector<Investigator::Death> Investigator::pronounce_ended_boots(bool armed, Turn& turn) {
+  if (std::exchange(holding_boots_at_, board_.revision()) != board_.revision())
+    holding_boots_ = boots_that_hold_guests();
+  Boots boots;
+  const auto consider = [&](HostId host, const Incarnation& boot) {
+    const auto* member = evidence_.find(host);
+    if (member == nullptr) return;
+    const auto& newest = liveness_.newest_boot(host);
+    if ((boot.number < newest.number || member->released == boot) &&
+        !liveness_.declared_dead(host, boot))
+      boots.emplace(host, boot);
+  };
+  for (const auto& [host, boot] : holding_boots_) consider(host, boot);
+  for (HostId host : evidence_.members()) {
+    const auto& member = evidence_.of(host);
+    if (member.disk.rebooted) consider(host, *member.disk.rebooted);
+    if (member.released) consider(host, *member.released);
+    // An idle host whose keeper is stopped is still heard, so there is no inquiry about it.
+    const auto& disk = member.disk;
+    if (disk.slot && says(*disk.slot, NoLease::idle) && !inquiries_.contains(host) &&
+        disk.silence.lasted(evidence_.timing().feed_window) &&
+        !liveness_.declared_dead(host, disk.incarnation))
+      boots.emplace(host, disk.incarnation);
+  }
+  std::vector<Death> deaths;
+  for (const auto& [host, boot] : boots) {
+    if (!cell_.settled() || !armed) break;  // a verdict waits for the decisions before it
+    const bool released = evidence_.of(host).released == boot;
+    const auto proof = proof_about(evidence_, host, boot, turn.now.at);
+    if (!proof.stands()) continue;
+    const auto inquiry = inquiries_.find(host);
+    deaths.push_back(pronounce(host, boot, proof,
+                               released && inquiry != inquiries_.end() ? &inquiry->second : nullptr,
+                               turn));
+  }
+  return deaths;
+}
+
+Investigator::Boots Investigator::boots_that_hold_guests() const {
+  Boots boots;
+  for (const auto& [guest, facts] : board_.guests())
+    for (const auto& claim : facts.claims)
+      if (is_active(claim.entry->phase) &&
+          board_.verdict_on(claim.host, claim.entry->holder) == nullptr)
+        boots.emplace(claim.host, claim.entry->holder);
+  return boots;
+}
+
+// Later deciders and restarted daemons would otherwise trust these BMCs. Nothing that earlier
+// deciders recorded is lost: every decision that is read adds to the evidence.
+void Investigator::record_lying_bmcs() {
+  if (auto liars = evidence_.lying_bmcs(); liars != cell_.wanted().lying_bmcs)
+    cell_.change().lying_bmcs = std::move(liars);
+}
+
+// Counts from the start of the inquiry. There may be none, as after a time in which this host could
+// not act; the readings still hold then, and the start of the silence counts.
+bool Investigator::knows_lying_bmcs(HostId silent) const {
+  const auto inquiry = inquiries_.find(silent);
+  const auto since = inquiry != inquiries_.end() ? std::optional(inquiry->second.since)
+                                                 : evidence_.of(silent).last_life();
+  return board_.unknown_word().empty() && (!since || board_.words_read_since(*since));
+}
+
+bool Investigator::urgent(Instant now) const {
+  return std::any_of(inquiries_.begin(), inquiries_.end(), [&](const auto& inquiry) {
+    return now - inquiry.second.since < kUrgentInquiry;
+  });
+}
+
+Instant Investigator::next_deadline() const {
+  auto next = Instant::never();
+  if (!polling_) return next;
+  const auto timeout = bmc_reply_timeout();
+  for (const auto& [host, inquiry] : inquiries_) {
+    if (inquiry.asked)
+      next = std::min(next, inquiry.asked_at + timeout);
+    else if (inquiry.off_asked)
+      next = std::min(next, inquiry.off_asked_at + timeout);
+    else
+      next = std::min(next, inquiry.next_ask);
+  }
+  return next;
+}
+
+std::vector<Problem> Investigator::problems(Duration late_writes, Instant now) const {
+  std::vector<Problem> list;
+  for (const auto& [host, inquiry] : inquiries_) {
+    const auto state = liveness_.judgement(host, now).state;
+    const auto* fence = fencing_.wish(host, state);
+    if (fence != nullptr && state == HostState::dead) continue;
+    std::string what = fence != nullptr
+                           ? "is to be fenced, says " + fence->by
+                           : "silent everywhere since " + std::to_string(inquiry.first_sign.ms) +
+                                 " (ms since 1970)";
+    if (!inquiry.held.empty()) what += "; " + inquiry.held;
+    const auto proof = proof_about(evidence_, host, evidence_.of(host).incarnation(), now);
+    what += proof.stands() ? "; proof " + std::string(to_text(proof.proof)) + " is at hand"
+                           : "; not proved dead; missing: " + proof.missing();
+    if (proof.lease_expires)
+      what += ", then its guests start after L_late " + wardom::to_text(late_writes);
+    if (const auto& error = evidence_.of(host).power.error; !error.empty())
+      what += "; its BMC: " + error;
+    list.push_back({what, host_text(host),
+                    "look at the host and at its BMC; its guests start elsewhere only on proof"});
+  }
+  return list;
+}
+
+}  // namespace wardom::core

@@ -1,0 +1,380 @@
+#include "libha/core/decider/scheduler.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "libha/core/base/host_text.hpp"
+#include "libha/core/model/guest_life.hpp"
+
+namespace wardom::core {
+namespace {
+
+// Why a guest with this newest entry needs a host.
+Cause cause_of(const GuestEntry& entry) {
+  if (is_active(entry.phase)) return Cause::verdict;
+  return entry.phase == GuestPhase::yielded ? Cause::yielded : Cause::retry;
+}
+
+}  // namespace
+
+void Scheduler::on_takeover() {
+  for (const auto& assignment : assignments_.all())
+    if (!assignment.recovery.is_zero()) open_recovery(assignment.recovery, assignment.from);
+  request_round();
+}
+
+void Scheduler::on_retired(const Assignments::Retired& retired) {
+  for (const auto& [guest, target] : retired.unclaimed)
+    attempts_[guest].silent.set(evidence_.index_of(target));
+  request_round();
+}
+
+void Scheduler::reset_attempts(GuestId guest) {
+  attempts_.erase(guest);
+  request_round();
+}
+
+bool Scheduler::advance_round(bool armed, bool has_bid, Instant now) {
+  if (!reading_since_ && round_due(armed, has_bid, now)) {
+    round_requested_ = false;
+    reading_since_ = now;
+    board_.want_all();
+  }
+  if (!reading_since_ || !board_.read_since(*reading_since_)) return false;
+  reading_since_.reset();
+  if (board_.unknown_cell().empty()) return true;
+  request_round();  // fail closed, and read again
+  return false;
+}
+
+bool Scheduler::round_due(bool armed, bool has_bid, Instant now) {
+  if (!armed) return round_requested_;
+  for (const auto& [guest, attempt] : attempts_)
+    if (awaits_retry(guest) && now >= attempt.next) round_requested_ = true;
+  if (delays_.take_expired(now)) round_requested_ = true;
+  if (waves_.due(now) || has_bid) round_requested_ = true;
+  // A claim can end without an open assignment: one that came after the withdrawal is refused.
+  if (seen_revision_ != board_.revision()) {
+    seen_revision_ = board_.revision();
+    for (const auto& [guest, facts] : board_.guests())
+      round_requested_ =
+          round_requested_ || (!assignments_.is_open(guest) && liveness_.needs_host(facts));
+  }
+  if (!attempts_.empty() && new_host_is_fit(now)) {
+    for (auto& [guest, attempt] : attempts_) attempt = {0, now, attempt.why, attempt.recovery, {}};
+    round_requested_ = true;
+  }
+  return round_requested_;
+}
+
+// An unplaced guest is retried at its time, unless it has found a place since.
+bool Scheduler::awaits_retry(GuestId guest) const {
+  return !assignments_.is_open(guest) && !waves_.waits(guest);
+}
+
+bool Scheduler::new_host_is_fit(Instant now) {
+  MemberSet fit;
+  for (const auto& one : capacity_.fit_hosts(now)) fit.set(evidence_.index_of(one.host));
+  const bool grown = last_fit_ && (fit & ~*last_fit_).any();
+  last_fit_ = fit;
+  return grown;
+}
+
+void Scheduler::place_guests(Turn& turn) {
+  settle_starts();
+  const auto fit = capacity_.candidates(turn.now.at);
+  const auto requests = placement_requests(fit, turn);
+  if (!requests.empty()) assign(requests, fit, turn);
+}
+
+// Takes guests out of their start wave that are up, or whose start has ended otherwise.
+void Scheduler::settle_starts() {
+  const auto settled = [&](GuestId guest) {
+    if (assignments_.is_open(guest)) return false;
+    const auto* newest = newest_claim(guest);
+    return newest == nullptr || newest->entry->phase != GuestPhase::holding || newest->entry->up ||
+           liveness_.ended(*newest);
+  };
+  for (const auto& guest : waves_.starting())
+    if (settled(guest)) waves_.settled(guest);
+}
+
+// The guests that should run, that no live host owns, and that may be placed now.
+std::vector<Seeker> Scheduler::placement_requests(const std::vector<Candidate>& fit, Turn& turn) {
+  std::vector<Seeker> requests;
+  std::set<GuestId> without_owner;
+  unfinished_.clear();
+  delays_.begin_round(turn.now.at);
+  for (const auto& [guest, facts] : board_.guests()) {
+    if (assignments_.is_open(guest)) {
+      without_owner.insert(guest);
+      continue;
+    }
+    if (!liveness_.needs_host(facts)) {
+      // Starts the L_late wait now, so that a later start request need not wait in full.
+      if (!liveness_.owned(facts)) delays_.writes_may_land(facts, turn.now.at);
+      if (const auto* source = dead_migration_source(facts))
+        unfinished_.insert(recovery_of(*source));
+      continue;
+    }
+    const Claim* newest = facts.newest();
+    without_owner.insert(guest);
+    const bool late =
+        delays_.writes_may_land(facts, turn.now.at) || delays_.gives_way(*newest, turn.now.at);
+    if (!late)
+      if (auto one = placement_request(guest, facts, fit, turn))
+        requests.push_back(std::move(*one));
+    const auto attempt = attempts_.find(guest);
+    const auto expiry = delays_.next_expiry();
+    if (late && expiry && attempt != attempts_.end())  // a retry before then is useless
+      attempt->second.next = std::max(attempt->second.next, *expiry);
+    if (late || attempt == attempts_.end() || !attempt->second.exhausted())
+      unfinished_.insert(recovery_of(*newest));
+  }
+  std::erase_if(attempts_,
+                [&](const auto& attempt) { return !without_owner.contains(attempt.first); });
+  std::vector<GuestId> no_longer_waiting;
+  for (const auto& [guest, waiting] : waves_.waiting())
+    if (!without_owner.contains(guest)) no_longer_waiting.push_back(guest);
+  for (const auto& guest : no_longer_waiting) waves_.forget(guest);
+  return requests;
+}
+
+// nullopt: the guest waits for its next retry.
+std::optional<Seeker> Scheduler::placement_request(GuestId guest, const GuestFacts& facts,
+                                                   const std::vector<Candidate>& fit, Turn& turn) {
+  const Claim& newest = *facts.newest();
+  const auto& entry = *newest.entry;
+  const auto attempt = attempts_.find(guest);
+  if (attempt != attempts_.end() && turn.now.at < attempt->second.next) {
+    waves_.waits_no_more(guest);  // it waits for the retry, not for its wave
+    return std::nullopt;
+  }
+  auto request = seeker_of(entry, board_.wishes_of(entry));
+  if (const auto& home = entry.home; home.host != kNoHost) {
+    const auto& maintenance = board_.table(home.host).record.maintenance;
+    if (maintenance && !maintenance->on && maintenance->since == home.since)
+      request.rules.prefer.insert(request.rules.prefer.begin(), home.host);
+  }
+  const Claim* last_refusal = nullptr;
+  for (const auto& claim : facts.claims) {
+    if (claim.entry->phase != GuestPhase::refused) request.previous.push_back(claim.host);
+    if (claim.entry->phase != GuestPhase::refused || claim.entry->generation < recorded_by(entry))
+      continue;
+    request.tried.push_back(claim.host);
+    if (last_refusal == nullptr || claim.entry->generation > last_refusal->entry->generation)
+      last_refusal = &claim;
+  }
+  for (std::size_t i = 0; i < evidence_.members().size(); ++i)
+    if (attempt != attempts_.end() && attempt->second.silent.test(i))
+      request.tried.push_back(evidence_.members()[i]);
+  if (entry.anew == Anew::elsewhere && failed_in_this_boot(newest)) request.failed_on = newest.host;
+  const bool exhausted =
+      !fit.empty() && std::all_of(fit.begin(), fit.end(), [&](const Candidate& candidate) {
+        return std::find(request.tried.begin(), request.tried.end(), candidate.host) !=
+               request.tried.end();
+      });
+  if (!exhausted) return request;
+  // Every fit host has refused: all may be asked again, one per round.
+  const bool first = attempt == attempts_.end() || attempt->second.rounds == 0;
+  back_off(guest, entry.name, "every fit host has refused it or not answered", recovery_of(newest),
+           turn);
+  if (first) return std::nullopt;
+  request.tried.clear();
+  if (fit.size() > 1 && last_refusal != nullptr) request.tried.push_back(last_refusal->host);
+  return request;
+}
+
+void Scheduler::assign(const std::vector<Seeker>& requests, const std::vector<Candidate>& fit,
+                       Turn& turn) {
+  const auto& guests = board_.guests();
+  const auto is_fit = [&](HostId host) {  // or would be, but for its maintenance
+    const auto all = capacity_.fit_hosts(turn.now.at, true);
+    return std::any_of(all.begin(), all.end(),
+                       [&](const Candidate& one) { return one.host == host; });
+  };
+  for (auto chosen : place(requests, fit, capacity_.settings().policy)) {
+    const auto& facts = guests.at(chosen.guest);
+    const auto& old = *facts.newest();
+    if (chosen.target == kNoHost && failed_in_this_boot(old) && is_fit(old.host)) {
+      chosen.target = old.host;
+      chosen.why = "no other host can take it, and it had room there until it failed";
+    }
+    const RecoveryId recovery = recovery_of(old);
+    if (chosen.target == kNoHost) {
+      back_off(chosen.guest, old.entry->name, chosen.why, recovery, turn);
+      continue;
+    }
+    if (assignments_.full()) break;  // the rest next round
+    if (held_back(*old.entry, recovery, turn)) continue;
+    auto assignment = assignments_.draft(chosen.guest, &facts, cause_of(*old.entry));
+    assignments_.set_target(assignment, chosen.target);
+    const auto& record = *facts.record();
+    assignment.from = record.host;
+    assignment.from_incarnation = record.entry->holder;
+    assignment.recovery = recovery;
+    assignment.priority = board_.wishes_of(*old.entry).priority;
+    waves_.begins(*old.entry, turn.now.at);
+    if (!recovery.is_zero()) open_recoveries_.try_emplace(recovery, old.host);
+    assignments_.add(assignment);
+    // The former host may have been unable to report this.
+    if (assignment.cause == Cause::yielded && facts.top == old.entry->generation)
+      turn.note(
+          {Severity::notice, "decider", old.host, chosen.guest, recovery, Step::yielded,
+           old.entry->name + " was yielded by " + host_text(old.host) + ": " + old.entry->reason,
+           old.entry->since});
+    turn.note({Severity::notice, "decider", chosen.target, chosen.guest, recovery, Step::assigned,
+               old.entry->name + " to " + host_text(chosen.target) + ", generation " +
+                   std::to_string(assignment.generation.value) + ": " + chosen.why});
+  }
+}
+
+void Scheduler::back_off(GuestId guest, const std::string& name, const std::string& why,
+                         const RecoveryId& recovery, Turn& turn) {
+  waves_.waits_no_more(guest);
+  auto& attempt = attempts_[guest];
+  ++attempt.rounds;
+  attempt.next = turn.now.at + (attempt.rounds < kPlacementRounds ? attempt.rounds * kPlacementPause
+                                                                  : kPlacementLongPause);
+  const bool reported = attempt.exhausted() && attempt.why == why;
+  attempt.why = why;
+  attempt.recovery = recovery;
+  attempt.silent.reset();
+  if (reported) return;
+  turn.note({Severity::error, "decider", kNoHost, guest, recovery, Step::unplaced,
+             name + " has no place: " + why, WallTime{},
+             attempt.rounds == 1 ? Event::guest_unplaced : Event::none});
+}
+
+// The guest has a place, but its start wave has not come.
+bool Scheduler::held_back(const GuestEntry& entry, const RecoveryId& recovery, Turn& turn) {
+  const auto wait = waves_.wait(entry, unmet_dependency(entry), turn.now.at);
+  if (wait && wait->fresh)
+    turn.note({Severity::notice, "decider", kNoHost, entry.guest, recovery, Step::waits,
+               entry.name + " " + wait->why});
+  return wait.has_value();
+}
+
+// A guest that this one starts after, that should run and is not up; nullptr: none.
+const GuestEntry* Scheduler::unmet_dependency(const GuestEntry& entry) const {
+  for (const auto& before : board_.wishes_of(entry).after) {
+    const auto* newest = newest_claim(before);
+    if (newest == nullptr || newest->entry->xml.empty() || newest->entry->wanted != Wanted::running)
+      continue;
+    const bool up = newest->entry->phase == GuestPhase::holding && newest->entry->up;
+    if (!up || liveness_.ended(*newest)) return newest->entry;
+  }
+  return nullptr;
+}
+
+// The claim of a dead host that was migrating the guest, while the destination keeps its own.
+const Claim* Scheduler::dead_migration_source(const GuestFacts& facts) const {
+  for (const auto& claim : facts.claims)
+    if (claim.entry->phase == GuestPhase::claimed_incoming && !liveness_.ended(claim))
+      if (const auto* source = facts.comes_from(claim);
+          source != nullptr && liveness_.ended(*source))
+        return source;
+  return nullptr;
+}
+
+// Its host relinquished it after a failure and has not booted since. After a boot its room there
+// may be another guest's.
+bool Scheduler::failed_in_this_boot(const Claim& newest) const {
+  const auto& entry = *newest.entry;
+  if (entry.phase != GuestPhase::yielded || entry.anew == Anew::no) return false;
+  if (newest.host == evidence_.self()) return entry.holder == liveness_.own().incarnation;
+  const auto* host = evidence_.find(newest.host);
+  return host != nullptr && entry.holder == host->incarnation();
+}
+
+RecoveryId Scheduler::recovery_of(const Claim& claim) const {
+  const auto* verdict =
+      is_active(claim.entry->phase) ? board_.verdict_on(claim.host, claim.entry->holder) : nullptr;
+  return verdict != nullptr ? verdict->recovery : claim.entry->recovery;
+}
+
+// A recovery ends when none of its guests is left to assign and none of its assignments is open.
+void Scheduler::close_recoveries(Turn& turn) {
+  for (auto at = open_recoveries_.begin(); at != open_recoveries_.end();) {
+    const auto& recovery = at->first;
+    const auto& host = at->second;
+    const auto& open = assignments_.all();
+    const bool assigned = std::any_of(open.begin(), open.end(), [&](const Assignment& assignment) {
+      return assignment.recovery == recovery;
+    });
+    const auto& verdicts = cell_.wanted().verdicts;
+    const bool unread = std::any_of(verdicts.begin(), verdicts.end(), [&](const Verdict& verdict) {
+      return verdict.recovery == recovery &&
+             board_.verdict_on(host, verdict.incarnation) == nullptr;
+    });
+    if (assigned || unread || unfinished_.contains(recovery)) {
+      ++at;
+      continue;
+    }
+    const auto left = std::count_if(attempts_.begin(), attempts_.end(), [&](const auto& attempt) {
+      return attempt.second.recovery == recovery;
+    });
+    turn.note({left == 0 ? Severity::notice : Severity::error, "decider", host, GuestId{}, recovery,
+               Step::finished,
+               left == 0 ? "every guest of " + host_text(host) + " is settled"
+                         : "settled but for " + std::to_string(left) +
+                               " guests that found no place; no more is tried"});
+    at = open_recoveries_.erase(at);
+  }
+}
+
+std::set<GuestId> Scheduler::unplaced(Instant now) {
+  std::set<GuestId> guests;
+  for (const auto& [guest, attempt] : attempts_) {
+    if (attempt.rounds == 0 || assignments_.is_open(guest)) continue;
+    const auto found = board_.guests().find(guest);
+    if (found != board_.guests().end() && liveness_.needs_host(found->second) &&
+        !delays_.writes_may_land(found->second, now))
+      guests.insert(guest);
+  }
+  return guests;
+}
+
+std::vector<GuestId> Scheduler::unplaced_by_priority(Instant now) {
+  std::set<std::pair<std::int32_t, GuestId>> ranked;
+  for (const auto& guest : unplaced(now))
+    ranked.emplace(-board_.wishes_of(*newest_claim(guest)->entry).priority, guest);
+  std::vector<GuestId> guests;
+  guests.reserve(ranked.size());
+  for (const auto& [rank, guest] : ranked) guests.push_back(guest);
+  return guests;
+}
+
+const Claim* Scheduler::newest_claim(GuestId guest) const {
+  const auto found = board_.guests().find(guest);
+  return found == board_.guests().end() ? nullptr : found->second.newest();
+}
+
+Instant Scheduler::next_deadline() const {
+  auto next = std::min(waves_.next_deadline(), delays_.next_expiry().value_or(Instant::never()));
+  for (const auto& [guest, attempt] : attempts_)
+    if (awaits_retry(guest)) next = std::min(next, attempt.next);
+  return next;
+}
+
+std::vector<Problem> Scheduler::problems(bool acting) const {
+  const auto guest_text = [&](GuestId guest) {
+    const auto* newest = newest_claim(guest);
+    return newest == nullptr ? to_uuid(guest) : newest->entry->name;
+  };
+  std::vector<Problem> list;
+  for (const auto& [guest, attempt] : attempts_)
+    list.push_back({"fits nowhere: " + attempt.why, guest_text(guest),
+                    "give one of these hosts what it lacks, or change what was said of the guest: "
+                    "`wardomctl guest set`"});
+  for (const auto& [guest, waiting] : waves_.waiting())
+    if (!waiting.why.empty())
+      list.push_back({waiting.why, waiting.name, "look at what it waits for"});
+  if (const auto priority = delays_.given_way_to(); priority && acting)
+    list.push_back({"guests wait for those of priority " + std::to_string(*priority) +
+                        ", whose last host is not proved dead yet, or not for L_late",
+                    "the whole domain", "nothing: they start by themselves"});
+  return list;
+}
+
+}  // namespace wardom::core

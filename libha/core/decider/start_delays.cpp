@@ -1,0 +1,115 @@
+#include "libha/core/decider/start_delays.hpp"
+
+#include <algorithm>
+
+#include "libha/core/detect/proofs.hpp"
+#include "libha/core/model/guest_life.hpp"
+
+namespace wardom::core {
+namespace {
+
+// The reason to give way can end without any write to the volume, so it is checked again.
+constexpr Duration kGiveWayRecheck = std::chrono::seconds{1};
+
+}  // namespace
+
+void StartDelays::on_ready(const VolumeReady& ready) {
+  late_writes_ = ready.late_writes;
+  late_writes_after_off_ = ready.late_writes_after_off;
+}
+
+// How long a write that a dead host had issued may still be on its way through the storage.
+Duration StartDelays::late_writes_after(Proof proof) const {
+  switch (proof) {
+    case Proof::power_off:
+      return late_writes_after_off_;
+    case Proof::released:  // it drained its own I/O first; see drained_until()
+    case Proof::none:
+    case Proof::lease_expired:
+    case Proof::rebooted:
+    case Proof::operator_word:
+      break;
+  }
+  return late_writes_;
+}
+
+// A released host has waited out L_late itself. But if the storage stalled for all hosts, it may
+// still hold their writes: then L_late begins when it answers again.
+Instant StartDelays::drained_until(Instant now) const {
+  return evidence_.written_since().value_or(now) + late_wait(late_writes_);
+}
+
+bool StartDelays::writes_may_land(const GuestFacts& facts, Instant now) {
+  bool wait = false;
+  for (const auto& claim : facts.claims) {
+    if (!is_active(claim.entry->phase)) continue;
+    const auto* verdict = board_.verdict_on(claim.host, claim.entry->holder);
+    if (verdict == nullptr) continue;
+    // A verdict on a later boot covers this one, but says nothing of how this one ended.
+    const bool own = verdict->incarnation == claim.entry->holder;
+    const bool released = own && verdict->proof == Proof::released;
+    const auto late =
+        own ? late_writes_after(verdict->proof) : std::max(late_writes_, late_writes_after_off_);
+    const auto until =
+        released ? drained_until(now)
+                 : late_until_.try_emplace({claim.host, claim.entry->holder}, now + late_wait(late))
+                       .first->second;
+    if (now >= until) continue;
+    next_expiry_ = next_expiry_ ? std::min(*next_expiry_, until) : until;
+    wait = true;
+  }
+  return wait;
+}
+
+// The boot that holds the guest is silent, and time alone will prove it dead.
+bool StartDelays::proof_is_coming(const Claim& claim, Instant now) const {
+  const auto* host = evidence_.find(claim.host);
+  if (host == nullptr || liveness_.ended(claim)) return false;
+  const auto& boot = claim.entry->holder;
+  if (boot == host->incarnation() &&
+      host->slot_fresh(now, evidence_.timing(), evidence_.read_horizon()))
+    return false;
+  const auto proof = proof_about(evidence_, claim.host, boot, now);
+  return proof.stands() || proof.lease_expires;
+}
+
+// After a total outage the hosts' last boots are proved dead one by one, as the hosts come back
+// (decision 0030). Returns the highest priority among the guests that still wait for that.
+std::optional<std::int32_t> StartDelays::highest_pending_priority(Instant now) {
+  std::optional<std::int32_t> highest;
+  const auto cold_start = 2 * (lease_silence(evidence_.timing()) + late_writes_);
+  if (now - evidence_.written_since().value_or(now) >= cold_start) return highest;
+  for (const auto& [guest, facts] : board_.guests()) {
+    if (!kept_running_by_wardom(facts)) continue;
+    const Claim& newest = *facts.newest();
+    const auto priority = board_.wishes_of(*newest.entry).priority;
+    if (priority > highest &&
+        (liveness_.owned(facts) ? proof_is_coming(newest, now) : writes_may_land(facts, now)))
+      highest = priority;
+  }
+  return highest;
+}
+
+void StartDelays::begin_round(Instant now) {
+  given_way_to_.reset();
+  pending_priority_ = highest_pending_priority(now);
+}
+
+// Only after the proofs that a total outage leaves, when nobody has seen the power go off.
+bool StartDelays::gives_way(const Claim& newest, Instant now) {
+  const auto* verdict = board_.verdict_on(newest.host, newest.entry->holder);
+  if (board_.wishes_of(*newest.entry).priority >= pending_priority_ || verdict == nullptr ||
+      (verdict->proof != Proof::lease_expired && verdict->proof != Proof::rebooted))
+    return false;
+  given_way_to_ = pending_priority_;
+  next_expiry_ = std::min(next_expiry_.value_or(Instant::never()), now + kGiveWayRecheck);
+  return true;
+}
+
+bool StartDelays::take_expired(Instant now) {
+  if (!next_expiry_ || now < *next_expiry_) return false;
+  next_expiry_.reset();
+  return true;
+}
+
+}  // namespace wardom::core
