@@ -140,13 +140,15 @@ BARRIERS = {
          "  next = std::min(next, act_until());\n",
          "  if (!{removed}) next = std::min(next, act_until());\n"),
     ],
-    "core/lock/quorum_vote.cpp": [
+    "core/lock/stale_votes.cpp": [
         ("votes_waited_for",
          "  if (!waits_for_) return {};\n",
          "  if ({removed} || !waits_for_) return {};\n"),
+    ],
+    "core/lock/quorum_vote.cpp": [
         ("vote_reads_fresh",
-         "  if (!read_since(std::max(stated_->since, reads_from(now))))\n",
-         "  if (!{removed} && !read_since(std::max(stated_->since, reads_from(now))))\n"),
+         "  if (!read_since(std::max(*declared, reads_from(now))))\n",
+         "  if (!{removed} && !read_since(std::max(*declared, reads_from(now))))\n"),
         ("vote_reads_fresh",
          "    vote.until =\n"
          "        std::min(*board_.ballots_read_issued(), turn.now.at) + read_counts(*device_, timing_);\n",

@@ -184,37 +184,12 @@ void Evidence::set_own(const Incarnation& incarnation) {
   for (auto& member : table_) member.knows_me.reset();
 }
 
-bool Evidence::in_gap(Instant now) const {
-  return !own_written_ || now - *own_written_ > timing_.feed_window / 2;
-}
-
-void Evidence::on_own_heartbeat(Instant now) {
-  if (in_gap(now)) written_since_ = now;
-  if (storage_stalls(now)) stall_ends_ = {now, stall_ends_[0], stall_ends_[1]};
-  stalled_for_ += overdue(now);
-  expected_since_ = own_written_ = now;
-}
-
-Duration Evidence::overdue(Instant now) const {
-  if (!expected_since_) return {};
-  return std::max(now - *expected_since_ - disk_silent_after(timing_), Duration::zero());
-}
-
-std::optional<Instant> Evidence::storage_stalled(Instant now) const {
-  return storage_stalls(now) ? now : stall_ends_.front();
-}
-
 bool Evidence::slot_stood(const MemberEvidence& member, Duration least, Instant now) const {
   const auto stalled = storage_stalled(now);
   const auto& disk = member.disk;
   if (disk.stood() <= least) return false;
   return !stalled || disk.same_read_issued > *stalled + disk_silent_after(timing_) ||
-         (stall_ends_.back() > disk.timer_zero && disk.same_read_issued > stall_ends_.front());
-}
-
-Duration Evidence::written_for(Instant now) const {
-  if (in_gap(now)) return {};
-  return *own_written_ - *written_since_;
+         heartbeats_.three_stalls_ended(disk.timer_zero, disk.same_read_issued);
 }
 
 void Evidence::grant(HostId host) {

@@ -12,6 +12,7 @@
 #include "libha/core/base/ids.hpp"
 #include "libha/core/base/timing.hpp"
 #include "libha/core/detect/bmc_identities.hpp"
+#include "libha/core/detect/own_heartbeats.hpp"
 #include "libha/core/model/inputs.hpp"
 #include "libha/core/model/records.hpp"
 
@@ -254,20 +255,20 @@ class Evidence {
   void set_own(const Incarnation& incarnation);
   const Incarnation& own() const { return own_; }
   // This host's own heartbeat was acknowledged.
-  void on_own_heartbeat(Instant now);
+  void on_own_heartbeat(Instant now) { heartbeats_.on_written(now); }
   // Since when that has gone on without a gap above T_F/2: the storage has not stood still since.
-  std::optional<Instant> written_since() const { return written_since_; }
+  std::optional<Instant> written_since() const { return heartbeats_.written_since(); }
   // For how long, up to the newest of them; zero in such a gap.
-  Duration written_for(Instant now) const;
-  bool written_after(Instant then) const { return own_written_ > then; }
+  Duration written_for(Instant now) const { return heartbeats_.written_for(now); }
+  bool written_after(Instant then) const { return heartbeats_.written_after(then); }
   // Own heartbeats are to be told from now on.
-  void expect_heartbeats(Instant now) { expected_since_ = expected_since_.value_or(now); }
+  void expect_heartbeats(Instant now) { heartbeats_.expect(now); }
   // A stall is a gap between them for which another's slot would count as silent.
-  bool storage_stalls(Instant now) const { return overdue(now) > Duration::zero(); }
+  bool storage_stalls(Instant now) const { return heartbeats_.stalled(now); }
   // The last moment of one; nullopt: none so far.
-  std::optional<Instant> storage_stalled(Instant now) const;
+  std::optional<Instant> storage_stalled(Instant now) const { return heartbeats_.last_stall(now); }
   // By how much those that have ended were too long, in all.
-  Duration stalled_for() const { return stalled_for_; }
+  Duration stalled_for() const { return heartbeats_.stalled_for(); }
   // Its slot was seen to stand for longer than that, and has had time to grow after the last stall:
   // the storage does not come back for all in the same moment. Where one stall follows another,
   // it has stood over the ends of three.
@@ -312,8 +313,6 @@ class Evidence {
   Instant first_silence(Instant now) const;
 
  private:
-  bool in_gap(Instant now) const;  // of this host's own heartbeats
-  Duration overdue(Instant now) const;  // the next own heartbeat, beyond what is no stall
   static constexpr std::uint8_t kNoPlace = kMaxDomainHosts;
   MemberEvidence& at(HostId host);
   void note_life(MemberEvidence& member, Instant not_before, Duration late);
@@ -338,11 +337,7 @@ class Evidence {
   bool observer_fit_{false};
   Duration late_after_off_{0};
   Incarnation own_;
-  std::optional<Instant> own_written_;
-  std::optional<Instant> written_since_;
-  std::optional<Instant> expected_since_;  // the next own heartbeat
-  std::array<std::optional<Instant>, 3> stall_ends_;  // the last ones, the newest first
-  Duration stalled_for_{0};
+  OwnHeartbeats heartbeats_{timing_};
   std::optional<Instant> asked_since_;
   Instant stall_ended_{};
   Instant resumes_by_{};

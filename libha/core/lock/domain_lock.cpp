@@ -27,7 +27,7 @@ void DomainLock::on_ready(const VolumeReady& ready, Instant now) {
   me_ = ready;
   ready_ = true;
   reading_.reset();
-  writing_.reset();
+  writer_.on_ready();
   ready_at_ = now;
   const bool held =
       std::holds_alternative<Holding>(state_) || std::holds_alternative<Releasing>(state_);
@@ -37,7 +37,7 @@ void DomainLock::on_ready(const VolumeReady& ready, Instant now) {
   // honoured as it is read.
   state_ = Idle{};
   own_.reset();
-  free_since_.reset();
+  schedule_.forget_free();
   board_.want_ballots();
 }
 
@@ -79,8 +79,7 @@ bool DomainLock::load_own() {
     return false;
   }
   own_ = kept.record;
-  own_level_ = kept.level;
-  sequence_ = std::max(sequence_, kept.sequence);
+  writer_.on_loaded(kept.level, kept.sequence);
   return true;
 }
 
@@ -89,11 +88,7 @@ bool DomainLock::load_own() {
 void DomainLock::rewrite(Turn& turn) {
   const bool at_rest =
       std::holds_alternative<Idle>(state_) || std::holds_alternative<Holding>(state_);
-  if (!at_rest || writing_ || own_level_ >= level_ || sequence_ == Sequence{} ||
-      turn.now.at < next_rewrite_)
-    return;
-  write(turn);
-  rewriting_ = true;
+  if (at_rest) writer_.upgrade(*own_, turn);
 }
 
 bool DomainLock::free(const LockStanding& standing) const {
@@ -119,12 +114,8 @@ bool DomainLock::left() const {
 }
 
 void DomainLock::write(Turn& turn) {
-  WARDOM_CHECK(!writing_ && own_ && own_->mbal >= own_->bal);
-  WARDOM_CHECK(own_->version == LockVersion{} || own_->version > own_->decided);
-  writing_ = turn.ticket();
-  rewriting_ = false;
-  writing_level_ = level_;
-  turn.orders.ballots.push_back({*writing_, *own_});
+  WARDOM_CHECK(own_.has_value());
+  writer_.write(*own_, turn);
 }
 
 std::vector<Cell> DomainLock::others() const {
@@ -171,24 +162,12 @@ void DomainLock::abort(const Attempt& attempt, const std::string& why, Turn& tur
   state_ = Idle{};
   if (attempt.held) {
     // DECIDED of the own version still stands in the own cell.
-    next_directory_ = turn.now.at + directory_pause_;
-    directory_pause_ = std::min(2 * directory_pause_, kDirectoryPauseMost);
+    schedule_.on_directory_change_failed(turn.now.at);
     if (own_word() && own_->decided == board_.lock().version && !own_->released)
       state_ = Holding{own_->decided};
     return;
   }
-  ++tries_;
-  // The first retry comes at once, except after a duel, in which both would lose again: then the
-  // places in the line count once more, and chance, the more the longer it lasts.
-  Duration pause{0};
-  if (duel || tries_ > 1) {
-    const auto most = std::min(kBallotBackOff * (std::int64_t{1} << std::min(tries_ - 1, 10)),
-                               timing_.feed_window / 2);
-    pause = Duration{static_cast<std::int64_t>(turn.random.next() %
-                                               static_cast<std::uint64_t>(most.count()))};
-    if (duel) pause += static_cast<std::int64_t>(place_.value_or(0)) * kRankPause;
-  }
-  not_before_ = turn.now.at + pause;
+  schedule_.on_ballot_failed(duel, turn);
 }
 
 // What is decided goes into the own cell; a ballot for a later version stays as it is.
@@ -255,26 +234,13 @@ void DomainLock::release(LockVersion version, const std::string& why, Turn& turn
   know_decided(version, value, true);
   state_ = Releasing{version};
   turn.note(note_of(Severity::notice, self_, "gives up " + version_text(version) + ": " + why));
-  if (!writing_ && ready_) write(turn);
+  if (!writer_.busy() && ready_) write(turn);
 }
 
 void DomainLock::on_written(const CellWritten& written, Turn& turn) {
-  if (writing_ != written.ticket) return;
-  writing_.reset();
+  if (!writer_.on_written(written, turn.now.at)) return;
   const bool ok = written.acknowledged;
-  if (ok) own_level_ = writing_level_;
-  // It changes nothing: the own word may be another one by now, and follows.
-  if (std::exchange(rewriting_, false)) {
-    if (ok)
-      sequence_ = std::max(sequence_, written.sequence);
-    else
-      next_rewrite_ = turn.now.at + inquiry_interval(timing_);
-    return;
-  }
-  if (ok) {
-    sequence_ = std::max(sequence_, written.sequence);
-    board_.wrote_ballot(self_, *own_, written.sequence, turn.now.at);
-  }
+  if (ok) board_.wrote_ballot(self_, *own_, written.sequence, turn.now.at);
   if (const auto* promising = std::get_if<Promising>(&state_)) {
     auto attempt = promising->attempt;
     if (!ok) return abort(attempt, "its first write failed: " + written.error, turn);
@@ -286,14 +252,14 @@ void DomainLock::on_written(const CellWritten& written, Turn& turn) {
     state_ = Confirming{std::move(attempt), turn.now.at, others()};
     read_on(turn);
   } else if (const auto* recording = std::get_if<Recording>(&state_)) {
-    if (!ok) return void(not_before_ = turn.now.at + inquiry_interval(timing_));
+    if (!ok) return schedule_.delay_writes(turn.now.at);
     const auto version = recording->version;
     state_ = Idle{};
     if (own_->value.owner == self() && !own_->released && given_up_ < version)
       state_ = Holding{version};
-    directory_pause_ = kDirectoryPause;
+    schedule_.on_decided();
   } else if (const auto* releasing = std::get_if<Releasing>(&state_)) {
-    if (!ok) return void(not_before_ = turn.now.at + inquiry_interval(timing_));
+    if (!ok) return schedule_.delay_writes(turn.now.at);
     turn.note(note_of(Severity::notice, self_, version_text(releasing->version) + " is released"));
     state_ = Idle{};
   }
@@ -325,8 +291,8 @@ bool DomainLock::on_read(Ticket ticket, Turn& turn) {
 }
 
 void DomainLock::tick(const LockStanding& standing, Turn& turn) {
-  place_ = std::nullopt;
-  level_ = standing.level;
+  schedule_.set_rank(std::nullopt);
+  writer_.set_domain_level(standing.level);
   if (standing.fit)
     unfit_since_.reset();
   else if (!unfit_since_)
@@ -334,7 +300,7 @@ void DomainLock::tick(const LockStanding& standing, Turn& turn) {
   const bool long_unfit =
       unfit_since_ && turn.now.at - *unfit_since_ >= timing_.feed_window / 2;
   if (standing.over || long_unfit) give_up();
-  if (standing.writes_wait) not_before_ = turn.now.at + inquiry_interval(timing_);
+  if (standing.writes_wait) schedule_.delay_writes(turn.now.at);
   if (!ready_ || me_.incarnation.is_none() || !load_own()) return;
   if (reading_ && turn.now.at - reading_->issued > volume_patience(timing_)) {
     reading_.reset();
@@ -360,19 +326,19 @@ void DomainLock::advance(const LockStanding& standing, Turn& turn) {
   if (const auto* recording = std::get_if<Recording>(&state_)) {
     if (word.version > recording->version)
       state_ = Idle{};
-    else if (!writing_ && turn.now.at >= not_before_)
+    else if (!writer_.busy() && turn.now.at >= schedule_.not_before())
       write(turn);
   } else if (const auto* releasing = std::get_if<Releasing>(&state_)) {
-    if (word.version > releasing->version && !writing_)
+    if (word.version > releasing->version && !writer_.busy())
       state_ = Idle{};
-    else if (!writing_ && turn.now.at >= not_before_)
+    else if (!writer_.busy() && turn.now.at >= schedule_.not_before())
       write(turn);
   }
 }
 
 void DomainLock::idle(const LockStanding& standing, Turn& turn) {
   const auto& word = board_.lock();
-  if (writing_ || word.conflict) return;
+  if (writer_.busy() || word.conflict) return;
   if (own_word() && !word.released) {
     // Others completed this host's ballot, or an own RELEASED never reached the volume.
     if (leaving_ || given_up_ >= word.version)
@@ -380,20 +346,15 @@ void DomainLock::idle(const LockStanding& standing, Turn& turn) {
     return record(word.version, word.value, turn);
   }
   if (!free(standing)) {
-    free_since_.reset();
+    schedule_.forget_free();
     return;
   }
-  if (!free_since_ || free_version_ != word.version) {
-    free_since_ = turn.now.at;
-    free_version_ = word.version;
-    not_before_ = turn.now.at;
-    tries_ = 0;
+  if (schedule_.on_free(word.version, turn.now.at))
     board_.want_ballots();  // who stands before this host in the line may take it meanwhile
-  }
-  if (!standing.fit) not_before_ = free_since_.emplace(turn.now.at);  // the line begins anew
+  if (!standing.fit) schedule_.restart(turn.now.at);  // the line begins anew
   if (leaving_ || !standing.fit || !may_propose()) return;
-  place_ = standing.place;
-  const auto comes = turn_comes();
+  schedule_.set_rank(standing.place);
+  const auto comes = schedule_.own_turn();
   if (!comes || turn.now.at < *comes) return;
   begin(word.version == LockVersion{} ? members_as_proposers() : word.value.directory, turn);
 }
@@ -401,12 +362,6 @@ void DomainLock::idle(const LockStanding& standing, Turn& turn) {
 bool DomainLock::may_propose() const {
   const auto hosts = acceptors();
   return std::find(hosts.begin(), hosts.end(), self_) != hosts.end();
-}
-
-// When the own turn to take the free lock comes.
-std::optional<Instant> DomainLock::turn_comes() const {
-  if (!free_since_ || !place_) return std::nullopt;
-  return std::max(not_before_, *free_since_ + static_cast<std::int64_t>(*place_) * kRankPause);
 }
 
 void DomainLock::hold(const Holding& holding, const LockStanding& standing, Turn& turn) {
@@ -431,7 +386,7 @@ void DomainLock::hold(const Holding& holding, const LockStanding& standing, Turn
                    turn);
   if (standing.fit) {
     const bool change = !standing.directory.empty() && standing.directory != word.value.directory;
-    if (!change || writing_ || turn.now.at < next_directory_) return;
+    if (!change || writer_.busy() || !schedule_.may_change_directory(turn.now.at)) return;
     turn.note(note_of(Severity::notice, self_, "decides anew who may own the domain lock"));
     return begin(standing.directory, turn);
   }
@@ -452,9 +407,9 @@ Instant DomainLock::next_deadline() const {
   if (reading_) return reading_->issued + volume_patience(timing_);
   const bool repeats =
       std::holds_alternative<Recording>(state_) || std::holds_alternative<Releasing>(state_);
-  if (repeats && !writing_) return not_before_;
-  if (std::holds_alternative<Idle>(state_) && !writing_)
-    if (const auto comes = turn_comes()) return *comes;
+  if (repeats && !writer_.busy()) return schedule_.not_before();
+  if (std::holds_alternative<Idle>(state_) && !writer_.busy())
+    if (const auto comes = schedule_.own_turn()) return *comes;
   return Instant::never();
 }
 

@@ -15,19 +15,12 @@
 #include <vector>
 
 #include "libha/core/base/timing.hpp"
+#include "libha/core/lock/ballot_schedule.hpp"
+#include "libha/core/lock/ballot_writer.hpp"
 #include "libha/core/model/board.hpp"
 #include "libha/core/model/turn.hpp"
 
 namespace wardom::core {
-
-// Between the moments at which the first in line, the second, … take a free lock.
-inline constexpr Duration kRankPause = std::chrono::milliseconds{500};
-// A ballot that failed is tried again at once, then after a random time up to this one.
-inline constexpr Duration kBallotBackOff = std::chrono::seconds{1};
-
-// A directory change that failed is tried again after this.
-inline constexpr Duration kDirectoryPause = std::chrono::seconds{10};
-inline constexpr Duration kDirectoryPauseMost = std::chrono::minutes{10};
 
 // What the lock must know of its host and of the owner. Computed anew for each tick.
 struct LockStanding {
@@ -75,7 +68,7 @@ class DomainLock {
   // hosts proposers than those of the highest version that it knows.
   bool quiet() const;
   // The newest acknowledged write of the own ballot cell.
-  Sequence sequence() const { return sequence_; }
+  Sequence sequence() const { return writer_.sequence(); }
 
  private:
   // One attempt at one version. A struct per step: what is awaited there.
@@ -144,7 +137,6 @@ class DomainLock {
   std::vector<Cell> others() const;
   void read_next(std::vector<Cell>& rest, Turn& turn);
   void read_on(Turn& turn);
-  std::optional<Instant> turn_comes() const;
 
   HostId self_;
   std::vector<HostId> members_;
@@ -159,24 +151,12 @@ class DomainLock {
   // The own cell: as found, then as last submitted. What was submitted may land although it was not
   // acknowledged, so it is honoured from then on.
   std::optional<Ballot> own_;
-  Level level_{kFirstLevel};         // the domain's, as of this tick
-  Level own_level_{kFirstLevel};     // of the own cell as it stands
-  Level writing_level_{kFirstLevel};
-  bool rewriting_{false};            // `writing_` says nothing new
-  Instant next_rewrite_{};
-  std::optional<Ticket> writing_;
+  BallotWriter writer_{timing_};
+  BallotSchedule schedule_{timing_};
   std::optional<Reading> reading_;
-  Sequence sequence_;
   LockVersion begun_;                // the highest version that this life has written a ballot for
   LockVersion given_up_;             // never acted under again; RELEASED is written where it can be
-  std::optional<Instant> free_since_;  // the highest version is seen as free
-  LockVersion free_version_;
-  std::optional<std::size_t> place_;
   std::optional<Instant> unfit_since_;
-  Instant not_before_{};
-  Instant next_directory_{};         // no directory change before this
-  Duration directory_pause_{kDirectoryPause};
-  int tries_{0};                     // at free_version_ + 1
 };
 
 }  // namespace wardom::core

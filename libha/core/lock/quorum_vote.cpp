@@ -18,9 +18,6 @@ std::string ring_text(const RingId& ring) {
   return "ring " + std::to_string(ring.node) + "." + std::to_string(ring.sequence);
 }
 
-// By two clocks, both of which may be wrong.
-Duration surely(Duration time) { return counted_by_clock(counted_by_clock(time)); }
-
 bool within(Duration value, Duration least, Duration most) {
   return value >= least && value <= most;
 }
@@ -49,7 +46,7 @@ bool QuorumVote::Ring::has(HostId host) const {
 
 // A registration of the same device goes on where it was: only its times may be others.
 void QuorumVote::on_device(const DeviceSet& device) {
-  lasts_ = std::max(lasts_, vote_lasts(device, timing_));
+  declaration_.on_device(vote_lasts(device, timing_));
   device_ = device;
   device_digest_ = digest_of(device);
 }
@@ -58,9 +55,8 @@ void QuorumVote::on_device_lost(const DeviceLost& lost, Turn& turn) {
   device_.reset();
   device_digest_ = 0;
   ring_.reset();
-  cast_.reset();
   lost_ = lost.reason;
-  withdrawn_ = withdrawn_ || lost.forgotten;
+  declaration_.on_device_lost(lost.forgotten);
   tell(false, lost_, turn);
 }
 
@@ -80,39 +76,7 @@ void QuorumVote::on_taken(const VoteTaken& taken, Instant now) {
     next_poll_ = std::min(next_poll_, now + kVoteAgain);
     return;
   }
-  // What was cast before under an earlier version counts no more.
-  if (raises(taken.ticket)) wanted_ = cast_->under;
-  if (first_zero_ && taken.ticket >= *first_zero_) withdrawn_ = true;
-}
-
-bool QuorumVote::raises(Ticket taken) const {
-  return cast_ && taken >= cast_->first && wanted_ != cast_->under && wanted_ != LockVersion{};
-}
-
-// Since when there stands that this host may cast counts: a read issued later shows whatever was
-// decided by somebody who did not see it.
-void QuorumVote::on_stated(LockVersion under, Instant now) {
-  const bool stood = stated_ && stated_->under != LockVersion{} && under != LockVersion{};
-  if (stood)
-    stated_->under = under;
-  else if (!stated_ || stated_->under != under)
-    stated_ = Stated{under, now};
-}
-
-void QuorumVote::look_at_version(Instant now) {
-  if (seen_ == board_.lock().version) return;
-  seen_ = board_.lock().version;
-  seen_at_ = now;
-  withdrew_.clear();
-}
-
-// What can be told by the clock alone: that corosync keeps no vote any more, anybody's under an
-// earlier version or the own one. Both clocks may be wrong.
-void QuorumVote::look_at_time(Instant now) {
-  if (device_ && now - seen_at_ >= surely(vote_lasts(*device_, timing_))) forgotten_ = seen_;
-  if (!counts_from_) counts_from_ = now;
-  // While the device is set a vote is withdrawn by the next one.
-  if (!device_ && now - *counts_from_ >= surely(lasts_)) withdrawn_ = true;
+  declaration_.on_taken(taken.ticket);
 }
 
 bool QuorumVote::read_since(Instant since) const {
@@ -158,49 +122,6 @@ QuorumVote::Answer QuorumVote::about_owner(const VoteStanding& standing) const {
   return {Kind::yes, {lock, "is in this ring"}, true};
 }
 
-// Whether a vote of this host's under an earlier version may count, now or in a ring to come.
-//
-// Whoever casts has written its slot within T_F/2 before it read what the vote rests on. So where
-// that has stood for as long, and for as long again as a vote lasts, there is none; and if it casts
-// later than the read that shows this, it knows the present version.
-bool QuorumVote::may_count(const OtherVote& other) const {
-  if (!other.read_issued || *other.read_issued < seen_at_) return true;
-  const auto window = std::max(other.feed_window, timing_.feed_window);
-  return other.under != LockVersion{} && other.under < seen_ &&
-         other.stands < surely(window / 2 + vote_lasts(*device_, timing_));
-}
-
-// A host inside is not waited for, but it may leave, and it does not cast less for that: in the
-// ring that it has gone to its vote under an earlier version counts on. So they are looked at too.
-//
-// What is found here is told to the others of the ring: a daemon that has just begun cannot know
-// for how long a slot has stood.
-void QuorumVote::look_outside(const VoteStanding& standing) {
-  cleared_ = {};
-  waits_for_.reset();
-  if (!device_ || !ring_ || seen_ == LockVersion{}) return;
-  for (const auto& other : standing.others) {
-    if (forgotten_ == seen_) break;
-    // A verdict says nothing about the host's next boot, so it is not kept.
-    if (other.dead || withdrew_.contains(other.host)) continue;
-    const bool inside = ring_->has(other.host);
-    if (!may_count(other) || (!inside && standing.cleared >= seen_))
-      withdrew_.insert(other.host);
-    else if (!inside && !waits_for_)
-      waits_for_ = other.host;
-  }
-  if (!waits_for_) cleared_ = seen_;
-}
-
-// The first host outside this ring whose vote may still count elsewhere, as a clause; empty: none.
-std::string QuorumVote::not_withdrawn(Instant now) const {
-  if (!waits_for_) return {};
-  return "the vote of " + host_text(*waits_for_) + ", outside this ring, may still count for " +
-         wardom::to_text(std::chrono::ceil<std::chrono::seconds>(
-             std::max(seen_at_ + vote_lasts(*device_, timing_) - now, Duration{0}))) +
-         " or so";
-}
-
 // When a read must have been issued to count for a vote now. One that was ordered for this poll may
 // have taken long.
 Instant QuorumVote::reads_from(Instant now) const {
@@ -222,31 +143,12 @@ QuorumVote::Answer QuorumVote::answer(const VoteStanding& standing, Instant now)
   const auto wait = [&](Reason why, bool reads) {
     return Answer{Kind::unsure, std::move(why), true, reads};
   };
-  if (auto why = not_withdrawn(now); !why.empty()) return wait(std::move(why), false);
-  const bool stands = wanted_ != LockVersion{} && stated_ && stated_->under != LockVersion{} &&
-                      stated_->under <= seen_;
-  if (!stands) return wait("this host's slot does not state yet that it casts", false);
-  if (!read_since(std::max(stated_->since, reads_from(now))))
+  if (auto why = stale_.why_waiting(now); !why.empty()) return wait(std::move(why), false);
+  const auto declared = declaration_.covers_since(stale_.version());
+  if (!declared) return wait("this host's slot does not state yet that it casts", false);
+  if (!read_since(std::max(*declared, reads_from(now))))
     return wait("the ballots have to be read anew", true);
   return found;
-}
-
-// What the slot is to state: the lowest version under which a vote of this host's may count. So a
-// statement is raised when corosync has taken a vote under a later version, and no sooner; it
-// covers that vote all the while. What a daemon before this one has stated is not known before a
-// heartbeat has told it.
-//
-// The slot says 0 only once no vote of this host's counts; and having said so it says nothing else
-// before that stands there, for an acknowledgement of the earlier statement could else be taken for
-// one of the next.
-void QuorumVote::state(const Answer& answer) {
-  const bool clearing = wanted_ == LockVersion{} && !(stated_ && stated_->under == LockVersion{});
-  if (clearing) return;
-  const bool none = withdrawn_ || (stated_ && stated_->under == LockVersion{});
-  if (!answer.claims && withdrawn_)
-    wanted_ = LockVersion{};
-  else if (answer.claims && none && wanted_.value_or(LockVersion{}) == LockVersion{})
-    wanted_ = seen_;
 }
 
 Instant QuorumVote::ask_again() const {
@@ -274,16 +176,9 @@ void QuorumVote::vote(bool cast, const Reason& why, Turn& turn, std::vector<Vote
     vote.until =
         std::min(*board_.ballots_read_issued(), turn.now.at) + read_counts(*device_, timing_);
     asked_.reset();
-    cast_under_ = seen_;
-    withdrawn_ = false;
-    counts_from_ = turn.now.at;
-    lasts_ = vote_lasts(*device_, timing_);
-    first_zero_.reset();
-    if (!cast_ || cast_->under != seen_) cast_ = Cast{vote.ticket, seen_};
+    declaration_.on_cast(vote.ticket, stale_.version(), vote_lasts(*device_, timing_), turn.now.at);
   } else {
-    cast_under_ = {};
-    cast_.reset();
-    if (!first_zero_) first_zero_ = vote.ticket;
+    declaration_.on_not_cast(vote.ticket);
   }
   ring_->cast = cast;
   ring_->ordered = turn.now.at;
@@ -305,17 +200,18 @@ void QuorumVote::tell(bool casts, const Reason& why, Turn& turn) {
 std::vector<Vote> QuorumVote::tick(const VoteStanding& standing, Turn& turn) {
   const Instant now = turn.now.at;
   std::vector<Vote> votes;
-  look_at_version(now);
-  look_at_time(now);
-  look_outside(standing);
+  stale_.advance(board_.lock().version,
+                 device_ ? std::optional(vote_lasts(*device_, timing_)) : std::nullopt, now);
+  declaration_.expire(device_.has_value(), now);
   deadline_ = Instant::never();
   if (!device_ || !ring_) {
     why_ = device_ ? "corosync has told of no ring yet" : lost_;
-    state({});
+    declaration_.update(false, stale_.version());
     return votes;
   }
+  stale_.check(standing.others, ring_->formed.nodes, standing.cleared);
   auto found = answer(standing, now);
-  state(found);
+  declaration_.update(found.claims, stale_.version());
   const bool casting = ring_->cast.value_or(false);
   const bool due = !ring_->cast || now >= next_poll_;
   const bool wants = due || (found.reads && !casting);
@@ -349,7 +245,7 @@ QuorumVoteView QuorumVote::view() const {
     view.why = ring_->untaken.empty() ? "corosync has not taken the vote yet"
                                       : "corosync did not take the vote: " + ring_->untaken;
   if (ring_) view.ring = ring_->formed.ring;
-  if (ordered) view.version = cast_under_;
+  if (ordered) view.version = declaration_.cast_under();
   return view;
 }
 

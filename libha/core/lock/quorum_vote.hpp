@@ -20,12 +20,13 @@
 
 #include <algorithm>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "libha/core/base/timing.hpp"
+#include "libha/core/lock/stale_votes.hpp"
+#include "libha/core/lock/vote_declaration.hpp"
 #include "libha/core/model/board.hpp"
 #include "libha/core/model/quorum_device.hpp"
 #include "libha/core/model/turn.hpp"
@@ -55,17 +56,6 @@ constexpr Duration read_counts(const DeviceSet& device, const Timing& timing) {
 constexpr Duration vote_lasts(const DeviceSet& device, const Timing& timing) {
   return read_counts(device, timing) + device.timeout + device.sync_timeout;
 }
-
-// What is known of another host's vote. Computed anew for each tick.
-struct OtherVote {
-  HostId host;
-  bool dead{false};                    // a verdict covers its newest incarnation
-  // Of the newest read of its slot that showed something, or that it was never written.
-  std::optional<Instant> read_issued;
-  LockVersion under;        // as its slot states it: votes under this or later ones; 0: none
-  Duration stands{0};       // so long before that read it was first read as it is
-  Duration feed_window{0};  // T_F, as it states
-};
 
 // What the vote must know of its host and of the others.
 struct VoteStanding {
@@ -103,18 +93,18 @@ class QuorumVote {
   void on_taken(const VoteTaken& taken, Instant now);
   // Whether this answer has something to tell.
   bool is_news(const VoteTaken& taken) const {
-    return !taken.taken || first_zero_.has_value() || raises(taken.ticket);
+    return !taken.taken || declaration_.awaits(taken.ticket);
   }
   // Whether a heartbeat that states this has something to tell.
-  bool is_news(LockVersion under) const { return !stated_ || stated_->under != under; }
+  bool is_news(LockVersion under) const { return !declaration_.is_stored(under); }
   // The keeper's heartbeat was acknowledged: so says the own slot now.
-  void on_stated(LockVersion under, Instant now);
-  void on_volume_lost() { stated_.reset(); }
+  void on_stated(LockVersion under, Instant now) { declaration_.on_stored(under, now); }
+  void on_volume_lost() { declaration_.on_volume_lost(); }
   // Casts no more: corosync will stop here, and the others are not to wait for this host's vote.
   void leave() { leaving_ = true; }
   // On that, and the own slot does not say so yet.
   bool leaves() const {
-    return leaving_ && device_ && !(stated_ && stated_->under == LockVersion{});
+    return leaving_ && device_ && !declaration_.is_stored(LockVersion{});
   }
 
   // Returns the votes to be given.
@@ -122,14 +112,14 @@ class QuorumVote {
 
   // What the own slot is to state from now on. none: what stands there stays, since a daemon that
   // ran here before may have cast under it.
-  std::optional<LockVersion> states() const { return wanted_; }
+  std::optional<LockVersion> states() const { return declaration_.wanted(); }
   bool is_set() const { return device_.has_value(); }
   // The newest ring, while this host is registered there; null: no such ring.
   const RingFormed* ring() const { return device_ && ring_ ? &ring_->formed : nullptr; }
   // For this host's beats.
-  LockVersion cleared() const { return cleared_; }
+  LockVersion cleared() const { return stale_.cleared(); }
   // What the slots of others say of their votes is not known, and is needed.
-  bool waits_for_slots() const { return waits_for_.has_value(); }
+  bool waits_for_slots() const { return stale_.waiting(); }
   // Of what corosync.conf says, to be compared among hosts; 0: the device is not set up.
   std::uint64_t device_digest() const { return device_digest_; }
   QuorumVoteView view() const;
@@ -155,14 +145,6 @@ class QuorumVote {
     bool claims{false};  // the slot is to state the present version
     bool reads{false};   // only a newer read of the ballots is missing
   };
-  struct Stated {
-    LockVersion under;
-    Instant since;
-  };
-  struct Cast {  // votes in a row, all under this version
-    Ticket first;
-    LockVersion under;
-  };
   struct Ring {
     RingFormed formed;
     Instant told;
@@ -176,16 +158,9 @@ class QuorumVote {
 
   Answer answer(const VoteStanding& standing, Instant now) const;
   Answer about_owner(const VoteStanding& standing) const;
-  bool may_count(const OtherVote& other) const;
-  std::string not_withdrawn(Instant now) const;
-  void look_outside(const VoteStanding& standing);
   std::string refusal() const;
   bool read_since(Instant since) const;
   Instant reads_from(Instant now) const;
-  bool raises(Ticket taken) const;
-  void look_at_version(Instant now);
-  void look_at_time(Instant now);
-  void state(const Answer& answer);
   void ask(Instant now);
   Instant ask_again() const;
   Instant unsure_until() const;
@@ -206,24 +181,8 @@ class QuorumVote {
   std::optional<Instant> asked_;      // the ballots, for a poll
   Reason why_{"no ring yet"};         // of the last tick
 
-  LockVersion seen_;                  // the highest version, since when it is known here
-  Instant seen_at_{};
-  LockVersion cast_under_;            // as ordered last; 0: the last vote was not cast
-  LockVersion forgotten_;             // corosync has surely forgotten votes under earlier versions
-  // In this ring or outside: they have no vote under an earlier version than `seen_`, and never
-  // cast under one again, since they read the ballots before.
-  std::set<HostId> withdrew_;
-  LockVersion cleared_;               // 0: not the present version in the present ring
-  std::optional<HostId> waits_for_;   // the first outside this ring whose vote may still count
-
-  // A vote of this host's may count: ordered by this daemon, or by one before it.
-  bool withdrawn_{false};
-  std::optional<Instant> counts_from_;  // none: no tick yet
-  Duration lasts_{vote_lasts({kDeviceTimeoutMax, kSyncTimeoutMax, {}}, timing_)};
-  std::optional<Ticket> first_zero_;  // the first vote that was not cast, after the last that was
-  std::optional<Cast> cast_;          // the newest votes, none of them withdrawn
-  std::optional<LockVersion> wanted_;
-  std::optional<Stated> stated_;
+  StaleVotes stale_{timing_};
+  VoteDeclaration declaration_{vote_lasts({kDeviceTimeoutMax, kSyncTimeoutMax, {}}, timing_)};
   bool told_casts_{false};
   Instant deadline_{Instant::never()};
 };

@@ -1,0 +1,29 @@
+#include "libha/core/detect/own_heartbeats.hpp"
+
+#include <algorithm>
+
+namespace wardom::core {
+
+void OwnHeartbeats::on_written(Instant now) {
+  if (in_gap(now)) written_since_ = now;
+  if (stalled(now)) stall_ends_ = {now, stall_ends_[0], stall_ends_[1]};
+  stalled_for_ += overdue(now);
+  expected_since_ = newest_ = now;
+}
+
+Duration OwnHeartbeats::written_for(Instant now) const {
+  if (in_gap(now)) return {};
+  return *newest_ - *written_since_;
+}
+
+std::optional<Instant> OwnHeartbeats::last_stall(Instant now) const {
+  return stalled(now) ? now : stall_ends_.front();
+}
+
+// By how much the present gap exceeds the longest one that is no stall.
+Duration OwnHeartbeats::overdue(Instant now) const {
+  if (!expected_since_) return {};
+  return std::max(now - *expected_since_ - stall_after_, Duration::zero());
+}
+
+}  // namespace wardom::core

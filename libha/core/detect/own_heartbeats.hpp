@@ -1,0 +1,51 @@
+// This host's acknowledged disk heartbeats, and the storage stalls that their gaps show. A stall
+// explains why other hosts' slots stand still too. One thread, pure.
+#pragma once
+
+#include <array>
+#include <optional>
+
+#include "libha/core/base/timing.hpp"
+
+namespace wardom::core {
+
+class OwnHeartbeats {
+ public:
+  explicit OwnHeartbeats(const Timing& timing)
+      : longest_gap_(timing.feed_window / 2), stall_after_(disk_silent_after(timing)) {}
+
+  // Heartbeats are expected from now on, unless they already are.
+  void expect(Instant now) { expected_since_ = expected_since_.value_or(now); }
+  void on_written(Instant now);
+
+  // Since when heartbeats have been acknowledged without a gap above T_F/2.
+  std::optional<Instant> written_since() const { return written_since_; }
+  // The length of that run, up to its newest heartbeat; zero during such a gap.
+  Duration written_for(Instant now) const;
+  bool written_after(Instant then) const { return newest_ > then; }
+
+  // A stall is a gap so long that another host's slot would count as silent.
+  bool stalled(Instant now) const { return overdue(now) > Duration::zero(); }
+  // The last moment of a stall; nullopt: there has been none.
+  std::optional<Instant> last_stall(Instant now) const;
+  // The total excess of the stalls that have ended.
+  Duration stalled_for() const { return stalled_for_; }
+  // The last three stalls all ended between these two moments.
+  bool three_stalls_ended(std::optional<Instant> from, std::optional<Instant> to) const {
+    return stall_ends_.back() > from && to > stall_ends_.front();
+  }
+
+ private:
+  bool in_gap(Instant now) const { return !newest_ || now - *newest_ > longest_gap_; }
+  Duration overdue(Instant now) const;
+
+  Duration longest_gap_;
+  Duration stall_after_;
+  std::optional<Instant> newest_;
+  std::optional<Instant> written_since_;
+  std::optional<Instant> expected_since_;             // the next heartbeat
+  std::array<std::optional<Instant>, 3> stall_ends_;  // newest first
+  Duration stalled_for_{0};
+};
+
+}  // namespace wardom::core
