@@ -1,0 +1,89 @@
+#include "libha/core/decider/scheduler.hpp"
+
+#include <catch2/catch.hpp>
+
+#include "core/decider_samples.hpp"
+
+using namespace wardom;
+using namespace wardom::core;
+using namespace wardom::core::sample;
+
+namespace {
+
+// Host 2 is dead, and had guest 1.
+struct Scheduling : Cluster {
+  Capacity capacity{evidence, board, cell, liveness, {}};
+  Assignments assignments{evidence, board, cell, liveness};
+  StartDelays delays{evidence, board, liveness};
+  Scheduler scheduler{evidence, board, cell, liveness, capacity, assignments, delays};
+
+  Scheduling() {
+    capacity.set_deciding(true);
+    give(kPeer, held_guest(1));
+    bury(kPeer);
+    scheduler.open_recovery(verdict_on(kPeer).recovery, kPeer);
+  }
+  void run_round(std::int64_t ms) {
+    REQUIRE_FALSE(scheduler.advance_round(true, false, at(ms)));
+    read_all(ms);
+    REQUIRE(scheduler.advance_round(true, false, at(ms)));
+    scheduler.place_guests(turn(ms));
+    scheduler.close_recoveries(current);
+  }
+};
+
+}  // namespace
+
+TEST_CASE("a_round_waits_for_fresh_and_reliable_cells", "[scheduler]") {
+  Scheduling c;
+  CHECK_FALSE(c.scheduler.advance_round(true, false, at(100)));
+  CHECK(c.board.wants());
+  c.read_all(99);
+  CHECK_FALSE(c.scheduler.advance_round(true, false, at(110)));
+  c.read_all(110);
+  c.board.promise(kThird, {}, {}, Sequence{c.sequence + 1});  // a newer table cannot be read yet
+  CHECK_FALSE(c.scheduler.advance_round(true, false, at(120)));
+  c.run_round(130);
+}
+
+TEST_CASE("a_recovery_finishes_when_its_guest_runs_again", "[scheduler]") {
+  Scheduling c;
+  c.hear(kThird, 100);
+  c.run_round(100);
+  CHECK(c.assignments.any_to(kThird));
+  CHECK_FALSE(c.noted("is settled"));
+  auto running = held_guest(1);
+  running.generation = Generation{2};
+  c.give(kThird, running, 150);
+  c.scheduler.on_retired(c.assignments.retire(c.turn(150)));
+  c.run_round(200);
+  CHECK(c.noted("every guest of host 2 is settled"));
+}
+
+TEST_CASE("an_unplaced_guest_backs_off_until_a_host_becomes_fit", "[scheduler]") {
+  Scheduling c;
+  c.run_round(100);
+  CHECK(c.scheduler.next_deadline() == at(100) + kPlacementPause);
+  c.run_round(5100);
+  CHECK(c.scheduler.next_deadline() == at(5100) + 2 * kPlacementPause);
+  CHECK(c.scheduler.problems(true).at(0).where == "vm1");
+  c.hear(kThird, 6000);
+  c.run_round(6000);
+  CHECK(c.assignments.any_to(kThird));
+}
+
+TEST_CASE("a_host_that_did_not_answer_is_not_asked_again_at_once", "[scheduler]") {
+  Scheduling c;
+  c.hear(kThird, 100);
+  c.scheduler.on_retired({true, {{guest_id(1), kThird}}});
+  c.run_round(100);
+  CHECK(c.noted("every fit host has refused it or not answered"));
+  CHECK(c.assignments.all().empty());
+}
+
+TEST_CASE("unplaced_guests_are_listed_by_priority", "[scheduler]") {
+  Scheduling c;
+  c.give(kPeer, held_guest(2, 9));
+  c.run_round(100);
+  CHECK(c.scheduler.unplaced_by_priority(at(100)) == std::vector{guest_id(2), guest_id(1)});
+}
