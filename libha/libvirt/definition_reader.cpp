@@ -11,6 +11,15 @@
 #include "libha/proc/replace_file.hpp"
 
 namespace wardom::libvirt {
+namespace {
+
+bool has_autostart(virDomainPtr domain) {
+  int autostart = 0;
+  virDomainGetAutostart(domain, &autostart);
+  return autostart != 0;
+}
+
+}  // namespace
 
 Definition DefinitionReader::read(virConnectPtr conn, const GuestId& guest) {
   Definition out;
@@ -24,9 +33,7 @@ Definition DefinitionReader::read(virConnectPtr conn, const GuestId& guest) {
   }
   out.known = true;
   if (mark_of(*xml, guest) != Mark::none) keep_tpm_state(found.guest.get());
-  int autostart = 0;
-  virDomainGetAutostart(found.guest.get(), &autostart);
-  out.autostart = autostart != 0;
+  out.autostart = has_autostart(found.guest.get());
   // Too large to record: the name goes out with the XML all the same, and its reader refuses it.
   out.now.xml = *xml;
   out.now.name = virDomainGetName(found.guest.get());
@@ -38,7 +45,7 @@ Definition DefinitionReader::read(virConnectPtr conn, const GuestId& guest) {
   return out;
 }
 
-std::optional<std::string> DefinitionReader::recorded_xml(virDomainPtr domain) {
+std::optional<std::string> DefinitionReader::recorded_xml(virDomainPtr domain, Purpose purpose) {
   const GuestId guest = id_of(domain);
   const CText defined(virDomainGetXMLDesc(domain, kDefinedXml));
   if (!defined) return std::nullopt;
@@ -57,13 +64,21 @@ std::optional<std::string> DefinitionReader::recorded_xml(virDomainPtr domain) {
   if (active == 1) {
     const LastRun run = next_run(last_run(guest), defined.get(), running.get());
     followed = follow_running(run);
+    if (purpose == Purpose::migration) followed.xml = definition_for_target(run);
     if (mark == Mark::none && running_mark == Mark::none)
       forget(guest);
-    else
-      remember(guest, run);
+    else if (const auto kept = remember(guest, run); !kept)
+      followed.findings.push_back(
+          {kept.error().message + "; a restart of wardomd would forget the guest's last disks",
+           "make " + folder_ + " a folder with free space"});
   } else {
     followed = follow_stopped(last_run(guest), defined.get());
   }
+  if (has_autostart(domain))
+    followed.findings.push_back(
+        {"libvirt's autostart is on: should the guest be recovered elsewhere and then unprotected, "
+         "this host would start a second copy when it boots",
+         "`virsh autostart --disable`; Wardom starts a protected guest after a boot", true});
   const std::lock_guard lock(mutex_);
   findings_.erase(guest);
   if (!followed.findings.empty()) findings_[guest] = std::move(followed.findings);
@@ -124,19 +139,22 @@ LastRun DefinitionReader::last_run(const GuestId& guest) const {
   return run;
 }
 
-void DefinitionReader::remember(const GuestId& guest, const LastRun& run) {
+Result<void> DefinitionReader::remember(const GuestId& guest, const LastRun& run) {
+  std::error_code ignored;
   {
-    const std::lock_guard lock(mutex_);
-    if (std::exchange(runs_[guest], run) == run) return;
+    std::unique_lock lock(mutex_);
+    const bool same = std::exchange(runs_[guest], run) == run;
+    lock.unlock();
+    if (folder_.empty() || (same && std::filesystem::exists(file_of(guest), ignored)))
+      return success();
   }
-  if (folder_.empty()) return;
   std::string content = run.defined + '\0' + run.running + '\0';
   for (const auto& target : run.unplugged) content += target + '\0';
-  std::error_code ignored;
   std::filesystem::create_directories(folder_, ignored);
+  auto written = proc::replace_file(file_of(guest), content, proc::Flush::all);
   // An outdated file would bring back the disks of an earlier day.
-  if (!proc::replace_file(file_of(guest), content, proc::Flush::all))
-    std::filesystem::remove(file_of(guest), ignored);
+  if (!written) std::filesystem::remove(file_of(guest), ignored);
+  return written;
 }
 
 }  // namespace wardom::libvirt

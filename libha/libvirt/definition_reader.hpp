@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "libha/core/base/result.hpp"
 #include "libha/libvirt/handles.hpp"
 #include "libha/libvirt/running_disks.hpp"
 #include "libha/port/hypervisor.hpp"
@@ -29,8 +30,9 @@ class DefinitionReader {
   // Empty XML where the guest is neither defined nor running. Defines a transient guest that is
   // marked protected and has an emulated TPM (keep_tpm_state).
   Definition read(virConnectPtr conn, const GuestId& guest);
-  // The XML alone; nullopt: libvirt's last error says why.
-  std::optional<std::string> recorded_xml(virDomainPtr domain);
+  // The XML alone; nullopt: libvirt's last error says why. For a migration: definition_for_target.
+  enum class Purpose { record, migration };
+  std::optional<std::string> recorded_xml(virDomainPtr domain, Purpose purpose = Purpose::record);
   void forget(const GuestId& guest);
   // A guest that was undefined unseen may have run elsewhere, on other disks, when it returns.
   void forget_all_but(const std::set<GuestId>& present);
@@ -44,7 +46,7 @@ class DefinitionReader {
  private:
   std::string file_of(const GuestId& guest) const;
   LastRun last_run(const GuestId& guest) const;
-  void remember(const GuestId& guest, const LastRun& run);
+  Result<void> remember(const GuestId& guest, const LastRun& run);
 
   const std::string folder_;
   mutable std::mutex mutex_;  // guards what follows

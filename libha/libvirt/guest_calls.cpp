@@ -20,7 +20,7 @@ namespace {
 std::optional<std::string> wrong_xml(const GuestId& guest, const std::string& xml) {
   const auto summary = guestxml::summarize(xml);
   if (summary.has_error()) return summary.error().message;
-  if (summary.value().uuid == guest) return std::nullopt;
+  if (summary.value().uuid == guest) return why_undecided(xml);
   return "the XML names guest " + to_uuid(summary.value().uuid) + ", not " + to_uuid(guest);
 }
 
@@ -207,6 +207,7 @@ ActDone mark_guest(virConnectPtr conn, GuestId guest, Generation generation) {
   element.insert(element.rfind("/>"), " uuid='" + to_uuid(guest) + "'");
   if (set_mark(found.guest.get(), element.c_str()) != 0)
     return failed(conn, guest, "mark: " + last_fault().text);
+  virDomainSetAutostart(found.guest.get(), 0);  // as in define_quietly; a transient guest has none
   return done(conn, guest);
 }
 

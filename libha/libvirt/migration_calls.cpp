@@ -76,7 +76,8 @@ ActDone migrate_guest(virConnectPtr conn, GuestId guest, const MigrationWay& way
   if (auto error = keep_tpm_state(found.guest.get()))
     return failed(conn, guest, "define it, so that its TPM state is kept: " + *error);
   keep_tpm_state_at(way.uri, found.guest.get());
-  const auto recorded = reader.recorded_xml(found.guest.get());
+  const auto recorded =
+      reader.recorded_xml(found.guest.get(), DefinitionReader::Purpose::migration);
   if (!recorded) return failed(conn, guest, "read its definition: " + last_fault().text);
   Params params;
   if (!params.add(VIR_MIGRATE_PARAM_URI, way.data_uri) ||

@@ -18,8 +18,8 @@ struct MigrationWay {
   bool auto_converge{false};
 };
 
-// Returns when libvirt does: after minutes, maybe. The target defines the guest as `reader` would
-// record it, since the target cannot know which disks it has stopped using.
+// Returns when libvirt does: after minutes, maybe. The target gets its definition from `reader`,
+// since it cannot know which disks the guest has stopped using.
 port::ActDone migrate_guest(virConnectPtr conn, GuestId guest, const MigrationWay& way,
                             DefinitionReader& reader);
 

@@ -21,6 +21,12 @@ Disks disks_of(pugi::xml_node domain) {
   return disks;
 }
 
+// Stored in the record. As a comment it is valid XML for every release, and libvirt drops it.
+constexpr const char* kUndecided = "<!-- wardom: current disk image unknown -->";
+constexpr const char* kDecideIt =
+    "define the guest with the right image and start it with `virsh start`; if that is refused, "
+    "`wardomctl guest unprotect` it first and protect it afterwards";
+
 // Of a <disk> or <backingStore>; empty for a drive without a medium, and for a chain's end.
 std::string location_of(pugi::xml_node image) {
   const auto source = image.child("source");
@@ -71,6 +77,18 @@ bool chain_is_stale(pugi::xml_node defined, pugi::xml_node running) {
 
 bool is_written(pugi::xml_node disk) {
   return !disk.child("readonly") && attribute_of(disk, "device") == "disk";
+}
+
+// The backing image of `disk` that one of `disks` would write; empty if there is none.
+std::string written_beneath(pugi::xml_node disk, const Disks& disks) {
+  const auto chain = chain_of(disk);
+  for (const auto& [target, other] : disks) {
+    auto location = location_of(other);
+    if (is_written(other) && !location.empty() &&
+        std::find(chain.begin() + 1, chain.end(), location) != chain.end())
+      return location;
+  }
+  return {};
 }
 
 void drop_runtime_state(pugi::xml_node device) {
@@ -304,24 +322,69 @@ Followed follow_running(const LastRun& run) {
   return merge.result();
 }
 
+std::string definition_for_target(const LastRun& run) {
+  Merge merge(run.defined);
+  pugi::xml_document document;
+  const auto running = parse_domain(document, run.running);
+  auto used = disks_of(running);
+  std::erase_if(used, [&](const auto& one) {
+    const bool defined =
+        merge.disks().contains(one.first) && attribute_of(one.second, "device") == "disk";
+    return !defined && written_beneath(one.second, merge.disks()).empty();
+  });
+  merge.follow(used, running, run.unplugged);
+  return merge.result().xml;
+}
+
 Followed follow_stopped(const LastRun& run, const std::string& defined_now) {
   Merge merge(defined_now);
   pugi::xml_document documents[2];
   const auto then = disks_of(parse_domain(documents[0], run.defined));
   const auto running = parse_domain(documents[1], run.running);
+  auto used = disks_of(running);
   const auto redefined = [&](const std::string& target) {
     const auto was = then.find(target);
     const auto is = merge.disks().find(target);
     if (was == then.end() || is == merge.disks().end())
       return (was == then.end()) != (is == merge.disks().end());
-    return !same_image(was->second, is->second) || chain_of(was->second) != chain_of(is->second);
+    if (!same_image(was->second, is->second)) return true;
+    // Another chain beneath an image that the guest has left does not bring that image back.
+    const auto ran = used.find(target);
+    return (ran == used.end() || same_image(ran->second, is->second)) &&
+           chain_of(was->second) != chain_of(is->second);
   };
-  auto used = disks_of(running);
-  std::erase_if(used, [&](const auto& disk) { return redefined(disk.first); });
+  std::set<std::string> followed;
+  bool undecided = false;
+  for (const auto& [target, disk] : used) {
+    const auto base = written_beneath(disk, merge.disks());
+    if (base.empty() && redefined(target)) followed.insert(target);
+    // Defined like that while the guest was seen running, the base is known to be outdated.
+    if (base.empty() || written_beneath(disk, then) == base) continue;
+    undecided = true;
+    merge.add({"disk " + target + " last ran on " + location_of(disk) +
+                   ", and libvirt's definition now has its backing image " + base +
+                   ". That is right after a commit, and loses data otherwise: Wardom starts the "
+                   "guest on neither",
+               kDecideIt});
+  }
   auto unplugged = run.unplugged;
   std::erase_if(unplugged, redefined);
+  std::erase_if(used, [&](const auto& disk) { return followed.contains(disk.first); });
   merge.follow(used, running, unplugged);
-  return merge.result();
+  auto result = merge.result();
+  if (undecided) {
+    std::erase_if(result.findings, [](const Finding& one) { return one.remedy != kDecideIt; });
+    result.xml.insert(result.xml.rfind("</domain>"), kUndecided);
+  }
+  return result;
+}
+
+std::optional<std::string> why_undecided(const std::string& xml) {
+  if (xml.find(kUndecided) == std::string::npos) return std::nullopt;
+  return std::string(
+             "its definition was changed to a backing image of the disk that it last ran "
+             "on, and it is not known which is current; on its last host, ") +
+         kDecideIt;
 }
 
 std::vector<std::string> disk_digests(const std::string& xml) {

@@ -2,6 +2,7 @@
 // Pure. The rules and their reasons: docs/internals/decisions/0034.
 #pragma once
 
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -31,8 +32,14 @@ struct Followed {
   std::vector<Finding> findings;
 };
 Followed follow_running(const LastRun& run);
-// A stop changes nothing: each disk stays as it ran until its definition is changed.
+// What a migration's target is to define: the definition without the images and disks that the
+// guest has left. Disks and media that only the running guest has stay temporary.
+std::string definition_for_target(const LastRun& run);
+// A stop changes nothing: each disk stays as it ran until its definition is changed. A change to
+// one of its own backing images may be a commit or an outdated XML; the result is then undecided.
 Followed follow_stopped(const LastRun& run, const std::string& defined_now);
+// Why no host may start a guest from this recorded XML; nullopt: it is not undecided.
+std::optional<std::string> why_undecided(const std::string& xml);
 
 // Of each written disk: its target, format and images. The same on every host.
 std::vector<std::string> disk_digests(const std::string& xml);

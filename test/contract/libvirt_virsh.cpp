@@ -237,12 +237,54 @@ TEST_CASE_METHOD(Site, "older_xml_over_a_running_guest_is_named_and_not_followed
     CHECK_THAT(described(), Contains(source("data.qcow2")) && !Contains("g.s1"));
     CHECK(findings().empty());
   }
+  SECTION("nor when that image is spelled otherwise while the guest is off") {
+    auto ended = disk("g.qcow2");
+    xml(GENERATE_COPY(ended.substr(0, ended.size() - 7) + "<backingStore/></disk>",
+                      disk("g.qcow2", "vdb")));
+    sh("virsh destroy g; virsh define g.xml");
+    CHECK_THAT(restart(described()), Contains("g.s1") && !Contains("g.qcow2"));
+  }
   SECTION("under another target") {
     xml(disk("g.qcow2", "vdb"));
     sh("virsh define g.xml");
     CHECK_THAT(findings(), Contains("as disk vdb, but that image belongs"));
     CHECK_THAT(restart(described()), Contains("g.s1") && !Contains("vdb"));
   }
+}
+
+TEST_CASE_METHOD(Site, "unseen_change_to_a_backing_image_starts_nothing_until_a_person_has") {
+  run(xml());
+  sh(kSnapshot);
+  reported(source("g.s1"));
+  hypervisor.reset();
+  sh(GENERATE("virsh define g.xml", "virsh blockcommit g vda --active --pivot --wait"));
+  sh("virsh destroy g");
+  connect();
+  CHECK_THAT(findings(), Contains("last ran on /run/images/g.s1") && Contains("on neither"));
+  const auto done = call(&LibvirtHypervisor::start, described());
+  CHECK_FALSE(done.ok);
+  CHECK_THAT(done.error, Contains("not known which is current"));
+  sh("virsh start g");
+  CHECK(findings().empty());
+  CHECK_THAT(described(), Contains(source("g.qcow2")) && !Contains("g.s1") && !Contains("<!--"));
+}
+
+TEST_CASE_METHOD(Site, "autostart_ends_with_protection_and_is_named_when_it_returns") {
+  xml();
+  sh("virsh define g.xml; virsh autostart g");
+  mark();
+  CHECK(sh("virsh -q list --all --autostart").empty());
+  sh("virsh autostart g");
+  CHECK(sandbox::eventually([&] { return has(findings(), "autostart is on"); }, 10s));
+}
+
+TEST_CASE_METHOD(Site, "last_run_that_cannot_be_kept_is_named_and_tried_again") {
+  sh("touch last-runs");
+  run(xml());
+  CHECK_THAT(findings(), Contains("would forget the guest's last disks"));
+  sh("rm last-runs");
+  CHECK(findings().empty());
+  CHECK(fs::exists("/run/images/last-runs/" + to_uuid(id)));
 }
 
 TEST_CASE_METHOD(Site, "hot_plugged_disk_is_recorded_with_its_controller") {

@@ -28,3 +28,23 @@ TEST_CASE_METHOD(Storage, "a_check_keeps_what_pacemaker_named") {
   const auto report = inspect({guest(disk(nfs + "/a")), {}, {"named-disk:1"}});
   CHECK(has(report.needs, "named-disk:1"));
 }
+
+TEST_CASE("a_migration_keeps_temporary_disks_temporary_and_abandoned_images_away") {
+  using wardom::libvirt::definition_for_target;
+  const auto at = [](std::string xml, const std::string& target) {
+    xml.insert(xml.find(" type="), " device='disk'");
+    return xml.replace(xml.find("vda"), 3, target);
+  };
+  const auto base = at(disk("/nfs/base"), "vda");
+  const auto top =
+      at(disk("/snaps/top", "<backingStore><source file='/nfs/base'/></backingStore>"), "vda");
+  const auto other = at(disk("/nfs/other"), "vdb");
+  CHECK(definition_for_target({guest(base), guest(base + other), {}}) == guest(base));
+  CHECK(definition_for_target({guest(base + other), guest(base), {}}) == guest(base + other));
+  CHECK_THAT(definition_for_target({guest(base + other), guest(base), {"vdb"}}),
+             !Contains("/nfs/other"));
+  CHECK_THAT(definition_for_target({guest(base), guest(top + other), {}}),
+             Contains("/snaps/top") && !Contains("/nfs/other"));
+  CHECK_THAT(definition_for_target({guest(at(disk("/nfs/base"), "vdc")), guest(top), {}}),
+             Contains("/snaps/top") && !Contains("vdc"));
+}
