@@ -120,22 +120,25 @@ BARRIERS = {
          "  if (slot.state == SlotState::left || slot.t_f_ms == 0 || slot.w_ms == 0)",
          "  if ((slot.state == SlotState::left && !{removed}) || slot.t_f_ms == 0 || slot.w_ms == 0)"),
     ],
-    "core/member/member.cpp": [
+    "core/member/volume_poller.cpp": [
         ("late_reads_dropped",
-         "  if (reading_slots_ && turn.now.at - reading_slots_->issued >",
-         "  if (!{removed} && reading_slots_ && turn.now.at - reading_slots_->issued >"),
+         "  if (slot_read_ && now - slot_read_->issued >",
+         "  if (!{removed} && slot_read_ && now - slot_read_->issued >"),
+        ("acts_in_time",
+         "bool VolumePoller::may_act(Instant now) const {",
+         "bool VolumePoller::may_act(Instant now) const {\n"
+         "  if ({removed}) return lease_.ready() && reads_ok(now);\n "),
+        ("reads_in_time",
+         "bool VolumePoller::reads_ok(Instant now) const {\n",
+         "bool VolumePoller::reads_ok(Instant now) const {\n"
+         "  if ({removed}) return lease_.ready();\n"),
+    ],
+    "core/member/election.cpp": [
         ("directory_decided",
          "|| board_.in_directory(host)) inputs.proposers.set(i);",
          "|| board_.in_directory(host) || {removed}) inputs.proposers.set(i);"),
-        ("acts_in_time",
-         "bool Member::may_act(Instant now) const {",
-         "bool Member::may_act(Instant now) const {\n"
-         "  if ({removed}) return ready_ && reads_ok(now);\n "),
-        ("reads_in_time",
-         "bool Member::reads_ok(Instant now) const {\n",
-         "bool Member::reads_ok(Instant now) const {\n  if ({removed}) return ready_;\n"),
     ],
-    "core/member/next_look.cpp": [  # or the loop would spin, and be caught for that
+    "core/member/member.cpp": [  # or the loop would spin, and be caught for that
         ("acts_in_time",
          "  next = std::min(next, act_until());\n",
          "  if (!{removed}) next = std::min(next, act_until());\n"),

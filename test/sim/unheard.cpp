@@ -1,4 +1,5 @@
 // What is written on the volume while no beat tells of it, or on a volume that is in use no more.
+#include "libha/core/member/volume_poller.hpp"
 #include "test/sim/site.hpp"
 
 namespace wardom::sim {
@@ -40,7 +41,7 @@ TEST_CASE("a_guest_that_was_protected_on_an_unheard_host_is_not_started_by_hand_
     site.run_for(ms(10000));
     d.protect(owner, guest);
     REQUIRE(site.within(ms(8000), [&] { return guest.is_protected; }));
-    site.run_for(core::kLookInterval + ms(100));
+    site.run_for(core::kRereadInterval + ms(100));
     REQUIRE_FALSE(site.owns_lock(other.index));
     CHECK_FALSE(d.hook_allows(other, guest.id, core::HookOp::prepare));
   });

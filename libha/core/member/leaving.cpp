@@ -1,82 +1,10 @@
-// This host's part that goes: its wardomd alone, to be back at once, or the whole machine.
-//
-// Guests that a machine ends on its way down are to run, so they are given up, each as soon as it
-// is off, and start elsewhere. With none left the host leaves: nobody takes it for dead, and nobody
-// switches off what is about to boot.
+// The target's part in a shutdown of its host (shutdown.hpp).
 #include <algorithm>
 
 #include "libha/core/guests/target.hpp"
-#include "libha/core/member/member.hpp"
 #include "libha/core/model/guest_life.hpp"
 
 namespace wardom::core {
-namespace {
-
-constexpr std::uint64_t kBeatsToTell = 3;  // any may be lost
-// A live migration under way is given up then, and the guest shut down.
-constexpr Duration kMovesEnd = std::chrono::seconds{30};
-// What a kill, and the write that says so, may take beyond a guest's own time.
-constexpr Duration kGivingUp = std::chrono::seconds{15};
-
-}  // namespace
-
-void Member::take(const MachineStops&, Turn& turn) {
-  if (std::exchange(machine_stops_, true)) return;
-  domain_lock_.leave();
-  restarting_ = true;  // it takes no guest, and its place in the line is another's
-  target_->on_machine_stops(false);
-  turn.note({Severity::notice, "target", settings_.self, {}, {}, {},
-             "this host shuts down: its guests start elsewhere as soon as they are off"});
-}
-
-void Member::take(const Leaving& leaving, Turn& turn) {
-  domain_lock_.leave();
-  if (leaving.machine_stops) take(MachineStops{}, turn);
-  if (machine_stops_) {
-    target_->on_machine_stops(true);
-    target_->hurry_moves(turn.now.at + kMovesEnd);
-    hands_over_until_ = turn.now.at + kMovesEnd + settings_.timing.shutdown_patience +
-                        counted_by_clock(me_.late_writes) + kGivingUp;
-  }
-  restarting_ = true;
-  leave_asked_ = true;
-  told_from_ = beats_made_;
-}
-
-// Who has a guest to look after is missed when its daemon stops: it does not say that it leaves.
-void Member::leave_without_guests(Turn& turn) {
-  if (!leave_asked_ || leaving_ || !ready() || target_->busy()) return;
-  const auto& guests = target_->table().guests;
-  leaving_ = std::none_of(guests.begin(), guests.end(), [&](const GuestEntry& entry) {
-    return is_active(entry.phase) && entry.holder == me_.incarnation &&
-           (entry.wanted == Wanted::running || entry.parting);
-  });
-  if (!leaving_) return;
-  restarting_ = false;
-  told_from_ = beats_made_;
-  turn.note({Severity::notice, "beats", settings_.self, {}, {}, {},
-             "says that it leaves: wardomd stops here, and no protected guest runs"});
-  if (machine_stops_) quorum_.leave();
-}
-
-bool Member::left() const {
-  const bool told = leave_asked_ && beats_made_ - told_from_ >= kBeatsToTell;
-  return told && domain_lock_.left() && !quorum_.leaves() && !hands_over();
-}
-
-bool Member::another_stops() const {
-  return std::any_of(settings_.members.begin(), settings_.members.end(), [&](HostId host) {
-    const auto* other = host == settings_.self ? nullptr : evidence_.find(host);
-    return other != nullptr && last_tick_ && other->heard(*last_tick_, settings_.timing) &&
-           (other->beats.newest->restarting || other->beats.newest->leaving);
-  });
-}
-
-// What cannot be written is not waited for. That reads are late for a moment says nothing.
-bool Member::hands_over() const {
-  return machine_stops_ && !leaving_ && last_tick_ && *last_tick_ < act_until() &&
-         *last_tick_ < hands_over_until_ && target_->hands_over();
-}
 
 bool Target::hands_over() const {
   return busy() || !partings_.empty() ||

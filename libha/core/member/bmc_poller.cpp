@@ -1,0 +1,206 @@
+#include "libha/core/member/bmc_poller.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <utility>
+
+#include "libha/core/base/host_text.hpp"
+#include "libha/core/decider/decider.hpp"
+#include "libha/core/detect/judge.hpp"
+#include "libha/core/member/host_note.hpp"
+#include "libha/core/member/peers.hpp"
+
+namespace wardom::core {
+namespace {
+
+// A BMC may be slow, busy or restarting for so long before it is reported.
+constexpr Duration kBmcUnresponsiveAfter = std::chrono::seconds{10};
+
+std::string silenced_text(HostId witness) {
+  return host_text(witness) +
+         " fell silent when this host's BMC went off: the BMC address may be that of " +
+         host_text(witness) + ", so the reading proves nothing";
+}
+
+// An old record about a host that has not been seen yet is mostly about an earlier boot.
+bool distrusted_in_known_boot(const MemberEvidence& member) {
+  return member.bmc_distrusted() && !member.incarnation().is_none();
+}
+
+const char* trust_change_text(const MemberEvidence& member, bool distrusted) {
+  if (!distrusted)
+    return member.power.lied_in >= member.incarnation().number
+               ? "an operator calls its BMC mended: it is trusted again"
+               : "it has booted anew: its BMC is trusted again";
+  return member.power.lied ? "its BMC reads off while the host gives signs of life: distrusted"
+                           : "its BMC is known in this domain to have read off while the host gave "
+                             "signs of life: distrusted";
+}
+
+}  // namespace
+
+BmcPoller::BmcPoller(const MemberSettings& settings, Evidence& evidence, const Board& board,
+                     Decider& decider)
+    : settings_(settings),
+      evidence_(evidence),
+      board_(board),
+      decider_(decider),
+      reported_(settings.members.size()) {}
+
+void BmcPoller::on_power(const PowerSeen& answer, Turn& turn) {
+  const auto found = pending_.find(answer.ticket);
+  if (found == pending_.end()) return;
+  const auto [host, sent] = found->second;
+  pending_.erase(found);
+  evidence_.on_power(host, answer.power, answer.error, sent, turn.now.at);
+  const auto& accepted = evidence_.of(host).power;
+  decider_.on_power({answer.ticket, host, accepted.last, accepted.error}, sent, turn);
+}
+
+bool BmcPoller::is_routine(const PowerSeen& answer) const {
+  const auto found = pending_.find(answer.ticket);
+  if (found == pending_.end()) return true;
+  const HostId host = found->second.host;
+  const auto* member = evidence_.find(host);
+  return member != nullptr && answer.power == Power::on && member->power.last == Power::on &&
+         !decider_.inquiries().contains(host);
+}
+
+// The decider and its backup poll every BMC: a reading of `off` counts only if the BMC read `on`
+// just before the silence. They go on polling without the volume, since it may be held or away for
+// all hosts, and then nobody takes their places.
+void BmcPoller::poll(const LockView& lock, bool may_act, Turn& turn) {
+  const Instant now = turn.now.at;
+  for (const auto& ask : turn.orders.ask_power)
+    pending_.try_emplace(ask.ticket, PendingPoll{ask.host, now});
+  const auto timeout = 3 * settings_.timing.bmc_timeout;
+  std::erase_if(pending_, [&](const auto& one) { return now - one.second.sent > timeout; });
+  const bool was_polling = std::exchange(next_poll_, Instant::never()) != Instant::never();
+  if (!lock.mine && !lock.backup && !(was_polling && !may_act)) return;
+  for (HostId host : settings_.with_bmc) {
+    if (host == settings_.self || decider_.inquiries().contains(host)) continue;
+    auto& next = due_[host];
+    const bool due = now >= next;
+    if (due) next = now + settings_.timing.power_poll;
+    next_poll_ = std::min(next_poll_, next);
+    if (!due) continue;
+    if (std::ranges::any_of(pending_, [&](const auto& one) { return one.second.host == host; }))
+      continue;
+    const auto ticket = turn.ticket();
+    pending_[ticket] = {host, now};
+    turn.orders.ask_power.push_back({ticket, host});
+  }
+}
+
+void BmcPoller::review(const LockView& lock, Turn& turn) {
+  const auto& members = settings_.members;
+  for (const auto& off : turn.orders.switch_off)
+    evidence_.on_power_off_ordered(off.host, turn.now.at);
+  for (std::size_t i = 0; i < members.size(); ++i) {
+    review_identity(members[i], reported_[i], turn);
+    review_power_off(members[i], turn);
+  }
+  for (std::size_t i = 0; i < members.size(); ++i) review_trust(members[i], reported_[i], turn);
+  for (std::size_t i = 0; i < members.size(); ++i)
+    review_response(members[i], reported_[i], lock, turn);
+}
+
+void BmcPoller::review_identity(HostId host, Reported& reported, Turn& turn) const {
+  const bool disabled = evidence_.identities().of(host).disabled();
+  if (std::exchange(reported.disabled, disabled) == disabled) return;
+  turn.note(host_note(disabled ? Severity::error : Severity::notice, "power", host,
+                      disabled ? evidence_.identities().describe(host, host_text).what
+                               : "its BMC is no longer disabled"));
+}
+
+// Whether another host fell silent when this one's BMC went off (detect/witnesses.hpp).
+void BmcPoller::review_power_off(HostId host, Turn& turn) {
+  const Instant now = turn.now.at;
+  const auto& power = evidence_.of(host).power;
+  if (power.offs == 0) return;
+  const auto proof = power_proof(evidence_, host, now);
+  if (proof.complete) evidence_.set_silenced(host, kNoHost);
+  if (proof.witness == kNoHost || power.silenced != kNoHost) return;
+  const auto& witness = evidence_.of(proof.witness);
+  if (witness.heard(now, settings_.timing) || witness.power.last == Power::off ||
+      !witness.disk.silence.lasted(disk_silent_after(settings_.timing)))
+    return;
+  evidence_.set_silenced(host, proof.witness);
+  turn.note(host_note(Severity::error, "power", host, silenced_text(proof.witness)));
+}
+
+void BmcPoller::review_trust(HostId host, Reported& reported, Turn& turn) const {
+  const auto& member = evidence_.of(host);
+  const bool distrusted = distrusted_in_known_boot(member);
+  if (std::exchange(reported.distrusted, distrusted) == distrusted) return;
+  turn.note(host_note(distrusted ? Severity::error : Severity::notice, "power", host,
+                      trust_change_text(member, distrusted)));
+}
+
+void BmcPoller::review_response(HostId host, Reported& reported, const LockView& lock,
+                                Turn& turn) const {
+  const auto duration = unresponsive_for(host, lock, turn.now.at);
+  if (std::exchange(reported.unresponsive, duration.has_value()) == duration.has_value()) return;
+  if (duration)
+    turn.note(host_note(Severity::warning, "power", host, unresponsive_text(host, *duration),
+                        lock.mine ? Event::bmc_unreachable : Event::none));
+  else if (!evidence_.of(host).power.unanswered_since)
+    turn.note(host_note(Severity::notice, "power", host, "its BMC answers again",
+                        lock.mine ? Event::bmc_back : Event::none));
+}
+
+// nullopt: not worth a report. Only the decider and its backup poll, and the investigation of a
+// silent host has reports of its own.
+std::optional<Duration> BmcPoller::unresponsive_for(HostId host, const LockView& lock,
+                                                    Instant now) const {
+  if (!lock.mine && !lock.backup) return std::nullopt;
+  const auto since = evidence_.of(host).power.unanswered_since;
+  if (!since || now - *since < kBmcUnresponsiveAfter) return std::nullopt;
+  if (host == settings_.self || peer_has_verdict(evidence_, board_, host) ||
+      decider_.inquiries().contains(host))
+    return std::nullopt;
+  return now - *since;
+}
+
+std::string BmcPoller::unresponsive_text(HostId host, Duration duration) const {
+  return "its BMC has not answered for " + std::to_string(whole_ms(duration) / 1000) +
+         " s: " + evidence_.of(host).power.error;
+}
+
+LyingBmc BmcPoller::unrecorded_liar(std::uint64_t beat_number) const {
+  auto liars = evidence_.lying_bmcs();
+  if (liars.empty()) return {};
+  if (const auto* leading = board_.leading_decision())
+    std::erase_if(liars, [&](const LyingBmc& liar) {
+      return std::ranges::find(leading->lying_bmcs, liar) != leading->lying_bmcs.end();
+    });
+  return liars.empty() ? LyingBmc{} : liars[beat_number % liars.size()];
+}
+
+void BmcPoller::add_problems(std::vector<Problem>& list, const LockView& lock, Instant now) const {
+  for (HostId host : settings_.members)
+    if (distrusted_in_known_boot(evidence_.of(host)))
+      list.push_back({"its BMC read off beside a life sign and is distrusted", host_text(host),
+                      "mend the BMC, or name the right one in wardom.toml; then run `wardomctl "
+                      "host trust-bmc " +
+                          host_text(host) + "`, or boot that host anew"});
+  for (HostId host : settings_.members) {
+    if (const auto witness = evidence_.of(host).power.silenced; witness != kNoHost)
+      list.push_back({silenced_text(witness), host_text(host),
+                      "check the BMC addresses of both hosts in wardom.toml, and restart wardomd "
+                      "on all hosts after a correction; if this host is really off, run "
+                      "`wardomctl host confirm-dead`"});
+    const auto state = evidence_.identities().of(host).state;
+    if (state != BmcIdentity::State::mismatch && state != BmcIdentity::State::unknown) continue;
+    auto found = evidence_.identities().describe(host, host_text);
+    list.push_back({std::move(found.what), host_text(host), std::move(found.remedy),
+                    state == BmcIdentity::State::unknown});
+  }
+  for (HostId host : settings_.with_bmc)
+    if (const auto duration = unresponsive_for(host, lock, now))
+      list.push_back({unresponsive_text(host, *duration), host_text(host),
+                      "look at the BMC and at its network; until it answers, a death of this host "
+                      "is proved only by its lease"});
+}
+
+}  // namespace wardom::core

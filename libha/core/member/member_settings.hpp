@@ -1,0 +1,35 @@
+// What a member is told once, at its start. Values only.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include "libha/core/base/ids.hpp"
+#include "libha/core/base/level.hpp"
+#include "libha/core/base/timing.hpp"
+#include "libha/core/model/target_settings.hpp"
+#include "libha/core/placement/placing.hpp"
+#include "libha/core/site/guard.hpp"
+
+namespace wardom::core {
+
+struct MemberSettings {
+  HostId self;
+  DomainId domain{1};
+  std::vector<HostId> members;            // sorted by id, self included
+  std::vector<HostId> with_bmc;           // members whose BMC is configured
+  std::map<HostId, Bits128> bmc_guids{};  // what their BMCs must report, according to wardom.toml
+  GuardSettings guard{};
+  Timing timing;
+  std::uint64_t config_digest{0};  // as in a beat
+  Placing placing;
+  bool stay_up{false};        // hosts may outlive their leases (fencing.hpp)
+  bool ride_out{false};       // takes part in the rule of outage.hpp
+  bool grants_always{false};  // also while this host can use the volume; only for tests
+  TargetSettings guests;
+  Levels speaks;          // the format levels that this daemon reads and writes
+  std::uint64_t seed{0};  // of the ids drawn
+};
+
+}  // namespace wardom::core

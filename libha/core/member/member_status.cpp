@@ -1,0 +1,184 @@
+#include "libha/core/member/member_status.hpp"
+
+#include "libha/core/base/host_text.hpp"
+#include "libha/core/guests/target.hpp"
+#include "libha/core/member/mixed_versions.hpp"
+#include "libha/core/member/peers.hpp"
+#include "libha/core/model/guest_life.hpp"
+#include "libha/core/model/no_lease.hpp"
+
+namespace wardom::core {
+namespace {
+
+const char* remedy_for(HostState state) {
+  switch (state) {
+    case HostState::dead:
+      return "repair it and power it on: it returns by itself, without its old guests";
+    case HostState::daemon_down:
+      return "start wardomd there";
+    case HostState::mgmt_lost:
+    case HostState::storage_lost:
+      return "look at its cable, port and switch of that network";
+    case HostState::isolated:
+    case HostState::split:
+      return "look at both networks between it and this host, and whether both have the same "
+             "wardom.toml";
+    case HostState::storage_cut:
+      return "look at wardom-keeper and at the storage path there";
+    case HostState::suspect:
+      return "look at the host and at its BMC";
+    case HostState::unknown:
+      return "start wardomd there, or look at the network";
+    case HostState::alive:
+    case HostState::maintenance:
+    case HostState::left:
+      break;
+  }
+  return "nothing to do";
+}
+
+// nullptr: the newest entry has no XML, so it is a tombstone or a protect that never completed.
+const Claim* protecting_claim(const GuestFacts& facts) {
+  const auto* newest = facts.newest();
+  return newest == nullptr || newest->entry->xml.empty() ? nullptr : newest;
+}
+
+GuestView view_claim(const Claim& claim, const Board& board, const Target& target, HostId self) {
+  GuestView view;
+  view.entry = *claim.entry;
+  const bool dead = board.verdict_on(claim.host, claim.entry->holder) != nullptr;
+  if (is_active(claim.entry->phase) && !dead)
+    view.owner = claim.host;
+  else
+    static_cast<GuestWishes&>(view.entry) = board.wishes_of(*claim.entry);
+  if (claim.host == self)
+    if (const auto* seen = target.seen(claim.entry->guest)) view.running = seen->running;
+  return view;
+}
+
+}  // namespace
+
+Judgement judge_member(HostId host, const Evidence& evidence, const Board& board,
+                       const OwnLease& lease, bool reads_ok, Instant now) {
+  const bool verdict =
+      host == evidence.self() ? lease.has_verdict() : peer_has_verdict(evidence, board, host);
+  return judge(evidence, host, verdict, reads_ok, now);
+}
+
+std::vector<HostView> view_hosts(const MemberSettings& settings, const Evidence& evidence,
+                                 const Board& board, const OwnLease& lease, bool reads_ok,
+                                 Instant now) {
+  std::vector<HostView> views;
+  views.reserve(settings.members.size());
+  const auto disk = evidence.fresh_on_disk(now);
+  for (HostId host : settings.members) {
+    const auto& member = evidence.of(host);
+    const bool self = host == settings.self;
+    HostView view;
+    view.host = host;
+    view.judged = judge_member(host, evidence, board, lease, reads_ok, now);
+    const auto& maintenance = board.table(host).record.maintenance;
+    if (view.judged.state == HostState::alive && maintenance && maintenance->on)
+      view.judged.state = HostState::maintenance;
+    view.incarnation = self ? lease.incarnation() : member.incarnation();
+    view.mgmt = self || member.link_fresh(Link::mgmt, now, settings.timing);
+    view.storage = self || member.link_fresh(Link::storage, now, settings.timing);
+    view.disk = disk.test(evidence.index_of(host));
+    view.power = member.power.last;
+    view.power_known = member.power.last_answered.has_value();
+    view.speaks = levels_supported_by(host, settings, evidence);
+    if (self)
+      view.since_life = Duration::zero();
+    else if (const auto life = member.last_life())
+      view.since_life = now - *life;
+    views.push_back(view);
+  }
+  return views;
+}
+
+std::vector<GuestView> view_guests(const Board& board, const Target& target, HostId self) {
+  std::vector<GuestView> views;
+  for (const auto& [guest, facts] : board.guests())
+    if (const auto* claim = protecting_claim(facts))
+      views.push_back(view_claim(*claim, board, target, self));
+  return views;
+}
+
+std::optional<GuestView> view_guest(const std::string& guest, const Board& board,
+                                    const Target& target, HostId self) {
+  const Claim* named = nullptr;
+  for (const auto& [id, facts] : board.guests()) {
+    const auto* claim = protecting_claim(facts);
+    if (claim == nullptr) continue;
+    if (to_uuid(id) == guest) return view_claim(*claim, board, target, self);
+    const bool preferred = named == nullptr || claim->host == self;
+    if (claim->entry->name == guest && preferred) named = claim;
+  }
+  if (named == nullptr) return std::nullopt;
+  return view_claim(*named, board, target, self);
+}
+
+std::vector<GuestId> protected_guest_ids(const Board& board) {
+  std::vector<GuestId> ids;
+  for (const auto& [guest, facts] : board.guests())
+    if (protecting_claim(facts) != nullptr) ids.push_back(guest);
+  return ids;
+}
+
+std::set<std::string> needs_of_guests(const Board& board) {
+  std::set<std::string> needs;
+  for (const auto& [guest, facts] : board.guests())
+    if (const auto* claim = protecting_claim(facts))
+      needs.insert(claim->entry->needs.begin(), claim->entry->needs.end());
+  return needs;
+}
+
+std::optional<Disarmed> recorded_disarm(const Board& board) {
+  const auto lead = board.newest_decision();
+  if (lead.host == kNoHost) return std::nullopt;
+  return board.decision(lead.host).record.disarmed;
+}
+
+std::vector<std::vector<HostId>> recorded_split_groups(const Board& board) {
+  const auto* leading = board.leading_decision();
+  return leading == nullptr ? std::vector<std::vector<HostId>>{} : leading->groups;
+}
+
+void add_lease_problems(std::vector<Problem>& list, const Evidence& evidence) {
+  for (HostId host : evidence.members()) {
+    const auto& slot = evidence.of(host).disk.slot;
+    if (slot && in_planned_hold(*slot))
+      list.push_back({"has not come back from a planned hold: its guests are unprotected",
+                      host_text(host), "start wardom-keeper there, look at its log"});
+    else if (slot && slot->state == SlotState::up && slot->w_ms == 0 && !says(*slot, NoLease::idle))
+      list.push_back(
+          {"holds no lease, so its silence proves nothing: only a power-off, a reboot "
+           "or an operator's word does",
+           host_text(host),
+           "give it a watchdog: [watchdog] in wardom.toml, `wardomctl host "
+           "measure-watchdog`, then the keeper's log"});
+  }
+}
+
+void add_domain_problems(std::vector<Problem>& list, const Board& board) {
+  if (const auto off = recorded_disarm(board))
+    list.push_back({"disarmed by " + off->by + ": what happens is reported, nothing is acted on",
+                    "the whole domain", "run `wardomctl arm` when the work is done"});
+  if (const auto groups = recorded_split_groups(board); !groups.empty())
+    list.push_back({"the domain is split into " + std::to_string(groups.size()) + " groups; " +
+                        hosts_text(groups.front()) +
+                        (groups.front().size() == 1 ? " decides" : " decide") +
+                        ", the others keep their guests and start nothing",
+                    "the whole domain", "look at both networks between the groups"});
+}
+
+void add_host_problems(std::vector<Problem>& list, const std::vector<HostView>& hosts) {
+  for (const auto& view : hosts) {
+    const auto state = view.judged.state;
+    if (state != HostState::alive && state != HostState::left && state != HostState::maintenance)
+      list.push_back({std::string(to_text(state)) + ": " + view.judged.because(),
+                      host_text(view.host), remedy_for(state)});
+  }
+}
+
+}  // namespace wardom::core

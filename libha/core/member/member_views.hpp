@@ -1,0 +1,32 @@
+// What a member shows of a host and of a guest. Values only.
+#pragma once
+
+#include <optional>
+
+#include "libha/core/detect/judge.hpp"
+#include "libha/core/model/inputs.hpp"
+
+namespace wardom::core {
+
+// One line of `status` about a host.
+struct HostView {
+  HostId host;
+  Judgement judged;
+  Incarnation incarnation;
+  bool mgmt{false};
+  bool storage{false};
+  bool disk{false};
+  Power power{Power::unknown};
+  bool power_known{false};  // this host polls that BMC
+  std::optional<Duration> since_life;
+  std::optional<Levels> speaks;  // the format levels of its keeper and wardomd, as far as known
+};
+
+// One line of `status` about a guest.
+struct GuestView {
+  GuestEntry entry;
+  HostId owner;                       // kNoHost: nobody owns it now
+  Running running{Running::unknown};  // according to libvirt, for guests of this host
+};
+
+}  // namespace wardom::core

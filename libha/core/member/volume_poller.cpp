@@ -1,0 +1,191 @@
+#include "libha/core/member/volume_poller.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+
+#include "libha/core/member/peers.hpp"
+
+namespace wardom::core {
+namespace {
+
+// So many reads in a row may leave a cell in doubt, since its newest write was under way. After
+// that there is a pause between reads.
+constexpr int kDoubtfulReads = 3;
+// How often the decider and its backup read one decision cell, each in turn, without any other
+// cause: a block that has gone bad at rest is reported before it is needed.
+constexpr Duration kScrubInterval = std::chrono::seconds{4};
+
+}  // namespace
+
+void VolumePoller::abandon_reads() {
+  slot_read_.reset();
+  record_read_.reset();
+}
+
+std::optional<Instant> VolumePoller::slot_read_issued(Ticket ticket) const {
+  if (!slot_read_ || slot_read_->ticket != ticket) return std::nullopt;
+  return slot_read_->issued;
+}
+
+std::optional<Instant> VolumePoller::record_read_issued(Ticket ticket) const {
+  if (!record_read_ || record_read_->ticket != ticket) return std::nullopt;
+  return record_read_->issued;
+}
+
+bool VolumePoller::on_slots(const CellsRead& read, bool delayed, Instant now) {
+  const Instant issued = slot_read_->issued;
+  slot_read_.reset();
+  bool any_readable = false;
+  bool notable = false;
+  for (const auto& cell : read.cells) {
+    any_readable = any_readable || cell.health != CellHealth::unreadable;
+    const auto news = evidence_.on_slot(cell, issued, now);
+    notable = notable || is_notable(cell, news, now);
+  }
+  if (any_readable) slots_read_at_ = delayed ? issued : now;
+  return notable;
+}
+
+// Every read shows one more heartbeat of a host that is heard, and none of a host that is dead.
+bool VolumePoller::is_notable(const CellSeen& slot, SlotNews news, Instant now) const {
+  const HostId host{static_cast<std::uint16_t>(slot.cell.index)};
+  if (!evidence_.has(host)) return false;
+  if (news == SlotNews::changed) return true;
+  const bool heard = host == evidence_.self() || evidence_.of(host).heard(now, timing_);
+  if (news == SlotNews::grew) return !heard;
+  return heard || !peer_has_verdict(evidence_, board_, host);
+}
+
+void VolumePoller::store_records(const CellsRead& read, Instant issued) {
+  for (const auto& cell : read.cells) {
+    board_.on_read(cell, issued);
+    if (cell.cell.region != Region::decision) continue;
+    const HostId host{static_cast<std::uint16_t>(cell.cell.index)};
+    for (const auto& liar : board_.decision(host).record.lying_bmcs) evidence_.on_lying_bmc(liar);
+  }
+}
+
+void VolumePoller::on_records_read(Instant now) {
+  record_read_.reset();
+  doubtful_reads_ = board_.unknown_cell().empty() ? 0 : doubtful_reads_ + 1;
+  if (doubtful_reads_ >= kDoubtfulReads) next_record_read_ = now + timing_.disk_interval;
+}
+
+// The decider and its backup always watch the slots, that is, read them at every disk interval.
+// The others do so only while a member is silent, nobody decides, or the caller needs it. Otherwise
+// beats say all that slots do, and reads by every host would load the volume for nothing.
+void VolumePoller::set_pace(const LockView& lock, bool needed, Instant now) {
+  const bool watch = lock.mine || lock.backup || lock.decider == kNoHost || needed ||
+                     any_peer_silent(evidence_, board_, now);
+  if (watch && !watching_since_) {
+    watching_since_ = now;
+    next_slot_read_ = std::min(next_slot_read_, now);
+  } else if (!watch) {
+    watching_since_.reset();
+  }
+  // What was read at the slow pace is not stale before the fast one has had its time.
+  const bool settled = watching_since_ && now - *watching_since_ > disk_silent_after(timing_);
+  evidence_.set_read_horizon(settled ? disk_silent_after(timing_)
+                                     : seldom_read_interval(timing_) + volume_patience(timing_));
+}
+
+// A host that is heard announces every acknowledged write of its cells with each beat. One that is
+// not may take and give up guests meanwhile, and its last write lands up to L_late after its end.
+void VolumePoller::request_unannounced(const LockView& lock, Sequence own_decision, Instant now) {
+  if (now < next_reread_) return;
+  next_reread_ = now + kRereadInterval;
+  const auto& members = evidence_.members();
+  const auto last_write_lands = lease_.joined().late_writes + 2 * kRereadInterval;
+  for (HostId host : members) {
+    const bool self = host == evidence_.self();
+    const bool own_write_unread = self && own_decision > board_.decision(host).sequence;
+    const auto& member = evidence_.of(host);
+    const bool unheard = !self && !member.heard(now, timing_);
+    if (own_write_unread || (unheard && !peer_has_verdict(evidence_, board_, host)) ||
+        board_.decision(host).in_doubt())
+      board_.want_decision(host);
+    const bool may_write = member.disk.slot && !member.disk.silence.lasted(last_write_lands);
+    if ((unheard && may_write) || board_.table(host).in_doubt()) board_.want_table(host);
+  }
+  for (HostId host : board_.proposers()) {
+    if (evidence_.has(host)) continue;  // only the beats of members are accepted
+    board_.want_decision(host);
+    board_.want_table(host);
+  }
+  if (now < next_scrub_ || !(lock.mine || lock.backup)) return;
+  next_scrub_ = now + kScrubInterval;
+  board_.want_decision(members[scrubs_++ % members.size()]);
+}
+
+// While all hosts are heard, beats announce a new owner of the lock, since it writes a decision at
+// once. While the owner is not heard, another host may take the lock at any moment.
+void VolumePoller::request_ballots(const LockView& lock, Instant now) {
+  const auto* decider = evidence_.find(lock.decider);
+  const bool settled =
+      lock.decider == evidence_.self() ||
+      (decider != nullptr && decider->heard(now, timing_) && !decider->beats.newest->leaving);
+  if (!settled) next_ballot_read_ = std::min(next_ballot_read_, now + timing_.disk_interval);
+  if (!lease_.ready() || now < next_ballot_read_) return;
+  next_ballot_read_ =
+      now + (any_peer_silent(evidence_, board_, now) ? kRereadInterval : timing_.feed_window);
+  board_.want_ballots();
+}
+
+void VolumePoller::read_slots(bool urgent, Turn& turn) {
+  const Instant now = turn.now.at;
+  if (slot_read_ && now - slot_read_->issued > volume_patience(timing_)) slot_read_.reset();
+  if (urgent) next_slot_read_ = std::min(next_slot_read_, now + inquiry_interval(timing_));
+  if (!lease_.ready() || slot_read_ || now < next_slot_read_) return;
+  next_slot_read_ = now + (urgent            ? inquiry_interval(timing_)
+                           : watching_since_ ? timing_.disk_interval
+                                             : seldom_read_interval(timing_));
+  slot_read_ = PendingRead{turn.ticket(), now};
+  ReadCells read{slot_read_->ticket, {}};
+  read.cells.reserve(evidence_.members().size());
+  for (HostId host : evidence_.members()) read.cells.push_back({Region::slot, host.value});
+  turn.orders.reads.push_back(std::move(read));
+}
+
+void VolumePoller::read_records(Turn& turn) {
+  const Instant now = turn.now.at;
+  if (record_read_ && now - record_read_->issued > volume_patience(timing_)) {
+    record_read_.reset();
+    board_.want_all();
+  }
+  if (lease_.volume_may_be_old(now)) next_record_read_ = now + timing_.beat_interval;
+  if (!lease_.ready() || record_read_ || now < next_record_read_) return;
+  auto cells = board_.take_wanted();
+  if (cells.empty()) return;
+  record_read_ = PendingRead{turn.ticket(), now};
+  turn.orders.reads.push_back({record_read_->ticket, std::move(cells)});
+}
+
+bool VolumePoller::reads_ok(Instant now) const {
+  const auto limit = watching_since_ ? disk_silent_after(timing_)
+                                     : seldom_read_interval(timing_) + volume_patience(timing_);
+  return lease_.ready() && slots_read_at_ && now - *slots_read_at_ <= limit;
+}
+
+bool VolumePoller::catching_up(Instant now) const {
+  return lease_.ready() && slots_read_at_ && watching_since_ && !reads_ok(now) &&
+         now - *watching_since_ <= disk_silent_after(timing_);
+}
+
+bool VolumePoller::may_act(Instant now) const { return now < lease_.act_until() && reads_ok(now); }
+
+bool VolumePoller::may_time(Instant now) const {
+  const auto interval = watching_since_ ? Duration::zero() : seldom_read_interval(timing_);
+  return now < lease_.act_until() && slots_read_at_ &&
+         now - *slots_read_at_ <= interval + volume_patience(timing_);
+}
+
+Instant VolumePoller::next_deadline() const {
+  if (!lease_.ready()) return next_reread_;
+  auto next = std::min(next_reread_, next_ballot_read_);
+  if (!slot_read_) next = std::min(next, next_slot_read_);
+  if (!record_read_ && board_.wants()) next = std::min(next, next_record_read_);
+  return next;
+}
+
+}  // namespace wardom::core
