@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import unittest
 
-from scenario_support import Cluster, ScenarioCase, eventually
+from scenario_support import Cluster, ScenarioCase, eventually, slow
 
 from labkit import run
 
@@ -20,6 +20,7 @@ def domain(cluster: Cluster, asked: str, name: str) -> dict:
     return next(one for one in cluster.ctl(asked, "domain", "list") if one["name"] == name)
 
 
+@slow
 class Unguarded(ScenarioCase):
     up_words = ("--hosts", "6", "--domains", "2", "--guests", "6")
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 import unittest
 
-from scenario_support import REPOSITORY, ScenarioCase, eventually
+from scenario_support import REPOSITORY, ScenarioCase, eventually, slow
 
 GUIDE = REPOSITORY / "docs/install.md"
 BLOCK = re.compile(r"^```sh ?([a-z:-]*)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
@@ -79,6 +79,7 @@ class Guide(ScenarioCase):
     def test_with_pcs(self) -> None:
         self.follow("pcs")
 
+    @slow
     def test_with_crm(self) -> None:
         self.follow("crm")
         self.cluster.lab("cut", "n2")

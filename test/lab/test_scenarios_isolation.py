@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import unittest
 
-from scenario_support import ScenarioCase, eventually
+from scenario_support import ScenarioCase, eventually, slow
 
 from labkit import run
 
@@ -123,6 +123,7 @@ class Isolated(ScenarioCase):
             chain = [link["what"] for link in self.cluster.ctl("n1", "why", guest)["chain"]]
             self.assertTrue(any("isolated for" in what and word in what for what in chain), chain)
 
+    @slow
     def test_links_that_return_in_time(self) -> None:
         self.configure(LONG_S)
         guests = self.guests_of("n3")

@@ -10,7 +10,7 @@ from __future__ import annotations
 import json
 import unittest
 
-from scenario_support import ScenarioCase, eventually, lab_hosts, layout, services
+from scenario_support import ScenarioCase, eventually, lab_hosts, layout, services, slow
 from labkit import configs
 
 TOML = "/etc/wardom/wardom.toml"
@@ -133,6 +133,7 @@ class AddHost(Lifecycle):
         self.assertEqual(self.cluster.decider(), "n4")
 
 
+@slow
 class MoveHost(Lifecycle):
     """A host goes to another domain by the steps that `wardom-split move` prints."""
 
@@ -187,6 +188,7 @@ class MoveHost(Lifecycle):
             self.starts_of(guest, 1)
 
 
+@slow
 class ChangeAddress(Lifecycle):
     MOVED = {"mgmt": "10.77.0.53", "storage": "10.78.0.53"}
 
@@ -263,6 +265,7 @@ class ChangeAddress(Lifecycle):
             self.second_address("del", link)
 
 
+@slow
 class RemoveHost(Lifecycle):
     up_words = ("--hosts", "4", "--guests", "4")
 

@@ -12,7 +12,7 @@ import subprocess
 import time
 import unittest
 
-from scenario_support import REPOSITORY, LAB, ScenarioCase, each, eventually, layout
+from scenario_support import REPOSITORY, LAB, ScenarioCase, each, eventually, layout, slow
 
 NEW = "/var/lib/wardom/volume-new"
 # Held for longer than this on a storage that is well, a domain of the profile `fast` is without
@@ -144,6 +144,7 @@ class Interrupted(HeldVolume):
         self.attach(*self.cluster.host_names)
 
 
+@slow
 class NotMoved(HeldVolume):
     def reset(self) -> None:
         """A move may have gone through, and the next test expects the first volume."""
@@ -196,6 +197,7 @@ class NotMoved(HeldVolume):
         self.assert_all_untouched()
 
 
+@slow
 class Profile(HeldVolume):
     def set_profile(self, name: str) -> None:
         for host in self.cluster.host_names:

@@ -12,7 +12,7 @@ import re
 import sys
 import unittest
 
-from scenario_support import ScenarioCase, each, errors, eventually, lab_hosts
+from scenario_support import ScenarioCase, each, errors, eventually, lab_hosts, slow
 from labkit import pacemaker
 
 # A lease that has to expire, votes that corosync has to forget, and Pacemaker's own time.
@@ -191,6 +191,7 @@ class ThreeHosts(OnTheDevice):
         self.cluster.lab("heal")
         self.await_acts(*self.cluster.host_names)
 
+    @slow
     def test_daemons_that_start_anew(self) -> None:
         """One in the middle of a sync that its absence holds up. Then that of the sole survivor, by
         all ways: its quorum does not flap. Then that host boots anew, still alone; and then all but
@@ -232,6 +233,7 @@ class ThreeHosts(OnTheDevice):
         return bool(device and device["casts"])
 
 
+@slow
 class FiveHosts(OnTheDevice):
     # Five hosts that start at once leave little of a small machine: a longer window bears that.
     up_words = ("--hosts", "5", "--guests", "2", "--profile", "default", "--pacemaker")

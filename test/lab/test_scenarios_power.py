@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 import unittest
 
-from scenario_support import GUEST_XML, ScenarioCase, each, eventually, lab_hosts
+from scenario_support import GUEST_XML, ScenarioCase, each, eventually, lab_hosts, slow
 
 # What hosts need to boot, to see each other and to start a guest, on a loaded machine.
 BOOT_AND_START_S = 10.0
@@ -128,6 +128,7 @@ class WholeDomain(ScenarioCase):
         for host, before in boots.items():
             self.assertEqual(self.cluster.incarnation(host, host), before + 1)
 
+    @slow
     def test_all_power_lost_and_one_host_stays_away(self) -> None:
         self.cut_all()
         self.power_on(["n1", "n2"])

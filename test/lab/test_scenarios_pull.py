@@ -10,7 +10,7 @@ from __future__ import annotations
 import unittest
 from collections.abc import Callable
 
-from scenario_support import ScenarioCase, eventually
+from scenario_support import ScenarioCase, eventually, slow
 
 BEYOND_THE_LEASE_S = 3.0
 
@@ -39,6 +39,7 @@ class Pull(ScenarioCase):
         asked = self.cluster.others(victim)[0]
         self.assert_timeline(asked, victim, where, proof="lease-expired")
 
+    @slow
     def test_pull_of_a_plain_host(self) -> None:
         """While the lease runs out, `why` and `status` tell what is waited for, and until when."""
         decider = self.await_decider()
@@ -55,6 +56,7 @@ class Pull(ScenarioCase):
 
         self.pull_and_recover(victim, wait_is_announced)
 
+    @slow
     def test_pull_of_the_next_in_line(self) -> None:
         self.pull_and_recover(self.cluster.others(self.await_decider())[0])
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 import re
 import unittest
 
-from scenario_support import GUEST_XML, ScenarioCase, eventually, storage
+from scenario_support import GUEST_XML, ScenarioCase, eventually, slow, storage
 
 LIMIT_S = 90.0
 RESOURCE = """\
@@ -160,6 +160,7 @@ class GuestResources(ScenarioCase):
         self.assertEqual(self.cluster.truth()["g1"]["boot"], boot)
         self.assertEqual(self.located("g1", target), target)
 
+    @slow
     def test_moved_live_by_pacemaker(self) -> None:
         """It goes on, without a boot. Where it cannot go, it stays, and the resource is blocked."""
         first = self.manage("g1", live=True)
@@ -213,6 +214,7 @@ class GuestResources(ScenarioCase):
         eventually("g1 has booted anew", lambda: self.where("g1") is not None
                    and self.cluster.truth()["g1"]["boot"] != boot, LIMIT_S, self.explain)
 
+    @slow
     def test_what_goes_by(self) -> None:
         """Wardom, libvirt or the volume away for some seconds, also in maintenance: Pacemaker sees no
         failure, and no guest is touched."""

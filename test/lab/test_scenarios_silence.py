@@ -10,7 +10,7 @@ import os
 import signal
 import unittest
 
-from scenario_support import ScenarioCase, bmc, eventually, lab_hosts, views
+from scenario_support import ScenarioCase, bmc, eventually, lab_hosts, slow, views
 
 WATCH_S = 10.0
 # Where a false word would be believed, a guest would run elsewhere within two seconds.
@@ -248,6 +248,7 @@ class LyingBmc(ScenarioCase):
         self.lie()
         self.assert_harmless("alive", LIE_WATCH_S)
 
+    @slow
     def test_it_is_distrusted_by_who_did_not_see_it(self) -> None:
         """By its own host too, which reads it never, and by daemons that were not there."""
         self.lie()
@@ -265,6 +266,7 @@ class LyingBmc(ScenarioCase):
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return done.stdout + done.stderr
 
+    @slow
     def test_it_is_called_mended(self) -> None:
         """By an operator, on a host that does not decide; a lie after that counts again, and a true
         reading proves again."""
@@ -320,10 +322,12 @@ class LyingBmc(ScenarioCase):
         self.cluster.lab("bmc", self.victim, "lie")
         self.assert_harmless("isolated", LIE_WATCH_S)
 
+    @slow
     def test_begun_one_poll_before_its_host_loses_the_management_link(self) -> None:
         self.begun_just_before("link", self.victim, "mgmt", "down")
         self.assert_harmless("mgmt-lost", LIE_WATCH_S)
 
+    @slow
     def test_begun_one_poll_before_its_host_loses_the_storage_link(self) -> None:
         self.begun_just_before("link", self.victim, "storage", "down")
         self.assert_harmless("storage-lost", LIE_WATCH_S, *self.guests_of(self.victim))

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import unittest
 
-from scenario_support import ScenarioCase, eventually
+from scenario_support import ScenarioCase, eventually, slow
 
 # D + L_late of the lab's volume, and time to start on a busy machine.
 LEASE_LIMIT_S = 40.0
@@ -72,6 +72,7 @@ class Divided(ScenarioCase):
         self.await_decider("n2", "n3")
         self.keep_theirs("n1")
 
+    @slow
     def test_a_single_survivor(self) -> None:
         """The power of three hosts goes at once, and their BMCs with it."""
         self.cluster.make_decider("n1")

@@ -9,7 +9,7 @@ from __future__ import annotations
 import time
 import unittest
 
-from scenario_support import ScenarioCase, eventually
+from scenario_support import ScenarioCase, eventually, slow
 
 ARCHIVE = "/var/lib/wardom/recoveries.jsonl"
 # Opens a FIFO in the place of the service's log and never reads it; the pipe is filled up first.
@@ -48,6 +48,7 @@ class Surroundings(ScenarioCase):
 
     # --- logs --------------------------------------------------------------------------------
 
+    @slow
     def test_logs_that_nobody_reads(self) -> None:
         """As of a journald that hangs: heartbeats go on, and n3 takes guests of n1 over."""
         for service in ("keeper", "wardomd"):
@@ -87,6 +88,7 @@ class Surroundings(ScenarioCase):
         self.quiet_watch(self.lease_s + 2, also=self.assert_nobody_dead)
         self.assert_all_untouched()
 
+    @slow
     def test_an_emptied_run_directory(self) -> None:
         """Under the running keeper nothing is lost. A keeper that starts then goes on as nobody:
         the host is reset, and each of its guests runs again once."""
@@ -102,6 +104,7 @@ class Surroundings(ScenarioCase):
 
     # --- BMCs --------------------------------------------------------------------------------
 
+    @slow
     def test_the_bmc_network_is_lost_for_all(self) -> None:
         """It is told of every host, and harms nobody; a host that dies then is recovered by its
         lease."""

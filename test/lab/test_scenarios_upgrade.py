@@ -13,7 +13,7 @@ import threading
 import time
 import unittest
 
-from scenario_support import ScenarioCase, eventually, layout, run
+from scenario_support import ScenarioCase, eventually, layout, run, slow
 
 LEVEL, NEXT = 1, 2
 # The last guest of a cut host runs elsewhere by then; `scripts/bench failover` measures it.
@@ -130,6 +130,7 @@ class Upgrade(TwoReleases):
         self.assert_all_untouched()
 
 
+@slow
 class SetBack(TwoReleases):
     """A keeper of an older release writes nothing, so that its host's lease ends; the host is
     reset, or switched off, and its guests start elsewhere."""

@@ -10,7 +10,7 @@ from __future__ import annotations
 import time
 import unittest
 
-from scenario_support import ScenarioCase, eventually, layout, run, storage
+from scenario_support import ScenarioCase, eventually, layout, run, slow, storage
 
 # Shorter than a quarter of the feed window T_F of every profile (fast: 6 s). Where more has to be done
 # meanwhile, the default profile leaves the time: its hosts kill their guests after 15 s.
@@ -230,6 +230,7 @@ class StorageAwayFenced(AwayCase):
             self.await_proof(victim, "lease-expired")
 
 
+@slow
 class StorageAwayStaysUp(AwayCase):
     """Where hosts may stay up, an outage costs them their guests, and no reboot."""
 

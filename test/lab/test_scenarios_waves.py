@@ -10,7 +10,7 @@ import json
 import sys
 import unittest
 
-from scenario_support import ScenarioCase, eventually
+from scenario_support import ScenarioCase, eventually, slow
 
 IMAGE = "/srv/shared/tools.iso"
 TOML = "/etc/wardom/wardom.toml"
@@ -84,6 +84,7 @@ class Waves(ScenarioCase):
         self.assertIn(guest, self.cluster.status("n1")["unprotected"])
 
 
+@slow
 class Crowd(ScenarioCase):
     """Sixty guests of one host, on two hosts that start eight of them at a time."""
 
