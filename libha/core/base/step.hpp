@@ -29,7 +29,7 @@ enum class Step : std::uint8_t {
   // Placement.
   waits,      // the guest waits for guests that start before it
   unplaced,   // no host can take it
-  given,      // it was offered to another domain
+  given,      // the guardian domain takes it over
   assigned,   // the decider chose a host
   withdrawn,  // the decider took the assignment back
 
