@@ -9,6 +9,8 @@ target_compile_options(wardom_catch_main PUBLIC -O0)
 
 include(${CMAKE_SOURCE_DIR}/cmake/changed_copies.cmake)
 
+set(IN_LANES ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/support/in_lanes.py)
+
 foreach(part unit golden contract fuzz vm bench)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt)
     add_subdirectory(${part})

@@ -20,14 +20,15 @@ target_sources(contract_keeper PRIVATE disk_keeper_no_lease.cpp)
 add_dependencies(contract_keeper wardom-keeper wardomctl volume_faults)
 # In three parts, which wait side by side.
 add_test(NAME contract.keeper
-         COMMAND contract_keeper "-#" "~[#disk_keeper_no_lease]~[#disk_keeper_rollback]")
+         COMMAND ${IN_LANES} 2 $<TARGET_FILE:contract_keeper>
+                 "~[#disk_keeper_no_lease]~[#disk_keeper_rollback]")
 add_test(NAME contract.keeper.rollback COMMAND contract_keeper "-#" "[#disk_keeper_rollback]")
 # No keeper is idle beside a Pacemaker, which another test may run: as root it sees only its own
 # processes.
 add_test(NAME contract.keeper.no_lease
          COMMAND sh -c "alone='unshare --pid --fork --kill-child --mount-proc'
                         $alone true 2>/dev/null || alone=
-                        exec $alone \"$0\" '-#' '[#disk_keeper_no_lease]'"
-                 $<TARGET_FILE:contract_keeper>)
+                        exec $alone \"$@\"" sh
+                 ${IN_LANES} 3 $<TARGET_FILE:contract_keeper> "[#disk_keeper_no_lease]")
 set_tests_properties(contract.keeper contract.keeper.rollback contract.keeper.no_lease
                      PROPERTIES TIMEOUT 240 COST 60)

@@ -11,7 +11,7 @@ add_dependencies(contract-qemu-hook wardom-qemu-hook)
 add_test(NAME contract-qemu-hook COMMAND contract-qemu-hook)
 
 # Against a real libvirtd, which the suite's own main() starts.
-function(libvirt_contract name timeout_s)
+function(libvirt_contract name lanes timeout_s)
   set(suite contract-libvirt-${name})
   add_executable(${suite} libvirt_${name}.cpp)
   target_link_libraries(${suite} PRIVATE wardom_libvirt wardom_guestxml Catch2::Catch2
@@ -19,10 +19,10 @@ function(libvirt_contract name timeout_s)
   target_compile_options(${suite} PRIVATE -O0)
   target_compile_definitions(${suite} PRIVATE WARDOM_HOOK="$<TARGET_FILE:wardom-qemu-hook>")
   add_dependencies(${suite} wardom-qemu-hook)
-  add_test(NAME ${suite} COMMAND ${suite})
-  set_tests_properties(${suite} PROPERTIES LABELS contract TIMEOUT ${timeout_s}
+  add_test(NAME ${suite} COMMAND ${IN_LANES} ${lanes} $<TARGET_FILE:${suite}>)
+  set_tests_properties(${suite} PROPERTIES LABELS contract TIMEOUT ${timeout_s} COST 50
                        SKIP_REGULAR_EXPRESSION "SKIPPED:")
 endfunction()
-libvirt_contract(daemon 120)
-libvirt_contract(migration 180)
-libvirt_contract(virsh 400)
+libvirt_contract(daemon 1 120)
+libvirt_contract(migration 1 180)
+libvirt_contract(virsh 2 400)
