@@ -59,7 +59,7 @@ BARRIERS = {
          "      if (&kept.record == leading) facts",
          "      if (&kept.record == leading || {removed}) facts"),
     ],
-    "core/guests/target.cpp": [
+    "core/guests/starter.cpp": [
         ("highest_version",
          "  for (const auto& assignment : leading->assignments) {\n",
          "  auto obeyed = leading->assignments;\n"
@@ -75,20 +75,28 @@ BARRIERS = {
          "      const auto* last = facts.newest();\n"
          "      if (last == nullptr || !board_.verdict_on(last->host, last->entry->holder))\n"
          "        continue;\n"
-         "      obeyed.push_back({guest, facts.top.next(), evidence_.self(), me_.incarnation,\n"
-         "                        me_.epoch, leading->version, Cause::verdict, last->host,\n"
+         "      obeyed.push_back({guest, facts.top.next(), evidence_.self(), me.incarnation,\n"
+         "                        me.epoch, leading->version, Cause::verdict, last->host,\n"
          "                        last->entry->holder,\n"
          "                        {{last->host, last->entry->holder, last->entry->generation}},\n"
          "                        {}, 0});\n"
          "    }\n"
          "  for (const auto& assignment : obeyed) {\n"),
+    ],
+    "core/guests/claim_checker.cpp": [
         ("assigned",
          "  const Assignment* standing = nullptr;\n",
          "  const Assignment* standing = {removed} ? &assignment : nullptr;\n"),
         ("claims_read", "    if (!ended)\n", "    if (!ended && !{removed})\n"),
+        ("arrival_yielded",
+         "    if (here && claim.entry->phase == GuestPhase::holding && !dead)\n",
+         "    if ({removed} && here && dead) return {MigrationOffer::State::sent, &claim};\n"
+         "    if (here && claim.entry->phase == GuestPhase::holding && !dead)\n"),
+    ],
+    "core/guests/hook_gate.cpp": [
         ("claims_read",
-         "  if (newest != nullptr && newest->entry->generation > own->generation)\n",
-         "  if (!{removed} && newest != nullptr && newest->entry->generation > own->generation)\n"),
+         "  if (newest != nullptr && newest->entry->generation > own.generation)\n",
+         "  if (!{removed} && newest != nullptr && newest->entry->generation > own.generation)\n"),
     ],
     "core/detect/witnesses.cpp": [
         ("witnesses",
@@ -181,19 +189,15 @@ BARRIERS = {
          "writes_may_land(*facts, turn.now.at)) return;",
          "writes_may_land(*facts, turn.now.at) && !{removed}) return;"),
     ],
-    "core/guests/moving.cpp": [
+    "core/guests/migrator.cpp": [
         ("sent_is_gone",
-         "  if (done.ok && done.running == Running::no) return give_over(",
-         "  if ({removed} || (done.ok && done.running == Running::no)) return give_over("),
-        ("arrival_yielded",
-         "    if (here && claim.entry->phase == GuestPhase::holding && !dead)\n",
-         "    if ({removed} && here && dead) return {Offer::Word::sent, &claim};\n"
-         "    if (here && claim.entry->phase == GuestPhase::holding && !dead)\n"),
+         "  if (done.ok && done.running == Running::no) return yield_sent(",
+         "  if ({removed} || (done.ok && done.running == Running::no)) return yield_sent("),
     ],
-    "core/guests/managed.cpp": [
+    "core/guests/pacemaker_guests.cpp": [
         ("stop_stands",
-         "  return stop.gone && cell_.settled();\n",
-         "  return stop.gone && (cell_.settled() || {removed});\n"),
+         "  return stop.gone && table_.settled();\n",
+         "  return stop.gone && (table_.settled() || {removed});\n"),
     ],
     "runtime/loop.cpp": [
         ("acts_in_time_again",

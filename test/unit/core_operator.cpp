@@ -15,7 +15,7 @@ struct Desk {
   Board board{{kSelf, kPeer, kThird}};
   Decider decider{evidence, board, {}};
   TargetSettings guests;
-  Target target{evidence, board, decider, guests};
+  Target target{evidence, board, decider.capacity(), guests};
   OperatorDesk desk{evidence, board, decider, target};
   Orders orders;
   Ticket last;

@@ -38,7 +38,7 @@ Member::Member(MemberSettings settings)
       quorum_(settings_.self, settings_.members, settings_.timing, board_),
       decider_(std::make_unique<Decider>(evidence_, board_, settings_.placing, settings_.speaks,
                                          settings_.stay_up, settings_.guard)),
-      target_(std::make_unique<Target>(evidence_, board_, *decider_, settings_.guests)),
+      target_(std::make_unique<Target>(evidence_, board_, decider_->capacity(), settings_.guests)),
       desk_(std::make_unique<OperatorDesk>(evidence_, board_, *decider_, *target_)),
       scheduler_(std::make_unique<TickScheduler>(settings_.timing)),
       lease_(std::make_unique<OwnLease>(settings_, evidence_, board_)),

@@ -63,7 +63,7 @@ struct MemberRig {
   DomainLock domain_lock{kSelf, settings.members, settings.timing, board};
   QuorumVote quorum{kSelf, settings.members, settings.timing, board};
   Decider decider{evidence, board, {}};
-  Target target{evidence, board, decider, settings.guests};
+  Target target{evidence, board, decider.capacity(), settings.guests};
   OwnLease lease{settings, evidence, board};
   VolumePoller volume{evidence, board, lease};
   Election election{settings, evidence, board, domain_lock, quorum, decider, lease, volume};

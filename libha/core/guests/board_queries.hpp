@@ -1,0 +1,32 @@
+// Look-ups in the cached volume records that several parts of Target share. Pointers are valid
+// until the board's next read.
+#pragma once
+
+#include "libha/core/model/board.hpp"
+
+namespace wardom::core {
+
+// nullptr: no table and no assignment names the guest.
+inline const GuestFacts* find_guest_facts(const Board& board, GuestId guest) {
+  const auto& guests = board.guests();
+  const auto found = guests.find(guest);
+  return found == guests.end() ? nullptr : &found->second;
+}
+
+inline const Claim* find_newest_claim(const Board& board, GuestId guest) {
+  const auto* facts = find_guest_facts(board, guest);
+  return facts == nullptr ? nullptr : facts->newest();
+}
+
+// A verdict covers the incarnation that wrote the claim.
+inline bool holder_is_dead(const Board& board, const Claim& claim) {
+  return board.verdict_on(claim.host, claim.entry->holder) != nullptr;
+}
+
+// Nobody would restart a guest that is given up: the domain is disarmed, or the lock changes hands.
+inline bool disarmed_or_undecided(const Board& board) {
+  const auto* leading = board.leading_decision();
+  return leading == nullptr || leading->disarmed;
+}
+
+}  // namespace wardom::core

@@ -1,0 +1,192 @@
+#include "libha/core/guests/claim_writer.hpp"
+
+#include <utility>
+
+#include "libha/core/base/host_text.hpp"
+#include "libha/core/guests/board_queries.hpp"
+#include "libha/core/guests/maintenance_rules.hpp"
+
+namespace wardom::core {
+
+std::optional<GuestEntry> ClaimWriter::draft_recovery(GuestId guest) const {
+  const auto* source = startable_record(guest);
+  if (source == nullptr) return std::nullopt;
+  GuestEntry claim = newest_record(*source);
+  // Only such guests are recovered, and what was read here may be older than the decider's view.
+  claim.wanted = Wanted::running;
+  claim.manager = Manager::wardom;
+  claim.reason.clear();
+  return claim;
+}
+
+GuestEntry ClaimWriter::draft_protection(GuestId guest, const ClaimRequest* request) {
+  if (request != nullptr) return request->entry;
+  GuestEntry claim;  // a daemon that is gone has asked for it
+  claim.guest = guest;
+  claim.wanted = Wanted::stopped;  // it was never protected, so nobody is to start it
+  claim.reason = "the request for protection is no longer open";
+  return claim;
+}
+
+// The guest's record, unless the request brings a definition.
+GuestEntry ClaimWriter::draft_start(GuestId guest, const ClaimRequest* request) const {
+  const auto* facts = find_guest_facts(board_, guest);
+  const auto* record = facts == nullptr ? nullptr : facts->record();
+  GuestEntry claim;
+  if (record != nullptr) claim = newest_record(*record->entry);
+  claim.guest = guest;
+  claim.reason.clear();
+  if (request == nullptr || !request->start) {
+    if (record == nullptr) claim.wanted = Wanted::stopped;  // nobody is to start it
+    claim.reason = "its start is no longer asked for";
+    return claim;
+  }
+  const auto& asked = request->entry;
+  if (!asked.xml.empty()) {
+    GuestEntry defined = asked;
+    copy_policy(defined, claim);
+    claim = std::move(defined);
+  }
+  if (claim.name.empty()) claim.name = asked.name;
+  if (asked.isolation) claim.isolation = asked.isolation;
+  claim.manager = Manager::pacemaker;
+  claim.wanted = Wanted::running;
+  if (claim.xml.empty()) claim.reason = "nothing is recorded of it, and its start names no XML";
+  return claim;
+}
+
+GuestEntry ClaimWriter::draft_migration(const Claim& source) {
+  GuestEntry claim = *source.entry;
+  claim.reason.clear();
+  claim.hand_over = HandOver{source.host, source.entry->generation};
+  return claim;
+}
+
+bool ClaimWriter::write(const Assignment& assignment, GuestEntry claim, Turn& turn) {
+  const auto* before = table_.find(assignment.guest);
+  const bool had = before != nullptr &&
+                   (before->phase == GuestPhase::yielded || before->phase == GuestPhase::holding);
+  const Generation held_before = had                 ? before->generation
+                                 : before != nullptr ? before->held_before
+                                                     : Generation{};
+  // A refusal keeps the earlier record, which is still the newest that is known.
+  if (!claim.reason.empty() && before != nullptr &&
+      (is_tombstone(*before) || !before->xml.empty())) {
+    auto kept = *before;
+    kept.reason = std::move(claim.reason);
+    claim = std::move(kept);
+  }
+  const auto* facts = find_guest_facts(board_, assignment.guest);
+  // The own tombstone may not have been read back yet.
+  const auto* record = facts == nullptr ? nullptr : facts->record();
+  const bool unprotected = before != nullptr && is_tombstone(*before) &&
+                           (record == nullptr || had_by(*record->entry) <= held_before);
+  claim.parting = false;
+  claim.renews = assignment.cause == Cause::protect && !unprotected &&
+                 startable_record(assignment.guest) != nullptr;
+  claim.anew = Anew::no;
+  claim.held_before = held_before;
+  const bool incoming = assignment.cause == Cause::migrate;
+  if (!incoming) claim.hand_over.reset();
+  if (!incoming) claim.up = false;
+  // It has no home to return to if it is at home, or if this start was to bring it there.
+  const auto* maintenance = find_maintenance(board_, table_, claim.home);
+  const bool away = maintenance != nullptr && maintenance->on;
+  if (claim.home.host == table_.self() || (!incoming && !away)) claim.home = {};
+  claim.phase = incoming               ? GuestPhase::claimed_incoming
+                : claim.reason.empty() ? GuestPhase::claimed
+                                       : GuestPhase::refused;
+  claim.generation = assignment.generation;
+  claim.holder = table_.me().incarnation;
+  claim.epoch = table_.me().epoch;
+  claim.under = assignment.version;
+  claim.recovery = assignment.recovery;
+  claim.since = turn.now.wall;
+  auto& guests = table_.change().guests;
+  std::erase_if(guests, [&](const GuestEntry& old) { return old.guest == assignment.guest; });
+  guests.push_back(claim);
+  if (!is_active(claim.phase)) return false;
+  turn.note({Severity::info, "target", table_.self(), assignment.guest, assignment.recovery,
+             assignment.recovery.is_zero() ? Step::none : Step::claimed,
+             claim.name + " claimed by " + host_text(table_.self())});
+  return true;
+}
+
+void ClaimWriter::refresh_definition(const Assignment& assignment, const GuestFacts& facts) {
+  for (const auto& claim : facts.claims) {
+    if (claim.host != assignment.from || claim.entry->holder != assignment.from_incarnation ||
+        claim.entry->generation >= assignment.generation || claim.entry->xml.empty())
+      continue;
+    const auto* own = table_.find(assignment.guest);
+    if (own == nullptr || own->xml == claim.entry->xml) continue;
+    copy_definition(*table_.change(assignment.guest), *claim.entry);
+  }
+}
+
+void ClaimWriter::adopt_source_record(const GuestEntry& source) {
+  const auto* own = table_.find(source.guest);
+  if (own == nullptr) return;
+  GuestEntry updated = *own;
+  copy_policy(updated, source);
+  updated.waived = source.waived;
+  updated.manager = source.manager;
+  copy_definition(updated, source);
+  if (updated != *own) *table_.change(source.guest) = std::move(updated);
+}
+
+void ClaimWriter::report_delay(GuestId guest, Step step, const std::string& what, Turn& turn) {
+  constexpr std::size_t kMaxReasonBytes = 500;
+  const auto reason = what.substr(0, kMaxReasonBytes);
+  const auto* own = table_.find(guest);
+  if (own == nullptr || own->reason == reason) return;
+  table_.change(guest)->reason = reason;
+  turn.note({Severity::warning, "target", table_.self(), guest, own->recovery, step,
+             own->name + " " + reason});
+}
+
+bool ClaimWriter::conclude(GuestId guest, GuestPhase phase, const std::string& reason, Turn& turn) {
+  auto* own = table_.change(guest);
+  if (own == nullptr) return false;
+  const bool holds = phase == GuestPhase::holding;
+  // An incoming guest is still its source's, or was yielded by it.
+  const bool incoming = own->phase == GuestPhase::claimed_incoming;
+  const bool by_pacemaker = own->manager == Manager::pacemaker && !incoming;
+  own->phase = phase;
+  own->renews = false;
+  if (holds || incoming) own->held_before = {};
+  own->hand_over.reset();
+  if (holds && own->up_when.sign == UpSign::started && own->wanted == Wanted::running)
+    own->up = true;
+  if (!holds && by_pacemaker) own->wanted = Wanted::stopped;  // Pacemaker asks for it again
+  own->reason = reason;
+  own->since = turn.now.wall;
+  const bool step = !own->recovery.is_zero();
+  turn.note({holds ? Severity::notice : Severity::error, "target", table_.self(), guest,
+             own->recovery, step ? (holds ? Step::running : Step::refused) : Step::none,
+             own->name + (!holds                             ? " refused: " + reason
+                          : step || by_pacemaker || incoming ? " runs here"
+                                                             : " is protected here"),
+             WallTime{}, holds && step ? Event::guest_restarted : Event::none});
+  return true;
+}
+
+// The newer of `read` and this host's own entry, which may not have been read back yet, with the
+// newest policy.
+GuestEntry ClaimWriter::newest_record(const GuestEntry& read) const {
+  const auto* own = table_.find(read.guest);
+  const bool newer = own != nullptr && had_by(*own) != Generation{} && !own->xml.empty() &&
+                     had_by(*own) >= had_by(read);
+  const auto& source = newer ? *own : read;
+  GuestEntry record = source;
+  copy_policy(record, board_.wishes_of(source));
+  return record;
+}
+
+// The guest's record on the volume, if it has a definition.
+const GuestEntry* ClaimWriter::startable_record(GuestId guest) const {
+  const auto* facts = find_guest_facts(board_, guest);
+  const Claim* record = facts == nullptr ? nullptr : facts->record();
+  return record == nullptr || record->entry->xml.empty() ? nullptr : record->entry;
+}
+
+}  // namespace wardom::core

@@ -1,0 +1,205 @@
+#include "libha/core/guests/evacuator.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "libha/core/base/host_text.hpp"
+#include "libha/core/guests/board_queries.hpp"
+#include "libha/core/guests/maintenance_rules.hpp"
+
+namespace wardom::core {
+namespace {
+
+constexpr std::size_t kEvacuationsAtOnce = 2;
+// A guest that had to stay is tried again after this pause: a host may have room by then.
+constexpr Duration kEvacuationRetryPause = std::chrono::seconds{30};
+// Where a restart is allowed: so many migrations have to fail before it, with this pause between.
+constexpr int kMigrationsBeforeRestart = 2;
+constexpr Duration kPauseBeforeRestart = std::chrono::seconds{5};
+
+}  // namespace
+
+bool Evacuator::set_maintenance(const OperatorAsk& command, Turn& turn) {
+  const auto known = table_.content().maintenance;
+  const Wish wish = command.wish;
+  const bool begins = wish == Wish::maintain || wish == Wish::maintain_by_restart;
+  if (!begins && !known) return false;
+  auto& record = table_.change().maintenance;
+  if (begins) {  // `since` is kept, so that guests which are not home yet belong to this one too
+    record = Maintenance{true, wish == Wish::maintain_by_restart,
+                         known ? known->since : turn.now.wall, command.by};
+  } else if (wish == Wish::bring_home) {
+    record->on = false;
+  } else {
+    record.reset();
+  }
+  for (const auto& [guest, attempt] : attempts_) publish_obstacle(guest, "");
+  attempts_.clear();
+  const char* text = begins                     ? "is in maintenance, and its guests leave it"
+                     : wish == Wish::bring_home ? "is in service again; its guests come home"
+                                                : "is in service again";
+  turn.note({Severity::notice, "operator", table_.self(), GuestId{}, RecoveryId{}, Step::none,
+             std::string(text) + ", says " + command.by});
+  return true;
+}
+
+void Evacuator::tick(Turn& turn) {
+  if (!guests_.connected() || !table_.settled()) return;
+  std::vector<GuestId> due;
+  for (const auto& own : table_.entries()) {
+    const auto attempt = attempts_.find(own.guest);
+    const bool paused = attempt != attempts_.end() && turn.now.at < attempt->second.retry_at;
+    if (!paused && has_to_go(own)) due.push_back(own.guest);
+  }
+  drop_finished_attempts();
+  drop_finished_maintenance();
+  for (const auto& guest : due) {
+    if (in_progress() >= kEvacuationsAtOnce) return;
+    send_away(guest, turn);
+  }
+}
+
+bool Evacuator::has_to_go(const GuestEntry& own) const {
+  return idle_.is_supervised(own) && maintenance_move(board_, table_, own);
+}
+
+std::size_t Evacuator::in_progress() const {
+  return migrator_.evacuations() + stopper_.stops_for_maintenance();
+}
+
+void Evacuator::drop_finished_attempts() {
+  for (auto at = attempts_.begin(); at != attempts_.end();) {
+    const GuestId guest = at->first;
+    const auto* own = table_.find(guest);
+    const bool goes = own != nullptr && (migrator_.contains(guest) || own->parting ||
+                                         maintenance_move(board_, table_, *own));
+    if (!goes) publish_obstacle(guest, "");
+    at = goes ? std::next(at) : attempts_.erase(at);
+  }
+}
+
+// The record of an ended maintenance goes once all tables show that its guests are home.
+void Evacuator::drop_finished_maintenance() {
+  const auto& here = table_.content().maintenance;
+  if (!here || here->on || !board_.unknown_cell().empty()) return;
+  const Home home{table_.self(), here->since};
+  const bool away = std::ranges::any_of(board_.guests(), [&](const auto& one) {
+    const auto* newest = one.second.newest();
+    if (newest == nullptr || newest->entry->wanted != Wanted::running ||
+        newest->entry->home != home)
+      return false;
+    const auto* own = table_.find_held(one.first);
+    return own == nullptr || own->parting || own->hand_over.has_value();
+  });
+  if (!away) table_.change().maintenance.reset();
+}
+
+void Evacuator::send_away(GuestId guest, Turn& turn) {
+  const auto now = turn.now.at;
+  const auto& own = *table_.find(guest);
+  const auto move = *maintenance_move(board_, table_, own);
+  const auto place = capacity_.way_out(own, table_.self(), move.to, now);
+  auto& attempt = attempts_[guest];
+  attempt.retry_at = now + kEvacuationRetryPause;
+  if (place.target == kNoHost) {
+    attempt.obstacle = "no host can take it: " + place.why;
+    return publish_obstacle(guest, attempt.obstacle);
+  }
+  const auto* seen = guests_.find(guest);
+  const bool live = can_migrate_ &&
+                    (attempt.failed_migrations < kMigrationsBeforeRestart || !move.restart) &&
+                    seen != nullptr && seen->running == Running::yes;
+  if (live) {
+    if (attempt.obstacle.empty()) publish_obstacle(guest, "");  // clears an earlier daemon's
+    return migrator_.begin_evacuation(guest, place.target, now);
+  }
+  if (!can_migrate_) attempt.obstacle = "wardom.toml has no [migration], so it cannot go live";
+  if (attempt.obstacle.empty()) attempt.obstacle = "it does not run, so it cannot go live";
+  // An evacuation must not start a guest that is off or has crashed.
+  const bool stoppable = goes_on(seen) || (seen != nullptr && seen->running == Running::io_error);
+  if (!stoppable || !move.restart || disarmed_or_undecided(board_))
+    return publish_obstacle(guest, attempt.obstacle);
+  if (a_restart_is_unplaced())
+    attempt.retry_at = now + kPauseBeforeRestart;
+  else
+    stop_to_restart(guest, place.target, attempt.obstacle, turn);
+}
+
+// A guest that was stopped to leave has no new host yet, and may take the room that was found for
+// the next one.
+bool Evacuator::a_restart_is_unplaced() const {
+  return stopper_.stops_for_maintenance() > 0 ||
+         std::ranges::any_of(table_.entries(), [&](const GuestEntry& own) {
+           const auto* newest = find_newest_claim(board_, own.guest);
+           return own.phase == GuestPhase::yielded && own.anew == Anew::elsewhere &&
+                  table_.is_mine(own) && own.wanted == Wanted::running && !own.xml.empty() &&
+                  newest != nullptr && newest->host == table_.self();
+         });
+}
+
+// A guest that an I/O error has paused cannot shut down, and is stopped like a failed one.
+void Evacuator::stop_to_restart(GuestId guest, HostId to, const std::string& obstacle, Turn& turn) {
+  const bool failed = !goes_on(guests_.find(guest));
+  const RecoveryId recovery{turn.random.bits()};
+  StopPlan plan{"leaves for maintenance", recovery};
+  if (!failed) plan.shutdown_timeout = timing_.shutdown_patience;
+  plan.failed = plan.writes_late = failed;
+  plan.for_maintenance = true;
+  auto& own = stopper_.begin(guest, std::move(plan));
+  if (failed) own.anew = Anew::elsewhere;
+  record_home(board_, table_, own);
+  turn.note({Severity::notice, "target", table_.self(), guest, recovery, Step::parting,
+             own.name + " is " + (failed ? "ended" : "shut down") +
+                 ", to start elsewhere, such as on " + host_text(to) + ": " + obstacle});
+}
+
+// In the own table, so that every host can show it.
+void Evacuator::publish_obstacle(GuestId guest, const std::string& obstacle) {
+  const auto* own = table_.find_held(guest);
+  if (own != nullptr && own->reason != obstacle) table_.change(guest)->reason = obstacle;
+}
+
+void Evacuator::on_migration_failed(const FailedMigration& failed, Instant now) {
+  const auto* own = table_.find_held(failed.guest);
+  if (!failed.evacuation || own == nullptr || own->parting) return;
+  const auto move = maintenance_move(board_, table_, *own);
+  if (!move) return;
+  auto& attempt = attempts_[failed.guest];
+  attempt.obstacle = failed.why;
+  if (failed.attempted) ++attempt.failed_migrations;
+  attempt.retry_at = now + (move->restart ? kPauseBeforeRestart : kEvacuationRetryPause);
+  // Otherwise the guest soon leaves by a restart.
+  if (!move->restart || !failed.attempted) publish_obstacle(failed.guest, failed.why);
+}
+
+Instant Evacuator::next_deadline() const {
+  auto next = Instant::never();
+  if (!table_.loaded() || !guests_.connected() || !table_.settled() ||
+      in_progress() >= kEvacuationsAtOnce)
+    return next;
+  for (const auto& [guest, attempt] : attempts_) {
+    const auto* own = table_.find(guest);
+    if (own != nullptr && has_to_go(*own)) next = std::min(next, attempt.retry_at);
+  }
+  return next;
+}
+
+void Evacuator::add_problems(std::vector<Problem>& list) const {
+  for (const auto& [guest, attempt] : attempts_) {
+    const auto* own = table_.find(guest);
+    if (own == nullptr || attempt.obstacle.empty() || !has_to_go(*own)) continue;
+    const HostId to = maintenance_move(board_, table_, *own)->to;
+    list.push_back({(to == kNoHost ? std::string("is to leave for maintenance")
+                                   : "is to go home to " + host_text(to)) +
+                        ", and stays: " + attempt.obstacle,
+                    own->name,
+                    to == kNoHost
+                        ? "make room for it; or let it be shut down, to start elsewhere: "
+                          "`wardomctl host maintenance on --restart`"
+                        : "make room for it there; or `wardomctl host maintenance off`, without "
+                          "--return, and it stays"});
+  }
+}
+
+}  // namespace wardom::core

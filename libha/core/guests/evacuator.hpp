@@ -1,0 +1,81 @@
+// Empties this host for its maintenance, and sends guests home after another host's.
+//
+// The host that has a guest orders its migration by itself. A guest that cannot migrate stays,
+// unless the operator has allowed a restart: then Stopper yields it, and it starts elsewhere. The
+// tables hold all that there is to know, so any daemon can carry on.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "libha/core/base/timing.hpp"
+#include "libha/core/guests/idle_guests.hpp"
+#include "libha/core/guests/local_guests.hpp"
+#include "libha/core/guests/migrator.hpp"
+#include "libha/core/guests/own_table.hpp"
+#include "libha/core/guests/stopper.hpp"
+#include "libha/core/model/board.hpp"
+#include "libha/core/model/problem.hpp"
+#include "libha/core/model/turn.hpp"
+#include "libha/core/placement/capacity.hpp"
+
+namespace wardom::core {
+
+class Evacuator {
+ public:
+  // `can_migrate`: wardom.toml configures live migration.
+  Evacuator(const Timing& timing, const Board& board, const Capacity& capacity, OwnTable& table,
+            const LocalGuests& guests, Stopper& stopper, Migrator& migrator, const IdleGuests& idle,
+            bool can_migrate)
+      : timing_(timing),
+        board_(board),
+        capacity_(capacity),
+        table_(table),
+        guests_(guests),
+        stopper_(stopper),
+        migrator_(migrator),
+        idle_(idle),
+        can_migrate_(can_migrate) {}
+
+  // Begins or ends this host's maintenance. false: there is none to end.
+  bool set_maintenance(const OperatorAsk& command, Turn& turn);
+  void tick(Turn& turn);
+  // Ignores migrations that this class has not begun.
+  void on_migration_failed(const FailedMigration& failed, Instant now);
+  void on_lease_ended() { attempts_.clear(); }
+
+  Instant next_deadline() const;
+  void add_problems(std::vector<Problem>& list) const;
+
+ private:
+  // A guest that has to go, and is still here.
+  struct Attempt {
+    std::string obstacle{};
+    Instant retry_at{};
+    int failed_migrations{0};
+  };
+
+  bool has_to_go(const GuestEntry& own) const;
+  std::size_t in_progress() const;
+  void drop_finished_attempts();
+  void drop_finished_maintenance();
+  void send_away(GuestId guest, Turn& turn);
+  bool a_restart_is_unplaced() const;
+  void stop_to_restart(GuestId guest, HostId to, const std::string& obstacle, Turn& turn);
+  void publish_obstacle(GuestId guest, const std::string& obstacle);
+
+  const Timing& timing_;
+  const Board& board_;
+  const Capacity& capacity_;
+  OwnTable& table_;
+  const LocalGuests& guests_;
+  Stopper& stopper_;
+  Migrator& migrator_;
+  const IdleGuests& idle_;
+  const bool can_migrate_;
+  std::map<GuestId, Attempt> attempts_;
+};
+
+}  // namespace wardom::core

@@ -1,0 +1,189 @@
+#include "libha/core/guests/failure_handler.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "libha/core/guests/board_queries.hpp"
+#include "libha/core/guests/guest_orders.hpp"
+
+namespace wardom::core {
+namespace {
+
+// Before the second restart in a row. It doubles with each further one.
+constexpr Duration kRestartPause = std::chrono::seconds{10};
+constexpr Duration kRestartPauseAtMost = std::chrono::minutes{5};
+// Before a guest tries a failed disk again, and between such attempts.
+constexpr Duration kResumePause = std::chrono::seconds{5};
+// libvirt may have its own response to a crash, and reports the result a moment later.
+constexpr Duration kCrashSettles = std::chrono::seconds{2};
+
+Duration pause_before_restart(unsigned failures) {
+  Duration pause = failures == 0 ? Duration::zero() : kRestartPause;
+  for (; failures > 1 && pause < kRestartPauseAtMost; --failures) pause *= 2;
+  return std::min(pause, kRestartPauseAtMost);
+}
+
+const char* describe_failure(Failure failure) {
+  switch (failure) {
+    case Failure::crash:
+      return "has crashed";
+    case Failure::io_error:
+      return "is paused by an I/O error of a disk";
+    case Failure::shutdown:
+      return "has shut down by itself";
+  }
+  return "?";
+}
+
+}  // namespace
+
+void FailureHandler::tick(Turn& turn) {
+  if (!guests_.connected()) return;
+  const auto revisions = input_revisions(board_, table_, guests_);
+  if (revisions == scanned_ && turn.now.at < next_deadline()) return;
+  scanned_ = revisions;
+  if (disarmed_or_undecided(board_)) return watched_.clear();
+  std::vector<GuestId> concerned;
+  for (const auto& own : table_.entries())
+    if (idle_.is_supervised(own) &&
+        (own.failures > 0 || watched_.contains(own.guest) || guests_.failure_of(own.guest)))
+      concerned.push_back(own.guest);
+  std::erase_if(watched_, [&](const auto& one) {
+    return std::ranges::find(concerned, one.first) == concerned.end();
+  });
+  for (const auto& guest : concerned) check_guest(*table_.find(guest), turn);
+}
+
+void FailureHandler::check_guest(const GuestEntry& own, Turn& turn) {
+  const auto now = turn.now.at;
+  const auto failure = guests_.failure_of(own.guest);
+  const auto [found, fresh] = watched_.try_emplace(own.guest);
+  auto& watched = found->second;
+  if (fresh || watched.failure != failure) {
+    watched = {failure, now, response_time(own, failure, now), std::nullopt, false};
+    if (failure && watched.reported())
+      turn.note({Severity::warning, "target", table_.self(), own.guest, RecoveryId{}, Step::none,
+                 own.name + " " + describe_failure(*failure) + "; something is done about it in " +
+                     std::to_string(whole_ms(watched.respond_at - now) / 1000) + " s",
+                 WallTime{}, Event::guest_failed});
+  }
+  if (failure) {
+    if (!watched.left && !watched.resuming && now >= watched.respond_at)
+      respond(own, watched, turn);
+  } else if (now - watched.since >= policy_.steady) {
+    watched_.erase(found);
+    if (own.failures > 0) table_.change(own.guest)->failures = 0;
+  }
+}
+
+Instant FailureHandler::response_time(const GuestEntry& own, std::optional<Failure> failure,
+                                      Instant now) const {
+  const auto* seen = guests_.find(own.guest);
+  auto wait =
+      own.failures < policy_.restarts ? pause_before_restart(own.failures) : Duration::zero();
+  if (failure == Failure::io_error) wait = kResumePause;
+  if (seen != nullptr && seen->running == Running::crashed) wait = std::max(wait, kCrashSettles);
+  return late_writes_.restart_time(own.guest, now + wait);
+}
+
+void FailureHandler::respond(const GuestEntry& own, Watched& watched, Turn& turn) {
+  const Failure failure = *watched.failure;
+  auto response = response_to(failure, own, policy_);
+  // If no other host can take the guest, it goes on here as soon as its disk does.
+  if (failure == Failure::io_error && response == FailureResponse::elsewhere &&
+      capacity_.way_out(own, table_.self(), kNoHost, turn.now.at).target == kNoHost)
+    response = FailureResponse::resume;
+  if (response == FailureResponse::resume) {
+    // One at a time: where storage hangs, so does the call.
+    if (std::ranges::any_of(watched_,
+                            [](const auto& one) { return one.second.resuming.has_value(); }))
+      watched.respond_at = turn.now.at + kResumePause;
+    else
+      watched.resuming = order_act(Act::resume, own, turn).ticket;
+  } else if (response == FailureResponse::leave || own.failures >= policy_.restarts) {
+    watched.left = true;
+    turn.note(
+        {Severity::error, "target", table_.self(), own.guest, RecoveryId{}, Step::none,
+         own.name + " " + describe_failure(failure) + " and is left so: " + why_left(own, response),
+         WallTime{}, watched.reported() ? Event::guest_unplaced : Event::guest_failed});
+  } else {
+    restart(own, failure, response, turn);
+  }
+}
+
+void FailureHandler::restart(const GuestEntry& own, Failure failure, FailureResponse response,
+                             Turn& turn) {
+  const RecoveryId recovery{turn.random.bits()};
+  StopPlan plan{describe_failure(failure), recovery};
+  plan.failed = true;
+  plan.writes_late = failure == Failure::io_error;
+  auto& changed = stopper_.begin(own.guest, std::move(plan));
+  changed.anew = response == FailureResponse::elsewhere ? Anew::elsewhere : Anew::anywhere;
+  ++changed.failures;
+  const bool reported = watched_.at(own.guest).reported();
+  watched_.erase(own.guest);
+  turn.note({Severity::warning, "target", table_.self(), own.guest, recovery, Step::failed,
+             own.name + " " + describe_failure(failure) + ": it starts anew" +
+                 (changed.anew == Anew::elsewhere ? ", on another host if one is fit" : ""),
+             WallTime{}, reported ? Event::none : Event::guest_failed});
+}
+
+std::string FailureHandler::why_left(const GuestEntry& own, FailureResponse response) const {
+  if (response == FailureResponse::leave) return "so its response to that says";
+  return "it has started anew " + std::to_string(own.failures) + " times, and has not run for " +
+         wardom::to_text(policy_.steady) + " since";
+}
+
+bool FailureHandler::on_resume_done(const ActDone& done, Turn& turn) {
+  const auto found = watched_.find(done.guest);
+  if (found == watched_.end() || found->second.resuming != done.ticket) return false;
+  found->second.resuming.reset();
+  found->second.respond_at = turn.now.at + kResumePause;
+  if (!done.ok)
+    turn.note({Severity::warning, "libvirt", table_.self(), done.guest, RecoveryId{}, Step::none,
+               "libvirt: " + done.error});
+  return true;
+}
+
+// A resume in progress may have been lost with the connection.
+void FailureHandler::on_libvirt_disconnected() {
+  for (auto& [guest, watched] : watched_) watched.resuming.reset();
+}
+
+void FailureHandler::on_table_reset() {
+  watched_.clear();
+  scanned_ = {};
+}
+
+Instant FailureHandler::next_deadline() const {
+  auto next = Instant::never();
+  if (!guests_.connected()) return next;
+  for (const auto& [guest, watched] : watched_) {
+    if (!watched.failure)
+      next = std::min(next, watched.since + policy_.steady);
+    else if (!watched.left && !watched.resuming)
+      next = std::min(next, watched.respond_at);
+  }
+  return next;
+}
+
+void FailureHandler::add_problems(std::vector<Problem>& list) const {
+  for (const auto& own : table_.entries()) {
+    const auto* seen = guests_.find(own.guest);
+    if (!guests_.connected() || !idle_.is_supervised(own) || seen == nullptr) continue;
+    const auto failure = guests_.failure_of(own.guest);
+    if (!failure && seen->running != Running::no) continue;
+    const auto found = watched_.find(own.guest);
+    const bool left = failure && found != watched_.end() && found->second.left;
+    std::string what =
+        failure ? describe_failure(*failure) : "is off, and libvirt does not say why";
+    if (left) what += "; " + why_left(own, response_to(*failure, own, policy_));
+    list.push_back({std::move(what), own.name,
+                    failure == Failure::io_error ? "look at its disks' storage on this host"
+                    : table_.me().stays_up
+                        ? "`wardomctl guest unprotect`, start it, `guest protect`"
+                        : "start it: `virsh start " + own.name + "`"});
+  }
+}
+
+}  // namespace wardom::core

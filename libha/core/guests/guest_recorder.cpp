@@ -1,0 +1,75 @@
+#include "libha/core/guests/guest_recorder.hpp"
+
+#include <utility>
+
+#include "libha/core/model/needs.hpp"
+
+namespace wardom::core {
+
+// A stop by the guest itself or by its administrator is intended. A crash is not, nor is the
+// shutdown of a guest whose policy restarts it. A guest that this host is stopping is only to stop
+// here, and so are all guests once a verdict names this host. One that somebody migrated away by
+// hand runs where Wardom does not see it, and must be started nowhere else.
+void GuestRecorder::record_state(const GuestSeen& seen, Turn& turn) {
+  const auto* own = table_.find_held(seen.guest);
+  if (own == nullptr || own->parting || table_.declared_dead() || suspended()) return;
+  Wanted wanted = own->wanted;
+  if (seen.running == Running::yes || seen.running == Running::paused) wanted = Wanted::running;
+  const bool stays_off = response_to(Failure::shutdown, *own, policy_) == FailureResponse::leave;
+  const bool taken_away = seen.stopped == Stopped::migrated && !own->hand_over;
+  const bool intended = (seen.stopped == Stopped::by_guest && stays_off) || taken_away ||
+                        seen.stopped == Stopped::by_admin || seen.stopped == Stopped::saved;
+  if (seen.running == Running::no && intended) wanted = Wanted::stopped;
+  if (wanted == own->wanted) return;
+  auto* changed = table_.change(seen.guest);
+  changed->wanted = wanted;
+  const char* text = wanted == Wanted::running ? " is wanted running again"
+                     : taken_away ? " was migrated away, and not by Wardom: it is started nowhere"
+                                  : " was shut down on purpose; it stays off";
+  turn.note({Severity::notice, "libvirt", table_.self(), seen.guest, RecoveryId{}, Step::none,
+             changed->name + text, WallTime{},
+             wanted == Wanted::stopped ? Event::guest_shut_down : Event::none});
+}
+
+void GuestRecorder::record_definition(const GuestDefinition& definition, Turn& turn) {
+  if (!table_.loaded()) return;
+  // Only the holder's definition counts: while a claim is open, libvirt may still have a stale one
+  // from an earlier stay of the guest.
+  const auto* own = table_.find_held(definition.guest);
+  if (own == nullptr) return;
+  if (definition.xml.empty()) {
+    turn.note({Severity::warning, "libvirt", table_.self(), definition.guest, RecoveryId{},
+               Step::none, own->name + " has lost its definition here; the recorded one is kept"});
+    return;
+  }
+  if (own->xml == definition.xml) return;
+  auto* changed = table_.change(definition.guest);
+  auto needs = need::carry_over(changed->needs, definition.needs, definition.guest);
+  copy_definition(*changed, definition);
+  changed->needs = std::move(needs);
+  turn.note({Severity::info, "libvirt", table_.self(), definition.guest, RecoveryId{}, Step::none,
+             changed->name + ": changed definition recorded"});
+}
+
+void GuestRecorder::record_checked_needs(const GuestDefinition& definition) {
+  const auto* own = table_.find_held(definition.guest);
+  if (own != nullptr && own->xml == definition.xml)
+    table_.change(definition.guest)->needs = definition.needs;
+}
+
+void GuestRecorder::record_up(const GuestUp& up) {
+  const auto* own = table_.loaded() ? table_.find_held(up.guest) : nullptr;
+  if (own != nullptr && !own->up && own->generation == up.generation)
+    table_.change(up.guest)->up = true;
+}
+
+bool GuestRecorder::can_resume() const {
+  return suspended_since_ && board_.words_read_since(*suspended_since_);
+}
+
+void GuestRecorder::resume(Turn& turn) {
+  suspended_since_.reset();
+  for (const auto& [guest, seen] : guests_.all()) record_state(seen, turn);
+}
+
+}  // namespace wardom::core

@@ -1,0 +1,44 @@
+// Records in the own table what happens to held guests outside Wardom: starts and intended stops,
+// changed definitions, and that a guest is up.
+#pragma once
+
+#include <optional>
+
+#include "libha/core/guests/local_guests.hpp"
+#include "libha/core/guests/own_table.hpp"
+#include "libha/core/model/board.hpp"
+#include "libha/core/model/failures.hpp"
+#include "libha/core/model/turn.hpp"
+
+namespace wardom::core {
+
+class GuestRecorder {
+ public:
+  GuestRecorder(const Board& board, OwnTable& table, const LocalGuests& guests,
+                const FailurePolicy& policy)
+      : board_(board), table_(table), guests_(guests), policy_(policy) {}
+
+  // Updates GuestEntry::wanted from the guest's state.
+  void record_state(const GuestSeen& seen, Turn& turn);
+  void record_definition(const GuestDefinition& definition, Turn& turn);
+  // Takes the result of a check of needs, which counts only for the definition that was checked.
+  void record_checked_needs(const GuestDefinition& definition);
+  void record_up(const GuestUp& up);
+
+  // Once the table is loaded, a stop cannot be interpreted until it is known whether a verdict
+  // names this host. No state is recorded until the decisions have been read after `now`.
+  void suspend(Instant now) { suspended_since_ = now; }
+  bool suspended() const { return suspended_since_.has_value(); }
+  bool can_resume() const;
+  // Records the state of all guests.
+  void resume(Turn& turn);
+
+ private:
+  const Board& board_;
+  OwnTable& table_;
+  const LocalGuests& guests_;
+  const FailurePolicy policy_;
+  std::optional<Instant> suspended_since_;
+};
+
+}  // namespace wardom::core

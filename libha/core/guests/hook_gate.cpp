@@ -1,0 +1,75 @@
+#include "libha/core/guests/hook_gate.hpp"
+
+#include "libha/core/base/host_text.hpp"
+#include "libha/core/guests/board_queries.hpp"
+
+namespace wardom::core {
+
+StartAnswer HookGate::may_start(GuestId guest, const std::string& name, HookOp op,
+                                Instant now) const {
+  const auto* own = table_.find(guest);
+  const bool known = own != nullptr || find_guest_facts(board_, guest) != nullptr;
+  if (!table_.loaded())
+    return {false, known, "the state volume is not read yet, so its owner is unknown", !known};
+  for (const HostId host : board_.proposers())
+    if (!known && !board_.table(host).known())
+      return {false, false,
+              "it may be protected: the table of " + host_text(host) +
+                  " cannot be read; `wardomctl volume check` says more",
+              true};
+  return own != nullptr && table_.owns(*own) ? may_start_owned(*own, name, op, now)
+                                             : may_start_unowned(guest, name);
+}
+
+// Only a guest that is protected nowhere may start.
+StartAnswer HookGate::may_start_unowned(GuestId guest, const std::string& name) const {
+  // Nothing would report when libvirt has finished this start, or that it never will.
+  if (table_.me().stays_up && requests_.contains(guest))
+    return {false, true, name + " is being protected; start it when that is done"};
+  const auto* own = table_.find(guest);
+  const Claim* newest = find_newest_claim(board_, guest);
+  // The own table may be newer than what was read of it.
+  const bool own_gone = own == nullptr || records_nothing(*own) ||
+                        (newest != nullptr && recorded_by(*newest->entry) > had_by(*own));
+  if ((newest == nullptr || records_nothing(*newest->entry)) && own_gone) return {true, false, ""};
+  if (newest == nullptr) return {false, true, name + " is protected; its owner is unknown"};
+  return {false, true,
+          name + " is protected and is not assigned to this host: newest record is " +
+              to_text(newest->entry->phase) + " on " + host_text(newest->host) + ", generation " +
+              std::to_string(newest->entry->generation.value)};
+}
+
+StartAnswer HookGate::may_start_owned(const GuestEntry& own, const std::string& name, HookOp op,
+                                      Instant now) const {
+  const GuestId guest = own.guest;
+  if (table_.declared_dead())
+    return {false, true, "this host's incarnation was declared dead; reboot it"};
+  if (op == HookOp::migrate) return starter_.may_arrive(guest, name);
+  if (own.parting)
+    return {false, true,
+            name + (own.wanted == Wanted::stopped ? " is being stopped here for Pacemaker"
+                                                  : " is being given up here, to start anew")};
+  if (own.phase == GuestPhase::holding && own.hand_over)
+    return {false, true,
+            name + " is being handed over live to " + host_text(own.hand_over->other) +
+                "; it may be there already"};
+  const bool pending = starter_.contains(guest);
+  if (pending && !starter_.expects_hook(guest, op, now)) {
+    if (!own.reason.empty()) return {false, true, name + " " + own.reason};
+    return {false, true,
+            name + (starter_.is_arriving(guest)
+                        ? " is to arrive here live, and runs by its source's word"
+                        : " is claimed here, but not every host's claims were read yet")};
+  }
+  if (table_.me().stays_up && (!pending || !kill_list_.start_listed(guest)))
+    return {false, true,
+            name +
+                " is protected, and this host may stay up when its lease ends "
+                "(watchdog.stay_up): only Wardom starts it here"};
+  const Claim* newest = find_newest_claim(board_, guest);
+  if (newest != nullptr && newest->entry->generation > own.generation)
+    return {false, true, name + ": a higher generation belongs to " + host_text(newest->host)};
+  return {true, true, ""};
+}
+
+}  // namespace wardom::core

@@ -1,0 +1,47 @@
+#include "libha/core/guests/host_commands.hpp"
+
+#include <utility>
+
+#include "libha/core/base/host_text.hpp"
+
+namespace wardom::core {
+
+void HostCommands::on_command(const OperatorAsk& command, Turn& turn) {
+  const auto reject = [&](std::string why) {
+    turn.orders.operator_answers.push_back({command.from, command.request, 1, std::move(why)});
+  };
+  const auto self = host_text(table_.self());
+  if (!table_.loaded()) return reject("the state volume is not read yet on " + self);
+  if (table_.declared_dead()) return reject(self + "'s incarnation was declared dead; reboot it");
+  if (command.wish == Wish::set_guest) {
+    const auto* own = table_.find(command.guest);
+    if (own == nullptr || !table_.owns(*own)) return reject(self + " has it no more; try again");
+    if (!table_.holds(*own)) return reject("it is being started on " + self + "; try again");
+    if (own->hand_over) return reject("it is being handed over by " + self + "; try again");
+    command.change.make(*table_.change(command.guest));
+  } else if (!evacuator_.set_maintenance(command, turn)) {
+    return reject(self + " is not in maintenance");
+  }
+  unwritten_.push_back({command.from, command.request, table_.revision()});
+}
+
+void HostCommands::on_table_written(Turn& turn) {
+  std::erase_if(unwritten_, [&](const Unwritten& one) {
+    if (table_.acknowledged() < one.revision) return false;
+    turn.orders.operator_answers.push_back({one.from, one.request, 0, ""});
+    return true;
+  });
+}
+
+void HostCommands::fail_unwritten(const std::string& why, Turn& turn) {
+  for (const auto& one : unwritten_)
+    turn.orders.operator_answers.push_back({one.from, one.request, 1, why});
+  unwritten_.clear();
+}
+
+void HostCommands::on_lease_ended(Turn& turn) {
+  fail_unwritten("the lease of " + host_text(table_.self()) + " has ended; see `wardomctl status`",
+                 turn);
+}
+
+}  // namespace wardom::core

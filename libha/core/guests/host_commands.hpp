@@ -1,0 +1,37 @@
+// Carries out the operator commands that are addressed to this host, whichever host has taken them:
+// maintenance, and changes to a guest's policy. A command is answered once its effect is stored.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "libha/core/guests/evacuator.hpp"
+#include "libha/core/guests/own_table.hpp"
+#include "libha/core/model/turn.hpp"
+
+namespace wardom::core {
+
+class HostCommands {
+ public:
+  HostCommands(OwnTable& table, Evacuator& evacuator) : table_(table), evacuator_(evacuator) {}
+
+  void on_command(const OperatorAsk& command, Turn& turn);
+  void on_table_written(Turn& turn);
+  // The table was loaded again, so changes that were not acknowledged may be lost.
+  void fail_unwritten(const std::string& why, Turn& turn);
+  void on_lease_ended(Turn& turn);
+
+ private:
+  struct Unwritten {
+    HostId from;
+    Ticket request;
+    std::uint64_t revision;  // of the own table that carries the change
+  };
+
+  OwnTable& table_;
+  Evacuator& evacuator_;
+  std::vector<Unwritten> unwritten_;
+};
+
+}  // namespace wardom::core

@@ -1,0 +1,47 @@
+#include "libha/core/guests/late_writes.hpp"
+
+#include <algorithm>
+
+namespace wardom::core {
+
+bool LateWrites::possible(GuestId guest, Instant now) const {
+  const auto* seen = guests_.find(guest);
+  const auto killed = kill_list_.killed_at(guest);
+  return (seen != nullptr && seen->running == Running::io_error) ||
+         (killed && now - *killed < counted_by_clock(table_.me().late_writes));
+}
+
+// Storage that stalled for the volume may have stalled for the guest's disks too, whose connections
+// outlive the guest and may resume later. Only a later heartbeat shows that there was no stall when
+// the guest ended. Stalls after that heartbeat extend the wait but do not restart it, since they
+// may never cease.
+bool LateWrites::drained(WriteDrain& drain, bool writes_late, Instant now) const {
+  if (!evidence_.written_after(drain.gone) || evidence_.storage_stalls(now)) {
+    drain.next = now + inquiry_interval(evidence_.timing());
+    return false;
+  }
+  if (!drain.until) {
+    const auto late = late_wait(table_.me().late_writes);
+    auto until = writes_late ? drain.gone + late : drain.gone;
+    if (const auto stalled = evidence_.storage_stalled(now))
+      until = std::max(until, *stalled + late);
+    drain.until = until - evidence_.stalled_for();
+  }
+  drain.next = *drain.until + evidence_.stalled_for();
+  return now >= drain.next;
+}
+
+Instant LateWrites::restart_time(GuestId guest, Instant earliest) const {
+  const auto late = counted_by_clock(table_.me().late_writes);
+  if (const auto killed = kill_list_.killed_at(guest))
+    earliest = std::max(earliest, *killed + late);
+  if (storage_failed_) earliest = std::max(earliest, *storage_failed_ + late);
+  return earliest;
+}
+
+bool LateWrites::quiet_long_enough(GuestId guest, Instant now) const {
+  const auto since = std::max(guests_.last_activity(guest), storage_failed_.value_or(Instant{}));
+  return now >= since + late_wait(table_.me().late_writes);
+}
+
+}  // namespace wardom::core

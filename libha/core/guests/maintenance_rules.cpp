@@ -1,0 +1,30 @@
+#include "libha/core/guests/maintenance_rules.hpp"
+
+namespace wardom::core {
+
+const Maintenance* find_maintenance(const Board& board, const OwnTable& table, const Home& home) {
+  if (home.host == kNoHost) return nullptr;
+  const auto& record = home.host == table.self() ? table.content().maintenance
+                                                 : board.table(home.host).record.maintenance;
+  return record && record->since == home.since ? &*record : nullptr;
+}
+
+std::optional<MaintenanceMove> maintenance_move(const Board& board, const OwnTable& table,
+                                                const GuestEntry& own) {
+  const auto& here = table.content().maintenance;
+  if (here && here->on) return MaintenanceMove{kNoHost, here->restart};
+  const auto* home =
+      own.home.host == table.self() ? nullptr : find_maintenance(board, table, own.home);
+  if (home == nullptr || home->on) return std::nullopt;
+  return MaintenanceMove{own.home.host, false};  // nobody has allowed a second restart
+}
+
+void record_home(const Board& board, const OwnTable& table, GuestEntry& own) {
+  const auto& here = table.content().maintenance;
+  if (!here || !here->on) return;
+  const auto* first = find_maintenance(board, table, own.home);
+  if (own.home.host == table.self() || first == nullptr || !first->on)
+    own.home = {table.self(), here->since};
+}
+
+}  // namespace wardom::core

@@ -1,0 +1,133 @@
+#include "libha/core/guests/own_table.hpp"
+
+#include <algorithm>
+
+#include "libha/core/base/host_text.hpp"
+
+namespace wardom::core {
+
+void mark_yielded(GuestEntry& entry, const std::string& why, WallTime now) {
+  entry.phase = GuestPhase::yielded;
+  entry.parting = false;
+  entry.hand_over.reset();
+  entry.reason = why;
+  entry.since = now;
+}
+
+bool OwnTable::on_ready(const VolumeReady& ready, Instant now) {
+  const bool same = me_.incarnation == ready.incarnation && me_.epoch == ready.epoch;
+  me_ = ready;
+  if (same && loaded_) return false;
+  loaded_ = false;
+  releasing_ = false;
+  reads_count_from_ = now;
+  return true;
+}
+
+bool OwnTable::load(Turn& turn) {
+  // A read issued before the keeper named this daemon's epoch may lack the last writes.
+  const auto& own = board_.table(self());
+  if (!own.read_issued || *own.read_issued < reads_count_from_) {
+    board_.want_table(self());
+    return false;
+  }
+  if (!own.known()) {
+    // A table that cannot be read is never overwritten: it may be the only record of a guest.
+    if (!load_failed_)
+      turn.note({Severity::error, "target", self(), GuestId{}, RecoveryId{}, Step::none,
+                 "own host table cannot be read, nothing is claimed or recorded: " + own.error});
+    load_failed_ = true;
+    board_.want_table(self());
+    return false;
+  }
+  load_failed_ = false;
+  loaded_ = true;
+  rewritten_for_ = kFirstLevel;
+  cell_.adopt(own.record);
+  cell_.saw(own.sequence);
+  board_.want_all();
+  return true;
+}
+
+bool OwnTable::on_written(const CellWritten& written, Turn& turn) {
+  if (!cell_.on_written(written, turn.now.at, inquiry_interval(evidence_.timing()))) return false;
+  if (!written.acknowledged) {
+    turn.note({Severity::warning, "target", self(), GuestId{}, RecoveryId{}, Step::none,
+               "host table not acknowledged: " + written.error});
+    return false;
+  }
+  board_.want_table(self());  // the board shows only what was read from the volume
+  return true;
+}
+
+void OwnTable::record_resources() {
+  if (offers_ && *offers_ != cell_.wanted().offers) cell_.change().offers = *offers_;
+  if (missing_ && *missing_ != cell_.wanted().missing) cell_.change().missing = *missing_;
+}
+
+void OwnTable::keep_level(Level level) {
+  const auto& own = board_.table(self());
+  const bool behind = own.known() && own.sequence != Sequence{} && own.level < level;
+  if (!loaded_ || !behind || rewritten_for_ >= level) return;
+  rewritten_for_ = level;
+  cell_.change();
+}
+
+void OwnTable::flush(Turn& turn) {
+  if (const auto ticket = cell_.due(turn)) turn.orders.tables.push_back({*ticket, cell_.wanted()});
+}
+
+void OwnTable::check_verdict(Turn& turn) {
+  const bool verdict = board_.verdict_on(self(), me_.incarnation) != nullptr;
+  if (verdict && !declared_dead_)
+    turn.note({Severity::error, "target", self(), GuestId{}, RecoveryId{}, Step::none,
+               "this host's incarnation was declared dead: its guests are ended, reboot it"});
+  declared_dead_ = verdict;
+}
+
+bool OwnTable::begin_release(Instant now) {
+  if (releasing_) return true;
+  if (cell_.in_flight()) return false;
+  releasing_ = true;
+  loaded_ = false;
+  reads_count_from_ = now;
+  return true;
+}
+
+bool OwnTable::released_all() const {
+  return releasing_ && loaded_ && cell_.settled() &&
+         std::ranges::none_of(entries(), [&](const GuestEntry& entry) { return owns(entry); });
+}
+
+const GuestEntry* OwnTable::find(GuestId guest) const {
+  for (const auto& entry : entries())
+    if (entry.guest == guest) return &entry;
+  return nullptr;
+}
+
+GuestEntry* OwnTable::change(GuestId guest) {
+  for (auto& entry : cell_.change().guests)
+    if (entry.guest == guest) return &entry;
+  return nullptr;
+}
+
+const GuestEntry* OwnTable::find_held(GuestId guest) const {
+  const auto* entry = find(guest);
+  return entry != nullptr && holds(*entry) ? entry : nullptr;
+}
+
+// Nothing is written before the table is loaded.
+Instant OwnTable::next_deadline() const {
+  return loaded_ ? cell_.retry_deadline().value_or(Instant::never()) : Instant::never();
+}
+
+void OwnTable::add_problems(std::vector<Problem>& list) const {
+  if (declared_dead_)
+    list.push_back({"this host's incarnation was declared dead", host_text(self()),
+                    "reboot it: it comes back under a new incarnation"});
+  if (load_failed_)
+    list.push_back(
+        {"the own host table cannot be read", host_text(self()), "run `wardomctl volume check`"});
+}
+
+}  // namespace wardom::core

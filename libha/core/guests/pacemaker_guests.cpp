@@ -1,0 +1,193 @@
+#include "libha/core/guests/pacemaker_guests.hpp"
+
+#include <iterator>
+#include <utility>
+
+#include "libha/core/guests/guest_orders.hpp"
+
+namespace wardom::core {
+
+void PacemakerGuests::on_start(const StartGuest& start, Turn& turn) {
+  const GuestId guest = start.entry.guest;
+  if (table_.declared_dead())
+    return reject_request(start.request, 1, "this host's incarnation was declared dead; reboot it",
+                          turn);
+  if (const auto* earlier = requests_.find(guest); earlier != nullptr && !earlier->start)
+    return reject_request(start.request, 1,
+                          start.entry.name + " is being protected; wait for the answer", turn);
+  requests_.fail_start(guest, "its start was asked for once more", turn);
+  if (const auto stop = stops_.find(guest); stop != stops_.end()) {
+    reject_request(stop->second.asked.request, 1, "its start was asked for meanwhile", turn);
+    stops_.erase(stop);
+  }
+  requests_.add_start(start, turn.now.at);
+}
+
+void PacemakerGuests::on_stop(const StopGuest& stop, Turn& turn) {
+  requests_.fail_start(stop.guest, "its stop was asked for meanwhile", turn);
+  if (const auto earlier = stops_.find(stop.guest); earlier != stops_.end())
+    reject_request(earlier->second.asked.request, 1, "its stop was asked for once more", turn);
+  StopRequest fresh;
+  fresh.asked = stop;
+  fresh.kill_at = turn.now.at + stop.shutdown;
+  fresh.deadline = turn.now.at + stop.patience;
+  fresh.next = turn.now.at;
+  stops_[stop.guest] = std::move(fresh);
+}
+
+void PacemakerGuests::on_assign_request(const PleaseAssign& request, Turn& turn) {
+  const GuestId guest = request.guest;
+  if (!request.start || request.from == table_.self() || table_.declared_dead() ||
+      !guests_.connected())
+    return;
+  const auto* own = table_.find_held(guest);
+  if (own == nullptr || own->parting || own->hand_over || starter_.contains(guest)) return;
+  if (own->wanted != Wanted::stopped && own->manager != Manager::pacemaker) return;
+  // libvirt has to say how it ended: a saved guest would lose its memory, and one that was migrated
+  // by hand runs somewhere.
+  const auto* seen = guests_.find(guest);
+  const bool ended = seen != nullptr && seen->running == Running::no &&
+                     (seen->stopped == Stopped::by_guest || seen->stopped == Stopped::by_admin ||
+                      seen->stopped == Stopped::failed);
+  // If it is too early, the other host asks again.
+  if (ended && late_writes_.quiet_long_enough(guest, turn.now.at))
+    stopper_.stop_for_pacemaker(guest, turn.now.at, turn);
+}
+
+void PacemakerGuests::on_gone(const std::vector<GuestId>& gone) {
+  for (const auto& guest : gone)
+    if (const auto stop = stops_.find(guest); stop != stops_.end()) stop->second.gone = true;
+}
+
+void PacemakerGuests::on_done(const ActDone& done, Instant now) {
+  const auto found = stops_.find(done.guest);
+  if (found == stops_.end()) return;
+  auto& stop = found->second;
+  if (stop.pressing == done.ticket) {
+    stop.pressing.reset();
+    if (done.ok) stop.next_press = now + kPowerButtonInterval;
+    stop.next = now + kActRetryPause;
+  } else if (stop.killing == done.ticket) {
+    stop.killing.reset();
+    stop.next = now + kActRetryPause;
+    stop.gone = done.ok && done.running == Running::no;
+  }
+}
+
+// A call in progress may have been lost with the connection.
+void PacemakerGuests::on_libvirt_disconnected() {
+  for (auto& [guest, stop] : stops_) {
+    stop.pressing.reset();
+    stop.killing.reset();
+  }
+}
+
+void PacemakerGuests::on_lease_ended(Turn& turn) {
+  for (const auto& [guest, stop] : stops_) reject_for_ended_lease(stop.asked.request, turn);
+  stops_.clear();
+}
+
+void PacemakerGuests::expire_stops(Turn& turn) {
+  std::erase_if(stops_, [&](const auto& one) {
+    const auto& [guest, stop] = one;
+    if (turn.now.at < stop.deadline) return false;
+    // A failed stop has this host fenced. A guest that is gone and only drains is still this host's
+    // on the volume, so the stop succeeds and the start elsewhere does the waiting.
+    const bool drains =
+        starter_.contains(guest) ? starter_.is_draining(guest) : stopper_.is_draining(guest);
+    const bool gone = drains && table_.settled();
+    turn.orders.replies.push_back(
+        {stop.asked.request, gone, gone ? 0 : 1, gone ? "" : why_not_stopped(guest)});
+    return true;
+  });
+}
+
+void PacemakerGuests::tick(Turn& turn) {
+  for (auto at = stops_.begin(); at != stops_.end();) {
+    const bool done = advance_stop(at->first, at->second, turn);
+    if (done) turn.orders.replies.push_back({at->second.asked.request, true, 0, ""});
+    at = done ? stops_.erase(at) : std::next(at);
+  }
+  for (const auto& [guest, request] : requests_.all())
+    if (request.start) advance_start(guest, request, turn);
+}
+
+// true: no QEMU of the guest is left here, none will appear, and the volume says so.
+bool PacemakerGuests::advance_stop(GuestId guest, StopRequest& stop, Turn& turn) {
+  if (starter_.contains(guest)) {
+    starter_.cancel(guest, "Pacemaker has it stopped", turn);
+    return false;
+  }
+  if (const auto* own = table_.find_held(guest)) {
+    if (!own->parting || own->wanted != Wanted::stopped)
+      stopper_.stop_for_pacemaker(guest, stop.kill_at, turn);
+    else
+      stopper_.hurry(guest, stop.kill_at, turn.now.at);
+    return false;
+  }
+  if (!stop.gone) stop_unowned(stop, turn);
+  return stop.gone && table_.settled();
+}
+
+// Whether or not it is seen to run: only libvirt's answer to a kill settles that.
+void PacemakerGuests::stop_unowned(StopRequest& stop, Turn& turn) {
+  const auto now = turn.now.at;
+  if (!guests_.connected() || stop.killing || now < stop.due()) return;
+  const auto* seen = guests_.find(stop.asked.guest);
+  const bool graceful = runs(seen) && seen->running != Running::crashed &&
+                        seen->running != Running::io_error && now < stop.kill_at;
+  if (graceful && now < stop.next_press) {
+    stop.next = std::min(stop.kill_at, now + kActRetryPause);
+    return;
+  }
+  (graceful ? stop.pressing : stop.killing) =
+      order_act(graceful ? Act::shutdown : Act::kill, stop.asked.guest, stop.asked.name, turn)
+          .ticket;
+}
+
+// A held guest that runs becomes Pacemaker's. One that is off is yielded first, so that its start
+// is like any other, with all claims read.
+void PacemakerGuests::advance_start(GuestId guest, const ClaimRequest& request, Turn& turn) {
+  const auto* own = table_.find_held(guest);
+  if (own == nullptr || own->parting || starter_.contains(guest) || !guests_.connected()) return;
+  const auto* seen = guests_.find(guest);
+  const bool crashed = seen != nullptr && seen->running == Running::crashed;
+  if (runs(seen) && !crashed) {
+    const auto isolation = request.entry.isolation ? request.entry.isolation : own->isolation;
+    if (own->manager == Manager::pacemaker && own->wanted == Wanted::running &&
+        own->isolation == isolation)
+      return;
+    auto* changed = table_.change(guest);
+    changed->isolation = isolation;
+    changed->manager = Manager::pacemaker;
+    changed->wanted = Wanted::running;
+  } else if (seen == nullptr || seen->running == Running::no || crashed) {
+    stopper_.stop_for_pacemaker(guest, turn.now.at, turn);
+  }
+}
+
+std::string PacemakerGuests::why_not_stopped(GuestId guest) const {
+  if (!table_.loaded()) return "the state volume is not read yet, so nothing can be given up on it";
+  if (!guests_.connected()) return "libvirt does not answer on this host";
+  if (const auto* own = table_.find_held(guest))
+    return own->name + " is not gone yet, or its end is not on the volume yet";
+  return "libvirt has not said that it is gone";
+}
+
+Instant PacemakerGuests::expiry_deadline() const {
+  auto next = Instant::never();
+  for (const auto& [guest, stop] : stops_) next = std::min(next, stop.deadline);
+  return next;
+}
+
+Instant PacemakerGuests::next_deadline() const {
+  auto next = Instant::never();
+  if (!table_.loaded() || !guests_.connected()) return next;
+  for (const auto& [guest, stop] : stops_) {
+    const bool unowned = !starter_.contains(guest) && table_.find_held(guest) == nullptr;
+    if (unowned && !stop.gone && !stop.killing) next = std::min(next, stop.due());
+  }
+  return next;
+}
+
+}  // namespace wardom::core

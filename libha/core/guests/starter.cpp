@@ -1,0 +1,680 @@
+#include "libha/core/guests/starter.hpp"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "libha/core/base/host_text.hpp"
+#include "libha/core/guests/board_queries.hpp"
+#include "libha/core/guests/guest_orders.hpp"
+#include "libha/core/guests/start_problems.hpp"
+
+namespace wardom::core {
+namespace {
+
+// After the hook has allowed a migration, libvirt asks for `prepare` at once, and for `start` when
+// storage and network are set up. A later call is somebody else's.
+constexpr Duration kPrepareHookTimeout = std::chrono::seconds{5};
+constexpr Duration kStartHookTimeout = std::chrono::seconds{20};
+constexpr int kMaxResumeAttempts = 5;
+
+// Without a definition an incoming guest is transient, and libvirt deletes its TPM state when the
+// migration fails. Defining it also makes libvirt find its pool volumes. The XML is libvirt's own.
+bool is_defined_first(const std::string& xml) {
+  return xml.find("<tpm") != std::string::npos || xml.find(" pool=") != std::string::npos;
+}
+
+}  // namespace
+
+Starter::Starter(const Evidence& evidence, Board& board, OwnTable& table, LocalGuests& guests,
+                 KillList& kill_list, const LateWrites& late_writes, GuestRecorder& recorder,
+                 ClaimRequests& requests, unsigned parallel_starts)
+    : evidence_(evidence),
+      board_(board),
+      table_(table),
+      guests_(guests),
+      kill_list_(kill_list),
+      late_writes_(late_writes),
+      recorder_(recorder),
+      requests_(requests),
+      checker_(evidence, board, table),
+      writer_(board, table),
+      parallel_starts_(parallel_starts) {}
+
+void Starter::on_table_loaded(Instant now) {
+  for (const auto& entry : table_.entries()) {
+    if (!table_.is_mine(entry)) continue;
+    const bool incoming = entry.phase == GuestPhase::claimed_incoming;
+    if (entry.phase != GuestPhase::claimed && entry.phase != GuestPhase::starting && !incoming)
+      continue;
+    PendingStart pending;
+    if (incoming) pending.assignment.cause = Cause::migrate;
+    pending.assignment.guest = entry.guest;
+    pending.assignment.generation = entry.generation;
+    pending.assignment.target = table_.self();
+    pending.assignment.target_incarnation = table_.me().incarnation;
+    pending.inherited = true;
+    pending.step = Unsettled{};
+    // Any other claim may be of a guest that ran before it was claimed.
+    if (!incoming && !entry.recovery.is_zero()) pending.watch = watch_of(entry, now);
+    starts_[entry.guest] = std::move(pending);
+  }
+}
+
+std::vector<GuestId> Starter::tick(Turn& turn) {
+  take_assignments(turn);
+  std::vector<GuestId> gone;
+  for (auto at = starts_.begin(); at != starts_.end();) {
+    const auto current = at++;  // advance() may remove it
+    const GuestId guest = current->first;
+    if (advance(guest, current->second, turn)) gone.push_back(guest);
+  }
+  return gone;
+}
+
+// ---- claiming -----------------------------------------------------------------------------------
+
+void Starter::take_assignments(Turn& turn) {
+  const auto* leading = board_.leading_decision();
+  if (leading == nullptr || machine_stops_) return;
+  const auto& me = table_.me();
+  for (const auto& assignment : leading->assignments) {
+    if (assignment.target != table_.self() || assignment.target_incarnation != me.incarnation ||
+        assignment.target_epoch != me.epoch || starts_.contains(assignment.guest))
+      continue;
+    const auto* own = table_.find(assignment.guest);
+    if (own != nullptr && own->generation >= assignment.generation) continue;
+    if (own == nullptr && table_.entries().size() >= kMaxGuestsPerHost) continue;  // no room
+    begin_claim(assignment, turn);
+  }
+}
+
+void Starter::begin_claim(const Assignment& assignment, Turn& turn) {
+  const GuestId guest = assignment.guest;
+  if (assignment.cause == Cause::protect || assignment.cause == Cause::start) {
+    // It may run already: the keeper must list it before other hosts rely on this host's lease.
+    auto& pending = starts_[guest] = PendingStart{assignment, Listing{}};
+    if (requests_.contains(guest))
+      request_listing(guest, pending, true, turn);
+    else
+      claim_after_listing(assignment, turn);
+    return;
+  }
+  if (assignment.cause == Cause::migrate) {
+    if (checker_.open_offer(assignment) == nullptr)
+      return read_source(assignment.from, turn.now.at);
+    // The keeper must list it before it can arrive.
+    auto& pending = starts_[guest] = PendingStart{assignment, Listing{}};
+    return request_listing(guest, pending, true, turn);
+  }
+  auto claim = writer_.draft_recovery(guest);
+  if (!claim) return read_source(assignment.from, turn.now.at);
+  write_claim(assignment, std::move(*claim), turn);
+}
+
+// `assignment` must not be the pending start's own, which is replaced here.
+void Starter::claim_after_listing(const Assignment& assignment, Turn& turn) {
+  const GuestId guest = assignment.guest;
+  const auto* request = requests_.find(guest);
+  if (assignment.cause == Cause::protect) {
+    write_claim(assignment, ClaimWriter::draft_protection(guest, request), turn);
+    if (request != nullptr && request->ticket == Ticket{})
+      starts_.at(guest).reclaims = had_by(request->entry);
+  } else if (assignment.cause == Cause::migrate) {
+    const auto* source = checker_.open_offer(assignment);
+    if (source == nullptr) return forget(guest);  // withdrawn meanwhile
+    write_claim(assignment, ClaimWriter::draft_migration(*source), turn);
+  } else {
+    auto claim = writer_.draft_start(guest, request);
+    const std::string refusal = claim.reason;
+    write_claim(assignment, std::move(claim), turn);
+    if (!refusal.empty()) requests_.fail_start(guest, refusal, turn);
+  }
+}
+
+void Starter::write_claim(const Assignment& assignment, GuestEntry claim, Turn& turn) {
+  starts_.erase(assignment.guest);
+  if (writer_.write(assignment, std::move(claim), turn))
+    starts_[assignment.guest] = PendingStart{assignment, Claiming{table_.revision()}};
+}
+
+// A host's beats announce each write of its table. The table of a host that is not heard has to be
+// polled, which is done no more often than slots are read.
+void Starter::read_source(HostId source, Instant now) {
+  const auto& table = board_.table(source);
+  const bool fresh = table.known() && now - *table.read_issued < evidence_.timing().disk_interval;
+  if (!fresh) board_.want_table(source);
+}
+
+// ---- listing and checking -----------------------------------------------------------------------
+
+// Takes one step if what it waits for is there. true: the guest was refused after a kill.
+bool Starter::advance(GuestId guest, PendingStart& pending, Turn& turn) {
+  if (cancel_if_overdue(guest, pending, turn)) return false;
+  if (std::holds_alternative<Locked>(pending.step)) {
+    retry_locked(guest, pending, turn);
+  } else if (std::holds_alternative<Listing>(pending.step)) {
+    retry_listing(guest, pending, turn.now.at);
+  } else if (const auto* claiming = std::get_if<Claiming>(&pending.step)) {
+    if (table_.acknowledged() >= claiming->revision) begin_check(pending, turn.now.at);
+  } else if (std::holds_alternative<Checking>(pending.step)) {
+    check(guest, pending, turn);
+  } else if (std::holds_alternative<Arriving>(pending.step)) {
+    await_arrival(guest, pending, turn);
+  } else if (std::holds_alternative<Unsettled>(pending.step)) {
+    if (pending.inherited)
+      check_inherited(guest, pending, turn);
+    else
+      await_libvirt(guest, pending, turn);
+  } else if (auto* cancelling = std::get_if<Cancelling>(&pending.step)) {
+    return advance_cancelling(guest, *cancelling, turn);
+  }
+  return false;
+}
+
+void Starter::request_listing(GuestId guest, PendingStart& pending, bool before_claim, Turn& turn) {
+  pending.step = Listing{kill_list_.list_start(guest, turn), {}, before_claim};
+}
+
+void Starter::on_start_listed(const StartListed& answer, Turn& turn) {
+  const auto found = starts_.find(answer.guest);
+  if (found == starts_.end()) return;
+  auto& pending = found->second;
+  auto* listing = std::get_if<Listing>(&pending.step);
+  if (listing == nullptr || listing->asked != answer.ticket) return;
+  if (answer.listed)
+    return listing->before_claim ? claim_after_listing(Assignment(pending.assignment), turn)
+                                 : start(pending, turn);
+  *listing = {std::nullopt, turn.now.at + kActRetryPause, listing->before_claim};
+  turn.note({Severity::warning, "target", table_.self(), answer.guest, pending.assignment.recovery,
+             Step::none, "not listed, so not started: " + answer.error});
+}
+
+// The keeper's refusal may be long past, so all that allowed the start is checked again.
+void Starter::retry_listing(GuestId guest, PendingStart& pending, Instant now) {
+  const auto& listing = std::get<Listing>(pending.step);
+  if (listing.asked || now < listing.retry_at) return;
+  if (listing.before_claim) return forget(guest);  // taken up again while its assignment stands
+  begin_check(pending, now);
+}
+
+void Starter::begin_check(PendingStart& pending, Instant now) {
+  pending.step = Checking{now};
+  board_.want_all();
+}
+
+// Guests start by priority, then by name, a limited number at a time. The next one begins when a
+// start has ended or hangs.
+bool Starter::has_turn(const PendingStart& pending, Instant now) const {
+  const auto* own = table_.find(pending.assignment.guest);
+  const auto rank = [](const GuestEntry& one) { return std::tuple(-one.priority, one.name); };
+  std::size_t ahead = 0;
+  for (const auto& [guest, other] : starts_) {
+    const auto cause = other.assignment.cause;
+    if (&other == &pending || cause == Cause::protect || cause == Cause::migrate) continue;
+    const auto* theirs = table_.find(guest);
+    const auto* listing = std::get_if<Listing>(&other.step);
+    const auto* starting = std::get_if<Starting>(&other.step);
+    const bool begun = (starting != nullptr && now - starting->since < kLongestUsualStart) ||
+                       (listing != nullptr && !listing->before_claim);
+    const bool first = std::holds_alternative<Checking>(other.step) && own != nullptr &&
+                       theirs != nullptr && rank(*theirs) < rank(*own);
+    if (begun || first) ++ahead;
+  }
+  return ahead < parallel_starts_;
+}
+
+void Starter::check(GuestId guest, PendingStart& pending, Turn& turn) {
+  auto& checking = std::get<Checking>(pending.step);
+  if (!board_.read_since(checking.since)) return;
+  const Cause cause = pending.assignment.cause;
+  const bool cold = cause != Cause::protect && cause != Cause::migrate;
+  if (cold && machine_stops_) return refuse(guest, pending, "this host shuts down", turn);
+  // While the lock changes hands no decision leads, which says nothing against this claim. After
+  // any wait the cells are read again.
+  const bool waits =
+      board_.leading_decision() == nullptr || (cold && !has_turn(pending, turn.now.at));
+  if (std::exchange(checking.waited, waits) && !waits) {
+    checking.since = turn.now.at;
+    return board_.want_all();
+  }
+  if (waits) return;
+  if (!board_.unknown_cell().empty()) {
+    checking.since = turn.now.at;  // fail closed, and read again
+    return board_.want_all();
+  }
+  const bool protect = cause == Cause::protect;
+  if (const auto no = checker_.objection(pending.assignment); !no.empty())
+    return protect ? withdraw_protection(guest, no, turn) : refuse(guest, pending, no, turn);
+  const auto& facts = board_.guests().at(guest);
+  const auto* record = facts.record();
+  if (pending.reclaims && record != nullptr && had_by(*record->entry) > *pending.reclaims)
+    return withdraw_protection(guest, host_text(record->host) + " has had it since", turn);
+  if (protect) {
+    hold(guest, turn);
+    if (const auto* seen = guests_.find(guest)) recorder_.record_state(*seen, turn);
+    return;
+  }
+  if (is_recovery(cause) && record != nullptr && is_tombstone(*record->entry))
+    return refuse(guest, pending, "its protection has ended on " + host_text(record->host), turn);
+  if (!guests_.responsive())
+    return refuse(guest, pending, "libvirt does not answer on this host", turn);
+  if (cause == Cause::migrate) return await_arrival(guest, pending, turn);
+  const auto* request = requests_.find(guest);
+  const bool brings_xml = request != nullptr && !request->entry.xml.empty();
+  if (cause != Cause::start || !brings_xml) writer_.refresh_definition(pending.assignment, facts);
+  request_listing(guest, pending, false, turn);
+}
+
+void Starter::check_inherited(GuestId guest, PendingStart& pending, Turn& turn) {
+  if (!guests_.connected()) return;  // what runs is unknown
+  const auto* own = table_.find(guest);
+  if (own == nullptr) return forget(guest);
+  // An incoming guest that is paused has only arrived, and must not count as running.
+  if (own->phase == GuestPhase::claimed_incoming)
+    return check_inherited_arrival(guest, pending, turn);
+  if (runs(guests_.find(guest)))
+    hold(guest, turn);
+  else if (own->wanted == Wanted::stopped)
+    withdraw_protection(guest, "wardomd was restarted in the middle of it", turn);
+  else
+    refuse(guest, pending, "wardomd was restarted in the middle of the start", turn);
+}
+
+// ---- starting -----------------------------------------------------------------------------------
+
+void Starter::start(PendingStart& pending, Turn& turn) {
+  const auto* own = table_.find(pending.assignment.guest);
+  if (own == nullptr) return;
+  const bool arrived = pending.assignment.cause == Cause::migrate;
+  auto& act = order_act(arrived ? Act::resume : Act::start, *own, turn);
+  act.xml = own->xml;
+  pending.step = Starting{act.ticket, turn.now.at};
+  if (pending.watch) return;  // another attempt after an image lock
+  if (!arrived && !runs(guests_.find(own->guest))) pending.watch = watch_of(*own, turn.now.at);
+  turn.note({Severity::info, "target", table_.self(), own->guest, own->recovery, Step::starting,
+             own->name + (arrived ? ": all of it has arrived and was yielded, libvirt resumes it"
+                                  : ": all claims read, the start is listed, libvirt starts it")});
+}
+
+void Starter::on_start_done(const ActDone& done, Turn& turn) {
+  const GuestId guest = done.guest;
+  const auto* starting = step_of<Starting>(guest);
+  if (starting == nullptr || starting->ticket != done.ticket) return;
+  auto& pending = starts_.at(guest);
+  guests_.on_start_done(done, table_.find(guest));
+  if (done.ok || done.running == Running::yes) {
+    hold(guest, turn);
+  } else if (done.act == Act::resume && done.settled && runs(guests_.find(guest))) {
+    if (!retry_resume(guest, pending, turn.now.at))
+      refuse(guest, pending, "libvirt: " + done.error, turn);
+  } else if (done.settled && done.running == Running::no) {
+    if (done.image_locked && pending.watch)
+      return await_image_lock(guest, pending, done.error, turn);
+    // A QEMU may have existed for a moment.
+    begin_cancelling(guest, pending,
+                     {"libvirt: " + done.error, std::nullopt, {}, false, WriteDrain{turn.now.at}},
+                     turn);
+  } else {
+    pending.step = Unsettled{turn.now.at + kActRetryPause};
+    turn.note({Severity::error, "libvirt", table_.self(), guest, RecoveryId{}, Step::none,
+               "start left open, waiting for libvirt's word: " + done.error});
+  }
+}
+
+// libvirt's answer to the start was lost. A second start would be safe, since libvirt refuses to
+// start what runs, but it would prove nothing about the first one. So the guest is refused after a
+// kill, unless it is seen to run.
+void Starter::await_libvirt(GuestId guest, PendingStart& pending, Turn& turn) {
+  if (!guests_.responsive() || turn.now.at < std::get<Unsettled>(pending.step).poll_at) return;
+  const auto* seen = guests_.find(guest);
+  if (pending.watch && seen != nullptr && seen->running == Running::paused) {  // it is starting up
+    pending.step = Unsettled{turn.now.at + kActRetryPause};
+    return;
+  }
+  const bool arrived = pending.assignment.cause == Cause::migrate;
+  if (arrived ? seen != nullptr && seen->running == Running::yes : runs(seen))
+    hold(guest, turn);
+  else if (!arrived || !retry_resume(guest, pending, turn.now.at))
+    refuse(guest, pending, "the start's outcome was lost, and the guest is not seen to run", turn);
+}
+
+// A libvirtd that is back may not have got to the open starts yet.
+void Starter::on_libvirt_back(Instant now) {
+  for (auto& [guest, pending] : starts_)
+    if (auto* open = std::get_if<Unsettled>(&pending.step); open != nullptr && pending.watch)
+      open->poll_at = now + libvirt_grace(evidence_.timing());
+}
+
+// The lock is on the storage, so another host would do no better: the claim is kept.
+void Starter::await_image_lock(GuestId guest, PendingStart& pending, const std::string& error,
+                               Turn& turn) {
+  pending.step = Locked{turn.now.at + kActRetryPause};
+  if (!pending.watch->on_locked(turn.now.at)) return;
+  writer_.report_delay(guest, Step::locked, image_lock_reason(error), turn);
+  turn.note({Severity::notice, "target", table_.self(), guest, table_.find(guest)->recovery,
+             Step::locked, kImageLockRemedy});
+}
+
+void Starter::retry_locked(GuestId guest, PendingStart& pending, Turn& turn) {
+  if (!guests_.responsive() || turn.now.at < std::get<Locked>(pending.step).retry_at) return;
+  const auto& maintenance = table_.content().maintenance;
+  if (machine_stops_) return refuse(guest, pending, "this host shuts down", turn);
+  if (maintenance && maintenance->on)
+    return refuse(guest, pending, "this host is in maintenance", turn);
+  start(pending, turn);
+}
+
+StartWatch Starter::watch_of(const GuestEntry& own, Instant now) const {
+  const auto earlier = timeouts_.find(own.guest);
+  return {start_timeout(evidence_.timing()), own.memory_kib,
+          earlier == timeouts_.end() ? 0 : earlier->second, now};
+}
+
+bool Starter::cancel_if_overdue(GuestId guest, PendingStart& pending, Turn& turn) {
+  if (!pending.watch || std::holds_alternative<Cancelling>(pending.step) ||
+      turn.now.at < pending.watch->deadline())
+    return false;
+  ++timeouts_[guest];
+  const auto why = "did not start within " + wardom::to_text(pending.watch->timeout()) +
+                   (guests_.responsive() ? "" : ", and libvirt does not answer");
+  writer_.report_delay(guest, Step::timeout, why + "; the start is called off", turn);
+  begin_cancelling(guest, pending, {"it " + why, std::nullopt, turn.now.at}, turn);
+  return true;
+}
+
+// ---- incoming migrations ------------------------------------------------------------------------
+
+// Runs once all claims were read, and on every tick from then on.
+void Starter::await_arrival(GuestId guest, PendingStart& pending, Turn& turn) {
+  const auto* own = table_.find(guest);
+  const auto* facts = find_guest_facts(board_, guest);
+  if (own == nullptr || !own->hand_over || facts == nullptr)
+    return refuse(guest, pending, "its claim is gone", turn);
+  const HostId source = own->hand_over->other;
+  // A dead host sends no beat that would have its table read.
+  if (board_.table(source).in_doubt()) return read_source(source, turn.now.at);
+  const auto* seen = guests_.find(guest);
+  const auto offer = checker_.offer(*facts, source, own->hand_over->generation, own->generation);
+  const auto from = host_text(source);
+  switch (offer.state) {
+    case MigrationOffer::State::none:
+      return refuse(guest, pending, from + " hands it over no more", turn);
+    case MigrationOffer::State::open:
+      if (seen != nullptr && seen->running == Running::yes)
+        return refuse(guest, pending, "it runs here, and " + from + " has not yielded it", turn);
+      if (!std::holds_alternative<Arriving>(pending.step)) {
+        if (machine_stops_) return refuse(guest, pending, "this host shuts down", turn);
+        Arriving arriving{};
+        if (!own->hand_over->done && is_defined_first(own->xml)) {
+          auto& act = order_act(Act::define, *own, turn);
+          act.xml = own->xml;
+          arriving.defining = act.ticket;
+        }
+        pending.step = arriving;
+      }
+      if (!own->hand_over->done && !std::get<Arriving>(pending.step).defining)
+        table_.change(guest)->hand_over->done = true;  // the source may send
+      // Without its beats nothing announces the source's next write.
+      if (const auto* sender = evidence_.find(offer.claim->host);
+          sender == nullptr || !sender->heard(turn.now.at, evidence_.timing()))
+        read_source(offer.claim->host, turn.now.at);
+      return;
+    case MigrationOffer::State::sent:
+      writer_.adopt_source_record(*offer.claim->entry);
+      return request_listing(guest, pending, false, turn);
+  }
+}
+
+bool Starter::on_define_done(const ActDone& done, Turn& turn) {
+  const auto found = starts_.find(done.guest);
+  auto* arriving = found == starts_.end() ? nullptr : std::get_if<Arriving>(&found->second.step);
+  if (arriving == nullptr || arriving->defining != done.ticket) return false;
+  arriving->defining.reset();
+  if (!done.ok) refuse(done.guest, found->second, "libvirt: " + done.error, turn);
+  return true;
+}
+
+// If the guest runs, the earlier daemon has resumed it, or a person has.
+void Starter::check_inherited_arrival(GuestId guest, PendingStart& pending, Turn& turn) {
+  const auto* own = table_.find(guest);
+  const auto* seen = guests_.find(guest);
+  if (seen == nullptr || seen->running != Running::yes || !own->hand_over)
+    return refuse(guest, pending, "wardomd was restarted before it had arrived", turn);
+  const HostId source = own->hand_over->other;
+  const auto* facts = find_guest_facts(board_, guest);
+  if (board_.table(source).in_doubt() || facts == nullptr) return read_source(source, turn.now.at);
+  const auto offer = checker_.offer(*facts, source, own->hand_over->generation, own->generation);
+  if (offer.state != MigrationOffer::State::sent)
+    return refuse(guest, pending, "it runs here, and its source has not yielded it", turn);
+  writer_.adopt_source_record(*offer.claim->entry);
+  hold(guest, turn);
+}
+
+// What has arrived is the only copy of the guest's memory: a moment without libvirt must not cost
+// it.
+bool Starter::retry_resume(GuestId guest, PendingStart& pending, Instant now) {
+  const auto* seen = guests_.find(guest);
+  if (pending.inherited || seen == nullptr || seen->running != Running::paused) return false;
+  if (++pending.failed_resumes >= kMaxResumeAttempts) return false;
+  begin_check(pending, now);
+  return true;
+}
+
+// ---- libvirt's hook -----------------------------------------------------------------------------
+
+void Starter::on_hook(const HookAllowed& allowed, Instant now) {
+  const auto found = starts_.find(allowed.guest);
+  if (found == starts_.end()) return guests_.expect_start(allowed.guest, now);
+  auto* arriving = std::get_if<Arriving>(&found->second.step);
+  if (arriving == nullptr) return;
+  if (allowed.op == HookOp::migrate) arriving->begun = now;
+  arriving->last = allowed.op;
+}
+
+StartAnswer Starter::may_arrive(GuestId guest, const std::string& name) const {
+  const auto* arriving = step_of<Arriving>(guest);
+  if (arriving == nullptr || arriving->defining || !table_.settled())
+    return {false, true,
+            name + " is protected, and nothing has assigned its migration to this host"};
+  if (arriving->begun)
+    return {false, true, name + " has begun to arrive here before: it is handed over anew"};
+  return {true, true, ""};
+}
+
+bool Starter::expects_hook(GuestId guest, HookOp op, Instant now) const {
+  const auto found = starts_.find(guest);
+  if (found == starts_.end()) return false;
+  const auto& pending = found->second;
+  if (const auto* arriving = std::get_if<Arriving>(&pending.step)) {
+    // Each call is allowed once: a person who starts the guest here after a failed arrival causes
+    // the same calls again.
+    if (!arriving->begun || op == HookOp::restore) return false;
+    const auto timeout =
+        arriving->last == HookOp::migrate ? kPrepareHookTimeout : kStartHookTimeout;
+    return now < *arriving->begun + timeout && op > arriving->last;
+  }
+  if (pending.inherited || pending.assignment.cause == Cause::migrate) return false;
+  // libvirt may still be at a start whose answer was lost with the connection.
+  return std::holds_alternative<Starting>(pending.step) ||
+         std::holds_alternative<Unsettled>(pending.step);
+}
+
+// ---- outcomes -----------------------------------------------------------------------------------
+
+void Starter::hold(GuestId guest, Turn& turn) {
+  conclude(guest, GuestPhase::holding, "", turn);
+  if (const auto* own = table_.find(guest)) order_act(Act::mark, *own, turn);
+}
+
+void Starter::cancel(GuestId guest, const std::string& reason, Turn& turn) {
+  const auto found = starts_.find(guest);
+  if (found == starts_.end()) return;
+  auto& pending = found->second;
+  const auto* listing = std::get_if<Listing>(&pending.step);
+  if (listing != nullptr && listing->before_claim) return forget(guest);  // nothing is claimed yet
+  if (std::holds_alternative<Cancelling>(pending.step) ||
+      pending.assignment.cause == Cause::protect)
+    return;
+  refuse(guest, pending, reason, turn);
+}
+
+void Starter::refuse_without_kill(const GuestEntry& claim, const std::string& reason, Turn& turn) {
+  if (claim.wanted == Wanted::stopped && claim.phase != GuestPhase::claimed_incoming)
+    withdraw_protection(claim.guest, reason, turn);
+  else
+    conclude(claim.guest, GuestPhase::refused, reason, turn);
+}
+
+// A guest whose start was never listed was never started, and needs no kill.
+void Starter::refuse(GuestId guest, PendingStart& pending, const std::string& reason, Turn& turn) {
+  if (!kill_list_.start_listed(guest) && !runs(guests_.find(guest)))
+    return conclude(guest, GuestPhase::refused, reason, turn);
+  begin_cancelling(guest, pending, {reason, std::nullopt, turn.now.at}, turn);
+}
+
+// The request fails at once: by the time of the refusal the open one may be somebody else's.
+void Starter::begin_cancelling(GuestId guest, PendingStart& pending, Cancelling cancelling,
+                               Turn& turn) {
+  requests_.fail_start(guest, cancelling.reason, turn);
+  if (pending.watch)
+    cancelling.abort_at =
+        turn.now.at + (guests_.responsive() ? libvirt_grace(evidence_.timing()) : Duration::zero());
+  pending.step = std::move(cancelling);
+  // This cannot reach the refusal yet: a drain needs a later heartbeat.
+  advance_cancelling(guest, std::get<Cancelling>(pending.step), turn);
+}
+
+// true: the guest is gone, and refused.
+bool Starter::advance_cancelling(GuestId guest, Cancelling& cancelling, Turn& turn) {
+  const auto now = turn.now.at;
+  if (cancelling.drain) {
+    // An abort that is still in progress could hit the guest's next start on this host.
+    if (cancelling.aborting ||
+        !late_writes_.drained(*cancelling.drain, cancelling.writes_late, now))
+      return false;
+    conclude(guest, GuestPhase::refused, std::string(cancelling.reason), turn);
+    return true;
+  }
+  cancelling.writes_late = cancelling.writes_late || late_writes_.possible(guest, now);
+  const auto* own = table_.find(guest);
+  if (own == nullptr) return false;
+  if (!cancelling.aborting && now >= cancelling.abort_at) {
+    cancelling.aborting = order_act(Act::abort_start, *own, turn).ticket;
+    cancelling.writes_late = true;  // libvirt cannot report the state of its disks
+  }
+  if (!guests_.connected() || cancelling.killing || now < cancelling.kill_at) return false;
+  cancelling.killing = order_act(Act::kill, *own, turn).ticket;
+  turn.note({Severity::warning, "target", table_.self(), guest, own->recovery, Step::none,
+             own->name + " is given up here, after a kill: " + cancelling.reason});
+  return false;
+}
+
+void Starter::on_cancel_done(const ActDone& done, Turn& turn) {
+  const auto now = turn.now.at;
+  const auto found = starts_.find(done.guest);
+  auto* step = found == starts_.end() ? nullptr : std::get_if<Cancelling>(&found->second.step);
+  if (step == nullptr) return;
+  if (step->killing == done.ticket) {
+    step->killing.reset();
+    step->kill_at = now + kActRetryPause;
+  } else if (step->aborting == done.ticket) {
+    step->aborting.reset();
+    step->abort_at = now + kActRetryPause;
+    if (done.ok)
+      writer_.report_delay(
+          done.guest, Step::aborted,
+          "was stopped without libvirt: no QEMU of it is left, and none can be spawned; "
+          "waiting for writes in flight",
+          turn);
+    else if (!step->drain)
+      writer_.report_delay(done.guest, Step::stuck, "cannot be called off yet: " + done.error,
+                           turn);
+  } else {
+    return;
+  }
+  if (done.ok && done.running == Running::no && !step->drain) step->drain = WriteDrain{now};
+}
+
+// A kill in progress may have been lost with the connection.
+void Starter::on_libvirt_disconnected(Instant now) {
+  for (auto& [guest, pending] : starts_)
+    if (auto* cancelling = std::get_if<Cancelling>(&pending.step)) {
+      cancelling->killing.reset();
+      cancelling->kill_at = now + kActRetryPause;
+    }
+}
+
+// The guest stays as it was before the request: running if it ran, and protected only if it was.
+void Starter::withdraw_protection(GuestId guest, const std::string& reason, Turn& turn) {
+  const auto* claimed = table_.find(guest);
+  const bool renews = claimed != nullptr && claimed->renews;
+  conclude(guest, GuestPhase::refused, reason, turn);
+  if (auto* own = table_.change(guest)) {
+    own->wanted = Wanted::stopped;
+    if (!renews) own->xml.clear();
+  }
+  requests_.fail(guest, 3, reason, turn);
+}
+
+void Starter::conclude(GuestId guest, GuestPhase phase, const std::string& reason, Turn& turn) {
+  const bool replied = step_of<Cancelling>(guest) != nullptr;
+  starts_.erase(guest);
+  if (!writer_.conclude(guest, phase, reason, turn)) return;
+  if (phase == GuestPhase::holding)
+    timeouts_.erase(guest);
+  else if (!replied)
+    requests_.fail_start(guest, reason, turn);
+}
+
+// ---- queries ------------------------------------------------------------------------------------
+
+std::set<GuestId> Starter::guests() const {
+  std::set<GuestId> all;
+  for (const auto& [guest, pending] : starts_) all.insert(all.end(), guest);
+  return all;
+}
+
+bool Starter::is_draining(GuestId guest) const {
+  const auto* cancelling = step_of<Cancelling>(guest);
+  return cancelling != nullptr && cancelling->drain;
+}
+
+Instant Starter::listing_deadline() const {
+  auto next = Instant::never();
+  for (const auto& [guest, pending] : starts_)
+    if (const auto* listing = std::get_if<Listing>(&pending.step);
+        listing != nullptr && !listing->asked)
+      next = std::min(next, listing->retry_at);
+  return next;
+}
+
+// libvirt's answers are inputs, and need no deadline.
+Instant Starter::next_deadline() const {
+  auto next = Instant::never();
+  for (const auto& [guest, pending] : starts_) {
+    if (const auto* cancelling = std::get_if<Cancelling>(&pending.step)) {
+      if (cancelling->drain) {
+        if (!cancelling->aborting) next = std::min(next, cancelling->drain->next);
+        continue;
+      }
+      if (!cancelling->aborting) next = std::min(next, cancelling->abort_at);
+      if (guests_.connected() && !cancelling->killing) next = std::min(next, cancelling->kill_at);
+      continue;
+    }
+    if (pending.watch) next = std::min(next, pending.watch->deadline());
+    if (!guests_.responsive()) continue;
+    if (const auto* locked = std::get_if<Locked>(&pending.step))
+      next = std::min(next, locked->retry_at);
+    if (const auto* open = std::get_if<Unsettled>(&pending.step);
+        open != nullptr && !pending.inherited)
+      next = std::min(next, open->poll_at);
+  }
+  return next;
+}
+
+void Starter::add_problems(std::vector<Problem>& list) const {
+  add_start_problems(board_, evidence_, list);
+}
+
+}  // namespace wardom::core

@@ -1,0 +1,279 @@
+#include "libha/core/guests/stopper.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "libha/core/base/host_text.hpp"
+#include "libha/core/guests/board_queries.hpp"
+#include "libha/core/guests/guest_orders.hpp"
+#include "libha/core/guests/maintenance_rules.hpp"
+
+namespace wardom::core {
+
+GuestEntry& Stopper::begin(GuestId guest, StopPlan plan) {
+  auto& own = *table_.change(guest);
+  own.parting = true;
+  sequences_[guest] = {std::move(plan), Recording{table_.revision()}};
+  return own;
+}
+
+// This also replaces an isolation response in progress, after which nobody starts the guest.
+void Stopper::stop_for_pacemaker(GuestId guest, Instant kill_at, Turn& turn) {
+  StopPlan plan{"stopped by Pacemaker"};
+  plan.shutdown_timeout = std::max(kill_at - turn.now.at, Duration::zero());
+  const auto earlier = sequences_.find(guest);
+  plan.writes_late = earlier != sequences_.end() && earlier->second.plan.writes_late;
+  auto& own = begin(guest, std::move(plan));
+  own.manager = Manager::pacemaker;
+  own.wanted = Wanted::stopped;
+  turn.note({Severity::notice, "target", table_.self(), guest, RecoveryId{}, Step::none,
+             own.name + " is stopped by Pacemaker"});
+}
+
+void Stopper::hurry(GuestId guest, Instant kill_at, Instant now) {
+  const auto found = sequences_.find(guest);
+  if (found == sequences_.end()) return;
+  auto& timeout = found->second.plan.shutdown_timeout;
+  if (!timeout) return;
+  if (auto* step = std::get_if<ShuttingDown>(&found->second.step))
+    step->kill_at = std::min(step->kill_at, kill_at);
+  else if (std::holds_alternative<Recording>(found->second.step))
+    timeout = std::min(*timeout, std::max(kill_at - now, Duration::zero()));
+}
+
+void Stopper::give_up_lost(GuestId guest, const std::string& why, Turn& turn) {
+  begin(guest, {"lost while it was handed over (" + why + ")", RecoveryId{turn.random.bits()}});
+  sequences_.at(guest).step = Killing{"it was off", std::nullopt, turn.now.at};
+}
+
+std::vector<GuestId> Stopper::tick(std::optional<Duration> isolated, Turn& turn) {
+  if (isolated)
+    begin_isolation_responses(*isolated, turn);
+  else
+    isolation_ = {};
+  follow_table(turn);
+  std::vector<GuestId> yielded;
+  for (auto at = sequences_.begin(); at != sequences_.end();) {
+    if (advance(at->first, at->second, isolated.has_value(), turn)) {
+      yielded.push_back(at->first);
+      at = sequences_.erase(at);
+    } else {
+      ++at;
+    }
+  }
+  return yielded;
+}
+
+RecoveryId Stopper::isolation_recovery(Turn& turn) {
+  if (isolation_.is_zero()) isolation_ = RecoveryId{turn.random.bits()};
+  return isolation_;
+}
+
+// A guest that is not wanted running has nothing to lose. One whose start is in progress is
+// considered once that is settled.
+void Stopper::begin_isolation_responses(Duration isolated, Turn& turn) {
+  std::vector<GuestId> stopping;
+  for (const auto& own : table_.entries())
+    if (table_.holds(own) && !own.parting && own.wanted == Wanted::running &&
+        response_of(own) != IsolationResponse::leave && !starter_.contains(own.guest))
+      stopping.push_back(own.guest);
+  for (const auto& guest : stopping) {
+    const RecoveryId recovery = isolation_recovery(turn);
+    const std::string why = "isolated for " + seconds_text(isolated);
+    const auto& own = begin(guest, {why, recovery});
+    turn.note({Severity::warning, "target", table_.self(), guest, recovery, Step::parting,
+               own.name + ": " + why + ", isolation response " + to_text(response_of(own))});
+  }
+}
+
+// Keeps a sequence for exactly those guests that the table marks as parting.
+void Stopper::follow_table(Turn& turn) {
+  std::erase_if(sequences_, [&](const auto& one) {
+    const auto* own = table_.find_held(one.first);
+    return own == nullptr || !own->parting;
+  });
+  for (const auto& own : table_.entries())
+    if (own.parting && table_.holds(own) && !sequences_.contains(own.guest))
+      sequences_[own.guest] = {inherited_plan(own, turn), Recording{table_.acknowledged()}, true};
+}
+
+// What an earlier daemon had planned, as far as the entry shows.
+StopPlan Stopper::inherited_plan(const GuestEntry& own, Turn& turn) {
+  StopPlan plan{"stopped by Pacemaker"};
+  plan.writes_late = own.anew != Anew::no;
+  if (own.wanted == Wanted::stopped) {
+    plan.shutdown_timeout = timing_.shutdown_patience;
+    return plan;
+  }
+  plan.recovery = isolation_recovery(turn);
+  plan.failed = own.anew != Anew::no;
+  plan.for_maintenance = !plan.failed && maintenance_move(board_, table_, own);
+  if (plan.for_maintenance) plan.shutdown_timeout = timing_.shutdown_patience;
+  plan.why = plan.failed            ? "had failed before wardomd was restarted"
+             : plan.for_maintenance ? "was leaving for maintenance before wardomd was restarted"
+                                    : "isolated before wardomd was restarted";
+  return plan;
+}
+
+// Takes as many steps as are possible now. true: the guest is yielded.
+bool Stopper::advance(GuestId guest, StopSequence& sequence, bool isolated, Turn& turn) {
+  const auto now = turn.now.at;
+  auto& plan = sequence.plan;
+  if (const auto* recording = std::get_if<Recording>(&sequence.step)) {
+    if (table_.acknowledged() < recording->revision) return false;
+    choose_first_step(guest, sequence, isolated, turn);
+  }
+  if (auto* step = std::get_if<ShuttingDown>(&sequence.step))
+    shut_down(guest, sequence, *step, turn);
+  if (auto* step = std::get_if<Killing>(&sequence.step)) {
+    plan.writes_late = plan.writes_late || late_writes_.possible(guest, now);
+    if (guests_.connected() && !step->asked && now >= step->next)
+      step->asked = order_act(Act::kill, *table_.find(guest), turn).ticket;
+  }
+  auto* step = std::get_if<Draining>(&sequence.step);
+  return step != nullptr && late_writes_.drained(step->drain, plan.writes_late, now) &&
+         finish(guest, plan, step->how, turn);
+}
+
+// The last moment at which nothing has been done to the guest, so the stop can be called off.
+void Stopper::choose_first_step(GuestId guest, StopSequence& sequence, bool isolated, Turn& turn) {
+  const auto now = turn.now.at;
+  const auto& plan = sequence.plan;
+  const auto& own = *table_.find(guest);
+  if (plan.for_maintenance && !sequence.inherited) {
+    if (!maintenance_move(board_, table_, own))
+      return call_off(guest, sequence, "the maintenance is over", turn);
+    if (disarmed_or_undecided(board_))
+      return call_off(guest, sequence, "the domain is disarmed, or nobody decides", turn);
+  }
+  if (plan.shutdown_timeout) {
+    sequence.step = ShuttingDown{std::nullopt, now, now + *plan.shutdown_timeout};
+    return;
+  }
+  if (plan.failed) return confirm_failure(guest, sequence, turn);
+  const auto response = response_of(own);
+  if (!sequence.inherited && (!isolated || response == IsolationResponse::leave))
+    call_off(guest, sequence, "its isolation response had not begun", turn);
+  else if (response == IsolationResponse::kill)
+    sequence.step = Killing{"killed by its isolation response", std::nullopt, now};
+  else
+    sequence.step = ShuttingDown{std::nullopt, now, now + timing_.shutdown_patience};
+}
+
+// Somebody may have repaired the guest meanwhile.
+void Stopper::confirm_failure(GuestId guest, StopSequence& sequence, Turn& turn) {
+  const auto* seen = guests_.find(guest);
+  if (!guests_.connected() || (seen != nullptr && seen->running == Running::unknown)) return;
+  if (goes_on(seen)) return call_off(guest, sequence, "it runs again", turn);
+  // After an earlier daemon's kill nothing would show the failure any more.
+  const bool killed = sequence.inherited && !guests_.failure_of(guest);
+  if (disarmed_or_undecided(board_) && !killed)
+    return call_off(guest, sequence, "the domain is disarmed, or nobody decides", turn);
+  sequence.step = Killing{"ended", std::nullopt, turn.now.at};
+}
+
+void Stopper::call_off(GuestId guest, StopSequence& sequence, const std::string& why, Turn& turn) {
+  auto* own = table_.change(guest);
+  own->parting = false;
+  own->anew = Anew::no;
+  turn.note({Severity::notice, "target", table_.self(), guest, sequence.plan.recovery, Step::stays,
+             own->name + " stays after all: " + why});
+  sequence.step = Recording{table_.revision()};  // until follow_table() removes it
+}
+
+void Stopper::shut_down(GuestId guest, StopSequence& sequence, ShuttingDown& step, Turn& turn) {
+  const auto now = turn.now.at;
+  const auto& plan = sequence.plan;
+  const auto* seen = guests_.find(guest);
+  const bool gone = guests_.connected() && (seen == nullptr || seen->running == Running::no ||
+                                            seen->running == Running::crashed);
+  const std::string by = plan.shutdown_timeout ? "" : " by its isolation response";
+  if (gone) {
+    sequence.step = Killing{"shut down" + by, std::nullopt, now};
+  } else if (plan.shutdown_timeout == Duration::zero() ||
+             (seen != nullptr && seen->running == Running::io_error)) {
+    sequence.step = Killing{"killed", std::nullopt, now};  // it cannot react to its power button
+  } else if (now >= step.kill_at) {
+    const auto timeout = wardom::to_text(plan.shutdown_timeout.value_or(timing_.shutdown_patience));
+    turn.note(
+        {Severity::warning, "target", table_.self(), guest, plan.recovery,
+         plan.recovery.is_zero() ? Step::none : Step::parting,
+         table_.find(guest)->name + " did not shut down within " + timeout + ": it is killed"});
+    sequence.step =
+        Killing{"asked to shut down" + by + ", killed after " + timeout, std::nullopt, now};
+  } else if (guests_.connected() && !step.asked && now >= step.next) {
+    step.asked = order_act(Act::shutdown, *table_.find(guest), turn).ticket;
+  }
+}
+
+bool Stopper::finish(GuestId guest, const StopPlan& plan, const std::string& how, Turn& turn) {
+  auto* own = table_.change(guest);
+  if (own == nullptr || !table_.holds(*own)) return false;
+  if (plan.for_maintenance) own->anew = Anew::elsewhere;
+  mark_yielded(*own, plan.why + ": " + how + ", then yielded", turn.now.wall);
+  own->recovery = plan.recovery;
+  turn.note({plan.shutdown_timeout ? Severity::notice : Severity::warning, "target", table_.self(),
+             guest, own->recovery, own->recovery.is_zero() ? Step::none : Step::yielded,
+             own->name + ": " + own->reason});
+  return true;
+}
+
+void Stopper::on_done(const ActDone& done, Instant now) {
+  const auto found = sequences_.find(done.guest);
+  if (found == sequences_.end()) return;
+  if (auto* step = std::get_if<ShuttingDown>(&found->second.step);
+      step != nullptr && step->asked == done.ticket) {
+    step->asked.reset();
+    step->next = now + (done.ok ? kPowerButtonInterval : kActRetryPause);
+  } else if (auto* killing = std::get_if<Killing>(&found->second.step);
+             killing != nullptr && killing->asked == done.ticket) {
+    killing->asked.reset();
+    killing->next = now + kActRetryPause;
+    if (done.ok && done.running == Running::no) found->second.step = Draining{killing->how, {now}};
+  }
+}
+
+// A call in progress may have been lost with the connection.
+void Stopper::on_libvirt_disconnected() {
+  for (auto& [guest, sequence] : sequences_) {
+    if (auto* step = std::get_if<ShuttingDown>(&sequence.step)) step->asked.reset();
+    if (auto* step = std::get_if<Killing>(&sequence.step)) step->asked.reset();
+  }
+}
+
+bool Stopper::is_draining(GuestId guest) const {
+  const auto found = sequences_.find(guest);
+  return found != sequences_.end() && std::holds_alternative<Draining>(found->second.step);
+}
+
+std::size_t Stopper::stops_for_maintenance() const {
+  return static_cast<std::size_t>(std::ranges::count_if(
+      sequences_, [](const auto& one) { return one.second.plan.for_maintenance; }));
+}
+
+// The answers of libvirt and of the volume are inputs, and need no deadline.
+Instant Stopper::next_deadline() const {
+  auto next = Instant::never();
+  for (const auto& [guest, sequence] : sequences_) {
+    if (const auto* step = std::get_if<ShuttingDown>(&sequence.step)) {
+      next = std::min(next, step->kill_at);
+      if (guests_.connected() && !step->asked) next = std::min(next, step->next);
+    }
+    if (const auto* step = std::get_if<Killing>(&sequence.step))
+      if (guests_.connected() && !step->asked) next = std::min(next, step->next);
+    if (const auto* step = std::get_if<Draining>(&sequence.step))
+      next = std::min(next, step->drain.next);
+  }
+  return next;
+}
+
+void Stopper::add_problems(std::vector<Problem>& list) const {
+  for (const auto& [guest, sequence] : sequences_) {
+    const auto* own = table_.find(guest);
+    if (own != nullptr && guests_.connected() && std::holds_alternative<Killing>(sequence.step))
+      list.push_back({"is to end here, and libvirt has not ended it yet", own->name,
+                      "look at its QEMU: it may hang in storage that does not answer"});
+  }
+}
+
+}  // namespace wardom::core
