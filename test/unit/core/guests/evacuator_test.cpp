@@ -1,0 +1,73 @@
+#include "libha/core/guests/evacuator.hpp"
+
+#include "core/guests/guests_rig.hpp"
+
+namespace wardom::core::sample {
+
+namespace {
+
+struct EvacuationRig : GuestsRig {
+  Evacuator evacuator{timing, board, capacity, table, guests, stopper, migrator, idle, true};
+
+  void begin_maintenance(Wish wish, std::uint8_t running) {
+    std::vector<GuestEntry> entries;
+    for (std::uint8_t number = 1; number <= running; ++number)
+      entries.push_back(held_entry(number));
+    load(entries);
+    for (std::uint8_t number = 1; number <= running; ++number)
+      see(Running::yes, Stopped::none, number);
+    REQUIRE(evacuator.set_maintenance(host_command(wish), turn));
+    write();
+  }
+};
+
+}  // namespace
+
+TEST_CASE_METHOD(EvacuationRig, "two_guests_leave_at_a_time", "[evacuator]") {
+  begin_maintenance(Wish::maintain, 3);
+  hear_peer();
+  evacuator.tick(turn);
+  CHECK(migrator.evacuations() == 2);
+}
+
+TEST_CASE_METHOD(EvacuationRig, "guest_without_a_place_stays_and_its_entry_says_why",
+                 "[evacuator]") {
+  begin_maintenance(Wish::maintain_by_restart, 1);
+  evacuator.tick(turn);
+  CHECK_FALSE(entry().parting);
+  CHECK(mentions(entry().reason, "no host can take it"));
+  CHECK(problems_of(evacuator).size() == 1);
+  CHECK(evacuator.set_maintenance(host_command(Wish::end_maintenance), turn));
+  CHECK(entry().reason.empty());
+  CHECK(problems_of(evacuator).empty());
+}
+
+TEST_CASE_METHOD(EvacuationRig, "guest_that_cannot_migrate_is_stopped_only_if_allowed",
+                 "[evacuator]") {
+  const auto wish = GENERATE(Wish::maintain, Wish::maintain_by_restart);
+  begin_maintenance(wish, 1);
+  for (int i = 0; i < 2; ++i)
+    evacuator.on_migration_failed({kWeb, "libvirt: no", true, true}, now());
+  if (!table.settled()) write();
+  pass(evacuator.next_deadline() - now());
+  hear_peer();
+  evacuator.tick(turn);
+  CHECK(entry().parting == (wish == Wish::maintain_by_restart));
+  CHECK(migrator.contains(kWeb) == (wish == Wish::maintain));
+}
+
+TEST_CASE_METHOD(EvacuationRig, "ended_maintenance_is_recorded_until_its_guests_are_home",
+                 "[evacuator]") {
+  begin_maintenance(Wish::maintain, 0);
+  stored[kPeer].guests.emplace_back(held_entry()).home = {kSelf, turn.now.wall};
+  evacuator.set_maintenance(host_command(Wish::bring_home), turn);
+  write();
+  evacuator.tick(turn);
+  CHECK(table.content().maintenance);
+  stored[kPeer].guests.clear();
+  read();
+  evacuator.tick(turn);
+  CHECK_FALSE(table.content().maintenance);
+}
+
+}  // namespace wardom::core::sample

@@ -1,0 +1,44 @@
+#include "libha/core/guests/guest_recorder.hpp"
+
+#include "core/guests/guests_rig.hpp"
+
+namespace wardom::core::sample {
+
+TEST_CASE_METHOD(GuestsRig, "only_an_intended_stop_is_recorded", "[guest_recorder]") {
+  load_running();
+  recorder.record_state(seen_as(Running::no, Stopped::failed), turn);
+  CHECK(entry().wanted == Wanted::running);
+  recorder.record_state(seen_as(Running::no, Stopped::by_admin), turn);
+  CHECK(entry().wanted == Wanted::stopped);
+  recorder.record_state(seen_as(Running::yes), turn);
+  CHECK(entry().wanted == Wanted::running);
+  table.change(kWeb)->parting = true;
+  recorder.record_state(seen_as(Running::no, Stopped::by_admin), turn);
+  CHECK(entry().wanted == Wanted::running);
+}
+
+TEST_CASE_METHOD(GuestsRig, "suspended_recorder_catches_up_after_the_decisions_are_read",
+                 "[guest_recorder]") {
+  load_running();
+  pass(seconds{1});
+  recorder.suspend(now());
+  see(Running::no, Stopped::by_admin);
+  recorder.record_state(*guests.find(kWeb), turn);
+  CHECK(entry().wanted == Wanted::running);
+  CHECK_FALSE(recorder.can_resume());
+  read();
+  REQUIRE(recorder.can_resume());
+  recorder.resume(turn);
+  CHECK(entry().wanted == Wanted::stopped);
+}
+
+TEST_CASE_METHOD(GuestsRig, "only_the_definition_of_a_held_guest_is_recorded", "[guest_recorder]") {
+  load({held_entry(), entry_in(GuestPhase::claimed, 2)});
+  recorder.record_definition({kWeb, "g1", "<new/>"}, turn);
+  recorder.record_definition({kWeb, "g1", ""}, turn);
+  recorder.record_definition({guest_id(2), "g2", "<stale/>"}, turn);
+  CHECK(entry().xml == "<new/>");
+  CHECK(entry(2).xml == "<domain/>");
+}
+
+}  // namespace wardom::core::sample

@@ -1,0 +1,50 @@
+#include "libha/core/guests/host_commands.hpp"
+
+#include "core/guests/guests_rig.hpp"
+
+namespace wardom::core::sample {
+
+namespace {
+
+struct CommandRig : GuestsRig {
+  Evacuator evacuator{timing, board, capacity, table, guests, stopper, migrator, idle, true};
+  HostCommands commands{table, evacuator};
+
+  void set_priority() {
+    auto command = host_command(Wish::set_guest);
+    command.guest = kWeb;
+    command.change.to.priority = 7;
+    command.change.named.set(GuestChange::kPriority);
+    commands.on_command(command, turn);
+  }
+};
+
+}  // namespace
+
+TEST_CASE_METHOD(CommandRig, "command_is_answered_when_its_change_is_stored", "[host_commands]") {
+  load_running();
+  set_priority();
+  CHECK(entry().priority == 7);
+  commands.on_table_written(turn);
+  CHECK(orders.operator_answers.empty());
+  SECTION("stored") {
+    write();
+    commands.on_table_written(turn);
+    CHECK(orders.operator_answers.at(0).exit_code == 0);
+  }
+  SECTION("the lease ends") {
+    commands.on_lease_ended(turn);
+    CHECK(orders.operator_answers.at(0).exit_code == 1);
+  }
+}
+
+TEST_CASE_METHOD(CommandRig, "command_that_does_not_apply_changes_nothing", "[host_commands]") {
+  load({entry_in(GuestPhase::claimed)});
+  set_priority();
+  commands.on_command(host_command(Wish::end_maintenance), turn);
+  CHECK(mentions(orders.operator_answers.at(0).text, "is being started"));
+  CHECK(mentions(orders.operator_answers.at(1).text, "is not in maintenance"));
+  CHECK(table.settled());
+}
+
+}  // namespace wardom::core::sample

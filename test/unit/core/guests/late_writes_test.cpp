@@ -1,0 +1,41 @@
+#include "libha/core/guests/late_writes.hpp"
+
+#include "core/guests/guests_rig.hpp"
+
+namespace wardom::core::sample {
+
+TEST_CASE_METHOD(GuestsRig, "drain_needs_a_heartbeat_after_the_guest_is_gone", "[late_writes]") {
+  load();
+  pass(seconds{1});
+  WriteDrain drain{now()};
+  CHECK_FALSE(late_writes.drained(drain, false, now()));
+  pass(milliseconds{10});
+  CHECK(late_writes.drained(drain, false, now()));
+}
+
+TEST_CASE_METHOD(GuestsRig, "drain_lasts_l_late_after_a_failed_disk_or_a_stall", "[late_writes]") {
+  load();
+  pass(seconds{1});
+  bool writes_late = false;
+  SECTION("failed disk") {
+    see(Running::io_error);
+    writes_late = late_writes.possible(kWeb, now());
+  }
+  SECTION("stall") { turn.now.at = now() + seconds{3}; }
+  WriteDrain drain{now()};
+  pass(ready.late_writes);
+  CHECK_FALSE(late_writes.drained(drain, writes_late, now()));
+  pass(seconds{1});
+  CHECK(late_writes.drained(drain, writes_late, now()));
+}
+
+TEST_CASE_METHOD(GuestsRig, "restart_waits_after_a_kill_by_the_keeper_or_a_storage_failure",
+                 "[late_writes]") {
+  load();
+  CHECK(late_writes.restart_time(kWeb, now()) == now());
+  SECTION("kill") { kill_list.on_killed(kWeb, now()); }
+  SECTION("storage") { late_writes.on_storage_failed(now()); }
+  CHECK(late_writes.restart_time(kWeb, now()) > now() + ready.late_writes);
+}
+
+}  // namespace wardom::core::sample

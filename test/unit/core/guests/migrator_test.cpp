@@ -1,0 +1,79 @@
+#include "libha/core/guests/migrator.hpp"
+
+#include "core/guests/guests_rig.hpp"
+
+namespace wardom::core::sample {
+
+namespace {
+
+struct MigrationRig : GuestsRig {
+  // Takes a migration to host 2 as far as libvirt's call, and returns that call's success.
+  ActDone send() {
+    load_running();
+    migrator.on_request({kRequest, kWeb, kPeer, seconds{60}}, turn);
+    REQUIRE_FALSE(migrator.advance(kWeb, turn));
+    REQUIRE(orders.asks.size() == 1);
+    decision.assignments = {assigned(Cause::migrate, kSelf, kPeer)};
+    read();
+    REQUIRE_FALSE(migrator.advance(kWeb, turn));
+    write();
+    REQUIRE_FALSE(migrator.advance(kWeb, turn));
+    REQUIRE(orders.acts.empty());  // the destination is not ready
+    auto& incoming = stored[kPeer].guests.emplace_back(held_entry(1, 4));
+    incoming.phase = GuestPhase::claimed_incoming;
+    incoming.hand_over = HandOver{kSelf, Generation{3}, true};
+    read();
+    REQUIRE_FALSE(migrator.advance(kWeb, turn));
+    return finish(Act::migrate, Running::no);
+  }
+};
+
+}  // namespace
+
+TEST_CASE_METHOD(MigrationRig, "sent_guest_is_yielded_and_answered_when_held_there", "[migrator]") {
+  CHECK_FALSE(migrator.on_done(send(), turn));
+  CHECK(entry().phase == GuestPhase::yielded);
+  CHECK(entry().hand_over == HandOver{kPeer, Generation{4}, true});
+  CHECK_FALSE(migrator.any_unsent());
+  CHECK(orders.replies.empty());
+  stored[kPeer].guests[0].phase = GuestPhase::holding;
+  read();
+  CHECK_FALSE(migrator.advance(kWeb, turn));
+  CHECK(take_reply().ok);
+}
+
+TEST_CASE_METHOD(MigrationRig, "failed_migration_keeps_the_guest_here", "[migrator]") {
+  auto done = send();
+  done.ok = false;
+  done.running = GENERATE(Running::yes, Running::no);
+  const auto failed = migrator.on_done(done, turn);
+  REQUIRE(failed);
+  CHECK(failed->attempted);
+  CHECK_FALSE(failed->evacuation);
+  CHECK(failed->guest_lost == (done.running == Running::no));
+  CHECK(entry().phase == GuestPhase::holding);
+  CHECK_FALSE(entry().hand_over);
+  CHECK_FALSE(take_reply().ok);
+}
+
+TEST_CASE_METHOD(MigrationRig, "lost_answer_is_settled_by_an_abort", "[migrator]") {
+  auto done = send();
+  done.ok = done.settled = false;
+  CHECK_FALSE(migrator.on_done(done, turn));
+  CHECK_FALSE(migrator.advance(kWeb, turn));
+  CHECK(entry().phase == GuestPhase::holding);
+  auto aborted = finish(Act::abort_migration, Running::no);
+  aborted.stopped = Stopped::migrated;
+  CHECK_FALSE(migrator.on_done(aborted, turn));
+  CHECK(entry().phase == GuestPhase::yielded);
+}
+
+TEST_CASE_METHOD(MigrationRig, "guest_that_does_not_run_is_not_migrated", "[migrator]") {
+  load({held_entry()});
+  see(Running::paused);
+  migrator.on_request({kRequest, kWeb, kPeer, seconds{60}}, turn);
+  CHECK(mentions(take_reply().text, "does not run"));
+  CHECK_FALSE(migrator.contains(kWeb));
+}
+
+}  // namespace wardom::core::sample

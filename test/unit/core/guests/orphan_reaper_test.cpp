@@ -1,0 +1,65 @@
+#include "libha/core/guests/orphan_reaper.hpp"
+
+#include "core/guests/guests_rig.hpp"
+
+namespace wardom::core::sample {
+
+namespace {
+
+struct ReaperRig : GuestsRig {
+  OrphanReaper reaper{board, table, guests, recorder, starter};
+};
+
+}  // namespace
+
+TEST_CASE_METHOD(ReaperRig, "guest_of_another_host_is_killed_again_after_a_pause",
+                 "[orphan_reaper]") {
+  stored[kPeer].guests = {held_entry()};
+  load();
+  see(Running::yes);
+  reaper.tick(turn);
+  finish(Act::kill, Running::yes);
+  read();
+  reaper.tick(turn);
+  CHECK(orders.acts.empty());
+  pass(reaper.next_deadline() - now());
+  reaper.tick(turn);
+  CHECK(finish(Act::kill, Running::no).guest == kWeb);
+}
+
+TEST_CASE_METHOD(ReaperRig, "own_guest_is_killed_for_a_verdict_or_a_newer_holder",
+                 "[orphan_reaper]") {
+  auto& rival = stored[kPeer].guests.emplace_back(held_entry(1, 4));
+  rival.phase = GuestPhase::claimed;
+  load_running();
+  reaper.tick(turn);
+  CHECK(orders.acts.empty());
+  SECTION("verdict") { pronounce_dead(kSelf); }
+  SECTION("newer holder") {
+    rival.phase = GuestPhase::holding;
+    read();
+  }
+  reaper.tick(turn);
+  CHECK(finish(Act::kill, Running::no).guest == kWeb);
+}
+
+TEST_CASE_METHOD(ReaperRig, "old_entry_stays_until_the_stale_definition_is_removed",
+                 "[orphan_reaper]") {
+  stored[kPeer].guests = {held_entry(1, 4)};
+  load({entry_in(GuestPhase::yielded)});
+  see(Running::no);
+  reaper.tick(turn);
+  auto done = finish(Act::undefine, Running::no);
+  done.ok = false;
+  reaper.on_done(done);
+  pass(kActRetryPause);
+  reaper.tick(turn);
+  CHECK(orders.acts.empty());
+  CHECK(problems_of(reaper).size() == 1);
+  CHECK(table.find(kWeb) != nullptr);
+  guests.on_definition({kWeb, "g1", ""});
+  reaper.tick(turn);
+  CHECK(table.find(kWeb) == nullptr);
+}
+
+}  // namespace wardom::core::sample

@@ -1,0 +1,68 @@
+#include "libha/core/guests/pacemaker_guests.hpp"
+
+#include "core/guests/guests_rig.hpp"
+
+namespace wardom::core::sample {
+
+TEST_CASE_METHOD(GuestsRig, "stop_of_a_held_guest_succeeds_once_its_yield_is_stored",
+                 "[pacemaker_guests]") {
+  load_running();
+  pacemaker.on_stop({kRequest, kWeb, "g1", {}, seconds{60}}, turn);
+  pacemaker.tick(turn);
+  write();
+  stopper.tick(std::nullopt, turn);
+  stopper.on_done(finish(Act::kill, Running::no), now());
+  pass(milliseconds{250});
+  pacemaker.on_gone(stopper.tick(std::nullopt, turn));
+  pacemaker.tick(turn);
+  CHECK(orders.replies.empty());
+  write();
+  pacemaker.tick(turn);
+  CHECK(take_reply().ok);
+  CHECK(entry().wanted == Wanted::stopped);
+}
+
+TEST_CASE_METHOD(GuestsRig, "stop_of_another_guest_needs_the_answer_to_a_kill",
+                 "[pacemaker_guests]") {
+  load();
+  pacemaker.on_stop({kRequest, kWeb, "g1", seconds{5}, seconds{60}}, turn);
+  pacemaker.tick(turn);
+  const auto killed = finish(Act::kill, Running::no);
+  SECTION("answered") {
+    pacemaker.on_done(killed, now());
+    pacemaker.tick(turn);
+    CHECK(take_reply().ok);
+  }
+  SECTION("unanswered") {
+    pass(pacemaker.expiry_deadline() - now());
+    pacemaker.expire_stops(turn);
+    CHECK_FALSE(take_reply().ok);
+  }
+}
+
+TEST_CASE_METHOD(GuestsRig, "start_fails_an_open_stop_and_takes_over_a_running_guest",
+                 "[pacemaker_guests]") {
+  load_running();
+  pacemaker.on_stop({kRequest, kWeb, "g1", seconds{5}, seconds{60}}, turn);
+  pacemaker.on_start({kRequest.next(), held_entry(), seconds{60}}, turn);
+  CHECK(take_reply().request == kRequest);
+  pacemaker.tick(turn);
+  CHECK(entry().manager == Manager::pacemaker);
+  CHECK_FALSE(entry().parting);
+}
+
+TEST_CASE_METHOD(GuestsRig, "start_elsewhere_frees_a_stopped_guest_after_l_late",
+                 "[pacemaker_guests]") {
+  auto own = held_entry();
+  own.wanted = Wanted::stopped;
+  load({own});
+  see(Running::no, Stopped::by_admin);
+  const PleaseAssign request{kPeer, boot(5), {}, kWeb, 0, true};
+  pacemaker.on_assign_request(request, turn);
+  CHECK_FALSE(entry().parting);
+  pass(ready.late_writes + seconds{1});
+  pacemaker.on_assign_request(request, turn);
+  CHECK(entry().parting);
+}
+
+}  // namespace wardom::core::sample

@@ -1,0 +1,62 @@
+#include "libha/core/guests/protection_handler.hpp"
+
+#include "core/guests/guests_rig.hpp"
+
+namespace wardom::core::sample {
+
+namespace {
+
+struct ProtectionRig : GuestsRig {
+  ProtectionHandler handler{board, table, guests, requests, starter};
+};
+
+}  // namespace
+
+TEST_CASE_METHOD(ProtectionRig, "guest_of_another_host_is_protected_only_after_its_death",
+                 "[protection_handler]") {
+  stored[kThird].guests = {held_entry()};
+  load();
+  handler.on_protect({kRequest, held_entry()}, kPeer, turn);
+  CHECK(take_reply().exit_code == 3);
+  pronounce_dead(kThird);
+  handler.on_protect({kRequest, held_entry()}, kPeer, turn);
+  CHECK(orders.replies.empty());
+  CHECK(requests.contains(kWeb));
+}
+
+TEST_CASE_METHOD(ProtectionRig, "unprotect_leaves_a_tombstone_and_replies_when_stored",
+                 "[protection_handler]") {
+  load_running();
+  handler.on_unprotect({kRequest, kWeb}, turn);
+  CHECK(is_tombstone(entry()));
+  CHECK(entry().generation == Generation{4});
+  handler.on_table_written(turn);
+  CHECK(orders.replies.empty());
+  write();
+  handler.on_table_written(turn);
+  CHECK(take_reply().ok);
+}
+
+TEST_CASE_METHOD(ProtectionRig, "entry_of_an_earlier_boot_is_unprotected_only_after_new_reads",
+                 "[protection_handler]") {
+  auto own = held_entry();
+  own.holder = boot(4);
+  load({own});
+  pass(seconds{1});
+  handler.on_unprotect({kRequest, kWeb}, turn);
+  handler.tick(turn);
+  CHECK(handler.awaits_reads());
+  SECTION("it has gone elsewhere") {
+    stored[kPeer].guests = {held_entry(1, 4)};
+    read();
+    handler.tick(turn);
+  }
+  SECTION("nothing can be read") {
+    pass(handler.next_deadline() - now());
+    handler.expire(turn);
+  }
+  CHECK_FALSE(take_reply().ok);
+  CHECK_FALSE(is_tombstone(entry()));
+}
+
+}  // namespace wardom::core::sample

@@ -1,0 +1,102 @@
+#include "libha/core/guests/starter.hpp"
+
+#include "core/guests/guests_rig.hpp"
+
+namespace wardom::core::sample {
+
+TEST_CASE_METHOD(GuestsRig, "guest_starts_after_claim_later_reads_and_listing", "[starter]") {
+  load();
+  claim_yielded_guest();
+  CHECK(entry().phase == GuestPhase::claimed);
+  read();
+  starter.tick(turn);
+  CHECK(orders.list_starts.empty());  // the claim is not stored
+  write();
+  pass(milliseconds{1});
+  starter.tick(turn);
+  starter.tick(turn);
+  CHECK(orders.list_starts.empty());  // nothing was read since
+  read();
+  starter.tick(turn);
+  CHECK(orders.acts.empty());
+  starter.on_start_listed(grant_listing(), turn);
+  starter.on_start_done(finish(Act::start, Running::yes), turn);
+  CHECK(entry().phase == GuestPhase::holding);
+  CHECK(starter.empty());
+}
+
+TEST_CASE_METHOD(GuestsRig, "rival_claim_ends_in_a_refusal_without_a_start", "[starter]") {
+  load();
+  claim_yielded_guest();
+  stored[kThird].guests = {entry_in(GuestPhase::claimed)};
+  check_claims();
+  CHECK(entry().phase == GuestPhase::refused);
+  CHECK(orders.list_starts.empty());
+  CHECK(orders.acts.empty());
+}
+
+TEST_CASE_METHOD(GuestsRig, "guests_start_by_priority_one_at_a_time", "[starter]") {
+  stored[kPeer].guests = {entry_in(GuestPhase::yielded), entry_in(GuestPhase::yielded, 2)};
+  stored[kPeer].guests[1].priority = 5;
+  decision.assignments = {assigned(Cause::yielded), assigned(Cause::yielded, kPeer, kSelf, 2)};
+  load();
+  starter.tick(turn);
+  check_claims();
+  starter.tick(turn);
+  CHECK(grant_listing().guest == guest_id(2));
+}
+
+TEST_CASE_METHOD(GuestsRig, "overdue_start_is_refused_only_after_a_kill_and_a_drain", "[starter]") {
+  load();
+  claim_yielded_guest();
+  check_claims();
+  starter.on_start_listed(grant_listing(), turn);
+  finish(Act::start, Running::unknown);  // the answer never comes
+  pass(starter.next_deadline() - now());
+  starter.tick(turn);
+  starter.on_cancel_done(finish(Act::kill, Running::no), turn);
+  CHECK(starter.tick(turn).empty());
+  CHECK(starter.is_draining(kWeb));
+  CHECK(entry().phase == GuestPhase::claimed);
+  pass(milliseconds{250});
+  CHECK(starter.tick(turn) == std::vector{kWeb});
+  CHECK(entry().phase == GuestPhase::refused);
+}
+
+TEST_CASE_METHOD(GuestsRig, "inherited_claim_is_never_started", "[starter]") {
+  load({entry_in(GuestPhase::claimed), entry_in(GuestPhase::claimed, 2)});
+  see(Running::yes);
+  starter.tick(turn);
+  CHECK(entry().phase == GuestPhase::holding);
+  CHECK(entry(2).phase == GuestPhase::refused);
+  CHECK(finish(Act::mark, Running::yes).guest == kWeb);
+}
+
+TEST_CASE_METHOD(GuestsRig, "incoming_guest_is_resumed_only_after_its_source_has_yielded",
+                 "[starter]") {
+  auto& source = stored[kPeer].guests.emplace_back(held_entry());
+  source.hand_over = HandOver{kSelf, Generation{4}};
+  decision.assignments = {assigned(Cause::migrate)};
+  load();
+  starter.tick(turn);
+  starter.on_start_listed(grant_listing(), turn);
+  check_claims();
+  CHECK_FALSE(starter.may_arrive(kWeb, "g1").allowed);
+  write();
+  CHECK(starter.may_arrive(kWeb, "g1").allowed);
+  starter.on_hook({kWeb, HookOp::migrate}, now());
+  CHECK_FALSE(starter.may_arrive(kWeb, "g1").allowed);
+  CHECK(starter.expects_hook(kWeb, HookOp::prepare, now()));
+  see(Running::paused);
+  starter.tick(turn);
+  CHECK(orders.list_starts.empty());
+  source.phase = GuestPhase::yielded;
+  source.hand_over->done = true;
+  read();
+  starter.tick(turn);
+  starter.on_start_listed(grant_listing(), turn);
+  starter.on_start_done(finish(Act::resume, Running::yes), turn);
+  CHECK(entry().phase == GuestPhase::holding);
+}
+
+}  // namespace wardom::core::sample

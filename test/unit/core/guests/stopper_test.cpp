@@ -1,0 +1,54 @@
+#include "libha/core/guests/stopper.hpp"
+
+#include "core/guests/guests_rig.hpp"
+
+namespace wardom::core::sample {
+
+TEST_CASE_METHOD(GuestsRig, "isolated_guest_is_recorded_killed_drained_and_yielded", "[stopper]") {
+  load_running();
+  stopper.tick(seconds{10}, turn);
+  CHECK(entry().parting);
+  CHECK(orders.acts.empty());
+  write();
+  stopper.tick(seconds{11}, turn);
+  stopper.on_done(finish(Act::kill, Running::no), now());
+  CHECK(stopper.tick(std::nullopt, turn).empty());
+  CHECK(stopper.is_draining(kWeb));
+  pass(milliseconds{250});
+  CHECK(stopper.tick(std::nullopt, turn) == std::vector{kWeb});
+  CHECK(entry().phase == GuestPhase::yielded);
+  CHECK(stopper.empty());
+}
+
+TEST_CASE_METHOD(GuestsRig, "isolation_response_that_has_not_begun_is_called_off", "[stopper]") {
+  load_running();
+  stopper.tick(seconds{10}, turn);
+  write();
+  stopper.tick(std::nullopt, turn);
+  CHECK_FALSE(entry().parting);
+  CHECK(orders.acts.empty());
+}
+
+TEST_CASE_METHOD(GuestsRig, "inherited_stop_goes_on_without_isolation", "[stopper]") {
+  auto own = held_entry();
+  own.parting = true;
+  load({own});
+  stopper.tick(std::nullopt, turn);
+  CHECK(finish(Act::kill, Running::no).guest == kWeb);
+}
+
+TEST_CASE_METHOD(GuestsRig, "guest_that_ignores_its_power_button_is_killed", "[stopper]") {
+  load_running();
+  stopper.stop_for_pacemaker(kWeb, now() + seconds{5}, turn);
+  write();
+  stopper.tick(std::nullopt, turn);
+  stopper.on_done(finish(Act::shutdown, Running::yes), now());
+  REQUIRE(stopper.next_deadline() == now() + seconds{5});
+  pass(seconds{5});
+  stopper.tick(std::nullopt, turn);
+  stopper.on_done(finish(Act::kill, Running::unknown), now());
+  CHECK_FALSE(stopper.is_draining(kWeb));  // libvirt has not said that it is gone
+  CHECK(problems_of(stopper).size() == 1);
+}
+
+}  // namespace wardom::core::sample

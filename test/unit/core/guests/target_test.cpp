@@ -1,0 +1,76 @@
+#include "libha/core/guests/target.hpp"
+
+#include "core/guests/guests_rig.hpp"
+
+namespace wardom::core::sample {
+
+namespace {
+
+struct TargetRig : GuestsWorld {
+  Target target{evidence, board, capacity, {}};
+
+  void begin(std::vector<GuestEntry> entries, const GuestSeen& seen) {
+    stored[kSelf].guests = std::move(entries);
+    target.on_ready(ready, now());
+    target.on_hypervisor_up({{seen}}, turn);
+    read();
+    tick();
+  }
+  void tick() { target.tick(true, std::nullopt, turn); }
+};
+
+}  // namespace
+
+TEST_CASE_METHOD(TargetRig, "requests_time_out_without_the_volume", "[target]") {
+  target.on_stop_guest({kRequest, kWeb, "g1", {}, seconds{5}}, turn);
+  pass(target.next_deadline() - now());
+  target.tick(false, std::nullopt, turn);
+  CHECK_FALSE(take_reply().ok);
+}
+
+TEST_CASE_METHOD(TargetRig, "verdict_is_seen_before_any_assignment_is_taken", "[target]") {
+  begin({held_entry(2)}, seen_as(Running::yes, Stopped::none, 2));
+  stored[kPeer].guests = {entry_in(GuestPhase::yielded)};
+  decision.assignments = {assigned(Cause::yielded)};
+  pronounce_dead(kSelf);
+  tick();
+  CHECK_FALSE(target.knows(kWeb));
+  CHECK(finish(Act::kill, Running::no).guest == guest_id(2));
+}
+
+TEST_CASE_METHOD(TargetRig, "shutdown_takes_a_crashed_guest_before_its_failure_response",
+                 "[target]") {
+  begin({held_entry()}, seen_as(Running::yes));
+  target.on_machine_stops(false);
+  target.on_guest(seen_as(Running::no, Stopped::failed), turn);
+  tick();
+  const auto& own = orders.tables.at(0).table.guests.at(0);
+  CHECK(own.anew == Anew::elsewhere);
+  CHECK(own.failures == 0);
+  CHECK(target.hands_over());
+}
+
+TEST_CASE_METHOD(TargetRig, "guest_lost_in_a_migration_is_killed_and_yielded", "[target]") {
+  auto own = held_entry();
+  own.hand_over = HandOver{kPeer, Generation{4}};
+  begin({own}, seen_as(Running::no));
+  target.on_done(finish(Act::abort_migration, Running::no), turn);
+  tick();
+  target.on_done(finish(Act::kill, Running::no), turn);
+  pass(milliseconds{250});
+  tick();
+  CHECK(target.table().guests.at(0).phase == GuestPhase::yielded);
+  CHECK_FALSE(target.table().guests.at(0).hand_over);
+}
+
+TEST_CASE_METHOD(TargetRig, "release_fails_open_requests_and_gives_all_up", "[target]") {
+  begin({held_entry()}, seen_as(Running::yes));
+  target.on_migrate_guest({kRequest, kWeb, kPeer, seconds{60}}, turn);
+  target.give_all_up(true, turn);
+  CHECK(mentions(take_reply().text, "lease has ended"));
+  CHECK_FALSE(target.gave_all_up());
+  target.on_written(store_table(), turn);
+  CHECK(target.gave_all_up());
+}
+
+}  // namespace wardom::core::sample
