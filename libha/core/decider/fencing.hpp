@@ -1,5 +1,5 @@
 // Hosts that somebody wants fenced: Pacemaker, by fence_wardom. What is asked for, until when, and
-// whether it is proved. The decider acts on it (decider.cpp); every daemon that hears of it keeps
+// whether it is proved. The decider acts on it (Investigator); every daemon that hears of it keeps
 // it, so that another decider goes on. Pure, one thread.
 //
 // A fencing is over once the boot of the host that was there when it was asked for can run nothing

@@ -363,6 +363,7 @@ std::vector<Problem> Scheduler::problems(bool acting) const {
     return newest == nullptr ? to_uuid(guest) : newest->entry->name;
   };
   std::vector<Problem> list;
+  list.reserve(attempts_.size());
   for (const auto& [guest, attempt] : attempts_)
     list.push_back({"fits nowhere: " + attempt.why, guest_text(guest),
                     "give one of these hosts what it lacks, or change what was said of the guest: "
