@@ -81,9 +81,6 @@ class Decider {
   std::vector<Foreseen> foresee(const std::vector<HostId>& lost, Instant now) const {
     return capacity_.foresee(lost, now);
   }
-  Place way_out(const GuestEntry& entry, HostId from, HostId only, Instant now) const {
-    return capacity_.way_out(entry, from, only, now);
-  }
 
  private:
   struct Idle {};
