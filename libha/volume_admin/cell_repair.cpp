@@ -148,6 +148,11 @@ Outcome<CellRepair> CellRepair::prepare(disk::VolumeFile volume, const RepairReq
   if (!request.cell || !volume.layout().offset(*request.cell, wire::kTwinA))
     return invalid("name one cell of the volume: --host, and for a ballot --domain too");
   const auto& cell = *request.cell;
+  // A host number beyond the volume's addresses a ballot of the next domain, and the checks below
+  // would be made on another host than its owner.
+  if (cell.region == Region::ballot &&
+      wire::ballot_owner(volume.geometry(), cell).host != request.owner)
+    return invalid("--host must be from 1 to " + std::to_string(volume.geometry().hosts));
   const auto name = cell_name(volume.geometry(), cell);
   auto extents = read_extents(volume, cell);
   if (has_unknown_version(extents)) return repair_refused(name + kOtherVersion);

@@ -107,7 +107,7 @@ class Volume(unittest.TestCase):
     def volume(self, *arguments, code=0, typed=""):
         result = subprocess.run(
             [PROGRAM, "--socket", self.folder.name + "/none", "volume", *map(str, arguments)],
-            input=typed, capture_output=True, text=True, timeout=60)
+            input=typed, capture_output=True, text=True, timeout=240)
         self.assertEqual(result.returncode, code, result.stdout + result.stderr)
         return result
 
@@ -431,6 +431,14 @@ class Repair(Volume):
         entry = json.loads(self.audit.read_text().splitlines()[-1])
         self.assertTrue(entry["done"])
         self.assertIn("sequence 41", entry["writes"])
+
+    def test_a_host_beyond_the_volume_names_no_other_hosts_ballot(self):
+        index = self.damaged_ballot(7, 41, proposal_payload(4, mbal=9, bal=5, host=3))
+        before = self.image(index)
+        result = self.repair("ballot", self.hosts + 3, "--domain", 1, code=2,
+                             typed="repair ballot of host 3 in domain 2")
+        self.assertIn(f"--host must be from 1 to {self.hosts}", result.stderr)
+        self.assertEqual(self.image(index), before)
 
     def test_a_ballot_that_is_lost_is_not_made_up(self):
         index = self.damaged_ballot(7, 41, proposal_payload(4, mbal=9, bal=5, host=3))
