@@ -115,7 +115,7 @@ Outcome<ChangeResult> activate_target(VolumeChange& change, const VolumeState& m
                                              {target.geometry(), {}});
         !done)
       return failed(done.error().message + kRetry);
-    change.finish(state, "is done", target, change.geometry().t_f_ms);
+    change.finish(moved, "is done", target, change.geometry().t_f_ms);
   }
   return change.result(ChangeEnd::moved);
 }
