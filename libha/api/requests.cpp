@@ -255,12 +255,11 @@ void Requests::check_start(core::StartGuest start, std::vector<std::string> waiv
   for (const auto& digest : libvirt::disk_digests(start.entry.xml))
     subject.recorded.push_back(need::make(need::kNamedDisk, digest));
   start.entry.xml = subject.xml;
-  checked_starts_.insert(start.entry.guest);
-  inspect(std::move(subject), answer, [this, start, answer](needs::Report report) mutable {
-    const auto wanted = checked_starts_.find(start.entry.guest);
-    if (wanted == checked_starts_.end())
+  const Ticket own = ticket();
+  checked_starts_.emplace(own, start.entry.guest);
+  inspect(std::move(subject), answer, [this, own, start, answer](needs::Report report) mutable {
+    if (checked_starts_.erase(own) == 0)
       return answer(reply_error(kFailed, report.name + " was stopped while it was being checked"));
-    checked_starts_.erase(wanted);
     if (!report.refusals.empty()) return answer(refusal_of(report));
     start.entry.needs = std::move(report.needs);
     start.entry.waived = std::move(report.waived);
@@ -406,7 +405,7 @@ void Requests::stop_guest(const json::object& request, control::Answer answer) {
                                           "\" is known here; give its UUID"));
   if (submitted_.size() >= kMaxPending)
     return answer(too_many());
-  checked_starts_.erase(found->guest);
+  std::erase_if(checked_starts_, [&](const auto& one) { return one.second == found->guest; });
   stop.request = ticket();
   stop.guest = found->guest;
   stop.name = found->name;

@@ -113,7 +113,7 @@ class Requests {
   std::function<Result<void>(wire::DeviceAsk)> ask_devices_;
   std::map<Ticket, Protecting> describing_;
   std::map<Ticket, Starting> starting_;
-  std::multiset<GuestId> checked_starts_;  // under inspection, and no stop was asked for since
+  std::map<Ticket, GuestId> checked_starts_;  // under inspection, and no stop was asked for since
   std::map<Ticket, control::Answer> submitted_;
   std::uint64_t last_;  // from a number of its own for each run: answers to an earlier run's
                         // requests may still be on the ring
