@@ -22,7 +22,8 @@ GOOD = {
                         "// No std::thread here, no printf(), no default: either.\n"
                         'const char* kText = "steady_clock";\n'
                         "int f(int state) {\n  switch (state) {\n    case 1: return 1'000;\n  }\n"
-                        "  return runtime(0) + read(2);\n}\n",
+                        "  return runtime(0) + read(2);\n}\nvoid A::g() {}\n",
+    "libha/core/model/c.cpp": "A::Kind C::kind() {\n  return A::g();\n}\nint n = A::g();\n",
     "libha/wire/w.cpp": '#include <sodium.h>\n#include "libha/core/model/a.hpp"\n',
     "libha/port/p.hpp": '#include <functional>\n#include "libha/core/model/a.hpp"\n',
     "libha/disk/d.cpp": '#include <fcntl.h>\n#include <thread>\n#include "libha/wire/w.hpp"\n'
@@ -60,6 +61,10 @@ BAD = {
     "core folder upwards": ("libha/core/model/a.cpp", '#include "libha/core/guests/g.hpp"\n',
                             "core/model includes libha/core/guests/g.hpp, which is not before it"),
     "core file without folder": ("libha/core/b.cpp", "int x;\n", "belongs in a folder of the core"),
+    "class in two files": ("libha/core/model/b.cpp", "std::vector<B::C> A::h() const {}\n",
+                           "b.cpp:1: class A also stands in libha/core/model/a.cpp"),
+    "constructor elsewhere": ("libha/core/model/b.cpp", "A::A(int n) : n_(n) {}\n",
+                              "class A also stands in"),
     "sideways": ("libha/port/p.hpp", '#include "libha/wire/w.hpp"\n', "does not depend on wire"),
     "a library is no layer": ("libha/disk/d.cpp", '#include "libha/port/p.hpp"\n',
                               "does not depend on port"),
