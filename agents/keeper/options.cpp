@@ -20,7 +20,7 @@ namespace wardom::keeper {
 namespace {
 
 constexpr const char* kHelp =
-    "wardom-keeper: keeps this host's disk heartbeat and does all I/O on the state volume\n"
+    "wardom-keeper: keeps this host's disk heartbeat and does wardomd's I/O on the volume\n"
     "\n"
     "  --config FILE   the cluster's configuration (default /etc/wardom/wardom.toml)\n"
     "  --host NAME     this host's name in it (default: as `uname -n` says; where the file\n"

@@ -35,7 +35,7 @@ struct Options {
   std::optional<std::string> watchdog_device;  // nullopt: none, and so no lease
   Duration watchdog_timeout{};
   bool watchdog_lab{false};
-  bool stay_up{false};      // libha/doc/watchdog.md, "The host that stays up"
+  bool stay_up{false};      // docs/internals/watchdog.md, "The host that stays up"
   std::string measurement;  // W, as measured on this host
   std::optional<HeldFor> held_for;  // as the volume said last
   std::optional<Bits128> replaces;  // a machine that is gone for good, and that had this host's id

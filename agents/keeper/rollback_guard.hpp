@@ -1,5 +1,5 @@
 // Notices that the state volume was rolled back or wiped, keeps what is outdated from the daemon,
-// and says which own cells are to be written again (libha/doc/decisions/0040). It does no I/O on
+// and says which own cells are to be written again (decision 0040). It does no I/O on
 // the volume. The keeper's loop alone.
 #pragma once
 

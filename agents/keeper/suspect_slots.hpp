@@ -1,4 +1,4 @@
-// When a rollback was noticed, and which slots have not moved since (libha/doc/decisions/0040).
+// When a rollback was noticed, and which slots have not moved since (decision 0040).
 // Kept in a file, so that the next keeper of this boot does not believe those slots either.
 #pragma once
 

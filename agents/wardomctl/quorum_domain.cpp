@@ -1,6 +1,6 @@
 // `wardomctl quorum` on all hosts of the domain: first all of them look whether their file can be
 // changed, then all change it, then corosync reloads. Which rounds there are and what each of them
-// promises: libha/doc/decisions/0018.
+// promises: docs/internals/decisions/0018.
 #include <algorithm>
 #include <boost/json.hpp>
 #include <chrono>

@@ -1,5 +1,5 @@
 // Checks the recorded definitions of this host's guests as `protect` does, after each change, and
-// has the result recorded as their needs (doc/decisions/0033). The loop's thread calls.
+// has the result recorded as their needs (docs/internals/decisions/0033). The loop's thread calls.
 #pragma once
 
 #include <functional>

@@ -5,7 +5,7 @@
 // A fencing is over once the boot of the host that was there when it was asked for can run nothing
 // any more. That is more than a verdict says: a host that has released its guests still runs, and
 // one that was proved dead may have been switched on since, without Wardom. So the BMC has the last
-// word where it answers, and corosync's ring where it does not (libha/doc/decisions/0016).
+// word where it answers, and corosync's ring where it does not (docs/internals/decisions/0016).
 #pragma once
 
 #include <map>

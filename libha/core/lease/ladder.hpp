@@ -13,7 +13,7 @@
 // count on a window that has ended. Without a lease (no watchdog, so none was ever published) no
 // silence proves anything about this host, and it gives up only acting.
 //
-// A host that is *quiet* by the window's end stays up (libha/doc/models.md, "Released"): every
+// A host that is *quiet* by the window's end stays up (docs/internals/models.md, "Released"): every
 // listed start is settled, every QEMU has exited, and nothing of theirs is queued here. It may be
 // called dead all the same, and there is nothing left of it to fear. Quiet for L_late, its
 // incarnation is released; it then does nothing until a new one has been drawn, and its first
