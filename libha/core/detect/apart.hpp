@@ -1,6 +1,6 @@
 // Standing apart: this host is cut off from the hosts that decide, alone or with some others, and
 // they are more than its own group; it can still use the state volume. What happens to its guests
-// then is each guest's isolation response (records.hpp, isolation.cpp).
+// then is each guest's isolation response (records.hpp, stopper.hpp).
 //
 // A rule over fresh beats and slots: as far as this host can know. It is strict, since guests that
 // run well are ended by it; nothing is lost where it does not hold but the response. Pure.

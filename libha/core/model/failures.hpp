@@ -1,6 +1,6 @@
 // Guests that fail by themselves on a host that lives: what may become of them. Each guest's entry
 // says it (GuestEntry::on_failure), else the host's wardom.toml. The target carries it out
-// (failures.cpp). Values only; any thread.
+// (FailureHandler). Values only; any thread.
 #pragma once
 
 #include <array>

@@ -6,7 +6,7 @@
 //   starting          all claims read, the start is ordered         holding, refused
 //   holding           the guest is this host's, running or not      yielded
 //   claimed_incoming  it arrives here live, and is paused until     holding, refused
-//                     who has sent it has yielded it (moving.cpp)
+//                     who has sent it has yielded it (migrator.hpp)
 //   yielded           the owner gave the guest up: no QEMU of it    (end)
 //                     exists here; wanted, it is assigned anew
 //   refused           the start is settled: no QEMU of it exists    (end)

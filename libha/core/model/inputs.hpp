@@ -239,7 +239,7 @@ struct StopGuest {
   Duration patience{};
 };
 
-// The running guest of this host is to go on on that host (moving.cpp). Answered once it runs
+// The running guest of this host is to go on on that host (migrator.hpp). Answered once it runs
 // there; as failed where it stays here, or when `patience` is over.
 struct MigrateGuest {
   Ticket request;
@@ -279,7 +279,7 @@ enum class Wish : std::uint8_t {
   trust_bmc = 3,
   fence = 4,               // this host is to be powered off, whatever it does (fencing.hpp)
   fence_unless_split = 5,  // the same, while it does not live in another split group
-  // To that host (maintenance.cpp): it is to be without guests, who go live, or where that
+  // To that host (evacuator.hpp): it is to be without guests, who go live, or where that
   // cannot be, are shut down and started elsewhere; no more; and they are to come home.
   maintain = 6,
   maintain_by_restart = 7,

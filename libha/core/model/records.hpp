@@ -291,7 +291,7 @@ enum class Failure : std::uint8_t {
   shutdown = 2,  // shut down from inside, or by its power button
 };
 inline constexpr std::size_t kFailures = 3;
-// What becomes of it (failures.cpp): nothing; it starts anew, on this host or another; it
+// What becomes of it (FailureHandler): nothing; it starts anew, on this host or another; it
 // starts on another host if any other is fit; or, after an I/O error, it is resumed where it is.
 enum class FailureResponse : std::uint8_t { leave = 0, restart = 1, elsewhere = 2, resume = 3 };
 using FailureResponses = std::array<std::optional<FailureResponse>, kFailures>;
@@ -439,7 +439,7 @@ enum class Anew : std::uint8_t { no = 0, anywhere = 1, elsewhere = 2 };
 // Who has a guest started and stopped: Wardom itself recovers it, or Pacemaker asks for each start.
 enum class Manager : std::uint8_t { wardom = 0, pacemaker = 1 };
 
-// A live migration, as the tables of both its hosts have it (core/guests/moving.cpp).
+// A live migration, as the tables of both its hosts have it (core/guests/migrator.hpp).
 //   holding, not done: it is to go to `other`, which claims it by `generation`
 //   yielded, done: all of it has arrived there; it has not run here since, and never will
 //   claimed_incoming: it comes from `other`, which holds it by `generation`; done: may be sent
@@ -513,7 +513,7 @@ struct ListedGuest {
   friend bool operator==(const ListedGuest&, const ListedGuest&) = default;
 };
 
-// A host that is to be without guests for a while, by its operator's word (maintenance.cpp).
+// A host that is to be without guests for a while, by its operator's word (evacuator.hpp).
 struct Maintenance {
   bool on{true};        // else it is over, and the guests that went for it are to come home
   bool restart{false};  // those that cannot go live may be shut down, and start elsewhere
