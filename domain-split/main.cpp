@@ -166,7 +166,7 @@ int grow(const Options& options, const Policy& policy, Site site) {
   if (!files) return fail(files.error().message);
   return put(options, files.value(),
              "next: new hosts come into a running cluster in the order of \"Add a host\" in "
-             "Wardom's README\n");
+             "docs/operations.md\n");
 }
 
 int apply(const Options& options) {

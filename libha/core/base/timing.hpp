@@ -1,4 +1,4 @@
-// Every timeout of the cluster and every inequality between timeouts, in one place.
+// The cluster's configurable timeouts and the inequalities between them, in one place.
 //
 // The values come from [timing] and [bmc] of wardom.toml and are the same on all hosts. check()
 // runs before anything else uses them. Pure; any thread.
