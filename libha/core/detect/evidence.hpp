@@ -56,7 +56,7 @@ struct SlotEvidence {
   std::optional<Instant> progress_moved;   // when daemon_progress last differed
   std::optional<Instant> same_read_issued; // issue of the newest read that still showed `sequence`
   // The newest read that showed `sequence`, by its issue and its completion. Members that neither
-  // decide nor stand by read seldom (member.cpp): "not read lately" is not "silent".
+  // decide nor stand by read seldom (VolumePoller): "not read lately" is not "silent".
   std::optional<Instant> shown_issued;
   std::optional<Instant> shown;
   // The issue of the last read that showed an older sequence: no part of the newest write landed
