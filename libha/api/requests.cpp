@@ -243,6 +243,8 @@ void Requests::check_start(core::StartGuest start, std::vector<std::string> waiv
                            const control::Answer& answer) {
   needs::Subject subject{start.entry.xml, std::move(waive)};
   if (const auto view = sight_().loop.member().guest_called(to_uuid(start.entry.guest))) {
+    if (const auto why = libvirt::why_undecided(view->entry.xml))
+      return answer(reply_error(kRefused, view->entry.name + ": " + *why));
     subject.recorded = view->entry.needs;
     if (!need::has_kind(subject.recorded, need::kChecked))
       subject.tolerance = needs::Tolerance::beyond_xml;
@@ -406,6 +408,13 @@ void Requests::stop_guest(const json::object& request, control::Answer answer) {
   if (submitted_.size() >= kMaxPending)
     return answer(too_many());
   std::erase_if(checked_starts_, [&](const auto& one) { return one.second == found->guest; });
+  std::erase_if(starting_, [&](const auto& one) {
+    const bool same = one.second.start.entry.guest == found->guest;
+    if (same)
+      one.second.answer(
+          reply_error(kFailed, found->name + " was stopped while it was being checked"));
+    return same;
+  });
   stop.request = ticket();
   stop.guest = found->guest;
   stop.name = found->name;

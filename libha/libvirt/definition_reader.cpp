@@ -28,7 +28,12 @@ Definition DefinitionReader::read(virConnectPtr conn, const GuestId& guest) {
   const auto xml = found.guest ? recorded_xml(found.guest.get()) : std::nullopt;
   if (!xml) {
     out.known = found.guest ? last_fault().code == VIR_ERR_NO_DOMAIN : found.answered;
-    if (out.known) forget(guest);
+    // The last run stays: an older XML may be defined next.
+    const std::lock_guard lock(mutex_);
+    if (out.known) {
+      findings_.erase(guest);
+      unmarked_.erase(guest);
+    }
     return out;
   }
   out.known = true;
@@ -94,21 +99,6 @@ void DefinitionReader::forget(const GuestId& guest) {
   runs_.erase(guest);
   findings_.erase(guest);
   unmarked_.erase(guest);
-}
-
-void DefinitionReader::forget_all_but(const std::set<GuestId>& present) {
-  std::set<GuestId> known;
-  std::error_code error;
-  for (std::filesystem::directory_iterator file(folder_, error), end; !error && file != end;
-       file.increment(error))
-    if (const auto bits = parse_bits(file->path().filename().string()))
-      known.insert(GuestId{*bits});
-  {
-    const std::lock_guard lock(mutex_);
-    for (const auto& [guest, run] : runs_) known.insert(guest);
-  }
-  for (const auto& guest : known)
-    if (!present.contains(guest)) forget(guest);
 }
 
 std::map<GuestId, std::vector<Finding>> DefinitionReader::findings() const {

@@ -33,9 +33,8 @@ class DefinitionReader {
   // The XML alone; nullopt: libvirt's last error says why. For a migration: definition_for_target.
   enum class Purpose { record, migration };
   std::optional<std::string> recorded_xml(virDomainPtr domain, Purpose purpose = Purpose::record);
+  // When Wardom itself defines or undefines the guest, or ends its protection.
   void forget(const GuestId& guest);
-  // A guest that was undefined unseen may have run elsewhere, on other disks, when it returns.
-  void forget_all_but(const std::set<GuestId>& present);
 
   // As of each guest's last reading, protected or not.
   std::map<GuestId, std::vector<Finding>> findings() const;

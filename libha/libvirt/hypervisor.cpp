@@ -229,12 +229,7 @@ Result<std::shared_ptr<Session>> LibvirtHypervisor::Impl::connect(std::uint64_t 
   if (session.has_error()) return session;
   auto guests = session.value()->list();
   if (guests.has_error()) return failure(guests.error().message);
-  std::set<GuestId> present;
-  for (auto& guest : guests.value()) {
-    note_process(guest);
-    present.insert(guest.guest);
-  }
-  reader_->forget_all_but(present);
+  for (auto& guest : guests.value()) note_process(guest);
   {
     const std::lock_guard lock(mutex_);
     if (stopping_) return failure("stopping");
@@ -562,6 +557,7 @@ void LibvirtHypervisor::Impl::start(Ticket ticket, const GuestId& guest, std::st
       Act::start, ticket, guest,
       [this, guest, xml = std::move(xml), latest, kills](virConnectPtr conn) {
         const auto refusal = [&]() -> std::optional<std::string> {
+          reader_->forget(guest);  // it is defined from its record, which may be newer
           if (options_.last_check)
             if (auto no = options_.last_check(guest, xml)) return no;
           if (auto no = overlays_.refusal(conn, guest, xml)) return no;
@@ -659,9 +655,12 @@ LibvirtHypervisor::LibvirtHypervisor(HypervisorOptions options, port::Hypervisor
 LibvirtHypervisor::~LibvirtHypervisor() { impl_->stop(); }
 
 void LibvirtHypervisor::define(Ticket ticket, GuestId guest, std::string xml) {
-  impl_->submit(
-      Act::define, ticket, guest, to_hex(guest),
-      [guest, xml = std::move(xml)](virConnectPtr conn) { return define_guest(conn, guest, xml); });
+  impl_->submit(Act::define, ticket, guest, to_hex(guest),
+                [guest, xml = std::move(xml), reader = &impl_->reader()](virConnectPtr conn) {
+                  auto answer = define_guest(conn, guest, xml);
+                  if (answer.ok) reader->forget(guest);
+                  return answer;
+                });
 }
 void LibvirtHypervisor::start(Ticket ticket, GuestId guest, std::string xml) {
   impl_->start(ticket, guest, std::move(xml));
@@ -673,8 +672,11 @@ void LibvirtHypervisor::shutdown(Ticket ticket, GuestId guest) {
 void LibvirtHypervisor::kill(Ticket ticket, GuestId guest) { impl_->kill(ticket, guest); }
 void LibvirtHypervisor::undefine(Ticket ticket, GuestId guest) {
   impl_->submit(Act::undefine, ticket, guest, to_hex(guest),
-                [guest, archive = impl_->options().snapshot_archive](virConnectPtr conn) {
-                  return undefine_guest(conn, guest, archive);
+                [guest, archive = impl_->options().snapshot_archive,
+                 reader = &impl_->reader()](virConnectPtr conn) {
+                  auto answer = undefine_guest(conn, guest, archive);
+                  if (answer.ok) reader->forget(guest);
+                  return answer;
                 });
 }
 void LibvirtHypervisor::describe(Ticket ticket, std::string name_or_uuid) {

@@ -25,7 +25,7 @@ Disks disks_of(pugi::xml_node domain) {
 constexpr const char* kUndecided = "<!-- wardom: current disk image unknown -->";
 constexpr const char* kDecideIt =
     "define the guest with the right image and start it with `virsh start`; if that is refused, "
-    "`wardomctl guest unprotect` it first and protect it afterwards";
+    "run `wardomctl guest protect` there first; under Pacemaker, `wardomctl guest unprotect`";
 
 // Of a <disk> or <backingStore>; empty for a drive without a medium, and for a chain's end.
 std::string location_of(pugi::xml_node image) {

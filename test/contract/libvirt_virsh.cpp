@@ -224,11 +224,20 @@ TEST_CASE_METHOD(Site, "older_xml_over_a_running_guest_is_named_and_not_followed
     CHECK_THAT(restart(described()), Contains("g.s1"));
     CHECK(findings().empty());
   }
-  SECTION("not after it was undefined unseen") {
-    hypervisor.reset();
+  SECTION("also when a person undefines it in between") {
     sh("virsh destroy g; virsh undefine g");
-    connect();
+    REQUIRE(record->defined(id, [](const auto& one) { return one.xml.empty(); }).has_value());
     sh("virsh define g.xml");
+    CHECK_THAT(described(), Contains(source("g.s1")));
+  }
+  SECTION("not after Wardom has removed or replaced the definition") {
+    const bool removed = GENERATE(true, false);
+    sh("virsh destroy g");
+    if (removed) remove();
+    if (removed)
+      sh("virsh define g.xml");
+    else
+      require_ok(call(&LibvirtHypervisor::define, xml()));
     CHECK_THAT(described(), !Contains("g.s1"));
   }
   SECTION("until the disk is changed while the guest is off") {

@@ -15,7 +15,7 @@ from scenario_support import ScenarioCase, eventually
 SERVER = "<host name='10.78.0.200' port='10809'/>"
 
 
-class Virsh(ScenarioCase):
+class VirshCase(ScenarioCase):
     """n1 has g1 and g4. The guests do not go home afterwards: their disks have changed."""
 
     up_words = ("--profile", "default", "--hosts", "3", "--guests", "4")
@@ -58,6 +58,8 @@ class Virsh(ScenarioCase):
             return None
         return self.virsh(view["owner"], "domblklist", guest)
 
+
+class Virsh(VirshCase):
     def test_guests_come_back_on_the_disks_that_they_used(self):
         self.virsh("n1", "undefine", "g1")
         self.snapshot("g1")
@@ -90,6 +92,32 @@ class Virsh(ScenarioCase):
         eventually("the stale definitions are gone, the one with a snapshot too",
                    lambda: not self.cluster.defined("n1"), explain=self.cluster.picture)
         self.assertIn("snapshot-", self.cluster.must("n1", "ls", "-R", "/var/lib/wardom/snapshots"))
+
+
+class UnknownImage(VirshCase):
+    def test_a_crashed_guest_waits_for_a_person_who_can_start_it(self):
+        older = self.virsh("n1", "dumpxml", "--inactive", "g1")
+        self.snapshot("g1")
+        eventually("the overlay is recorded", lambda: "g1-top" in self.record("g1"))
+        newer = self.virsh("n1", "dumpxml", "--inactive", "g1")
+        self.cluster.ask_manager("n1", "stop", "wardomd")
+        self.virsh("n1", "define", "/dev/stdin", stdin=older)
+        self.cluster.must("n1", "sh", "-c", "kill -9 $(cat /run/libvirt/qemu/g1.pid)")
+        self.cluster.ask_manager("n1", "start", "wardomd")
+        eventually("every host has refused it",
+                   lambda: any("g1" in p and "refused" in p
+                               for host in self.cluster.host_names
+                               for p in self.cluster.problems(host)), explain=self.cluster.picture)
+        print(self.cluster.picture())
+        self.assertEqual(self.cluster.truth()["g1"]["running_on"], [])
+
+        self.virsh("n1", "define", "/dev/stdin", stdin=newer)
+        self.cluster.must("n1", "wardomctl", "guest", "protect", "g1")
+        self.cluster.run("n1", "virsh", "start", "g1")  # Wardom may be quicker
+        (host,) = eventually("g1 runs", lambda: self.cluster.truth()["g1"]["running_on"],
+                             explain=self.cluster.picture)
+        self.assertIn("g1-top", self.virsh(host, "domblklist", "g1"))
+        eventually("its record is decided", lambda: "<!--" not in self.record("g1"))
 
 
 if __name__ == "__main__":
