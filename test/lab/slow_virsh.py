@@ -105,10 +105,11 @@ class UnknownImage(VirshCase):
         self.cluster.must("n1", "sh", "-c", "kill -9 $(cat /run/libvirt/qemu/g1.pid)")
         self.cluster.ask_manager("n1", "start", "wardomd")
         eventually("every host has refused it",
-                   lambda: any("g1" in p and "refused" in p
+                   lambda: any("g1" in p and "has refused" in p
                                for host in self.cluster.host_names
                                for p in self.cluster.problems(host)), explain=self.cluster.picture)
-        print(self.cluster.picture())
+        self.assertIn("not known which is current",
+                      self.cluster.must("n1", "wardomctl", "why", "g1"))
         self.assertEqual(self.cluster.truth()["g1"]["running_on"], [])
 
         self.virsh("n1", "define", "/dev/stdin", stdin=newer)
