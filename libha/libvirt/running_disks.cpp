@@ -91,6 +91,14 @@ std::string written_beneath(pugi::xml_node disk, const Disks& disks) {
   return {};
 }
 
+Finding undecided_disk(const std::string& target, const std::string& top, const std::string& base) {
+  return {"disk " + target + " last ran on " + top +
+              ", and libvirt's definition now has its backing image " + base +
+              ". That is right after a commit, and loses data otherwise: Wardom starts the guest "
+              "on neither",
+          kDecideIt};
+}
+
 void drop_runtime_state(pugi::xml_node device) {
   device.remove_child("mirror");
   if (!attribute_of(device.child("alias"), "name").starts_with("ua-")) device.remove_child("alias");
@@ -361,11 +369,7 @@ Followed follow_stopped(const LastRun& run, const std::string& defined_now) {
     // Defined like that while the guest was seen running, the base is known to be outdated.
     if (base.empty() || written_beneath(disk, then) == base) continue;
     undecided = true;
-    merge.add({"disk " + target + " last ran on " + location_of(disk) +
-                   ", and libvirt's definition now has its backing image " + base +
-                   ". That is right after a commit, and loses data otherwise: Wardom starts the "
-                   "guest on neither",
-               kDecideIt});
+    merge.add(undecided_disk(target, location_of(disk), base));
   }
   auto unplugged = run.unplugged;
   std::erase_if(unplugged, redefined);

@@ -86,6 +86,15 @@ class Lint(unittest.TestCase):
         self.exempt("old.hpp", "scripts/old.py")
         self.lint()
 
+    def test_of_files_that_are_checked_together_only_the_bad_one_is_named(self):
+        self.write("good.hpp", "#pragma once\n\ninline int two() { return 2; }\n")
+        self.write("bad.hpp", "#pragma once\n\n" + NULL_AS_ZERO)
+        self.write("a.cpp", '#include "bad.hpp"\n#include "good.hpp"\n')
+        for _ in ("checked", "the good ones from the cache"):
+            output = self.lint(code=1)
+            self.assertEqual(output.count("modernize-use-nullptr"), 1, output)
+            self.assertIn("bad.hpp:3:", output)
+
     def test_a_header_is_parsed_with_the_flags_of_the_build(self):
         self.write("new.hpp", "#pragma once\n\ninline int flag() { return FROM_THE_BUILD; }\n")
         self.lint()

@@ -12,9 +12,7 @@ inline bool goes_on(const GuestSeen* seen) {
   return seen != nullptr && (seen->running == Running::yes || seen->running == Running::paused);
 }
 // Its QEMU is there.
-inline bool runs(const GuestSeen* seen) {
-  return seen != nullptr && has_process(seen->running);
-}
+inline bool runs(const GuestSeen* seen) { return seen != nullptr && has_process(seen->running); }
 
 // What of a guest is on this host.
 struct GuestHere {
