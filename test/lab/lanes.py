@@ -3,7 +3,7 @@
 
     test/lab/lanes.py [--lanes N] [--slow] [MODULE[.CLASS[.TEST]]...]
 
-Default: 3 lanes, every test but the slow ones: those in slow_*.py, and those marked @slow. --slow
+Default: 4 lanes, every test but the slow ones: those in slow_*.py, and those marked @slow. --slow
 runs only these. What is named runs, slow or not.
 
 A class's output is printed whole when it has ended. The last lines are unittest's, over all classes:
@@ -24,7 +24,7 @@ from collections import Counter
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-LANES = 3
+LANES = 4
 BAD = ("failures", "errors", "unexpected successes")
 KINDS = (*BAD, "skipped", "expected failures")
 RAN = re.compile(r"^Ran (\d+) tests? in ", re.MULTILINE)
