@@ -52,7 +52,7 @@ struct BmcConfig {
   std::uint16_t port{kDefaultBmcPort};
   std::string user;
   std::filesystem::path password_file;   // read with load_password()
-  unsigned cipher_suite{3};              // 0..17
+  std::optional<unsigned> cipher_suite{};  // none: 17, then 3
   std::vector<std::string> workarounds;  // ipmipower's names, such as "opensesspriv"
   BmcPrivilege privilege{BmcPrivilege::operator_level};
   std::optional<Bits128> guid{};  // the system GUID that it must report; none: the host's DMI UUID

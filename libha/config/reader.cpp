@@ -32,6 +32,11 @@ bool is_migration_uri(std::string_view text) {
          std::all_of(text.begin(), text.end(), [](char c) { return c > ' ' && c < 0x7f; });
 }
 
+// The IPMI cipher suites that encrypt with xRC4.
+bool needs_rc4(unsigned suite) {
+  return suite == 4 || suite == 5 || suite == 9 || suite == 10 || suite == 13 || suite == 14;
+}
+
 bool is_http_url(std::string_view text) {
   const auto host = text.starts_with("https://")  ? text.substr(8)
                     : text.starts_with("http://") ? text.substr(7)
@@ -182,8 +187,13 @@ class Reader {
       bmc.user = *text;
     }
     s.path(s.get("password_file"), "password_file", bmc.password_file);
-    if (const auto suite = s.number(s.get("cipher_suite"), "cipher_suite", 0, 17))
+    if (const auto suite = s.number(s.get("cipher_suite"), "cipher_suite", 0, 17)) {
       bmc.cipher_suite = static_cast<unsigned>(*suite);
+      if (needs_rc4(*bmc.cipher_suite))
+        s.report(*s.get("cipher_suite"), "cipher_suite",
+                 "is " + std::to_string(*suite) + ", which needs RC4, and FreeIPMI has none; "
+                 "remove the key to try 17 and then 3, or give one of 0-3, 6-8, 11, 12, 15-17");
+    }
     std::vector<std::string> workarounds;
     const bool given = s.strings("workarounds", [&](const toml::node& node, const auto& name) {
       if (std::find(kWorkarounds.begin(), kWorkarounds.end(), name) == kWorkarounds.end())

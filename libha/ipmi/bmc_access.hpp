@@ -19,8 +19,8 @@ struct BmcAccess {
   std::string address;
   std::string user;
   std::string password;
-  // RMCP+ cipher suites, tried in this order: the next one only when the BMC says that it does not
-  // know the suite. 17 (SHA-256) needs a newer BMC, 3 (SHA-1) is what every IPMI 2.0 BMC has.
+  // RMCP+ cipher suites, in order of preference (CipherChoice in bmc_session.hpp). Older BMCs lack
+  // 17 (SHA-256), and OpenBMC lacks 3 (SHA-1).
   std::vector<std::uint8_t> cipher_suites{17, 3};
   BmcPrivilege privilege{BmcPrivilege::operator_level};
   // Names as in FreeIPMI's ipmipower(8): authcap intel20 supermicro20 sun20 opensesspriv

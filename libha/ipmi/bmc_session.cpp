@@ -51,8 +51,34 @@ bool suite_is_unknown(int error) {
          error == IPMI_ERR_BAD_RMCPPLUS_STATUS_CODE || error == IPMI_ERR_IPMI_ERROR;
 }
 
+// FreeIPMI calls it an internal error when its wait is cut short, or when there is no route.
+bool is_silence(int error) {
+  return error == IPMI_ERR_INTERNAL_ERROR || error == IPMI_ERR_SESSION_TIMEOUT ||
+         error == IPMI_ERR_CONNECTION_TIMEOUT || error == IPMI_ERR_MESSAGE_TIMEOUT;
+}
+
 BmcFailure failure_of(ipmi_ctx_t context) {
-  return {kind_of(ipmi_ctx_errnum(context)), ipmi_ctx_errormsg(context)};
+  const int error = ipmi_ctx_errnum(context);
+  return {kind_of(error), is_silence(error) ? "no answer in time" : ipmi_ctx_errormsg(context)};
+}
+
+BmcFailure failure_to_open(ipmi_ctx_t context, const BmcAccess& access, unsigned suite) {
+  auto failed = failure_of(context);
+  if (is_silence(ipmi_ctx_errnum(context)))
+    failed.message = "no answer from " + access.address +
+                     "; check the BMC's power and network, and that IPMI over LAN is enabled";
+  else
+    failed.message += " (cipher suite " + std::to_string(suite) + ")";
+  return failed;
+}
+
+BmcFailure no_common_suite(const BmcAccess& access, BmcFailure last) {
+  std::string suites;
+  for (const auto suite : access.cipher_suites)
+    suites += (suites.empty() ? "" : " or ") + std::to_string(suite);
+  last.message = "the BMC opens no session with cipher suite " + suites + ": " + last.message +
+                 "; set bmc.cipher_suite to one that `ipmitool lan print` lists on that host";
+  return last;
 }
 
 // A response of FreeIPMI's dynamic kind, freed with its scope.
@@ -129,13 +155,17 @@ BmcSession::BmcSession(std::unique_ptr<Context> context) : context_(std::move(co
 BmcSession::~BmcSession() = default;
 
 std::unique_ptr<BmcSession> BmcSession::open(const BmcAccess& access, SessionTimes times,
-                                             BmcFailure* failure) {
+                                             CipherChoice* choice, BmcFailure* failure) {
   const auto flags = workaround_flags(access.workarounds);
   const std::uint8_t privilege = access.privilege == BmcPrivilege::admin
                                      ? IPMI_PRIVILEGE_LEVEL_ADMIN
                                      : IPMI_PRIVILEGE_LEVEL_OPERATOR;
   *failure = {BmcFailure::Kind::credentials, "no cipher suite is configured"};
-  for (auto suite : access.cipher_suites) {
+  std::optional<BmcFailure> no_privilege;  // BMCs limit the privilege per cipher suite
+  const auto count = access.cipher_suites.size();
+  for (std::size_t tried = 0; tried < count; ++tried) {
+    const auto index = (choice->first + tried) % count;
+    const auto suite = access.cipher_suites[index];
     auto context = std::make_unique<Context>();
     if (context->ipmi == nullptr) {
       *failure = {BmcFailure::Kind::session, "out of memory"};
@@ -145,12 +175,20 @@ std::unique_ptr<BmcSession> BmcSession::open(const BmcAccess& access, SessionTim
                                     access.password.c_str(), nullptr, 0, privilege, suite,
                                     static_cast<unsigned>(times.idle_timeout.count()),
                                     static_cast<unsigned>(times.retransmission.count()),
-                                    flags.value(), IPMI_FLAGS_DEFAULT) == 0)
+                                    flags.value(), IPMI_FLAGS_DEFAULT) == 0) {
+      *choice = {index, true};
       return std::unique_ptr<BmcSession>(new BmcSession(std::move(context)));
-    *failure = failure_of(context->ipmi);
-    failure->message += " (cipher suite " + std::to_string(suite) + ")";
-    if (!suite_is_unknown(ipmi_ctx_errnum(context->ipmi))) return nullptr;
+    }
+    *failure = failure_to_open(context->ipmi, access, suite);
+    const int error = ipmi_ctx_errnum(context->ipmi);
+    if (error == IPMI_ERR_PRIVILEGE_LEVEL_CANNOT_BE_OBTAINED) {
+      no_privilege = *failure;
+    } else if (!suite_is_unknown(error)) {
+      if (!choice->has_worked) choice->first = (index + 1) % count;
+      return nullptr;
+    }
   }
+  *failure = no_privilege ? *no_privilege : no_common_suite(access, *failure);
   return nullptr;
 }
 

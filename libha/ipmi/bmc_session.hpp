@@ -33,6 +33,14 @@ struct SessionTimes {
   std::chrono::milliseconds retransmission{0};  // an unanswered packet is sent again after this
 };
 
+// Which cipher suite the next session with one BMC tries first. A suite that the BMC declines is
+// followed by the next one at once. Any other failure ends the attempt; until one suite has worked,
+// the next attempt then begins with another, since some BMCs ignore a suite that they lack.
+struct CipherChoice {
+  std::size_t first{0};  // index into BmcAccess::cipher_suites
+  bool has_worked{false};
+};
+
 class BmcSession {
  public:
   // Once per process, before any thread opens a session: libgcrypt's initialisation inside FreeIPMI
@@ -42,7 +50,7 @@ class BmcSession {
 
   // Fails with nullptr and *failure.
   static std::unique_ptr<BmcSession> open(const BmcAccess& access, SessionTimes times,
-                                          BmcFailure* failure);
+                                          CipherChoice* choice, BmcFailure* failure);
   // Tells the BMC that the session ends; waits for its answer for one retransmission time at most.
   ~BmcSession();
   BmcSession(const BmcSession&) = delete;

@@ -19,7 +19,8 @@ Result<BmcAccess> configured_bmc(const HostConfig& host) {
                        : "[" + host.bmc->address + "]:" + port;
   access.user = host.bmc->user;
   access.password = std::move(password).value();
-  access.cipher_suites = {static_cast<std::uint8_t>(host.bmc->cipher_suite)};
+  if (const auto suite = host.bmc->cipher_suite)
+    access.cipher_suites = {static_cast<std::uint8_t>(*suite)};
   access.privilege = host.bmc->privilege;
   access.workarounds = host.bmc->workarounds;
   return access;

@@ -101,6 +101,7 @@ class IpmiPower::Impl {
     std::string held_because;
     Bits128 guid;  // as told last
     int guid_unanswered{0};
+    CipherChoice cipher;
     std::atomic<std::uint64_t> opened{0};
     // shared
     pthread_t thread{};
@@ -315,7 +316,7 @@ bool IpmiPower::Impl::open_session(Worker& worker, Clock::time_point until, std:
     // Idle time counts as silence (bmc_session.hpp), so the longest idle time is added.
     const SessionTimes times{options_.keep_alive + 2 * options_.session_timeout,
                              options_.retransmission};
-    worker.session = BmcSession::open(worker.access, times, &failure);
+    worker.session = BmcSession::open(worker.access, times, &worker.cipher, &failure);
   }
   if (worker.session && !identify(worker)) {
     drop_session(worker);

@@ -1,5 +1,6 @@
 // IpmiPower against OpenIPMI's ipmi_sim: a real IPMI 2.0 BMC on loopback, one per test.
 #include <arpa/inet.h>
+#include <poll.h>
 #include <sys/socket.h>
 
 #include <catch2/catch.hpp>
@@ -107,6 +108,68 @@ class SimulatedBmc {
   sandbox::Folder folder_;
   int port_;
   sandbox::Process sim_;
+};
+
+// Stands in front of a BMC and notes the cipher suite of each Open Session Request.
+class SuiteRelay {
+ public:
+  // A request for the suite `ignored` gets no answer.
+  explicit SuiteRelay(BmcAccess behind, int ignored = -1)
+      : access_(std::move(behind)), fd_(socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0)) {
+    sockaddr_in own{};
+    own.sin_family = AF_INET;
+    own.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    sockaddr_in bmc = own;
+    bmc.sin_port = htons(static_cast<std::uint16_t>(
+        std::stoi(access_.address.substr(access_.address.find(':') + 1))));
+    socklen_t length = sizeof own;
+    REQUIRE(bind(fd_, reinterpret_cast<sockaddr*>(&own), length) == 0);
+    getsockname(fd_, reinterpret_cast<sockaddr*>(&own), &length);
+    access_.address = "127.0.0.1:" + std::to_string(ntohs(own.sin_port));
+    thread_ = std::jthread([=, this](std::stop_token stop) { forward(stop, bmc, ignored); });
+  }
+  ~SuiteRelay() {
+    thread_ = {};
+    close(fd_);
+  }
+  const BmcAccess& access() const { return access_; }
+  // Since the last call; a retransmission counts once.
+  std::vector<int> take_suites() {
+    const std::lock_guard lock(mutex_);
+    return std::exchange(suites_, {});
+  }
+
+ private:
+  void forward(const std::stop_token& stop, const sockaddr_in& bmc, int ignored) {
+    constexpr int kPayloadType = 5, kOpenSession = 0x10, kAuthentication = 28, kSha256 = 3;
+    sockaddr_in client{};
+    while (!stop.stop_requested()) {
+      pollfd one{fd_, POLLIN, 0};
+      if (poll(&one, 1, 20) <= 0) continue;
+      unsigned char packet[2048];
+      sockaddr_in from{};
+      socklen_t length = sizeof from;
+      const auto size =
+          recvfrom(fd_, packet, sizeof packet, 0, reinterpret_cast<sockaddr*>(&from), &length);
+      if (size <= 0) continue;
+      const bool answer = from.sin_port == bmc.sin_port;
+      if (!answer) client = from;
+      if (!answer && size > kAuthentication && packet[kPayloadType] == kOpenSession) {
+        const int suite = packet[kAuthentication] == kSha256 ? 17 : 3;
+        const std::lock_guard lock(mutex_);
+        if (suites_.empty() || suites_.back() != suite) suites_.push_back(suite);
+        if (suite == ignored) continue;
+      }
+      sendto(fd_, packet, static_cast<std::size_t>(size), 0,
+             reinterpret_cast<const sockaddr*>(answer ? &client : &bmc), sizeof bmc);
+    }
+  }
+
+  BmcAccess access_;
+  int fd_;
+  std::mutex mutex_;
+  std::vector<int> suites_;
+  std::jthread thread_;
 };
 
 // Collects the events; waits for the one with a ticket.
@@ -266,6 +329,46 @@ TEST_CASE("a BMC tells its GUID though nobody asks", "[ipmi]") {
   CHECK(sandbox::eventually([&] { return !rig.answers.guid().is_zero(); }, 10s));
   rig.until_known();
   CHECK(rig.power->sessions_opened(kHost) == (access.guid_only ? 2 : 1));
+}
+
+TEST_CASE("cipher suite 17 comes before 3, and the one that worked is kept", "[ipmi]") {
+  if (!have_sim()) return;
+  SimulatedBmc bmc;  // it has no suite 17
+  { Rig(bmc.access()).until_known(); }
+  const int ignored = GENERATE(-1, 17);
+  SuiteRelay relay(bmc.access(), ignored);
+  Rig rig(relay.access());
+  rig.until_known();
+  const auto tried = relay.take_suites();
+  REQUIRE(tried.size() >= 2);
+  CHECK(tried.front() == 17);
+  CHECK(tried.back() == 3);
+  bmc.kill();
+  for (int i = 0; i < 2; ++i) CHECK(rig.ask().state == PowerState::unknown);
+  bmc.start();
+  rig.until_known();
+  CHECK(relay.take_suites() == std::vector<int>{3});
+}
+
+TEST_CASE("a cipher suite that the BMC lacks is named, with the key to change", "[ipmi]") {
+  if (!have_sim()) return;
+  SimulatedBmc bmc;
+  { Rig(bmc.access()).until_known(); }
+  auto access = bmc.access();
+  access.cipher_suites = {17};
+  CHECK_THAT(Rig(access).ask().error,
+             Catch::Contains("with cipher suite 17") && Catch::Contains("bmc.cipher_suite"));
+}
+
+TEST_CASE("a dead BMC is called silent, and no cipher suite is blamed", "[ipmi]") {
+  if (!have_sim()) return;
+  SimulatedBmc bmc;
+  Rig rig(bmc.access());
+  rig.until_known();
+  bmc.kill();
+  for (int i = 0; i < 2; ++i)
+    CHECK_THAT(rig.ask().error, !Catch::Contains("internal") && !Catch::Contains("cipher") &&
+                                    (Catch::Contains("no answer") || Catch::Contains("no time")));
 }
 
 TEST_CASE("a chassis that refuses is reported and the session stays", "[ipmi]") {

@@ -116,11 +116,11 @@ TEST_CASE("read_bmc_takes_defaults_and_overrides") {
   CHECK(own.address == "bmc1");
   CHECK(own.port == 6230);
   CHECK(own.user == "admin");
-  CHECK(own.cipher_suite == 17);
+  CHECK(own.cipher_suite == 17U);
   CHECK(own.workarounds == std::vector<std::string>{"opensesspriv"});
   const auto& plain = config.find_host("n2")->bmc.value();
   CHECK(plain.port == 623);
-  CHECK(plain.cipher_suite == 3);
+  CHECK_FALSE(plain.cipher_suite.has_value());
   CHECK(plain.privilege == BmcPrivilege::operator_level);
   CHECK_FALSE(config.find_host("n3")->bmc);
 }
@@ -342,6 +342,9 @@ TEST_CASE("refuse_wrong_values") {
   expect_one(with("[bmc]", "[bmc]\nprivilege = \"root\""),
              "bmc.privilege is \"root\"; give one of operator, admin");
   expect_one(with("= 17", "= 18"), "host.n1.bmc.cipher_suite is 18; give a whole number from 0");
+  for (const std::string suite : {"4", "5", "9", "10", "13", "14"})
+    expect_one(with("= 17", "= " + suite),
+               "host.n1.bmc.cipher_suite is " + suite + ", which needs RC4");
   expect_one(with("opensesspriv", "opensespriv"), "host.n1.bmc.workarounds has unknown");
   expect_one(with("\"10.0.0.2\"", "\"n2.example\""),
              "host.n2.mgmt is \"n2.example\"; give an IPv4");
