@@ -10,6 +10,7 @@
 #include "libha/proc/process.hpp"
 #include "libha/proc/replace_file.hpp"
 #include "libha/watchdog/descriptor_store.hpp"
+#include "libha/watchdog/holder.hpp"
 #include "libha/watchdog/lab_watchdog.hpp"
 #include "libha/watchdog/linux_watchdog.hpp"
 #include "libha/watchdog/measurement.hpp"
@@ -320,7 +321,7 @@ Result<std::unique_ptr<port::Watchdog>> Lease::open_watchdog() {
     return std::unique_ptr<port::Watchdog>(std::move(lab).value());
   }
   if (!held_ && !watchdog::has_descriptor_store())
-    return failure("nobody keeps the watchdog open when this keeper ends, which would feed it: "
+    return failure("nobody keeps the watchdog open when this keeper ends, which would feed it; "
                    "run it under systemd with FileDescriptorStoreMax=1");
   auto real = held_ ? watchdog::LinuxWatchdog::adopt(*held_, device, timeout_)
                     : watchdog::LinuxWatchdog::open(device, timeout_);
@@ -345,13 +346,17 @@ void Lease::arm(Instant now) {
   arm_again_ = now + kArmAgainAfter;
   if (!options_.watchdog_lab) {
     // Not even opened without a measurement: nothing would be gained by the risk of a reset.
-    if (auto measured = watchdog::load_measurement(options_.measurement); !measured)
-      return arm_trouble_.present("no lease is published, so only a power-off or a reboot can "
-                                  "prove this host dead: " + measured.error().message, now);
+    if (auto measured = watchdog::load_measurement(options_.measurement); !measured) {
+      const auto holder = watchdog::find_holder(*options_.watchdog_device);
+      if (!holder) return cannot_arm(measured.error().message, now);
+      return cannot_arm("watchdog " + *options_.watchdog_device + " is not measured, and " +
+                            holder->who + "; " + holder->remedy +
+                            ". Then run `wardomctl host measure-watchdog`", now);
+    }
   }
   if (!options_.watchdog_lab && !watchdog::suspend_is_excluded())
-    return arm_trouble_.present("no lease is published: this machine can be put to sleep, which "
-                                "stops its watchdog: `systemctl mask sleep.target`", now);
+    return cannot_arm("this machine can be put to sleep, which stops its watchdog; run `systemctl "
+                      "mask sleep.target`", now);
   timeout_ = options_.watchdog_timeout;
   ladder_->hold_lease();
   if (!keep()) {
@@ -364,10 +369,21 @@ void Lease::arm(Instant now) {
   if (!opened) {
     ladder_->release_lease();
     keep();
-    return arm_trouble_.present("no lease is published: " + opened.error().message, now);
+    return cannot_arm(opened.error().message, now);
   }
+  unarmed_.reset();
   arm_trouble_.gone("the watchdog can be used");
   take(std::move(opened).value(), true);
+}
+
+void Lease::cannot_arm(const std::string& why, Instant now) {
+  const auto text = "no lease is published: " + why;
+  arm_trouble_.present(text, now);
+  const auto end = text.find("; ");
+  unarmed_ = {text.substr(0, end),
+              end == std::string::npos
+                  ? "check watchdog.device in wardom.toml, and that its driver is loaded"
+                  : text.substr(end + 2)};
 }
 
 void Lease::take(std::unique_ptr<port::Watchdog> watchdog, bool fresh) {
@@ -383,8 +399,8 @@ void Lease::take(std::unique_ptr<port::Watchdog> watchdog, bool fresh) {
   if (auto worst = worst_of(facts))
     worst_ = worst.value();
   else
-    log(Severity::error, "this watchdog cannot be disarmed, so this host lives by its window, but "
-                         "no lease is published: " + worst.error().message);
+    cannot_arm("this watchdog cannot be disarmed, so this host lives by its window, but " +
+                   worst.error().message, raw_now());
   if (facts.lab || held_) {
     // Nothing to hand over.
   } else if (auto kept = watchdog::keep_descriptor(kKeptWatchdog, watchdog_->descriptor()); !kept) {
@@ -596,6 +612,7 @@ wire::RightsMessage Lease::rights(Instant now) {
 
 std::vector<wire::KeeperTrouble> Lease::troubles() const {
   std::vector<wire::KeeperTrouble> found;
+  if (unarmed_) found.push_back(*unarmed_);
   if (!ladder_ || !ladder_->has_lease() || timeout_ == Duration::zero()) return found;
   const std::string remedy =
       "it counts when this host has left (no guest, wardomd and wardom-keeper stopped) or rebooted";

@@ -123,6 +123,8 @@ class Lease {
  private:
   void resume(Instant now);
   void arm(Instant now);
+  // For the log and for troubles(). `why`: what is wrong, and after "; " what to do.
+  void cannot_arm(const std::string& why, Instant now);
   Result<std::unique_ptr<port::Watchdog>> open_watchdog();
   void finish_leaving(Duration timeout);
   Result<Duration> worst_of(const port::WatchdogFacts& facts) const;
@@ -150,6 +152,7 @@ class Lease {
   std::optional<Duration> worst_;  // W, measured
   std::optional<Duration> lengthened_;  // its timeout since stop_unleased()
   Instant arm_again_;
+  std::optional<wire::KeeperTrouble> unarmed_;  // why the watchdog gives no lease
   std::uint64_t told_failures_{0};
   Rung told_rung_{Rung::no_window};
   bool on_grants_{false};

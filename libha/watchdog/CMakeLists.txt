@@ -1,4 +1,4 @@
 wardom_layer(watchdog
   SOURCES descriptor_store.cpp fingerprint.cpp lab_watchdog.cpp linux_watchdog.cpp measurement.cpp
-          suspend.cpp
+          holder.cpp suspend.cpp
   DEPENDS core port proc)

@@ -7,17 +7,22 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <fstream>
 #include <utility>
 
 #include "libha/watchdog/fingerprint.hpp"
+#include "libha/watchdog/holder.hpp"
 
 namespace wardom::watchdog {
 namespace {
 
 using std::chrono::seconds;
+
+// A BMC counts tenths of a second in 16 bits, and ipmi_watchdog lets a longer time wrap around.
+constexpr Duration kIpmiLongestTimeout = seconds{6553};
 
 std::string because() { return std::string(": ") + std::strerror(errno); }
 
@@ -31,22 +36,39 @@ bool read_nowayout(int fd) {
   return (file >> value) && value != 0;
 }
 
+std::string word_in(const std::string& path) {
+  std::string word;
+  std::ifstream(path) >> word;
+  return word;
+}
+
+std::string who_holds(const std::string& path) {
+  const auto holder = find_holder(path).value_or(
+      Holder{"is held by another program",
+             "find it with `fuser -v " + path + "` and stop its service, or set watchdog.device "
+             "to another watchdog. Usual ones are systemd (RuntimeWatchdogSec=) and sbd"});
+  return ": " + holder.who + "; " + holder.remedy;
+}
+
 }  // namespace
 
 Result<std::unique_ptr<LinuxWatchdog>> LinuxWatchdog::open(const std::string& path,
-                                                           Duration timeout) {
+                                                           Duration timeout,
+                                                           const std::string& parameters) {
   struct stat status {};
   // Opening something else than a watchdog may have effects of its own.
   if (::stat(path.c_str(), &status) != 0) return failure("watchdog " + path + because());
   if (!S_ISCHR(status.st_mode)) return failure("watchdog " + path + ": is not a device");
   const int fd = ::open(path.c_str(), O_WRONLY | O_CLOEXEC);
-  if (fd < 0)
-    return failure("watchdog " + path + because() +
-                   (errno == EBUSY ? "; another program feeds it, such as "
-                                     "wardom-keeper, systemd (RuntimeWatchdogSec=), sbd or "
-                                     "watchdogd: stop that one"
-                                   : ""));
-  auto opened = adopt(fd, path, timeout);
+  if (fd < 0) {
+    const auto why = errno == EBUSY ? who_holds(path) : because();
+    return failure("watchdog " + path + why);
+  }
+  auto opened = adopt(fd, path, timeout, parameters);
+  // Its timer starts with the first feed, and only that shows that a BMC answers.
+  if (opened && opened.value()->ipmi_ && !opened.value()->feed())
+    opened = failure("watchdog " + path + " (IPMI): the BMC does not start its timer" + because() +
+                     "; see `ipmitool mc watchdog get` and the kernel's log");
   if (!opened) {
     // No lease stands on it yet, so it may be disarmed: a wrong key in a file resets no host.
     [[maybe_unused]] const auto put = ::write(fd, "V", 1);
@@ -56,16 +78,17 @@ Result<std::unique_ptr<LinuxWatchdog>> LinuxWatchdog::open(const std::string& pa
 }
 
 Result<std::unique_ptr<LinuxWatchdog>> LinuxWatchdog::adopt(int fd, const std::string& path,
-                                                            Duration timeout) {
+                                                            Duration timeout,
+                                                            const std::string& parameters) {
   std::unique_ptr<LinuxWatchdog> made(new LinuxWatchdog(fd, path));
-  if (auto ok = made->inspect(); !ok) return ok.error();
+  if (auto ok = made->inspect(parameters, timeout); !ok) return ok.error();
   if (auto ok = made->set_timeout(timeout); !ok) return ok.error();
-  made->facts_.fingerprint = watchdog::fingerprint(made->facts_.driver, made->firmware_,
-                                                   read_platform(), made->facts_.timeout);
+  made->facts_.fingerprint = watchdog::fingerprint(
+      made->facts_.driver + made->action_, made->firmware_, read_platform(), made->facts_.timeout);
   return made;
 }
 
-Result<void> LinuxWatchdog::inspect() {
+Result<void> LinuxWatchdog::inspect(const std::string& parameters, Duration timeout) {
   watchdog_info info{};
   if (::ioctl(fd_, WDIOC_GETSUPPORT, &info) != 0)
     return failure("watchdog " + path_ + ": WDIOC_GETSUPPORT" + because() +
@@ -74,6 +97,7 @@ Result<void> LinuxWatchdog::inspect() {
   facts_.driver.assign(name, ::strnlen(name, sizeof info.identity));
   facts_.nowayout = read_nowayout(fd_);
   firmware_ = info.firmware_version;
+  if (facts_.driver == "IPMI" && info.options == 0) return inspect_ipmi(parameters, timeout);
   magic_close_ = (info.options & WDIOF_MAGICCLOSE) != 0;
   settable_ = (info.options & WDIOF_SETTIMEOUT) != 0;
   if ((info.options & WDIOF_KEEPALIVEPING) == 0)
@@ -84,6 +108,25 @@ Result<void> LinuxWatchdog::inspect() {
     return failure("watchdog " + path_ + " (" + facts_.driver +
                    "): stops when it is closed (no WDIOF_MAGICCLOSE), so a keeper that is killed "
                    "would disarm it; load its driver with nowayout=1");
+  return success();
+}
+
+// ipmi_watchdog announces no options, but has keep-alive, a settable timeout and the magic close.
+// It is not built on the watchdog core, so what else matters is in its module parameters.
+Result<void> LinuxWatchdog::inspect_ipmi(const std::string& parameters, Duration timeout) {
+  ipmi_ = magic_close_ = settable_ = true;
+  const auto nowayout = word_in(parameters + "/nowayout");
+  facts_.nowayout = nowayout == "Y" || nowayout == "1";
+  action_ = word_in(parameters + "/action");
+  if (action_ == "none")
+    return failure("watchdog " + path_ + " (IPMI): does nothing when it expires (action=none); "
+                   "load ipmi_watchdog with action=reset");
+  // The BMC would refuse the new timeout and keep its old one, and the driver would not say so.
+  int pretimeout = 0;
+  if (::ioctl(fd_, WDIOC_GETPRETIMEOUT, &pretimeout) == 0 && seconds{pretimeout} >= timeout)
+    return failure("watchdog " + path_ + " (IPMI): its pretimeout of " +
+                   std::to_string(pretimeout) + " s is not below watchdog.timeout; load "
+                   "ipmi_watchdog with pretimeout=0");
   return success();
 }
 
@@ -119,6 +162,7 @@ std::optional<Duration> LinuxWatchdog::time_left() const {
 }
 
 Result<Duration> LinuxWatchdog::lengthen(Duration timeout) {
+  if (ipmi_) timeout = std::min(timeout, kIpmiLongestTimeout);
   for (auto wanted = timeout; settable_ && wanted > facts_.timeout; wanted /= 2) {
     int set = static_cast<int>(wanted / seconds{1});
     if (::ioctl(fd_, WDIOC_SETTIMEOUT, &set) == 0 && feed()) return Duration{seconds{set}};

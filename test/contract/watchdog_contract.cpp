@@ -2,9 +2,12 @@
 // listener, what the Linux adapter refuses, the descriptor store, the measured W. The Linux adapter
 // on a real kernel's softdog is test/vm.
 #include <fcntl.h>
+#include <linux/capability.h>
 #include <poll.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/un.h>
 #include <unistd.h>
 
@@ -13,9 +16,11 @@
 #include <cstring>
 #include <filesystem>
 #include <fstream>
+#include <future>
 
 #include "libha/watchdog/descriptor_store.hpp"
 #include "libha/watchdog/fingerprint.hpp"
+#include "libha/watchdog/holder.hpp"
 #include "libha/watchdog/lab_watchdog.hpp"
 #include "libha/watchdog/linux_watchdog.hpp"
 #include "libha/watchdog/measurement.hpp"
@@ -223,4 +228,63 @@ TEST_CASE("suspend_is_excluded_only_by_the_kernel_or_a_mask") {
   fs::create_symlink("/dev/null", unit);
   CHECK(watchdog::suspend_is_excluded(root));
   fs::remove_all(root);
+}
+
+TEST_CASE("the_holder_of_a_watchdog_is_named_with_the_way_out") {
+  const Directory root;
+  const auto put = [&](const std::string& name, const std::string& text) {
+    std::filesystem::create_directories(std::filesystem::path(root.file(name)).parent_path());
+    std::ofstream(root.file(name)) << text << "\n";
+  };
+  const auto has_open = [&](const std::string& pid, const char* device) {
+    std::filesystem::create_directories(root.file("proc/" + pid + "/fd"));
+    std::filesystem::create_symlink(device, root.file("proc/" + pid + "/fd/7"));
+  };
+  const auto holder = [&] {
+    return find_holder("/dev/watchdog0", root.path).value_or(Holder{"nobody", ""});
+  };
+  put("proc/1/comm", "systemd");
+  put("proc/5000001/comm", "watchdogd");  // the kernel's thread
+  put("etc/systemd/system.conf", "[Manager]\n#RuntimeWatchdogSec=30");
+  CHECK(holder().who == "nobody");
+
+  put("proc/5000002/comm", "sbd");
+  CHECK(holder().who == "is probably held by sbd (pid 5000002)");
+  CHECK_THAT(holder().remedy, Catch::Contains("pcs stonith sbd disable"));
+
+  put("usr/lib/systemd/system.conf.d/10-vendor.conf", "[Manager]\nRuntimeWatchdogSec = 2min");
+  CHECK(holder().who == "is probably held by systemd (RuntimeWatchdogSec=)");
+  CHECK_THAT(holder().remedy, Catch::Contains("=0 in /usr/lib/systemd/system.conf.d/10-vendor"));
+  put("etc/systemd/system.conf.d/20-site.conf", "[Manager]\nRuntimeWatchdogSec=off");
+  CHECK(holder().who == "is probably held by sbd (pid 5000002)");
+
+  has_open("5000002", "/dev/watchdog1");
+  has_open("1", "/dev/watchdog");
+  CHECK(holder().who == "is held by systemd (pid 1)");
+  put("proc/5000003/comm", "wardom-keeper");  // systemd stores a copy of its descriptor
+  has_open("5000003", "/dev/watchdog0");
+  CHECK(holder().who == "is held by wardom-keeper (pid 5000003)");
+}
+
+// An exclusive terminal answers EBUSY as a held watchdog does, except to CAP_SYS_ADMIN.
+TEST_CASE("a_busy_device_is_called_held_and_no_measurement_is_advised") {
+  const int master = ::posix_openpt(O_RDWR | O_NOCTTY | O_CLOEXEC);
+  REQUIRE(master >= 0);
+  REQUIRE(::unlockpt(master) == 0);
+  const std::string device = ::ptsname(master);
+  const int held = ::open(device.c_str(), O_RDWR | O_NOCTTY | O_CLOEXEC);
+  REQUIRE(::ioctl(held, TIOCEXCL) == 0);
+  auto without_capability = std::async(std::launch::async, [&]() -> std::string {
+    __user_cap_header_struct header{_LINUX_CAPABILITY_VERSION_3, 0};  // of this thread alone
+    __user_cap_data_struct sets[2]{};
+    ::syscall(SYS_capget, &header, sets);
+    sets[0].effective &= ~(1U << CAP_SYS_ADMIN);
+    ::syscall(SYS_capset, &header, sets);
+    const auto opened = LinuxWatchdog::open(device, 5s);
+    return opened ? "opened" : opened.error().message;
+  });
+  CHECK_THAT(without_capability.get(),
+             Catch::Contains(" held by ") && Catch::Contains("; ") && !Catch::Contains("measure"));
+  ::close(held);
+  ::close(master);
 }

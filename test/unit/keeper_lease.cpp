@@ -3,12 +3,14 @@
 #include <fcntl.h>
 #include <linux/watchdog.h>
 #include <poll.h>
+#include <signal.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/sysmacros.h>
 #include <sys/un.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <catch2/catch.hpp>
@@ -27,6 +29,7 @@
 #include "libha/watchdog/fingerprint.hpp"
 #include "libha/watchdog/linux_watchdog.hpp"
 #include "libha/watchdog/measurement.hpp"
+#include "libha/watchdog/suspend.hpp"
 
 using namespace wardom;
 using namespace wardom::keeper;
@@ -45,7 +48,9 @@ class Device {
   void reset() {
     const std::lock_guard lock(mutex_);
     timeout = 10;
-    settable = magic_close = true;
+    settable = magic_close = feeds = true;
+    no_options_as.clear();
+    pretimeout = 0;
     told_.clear();
     window_at_magic.clear();
     window_path.clear();
@@ -61,6 +66,10 @@ class Device {
         info.options = WDIOF_KEEPALIVEPING;
         if (settable) info.options |= WDIOF_SETTIMEOUT;
         if (magic_close) info.options |= WDIOF_MAGICCLOSE;
+        if (!no_options_as.empty()) {
+          info = {};
+          no_options_as.copy(reinterpret_cast<char*>(info.identity), sizeof info.identity - 1);
+        }
         return 0;
       }
       case WDIOC_GETTIMEOUT: *number = timeout; return 0;
@@ -68,7 +77,8 @@ class Device {
         told_.push_back("set " + std::to_string(*number));
         timeout = *number;
         return 0;
-      case WDIOC_KEEPALIVE: told_.push_back("feed"); return 0;
+      case WDIOC_GETPRETIMEOUT: *number = pretimeout; return 0;
+      case WDIOC_KEEPALIVE: told_.push_back("feed"); return feeds ? 0 : -1;
       default: return -1;
     }
   }
@@ -90,6 +100,9 @@ class Device {
   int timeout{10};
   bool settable{true};
   bool magic_close{true};
+  bool feeds{true};
+  int pretimeout{0};
+  std::string no_options_as;  // a driver of this name that announces no options
   std::string window_path;
   std::string window_at_magic;  // what the run directory said when the magic byte came
 
@@ -471,6 +484,103 @@ TEST_CASE("watchdog_that_any_close_would_stop_is_refused") {
   CHECK(opened.error().message.find("stops when it is closed") != std::string::npos);
   device.magic_close = true;
   REQUIRE(watchdog::LinuxWatchdog::open("/dev/null", 10s));
+}
+
+TEST_CASE("ipmi_watchdog_is_usable_although_it_announces_no_options") {
+  Site site;
+  device.no_options_as = "IPMI";
+  const auto parameter = [&](const char* name, const char* value) {
+    REQUIRE(proc::replace_file(site.path + "/" + name, std::string(value) + "\n"));
+  };
+  const auto open = [&] { return watchdog::LinuxWatchdog::open("/dev/null", 5s, site.path); };
+  const auto refusal = [&] {
+    const auto opened = open();
+    REQUIRE_FALSE(opened);
+    CHECK(device.told().back() == "write V");
+    return opened.error().message;
+  };
+  parameter("action", "reset");
+  parameter("nowayout", "N");
+  SECTION("opening sets and starts it") {
+    const auto opened = open();
+    REQUIRE(opened);
+    CHECK(device.told() == std::vector<std::string>{"set 5", "feed"});
+    CHECK(opened.value()->lengthen(48h).value() == 6553s);
+    CHECK(opened.value()->disarm());
+  }
+  SECTION("a measurement holds for one action") {
+    const auto before = open().value()->facts().fingerprint;
+    parameter("action", "power_cycle");
+    CHECK(open().value()->facts().fingerprint != before);
+  }
+  SECTION("nowayout is its module's") {
+    parameter("nowayout", "Y");
+    CHECK_FALSE(open().value()->disarm());
+  }
+  SECTION("not if it would reset nothing") {
+    parameter("action", "none");
+    CHECK_THAT(refusal(), Catch::Contains("action=reset"));
+  }
+  SECTION("not if the BMC would keep another timeout") {
+    device.pretimeout = 5;
+    CHECK_THAT(refusal(), Catch::Contains("pretimeout=0"));
+  }
+  SECTION("not if the BMC does not answer") {
+    device.feeds = false;
+    CHECK_THAT(refusal(), Catch::Contains("does not start its timer"));
+  }
+  SECTION("no other driver without options is") {
+    device.no_options_as = "other";
+    CHECK_THAT(refusal(), Catch::Contains("cannot be used"));
+  }
+}
+
+TEST_CASE("lease_names_the_program_that_holds_its_watchdog") {
+  Site site;
+  site.options.watchdog_device = site.path + "/device";
+  const int held = ::open(site.options.watchdog_device->c_str(), O_WRONLY | O_CREAT, 0600);
+  const pid_t holder = ::fork();
+  if (holder == 0) {
+    ::execlp("sleep", "sleep", "60", nullptr);
+    ::_exit(1);
+  }
+  REQUIRE(holder > 0);
+  ::close(held);
+  const auto name = "/proc/" + std::to_string(holder) + "/comm";
+  CHECK(wait_for([&] { return proc::read_file(name) == "sleep\n"; }));
+  std::filesystem::remove(site.options.measurement);
+  // The search has a time limit, which a busy machine may exceed.
+  std::vector<wire::KeeperTrouble> troubles;
+  const bool named = wait_for([&] {
+    Lease lease(site.options, site.boot, site.completions);
+    CHECK(lease.begin(20s, 2s, kNext, false));
+    lease.acknowledged(raw_now(), raw_now());
+    CHECK(lease.published(raw_now()).w_ms == 0);
+    troubles = lease.troubles();
+    return troubles.size() == 1 &&
+           troubles[0].what.ends_with("is held by sleep (pid " + std::to_string(holder) + ")");
+  });
+  ::kill(holder, SIGKILL);
+  ::waitpid(holder, nullptr, 0);
+  REQUIRE(named);
+  CHECK_THAT(troubles[0].remedy, Catch::StartsWith("stop and disable its service"));
+}
+
+TEST_CASE("lease_says_why_its_watchdog_is_not_used_until_it_is") {
+  if (!watchdog::suspend_is_excluded()) return;  // that would be the reason on this machine
+  Site site;
+  site.measure(5s, 5400ms);
+  Fed fed(site);
+  REQUIRE(fed.lease.begin(60s, 2s, kNext, false));
+  fed.lease.acknowledged(raw_now(), raw_now());
+  REQUIRE(fed.lease.troubles().size() == 1);
+  CHECK_THAT(fed.lease.troubles()[0].what, Catch::Contains("was measured with another"));
+  CHECK_THAT(fed.lease.troubles()[0].remedy, Catch::StartsWith("measure again"));
+  site.measure(10s, 10400ms);
+  const auto later = raw_now() + kArmAgainAfter;
+  fed.lease.acknowledged(later, later);
+  CHECK(fed.lease.troubles().empty());
+  CHECK(wait_for([] { return device.was_told("feed"); }));
 }
 
 TEST_CASE("lease_that_rests_is_fed_and_publishes_nothing_until_that_is_off_the_record") {

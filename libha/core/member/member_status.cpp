@@ -155,8 +155,8 @@ void add_lease_problems(std::vector<Problem>& list, const Evidence& evidence) {
           {"holds no lease, so its silence proves nothing: only a power-off, a reboot "
            "or an operator's word does",
            host_text(host),
-           "give it a watchdog: [watchdog] in wardom.toml, `wardomctl host "
-           "measure-watchdog`, then the keeper's log"});
+           "if wardom.toml has no [watchdog], add one; else `wardomctl status` on that host says "
+           "why its watchdog is not used"});
   }
 }
 
