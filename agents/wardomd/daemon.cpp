@@ -388,6 +388,7 @@ Sight Daemon::Impl::sight() {
   sight.problems.insert(sight.problems.end(), needs_.problems().begin(), needs_.problems().end());
   sight.unplaced = foresight_.unplaced();
   sight.report_troubles = reports_->troubles();
+  for (auto& problem : reports_->ignored()) sight.problems.push_back(std::move(problem));
   for (const auto& sink : reports_->reporter().views())
     sight.reports_waiting[sink.sink] = sink.waiting;
   if (const auto trouble = disk_guard_.trouble(); !trouble.empty())

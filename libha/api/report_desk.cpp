@@ -95,4 +95,16 @@ std::vector<std::string> ReportDesk::troubles() const {
   return troubles;
 }
 
+std::vector<core::Problem> ReportDesk::ignored() const {
+  std::vector<core::Problem> problems;
+  for (const auto& view : reporter_.views())
+    for (const auto& [host, why] : view.ignored)
+      problems.push_back(
+          {view.sink + " ignores reports about " + host + ", last " + why, self_.name,
+           "if " + host + " is down, see that its instances were evacuated. Once it is up, run "
+           "`openstack segment host update SEGMENT " + host + " --on_maintenance False` and see "
+           "that the segment is enabled; `wardomctl report test` here then clears this"});
+  return problems;
+}
+
 }  // namespace wardom::daemon

@@ -29,6 +29,8 @@ class ReportDesk {
   void test(const boost::json::object& request, const control::Answer& answer);
   // Sinks that take nothing for a while, for `status`.
   std::vector<std::string> troubles() const;
+  // Hosts whose reports a sink ignores, for `status`.
+  std::vector<core::Problem> ignored() const;
   report::Reporter& reporter() { return reporter_; }
 
  private:

@@ -59,6 +59,11 @@ bool ReportSink::wants(std::string_view event) const {
       std::none_of(kMasakaris.begin(), kMasakaris.end(),
                    [&](core::Event one) { return event == core::to_text(one); }))
     return false;
+  // After a PROCESS event Masakari puts the host on maintenance, and then ignores its death.
+  if (kind == Kind::masakari && events.empty() &&
+      (event == core::to_text(core::Event::daemon_lost) ||
+       event == core::to_text(core::Event::daemon_back)))
+    return false;
   return events.empty() || event == core::to_text(core::Event::test) ||
          std::find(events.begin(), events.end(), event) != events.end();
 }

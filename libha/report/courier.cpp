@@ -4,6 +4,8 @@
 #include <random>
 #include <utility>
 
+#include "libha/core/base/event.hpp"
+
 namespace wardom::report {
 namespace {
 
@@ -83,7 +85,8 @@ void Courier::on_answer(const wire::ReportAnswer& answer) {
 
 CourierView Courier::view() const {
   const std::lock_guard lock(mutex_);
-  CourierView view{configured_.name, queue_.size(), delivered_, lost_, std::nullopt, why_};
+  CourierView view{configured_.name, queue_.size(), delivered_, lost_, std::nullopt, why_,
+                   ignored_};
   if (failing_since_)
     view.failing = std::chrono::duration_cast<milliseconds>(Clock::now() - *failing_since_);
   return view;
@@ -141,16 +144,17 @@ void Courier::bring(Lock& lock) {
 
 Delivery Courier::bring_there(const Report& report, Lock& lock) {
   const bool known = out_of_reach_ && Clock::now() < *out_of_reach_ + kKnownFor;
-  if (known && via_ != kNoHost && ask(via_, report, lock)) return {Outcome::delivered, ""};
+  if (known && via_ != kNoHost)
+    if (const auto answered = ask(via_, report, lock)) return *answered;
   const auto timeout = std::chrono::ceil<milliseconds>(configured_.timeout);
   auto done = try_it(report, std::min(kReachPatience, timeout), lock);
   if (done.outcome != Outcome::unreachable) return done;
   const auto most = std::min(kPeersAsked, peers_.size());
   for (std::size_t i = 0; i < most && !peers_.empty() && !stopping_; ++i) {
     const HostId peer = peers_[next_peer_ % peers_.size()];
-    if (ask(peer, report, lock)) {
+    if (const auto answered = ask(peer, report, lock)) {
       via_ = peer;
-      return {Outcome::delivered, ""};
+      return *answered;
     }
     ++next_peer_;
   }
@@ -159,7 +163,7 @@ Delivery Courier::bring_there(const Report& report, Lock& lock) {
   return timeout > kReachPatience && !stopping_ ? try_it(report, timeout, lock) : done;
 }
 
-bool Courier::ask(HostId peer, const Report& report, Lock& lock) {
+std::optional<Delivery> Courier::ask(HostId peer, const Report& report, Lock& lock) {
   request_ = request_.next();
   answered_.reset();
   hands_.say(wire::ReportAsk{hands_.self, peer, request_, configured_.name, to_json(report)});
@@ -169,17 +173,30 @@ bool Courier::ask(HostId peer, const Report& report, Lock& lock) {
     const bool there = std::find(peers_.begin(), peers_.end(), peer) != peers_.end();
     return answered_ || stopping_ || !there;
   });
-  return answered_ && answered_->delivered;
+  if (!answered_) return std::nullopt;
+  if (answered_->delivered) return Delivery{Outcome::delivered, ""};
+  if (answered_->text.starts_with(kIgnoredWhy))
+    return Delivery{Outcome::ignored, answered_->text};
+  return std::nullopt;
 }
 
 void Courier::settle(const Report& report, const Delivery& done) {
   const auto now = Clock::now();
-  if (done.outcome == Outcome::delivered) {
+  // One that is ignored is not tried again: it would hold up the reports about other hosts, and
+  // arrive when its host may be back.
+  if (done.outcome == Outcome::delivered || done.outcome == Outcome::ignored) {
     if (std::exchange(failing_since_, std::nullopt))
       hands_.log(core::Severity::notice, "reports to " + configured_.name + " arrive again");
     vain_ = refusals_ = 0;
     why_.clear();
-    ++delivered_;
+    if (done.outcome == Outcome::ignored) {
+      ignored_[report.host] = report.event + ": " + done.why;
+      give_up(report, done.why);
+    } else {
+      ++delivered_;
+      ignored_.erase(report.host);
+      if (report.event == core::to_text(core::Event::test)) ignored_.clear();
+    }
     return queue_.pop();
   }
   ++vain_;

@@ -9,6 +9,7 @@
 #include <condition_variable>
 #include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -39,6 +40,9 @@ struct CourierView {
   std::uint64_t lost{0};
   std::optional<std::chrono::milliseconds> failing{};  // for how long; none: the last one arrived
   std::string why;
+  // By host: the event that the sink ignored last, and why. Until it takes a report about that
+  // host, or a test.
+  std::map<std::string, std::string> ignored{};
 };
 
 // What a courier needs of its daemon; any thread.
@@ -79,7 +83,8 @@ class Courier {
   void bring(Lock& lock);
   Delivery bring_there(const Report& report, Lock& lock);
   Delivery try_it(const Report& report, std::chrono::milliseconds reach, Lock& lock);
-  bool ask(HostId peer, const Report& report, Lock& lock);
+  // nullopt: the peer has not got a final answer from the sink.
+  std::optional<Delivery> ask(HostId peer, const Report& report, Lock& lock);
   void settle(const Report& report, const Delivery& done);
   void give_up(const Report& report, const std::string& why);
   void answer(const wire::ReportAsk& ask, bool delivered, const std::string& why) const;
@@ -98,6 +103,7 @@ class Courier {
   std::string why_;
   std::uint64_t delivered_{0};
   std::uint64_t lost_{0};
+  std::map<std::string, std::string> ignored_;
 
   std::vector<HostId> peers_;
   std::size_t next_peer_{0};

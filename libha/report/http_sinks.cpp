@@ -32,6 +32,20 @@ Delivery delivery_of(const HttpAnswer& answer) {
           "HTTP status " + std::to_string(answer.status) + first_line(answer.body)};
 }
 
+// Masakari answers 409 to a notification that it has already, and to all about a host that is on
+// maintenance or in a disabled segment. Only the text tells them apart.
+Delivery conflict_of(const std::string& body) {
+  if (body.find("is duplicate") != std::string::npos ||
+      body.find("Duplicate notification") != std::string::npos)
+    return {Outcome::delivered, ""};
+  boost::system::error_code error;
+  const auto parsed = json::parse(body, error);
+  const auto* message = parsed.find_pointer("/conflictingRequest/message", error);
+  const bool found = message != nullptr && message->is_string();
+  return {Outcome::ignored,
+          std::string(kIgnoredWhy) + first_line(found ? std::string(message->get_string()) : body)};
+}
+
 // HMAC-SHA256 of the body, in hex digits.
 std::string signature(const std::string& secret, const std::string& body) {
   const auto* const bytes = reinterpret_cast<const unsigned char*>(secret.data());
@@ -94,7 +108,8 @@ class MasakariSink final : public Sink {
     }
     // It has none to try out: its list shows that it answers.
     const long wanted = notification.empty() ? kOk : kAccepted;
-    if (answer.status == wanted || answer.status == kConflict) return {Outcome::delivered, ""};
+    if (answer.status == wanted) return {Outcome::delivered, ""};
+    if (answer.status == kConflict) return conflict_of(answer.body);
     auto delivery = delivery_of(answer);
     if (delivery.outcome == Outcome::delivered)
       return {Outcome::failed, "HTTP status " + std::to_string(answer.status) +

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <memory>
 #include <string>
+#include <string_view>
 
 #include "libha/config/config.hpp"
 #include "libha/report/report.hpp"
@@ -15,7 +16,11 @@ enum class Outcome : std::uint8_t {
   unreachable,  // nothing has arrived there: another host may have more luck
   failed,       // it did not take it, or did not say so: later it may
   refused,      // it will not take this one
+  ignored,      // nor any other about this host, until a person sees to it there
 };
+
+// How the `why` of Outcome::ignored begins: a member that was asked can pass on only that text.
+inline constexpr std::string_view kIgnoredWhy = "Masakari answers 409";
 
 struct Delivery {
   Outcome outcome{Outcome::failed};

@@ -15,6 +15,7 @@ struct Site : Receiver {
     sink.kind = ReportSink::Kind::masakari;
     sink.url = url("/v1");
     sink.user = "admin";
+    sink.events = {"host-dead", "host-recovered", "guest-failed", "daemon-lost", "lock-moved"};
     return sink;
   }
 };

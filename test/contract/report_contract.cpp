@@ -130,6 +130,7 @@ TEST_CASE("masakari_is_notified_with_a_new_token_where_the_old_one_is_over") {
   sink.keystone = receiver.url("/v3");
   sink.user = "masakari";
   sink.password_file = password;
+  sink.events = {"host-dead", "guest-failed", "daemon-lost", "lock-moved"};
   Ring ring;
   Reporter reporter({sink}, folder.path / "queue", ring.hands(1));
   auto report = report_of(1);
@@ -162,6 +163,66 @@ TEST_CASE("masakari_is_notified_with_a_new_token_where_the_old_one_is_over") {
                          R"("vir_domain_event":"STOPPED_FAILED"}})",
                      R"({"type":"PROCESS")" + about +
                          R"(4Z","payload":{"event":"STOPPED","process_name":"wardomd"}})"});
+}
+
+namespace {
+
+ReportSink masakari(const std::string& url) {
+  auto sink = webhook(url);
+  sink.kind = ReportSink::Kind::masakari;
+  sink.user = "masakari";
+  return sink;
+}
+
+Report about(const char* host, const char* event, std::uint8_t number) {
+  auto report = report_of(number);
+  report.host = host;
+  report.event = event;
+  return report;
+}
+
+}  // namespace
+
+TEST_CASE("a_lost_daemon_does_not_make_masakari_ignore_the_death_of_its_host") {
+  const Folder folder;
+  const HttpSink receiver(folder.path);
+  Ring ring;
+  Reporter reporter({masakari(receiver.url("/segment"))}, folder.path / "queue", ring.hands(1));
+  reporter.add(about("n2", "daemon-lost", 1));
+  reporter.add(about("n2", "daemon-back", 2));
+  reporter.add(about("n2", "host-dead", 3));
+  REQUIRE(eventually([&] { return reporter.views()[0].waiting == 0; }));
+  REQUIRE(receiver.requests().size() == 1);
+  CHECK(receiver.requests()[0].at("status").as_int64() == 202);
+}
+
+TEST_CASE("a_conflict_at_masakari_is_delivered_only_as_a_duplicate_and_else_stays_named") {
+  const Folder folder;
+  const HttpSink receiver(folder.path);
+  const bool by_peer = GENERATE(false, true);
+  const auto sink = masakari(receiver.url("/segment"));
+  Ring ring;
+  Reporter reporter({by_peer ? masakari(kNobody) : sink}, folder.path / "1", ring.hands(1));
+  Reporter peer({sink}, folder.path / "2", ring.hands(2));
+  const Silence silence{ring};
+  ring.join(1, reporter);
+  ring.join(2, peer);
+  reporter.on_ring({HostId{1}, HostId{2}});
+  reporter.add(about("n1", "guest-failed", 1));
+  reporter.add(about("n1", "guest-failed", 2));  // a duplicate
+  reporter.add(about("n2", "host-dead", 3));
+  reporter.add(about("n2", "host-recovered", 4));  // on maintenance
+  reporter.add(about("n3", "host-dead", 5));
+  REQUIRE(eventually([&] { return reporter.views()[0].waiting == 0; }));
+  const auto view = reporter.views()[0];
+  CHECK(view.delivered == 4);
+  CHECK(view.lost == 1);
+  CHECK(receiver.requests().size() == 5);
+  REQUIRE(view.ignored.size() == 1);
+  CHECK(view.ignored.at("n2") ==
+        "host-recovered: Masakari answers 409: n2 is already under maintenance.");
+  reporter.add(about("n1", "test", 6));
+  CHECK(eventually([&] { return reporter.views()[0].ignored.empty(); }));
 }
 
 TEST_CASE("a_command_gets_the_headline_as_an_argument_and_the_letter_on_standard_input") {

@@ -5,7 +5,9 @@
 
 The path says how it answers: /ok takes everything, /refuse calls it a bad request, /hang never
 answers, /busy/N answers 500 N times and then takes what comes. /v3/auth/tokens and /v1/notifications
-answer as Keystone and Masakari do, by tokens that are good for one notification. The port goes into PORT_FILE once it
+answer as Keystone and Masakari do, by tokens that are good for one notification.
+/segment/notifications needs no token and answers 409 as Masakari does: to a duplicate, and about a host
+that was reported as stopped and is therefore on maintenance. The port goes into PORT_FILE once it
 listens; each request is a line of JSON in REQUESTS_FILE, written before the answer.
 """
 import hashlib
@@ -24,6 +26,16 @@ class Handler(http.server.BaseHTTPRequestHandler):
     seen: dict[str, int] = {}
     lock = threading.Lock()
     token = ""
+    notified: list[tuple[str, dict]] = []
+
+    def conflict(self, notification: dict) -> str:
+        host, payload = notification["hostname"], notification["payload"]
+        if any(name == host and old["event"] == "STOPPED" for name, old in self.notified):
+            return f"{host} is already under maintenance."
+        if (host, payload) in self.notified:
+            return f"This one about {host} is duplicate."
+        self.notified.append((host, payload))
+        return ""
 
     def openstack(self, word: str) -> int:
         if word == "v3":
@@ -34,7 +46,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         return 202 if good else 401
 
     def do_GET(self):
-        self.send_response(200 if self.headers["X-Auth-Token"] == self.token else 401)
+        known = self.path.startswith("/segment") or self.headers["X-Auth-Token"] == self.token
+        self.send_response(200 if known else 401)
         self.send_header("Content-Length", "0")
         self.end_headers()
 
@@ -49,6 +62,12 @@ class Handler(http.server.BaseHTTPRequestHandler):
         status = 500 if busy else 400 if word == "refuse" else 200
         if word in ("v1", "v3"):
             status = self.openstack(word)
+        answer = b""
+        if word == "segment":
+            status = 202
+            if why := self.conflict(json.loads(body)["notification"]):
+                status = 409
+                answer = json.dumps({"conflictingRequest": {"code": 409, "message": why}}).encode()
         digest = hmac.new(SECRET, body, hashlib.sha256).hexdigest()
         line = {"arrived_ms": arrived_ms, "path": self.path, "status": status,
                 "from": self.client_address[0],
@@ -62,8 +81,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.send_response(status)
         if word == "v3":
             self.send_header("X-Subject-Token", self.token)
-        self.send_header("Content-Length", "0")
+        self.send_header("Content-Length", str(len(answer)))
         self.end_headers()
+        self.wfile.write(answer)
 
     def log_message(self, *_):
         pass

@@ -538,6 +538,12 @@ password_file = "/etc/wardom/masakari-password"
   CHECK(reports[0].project == "service");
   CHECK(reports[0].wants("host-dead"));
   CHECK_FALSE(reports[0].wants("lock-moved"));
+  auto asked = reports[0];
+  asked.events = {"daemon-lost", "daemon-back"};
+  for (const auto& event : asked.events) {
+    CHECK_FALSE(reports[0].wants(event));
+    CHECK(asked.wants(event));
+  }
 }
 
 TEST_CASE("reports_that_cannot_go_out_are_named") {
