@@ -151,7 +151,11 @@ void Metrics::on_step(const wire::StepMessage& step, WallTime first_sign, HostId
 
 std::string Metrics::text(const json::value& status) const {
   const auto& all = status.get_object();
-  std::string text = one("wardom_decides", "Whether this host decides for its domain.",
+  // A series of its own: one more label on the others would break queries that match them with
+  // series of other exporters, such as `up`.
+  std::string text = head("wardom_domain_info", "gauge", "This host's detection domain.");
+  text += "wardom_domain_info{" + label("domain", word(all, "domain")) + "} 1\n";
+  text += one("wardom_decides", "Whether this host decides for its domain.",
                          word(all, "decider") == word(all, "self") ? 1 : 0);
   text += one("wardom_decider_known", "Whether any host decides.",
               word(all, "decider").empty() ? 0 : 1);

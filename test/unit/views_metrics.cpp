@@ -57,7 +57,7 @@ std::set<std::string> names_in(const std::string& text) {
 TEST_CASE("metrics_tell_the_domain_and_count_recoveries") {
   const auto text = told();
   for (const char* line :
-       {"wardom_decider_known 1\n", "wardom_armed 1\n",
+       {"wardom_domain_info{domain=\"d1\"} 1\n", "wardom_decider_known 1\n", "wardom_armed 1\n",
         "wardom_host_state{host=\"n2\",state=\"alive\"} 1\n",
         "wardom_link_up{host=\"n2\",link=\"storage\"} 1\n",
         "wardom_guests{state=\"running\"} 1\n", "wardom_guests_down 0\n",
