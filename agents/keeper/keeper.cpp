@@ -9,6 +9,7 @@
 
 #include "libha/core/base/check.hpp"
 #include "libha/core/base/timing.hpp"
+#include "libha/proc/notify.hpp"
 #include "libha/proc/replace_file.hpp"
 #include "libha/wire/guest_list.hpp"
 #include "libha/wire/slot.hpp"
@@ -99,6 +100,10 @@ int Keeper::run() {
     log(Severity::error, ok.error().message);
     return 1;
   }
+  // Before the volume is touched: libvirtd's start waits for this, and the volume may be away.
+  if (proc::has_supervisor())
+    if (const auto told = proc::notify("READY=1"); !told)
+      log(Severity::warning, told.error().message);
   next_join_ = raw_now();
   while (!exit_code_) {
     wait(next_deadline());

@@ -61,6 +61,9 @@ constexpr std::chrono::seconds kLoadInterval{1};
 constexpr std::chrono::seconds kLeavePatience{1};
 constexpr int kTellingBeats = 3;
 constexpr const char* kMoreTime = "EXTEND_TIMEOUT_USEC=10000000";  // as the unit's TimeoutStopSec
+// Readiness waits so long for the state volume, so that a first `status` shows the domain. Without
+// the volume wardomd is ready all the same: it has to run to say what is wrong.
+constexpr std::chrono::seconds kReadyTimeout{2};
 // It exists while nobody may log in: from early in a shutdown, and before the end of a boot.
 constexpr const char* kNoLogin = "/run/nologin";
 // And so long for the last reports to be in their files.
@@ -240,6 +243,7 @@ class Daemon::Impl {
     asio::post(io_, [this] { turn(); });
   }
   void turn();
+  void tell_ready();
   void leave();
   void await_end();
   void look_for_shutdown();
@@ -269,6 +273,7 @@ class Daemon::Impl {
   asio::steady_timer timer_;
   asio::steady_timer load_timer_;
   asio::steady_timer leave_timer_;
+  std::optional<Instant> ready_by_;  // none: the supervisor was told, or there is none
   bool leaves_{false};
   bool hands_over_{false};  // guests, as of the last look
   asio::signal_set signals_;
@@ -578,12 +583,20 @@ void Daemon::Impl::open_alerts() {
 void Daemon::Impl::turn() {
   loop_->turn(inbox_.take_all());
   needs_.after_turn(loop_->member());
+  tell_ready();
   if (leaves_ && loop_->member().left()) return io_.stop();
   const auto wait = loop_->deadline() - read_clocks().at;
   timer_.expires_after(std::max(wait, Duration::zero()));
   timer_.async_wait([this](error_code cancelled) {
     if (!cancelled) turn();
   });
+}
+
+void Daemon::Impl::tell_ready() {
+  if (!ready_by_ || (!loop_->member().ready() && read_clocks().at < *ready_by_)) return;
+  ready_by_.reset();
+  if (const auto told = proc::notify("READY=1"); !told)
+    journal_.write(core::Severity::warning, told.error().message);
 }
 
 void Daemon::Impl::sample_load() {
@@ -678,6 +691,7 @@ void Daemon::Impl::run() {
   journal_.write(core::Severity::notice,
                  "wardomd " WARDOM_VERSION " on " + self_.name + ", domain " +
                      options_.config.find_domain(self_.domain)->name);
+  if (proc::has_supervisor()) ready_by_ = read_clocks().at + kReadyTimeout;
   sample_load();
   turn();
   io_.run();
