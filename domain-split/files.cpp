@@ -4,6 +4,8 @@
 #include <map>
 
 #include "domain-split/losses.hpp"
+#include "domain-split/ring.hpp"
+#include "libha/input/toml_source.hpp"
 
 namespace wardom::split {
 namespace {
@@ -12,7 +14,7 @@ namespace {
 constexpr int kPingIntervalMs = 200;
 constexpr int kPingTimeoutMs = 500;
 
-std::string quoted(const std::string& text) { return "\"" + text + "\""; }
+std::string quoted(const std::string& text) { return input::toml_string(text); }
 
 std::string host_table(const Host& host, const std::string& domain, unsigned id) {
   std::string text = "\n[[host]]\nname = " + quoted(host.name) + "\nid = " + std::to_string(id) +
@@ -35,7 +37,12 @@ std::string fault_of_addresses(const Site& site, const Config& config) {
     for (const auto& address : {host.mgmt, host.storage, host.bmc ? host.bmc->address : ""})
       owners.emplace(address, host.name);
   for (const auto& host : site.hosts) {
-    if (config.find_host(host.name) != nullptr) continue;
+    if (const auto* known = config.find_host(host.name)) {
+      if (host.mgmt == known->storage || host.storage == known->mgmt)
+        return "the inventory has `mgmt` and `storage` of " + host.name +
+               " the other way round than wardom.toml; correct its columns";
+      continue;
+    }
     if ((host.mgmt.empty() || host.storage.empty()) && ++count <= 8)
       missing += (missing.empty() ? "" : ", ") + host.name;
     for (const auto& address : {host.mgmt, host.storage, host.bmc}) {
@@ -69,6 +76,7 @@ std::string empty_ring(const std::string& cluster, const std::string& domain) {
 // The text with what `config` lacks of the site, under the next ids.
 std::string with_tables(std::string text, const Site& site, const std::vector<Domain>& domains,
                         const Config& config) {
+  const auto original = text;
   if (!text.empty() && text.back() != '\n') text += '\n';
   unsigned domain_id = config.domains.empty() ? 0 : config.domains.back().id.value;  // the highest
   unsigned host_id = config.hosts.empty() ? 0 : config.hosts.back().id.value;
@@ -90,7 +98,7 @@ std::string with_tables(std::string text, const Site& site, const std::vector<Do
     for (const auto at : domain.hosts)
       if (config.find_host(site.hosts[at].name) == nullptr)
         text += host_table(site.hosts[at], domain.name, ++host_id);
-  return text;
+  return input::with_line_ends_of(original, std::move(text));
 }
 
 // Every domain's ring as `config` has it, from what there is already.
@@ -107,7 +115,7 @@ Result<Files> with_rings(std::string text, const Config& config, const Config& b
     }
     for (const auto* host : config.members(domain.id)) {
       if (before.find_host(host->id) != nullptr) continue;
-      auto grown = corosync_conf::with_node(ring, node_of(*host));
+      auto grown = with_host(ring, *host, config);
       if (!grown) return failure(name + ": " + grown.error().message);
       ring = std::move(grown).value();
     }
@@ -125,10 +133,6 @@ Result<std::string> ring_in(const Files& files, const std::string& domain) {
   for (const auto& file : files)
     if (file.name == name) return file.text;
   return failure(name + " is missing; put the one of that domain's hosts there");
-}
-
-corosync_conf::RingNode node_of(const HostConfig& host) {
-  return {host.name, host.id.value, host.mgmt, host.storage};
 }
 
 Result<Files> new_files(const Site& site, const std::vector<Domain>& domains,

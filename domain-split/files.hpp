@@ -7,7 +7,6 @@
 
 #include "domain-split/split.hpp"
 #include "libha/config/config.hpp"
-#include "libha/corosync_conf/device_section.hpp"
 
 namespace wardom::split {
 
@@ -19,7 +18,6 @@ using Files = std::vector<File>;  // wardom.toml first
 std::string ring_file(const std::string& domain);  // the name of its corosync.conf
 // What that says. Error: it is not among the files.
 Result<std::string> ring_in(const Files& files, const std::string& domain);
-corosync_conf::RingNode node_of(const HostConfig& host);
 
 // The files of a cluster that there is, and what its wardom.toml says.
 struct Present {

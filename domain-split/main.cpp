@@ -4,7 +4,9 @@
 #include <algorithm>
 #include <boost/json.hpp>
 #include <filesystem>
+#include <fstream>
 #include <iostream>
+#include <map>
 #include <optional>
 
 #include "domain-split/files.hpp"
@@ -14,6 +16,7 @@
 #include "libha/config/config.hpp"
 #include "libha/config/values.hpp"
 #include "libha/core/base/exit_codes.hpp"
+#include "libha/input/text.hpp"
 #include "libha/text/help.hpp"
 
 namespace {
@@ -78,10 +81,30 @@ std::string read_policy(const Options& options, Policy& policy) {
   return {};
 }
 
+Result<std::string> bytes_in(const std::filesystem::path& path) {
+  std::ifstream file(path, std::ios::binary);
+  auto bytes = input::read_bytes(file, kMaxConfigBytes);
+  if (!bytes) return failure(path.native() + ": " + bytes.error().message);
+  return bytes;
+}
+
+// Of a file that is written again: in UTF-8, and with CR LF only if it has that now.
+Result<std::string> editable_text_in(const std::filesystem::path& path) {
+  const auto bytes = bytes_in(path);
+  if (!bytes) return bytes.error();
+  auto text = input::decode_lines(bytes.value());
+  if (!text) return failure(path.native() + ": " + text.error().message);
+  return input::with_line_ends_of(bytes.value(), std::move(text).value());
+}
+
 Result<Site> site_in(const std::string& file) {
-  const auto text = read_config_file(file);
-  if (!text) return failure(text.error().message);
-  return read_site(text.value(), file);
+  const auto bytes = bytes_in(file);
+  if (!bytes) return bytes.error();
+  auto site = read_site(bytes.value(), file);
+  if (site)
+    for (const auto& warning : site.value().warnings)
+      std::cerr << "wardom-split: warning: " << file << ": " << warning << "\n";
+  return site;
 }
 
 int plan(const Options& options) {
@@ -117,13 +140,16 @@ int put(const Options& options, const Files& files, const char* next) {
 // Who is in the cluster already stays where it is. Empty: all of these are in the inventory.
 std::string keep_places(const Config& before, const std::string& file, Site& site) {
   std::string gone;
+  std::map<std::string, Host*> by_name;
+  for (auto& host : site.hosts) by_name.emplace(input::lower_case(host.name), &host);
   for (const auto& host : before.hosts) {
-    const auto found = std::find_if(site.hosts.begin(), site.hosts.end(),
-                                    [&](const Host& one) { return one.name == host.name; });
-    if (found == site.hosts.end())
+    const auto found = by_name.extract(input::lower_case(host.name));
+    if (found.empty()) {
       gone += (gone.empty() ? "" : ", ") + host.name;
-    else
-      found->domain = before.find_domain(host.domain)->name;
+      continue;
+    }
+    found.mapped()->name = host.name;
+    found.mapped()->domain = before.find_domain(host.domain)->name;
   }
   return gone.empty() ? gone
                       : file + " has hosts that the inventory lacks: " + gone +
@@ -137,7 +163,7 @@ std::filesystem::path config_in(const std::string& folder) {
 // What a folder has of a cluster's files, which is its wardom.toml at least.
 Result<Present> present_in(const std::string& folder) {
   const auto path = config_in(folder);
-  auto text = read_config_file(path);
+  auto text = editable_text_in(path);
   if (!text) return failure(text.error().message);
   auto config = parse_config(text.value(), path.native());
   if (!config) return failure(config.error().message);
@@ -146,7 +172,7 @@ Result<Present> present_in(const std::string& folder) {
     const auto name = ring_file(domain.name);
     const auto ring = std::filesystem::path(folder) / name;
     if (std::error_code error; !std::filesystem::exists(ring, error)) continue;
-    auto ring_text = read_config_file(ring);
+    auto ring_text = editable_text_in(ring);
     if (!ring_text) return failure(ring_text.error().message);
     present.files.push_back({name, std::move(ring_text).value()});
   }
@@ -182,7 +208,7 @@ int apply(const Options& options) {
   if (options.base.empty())
     return fail(options.folder + " has no wardom.toml: --base names what a new one begins with; "
                                  "for a cluster that runs, put its files there first");
-  const auto base = read_config_file(options.base);
+  const auto base = editable_text_in(options.base);
   if (!base) return fail(base.error().message);
   const auto domains = divide(site.value(), policy);
   if (!domains) return fail(options.file + ": " + domains.error().message);

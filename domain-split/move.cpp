@@ -3,32 +3,42 @@
 #include <algorithm>
 
 #include "domain-split/losses.hpp"
+#include "domain-split/ring.hpp"
 #include "libha/config/section.hpp"
 #include "libha/config/values.hpp"
+#include "libha/corosync_conf/device_section.hpp"
 
 namespace wardom::split {
 namespace {
 
-// Replaces what stands at a node's place, which must be within one line.
+// toml++ counts columns in characters.
+std::size_t offset_of(const std::string& text, toml::source_position position) {
+  std::size_t offset = 0;
+  for (toml::source_index at = 1; at < position.line; ++at) offset = text.find('\n', offset) + 1;
+  for (toml::source_index at = 1; at < position.column && offset < text.size(); ++at)
+    do ++offset;
+    while ((text[offset] & 0xc0) == 0x80);
+  return offset;
+}
+
+// Replaces what stands at a node's place.
 void put(std::string& text, const toml::node& node, const std::string& value) {
-  const auto region = node.source();
-  std::size_t line = 0;
-  for (toml::source_index at = 1; at < region.begin.line; ++at) line = text.find('\n', line) + 1;
-  text.replace(line + region.begin.column - 1, region.end.column - region.begin.column, value);
+  const auto begin = offset_of(text, node.source().begin);
+  text.replace(begin, offset_of(text, node.source().end) - begin, value);
 }
 
 // The text with that host under another id, in another domain.
 std::string with_host_in(std::string text, const std::string& host, HostId id,
                          const std::string& domain) {
-  const auto parsed = toml::parse(text);
+  const auto document = toml_text::parse_document(text, "");
   const toml::table* found = nullptr;
-  for (const auto& one : *parsed.table()["host"].as_array())
+  for (const auto& one : *document.root["host"].as_array())
     if (one.as_table()->get("name")->value<std::string>() == host) found = one.as_table();
   const auto* first = found->get("id");
   const auto* second = found->get("domain");
-  const std::string number = std::to_string(id.value), name = "\"" + domain + "\"";
+  const std::string number = std::to_string(id.value), name = input::toml_string(domain);
   // From the end on, so that the other's place stays what it is.
-  if (first->source().begin.line < second->source().begin.line) {
+  if (first->source().begin < second->source().begin) {
     put(text, *second, name);
     put(text, *first, number);
   } else {
@@ -114,8 +124,7 @@ Result<Move> moved(const Present& before, const std::string& before_name, const 
     const auto name = ring_file(domain);
     auto changed = domain == from
                        ? corosync_conf::without_node(ring.value(), now->id.value)
-                       : corosync_conf::with_node(ring.value(),
-                                                  node_of(*right.value().find_host(host)));
+                       : with_host(ring.value(), *right.value().find_host(host), right.value());
     if (!changed) return failure(name + ": " + changed.error().message);
     move.files.push_back({name, std::move(changed).value()});
   }

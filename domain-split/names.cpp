@@ -1,5 +1,6 @@
 #include "domain-split/names.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace wardom::split {
@@ -35,6 +36,15 @@ bool in_order(std::string_view a, std::string_view b) {
   }
   if (a.empty() != b.empty()) return a.empty();
   return whole.first < whole.second;
+}
+
+std::string listed(const std::vector<std::string>& names) {
+  constexpr std::size_t kMost = 64;
+  std::string text;
+  for (std::size_t i = 0; i < std::min(names.size(), kMost); ++i)
+    text += (i == 0 ? "" : ", ") + names[i];
+  if (names.size() > kMost) text += " and " + std::to_string(names.size() - kMost) + " more";
+  return text;
 }
 
 }  // namespace wardom::split

@@ -5,6 +5,9 @@
 #include <numeric>
 #include <optional>
 
+#include "domain-split/names.hpp"
+#include "domain-split/review.hpp"
+
 namespace wardom::split {
 namespace {
 
@@ -136,6 +139,16 @@ std::string loss_table(const Plan& plan, bool all, const Paint& paint) {
                        : table.print(paint);
 }
 
+// The hosts that the table of losses cannot count.
+std::string uncounted(const Site& site) {
+  std::string text;
+  for (const auto kind : kKinds)
+    if (const auto hosts = hosts_without(site, kind); !hosts.empty())
+      text += std::string("not counted, because their ") + to_text(kind) +
+              " is not given: " + listed(hosts) + "\n";
+  return text;
+}
+
 // The switches and feeds that take a majority.
 std::vector<std::string> takers(const Site& site, const std::vector<Domain>& domains) {
   std::vector<std::string> names;
@@ -199,14 +212,20 @@ json::value to_json(const Plan& plan) {
                                 {"notices_ms",
                                  way.notices_ms() ? json::value(*way.notices_ms()) : json::value()},
                                 {"takers", json::value_from(takers(plan.site, way.domains))}});
-  return json::object{
-      {"domains", std::move(domains)}, {"losses", std::move(found)}, {"compared", std::move(ways)}};
+  json::object not_given;
+  for (const auto kind : kKinds)
+    if (const auto hosts = hosts_without(plan.site, kind); !hosts.empty())
+      not_given[to_text(kind)] = json::value_from(hosts);
+  return json::object{{"domains", std::move(domains)},
+                      {"losses", std::move(found)},
+                      {"compared", std::move(ways)},
+                      {"not_given", std::move(not_given)}};
 }
 
 std::string to_text(const Plan& plan, bool all, const Paint& paint) {
   return count_of(plan.site.hosts.size(), "host") + " in " +
          count_of(plan.domains.size(), "domain") + "\n\n" + domain_table(plan, paint) + "\n" +
-         loss_table(plan, all, paint) + "\n" + comparison(plan, paint) +
+         loss_table(plan, all, paint) + uncounted(plan.site) + "\n" + comparison(plan, paint) +
          (plan.domains.size() > 1 ? std::string("\n") + kGuardianCost : "");
 }
 

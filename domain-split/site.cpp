@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <map>
 
+#include "domain-split/review.hpp"
+#include "domain-split/sheet.hpp"
 #include "libha/config/section.hpp"
 
 namespace wardom::split {
@@ -14,19 +16,11 @@ using toml_text::Once;
 using toml_text::Problems;
 using toml_text::Section;
 
-constexpr std::size_t kMostOfAKind = 8;  // switches or feeds of one host
-
-std::string many_hosts() {
-  return "there are more than " + std::to_string(kMaxHosts) + " hosts; a cluster has no more";
-}
-
 Result<Site> result_of(Site site, const Problems& problems, const std::string& file) {
-  for (auto& host : site.hosts)
-    for (auto& names : host.on) {  // a thing that is named twice is still one
-      std::sort(names.begin(), names.end());
-      names.erase(std::unique(names.begin(), names.end()), names.end());
-    }
-  if (problems.empty()) return site;
+  if (problems.empty()) {
+    review(site);
+    return site;
+  }
   std::string text;
   for (std::size_t i = 0; i < std::min(problems.size(), kMaxConfigProblems); ++i)
     text += (i == 0 ? "" : "\n") + to_text(problems[i], file);
@@ -51,6 +45,7 @@ std::vector<std::string> names(Section& s, const char* key) {
     take(*node);
   if (all.size() > kMostOfAKind)
     s.report(*node, key, "has more than " + std::to_string(kMostOfAKind) + " names");
+  all.resize(std::min(all.size(), kMostOfAKind));  // each host of a rack gets a copy
   return all;
 }
 
@@ -61,7 +56,6 @@ class Inventory {
     toml_text::each_table(top, "rack", problems_, [this](Section& s) { read_rack(s); }, false);
     toml_text::each_table(top, "host", problems_, [this](Section& s) { read_host(s); });
     top.finish();
-    if (site_.hosts.size() > kMaxHosts) problems_.push_back({0, 0, "host", many_hosts()});
     return result_of(std::move(site_), problems_, file);
   }
 
@@ -71,25 +65,25 @@ class Inventory {
     Host rack;
     const auto* name = s.need("name", "\"r1\"");
     s.name(name, "name", true, rack.name);
-    rack_names_.claim(s, name, "name", rack.name, "another rack");
+    rack_names_.claim(s, name, "name", input::lower_case(rack.name), "another rack");
     read_things(s, rack);
-    racks_.emplace(rack.name, std::move(rack));
+    racks_.emplace(input::lower_case(rack.name), rack);
   }
 
   void read_host(Section& s) {
     Host host;
     const auto* name = s.need("name", "\"n1\"");
     s.name(name, "name", true, host.name);
-    host_names_.claim(s, name, "name", host.name, "another host");
+    host_names_.claim(s, name, "name", input::lower_case(host.name), "another host");
     const auto* rack = s.get("rack");
     std::string in;
     s.name(rack, "rack", true, in);
-    const auto known = racks_.find(in);
+    const auto known = racks_.find(input::lower_case(in));
     if (known != racks_.end()) {
       host.on = known->second.on;
-    } else if (!in.empty() && !racks_.empty()) {
+    } else if (!in.empty() && !racks_.empty() && problems_.size() < kMaxConfigProblems) {
       std::vector<std::string> others;
-      for (const auto& one : racks_) others.push_back(one.first);
+      for (const auto& one : racks_) others.push_back(one.second.name);
       const auto near = nearest(in, others);
       s.report(*rack, "rack", "names " + in_quotes(in) + ", which no [[rack]] has; " +
                                   (near ? "did you mean " + in_quotes(*near) + "?"
@@ -99,7 +93,10 @@ class Inventory {
     read_things(s, host);
     s.address(s.get("mgmt"), "mgmt", host.mgmt);
     s.address(s.get("storage"), "storage", host.storage);
-    host.bmc = s.text(s.get("bmc"), "bmc").value_or("");
+    const auto* bmc = s.get("bmc");
+    host.bmc = s.text(bmc, "bmc").value_or("");
+    if (!host.bmc.empty() && !parse_host_port(host.bmc))
+      s.report(*bmc, "bmc", "is " + in_quotes(host.bmc) + "; give host or host:port");
     site_.hosts.push_back(std::move(host));
   }
 
@@ -128,7 +125,7 @@ Site site_of(const Config& config) {
     for (const auto kind : kKinds) {
       const auto prefix = std::string(to_text(kind)) + "-";
       for (const auto& label : one.labels)
-        if (label.starts_with(prefix) && label.size() > prefix.size())
+        if (input::lower_case(label).starts_with(prefix) && label.size() > prefix.size())
           host.on[static_cast<std::size_t>(kind)].push_back(label.substr(prefix.size()));
     }
     site.hosts.push_back(std::move(host));
@@ -136,140 +133,11 @@ Site site_of(const Config& config) {
   return site;
 }
 
-// ---- CSV ----------------------------------------------------------------------------------------
-
-// A line's fields, and the column in which each begins.
-std::vector<std::pair<std::string, unsigned>> fields_of(std::string_view line, char between) {
-  std::vector<std::pair<std::string, unsigned>> fields;
-  for (std::size_t at = 0;;) {
-    const auto end = std::min(line.find(between, at), line.size());
-    auto text = line.substr(at, end - at);
-    while (!text.empty() && text.front() == ' ') text.remove_prefix(1);
-    while (!text.empty() && text.back() == ' ') text.remove_suffix(1);
-    fields.emplace_back(text, static_cast<unsigned>(at + 1));
-    if (end == line.size()) return fields;
-    at = end + 1;
-  }
-}
-
-class Sheet {
- public:
-  Result<Site> read(std::string_view text, const std::string& file) {
-    constexpr std::string_view kByteOrderMark = "\xef\xbb\xbf";  // as spreadsheets write it
-    if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
-    unsigned number = 0;
-    while (!text.empty()) {
-      const auto end = std::min(text.find('\n'), text.size());
-      auto line = text.substr(0, end);
-      text.remove_prefix(std::min(end + 1, text.size()));
-      ++number;
-      if (line.ends_with('\r')) line.remove_suffix(1);
-      if (line.empty() || line.starts_with('#')) continue;
-      if (columns_.empty())
-        read_columns(fields_of(line, ','), number);
-      else
-        read_host(fields_of(line, ','), number);
-      if (columns_.empty()) break;  // nothing after this can be understood
-      if (site_.hosts.size() > kMaxHosts) {
-        report(number, 1, "host", many_hosts());
-        break;
-      }
-    }
-    if (site_.hosts.empty() && problems_.empty())
-      report(0, 0, "", "has no hosts; its first line names the columns: " + joined(known_) +
-                           ", and each other line is a host");
-    return result_of(std::move(site_), problems_, file);
-  }
-
- private:
-  using Fields = std::vector<std::pair<std::string, unsigned>>;
-
-  void report(unsigned line, unsigned column, std::string key, std::string what) {
-    problems_.push_back({line, column, std::move(key), std::move(what)});
-  }
-
-  void read_columns(const Fields& fields, unsigned line) {
-    const auto before = problems_.size();
-    for (const auto& [name, column] : fields) {
-      if (std::find(known_.begin(), known_.end(), name) == known_.end()) {
-        const auto near = nearest(name, known_);
-        report(line, column, name,
-               "is no column; " + (near ? "did you mean `" + *near + "`?"
-                                        : "the first line names some of: " + joined(known_)));
-      } else if (std::find(columns_.begin(), columns_.end(), name) != columns_.end()) {
-        report(line, column, name, "is a column already");
-      }
-      columns_.push_back(name);
-    }
-    if (std::find(columns_.begin(), columns_.end(), "name") == columns_.end())
-      report(line, 1, "name", "is missing; each host needs one");
-    if (problems_.size() > before) columns_.clear();
-  }
-
-  void read_host(const Fields& fields, unsigned line) {
-    if (fields.size() != columns_.size())
-      return report(line, fields.back().second, "",
-                    "has " + std::to_string(fields.size()) + " fields, and the first line names " +
-                        std::to_string(columns_.size()) + " columns");
-    Host host;
-    for (std::size_t i = 0; i < fields.size(); ++i) {
-      const auto& [value, column] = fields[i];
-      const auto& key = columns_[i];
-      if (key == "name") {
-        host.name = value;
-        if (!is_name(value, true))
-          report(line, column, key, bad_name(value));
-        else if (const auto [first, fresh] = lines_.emplace(value, line); !fresh)
-          report(line, column, key, value + " is already that of line " +
-                                        std::to_string(first->second) + "; each host stands once");
-      } else if (value.empty()) {
-        continue;
-      } else if (key == "mgmt" || key == "storage") {
-        const auto address = canonical_address(value);
-        if (!address)
-          report(line, column, key,
-                 "is " + in_quotes(value) + "; give an IPv4 or IPv6 address, not a name");
-        (key == "mgmt" ? host.mgmt : host.storage) = address.value_or("");
-      } else if (key == "bmc") {
-        host.bmc = value;
-        if (!parse_host_port(value))
-          report(line, column, key, "is " + in_quotes(value) + "; give host or host:port");
-      } else {
-        read_things(value, key, line, column, host);
-      }
-    }
-    site_.hosts.push_back(std::move(host));
-  }
-
-  // "a+b": either is enough.
-  void read_things(const std::string& value, const std::string& key, unsigned line, unsigned column,
-                   Host& host) {
-    for (const auto kind : kKinds) {
-      if (key != to_text(kind)) continue;
-      auto& on = host.on[static_cast<std::size_t>(kind)];
-      for (const auto& [name, at] : fields_of(value, '+')) {
-        if (!is_name(name, true)) return report(line, column + at - 1, key, bad_name(name));
-        on.push_back(name);
-      }
-      if (on.size() > kMostOfAKind)
-        report(line, column, key, "has more than " + std::to_string(kMostOfAKind) + " names");
-    }
-  }
-
-  static std::string bad_name(const std::string& name) {
-    return "is " + in_quotes(name) +
-           "; give 1 to 64 of A-Z a-z 0-9 . -, with a letter or digit first";
-  }
-
-  const std::vector<std::string> known_{"name",  "rack", "switch",  "feed",
-                                        "store", "mgmt", "storage", "bmc"};
-  std::vector<std::string> columns_;
-  std::map<std::string, unsigned> lines_;  // by host
-  Site site_;
-  Problems problems_;
-};
-
 }  // namespace
+
+std::string too_many_hosts() {
+  return "there are more than " + std::to_string(kMaxHosts) + " hosts; a cluster has no more";
+}
 
 const char* to_text(Kind kind) {
   switch (kind) {
@@ -282,20 +150,21 @@ const char* to_text(Kind kind) {
 }
 
 Result<Site> read_site(const std::string& text, const std::string& name) {
-  if (name.ends_with(".csv")) return Sheet().read(text, name);
-  const auto parsed = toml::parse(text);
-  if (parsed && parsed.table().contains("cluster")) {
-    const auto config = parse_config(text, name);
-    if (!config) return failure(config.error().message);
-    return result_of(site_of(config.value()), {}, name);
+  const auto lower = input::lower_case(name);
+  const bool is_table = lower.ends_with(".csv") || lower.ends_with(".tsv");
+  toml_text::Document document;
+  if (!is_table) document = toml_text::parse_document(text, "a table is read from a file .csv");
+  if (is_table || (document.problem && !lower.ends_with(".toml"))) {
+    auto sheet = read_sheet(text);
+    if (is_table || (sheet.has_header && text.find("[[host]]") == text.npos))
+      return result_of(std::move(sheet.site), sheet.problems, name);
   }
-  if (parsed) return Inventory().read(parsed.table(), name);
-  const auto place = toml_text::place_of(parsed.error().source());
-  return failure(to_text(ConfigProblem{place.line, place.column, "",
-                                       "this is not TOML: " +
-                                           std::string(parsed.error().description()) +
-                                           "; a list with commas is read from a file .csv"},
-                         name));
+  if (document.problem) return failure(to_text(*document.problem, name));
+  if (!document.root.contains("cluster")) return Inventory().read(document.root, name);
+  document = {};
+  const auto config = parse_config(text, name);
+  if (!config) return failure(config.error().message);
+  return result_of(site_of(config.value()), {}, name);
 }
 
 }  // namespace wardom::split

@@ -4,6 +4,7 @@
 
 #include <array>
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -12,6 +13,8 @@
 namespace wardom::split {
 
 inline constexpr std::size_t kMaxHosts = kMaxHostId;
+inline constexpr std::size_t kMostOfAKind = 8;  // switches or feeds of one host
+std::string too_many_hosts();                   // the message
 
 enum class Kind : std::uint8_t { rack, network_switch, feed, store };
 inline constexpr std::array kKinds{Kind::rack, Kind::network_switch, Kind::feed, Kind::store};
@@ -36,10 +39,12 @@ struct Host {
 struct Site {
   std::vector<Host> hosts;
   bool runs{false};  // read from a cluster's wardom.toml
+  std::set<Kind> kinds;               // that the inventory has a column or a value of
+  std::vector<std::string> warnings;  // what was ignored or assumed
 };
 
-// From an inventory of `name`: by its ending CSV, else TOML, which may be a wardom.toml. Error: all
-// that is wrong with it, each as FILE:LINE:COLUMN.
+// From an inventory of `name`: a table or TOML, which may be a wardom.toml; by the name's ending,
+// else by the content. Error: all that is wrong with it, each as FILE:LINE:COLUMN.
 Result<Site> read_site(const std::string& text, const std::string& name);
 
 }  // namespace wardom::split

@@ -49,7 +49,7 @@ Result<void> show_changes(const std::string& folder, const Files& files) {
     const auto path = (fs::path(folder) / file.name).native();
     std::cout.flush();  // diff writes to the same place
     const auto command = "diff -uN --label " + in_shell(path) + " --label " +
-                         in_shell(path + " (new)") + " " + in_shell(path) + " -";
+                         in_shell(path + " (new)") + " -- " + in_shell(path) + " -";
     auto* diff = ::popen(command.c_str(), "w");
     if (diff == nullptr) return failure("diff cannot be run");
     const bool given = std::fwrite(file.text.data(), 1, file.text.size(), diff) == file.text.size();

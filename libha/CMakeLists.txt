@@ -2,6 +2,7 @@
 add_subdirectory(core)
 add_subdirectory(wire)
 add_subdirectory(port)
+add_subdirectory(input)
 add_subdirectory(config)
 foreach(adapter json text control control_client guestxml proc guestdisks report corosync_conf disk volume_admin watchdog keeper_client net corosync ipmi libvirt needs runtime)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${adapter}/CMakeLists.txt)

@@ -9,12 +9,12 @@
 #include <filesystem>
 #include <fstream>
 #include <iostream>
-#include <iterator>
 #include <memory>
 #include <vector>
 
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/virtualdomain.hpp"
+#include "libha/input/text.hpp"
 #include "libha/proc/child.hpp"
 
 namespace wardom::ctl {
@@ -103,9 +103,9 @@ Result<std::string> read_cib(const ImportOptions& options) {
   if (options.file != "-") opened.open(options.file, std::ios::binary);
   std::istream& in = options.file == "-" ? std::cin : opened;
   if (!in) return failure(options.file + ": " + std::strerror(errno));
-  const std::string text{std::istreambuf_iterator<char>(in), {}};
-  if (in.bad() || text.size() > kMaxCibBytes)
-    return failure(name_of(options) + ": cannot be read, or is too large for a CIB");
+  auto text = input::read_bytes(in, kMaxCibBytes);
+  if (text) text = input::decode(std::move(text).value());
+  if (!text) return failure(name_of(options) + ": " + text.error().message);
   return text;
 }
 

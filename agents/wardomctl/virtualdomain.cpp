@@ -93,7 +93,7 @@ struct Unit {
   std::vector<pugi::xml_node> all() const {
     auto both = agents;
     for (const auto& one : primitives)
-      if (std::find(both.begin(), both.end(), one) == both.end()) both.push_back(one);
+      if (std::find(agents.begin(), agents.end(), one) == agents.end()) both.push_back(one);
     return both;
   }
 };
@@ -105,7 +105,10 @@ class Importer {
     each_below(configuration_, [this](const pugi::xml_node& node) {
       if (const auto id = node.attribute("id")) by_id_.emplace(id.value(), node);
       if (const auto id = node.attribute("id-ref")) referred_.insert(id.value());
-      if (means_virtualdomain(node)) rules_by_agent_.push_back(node.attribute("id").value());
+      if (const auto id = node.attribute("template"); id && is_one_of(node.name(), {"primitive"}))
+        made_from_[id.value()].push_back(node);
+      if (means_virtualdomain(node) && rules_by_agent_.size() < kMostRulesNamed)
+        rules_by_agent_.push_back(node.attribute("id").value());
     });
   }
 
@@ -129,12 +132,9 @@ class Importer {
       unit.agents.push_back(node);
       if (std::string_view(node.name()) == "primitive") {
         unit.primitives.push_back(node);
-      } else {
-        each_below(configuration_.child("resources"), [&](const pugi::xml_node& user) {
-          if (std::string_view(user.name()) == "primitive" && user.attribute("template") &&
-              std::string_view(user.attribute("template").value()) == node.attribute("id").value())
-            unit.primitives.push_back(user);
-        });
+      } else if (const auto made = made_from_.find(node.attribute("id").value());
+                 made != made_from_.end()) {
+        unit.primitives = made->second;
       }
       units.push_back(std::move(unit));
     });
@@ -175,11 +175,17 @@ class Importer {
     return config;
   }
 
+  const std::vector<Parameter>& meta_attributes_of(const pugi::xml_node& owner) const {
+    const auto [known, fresh] = meta_attributes_.try_emplace(owner);
+    if (fresh) known->second = parameters_of(owner, "meta_attributes");
+    return known->second;
+  }
+
   // The nearest word counts.
   bool migrates(const Unit& unit, const pugi::xml_node& primitive) const {
     for (const auto& owner :
          {primitive, unit.agents.front(), primitive.parent(), configuration_.child("rsc_defaults")})
-      for (const auto& one : parameters_of(owner, "meta_attributes"))
+      for (const auto& one : meta_attributes_of(owner))
         if (one.name == "allow-migrate") return is_yes(one.value);
     return false;
   }
@@ -192,8 +198,7 @@ class Importer {
       ImportedResource one;
       one.id = resource.attribute("id").value();
       judge(resource, one, out);
-      if (std::find(unit.primitives.begin(), unit.primitives.end(), resource) !=
-          unit.primitives.end()) {
+      if (is_one_of(resource.name(), {"primitive"})) {
         judge_config(config_of(unit, resource), one);
         if (migrates(unit, resource))
           one.warnings.push_back("allow-migrate needs [migration] in wardom.toml of all hosts; "
@@ -282,7 +287,11 @@ class Importer {
   const std::set<std::string>& dropped_;
   std::map<std::string, pugi::xml_node> by_id_;
   std::set<std::string> referred_;  // ids that an id-ref names
+  static constexpr std::size_t kMostRulesNamed = 8;  // for each resource
   std::vector<std::string> rules_by_agent_;
+  std::map<std::string, std::vector<pugi::xml_node>> made_from_;  // primitives by their template
+  // By owner. Finding the sets of a parent takes a walk over all its resources.
+  mutable std::map<pugi::xml_node, std::vector<Parameter>> meta_attributes_;
   std::map<std::string, unsigned> users_of_;  // primitives by their config
 };
 
@@ -309,6 +318,25 @@ std::string place_in(const std::string& text, std::ptrdiff_t offset) {
   return "line " + std::to_string(1 + std::count(text.begin(), text.begin() + end, '\n'));
 }
 
+// Counted in the text, because the parsed tree takes many times its memory. Empty: within limits.
+std::string excess_of(std::string_view cib) {
+  struct Limit {
+    std::string_view mark;
+    std::size_t most;
+    const char* what;
+  };
+  for (const auto& [mark, most, what] : {Limit{"<primitive", 50'000, "resources"},
+                                         Limit{"<", 1'000'000, "tags"},
+                                         Limit{"=", 3'000'000, "attributes"}}) {
+    std::size_t count = 0;
+    for (auto at = cib.find(mark); at != cib.npos; at = cib.find(mark, at + 1))
+      if (++count > most)
+        return "has more than " + std::to_string(most) + " " + what +
+               ", which is the limit; import a copy that has only a part of the resources";
+  }
+  return {};
+}
+
 bool is_in_maintenance(const pugi::xml_document& document) {
   const auto config = document.child("cib").child("configuration").child("crm_config");
   for (const auto& set : config.children("cluster_property_set"))
@@ -331,6 +359,7 @@ bool Imported::some() const {
 
 Result<Imported> import_virtualdomain(const std::string& cib,
                                       const std::set<std::string>& dropped) {
+  if (auto excess = excess_of(cib); !excess.empty()) return failure(std::move(excess));
   pugi::xml_document document;
   const auto parsed = document.load_buffer(cib.data(), cib.size(), kAsItStands,
                                            pugi::encoding_utf8);
@@ -340,6 +369,10 @@ Result<Imported> import_virtualdomain(const std::string& cib,
     return failure("not a CIB: nested more than " + std::to_string(DepthLimit::kMost) + " deep");
   if (!document.child("cib").child("configuration").child("resources"))
     return failure("not a whole CIB: it has no cib/configuration/resources");
+  // The text was decoded, and is written as UTF-8.
+  if (auto encoding = document.first_child().attribute("encoding");
+      is_one_of(encoding.value(), {"UTF-16", "utf-16", "UTF-32", "utf-32"}))
+    encoding.set_value("UTF-8");
   quote_values(document);
   Imported imported;
   imported.before = written(document);

@@ -1,1 +1,1 @@
-wardom_layer(config SOURCES config.cpp own_host.cpp reader.cpp secrets.cpp values.cpp DEPENDS core proc)
+wardom_layer(config SOURCES config.cpp own_host.cpp reader.cpp secrets.cpp values.cpp DEPENDS core input proc)

@@ -456,6 +456,8 @@ class Reader {
   }
 
   std::string no_domain(const std::string& name) const {
+    if (problems_.size() > kMaxConfigProblems)  // the search for a near name is slow
+      return "names " + in_quotes(name) + ", which no [[domain]] has";
     std::vector<std::string> names;
     for (const auto& domain : config_.domains) names.push_back(domain.name);
     const auto near = nearest(name, names);
@@ -589,19 +591,11 @@ class Reader {
 }  // namespace
 
 CheckedConfig check_config(std::string_view text) {
-  const auto parsed = toml::parse(text);
-  if (parsed) {
-    auto checked = Reader().read(parsed.table());
-    checked.config.text_digest =
-        static_cast<std::uint32_t>(XXH3_64bits(text.data(), text.size()));
-    return checked;
-  }
-  const auto& error = parsed.error();
-  const auto place = place_of(error.source());
-  CheckedConfig checked;
-  checked.problems.push_back({place.line, place.column, "",
-                              "this is not TOML: " + std::string(error.description()) +
-                                  "; mend this first, the rest of the file was not checked"});
+  const auto document =
+      toml_text::parse_document(text, "mend this first, the rest of the file was not checked");
+  if (document.problem) return {{}, {*document.problem}};
+  auto checked = Reader().read(document.root);
+  checked.config.text_digest = static_cast<std::uint32_t>(XXH3_64bits(text.data(), text.size()));
   return checked;
 }
 

@@ -7,6 +7,7 @@
 #include <cstring>
 
 #include "libha/config/config.hpp"
+#include "libha/input/text.hpp"
 #include "libha/proc/descriptor.hpp"
 
 namespace wardom {
@@ -14,7 +15,8 @@ namespace {
 
 using proc::Descriptor;
 
-constexpr std::size_t kMaxSecretBytes = 256;  // of a file; all kinds are shorter
+constexpr std::size_t kMaxSecretBytes = 256;  // of its line; all kinds are shorter
+constexpr std::size_t kMaxSecretFileBytes = 4096;  // room for that in any encoding
 
 std::string octal(mode_t mode) {
   std::string text = "0000";
@@ -37,10 +39,14 @@ Result<std::string> read_secret(const std::filesystem::path& path) {
   if (status.st_uid != 0 && status.st_uid != geteuid())
     return failure(name + ": belongs to user " + std::to_string(status.st_uid) +
                    "; run `chown root:root " + name + "`");
-  std::string text(kMaxSecretBytes, '\0');
+  std::string text(kMaxSecretFileBytes, '\0');
   const auto got = read(file.get(), text.data(), text.size());
   if (got < 0) return failure(name + ": cannot be read: " + std::strerror(errno));
-  text.resize(std::min(static_cast<std::size_t>(got), text.find('\n')));
+  text.resize(static_cast<std::size_t>(got));
+  // Random bytes may look like the start of any format, and are a secret all the same.
+  if (auto decoded = input::decode(text)) text = std::move(decoded).value();
+  text.resize(std::min(text.size(), text.find('\n')));
+  while (text.ends_with('\r')) text.pop_back();
   return text;
 }
 
@@ -57,7 +63,7 @@ Result<ClusterKey> load_key(const std::filesystem::path& path) {
   const auto text = read_secret(path);
   if (!text) return failure(text.error().message);
   ClusterKey key{};
-  const auto& digits = text.value();
+  const auto digits = input::trim(text.value());
   bool valid = digits.size() == 2 * key.size();
   for (std::size_t i = 0; valid && i < key.size(); ++i) {
     const int high = hex_value(digits[2 * i]);
@@ -85,7 +91,7 @@ Result<std::string> load_password(const std::filesystem::path& path) {
 Result<std::string> load_secret(const std::filesystem::path& path) {
   auto text = read_secret(path);
   if (!text) return failure(text.error().message);
-  if (text.value().empty() || text.value().size() == kMaxSecretBytes)
+  if (text.value().empty() || text.value().size() >= kMaxSecretBytes)
     return failure(path.native() + ": its first line is empty or has more than " +
                    std::to_string(kMaxSecretBytes - 1) +
                    " bytes; make a secret with `openssl rand -hex 32`");

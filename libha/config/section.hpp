@@ -16,6 +16,7 @@
 
 #include "libha/config/config.hpp"
 #include "libha/config/values.hpp"
+#include "libha/input/toml_source.hpp"
 
 namespace wardom::toml_text {
 
@@ -28,6 +29,25 @@ struct Place {
 
 inline Place place_of(const toml::source_region& source) {
   return {source.begin.line, source.begin.column};
+}
+
+// A file's tables, or the one fault that keeps it from being read.
+struct Document {
+  toml::table root;
+  std::optional<ConfigProblem> problem;
+};
+
+// `advice` ends the message of a syntax error.
+inline Document parse_document(std::string_view bytes, const char* advice) {
+  const auto source = input::toml_source(bytes);
+  if (const auto& fault = source.fault)
+    return {{}, ConfigProblem{fault->line, fault->column, "", fault->what}};
+  auto parsed = toml::parse(source.text);
+  if (parsed) return {std::move(parsed).table(), std::nullopt};
+  const auto place = place_of(parsed.error().source());
+  const auto what = input::printable(parsed.error().description());
+  return {{},
+          ConfigProblem{place.line, place.column, "", "this is not TOML: " + what + "; " + advice}};
 }
 
 inline const char* type_name(const toml::node& node) {
@@ -56,11 +76,17 @@ inline const char* type_name(const toml::node& node) {
   return "something else";
 }
 
-inline std::string in_quotes(std::string_view text) { return "\"" + std::string(text) + "\""; }
+inline std::string in_quotes(std::string_view text) {
+  return "\"" + input::printable(text) + "\"";
+}
 
 inline std::string joined(const std::vector<std::string>& words) {
   std::string text;
-  for (const auto& word : words) text += (text.empty() ? "" : ", ") + word;
+  constexpr std::size_t kMostWords = 64;
+  for (std::size_t i = 0; i < std::min(words.size(), kMostWords); ++i)
+    text += (text.empty() ? "" : ", ") + words[i];
+  if (words.size() > kMostWords)
+    text += " and " + std::to_string(words.size() - kMostWords) + " more";
   return text;
 }
 
@@ -89,7 +115,10 @@ class Section {
   }
 
   void report(Place place, std::string_view key, std::string what) {
-    problems_.push_back({place.line, place.column, prefix_ + std::string(key), std::move(what)});
+    // More than are shown: they are found in another order than that of their lines.
+    if (problems_.size() >= 100 * kMaxConfigProblems) return;
+    problems_.push_back(
+        {place.line, place.column, prefix_ + input::printable(key), std::move(what)});
   }
   void report(const toml::node& node, std::string_view key, std::string what) {
     report(place_of(node.source()), key, std::move(what));
@@ -269,6 +298,12 @@ void each_table(Section& top, const char* key, Problems& problems, Read read,
       top.report(Place{}, key, "is missing; " + wanted);
     else
       top.report(*node, key, std::string("is ") + type_name(*node) + "; " + wanted);
+    return;
+  }
+  if (list->size() > kMaxHostId) {
+    top.report(*node, key,
+               "has " + std::to_string(list->size()) + " tables, and more than " +
+                   std::to_string(kMaxHostId) + " are not read; a cluster has no more hosts");
     return;
   }
   std::size_t position = 0;

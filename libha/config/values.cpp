@@ -43,6 +43,7 @@ std::optional<std::uint16_t> parse_port(std::string_view text) {
 }
 
 std::size_t edit_distance(std::string_view a, std::string_view b) {
+  while (!a.empty() && !b.empty() && a.front() == b.front()) a.remove_prefix(1), b.remove_prefix(1);
   std::vector<std::size_t> row(b.size() + 1);
   for (std::size_t j = 0; j <= b.size(); ++j) row[j] = j;
   for (std::size_t i = 1; i <= a.size(); ++i) {
@@ -136,6 +137,7 @@ std::optional<std::string> nearest(std::string_view word, const std::vector<std:
   std::size_t least = allowed + 1;
   std::optional<std::string> best;
   for (const auto& candidate : known) {
+    if (word.size() > candidate.size() + allowed) continue;
     const auto distance = edit_distance(word, candidate);
     if (distance >= least) continue;
     least = distance;

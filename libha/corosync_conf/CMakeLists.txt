@@ -1,1 +1,1 @@
-wardom_layer(corosync_conf SOURCES device_file.cpp device_section.cpp DEPENDS core proc)
+wardom_layer(corosync_conf SOURCES device_file.cpp device_section.cpp DEPENDS core input proc)

@@ -10,11 +10,11 @@
 #include <cstring>
 #include <filesystem>
 #include <fstream>
-#include <sstream>
 #include <thread>
 #include <utility>
 
 #include "libha/core/base/digest.hpp"
+#include "libha/input/text.hpp"
 #include "libha/proc/replace_file.hpp"
 
 namespace wardom::corosync_conf {
@@ -104,10 +104,9 @@ Turn::Turn(const std::string& path) {
 
 Result<std::string> read_text(const std::string& path) {
   std::ifstream in(path, std::ios::binary);
-  std::ostringstream text;
-  if (in) text << in.rdbuf();
-  if (!in || !text) return failure(path + ": " + system_error());
-  return text.str();
+  auto text = input::read_bytes(in, kMaxFileBytes);
+  if (!text) return failure(path + ": " + text.error().message);
+  return text;
 }
 
 std::uint64_t digest_of(const std::string& text) {

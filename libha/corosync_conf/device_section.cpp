@@ -2,7 +2,10 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <span>
 #include <vector>
+
+#include "libha/input/text.hpp"
 
 namespace wardom::corosync_conf {
 namespace {
@@ -64,15 +67,28 @@ std::vector<std::string> lines_of(const std::string& text) {
 std::string text_of(const std::vector<std::string>& lines) {
   std::string text;
   for (const auto& line : lines) text += line + "\n";
-  return text;
+  return input::with_line_ends_of(text, text);  // new lines too
+}
+
+// What keeps the text from being taken apart into lines; empty: nothing.
+std::string fault_of_form(const std::string& text) {
+  if (text.find('\0') != text.npos)
+    return "is UTF-16 or not text, which corosync cannot read: save it as UTF-8";
+  if (text.find('\r') != text.npos && text.find('\n') == text.npos)
+    return "its lines end in CR alone, which corosync cannot read: save it with LF";
+  if (static_cast<std::size_t>(std::count(text.begin(), text.end(), '\n')) > kMaxLines)
+    return "has more than " + std::to_string(kMaxLines) +
+           " lines, which is the limit: check that this is the right file";
+  return {};
 }
 
 Result<File> parse(const std::string& text) {
+  if (auto fault = fault_of_form(text); !fault.empty()) return failure(std::move(fault));
   File file;
   file.lines = lines_of(text);
   std::vector<Section> open;
   for (std::size_t i = 0; i < file.lines.size(); ++i) {
-    const auto line = trimmed(file.lines[i]);
+    const std::string line(input::trim(file.lines[i]));
     if (line.empty() || line.front() == '#') continue;
     const auto around = open.empty() ? std::string{} : open.back().name;
     if (line.back() == '{') {
@@ -80,6 +96,11 @@ Result<File> parse(const std::string& text) {
       if (name.empty() || name.find_first_of("{}:") != std::string::npos)
         return failure(line_text(i) + "is no section's first line");
       open.push_back({around.empty() ? name : around + "." + name, i, 0});
+      if (open.size() > kMaxDepth || open.back().name.size() > kMaxSectionNameBytes)
+        return failure(line_text(i) + "sections nest more than " + std::to_string(kMaxDepth) +
+                       " deep, or their names have more than " +
+                       std::to_string(kMaxSectionNameBytes) +
+                       " bytes together, which are the limits: look for a missing }");
     } else if (line == "}") {
       if (open.empty()) return failure(line_text(i) + "ends a section, and none is open");
       open.back().ends = i;
@@ -118,9 +139,11 @@ std::optional<DeviceSection> device_of(const File& file) {
 // What votequorum takes at run time, and what then stops corosync at its next start, or keeps
 // quorum away when it is needed.
 std::string trap_in(const File& file) {
+  std::map<std::pair<std::string, std::string>, const Setting*> firsts;
   for (const auto& one : file.settings) {
     const bool ours = one.section == "quorum" || one.section == "quorum.device";
-    const auto* first = file.find(one.section, one.key);
+    const auto* first =
+        ours ? firsts.try_emplace({one.section, one.key}, &one).first->second : &one;
     if (ours && first->line != one.line)
       return line_text(one.line) + one.key + " stands in line " + std::to_string(first->line + 1) +
              " already, and the last one counts: take one out";
@@ -201,14 +224,41 @@ Result<std::vector<std::uint32_t>> node_ids(const std::string& text) {
 
 namespace {
 
-bool has(const File& file, const Section& section, const char* key, const std::string& value) {
-  return std::any_of(file.settings.begin(), file.settings.end(), [&](const Setting& one) {
-    return one.line > section.begins && one.line < section.ends && one.key == key &&
-           one.value == value;
-  });
+std::span<const Setting> settings_in(const File& file, const Section& section) {
+  const auto from = [&](std::size_t line) {
+    return std::partition_point(file.settings.begin(), file.settings.end(),
+                                [&](const Setting& one) { return one.line < line; });
+  };
+  return {from(section.begins), from(section.ends)};
 }
 
+bool has(const File& file, const Section& section, const char* key, const std::string& value) {
+  const auto settings = settings_in(file, section);
+  return std::any_of(settings.begin(), settings.end(),
+                     [&](const Setting& one) { return one.key == key && one.value == value; });
+}
+
+constexpr unsigned kLinks = 8;  // of knet
+
+std::string link_key(unsigned link) { return "ring" + std::to_string(link) + "_addr"; }
+
 }  // namespace
+
+Result<std::vector<RingNode>> ring_nodes(const std::string& text) {
+  const auto file = parse(text);
+  if (!file) return file.error();
+  std::vector<RingNode> nodes;
+  for (const auto& section : file.value().all("nodelist.node")) {
+    auto& node = nodes.emplace_back();
+    for (const auto& one : settings_in(file.value(), section)) {
+      if (one.key == "name") node.name = one.value;
+      if (one.key == "nodeid") node.id = number_of(&one).value_or(0);
+      for (unsigned link = 0; link < kLinks && one.key.starts_with("ring"); ++link)
+        if (one.key == link_key(link)) node.links[link] = one.value;
+    }
+  }
+  return nodes;
+}
 
 Result<std::string> with_node(const std::string& text, const RingNode& node) {
   auto parsed = parse(text);
@@ -223,12 +273,11 @@ Result<std::string> with_node(const std::string& text, const RingNode& node) {
                    std::to_string(node.id) + ", which " + node.name + " is to have");
   }
   const std::string indent(4, ' ');
-  const std::string section[] = {indent + "node {",
-                                 indent + indent + "name: " + node.name,
-                                 indent + indent + "nodeid: " + std::to_string(node.id),
-                                 indent + indent + "ring0_addr: " + node.ring0,
-                                 indent + indent + "ring1_addr: " + node.ring1,
-                                 indent + "}"};
+  std::vector<std::string> section{indent + "node {", indent + indent + "name: " + node.name,
+                                   indent + indent + "nodeid: " + std::to_string(node.id)};
+  for (const auto& [link, address] : node.links)
+    section.push_back(indent + indent + link_key(link) + ": " + address);
+  section.push_back(indent + "}");
   file.lines.insert(file.lines.begin() + static_cast<std::ptrdiff_t>(lists.front().ends),
                     std::begin(section), std::end(section));
   return text_of(file.lines);

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -15,6 +16,11 @@
 namespace wardom::corosync_conf {
 
 inline constexpr const char* kDeviceModel = "wardom";
+
+inline constexpr std::size_t kMaxFileBytes = 4 * 1024 * 1024;
+inline constexpr std::size_t kMaxLines = 100'000;
+inline constexpr std::size_t kMaxDepth = 16;
+inline constexpr std::size_t kMaxSectionNameBytes = 255;  // with those around it
 
 // quorum.device, as it stands.
 struct DeviceSection {
@@ -30,13 +36,14 @@ Result<std::optional<DeviceSection>> device_section(const std::string& text);
 // The node ids of the nodelist, in its order. Error: the file cannot be followed.
 Result<std::vector<std::uint32_t>> node_ids(const std::string& text);
 
-// A host of the ring, with its addresses on links 0 and 1.
+// A host of the ring, with its addresses as the file has them.
 struct RingNode {
   std::string name;
   std::uint32_t id{0};
-  std::string ring0;
-  std::string ring1;
+  std::map<unsigned, std::string> links;  // by the N of ringN_addr
 };
+// The nodelist, in its order. Error: the file cannot be followed.
+Result<std::vector<RingNode>> ring_nodes(const std::string& text);
 // The text with that node at the end of its nodelist; as it is where it has it. Error: there is no
 // single nodelist, or another node has that id.
 Result<std::string> with_node(const std::string& text, const RingNode& node);

@@ -145,6 +145,14 @@ void seed_texts(const char* example) {
   std::ifstream file(example, std::ios::binary);
   seed("config", "example",
        Bytes{std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()});
+  seed("corosync_conf", "ring",
+       "quorum {\n provider: corosync_votequorum\n}\n# n1\nnodelist {\n node {\n  nodeid: 1\n"
+       "  ring0_addr: 10.0.0.1\n }\n}\n");
+  seed("inventory", "table",
+       "\xef\xbb\xbfHosts\r\nName;Feed;BMC;Notes\r\nn1;a+b;b1:623;\"x\"\"\ny\"\r\n#\nn2;A;;\n");
+  seed("inventory", "utf16", Bytes{0xff, 0xfe, 'n', 0, 'a', 0, 'm', 0, 'e', 0, '\n', 0, 'n', 0});
+  seed("inventory", "toml",
+       "[[rack]]\nname = 'r'\nfeed = [\"a\"] # \xe9\n[[host]]\nname = \"\"\"n1\"\"\"\nbmc = 'b'\n");
   seed("guest_xml", "full", kGuest);
   seed("guest_xml", "least", "<domain><name>g</name></domain>");
   seed("hook_reply", "yes", "{\"ok\":true,\"result\":{}}\n");

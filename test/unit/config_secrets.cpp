@@ -92,3 +92,26 @@ TEST_CASE("load_password_takes_first_line") {
   CHECK_FALSE(load_password(folder.file("\n", 0600)));
   CHECK_FALSE(load_password(folder.file("secret", 0644)));
 }
+
+TEST_CASE("secrets_are_read_as_editors_save_them") {
+  Folder folder;
+  const auto utf16 = [](const std::string& text) {
+    std::string bytes = "\xff\xfe";
+    for (const char c : text) bytes += {c, '\0'};
+    return bytes;
+  };
+  const auto forms = [&](const std::string& line) {
+    return std::vector{line + "\r\n", line + "\r", "\xef\xbb\xbf" + line, utf16(line + "\r\nx")};
+  };
+  for (const auto& text : forms(" word ")) {
+    CHECK(load_password(folder.file(text, 0600)).value() == " word ");
+    CHECK(load_secret(folder.file(text, 0600)).value() == " word ");
+  }
+  const auto key = load_key(folder.file(kDigits, 0600)).value();
+  for (const auto& text : forms(kDigits + " "))
+    CHECK(load_key(folder.file(text, 0600)).value() == key);
+  CHECK(load_secret(folder.file("\x80\r\xff\n", 0600)).value() == "\x80\r\xff");
+  CHECK(load_secret(folder.file(utf16(std::string(255, 's')), 0600)));
+  CHECK_FALSE(load_secret(folder.file(std::string(300, 's'), 0600)));
+  CHECK_FALSE(load_password(folder.file("\r\n", 0600)));
+}
