@@ -16,6 +16,8 @@ using toml_text::Once;
 using toml_text::Problems;
 using toml_text::Section;
 
+constexpr std::size_t kMostSuggestions = 10;  // each compares a name with those of all racks
+
 Result<Site> result_of(Site site, const Problems& problems, const std::string& file) {
   if (problems.empty()) {
     review(site);
@@ -81,7 +83,9 @@ class Inventory {
     const auto known = racks_.find(input::lower_case(in));
     if (known != racks_.end()) {
       host.on = known->second.on;
-    } else if (!in.empty() && !racks_.empty() && problems_.size() < kMaxConfigProblems) {
+    } else if (!in.empty() && !racks_.empty() && problems_.size() >= kMostSuggestions) {
+      s.report(*rack, "rack", "names " + in_quotes(in) + ", which no [[rack]] has");
+    } else if (!in.empty() && !racks_.empty()) {
       std::vector<std::string> others;
       for (const auto& one : racks_) others.push_back(one.second.name);
       const auto near = nearest(in, others);

@@ -166,11 +166,16 @@ std::size_t takers(const Site& site, const Domain& domain) {
   return count;
 }
 
-// How much the domain's hosts stand on the same switches and feeds.
-std::size_t crowding(const Site& site, const Domain& domain) {
+// How much more the domain's hosts stand on the same switches and feeds with this one: the growth
+// of the sum of the squares of the hosts on each.
+std::size_t added_crowding(const Site& site, const Domain& domain, std::size_t host) {
   std::size_t sum = 0;
-  for (const auto& loss : losses(site, {domain}))
-    if (loss.is_single_point()) sum += loss.worst * loss.worst;
+  for (const auto kind : {Kind::network_switch, Kind::feed}) {
+    const auto& on = site.hosts[host].of(kind);
+    if (on.size() != 1) continue;
+    ++sum;
+    for (const auto at : domain.hosts) sum += site.hosts[at].of(kind) == on ? 2 : 0;
+  }
   return sum;
 }
 
@@ -181,9 +186,7 @@ Domain* place_for(const Site& site, std::size_t host, std::vector<Domain>& domai
   std::pair<std::size_t, std::size_t> least;
   for (auto& domain : domains) {
     if (domain.hosts.size() >= policy.most) continue;
-    auto grown = domain;
-    grown.hosts.push_back(host);
-    const std::pair cost(crowding(site, grown) - crowding(site, domain), grown.hosts.size());
+    const std::pair cost(added_crowding(site, domain, host), domain.hosts.size());
     if (best != nullptr && cost >= least) continue;
     best = &domain;
     least = cost;

@@ -1,4 +1,5 @@
 #include "agents/wardomctl/virtualdomain.hpp"
+#include "agents/wardomctl/cib_limits.hpp"
 
 #include <algorithm>
 #include <map>
@@ -318,25 +319,6 @@ std::string place_in(const std::string& text, std::ptrdiff_t offset) {
   return "line " + std::to_string(1 + std::count(text.begin(), text.begin() + end, '\n'));
 }
 
-// Counted in the text, because the parsed tree takes many times its memory. Empty: within limits.
-std::string excess_of(std::string_view cib) {
-  struct Limit {
-    std::string_view mark;
-    std::size_t most;
-    const char* what;
-  };
-  for (const auto& [mark, most, what] : {Limit{"<primitive", 50'000, "resources"},
-                                         Limit{"<", 1'000'000, "tags"},
-                                         Limit{"=", 3'000'000, "attributes"}}) {
-    std::size_t count = 0;
-    for (auto at = cib.find(mark); at != cib.npos; at = cib.find(mark, at + 1))
-      if (++count > most)
-        return "has more than " + std::to_string(most) + " " + what +
-               ", which is the limit; import a copy that has only a part of the resources";
-  }
-  return {};
-}
-
 bool is_in_maintenance(const pugi::xml_document& document) {
   const auto config = document.child("cib").child("configuration").child("crm_config");
   for (const auto& set : config.children("cluster_property_set"))
@@ -359,7 +341,7 @@ bool Imported::some() const {
 
 Result<Imported> import_virtualdomain(const std::string& cib,
                                       const std::set<std::string>& dropped) {
-  if (auto excess = excess_of(cib); !excess.empty()) return failure(std::move(excess));
+  if (auto excess = excess_of_text(cib); !excess.empty()) return failure(std::move(excess));
   pugi::xml_document document;
   const auto parsed = document.load_buffer(cib.data(), cib.size(), kAsItStands,
                                            pugi::encoding_utf8);
@@ -369,6 +351,9 @@ Result<Imported> import_virtualdomain(const std::string& cib,
     return failure("not a CIB: nested more than " + std::to_string(DepthLimit::kMost) + " deep");
   if (!document.child("cib").child("configuration").child("resources"))
     return failure("not a whole CIB: it has no cib/configuration/resources");
+  if (auto excess = excess_of_references(document.child("cib").child("configuration"));
+      !excess.empty())
+    return failure(std::move(excess));
   // The text was decoded, and is written as UTF-8.
   if (auto encoding = document.first_child().attribute("encoding");
       is_one_of(encoding.value(), {"UTF-16", "utf-16", "UTF-32", "utf-32"}))

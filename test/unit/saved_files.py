@@ -303,10 +303,28 @@ class Limits(Files):
                 words = ("move", "n1", "--to", "d2", "--into", self.folder)
                 self.refused(cause, SPLIT, *words, code=3)
 
+    def test_many_hosts_join_many_domains(self):
+        """All new hosts are on one switch, so each is placed beside the old ones."""
+        self.put("wardom.toml", cluster(400, 100))
+        for number in range(1, 101):
+            self.put(f"d{number}/corosync.conf", ring([]))
+        rows = [
+            [f"n{i}", f"s{min(i, 401)}", *(f"10.{net}.{i // 256}.{i % 256}" for net in (0, 1))]
+            for i in range(1, 801)
+        ]
+        hosts = self.put("hosts.csv", table(["name", "switch", "mgmt", "storage"], rows))
+        self.run_program(SPLIT, "apply", "--into", self.folder, hosts)
+        config = tomllib.loads((self.folder / "wardom.toml").read_text())
+        domains = [host["domain"] for host in config["host"]]
+        self.assertEqual({domains.count(name) for name in domains}, {8})
+
     def test_cib(self):
+        users = '<primitive template="t"/>' * 1000
         for text, cause in (
             (cib(guests(50_001)), "more than 50000 resources"),
             (cib("<a/>" * 1_000_000), "more than 1000000 tags"),
+            (cib(f'<template id="t">{"<a/>" * 1000}</template>{users}'), "500000 elements"),
+            (cib(f'<group id="t">{users}</group>'), "500000 elements"),
         ):
             self.refused(cause, CTL, "import-virtualdomain", self.put("cib.xml", text), code=1)
         self.refused("is too large", CTL, "import-virtualdomain", "/dev/zero", code=1)
