@@ -6,5 +6,5 @@ file(MAKE_DIRECTORY ${root})
 file(CREATE_LINK ${CMAKE_CURRENT_SOURCE_DIR} ${root}/fencing SYMBOLIC)
 target_include_directories(fence_wardom PRIVATE ${root})
 target_compile_definitions(fence_wardom PRIVATE WARDOM_VERSION="${PROJECT_VERSION}")
-target_link_libraries(fence_wardom PRIVATE wardom_config wardom_control_client wardom_json wardom_ipmi
+target_link_libraries(fence_wardom PRIVATE wardom_config wardom_control_client wardom_json wardom_power
                                            wardom_disk wardom_text Threads::Threads)

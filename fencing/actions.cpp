@@ -334,10 +334,13 @@ int Errand::monitor() {
 
 // Nothing of it is about a host: the fencer validates with a made-up one.
 int Errand::validate() {
-  for (const auto* host : config_.members(self_->domain))
-    if (host->bmc)
-      if (const auto password = load_password(host->bmc->password_file); !password)
-        return failed("BMC of " + host->name + ": " + password.error().message);
+  for (const auto* host : config_.members(self_->domain)) {
+    if (!host->bmc) continue;
+    if (const auto password = load_bmc_password(*host->bmc); !password)
+      return failed("BMC of " + host->name + ": " + password.error().message);
+    if (const auto usable = check_ca_file(*host->bmc); !usable)
+      return failed("BMC of " + host->name + ": " + usable.error().message);
+  }
   return kDone;
 }
 

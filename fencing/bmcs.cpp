@@ -3,21 +3,23 @@
 #include <condition_variable>
 #include <mutex>
 
-#include "libha/ipmi/configured.hpp"
-#include "libha/ipmi/ipmi_power.hpp"
+#include "libha/power/host_power.hpp"
 
 namespace wardom::fencing {
 
+constexpr int kRepeats = 2;  // of a reading whose session was not ready
+
 class Bmcs::Impl {
  public:
-  Result<void> open(IpmiOptions options) {
-    auto power = IpmiPower::create(
-        std::move(options), {[this](port::PowerReading one) { keep(readings_, std::move(one)); },
-                             [this](port::PowerOffSent one) { keep(sent_, std::move(one)); },
-                             [this](const port::BmcIdentified& one) {
-                               const std::lock_guard lock(mutex_);
-                               told_[one.host] = one.guid;
-                             }});
+  Result<void> open(const Timing& timing, const std::vector<const HostConfig*>& hosts) {
+    auto power = HostPower::create(
+        timing, hosts, kNoHost,
+        {[this](port::PowerReading one) { keep(readings_, std::move(one)); },
+         [this](port::PowerOffSent one) { keep(sent_, std::move(one)); },
+         [this](const port::BmcIdentified& one) {
+           const std::lock_guard lock(mutex_);
+           told_[one.host] = one.guid;
+         }});
     if (!power) return power.error();
     power_ = std::move(power).value();
     return success();
@@ -53,7 +55,7 @@ class Bmcs::Impl {
     into.emplace(event.ticket, std::move(event));
     came_.notify_all();
   }
-  // IpmiPower answers every request, whatever the BMC does.
+  // An adapter answers every request, whatever the BMC does.
   template <class Event>
   Event wait(std::map<Ticket, Event>& from, Ticket one) {
     std::unique_lock lock(mutex_);
@@ -68,26 +70,23 @@ class Bmcs::Impl {
   std::map<HostId, Bits128> told_;
   std::map<HostId, Bits128> guids_;  // as of the last reading
   Ticket last_;
-  std::unique_ptr<IpmiPower> power_;  // the last: its threads use what is above
+  std::unique_ptr<HostPower> power_;  // the last: its threads use what is above
 };
 
 Result<std::unique_ptr<Bmcs>> Bmcs::create(const Timing& timing,
                                            const std::vector<const HostConfig*>& hosts) {
-  auto options = configured_times(timing);
   std::string without;
+  bool any = false;
   for (const auto* host : hosts) {
-    if (!host->bmc) {
+    if (host->bmc)
+      any = true;
+    else
       without += (without.empty() ? "" : ", ") + host->name;
-      continue;
-    }
-    auto access = configured_bmc(*host);
-    if (!access) return access.error();
-    options.bmcs.push_back(std::move(access).value());
   }
-  if (options.bmcs.empty())
+  if (!any)
     return failure("wardom.toml names no BMC" + (without.empty() ? without : " of " + without));
   auto impl = std::make_unique<Impl>();
-  if (auto opened = impl->open(std::move(options)); !opened) return opened.error();
+  if (auto opened = impl->open(timing, hosts); !opened) return opened.error();
   return std::unique_ptr<Bmcs>(new Bmcs(std::move(impl)));
 }
 
@@ -99,7 +98,7 @@ std::map<HostId, port::PowerReading> Bmcs::read(const std::vector<HostId>& hosts
 }
 port::PowerReading Bmcs::read(HostId host) {
   auto reading = impl_->read({host}).at(host);
-  for (int i = 0; i < kGuidTries && reading.error == kGuidUnanswered; ++i)
+  for (int i = 0; i < kRepeats && HostPower::is_worth_repeating(reading); ++i)
     reading = impl_->read({host}).at(host);
   return reading;
 }

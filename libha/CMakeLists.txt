@@ -9,6 +9,8 @@ foreach(adapter json text control control_client guestxml proc guestdisks report
     add_subdirectory(${adapter})
   endif()
 endforeach()
+add_subdirectory(redfish)
+add_subdirectory(power)
 add_subdirectory(history)
 add_subdirectory(host_files)
 add_subdirectory(probe)

@@ -22,13 +22,18 @@ void check_secrets(Findings& findings) {
   auto& [config, problems] = findings.checked;
   const auto key = load_key(config.cluster.key_file);
   if (!key) problems.push_back({0, 0, "cluster.key_file", key.error().message});
-  std::set<std::filesystem::path> seen;
+  std::set<std::pair<std::filesystem::path, BmcProtocol>> seen;
   for (const auto& host : config.hosts) {
-    if (!host.bmc || !seen.insert(host.bmc->password_file).second) continue;
-    const auto password = load_password(host.bmc->password_file);
+    if (!host.bmc || !seen.emplace(host.bmc->password_file, host.bmc->protocol).second) continue;
+    const auto password = load_bmc_password(*host.bmc);
     if (!password)
       problems.push_back({0, 0, "host." + host.name + ".bmc", password.error().message});
   }
+  seen.clear();
+  for (const auto& host : config.hosts)
+    if (host.bmc && seen.emplace(host.bmc->ca_file, host.bmc->protocol).second)
+      if (const auto usable = check_ca_file(*host.bmc); !usable)
+        problems.push_back({0, 0, "host." + host.name + ".bmc.ca_file", usable.error().message});
   for (const auto& sink : config.reports)
     for (const auto& file : {sink.secret_file.value_or(""), sink.password_file}) {
       if (file.empty()) continue;

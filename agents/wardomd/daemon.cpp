@@ -31,12 +31,11 @@
 #include "libha/host_files/device_files.hpp"
 #include "libha/host_files/key_files.hpp"
 #include "libha/host_files/protected_list.hpp"
-#include "libha/ipmi/configured.hpp"
-#include "libha/ipmi/ipmi_power.hpp"
 #include "libha/keeper_client/keeper_client.hpp"
 #include "libha/libvirt/hypervisor.hpp"
 #include "libha/libvirt/limits.hpp"
 #include "libha/net/udp_beats.hpp"
+#include "libha/power/host_power.hpp"
 #include "libha/probe/disk_guard.hpp"
 #include "libha/probe/guest_findings.hpp"
 #include "libha/probe/guest_needs.hpp"
@@ -87,20 +86,6 @@ std::uint64_t draw() {
   std::uint64_t value = 0;
   while (value == 0) value = (std::uint64_t{device()} << 32) | device();
   return value;
-}
-
-Result<IpmiOptions> bmcs_of(const Config& config, const HostConfig& self) {
-  auto options = configured_times(config.timing);
-  for (const auto* host : config.members(self.domain)) {
-    if (!host->bmc) continue;
-    auto access = configured_bmc(*host);
-    // The own BMC is asked only for its GUID, which tells whether another one's is a duplicate.
-    if (!access && host->id == self.id) continue;
-    if (!access) return access.error();
-    access.value().guid_only = host->id == self.id;
-    options.bmcs.push_back(std::move(access).value());
-  }
-  return options;
 }
 
 // As whom Pacemaker runs its alert agents.
@@ -296,7 +281,7 @@ class Daemon::Impl {
   Geometry geometry_;
   std::unique_ptr<keeper_client::KeeperClient> volume_;
   std::unique_ptr<UdpBeats> beats_;
-  std::unique_ptr<IpmiPower> power_;
+  std::unique_ptr<HostPower> power_;
   std::unique_ptr<CorosyncRing> ring_;
   std::unique_ptr<VotequorumDevice> quorum_;
   SystemStop system_stop_;  // its adapter's alone
@@ -315,13 +300,11 @@ class Daemon::Impl {
 };
 
 Result<void> Daemon::Impl::open_adapters() {
-  auto bmcs = bmcs_of(options_.config, self_);
-  if (!bmcs) return bmcs.error();
   const auto identified = [put = arrives<core::Input>()](const port::BmcIdentified& bmc) {
     put(core::BmcIdentified{bmc.host, bmc.guid});
   };
-  auto power = IpmiPower::create(
-      std::move(bmcs).value(),
+  auto power = HostPower::create(
+      options_.config.timing, options_.config.members(self_.domain), self_.id,
       {arrives<port::PowerReading>(), arrives<port::PowerOffSent>(), identified});
   if (!power) return power.error();
   power_ = std::move(power).value();

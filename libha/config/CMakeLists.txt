@@ -1,1 +1,2 @@
-wardom_layer(config SOURCES config.cpp own_host.cpp reader.cpp secrets.cpp values.cpp DEPENDS core input proc)
+wardom_layer(config SOURCES config.cpp own_host.cpp reader.cpp redfish_keys.cpp secrets.cpp values.cpp
+             DEPENDS core input proc)

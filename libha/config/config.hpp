@@ -46,6 +46,12 @@ inline constexpr Duration kDefaultWatchdogTimeout = std::chrono::seconds{5};
 inline constexpr Duration kWatchdogTimeoutMin = std::chrono::seconds{2};
 inline constexpr Duration kWatchdogTimeoutMax = std::chrono::seconds{60};
 
+inline constexpr std::uint16_t kDefaultRedfishPort = 443;
+inline constexpr std::size_t kMaxRedfishUserBytes = 128;
+inline constexpr std::size_t kMaxRedfishPasswordBytes = 128;
+
+enum class BmcProtocol : std::uint8_t { ipmi, redfish };
+
 // How to reach one host's BMC, with the defaults of [bmc] already filled in.
 struct BmcConfig {
   std::string address;  // host name or IP address
@@ -56,6 +62,11 @@ struct BmcConfig {
   std::vector<std::string> workarounds;  // ipmipower's names, such as "opensesspriv"
   BmcPrivilege privilege{BmcPrivilege::operator_level};
   std::optional<Bits128> guid{};  // the system GUID that it must report; none: the host's DMI UUID
+  BmcProtocol protocol{BmcProtocol::ipmi};
+  // Redfish has one of these two.
+  std::filesystem::path ca_file{};
+  std::string fingerprint{};  // SHA-256 of its certificate, "AB:CD:…"
+  std::string system{};       // Redfish: the last segment of its path; empty: the only one
 };
 
 struct HostConfig {
@@ -220,7 +231,12 @@ std::uint64_t told_digest(const Config& config, DomainId domain);
 using ClusterKey = std::array<std::uint8_t, 32>;
 Result<ClusterKey> load_key(const std::filesystem::path& path);
 // A BMC's password: the file's first line, 1..20 bytes, under the same conditions.
-Result<std::string> load_password(const std::filesystem::path& path);
+Result<std::string> load_password(const std::filesystem::path& path,
+                                  std::size_t max_bytes = kMaxBmcPasswordBytes);
+// The same, as long as its protocol allows.
+Result<std::string> load_bmc_password(const BmcConfig& bmc);
+// Error: it has a CA file, which cannot be read or holds no certificate.
+Result<void> check_ca_file(const BmcConfig& bmc);
 // What a webhook's reports are signed with: the file's first line, 1..255 bytes, the same way.
 Result<std::string> load_secret(const std::filesystem::path& path);
 

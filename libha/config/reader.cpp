@@ -9,6 +9,7 @@
 #include <set>
 #include <utility>
 
+#include "libha/config/redfish_keys.hpp"
 #include "libha/core/base/event.hpp"
 
 namespace wardom {
@@ -171,6 +172,7 @@ class Reader {
   // The defaults for every host's BMC.
   void read_bmc(Section s) {
     read_bmc_access(s, bmc_);
+    read_redfish_defaults(s, bmc_);
     s.duration("session_timeout", config_.timing.bmc_timeout);
     s.finish();
     places_.insert(s.places().begin(), s.places().end());
@@ -178,12 +180,16 @@ class Reader {
 
   // What [bmc] and a host's own table have in common.
   void read_bmc_access(Section& s, BmcConfig& bmc) {
+    if (const auto protocol = s.word("protocol", {"ipmi", "redfish"}))
+      bmc.protocol = *protocol == 0 ? BmcProtocol::ipmi : BmcProtocol::redfish;
     const auto* user = s.get("user");
     if (const auto text = s.text(user, "user")) {
-      if (text->empty() || text->size() > kMaxBmcUserBytes)
+      const auto most =
+          bmc.protocol == BmcProtocol::redfish ? kMaxRedfishUserBytes : kMaxBmcUserBytes;
+      if (text->empty() || text->size() > most)
         s.report(*user, "user",
                  "has " + std::to_string(text->size()) + " bytes; give 1 to " +
-                     std::to_string(kMaxBmcUserBytes));
+                     std::to_string(most));
       bmc.user = *text;
     }
     s.path(s.get("password_file"), "password_file", bmc.password_file);
@@ -474,6 +480,7 @@ class Reader {
       Section own(*table, s.prefix() + "bmc.", problems_);
       address = own.need("address", "\"host[:port]\"");
       read_bmc_access(own, bmc);
+      read_redfish_host_keys(own, bmc);
       const auto* guid = own.get("guid");
       if (const auto text = own.text(guid, "guid"); text && !(bmc.guid = parse_bits(*text)))
         own.report(*guid, "guid", "is " + in_quotes(*text) + "; give the BMC's system GUID as "
@@ -484,13 +491,28 @@ class Reader {
     if (!text) return std::nullopt;
     const auto target = parse_host_port(*text);
     if (!target) {
-      s.report(*address, "bmc", "is " + in_quotes(*text) + "; give \"host\" or \"host:port\"");
+      const auto* hint = text->starts_with("http") ? ", and protocol = \"redfish\"" : "";
+      s.report(*address, "bmc",
+               "is " + in_quotes(*text) + "; give \"host\" or \"host:port\"" + hint);
       return std::nullopt;
     }
     bmc.address = target->host;
-    bmc.port = target->port.value_or(kDefaultBmcPort);
+    const bool redfish = bmc.protocol == BmcProtocol::redfish;
+    bmc.port = target->port.value_or(redfish ? kDefaultRedfishPort : kDefaultBmcPort);
     // Two hosts behind one BMC would mean that one's power-off hits the other.
-    bmcs_.claim(s, address, "bmc", bmc.address + " port " + std::to_string(bmc.port), user);
+    bmcs_.claim(s, address, "bmc",
+                bmc.address + " port " + std::to_string(bmc.port) +
+                    (bmc.system.empty() ? "" : " system " + bmc.system),
+                user);
+    if (redfish && bmc.ca_file.empty() && bmc.fingerprint.empty())
+      s.report(*address, "bmc",
+               "has nothing to verify its Redfish certificate with; set `bmc.ca_file` for all "
+               "hosts, or `ca_file` or `fingerprint` in this table");
+    if (!redfish && bmc_.protocol == BmcProtocol::redfish && bmc.user == bmc_.user &&
+        bmc.user.size() > kMaxBmcUserBytes)
+      s.report(*address, "bmc",
+               "uses IPMI, for which `bmc.user` is too long; set a `user` of at most " +
+                   std::to_string(kMaxBmcUserBytes) + " bytes in this table");
     if (bmc.user.empty())
       s.report(*address, "bmc", "has no user; set `bmc.user` for all hosts or in this table");
     if (bmc.password_file.empty())

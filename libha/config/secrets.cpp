@@ -77,15 +77,21 @@ Result<ClusterKey> load_key(const std::filesystem::path& path) {
   return key;
 }
 
-Result<std::string> load_password(const std::filesystem::path& path) {
+Result<std::string> load_password(const std::filesystem::path& path, std::size_t max_bytes) {
   auto text = read_secret(path);
   if (!text) return failure(text.error().message);
   auto password = std::move(text.value());
-  if (password.empty() || password.size() > kMaxBmcPasswordBytes ||
+  if (password.empty() || password.size() > max_bytes ||
       password.find('\0') != std::string::npos)
     return failure(path.native() + ": its first line has " + std::to_string(password.size()) +
-                   " bytes; a BMC password has 1 to " + std::to_string(kMaxBmcPasswordBytes));
+                   " bytes; a BMC password has 1 to " + std::to_string(max_bytes));
   return password;
+}
+
+Result<std::string> load_bmc_password(const BmcConfig& bmc) {
+  const bool redfish = bmc.protocol == BmcProtocol::redfish;
+  return load_password(bmc.password_file,
+                       redfish ? kMaxRedfishPasswordBytes : kMaxBmcPasswordBytes);
 }
 
 Result<std::string> load_secret(const std::filesystem::path& path) {

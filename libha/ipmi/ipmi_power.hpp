@@ -53,20 +53,18 @@ struct IpmiOptions {
   std::chrono::milliseconds keep_alive{20'000};     // an idle session is asked for its state
 };
 
-class IpmiPower final : public port::Power {
+class IpmiPower final : public port::PowerAdapter {
  public:
   // Starts the threads; opens the sessions in the background. Error: what is wrong with an option.
   static Result<std::unique_ptr<IpmiPower>> create(IpmiOptions options, port::PowerEvents events);
   // Answers what is still open with `unknown`, ends the sessions. No event follows.
-  ~IpmiPower();
+  ~IpmiPower() override;
   IpmiPower(const IpmiPower&) = delete;
   IpmiPower& operator=(const IpmiPower&) = delete;
 
   void ask(Ticket ticket, HostId host) override;
   void power_off(Ticket ticket, HostId host, const Bits128& guid) override;
-  // Not the daemon's to order, so no part of the port. Answered by the event that answers
-  // power_off(), and proves as little.
-  void power_on(Ticket ticket, HostId host, const Bits128& guid);
+  void power_on(Ticket ticket, HostId host, const Bits128& guid) override;
   // Sessions opened with this host's BMC so far. One that grows while nothing is wrong tells of a
   // BMC that restarts or forgets its sessions. 0: no BMC. From any thread.
   std::uint64_t sessions_opened(HostId host) const;

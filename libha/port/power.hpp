@@ -29,9 +29,9 @@ struct PowerOffSent {
   std::string error;
 };
 
-// The system GUID (IPMI 2.0, section 22.14) that a BMC reports in a new session, in its own byte
-// order; zero: it has none. Told before any answer from that session, and whether or not anybody
-// asks.
+// The system GUID (IPMI 2.0, section 22.14; Redfish's UUID) that a BMC reports in a new session, in
+// its own byte order; zero: it has none. Told before any answer from that session, and whether or
+// not anybody asks.
 struct BmcIdentified {
   HostId host;
   Bits128 guid;
@@ -51,6 +51,15 @@ class Power {
 
  protected:
   ~Power() = default;
+};
+
+// What every kind of device offers, to whoever owns its adapter.
+class PowerAdapter : public Power {
+ public:
+  virtual ~PowerAdapter() = default;
+  // Not the daemon's to order. Answered by the event that answers power_off(), and proves as
+  // little.
+  virtual void power_on(Ticket ticket, HostId host, const Bits128& guid) = 0;
 };
 
 }  // namespace wardom::port

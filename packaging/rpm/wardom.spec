@@ -18,6 +18,7 @@ BuildRequires:  corosynclib-devel
 BuildRequires:  freeipmi-devel
 BuildRequires:  libblkid-devel
 BuildRequires:  libcurl-devel
+BuildRequires:  openssl-devel
 BuildRequires:  libsodium-devel
 BuildRequires:  libvirt-devel
 BuildRequires:  libzstd-devel

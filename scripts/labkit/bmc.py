@@ -1,11 +1,13 @@
-"""BMCs: one OpenIPMI `ipmi_sim` per host, in the fabric, so that it outlives its host."""
+"""BMCs: one OpenIPMI `ipmi_sim` or Redfish service per host, in the fabric, so that it outlives
+its host."""
 
 from __future__ import annotations
 
+import json
 import uuid
 
 from . import errors, flight, procs, run
-from .layout import (BMC_CIPHER_SUITE, BMC_PASSWORD, BMC_PORT, BMC_USER, Host, Lab)
+from .layout import (BMC_CIPHER_SUITE, BMC_PASSWORD, BMC_PORT, BMC_USER, REDFISH_PORT, Host, Lab)
 
 START_LIMIT_S = 10.0
 IPMI_LIMIT_S = 15.0
@@ -40,7 +42,27 @@ def machine_uuid(lab: Lab, host: Host) -> uuid.UUID:
     return uuid.uuid5(uuid.NAMESPACE_DNS, f"{host.name}.{lab.name}.invalid")
 
 
+def make_certificate(lab: Lab) -> None:
+    from . import redfish_service  # slow to import
+    redfish_service.make_certificate(lab.bmc_certificate, lab.bmc_certificate.with_suffix(".key"),
+                                     [host.bmc for host in lab.machines])
+
+
+def configure_redfish(lab: Lab, host: Host, anonymous: bool) -> None:
+    lab.bmc_dir(host).mkdir(parents=True, exist_ok=True)
+    (lab.bmc_dir(host) / "redfish.json").write_text(json.dumps({
+        "address": host.bmc, "port": REDFISH_PORT, "user": BMC_USER, "password": BMC_PASSWORD,
+        "layout": ("dell", "hpe", "supermicro")[host.id % 3], "max_sessions": 16,
+        "uuid": str(uuid.UUID(int=0) if anonymous else machine_uuid(lab, host)),
+        "certificate": str(lab.bmc_certificate),
+        "key": str(lab.bmc_certificate.with_suffix(".key")),
+        "chassis": [str(lab.code / "labkit" / "chassis.sh"), str(lab.dir), lab.name, host.name]}))
+
+
 def configure(lab: Lab, host: Host, anonymous: bool = False) -> None:
+    if lab.has_redfish(host):
+        configure_redfish(lab, host, anonymous)
+        return
     directory = lab.bmc_dir(host)
     (directory / "state" / "ipmi_sim" / host.name).mkdir(parents=True, exist_ok=True)
     # Real BMCs differ in their byte order: that of RFC 4122, of SMBIOS, or of IPMI.
@@ -58,9 +80,13 @@ def start(lab: Lab, host: Host) -> None:
     if is_running(lab, host):
         return
     directory = lab.bmc_dir(host)
-    pid = run.spawn(run.in_netns(lab.fabric, [
-        "ipmi_sim", "-n", "-c", str(directory / "lan.conf"), "-f", str(directory / "sim.emu"),
-        "-s", str(directory / "state")]), str(directory / "log"))
+    if lab.has_redfish(host):
+        argv = ["/usr/bin/python3", "-I", str(lab.code / "labkit" / "redfish_service.py"),
+                str(directory / "redfish.json")]
+    else:
+        argv = ["ipmi_sim", "-n", "-c", str(directory / "lan.conf"),
+                "-f", str(directory / "sim.emu"), "-s", str(directory / "state")]
+    pid = run.spawn(run.in_netns(lab.fabric, argv), str(directory / "log"))
     run.put_ahead(pid)
     (directory / "pid").write_text(f"{pid}\n")
 
@@ -124,12 +150,22 @@ def ipmitool(lab: Lab, host: Host, *words: str, check: bool = True):
         limit_s=IPMI_LIMIT_S, check=check)
 
 
+def fence_redfish(lab: Lab, host: Host, action: str) -> str:
+    """One action of Debian's fence agent; what it prints."""
+    done = run.command(run.in_netns(lab.fabric, [
+        "env", f"REQUESTS_CA_BUNDLE={lab.bmc_certificate}", "fence_redfish", "--ip", host.bmc,
+        "--username", BMC_USER, "--password", BMC_PASSWORD, "--action", action,
+        "--power-timeout", "3"]), limit_s=IPMI_LIMIT_S, check=False)
+    return (done.stdout + done.stderr).strip()
+
+
 def wait_ready(lab: Lab, host: Host) -> None:
     log = lab.bmc_dir(host) / "log"
 
     def answers() -> bool:
         if not procs.lives(recorded_pid(lab, host)):
-            raise errors.LabError(f"ipmi_sim ended: {log.read_text().strip()}",
+            raise errors.LabError(f"{'redfish_service.py' if lab.has_redfish(host) else 'ipmi_sim'}"
+                                  f" ended: {log.read_text().strip()}",
                                   f"BMC of {host.name}")
         return is_listening(lab, host)
 
@@ -138,23 +174,29 @@ def wait_ready(lab: Lab, host: Host) -> None:
 
 
 def is_listening(lab: Lab, host: Host) -> bool:
-    """True when something holds the BMC's UDP port: cheaper than asking it over IPMI."""
+    """True when something holds the BMC's port: cheaper than asking it."""
     octets = [int(part) for part in host.bmc.split(".")]
-    address = "".join(f"{octet:02X}" for octet in reversed(octets)) + f":{BMC_PORT:04X}"
-    with open(f"/proc/{recorded_pid(lab, host)}/net/udp", encoding="ascii") as table:
-        return address in table.read()
+    protocol, port = ("tcp", REDFISH_PORT) if lab.has_redfish(host) else ("udp", BMC_PORT)
+    address = "".join(f"{octet:02X}" for octet in reversed(octets)) + f":{port:04X}"
+    with open(f"/proc/{recorded_pid(lab, host)}/net/{protocol}", encoding="ascii") as table:
+        return f"{address} 00000000:0000" in table.read()
 
 
 def power(lab: Lab, host: Host, action: str) -> str:
-    """on, off or status through IPMI; returns what the BMC says ("on" or "off")."""
+    """on, off or status through the BMC; returns what the BMC says ("on" or "off")."""
     need_bmc(lab)
     if not is_running(lab, host):
         raise errors.LabError("the BMC does not run", f"BMC of {host.name}",
                               f"`lab bmc {host.name} up` brings it back")
-    if action != "status":
-        ipmitool(lab, host, "chassis", "power", action)
-    said = ipmitool(lab, host, "chassis", "power", "status").stdout
-    if not said.startswith("Chassis Power is "):
+    if lab.has_redfish(host):
+        if action != "status":
+            fence_redfish(lab, host, action)
+        said = fence_redfish(lab, host, "status")
+    else:
+        if action != "status":
+            ipmitool(lab, host, "chassis", "power", action)
+        said = ipmitool(lab, host, "chassis", "power", "status").stdout
+    if not said.startswith(("Chassis Power is ", "Status: ")):
         raise errors.LabError(f"the BMC's answer makes no sense: {said.strip()}",
                               f"BMC of {host.name}")
-    return "on" if said.split()[-1] == "on" else "off"
+    return "on" if said.split()[-1].lower() == "on" else "off"

@@ -49,6 +49,8 @@ def parser() -> Parser:
     start.add_argument("--stack", choices=("wardom", "stock", "none"), default="wardom")
     start.add_argument("--profile", choices=("fast", "default"), default="fast")
     start.add_argument("--no-bmc", action="store_true")
+    start.add_argument("--bmc", choices=("ipmi", "redfish", "mixed"), default="ipmi",
+                       help="the BMCs' protocol; mixed: Redfish for hosts with odd numbers")
     start.add_argument("--outage", choices=("ride-out", "fence"), default="",
                        help="volume.outage; default: Wardom's")
     start.add_argument("--stay-up", action="store_true",
@@ -128,6 +130,10 @@ def do_up(arguments: argparse.Namespace) -> int:
                   arguments.hosts, arguments.domains, arguments.guests, arguments.post_s,
                   arguments.spares)
     lab.disk_interval_ms, lab.log_volume = arguments.disk_interval_ms, arguments.log_volume
+    if arguments.bmc != "ipmi" and (arguments.no_bmc or lab.stack == "stock"):
+        raise errors.usage(f"{arguments.bmc} goes neither with --no-bmc nor with --stack stock",
+                           "--bmc", "leave one of them out")
+    lab.bmc_protocol = arguments.bmc
     lab.outage = arguments.outage
     lab.token_ms, lab.token_coefficient_ms = arguments.token, arguments.token_coefficient
     lab.stay_up = arguments.stay_up

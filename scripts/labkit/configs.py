@@ -180,6 +180,8 @@ def write_wardom(lab: Lab, disk: Path, upper: Path) -> None:
     put(disk / "etc/wardom/wardom.toml", wardom_toml(lab))
     put(disk / "etc/wardom/key", (lab.dir / "wardom.key").read_text(), 0o600)
     put(disk / "etc/wardom/bmc-password", f"{BMC_PASSWORD}\n", 0o600)
+    if lab.bmc_protocol != "ipmi":
+        put(disk / "etc/wardom/bmc-ca.pem", lab.bmc_certificate.read_text())
     if lab.package:
         for name in ("etc/wardom", "var/lib/wardom"):
             shutil.copystat(lab.installed / name, disk / name)
@@ -243,6 +245,8 @@ password_file = "/etc/wardom/bmc-password"
 cipher_suite = {BMC_CIPHER_SUITE}
 workarounds = ["opensesspriv"]
 """
+        if lab.bmc_protocol != "ipmi":
+            text += 'ca_file = "/etc/wardom/bmc-ca.pem"\n'
     names = list(lab.domains())
     for at, (domain, members) in enumerate(lab.domains().items()):
         text += f'\n[[domain]]\nname = "{domain}"\nid = {members[0].domain_id}\n'
@@ -261,6 +265,8 @@ domain = "{host.domain}"
 mgmt = "{host.address('mgmt')}"
 storage = "{host.address('storage')}"
 """
+    if lab.has_redfish(host):
+        return text + f'bmc = {{ address = "{host.bmc}", protocol = "redfish" }}\n'
     return text + (f'bmc = "{host.bmc}:{BMC_PORT}"\n' if lab.bmc else "")
 
 

@@ -31,6 +31,7 @@ VOLUME_BYTES = 64 << 20
 GUEST_DISK_BYTES = 1 << 20
 
 BMC_PORT = 623
+REDFISH_PORT = 443
 BMC_USER = "admin"
 BMC_PASSWORD = "lab-secret"
 BMC_CIPHER_SUITE = 3
@@ -95,8 +96,13 @@ class Lab:
     guarded: bool = False  # each domain is the guardian of the one before it
     one_home: bool = False  # all guests begin on the first host
     slow_guests: bool = False  # they count every few seconds: many go on little processor time
+    bmc_protocol: str = "ipmi"  # or "redfish", or "mixed": Redfish for hosts with odd numbers
     started_ms: int = 0
     complete: bool = False
+
+    def has_redfish(self, host: Host) -> bool:
+        return self.bmc and (self.bmc_protocol == "redfish"
+                             or self.bmc_protocol == "mixed" and host.id % 2 == 1)
 
     # --- paths -------------------------------------------------------------------------------
 
@@ -132,6 +138,11 @@ class Lab:
 
     def host_dir(self, host: Host) -> Path:
         return self.dir / "hosts" / host.name
+
+    @property
+    def bmc_certificate(self) -> Path:
+        """Of all Redfish BMCs; its key lies beside it."""
+        return self.dir / "bmc-certificate.pem"
 
     def bmc_dir(self, host: Host) -> Path:
         return self.dir / "bmc" / host.name

@@ -40,6 +40,7 @@ def each(hosts_: Iterable[Host], action: Callable[[Host], None]) -> None:
 
 def check_machine(lab: Lab) -> None:
     needed = [*PROGRAMS, *PROGRAMS_OF_STACK[lab.stack], *(PROGRAMS_OF_BMC if lab.bmc else ()),
+              *(("openssl", "fence_redfish") if lab.bmc_protocol != "ipmi" else ()),
               *(("pacemakerd", "crm_mon") if lab.pacemaker else ())]
     missing = [name for name in needed if not shutil.which(name, path=run.CLEAN_ENV["PATH"])]
     if missing:
@@ -65,6 +66,8 @@ def up(lab: Lab, progress: Progress) -> None:
     lab.save()
     (lab.dir / "wardom.key").write_text(secrets.token_hex(32) + "\n")
     hosts.copy_code(lab)
+    if lab.bmc_protocol != "ipmi":
+        bmc.make_certificate(lab)
     if lab.package:
         shutil.copytree(lab.package, lab.installed, symlinks=True)
     storage.create_disks(lab)

@@ -159,6 +159,19 @@ void seed_texts(const char* example) {
   seed("hook_reply", "no", "{\"ok\":false,\"exit\":3,\"error\":\"g1 belongs to n2\"}\n");
   seed("hook_reply", "list", "5e2f0a8c-7c1d-4a35-9d0e-0f4b8f7a1c22\n");
   seed("hook_reply", "guest", kGuest);
+  seed("redfish", "link", "https://192.0.2.1:443/redfish/v1/Systems/1");
+  seed("redfish", "root",
+       R"({"Systems":{"@odata.id":"/s"},"Links":{"Sessions":{"@odata.id":"/l"}}})");
+  seed("redfish", "systems",
+       R"({"Members":[{"@odata.id":"/s/1"},{"@odata.id":"/s/2/"}],"Members@odata.count":3,)"
+       R"("Members@odata.nextLink":"/s?$skip=2"})");
+  seed("redfish", "system",
+       R"({"@odata.id":"/redfish/v1/Systems/1","@odata.type":"#ComputerSystem.v1_0_0.X",)"
+       R"("PowerState":"Off","Status":{"State":"Disabled"},)"
+       R"("UUID":"5e2f0a8c-7c1d-4a35-9d0e-0f4b8f7a1c22","Actions":{"#ComputerSystem.Reset":)"
+       R"({"target":"/r","ResetType@Redfish.AllowableValues":["On","ForceOff"]}}})");
+  seed("redfish", "error",
+       R"({"error":{"code":"Base.1.0.A","@Message.ExtendedInfo":[{"MessageId":"Base.1.0.B"}]}})");
   seed("volume_dump", "slot", encode_slot(samples::slot()));
   Decision decision;
   decision.verdicts = {samples::verdict()};

@@ -1,0 +1,90 @@
+#include "libha/power/host_power.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "libha/ipmi/configured.hpp"
+#include "libha/ipmi/ipmi_power.hpp"
+#include "libha/redfish/redfish_power.hpp"
+
+namespace wardom {
+namespace {
+
+Result<void> add_ipmi(IpmiOptions& options, const HostConfig& host, bool guid_only) {
+  auto access = configured_bmc(host);
+  if (!access) return access.error();
+  access.value().guid_only = guid_only;
+  options.bmcs.push_back(std::move(access).value());
+  return success();
+}
+
+Result<void> add_redfish(redfish::Options& options, const HostConfig& host) {
+  const auto& bmc = *host.bmc;
+  auto password = load_bmc_password(bmc);
+  if (!password) return failure("BMC of " + host.name + ": " + password.error().message);
+  options.bmcs.push_back({.host = host.id,
+                          .origin = {bmc.address, bmc.port},
+                          .trust = {bmc.ca_file, bmc.fingerprint},
+                          .user = bmc.user,
+                          .password = std::move(password).value(),
+                          .system = bmc.system});
+  return success();
+}
+
+// A host that polls keeps its sessions.
+redfish::Options redfish_times(const Timing& timing) {
+  using std::chrono::milliseconds;
+  redfish::Options options;
+  options.timeout = std::chrono::ceil<milliseconds>(timing.bmc_timeout);
+  options.idle_timeout =
+      std::max(options.idle_timeout,
+               std::chrono::ceil<milliseconds>(2 * (timing.power_poll + timing.bmc_timeout)));
+  return options;
+}
+
+}  // namespace
+
+Result<std::unique_ptr<HostPower>> HostPower::create(const Timing& timing,
+                                                     const std::vector<const HostConfig*>& hosts,
+                                                     HostId self, const port::PowerEvents& events) {
+  std::unique_ptr<HostPower> power(new HostPower);
+  auto by_ipmi = configured_times(timing);
+  auto by_redfish = redfish_times(timing);
+  for (const auto* host : hosts) {
+    if (!host->bmc) continue;
+    const auto added = host->bmc->protocol == BmcProtocol::redfish
+                           ? add_redfish(by_redfish, *host)
+                           : add_ipmi(by_ipmi, *host, host->id == self);
+    if (added)
+      power->protocols_[host->id] = host->bmc->protocol;
+    else if (host->id != self)
+      return added.error();
+  }
+  auto ipmi = IpmiPower::create(std::move(by_ipmi), events);
+  if (!ipmi) return ipmi.error();
+  power->adapters_[BmcProtocol::ipmi] = std::move(ipmi).value();
+  if (!by_redfish.bmcs.empty())
+    power->adapters_[BmcProtocol::redfish] =
+        std::make_unique<redfish::RedfishPower>(std::move(by_redfish), events);
+  return power;
+}
+
+// A request about a host without a BMC needs its answer too, which any adapter gives.
+port::PowerAdapter& HostPower::adapter_of(HostId host) const {
+  const auto found = protocols_.find(host);
+  return *adapters_.at(found == protocols_.end() ? BmcProtocol::ipmi : found->second);
+}
+
+void HostPower::ask(Ticket ticket, HostId host) { adapter_of(host).ask(ticket, host); }
+void HostPower::power_off(Ticket ticket, HostId host, const Bits128& guid) {
+  adapter_of(host).power_off(ticket, host, guid);
+}
+void HostPower::power_on(Ticket ticket, HostId host, const Bits128& guid) {
+  adapter_of(host).power_on(ticket, host, guid);
+}
+
+bool HostPower::is_worth_repeating(const port::PowerReading& reading) {
+  return reading.error == kGuidUnanswered || reading.error.ends_with(redfish::kSlowLogin);
+}
+
+}  // namespace wardom

@@ -1,0 +1,39 @@
+// How a host's Redfish service is reached. Plain data.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <string>
+
+#include "libha/core/base/ids.hpp"
+
+namespace wardom::redfish {
+
+inline constexpr std::uint16_t kHttpsPort = 443;
+
+struct Origin {
+  std::string host;  // a name, or an IP address without brackets
+  std::uint16_t port{kHttpsPort};
+
+  std::string url_without_port() const {
+    return host.find(':') == std::string::npos ? "https://" + host : "https://[" + host + "]";
+  }
+  std::string url() const { return url_without_port() + ":" + std::to_string(port); }
+};
+
+// With neither, no certificate is trusted.
+struct Trust {
+  std::filesystem::path ca_file;
+  std::string fingerprint;  // SHA-256 of the certificate, "AB:CD:…"; takes precedence
+};
+
+struct Access {
+  HostId host;
+  Origin origin;
+  Trust trust;
+  std::string user;
+  std::string password;
+  std::string system;  // the last segment of the system's path; empty: the only system
+};
+
+}  // namespace wardom::redfish

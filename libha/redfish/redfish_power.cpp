@@ -1,0 +1,229 @@
+#include "libha/redfish/redfish_power.hpp"
+
+#include <pthread.h>
+#include <signal.h>
+
+#include <algorithm>
+#include <condition_variable>
+#include <map>
+#include <mutex>
+#include <thread>
+#include <utility>
+
+#include "libha/redfish/session.hpp"
+
+namespace wardom::redfish {
+namespace {
+
+constexpr std::chrono::minutes kIdentifyInterval{10};
+constexpr std::chrono::seconds kIdentifyRetryMin{1};
+constexpr std::chrono::seconds kIdentifyRetryMax{60};
+// A session that nobody has asked for waits so long for a first request.
+constexpr std::chrono::seconds kLinger{1};
+
+enum class Task : std::uint8_t { read, power_off, power_on };
+
+struct Request {
+  Ticket ticket;
+  HostId host;
+  Task task{Task::read};
+  Bits128 guid;
+  Clock::time_point deadline;
+};
+
+struct Outcome {
+  port::PowerState state{port::PowerState::unknown};
+  std::string error{};  // empty: read, or accepted
+};
+
+Outcome carry_out(Session& session, const Request& request) {
+  if (request.task == Task::read) {
+    const auto system = session.read();
+    if (!system) return {.error = system.error().message};
+    return {system.value().power, system.value().doubt};
+  }
+  const auto sent =
+      session.switch_power(request.task == Task::power_on, request.guid, request.deadline);
+  return sent ? Outcome{} : Outcome{.error = sent.error().message};
+}
+
+// Signals are the main thread's, and OpenSSL raises SIGPIPE.
+template <class Body>
+std::thread thread_without_signals(Body body) {
+  sigset_t all;
+  sigset_t before;
+  sigfillset(&all);
+  pthread_sigmask(SIG_SETMASK, &all, &before);
+  std::thread thread(std::move(body));
+  pthread_sigmask(SIG_SETMASK, &before, nullptr);
+  return thread;
+}
+
+}  // namespace
+
+class RedfishPower::Impl {
+ public:
+  Impl(Options options, port::PowerEvents events)
+      : timeout_(options.timeout), idle_timeout_(options.idle_timeout), events_(std::move(events)) {
+    for (const auto& access : options.bmcs) bmcs_[access.host].url = access.origin.url();
+    for (auto& access : options.bmcs) {
+      auto& bmc = bmcs_.at(access.host);
+      bmc.thread = thread_without_signals(
+          [this, &bmc, access = std::move(access)]() mutable { serve(bmc, std::move(access)); });
+    }
+    timer_ = thread_without_signals([this] { answer_overdue(); });
+  }
+
+  ~Impl() {
+    {
+      const std::lock_guard lock(mutex_);
+      shutdown_.deadline = Clock::now() + timeout_;
+    }
+    timer_wake_.notify_one();
+    for (auto& [host, bmc] : bmcs_) bmc.wake.notify_one();
+    timer_.join();
+    for (auto& [host, bmc] : bmcs_) bmc.thread.join();
+  }
+  Impl(const Impl&) = delete;
+  Impl& operator=(const Impl&) = delete;
+
+  void submit(Ticket ticket, HostId host, Task task, const Bits128& guid) {
+    const std::lock_guard lock(mutex_);
+    const auto now = Clock::now();
+    open_.emplace(++submitted_, Request{ticket, host, task, guid, now + timeout_});
+    timer_wake_.notify_one();
+    if (const auto found = bmcs_.find(host); found != bmcs_.end()) {
+      found->second.wanted_until = now + idle_timeout_;
+      found->second.wake.notify_one();
+    }
+  }
+
+ private:
+  struct Bmc {
+    std::string url;
+    std::thread thread;
+    std::condition_variable wake;
+    Clock::time_point wanted_until;  // under mutex_
+    std::atomic<bool> logging_in{false};
+  };
+
+  // A BMC's thread.
+  void serve(Bmc& bmc, Access access) {
+    const HostId host = access.host;
+    auto identify_at = Clock::now();
+    auto close_at = Clock::time_point::max();
+    std::chrono::seconds retry_after = kIdentifyRetryMin;
+    const auto identified = [&](const Bits128& guid) {
+      retry_after = kIdentifyRetryMin;
+      if (events_.identified) events_.identified({host, guid});
+    };
+    Session session(std::move(access), timeout_, shutdown_,
+                    {identified, [&](bool is) { bmc.logging_in = is; }});
+    std::unique_lock lock(mutex_);
+    while (!shutdown_.begun()) {
+      const auto now = Clock::now();
+      const auto next = std::ranges::find_if(open_, [&](const auto& one) {
+        return one.second.host == host && now < one.second.deadline;
+      });
+      const auto idle_at = std::max(close_at, bmc.wanted_until);
+      if (next != open_.end()) {
+        const auto [number, request] = *next;
+        lock.unlock();
+        auto outcome = carry_out(session, request);
+        if (outcome.error.empty()) identify_at = Clock::now() + kIdentifyInterval;
+        close_at = Clock::now() + kLinger;
+        if (claim(number)) deliver(request, std::move(outcome));
+        lock.lock();
+      } else if (now >= identify_at) {
+        lock.unlock();
+        const bool read = session.read().has_value();
+        identify_at = Clock::now() + (read ? kIdentifyInterval : retry_after);
+        if (!read) retry_after = std::min(2 * retry_after, kIdentifyRetryMax);
+        close_at = Clock::now() + kLinger;
+        lock.lock();
+      } else if (now >= idle_at) {
+        lock.unlock();
+        session.log_out();
+        close_at = Clock::time_point::max();
+        lock.lock();
+      } else {
+        bmc.wake.wait_until(lock, std::min(identify_at, idle_at));
+      }
+    }
+  }
+
+  // false: it is the timer's to answer.
+  bool claim(std::uint64_t number) {
+    const std::lock_guard lock(mutex_);
+    const auto found = open_.find(number);
+    if (found == open_.end() || Clock::now() >= found->second.deadline) return false;
+    open_.erase(found);
+    return true;
+  }
+
+  // The timer's thread.
+  void answer_overdue() {
+    std::unique_lock lock(mutex_);
+    while (!open_.empty() || !shutdown_.begun()) {
+      if (open_.empty()) {
+        timer_wake_.wait(lock);
+        continue;
+      }
+      const Request oldest = open_.begin()->second;
+      if (!shutdown_.begun() && Clock::now() < oldest.deadline) {
+        timer_wake_.wait_until(lock, oldest.deadline);
+        continue;
+      }
+      open_.erase(open_.begin());
+      lock.unlock();
+      deliver(oldest, {.error = why_overdue(oldest)});
+      lock.lock();
+    }
+  }
+
+  std::string why_overdue(const Request& request) const {
+    const auto found = bmcs_.find(request.host);
+    if (found == bmcs_.end()) return "no BMC is configured for this host";
+    if (shutdown_.begun()) return "the power adapter was stopped";
+    const auto late = "no answer within " + std::to_string(timeout_.count()) + " ms";
+    if (found->second.logging_in) return late + ": " + std::string(kSlowLogin);
+    return late + (request.task == Task::read ? "; " : ", but it may still switch; ") +
+           kNoAnswerRemedy;
+  }
+
+  void deliver(const Request& request, Outcome outcome) const {
+    const bool good = outcome.error.empty();
+    if (const auto found = bmcs_.find(request.host); !good && found != bmcs_.end())
+      outcome.error = "Redfish at " + found->second.url + ": " + outcome.error;
+    if (request.task == Task::read)
+      events_.reading({request.ticket, request.host, outcome.state, std::move(outcome.error)});
+    else
+      events_.off_sent({request.ticket, request.host, good, std::move(outcome.error)});
+  }
+
+  const std::chrono::milliseconds timeout_;
+  const std::chrono::milliseconds idle_timeout_;
+  const port::PowerEvents events_;
+  std::map<HostId, Bmc> bmcs_;  // no entry comes or goes after construction
+  Shutdown shutdown_;
+  std::mutex mutex_;
+  // Unanswered, by number and so by deadline. Whoever removes a request answers it.
+  std::map<std::uint64_t, Request> open_;
+  std::uint64_t submitted_{0};
+  std::condition_variable timer_wake_;
+  std::thread timer_;
+};
+
+RedfishPower::RedfishPower(Options options, port::PowerEvents events)
+    : impl_(std::make_unique<Impl>(std::move(options), std::move(events))) {}
+RedfishPower::~RedfishPower() = default;
+
+void RedfishPower::ask(Ticket ticket, HostId host) { impl_->submit(ticket, host, Task::read, {}); }
+void RedfishPower::power_off(Ticket ticket, HostId host, const Bits128& guid) {
+  impl_->submit(ticket, host, Task::power_off, guid);
+}
+void RedfishPower::power_on(Ticket ticket, HostId host, const Bits128& guid) {
+  impl_->submit(ticket, host, Task::power_on, guid);
+}
+
+}  // namespace wardom::redfish

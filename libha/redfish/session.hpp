@@ -1,0 +1,66 @@
+// The conversation with one Redfish service: at most one session, opened when it is needed. Calls
+// block. One thread.
+//
+// A login is not bound to the deadline of the request that causes it. BMCs take seconds for one,
+// and a login that is given up leaves a session behind that nobody can close.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "libha/redfish/documents.hpp"
+#include "libha/redfish/https_client.hpp"
+
+namespace wardom::redfish {
+
+class Session {
+ public:
+  struct Events {
+    // Before the first result of a session, and whenever the GUID changes.
+    std::function<void(const Bits128&)> identified;
+    // true: the service has answered, and the login begins. false: that is over.
+    std::function<void(bool)> logging_in;
+  };
+
+  // timeout: that of one request of the port.
+  Session(Access access, std::chrono::milliseconds timeout, const Shutdown& shutdown,
+          Events events);
+  ~Session();
+  Session(const Session&) = delete;
+  Session& operator=(const Session&) = delete;
+
+  // The system as the BMC describes it in response to a request that this call sends.
+  Result<System> read();
+  // Sends nothing after `deadline`, or to a system whose GUID is not `guid`.
+  Result<void> switch_power(bool on, const Bits128& guid, Clock::time_point deadline);
+  // Keeps a session that it cannot close, to use it or close it later.
+  void log_out();
+  bool is_open() const { return !token_.empty(); }
+
+ private:
+  Result<System> read_in_session();
+  Result<void> log_in();
+  Result<void> find_system();
+  Result<std::string> get(const std::string& path, Clock::duration timeout);
+  Result<HttpsResponse> send_reset(bool on, const Bits128& guid, Clock::time_point deadline);
+  void forget();
+  Error hold(std::string why, Clock::duration longest);
+
+  Access access_;
+  const std::chrono::milliseconds timeout_;
+  const Events events_;
+  HttpsClient client_;
+  ServiceRoot root_;
+  std::string token_;            // empty: no session
+  std::string session_path_;     // empty: the BMC has named none
+  std::string system_path_;      // empty: not found yet in this session
+  std::optional<System> last_;   // in this session
+  Clock::time_point last_good_;  // when last_ was read, or the session began
+  long status_{0};               // of the last GET; 0: no response
+  Clock::duration hold_for_{};
+  Clock::time_point held_until_;  // no login before that
+  std::string held_because_;
+};
+
+}  // namespace wardom::redfish
