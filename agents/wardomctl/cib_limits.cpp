@@ -52,7 +52,7 @@ class ReferenceCounter {
 
 }  // namespace
 
-std::string excess_of_text(std::string_view cib) {
+std::string excess_of(std::string_view cib) {
   struct Limit {
     std::string_view mark;
     std::size_t most;

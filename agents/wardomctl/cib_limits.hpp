@@ -9,7 +9,7 @@
 namespace wardom::ctl {
 
 // Counted in the text, because the parsed tree takes many times its memory.
-std::string excess_of_text(std::string_view cib);
+std::string excess_of(std::string_view cib);
 // A template or a set that is named by id-ref is read once for each use. `configuration` is of
 // limited depth.
 std::string excess_of_references(const pugi::xml_node& configuration);

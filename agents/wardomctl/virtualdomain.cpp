@@ -341,7 +341,7 @@ bool Imported::some() const {
 
 Result<Imported> import_virtualdomain(const std::string& cib,
                                       const std::set<std::string>& dropped) {
-  if (auto excess = excess_of_text(cib); !excess.empty()) return failure(std::move(excess));
+  if (auto excess = excess_of(cib); !excess.empty()) return failure(std::move(excess));
   pugi::xml_document document;
   const auto parsed = document.load_buffer(cib.data(), cib.size(), kAsItStands,
                                            pugi::encoding_utf8);
