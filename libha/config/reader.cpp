@@ -504,6 +504,13 @@ class Reader {
                 bmc.address + " port " + std::to_string(bmc.port) +
                     (bmc.system.empty() ? "" : " system " + bmc.system),
                 user);
+    const auto twin = std::ranges::find_if(config_.hosts, [&](const HostConfig& other) {
+      return other.bmc && is_same_bmc_in_another_form(*other.bmc, bmc);
+    });
+    if (twin != config_.hosts.end())
+      s.report(*address, "bmc",
+               "BMC " + bmc.address + " is already that of host " + in_quotes(twin->name) +
+                   "; each needs its own, or Redfish and a `system` of its own");
     if (redfish && bmc.ca_file.empty() && bmc.fingerprint.empty())
       s.report(*address, "bmc",
                "has nothing to verify its Redfish certificate with; set `bmc.ca_file` for all "

@@ -80,6 +80,17 @@ void read_redfish_host_keys(toml_text::Section& section, BmcConfig& bmc) {
   }
 }
 
+bool is_same_bmc_in_another_form(const BmcConfig& a, const BmcConfig& b) {
+  if (a.address != b.address) return false;
+  // No name stands for the only system.
+  if (a.protocol == b.protocol) return a.port == b.port && a.system.empty() != b.system.empty();
+  const auto is_plain = [](const BmcConfig& bmc) {
+    const bool redfish = bmc.protocol == BmcProtocol::redfish;
+    return bmc.system.empty() && bmc.port == (redfish ? kDefaultRedfishPort : kDefaultBmcPort);
+  };
+  return is_plain(a) && is_plain(b);
+}
+
 Result<void> check_ca_file(const BmcConfig& bmc) {
   if (bmc.protocol != BmcProtocol::redfish || bmc.ca_file.empty()) return success();
   const auto fault = [&](const std::string& what) {
