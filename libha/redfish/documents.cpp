@@ -117,6 +117,9 @@ std::optional<std::string> local_path(const Origin& origin, std::string_view lin
   strip(origin.url());
   if (origin.port == kHttpsPort) strip(origin.url_without_port());
   if (!link.starts_with('/') || link.starts_with("//")) return std::nullopt;
+  // With "." or ".." a path would lead elsewhere than it seems to.
+  for (const char* dot : {"/.", "/%2e", "/%2E"})
+    if (link.find(dot) != std::string_view::npos) return std::nullopt;
   return std::string(link);
 }
 
@@ -187,6 +190,21 @@ Result<System> parse_system(const Origin& origin, std::string_view path, std::st
   if (const auto* types = value_at(reset, {"ResetType@Redfish.AllowableValues"}).if_array())
     for (const auto& type : *types) system.reset_types.emplace_back(string_of(type));
   return system;
+}
+
+Result<void> check_reset_target(const std::vector<std::string>& systems, std::string_view chosen,
+                                std::string_view target) {
+  // The innermost, since one system's path may lie below another's.
+  std::string_view owner;
+  for (const auto& system : systems) {
+    const auto path = without_last_slash(system);
+    if (path.size() > owner.size() && target.starts_with(std::string(path) + '/')) owner = path;
+  }
+  if (owner.empty() || owner == without_last_slash(chosen)) return success();
+  return failure("the reset action of system " + excerpt(last_segment(chosen)) +
+                 " belongs to system " + excerpt(last_segment(owner)) +
+                 ", so nothing was sent; update the BMC's firmware, or give the address of the "
+                 "host's own BMC");
 }
 
 std::optional<std::string> parse_own_path(const Origin& origin, std::string_view body) {

@@ -42,6 +42,9 @@ struct System {
 };
 // Error also if the document is not that of the system at `path`.
 Result<System> parse_system(const Origin& origin, std::string_view path, std::string_view body);
+// Error: `target` lies below another of `systems` than `chosen`.
+Result<void> check_reset_target(const std::vector<std::string>& systems, std::string_view chosen,
+                                std::string_view target);
 
 // The document's own path. nullopt: it names none at this origin.
 std::optional<std::string> parse_own_path(const Origin& origin, std::string_view body);

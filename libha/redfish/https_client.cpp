@@ -60,6 +60,15 @@ int set_socket_options(void*, curl_socket_t socket, curlsocktype) {
   return set ? CURL_SOCKOPT_OK : CURL_SOCKOPT_ERROR;
 }
 
+#if LIBCURL_VERSION_NUM >= 0x075000
+// libcurl sends a request again, with a new connect timeout, if a reused connection ends
+// unanswered.
+int refuse_when_late(void* connect_by, char*, char*, int, int) {
+  return Clock::now() < *static_cast<const Clock::time_point*>(connect_by) ? CURL_PREREQFUNC_OK
+                                                                           : CURL_PREREQFUNC_ABORT;
+}
+#endif
+
 struct Pin {
   std::string expected;
   std::string presented;
@@ -171,6 +180,10 @@ class HttpsClient::Impl {
     curl_easy_setopt(easy, CURLOPT_WRITEDATA, &download);
     curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, take_header);
     curl_easy_setopt(easy, CURLOPT_HEADERDATA, &download);
+#if LIBCURL_VERSION_NUM >= 0x075000
+    curl_easy_setopt(easy, CURLOPT_PREREQFUNCTION, refuse_when_late);
+    curl_easy_setopt(easy, CURLOPT_PREREQDATA, &request.connect_by);
+#endif
 #if LIBCURL_VERSION_NUM >= 0x075700
     curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L);        // does not wait for a hung resolver
     curl_easy_setopt(easy, CURLOPT_CA_CACHE_TIMEOUT, 0L);  // a corrected file counts at once
@@ -248,6 +261,7 @@ class HttpsClient::Impl {
         return "its response is larger than 1 MiB, or its headers than 64 KiB; check the address";
       case CURLE_PARTIAL_FILE:
         return "its response breaks off; if that lasts, restart the BMC";
+      case CURLE_ABORTED_BY_CALLBACK:
       case CURLE_OPERATION_TIMEDOUT:
         return std::string("no answer in time; ") + kNoAnswerRemedy;
       default:

@@ -90,7 +90,10 @@ Result<System> Session::read_in_session() {
   if (system_path_.empty())
     if (auto found = find_system(); !found) return found.error();
   const auto body = get(system_path_, kLateFactor * timeout_);
-  if (status_ == kNotFound) system_path_.clear();
+  if (status_ == kNotFound) {
+    system_path_.clear();
+    last_.reset();
+  }
   if (!body) return body.error();
   auto system = parse_system(access_.origin, system_path_, body.value());
   if (!system) return system;
@@ -158,6 +161,7 @@ Result<void> Session::find_system() {
   auto chosen = choose_system(all, access_.system);
   if (!chosen) return chosen.error();
   system_path_ = std::move(chosen).value();
+  systems_ = std::move(all.members);
   return success();
 }
 
@@ -203,6 +207,8 @@ Result<HttpsResponse> Session::send_reset(bool on, const Bits128& guid,
   if (last_->reset_target.empty() || type.empty())
     return failure(std::string("the system offers no reset of type ") + (on ? "On" : "ForceOff") +
                    " at this address; check the user's role and the BMC's licence, or use IPMI");
+  if (auto own = check_reset_target(systems_, system_path_, last_->reset_target); !own)
+    return own.error();
   return client_.send({.method = Method::post,
                        .path = last_->reset_target,
                        .token = token_,

@@ -8,6 +8,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "libha/redfish/documents.hpp"
 #include "libha/redfish/https_client.hpp"
@@ -52,6 +53,8 @@ class Session {
   const Events events_;
   HttpsClient client_;
   ServiceRoot root_;
+  std::vector<std::string> systems_;  // all that the BMC listed beside system_path_
+
   std::string token_;            // empty: no session
   std::string session_path_;     // empty: the BMC has named none
   std::string system_path_;      // empty: not found yet in this session

@@ -267,6 +267,27 @@ class Switching(Base):
         self.assertEqual((named.ask()[0], named.do(f"off 2 {UUID}")[0]), ("on", "yes"))
         self.assertEqual((other.resets, bmc.machine.resets), ([], ["ForceOff"]))
 
+    def test_no_order_follows_a_link_to_another_system(self):
+        bmc = self.bmc()
+        other = Machine(OTHER_UUID)
+        bmc.service.systems = {"1": bmc.machine.system, "11": other.system}
+        action = "Actions/ComputerSystem.Reset"
+
+        def target(path):
+            return edited(Actions={"#ComputerSystem.Reset": {"target": path}})
+
+        for change, words in (
+                (target(f"{SYSTEM}1/{action}"), 'belongs to system "11"'),
+                (target(f"{SYSTEM}/../11/{action}"), "no reset of type ForceOff"),
+                (target(f"{SYSTEM}/%2E%2e/11/{action}"), "no reset of type ForceOff")):
+            with self.subTest(words):
+                bmc.on(SYSTEM, change)
+                self.assert_error(self.driver(bmc, 'system = "1"').do(f"off 2 {UUID}"), "no", words)
+                self.assertEqual(other.resets, [])
+        bmc.fault = None
+        self.assertEqual(self.driver(bmc, 'system = "11"').do(f"off 2 {OTHER_UUID}"), ("yes", ""))
+        self.assertEqual((other.resets, bmc.machine.resets), (["ForceOff"], []))
+
     def test_systems_are_read_to_their_last_page(self):
         bmc = self.bmc()
         systems = bmc.service.layout.systems
@@ -427,6 +448,23 @@ class Sessions(Base):
         self.eventually(lambda: driver.ask()[0] == "on")
         self.assertEqual((bmc.logins(), bmc.machine.resets), (1, []))
 
+    def test_an_order_is_not_sent_again_after_its_timeout(self):
+        bmc = self.bmc()
+        driver = self.driver(bmc, timeout_s=2)
+        self.eventually(lambda: driver.ask()[0] == "on")
+        release = threading.Event()
+
+        def drop_connection(_):
+            release.wait(LIMIT_S)
+            raise ConnectionResetError
+
+        bmc.on(f"{SYSTEM}/Actions/ComputerSystem.Reset", drop_connection)
+        self.assert_error(driver.do(f"off 2 {UUID}"), "no", "may still switch")
+        bmc.machine.power = "On"
+        release.set()
+        self.eventually(lambda: driver.ask()[0] != "unknown")
+        self.assertEqual((bmc.machine.resets, bmc.machine.power), (["ForceOff"], "On"))
+
     def test_a_login_that_outlasts_the_adapter_is_closed(self):
         bmc = self.bmc()
         bmc.on(bmc.service.layout.sessions, lambda _: time.sleep(0.5))
@@ -533,6 +571,17 @@ class Programs(Base):
                                     own_bmc=own), (0, ""))
         self.assertIn("is already that of host", self.check(
             '{ address = "127.0.0.1", system = "1" }', defaults=defaults, own_bmc=own)[1])
+
+    def test_config_check_finds_one_bmc_under_two_forms(self):
+        plain, named = '"127.0.0.1"', '{ address = "127.0.0.1", system = "1" }'
+        ipmi = '{ address = "127.0.0.1", protocol = "ipmi" }'
+        for first, second in ((plain, named), (named, plain), (plain, ipmi), (ipmi, plain)):
+            with self.subTest(first=first, second=second):
+                code, said = self.check(second, defaults='protocol = "redfish"\nca_file = "/ca"',
+                                        own_bmc=f"bmc = {first}")
+                self.assertEqual(code, 2)
+                for word in ("host.victim.bmc", "is already that of host", ": 1 problem\n"):
+                    self.assertIn(word, said)
 
 
 class OtherClients(Base):
