@@ -289,8 +289,10 @@ int Errand::status() {
   const auto* state = host == nullptr ? nullptr : host->if_contains("state");
   if (answer.exit_code == kDone && state != nullptr && state->is_string() &&
       std::find(kLives.begin(), kLives.end(), std::string_view(state->get_string())) !=
-          kLives.end())
+          kLives.end()) {
+    warned(host_->name + " is on, as wardomd sees it alive; its BMC does not tell: " + why);
     return kDone;
+  }
   return failed("the power of " + host_->name + " is unknown: " + why);
 }
 

@@ -175,6 +175,13 @@ class WithDaemon(Base):
         self.assertEqual(request, {"do": "host-fence", "host": "victim", "split": "off",
                                    "by": "fence_wardom", "version": 1})
 
+    def test_status_tells_when_it_is_not_the_bmc_that_answers(self):
+        with self.daemon({"ok": True, "result": {"state": "alive"}}):
+            result = self.fence("status")
+        self.assertEqual(result.returncode, 0, result.stderr)
+        self.assertIn("victim is on, as wardomd sees it alive; its BMC does not tell: ",
+                      result.stderr)
+
     def test_split_is_passed_on(self):
         with self.daemon(self.PROVED) as daemon:
             self.assertEqual(self.fence(more="split=wait\n").returncode, 0)
