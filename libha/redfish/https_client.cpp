@@ -145,6 +145,10 @@ class HttpsClient::Impl {
         return failure(
             "it redirects to another address, which is not followed; give the address by which "
             "the BMC calls itself");
+      // An action must not end up at another system of the same BMC.
+      if (request.method == Method::post && *path != request.path + "/" &&
+          *path + "/" != request.path && *path != request.path)
+        return failure("it redirects a POST to another resource, which is not followed");
       if (redirects == kMaxRedirects) return failure("it redirects too often; restart the BMC");
       request.path = std::move(*path);
     }

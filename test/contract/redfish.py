@@ -284,6 +284,11 @@ class Switching(Base):
                 bmc.on(SYSTEM, change)
                 self.assert_error(self.driver(bmc, 'system = "1"').do(f"off 2 {UUID}"), "no", words)
                 self.assertEqual(other.resets, [])
+        bmc.on(f"{SYSTEM}/{action}", lambda _: redfish.Response(
+            307, headers={"Location": f"{SYSTEM}1/{action}"}))
+        self.assertIn("redirects a POST", self.driver(bmc, 'system = "1"').do(f"off 2 {UUID}")[1])
+        self.assertEqual(other.resets, [])
+        bmc.machine.resets.clear()  # the service has acted before its answer was replaced
         bmc.fault = None
         self.assertEqual(self.driver(bmc, 'system = "11"').do(f"off 2 {OTHER_UUID}"), ("yes", ""))
         self.assertEqual((other.resets, bmc.machine.resets), (["ForceOff"], []))
