@@ -1,5 +1,7 @@
 #include "ocf/guest_agent.hpp"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <boost/json.hpp>
 #include <cerrno>
@@ -32,6 +34,8 @@ constexpr milliseconds kMostPatience{50000};
 constexpr milliseconds kAskAgain{500};
 // Of a stop's time, for the kill that follows when the guest has not shut down.
 constexpr milliseconds kKillReserve{20000};
+// The longest shutdown that wardomd accepts, whatever the stop's timeout.
+constexpr milliseconds kLongestShutdown = std::chrono::hours{1};
 // Of a migrate_to's time, for calling back what did not arrive in time.
 constexpr milliseconds kCallBackReserve{7000};
 constexpr milliseconds kLookAgain{200};
@@ -42,6 +46,7 @@ struct Named {
   std::string guest;  // UUID where it is known, else libvirt's name
   std::string uuid;   // empty: not known
   std::string xml;    // empty: none is given
+  std::string likely;  // where nothing else names it: the name in its damaged XML
 };
 
 std::string guest_parameter() { return parameter("guest").value_or(""); }
@@ -112,6 +117,15 @@ std::optional<Fault> fault_of(const std::optional<std::string>& guest,
   return std::nullopt;
 }
 
+// The guest's name in XML that cannot be used, as far as it can be made out.
+std::string name_in_damaged(const std::string& xml) {
+  constexpr std::string_view kOpen = "<name>";
+  const auto open = xml.find(kOpen);
+  const auto close = open == std::string::npos ? open : xml.find("</name>", open);
+  if (close == std::string::npos) return {};
+  return xml.substr(open + kOpen.size(), close - open - kOpen.size());
+}
+
 // Which guest it is about, as far as that can be told, also where something is wrong.
 std::optional<Fault> read_parameters(const Call& call, Named& named) {
   const auto config = parameter("config");
@@ -132,6 +146,7 @@ std::optional<Fault> read_parameters(const Call& call, Named& named) {
   const auto summary = text ? guestxml::summarize(*text)
                             : Result<guestxml::Summary>(failure(unreadable));
   if (!summary) {
+    if (text && named.guest.empty()) named.likely = name_in_damaged(*text);
     if (fault) return fault;
     // A guest that was started here is stopped and watched without it.
     const bool needed = call.action == "start" || call.action == "validate-all";
@@ -189,6 +204,16 @@ bool runs_by_name(const std::string& name) {
   if (name.empty() || name.find('/') != std::string::npos) return false;
   const auto text = read_file("/run/libvirt/qemu/" + name + ".pid", 64);
   return text && proc::lives(std::atoi(text->c_str()));
+}
+
+// A QEMU that libvirt has started under that name.
+bool has_qemu_called(const std::string& name) {
+  const auto option = std::string("\0-name\0guest=", 13) + name + ",";
+  const auto pids = proc::all_pids();
+  return !pids || std::any_of(pids->begin(), pids->end(), [&](std::int32_t pid) {
+    const auto line = proc::read_file("/proc/" + std::to_string(pid) + "/cmdline");
+    return line && line->find(option) != std::string::npos;
+  });
 }
 
 // Neither wardomd nor libvirt says: the process does.
@@ -280,7 +305,7 @@ json::object stop_request(const Call& call, const Named& named, milliseconds pat
   const auto left = std::chrono::floor<milliseconds>(until - Clock::now());
   return {{"do", "guest-stop"},
           {"guest", named.uuid.empty() ? named.guest : named.uuid},
-          {"shutdown_ms", force ? 0 : std::max<std::int64_t>(left.count(), 0)},
+          {"shutdown_ms", force ? 0 : std::clamp(left, milliseconds{0}, kLongestShutdown).count()},
           {"patience_ms", patience.count()}};
 }
 
@@ -303,22 +328,48 @@ int stop_named(const Call& call, Named named) {
 // wardomd and libvirt know that it does not run here, or no QEMU of it does.
 bool is_surely_not_here(const Call& call, const Named& named) {
   if (!named.uuid.empty() && !has_qemu(named.uuid)) return true;
-  const auto here = ask_here(call, named);
-  const auto* shown = shown_in(here);
-  return shown != nullptr && is_known_stopped(*shown);
+  const auto answer = ask_here(call, named);
+  const auto* shown = shown_in(answer);
+  if (shown != nullptr && is_known_stopped(*shown)) return true;
+  const auto here = shown == nullptr ? "unknown" : text_in(*shown, "here");
+  return named.uuid.empty() && (here == "unknown" || here == "stopped") &&
+         !runs_by_name(named.guest) && !has_qemu_called(named.guest);
 }
 
-// Pacemaker stops what did not start, and fences the host where that fails. So a resource that
-// makes no sense is stopped where no start of it was asked for in this boot, and what it names, if
-// anything, does not run here. What was started is stopped, whatever its parameters say now.
-int stop_faulty(const Call& call, const Named& named, const Fault& fault) {
+// Pacemaker stops what did not start, and fences the host where that fails. So faulty parameters
+// fail no stop: the guest that they name is stopped if it is here, or if its start was asked for in
+// this boot. Only a guest that may have arrived and that nothing names cannot be called stopped.
+int stop_faulty(const Call& call, Named named, const Fault& fault) {
+  if (named.guest.empty()) named.guest = named.likely;
   const bool asked = has_note(call);
-  if (!asked && (named.guest.empty() || is_surely_not_here(call, named))) return success;
-  if (asked && !named.guest.empty()) return stop_named(call, named);
-  return fail(fault.code, fault.what);
+  if (named.guest.empty()) return asked ? fail(fault.code, fault.what) : success;
+  return !asked && is_surely_not_here(call, named) ? success : stop_named(call, named);
+}
+
+// The guest that this resource has started here, if its file or its faulty parameters no longer
+// name that one.
+std::optional<Named> started_before(const Call& call, const Named& named, bool faulty) {
+  const auto note = read_note(call, faulty ? std::nullopt : std::optional(guest_parameter()));
+  if (!note) return std::nullopt;
+  const auto& guest = note->uuid.empty() ? note->guest : note->uuid;
+  const bool same = guest == named.uuid || guest == named.guest ||
+                    (note->uuid.empty() && note->guest == guest_parameter());
+  if (guest.empty() || same) return std::nullopt;
+  return Named{guest, note->uuid, {}, {}};
+}
+
+// A mistyped `socket` must not fail a stop either: a host has one wardomd.
+void correct_socket() {
+  if (::access(socket_path().c_str(), F_OK) != 0 && ::access(control::kDefaultSocket, F_OK) == 0)
+    ::unsetenv("OCF_RESKEY_socket");
 }
 
 int stop(const Call& call, const Named& named, const std::optional<Fault>& fault) {
+  correct_socket();
+  if (const auto before = started_before(call, named, fault.has_value())) {
+    if (const int code = stop_named(call, *before); code != success) return code;
+    remove_note(call);
+  }
   const int code = fault ? stop_faulty(call, named, *fault) : stop_named(call, named);
   if (code == success) remove_note(call);
   return code;
@@ -367,11 +418,15 @@ int migrate_to(const Call& call, const Named& named) {
       // Its answer was lost with the wardomd that was asked. The next one ends what was under way.
       const auto here = ask_here(call, named);
       const auto* shown = shown_in(here);
-      if (shown != nullptr && is_on(*shown, *target)) return success;
+      // The target's host may be called otherwise than its node; migrate_from checks it there.
+      const auto owner = shown == nullptr ? "" : text_in(*shown, "owner");
+      if (!owner.empty() && owner != text_in(*shown, "host") && is_on(*shown, owner))
+        return success;
     } else {
       const json::object request{{"do", "guest-migrate"},
                                  {"guest", named.guest},
                                  {"to", *target},
+                                 {"to_node", true},
                                  {"patience_ms", (call.left() - reserve).count()}};
       const auto answer = ask(request, call.left());
       if (answer.heard == Heard::answer && answer.exit_code == 0) return success;

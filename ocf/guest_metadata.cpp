@@ -43,8 +43,8 @@ other host runs it: Pacemaker chooses the host, and each start is assigned and c
 volume. A monitor asks wardomd, forks nothing and never waits for libvirt. Fence hosts with
 fence_wardom, or with anything else: what Pacemaker believes of a host is no proof for Wardom.
 
-With meta allow-migrate=true the guest is moved live, if wardom.toml has a [migration]. A node is
-called as its host is in wardom.toml. Give the operation migrate_to on-fail=block, and a timeout
+With meta allow-migrate=true the guest is moved live, if wardom.toml has a [migration]. Nodes are
+matched with hosts by node id. Give the operation migrate_to on-fail=block, and a timeout
 that is long enough for the guest's memory: a migration that fails leaves the guest running where it
 was, and without on-fail=block Pacemaker stops it there and starts it anew on the other node.)",
     kParameters,

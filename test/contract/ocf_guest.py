@@ -248,22 +248,62 @@ class Guest(AgentTest, MetadataTests):
 
     def test_stop_by_nonsense_of_what_runs_here(self):
         """Nobody has asked for it, and yet it is here: to call it stopped would be a lie."""
-        self.serve(lambda request: here("running"))
-        for wrong in ({"force_stop": "maybe"}, {"hypervisor": "xen:///"}):
-            self.assertEqual(self.run_agent("stop", guest="g1", **wrong), CONFIGURED, self.said)
-        self.daemon.answer = lambda request: here("stopped", recorded=True)
+        self.serve(lambda request: here("stopped", recorded=True))
         self.assertEqual(self.run_agent("stop", guest="g1", hypervisor="xen:///"), SUCCESS)
         self.daemon.answer = lambda request: None
+        self.assertEqual(self.run_agent("stop", config=self.config, hypervisor="xen:///"), SUCCESS)
+        self.assertEqual(self.daemon.asked("guest-stop"), [])
         with subprocess.Popen([sys.executable, "-c", "import time; time.sleep(60)", "-uuid", UUID,
                                "-x"]) as qemu:
             try:
                 time.sleep(0.2)
-                self.assertEqual(self.run_agent("stop", config=self.config, hypervisor="xen:///"),
-                                 CONFIGURED)
+                self.assertEqual(self.run_agent("stop", timeout_ms=3000, config=self.config,
+                                                hypervisor="xen:///"), FAILED)
             finally:
                 qemu.kill()
-        self.assertEqual(self.run_agent("stop", config=self.config, hypervisor="xen:///"), SUCCESS)
-        self.assertEqual(self.daemon.asked("guest-stop"), [])
+
+    def faulty_resources(self, name):
+        """The parameters of resources that cannot be started, and that name this guest."""
+        yield {"guest": name, "force_stop": "maybe"}
+        yield {"guest": name, "hypervisor": "xen:///"}
+        yield {"guest": name, "config": self.config}  # which is of another guest
+        for uuid in ("", "<uuid>damaged</uuid>", "<cut off"):
+            self.config.write_text(XML.replace(f"<uuid>{UUID}</uuid>", uuid).replace("g1", name))
+            yield {"config": self.config}
+
+    def test_stop_of_a_faulty_resource_stops_its_guest(self):
+        self.serve(lambda request: here("running"))
+        for wrong in self.faulty_resources("web"):
+            self.daemon.requests.clear()
+            self.assertEqual(self.run_agent("stop", **wrong), SUCCESS, (wrong, self.said))
+            self.assertEqual(self.daemon.asked("guest-here")[0]["guest"], "web")
+            self.assertEqual([one["guest"] for one in self.daemon.asked("guest-stop")], [UUID])
+
+    def test_stop_of_a_faulty_resource_without_a_daemon_goes_by_the_process(self):
+        name = f"web{os.getpid()}"
+        for wrong in self.faulty_resources(name):
+            self.assertEqual(self.run_agent("stop", **wrong), SUCCESS, (wrong, self.said))
+        self.config.write_text(XML)
+        with subprocess.Popen([sys.executable, "-c", "import time; time.sleep(60)", "-name",
+                               f"guest={name},debug-threads=on"]) as qemu:
+            try:
+                for wrong in self.faulty_resources(name):
+                    self.assertEqual(self.run_agent("stop", timeout_ms=1000, **wrong), FAILED, wrong)
+            finally:
+                qemu.kill()
+
+    def test_stop_after_the_file_was_given_another_uuid(self):
+        other = UUID[:-1] + "2"
+        self.serve(lambda request: here("running"))
+        self.assertEqual(self.run_agent("start", config=self.config), SUCCESS)
+        self.config.write_text(XML.replace(UUID, other))
+        self.assertEqual(self.run_agent("stop", config=self.config), SUCCESS, self.said)
+        self.assertEqual([one["guest"] for one in self.daemon.asked("guest-stop")], [UUID, other])
+
+    def test_stop_with_a_timeout_of_hours_asks_for_what_wardomd_accepts(self):
+        self.serve(lambda request: here("running"))
+        self.assertEqual(self.run_agent("stop", timeout_ms=7200000, guest="g1"), SUCCESS)
+        self.assertEqual(self.daemon.asked("guest-stop")[0]["shutdown_ms"], 3600000)
 
     def test_stop_of_what_may_have_arrived_here(self):
         self.config.write_text("<domain>cut off")
