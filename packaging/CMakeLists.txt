@@ -29,6 +29,9 @@ install(FILES monitoring/wardom.rules.yml monitoring/wardom-dashboard.json
         DESTINATION /usr/share/wardom/monitoring)
 install(FILES systemd/wardom-keeper.service systemd/wardomd.service
         DESTINATION /usr/lib/systemd/system)
+install(FILES systemd/wardom-qdevice-unit.service systemd/wardom-qdevice-unit.path
+        DESTINATION /usr/lib/systemd/system)
+install(PROGRAMS systemd/wardom-qdevice-unit DESTINATION /usr/libexec/wardom)
 install(FILES man/wardomd.8 man/wardom-keeper.8 man/wardomctl.8 man/fence_wardom.8
         man/wardom-qemu-hook.8 man/wardom-alert.8 man/wardom-split.8 DESTINATION /usr/share/man/man8)
 install(FILES man/ocf_wardom_Guest.7 man/ocf_wardom_HostGuard.7 DESTINATION /usr/share/man/man7)

@@ -1,10 +1,13 @@
 #include "agents/wardomctl/quorum_command.hpp"
 
+#include <unistd.h>
+
 #include <boost/json.hpp>
 #include <iostream>
 #include <memory>
 
 #include "agents/wardomctl/command.hpp"
+#include "libha/proc/child.hpp"
 
 namespace wardom::ctl {
 namespace {
@@ -99,15 +102,26 @@ int show_here(const QuorumOptions& options) {
 
 // --- the commands
 
-int setup(const QuorumOptions& options) {
-  return options.alone() ? change_here(options, options.times)
-                         : change_quorum_on_all(options, false);
+// pcs needs a corosync-qdevice.service with any quorum device. Wherever wardomd runs, systemd calls
+// the same program when corosync.conf changes.
+void update_qdevice_unit() {
+  constexpr const char* kProgram = "/usr/libexec/wardom/wardom-qdevice-unit";
+  constexpr std::chrono::seconds kTimeout{30};
+  if (::access(kProgram, X_OK) != 0) return;
+  const auto ran = proc::run_child({kProgram}, kTimeout);
+  if (ran.code != 0) std::cerr << "wardomctl: " << kProgram << " failed\n" << ran.said;
 }
 
-int remove(const QuorumOptions& options) {
-  return options.alone() ? change_here(options, std::nullopt)
-                         : change_quorum_on_all(options, true);
+int apply_wish(const QuorumOptions& options, const corosync_conf::Wish& wish) {
+  const int code =
+      options.alone() ? change_here(options, wish) : change_quorum_on_all(options, !wish);
+  if (code == kDone && !options.print && !options.one_file) update_qdevice_unit();
+  return code;
 }
+
+int setup(const QuorumOptions& options) { return apply_wish(options, options.times); }
+
+int remove(const QuorumOptions& options) { return apply_wish(options, std::nullopt); }
 
 int status(const QuorumOptions& options) {
   return options.alone() ? show_here(options) : show_quorum_of_all(options);

@@ -22,6 +22,7 @@ BuildRequires:  openssl-devel
 BuildRequires:  libsodium-devel
 BuildRequires:  libvirt-devel
 BuildRequires:  libzstd-devel
+BuildRequires:  pacemaker-libs-devel
 BuildRequires:  pugixml-devel
 BuildRequires:  tomlplusplus-devel
 BuildRequires:  xxhash-devel
@@ -51,6 +52,8 @@ It works by itself or under Pacemaker, for which it brings resource agents
 rm -r %{buildroot}%{_sysconfdir}/needrestart
 
 %post
+# For a cluster whose quorum device an earlier release has set up.
+%{_prefix}/libexec/wardom/wardom-qdevice-unit || :
 # Nothing is enabled or started: an installation is no configuration.
 if [ -d /run/systemd/system ]; then
   systemctl daemon-reload || :
@@ -87,6 +90,7 @@ if [ "$1" -eq 0 ]; then
     fi
     systemctl --no-reload disable wardomd.service wardom-keeper.service || :
   fi
+  %{_prefix}/libexec/wardom/wardom-qdevice-unit remove || :
 fi
 
 %posttrans
@@ -124,6 +128,7 @@ fi
 %dir %attr(0700,root,root) %{_sharedstatedir}/wardom
 %{_unitdir}/wardom-keeper.service
 %{_unitdir}/wardomd.service
+%{_unitdir}/wardom-qdevice-unit.*
 %{_mandir}/man5/wardom.toml.5*
 %{_mandir}/man7/ocf_wardom_*.7*
 %{_mandir}/man8/*.8*

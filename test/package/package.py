@@ -34,6 +34,9 @@ INSTALLED = {
     "usr/lib/ocf/resource.d/wardom/Guest": 0o755,
     "usr/lib/ocf/resource.d/wardom/HostGuard": 0o755,
     "usr/libexec/wardom/wardom-alert": 0o755,
+    "usr/libexec/wardom/wardom-qdevice-unit": 0o755,
+    "usr/lib/systemd/system/wardom-qdevice-unit.path": 0o644,
+    "usr/lib/systemd/system/wardom-qdevice-unit.service": 0o644,
     "etc/libvirt/hooks/qemu.d/wardom": 0o755,
     "etc/needrestart/conf.d/wardom.conf": 0o644,
     "etc/wardom": 0o700,
@@ -193,6 +196,21 @@ class Package(unittest.TestCase):
             machine.start("wardom-keeper", "/usr/sbin/wardom-keeper")
             machine.configured(before=OLDER)
             self.assertEqual(machine.told(), ["restart wardomd"])
+
+    def test_upgrade_gives_pcs_its_unit_where_wardom_is_the_quorum_device(self) -> None:
+        with scratch.Machine() as machine:
+            unit = "/etc/systemd/system/corosync-qdevice.service"
+            machine.put("etc/corosync/corosync.conf", "quorum {\n}\n")
+            machine.install(self.older)
+            self.assertFalse((machine.root / unit[1:]).exists())
+            machine.put("etc/corosync/corosync.conf", "quorum {\ndevice {\nmodel: wardom\n}\n}\n")
+            machine.configured(before=OLDER)
+            said = machine.run("systemd-analyze", "verify", "--recursive-errors=no", "--man=no", unit,
+                               "/usr/lib/systemd/system/wardom-qdevice-unit.path",
+                               "/usr/lib/systemd/system/wardom-qdevice-unit.service")
+            self.assertNotIn("qdevice", said)
+            machine.dpkg("--remove", "wardom")
+            self.assertFalse((machine.root / unit[1:]).exists())
 
     def test_upgrade_that_the_configuration_would_not_survive_restarts_nothing(self) -> None:
         with scratch.Machine() as machine:
