@@ -15,6 +15,7 @@
 
 #include "fencing/bmc_check.hpp"
 #include "fencing/bmcs.hpp"
+#include "fencing/cluster_nodes.hpp"
 #include "fencing/metadata.hpp"
 #include "fencing/said.hpp"
 #include "libha/control_client/control_client.hpp"
@@ -57,6 +58,7 @@ class Errand {
 
  private:
   Result<void> look_up(bool host_wanted);
+  NodeMap nodes() const { return cluster_nodes(config_, *self_, request_.corosync_conf); }
   bool off();
   bool off_by_bmc();
   bool on(Clock::time_point until);
@@ -99,14 +101,12 @@ Result<void> Errand::look_up(bool host_wanted) {
     return failure(request_.config + " names no host \"" + own_name() + "\"");
   if (!host_wanted) return success();
   if (request_.plug.empty()) return failure("no host is named; give plug");
-  const auto members = config_.members(self_->domain);
-  const auto found = std::find_if(members.begin(), members.end(), [&](const HostConfig* one) {
-    return one->name == request_.plug;
-  });
-  if (found == members.end())
-    return failure(request_.config + " names no host \"" + request_.plug.substr(0, kMaxNameBytes) +
-                   "\" in the domain of " + self_->name);
-  host_ = *found;
+  // A person, or pcmk_host_map, names a host as wardom.toml does.
+  host_ = request_.plug_is_node ? nullptr : config_.find_host(request_.plug);
+  if (host_ != nullptr && host_->domain == self_->domain) return success();
+  const auto matched = nodes().host_of(request_.plug);
+  if (!matched) return matched.error();
+  host_ = matched.value();
   return success();
 }
 
@@ -137,7 +137,7 @@ bool Errand::off() {
         std::clamp<milliseconds>(left() - kAnswerSlack, kPatienceMin / 2, kPatience);
     const auto answer = control::ask(request_.socket,
                                      {{"do", "host-fence"},
-                                      {"host", request_.plug},
+                                      {"host", host_->name},
                                       {"split", request_.split == Split::off ? "off" : "wait"},
                                       {"patience_ms", patience.count()},
                                       {"by", "fence_wardom"}},
@@ -247,7 +247,7 @@ bool Errand::on(Clock::time_point until) {
 // By a process of its own, which nobody waits for: a BMC takes its time, and guests wait for this
 // answer. What becomes of it stands in syslog.
 void Errand::on_by_itself() {
-  std::vector<std::string> words{"fence_wardom", "--action=on", "--plug=" + request_.plug,
+  std::vector<std::string> words{"fence_wardom", "--action=on", "--plug=" + host_->name,
                                  "--config=" + request_.config,
                                  "--power-timeout=" + std::to_string(kOnPatience.count())};
   std::vector<char*> argv;
@@ -319,6 +319,9 @@ int Errand::list(bool with_status) {
     std::printf("%s,%s%s\n", host->name.c_str(), with_status ? "," : "",
                 with_status ? power : "");
   }
+  // The fencer uses a device only for the node names that it lists.
+  if (!with_status)
+    for (const auto& alias : nodes().aliases()) std::printf("%s,\n", alias.c_str());
   return kDone;
 }
 
@@ -336,6 +339,7 @@ int Errand::monitor() {
 
 // Nothing of it is about a host: the fencer validates with a made-up one.
 int Errand::validate() {
+  if (const auto doubts = nodes().contradictions(); !doubts.empty()) return failed(doubts.front());
   for (const auto* host : config_.members(self_->domain)) {
     if (!host->bmc) continue;
     if (const auto password = load_bmc_password(*host->bmc); !password)

@@ -8,6 +8,7 @@
 
 #include "libha/config/config.hpp"
 #include "libha/control_client/control_client.hpp"
+#include "libha/corosync_conf/device_file.hpp"
 
 namespace wardom::fencing {
 namespace {
@@ -91,6 +92,8 @@ Result<Request> request_of(const Values& values) {
   // The fencer always tells the target's name, and the plug if a device calls it otherwise.
   for (const auto* name : {"nodename", "port", "plug"})
     if (auto plug = value(name); !plug.empty()) request.plug = std::move(plug);
+  request.plug_is_node = request.plug == value("nodename");
+  request.corosync_conf = value("corosync_conf");
   const auto split = value("split");
   if (split != "off" && split != "wait")
     return failure("split is " + shown(split) + "; give off or wait");
@@ -111,7 +114,7 @@ std::span<const Parameter> parameters() {
        "Fencing action: off, reboot, on, status, monitor, list, list-status, validate-all, "
        "metadata, manpage"},
       {"plug", 'n', "plug", "HOST", Type::text, "", {}, "port", false, true,
-       "The host, by its name in wardom.toml"},
+       "The host, by its name in wardom.toml or by its node's name"},
       {"port", '\0', "port", "HOST", Type::text, "", {}, "", true, false,
        "The host; the old name of plug"},
       {"split", '\0', "split", "off|wait", Type::choice, "off", {"off", "wait"}, "", false, false,
@@ -122,6 +125,8 @@ std::span<const Parameter> parameters() {
        "pcmk_reboot_timeout and stonith-timeout, and above D + L_late of `wardomctl status`"},
       {"config", '\0', "config", "FILE", Type::text, kDefaultConfigFile, {}, "", false, false,
        "The configuration file"},
+      {"corosync_conf", '\0', "corosync-conf", "FILE", Type::text, corosync_conf::kCorosyncConf, {},
+       "", false, false, "The file whose nodelist matches node names with hosts"},
       {"socket", '\0', "socket", "PATH", Type::text, control::kDefaultSocket, {}, "", false,
        false, "Where wardomd listens"},
       {"verbose", 'v', "verbose", "", Type::flag, "", {}, "", false, false,

@@ -50,6 +50,8 @@ enum class Split : std::uint8_t { off, wait };
 struct Request {
   Action action{Action::reboot};
   std::string plug;  // a host's name; empty: none was given
+  bool plug_is_node{false};  // the fencer has passed on Pacemaker's name of the node, unmapped
+  std::string corosync_conf;
   Split split{Split::off};
   std::chrono::seconds power_timeout{kPowerTimeout};  // of the whole call
   std::string config;                                 // wardom.toml

@@ -25,6 +25,7 @@
 #include "libha/api/requests.hpp"
 #include "libha/core/base/local_formats.hpp"
 #include "libha/corosync/corosync_ring.hpp"
+#include "libha/corosync/node_list_watch.hpp"
 #include "libha/corosync/votequorum_device.hpp"
 #include "libha/guestdisks/disk_list.hpp"
 #include "libha/history/archive.hpp"
@@ -284,6 +285,8 @@ class Daemon::Impl {
   std::unique_ptr<HostPower> power_;
   std::unique_ptr<CorosyncRing> ring_;
   std::unique_ptr<VotequorumDevice> quorum_;
+  NodeMap nodes_{options_.config, self_, {}};
+  std::unique_ptr<NodeListWatch> node_watch_;
   SystemStop system_stop_;  // its adapter's alone
   std::unique_ptr<libvirt::LibvirtHypervisor> hypervisor_;
   StartAborter aborter_{is_input<core::ActDone>()};
@@ -327,6 +330,10 @@ Result<void> Daemon::Impl::open_adapters() {
   quorum_ = std::make_unique<VotequorumDevice>(port::QuorumDeviceEvents{
       is_input<core::DeviceSet>(), is_input<core::DeviceLost>(), is_input<core::RingFormed>(),
       is_input<core::VoteTaken>()});
+  pacemaker_.match_nodes_by(nodes_);
+  node_watch_ = std::make_unique<NodeListWatch>([this](corosync_conf::NodeList nodes) {
+    asio::post(io_, [this, nodes] { nodes_ = NodeMap(options_.config, self_, nodes); });
+  });
   libvirt::HypervisorOptions libvirt_options;
   libvirt_options.uri = options_.libvirt_uri;
   libvirt_options.last_check = [this](const GuestId& guest, const std::string& xml) {
@@ -373,6 +380,7 @@ Sight Daemon::Impl::sight() {
     sight.strangers.push_back(one.address +
                               (one.link == Link::mgmt ? " (mgmt)" : " (storage)"));
   sight.pacemaker = &pacemaker_;
+  sight.nodes = &nodes_;
   sight.problems.insert(sight.problems.end(), needs_.problems().begin(), needs_.problems().end());
   sight.unplaced = foresight_.unplaced();
   sight.report_troubles = reports_->troubles();

@@ -39,7 +39,9 @@ std::int64_t number_of(const json::object& request, const char* key, std::int64_
 }
 
 // Pacemaker's name of a node, or corosync's id of it where the name is none of wardom.toml's.
-HostId host_of(const json::object& request, const Config& config) {
+HostId host_of(const json::object& request, const Config& config, const NodeMap* nodes) {
+  if (nodes != nullptr)
+    if (const auto matched = nodes->host_of(field_of(request, "node"))) return matched.value()->id;
   const auto* host = config.find_host(field_of(request, "node"));
   const auto id = number_of(request, "nodeid", 0);
   if (host == nullptr && id > 0 && id <= kMaxHostId)
@@ -60,13 +62,14 @@ std::string resource_text(const json::object& request) {
 
 }  // namespace
 
-Result<Alert> alert_of(const json::object& request, const Config& config, WallTime now) {
+Result<Alert> alert_of(const json::object& request, const Config& config, WallTime now,
+                       const NodeMap* nodes) {
   Alert alert;
   const auto kind = field_of(request, "kind");
   const auto node = field_of(request, "node");
   const auto desc = field_of(request, "desc");
   if (node.empty()) return failure("pacemaker-alert: no node is named");
-  alert.host = host_of(request, config);
+  alert.host = host_of(request, config, nodes);
   if (alert.host == kNoHost)
     return failure("pacemaker-alert: wardom.toml has no host \"" + node + "\"");
   const auto at = number_of(request, "at_ms", now.ms);
@@ -86,7 +89,7 @@ Result<Alert> alert_of(const json::object& request, const Config& config, WallTi
 }
 
 void PacemakerDesk::take_alert(const json::object& request, const control::Answer& answer) {
-  auto alert = alert_of(request, config_, now_());
+  auto alert = alert_of(request, config_, now_(), nodes_);
   if (!alert) return answer(reply_error(kUsage, alert.error().message));
   heard_(alert.value());
   auto& known = alerts_[alert.value().host];

@@ -12,6 +12,7 @@
 #include "libha/config/config.hpp"
 #include "libha/control/control_server.hpp"
 #include "libha/core/model/inputs.hpp"
+#include "libha/nodes/node_map.hpp"
 #include "libha/wire/ring_messages.hpp"
 
 namespace wardom::daemon {
@@ -29,7 +30,8 @@ struct Alert {
 };
 
 // Error: what is wrong with the request.
-Result<Alert> alert_of(const boost::json::object& request, const Config& config, WallTime now);
+Result<Alert> alert_of(const boost::json::object& request, const Config& config, WallTime now,
+                       const NodeMap* nodes = nullptr);
 
 class PacemakerDesk {
  public:
@@ -49,6 +51,9 @@ class PacemakerDesk {
         tell_(std::move(tell)),
         heard_(std::move(heard)) {}
 
+  // `nodes` must outlive the desk.
+  void match_nodes_by(const NodeMap& nodes) { nodes_ = &nodes; }
+
   // The handlers of commands (commands.cpp).
   void take_alert(const boost::json::object& request, const control::Answer& answer);
   void take_guard(const boost::json::object& request, const control::Answer& answer);
@@ -62,6 +67,7 @@ class PacemakerDesk {
  private:
   const Config& config_;
   HostId self_;
+  const NodeMap* nodes_{nullptr};
   std::function<WallTime()> now_;
   std::function<void(const core::Note&)> tell_;
   std::function<void(const Alert&)> heard_;

@@ -437,6 +437,12 @@ void Requests::migrate_guest(const json::object& request, control::Answer answer
   if (!view && !has_read_all(member)) return answer(not_yet());
   if (!view) return answer(reply_error(kFailed, no_guest(guest)));
   const auto* target = member_called(sight, to);
+  // ocf:wardom:Guest gives Pacemaker's name of the node.
+  if (request.contains("to_node") && sight.nodes != nullptr) {
+    const auto host = sight.nodes->host_of(to);
+    if (!host) return answer(reply_error(kUsage, host.error().message));
+    target = host.value();
+  }
   if (target == nullptr) return answer(no_host(to));
   if (target->id == sight.self.id)
     return answer(reply_error(kUsage, "guest migrate: " + to + " is this host"));

@@ -438,6 +438,7 @@ json::value status(const Sight& sight) {
   };
   add(member.problems(now.at));
   add(sight.problems);
+  if (sight.nodes != nullptr) add(sight.nodes->findings());
   add(outage_notes(sight.config, member.hosts(now.at)));
   for (const auto& trouble : sight.loop.keeper_troubles())
     (trouble.remedy.empty() ? notes : problems)

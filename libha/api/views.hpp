@@ -11,6 +11,7 @@
 #include "libha/api/pacemaker_desk.hpp"
 #include "libha/config/config.hpp"
 #include "libha/core/base/result.hpp"
+#include "libha/nodes/node_map.hpp"
 #include "libha/runtime/loop.hpp"
 
 namespace wardom::daemon {
@@ -44,6 +45,7 @@ struct Sight {
   std::map<std::string, std::size_t> reports_waiting{};  // by [[report]]
   bool hook_absent{false};  // libvirt has started a guest without asking Wardom's hook
   std::vector<core::Problem> problems{};  // and notes, of the daemon's other parts
+  const NodeMap* nodes{nullptr};          // corosync's; nullptr: nothing is known of them
 };
 
 boost::json::value status(const Sight& sight);

@@ -1,1 +1,2 @@
-wardom_layer(corosync_conf SOURCES device_file.cpp device_section.cpp DEPENDS core input proc)
+wardom_layer(corosync_conf SOURCES device_file.cpp device_section.cpp node_list.cpp
+             DEPENDS core input proc)

@@ -222,6 +222,19 @@ Result<std::vector<std::uint32_t>> node_ids(const std::string& text) {
   return ids;
 }
 
+Result<NodeList> node_list(const std::string& text) {
+  const auto file = parse(text);
+  if (!file) return file.error();
+  const auto sections = file.value().all("nodelist.node");
+  NodeList nodes(sections.size());
+  std::size_t at = 0;
+  for (const auto& one : file.value().settings) {
+    while (at < sections.size() && sections[at].ends < one.line) ++at;
+    if (at < sections.size() && one.section == "nodelist.node") nodes[at].set(one.key, one.value);
+  }
+  return nodes;
+}
+
 namespace {
 
 std::span<const Setting> settings_in(const File& file, const Section& section) {

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "libha/core/base/result.hpp"
+#include "libha/corosync_conf/node_list.hpp"
 
 namespace wardom::corosync_conf {
 
@@ -35,6 +36,8 @@ Result<std::optional<DeviceSection>> device_section(const std::string& text);
 
 // The node ids of the nodelist, in its order. Error: the file cannot be followed.
 Result<std::vector<std::uint32_t>> node_ids(const std::string& text);
+// Its nodes, likewise.
+Result<NodeList> node_list(const std::string& text);
 
 // A host of the ring, with its addresses as the file has them.
 struct RingNode {

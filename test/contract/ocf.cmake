@@ -9,3 +9,6 @@ endforeach()
 add_test(NAME agents.ocf COMMAND Python3::Interpreter ${CMAKE_CURRENT_LIST_DIR}/ocf_tools.py
          $<TARGET_FILE:wardom-ocf-guest> $<TARGET_FILE:wardom-ocf-hostguard>)
 set_tests_properties(agents.ocf PROPERTIES LABELS agents TIMEOUT 300)
+add_test(NAME contract_node_names COMMAND Python3::Interpreter
+         ${CMAKE_CURRENT_LIST_DIR}/node_names.py $<TARGET_FILE:fence_wardom>)
+set_tests_properties(contract_node_names PROPERTIES LABELS contract TIMEOUT 100)
