@@ -6,7 +6,7 @@ add_executable(wardomctl main.cpp cib_limits.cpp client.cpp command.cpp config_c
                print.cpp quorum_command.cpp quorum_domain.cpp report_command.cpp virtualdomain.cpp
                volume_change.cpp volume_command.cpp volume_common.cpp volume_dump.cpp
                volume_format.cpp volume_json.cpp volume_locks.cpp volume_repair.cpp volume_show.cpp
-               volume_restore.cpp volume_superblocks.cpp volume_text.cpp)
+               import_checks.cpp volume_restore.cpp volume_superblocks.cpp volume_text.cpp)
 # Only this folder, as cmake/layers.cmake does: libha is seen through the layers that are linked.
 set(root ${CMAKE_BINARY_DIR}/layers/wardomctl)
 file(MAKE_DIRECTORY ${root}/agents)
@@ -15,3 +15,4 @@ target_include_directories(wardomctl PRIVATE ${root})
 target_compile_definitions(wardomctl PRIVATE WARDOM_VERSION="${PROJECT_VERSION}")
 target_link_libraries(wardomctl PRIVATE wardom_config wardom_control_client wardom_corosync_conf wardom_disk
                       wardom_json wardom_needs wardom_proc wardom_text wardom_volume_admin wardom_watchdog CLI11::CLI11 pugixml::pugixml)
+target_link_libraries(wardomctl PRIVATE wardom_guestxml wardom_pacemaker)

@@ -121,14 +121,25 @@ std::string report(const Imported& imported) {
   return text.empty() ? "no resource is of ocf:heartbeat:VirtualDomain\n" : text;
 }
 
+// Printed last, where a long diff does not push them off the screen.
+std::string risks_of(const Imported& imported) {
+  std::string text;
+  for (const auto& one : imported.resources)
+    for (const auto& risk : one.risks) text += "warning: " + one.id + ": " + risk + "\n";
+  return text;
+}
+
 json::value to_json(const Imported& imported, bool applied) {
   json::array resources;
-  for (const auto& one : imported.resources)
+  for (const auto& one : imported.resources) {
+    auto warnings = one.warnings;
+    warnings.insert(warnings.end(), one.risks.begin(), one.risks.end());
     resources.push_back(json::object{{"id", one.id},
                                      {"becomes_guest", one.reasons.empty()},
                                      {"left_out", json::value_from(one.left_out)},
-                                     {"warnings", json::value_from(one.warnings)},
+                                     {"warnings", json::value_from(warnings)},
                                      {"reasons", json::value_from(one.reasons)}});
+  }
   return json::object{{"resources", std::move(resources)}, {"applied", applied}};
 }
 
@@ -145,13 +156,14 @@ Result<void> apply(const Imported& imported) {
   return success();
 }
 
-int import(const ImportOptions& options) {
+int import(const ImportOptions& options, const std::string& socket) {
   if (options.apply && !options.file.empty())
     return fail(kUsage, "--apply changes this cluster's CIB, and takes no file");
   const auto cib = read_cib(options);
   if (!cib) return fail(kFailed, cib.error().message);
   const auto imported = import_virtualdomain(
-      cib.value(), std::set<std::string>(options.dropped.begin(), options.dropped.end()));
+      cib.value(), std::set<std::string>(options.dropped.begin(), options.dropped.end()),
+      slowest_proof(socket));
   if (!imported)
     return fail(kFailed, name_of(options) + ": " + imported.error().message);
   const auto& found = imported.value();
@@ -165,7 +177,7 @@ int import(const ImportOptions& options) {
     if (const auto done = apply(found); !done) return fail(kFailed, done.error().message);
   }
   if (options.print) {
-    std::cerr << report(found);
+    std::cerr << report(found) << risks_of(found);
     std::cout << found.after << "\n";
   } else if (options.as_json) {
     std::cout << to_json(found, options.apply && found.some()) << "\n";
@@ -173,7 +185,7 @@ int import(const ImportOptions& options) {
     const auto changes = compared({"diff", "--unified=1", "--label=before", "--label=after"},
                                   found.before, found.after);
     if (!changes) return fail(kFailed, changes.error().message);
-    std::cout << report(found) << changes.value();
+    std::cout << report(found) << changes.value() << risks_of(found);
     if (found.some())
       std::cout << (options.apply ? "applied; now: crm_resource --refresh\n"
                                   : "nothing was changed; --apply does it\n");
@@ -183,7 +195,7 @@ int import(const ImportOptions& options) {
 
 }  // namespace
 
-void add_import_command(CLI::App& app, int& exit_code) {
+void add_import_command(CLI::App& app, const std::string& socket, int& exit_code) {
   auto options = std::make_shared<ImportOptions>();
   auto* command = app.add_subcommand(
       "import-virtualdomain", "Make Pacemaker's VirtualDomain resources resources of Wardom");
@@ -199,7 +211,7 @@ void add_import_command(CLI::App& app, int& exit_code) {
   command->add_flag("--restart-guests", options->restart_guests,
                     "With --apply, outside of maintenance mode: Pacemaker restarts the guests");
   add_json_flag(*command, options->as_json);
-  command->callback([options, &exit_code] { exit_code = import(*options); });
+  command->callback([options, &socket, &exit_code] { exit_code = import(*options, socket); });
 }
 
 }  // namespace wardom::ctl

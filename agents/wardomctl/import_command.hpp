@@ -5,6 +5,6 @@
 
 namespace wardom::ctl {
 
-void add_import_command(CLI::App& app, int& exit_code);
+void add_import_command(CLI::App& app, const std::string& socket, int& exit_code);
 
 }  // namespace wardom::ctl

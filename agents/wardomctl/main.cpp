@@ -274,7 +274,7 @@ int main(int argc, char** argv) {
   add_domain_commands(app, exit_code);
   add_host_commands(app, exit_code);
   add_quorum_commands(app, options.socket, exit_code);
-  add_import_command(app, exit_code);
+  add_import_command(app, options.socket, exit_code);
   add_key_commands(app, options.socket, exit_code);
   add_volume_commands(app, options.socket, exit_code);
   add_report_commands(app, options.socket, exit_code);

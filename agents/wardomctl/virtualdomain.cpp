@@ -7,6 +7,8 @@
 #include <sstream>
 #include <string_view>
 
+#include "libha/pacemaker/values.hpp"
+
 namespace wardom::ctl {
 namespace {
 
@@ -63,6 +65,14 @@ bool means_virtualdomain(const pugi::xml_node& node) {
          (type.empty() || type == "VirtualDomain") && !(provider.empty() && type.empty());
 }
 
+// A value that was read as it stands, with its entities and character references resolved.
+std::string unescaped(const std::string& value) {
+  if (value.find('&') == std::string::npos) return value;
+  pugi::xml_document document;
+  document.load_string(("<a v=\"" + value + "\"/>").c_str());
+  return document.child("a").attribute("v").value();
+}
+
 // A CIB is some ten levels deep. What follows goes down into it by recursion.
 struct DepthLimit : pugi::xml_tree_walker {
   static constexpr int kMost = 200;
@@ -101,8 +111,11 @@ struct Unit {
 
 class Importer {
  public:
-  Importer(pugi::xml_document& document, const std::set<std::string>& dropped)
-      : configuration_(document.child("cib").child("configuration")), dropped_(dropped) {
+  Importer(pugi::xml_document& document, const std::set<std::string>& dropped,
+           const SlowestProof& proof)
+      : configuration_(document.child("cib").child("configuration")),
+        dropped_(dropped),
+        proof_(proof) {
     each_below(configuration_, [this](const pugi::xml_node& node) {
       if (const auto id = node.attribute("id")) by_id_.emplace(id.value(), node);
       if (const auto id = node.attribute("id-ref")) referred_.insert(id.value());
@@ -116,7 +129,10 @@ class Importer {
   std::vector<ImportedResource> run() {
     const auto units = find_units();
     for (const auto& unit : units)
-      for (const auto& primitive : unit.primitives) ++users_of_[config_of(unit, primitive)];
+      for (const auto& primitive : unit.primitives) {
+        ++users_of_[config_of(unit, primitive)];
+        open_files(unit, primitive);
+      }
     std::vector<ImportedResource> done;
     for (const auto& unit : units) {
       for (auto& one : treat(unit)) done.push_back(std::move(one));
@@ -182,12 +198,87 @@ class Importer {
     return known->second;
   }
 
+  // Its absolute ones: rules may give a resource another file on each node.
+  std::set<std::string> configs_of(const Unit& unit, const pugi::xml_node& primitive) const {
+    std::set<std::string> configs;
+    for (const auto& resource : {primitive, unit.agents.front()}) {
+      for (const auto& one : parameters_of(resource))
+        if (one.name == "config" && one.value.starts_with('/')) configs.insert(one.value);
+      if (!configs.empty()) break;
+    }
+    return configs;
+  }
+
+  void open_files(const Unit& unit, const pugi::xml_node& primitive) {
+    for (const auto& config : configs_of(unit, primitive)) {
+      if (!files_.contains(config)) files_.emplace(config, inspect_guest_file(unescaped(config)));
+      const auto& file = files_.at(config);
+      if (file.uuid.empty()) continue;
+      for (const auto& key : {"the uuid " + file.uuid, "the name " + file.name})
+        resources_with_[key].insert(primitive.attribute("id").value());
+    }
+  }
+
+  void judge_files(const Unit& unit, const pugi::xml_node& primitive, ImportedResource& one) const {
+    for (const auto& config : configs_of(unit, primitive)) {
+      const auto& file = files_.at(config);
+      if (!file.unchecked.empty()) one.risks.push_back(file.unchecked);
+      if (!file.fault.empty()) one.reasons.push_back(file.fault);
+      if (file.uuid.empty()) continue;
+      for (const auto& key : {"the uuid " + file.uuid, "the name " + file.name}) {
+        const auto& all = resources_with_.at(key);
+        if (all.size() < 2) continue;
+        const auto& other = *all.begin() == one.id ? *all.rbegin() : *all.begin();
+        one.reasons.push_back("config=" + config + ": has " + key + ", and so has the guest of " +
+                              other + ": give each guest its own");
+      }
+    }
+  }
+
+  // Of sets of meta attributes, in Pacemaker's order, without those for other operations.
+  std::optional<std::string> timeout_in(const pugi::xml_node& owner, std::string_view op) const {
+    std::optional<std::string> timeout;
+    double best = 0;
+    for (const auto& child : owner.children("meta_attributes")) {
+      const auto set = meant(child);
+      bool names_ops = false;
+      bool names_op = false;
+      each_below(meant(set.child("rule")), [&](const pugi::xml_node& node) {
+        if (std::string_view(node.name()) != "op_expression") return;
+        names_ops = true;
+        names_op = names_op || op == node.attribute("name").value();
+      });
+      const double score = set.attribute("score").as_double();  // reads INFINITY too
+      if (names_ops != names_op || (timeout && score <= best)) continue;
+      for (const auto& pair : set.children("nvpair"))
+        if (std::string_view(meant(pair).attribute("name").value()) == "timeout") {
+          timeout = meant(pair).attribute("value").value();
+          best = score;
+        }
+    }
+    return timeout;
+  }
+
+  std::optional<std::string> timeout_of(const Unit& unit, const pugi::xml_node& primitive,
+                                        const char* name) const {
+    for (const auto& resource : {primitive, unit.agents.front()}) {
+      const auto op = meant(resource.child("operations")).find_child_by_attribute("name", name);
+      if (!op) continue;
+      if (const auto timeout = op.attribute("timeout")) return timeout.value();
+      if (auto timeout = timeout_in(op, name)) return timeout;
+      break;  // it replaces the template's
+    }
+    const auto [known, fresh] = default_timeouts_.try_emplace(name);
+    if (fresh) known->second = timeout_in(configuration_.child("op_defaults"), name);
+    return known->second;
+  }
+
   // The nearest word counts.
   bool migrates(const Unit& unit, const pugi::xml_node& primitive) const {
     for (const auto& owner :
          {primitive, unit.agents.front(), primitive.parent(), configuration_.child("rsc_defaults")})
       for (const auto& one : meta_attributes_of(owner))
-        if (one.name == "allow-migrate") return is_yes(one.value);
+        if (one.name == "allow-migrate") return pacemaker::is_true(one.value);
     return false;
   }
 
@@ -201,6 +292,10 @@ class Importer {
       judge(resource, one, out);
       if (is_one_of(resource.name(), {"primitive"})) {
         judge_config(config_of(unit, resource), one);
+        judge_files(unit, resource, one);
+        for (auto risk : {check_start_timeout(timeout_of(unit, resource, "start"), proof_),
+                          check_stop_timeout(timeout_of(unit, resource, "stop"))})
+          if (!risk.empty()) one.risks.push_back(std::move(risk));
         if (migrates(unit, resource))
           one.warnings.push_back("allow-migrate needs [migration] in wardom.toml of all hosts; "
                                  "without it Pacemaker's moves stop the guest, and boot it anew");
@@ -212,6 +307,7 @@ class Importer {
       for (auto& one : told) {
         one.left_out.clear();
         one.warnings.clear();
+        one.risks.clear();
         if (one.reasons.empty())
           one.reasons.push_back("shares a template with a resource that stays with VirtualDomain");
       }
@@ -286,6 +382,10 @@ class Importer {
 
   pugi::xml_node configuration_;
   const std::set<std::string>& dropped_;
+  SlowestProof proof_;
+  mutable std::map<std::string, std::optional<std::string>> default_timeouts_;  // by operation
+  std::map<std::string, GuestFile> files_;                       // by config
+  std::map<std::string, std::set<std::string>> resources_with_;  // by a guest's uuid or name
   std::map<std::string, pugi::xml_node> by_id_;
   std::set<std::string> referred_;  // ids that an id-ref names
   static constexpr std::size_t kMostRulesNamed = 8;  // for each resource
@@ -324,7 +424,7 @@ bool is_in_maintenance(const pugi::xml_document& document) {
   for (const auto& set : config.children("cluster_property_set"))
     for (const auto& pair : set.children("nvpair"))
       if (std::string_view(pair.attribute("name").value()) == "maintenance-mode")
-        return is_yes(pair.attribute("value").value());
+        return pacemaker::is_true(pair.attribute("value").value());
   return false;
 }
 
@@ -340,7 +440,8 @@ bool Imported::some() const {
 }
 
 Result<Imported> import_virtualdomain(const std::string& cib,
-                                      const std::set<std::string>& dropped) {
+                                      const std::set<std::string>& dropped,
+                                      const SlowestProof& proof) {
   if (auto excess = excess_of(cib); !excess.empty()) return failure(std::move(excess));
   pugi::xml_document document;
   const auto parsed = document.load_buffer(cib.data(), cib.size(), kAsItStands,
@@ -362,7 +463,7 @@ Result<Imported> import_virtualdomain(const std::string& cib,
   Imported imported;
   imported.before = written(document);
   imported.in_maintenance = is_in_maintenance(document);
-  imported.resources = Importer(document, dropped).run();
+  imported.resources = Importer(document, dropped, proof).run();
   imported.after = written(document);
   return imported;
 }

@@ -17,6 +17,9 @@ add_test(NAME unit.wardomctl.quorum COMMAND Python3::Interpreter
 add_test(NAME unit.wardomctl.import COMMAND Python3::Interpreter
          ${CMAKE_CURRENT_SOURCE_DIR}/tree_import.py $<TARGET_FILE:wardomctl>)
 set_tests_properties(unit.wardomctl.volume unit.wardomctl.quorum unit.wardomctl.import PROPERTIES LABELS "unit;fast" TIMEOUT 120)
+add_test(NAME unit.wardomctl.import_checks COMMAND Python3::Interpreter
+         ${CMAKE_CURRENT_SOURCE_DIR}/tree_import_checks.py $<TARGET_FILE:wardomctl>)
+set_tests_properties(unit.wardomctl.import_checks PROPERTIES LABELS "unit;fast" TIMEOUT 120)
 set_tests_properties(unit.wardomctl.volume PROPERTIES COST 50 TIMEOUT 400)
 
 # The rules of the tree, and the proof that each of them can fail.

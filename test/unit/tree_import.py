@@ -78,7 +78,8 @@ class Import(unittest.TestCase):
         self.file = pathlib.Path(folder.name) / "cib.xml"
 
     def run_it(self, *words, code=0, text=None, **environment):
-        done = subprocess.run([PROGRAM, "import-virtualdomain", *words], input=text,
+        done = subprocess.run([PROGRAM, "--socket", self.file.with_name("sock"),
+                               "import-virtualdomain", *words], input=text,
                               capture_output=True, text=True, env={**os.environ, **environment})
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return done
