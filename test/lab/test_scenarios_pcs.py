@@ -16,6 +16,7 @@ CONF = "/etc/corosync/corosync.conf"
 UNIT = "/etc/systemd/system/corosync-qdevice.service"
 ENABLED = "/etc/systemd/system/multi-user.target.wants/corosync-qdevice.service"
 UNIT_PROGRAM = "/usr/libexec/wardom/wardom-qdevice-unit"
+GUEST_AGENT = "/usr/lib/ocf/resource.d/wardom/Guest"
 LIMIT_S = 90.0
 FRESH_RING = """\
 totem {
@@ -64,7 +65,6 @@ class PcsCluster(StackCase):
         services = self.cluster.services("n3")
         return [services[name]["running"] for name in ("corosync", "pacemaker", "wardomd")]
 
-    @slow
     def test_start_stop_and_enable(self) -> None:
         cluster = self.cluster
         cluster.must("n3", "mv", "/usr/bin/systemctl", "/usr/bin/systemctl.real")
@@ -102,7 +102,8 @@ class OtherNodeNames(StackCase):
         """n2 is named in the nodelist; only Pacemaker knows what n3 is called."""
         cluster = self.cluster
         text = cluster.must("n1", "cat", CONF).replace("name: n2", "name: n2.example.org")
-        text = re.sub(r" *name: n3\n", "", text)
+        text = re.sub(r" *(name: n3|ring1_addr: .*)\n", "", text)  # two links would need names
+        text = re.sub(r"interface \{\s*linknumber: 1[^}]*\}", "", text)
         for service in ("pacemaker", "corosync"):
             for host in cluster.host_names:
                 cluster.ask_manager(host, "stop", service)
@@ -114,17 +115,20 @@ class OtherNodeNames(StackCase):
         self.await_online("n1", "n1", "n2.example.org", "gamma")
 
     @slow
-    def test_pacemaker_fences_the_host_of_the_node(self) -> None:
+    def test_a_node_is_migrated_to_and_fenced_as_its_host(self) -> None:
         cluster = self.cluster
         self.rename_nodes()
         listed = cluster.must("n1", "fence_wardom", "-o", "list").split()
         self.assertEqual(listed, ["n1,", "n2,", "n3,", "n2.example.org,", "gamma,"])
         self.assertIn('node "n2.example.org" (id 2) is n2',
                       cluster.must("n1", "wardomctl", "status"))
+        cluster.must("n1", "env", "OCF_RESOURCE_INSTANCE=vm", "OCF_RESKEY_guest=g1",
+                     "OCF_RESKEY_CRM_meta_migrate_target=n2.example.org", GUEST_AGENT, "migrate_to")
+        eventually("g1 runs on n2", lambda: cluster.truth()["g1"]["running_on"] == ["n2"])
         cluster.must("n1", "stonith_admin", "--register", "wardom", "--agent", "fence_wardom")
-        cluster.must("n1", "stonith_admin", "--fence", "n2.example.org")
+        cluster.must("n1", "stonith_admin", "--fence", "gamma")
         self.assertEqual([cluster.is_powered(host) for host in cluster.host_names],
-                         [True, False, True])
+                         [True, True, False])
 
 
 class FaultyResource(StackCase):
@@ -139,7 +143,7 @@ class FaultyResource(StackCase):
             self.put(host, "/run/g1.xml", xml)
             cluster.must(host, "env", "OCF_RESOURCE_INSTANCE=vm", "OCF_RESKEY_config=/run/g1.xml",
                          "OCF_RESKEY_force_stop=yes", "OCF_RESKEY_socket=/run/mistyped.sock",
-                         "/usr/lib/ocf/resource.d/wardom/Guest", "stop")
+                         GUEST_AGENT, "stop")
             self.assertEqual(cluster.truth()["g1"]["running_on"], ["n1"] if host == "n2" else [])
 
 
@@ -155,8 +159,9 @@ class ForeignRing(StackCase):
         cluster = self.cluster
         whole = cluster.must("n1", "cat", CONF)
         self.restart_corosync(FRESH_RING)
-        self.put("n1", CONF, whole)  # what runs counts, not the file
         self.await_problem("n1", "ring is not this domain", 'only node "node1"')
+        self.put("n1", CONF, whole)  # what runs counts, not the file
+        self.assertIn("ring is not this domain", cluster.must("n1", "wardomctl", "status"))
 
         self.restart_corosync(re.sub(r"node \{\s*name: n3[^}]*\}", "", whole))
         self.await_problem("n1", "ring is not this domain", "lacks n3 (id 3)")
