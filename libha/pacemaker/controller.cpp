@@ -26,14 +26,19 @@ void on_event(pcmk_ipc_api_t* /*api*/, pcmk_ipc_event event, crm_exit_t status, 
   }
 }
 
-// Blocks for as long as the controller does.
-NodeNames ask_controller() {
+// Connecting and sending block for as long as the controller does.
+NodeNames ask_controller(std::chrono::milliseconds timeout) {
+  const auto until = std::chrono::steady_clock::now() + timeout;
   NodeNames names;
   pcmk_ipc_api_t* api = nullptr;
   if (pcmk_new_ipc_api(&api, pcmk_ipc_controld) != pcmk_rc_ok) return names;
   pcmk_register_ipc_callback(api, on_event, &names);
-  if (pcmk_connect_ipc(api, pcmk_ipc_dispatch_sync) == pcmk_rc_ok) {
-    pcmk_controld_api_list_nodes(api);
+  if (pcmk_connect_ipc(api, pcmk_ipc_dispatch_poll) == pcmk_rc_ok) {
+    // The reply is an event that follows the acknowledgement; a synchronous call would miss it.
+    const bool sent = pcmk_controld_api_list_nodes(api) == pcmk_rc_ok;
+    while (sent && names.empty() && std::chrono::steady_clock::now() < until &&
+           pcmk_poll_ipc(api, static_cast<int>(timeout.count())) == pcmk_rc_ok)
+      pcmk_dispatch_ipc(api);
     pcmk_disconnect_ipc(api);
   }
   pcmk_free_ipc_api(api);
@@ -43,9 +48,9 @@ NodeNames ask_controller() {
 }  // namespace
 
 NodeNames node_names(std::chrono::milliseconds timeout) {
-  std::packaged_task<NodeNames()> task(ask_controller);
+  std::packaged_task<NodeNames(std::chrono::milliseconds)> task(ask_controller);
   auto names = task.get_future();
-  std::thread asking(std::move(task));
+  std::thread asking(std::move(task), timeout);
   if (names.wait_for(timeout) != std::future_status::ready) {
     asking.detach();
     return {};

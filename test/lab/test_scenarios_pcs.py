@@ -118,8 +118,9 @@ class OtherNodeNames(StackCase):
     def test_a_node_is_migrated_to_and_fenced_as_its_host(self) -> None:
         cluster = self.cluster
         self.rename_nodes()
-        listed = cluster.must("n1", "fence_wardom", "-o", "list").split()
-        self.assertEqual(listed, ["n1,", "n2,", "n3,", "n2.example.org,", "gamma,"])
+        eventually("the agent lists every name", lambda: cluster.must(
+            "n1", "fence_wardom", "-o", "list").split() == [
+                "n1,", "n2,", "n3,", "n2.example.org,", "gamma,"])
         self.assertIn('node "n2.example.org" (id 2) is n2',
                       cluster.must("n1", "wardomctl", "status"))
         cluster.must("n1", "env", "OCF_RESOURCE_INSTANCE=vm", "OCF_RESKEY_guest=g1",
