@@ -336,6 +336,15 @@ bool is_surely_not_here(const Call& call, const Named& named) {
          !runs_by_name(named.guest) && !has_qemu_called(named.guest);
 }
 
+// A slip in one resource's parameters or file must not stop another resource's guest.
+bool belongs_to_another(const Call& call, Named named) {
+  if (named.uuid.empty()) {
+    const auto answer = ask_here(call, named);
+    if (const auto* shown = shown_in(answer)) named.uuid = text_in(*shown, "uuid");
+  }
+  return is_noted_by_another(call, named.uuid, named.guest);
+}
+
 // Pacemaker stops what did not start, and fences the host where that fails. So faulty parameters
 // fail no stop: the guest that they name is stopped if it is here, or if its start was asked for in
 // this boot. Only a guest that may have arrived and that nothing names cannot be called stopped.
@@ -343,13 +352,16 @@ int stop_faulty(const Call& call, Named named, const Fault& fault) {
   if (named.guest.empty()) named.guest = named.likely;
   const bool asked = has_note(call);
   if (named.guest.empty()) return asked ? fail(fault.code, fault.what) : success;
-  return !asked && is_surely_not_here(call, named) ? success : stop_named(call, named);
+  if (!asked && (is_surely_not_here(call, named) || belongs_to_another(call, named)))
+    return success;
+  return stop_named(call, named);
 }
 
-// The guest that this resource has started here, if its file or its faulty parameters no longer
-// name that one.
-std::optional<Named> started_before(const Call& call, const Named& named, bool faulty) {
-  const auto note = read_note(call, faulty ? std::nullopt : std::optional(guest_parameter()));
+// The guest that this resource has started here, if its file no longer names that one. A note with
+// another `guest` is of an earlier resource of this name.
+std::optional<Named> started_before(const Call& call, const Named& named) {
+  const bool unnamed = !parameter("guest") && !parameter("config");
+  const auto note = read_note(call, unnamed ? std::nullopt : std::optional(guest_parameter()));
   if (!note) return std::nullopt;
   const auto& guest = note->uuid.empty() ? note->guest : note->uuid;
   const bool same = guest == named.uuid || guest == named.guest ||
@@ -366,9 +378,10 @@ void correct_socket() {
 
 int stop(const Call& call, const Named& named, const std::optional<Fault>& fault) {
   correct_socket();
-  if (const auto before = started_before(call, named, fault.has_value())) {
+  if (const auto before = started_before(call, named)) {
     if (const int code = stop_named(call, *before); code != success) return code;
     remove_note(call);
+    if (!named.guest.empty() && belongs_to_another(call, named)) return success;
   }
   const int code = fault ? stop_faulty(call, named, *fault) : stop_named(call, named);
   if (code == success) remove_note(call);

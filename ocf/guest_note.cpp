@@ -35,6 +35,23 @@ std::optional<GuestNote> read_note(const Call& call, const std::optional<std::st
   return note;
 }
 
+bool is_noted_by_another(const Call& call, const std::string& uuid, const std::string& name) {
+  const std::string prefix = std::string("wardom-") + kAgent + "-";
+  std::error_code error;
+  for (std::filesystem::directory_iterator file(note_directory(), error), end;
+       !error && file != end; file.increment(error)) {
+    const auto file_name = file->path().filename().string();
+    if (!file_name.starts_with(prefix) || file_name.ends_with(".new")) continue;
+    Call other = call;
+    other.instance = file_name.substr(prefix.size());
+    const auto note = read_note(other, std::nullopt);
+    if (!note || note_path(other, kAgent) == note_path(call, kAgent)) continue;
+    if ((!uuid.empty() && note->uuid == uuid) || (!name.empty() && note->guest == name))
+      return true;
+  }
+  return false;
+}
+
 Result<void> write_note(const Call& call, const GuestNote& note) {
   std::error_code ignored;  // what is not there then is told by the write
   std::filesystem::create_directories(note_directory(), ignored);

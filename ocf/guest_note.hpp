@@ -23,6 +23,8 @@ bool has_note(const Call& call);
 // nullopt: none that can be read, or one of another guest than the resource's parameter `guest`
 // says, which is empty where it has none. Without `guest` any is taken.
 std::optional<GuestNote> read_note(const Call& call, const std::optional<std::string>& guest);
+// Another resource on this host has started, or watches, the guest with that UUID or name.
+bool is_noted_by_another(const Call& call, const std::string& uuid, const std::string& name);
 // In place of what is there. Error: the file's name, and why not.
 Result<void> write_note(const Call& call, const GuestNote& note);
 void remove_note(const Call& call);

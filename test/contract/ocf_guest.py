@@ -279,6 +279,14 @@ class Guest(AgentTest, MetadataTests):
             self.assertEqual(self.daemon.asked("guest-here")[0]["guest"], "web")
             self.assertEqual([one["guest"] for one in self.daemon.asked("guest-stop")], [UUID])
 
+    def test_stop_of_a_faulty_resource_leaves_another_resources_guest(self):
+        self.serve(lambda request: here("running"))
+        self.assertEqual(self.run_agent("start", config=self.config), SUCCESS)
+        self.INSTANCE = "copy"
+        for wrong in self.faulty_resources("web"):
+            self.assertEqual(self.run_agent("stop", **wrong), SUCCESS, (wrong, self.said))
+        self.assertEqual(self.daemon.asked("guest-stop"), [])
+
     def test_stop_of_a_faulty_resource_without_a_daemon_goes_by_the_process(self):
         name = f"web{os.getpid()}"
         for wrong in self.faulty_resources(name):
