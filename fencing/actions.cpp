@@ -339,7 +339,8 @@ int Errand::monitor() {
 
 // Nothing of it is about a host: the fencer validates with a made-up one.
 int Errand::validate() {
-  if (const auto doubts = nodes().contradictions(); !doubts.empty()) return failed(doubts.front());
+  // No failure: pcmk_host_map may resolve them.
+  for (const auto& doubt : nodes().contradictions()) warned(doubt);
   for (const auto* host : config_.members(self_->domain)) {
     if (!host->bmc) continue;
     if (const auto password = load_bmc_password(*host->bmc); !password)

@@ -1,5 +1,7 @@
 #include "fencing/cluster_nodes.hpp"
 
+#include <strings.h>
+
 #include <chrono>
 #include <utility>
 
@@ -27,8 +29,16 @@ NodeMap cluster_nodes(const Config& config, const HostConfig& self,
     auto names = pacemaker::node_names(kControllerTimeout);
     // The file may be the domain's while corosync still runs a ring of its own, with other ids.
     if (names.size() < 2 || !names.contains(self.id.value)) names.clear();
-    for (auto& node : nodes)
-      if (const auto named = names.find(node.id); named != names.end()) node.name = named->second;
+    for (auto& node : nodes) {
+      const auto named = names.find(node.id);
+      if (named == names.end()) continue;
+      // The file was changed and corosync not restarted: it does not say who Pacemaker's nodes are.
+      const auto* host = config.find_host(named->second);
+      if (node.name.empty() ? host != nullptr && host->id.value != node.id
+                            : ::strcasecmp(node.name.c_str(), named->second.c_str()) != 0)
+        return {config, self, {}};
+      node.name = named->second;
+    }
   }
   return {config, self, std::move(nodes)};
 }

@@ -41,6 +41,11 @@ std::string name_of(const ListedNode& node) {
   return canonical_address(node.addresses.front()).empty() ? node.addresses.front() : "";
 }
 
+bool has_ip_address(const ListedNode& node) {
+  return std::ranges::any_of(node.addresses,
+                             [](const auto& one) { return !canonical_address(one).empty(); });
+}
+
 std::string describe(const ListedNode& node) {
   return "node " + (node.name.empty() ? "" : "\"" + node.name + "\" ") + "(id " +
          std::to_string(node.id) + ")";
@@ -67,8 +72,13 @@ std::vector<const HostConfig*> hosts_at(const Config& config, const ListedNode& 
   std::vector<std::string> addresses(node.addresses.size());
   std::ranges::transform(node.addresses, addresses.begin(), canonical_address);
   std::vector<const HostConfig*> found;
+  // pcs writes host names as addresses.
+  std::vector<const HostConfig*> named;
+  for (const auto& address : node.addresses)
+    if (canonical_address(address).empty()) named.push_back(host_named_like(config, address));
   for (const auto& host : config.hosts)
-    if (std::ranges::count(addresses, host.mgmt) + std::ranges::count(addresses, host.storage) > 0)
+    if (std::ranges::count(addresses, host.mgmt) > 0 ||
+        std::ranges::count(addresses, host.storage) > 0 || std::ranges::count(named, &host) > 0)
       found.push_back(&host);
   return found;
 }
@@ -90,6 +100,7 @@ NodeMap::Match NodeMap::match(ListedNode node) const {
   node.name = name_of(node);
   if (node.id <= kMaxHostId)
     found.by_id = config_->find_host(HostId{static_cast<std::uint16_t>(node.id)});
+  if (!is_member(found.by_id)) found.by_id = nullptr;  // each ring may count its nodes from 1
   if (!node.name.empty()) found.by_name = host_named_like(*config_, node.name);
   const auto addressed = hosts_at(*config_, node);
   if (addressed.size() == 1) found.by_address = addressed.front();
@@ -98,10 +109,10 @@ NodeMap::Match NodeMap::match(ListedNode node) const {
   if (found.by_address != nullptr) {
     if (found.by_address == found.by_id || found.by_address == found.by_name)
       found.host = found.by_address;
-  } else if (addressed.empty() && found.by_id != nullptr) {
-    if (found.by_name == nullptr || found.by_name == found.by_id) found.host = found.by_id;
   } else if (addressed.empty()) {
     found.host = config_->find_host(found.node.name);
+    if (found.host == nullptr && (found.by_name == nullptr || found.by_name == found.by_id))
+      found.host = found.by_id;
   }
   if (found.host != nullptr) return found;
 
@@ -114,16 +125,30 @@ NodeMap::Match NodeMap::match(ListedNode node) const {
   return found;
 }
 
-// An id alone does not make a node a host whose name or address another node has.
+// An id alone does not make a node a host whose name or address another node has. Nor does it count
+// in a ring that is numbered otherwise, or where only this node is at a foreign address.
 void NodeMap::drop_rivals() {
   for (auto& one : matches_) {
     if (one.host == nullptr || one.by_name == one.host || one.by_address == one.host) continue;
     const auto rival = std::ranges::find_if(matches_, [&](const Match& other) {
       return other.by_name == one.host || other.by_address == one.host;
     });
-    if (rival == matches_.end()) continue;
-    one.doubt = describe(one.node) + " has the id of " + one.host->name + ", but " +
-                describe(rival->node) + " has its name or address";
+    const auto misnumbered = std::ranges::find_if(matches_, [](const Match& other) {
+      const auto* host = other.by_address != nullptr ? other.by_address : other.by_name;
+      return host != nullptr && host != other.by_id;
+    });
+    const auto at_host_ip = std::ranges::find_if(matches_, [](const Match& other) {
+      return other.by_address != nullptr && has_ip_address(other.node);
+    });
+    std::string but;
+    if (rival != matches_.end())
+      but = describe(rival->node) + " has its name or address";
+    else if (misnumbered != matches_.end())
+      but = describe(misnumbered->node) + " does not have its host's id";
+    else if (at_host_ip != matches_.end() && has_ip_address(one.node))
+      but = "not its address, as " + describe(at_host_ip->node) + " has";
+    if (but.empty()) continue;
+    one.doubt = describe(one.node) + " has the id of " + one.host->name + ", but " + but;
     one.host = nullptr;
   }
 }

@@ -1,8 +1,9 @@
 // Matches Corosync's nodes, whose names Pacemaker uses, with the hosts of wardom.toml. Pure.
 //
 // A node is the host that has its node id. Its name and addresses are cross-checks: where they
-// point to another host, two of the three must agree, or the node is no host at all. Fencing rests
-// on this, so a doubt is an error and never a guess.
+// point to another host, two of the three must agree, or the node is no host at all; only a host's
+// exact name counts alone, where no address speaks against it. Fencing rests on this, so a doubt is
+// an error and never a guess.
 #pragma once
 
 #include <string>

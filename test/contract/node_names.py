@@ -66,7 +66,9 @@ class NodeNames(unittest.TestCase):
         for name in ("n2.example.org", "N2", "beta"):
             for address in ("127.0.1.2", THIRD_NETWORK, "beta.example.org"):
                 with self.subTest(name=name, address=address):
-                    self.ring(OWN_NODE, (name, 2, address), ("n3", 3, "127.0.1.3"))
+                    network = "127.0.8" if address == THIRD_NETWORK else "127.0.1"
+                    self.ring((SELF, 1, f"{network}.1"), (name, 2, address),
+                              ("n3", 3, f"{network}.3"))
                     self.assertEqual(self.fenced(name), "n2")
                     self.assertEqual(self.call("list").stdout, f"{SELF},\nn2,\nn3,\n{name},\n")
                     self.assertEqual(self.call("validate-all").returncode, 0)
@@ -81,8 +83,15 @@ class NodeNames(unittest.TestCase):
         self.ring(OWN_NODE, ("n2", 3, "127.0.1.2"), ("n3", 2, "127.0.1.3"))
         self.assertEqual((self.fenced("n2"), self.fenced("n3")), ("n2", "n3"))
 
+    def test_exact_names_count_in_a_ring_with_other_ids(self):
+        for second, third in (("n2", "n3"), ("127.0.8.2", "127.0.8.3")):
+            self.ring(OWN_NODE, ("n3", 2, third), ("n2", 3, second))
+            self.assertEqual((self.fenced("n2"), self.fenced("n3")), ("n2", "n3"))
+
     def test_a_doubt_fences_nobody(self):
-        for nodes in ([("n2", 3, THIRD_NETWORK)],
+        for nodes in ([("arbiter", 3, THIRD_NETWORK), ("n2", 2, "127.0.1.2")],
+                      [("alpha", 2, "n3"), ("beta", 3, "n2")],
+                      [("alpha", 2, "alpha.example.org"), ("n3", 7, "n3")],
                       [("N2.example.org", 3, THIRD_NETWORK)],
                       [("beta", 3, "127.0.1.2")],
                       [("n2", 2, "127.0.1.3")],
@@ -92,7 +101,7 @@ class NodeNames(unittest.TestCase):
                 self.ring(OWN_NODE, *nodes)
                 self.assertIsNone(self.fenced(nodes[0][0]))
                 validated = self.call("validate-all")
-                self.assertEqual(validated.returncode, 1)
+                self.assertEqual(validated.returncode, 0)
                 self.assertIn(f'node "{nodes[0][0]}" (id {nodes[0][1]})', validated.stderr)
 
     def test_a_node_outside_the_domain_is_not_fenced(self):
