@@ -18,8 +18,8 @@ function(wardom_precompile)
     get_directory_property(below DIRECTORY ${folder} SUBDIRECTORIES)
     list(APPEND folders ${below})
     get_directory_property(targets DIRECTORY ${folder} BUILDSYSTEM_TARGETS)
-    # corosync's libraries define _REENTRANT, with which the compiler refuses the header.
-    list(FILTER targets EXCLUDE REGEX "^(precompiled_.*|wardom_catch_main|wardom_corosync)$")
+    # Corosync's and Pacemaker's libraries define _REENTRANT, with which GCC refuses the header.
+    list(FILTER targets EXCLUDE REGEX "^(precompiled_.*|wardom_(catch_main|corosync|pacemaker))$")
     foreach(target ${targets})
       get_target_property(type ${target} TYPE)
       get_target_property(libraries ${target} LINK_LIBRARIES)
