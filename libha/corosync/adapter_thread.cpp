@@ -1,5 +1,6 @@
 #include "libha/corosync/adapter_thread.hpp"
 
+#include <corosync/cmap.h>
 #include <poll.h>
 #include <signal.h>
 #include <sys/eventfd.h>
@@ -19,6 +20,13 @@ AdapterThread::AdapterThread() : wake_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK))
 AdapterThread::~AdapterThread() { ::close(wake_); }
 
 void AdapterThread::start(std::function<void()> body) {
+  // libqb makes cmap's table of handles at first use, without a lock, and several of these threads
+  // open cmap. A look-up of no handle makes the table, and does not wait for corosync.
+  static std::once_flag table_made;
+  std::call_once(table_made, [] {
+    int fd = -1;
+    cmap_fd_get(0, &fd);
+  });
   pthread_attr_t attributes;
   pthread_attr_init(&attributes);
   pthread_attr_setstacksize(&attributes, kThreadStackBytes);
