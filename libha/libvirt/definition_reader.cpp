@@ -2,6 +2,7 @@
 
 #include <filesystem>
 #include <fstream>
+#include <string_view>
 #include <utility>
 
 #include "libha/guestxml/guest_xml.hpp"
@@ -17,6 +18,33 @@ bool has_autostart(virDomainPtr domain) {
   int autostart = 0;
   virDomainGetAutostart(domain, &autostart);
   return autostart != 0;
+}
+
+struct BothXml {
+  CText defined;
+  CText running;  // null: the guest is off
+};
+
+// libvirt gives each by a call of its own. A snapshot between the two would look like a guest that
+// has left its definition, so the definition is read before and after.
+std::optional<BothXml> read_both(virDomainPtr domain) {
+  constexpr int kTries = 8;  // every further change causes a reading of its own
+  BothXml xml{CText(virDomainGetXMLDesc(domain, kDefinedXml)), nullptr};
+  for (int tried = 0; xml.defined && tried < kTries; ++tried) {
+    int active = virDomainIsActive(domain);
+    if (active == 1) {
+      xml.running.reset(virDomainGetXMLDesc(domain, kRunningXml));
+      // Of a guest that has stopped meanwhile, libvirt has given the definition instead.
+      active = xml.running ? virDomainIsActive(domain) : -1;
+    }
+    if (active < 0) return std::nullopt;
+    if (active == 0) xml.running.reset();
+    const CText before =
+        std::exchange(xml.defined, CText(virDomainGetXMLDesc(domain, kDefinedXml)));
+    if (xml.defined && std::string_view(before.get()) == xml.defined.get()) break;
+  }
+  if (!xml.defined) return std::nullopt;
+  return xml;
 }
 
 }  // namespace
@@ -52,21 +80,14 @@ Definition DefinitionReader::read(virConnectPtr conn, const GuestId& guest) {
 
 std::optional<std::string> DefinitionReader::recorded_xml(virDomainPtr domain, Purpose purpose) {
   const GuestId guest = id_of(domain);
-  const CText defined(virDomainGetXMLDesc(domain, kDefinedXml));
-  if (!defined) return std::nullopt;
-  int active = virDomainIsActive(domain);
-  CText running;
-  if (active == 1) {
-    running.reset(virDomainGetXMLDesc(domain, kRunningXml));
-    // Of a guest that has stopped meanwhile, libvirt has given the definition instead.
-    active = running ? virDomainIsActive(domain) : -1;
-  }
-  if (active < 0) return std::nullopt;
+  const auto xml = read_both(domain);
+  if (!xml) return std::nullopt;
+  const auto& [defined, running] = *xml;
 
   const Mark mark = mark_of(defined.get(), guest);
-  const Mark running_mark = active == 1 ? mark_of(running.get(), guest) : mark;
+  const Mark running_mark = running ? mark_of(running.get(), guest) : mark;
   Followed followed;
-  if (active == 1) {
+  if (running) {
     const LastRun run = next_run(last_run(guest), defined.get(), running.get());
     followed = follow_running(run);
     if (purpose == Purpose::migration) followed.xml = definition_for_target(run);

@@ -6,7 +6,10 @@
 
 #include <catch2/catch.hpp>
 #include <ctime>
+#include <set>
+#include <thread>
 
+#include "libha/libvirt/definition_reader.hpp"
 #include "libha/libvirt/guest_calls.hpp"
 #include "libha/libvirt/hypervisor.hpp"
 #include "libha/libvirt/xml_facts.hpp"
@@ -169,6 +172,28 @@ TEST_CASE_METHOD(Site, "external_snapshot_is_recorded") {
   const auto recorded = reported(source("g.s1"));
   CHECK(findings().empty());
   CHECK_THAT(restart(recorded), Contains("g.s1"));
+}
+
+TEST_CASE_METHOD(Site, "snapshot_during_a_reading_is_seen_whole_or_not_at_all") {
+  xml();
+  sh("virsh define g.xml; virsh start g");
+  virConnectPtr conn = virConnectOpen("qemu:///system");
+  REQUIRE(conn != nullptr);
+  std::set<std::string> readings;
+  std::string differences;
+  {
+    const std::jthread reading([&](const std::stop_token& stop) {
+      libvirt::DefinitionReader reader("");
+      while (!stop.stop_requested()) {
+        readings.insert(reader.read(conn, id).now.xml);
+        for (const auto& [guest, list] : reader.findings()) differences += list.front().what + "\n";
+      }
+    });
+    sh("for n in $(seq 12); do virsh snapshot-create-as g s$n --disk-only --no-metadata; done");
+  }
+  virConnectClose(conn);
+  CHECK(readings.size() > 1);
+  CHECK(differences.empty());
 }
 
 TEST_CASE_METHOD(Site, "block_copy_is_recorded_at_its_pivot") {
