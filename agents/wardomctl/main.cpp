@@ -14,6 +14,7 @@
 #include "agents/wardomctl/key_command.hpp"
 #include "agents/wardomctl/operator_commands.hpp"
 #include "agents/wardomctl/print.hpp"
+#include "agents/wardomctl/print_history.hpp"
 #include "agents/wardomctl/quorum_command.hpp"
 #include "agents/wardomctl/report_command.hpp"
 #include "agents/wardomctl/volume_command.hpp"

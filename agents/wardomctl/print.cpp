@@ -1,65 +1,15 @@
 #include "agents/wardomctl/print.hpp"
 
 #include <algorithm>
-#include <array>
-#include <cstdio>
 #include <optional>
 
 #include "agents/wardomctl/command.hpp"
+#include "agents/wardomctl/result_fields.hpp"
 
 namespace wardom::ctl {
 namespace {
 
 namespace json = boost::json;
-
-// The value under a path of keys. nullptr: missing or null.
-const json::value* find(const json::value& from, std::initializer_list<const char*> path) {
-  const auto* at = &from;
-  for (const auto* key : path) {
-    const auto* object = at->if_object();
-    at = object == nullptr ? nullptr : object->if_contains(key);
-    if (at == nullptr) return nullptr;
-  }
-  return at->is_null() ? nullptr : at;
-}
-
-// At most three decimals, without zeros at the end.
-std::string number_text(double value) {
-  std::array<char, 64> text{};
-  std::snprintf(text.data(), text.size(), "%.3f", value);
-  std::string result = text.data();
-  result.erase(result.find_last_not_of('0') + 1);
-  if (result.ends_with('.')) result.pop_back();
-  return result;
-}
-
-std::string scalar(const json::value& value) {
-  if (value.is_string()) return value.get_string().empty() ? "-" : printable(value.get_string());
-  if (value.is_bool()) return value.get_bool() ? "yes" : "no";
-  if (value.is_int64()) return std::to_string(value.get_int64());
-  if (value.is_uint64()) return std::to_string(value.get_uint64());
-  if (value.is_double()) return number_text(value.get_double());
-  if (value.is_null()) return "-";
-  return printable(json::serialize(value));
-}
-
-std::string text(const json::value& from, std::initializer_list<const char*> path) {
-  const auto* value = find(from, path);
-  return value == nullptr ? "-" : scalar(*value);
-}
-
-std::optional<std::int64_t> whole(const json::value& from, const char* key) {
-  const auto* value = find(from, {key});
-  if (value == nullptr) return std::nullopt;
-  if (value->is_int64()) return value->get_int64();
-  if (value->is_double()) return static_cast<std::int64_t>(value->get_double());
-  return std::nullopt;
-}
-
-std::string span(const json::value& from, const char* key) {
-  const auto ms = whole(from, key);
-  return ms ? span_text(*ms) : "-";
-}
 
 // A link, a disk or a power state, whether it comes as a word or as true and false.
 TextCell signal(const json::value& from, std::initializer_list<const char*> path) {
@@ -69,14 +19,6 @@ TextCell signal(const json::value& from, std::initializer_list<const char*> path
   if (word == "up" || word == "on" || word == "ok" || word == "alive") return {word, Colour::good};
   if (word == "down" || word == "off" || word == "silent") return {word, Colour::bad};
   return {word, Colour::warning};
-}
-
-TextCell state_cell(const std::string& state) {
-  if (state == "alive" || state == "running" || state == "holding") return {state, Colour::good};
-  if (state == "dead" || state == "refused" || state == "failed") return {state, Colour::bad};
-  if (state == "-" || state == "left" || state == "maintenance" || state == "stopped")
-    return {state, Colour::faint};
-  return {state, Colour::warning};
 }
 
 std::string findings(const json::array& list, const std::string& label, const Paint& paint) {
@@ -187,22 +129,6 @@ TextTable guest_table(const json::array& guests, bool all) {
   return table;
 }
 
-std::string moment(const json::value& from, const char* key, bool date) {
-  const auto* value = find(from, {key});
-  if (value != nullptr && value->is_string()) return scalar(*value);
-  const auto ms = whole(from, key);
-  return ms ? clock_text(*ms, date) : "-";
-}
-
-// Milliseconds from the first sign, in seconds, so that the points stand in one column.
-std::string offset(const json::value& step) {
-  const auto ms = whole(step, "t_ms");
-  if (!ms) return "-";
-  std::array<char, 32> out{};
-  std::snprintf(out.data(), out.size(), "%.3f s", static_cast<double>(*ms) / 1000);
-  return out.data();
-}
-
 }  // namespace
 
 std::string print_status(const json::value& status, const Paint& paint) {
@@ -211,49 +137,6 @@ std::string print_status(const json::value& status, const Paint& paint) {
   if (!hosts.empty()) out += "\n" + hosts.print(paint);
   const auto guests = guest_table(field_list(status, "guests"), false);
   return out + "\n" + (guests.empty() ? "no protected guests\n" : guests.print(paint));
-}
-
-std::string print_why(const json::value& why, const Paint& paint) {
-  const auto state = state_cell(text(why, {"state"}));
-  std::string out = text(why, {"kind"}) + " " + paint(Colour::strong, text(why, {"about"})) +
-                    " is " + paint(state.colour, state.text) + "\n";
-  TextTable table({"TIME", "SOURCE", "WHAT"});
-  for (const auto& link : field_list(why, "chain"))
-    table.add({{moment(link, "at_ms", true), Colour::faint},
-               {text(link, {"source"})},
-               {text(link, {"what"})}});
-  return out + (table.empty() ? "nothing is on record about it\n" : table.print(paint));
-}
-
-std::string print_timeline(const json::value& timeline, const Paint& paint) {
-  if (!timeline.is_object()) return "no recovery is on record\n";
-  const auto* finished = find(timeline, {"finished"});
-  std::string out = "recovery " + text(timeline, {"id"}) + " of host " +
-                    paint(Colour::strong, text(timeline, {"host"})) + ", " +
-                    (find(timeline, {"proof"}) == nullptr ? "no proof yet"
-                                                          : "proof " + text(timeline, {"proof"})) +
-                    ", first sign " + moment(timeline, "first_sign", true);
-  if (finished != nullptr && finished->is_bool())
-    out += finished->get_bool() ? ", finished" : ", " + paint(Colour::warning, "still going on");
-  out += "\n";
-  TextTable steps({"AFTER", "ON", "WHAT", "DETAIL"});
-  for (const auto& step : field_list(timeline, "steps")) {
-    const auto detail = text(step, {"detail"});
-    steps.add({{offset(step), Colour::none, true},
-               {text(step, {"on"})},
-               {text(step, {"what"})},
-               {detail == "-" ? "" : detail}});
-  }
-  if (!steps.empty()) out += "\n" + steps.print(paint);
-  TextTable guests({"GUEST", "FROM", "TO", "DOWN", "RESULT"});
-  for (const auto& guest : field_list(timeline, "guests"))
-    guests.add({{text(guest, {"name"})},
-                {text(guest, {"from"})},
-                {text(guest, {"to"})},
-                {span(guest, "down_ms"), Colour::none, true},
-                state_cell(text(guest, {"result"}))});
-  if (!guests.empty()) out += "\n" + guests.print(paint);
-  return out;
 }
 
 std::string print_guests(const json::value& guests, const Paint& paint) {

@@ -10,8 +10,6 @@
 namespace wardom::ctl {
 
 std::string print_status(const boost::json::value& status, const Paint& paint);
-std::string print_why(const boost::json::value& why, const Paint& paint);
-std::string print_timeline(const boost::json::value& timeline, const Paint& paint);
 std::string print_guests(const boost::json::value& guests, const Paint& paint);
 std::string print_what_if(const boost::json::value& foreseen, const Paint& paint);
 std::string print_hosts(const boost::json::value& hosts, const Paint& paint);

@@ -12,7 +12,9 @@
 #include "libha/api/report_desk.hpp"
 #include "libha/api/request_fields.hpp"
 #include "libha/api/requests.hpp"
+#include "libha/api/timeline.hpp"
 #include "libha/api/views.hpp"
+#include "libha/api/why.hpp"
 #include "libha/core/base/exit_codes.hpp"
 
 namespace wardom::daemon {

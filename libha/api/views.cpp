@@ -11,7 +11,6 @@
 #include "libha/api/outage_notes.hpp"
 #include "libha/core/base/host_names.hpp"
 #include "libha/core/model/guest_life.hpp"
-#include "libha/wire/step_proof.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -48,21 +47,6 @@ const char* word_of(core::Running running) {
   return "unknown";
 }
 
-// One word for people: as libvirt says for own guests, as the tables say for others'.
-std::string guest_state(const Sight& sight, const core::GuestView& view) {
-  const auto& entry = view.entry;
-  const bool own = view.owner == sight.self.id;
-  if (entry.phase == GuestPhase::refused) return "refused";
-  const bool managed = entry.manager == Manager::pacemaker;
-  if (entry.phase == GuestPhase::yielded)
-    return managed && entry.wanted == Wanted::stopped ? "stopped" : "yielded";
-  if (view.owner == kNoHost || boot_is_over(sight, view)) return "lost";
-  if (entry.phase != GuestPhase::holding) return core::to_text(entry.phase);
-  if (entry.parting) return "yielding";
-  if (own) return word_of(view.running);
-  return entry.wanted == Wanted::running ? "running" : "stopped";
-}
-
 json::object guest_object(const Sight& sight, const Names& names, const core::GuestView& view) {
   const auto& entry = view.entry;
   const auto response = entry.isolation.value_or(sight.config.isolation.response);
@@ -86,30 +70,6 @@ json::object guest_object(const Sight& sight, const Names& names, const core::Gu
 json::value alert_object(const Alert* alert) {
   if (alert == nullptr) return nullptr;
   return json::object{{"at_ms", alert->at.ms}, {"what", alert->text}};
-}
-
-// Pacemaker's alerts about the host take their places among the facts.
-void add_alerts(const Sight& sight, HostId host, json::array& chain) {
-  if (sight.pacemaker == nullptr) return;
-  const auto at = [](const json::value& fact) {
-    return fact.at("at_ms").to_number<std::int64_t>();
-  };
-  for (const auto& alert : sight.pacemaker->alerts(host)) {
-    const auto later = std::find_if(chain.begin(), chain.end(), [&](const json::value& fact) {
-      return at(fact) > alert.at.ms;
-    });
-    chain.insert(later, json::object{{"at_ms", alert.at.ms},
-                                     {"source", "pacemaker"},
-                                     {"what", alert.text}});
-  }
-}
-
-json::array chain_of(const Names& names, const std::deque<runtime::Fact>& facts) {
-  json::array chain;
-  for (const auto& fact : facts)
-    chain.push_back(json::object{
-        {"at_ms", fact.at.ms}, {"source", fact.source}, {"what", names.in_text(fact.what)}});
-  return chain;
 }
 
 // In the order of their names: ids mean nothing to people.
@@ -192,36 +152,6 @@ json::value disarmed_object(const core::Member& member) {
   return json::object{{"by", off->by}, {"since_ms", off->since.ms}, {"left_ms", left}};
 }
 
-// Which proof of its death is waited for, or stands, while nothing is heard of a host.
-std::string proof_text(const Sight& sight, const core::HostView& view, Instant now) {
-  const auto& member = sight.loop.member();
-  const auto proof = member.proof(view.host, now);
-  if (proof.stands()) return std::string(core::to_text(proof.proof)) + ": " + proof.detail;
-  std::string text = proof.missing();
-  if (proof.lease_expires)
-    text += ", then its guests start after L_late " +
-            wardom::to_text(Duration{std::chrono::milliseconds{sight.geometry.l_late_ms}});
-  return text;
-}
-
-bool silent(core::HostState state) {
-  switch (state) {
-    case core::HostState::unknown:
-    case core::HostState::suspect: return true;
-    case core::HostState::alive:
-    case core::HostState::daemon_down:
-    case core::HostState::mgmt_lost:
-    case core::HostState::storage_lost:
-    case core::HostState::isolated:
-    case core::HostState::split:
-    case core::HostState::storage_cut:
-    case core::HostState::dead:
-    case core::HostState::maintenance:
-    case core::HostState::left: break;
-  }
-  return false;
-}
-
 json::object refusals_of(const runtime::Refusals& refusals) {
   json::object beats;
   for (std::size_t i = 0; i < refusals.beats.size(); ++i)
@@ -229,67 +159,6 @@ json::object refusals_of(const runtime::Refusals& refusals) {
   return {{"beats", beats},
           {"ring_messages", refusals.ring_messages},
           {"cells", refusals.cells}};
-}
-
-// The guests of a recovery, from its steps: where each came from and went to, and how long it was
-// down: since its host's last sign, or since its host yielded it.
-json::array recovered(const Names& names, const runtime::Recovery& recovery) {
-  struct Row {
-    HostId to;
-    std::optional<std::int64_t> down_ms;
-    std::string result{"assigned"};
-    std::int64_t since_ms{0};
-  };
-  std::vector<std::pair<GuestId, Row>> rows;
-  const auto first = recovery.first_sign();
-  for (const auto& step : recovery.steps) {
-    if (step.guest.is_zero()) continue;
-    auto found = std::find_if(rows.begin(), rows.end(),
-                              [&](const auto& row) { return row.first == step.guest; });
-    const bool fresh = found == rows.end();
-    if (fresh) found = rows.insert(rows.end(), {step.guest, {}});
-    auto& row = found->second;
-    if (fresh) row.since_ms = first.ms;
-    if (step.step == core::Step::yielded) row.since_ms = step.at.ms;
-    if (step.step == core::Step::yielded && fresh) row.result = "yielded";
-    if (step.step == core::Step::assigned)
-      row = {step.host, std::nullopt, "assigned", row.since_ms};
-    if (step.step == core::Step::starting) row.result = "starting";
-    if (step.step == core::Step::unplaced) row = {kNoHost, std::nullopt, "unplaced", row.since_ms};
-    if (step.step == core::Step::refused && row.result != "running") row.result = "refused";
-    if (step.step == core::Step::running)
-      row = {step.host, step.at.ms - row.since_ms, "running", row.since_ms};
-  }
-  json::array guests;
-  for (const auto& [guest, row] : rows) {
-    json::value down = nullptr;
-    if (row.down_ms) down = *row.down_ms;
-    guests.push_back(json::object{{"name", names.guest(guest)},
-                                  {"from", names.host(recovery.victim())},
-                                  {"to", names.host(row.to)},
-                                  {"down_ms", down},
-                                  {"result", row.result}});
-  }
-  return guests;
-}
-
-// What Pacemaker told this host of the victim while that recovery went on, and shortly after it.
-void add_alert_steps(const Sight& sight, const runtime::Recovery& recovery, json::array& steps) {
-  if (sight.pacemaker == nullptr || recovery.steps.empty()) return;
-  constexpr std::int64_t kAfterMs = 60'000;
-  const auto first = recovery.first_sign();
-  const auto last = recovery.steps.back().at.ms + kAfterMs;
-  for (const auto& alert : sight.pacemaker->alerts(recovery.victim())) {
-    if (alert.at < first || alert.at.ms > last) continue;
-    const auto t_ms = alert.at.ms - first.ms;
-    const auto later = std::find_if(steps.begin(), steps.end(), [&](const json::value& step) {
-      return step.at("t_ms").to_number<std::int64_t>() > t_ms;
-    });
-    steps.insert(later, json::object{{"t_ms", t_ms},
-                                     {"on", sight.self.name},
-                                     {"what", "pacemaker"},
-                                     {"detail", alert.text}});
-  }
 }
 
 json::value key_text(wire::KeyId key) {
@@ -380,6 +249,49 @@ json::value on_grants_ms(const core::Member& member, Instant now) {
 }
 
 }  // namespace
+
+std::string guest_state(const Sight& sight, const core::GuestView& view) {
+  const auto& entry = view.entry;
+  const bool own = view.owner == sight.self.id;
+  if (entry.phase == GuestPhase::refused) return "refused";
+  const bool managed = entry.manager == Manager::pacemaker;
+  if (entry.phase == GuestPhase::yielded)
+    return managed && entry.wanted == Wanted::stopped ? "stopped" : "yielded";
+  if (view.owner == kNoHost || boot_is_over(sight, view)) return "lost";
+  if (entry.phase != GuestPhase::holding) return core::to_text(entry.phase);
+  if (entry.parting) return "yielding";
+  if (own) return word_of(view.running);
+  return entry.wanted == Wanted::running ? "running" : "stopped";
+}
+
+std::string proof_text(const Sight& sight, const core::HostView& view, Instant now) {
+  const auto& member = sight.loop.member();
+  const auto proof = member.proof(view.host, now);
+  if (proof.stands()) return std::string(core::to_text(proof.proof)) + ": " + proof.detail;
+  std::string text = proof.missing();
+  if (proof.lease_expires)
+    text += ", then its guests start after L_late " +
+            wardom::to_text(Duration{std::chrono::milliseconds{sight.geometry.l_late_ms}});
+  return text;
+}
+
+bool silent(core::HostState state) {
+  switch (state) {
+    case core::HostState::unknown:
+    case core::HostState::suspect: return true;
+    case core::HostState::alive:
+    case core::HostState::daemon_down:
+    case core::HostState::mgmt_lost:
+    case core::HostState::storage_lost:
+    case core::HostState::isolated:
+    case core::HostState::split:
+    case core::HostState::storage_cut:
+    case core::HostState::dead:
+    case core::HostState::maintenance:
+    case core::HostState::left: break;
+  }
+  return false;
+}
 
 json::value Names::host(HostId id) const {
   if (id == kNoHost) return nullptr;
@@ -554,78 +466,6 @@ json::value device_round(const Sight& sight, const runtime::DeviceRounds::Ended&
     hosts.push_back(std::move(one));
   }
   return json::object{{"hosts", std::move(hosts)}};
-}
-
-Result<json::value> why(const Sight& sight, const std::string& about) {
-  const auto now = sight.loop.now();
-  const auto& member = sight.loop.member();
-  const Names names(sight.config, member);
-  for (const auto& view : member.hosts(now.at)) {
-    if (names.host_text(view.host) != about) continue;
-    auto chain = chain_of(names, sight.loop.book().about(view.host));
-    add_alerts(sight, view.host, chain);
-    chain.push_back(json::object{{"at_ms", now.wall.ms},
-                                 {"source", "judge"},
-                                 {"what", "now: " + names.in_text(view.judged.because())}});
-    if (silent(view.judged.state))
-      chain.push_back(json::object{{"at_ms", now.wall.ms},
-                                   {"source", "proof"},
-                                   {"what", names.in_text(proof_text(sight, view, now.at))}});
-    return json::value(json::object{{"about", about},
-                                    {"kind", "host"},
-                                    {"state", core::to_text(view.judged.state)},
-                                    {"chain", chain}});
-  }
-  if (const auto view = member.guest_called(about)) {
-    const auto& entry = view->entry;
-    auto chain = chain_of(names, sight.loop.book().about(entry.guest));
-    std::string text = std::string("now: ") + core::to_text(entry.phase) + ", generation " +
-                       std::to_string(entry.generation.value) + ", by incarnation " +
-                       to_text(entry.holder);
-    if (!entry.reason.empty()) text += ": " + entry.reason;
-    chain.push_back(
-        json::object{{"at_ms", now.wall.ms}, {"source", "volume"}, {"what", text}});
-    return json::value(json::object{{"about", about},
-                                    {"kind", "guest"},
-                                    {"state", guest_state(sight, *view)},
-                                    {"chain", chain}});
-  }
-  return failure("no host or protected guest is called \"" + about +
-                 "\"; `wardomctl status` lists them");
-}
-
-Result<json::value> timeline(const Sight& sight, const std::optional<std::string>& id) {
-  const auto& book = sight.loop.book();
-  const Names names(sight.config, sight.loop.member());
-  const runtime::Recovery* recovery = book.last();
-  if (id) {
-    recovery = nullptr;
-    for (const auto* one : book.all())
-      if (to_hex(one->id).starts_with(*id)) recovery = one;
-  }
-  if (recovery == nullptr)
-    return failure(id ? "no recovery with id " + *id + " is on record here"
-                      : "no recovery is on record here");
-  const auto first = recovery->first_sign();
-  json::array steps;
-  std::string proof = "none";
-  for (const auto& step : recovery->steps) {
-    if (step.step == core::Step::verdict) proof = wire::proof_of(step).text();
-    if (step.step == core::Step::yielded) proof = "yielded";
-    std::string detail = names.in_text(step.text);
-    steps.push_back(json::object{{"t_ms", step.at.ms - first.ms},
-                                 {"on", names.host(step.teller)},
-                                 {"what", step.step.text()},
-                                 {"detail", detail}});
-  }
-  add_alert_steps(sight, *recovery, steps);
-  return json::value(json::object{{"id", to_hex(recovery->id)},
-                                  {"host", names.host(recovery->victim())},
-                                  {"proof", proof},
-                                  {"first_sign", first.ms},
-                                  {"finished", recovery->finished},
-                                  {"steps", steps},
-                                  {"guests", recovered(names, *recovery)}});
 }
 
 json::value host_list(const Sight& sight) {

@@ -1,5 +1,5 @@
 // What the daemon knows, as JSON: the shapes that `wardomctl --json` prints (interfaces of status,
-// why, timeline and guests). Reads the loop's state; changes nothing.
+// hosts and guests). Reads the loop's state; changes nothing.
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -48,10 +48,14 @@ struct Sight {
   const NodeMap* nodes{nullptr};          // corosync's; nullptr: nothing is known of them
 };
 
+// One word for people: as libvirt says for own guests, as the tables say for others'.
+std::string guest_state(const Sight& sight, const core::GuestView& view);
+// Nothing is heard of a host in this state, and no verdict stands.
+bool silent(core::HostState state);
+// Which proof of its death is waited for, or stands, while nothing is heard of a host.
+std::string proof_text(const Sight& sight, const core::HostView& view, Instant now);
+
 boost::json::value status(const Sight& sight);
-Result<boost::json::value> why(const Sight& sight, const std::string& about);
-// id: nullopt for the last recovery.
-Result<boost::json::value> timeline(const Sight& sight, const std::optional<std::string>& id);
 boost::json::value key_status(const Sight& sight);
 // What every host said of its corosync.conf, or that it did not.
 boost::json::value device_round(const Sight& sight, const runtime::DeviceRounds::Ended& ended);

@@ -2,6 +2,8 @@
 #include <boost/json.hpp>
 #include <catch2/catch.hpp>
 
+#include "libha/api/timeline.hpp"
+#include "libha/api/why.hpp"
 #include "test/unit/api_fixture.hpp"
 
 using namespace wardom;

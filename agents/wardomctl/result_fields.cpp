@@ -1,0 +1,70 @@
+#include "agents/wardomctl/result_fields.hpp"
+
+#include <array>
+#include <boost/json.hpp>
+#include <cstdio>
+
+namespace wardom::ctl {
+namespace {
+
+namespace json = boost::json;
+
+// At most three decimals, without zeros at the end.
+std::string number_text(double value) {
+  std::array<char, 64> text{};
+  std::snprintf(text.data(), text.size(), "%.3f", value);
+  std::string result = text.data();
+  result.erase(result.find_last_not_of('0') + 1);
+  if (result.ends_with('.')) result.pop_back();
+  return result;
+}
+
+}  // namespace
+
+const json::value* find(const json::value& from, std::initializer_list<const char*> path) {
+  const auto* at = &from;
+  for (const auto* key : path) {
+    const auto* object = at->if_object();
+    at = object == nullptr ? nullptr : object->if_contains(key);
+    if (at == nullptr) return nullptr;
+  }
+  return at->is_null() ? nullptr : at;
+}
+
+std::string scalar(const json::value& value) {
+  if (value.is_string()) return value.get_string().empty() ? "-" : printable(value.get_string());
+  if (value.is_bool()) return value.get_bool() ? "yes" : "no";
+  if (value.is_int64()) return std::to_string(value.get_int64());
+  if (value.is_uint64()) return std::to_string(value.get_uint64());
+  if (value.is_double()) return number_text(value.get_double());
+  if (value.is_null()) return "-";
+  return printable(json::serialize(value));
+}
+
+std::string text(const json::value& from, std::initializer_list<const char*> path) {
+  const auto* value = find(from, path);
+  return value == nullptr ? "-" : scalar(*value);
+}
+
+std::optional<std::int64_t> whole(const json::value& from, const char* key) {
+  const auto* value = find(from, {key});
+  if (value == nullptr) return std::nullopt;
+  if (value->is_int64()) return value->get_int64();
+  if (value->is_double()) return static_cast<std::int64_t>(value->get_double());
+  return std::nullopt;
+}
+
+std::string span(const json::value& from, const char* key) {
+  const auto ms = whole(from, key);
+  return ms ? span_text(*ms) : "-";
+}
+
+TextCell state_cell(const std::string& state) {
+  if (state == "alive" || state == "running" || state == "holding") return {state, Colour::good};
+  if (state == "dead" || state == "refused" || state == "failed") return {state, Colour::bad};
+  if (state == "-" || state == "left" || state == "maintenance" || state == "stopped")
+    return {state, Colour::faint};
+  return {state, Colour::warning};
+}
+
+}  // namespace wardom::ctl

@@ -1,0 +1,25 @@
+// The fields of wardomd's results as text. One that is missing, null or of another type is "-".
+#pragma once
+
+#include <boost/json/value.hpp>
+#include <cstdint>
+#include <initializer_list>
+#include <optional>
+#include <string>
+
+#include "libha/text/table.hpp"
+
+namespace wardom::ctl {
+
+// The value under a path of keys. nullptr: missing or null.
+const boost::json::value* find(const boost::json::value& from,
+                               std::initializer_list<const char*> path);
+std::string scalar(const boost::json::value& value);
+std::string text(const boost::json::value& from, std::initializer_list<const char*> path);
+std::optional<std::int64_t> whole(const boost::json::value& from, const char* key);
+// Milliseconds, as "1.24 s".
+std::string span(const boost::json::value& from, const char* key);
+// The state of a host or guest, in its colour.
+TextCell state_cell(const std::string& state);
+
+}  // namespace wardom::ctl

@@ -1,0 +1,16 @@
+// `wardomctl timeline` as JSON: a recovery, step by step.
+#pragma once
+
+#include <boost/json/value.hpp>
+#include <optional>
+#include <string>
+
+#include "libha/api/views.hpp"
+#include "libha/core/base/result.hpp"
+
+namespace wardom::daemon {
+
+// id: nullopt for the last recovery.
+Result<boost::json::value> timeline(const Sight& sight, const std::optional<std::string>& id);
+
+}  // namespace wardom::daemon
