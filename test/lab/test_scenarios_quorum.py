@@ -221,11 +221,13 @@ class SetUp(ScenarioCase):
         command = lab_hosts.enter_command(record, record.host("n1"), [
             "wardomctl", "quorum", "setup", "--wait", "5"])
         for victim in ("n2", "n1", "tool"):
-            for after in (0.0, 0.003, 0.006, 0.009, 0.012, 0.016, 0.03):  # it takes some 0.1 s
+            # It takes some 0.1 s on an idle machine; the last kill comes after its end on any.
+            for after in (0.0, 0.003, 0.006, 0.009, 0.012, 0.016, 0.03, 60):
                 daemon = self.cluster.service_pid("n1" if victim == "tool" else victim, "wardomd")
                 tool = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                                         text=True, env=run.CLEAN_ENV)
-                time.sleep(after)
+                with contextlib.suppress(subprocess.TimeoutExpired):
+                    tool.wait(after)
                 for pid in self.children(tool.pid) if victim == "tool" else [daemon]:
                     with contextlib.suppress(ProcessLookupError):
                         os.kill(pid, signal.SIGKILL)
