@@ -446,6 +446,7 @@ void Loop::tell(const core::Note& note, core::Now now) {
 }
 
 void Loop::send_to_ring(const wire::RingMessage& message) {
+  if (member_.level() < wire::first_level_of(message)) return;  // the domain has not risen yet
   if (!ports_.ring.send(wire::encode_ring_message(keys_.sends(), message, member_.level())))
     ++ring_dropped_;
 }

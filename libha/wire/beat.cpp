@@ -15,6 +15,9 @@ constexpr std::uint8_t kAllFlags =
 constexpr std::size_t kBeatLevelAt = 4;
 constexpr std::size_t kBeatHeadBytes = 12;  // what is the same in every level
 
+// A field that a level adds to the beat is counted here.
+std::size_t beat_bytes(Level) { return kBeatBytes; }
+
 void write(FixedWriter& out, const DirectoryWord& word) {
   out.u64(word.version.value);
   out.u64(word.digest);
@@ -94,7 +97,7 @@ const char* to_text(BeatError error) {
 // Beats and slots are nearly all that is ever written and read: no call for each of their fields.
 [[gnu::flatten]]
 Bytes encode_beat(const Key& key, const Beat& beat, Bytes room) {
-  room.resize(kBeatBytes);
+  room.resize(beat_bytes(beat.level));
   FixedWriter out(room);
   out.u32(kBeatMagic);
   WARDOM_CHECK(spoken_levels().has(beat.level));
@@ -134,7 +137,7 @@ Bytes encode_beat(const Key& key, const Beat& beat, Bytes room) {
   out.u16(beat.lying_bmc.turn);
   write_word(out, beat.word);
   out.bytes(key.beat_hash(out.view()));
-  WARDOM_CHECK(out.size() == kBeatBytes);
+  WARDOM_CHECK(out.size() == beat_bytes(beat.level));
   return room;
 }
 
@@ -174,7 +177,8 @@ BeatResult<Beat> decode_beat(const Key& key, View datagram, HostId self, Link li
   if (datagram.size() < kBeatHeadBytes) return BeatError::wrong_size;
   if (Reader(datagram).u32() != kBeatMagic) return BeatError::bad_magic;
   if (!spoken_levels().has(Level{datagram[kBeatLevelAt]})) return BeatError::unknown_version;
-  if (datagram.size() != kBeatBytes) return BeatError::wrong_size;
+  if (datagram.size() != beat_bytes(Level{datagram[kBeatLevelAt]}))
+    return BeatError::wrong_size;
   Reader in(datagram);
   const auto head = read_head(key, datagram, in, self, link);
   if (!head) return head.error();

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <string_view>
 
+#include "libha/core/base/check.hpp"
+#include "libha/core/base/second_level.hpp"
 #include "libha/wire/wishes.hpp"
 
 namespace wardom::wire {
@@ -139,6 +141,10 @@ MessageKind kind_of(const DeviceAnswer&) { return kDeviceAnswerKind; }
 MessageKind kind_of(const ReportAsk&) { return kReportAskKind; }
 MessageKind kind_of(const ReportAnswer&) { return kReportAnswerKind; }
 
+Level first_level_of_kind(MessageKind kind) {
+  return kind <= kLastFirstLevelKind ? kFirstLevel : kSecondLevel;
+}
+
 core::PleaseAssign read_please(Reader& in) {
   core::PleaseAssign please;
   please.from = HostId{in.u16()};
@@ -267,7 +273,12 @@ ReportAnswer read_report_answer(Reader& in) {
 
 }  // namespace
 
+Level first_level_of(const RingMessage& message) {
+  return first_level_of_kind(std::visit([](const auto& one) { return kind_of(one); }, message));
+}
+
 Bytes encode_ring_message(const Key& key, const RingMessage& message, Level level) {
+  WARDOM_CHECK(level >= first_level_of(message));
   return std::visit([&](const auto& one) { return seal(key, level, kind_of(one), body(one)); },
                     message);
 }
@@ -275,6 +286,9 @@ Bytes encode_ring_message(const Key& key, const RingMessage& message, Level leve
 Result<RingMessage> decode_ring_message(const Key& key, View sealed) {
   const auto opened = open(key, sealed);
   if (!opened) return failure(std::string("ring message: ") + to_text(opened.error()));
+  if (opened.value().level < first_level_of_kind(opened.value().kind))
+    return failure("ring message: unknown kind " + std::to_string(opened.value().kind.value) +
+                   " at format level " + std::to_string(opened.value().level.value));
   Reader in(opened.value().bytes);
   RingMessage message;
   if (opened.value().kind == kPleaseAssignKind)

@@ -23,6 +23,8 @@ inline constexpr MessageKind kDeviceAskKind{6};
 inline constexpr MessageKind kDeviceAnswerKind{7};
 inline constexpr MessageKind kReportAskKind{8};
 inline constexpr MessageKind kReportAnswerKind{9};
+// Kinds above this one are of level 2: at level 1 they are neither sent nor accepted.
+inline constexpr MessageKind kLastFirstLevelKind = kReportAnswerKind;
 inline constexpr std::size_t kMaxStepNameBytes = 32;
 inline constexpr std::size_t kMaxStepTextBytes = 500;
 inline constexpr std::size_t kMaxAnswerBytes = 500;
@@ -124,9 +126,13 @@ using RingMessage = std::variant<core::PleaseAssign, StepMessage, core::Operator
                                  core::OperatorAnswer, KeyWord, DeviceAsk, DeviceAnswer,
                                  ReportAsk, ReportAnswer>;
 
+// The lowest format level that has this kind of message.
+Level first_level_of(const RingMessage& message);
+// `level` is at least that one: checked.
 Bytes encode_ring_message(const Key& key, const RingMessage& message,
                           Level level = spoken_levels().newest);
-// Error: not sealed with this key, of an unknown level or kind, or malformed.
+// Error: not sealed with this key, of an unknown level, of a kind that its level lacks, or
+// malformed.
 Result<RingMessage> decode_ring_message(const Key& key, View sealed);
 
 }  // namespace wardom::wire

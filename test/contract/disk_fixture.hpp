@@ -117,7 +117,7 @@ class FaultyIo final : public disk::BlockIo {
 inline void turn_to_another_version(disk::BlockIo& io, disk::Offset at) {
   disk::Buffer block(wire::kBlockBytes);
   REQUIRE(io.read(at, block.bytes()));
-  block.bytes()[8] = wire::kFormatVersion + 1;
+  block.bytes()[8] = 99;  // neither a format level nor a version of the superblock
   const auto crc = wire::crc32c(block.bytes().first(wire::kHeadBytes - 4));
   for (std::size_t i = 0; i < 4; ++i)
     block.bytes()[wire::kHeadBytes - 4 + i] = static_cast<std::uint8_t>(crc >> (8 * i));

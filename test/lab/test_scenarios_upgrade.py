@@ -15,7 +15,7 @@ import unittest
 
 from scenario_support import ScenarioCase, eventually, layout, run, slow
 
-LEVEL, NEXT = 1, 2
+LEVEL, NEXT = 2, 3
 # The last guest of a cut host runs elsewhere by then; `scripts/bench failover` measures it.
 RECOVERED_S = 10.0
 
@@ -123,7 +123,7 @@ class Upgrade(TwoReleases):
         self.await_problem("n2", "n2", "older release than the domain", "install the release")
         for host in ("n1", "n3"):
             self.await_problem(host, "n2", "runs an older release", "install the release")
-        self.assertIn("the domain is at format level 2", self.log("n2", "wardomd"))
+        self.assertIn(f"the domain is at format level {NEXT}", self.log("n2", "wardomd"))
         self.quiet_watch(5.0, also=self.assert_nobody_dead)
         self.install("n2", "-next", ("wardomd",))
         self.await_level(NEXT)
@@ -150,7 +150,7 @@ class SetBack(TwoReleases):
             self.cluster.ask_manager("n3", "stop", service)
             self.cluster.ask_manager("n3", "start", service)
         eventually("the keeper says why", lambda: "was written by another version of Wardom "
-                   "(format level 2; this wardom-keeper speaks 1 to 1)" in
+                   f"(format level {NEXT}; this wardom-keeper speaks 1 to {LEVEL})" in
                    self.log("n3", "keeper"))
         for host in ("n1", "n2"):
             self.await_problem(host, "n3", "runs an older release", "install the release")

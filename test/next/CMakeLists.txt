@@ -21,8 +21,10 @@ endforeach()
 add_executable(wardom-sim-next $<TARGET_OBJECTS:wardom-sim> $<TARGET_OBJECTS:wardom_next_wire>)
 target_link_libraries(wardom-sim-next PRIVATE wardom_sim wardom_json)
 # 874: a host that stays up without guests gets a new keeper, which has to find out that none is left.
-add_test(NAME sim.next_replay COMMAND wardom-sim-next --seed 874)
-add_test(NAME sim.next COMMAND wardom-sim-next --seeds 1..100000 --seconds 15)
+add_test(NAME sim.next_replay COMMAND wardom-sim-next --upgrades --seed 874)
+add_test(NAME sim.next COMMAND wardom-sim-next --upgrades --seeds 1..100000 --seconds 15)
 set_tests_properties(sim.next sim.next_replay PROPERTIES LABELS "sim;fast" TIMEOUT 300)
+# The same scenarios for the rise to this build's own level.
+sim_scenarios(rise upgrade_scenarios.cpp 120)
 sim_scenarios(upgrade upgrade_scenarios.cpp 120)
 target_sources(sim-upgrade PRIVATE $<TARGET_OBJECTS:wardom_next_wire>)

@@ -1,10 +1,12 @@
-// Hosts of two adjacent releases in one domain, upgraded and set back by hand.
+// Hosts of two adjacent releases in one domain, upgraded and set back by hand. Built twice: the
+// newer release is this build (sim.rise), or the one after it (sim.upgrade).
 #include "test/sim/site.hpp"
 
 namespace wardom::sim {
 namespace {
 
-constexpr Level kNext{2};
+const Level kNext = wire::spoken_levels().newest;
+const Level kPrevious = previous_level();
 
 struct Upgrade : Site {
   explicit Upgrade(std::uint64_t seed) : Site(options(seed)) { bring_up_guests(1, ms(8000)); }
@@ -36,16 +38,30 @@ struct Upgrade : Site {
 TEST_CASE("level_rises_once_every_host_speaks_it_and_no_guest_is_touched") {
   for_seeds(10, [&](std::uint64_t seed) {
     Upgrade u(seed);
-    REQUIRE(wire::spoken_levels().newest == kNext);
+    REQUIRE(kPrevious >= kFirstLevel);
     const auto started = u.d.qemus_started;
     for (std::size_t i = 0; i < 3; ++i) {
-      CHECK(u.all_at(kFirstLevel));
+      CHECK(u.all_at(kPrevious));
       u.install(i, kNext);
     }
     CHECK(u.within(ms(20000), [&] { return u.all_at(kNext); }));
     CHECK(u.d.qemus_started == started);
     CHECK(u.all_run_at_home());
     CHECK(u.d.verdicts.empty());
+  });
+}
+
+TEST_CASE("new_domain_is_at_the_newest_level_promptly") {
+  for_seeds(10, [&](std::uint64_t seed) {
+    Site site(fast_options(seed, 3, 0));
+    for (auto& host : site.d.hosts) site.d.power_on(*host, ms(100));
+    const auto all = [&](auto holds) {
+      return std::all_of(site.d.hosts.begin(), site.d.hosts.end(),
+                         [&](const auto& one) { return one->loop && holds(one->loop->member()); });
+    };
+    REQUIRE(site.within(ms(20000), [&] { return all([](auto& one) { return one.ready(); }); }));
+    CHECK(site.within(ms(3000),
+                      [&] { return all([](auto& one) { return one.level() == kNext; }); }));
   });
 }
 
@@ -63,7 +79,7 @@ TEST_CASE("mixed_releases_recover_each_others_guests") {
       }));
       const auto& other = u.host((victim + 1) % 3);
       REQUIRE(other.loop);
-      CHECK(other.loop->member().level() == kFirstLevel);
+      CHECK(other.loop->member().level() == kPrevious);
     }
   });
 }
@@ -75,7 +91,7 @@ TEST_CASE("level_waits_for_a_host_that_is_away") {
   u.install(0, kNext);
   u.install(1, kNext);
   u.run_for(ms(20000));
-  CHECK(u.host(0).loop->member().level() == kFirstLevel);
+  CHECK(u.host(0).loop->member().level() == kPrevious);
   u.install(2, kNext);  // while it is off
   u.d.power_on(u.host(2), ms(500));
   CHECK(u.within(ms(60000), [&] { return u.all_at(kNext); }));
@@ -102,7 +118,7 @@ TEST_CASE("older_release_is_refused_and_told_of") {
     // Its keeper is of the next release still, so that its lease goes on and its guest with it.
     auto& old = u.host(1);
     u.d.kill_daemon(old);
-    old.speaks.newest = kFirstLevel;
+    old.speaks.newest = kPrevious;
     u.run_for(ms(300));
     u.d.start_daemon(old);
     CHECK(u.within(ms(10000),
@@ -127,7 +143,7 @@ TEST_CASE("older_release_is_refused_and_told_of") {
 }
 
 // Every cell is written anew once the level has risen, also of hosts that decide nothing: then the
-// release after the next one, which does not read the first level any more, can be installed.
+// release after the next one, which does not read the previous level any more, can be installed.
 TEST_CASE("release_after_the_next_finds_no_cell_that_it_cannot_read") {
   for_seeds(5, [&](std::uint64_t seed) {
     Upgrade u(seed);
@@ -138,7 +154,7 @@ TEST_CASE("release_after_the_next_finds_no_cell_that_it_cannot_read") {
       u.run_for(ms(3000));
       for (std::size_t other = 0; other < 3; ++other)
         if (other != i) u.d.start_daemon(u.host(other));
-      CHECK(u.within(ms(15000), [&] { return u.all_at(kFirstLevel); }));
+      CHECK(u.within(ms(15000), [&] { return u.all_at(kPrevious); }));
     }
     for (std::size_t i = 0; i < 3; ++i) u.install(i, kNext);
     const auto all_new = [&] {
@@ -180,12 +196,12 @@ TEST_CASE("release_installed_too_early_takes_no_part") {
   CHECK(u.within(ms(10000), [&] { return u.tells(1, "a release in between was left out"); }));
   u.run_for(ms(20000));
   CHECK(u.all_run_at_home());
-  CHECK(u.host(0).loop->member().level() == kFirstLevel);
+  CHECK(u.host(0).loop->member().level() == kPrevious);
   CHECK(u.host(2).loop->member().split_groups().empty());
   u.d.kill_daemon(early);
   early.speaks = {kFirstLevel, kNext};
   u.d.start_daemon(early);
-  CHECK(u.within(ms(20000), [&] { return u.all_at(kFirstLevel); }));
+  CHECK(u.within(ms(20000), [&] { return u.all_at(kPrevious); }));
 }
 
 }  // namespace wardom::sim

@@ -36,11 +36,21 @@ class UpgradeFromRelease(ScenarioCase):
         self.cut("n1", decider="n2")  # released hosts read what the new one stored
         self.cut("n2", decider="n1")  # and follow a new decider
         self.upgrade("n2")
+        self.await_level(1)
         self.upgrade("n3")
+        self.await_level(2)
         self.cut("n3", decider="n3")
 
     def reset(self):
         """No test follows in this lab."""
+
+    def await_level(self, level):
+        """Every cell of the domain is of that format level, as each host has read them."""
+        for host in self.cluster.host_names:
+            for key in ("level", "oldest_level"):
+                eventually(f"{host} tells {key} {level}",
+                           lambda: (self.cluster.status(host) or {}).get(key) == level, 60.0,
+                           self.cluster.picture)
 
     def read_boot_ids(self):
         return {host: self.cluster.must(host, "cat", "/proc/sys/kernel/random/boot_id")

@@ -66,11 +66,12 @@ add_test(NAME sim.seeds COMMAND wardom-sim --seeds 1..100000 --seconds 15)
 add_test(NAME sim.five_hosts COMMAND wardom-sim --seeds 1..100000 --hosts 5 --seconds 15)
 add_test(NAME sim.many_hosts COMMAND wardom-sim --seeds 1..100000 --hosts 24 --seconds 15)
 add_test(NAME sim.rollouts COMMAND wardom-sim --rollouts --seeds 1..100000 --seconds 15)
+add_test(NAME sim.upgrades COMMAND wardom-sim --upgrades --seeds 1..100000 --seconds 10)
 add_test(NAME sim.long COMMAND wardom-sim --seeds 1..100000 --hours 0.17 --seconds 20)
 add_test(NAME sim.domains COMMAND wardom-sim --domains --seeds 1..100000 --hours 0.17 --seconds 15)
 add_test(NAME sim.replay COMMAND wardom-sim --replay ${SEEDS})
 add_test(NAME sim.replay_long COMMAND wardom-sim --hours 0.16667
          --replay ${CMAKE_CURRENT_SOURCE_DIR}/seeds_long.txt)
 add_test(NAME sim.planted COMMAND wardom-sim-planted --planted)
-set_tests_properties(sim.seeds sim.five_hosts sim.many_hosts sim.rollouts sim.long sim.domains sim.replay sim.replay_long sim.planted
+set_tests_properties(sim.seeds sim.five_hosts sim.many_hosts sim.rollouts sim.upgrades sim.long sim.domains sim.replay sim.replay_long sim.planted
                      PROPERTIES LABELS "sim;fast" TIMEOUT 300)

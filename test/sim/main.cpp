@@ -43,6 +43,7 @@ struct Arguments {
   bool as_json{false};
   bool keep_all{false};
   bool rollouts{false};
+  bool upgrades{false};
   bool domains{false};
   int plant{0};
   bool only_behind{false};
@@ -81,6 +82,7 @@ Options options_for(const Arguments& arguments, std::uint64_t seed) {
                      : wardom::sim::planted_options(static_cast<Planted>(arguments.plant), seed);
   if (arguments.only_behind) wardom::sim::leave_out_the_bug(options);
   if (arguments.hosts > 0) options.hosts = static_cast<std::size_t>(arguments.hosts);
+  if (arguments.upgrades) options.upgrades = true;
   if (arguments.rollouts) wardom::sim::draw_rollout(options);
   if (arguments.domains) wardom::sim::draw_domains(options);
   options.length = wardom::Duration{static_cast<std::int64_t>(arguments.hours * 3.6e12)};
@@ -95,6 +97,7 @@ std::string replay_line(const Arguments& arguments, std::uint64_t seed,
   line << "scripts/sim --seed " << seed;
   if (arguments.hosts > 0) line << " --hosts " << arguments.hosts;
   if (arguments.hours > 0) line << " --hours " << arguments.hours;
+  if (arguments.upgrades) line << " --upgrades";
   if (arguments.rollouts) line << " --rollouts";
   if (arguments.domains) line << " --domains";
   line << " --faults " << to_text(faults) << " --trace";
@@ -276,6 +279,8 @@ int main(int argc, char** argv) {
       ->check(CLI::ExistingFile);
   app.add_flag("--trace", arguments.trace, "print what happens");
   app.add_flag("--hashes", arguments.hashes, "print each run's hash");
+  app.add_flag("--upgrades", arguments.upgrades,
+               "hosts begin with the previous release, and are upgraded or set back");
   app.add_flag("--rollouts", arguments.rollouts,
                "hosts get another wardom.toml, one after another");
   app.add_flag("--domains", arguments.domains,

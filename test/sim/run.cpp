@@ -49,7 +49,7 @@ void plan_upgrades(Domain& d) {
     d.clock.at(draw.between(kFaultsFrom, kFaultsFrom + ms(24000)),
                [&d, &host, newest] { d.install(host, newest); });
     const auto back = draw.between(kFaultsFrom, kFaultsFrom + kHeal);
-    if (draw.chance(200)) d.clock.at(back, [&d, &host] { d.install(host, kFirstLevel); });
+    if (draw.chance(200)) d.clock.at(back, [&d, &host] { d.install(host, previous_level()); });
   }
 }
 
@@ -144,7 +144,6 @@ Options options_of(std::uint64_t seed) {
   const bool newest = seed < 100'000 || seed > 200'000'000;
   options.idles = newest && Stream(seed, 139).chance(700);
   options.holds = newest && Stream(seed, 138).chance(250);
-  options.upgrades = wire::spoken_levels().newest > kFirstLevel;
   // A schedule has little more time than the default delay.
   Stream isolation(seed, 51);
   options.timing.isolation_delay = isolation.chance(800) ? ms(3000) : ms(9000);
@@ -230,7 +229,7 @@ Outcome run(const Options& options) {
     d.clock.run(d.clock.now() + kPause, stop);
   }
   for (const auto& host : d.hosts)
-    if (host->loop && host->loop->member().level() > kFirstLevel)
+    if (host->loop && host->loop->member().level() > previous_level())
       ++d.marks["hosts at a later level"];
   outcome.violation = d.violation;
   outcome.acts = d.acts;

@@ -64,7 +64,7 @@ Domain::Domain(Options o)
     host->domain = domain_of(i);
     host->ballot_base = volume_hosts() * host->domain.value;
     host->acks_lost = options.acks_lost;
-    if (options.upgrades) host->speaks.newest = kFirstLevel;
+    if (options.upgrades) host->speaks.newest = previous_level();
     if (options.file) host->file = *options.file;
     for (std::size_t at = 0; at < options.hosts && options.domains > 1; ++at)
       if (!same_domain(i, at)) host->file.members.reset(at);

@@ -26,6 +26,11 @@
 
 namespace wardom::sim {
 
+// The newest level of the release before this build.
+inline Level previous_level() {
+  return Level{static_cast<std::uint8_t>(wire::spoken_levels().newest.value - 1)};
+}
+
 // Deliberately wrong variants: what the core is told is bent, so that one of its barriers is gone.
 enum class Planted : std::uint8_t {
   none,
@@ -491,7 +496,7 @@ struct Options {
   bool holds{false};           // the volume is held for planned work, and keepers are stopped
   bool moves{false};           // the volume is moved to another one at times
   bool rollbacks{false};       // keepers keep copies of cells, for FaultKind::volume_rollback
-  bool upgrades{false};        // hosts begin with a release of the first level, and are upgraded
+  bool upgrades{false};        // hosts begin with the release of previous_level(), and are upgraded
   // So many domains of as many hosts each, by their ids; each guards the next one.
   std::size_t domains{1};
   bool guarded{true};            // as long as wardom.toml says so of any
