@@ -1,18 +1,11 @@
 #include "fencing/slots.hpp"
 
-#include <fcntl.h>
-#include <poll.h>
-#include <sys/wait.h>
-#include <unistd.h>
-
-#include <array>
-#include <cerrno>
-#include <csignal>
 #include <optional>
 #include <sstream>
 #include <string>
 
 #include "libha/disk/survey.hpp"
+#include "libha/proc/forked.hpp"
 #include "libha/wire/slot.hpp"
 
 namespace wardom::fencing {
@@ -42,50 +35,16 @@ std::string slots_as_text(const Config& config, const std::vector<HostId>& hosts
   return text.str();
 }
 
-// nullopt: the writer has not closed it in time.
-std::optional<std::string> read_to_end(int fd, std::chrono::milliseconds timeout) {
-  using std::chrono::steady_clock;
-  const auto until = steady_clock::now() + timeout;
-  std::string text;
-  std::array<char, 4096> buffer{};
-  while (true) {
-    const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - steady_clock::now());
-    pollfd one{fd, POLLIN, 0};
-    const int ready = left.count() <= 0 ? 0 : ::poll(&one, 1, static_cast<int>(left.count()));
-    const auto got = ready <= 0 ? -1 : ::read(fd, buffer.data(), buffer.size());
-    if (got == 0) return text;
-    if (got > 0)
-      text.append(buffer.data(), static_cast<std::size_t>(got));
-    else if (ready == 0 || errno != EINTR)
-      return std::nullopt;
-  }
-}
-
 }  // namespace
 
 Result<Slots> read_slots(const Config& config, const std::vector<HostId>& hosts,
                          std::chrono::milliseconds timeout) {
-  std::array<int, 2> ends{};
-  if (::pipe2(ends.data(), O_CLOEXEC) != 0) return failure("no pipe to read the state volume by");
-  const pid_t child = ::fork();
-  if (child == 0) {
-    // The fencer waits until these are closed, and this process may hang in the kernel.
-    for (const int fd : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) ::dup2(ends[1], fd);
-    const auto text = slots_as_text(config, hosts);
-    ::_exit(::write(ends[1], text.data(), text.size()) < 0 ? 1 : 0);
-  }
-  ::close(ends[1]);
-  const auto text = child < 0 ? std::nullopt : read_to_end(ends[0], timeout);
-  ::close(ends[0]);
-  if (child > 0) {
-    ::kill(child, SIGKILL);
-    ::waitpid(child, nullptr, text ? 0 : WNOHANG);
-  }
-  if (!text || text->empty())
+  const auto text = proc::run_forked([&] { return slots_as_text(config, hosts); }, timeout).text;
+  if (text.empty())
     return failure("the state volume " + config.volume.path.string() + " does not answer");
-  if (!text->starts_with(kSlotsFollow)) return failure(*text);
+  if (!text.starts_with(kSlotsFollow)) return failure(text);
   Slots slots;
-  std::istringstream lines(text->substr(kSlotsFollow.size()));
+  std::istringstream lines(text.substr(kSlotsFollow.size()));
   std::string uuid;
   for (SlotSeen slot; lines >> slot.host.value >> uuid >> slot.boot >> slot.sequence;) {
     slot.dmi_uuid = parse_bits(uuid).value_or(Bits128{});

@@ -1,1 +1,1 @@
-wardom_layer(proc SOURCES abort_start.cpp child.cpp line_sink.cpp notify.cpp process.cpp replace_file.cpp DEPENDS core)
+wardom_layer(proc SOURCES abort_start.cpp child.cpp forked.cpp line_sink.cpp notify.cpp process.cpp replace_file.cpp DEPENDS core)
