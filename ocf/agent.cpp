@@ -68,6 +68,10 @@ std::optional<bool> flag(const char* name, bool otherwise) {
   return std::nullopt;
 }
 
+bool validates_parameters_only(const Call& call) {
+  return call.action == "validate-all" && number_of("OCF_CHECK_LEVEL") == 0;
+}
+
 int fail(Code code, const std::string& reason) {
   std::string line = reason;
   std::replace(line.begin(), line.end(), '\n', ' ');
@@ -80,10 +84,12 @@ std::string note_directory() {
   return set == nullptr || *set == '\0' ? "/run/resource-agents" : set;
 }
 
+std::string note_prefix(const char* agent) { return std::string("wardom-") + agent + "-"; }
+
 std::string note_path(const Call& call, const char* agent) {
   std::string name = call.instance;
   std::replace(name.begin(), name.end(), '/', '_');
-  return note_directory() + "/wardom-" + agent + "-" + name;
+  return note_directory() + "/" + note_prefix(agent) + name;
 }
 
 std::optional<std::string> read_file(const std::string& path, std::size_t most) {

@@ -45,11 +45,16 @@ std::optional<std::string> parameter(const char* name);
 // nullopt: not a boolean as OCF knows them.
 std::optional<bool> flag(const char* name, bool otherwise);
 
+// validate-all with OCF_CHECK_LEVEL=0, which by OCF 1.1 leaves out all that depends on this host.
+bool validates_parameters_only(const Call& call);
+
 // The line that `pcs status` shows. Pacemaker cuts it at 128 characters, so the start says most.
 int fail(Code code, const std::string& reason);
 
 // Where agents keep what is gone with the boot.
 std::string note_directory();
+// How the names of one agent's notes begin; the resource's name follows.
+std::string note_prefix(const char* agent);
 // This resource's note there. `agent`: which of the agents keeps it.
 std::string note_path(const Call& call, const char* agent);
 // The whole file; nullopt where it cannot be read, or is longer than that.

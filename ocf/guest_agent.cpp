@@ -314,47 +314,60 @@ bool is_known_stopped(const json::object& shown) {
   return text_in(shown, "here") == "stopped" && is_true(shown, "recorded");
 }
 
-int stop_named(const Call& call, Named named) {
-  if (named.uuid.empty()) {
+// The guest that a stop is about. wardomd is asked about it once at most: a silent one costs each
+// question a part of the stop's time.
+class StopTarget {
+ public:
+  StopTarget(const Call& call, Named named) : call_(call), named_(std::move(named)) {}
+
+  bool is_named() const { return !named_.guest.empty(); }
+  void assume_likely_name() {
+    if (!is_named()) named_.guest = named_.likely;
+  }
+
+  // wardomd and libvirt know that it does not run here, or no QEMU of it does.
+  bool is_surely_not_here() {
+    if (!named_.uuid.empty() && !has_qemu(named_.uuid)) return true;
+    if (shown() != nullptr && is_known_stopped(*shown())) return true;
+    const auto here = shown() == nullptr ? "unknown" : text_in(*shown(), "here");
+    return named_.uuid.empty() && (here == "unknown" || here == "stopped") &&
+           !runs_by_name(named_.guest) && !has_qemu_called(named_.guest);
+  }
+
+  // A slip in one resource's parameters or file must not stop another resource's guest.
+  bool belongs_to_another() { return is_noted_by_another(call_, uuid(), named_.guest); }
+
+  int stop() {
+    Named known = named_;
+    known.uuid = uuid();
     // By its name alone wardomd may know nothing of it; then libvirt must have none either.
-    const auto here = ask_here(call, named);
-    const auto* shown = shown_in(here);
-    if (shown != nullptr) named.uuid = text_in(*shown, "uuid");
-    if (shown != nullptr && named.uuid.empty() && is_known_stopped(*shown)) return success;
+    if (known.uuid.empty() && shown() != nullptr && is_known_stopped(*shown())) return success;
+    return ask_until_done(call_, known, stop_request);
   }
-  return ask_until_done(call, named, stop_request);
-}
 
-// wardomd and libvirt know that it does not run here, or no QEMU of it does.
-bool is_surely_not_here(const Call& call, const Named& named) {
-  if (!named.uuid.empty() && !has_qemu(named.uuid)) return true;
-  const auto answer = ask_here(call, named);
-  const auto* shown = shown_in(answer);
-  if (shown != nullptr && is_known_stopped(*shown)) return true;
-  const auto here = shown == nullptr ? "unknown" : text_in(*shown, "here");
-  return named.uuid.empty() && (here == "unknown" || here == "stopped") &&
-         !runs_by_name(named.guest) && !has_qemu_called(named.guest);
-}
-
-// A slip in one resource's parameters or file must not stop another resource's guest.
-bool belongs_to_another(const Call& call, Named named) {
-  if (named.uuid.empty()) {
-    const auto answer = ask_here(call, named);
-    if (const auto* shown = shown_in(answer)) named.uuid = text_in(*shown, "uuid");
+ private:
+  const json::object* shown() {
+    if (!answer_) answer_ = ask_here(call_, named_);
+    return shown_in(*answer_);
   }
-  return is_noted_by_another(call, named.uuid, named.guest);
-}
+  std::string uuid() {
+    return named_.uuid.empty() && shown() != nullptr ? text_in(*shown(), "uuid") : named_.uuid;
+  }
+
+  const Call& call_;
+  Named named_;
+  std::optional<control::Answer> answer_;
+};
 
 // Pacemaker stops what did not start, and fences the host where that fails. So faulty parameters
 // fail no stop: the guest that they name is stopped if it is here, or if its start was asked for in
 // this boot. Only a guest that may have arrived and that nothing names cannot be called stopped.
-int stop_faulty(const Call& call, Named named, const Fault& fault) {
-  if (named.guest.empty()) named.guest = named.likely;
+int stop_faulty(const Call& call, StopTarget& target, const Fault& fault) {
+  target.assume_likely_name();
   const bool asked = has_note(call);
-  if (named.guest.empty()) return asked ? fail(fault.code, fault.what) : success;
-  if (!asked && (is_surely_not_here(call, named) || belongs_to_another(call, named)))
-    return success;
-  return stop_named(call, named);
+  if (!target.is_named()) return asked ? fail(fault.code, fault.what) : success;
+  if (!asked && (target.is_surely_not_here() || target.belongs_to_another())) return success;
+  return target.stop();
 }
 
 // The guest that this resource has started here, if its file no longer names that one. A note with
@@ -378,12 +391,13 @@ void correct_socket() {
 
 int stop(const Call& call, const Named& named, const std::optional<Fault>& fault) {
   correct_socket();
+  StopTarget target(call, named);
   if (const auto before = started_before(call, named)) {
-    if (const int code = stop_named(call, *before); code != success) return code;
+    if (const int code = StopTarget(call, *before).stop(); code != success) return code;
     remove_note(call);
-    if (!named.guest.empty() && belongs_to_another(call, named)) return success;
+    if (target.is_named() && target.belongs_to_another()) return success;
   }
-  const int code = fault ? stop_faulty(call, named, *fault) : stop_named(call, named);
+  const int code = fault ? stop_faulty(call, target, *fault) : target.stop();
   if (code == success) remove_note(call);
   return code;
 }
@@ -493,6 +507,7 @@ int run_guest(const Call& call) {
     // The file may be on storage that this host does not have.
     if (fault && fault->code == installed && call.action == "monitor" && call.probe)
       return not_running;
+    if (fault && fault->code == installed && validates_parameters_only(call)) fault.reset();
     if (fault) return fail(fault->code, fault->what);
   }
   if (call.action == "start" || call.action == "validate-all")

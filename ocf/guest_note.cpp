@@ -36,7 +36,7 @@ std::optional<GuestNote> read_note(const Call& call, const std::optional<std::st
 }
 
 bool is_noted_by_another(const Call& call, const std::string& uuid, const std::string& name) {
-  const std::string prefix = std::string("wardom-") + kAgent + "-";
+  const auto prefix = note_prefix(kAgent);
   std::error_code error;
   for (std::filesystem::directory_iterator file(note_directory(), error), end;
        !error && file != end; file.increment(error)) {

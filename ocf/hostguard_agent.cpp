@@ -380,6 +380,7 @@ int run_hostguard(const Call& call) {
   if (call.action == "monitor") return monitor(settings, call, *note);
   if (call.action == "stop") return stop(settings, call);
   if (call.action == "reload-agent") return success;  // read anew with each call
+  if (validates_parameters_only(call)) return success;
   if (const int code = validate(settings); code != success) return code;
   return call.action == "start" ? start(settings, call) : static_cast<int>(success);
 }

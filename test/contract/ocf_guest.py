@@ -276,7 +276,7 @@ class Guest(AgentTest, MetadataTests):
         for wrong in self.faulty_resources("web"):
             self.daemon.requests.clear()
             self.assertEqual(self.run_agent("stop", **wrong), SUCCESS, (wrong, self.said))
-            self.assertEqual(self.daemon.asked("guest-here")[0]["guest"], "web")
+            self.assertEqual([one["guest"] for one in self.daemon.asked("guest-here")], ["web"])
             self.assertEqual([one["guest"] for one in self.daemon.asked("guest-stop")], [UUID])
 
     def test_stop_of_a_faulty_resource_leaves_another_resources_guest(self):
@@ -286,6 +286,28 @@ class Guest(AgentTest, MetadataTests):
         for wrong in self.faulty_resources("web"):
             self.assertEqual(self.run_agent("stop", **wrong), SUCCESS, (wrong, self.said))
         self.assertEqual(self.daemon.asked("guest-stop"), [])
+
+    def test_a_stale_note_shields_its_guest_only_until_its_resource_is_stopped(self):
+        """Its guest has ended and runs again, and no stop has removed the note."""
+        self.serve(lambda request: here("running", process={"pid": 1, "start_time": 1}))
+        self.assertEqual(self.run_agent("start", guest="g1"), SUCCESS)
+        self.INSTANCE = "copy"
+        self.assertEqual(self.run_agent("stop", guest="g1", force_stop="maybe"), SUCCESS)
+        self.assertEqual(self.daemon.asked("guest-stop"), [])
+        self.assertEqual(self.run_agent("stop", guest="g1"), SUCCESS)  # sound parameters count
+        self.assertEqual(len(self.daemon.asked("guest-stop")), 1)
+        del self.INSTANCE
+        self.assertEqual(self.run_agent("stop", guest="g1"), SUCCESS)
+        self.INSTANCE = "copy"
+        self.assertEqual(self.run_agent("stop", guest="g1", force_stop="maybe"), SUCCESS)
+        self.assertEqual(len(self.daemon.asked("guest-stop")), 3)
+
+    def test_a_stale_note_does_not_make_a_guest_run(self):
+        """Its process number is another process's by now."""
+        self.serve(lambda request: here("running", process={"pid": os.getpid(), "start_time": 1}))
+        self.assertEqual(self.run_agent("start", guest="g1"), SUCCESS)
+        self.daemon.close()
+        self.assertEqual(self.run_agent("monitor", guest="g1"), NOT_RUNNING)
 
     def test_stop_of_a_faulty_resource_without_a_daemon_goes_by_the_process(self):
         name = f"web{os.getpid()}"
@@ -437,6 +459,13 @@ class Guest(AgentTest, MetadataTests):
         self.config.write_text(XML.replace(f"<uuid>{UUID}</uuid>", ""))
         self.assertEqual(self.run_agent("validate-all", config=self.config), CONFIGURED)
         self.assertEqual(self.run_agent("explode", config=self.config), UNIMPLEMENTED)
+
+    def test_validation_at_level_0_leaves_this_host_out(self):
+        for level, code in ((None, INSTALLED), (10, INSTALLED), (0, SUCCESS)):
+            self.assertEqual(self.run_agent("validate-all", level=level, config="/nowhere"), code)
+        self.assertEqual(self.run_agent("validate-all", level=0, config="/nowhere",
+                                        on_pause="perhaps"), CONFIGURED)
+        self.assertEqual(self.run_agent("start", level=0, config="/nowhere"), INSTALLED)
 
     def test_validation_that_succeeds_is_silent(self):
         self.assertEqual(self.run_agent("validate-all", config=self.config), SUCCESS)

@@ -58,12 +58,10 @@ class Base(AgentTest):
             return {"ok": True, "result": self.well if request["do"] == "host-here" else {}}
         super().serve(answer or well)
 
-    def environment(self, level=None, **how):
+    def environment(self, **how):
         env = super().environment(**{"config": self.config, "bindir": self.bin,
                                      "logfile": self.path / "log", "supervise": "no", **how})
         env["PATH"] = f"{self.bin}:{env['PATH']}"
-        if level is not None:
-            env["OCF_CHECK_LEVEL"] = str(level)
         return env
 
     def run_agent(self, action, **how):
@@ -329,6 +327,12 @@ class HostGuard(Base, MetadataTests):
         self.assertIn(f'no host "{SELF}"', self.said)
         self.config.write_text("[cluster\n")
         self.assertEqual(self.run_agent("validate-all"), INSTALLED)
+
+    def test_validation_at_level_0_leaves_this_host_out(self):
+        self.config.unlink()
+        self.assertEqual(self.run_agent("validate-all", level=10), INSTALLED)
+        self.assertEqual(self.run_agent("validate-all", level=0), SUCCESS)
+        self.assertEqual(self.run_agent("validate-all", level=0, supervise="perhaps"), CONFIGURED)
 
     def test_validation_that_succeeds_is_silent(self):
         self.assertEqual(self.run_agent("validate-all"), SUCCESS, self.said)

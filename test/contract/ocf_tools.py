@@ -99,6 +99,7 @@ class Tools(OcfTest):
                 code, said = self.inside("crm_resource", "--show-metadata", f"ocf:wardom:{agent}")
                 self.assertEqual(code, 0, said)
                 self.assertIn(f'<resource-agent name="{agent}"', said)
+                self.assertNotIn("<!ATTLIST", said)  # Pacemaker 3 asserts that there is none
                 code, said = self.inside("crm_resource", "--validate", "--class", "ocf",
                                          "--provider", "wardom", "--agent", agent,
                                          *self.words(agent, "--option"))
@@ -124,7 +125,8 @@ class Tools(OcfTest):
 
     CREATE = """cibadmin --empty >$SCRATCH/cib.xml
 pcs -f $SCRATCH/cib.xml resource create guard ocf:wardom:HostGuard \\
-    meta allow-unhealthy-nodes=true clone interleave=true
+    meta allow-unhealthy-nodes=true clone
+pcs -f $SCRATCH/cib.xml resource meta guard-clone interleave=true
 pcs -f $SCRATCH/cib.xml resource create db ocf:wardom:Guest guest=db
 cat $SCRATCH/cib.xml
 """

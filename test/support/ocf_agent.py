@@ -67,9 +67,11 @@ class OcfTest(unittest.TestCase):
 class AgentTest(OcfTest):
     """Of one agent, run as Pacemaker's executor runs it. Of a subclass: AGENT, PROGRAM, INSTANCE."""
 
-    def environment(self, timeout_ms=8000, interval_ms=10000, notes=None, **parameters):
+    def environment(self, timeout_ms=8000, interval_ms=10000, notes=None, level=None, **parameters):
         env = {"PATH": os.environ["PATH"], "OCF_RESOURCE_INSTANCE": self.INSTANCE,
                "HA_RSCTMP": notes or self.folder.name, "OCF_RESKEY_CRM_meta_timeout": str(timeout_ms)}
+        if level is not None:
+            env["OCF_CHECK_LEVEL"] = str(level)
         if interval_ms is not None:
             env["OCF_RESKEY_CRM_meta_interval"] = str(interval_ms)
         for name, value in {"socket": self.path / "sock", **parameters}.items():
