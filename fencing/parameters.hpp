@@ -13,13 +13,14 @@
 #include <vector>
 
 #include "libha/core/base/result.hpp"
+#include "libha/pacemaker/values.hpp"
 
 namespace wardom::fencing {
 
 inline constexpr std::size_t kMaxInputBytes = 64 * 1024;  // of all lines together
 inline constexpr std::size_t kMaxValueBytes = 4096;
 // The default ends before the fencer's own 60 s (stonith-timeout), which ends with a SIGKILL.
-inline constexpr std::chrono::seconds kPowerTimeout{50};
+inline constexpr std::chrono::seconds kPowerTimeout = pacemaker::kDefaultPowerTimeout;
 inline constexpr std::chrono::seconds kPowerTimeoutMin{6};
 inline constexpr std::chrono::seconds kPowerTimeoutMax{3600};
 

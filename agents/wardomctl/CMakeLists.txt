@@ -1,13 +1,13 @@
 find_package(CLI11 REQUIRED)
 find_package(pugixml REQUIRED)
 
-add_executable(wardomctl main.cpp cib_limits.cpp client.cpp command.cpp config_command.cpp domain_command.cpp
+add_executable(wardomctl main.cpp client.cpp command.cpp config_command.cpp domain_command.cpp
                guest_check_command.cpp host_watchdog_command.cpp import_command.cpp key_command.cpp operator_commands.cpp
                print.cpp quorum_command.cpp quorum_domain.cpp report_command.cpp virtualdomain.cpp
                print_history.cpp result_fields.cpp
                volume_change.cpp volume_command.cpp volume_common.cpp volume_dump.cpp
                volume_format.cpp volume_json.cpp volume_locks.cpp volume_repair.cpp volume_show.cpp
-               import_checks.cpp volume_restore.cpp volume_superblocks.cpp volume_text.cpp)
+               volume_restore.cpp volume_superblocks.cpp volume_text.cpp)
 # Only this folder, as cmake/layers.cmake does: libha is seen through the layers that are linked.
 set(root ${CMAKE_BINARY_DIR}/layers/wardomctl)
 file(MAKE_DIRECTORY ${root}/agents)
@@ -17,3 +17,17 @@ target_compile_definitions(wardomctl PRIVATE WARDOM_VERSION="${PROJECT_VERSION}"
 target_link_libraries(wardomctl PRIVATE wardom_config wardom_control_client wardom_corosync_conf wardom_disk
                       wardom_json wardom_needs wardom_proc wardom_text wardom_volume_admin wardom_watchdog CLI11::CLI11 pugixml::pugixml)
 target_link_libraries(wardomctl PRIVATE wardom_guestxml wardom_pacemaker)
+
+# What the import and the doctor judge by; tests link it too.
+add_library(wardom_checks STATIC cib.cpp cib_limits.cpp import_checks.cpp doctor/bmcs.cpp
+            doctor/config.cpp doctor/daemon_view.cpp doctor/libvirt.cpp doctor/links.cpp
+            doctor/pacemaker.cpp doctor/paths.cpp doctor/report.cpp doctor/result.cpp
+            doctor/ring.cpp doctor/services.cpp doctor/status_problems.cpp doctor/volume.cpp
+            doctor/watchdog.cpp)
+target_include_directories(wardom_checks PUBLIC ${root})
+target_link_libraries(wardom_checks PUBLIC wardom_config wardom_control_client wardom_guestxml
+                      wardom_json wardom_needs wardom_nodes wardom_pacemaker wardom_text
+                      wardom_watchdog pugixml::pugixml)
+target_sources(wardomctl PRIVATE doctor_command.cpp doctor/examination.cpp doctor/probes.cpp
+               doctor/volume_probe.cpp)
+target_link_libraries(wardomctl PRIVATE wardom_checks)

@@ -79,6 +79,12 @@ std::string count(std::size_t n, const std::string& what) {
 
 }  // namespace
 
+std::vector<ConfigProblem> check_named_files(const Config& config) {
+  Findings findings{{config, {}}, {}};
+  check_secrets(findings);
+  return findings.checked.problems;
+}
+
 int check_config_file(const std::string& file, bool as_json) {
   const auto name = file.empty() ? std::string(kDefaultConfigFile) : file;
   Findings findings;

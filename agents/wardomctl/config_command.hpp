@@ -2,11 +2,17 @@
 #pragma once
 
 #include <string>
+#include <vector>
+
+#include "libha/config/config.hpp"
 
 namespace wardom::ctl {
 
 // Without a file: the one of this host, together with the key and the password files that it
 // names. With a file, perhaps a draft from elsewhere: that file alone. Returns the exit code.
 int check_config_file(const std::string& file, bool as_json);
+
+// What is wrong with the key, password and certificate files that a good configuration names.
+std::vector<ConfigProblem> check_named_files(const Config& config);
 
 }  // namespace wardom::ctl

@@ -76,10 +76,13 @@ GuestFile inspect_guest_file(const std::string& path) {
 }
 
 SlowestProof slowest_proof(const std::string& socket) {
-  const auto answer = ask(socket, {{"do", "status"}}, kAskPatience);
+  return slowest_proof_in(ask(socket, {{"do", "status"}}, kAskPatience).result);
+}
+
+SlowestProof slowest_proof_in(const boost::json::value& status) {
   const auto of_profile = [&](const std::string& key) {
     boost::system::error_code error;
-    const auto* value = answer.result.find_pointer("/profile/" + key, error);
+    const auto* value = status.find_pointer("/profile/" + key, error);
     return std::chrono::duration<double>(value == nullptr ? 0 : value->to_number<double>(error));
   };
   using std::chrono::round;

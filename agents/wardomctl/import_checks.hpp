@@ -2,6 +2,7 @@
 // the operations' timeouts.
 #pragma once
 
+#include <boost/json/value.hpp>
 #include <chrono>
 #include <optional>
 #include <string>
@@ -23,6 +24,7 @@ struct SlowestProof {
   bool assumed{false};  // wardomd did not tell it
 };
 SlowestProof slowest_proof(const std::string& socket);
+SlowestProof slowest_proof_in(const boost::json::value& status);
 
 // Each returns a warning, or nothing. `timeout`: as the CIB spells it; nullopt: it sets none.
 std::string check_start_timeout(const std::optional<std::string>& timeout,

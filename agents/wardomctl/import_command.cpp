@@ -12,6 +12,7 @@
 #include <memory>
 #include <vector>
 
+#include "agents/wardomctl/cib.hpp"
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/virtualdomain.hpp"
 #include "libha/input/text.hpp"
@@ -23,7 +24,6 @@ namespace {
 namespace fs = std::filesystem;
 namespace json = boost::json;
 
-constexpr std::size_t kMaxCibBytes = 64 * 1024 * 1024;
 // For each run of cibadmin, crm_diff or diff, which take seconds on the largest CIB.
 constexpr std::chrono::minutes kToolTimeout{5};
 

@@ -7,6 +7,7 @@
 
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/config_command.hpp"
+#include "agents/wardomctl/doctor_command.hpp"
 #include "agents/wardomctl/domain_command.hpp"
 #include "agents/wardomctl/guest_check_command.hpp"
 #include "agents/wardomctl/host_watchdog_command.hpp"
@@ -272,6 +273,7 @@ int main(int argc, char** argv) {
   add_views(app, options, exit_code);
   add_guest_commands(app, options, exit_code);
   add_config_commands(app, options, exit_code);
+  add_doctor_command(app, options.socket, exit_code);
   add_domain_commands(app, exit_code);
   add_host_commands(app, exit_code);
   add_quorum_commands(app, options.socket, exit_code);

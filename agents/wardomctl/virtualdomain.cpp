@@ -1,5 +1,4 @@
 #include "agents/wardomctl/virtualdomain.hpp"
-#include "agents/wardomctl/cib_limits.hpp"
 
 #include <algorithm>
 #include <map>
@@ -7,16 +6,12 @@
 #include <sstream>
 #include <string_view>
 
+#include "agents/wardomctl/cib.hpp"
 #include "libha/pacemaker/values.hpp"
 
 namespace wardom::ctl {
 namespace {
 
-// Nothing is translated, neither when it is read nor when it is written: what is not changed here
-// is byte for byte what it was.
-constexpr unsigned kAsItStands = (pugi::parse_full | pugi::parse_ws_pcdata) &
-                                 ~(pugi::parse_escapes | pugi::parse_eol |
-                                   pugi::parse_wconv_attribute);
 constexpr unsigned kWriteAsItStands = pugi::format_raw | pugi::format_no_escapes;
 constexpr const char* kUri = "qemu:///system";
 
@@ -73,30 +68,6 @@ std::string unescaped(const std::string& value) {
   return document.child("a").attribute("v").value();
 }
 
-// A CIB is some ten levels deep. What follows goes down into it by recursion.
-struct DepthLimit : pugi::xml_tree_walker {
-  static constexpr int kMost = 200;
-  bool for_each(pugi::xml_node& /*node*/) override { return depth() <= kMost; }
-};
-
-template <typename Visit>
-void each_below(const pugi::xml_node& node, const Visit& visit) {
-  for (auto child : node.children()) {
-    if (child.type() != pugi::node_element) continue;
-    visit(child);
-    each_below(child, visit);
-  }
-}
-
-// A parameter in one of a resource's sets, and whether it may be taken out of there.
-struct Parameter {
-  pugi::xml_node pair;
-  std::string name;
-  std::string value;
-  bool shared{false};  // other resources refer to it, or to its set
-  std::string text() const { return name + "=" + value; }
-};
-
 // Resources that change together: a template and the primitives made from it, or one primitive.
 struct Unit {
   std::vector<pugi::xml_node> agents;      // those that name the agent
@@ -114,16 +85,19 @@ class Importer {
   Importer(pugi::xml_document& document, const std::set<std::string>& dropped,
            const SlowestProof& proof)
       : configuration_(document.child("cib").child("configuration")),
+        cib_(configuration_),
         dropped_(dropped),
         proof_(proof) {
     each_below(configuration_, [this](const pugi::xml_node& node) {
-      if (const auto id = node.attribute("id")) by_id_.emplace(id.value(), node);
-      if (const auto id = node.attribute("id-ref")) referred_.insert(id.value());
       if (const auto id = node.attribute("template"); id && is_one_of(node.name(), {"primitive"}))
         made_from_[id.value()].push_back(node);
       if (means_virtualdomain(node) && rules_by_agent_.size() < kMostRulesNamed)
         rules_by_agent_.push_back(node.attribute("id").value());
     });
+  }
+
+  bool in_maintenance() const {
+    return pacemaker::is_true(cib_.property("maintenance-mode").value_or("false"));
   }
 
   std::vector<ImportedResource> run() {
@@ -158,43 +132,17 @@ class Importer {
     return units;
   }
 
-  // The element itself, or the one that it refers to.
-  pugi::xml_node meant(const pugi::xml_node& node) const {
-    const auto reference = node.attribute("id-ref");
-    if (!reference) return node;
-    const auto found = by_id_.find(reference.value());
-    return found == by_id_.end() ? pugi::xml_node() : found->second;
-  }
-
-  std::vector<Parameter> parameters_of(const pugi::xml_node& resource,
-                                       const char* sets = "instance_attributes") const {
-    std::vector<Parameter> found;
-    for (const auto& child : resource.children(sets)) {
-      const auto set = meant(child);
-      const bool shared = set != child || referred_.count(set.attribute("id").value()) > 0;
-      for (const auto& written : set.children("nvpair")) {
-        const auto pair = meant(written);
-        const auto name = written.attribute("name") ? written.attribute("name")
-                                                    : pair.attribute("name");
-        found.push_back({written, name.value(), pair.attribute("value").value(),
-                         shared || pair != written ||
-                             referred_.count(pair.attribute("id").value()) > 0});
-      }
-    }
-    return found;
-  }
-
   std::string config_of(const Unit& unit, const pugi::xml_node& primitive) const {
     std::string config;
     for (const auto& resource : {unit.agents.front(), primitive})
-      for (const auto& one : parameters_of(resource))
+      for (const auto& one : cib_.parameters_of(resource))
         if (one.name == "config") config = one.value;
     return config;
   }
 
-  const std::vector<Parameter>& meta_attributes_of(const pugi::xml_node& owner) const {
+  const std::vector<CibParameter>& meta_attributes_of(const pugi::xml_node& owner) const {
     const auto [known, fresh] = meta_attributes_.try_emplace(owner);
-    if (fresh) known->second = parameters_of(owner, "meta_attributes");
+    if (fresh) known->second = cib_.parameters_of(owner, "meta_attributes");
     return known->second;
   }
 
@@ -202,7 +150,7 @@ class Importer {
   std::set<std::string> configs_of(const Unit& unit, const pugi::xml_node& primitive) const {
     std::set<std::string> configs;
     for (const auto& resource : {primitive, unit.agents.front()}) {
-      for (const auto& one : parameters_of(resource))
+      for (const auto& one : cib_.parameters_of(resource))
         if (one.name == "config" && one.value.starts_with('/')) configs.insert(one.value);
       if (!configs.empty()) break;
     }
@@ -235,44 +183,6 @@ class Importer {
     }
   }
 
-  // Of sets of meta attributes, in Pacemaker's order, without those for other operations.
-  std::optional<std::string> timeout_in(const pugi::xml_node& owner, std::string_view op) const {
-    std::optional<std::string> timeout;
-    double best = 0;
-    for (const auto& child : owner.children("meta_attributes")) {
-      const auto set = meant(child);
-      bool names_ops = false;
-      bool names_op = false;
-      each_below(meant(set.child("rule")), [&](const pugi::xml_node& node) {
-        if (std::string_view(node.name()) != "op_expression") return;
-        names_ops = true;
-        names_op = names_op || op == node.attribute("name").value();
-      });
-      const double score = set.attribute("score").as_double();  // reads INFINITY too
-      if (names_ops != names_op || (timeout && score <= best)) continue;
-      for (const auto& pair : set.children("nvpair"))
-        if (std::string_view(meant(pair).attribute("name").value()) == "timeout") {
-          timeout = meant(pair).attribute("value").value();
-          best = score;
-        }
-    }
-    return timeout;
-  }
-
-  std::optional<std::string> timeout_of(const Unit& unit, const pugi::xml_node& primitive,
-                                        const char* name) const {
-    for (const auto& resource : {primitive, unit.agents.front()}) {
-      const auto op = meant(resource.child("operations")).find_child_by_attribute("name", name);
-      if (!op) continue;
-      if (const auto timeout = op.attribute("timeout")) return timeout.value();
-      if (auto timeout = timeout_in(op, name)) return timeout;
-      break;  // it replaces the template's
-    }
-    const auto [known, fresh] = default_timeouts_.try_emplace(name);
-    if (fresh) known->second = timeout_in(configuration_.child("op_defaults"), name);
-    return known->second;
-  }
-
   // The nearest word counts.
   bool migrates(const Unit& unit, const pugi::xml_node& primitive) const {
     for (const auto& owner :
@@ -283,7 +193,7 @@ class Importer {
   }
 
   std::vector<ImportedResource> treat(const Unit& unit) {
-    std::vector<Parameter> out;
+    std::vector<CibParameter> out;
     std::vector<ImportedResource> told;
     bool stays = false;
     for (const auto& resource : unit.all()) {
@@ -293,8 +203,8 @@ class Importer {
       if (is_one_of(resource.name(), {"primitive"})) {
         judge_config(config_of(unit, resource), one);
         judge_files(unit, resource, one);
-        for (auto risk : {check_start_timeout(timeout_of(unit, resource, "start"), proof_),
-                          check_stop_timeout(timeout_of(unit, resource, "stop"))})
+        for (auto risk : {check_start_timeout(cib_.timeout_of(resource, "start"), proof_),
+                          check_stop_timeout(cib_.timeout_of(resource, "stop"))})
           if (!risk.empty()) one.risks.push_back(std::move(risk));
         if (migrates(unit, resource))
           one.warnings.push_back("allow-migrate needs [migration] in wardom.toml of all hosts; "
@@ -323,7 +233,7 @@ class Importer {
 
   // What of one resource stands in the way, and what is left out.
   void judge(const pugi::xml_node& resource, ImportedResource& one,
-             std::vector<Parameter>& out) const {
+             std::vector<CibParameter>& out) const {
     for (auto above = resource.parent(); above; above = above.parent())
       if (is_one_of(above.name(), {"clone", "master", "bundle"}))
         one.reasons.push_back("is in " + std::string(above.name()) + " " +
@@ -332,10 +242,11 @@ class Importer {
     for (const auto& rule : rules_by_agent_)
       one.reasons.push_back("the rule " + rule +
                             " is about resources by their agent, and would not mean this one");
-    for (const auto& parameter : parameters_of(resource)) judge(parameter, one, out);
+    for (const auto& parameter : cib_.parameters_of(resource)) judge(parameter, one, out);
   }
 
-  void judge(const Parameter& parameter, ImportedResource& one, std::vector<Parameter>& out) const {
+  void judge(const CibParameter& parameter, ImportedResource& one,
+             std::vector<CibParameter>& out) const {
     const auto& [pair, name, value, shared] = parameter;
     const bool unsaid = value.empty() || (guest_never_does(name) && is_no(value));
     if (dropped_.count(name) > 0 || unsaid) {
@@ -381,18 +292,16 @@ class Importer {
   }
 
   pugi::xml_node configuration_;
+  CibIndex cib_;
   const std::set<std::string>& dropped_;
   SlowestProof proof_;
-  mutable std::map<std::string, std::optional<std::string>> default_timeouts_;  // by operation
   std::map<std::string, GuestFile> files_;                       // by config
   std::map<std::string, std::set<std::string>> resources_with_;  // by a guest's uuid or name
-  std::map<std::string, pugi::xml_node> by_id_;
-  std::set<std::string> referred_;  // ids that an id-ref names
   static constexpr std::size_t kMostRulesNamed = 8;  // for each resource
   std::vector<std::string> rules_by_agent_;
   std::map<std::string, std::vector<pugi::xml_node>> made_from_;  // primitives by their template
   // By owner. Finding the sets of a parent takes a walk over all its resources.
-  mutable std::map<pugi::xml_node, std::vector<Parameter>> meta_attributes_;
+  mutable std::map<pugi::xml_node, std::vector<CibParameter>> meta_attributes_;
   std::map<std::string, unsigned> users_of_;  // primitives by their config
 };
 
@@ -414,20 +323,6 @@ void quote_values(const pugi::xml_node& node) {
   for (const auto& child : node.children()) quote_values(child);
 }
 
-std::string place_in(const std::string& text, std::ptrdiff_t offset) {
-  const auto end = std::clamp<std::ptrdiff_t>(offset, 0, std::ssize(text));
-  return "line " + std::to_string(1 + std::count(text.begin(), text.begin() + end, '\n'));
-}
-
-bool is_in_maintenance(const pugi::xml_document& document) {
-  const auto config = document.child("cib").child("configuration").child("crm_config");
-  for (const auto& set : config.children("cluster_property_set"))
-    for (const auto& pair : set.children("nvpair"))
-      if (std::string_view(pair.attribute("name").value()) == "maintenance-mode")
-        return pacemaker::is_true(pair.attribute("value").value());
-  return false;
-}
-
 }  // namespace
 
 bool Imported::all() const {
@@ -442,19 +337,8 @@ bool Imported::some() const {
 Result<Imported> import_virtualdomain(const std::string& cib,
                                       const std::set<std::string>& dropped,
                                       const SlowestProof& proof) {
-  if (auto excess = excess_of(cib); !excess.empty()) return failure(std::move(excess));
   pugi::xml_document document;
-  const auto parsed = document.load_buffer(cib.data(), cib.size(), kAsItStands,
-                                           pugi::encoding_utf8);
-  if (!parsed)
-    return failure(place_in(cib, parsed.offset) + ": not well-formed XML: " + parsed.description());
-  if (DepthLimit limit; !document.traverse(limit))
-    return failure("not a CIB: nested more than " + std::to_string(DepthLimit::kMost) + " deep");
-  if (!document.child("cib").child("configuration").child("resources"))
-    return failure("not a whole CIB: it has no cib/configuration/resources");
-  if (auto excess = excess_of_references(document.child("cib").child("configuration"));
-      !excess.empty())
-    return failure(std::move(excess));
+  if (const auto loaded = load_cib(document, cib); !loaded) return loaded.error();
   // The text was decoded, and is written as UTF-8.
   if (auto encoding = document.first_child().attribute("encoding");
       is_one_of(encoding.value(), {"UTF-16", "utf-16", "UTF-32", "utf-32"}))
@@ -462,8 +346,9 @@ Result<Imported> import_virtualdomain(const std::string& cib,
   quote_values(document);
   Imported imported;
   imported.before = written(document);
-  imported.in_maintenance = is_in_maintenance(document);
-  imported.resources = Importer(document, dropped, proof).run();
+  Importer importer(document, dropped, proof);
+  imported.in_maintenance = importer.in_maintenance();
+  imported.resources = importer.run();
   imported.after = written(document);
   return imported;
 }

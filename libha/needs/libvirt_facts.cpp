@@ -175,6 +175,14 @@ class NeedFinder {
 
 }  // namespace
 
+LibvirtState ask_state(const Site& site) {
+  const auto question = [](virConnectPtr connection) {
+    const int count = connection == nullptr ? -1 : virConnectNumOfDomains(connection);
+    return LibvirtState{true, count < 0 ? virGetLastErrorMessage() : "", count};
+  };
+  return exchange(site, true, question).value_or(LibvirtState{});
+}
+
 PoolAnswer ask_pool(const Site& site, const std::string& name) {
   const auto question = [name, folder = site.pool_files](virConnectPtr connection) -> PoolAnswer {
     if (connection != nullptr) {

@@ -14,6 +14,13 @@
 
 namespace wardom::needs {
 
+struct LibvirtState {
+  bool answered{false};  // in time
+  std::string error;     // libvirt's; empty: it works
+  int running_guests{0};
+};
+LibvirtState ask_state(const Site& site);
+
 struct PoolAnswer {
   bool answered{false};  // by libvirtd, or by its file of the pool where none runs
   std::optional<guestxml::Pool> pool;

@@ -6,6 +6,7 @@ Run as root: /usr/bin/python3 test/lab/test_scenarios_guide.py
 
 from __future__ import annotations
 
+import json
 import re
 import unittest
 
@@ -70,6 +71,10 @@ class Guide(ScenarioCase):
         eventually("a guard runs on every host", lambda: all(
             host["guard"] == "started" for host in self.cluster.status("n1")["hosts"]),
                    LIMIT_S, self.cluster.picture)
+        report = json.loads(self.cluster.run("n1", "wardomctl", "doctor", "--json").stdout)
+        timeouts, = [one for one in report["checks"] if one["check"] == "pacemaker"]
+        self.assertEqual(timeouts["outcome"], "ok", timeouts)
+        self.assertIn("1 fence device and 2 guests", timeouts["summary"])
 
     def await_on(self, guest: str, *hosts: str) -> None:
         eventually(f"{guest} runs on one of {hosts}",

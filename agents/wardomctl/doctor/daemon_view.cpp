@@ -1,0 +1,54 @@
+#include "agents/wardomctl/doctor/daemon_view.hpp"
+
+#include <boost/json.hpp>
+
+#include "agents/wardomctl/import_checks.hpp"
+
+namespace wardom::doctor {
+namespace {
+
+const boost::json::value& value_at(const boost::json::value& root, const char* pointer) {
+  static const boost::json::value kNull;
+  boost::system::error_code error;
+  const auto* found = root.find_pointer(pointer, error);
+  return found == nullptr ? kNull : *found;
+}
+
+std::string text_at(const boost::json::value& root, const char* pointer) {
+  const auto* text = value_at(root, pointer).if_string();
+  return text == nullptr ? "" : std::string(*text);
+}
+
+const boost::json::array& list_at(const boost::json::value& root, const char* pointer) {
+  static const boost::json::array kEmpty;
+  const auto* list = value_at(root, pointer).if_array();
+  return list == nullptr ? kEmpty : *list;
+}
+
+}  // namespace
+
+DaemonView daemon_view(const boost::json::value& status, const boost::json::value& host_here) {
+  DaemonView view;
+  view.self = text_at(status, "/self");
+  view.decider = text_at(status, "/decider");
+  for (const auto& host : list_at(status, "/hosts"))
+    view.hosts.push_back({text_at(host, "/name"), text_at(host, "/state"),
+                          text_at(host, "/links/mgmt") == "up",
+                          text_at(host, "/links/storage") == "up", text_at(host, "/power")});
+  for (const auto& guest : list_at(status, "/guests")) {
+    ++view.guests;
+    if (text_at(guest, "/manager") == "pacemaker") ++view.pacemaker_guests;
+  }
+  for (const bool note : {false, true})
+    for (const auto& one : list_at(status, note ? "/notes" : "/problems")) {
+      const auto remedy = text_at(one, "/do");
+      view.problems.push_back({text_at(one, "/what"), text_at(one, "/where"),
+                               remedy.empty() ? "nothing needs to be done" : remedy, note});
+    }
+  view.has_keeper = value_at(host_here, "/keeper") == boost::json::value(true);
+  if (const auto proof = ctl::slowest_proof_in(status); !proof.assumed)
+    view.slowest_proof = proof.time;
+  return view;
+}
+
+}  // namespace wardom::doctor

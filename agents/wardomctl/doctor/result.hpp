@@ -1,0 +1,42 @@
+// What one check of `wardomctl doctor` comes to.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace wardom::doctor {
+
+// From the best to the worst.
+enum class Outcome : std::uint8_t { ok, skipped, warning, failed };
+const char* to_text(Outcome outcome);
+
+struct Finding {
+  Outcome severity{Outcome::failed};  // or warning
+  std::string where;                  // a host, a file or a resource; empty: this host
+  std::string what;
+  std::string remedy;
+};
+
+struct CheckResult {
+  std::string summary{};  // what was seen, or why the check was skipped
+  bool skipped{false};
+  std::vector<Finding> findings{};
+
+  void fail(std::string where, std::string what, std::string remedy);
+  void warn(std::string where, std::string what, std::string remedy);
+  [[nodiscard]] Outcome outcome() const;
+};
+
+CheckResult skipped(std::string why);
+CheckResult failed(std::string where, std::string what, std::string remedy);
+// From one of Wardom's messages of the form "what is wrong; what to do".
+Finding failure_from(const std::string& message, const std::string& default_remedy);
+
+// "1 host", "2 hosts".
+std::string counted(std::size_t number, const std::string& noun);
+// "a, b, c, d, e and 7 more".
+std::string listed(const std::vector<std::string>& names);
+
+}  // namespace wardom::doctor
