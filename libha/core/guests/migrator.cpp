@@ -232,6 +232,8 @@ Migrator::Outcome Migrator::report_overdue(GuestId guest, Migration& migration, 
 }
 
 Migrator::Outcome Migrator::withdraw_offer(GuestId guest, const std::string& why, Turn& turn) {
+  // libvirt may answer after the table was read anew, and lacks the entry.
+  if (table_.find(guest) == nullptr) return fail(guest, why, turn);
   auto* own = table_.change(guest);
   own->hand_over.reset();
   turn.note({Severity::warning, "target", table_.self(), guest, RecoveryId{}, Step::none,

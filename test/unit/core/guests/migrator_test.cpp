@@ -68,6 +68,18 @@ TEST_CASE_METHOD(MigrationRig, "lost_answer_is_settled_by_an_abort", "[migrator]
   CHECK(entry().phase == GuestPhase::yielded);
 }
 
+TEST_CASE_METHOD(MigrationRig, "migration_fails_after_its_entry_is_gone", "[migrator]") {
+  auto done = send();
+  done.ok = false;
+  done.running = Running::yes;
+  table.change().guests.clear();
+  const auto failed = migrator.on_done(done, turn);
+  REQUIRE(failed);
+  CHECK_FALSE(failed->guest_lost);
+  CHECK_FALSE(migrator.contains(kWeb));
+  CHECK_FALSE(take_reply().ok);
+}
+
 TEST_CASE_METHOD(MigrationRig, "guest_that_does_not_run_is_not_migrated", "[migrator]") {
   load({held_entry()});
   see(Running::paused);
