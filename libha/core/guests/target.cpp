@@ -121,14 +121,17 @@ void Target::handle(const Migrator::Outcome& failed, Turn& turn) {
   if (failed->guest_lost) stopper_.give_up_lost(failed->guest, failed->why, turn);
 }
 
+// Only what tick() can act on: a deadline that has passed and stays would spin the loop.
 Instant Target::next_deadline() const {
   auto next = std::min({requests_.next_deadline(starter_.guests()), pacemaker_.expiry_deadline(),
-                        protection_.next_deadline(), table_.next_deadline()});
+                        protection_.next_deadline()});
+  if (!acting_) return next;
+  next = std::min(next, table_.next_deadline());
   if (table_.declared_dead()) return std::min(next, reaper_.next_deadline());
-  next = std::min({next, starter_.listing_deadline(), stopper_.next_deadline(),
-                   pacemaker_.next_deadline(), migrator_.next_deadline(), failures_.next_deadline(),
-                   evacuator_.next_deadline()});
-  if (acting_) next = std::min({next, reclaimer_.next_deadline(), starter_.next_deadline()});
+  next =
+      std::min({next, starter_.listing_deadline(), stopper_.next_deadline(),
+                pacemaker_.next_deadline(), migrator_.next_deadline(), failures_.next_deadline(),
+                evacuator_.next_deadline(), reclaimer_.next_deadline(), starter_.next_deadline()});
   // libvirt's return is an input.
   return guests_.connected() ? std::min(next, reaper_.next_deadline()) : next;
 }

@@ -63,6 +63,19 @@ TEST_CASE_METHOD(TargetRig, "guest_lost_in_a_migration_is_killed_and_yielded", "
   CHECK_FALSE(target.table().guests.at(0).hand_over);
 }
 
+TEST_CASE_METHOD(TargetRig, "no_deadline_stays_in_the_past_while_nothing_can_be_done", "[target]") {
+  auto own = held_entry();
+  own.hand_over = HandOver{kPeer, Generation{4}};
+  begin({own}, seen_as(Running::yes));
+  pass(seconds{1});
+  ready.epoch = ready.epoch.next();
+  target.on_ready(ready, now());  // the table has to be read again
+  pass(seconds{1});
+  const bool volume_ok = GENERATE(false, true);
+  target.tick(volume_ok, std::nullopt, turn);
+  CHECK(target.next_deadline() > now());
+}
+
 TEST_CASE_METHOD(TargetRig, "release_fails_open_requests_and_gives_all_up", "[target]") {
   begin({held_entry()}, seen_as(Running::yes));
   target.on_migrate_guest({kRequest, kWeb, kPeer, seconds{60}}, turn);
