@@ -321,8 +321,11 @@ void Domain::look_at_slot(Host& host) {
   on_host(host, std::max(takes, host.answers_held - clock.now()), [&host, look] {
     if (host.storage_ok)
       look();
-    else
-      host.stalled.push_back(look);
+    else  // a keeper that hangs meanwhile does not get the answer, and so writes no heartbeat
+      host.stalled.push_back([&host, look] {
+        if (host.frozen) return host.deferred.push_back(look);
+        look();
+      });
   });
 }
 
