@@ -139,6 +139,7 @@ core::MemberSettings settings_of(const Config& config, const HostConfig& self) {
   settings.guests = {config.isolation.response, config.guests.failures,
                      config.placement.parallel_starts, config.migration.has_value()};
   settings.stay_up = config.watchdog.stay_up;
+  settings.hurry_ring = config.corosync.hurry;
   settings.ride_out = config.volume.ride_out;
   settings.speaks = wire::spoken_levels();
   settings.seed = draw();

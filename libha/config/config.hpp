@@ -166,11 +166,16 @@ struct Config {
     bool lab{false};                              // `device` is the lab's socket, not a watchdog
   };
 
+  struct Corosync {
+    bool hurry{false};  // its waits for a host that is proved dead are shortened
+  };
+
   Cluster cluster;
   StateVolume volume;
   Watchdog watchdog;
   Timing timing;  // with [bmc] session_timeout, [isolation] delay and patience
   Beats beats;
+  Corosync corosync;
   Placement placement;
   Guests guests;
   Isolation isolation;

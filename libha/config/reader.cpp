@@ -69,6 +69,7 @@ class Reader {
     read_timing(section(top, root, "timing", false));
     read_watchdog(section(top, root, "watchdog", false));
     read_beats(section(top, root, "beats", false));
+    read_corosync(section(top, root, "corosync", false));
     read_bmc(section(top, root, "bmc", false));
     read_placement(section(top, root, "placement", false));
     read_guests(section(top, root, "guests", false));
@@ -139,6 +140,7 @@ class Reader {
     s.duration("suspect_after", timing.suspect_after);
     s.duration("disk_interval", timing.disk_interval);
     s.duration("power_poll", timing.power_poll);
+    timing.power_off_after = s.duration("power_off_after");
     s.finish();
     places_.insert(s.places().begin(), s.places().end());
   }
@@ -166,6 +168,11 @@ class Reader {
   void read_beats(Section s) {
     if (const auto port = s.number(s.get("port"), "port", 1, 65535))
       config_.beats.port = static_cast<std::uint16_t>(*port);
+    s.finish();
+  }
+
+  void read_corosync(Section s) {
+    if (const auto hurry = s.flag("hurry")) config_.corosync.hurry = *hurry;
     s.finish();
   }
 

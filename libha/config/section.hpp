@@ -147,19 +147,22 @@ class Section {
     return std::nullopt;
   }
 
-  void duration(const char* key, Duration& target) {
+  void duration(const char* key, Duration& target) { target = duration(key).value_or(target); }
+
+  std::optional<Duration> duration(const char* key) {
     const auto* node = get(key);
-    if (node == nullptr) return;
+    if (node == nullptr) return std::nullopt;
     places_[prefix_ + key] = place_of(node->source());
     constexpr auto help = "write a string with a unit, such as \"100ms\", \"2s\" or \"1m\"";
     if (!node->is_string()) {
       const auto* lack = node->is_number() ? " without a unit" : "";
       report(*node, key, std::string("is ") + type_name(*node) + lack + "; " + help);
     } else if (const auto value = parse_duration(node->as_string()->get())) {
-      target = *value;
+      return value;
     } else {
       report(*node, key, "is " + in_quotes(node->as_string()->get()) + ", not a duration; " + help);
     }
+    return std::nullopt;
   }
 
   void mebibytes(const char* key, std::uint64_t& target) {

@@ -65,6 +65,10 @@ def parser() -> Parser:
                        help="corosync's totem.token")
     start.add_argument("--token-coefficient", type=int, metavar="MS",
                        help="and for each host above two; default: corosync's own")
+    start.add_argument("--hurry", action="store_true",
+                       help="corosync.hurry: Wardom shortens corosync's waits for a dead host")
+    start.add_argument("--power-off-after", type=int, default=0, metavar="S",
+                       help="timing.power_off_after; default: Wardom's")
     start.add_argument("--log-volume", action="store_true",
                        help="write down every request to the state volume's server")
     start.add_argument("--pacemaker", action="store_true",
@@ -137,6 +141,7 @@ def do_up(arguments: argparse.Namespace) -> int:
     lab.outage = arguments.outage
     lab.token_ms, lab.token_coefficient_ms = arguments.token, arguments.token_coefficient
     lab.stay_up = arguments.stay_up
+    lab.hurry, lab.power_off_after_s = arguments.hurry, arguments.power_off_after
     lab.guarded = arguments.guarded
     if arguments.pacemaker and lab.stack != "wardom":
         raise errors.usage(f"stack {lab.stack} has no quorum device", "--pacemaker",

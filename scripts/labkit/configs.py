@@ -222,6 +222,10 @@ profile = "{lab.profile}"
         # wardom.toml wants disk_interval <= 2 x suspect_after.
         text += (f'disk_interval = "{lab.disk_interval_ms}ms"\n'
                  f'suspect_after = "{max(400, lab.disk_interval_ms // 2)}ms"\n')
+    if lab.power_off_after_s:
+        text += f'power_off_after = "{lab.power_off_after_s}s"\n'
+    if lab.hurry:
+        text += "\n[corosync]\nhurry = true\n"
     text += """
 [metrics]
 port = 9177

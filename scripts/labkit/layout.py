@@ -89,6 +89,8 @@ class Lab:
     disk_interval_ms: int = 0  # 0: Wardom's default
     token_ms: int = 1000       # totem.token
     token_coefficient_ms: int | None = None  # None: corosync's own
+    hurry: bool = False        # corosync.hurry
+    power_off_after_s: int = 0  # timing.power_off_after; 0: Wardom's default
     outage: str = ""           # volume.outage; empty: Wardom's default
     stay_up: bool = False      # watchdog.stay_up
     log_volume: bool = False   # the volume's server writes down every request

@@ -52,6 +52,7 @@ class LabPlan:
     stay_up: bool
     watchdog: bool
     pacemaker: bool = False  # runs on Wardom's quorum device
+    hurry: bool = False
 
     @property
     def own_services(self) -> tuple[str, ...]:
@@ -92,6 +93,7 @@ class LabPlan:
         return ["--hosts", str(self.hosts), "--guests", str(self.guests), "--profile", self.profile,
                 "--outage", self.outage, *(["--stay-up"] if self.stay_up else []),
                 *([] if self.watchdog else ["--no-watchdog"]),
+                *(["--hurry"] if self.hurry else []),
                 *(["--pacemaker"] if self.pacemaker else [])]
 
 
@@ -319,7 +321,7 @@ def draw_lab(seed: int, mode: str) -> LabPlan:
                    profile=draw.choice(("fast", "fast", "fast", "default")),
                    outage=draw.choice(("fence", "ride-out")), stay_up=draw.random() < 0.3,
                    watchdog=draw.random() < (0.9 if mode == "mixed" else 0.75),
-                   pacemaker=mode == "own" and seed % 2 == 1)
+                   pacemaker=mode == "own" and seed % 2 == 1, hurry=draw.random() < 0.5)
 
 
 def duration(draw: random.Random, lab: LabPlan) -> float:

@@ -41,6 +41,11 @@ enum class Barrier : std::uint8_t {
   directory_decided,      // L7: a ballot reads, and is made by, the directory of the last version
   stall_left_out,         // what the own clock shows of a stall is no part of another's silence
   witnesses,              // no verdict by a power-off that has silenced another host
+  power_off_waits,        // no power-off for a silence shorter than timing.power_off_after
+  majority_misses,        // without corosync, a majority must say that it does not hear the host
+  witness_hears,          // of peers that hear the host which counts them
+  heard_since_outage,     // and the host must have been heard since the volume was away
+  peers_signs,            // what a peer has heard of a host is a sign of its life
   count
 };
 

@@ -73,6 +73,11 @@ const char* to_text(Planted planted) {
     case Planted::disarms_unacknowledged: return "disarms before the hold is acknowledged";
     case Planted::hold_ends_locally: return "a hold ends by time without the volume";
     case Planted::idle_unacknowledged: return "idle before the slot says so";
+    case Planted::power_off_early: return "a power-off before power_off_after";
+    case Planted::power_off_by_few: return "a power-off on the word of a minority";
+    case Planted::power_off_by_deaf: return "a deaf peer counts towards the majority";
+    case Planted::power_off_after_outage: return "a power-off of a host unheard since an outage";
+    case Planted::power_off_just_lost: return "a silence counts although a peer heard the host";
     case Planted::idle_ungated: return "an idle host claims without its lease";
   }
   return "?";
@@ -204,8 +209,32 @@ Removed removed_for(Planted planted) {
     case Planted::directory_undecided: return {Barrier::directory_decided, {}};
     case Planted::stall_counted: return {Barrier::stall_left_out, {}};
     case Planted::witnesses_ignored: return {Barrier::witnesses, {}};
+    case Planted::power_off_early: return {Barrier::power_off_waits, {}};
+    case Planted::power_off_by_few: return {Barrier::majority_misses, {}};
+    case Planted::power_off_by_deaf: return {Barrier::witness_hears, {}};
+    case Planted::power_off_after_outage: return {Barrier::heard_since_outage, {}};
+    case Planted::power_off_just_lost: return {Barrier::peers_signs, {}};
     default: return {};
   }
+}
+
+// Three hosts with a guest each, no leases, and a corosync that drops nobody within these faults.
+Options without_reason_to_power_off(const Options& drawn, std::vector<Fault> faults) {
+  Options options;
+  options.seed = drawn.seed;
+  options.planted = drawn.planted;
+  options.without = drawn.without;
+  options.timing = timing_of(Profile::fast);
+  options.isolation = IsolationResponse::leave;
+  options.acks_lost = 0;
+  options.token = ms(6900);
+  options.spares_all = true;
+  options.faults = std::move(faults);
+  return options;
+}
+
+Fault from(Duration after, FaultKind kind, std::size_t host, Duration lasts) {
+  return {0, ms(2000) + after, kind, host, 0, lasts};
 }
 
 }  // namespace
@@ -230,6 +259,25 @@ Options planted_options(Planted planted, std::uint64_t seed) {
       planted >= Planted::granted_untimed && planted < Planted::released_early;
   switch (planted) {
     case Planted::none: break;
+    case Planted::power_off_early:
+      return without_reason_to_power_off(options, {from(ms(0), FaultKind::hang, 2, ms(2900))});
+    case Planted::power_off_by_few:
+      return without_reason_to_power_off(options,
+                                         {from(ms(0), FaultKind::daemon_kill, 1, ms(40000)),
+                                          from(ms(1000), FaultKind::hang, 2, ms(6000))});
+    case Planted::power_off_by_deaf:
+      return without_reason_to_power_off(options, {from(ms(0), FaultKind::cut_in, 1, ms(8000)),
+                                                   from(ms(1000), FaultKind::hang, 2, ms(6000))});
+    case Planted::power_off_after_outage:
+      return without_reason_to_power_off(options,
+                                         {from(ms(0), FaultKind::volume_outage, 0, ms(2500)),
+                                          from(ms(1000), FaultKind::hang, 2, ms(8000))});
+    // Only host 2 hears host 3, which then pauses.
+    case Planted::power_off_just_lost:
+      return without_reason_to_power_off(options,
+                                         {from(ms(0), FaultKind::cut_pair, 2, ms(9000)),
+                                          from(ms(0), FaultKind::storage_stall, 2, ms(9000)),
+                                          from(ms(5000), FaultKind::hang, 2, ms(2000))});
     // The decider's clock leaps ahead, each time by more than passes without a stall.
     case Planted::stall_counted:
       // Nothing else is timed: a clock that leaps is outside of the promise.

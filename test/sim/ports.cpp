@@ -66,6 +66,8 @@ void Hands::power_off(Ticket ticket, HostId to, const Bits128& guid) {
   ++d.marks["power-off ordered"];
   d.trace("host " + std::to_string(h.id.value) + " orders host " + std::to_string(to.value) +
           " off");
+  if (d.options.spares_all)
+    d.fail(129, "NoNeedlessPowerOff: host " + std::to_string(to.value) + " is ordered off");
   if (!peer.bmc.powered || !peer.bmc.reachable)
     return d.to_daemon(h, d.options.timing.bmc_timeout,
                        port::PowerOffSent{ticket, to, false, "no answer"});

@@ -144,6 +144,7 @@ Options options_of(std::uint64_t seed) {
   const bool newest = seed < 100'000 || seed > 200'000'000;
   options.idles = newest && Stream(seed, 139).chance(700);
   options.holds = newest && Stream(seed, 138).chance(250);
+  options.hurry = !newest || Stream(seed, 145).chance(500);
   // A schedule has little more time than the default delay.
   Stream isolation(seed, 51);
   options.timing.isolation_delay = isolation.chance(800) ? ms(3000) : ms(9000);

@@ -10,9 +10,12 @@ constexpr std::uint64_t kSeeds = 9;
 constexpr Duration kTakeover = ms(300);
 
 struct Takeover : Site {
-  explicit Takeover(std::uint64_t seed) : Site(options(seed)) { bring_up_guests(1, ms(8000)); }
-  static Options options(std::uint64_t seed) {
+  explicit Takeover(std::uint64_t seed, bool hurry = false) : Site(options(seed, hurry)) {
+    bring_up_guests(1, ms(8000));
+  }
+  static Options options(std::uint64_t seed, bool hurry) {
     auto options = fast_options(seed, 4, 4);
+    options.hurry = hurry;
     options.lease = true;
     return options;
   }
@@ -38,14 +41,15 @@ Duration median(std::vector<Duration> all) {
 TEST_CASE("a_new_ring_is_begun_at_once_only_where_a_death_is_all_that_has_happened") {
   for_seeds(kSeeds, [&](std::uint64_t seed) {
     const std::size_t victim = seed % 4, other = (seed + 1) % 4;
-    const auto begun = [&](std::optional<FaultKind> beside) {
-      Takeover site(seed);
+    const auto begun = [&](std::optional<FaultKind> beside, bool hurry = true) {
+      Takeover site(seed, hurry);
       if (beside) site.strike_now(*beside, other, ms(5000));
       site.strike_now(FaultKind::power_cut, victim, ms(0));
       site.run_for(ms(3000));
       return site.d.marks["a ring begun before the token was missed"];
     };
     CHECK(begun(std::nullopt) == 1);
+    CHECK(begun(std::nullopt, false) == 0);
     CHECK(begun(FaultKind::cut_mgmt) == 0);
     CHECK(begun(FaultKind::hang) == 0);
   });

@@ -273,6 +273,7 @@ void Domain::start_daemon(Host& host) {
   member.placing.policy.reserve_mib = 64;
   member.stay_up = options.stays_up;
   member.ride_out = rides_out(host);
+  member.hurry_ring = options.hurry;
   member.grants_always = options.grants_always;
   member.guests.failures.steady = ms(1000);  // guests that move all the time run nowhere for long
   if (options.crashes) member.guests.parallel_starts = static_cast<unsigned>(1 + options.seed % 3);
@@ -439,24 +440,29 @@ void Domain::turn(Host& host) {
 
 namespace {
 constexpr Duration kRingLook = ms(100);
-constexpr Duration kReform = ms(2200);
-constexpr Duration kReformHurried = ms(1500);
-constexpr Duration kToken = ms(1000);
 // So long the adapter may not know yet that another host has begun.
 constexpr Duration kJoinUnseen = ms(10);
+
+Duration token_of(const Domain& d) { return d.bent() ? d.options.token : ms(1000); }
+
+// The token's timeout, and the consensus: 1.2 times as long, or half as long.
+Duration reform_time(const Domain& d, const Host& host) {
+  return token_of(d) * (host.ring_hurried ? 15 : 22) / 10;
+}
 }  // namespace
 
 void Domain::begin_ring(Host& host, Duration silent) {
-  if (!host.ring_formed || !host.ring_hurried || silent >= kToken) return;
+  const auto token = token_of(*this);
+  if (!host.ring_formed || !host.ring_hurried || silent >= token) return;
   if (clock.now() - host.ring_begun < kJoinUnseen)
     return fail(129, "OneBegins: host " + std::to_string(host.id.value) +
                          " begins a new ring just as another one does");
-  if (clock.now() - host.ring_begun < kToken) return;
+  if (clock.now() - host.ring_begun < token) return;
   ++marks["a ring begun before the token was missed"];
   for (auto& one : mates(host)) {
     if (!host.ring_pending.test(one->index)) continue;
     one->ring_begun = clock.now();
-    one->ring_pending_since = std::min(one->ring_pending_since, clock.now() - kToken);
+    one->ring_pending_since = std::min(one->ring_pending_since, clock.now() - token);
   }
 }
 
@@ -490,8 +496,7 @@ void Domain::ring_tick() {
       host->ring_pending = component;
       host->ring_pending_since = clock.now();
     }
-    const bool settled = clock.now() - host->ring_pending_since >=
-                         (host->ring_hurried ? kReformHurried : kReform);
+    const bool settled = clock.now() - host->ring_pending_since >= reform_time(*this, *host);
     if (settled && (component != host->ring || !host->ring_formed)) {
       const auto others = mates(*host);
       const auto there = std::find_if(others.begin(), others.end(), [&](const auto& one) {

@@ -97,8 +97,13 @@ enum class Planted : std::uint8_t {
   hold_ends_locally,     // the end of a hold's time begins the window without the volume
   idle_unacknowledged,   // a host counts as idle before its slot says so
   idle_ungated,          // an idle host writes and starts without taking its lease
+  power_off_early,       // a silent host is powered off before timing.power_off_after
+  power_off_by_few,      // or on the word of a minority
+  power_off_by_deaf,     // a peer that hears nobody counts towards the majority
+  power_off_after_outage,  // or although it has not been heard since an outage of the volume
+  power_off_just_lost,   // the silence counts although a peer heard the host meanwhile
 };
-inline constexpr int kPlanted = 64;
+inline constexpr int kPlanted = 69;
 const char* to_text(Planted planted);
 
 enum class FaultKind : std::uint8_t {
@@ -482,6 +487,9 @@ struct Options {
   std::optional<std::vector<Fault>> faults;  // instead of drawn ones
   std::optional<IsolationResponse> isolation;  // of every guest, instead of drawn ones
   bool quorum{false};          // corosync has Wardom as its quorum device
+  bool hurry{false};           // [corosync] hurry
+  Duration token{ms(1000)};    // corosync's timeout, once the domain is built up
+  bool spares_all{false};      // the schedule gives no reason to power a host off
   bool fences{false};          // hosts are fenced at times, by any other
   bool pacemaker{false};       // Pacemaker manages some of the guests
   bool migrates{false};        // guests are sent from host to host, live

@@ -97,6 +97,8 @@ TEST_CASE("read_good_file") {
   CHECK_FALSE(config.volume.uuid);
   CHECK(config.volume.ride_out);
   CHECK_FALSE(config.watchdog.stay_up);
+  CHECK_FALSE(config.corosync.hurry);
+  CHECK_FALSE(config.timing.power_off_after);
   REQUIRE(config.hosts.size() == 3);
   REQUIRE(config.find_host("n1") != nullptr);
   CHECK(config.find_host("n4") == nullptr);
@@ -139,6 +141,9 @@ beat_interval = "200ms"
 suspect_after = "2s"
 disk_interval = "1s"
 power_poll = "5s"
+power_off_after = "2m"
+[corosync]
+hurry = true
 [watchdog]
 device = "/dev/watchdog1"
 timeout = "12s"
@@ -186,6 +191,8 @@ auto_converge = true
   CHECK(config.timing.suspect_after == 2s);
   CHECK(config.timing.bmc_timeout == 3s);
   CHECK(config.timing.power_poll == 5s);
+  CHECK(config.timing.power_off_after == 2min);
+  CHECK(config.corosync.hurry);
   CHECK(config.watchdog.device == "/dev/watchdog1");
   CHECK(config.watchdog.timeout == 12s);
   CHECK(config.watchdog.lab);

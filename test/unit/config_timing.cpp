@@ -75,6 +75,21 @@ TEST_CASE("check_power_poll_below_feed_window") {
   CHECK(faulty_keys(timing) == Keys{"timing.power_poll"});
 }
 
+TEST_CASE("check_power_off_after_only_where_it_is_given") {
+  auto timing = timing_of(Profile::tolerant);
+  timing.suspect_after = 2s;
+  timing.disk_interval = 1s;
+  CHECK(faulty_keys(timing).empty());
+  for (const Duration good : {Duration{4001ms}, kPowerOffAfterMax}) {
+    timing.power_off_after = good;
+    CHECK(faulty_keys(timing).empty());
+  }
+  for (const Duration bad : {Duration{4s}, kPowerOffAfterMax + 1ms}) {
+    timing.power_off_after = bad;
+    CHECK(faulty_keys(timing) == Keys{"timing.power_off_after"});
+  }
+}
+
 TEST_CASE("check_three_bmc_answers_fit_into_lease_silence") {
   auto timing = timing_of(Profile::fast);
   timing.bmc_timeout = lease_silence(timing) / 3;

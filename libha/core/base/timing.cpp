@@ -31,6 +31,9 @@ void check_ranges(const Timing& t, Faults& faults) {
   faults.range("timing.suspect_after", t.suspect_after, kSuspectAfterMin, kSuspectAfterMax);
   faults.range("timing.disk_interval", t.disk_interval, kDiskIntervalMin, kDiskIntervalMax);
   faults.range("timing.power_poll", t.power_poll, kPowerPollMin, kPowerPollMax);
+  if (t.power_off_after)
+    faults.range("timing.power_off_after", *t.power_off_after, kPowerOffAfterMin,
+                 kPowerOffAfterMax);
   faults.range("bmc.session_timeout", t.bmc_timeout, kBmcTimeoutMin, kBmcTimeoutMax);
   faults.range("isolation.delay", t.isolation_delay, kIsolationDelayMin, kIsolationDelayMax);
   faults.range("isolation.patience", t.shutdown_patience, kShutdownPatienceMin,
@@ -99,6 +102,12 @@ std::vector<TimingFault> check(const Timing& t) {
   faults.require(t.power_poll < t.feed_window, "timing.power_poll",
                  "is " + to_text(t.power_poll) + "; with profile \"" + to_text(t.profile) +
                      "\" it must be below T_F = " + to_text(t.feed_window));
+  // No host is powered off before its slot counts as silent, so a shorter time could not be kept.
+  if (t.power_off_after)
+    faults.require(*t.power_off_after > disk_silent_after(t), "timing.power_off_after",
+                   "is " + to_text(*t.power_off_after) +
+                       "; it must be above suspect_after + 2 × disk_interval = " +
+                       to_text(disk_silent_after(t)));
   // A power-off and its two readings, each lasting to its limit, must end before the silence
   // would prove the same by itself; else asking the BMC gains nothing.
   faults.require(3 * t.bmc_timeout <= lease_silence(t), "bmc.session_timeout",

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,9 @@ inline constexpr Duration kDiskIntervalMin = std::chrono::milliseconds{100};
 inline constexpr Duration kDiskIntervalMax = std::chrono::seconds{5};
 inline constexpr Duration kPowerPollMin = std::chrono::milliseconds{250};
 inline constexpr Duration kPowerPollMax = std::chrono::seconds{30};
+inline constexpr Duration kPowerOffAfterMin = std::chrono::seconds{1};
+inline constexpr Duration kPowerOffAfterMax = std::chrono::minutes{60};
+inline constexpr Duration kDefaultPowerOffAfter = std::chrono::seconds{3};
 inline constexpr Duration kBmcTimeoutMin = std::chrono::milliseconds{200};
 inline constexpr Duration kBmcTimeoutMax = std::chrono::seconds{10};
 inline constexpr Duration kIsolationDelayMin = std::chrono::seconds{2};
@@ -44,6 +48,9 @@ struct Timing {
   Duration disk_interval{std::chrono::milliseconds{250}};  // between two disk heartbeats
   Duration power_poll{std::chrono::seconds{1}};        // between two power readings of a live host
   Duration bmc_timeout{std::chrono::seconds{2}};       // [bmc] session_timeout: one answer at most
+  // No host is powered off for a shorter silence. nullopt: kDefaultPowerOffAfter, which a domain of
+  // two does not wait for, and which other values may exceed.
+  std::optional<Duration> power_off_after{};
   // [isolation] delay: so long a host stands apart before its guests' responses begin.
   Duration isolation_delay{std::chrono::seconds{10}};
   // [isolation] patience: with a guest that was asked to shut down. More than the 90 s that systemd

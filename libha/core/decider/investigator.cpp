@@ -192,9 +192,11 @@ void Investigator::consider_power_off(HostId host, Inquiry& inquiry, const Opera
       fence != nullptr ? "to be fenced, says " + fence->by : "silent on both links and on disk";
   turn.orders.switch_off.push_back(
       {*inquiry.off_asked, host, why, evidence_.identities().reported(host)});
+  const char* consent = fence != nullptr                    ? ""
+                        : evidence_.disagrees(host).empty() ? ", quorum agrees"
+                                                            : ", a majority of the hosts agrees";
   turn.note({Severity::warning, "decider", host, GuestId{}, inquiry.recovery, Step::power_off,
-             why + (fence != nullptr ? ", power on: powering it off"
-                                     : ", power on, quorum agrees: powering it off")});
+             why + ", power on" + consent + ": powering it off"});
 }
 
 Investigator::Death Investigator::pronounce(HostId host, const Incarnation& incarnation,

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "libha/core/base/host_text.hpp"
+#include "libha/core/detect/hang.hpp"
 #include "libha/core/detect/proofs.hpp"
 #include "libha/core/model/guest_life.hpp"
 #include "libha/core/model/no_lease.hpp"
@@ -22,7 +23,10 @@ std::string PowerOffPolicy::objection(HostId host, const Inquiry& inquiry, bool 
   if (evidence_.of(host).bmc_distrusted()) return "its BMC is distrusted";
   if (inquiry.off_tries >= kPowerOffTriesAtMost)
     return "powered off " + std::to_string(inquiry.off_tries) + " times without effect";
-  return {};
+  if (requested) return {};
+  // Last, so that people learn at once of an objection that will outlast the wait.
+  if (auto why = why_not_due(evidence_, host, now); !why.empty()) return why;
+  return why_no_consent(evidence_, host, now);
 }
 
 // Why a power-off might hit another machine; empty: nothing suggests that.
@@ -38,7 +42,7 @@ std::string PowerOffPolicy::wrong_bmc_objection(HostId host, bool requested) con
   return {};
 }
 
-// Why silence alone does not justify a power-off; empty: it does.
+// Why this silence is no reason for a power-off; empty: it is one.
 std::string PowerOffPolicy::silence_objection(HostId host, const Inquiry& inquiry,
                                               const Authority& authority, Instant now) const {
   const auto& member = evidence_.of(host);
@@ -50,7 +54,7 @@ std::string PowerOffPolicy::silence_objection(HostId host, const Inquiry& inquir
   if (!death_awaited(host, authority)) return "it owns no guest: nothing waits for its death";
   if (!evidence_.slot_stood(member, disk_silent_after(evidence_.timing()), now))
     return "waiting for its slot to stay silent";
-  return evidence_.disagrees(host);
+  return {};
 }
 
 // Why the silence of other hosts holds this power-off back; empty: it does not.

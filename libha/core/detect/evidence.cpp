@@ -97,6 +97,13 @@ void Evidence::note_life(MemberEvidence& member, Instant not_before, Duration la
     member.operator_word.reset();
 }
 
+void Evidence::note_lost_hosts(const Beat& before, const Beat& beat, Instant now) {
+  const auto lost =
+      (before.sees_mgmt | before.sees_storage) & ~(beat.sees_mgmt | beat.sees_storage);
+  for (std::size_t i = 0; lost.any() && i < table_.size(); ++i)
+    if (lost.test(i)) table_[i].lost_by_peer = now;
+}
+
 void Evidence::note_lie(MemberEvidence& member) {
   auto& power = member.power;
   power.lied = true;
@@ -259,6 +266,7 @@ BeatNews Evidence::on_beat(const Beat& beat, Instant now) {
   beats.sequence[link] = beat.sequence;
   beats.last[link] = now;
   member.foreign_speaks.reset();
+  if (!same && beats.newest) note_lost_hosts(*beats.newest, beat, now);
   beats.newest = beat;
   if (!own_.is_none() && beat.word.knows >= own_.number) {
     const DaemonLife life{beat.incarnation, beat.epoch};

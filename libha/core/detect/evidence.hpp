@@ -144,6 +144,7 @@ struct MemberEvidence {
   // When a wardomd there was heard last that has no keeper yet: the host runs, in whichever boot.
   std::optional<Instant> boots;
   std::optional<Instant> boot_seen;  // when its newest incarnation first showed
+  std::optional<Instant> lost_by_peer;  // when another member last ceased to say that it hears it
   bool daemon_in_ring{false};
   bool node_in_ring{false};
   std::uint64_t ring_joins{0};  // so often its node was seen to come into the ring
@@ -263,6 +264,11 @@ class Evidence {
   bool written_after(Instant then) const { return heartbeats_.written_after(then); }
   // Own heartbeats are to be told from now on.
   void expect_heartbeats(Instant now) { heartbeats_.expect(now); }
+  // Outages and holds of the volume, as this host has watched them (own_heartbeats.hpp).
+  void on_tick(Instant now) { heartbeats_.on_tick(now); }
+  void on_volume_lost() { heartbeats_.on_volume_lost(); }
+  bool in_outage() const { return heartbeats_.in_outage(); }
+  std::optional<Instant> last_outage() const { return heartbeats_.last_outage(); }
   // A stall is a gap between them for which another's slot would count as silent.
   bool storage_stalls(Instant now) const { return heartbeats_.stalled(now); }
   // The last moment of one; nullopt: none so far.
@@ -316,6 +322,7 @@ class Evidence {
   static constexpr std::uint8_t kNoPlace = kMaxDomainHosts;
   MemberEvidence& at(HostId host);
   void note_life(MemberEvidence& member, Instant not_before, Duration late);
+  void note_lost_hosts(const Beat& before, const Beat& beat, Instant now);
   static void note_lie(MemberEvidence& member);
   static void note_released(MemberEvidence& member, const Incarnation& incarnation);
   static void new_boot(MemberEvidence& member);

@@ -1,6 +1,7 @@
 #include "libha/core/detect/own_heartbeats.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace wardom::core {
 
@@ -8,7 +9,15 @@ void OwnHeartbeats::on_written(Instant now) {
   if (in_gap(now)) written_since_ = now;
   if (stalled(now)) stall_ends_ = {now, stall_ends_[0], stall_ends_[1]};
   stalled_for_ += overdue(now);
-  expected_since_ = newest_ = now;
+  expected_since_ = newest_ = watched_until_ = now;
+  watched_ = {};
+  if (std::exchange(in_outage_, false)) outage_ended_ = now;
+}
+
+void OwnHeartbeats::on_tick(Instant now) {
+  watched_ += std::min(now - watched_until_.value_or(now), longest_tick_);
+  watched_until_ = now;
+  if (watched_ > stall_after_) in_outage_ = true;
 }
 
 Duration OwnHeartbeats::written_for(Instant now) const {

@@ -48,7 +48,8 @@ Member::Member(MemberSettings settings)
       isolation_(std::make_unique<IsolationTimer>(evidence_)),
       shutdown_(std::make_unique<Shutdown>(settings_, domain_lock_, quorum_, *target_, *lease_)),
       bmcs_(std::make_unique<BmcPoller>(settings_, evidence_, board_, *decider_)),
-      ring_(std::make_unique<RingControl>(evidence_, board_, election_->membership())),
+      ring_(std::make_unique<RingControl>(evidence_, board_, election_->membership(),
+                                          settings_.hurry_ring)),
       reporter_(std::make_unique<ChangeReporter>(settings_, evidence_, board_, *lease_, *volume_,
                                                  *election_)),
       grants_(std::make_unique<GrantExchange>(settings_, evidence_, board_, domain_lock_, *lease_)),
@@ -123,6 +124,7 @@ void Member::resume_after_stall(Turn& turn) {
 void Member::observe(Instant now) {
   volume_->set_pace(election_->last_view(), target_->busy() || quorum_.waits_for_slots(), now);
   grants_->follow_directory(now);
+  evidence_.on_tick(now);
   if (const bool fit = volume_->may_time(now); fit || !evidence_.resumes(now))
     evidence_.on_observer(fit);
   else
@@ -320,6 +322,7 @@ void Member::take(const VolumeReady& ready, Turn& turn) {
 void Member::take(const VolumeLost& lost, Turn& turn) {
   lease_->on_lost(lost, turn);
   evidence_.on_observer(false);  // also if the volume is back before the next tick
+  evidence_.on_volume_lost();
   domain_lock_.on_lost();
   quorum_.on_volume_lost();
   volume_->abandon_reads();

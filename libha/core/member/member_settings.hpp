@@ -27,6 +27,7 @@ struct MemberSettings {
   bool stay_up{false};        // hosts may outlive their leases (fencing.hpp)
   bool ride_out{false};       // takes part in the rule of outage.hpp
   bool grants_always{false};  // also while this host can use the volume; only for tests
+  bool hurry_ring{false};     // shortens corosync's waits for a dead host (ring_control.hpp)
   TargetSettings guests;
   Levels speaks;          // the format levels that this daemon reads and writes
   std::uint64_t seed{0};  // of the ids drawn

@@ -46,7 +46,7 @@ void RingControl::on_lost(const RingLost& lost, Turn& turn) {
 }
 
 void RingControl::tick(HostId decider, bool stopping, Turn& turn) {
-  const bool hurry = waits_for_dead_host(turn.now.at);
+  const bool hurry = may_hurry_ && waits_for_dead_host(turn.now.at);
   if (std::exchange(hurrying_, hurry) != hurry) turn.orders.hurries.push_back({hurry});
   if (!hurry) formation_ordered_ = false;
   if (!hurry || formation_ordered_ || stopping) return;

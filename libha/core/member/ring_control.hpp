@@ -1,5 +1,5 @@
-// Follows corosync's ring, and speeds it up while it still contains a host that is proved dead:
-// Pacemaker acts only in a ring without that host.
+// Follows corosync's ring. With `[corosync] hurry` it speeds the ring up while that still contains
+// a host that is proved dead: Pacemaker acts only in a ring without that host.
 #pragma once
 
 #include <optional>
@@ -13,8 +13,8 @@ namespace wardom::core {
 
 class RingControl {
  public:
-  RingControl(Evidence& evidence, const Board& board, const Membership& membership)
-      : evidence_(evidence), board_(board), membership_(membership) {}
+  RingControl(Evidence& evidence, const Board& board, const Membership& membership, bool may_hurry)
+      : evidence_(evidence), board_(board), membership_(membership), may_hurry_(may_hurry) {}
 
   void on_members(const RingMembers& members, Turn& turn);
   void on_quorum(const RingQuorum& quorum, Turn& turn);
@@ -29,6 +29,7 @@ class RingControl {
   Evidence& evidence_;
   const Board& board_;
   const Membership& membership_;
+  const bool may_hurry_;
   bool hurrying_{false};           // as ordered last
   bool formation_ordered_{false};  // during this hurry
   bool has_foreign_nodes_{false};  // the ring has nodes that are not members

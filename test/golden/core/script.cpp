@@ -105,6 +105,8 @@ std::string Script::feed(const std::string& line) {
     stays_up_ = true;
   else if (words[0] == "volume")
     volume_hangs_ = words[1] == "hangs";
+  else if (words[0] == "ring" && words[1] == "hurried")
+    settings_.hurry_ring = true;
   else if (words[0] == "ring")
     tells_ring_ = true;
   else if (words[0] == "keeper") {

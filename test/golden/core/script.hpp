@@ -33,6 +33,7 @@
 //   machine ends wardomd         and stops this daemon
 //   stays-up                     host 1 may stay up when its lease ends; before `start`
 //   keeper released              host 1's keeper has recorded that
+//   ring hurried                 host 1 has `[corosync] hurry = true`; before `start`
 //   ring told                    from now on whether it is to be hurried, as after every death
 //   volume hangs|works           for host 1: heartbeats and writes fail meanwhile
 //   protect|unprotect NAME       at host 1, of a guest that is off

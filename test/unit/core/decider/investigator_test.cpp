@@ -54,7 +54,11 @@ TEST_CASE("a_silent_host_with_power_is_switched_off_after_the_decisions_are_read
   c.investigate(2010);
   CHECK(c.orders.switch_off.empty());
   c.read_all(2020);
-  CHECK(c.investigate(2020).empty());
+  c.investigate(2020);
+  CHECK(c.noted("timing.power_off_after"));
+  CHECK(c.orders.switch_off.empty());
+  c.miss(kPeer, 3200);
+  CHECK(c.investigate(3200).empty());
   REQUIRE(c.orders.switch_off.size() == 1);
   CHECK(c.orders.switch_off[0].host == kPeer);
 }

@@ -10,7 +10,7 @@ using namespace wardom::core::sample;
 
 namespace {
 
-// Host 2 holds a guest and has been silent since 0 ms; it is 2000 ms now.
+// Host 2 holds a guest and has been silent since 0 ms; it is 4000 ms now.
 struct SilentPeer : Cluster {
   PowerOffPolicy policy{
       evidence, board, cell, liveness, {{kPeer, {"rack-a"}}, {kThird, {"rack-a"}}}};
@@ -20,13 +20,13 @@ struct SilentPeer : Cluster {
   SilentPeer() {
     hear(kPeer, 0);
     hear(kThird, 0);
-    miss(kPeer, 2000);
+    miss(kPeer, 4000);
     inquiry.seen_alive = true;
     inquiry.since = at(1000);
-    give(kPeer, held_guest(1), 2000);
+    give(kPeer, held_guest(1), 4000);
   }
   std::string objection(bool requested = false) const {
-    return policy.objection(kPeer, inquiry, requested, authority, at(2000));
+    return policy.objection(kPeer, inquiry, requested, authority, at(4000));
   }
 };
 
@@ -34,7 +34,7 @@ struct SilentPeer : Cluster {
 
 TEST_CASE("doubts_about_a_silence_do_not_hold_back_a_fence_request", "[power_off_policy]") {
   SilentPeer c;
-  c.hear(kThird, 2000);
+  c.hear(kThird, 4000);
   REQUIRE(c.objection().empty());
   std::string expected;
   SECTION("never seen alive") {
@@ -43,7 +43,7 @@ TEST_CASE("doubts_about_a_silence_do_not_hold_back_a_fence_request", "[power_off
   }
   SECTION("without guests") {
     c.tables.clear();
-    c.read_all(2000);
+    c.read_all(4000);
     expected = "owns no guest";
   }
   SECTION("still in the ring") {
@@ -63,7 +63,7 @@ TEST_CASE("some_objections_hold_back_a_fence_request_too", "[power_off_policy]")
   SilentPeer c;
   REQUIRE(c.objection(true).empty());
   SECTION("disarmed") { c.authority.armed = false; }
-  SECTION("decisions not read since the inquiry began") { c.inquiry.since = at(2001); }
+  SECTION("decisions not read since the inquiry began") { c.inquiry.since = at(4001); }
   SECTION("a lying BMC") { c.evidence.on_lying_bmc({kPeer, 5}); }
   SECTION("too many tries") { c.inquiry.off_tries = kPowerOffTriesAtMost; }
   CHECK_FALSE(c.objection(true).empty());
@@ -72,7 +72,7 @@ TEST_CASE("some_objections_hold_back_a_fence_request_too", "[power_off_policy]")
 TEST_CASE("hosts_that_fall_silent_together_are_spared_for_a_while", "[power_off_policy]") {
   SilentPeer c;
   CHECK_THAT(c.objection(), Catch::Contains("at once") && Catch::Contains("rack-a"));
-  c.inquiry.since = at(2000) - kStormHold;
+  c.inquiry.since = at(4000) - kStormHold;
   CHECK(c.objection().empty());
 }
 

@@ -10,7 +10,7 @@ namespace {
 
 // Host 3 was heard last at 0 and is still in the ring; host 2 lives and decides.
 struct RingRig : MemberRig {
-  RingControl ring{evidence, board, election.membership()};
+  RingControl ring{evidence, board, election.membership(), true};
 
   RingRig() {
     join();
@@ -37,6 +37,15 @@ TEST_CASE("a_ring_with_a_dead_host_is_hurried_and_formed_once") {
   CHECK(rig.orders.empty());
   rig.tick(10'000);
   CHECK_FALSE(rig.orders.hurries.at(0).hurry);
+}
+
+TEST_CASE("a_ring_is_left_alone_unless_hurrying_is_configured") {
+  RingRig rig;
+  RingControl plain{rig.evidence, rig.board, rig.election.membership(), rig.settings.hurry_ring};
+  rig.store_verdict(kThird);
+  rig.hear(kPeer, 1000);
+  plain.tick(kPeer, false, rig.turn(1000));
+  CHECK(rig.orders.empty());
 }
 
 TEST_CASE("a_released_host_keeps_its_place_in_the_ring") {
