@@ -95,7 +95,8 @@ def one_cut(lab: Lab, of_coordinator: bool) -> dict:
 def lab_of(kind: str, hosts: int, guests: int) -> Lab:
     if kind == "stock":
         return Lab("stock", hosts, guests, "--post-s", POST_S)
-    lab = Lab("wardom", hosts, guests, "--pacemaker", "--post-s", POST_S)
+    hurry = ["--hurry"] if kind == "wardom_hurry" else []
+    lab = Lab("wardom", hosts, guests, "--pacemaker", "--post-s", POST_S, *hurry)
     try:
         managed.manage(lab)
     except RuntimeError:
@@ -114,9 +115,9 @@ def told(cuts: list[dict]) -> dict:
 
 
 def failover(hosts: int, guests: int, rounds: int, cuts: int) -> dict:
-    """Labs of both kinds in turns, several cuts in each. Every second one is of Pacemaker's
-    coordinator, whose loss costs an election."""
-    samples: dict[str, list[dict]] = {"wardom": [], "stock": []}
+    """Labs of each kind in turns, several cuts in each. Every second one is of Pacemaker's
+    coordinator, whose loss costs an election. The target is for `[corosync] hurry = true`."""
+    samples: dict[str, list[dict]] = {"wardom": [], "wardom_hurry": [], "stock": []}
     for _ in range(rounds):
         for kind, found in samples.items():
             tell(f"{kind}, under Pacemaker: a lab of {hosts} hosts and {guests} guests")
@@ -124,12 +125,14 @@ def failover(hosts: int, guests: int, rounds: int, cuts: int) -> dict:
                 for _ in range(cuts):
                     found.append(one_cut(lab, of_coordinator=len(found) % 2 == 1))
     stacks = {kind: told(found) for kind, found in samples.items()}
-    ratios = {which: round(stacks["stock"][which]["median_s"]
-                           / stacks["wardom"][which]["median_s"], 2)
-              for which in ("first_guest", "last_guest")}
+    ratios = {kind: {which: round(stacks["stock"][which]["median_s"]
+                                  / stacks[kind][which]["median_s"], 2)
+                     for which in ("first_guest", "last_guest")}
+              for kind in ("wardom", "wardom_hurry")}
     return {"hosts": hosts, "guests": guests, "token_ms": 1000,
             "measures": "seconds from the power cut to an affected guest's first write on another "
                         "host; steps: medians of each, so that their sum is not that of the whole",
-            "stacks": stacks,
-            "targets": {f"times_faster_{which}": target(TIMES_FASTER, ratio, at_least=True)
-                        for which, ratio in ratios.items()}}
+            "stacks": stacks, "times_faster": ratios,
+            "targets": {f"times_faster_{which}_with_hurry":
+                        target(TIMES_FASTER, ratio, at_least=True)
+                        for which, ratio in ratios["wardom_hurry"].items()}}
