@@ -126,14 +126,15 @@ TEST_CASE("the_ring_needs_every_node_every_link_and_quorum") {
     ring.quorate = quorate;
     return ring;
   };
-  CHECK(judge_ring(with("")).outcome() == Outcome::ok);
-  CHECK_THAT(told(judge_ring(with("", false))), is("failed", "no quorum"));
-  CHECK_THAT(told(judge_ring(with("stats.knet.node2.link1.connected (u8) = 0"))),
+  CHECK(judge_ring(with(""), 2).outcome() == Outcome::ok);
+  CHECK_THAT(told(judge_ring(with("", false), 2)), is("failed", "no quorum"));
+  CHECK_THAT(told(judge_ring(with("stats.knet.node2.link1.connected (u8) = 0"), 2)),
              is("warning", "n2|not reached on corosync's link 1"));
+  CHECK_THAT(told(judge_ring(with(""), 3)), is("failed", "knows 2 nodes, and the domain has 3"));
   const auto third =
       with("nodelist.node.2.nodeid (u32) = 3\nruntime.members.3.status (str) = left");
-  CHECK_THAT(told(judge_ring(third)), is("failed", "node 3|not in corosync's ring"));
-  CHECK_THAT(told(judge_ring(third)), is("failed", "node 3|only one corosync link"));
+  CHECK_THAT(told(judge_ring(third, 2)), is("failed", "node 3|not in corosync's ring"));
+  CHECK_THAT(told(judge_ring(third, 2)), is("failed", "node 3|only one corosync link"));
 }
 
 TEST_CASE_METHOD(Healthy, "names_are_checked_in_the_ring_and_in_the_file") {

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -31,7 +32,8 @@ CheckResult judge_links(const Setup& setup, const OwnLinks& own, const DaemonVie
 
 // ring.cpp
 RingFacts ring_in(const std::string& cmapctl_output);
-CheckResult judge_ring(const RingFacts& ring);
+// `hosts`: how many the domain has; 0: not known.
+CheckResult judge_ring(const RingFacts& ring, std::size_t hosts);
 CheckResult judge_names(const Setup& setup, const RingFacts& ring,
                         const Result<corosync_conf::NodeList>& in_file);
 

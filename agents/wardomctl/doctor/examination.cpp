@@ -34,7 +34,11 @@ class Examination {
     check_with_setup("links", [&](const Setup& setup) {
       return judge_links(setup, probe_links(setup.self), daemon_);
     });
-    check("ring", [&] { return judge_ring(probe_ring(timeout, true)); });
+    check("ring", [&] {
+      const auto hosts =
+          config_.self == nullptr ? daemon_.hosts.size() : setup().peers().size() + 1;
+      return judge_ring(probe_ring(timeout, true), hosts);
+    });
     check_with_setup("names", [&](const Setup& setup) {
       return judge_names(setup, probe_ring(timeout, false), probe_corosync_conf());
     });

@@ -75,7 +75,7 @@ RingFacts ring_in(const std::string& cmapctl_output) {
   return ring;
 }
 
-CheckResult judge_ring(const RingFacts& ring) {
+CheckResult judge_ring(const RingFacts& ring, std::size_t hosts) {
   if (!ring.error.empty())
     return failed("", ring.error,
                   "see `systemctl status corosync` and `journalctl -u corosync`, and start it");
@@ -91,6 +91,11 @@ CheckResult judge_ring(const RingFacts& ring) {
       for (const auto link : ring.links_down.at(node.id))
         unreached[link].push_back(node_label(node));
   }
+  if (ring.nodes.size() < hosts)
+    result.fail("",
+                "corosync knows " + counted(ring.nodes.size(), "node") + ", and the domain has " +
+                    counted(hosts, "host"),
+                "put the domain's corosync.conf on this host, and restart corosync");
   if (!absent.empty())
     result.fail(listed(absent), "not in corosync's ring",
                 "start corosync there; if it runs, see `corosync-cfgtool -s` for its links");
