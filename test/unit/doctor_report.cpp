@@ -32,8 +32,16 @@ failed   links      n2: down
 warning  links      slow
            do       wait
 
-1 failed, 0 warnings, 1 skipped, 1 ok
+3 checks: 1 failed, 0 with warnings, 1 skipped, 1 ok
 )");
+}
+
+TEST_CASE("a_command_is_not_wrapped") {
+  const std::string command = "`pcs stonith update wardom power_timeout=77 pcmk_off_timeout=92s`";
+  const Results results{
+      {"pacemaker", failed("", "short", "on any one of the hosts, run " + command)}};
+  CHECK_THAT(print_remedies(results, Paint(false)),
+             Catch::Contains("run\n") && Catch::Contains(command));
 }
 
 TEST_CASE("programs_get_stable_keys") {

@@ -36,7 +36,7 @@ CheckResult judge_links(const Setup& setup, const OwnLinks& own, const DaemonVie
     if ((host.mgmt && host.storage) || status_names_link_of(daemon, host.name)) continue;
     const std::string where = host.mgmt ? "the storage" : host.storage ? "the mgmt" : "either";
     result.warn(host.name, "is not heard on " + where + " network; its state is " + host.state,
-                "see `wardomctl why " + host.name + "`, and run `wardomctl doctor` there");
+                "see `wardomctl why " + host.name + "`");
   }
   return result;
 }

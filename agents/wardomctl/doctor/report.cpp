@@ -53,10 +53,18 @@ std::string headline(const CheckResult& result, std::size_t columns) {
   return text + more;
 }
 
+// A command between backticks stays on one line, so that it can be copied.
 std::string paragraph(const std::string& text) {
+  constexpr char kFixedBlank = '\1';  // printable() leaves none
+  auto glued = printable(text);
+  bool in_command = false;
+  for (char& c : glued) {
+    if (c == '`') in_command = !in_command;
+    if (c == ' ' && in_command) c = kFixedBlank;
+  }
   std::string lines;
-  for (const char c : wrapped(printable(text), kTextColumns)) {
-    lines += c;
+  for (const char c : wrapped(glued, kTextColumns)) {
+    lines += c == kFixedBlank ? ' ' : c;
     if (c == '\n') lines.append(kMarginColumns, ' ');
   }
   return lines + "\n";
@@ -109,8 +117,9 @@ std::string print_remedies(const Results& results, const Paint& paint) {
     return static_cast<std::size_t>(std::ranges::count_if(
         results, [&](const NamedResult& one) { return one.result.outcome() == outcome; }));
   };
-  return text + "\n" + std::to_string(total(Outcome::failed)) + " failed, " +
-         counted(total(Outcome::warning), "warning") + ", " +
+  return text + "\n" + counted(results.size(), "check") + ": " +
+         std::to_string(total(Outcome::failed)) + " failed, " +
+         std::to_string(total(Outcome::warning)) + " with warnings, " +
          std::to_string(total(Outcome::skipped)) + " skipped, " +
          std::to_string(total(Outcome::ok)) + " ok\n";
 }

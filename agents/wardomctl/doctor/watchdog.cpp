@@ -26,7 +26,9 @@ CheckResult judge_watchdog(const Config::Watchdog& wanted, const WatchdogFacts& 
   const std::string measure =
       "move this host's guests away, and run `wardomctl host measure-watchdog`, which RESETS it";
   if (!facts.measurement_error.empty())
-    result.fail("", failure_from(facts.measurement_error, "").what, measure);
+    result.fail(device,
+                "has no usable measurement: " + failure_from(facts.measurement_error, "").what,
+                measure);
   else if (facts.measurement.timeout > wanted.timeout)
     result.fail(device,
                 "was measured with a timeout of " + wardom::to_text(facts.measurement.timeout) +
