@@ -3,6 +3,7 @@ find_package(pugixml REQUIRED)
 
 add_executable(wardomctl main.cpp client.cpp command.cpp config_command.cpp domain_command.cpp
                guest_check_command.cpp host_watchdog_command.cpp import_command.cpp key_command.cpp operator_commands.cpp
+               json_text.cpp print_details.cpp
                print.cpp quorum_command.cpp quorum_domain.cpp report_command.cpp virtualdomain.cpp
                print_history.cpp result_fields.cpp
                volume_change.cpp volume_command.cpp volume_common.cpp volume_dump.cpp

@@ -4,6 +4,8 @@
 
 #include <iostream>
 
+#include "agents/wardomctl/json_text.hpp"
+
 namespace wardom::ctl {
 
 void add_json_flag(CLI::App& command, bool& as_json) {
@@ -39,7 +41,7 @@ int show(const std::string& socket, bool as_json, const boost::json::object& req
   const auto answer = ask(socket, request, patience);
   if (answer.exit_code != kDone) return fail(answer.exit_code, answer.error);
   if (as_json)
-    std::cout << answer.result << "\n";
+    std::cout << json_text(answer.result) << "\n";
   else
     std::cout << print(answer.result, Paint(stdout_takes_colours()));
   return kDone;

@@ -15,6 +15,7 @@
 #include "agents/wardomctl/key_command.hpp"
 #include "agents/wardomctl/operator_commands.hpp"
 #include "agents/wardomctl/print.hpp"
+#include "agents/wardomctl/print_details.hpp"
 #include "agents/wardomctl/print_history.hpp"
 #include "agents/wardomctl/quorum_command.hpp"
 #include "agents/wardomctl/report_command.hpp"
@@ -186,7 +187,7 @@ void add_guest_commands(CLI::App& app, Options& options, int& exit_code) {
     return command;
   };
   named("show", "All that is recorded about one guest")->callback([&] {
-    exit_code = view(options, {{"do", "guest-show"}, {"guest", options.subject}}, print_plain);
+    exit_code = view(options, {{"do", "guest-show"}, {"guest", options.subject}}, print_details);
   });
   add_guest_check(*guest, options.socket, exit_code);
   auto* protect = named("protect", "Let Wardom restart the guest when its host dies");

@@ -9,6 +9,7 @@
 
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/print.hpp"
+#include "agents/wardomctl/print_details.hpp"
 #include "libha/config/values.hpp"
 
 namespace wardom::ctl {
@@ -236,7 +237,7 @@ void add_hosts(CLI::App& host, const std::shared_ptr<WordOptions>& options) {
   add("show", "One host, its guests, and what is missing for a proof of its death", true)
       ->callback([options] {
         options->exit_code = show(options->socket, options->as_json,
-                                  {{"do", "host-show"}, {"host", options->host}}, print_plain);
+                                  {{"do", "host-show"}, {"host", options->host}}, print_details);
       });
   auto* dead = add("confirm-dead", "Say that a host was seen switched off; its guests then start "
                                    "elsewhere", true);

@@ -38,7 +38,11 @@ std::string problems(const json::value& status, const Paint& paint) {
   if (known == nullptr || !known->is_array())
     return paint(Colour::warning, "problems: unknown, wardomd does not tell") + "\n";
   const auto out = findings(field_list(status, "problems"), paint(Colour::bad, "problem"), paint);
-  return (out.empty() ? paint(Colour::good, "no problems") + "\n" : out) +
+  const auto none =
+      field_list(status, "unreported").empty()
+          ? paint(Colour::good, "no problems")
+          : paint(Colour::warning, "no problem is known here, but not all hosts report");
+  return (out.empty() ? none + "\n" : out) +
          findings(field_list(status, "notes"), paint(Colour::warning, "   note"), paint);
 }
 
@@ -66,7 +70,14 @@ std::string quorum_text(const json::value& status, const Paint& paint) {
          text(status, {"quorum_device", "why"});
 }
 
+// What follows from the state volume is out of date, or not known at all.
+bool without_volume(const json::value& status) { return text(status, {"volume_read"}) == "no"; }
+
 std::string headline(const json::value& status, const Paint& paint) {
+  if (without_volume(status))
+    return "domain " + paint(Colour::strong, text(status, {"domain"})) +
+           ", without the state volume: decider, lock and lease times are not known here" +
+           quorum_text(status, paint) + "\n";
   const auto* armed = find(status, {"armed"});
   std::string out = "domain " + paint(Colour::strong, text(status, {"domain"})) + ", decider " +
                     text(status, {"decider"}) + ", lock version " + text(status, {"lock_version"}) +
@@ -136,6 +147,10 @@ std::string print_status(const json::value& status, const Paint& paint) {
   const auto hosts = host_table(field_list(status, "hosts"), find(status, {"self"}));
   if (!hosts.empty()) out += "\n" + hosts.print(paint);
   const auto guests = guest_table(field_list(status, "guests"), false);
+  if (without_volume(status))
+    return out + (guests.empty() ? "\nprotected guests: not known without the state volume\n"
+                                 : "\nprotected guests, as last read from the state volume:\n" +
+                                       guests.print(paint));
   return out + "\n" + (guests.empty() ? "no protected guests\n" : guests.print(paint));
 }
 
@@ -148,6 +163,9 @@ std::string print_guests(const json::value& guests, const Paint& paint) {
 
 std::string print_what_if(const json::value& foreseen, const Paint& paint) {
   std::string out;
+  if (text(foreseen, {"armed"}) == "no")
+    out += paint(Colour::warning,
+                 "the domain is disarmed: nothing is restarted before `wardomctl arm`") + "\n";
   for (const auto& name : field_list(foreseen, "placed_by_pacemaker"))
     out += "guest " + scalar(name) + " is placed by Pacemaker\n";
   TextTable table({"GUEST", "FROM", "TO", "WHY", "NOT TO"});

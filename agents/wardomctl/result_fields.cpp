@@ -61,7 +61,8 @@ std::string span(const json::value& from, const char* key) {
 
 TextCell state_cell(const std::string& state) {
   if (state == "alive" || state == "running" || state == "holding") return {state, Colour::good};
-  if (state == "dead" || state == "refused" || state == "failed") return {state, Colour::bad};
+  if (state == "dead" || state == "refused" || state == "failed" || state == "hung")
+    return {state, Colour::bad};
   if (state == "-" || state == "left" || state == "maintenance" || state == "stopped")
     return {state, Colour::faint};
   return {state, Colour::warning};

@@ -3,6 +3,7 @@
 #include <cstdio>
 #include <iostream>
 
+#include "agents/wardomctl/json_text.hpp"
 #include "agents/wardomctl/print.hpp"
 #include "agents/wardomctl/volume_common.hpp"
 #include "agents/wardomctl/volume_json.hpp"
@@ -127,7 +128,7 @@ class Dumper {
     }
     if (options_.as_json) {
       if (raw) out["raw_hex"] = to_hex_text(std::as_const(*raw).bytes());
-      std::cout << out << "\n";
+      std::cout << json_text(out) << "\n";
       return;
     }
     std::cout << print_plain(out, Paint(stdout_takes_colours()));

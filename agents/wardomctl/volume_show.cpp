@@ -1,6 +1,7 @@
 // `wardomctl volume show` and `check`.
 #include <iostream>
 
+#include "agents/wardomctl/json_text.hpp"
 #include "agents/wardomctl/volume_common.hpp"
 #include "agents/wardomctl/volume_json.hpp"
 #include "agents/wardomctl/volume_locks.hpp"
@@ -241,7 +242,7 @@ int volume_show(const VolumeOptions& options) {
     out["locks"] = locks_json(volume.geometry(), found);
     out["decisions"] = decisions_json(found);
     out["tables"] = tables_json(found);
-    std::cout << out << "\n";
+    std::cout << json_text(out) << "\n";
     return kDone;
   }
   const Paint paint(stdout_takes_colours());

@@ -20,6 +20,7 @@
 #include "libha/api/foresight.hpp"
 #include "libha/api/metrics.hpp"
 #include "libha/api/metrics_server.hpp"
+#include "libha/api/overview.hpp"
 #include "libha/api/pacemaker_desk.hpp"
 #include "libha/api/report_desk.hpp"
 #include "libha/api/requests.hpp"
@@ -270,6 +271,8 @@ class Daemon::Impl {
   std::optional<Instant> without_watchdog_;
   LoadSampler sampler_;
   Foresight foresight_;
+  Overview overview_{self_.id, draw(), options_.config.timing,
+                     [this](const wire::HostReport& report) { loop_->say(report); }};
   GuestNeeds needs_;
   DiskGuard disk_guard_{options_.protected_list + guestdisks::kDiskListSuffix,
                         proc::kLibvirtPidDir};
@@ -382,6 +385,7 @@ Sight Daemon::Impl::sight() {
                               (one.link == Link::mgmt ? " (mgmt)" : " (storage)"));
   sight.pacemaker = &pacemaker_;
   sight.nodes = &nodes_;
+  sight.overview = &overview_;
   sight.problems.insert(sight.problems.end(), needs_.problems().begin(), needs_.problems().end());
   sight.unplaced = foresight_.unplaced();
   sight.report_troubles = reports_->troubles();
@@ -466,9 +470,11 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
   events.report_answered = [this](const wire::ReportAnswer& answer) {
     reports_->reporter().on_answer(answer);
   };
+  events.beat = [this](const Beat& beat, Instant at) { overview_.on_beat(beat, at); };
+  events.host_report = [this](const wire::HostReport& report) { overview_.on_report(report); };
   loop_ = std::make_unique<runtime::Loop>(
       runtime::LoopOptions{settings_of(options_.config, self_), key, std::move(next), key_store(),
-                           draw()},
+                           overview_.run()},
       runtime::Clock{read_clocks},
       runtime::Ports{*volume_, *beats_, *power_, *ring_, *hypervisor_, *quorum_, aborter_},
       std::move(events));
@@ -573,7 +579,10 @@ void Daemon::Impl::open_alerts() {
 }
 
 void Daemon::Impl::turn() {
-  loop_->turn(inbox_.take_all());
+  const auto arrivals = inbox_.take_all();
+  overview_.before_turn(arrivals, read_clocks().at);
+  loop_->turn(arrivals);
+  if (overview_.due()) overview_.publish(sight());
   needs_.after_turn(loop_->member());
   tell_ready();
   if (leaves_ && loop_->member().left()) return io_.stop();
@@ -608,6 +617,7 @@ void Daemon::Impl::sample_load() {
     if (!told_trouble_.empty()) journal_.write(core::Severity::error, told_trouble_);
   }
   restore_marks(*hypervisor_, loop_->member(), self_.id);
+  overview_.every_second(loop_->member(), read_clocks().at);
   look_at_watchdog();
   look_for_shutdown();
   complete_list();

@@ -3,5 +3,7 @@ wardom_layer(api
   SOURCES commands.cpp foresight.cpp guest_rules.cpp metrics.cpp metrics_server.cpp
           pacemaker_desk.cpp report_desk.cpp requests.cpp views.cpp
           timeline.cpp why.cpp
-  DEPENDS config control corosync_conf guestxml host_files json libvirt needs nodes probe report runtime
+          flap_watch.cpp host_problems.cpp host_reports.cpp link_problems.cpp overview.cpp
+          problems.cpp wording.cpp
+  DEPENDS config control corosync_conf guestxml host_files input json libvirt needs nodes probe report runtime
   LIBRARIES Threads::Threads)

@@ -46,6 +46,10 @@ View host_show_view(const Sight& sight, const json::object& request) {
   return host_show(sight, text_of(request, "host"));
 }
 
+View guest_list_view(const Sight& sight, const json::object& /*request*/) {
+  return guest_list(sight);
+}
+
 View guest_show_view(const Sight& sight, const json::object& request) {
   return guest_show(sight, text_of(request, "guest"));
 }
@@ -107,7 +111,7 @@ constexpr auto kCommands = std::to_array<Command>({
     {"host-maintenance", action<&Requests::maintain>},
 
     // Guests.
-    {"guest-list", view<guest_list>},
+    {"guest-list", view<guest_list_view>},
     {"guest-show", view<guest_show_view>},
     {"guest-here", view<guest_here_view>},
     {"guest-check", action<&Requests::check_guest>},

@@ -8,7 +8,10 @@
 #include <tuple>
 
 #include "libha/api/guest_rules.hpp"
-#include "libha/api/outage_notes.hpp"
+#include "libha/api/host_problems.hpp"
+#include "libha/api/overview.hpp"
+#include "libha/api/problems.hpp"
+#include "libha/api/wording.hpp"
 #include "libha/core/base/host_names.hpp"
 #include "libha/core/model/guest_life.hpp"
 
@@ -19,11 +22,42 @@ namespace json = boost::json;
 
 double seconds(std::uint32_t ms) { return ms / 1000.0; }
 
-json::value power_word(const core::HostView& view, bool self) {
-  if (self) return "on";
-  if (!view.power_known || view.power == core::Power::unknown) return nullptr;
-  return view.power == core::Power::on ? "on" : "off";
+json::value power_word(core::Power power) {
+  if (power == core::Power::unknown) return nullptr;
+  return power == core::Power::on ? "on" : "off";
 }
+
+// Of the problems, or of the notes; of all, or of those about one host or guest.
+json::array problem_list(const std::vector<core::Problem>& all, bool notes,
+                         const std::string& about = {}) {
+  json::array list;
+  for (const auto& one : all)
+    if (one.note == notes && (about.empty() || (", " + one.where + ",").find(", " + about + ",") !=
+                                                   std::string::npos))
+      list.push_back(json::object{{"what", one.what}, {"where", one.where}, {"do", one.remedy}});
+  return list;
+}
+
+// All null until the state volume has told them.
+json::object profile_object(const Geometry& geometry) {
+  const auto d = lease_silence(std::chrono::milliseconds{geometry.t_f_ms},
+                               std::chrono::milliseconds{geometry.w_ms});
+  json::object profile{{"t_f_s", seconds(geometry.t_f_ms)},
+                       {"w_s", seconds(geometry.w_ms)},
+                       {"d_s", static_cast<double>(whole_ms(d)) / 1000.0},
+                       {"l_late_s", seconds(geometry.l_late_ms)}};
+  if (geometry.t_f_ms == 0)
+    for (auto& time : profile) time.value() = nullptr;
+  return profile;
+}
+
+// No guest is known, and there may be some.
+bool guests_unknown(const core::Member& member) {
+  return !member.ready() && member.protected_guests().empty();
+}
+constexpr const char* kGuestsUnknown =
+    "the state volume cannot be read here, so the protected guests are not known; `wardomctl "
+    "status` says why";
 
 // The boot of the owner that held the guest is over, and no verdict about it stands yet.
 bool boot_is_over(const Sight& sight, const core::GuestView& view) {
@@ -105,7 +139,7 @@ json::object host_object(const Sight& sight, const Names& names, const core::Hos
           {"links", json::object{{"mgmt", view.mgmt ? "up" : "down"},
                                  {"storage", view.storage ? "up" : "down"}}},
           {"disk", view.disk ? "ok" : "silent"},
-          {"power", power_word(view, view.host == sight.self.id)},
+          {"power", power_word(power_of(sight, view))},
           {"newest_level", speaks},
           {"guard", guard ? json::value(guard->runs ? "started" : "stopped") : nullptr},
           {"last_seen_ms", ms_or_null(view.since_life)},
@@ -178,50 +212,6 @@ const char* stage_word(runtime::KeyChange::Stage stage) {
   return "unknown";
 }
 
-std::string list_of(const Names& names, const std::vector<HostId>& hosts) {
-  std::string text;
-  for (const HostId host : hosts) text += (text.empty() ? "" : ", ") + names.host_text(host);
-  return text;
-}
-
-void add_key_problems(const Sight& sight, const Names& names, json::array& problems) {
-  const auto& keys = sight.loop.keys();
-  const auto add = [&](std::string what, const char* remedy) {
-    problems.push_back(
-        json::object{{"what", std::move(what)}, {"where", sight.self.name}, {"do", remedy}});
-  };
-  if (!keys.trouble().empty())
-    add("change of the cluster's key: " + names.in_text(keys.trouble()),
-        "mend it, or run `wardomctl key rotate --give-up`");
-  const auto stage = keys.stage();
-  if (const auto waits = keys.waits_for(); !waits.empty())
-    add("the change of the cluster's key waits for " + list_of(names, waits),
-        stage == runtime::KeyChange::Stage::sending
-            ? "see that wardomd runs there, and that its beats arrive here"
-            : "start wardomd there, with the same wardom.toml and release as here, or run "
-              "`wardomctl key rotate --give-up`");
-  else if (stage == runtime::KeyChange::Stage::waiting && !keys.most_in_ring())
-    add("the change of the cluster's key waits for a ring with most of the domain's daemons",
-        "see that corosync and wardomd run on the other hosts");
-}
-
-// One line for each host whose guests would not all find a place.
-void add_unplaced(const Sight& sight, const Names& names, json::array& problems) {
-  constexpr std::size_t kMostNamed = 5;
-  for (const auto& [host, guests] : sight.unplaced) {
-    std::string text;
-    for (std::size_t i = 0; i < guests.size() && i < kMostNamed; ++i)
-      text += (i == 0 ? "" : ", ") + guests[i];
-    if (guests.size() > kMostNamed)
-      text += " and " + std::to_string(guests.size() - kMostNamed) + " more";
-    const auto name = names.host_text(host);
-    problems.push_back(json::object{
-        {"what", "would find no place if this host died: " + text},
-        {"where", name},
-        {"do", "`wardomctl whatif --fail " + name + "` says why"}});
-  }
-}
-
 // Guests that would find no place if their host died now.
 json::array unprotected(const Sight& sight) {
   std::set<std::string> names;
@@ -251,6 +241,16 @@ json::value on_grants_ms(const core::Member& member, Instant now) {
 }  // namespace
 
 std::string guest_state(const Sight& sight, const core::GuestView& view) {
+  const auto& entry = view.entry;
+  const bool held = entry.phase == GuestPhase::holding && !entry.parting &&
+                    view.owner != kNoHost && !boot_is_over(sight, view);
+  if (held && sight.overview != nullptr)
+    if (const auto state = sight.overview->run_state(sight, view))
+      return *state == wire::RunState::hung ? "hung" : word_of(running_of(*state));
+  return state_known_here(sight, view);
+}
+
+std::string state_known_here(const Sight& sight, const core::GuestView& view) {
   const auto& entry = view.entry;
   const bool own = view.owner == sight.self.id;
   if (entry.phase == GuestPhase::refused) return "refused";
@@ -312,23 +312,10 @@ std::string Names::guest(const GuestId& id) const {
 }
 
 std::string Names::in_text(const std::string& text) const {
-  return core::with_host_names(text, [this](HostId id) {
+  return core::with_host_names(reworded(text), [this](HostId id) {
     const auto* host = config_.find_host(id);
     return host == nullptr ? nullptr : &host->name;
   });
-}
-
-// A store that slows down is told before leases end by it.
-void add_slow_volume(const Sight& sight, json::array& problems) {
-  const auto& timing = sight.config.timing;
-  const auto write = sight.loop.pace().volume_write();
-  if (!write || *write <= timing.disk_interval) return;
-  problems.push_back(json::object{
-      {"what", "the state volume is slow: half of this host's heartbeats take " +
-                   wardom::to_text(*write) + " or longer there"},
-      {"where", sight.self.name},
-      {"do", "look at the volume's store and at this host's path to it; after " +
-                 wardom::to_text(timing.feed_window) + " without a heartbeat the lease ends"}});
 }
 
 json::value status(const Sight& sight) {
@@ -339,54 +326,14 @@ json::value status(const Sight& sight) {
   json::array guests;
   for (const auto& view : guests_by_name(sight))
     guests.push_back(guest_object(sight, names, view));
-  json::array problems;
-  json::array notes;
-  const auto add = [&](const std::vector<core::Problem>& list) {
-    for (const auto& one : list)
-      (one.note ? notes : problems)
-          .push_back(json::object{{"what", names.in_text(one.what)},
-                                  {"where", names.in_text(one.where)},
-                                  {"do", one.remedy}});
-  };
-  add(member.problems(now.at));
-  add(sight.problems);
-  if (sight.nodes != nullptr) add(sight.nodes->findings());
-  add(outage_notes(sight.config, member.hosts(now.at)));
-  for (const auto& trouble : sight.loop.keeper_troubles())
-    (trouble.remedy.empty() ? notes : problems)
-        .push_back(json::object{
-            {"what", trouble.what}, {"where", sight.self.name}, {"do", trouble.remedy}});
-  if (!sight.archive_trouble.empty())
-    problems.push_back(json::object{{"what", sight.archive_trouble},
-                                    {"where", sight.self.name},
-                                    {"do", "make room on that disk; recoveries go on"}});
-  if (sight.hook_absent)
-    problems.push_back(json::object{
-        {"what", "libvirt starts guests without asking Wardom's hook: a protected guest could be "
-                 "started here beside its own host"},
-        {"where", sight.self.name},
-        {"do", "restart libvirtd (or virtqemud), which looks for hooks only when it starts; guests "
-               "run on. Its hook is /etc/libvirt/hooks/qemu.d/wardom"}});
-  for (const auto& trouble : sight.report_troubles)
-    problems.push_back(json::object{
-        {"what", trouble},
-        {"where", sight.self.name},
-        {"do", "see that it runs, and what [[report]] in wardom.toml says of it; `wardomctl report "
-               "test`"}});
-  for (const auto& address : sight.strangers)
-    problems.push_back(json::object{
-        {"what", "heartbeats come from " + address + ", which wardom.toml here has for no host"},
-        {"where", sight.self.name},
-        {"do", "if one of the cluster's hosts is there: put the right wardom.toml on both hosts, "
-               "and restart wardomd where it was changed"}});
-  add_key_problems(sight, names, problems);
-  add_unplaced(sight, names, problems);
-  add_slow_volume(sight, problems);
+  const auto found = domain_problems(sight);
   json::object reports_waiting;
   for (const auto& [sink, number] : sight.reports_waiting) reports_waiting[sink] = number;
   const auto* domain = sight.config.find_domain(sight.self.domain);
-  const auto d = lease_silence(std::chrono::milliseconds{sight.geometry.t_f_ms},
-                               std::chrono::milliseconds{sight.geometry.w_ms});
+  json::array unreported;
+  if (sight.overview != nullptr)
+    for (const HostId host : sight.overview->unreported(member, now.at))
+      unreported.push_back(names.host(host));
   return json::object{
       {"domain", domain->name},
       {"self", sight.self.name},
@@ -400,17 +347,14 @@ json::value status(const Sight& sight) {
       {"armed", !member.disarmed().has_value()},
       {"disarmed", disarmed_object(member)},
       {"on_grants_ms", on_grants_ms(member, now.at)},
-      {"profile",
-       json::object{
-           {"t_f_s", seconds(sight.geometry.t_f_ms)},
-           {"w_s", seconds(sight.geometry.w_ms)},
-           {"d_s", static_cast<double>(whole_ms(d)) / 1000.0},
-           {"l_late_s", seconds(sight.geometry.l_late_ms)}}},
+      {"profile", profile_object(sight.geometry)},
+      {"volume_read", member.ready()},
       {"hosts", hosts_of(sight, names, now.at)},
       {"guests", guests},
       {"unprotected", unprotected(sight)},
-      {"problems", problems},
-      {"notes", notes},
+      {"problems", problem_list(found, false)},
+      {"notes", problem_list(found, true)},
+      {"unreported", unreported},
       {"volume_write_ms", ms_or_null(sight.loop.pace().volume_write())},
       {"reports_waiting", reports_waiting},
       {"refused", refusals_of(sight.loop.refusals())}};
@@ -514,6 +458,7 @@ Result<json::value> host_show(const Sight& sight, const std::string& host) {
     for (const auto& guest : guests_by_name(sight))
       if (guest.owner == view.host) guests.emplace_back(guest.entry.name);
     shown["guests"] = guests;
+    shown["problems"] = problem_list(domain_problems(sight), false, host);
     shown["maintenance"] = maintenance_object(sight, view.host);
     // Evidence with its source named; no proof rests on it.
     shown["fenced_says_pacemaker"] = alert_object(
@@ -552,11 +497,13 @@ Result<json::value> what_if(const Sight& sight, const std::vector<std::string>& 
         std::find(lost.begin(), lost.end(), view.owner) != lost.end())
       managed.emplace_back(view.entry.name);
   return json::value(json::object{{"failed", json::value_from(hosts)},
+                                  {"armed", !member.disarmed().has_value()},
                                   {"guests", std::move(guests)},
                                   {"placed_by_pacemaker", std::move(managed)}});
 }
 
-json::value guest_list(const Sight& sight) {
+Result<json::value> guest_list(const Sight& sight) {
+  if (guests_unknown(sight.loop.member())) return failure(kGuestsUnknown);
   const Names names(sight.config, sight.loop.member());
   json::array guests;
   for (const auto& view : guests_by_name(sight)) {
@@ -566,7 +513,7 @@ json::value guest_list(const Sight& sight) {
     guest["reason"] = names.in_text(view.entry.reason);
     guests.push_back(std::move(guest));
   }
-  return guests;
+  return json::value(std::move(guests));
 }
 
 std::string no_guest(const std::string& name) {
@@ -595,10 +542,11 @@ Result<json::value> guest_show(const Sight& sight, const std::string& guest) {
     shown["up"] = entry.up;
     shown["home"] = names.host(entry.home.host);
     shown["needs"] = json::value_from(entry.needs);
+    shown["problems"] = problem_list(domain_problems(sight), false, entry.name);
     shown["xml"] = entry.xml;
     return json::value(shown);
   }
-  return failure(no_guest(guest));
+  return failure(guests_unknown(sight.loop.member()) ? kGuestsUnknown : no_guest(guest));
 }
 
 // What ocf:wardom:Guest asks every few seconds: from what is known, without a word to libvirt.
@@ -623,7 +571,7 @@ json::value guest_here(const Sight& sight, const std::string& guest) {
     shown["uuid"] = to_uuid(entry.guest);
     shown["name"] = entry.name;
     shown["owner"] = names.host(view->owner);
-    shown["state"] = guest_state(sight, *view);
+    shown["state"] = state_known_here(sight, *view);
     shown["reason"] = names.in_text(entry.reason);
     shown["to_adopt"] = view->owner == sight.self.id && entry.manager == Manager::wardom &&
                         entry.phase == GuestPhase::holding && !entry.parting;

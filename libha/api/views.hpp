@@ -23,13 +23,15 @@ class Names {
   boost::json::value host(HostId id) const;  // null for no host
   std::string host_text(HostId id) const;
   std::string guest(const GuestId& id) const;
-  // Replaces "host 3" by the host's name.
+  // Replaces "host 3" by the host's name, and stored phrases by those for people (wording.hpp).
   std::string in_text(const std::string& text) const;
 
  private:
   const Config& config_;
   const core::Member& member_;
 };
+
+class Overview;
 
 struct Sight {
   const Config& config;
@@ -46,10 +48,13 @@ struct Sight {
   bool hook_absent{false};  // libvirt has started a guest without asking Wardom's hook
   std::vector<core::Problem> problems{};  // and notes, of the daemon's other parts
   const NodeMap* nodes{nullptr};          // corosync's; nullptr: nothing is known of them
+  const Overview* overview{nullptr};      // nullptr: only this host's own knowledge is shown
 };
 
-// One word for people: as libvirt says for own guests, as the tables say for others'.
+// One word for people, with what the guest's host reports of it.
 std::string guest_state(const Sight& sight, const core::GuestView& view);
+// For whoever acts on it: as libvirt says for own guests, as the tables say for others'.
+std::string state_known_here(const Sight& sight, const core::GuestView& view);
 // Nothing is heard of a host in this state, and no verdict stands.
 bool silent(core::HostState state);
 // Which proof of its death is waited for, or stands, while nothing is heard of a host.
@@ -63,7 +68,7 @@ boost::json::value host_list(const Sight& sight);
 Result<boost::json::value> host_show(const Sight& sight, const std::string& host);
 // Where the guests of these hosts, by name, would go if they died now, and why not elsewhere.
 Result<boost::json::value> what_if(const Sight& sight, const std::vector<std::string>& hosts);
-boost::json::value guest_list(const Sight& sight);
+Result<boost::json::value> guest_list(const Sight& sight);
 // Why nothing is shown or done: none is called so.
 std::string no_guest(const std::string& name);
 Result<boost::json::value> guest_show(const Sight& sight, const std::string& guest);

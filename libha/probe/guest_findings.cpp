@@ -16,7 +16,8 @@ void add_guest_findings(const libvirt::LibvirtHypervisor& hypervisor, const core
   for (const auto& [guest, findings] : hypervisor.findings())
     if (const auto entry = held_here(member, self, guest))
       for (const auto& finding : findings)
-        problems.push_back({finding.what, entry->name, finding.remedy, finding.note});
+        problems.push_back(
+            {finding.what, entry->name, "on this host: " + finding.remedy, finding.note});
 }
 
 void restore_marks(libvirt::LibvirtHypervisor& hypervisor, const core::Member& member,

@@ -69,6 +69,7 @@ std::vector<core::Problem> need_problems(const std::vector<core::GuestView>& gue
          "to 30 s late, but L_late is " +
              wardom::to_text(Duration{late_writes}),
          some_of(on_network), "run `wardomctl volume profile --l-late 30s`"});
+  core::set_scope(problems, core::Scope::domain);
   return problems;
 }
 

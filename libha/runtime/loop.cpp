@@ -291,6 +291,7 @@ void Loop::take_datagram(const port::Datagram& datagram, core::Now now, core::Or
   pace_.on_beat(beat.value().from, datagram.link, now.at);
   const core::BeatSeen seen{beat.value()};
   member_.step(seen, now, orders);
+  if (events_.beat && is_newest(member_.evidence(), seen.beat)) events_.beat(seen.beat, now.at);
   if (keys_.next() != nullptr && is_newest(member_.evidence(), seen.beat))
     keys_.on_heard(seen.beat.from, under_next, now.at);
 }
@@ -331,6 +332,10 @@ void Loop::take_ring(const port::RingMessage& message, core::Now now, core::Orde
                       },
                       [&](const core::OperatorAnswer& answer) {
                         if (!echo) member_.step(answer, now, orders);
+                      },
+                      [&](const wire::HostReport& report) {
+                        if (report.from == message.from && events_.host_report)
+                          events_.host_report(report);
                       },
                       [&](const wire::KeyWord& word) {
                         if (word.from == message.from) keys_.on_word(word, now.at);

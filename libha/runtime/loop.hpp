@@ -55,6 +55,9 @@ struct LoopEvents {
   // A member cannot reach a sink of reports and asks this host; and what came of asking one.
   std::function<void(const wire::ReportAsk&)> report_asked;
   std::function<void(const wire::ReportAnswer&)> report_answered;
+  // For people alone, and optional: each beat that is no replay, and each report, the own too.
+  std::function<void(const Beat&, Instant)> beat;
+  std::function<void(const wire::HostReport&)> host_report;
 };
 
 struct LoopOptions {

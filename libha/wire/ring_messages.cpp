@@ -131,6 +131,9 @@ Bytes body(const ReportAnswer& answer) {
   return out.take();
 }
 
+Bytes body(const HostReport& report) { return encode_host_report(report); }
+
+MessageKind kind_of(const HostReport&) { return kHostReportKind; }
 MessageKind kind_of(const core::PleaseAssign&) { return kPleaseAssignKind; }
 MessageKind kind_of(const StepMessage&) { return kStepKind; }
 MessageKind kind_of(const core::OperatorAsk&) { return kOperatorAskKind; }
@@ -293,6 +296,8 @@ Result<RingMessage> decode_ring_message(const Key& key, View sealed) {
   RingMessage message;
   if (opened.value().kind == kPleaseAssignKind)
     message = read_please(in);
+  else if (opened.value().kind == kHostReportKind)
+    message = read_host_report(in);
   else if (opened.value().kind == kStepKind)
     message = read_step(in);
   else if (opened.value().kind == kOperatorAskKind)

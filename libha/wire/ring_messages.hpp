@@ -11,6 +11,7 @@
 #include "libha/core/model/inputs.hpp"
 #include "libha/wire/bytes.hpp"
 #include "libha/wire/envelope.hpp"
+#include "libha/wire/host_report.hpp"
 
 namespace wardom::wire {
 
@@ -25,6 +26,7 @@ inline constexpr MessageKind kReportAskKind{8};
 inline constexpr MessageKind kReportAnswerKind{9};
 // Kinds above this one are of level 2: at level 1 they are neither sent nor accepted.
 inline constexpr MessageKind kLastFirstLevelKind = kReportAnswerKind;
+inline constexpr MessageKind kHostReportKind{16};
 inline constexpr std::size_t kMaxStepNameBytes = 32;
 inline constexpr std::size_t kMaxStepTextBytes = 500;
 inline constexpr std::size_t kMaxAnswerBytes = 500;
@@ -124,7 +126,7 @@ struct ReportAnswer {
 
 using RingMessage = std::variant<core::PleaseAssign, StepMessage, core::OperatorAsk,
                                  core::OperatorAnswer, KeyWord, DeviceAsk, DeviceAnswer,
-                                 ReportAsk, ReportAnswer>;
+                                 ReportAsk, ReportAnswer, HostReport>;
 
 // The lowest format level that has this kind of message.
 Level first_level_of(const RingMessage& message);

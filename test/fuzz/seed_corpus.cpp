@@ -118,6 +118,9 @@ void seed_ring_messages() {
   message("device-ask", DeviceAsk{HostId{1}, Ticket{2}, DeviceStep::write, false, 3, 4, "a",
                                   {{HostId{1}, 9}}});
   message("device-answer", DeviceAnswer{});
+  message("host-report", HostReport{HostId{1}, 2, 3, {{"what", "where", "do"}}, 4,
+                                    {{GuestId{}, Generation{5}, RunState::hung}},
+                                    {{HostId{2}, Sign::power_off}}});
   message("report-ask", ReportAsk{HostId{1}, HostId{2}, Ticket{3}, "pager", "{}"});
   message("report-answer", ReportAnswer{HostId{2}, HostId{1}, Ticket{3}, false, "why"});
 }

@@ -462,6 +462,12 @@ class ScenarioCase(unittest.TestCase):
                                         if all(word in p for word in words)), None),
                           explain=self.cluster.picture)
 
+    def await_no_problem(self, asked: str, word: str) -> None:
+        """Until no problem contains the word: those of other hosts end a moment later."""
+        eventually(f"{asked} names no problem with {word}",
+                   lambda: not any(word in p for p in self.cluster.problems(asked)),
+                   explain=self.cluster.picture)
+
     def await_started_once(self, guests: Iterable[str], asked: Sequence[str],
                            limit_s: float = LIMIT_S, known_there: bool = False) -> dict[str, str]:
         """Until each guest counts again on one host, by the only start since the test began, and

@@ -79,7 +79,7 @@ class NoLease(ScenarioCase):
 
     def test_idle_host_outlives_the_loss_of_its_storage(self) -> None:
         self.await_idle()
-        self.assertEqual([p for p in self.cluster.problems("n1") if "lease" in p], [])
+        self.await_no_problem("n1", "lease")
         wait_s = self.longer_than_a_lease()
         before = self.cluster.incarnation("n1", "n3")
         self.cluster.lab("link", "n3", "storage", "down")

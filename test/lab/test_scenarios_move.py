@@ -97,7 +97,7 @@ class Moved(HeldVolume):
             self.cluster.kill_service(host, "keeper")
             self.await_protection()
         self.assert_all_untouched()
-        self.assertFalse([p for p in self.cluster.problems("n1") if "volume.path" in p])
+        self.await_no_problem("n1", "volume.path")
         self.cluster.lab("cut", "n3")
         self.await_recovery("n3")
         # Whoever boots with the old path finds the new volume, once that can be reached again.
@@ -217,7 +217,7 @@ class Profile(HeldVolume):
             if name == "default":
                 for host in self.cluster.host_names:
                     self.await_problem(host, "timing.profile", "20s")
-        self.assertFalse([p for p in self.cluster.problems("n1") if "timing.profile" in p])
+        self.await_no_problem("n1", "timing.profile")
         # And a host that dies is proved dead by the new times.
         guests = self.guests_of("n3")
         self.cluster.lab("bmc", "n3", "down")

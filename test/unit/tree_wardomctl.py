@@ -25,6 +25,8 @@ REWRITE = "--rewrite" in sys.argv
 VIEWS = {
     "status_healthy": (["status"], {"do": "status"}),
     "status_trouble": (["status"], {"do": "status"}),
+    "status_no_volume": (["status"], {"do": "status"}),
+    "status_unreported": (["status"], {"do": "status"}),
     "status_unknown": (["status"], {"do": "status"}),
     "why_host": (["why", "n2"], {"do": "why", "about": "n2"}),
     "why_guest": (["why", "g1"], {"do": "why", "about": "g1"}),
@@ -48,6 +50,7 @@ VIEWS = {
          "labels": ["ssd", "rack-a"], "prefer": ["n1", "n2"]}),
     "whatif": (["whatif", "--fail", "n1,n2"], {"do": "whatif", "fail": ["n1", "n2"]}),
     "whatif_none": (["whatif", "--fail", "n1"], {"do": "whatif", "fail": ["n1"]}),
+    "whatif_disarmed": (["whatif", "--fail", "n1"], {"do": "whatif", "fail": ["n1"]}),
     "quorum_status": (["quorum", "status"], {"do": "quorum-look"}),
     "report_list": (["report", "list"], {"do": "report-list"}),
     "guest_unprotect": (["guest", "unprotect", "g1"], {"do": "guest-unprotect", "guest": "g1"}),
@@ -174,6 +177,11 @@ class Views(unittest.TestCase):
                 result, _ = converse([*arguments, "--json"], reply)
                 self.assertEqual(json.loads(result.stdout), json.loads(reply)["result"])
                 self.assertEqual(result.returncode, 0)
+
+    def test_json_has_no_exponents(self):
+        reply = b'{"ok":true,"result":{"a":2E1,"b":[3.2019E1,0E0,7],"c":"2E1"}}'
+        result, _ = converse(["status", "--json"], reply)
+        self.assertEqual(result.stdout, '{"a":20.0,"b":[32.019,0.0,7],"c":"2E1"}\n')
 
     def test_control_characters_do_not_reach_the_terminal(self):
         reply = json.dumps({"ok": True, "result": [{"name": "g\x1b[2J", "reason": "a\nb\x07"}]})

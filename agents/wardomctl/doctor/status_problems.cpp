@@ -31,6 +31,8 @@ constexpr auto kFilingRules = std::to_array<FilingRule>({
     {" hook", "hook"},
     {"libvirt does not answer", "libvirt"},
     {"libvirtd", "libvirt"},
+    {"libvirt keeps restarting", "libvirt"},
+    {"wardomd keeps restarting", "services"},
     {"cluster's key", "secrets"},
     {"ring is not this domain", "names"},
     {"nodes outside this domain", "names"},
@@ -46,6 +48,8 @@ constexpr auto kFilingRules = std::to_array<FilingRule>({
     {"domain is split", "links"},
     {"heartbeats come from", "links"},
     {" link", "links"},
+    {"the management network", "links"},
+    {"the storage network", "links"},
     {"wardom.toml", "config"},
     {"not shared", "paths"},
 });

@@ -268,8 +268,8 @@ std::vector<Problem> Decider::problems(Instant now) const {
   if (newer_decisions_)
     list.push_back({"decisions on the volume are newer than the domain lock: nothing is decided",
                     "state volume", "it was used by another release: format it anew"});
-  for (auto& problem : scheduler_.problems(deciding() && armed()))
-    list.push_back(std::move(problem));
+  if (deciding())  // what a former decider remembers is out of date
+    for (auto& problem : scheduler_.problems(armed())) list.push_back(std::move(problem));
   for (const auto& [domain, what] : guard_.waits())
     list.push_back({what, "domain " + std::to_string(domain.value),
                     "look at its hosts: `wardomctl status --all`"});

@@ -312,10 +312,10 @@ std::vector<Problem> Investigator::problems(Duration late_writes, Instant now) c
     const auto state = liveness_.judgement(host, now).state;
     const auto* fence = fencing_.wish(host, state);
     if (fence != nullptr && state == HostState::dead) continue;
-    std::string what = fence != nullptr
-                           ? "is to be fenced, says " + fence->by
-                           : "silent everywhere since " + std::to_string(inquiry.first_sign.ms) +
-                                 " (ms since 1970)";
+    const auto life = evidence_.of(host).last_life();
+    std::string what = fence != nullptr ? "is to be fenced, says " + fence->by
+                       : life           ? "silent everywhere for " + seconds_text(now - *life)
+                                        : "silent everywhere since wardomd started here";
     if (!inquiry.held.empty()) what += "; " + inquiry.held;
     const auto proof = proof_about(evidence_, host, evidence_.of(host).incarnation(), now);
     what += proof.stands() ? "; proof " + std::string(to_text(proof.proof)) + " is at hand"

@@ -15,6 +15,21 @@ Cause cause_of(const GuestEntry& entry) {
   return entry.phase == GuestPhase::yielded ? Cause::yielded : Cause::retry;
 }
 
+// "; host 2: libvirt's error" for the first few hosts that have refused the guest as last recorded.
+std::string refusals_text(const GuestFacts& facts) {
+  constexpr int kMostNamed = 3;
+  std::string text;
+  int named = 0;
+  const auto* newest = facts.newest();
+  for (const auto& claim : facts.claims) {
+    const auto& entry = *claim.entry;
+    if (newest != nullptr && entry.phase == GuestPhase::refused && !entry.reason.empty() &&
+        entry.generation >= recorded_by(*newest->entry) && named++ < kMostNamed)
+      text += "; " + host_text(claim.host) + ": " + entry.reason;
+  }
+  return text;
+}
+
 }  // namespace
 
 void Scheduler::on_takeover() {
@@ -364,13 +379,22 @@ std::vector<Problem> Scheduler::problems(bool acting) const {
   };
   std::vector<Problem> list;
   list.reserve(attempts_.size());
-  for (const auto& [guest, attempt] : attempts_)
-    list.push_back({"fits nowhere: " + attempt.why, guest_text(guest),
-                    "give one of these hosts what it lacks, or change what was said of the guest: "
-                    "`wardomctl guest set`"});
+  for (const auto& [guest, attempt] : attempts_) {
+    const auto facts = board_.guests().find(guest);
+    if (attempt.why.empty() || facts == board_.guests().end()) continue;
+    // A disarmed domain has no rounds, which forget a guest that has found a host.
+    if (!acting && !liveness_.needs_host(facts->second)) continue;
+    const auto refusals = refusals_text(facts->second);
+    list.push_back({"is down and fits nowhere: " + attempt.why + refusals, guest_text(guest),
+                    refusals.empty()
+                        ? "bring up a host that can run it, give one what it lacks, or change its "
+                          "rules with `wardomctl guest set`; it then starts by itself"
+                        : "remove the cause on one of these hosts; the start is tried again"});
+  }
   for (const auto& [guest, waiting] : waves_.waiting())
     if (!waiting.why.empty())
-      list.push_back({waiting.why, waiting.name, "look at what it waits for"});
+      list.push_back({waiting.why, waiting.name,
+                      "nothing, unless what it waits for is stuck: see `wardomctl guest list`"});
   if (const auto priority = delays_.given_way_to(); priority && acting)
     list.push_back({"guests wait for those of priority " + std::to_string(*priority) +
                         ", whose last host is not proved dead yet, or not for L_late",

@@ -196,9 +196,10 @@ void Evacuator::add_problems(std::vector<Problem>& list) const {
                     own->name,
                     to == kNoHost
                         ? "make room for it; or let it be shut down, to start elsewhere: "
-                          "`wardomctl host maintenance on --restart`"
-                        : "make room for it there; or `wardomctl host maintenance off`, without "
-                          "--return, and it stays"});
+                          "`wardomctl host maintenance on " +
+                              host_text(table_.self()) + " --restart`"
+                        : "make room for it there; or `wardomctl host maintenance off " +
+                              host_text(to) + "`, without --return, and it stays"});
   }
 }
 

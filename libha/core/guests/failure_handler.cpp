@@ -182,7 +182,7 @@ void FailureHandler::add_problems(std::vector<Problem>& list) const {
                     failure == Failure::io_error ? "look at its disks' storage on this host"
                     : table_.me().stays_up
                         ? "`wardomctl guest unprotect`, start it, `guest protect`"
-                        : "start it: `virsh start " + own.name + "`"});
+                        : "start it on this host: `virsh start " + own.name + "`"});
   }
 }
 

@@ -124,10 +124,11 @@ Instant OwnTable::next_deadline() const {
 void OwnTable::add_problems(std::vector<Problem>& list) const {
   if (declared_dead_)
     list.push_back({"this host's incarnation was declared dead", host_text(self()),
-                    "reboot it: it comes back under a new incarnation"});
+                    "reboot it: it comes back under a new incarnation", false, Scope::viewpoint});
   if (load_failed_)
     list.push_back(
-        {"the own host table cannot be read", host_text(self()), "run `wardomctl volume check`"});
+        {"its table on the state volume cannot be read", host_text(self()),
+         "run `wardomctl volume check`"});
 }
 
 }  // namespace wardom::core

@@ -14,7 +14,8 @@ void add_disk_conflicts(const Board& board, const Evidence& evidence, std::vecto
       if (item.starts_with(kDiskConflict))
         list.push_back({item.substr(kDiskConflict.size()), host_text(host),
                         "stop that guest or detach the disk now, and check the data on it; if both "
-                        "are meant to write it, declare it <shareable/> in both"});
+                        "are meant to write it, declare it <shareable/> in both",
+                        false, Scope::domain});
   }
 }
 
@@ -33,7 +34,8 @@ void add_start_problems(const Board& board, const Evidence& evidence, std::vecto
                           : "look at libvirtd and the guest's storage on that host; another host "
                             "starts the guest once no QEMU of it is left there, or that host is "
                             "powered off. On NFS a start can wait for a dead host's delegation: "
-                            "set fs.leases-enable=0 on a Linux server"});
+                            "set fs.leases-enable=0 on a Linux server",
+                      false, Scope::domain});
     }
   add_disk_conflicts(board, evidence, list);
 }

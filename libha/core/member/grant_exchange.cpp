@@ -134,7 +134,8 @@ void GrantExchange::add_problems(std::vector<Problem>& list, Instant now) const 
                         " s; guests run on, nothing is started or decided",
                     "state volume",
                     "bring the volume's store back; until then a host that loses its links, its "
-                    "wardomd or its wardom-keeper is reset"});
+                    "wardomd or its wardom-keeper is reset",
+                    false, Scope::domain});
   if (!outage_.asks()) return;
   const auto where = host_text(settings_.self);
   const auto asking = whom_to_ask();

@@ -540,7 +540,12 @@ std::optional<Disarmed> Member::disarmed() const { return recorded_disarm(board_
 std::vector<Problem> Member::problems(Instant now) const {
   std::vector<Problem> list;
   const auto self = host_text(settings_.self);
-  add_level_problems(list, settings_, evidence_, *lease_);
+  const auto add_as = [&](Scope scope, const auto& add) {
+    const auto before = list.size();
+    add();
+    set_scope(std::span(list).subspan(before), scope);
+  };
+  add_as(Scope::viewpoint, [&] { add_level_problems(list, settings_, evidence_, *lease_); });
   if (auto problem = lease_->volume_problem())
     list.push_back(std::move(*problem));
   else if (!volume_->reads_ok(now) && !volume_->catching_up(now))
@@ -548,22 +553,28 @@ std::vector<Problem> Member::problems(Instant now) const {
                     "look at this host's storage network and at the volume's store"});
   grants_->add_problems(list, now);
   if (auto problem = lease_->release_problem()) list.push_back(std::move(*problem));
-  add_lease_problems(list, evidence_);
+  add_as(Scope::domain, [&] { add_lease_problems(list, evidence_); });
   if (auto problem = isolation_->problem(now)) list.push_back(std::move(*problem));
   if (const auto cell = board_.unknown_cell();
       uses_volume() && volume_->reads_ok(now) && !cell.empty())
     list.push_back({"a cell of the state volume cannot be relied upon: " + cell, "state volume",
                     "run `wardomctl volume check`; nothing is assigned meanwhile"});
-  add_domain_problems(list, board_);
+  add_as(Scope::domain, [&] { add_domain_problems(list, board_); });
   if (uses_volume() && lock(now).decider == kNoHost)
     list.push_back({"nobody decides: " + election_->why_no_decider(candidacy(), now), "domain lock",
-                    "look at the links between the hosts, and at the lock's owner"});
+                    "look at the links between the hosts, and at the lock's owner", false,
+                    Scope::viewpoint});
   add_quorum_problems(list, evidence_, quorum_, now);
   bmcs_->add_problems(list, election_->last_view(), now);
-  if (!evidence_.ring_up()) list.push_back({"no corosync ring here", self, "start corosync"});
-  add_host_problems(list, hosts(now));
-  election_->membership().add_file_problems(list);
-  if (uses_volume()) election_->membership().add_directory_problems(list, now);
+  if (!evidence_.ring_up())
+    list.push_back({"no corosync ring here, so problems that only other hosts know are not shown",
+                    self, "`systemctl status corosync`; start it if it is stopped", false,
+                    Scope::viewpoint});
+  add_as(Scope::judgement, [&] { add_host_problems(list, hosts(now)); });
+  add_as(Scope::viewpoint, [&] {
+    election_->membership().add_file_problems(list);
+    if (uses_volume()) election_->membership().add_directory_problems(list, now);
+  });
   for (auto& problem : decider_->problems(now)) list.push_back(std::move(problem));
   for (auto& problem : target_->problems()) list.push_back(std::move(problem));
   return list;

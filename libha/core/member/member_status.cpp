@@ -13,9 +13,9 @@ namespace {
 const char* remedy_for(HostState state) {
   switch (state) {
     case HostState::dead:
-      return "repair it and power it on: it returns by itself, without its old guests";
+      return "repair it and see that it boots: it rejoins by itself, without its old guests";
     case HostState::daemon_down:
-      return "start wardomd there";
+      return "its wardomd is stopped or hangs: run `systemctl restart wardomd` there";
     case HostState::mgmt_lost:
     case HostState::storage_lost:
       return "look at its cable, port and switch of that network";
@@ -28,7 +28,7 @@ const char* remedy_for(HostState state) {
     case HostState::suspect:
       return "look at the host and at its BMC";
     case HostState::unknown:
-      return "start wardomd there, or look at the network";
+      return "check that it is on, that wardomd and wardom-keeper run there, and both its networks";
     case HostState::alive:
     case HostState::maintenance:
     case HostState::left:
@@ -81,6 +81,7 @@ std::vector<HostView> view_hosts(const MemberSettings& settings, const Evidence&
     if (view.judged.state == HostState::alive && maintenance && maintenance->on)
       view.judged.state = HostState::maintenance;
     view.incarnation = self ? lease.incarnation() : member.incarnation();
+    if (const auto* verdict = board.verdict_on(host, view.incarnation)) view.proof = verdict->proof;
     view.mgmt = self || member.link_fresh(Link::mgmt, now, settings.timing);
     view.storage = self || member.link_fresh(Link::storage, now, settings.timing);
     view.disk = disk.test(evidence.index_of(host));
@@ -149,7 +150,7 @@ void add_lease_problems(std::vector<Problem>& list, const Evidence& evidence) {
     const auto& slot = evidence.of(host).disk.slot;
     if (slot && in_planned_hold(*slot))
       list.push_back({"has not come back from a planned hold: its guests are unprotected",
-                      host_text(host), "start wardom-keeper there, look at its log"});
+                      host_text(host), "see `systemctl status wardom-keeper` there"});
     else if (slot && slot->state == SlotState::up && slot->w_ms == 0 && !says(*slot, NoLease::idle))
       list.push_back(
           {"holds no lease, so its silence proves nothing: only a power-off, a reboot "

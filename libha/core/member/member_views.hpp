@@ -20,6 +20,7 @@ struct HostView {
   bool power_known{false};  // this host polls that BMC
   std::optional<Duration> since_life;
   std::optional<Levels> speaks;  // the format levels of its keeper and wardomd, as far as known
+  Proof proof{Proof::none};      // of the verdict on its incarnation
 };
 
 // One line of `status` about a guest.

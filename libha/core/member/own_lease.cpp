@@ -22,6 +22,20 @@ const char* lease_change_text(LeaseState lease) {
   return "";
 }
 
+// By the reason that libha/keeper_client gives. A keeper's own refusal shows that it runs.
+const char* volume_remedy(const std::string& error) {
+  const auto says = [&](const char* words) { return error.find(words) != std::string::npos; };
+  if (says("held for planned work")) return "run `wardomctl volume resume` when the work is done";
+  if (says("is held while")) return "wait for that command; `wardomctl volume show` has its state";
+  if (error.starts_with("cannot reach")) return "run `systemctl start wardom-keeper` on this host";
+  if (error.starts_with("wardom-keeper has ended"))
+    return "correct that, then run `systemctl restart wardom-keeper` on this host";
+  if (error.starts_with("wardom-keeper: no volume yet"))
+    return "wardom-keeper runs and keeps trying: check that volume.path of wardom.toml can be "
+           "read and written on this host";
+  return "see `systemctl status wardom-keeper` and `journalctl -u wardom-keeper` on this host";
+}
+
 }  // namespace
 
 void OwnLease::on_ready(const VolumeReady& ready) {
@@ -127,10 +141,7 @@ std::optional<Problem> OwnLease::volume_problem() const {
   if (ready_ || unsupported_level_) return std::nullopt;
   return Problem{"no use of the state volume: " +
                      (volume_error_.empty() ? "wardom-keeper does not answer" : volume_error_),
-                 host_text(settings_.self),
-                 volume_error_.find("held for planned work") != std::string::npos
-                     ? "run `wardomctl volume resume` when the work is done"
-                     : "start wardom-keeper, look at its log"};
+                 host_text(settings_.self), volume_remedy(volume_error_)};
 }
 
 std::optional<Problem> OwnLease::release_problem() const {

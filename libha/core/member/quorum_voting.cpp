@@ -54,12 +54,14 @@ void add_quorum_problems(std::vector<Problem>& list, const Evidence& evidence,
     const auto digest = member.beats.newest->device_digest;
     if (digest == 0)
       list.push_back({"Wardom is corosync's quorum device here, and not there", host_text(host),
-                      "look at `wardomctl quorum status` and at corosync there"});
+                      "look at `wardomctl quorum status` and at corosync there", false,
+                      Scope::viewpoint});
     else if (digest != quorum.device_digest())
       list.push_back(
           {"its corosync.conf says another thing of the quorum device or of the nodes "
            "than this host's",
-           host_text(host), "make the files alike, then `corosync-cfgtool -R`"});
+           host_text(host), "make the files alike, then `corosync-cfgtool -R`", false,
+           Scope::viewpoint});
   }
 }
 

@@ -66,6 +66,23 @@ TEST_CASE("guests_are_assigned_on_cells_read_after_the_decision_is_stored", "[de
   CHECK(c.orders.decisions.at(0).decision.assignments.at(0).target == kThird);
 }
 
+TEST_CASE("a_former_decider_names_no_guest_that_it_could_not_place", "[decider]") {
+  NewDecider c;
+  const auto first = c.catch_up();
+  c.decider.on_written({first.ticket, {}, true, Sequence{1}, ""}, c.turn(40));
+  const auto unplaced = [&] {
+    return std::ranges::count(c.decider.problems(at(5000)), "vm1", &Problem::where);
+  };
+  for (const int ms : {5000, 5010, 5020}) {  // the third host is no longer heard
+    c.read_all(ms);
+    c.decider.tick(c.view, true, true, c.turn(ms));
+  }
+  CHECK(unplaced() == 1);
+  c.view.mine = false;
+  c.tick(5030);
+  CHECK(unplaced() == 0);
+}
+
 TEST_CASE("nothing_is_decided_on_a_volume_with_newer_decisions", "[decider]") {
   NewDecider c;
   c.decisions[kPeer].version = LockVersion{3};

@@ -81,6 +81,29 @@ TEST_CASE("a_host_that_did_not_answer_is_not_asked_again_at_once", "[scheduler]"
   CHECK(c.assignments.all().empty());
 }
 
+TEST_CASE("a_guest_that_has_a_host_again_is_no_problem_of_a_disarmed_domain", "[scheduler]") {
+  Scheduling c;
+  c.run_round(100);
+  CHECK(c.scheduler.problems(false).size() == 1);
+  c.hear(kThird, 150);
+  auto running = held_guest(1);
+  running.generation = Generation{2};
+  c.give(kThird, running, 150);
+  CHECK(c.scheduler.problems(false).empty());
+}
+
+TEST_CASE("a_guest_that_was_refused_is_named_with_the_reason", "[scheduler]") {
+  Scheduling c;
+  c.hear(kThird, 100);
+  auto refused = held_guest(1);
+  refused.generation = Generation{2};
+  refused.phase = GuestPhase::refused;
+  refused.reason = "Cannot access storage file";
+  c.give(kThird, refused, 90);
+  c.run_round(100);
+  CHECK(c.scheduler.problems(true).at(0).what.ends_with("; host 3: Cannot access storage file"));
+}
+
 TEST_CASE("unplaced_guests_are_listed_by_priority", "[scheduler]") {
   Scheduling c;
   c.give(kPeer, held_guest(2, 9));

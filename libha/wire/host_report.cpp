@@ -1,0 +1,101 @@
+#include "libha/wire/host_report.hpp"
+
+#include <algorithm>
+#include <string>
+
+namespace wardom::wire {
+namespace {
+
+// Never inside a UTF-8 character.
+void shorten(std::string& text) {
+  if (text.size() <= kMaxProblemTextBytes) return;
+  auto end = kMaxProblemTextBytes;
+  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xc0U) == 0x80U) --end;
+  text.resize(end);
+}
+
+std::size_t text_bytes(const core::Problem& problem) {
+  return problem.what.size() + problem.where.size() + problem.remedy.size();
+}
+
+}  // namespace
+
+void fit(HostReport& report) {
+  std::size_t bytes = 0;
+  std::size_t kept = 0;
+  for (auto& problem : report.problems) {
+    for (auto* text : {&problem.what, &problem.where, &problem.remedy}) shorten(*text);
+    bytes += text_bytes(problem);
+    if (bytes <= kMaxReportedTextBytes && kept < kMaxReportedProblems)
+      ++kept;
+    else if (problem.scope == core::Scope::host && !problem.note)
+      ++report.omitted;
+  }
+  report.problems.resize(kept);
+  report.guests.resize(std::min(report.guests.size(), kMaxReportedGuests));
+  report.observations.resize(std::min(report.observations.size(), kMaxObservations));
+}
+
+Bytes encode_host_report(const HostReport& report) {
+  Writer out;
+  out.u16(report.from.value);
+  out.u64(report.run);
+  out.u64(report.sequence);
+  out.u16(static_cast<std::uint16_t>(report.problems.size()));
+  for (const auto& problem : report.problems) {
+    out.text16(problem.what);
+    out.text16(problem.where);
+    out.text16(problem.remedy);
+    out.flag(problem.note);
+    out.flag(problem.scope == core::Scope::domain);
+  }
+  out.u32(report.omitted);
+  out.u16(static_cast<std::uint16_t>(report.guests.size()));
+  for (const auto& guest : report.guests) {
+    out.bits(guest.guest);
+    out.u64(guest.generation.value);
+    out.u8(static_cast<std::uint8_t>(guest.state));
+  }
+  out.u16(static_cast<std::uint16_t>(report.observations.size()));
+  for (const auto& seen : report.observations) {
+    out.u16(seen.host.value);
+    out.u8(static_cast<std::uint8_t>(seen.sign));
+  }
+  return out.take();
+}
+
+HostReport read_host_report(Reader& in) {
+  constexpr std::size_t kLeastProblemBytes = 8;
+  constexpr std::size_t kGuestBytes = 25;
+  constexpr std::size_t kObservationBytes = 3;
+  HostReport report;
+  report.from = HostId{in.u16()};
+  report.run = in.u64();
+  report.sequence = in.u64();
+  report.problems.resize(in.count16(kMaxReportedProblems, kLeastProblemBytes));
+  std::size_t bytes = 0;
+  for (auto& problem : report.problems) {
+    problem.what = in.text16(kMaxProblemTextBytes);
+    problem.where = in.text16(kMaxProblemTextBytes);
+    problem.remedy = in.text16(kMaxProblemTextBytes);
+    problem.note = in.flag();
+    problem.scope = in.flag() ? core::Scope::domain : core::Scope::host;
+    bytes += text_bytes(problem);
+  }
+  if (bytes > kMaxReportedTextBytes) in.fail();
+  report.omitted = in.u32();
+  report.guests.resize(in.count16(kMaxReportedGuests, kGuestBytes));
+  for (auto& guest : report.guests) {
+    guest.guest = GuestId{in.bits()};
+    guest.generation = Generation{in.u64()};
+    guest.state = in.enumeration(RunState::hung);
+  }
+  report.observations.resize(in.count16(kMaxObservations, kObservationBytes));
+  for (auto& seen : report.observations) {
+    seen.host = HostId{in.u16()};
+    seen.sign = in.enumeration(Sign::no_report);
+  }
+  return report;
+}
+
+}  // namespace wardom::wire
