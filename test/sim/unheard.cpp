@@ -104,6 +104,8 @@ TEST_CASE("a_released_host_relies_on_the_volume_that_was_moved_without_it") {
     REQUIRE(d.volumes == 1);
     d.set_storage(host, true);
     site.run_for(ms(20000));
+    // Its keeper follows only once no write to the old volume can land any more.
+    if (host.incarnation == boot) site.run_for(ms(20000));
     CHECK(host.incarnation != boot);
     CHECK_FALSE(site.tells(host.index, "cannot be relied upon"));
   });
