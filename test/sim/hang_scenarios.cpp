@@ -63,6 +63,16 @@ TEST_CASE("a_hung_host_is_recovered_before_corosync_drops_it") {
   });
 }
 
+TEST_CASE("a_hung_host_is_recovered_without_any_corosync") {
+  const auto victim = GENERATE(as<std::size_t>{}, 0, 2);
+  Hung sim(1, 4, std::nullopt, true);
+  for (auto& host : sim.d.hosts) sim.d.lose_corosync(*host);
+  sim.run_for(ms(3000));
+  sim.hang(victim);
+  CHECK(sim.time_to_verdict(victim) < kDefaultPowerOffAfter + ms(1000));
+  CHECK(sim.within(ms(2000), [&] { return sim.d.runner(sim.d.guests[victim].id) != nullptr; }));
+}
+
 TEST_CASE("pauses_shorter_than_the_limit_harm_nobody") {
   const auto hosts = GENERATE(as<std::size_t>{}, 4, 8);
   for_seeds(kHangSeeds, [&](std::uint64_t seed) {
