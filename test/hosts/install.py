@@ -29,6 +29,7 @@ beat_interval = "1s"
 suspect_after = "10s"
 disk_interval = "1s"
 power_poll = "5s"
+power_off_after = "35s"
 [isolation]
 delay = "30s"
 [watchdog]

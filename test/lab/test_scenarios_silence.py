@@ -39,6 +39,10 @@ class SilenceCase(ScenarioCase):
         for event in self.cluster.starts(self.began_ms):
             self.assertGreater(event["t_ms"], off)
 
+    def one_way(self, blocked: str) -> None:
+        for link in ("storage", "mgmt"):
+            self.cluster.lab("link", "n3", link, "down", "--one-way", blocked)
+
     def assert_suspect_for_long(self, victim: str) -> None:
         """Nothing starts, the state stays, the problem is named."""
         asked = self.cluster.others(victim)
@@ -69,22 +73,30 @@ class Silence(SilenceCase):
         self.cluster.lab("link", "n3", "mgmt", "down")
         self.assert_powered_off_and_recovered("n3")
 
-    def one_way(self, blocked: str) -> None:
-        for link in ("storage", "mgmt"):
-            self.cluster.lab("link", "n3", link, "down", "--one-way", blocked)
-
     def test_both_links_send_nothing(self) -> None:
         self.one_way("out")
         self.assert_powered_off_and_recovered("n3")
 
     def test_both_links_receive_nothing(self) -> None:
         """All hear it, and yet it can neither read nor write: it ends its guests when three
-        quarters of T_F have passed, and falls silent only when its watchdog has reset it."""
+        quarters of T_F have passed, and falls silent only when its watchdog has reset it. Its lease
+        expires about power_off_after later, so either proof may come first."""
+        earlier = (self.cluster.timeline("n1") or {}).get("id")
         self.one_way("in")
         self.await_state("n3", "storage-cut", "n1", "n2")
-        self.assert_powered_off_and_recovered("n3")
-        self.assertIn("n3", [e["host"] for e in self.cluster.events(
-            self.began_ms, "watchdog resets")])
+        where = self.await_recovery("n3")
+
+        def proof_of_this_recovery() -> str | None:
+            found = self.cluster.timeline("n1")
+            return found["proof"] if found and found["id"] != earlier else None
+
+        proof = eventually("n1 has a new recovery on record", proof_of_this_recovery)
+        self.assertIn(proof, ("power-off", "lease-expired"))
+        self.assert_timeline("n1", "n3", where, proof)
+        reset = next(e["t_ms"] for e in self.cluster.events(self.began_ms, "watchdog resets")
+                     if e["host"] == "n3")
+        for event in self.cluster.starts(self.began_ms):
+            self.assertGreater(event["t_ms"], reset)
 
     def test_power_reading_under_way_at_the_cut(self) -> None:
         """A BMC that is slow to answer: asked while its host lived, it answers off after the cut.
@@ -118,6 +130,18 @@ class Silence(SilenceCase):
             "BMC reads unknown" in fact["what"]
             for fact in self.cluster.ctl("n1", "why", "n3")["chain"]), 15.0,
                    explain=lambda: self.cluster.ctl("n1", "why", "n3"))
+
+
+@slow
+class ShortPowerOffWait(SilenceCase):
+    up_words = (*ScenarioCase.up_words, "--power-off-after", "1")
+
+    def test_a_host_that_receives_nothing_is_powered_off_after_its_reset(self) -> None:
+        self.one_way("in")
+        self.await_state("n3", "storage-cut", "n1", "n2")
+        self.assert_powered_off_and_recovered("n3")
+        self.assertIn("n3", [e["host"] for e in self.cluster.events(
+            self.began_ms, "watchdog resets")])
 
 
 class WithoutWatchdog(SilenceCase):
