@@ -101,7 +101,7 @@ class Section {
 
   // nullptr: the key is missing.
   const toml::node* get(const char* key) {
-    known_.emplace_back(key);
+    if (std::find(known_.begin(), known_.end(), key) == known_.end()) known_.emplace_back(key);
     return table_.get(key);
   }
 
@@ -155,8 +155,8 @@ class Section {
     places_[prefix_ + key] = place_of(node->source());
     constexpr auto help = "write a string with a unit, such as \"100ms\", \"2s\" or \"1m\"";
     if (!node->is_string()) {
-      const auto* lack = node->is_number() ? " without a unit" : "";
-      report(*node, key, std::string("is ") + type_name(*node) + lack + "; " + help);
+      const std::string is = node->is_number() ? "a bare number without a unit" : type_name(*node);
+      report(*node, key, "is " + is + "; " + help);
     } else if (const auto value = parse_duration(node->as_string()->get())) {
       return value;
     } else {

@@ -391,6 +391,12 @@ storage = "10.1.0.{n}"
                       result.stderr)
         self.assertIn(f"{name}: 2 problems\n", result.stderr)
 
+    def test_messages_do_not_repeat_themselves(self):
+        more = "[timing]\nsuspect_after = 0.5\n[placement]\nzzz = 1\n"
+        _, result = self.check_text(self.good + more)
+        self.assertIn(": is a bare number without a unit; write", result.stderr)
+        self.assertEqual(result.stderr.count("after_patience"), 1)
+
     def test_json(self):
         name, result = self.check_text(self.good, "--json")
         value = json.loads(result.stdout)
