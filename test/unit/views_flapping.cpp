@@ -156,7 +156,7 @@ TEST_CASE("a_service_that_keeps_restarting_is_named_but_not_a_hold_or_one_long_o
 }
 
 TEST_CASE("a_link_fault_is_put_on_the_host_that_the_pairs_have_in_common") {
-  const auto located = [](std::size_t hosts, const std::function<bool(int, int)>& broken) {
+  const auto located = [](std::uint16_t hosts, const std::function<bool(int, int)>& broken) {
     HostPairs pairs;
     for (std::uint16_t a = 1; a <= hosts; ++a)
       for (std::uint16_t b = 1; b < a; ++b)
