@@ -241,6 +241,7 @@ TEST_CASE_METHOD(Healthy, "every_problem_of_status_fails_a_check") {
        {"corosync's ring is not this domain: its nodelist lacks n2", "names"},
        {"no corosync ring here", "ring"},
        {"reads of the state volume do not complete", "volume"},
+       {"is down and fits nowhere: each host is without the state volume", "domain"},
        {"something that a later release names", "domain"}}));
   daemon.problems = {{what, "n2", "mend it"}};
   CheckResult result;

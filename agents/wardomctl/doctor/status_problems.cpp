@@ -23,6 +23,7 @@ constexpr auto kFilingRules = std::to_array<FilingRule>({
     {"isolated: ", "links"},
     {"split: ", "links"},
     {"storage-cut: ", "volume"},
+    {"fits nowhere", "domain"},
     {"BMC", "bmc"},
     {"outlet", "bmc"},
     {"power device", "bmc"},
