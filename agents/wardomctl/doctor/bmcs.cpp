@@ -8,12 +8,14 @@ namespace {
 
 constexpr int kAgentSaysOn = 0;
 constexpr int kAgentSaysOff = 2;
+// The agent knows the power by other means.
+constexpr const char* kNotByBmc = "its BMC does not tell: ";
 
 // Its last line, without the agent's preamble.
 std::string reason_in(std::string said) {
   while (said.ends_with('\n')) said.pop_back();
   said.erase(0, said.rfind('\n') + 1);
-  for (const std::string_view preamble : {"fence_wardom: ", " is unknown: "})
+  for (const std::string_view preamble : {"fence_wardom: ", " is unknown: ", kNotByBmc})
     if (const auto at = said.find(preamble); at != std::string::npos)
       said.erase(0, at + preamble.size());
   return said;
@@ -22,8 +24,9 @@ std::string reason_in(std::string said) {
 void judge_probe(const BmcProbe& probe, CheckResult& result) {
   const std::string remedy = "check the BMC, its network, and its entry in wardom.toml";
   const auto& ran = probe.ran;
-  if (ran.code == kAgentSaysOn) return;
-  if (ran.code == kAgentSaysOff) {
+  const bool by_bmc = ran.said.find(kNotByBmc) == std::string::npos;
+  if (by_bmc && ran.code == kAgentSaysOn) return;
+  if (by_bmc && ran.code == kAgentSaysOff) {
     result.warn(probe.host, "its BMC reads off",
                 "power the host on; if it runs, correct its BMC address in wardom.toml");
   } else if (ran.start_error != 0) {
