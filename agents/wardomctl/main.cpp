@@ -35,6 +35,7 @@ struct Options {
   std::string socket{kDefaultSocket};
   bool as_json{false};
   bool all_domains{false};
+  bool all_recoveries{false};
   std::string subject;  // a host, a guest, a recovery or a file
   std::vector<std::string> waived;
   std::string isolation;  // empty: as wardom.toml says, or as it is
@@ -83,8 +84,14 @@ void add_views(CLI::App& app, Options& options, int& exit_code) {
 
   auto* timeline = app.add_subcommand("timeline", "One recovery, step by step; default: the last");
   add_json_flag(*timeline, options.as_json);
-  timeline->add_option("ID", options.subject, "The recovery's id");
+  auto* recovery = timeline->add_option("ID", options.subject, "The recovery's id, or its start");
+  timeline->add_flag("--list", options.all_recoveries, "All recoveries on record, one per line")
+      ->excludes(recovery);
   timeline->callback([&] {
+    if (options.all_recoveries) {
+      exit_code = view(options, {{"do", "timeline-list"}}, print_timeline_list);
+      return;
+    }
     const auto id = options.subject.empty() ? json::value() : json::value(options.subject);
     exit_code = view(options, {{"do", "timeline"}, {"id", id}}, print_timeline);
   });

@@ -30,6 +30,8 @@
 #include "libha/corosync/votequorum_device.hpp"
 #include "libha/guestdisks/disk_list.hpp"
 #include "libha/history/archive.hpp"
+#include "libha/history/incident.hpp"
+#include "libha/history/recorder.hpp"
 #include "libha/host_files/device_files.hpp"
 #include "libha/host_files/key_files.hpp"
 #include "libha/host_files/protected_list.hpp"
@@ -243,6 +245,7 @@ class Daemon::Impl {
   control::Handler serve(Socket socket);
   Result<void> open_adapters();
   void make_loop(const ClusterKey& key);
+  void open_recorder();
   void open_alerts();
   void open_metrics();
   runtime::KeyStore key_store();
@@ -253,6 +256,8 @@ class Daemon::Impl {
   DaemonOptions options_;
   const HostConfig& self_;
   Archive archive_;
+  history::LastRunFile last_run_{
+      std::filesystem::path(options_.archive).parent_path() / "last-alive", history::this_boot()};
   KeyFiles key_files_;
   DeviceFiles device_files_;  // its worker's alone
   std::size_t devices_asked_{0};
@@ -295,6 +300,7 @@ class Daemon::Impl {
   std::unique_ptr<libvirt::LibvirtHypervisor> hypervisor_;
   StartAborter aborter_{is_input<core::ActDone>()};
   std::unique_ptr<runtime::Loop> loop_;
+  std::optional<history::Recorder> recorder_;
   std::unique_ptr<Requests> requests_;
   std::unique_ptr<control::ControlServer> control_;
   std::unique_ptr<control::ControlServer> alerts_;
@@ -456,9 +462,10 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
   events.step = [this](const wire::StepMessage& step) {
     archive_.add(step);
     pacemaker_.on_step(step);
-    const auto* recovery = loop_->book().find(step.recovery);
-    metrics_.on_step(step, recovery == nullptr ? step.at : recovery->first_sign(), self_.id);
+    if (step.teller == self_.id)
+      metrics_.on_step(step, history::counted_from(loop_->book(), step), self_.id);
   };
+  events.amend = [this](core::Note& note) { recorder_->amend(note); };
   events.reply = [this](const core::Reply& reply) { requests_->on_reply(reply); };
   events.described = [this](const port::ActDone& done) { requests_->on_described(done); };
   events.protected_ = [this](const std::vector<GuestId>& guests) { write_protected(guests); };
@@ -523,9 +530,22 @@ Result<void> Daemon::Impl::start() {
   open_reports();
   if (auto opened = open_adapters(); !opened) return opened.error();
   make_loop(key.value());
+  open_recorder();
   open_alerts();
   open_metrics();
   return success();
+}
+
+void Daemon::Impl::open_recorder() {
+  auto last_run = last_run_.found();
+  if (const auto& device = options_.config.watchdog.device; device && !options_.config.watchdog.lab)
+    last_run.watchdog_reset = history::watchdog_caused_boot(*device);
+  recorder_.emplace(*loop_, last_run, [this](GuestId guest) {
+    hypervisor_->count_disk_requests(guest, [this, guest](auto completed) {
+      asio::post(io_, [this, guest, completed] { recorder_->on_requests(guest, completed); });
+    });
+  });
+  last_run_.keep_current();
 }
 
 // No guest is to suffer for a port that somebody else has.
@@ -581,6 +601,7 @@ void Daemon::Impl::open_alerts() {
 void Daemon::Impl::turn() {
   const auto arrivals = inbox_.take_all();
   overview_.before_turn(arrivals, read_clocks().at);
+  recorder_->before_turn(arrivals);
   loop_->turn(arrivals);
   if (overview_.due()) overview_.publish(sight());
   needs_.after_turn(loop_->member());

@@ -5,5 +5,5 @@ wardom_layer(api
           timeline.cpp why.cpp
           flap_watch.cpp host_problems.cpp host_reports.cpp link_problems.cpp overview.cpp
           problems.cpp wording.cpp
-  DEPENDS config control corosync_conf guestxml host_files input json libvirt needs nodes probe report runtime
+  DEPENDS config control corosync_conf guestxml history host_files input json libvirt needs nodes probe report runtime
   LIBRARIES Threads::Threads)

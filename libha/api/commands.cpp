@@ -97,6 +97,7 @@ constexpr auto kCommands = std::to_array<Command>({
     {"status", view<status>},
     {"why", view<why_view>},
     {"timeline", view<timeline_view>},
+    {"timeline-list", view<timeline_list>},
     {"whatif", view<what_if_view>},
     {"arm", action<&Requests::arm>},
     {"disarm", action<&Requests::disarm>},

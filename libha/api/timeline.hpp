@@ -1,4 +1,4 @@
-// `wardomctl timeline` as JSON: a recovery, step by step.
+// `wardomctl timeline` as JSON: a recovery step by step, and the list of all.
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -12,5 +12,7 @@ namespace wardom::daemon {
 
 // id: nullopt for the last recovery.
 Result<boost::json::value> timeline(const Sight& sight, const std::optional<std::string>& id);
+// Oldest first.
+boost::json::value timeline_list(const Sight& sight);
 
 }  // namespace wardom::daemon

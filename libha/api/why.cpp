@@ -2,36 +2,110 @@
 
 #include <algorithm>
 #include <boost/json.hpp>
-#include <cstdint>
-#include <deque>
+#include <chrono>
+#include <cstddef>
+#include <vector>
 
-#include "libha/core/model/guest_life.hpp"
+#include "libha/core/base/host_text.hpp"
+#include "libha/history/incident.hpp"
+#include "libha/history/observation.hpp"
+#include "libha/history/plain_words.hpp"
 
 namespace wardom::daemon {
 namespace {
 
 namespace json = boost::json;
+using Facts = std::vector<runtime::Fact>;
 
-// Pacemaker's alerts about the host take their places among the facts.
-void add_alerts(const Sight& sight, HostId host, json::array& chain) {
-  if (sight.pacemaker == nullptr) return;
-  const auto at = [](const json::value& fact) {
-    return fact.at("at_ms").to_number<std::int64_t>();
-  };
-  for (const auto& alert : sight.pacemaker->alerts(host)) {
-    const auto later = std::find_if(chain.begin(), chain.end(), [&](const json::value& fact) {
-      return at(fact) > alert.at.ms;
-    });
-    chain.insert(
-        later, json::object{{"at_ms", alert.at.ms}, {"source", "pacemaker"}, {"what", alert.text}});
-  }
+// So many of the newest recoveries are explained with their causes.
+constexpr std::size_t kExplainedRecoveries = 5;
+
+runtime::Fact fact_of(const wire::StepMessage& step) {
+  return {step.at, step.source, step.text, step.teller};
 }
 
-json::array chain_of(const Names& names, const std::deque<runtime::Fact>& facts) {
+template <class Concerns>
+std::vector<const runtime::Recovery*> newest_recoveries(const Sight& sight, Concerns concerns) {
+  auto found = sight.loop.book().grounded();
+  std::erase_if(found, [&](const runtime::Recovery* recovery) { return !concerns(*recovery); });
+  if (found.size() > kExplainedRecoveries)
+    found.erase(found.begin(), found.end() - kExplainedRecoveries);
+  return found;
+}
+
+runtime::Fact cause_fact(const runtime::Recovery& recovery, const history::Incident& incident) {
+  return {*recovery.grounded, "timeline",
+          "recovery " + to_hex(recovery.id).substr(0, 12) + " of " +
+              core::host_text(incident.host) + "; cause: " + describe(incident.cause)};
+}
+
+Facts facts_about(const Sight& sight, HostId host) {
+  const auto& book = sight.loop.book();
+  Facts facts(book.about(host).begin(), book.about(host).end());
+  if (sight.pacemaker != nullptr)
+    for (const auto& alert : sight.pacemaker->alerts(host))
+      facts.push_back({alert.at, "pacemaker", alert.text});
+  const auto its_own = [&](const runtime::Recovery& one) { return one.victim() == host; };
+  for (const auto* recovery : newest_recoveries(sight, its_own))
+    facts.push_back(cause_fact(*recovery, history::incident_of(book, *recovery)));
+  return facts;
+}
+
+// What befalls a host's guests with it.
+bool concerns_guests(const wire::StepMessage& step) {
+  using enum history::Observation;
+  const auto any_of = [&](auto... kinds) { return (history::is(step, kinds) || ...); };
+  return step.step == core::Step::last_sign || step.step == core::Step::verdict ||
+         any_of(storage_lost, storage_back, no_volume, kill, reset, last_write, last_heard);
+}
+
+std::string down_text(const std::string& name, const history::Outage& outage) {
+  const auto bound = outage.since.bound;
+  return name + " was down for " +
+         (bound == history::Bound::exact     ? ""
+          : bound == history::Bound::at_most ? "at most "
+                                             : "at least ") +
+         core::seconds_text(std::chrono::milliseconds{outage.down_ms().value_or(0)}) +
+         ", counted from " + outage.since.what;
+}
+
+Facts facts_about(const Sight& sight, const core::GuestView& view) {
+  const auto& book = sight.loop.book();
+  const auto& entry = view.entry;
+  Facts facts(book.about(entry.guest).begin(), book.about(entry.guest).end());
+  for (const auto& event : book.events(view.owner))
+    if (event.at >= entry.since && concerns_guests(event)) facts.push_back(fact_of(event));
+  const auto has_it = [&](const runtime::Recovery& one) {
+    return std::ranges::find(one.steps, entry.guest, &wire::StepMessage::guest) != one.steps.end();
+  };
+  for (const auto* recovery : newest_recoveries(sight, has_it)) {
+    const auto incident = history::incident_of(book, *recovery);
+    for (const auto* step : incident.steps)
+      if (concerns_guests(*step)) facts.push_back(fact_of(*step));
+    facts.push_back(cause_fact(*recovery, incident));
+    for (const auto& outage : incident.guests)
+      if (outage.guest == entry.guest && outage.until)
+        facts.push_back({*outage.until, "timeline", down_text(entry.name, outage)});
+  }
+  return facts;
+}
+
+// By time, each once; then what holds now.
+json::array chain_of(const Sight& sight, const Names& names, Facts facts, const Facts& now) {
+  std::ranges::stable_sort(facts, {}, &runtime::Fact::at);
   json::array chain;
-  for (const auto& fact : facts)
-    chain.push_back(json::object{
-        {"at_ms", fact.at.ms}, {"source", fact.source}, {"what", names.in_text(fact.what)}});
+  const auto add = [&](const runtime::Fact& fact) {
+    chain.push_back(
+        json::object{{"at_ms", fact.at.ms},
+                     {"on", names.host(fact.teller == kNoHost ? sight.self.id : fact.teller)},
+                     {"source", fact.source},
+                     {"what", history::in_plain_words(names.in_text(fact.what))}});
+  };
+  for (auto at = facts.begin(); at != facts.end(); ++at) {
+    const auto same_time = std::ranges::lower_bound(facts, at->at, {}, &runtime::Fact::at);
+    if (std::ranges::find(same_time, at, at->what, &runtime::Fact::what) == at) add(*at);
+  }
+  for (const auto& fact : now) add(fact);
   return chain;
 }
 
@@ -43,32 +117,25 @@ Result<json::value> why(const Sight& sight, const std::string& about) {
   const Names names(sight.config, member);
   for (const auto& view : member.hosts(now.at)) {
     if (names.host_text(view.host) != about) continue;
-    auto chain = chain_of(names, sight.loop.book().about(view.host));
-    add_alerts(sight, view.host, chain);
-    chain.push_back(json::object{{"at_ms", now.wall.ms},
-                                 {"source", "judge"},
-                                 {"what", "now: " + names.in_text(view.judged.because())}});
+    Facts present{{now.wall, "judge", "now: " + view.judged.because()}};
     if (silent(view.judged.state))
-      chain.push_back(json::object{{"at_ms", now.wall.ms},
-                                   {"source", "proof"},
-                                   {"what", names.in_text(proof_text(sight, view, now.at))}});
-    return json::value(json::object{{"about", about},
-                                    {"kind", "host"},
-                                    {"state", core::to_text(view.judged.state)},
-                                    {"chain", chain}});
+      present.push_back({now.wall, "proof", proof_text(sight, view, now.at)});
+    return json::value(
+        json::object{{"about", about},
+                     {"kind", "host"},
+                     {"state", core::to_text(view.judged.state)},
+                     {"chain", chain_of(sight, names, facts_about(sight, view.host), present)}});
   }
   if (const auto view = member.guest_called(about)) {
-    const auto& entry = view->entry;
-    auto chain = chain_of(names, sight.loop.book().about(entry.guest));
-    std::string text = std::string("now: ") + core::to_text(entry.phase) + ", generation " +
-                       std::to_string(entry.generation.value) + ", by incarnation " +
-                       to_text(entry.holder);
-    if (!entry.reason.empty()) text += ": " + entry.reason;
-    chain.push_back(json::object{{"at_ms", now.wall.ms}, {"source", "volume"}, {"what", text}});
+    const auto state = guest_state(sight, *view);
+    std::string text = "now: " + state;
+    text += view->owner == kNoHost ? ", and no host has it" : " on " + core::host_text(view->owner);
+    if (!view->entry.reason.empty()) text += ": " + view->entry.reason;
     return json::value(json::object{{"about", about},
                                     {"kind", "guest"},
-                                    {"state", guest_state(sight, *view)},
-                                    {"chain", chain}});
+                                    {"state", state},
+                                    {"chain", chain_of(sight, names, facts_about(sight, *view),
+                                                       {{now.wall, "volume", text}})}});
   }
   return failure("no host or protected guest is called \"" + about +
                  "\"; `wardomctl status` lists them");

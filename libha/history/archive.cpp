@@ -1,8 +1,13 @@
 #include "libha/history/archive.hpp"
 
+#include <fcntl.h>
+#include <unistd.h>
+
 #include <boost/json.hpp>
 #include <fstream>
 #include <utility>
+
+#include "libha/proc/descriptor.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -80,6 +85,7 @@ void Archive::add(const wire::StepMessage& step) {
       return;
     }
     waiting_.push_back(line_of(step));
+    flush_ = flush_ || step.recovery.is_zero();
   }
   more_.notify_one();
 }
@@ -95,13 +101,14 @@ void Archive::work() {
     more_.wait(lock, [this] { return stopping_ || !waiting_.empty(); });
     if (waiting_.empty()) return;
     const auto lines = std::exchange(waiting_, {});
+    const bool flush = std::exchange(flush_, false);
     lock.unlock();
-    write(lines);
+    write(lines, flush);
     lock.lock();
   }
 }
 
-void Archive::write(const std::deque<std::string>& lines) {
+void Archive::write(const std::deque<std::string>& lines, bool flush) {
   std::error_code ignored;
   const auto size = std::filesystem::file_size(file_, ignored);
   if (!ignored && size > kMaxArchiveBytes) {
@@ -112,6 +119,10 @@ void Archive::write(const std::deque<std::string>& lines) {
   std::ofstream out(file_, std::ios::app);
   for (const auto& line : lines) out << line;
   out.close();
+  if (flush) {
+    const proc::Descriptor written(::open(file_.c_str(), O_WRONLY | O_CLOEXEC));
+    if (::fdatasync(written.get()) != 0) out.setstate(std::ios::failbit);
+  }
   const std::lock_guard lock(mutex_);
   trouble_.clear();
   if (!out) trouble_ = file_.string() + ": cannot be written; timelines end with this daemon";

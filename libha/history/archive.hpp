@@ -1,5 +1,6 @@
-// The archive: every step of every recovery, one JSON object per line, so that a timeline outlives
-// the daemon. Written by a thread of its own: a slow or full disk never holds the loop up.
+// The archive: every step of every recovery and every event of a host, one JSON object per line, so
+// that a timeline outlives the daemon. Written by a thread of its own: a slow or full disk never
+// holds the loop up.
 #pragma once
 
 #include <condition_variable>
@@ -34,13 +35,14 @@ class Archive {
 
  private:
   void work();
-  void write(const std::deque<std::string>& lines);
+  void write(const std::deque<std::string>& lines, bool flush);
 
   std::filesystem::path file_;
   mutable std::mutex mutex_;
   std::condition_variable more_;
   std::deque<std::string> waiting_;
   std::string trouble_;
+  bool flush_{false};  // a host's event waits: a reset may follow it within seconds
   bool stopping_{false};
   std::thread writer_;
 };

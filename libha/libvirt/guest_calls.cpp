@@ -232,6 +232,16 @@ bool agent_answers(virConnectPtr conn, GuestId guest) {
   return found.guest && virDomainGetTime(found.guest.get(), &seconds, &nanoseconds, 0) == 0;
 }
 
+// virDomainBlockStats(3): an empty name gives the sums over all disks.
+std::optional<std::uint64_t> disk_requests(virConnectPtr conn, GuestId guest) {
+  const Found found = find(conn, guest);
+  virDomainBlockStatsStruct stats{};
+  if (!found.guest || virDomainBlockStats(found.guest.get(), "", &stats, sizeof stats) != 0 ||
+      stats.rd_req < 0 || stats.wr_req < 0)
+    return std::nullopt;
+  return static_cast<std::uint64_t>(stats.rd_req) + static_cast<std::uint64_t>(stats.wr_req);
+}
+
 std::optional<port::GuestState> read_guest(virDomainPtr guest) {
   int state = 0;
   int reason = 0;

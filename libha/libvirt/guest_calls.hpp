@@ -32,6 +32,8 @@ port::ActDone describe_guest(virConnectPtr conn, const std::string& name_or_uuid
 port::ActDone mark_guest(virConnectPtr conn, GuestId guest, Generation generation);
 port::ActDone unmark_guest(virConnectPtr conn, GuestId guest);
 bool agent_answers(virConnectPtr conn, GuestId guest);
+// Reads and writes that its disks have completed; nullopt: libvirt does not tell.
+std::optional<std::uint64_t> disk_requests(virConnectPtr conn, GuestId guest);
 
 // Name, state, persistence and autostart; nullopt: the guest vanished, or libvirt did not answer.
 std::optional<port::GuestState> read_guest(virDomainPtr guest);

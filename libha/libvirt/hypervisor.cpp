@@ -81,6 +81,7 @@ class LibvirtHypervisor::Impl : public std::enable_shared_from_this<Impl> {
   void submit_killable(Act act, Ticket ticket, const GuestId& guest,
                        std::function<ActDone(virConnectPtr)> call);
   void ask_agent(GuestId guest, std::function<void(bool)> answer);
+  void count_disk_requests(GuestId guest, RequestCount answer);
   void kill(Ticket ticket, const GuestId& guest);
   Migrations& migrations() { return *migrations_; }
   DefinitionReader& reader() { return *reader_; }
@@ -594,6 +595,15 @@ void LibvirtHypervisor::Impl::ask_agent(GuestId guest, std::function<void(bool)>
   if (!taken) answer(false);
 }
 
+// Likewise: QEMUs that hang in their storage hold up one thread in all.
+void LibvirtHypervisor::Impl::count_disk_requests(GuestId guest, RequestCount answer) {
+  const auto session = current();
+  const bool taken = pool_->add("disk requests", [session, guest, answer](bool stopping) {
+    answer(stopping || !session ? std::nullopt : disk_requests(session->calls(), guest));
+  });
+  if (!taken) answer(std::nullopt);
+}
+
 void LibvirtHypervisor::Impl::kill(Ticket ticket, const GuestId& guest) {
   bool may_hang = false;
   std::shared_ptr<Session> session;
@@ -714,6 +724,9 @@ void LibvirtHypervisor::resume(Ticket ticket, GuestId guest) {
 }
 void LibvirtHypervisor::ask_agent(GuestId guest, std::function<void(bool)> answer) {
   impl_->ask_agent(guest, std::move(answer));
+}
+void LibvirtHypervisor::count_disk_requests(GuestId guest, RequestCount answer) {
+  impl_->count_disk_requests(guest, std::move(answer));
 }
 std::map<GuestId, std::vector<Finding>> LibvirtHypervisor::findings() const {
   return impl_->findings();

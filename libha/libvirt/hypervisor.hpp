@@ -85,6 +85,9 @@ class LibvirtHypervisor final : public port::Hypervisor {
   // Whether the guest agent in the running guest answers, which takes some seconds where it does
   // not. `answer` is called once, by one of the threads above.
   void ask_agent(GuestId guest, std::function<void(bool)> answer);
+  // How many disk requests the running guest has completed; nullopt: unknown. `answer` as above.
+  using RequestCount = std::function<void(std::optional<std::uint64_t>)>;
+  void count_disk_requests(GuestId guest, RequestCount answer);
   // Where a guest differs from what is reported of it, or dumps core; of protected guests and
   // others.
   std::map<GuestId, std::vector<Finding>> findings() const;

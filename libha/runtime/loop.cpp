@@ -450,6 +450,11 @@ void Loop::tell(const core::Note& note, core::Now now) {
   send_to_ring(step);
 }
 
+void Loop::record(const wire::StepMessage& step) {
+  if (book_.learn(step)) events_.step(step);
+  send_to_ring(step);
+}
+
 void Loop::send_to_ring(const wire::RingMessage& message) {
   if (member_.level() < wire::first_level_of(message)) return;  // the domain has not risen yet
   if (!ports_.ring.send(wire::encode_ring_message(keys_.sends(), message, member_.level())))
@@ -536,7 +541,10 @@ void Loop::carry_out(core::Orders& orders, core::Now now) {
   for (const auto& please : orders.asks) send_to_ring(please);
   for (const auto& ask : orders.operator_asks) send_to_ring(ask);
   for (const auto& answer : orders.operator_answers) send_to_ring(answer);
-  for (const auto& note : orders.notes) tell(note, now);
+  for (auto& note : orders.notes) {
+    if (events_.amend && !note.recovery.is_zero()) events_.amend(note);
+    tell(note, now);
+  }
   for (const auto& reply : orders.replies) events_.reply(reply);
 }
 

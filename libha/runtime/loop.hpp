@@ -58,6 +58,8 @@ struct LoopEvents {
   // For people alone, and optional: each beat that is no replay, and each report, the own too.
   std::function<void(const Beat&, Instant)> beat;
   std::function<void(const wire::HostReport&)> host_report;
+  // Optional. Before a note of a recovery is told: may correct its time, and record other steps.
+  std::function<void(core::Note&)> amend;
 };
 
 struct LoopOptions {
@@ -106,6 +108,8 @@ class Loop {
   // What somebody beside the core has seen or done: for the log and for `why`, and for all hosts
   // where it is a recovery's step. The core is told nothing of it.
   void tell(const core::Note& note) { tell(note, clock_.now()); }
+  // A step or a host's event for the book, the archive and all hosts, but not for the log.
+  void record(const wire::StepMessage& step);
   core::Now now() const { return clock_.now(); }
   bool ring_send_failed() const { return ring_dropped_ > 0; }
 

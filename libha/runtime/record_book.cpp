@@ -21,6 +21,19 @@ bool is_ground(const wire::StepMessage& step) {
   return step.step == core::Step::verdict || step.step == core::Step::yielded;
 }
 
+// In the order of time. A step that has come back over the ring has its text cut.
+template <class Steps>
+bool insert_once(Steps& steps, const wire::StepMessage& step) {
+  constexpr auto kCompared = wire::kMaxStepTextBytes - 4;  // it is cut between characters
+  const auto same_time = std::ranges::equal_range(steps, step.at, {}, &wire::StepMessage::at);
+  for (const auto& known : same_time)
+    if (known.teller == step.teller && known.host == step.host && known.guest == step.guest &&
+        known.step == step.step && known.text.compare(0, kCompared, step.text, 0, kCompared) == 0)
+      return false;
+  steps.insert(same_time.end(), step);
+  return true;
+}
+
 }  // namespace
 
 HostId Recovery::victim() const {
@@ -47,32 +60,45 @@ void RecordBook::add(const core::Note& note, WallTime now) {
 
 bool RecordBook::learn(const wire::StepMessage& step) {
   if (!add(step)) return false;
-  chain(step.host, step.guest, {step.at, step.source, step.text});
+  const bool of_guest_alone = step.recovery.is_zero() && !step.guest.is_zero();
+  chain(of_guest_alone ? kNoHost : step.host, step.guest,
+        {step.at, step.source, step.text, step.teller});
   return true;
 }
 
 bool RecordBook::add(const wire::StepMessage& step) {
+  if (step.recovery.is_zero()) return add_event(step);
   auto [found, fresh] = recoveries_.try_emplace(step.recovery);
   auto& recovery = found->second;
   if (fresh) {
     recovery.id = step.recovery;
     recovery.order = ++order_;
   }
-  auto& steps = recovery.steps;
-  if (steps.size() >= kMaxSteps || std::find(steps.begin(), steps.end(), step) != steps.end())
-    return false;
-  const auto place = std::upper_bound(
-      steps.begin(), steps.end(), step,
-      [](const auto& a, const auto& b) { return a.at < b.at; });
-  steps.insert(place, step);
+  if (recovery.steps.size() >= kMaxSteps || !insert_once(recovery.steps, step)) return false;
   if (step.step == core::Step::finished) recovery.finished = true;
-  if (is_ground(step)) recovery.grounded = true;
-  if (recoveries_.size() <= kMaxRecoveries) return true;
-  const auto oldest = std::min_element(
-      recoveries_.begin(), recoveries_.end(),
-      [](const auto& a, const auto& b) { return a.second.order < b.second.order; });
-  recoveries_.erase(oldest);
+  if (is_ground(step)) recovery.grounded = std::min(step.at, recovery.grounded.value_or(step.at));
+  if (recoveries_.size() > kMaxRecoveries && (fresh || is_ground(step))) drop_oldest();
   return true;
+}
+
+bool RecordBook::add_event(const wire::StepMessage& event) {
+  auto& events = events_[event.host];
+  if (events.size() >= kMaxEvents && event.at < events.front().at) return false;
+  if (!insert_once(events, event)) return false;
+  if (events.size() > kMaxEvents) events.pop_front();
+  return true;
+}
+
+// Inquiries about a host whose link flaps must not push out recoveries.
+void RecordBook::drop_oldest() {
+  const auto with_ground = grounded();
+  if (with_ground.size() > kMaxRecoveries) {
+    recoveries_.erase(RecoveryId{with_ground.front()->id});
+  } else if (recoveries_.size() - with_ground.size() > kMaxRecoveries) {
+    const auto list = all();
+    const auto oldest = std::ranges::find_if(list, [](auto* one) { return !one->grounded; });
+    recoveries_.erase(RecoveryId{(*oldest)->id});
+  }
 }
 
 const std::deque<Fact>& RecordBook::about(HostId host) const {
@@ -90,12 +116,23 @@ const Recovery* RecordBook::find(const RecoveryId& id) const {
   return found == recoveries_.end() ? nullptr : &found->second;
 }
 
-const Recovery* RecordBook::last() const {
-  const Recovery* newest = nullptr;
+const std::deque<wire::StepMessage>& RecordBook::events(HostId host) const {
+  static const std::deque<wire::StepMessage> kNoEvents;
+  const auto found = events_.find(host);
+  return found == events_.end() ? kNoEvents : found->second;
+}
+
+std::vector<const Recovery*> RecordBook::grounded() const {
+  std::vector<const Recovery*> list;
   for (const auto& [id, recovery] : recoveries_)
-    if (recovery.grounded && (newest == nullptr || recovery.order > newest->order))
-      newest = &recovery;
-  return newest;
+    if (recovery.grounded) list.push_back(&recovery);
+  std::ranges::stable_sort(list, {}, &Recovery::grounded);
+  return list;
+}
+
+const Recovery* RecordBook::last() const {
+  const auto list = grounded();
+  return list.empty() ? nullptr : list.back();
 }
 
 std::vector<const Recovery*> RecordBook::all() const {

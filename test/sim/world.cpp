@@ -307,7 +307,10 @@ void Domain::start_daemon(Host& host) {
     if (reply.ok) guest->is_protected = found->second.second;
     host.replies.erase(found);
   };
-  events.step = [](const wire::StepMessage&) {};
+  events.step = [this, &host](const wire::StepMessage& step) {
+    if (hooks) hooks->step(host, step);
+  };
+  if (hooks) events.amend = [this, &host](core::Note& note) { hooks->amend(host, note); };
   events.described = [](const port::ActDone&) {};
   events.protected_ = [](const std::vector<GuestId>&) {};
   events.device_asked = [](const wire::DeviceAsk&) {};
@@ -326,6 +329,7 @@ void Domain::start_daemon(Host& host) {
                      *host.hands, *host.hands},
       std::move(events));
   host.last_now = Duration{0};
+  if (hooks) hooks->started(host);
   greet(host);
   if (host.libvirt_up) {
     const auto life = host.libvirt_life;
@@ -425,6 +429,7 @@ void Domain::turn(Host& host) {
   if (!host.loop || host.daemon_hung || host.frozen || violation) return;
   ++turns;
   std::swap(host.inbox, taken);
+  if (hooks) hooks->before_turn(host, taken);
   host.loop->turn(taken);
   taken.clear();
   host.busy_till = clock.now() + us(30);

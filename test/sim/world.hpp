@@ -797,6 +797,14 @@ struct Domain {
   // Told at once, where somebody listens.
   std::function<void(const Host&, GuestId)> on_runs;
   std::function<void(const Verdict&)> on_verdict;
+  // For what wardomd has beside its loop. All or none.
+  struct DaemonHooks {
+    std::function<void(Host&)> started;
+    std::function<void(Host&, std::span<const runtime::Arrival>)> before_turn;
+    std::function<void(Host&, core::Note&)> amend;
+    std::function<void(Host&, const wire::StepMessage&)> step;
+  };
+  std::optional<DaemonHooks> hooks;
   std::map<std::pair<std::size_t, Cell>, port::CellRead> shown;  // Planted::slot_silence_ignored
   struct LastWrite {
     HostId from;

@@ -42,6 +42,7 @@ TEST_CASE("released_commands_are_in_the_table_once") {
                                       "report-test",
                                       "status",
                                       "timeline",
+                                      "timeline-list",
                                       "whatif",
                                       "why"}) {
     CAPTURE(std::string(name));
