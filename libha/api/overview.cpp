@@ -170,6 +170,7 @@ std::optional<core::Power> Overview::power(const Sight& sight, HostId host) cons
   const auto& own = member.evidence().of(host).power;
   if (own.last != core::Power::unknown && polled_lately(own, sight.config.timing, now))
     return own.last;
+  if (member.lock(now).decider == self_) return std::nullopt;  // shows what it would decide by
   for (const HostId observer : member.evidence().members())
     if (const auto* report = report_of(member, observer, now))
       for (const auto& seen : report->observations) {

@@ -46,7 +46,8 @@ class Pull(ScenarioCase):
         victim = self.cluster.others(decider)[-1]
 
         def wait_is_announced() -> None:
-            self.await_problem(decider, victim, "lease expires in", "L_late")
+            self.await_problem(decider, victim, "silent everywhere for ", "lease expires in",
+                               "L_late")
             eventually("`why` tells it too", lambda: any(
                 "lease expires in" in fact["what"]
                 for fact in self.cluster.ctl(decider, "why", victim)["chain"]), 5.0,

@@ -212,6 +212,20 @@ TEST_CASE("a_dead_host_is_to_be_powered_on_only_while_it_is_off") {
   CHECK_THAT(dead_host_remedy(Proof::released, Power::on, true), Contains("state volume"));
 }
 
+TEST_CASE("without_the_volume_nobody_is_told_that_there_are_no_guests") {
+  const auto config = two_hosts();
+  TwoHosts two(0);
+  two.power_on();
+  two.run(sim::ms(5000));
+  auto& host = *two.domain.hosts[0];
+  const Sight sight{config, *config.find_host(host.id), *host.loop, {}, ""};
+  CHECK(guest_list(sight).value().as_array().empty());
+  two.domain.to_daemon(host, sim::us(10), port::VolumeLost{"the keeper is gone"});
+  two.run(sim::ms(1));
+  CHECK_THAT(guest_list(sight).error().message, Contains("guests are not known"));
+  CHECK_THAT(guest_show(sight, "g1").error().message, Contains("guests are not known"));
+}
+
 TEST_CASE("the_keeper_is_to_be_started_only_when_it_does_not_run") {
   Reporting r;
   r.tell(0, port::VolumeLost{"cannot reach wardom-keeper at /k: No such file; is it running?"});
