@@ -183,7 +183,8 @@ void BmcPoller::add_problems(std::vector<Problem>& list, const LockView& lock, I
       list.push_back({"its BMC read off beside a life sign and is distrusted", host_text(host),
                       "mend the BMC, or name the right one in wardom.toml; then run `wardomctl "
                       "host trust-bmc " +
-                          host_text(host) + "`, or boot that host anew"});
+                          host_text(host) + "`, or boot that host anew",
+                      false, Scope::domain});
   for (HostId host : settings_.members) {
     if (const auto witness = evidence_.of(host).power.silenced; witness != kNoHost)
       list.push_back({silenced_text(witness), host_text(host),
