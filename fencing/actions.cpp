@@ -17,8 +17,10 @@
 #include "fencing/bmcs.hpp"
 #include "fencing/cluster_nodes.hpp"
 #include "fencing/metadata.hpp"
+#include "fencing/outlets.hpp"
 #include "fencing/said.hpp"
 #include "libha/control_client/control_client.hpp"
+#include "libha/fence_agent/device_check.hpp"
 
 namespace wardom::fencing {
 namespace {
@@ -48,6 +50,8 @@ constexpr seconds kBetweenOrders{5};
 constexpr int kOrders = 5;
 constexpr int kOffs = 2;
 constexpr seconds kOnPatience{10};
+constexpr seconds kOnTimeoutWithOutlets{120};  // a BMC boots when they come on
+constexpr seconds kLastLook{2};
 constexpr seconds kViewPatience{5};
 
 class Errand {
@@ -60,8 +64,11 @@ class Errand {
   Result<void> look_up(bool host_wanted);
   NodeMap nodes() const { return cluster_nodes(config_, *self_, request_.corosync_conf); }
   bool off();
-  bool off_by_bmc();
+  bool off_without_daemon();
+  Result<void> off_by_bmc(Bmcs& bmcs, BmcCheck& check, const std::filesystem::path& witnesses,
+                          bool has_outlets);
   bool on(Clock::time_point until);
+  bool on_by_bmc(Clock::time_point until);
   void on_by_itself();
   int status();
   int list(bool with_status);
@@ -148,7 +155,7 @@ bool Errand::off() {
       if (const auto over = done(answer)) return *over;
     } else if (answer.heard == control::Heard::nobody) {
       if (!nobody_since) nobody_since = Clock::now();
-      if (!heard && Clock::now() - *nobody_since >= kNobodyFor) return off_by_bmc();
+      if (!heard && Clock::now() - *nobody_since >= kNobodyFor) return off_without_daemon();
     } else {
       nobody_since.reset();
     }
@@ -159,27 +166,48 @@ bool Errand::off() {
 }
 
 // With the care that wardomd takes, but without what it knows.
-bool Errand::off_by_bmc() {
+bool Errand::off_without_daemon() {
   if (host_ == self_) return gives_up("no wardomd runs here, and a host does not fence itself");
   if (request_.split == Split::wait)
     return gives_up("no wardomd runs here, so nothing tells whether it lives in another split "
                     "group; start wardomd, or set split=off");
+  const HostOutlets outlets(config_, *host_);
+  for (const auto& open : fence_agent::unconfirmed_outlets(*host_))
+    warned(host_->name + ": " + open.what + "; " + open.remedy);
   auto bmcs = Bmcs::create(config_.timing, {host_});
-  if (!bmcs) return gives_up("no wardomd runs here, and " + bmcs.error().message);
-  warned("no wardomd runs here: asking the BMC of " + host_->name + " without it");
+  if (!bmcs && outlets.empty())
+    return gives_up("no wardomd runs here, and " + bmcs.error().message);
+  warned(std::string("no wardomd runs here: asking the ") + (bmcs ? "BMC" : "outlets") + " of " +
+         host_->name + " without it");
   BmcCheck check(config_, *self_);
   const auto witnesses = std::filesystem::path(request_.socket)
                              .replace_filename("fence-witnesses-" + host_->name);
+  const auto by_bmc = bmcs ? off_by_bmc(*bmcs.value(), check, witnesses, !outlets.empty())
+                           : Result<void>(bmcs.error());
+  if (by_bmc) return true;
+  if (outlets.empty()) return gives_up(by_bmc.error().message);
+  // Its BMC and the slots are read once more after them.
+  const auto set = outlets.fence(check, witnesses, until_ - config_.timing.bmc_timeout - kLastLook);
+  if (!set) return gives_up(by_bmc.error().message + "; " + set.error().message);
+  said(host_->name + " is fenced: its outlets " + set.value() +
+       " read on, and then off twice in a row (no wardomd runs here)");
+  return true;
+}
+
+// has_outlets: a BMC that does not answer, or does not switch, soon gives way to them.
+Result<void> Errand::off_by_bmc(Bmcs& bmcs, BmcCheck& check, const std::filesystem::path& witnesses,
+                                bool has_outlets) {
+  auto gives_way = until_;
   bool told = false;
   int offs = 0;
   int orders = 0;
   std::optional<Clock::time_point> ordered;
   std::string last = "its BMC was not asked";
-  while (may_ask_by(until_)) {
-    const auto reading = bmcs.value()->read(host_->id);
-    const auto identity = check.identity(host_->id, *bmcs.value());
+  while (may_ask_by(until_) && Clock::now() < gives_way) {
+    const auto reading = bmcs.read(host_->id);
+    const auto identity = check.identity(host_->id, bmcs);
     if (identity.disabled() || (!identity.may_switch() && reading.state == port::PowerState::on))
-      return gives_up(check.describe(host_->id));
+      return failure(check.describe(host_->id));
     if (reading.state != port::PowerState::unknown && !std::exchange(told, true) &&
         identity.state != core::BmcIdentity::State::verified)
       warned(host_->name + ": " + check.describe(host_->id));
@@ -187,13 +215,14 @@ bool Errand::off_by_bmc() {
       case port::PowerState::off:
         if (++offs < kOffs) break;
         if (const auto why = check.doubt_off(host_->id, witnesses); !why.empty())
-          return gives_up(why);
+          return failure(why);
         said(host_->name + " is fenced: its BMC reads off, " + std::to_string(offs) +
              " times in a row (no wardomd runs here)");
-        return true;
+        return success();
       case port::PowerState::unknown:
         offs = 0;
         last = "its BMC: " + reading.error;
+        if (has_outlets) return failure(last);
         break;
       case port::PowerState::on:
         offs = 0;
@@ -201,18 +230,34 @@ bool Errand::off_by_bmc() {
         if (orders >= kOrders || (ordered && Clock::now() - *ordered < kBetweenOrders)) break;
         if (orders == 0) check.record_witnesses(host_->id, witnesses);
         if (!may_ask_by(until_ - config_.timing.bmc_timeout)) break;
-        ++orders;
+        if (++orders == 1 && has_outlets) gives_way = Clock::now() + kBetweenOrders;
         ordered = Clock::now();
-        if (const auto sent = bmcs.value()->power_off(host_->id); !sent.accepted)
+        if (const auto sent = bmcs.power_off(host_->id); !sent.accepted)
           last = "its BMC refused the power-off: " + sent.error;
         break;
     }
     pause(kBetweenReadings);
   }
-  return gives_up(last);
+  return failure(last);
 }
 
+// Outlets first, since they feed the BMC. One that stays silent leaves their word the last.
 bool Errand::on(Clock::time_point until) {
+  const HostOutlets outlets(config_, *host_);
+  if (outlets.empty()) return on_by_bmc(until);
+  const auto half = Clock::now() + (until - Clock::now()) / 2;
+  const auto fed = outlets.switch_on(host_->bmc ? half : until);
+  if (fed)
+    said("the outlets of " + host_->name + " are on");
+  else
+    warned(host_->name + ": " + fed.error().message);
+  if (!host_->bmc) return fed.has_value();
+  if (on_by_bmc(until - config_.timing.bmc_timeout)) return true;
+  const auto bmcs = Bmcs::create(config_.timing, {host_});
+  return fed && !(bmcs && bmcs.value()->read(host_->id).state == port::PowerState::off);
+}
+
+bool Errand::on_by_bmc(Clock::time_point until) {
   auto bmcs = Bmcs::create(config_.timing, {host_});
   if (!bmcs) {
     warned(host_->name + " is not powered on: " + bmcs.error().message);
@@ -247,9 +292,10 @@ bool Errand::on(Clock::time_point until) {
 // By a process of its own, which nobody waits for: a BMC takes its time, and guests wait for this
 // answer. What becomes of it stands in syslog.
 void Errand::on_by_itself() {
+  const auto timeout = HostOutlets(config_, *host_).empty() ? kOnPatience : kOnTimeoutWithOutlets;
   std::vector<std::string> words{"fence_wardom", "--action=on", "--plug=" + host_->name,
                                  "--config=" + request_.config,
-                                 "--power-timeout=" + std::to_string(kOnPatience.count())};
+                                 "--power-timeout=" + std::to_string(timeout.count())};
   std::vector<char*> argv;
   for (auto& word : words) argv.push_back(word.data());
   argv.push_back(nullptr);
@@ -267,7 +313,7 @@ void Errand::on_by_itself() {
   if (error != 0) warned(request_.plug + " is not powered on: " + std::strerror(error));
 }
 
-// As its BMC reads; where that says nothing, as wardomd sees it live.
+// As its BMC reads; where that says nothing, as its outlets do, or as wardomd sees it live.
 int Errand::status() {
   std::string why;
   if (auto bmcs = Bmcs::create(config_.timing, {host_}); bmcs) {
@@ -279,6 +325,12 @@ int Errand::status() {
     why = reading.error;
   } else {
     why = bmcs.error().message;
+  }
+  if (const HostOutlets outlets(config_, *host_); !outlets.empty()) {
+    const auto reading = outlets.read(Clock::now() + left() / 2);
+    if (reading.state == core::OutletState::on) return kDone;
+    if (reading.state == core::OutletState::off) return kOff;
+    why += "; " + reading.error;
   }
   const auto answer = control::ask(request_.socket,
                                    {{"do", "host-show"}, {"host", host_->name}},
@@ -311,6 +363,13 @@ int Errand::list(bool with_status) {
     }
   }
   for (const auto* host : members) {
+    const HostOutlets outlets(config_, *host);
+    if (auto& reading = readings[host->id];
+        with_status && reading.state == port::PowerState::unknown && !outlets.empty()) {
+      const auto state = outlets.read(Clock::now() + left() / 2).state;
+      if (state == core::OutletState::on) reading.state = port::PowerState::on;
+      if (state == core::OutletState::off) reading.state = port::PowerState::off;
+    }
     const auto found = readings.find(host->id);
     const char* power = found == readings.end()                            ? "unknown"
                         : found->second.state == port::PowerState::on  ? "on"
@@ -332,7 +391,10 @@ int Errand::monitor() {
   if (answer.exit_code == kDone) return kDone;
   if (answer.heard != control::Heard::nobody) return failed(answer.error);
   const auto bmcs = Bmcs::create(config_.timing, config_.members(self_->domain));
-  if (!bmcs) return failed(answer.error + "; and " + bmcs.error().message);
+  const bool has_outlets =
+      std::ranges::any_of(config_.members(self_->domain),
+                          [this](const auto* one) { return !HostOutlets(config_, *one).empty(); });
+  if (!bmcs && !has_outlets) return failed(answer.error + "; and " + bmcs.error().message);
   warned(answer.error + "; until then BMCs are asked without it");
   return kDone;
 }
@@ -341,6 +403,8 @@ int Errand::monitor() {
 int Errand::validate() {
   // No failure: pcmk_host_map may resolve them.
   for (const auto& doubt : nodes().contradictions()) warned(doubt);
+  if (const auto faults = fence_agent::check_devices(config_, true); !faults.empty())
+    return failed(to_text(faults.front(), request_.config));
   for (const auto* host : config_.members(self_->domain)) {
     if (!host->bmc) continue;
     if (const auto password = load_bmc_password(*host->bmc); !password)

@@ -102,7 +102,11 @@ bool BmcCheck::reads_off(HostId host) const {
   return bmcs && bmcs.value()->read(host).state == port::PowerState::off;
 }
 
-std::string BmcCheck::doubt_off(HostId host, const std::filesystem::path& file) const {
+std::string BmcCheck::doubt_off(HostId host, const std::filesystem::path& file,
+                                const std::string& device) const {
+  const bool by_bmc = device == "BMC";
+  const std::string address = by_bmc ? "BMC address" : "outlet list";
+  const auto went_off = device + " went off: the " + address;
   std::vector<HostId> watched{host};
   std::ifstream in(file);
   for (HostId one; in >> one.value;)
@@ -111,20 +115,20 @@ std::string BmcCheck::doubt_off(HostId host, const std::filesystem::path& file) 
   const auto still =
       before ? still_slots(before.value(), watched) : Result<std::vector<HostId>>(before.error());
   if (!still) {
-    const bool verified = identities_.of(host).state == core::BmcIdentity::State::verified;
+    const bool verified =
+        by_bmc && identities_.of(host).state == core::BmcIdentity::State::verified;
     if (watched.size() > 1 && !verified)
-      return "its BMC reads off, but whether another host was hit cannot be seen: " +
+      return "its " + device + " reads off, but whether another host was hit cannot be seen: " +
              still.error().message;
   } else {
     if (std::ranges::count(still.value(), host) == 0)
-      return "its BMC reads off, and it still writes heartbeats; check its BMC address in "
-             "wardom.toml";
+      return "its " + device + " reads off, and it still writes heartbeats; check its " + address +
+             " in wardom.toml";
     for (const HostId one : still.value())
       if (one != host && !reads_off(one))
-        return name(one) + " fell silent when this host's BMC went off: the BMC address may be " +
-               "that of " + name(one) +
-               ". Check both addresses in wardom.toml; if they are right, " + "remove " +
-               file.string();
+        return name(one) + " fell silent when this host's " + went_off + " may be that of " +
+               name(one) + ". Check both " + (by_bmc ? "addresses" : "lists") +
+               " in wardom.toml; if they are right, remove " + file.string();
   }
   std::error_code ignored;
   std::filesystem::remove(file, ignored);

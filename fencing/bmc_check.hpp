@@ -29,8 +29,9 @@ class BmcCheck {
   // Before a power-off: records in `file` which other hosts write heartbeats. The file outlives
   // this call, since the fencer tries again and then finds the BMC off.
   void record_witnesses(HostId host, const std::filesystem::path& file) const;
-  // After the BMC has read off: why that does not show that `host` is off; empty: it does.
-  std::string doubt_off(HostId host, const std::filesystem::path& file) const;
+  // After that device has read off: why that does not show that `host` is off; empty: it does.
+  std::string doubt_off(HostId host, const std::filesystem::path& file,
+                        const std::string& device = "BMC") const;
 
  private:
   // Those of `hosts` whose slot does not grow beyond `before` within a silence's length.

@@ -9,6 +9,8 @@ add_executable(wardomctl main.cpp client.cpp command.cpp config_command.cpp doma
                volume_change.cpp volume_command.cpp volume_common.cpp volume_dump.cpp
                volume_format.cpp volume_json.cpp volume_locks.cpp volume_repair.cpp volume_show.cpp
                volume_restore.cpp volume_superblocks.cpp volume_text.cpp)
+target_sources(wardomctl PRIVATE off_test.cpp outlets_command.cpp)
+target_link_libraries(wardomctl PRIVATE wardom_fence_agent)
 # Only this folder, as cmake/layers.cmake does: libha is seen through the layers that are linked.
 set(root ${CMAKE_BINARY_DIR}/layers/wardomctl)
 file(MAKE_DIRECTORY ${root}/agents)

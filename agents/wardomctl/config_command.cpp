@@ -6,6 +6,7 @@
 
 #include "agents/wardomctl/client.hpp"
 #include "libha/config/config.hpp"
+#include "libha/fence_agent/device_check.hpp"
 
 namespace wardom::ctl {
 namespace {
@@ -45,7 +46,10 @@ void check_secrets(Findings& findings) {
 void note_what_is_allowed(Findings& findings) {
   const auto& config = findings.checked.config;
   for (const auto& host : config.hosts)
-    if (!host.bmc)
+    for (const auto& open : fence_agent::unconfirmed_outlets(host))
+      findings.notes.push_back("host " + host.name + ": " + open.what + "; " + open.remedy);
+  for (const auto& host : config.hosts)
+    if (!host.bmc && host.outlets.empty())
       findings.notes.push_back("host " + host.name +
                                " has no BMC, so power-off can never prove it dead");
   for (const auto& domain : config.domains)
@@ -97,7 +101,10 @@ int check_config_file(const std::string& file, bool as_json) {
     }
   } else {
     findings.checked = check_config(text.value());
-    if (findings.checked.problems.empty() && file.empty()) check_secrets(findings);
+    if (findings.checked.problems.empty()) {
+      findings.checked.problems = fence_agent::check_devices(findings.checked.config, file.empty());
+      if (file.empty()) check_secrets(findings);
+    }
     if (findings.checked.problems.empty()) note_what_is_allowed(findings);
   }
   const auto& config = findings.checked.config;

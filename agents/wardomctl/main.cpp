@@ -14,6 +14,7 @@
 #include "agents/wardomctl/import_command.hpp"
 #include "agents/wardomctl/key_command.hpp"
 #include "agents/wardomctl/operator_commands.hpp"
+#include "agents/wardomctl/outlets_command.hpp"
 #include "agents/wardomctl/print.hpp"
 #include "agents/wardomctl/print_details.hpp"
 #include "agents/wardomctl/print_history.hpp"
@@ -261,10 +262,11 @@ void add_config_commands(CLI::App& app, Options& options, int& exit_code) {
   check->callback([&] { exit_code = check_config_file(options.subject, options.as_json); });
 }
 
-void add_host_commands(CLI::App& app, int& exit_code) {
+void add_host_commands(CLI::App& app, const std::string& socket, int& exit_code) {
   auto* host = app.add_subcommand("host", "The hosts of the domain");
   host->require_subcommand(1);
   add_measure_watchdog(*host, exit_code);
+  add_outlet_commands(*host, socket, exit_code);
 }
 
 }  // namespace
@@ -283,7 +285,7 @@ int main(int argc, char** argv) {
   add_config_commands(app, options, exit_code);
   add_doctor_command(app, options.socket, exit_code);
   add_domain_commands(app, exit_code);
-  add_host_commands(app, exit_code);
+  add_host_commands(app, options.socket, exit_code);
   add_quorum_commands(app, options.socket, exit_code);
   add_import_command(app, options.socket, exit_code);
   add_key_commands(app, options.socket, exit_code);

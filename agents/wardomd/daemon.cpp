@@ -28,6 +28,8 @@
 #include "libha/corosync/corosync_ring.hpp"
 #include "libha/corosync/node_list_watch.hpp"
 #include "libha/corosync/votequorum_device.hpp"
+#include "libha/fence_agent/agent_outlets.hpp"
+#include "libha/fence_agent/device_check.hpp"
 #include "libha/guestdisks/disk_list.hpp"
 #include "libha/history/archive.hpp"
 #include "libha/history/incident.hpp"
@@ -120,6 +122,13 @@ core::GuardSettings guard_of(const Config& config, DomainId own) {
   return guard;
 }
 
+fence_agent::SetsByHost domain_outlets(const Config& config, const HostConfig& self) {
+  fence_agent::SetsByHost sets;
+  for (const auto* host : config.members(self.domain))
+    sets[host->id] = fence_agent::confirmed_sets(*host);
+  return sets;
+}
+
 core::MemberSettings settings_of(const Config& config, const HostConfig& self) {
   core::MemberSettings settings;
   settings.self = self.id;
@@ -129,6 +138,9 @@ core::MemberSettings settings_of(const Config& config, const HostConfig& self) {
     if (host->bmc && host->id != self.id) settings.with_bmc.push_back(host->id);
   for (const auto* host : config.members(self.domain))
     if (host->bmc && host->bmc->guid) settings.bmc_guids[host->id] = *host->bmc->guid;
+  for (const auto& [host, sets] : domain_outlets(config, self))
+    for (const auto& set : sets)
+      settings.outlets[host].push_back(fence_agent::settings_of(set, config.power_devices));
   settings.guard = guard_of(config, self.domain);
   settings.timing = config.timing;
   settings.config_digest = told_digest(config, self.domain);
@@ -292,6 +304,7 @@ class Daemon::Impl {
   std::unique_ptr<keeper_client::KeeperClient> volume_;
   std::unique_ptr<UdpBeats> beats_;
   std::unique_ptr<HostPower> power_;
+  std::unique_ptr<fence_agent::AgentOutlets> outlets_;
   std::unique_ptr<CorosyncRing> ring_;
   std::unique_ptr<VotequorumDevice> quorum_;
   NodeMap nodes_{options_.config, self_, {}};
@@ -321,6 +334,9 @@ Result<void> Daemon::Impl::open_adapters() {
       {arrives<port::PowerReading>(), arrives<port::PowerOffSent>(), identified});
   if (!power) return power.error();
   power_ = std::move(power).value();
+  outlets_ = std::make_unique<fence_agent::AgentOutlets>(options_.config.power_devices,
+                                                         domain_outlets(options_.config, self_),
+                                                         is_input<core::OutletAnswer>());
   auto beats = UdpBeats::create(links_of(options_.config, self_), {arrives<port::Datagram>()});
   if (!beats) return beats.error();
   beats_ = std::move(beats).value();
@@ -393,6 +409,9 @@ Sight Daemon::Impl::sight() {
   sight.nodes = &nodes_;
   sight.overview = &overview_;
   sight.problems.insert(sight.problems.end(), needs_.problems().begin(), needs_.problems().end());
+  for (const auto* host : options_.config.members(self_.domain))
+    for (auto& problem : fence_agent::unconfirmed_outlets(*host))
+      sight.problems.push_back(std::move(problem));
   sight.unplaced = foresight_.unplaced();
   sight.report_troubles = reports_->troubles();
   for (auto& problem : reports_->ignored()) sight.problems.push_back(std::move(problem));
@@ -483,7 +502,8 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
       runtime::LoopOptions{settings_of(options_.config, self_), key, std::move(next), key_store(),
                            overview_.run()},
       runtime::Clock{read_clocks},
-      runtime::Ports{*volume_, *beats_, *power_, *ring_, *hypervisor_, *quorum_, aborter_},
+      runtime::Ports{*volume_, *beats_, *power_, *ring_, *hypervisor_, *quorum_, aborter_,
+                     outlets_.get()},
       std::move(events));
   for (const auto& step : archive_.load()) {
     loop_->remember(step);
@@ -720,6 +740,7 @@ void Daemon::Impl::run() {
   io_.run();
   // A BMC has few sessions, and keeps one that is not closed for a minute. No turn follows.
   power_.reset();
+  outlets_.reset();
   reports_->reporter().flush(kReportPatience);
   journal_.write(core::Severity::notice, "wardomd stops; guests and heartbeat go on");
 }

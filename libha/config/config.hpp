@@ -14,6 +14,7 @@
 #include <string_view>
 #include <vector>
 
+#include "libha/config/power_devices.hpp"
 #include "libha/core/base/bmc.hpp"
 #include "libha/core/base/ids.hpp"
 #include "libha/core/base/result.hpp"
@@ -76,7 +77,8 @@ struct HostConfig {
   std::string mgmt;  // IPv4 or IPv6 address, in its canonical spelling
   std::string storage;
   std::vector<std::string> labels;  // by which guests are told where to go
-  std::optional<BmcConfig> bmc;  // nullopt: the host has none, and `power-off` never proves it dead
+  std::optional<BmcConfig> bmc;  // nullopt: the host has none
+  std::vector<OutletSet> outlets{};  // used in this order, after the BMC
 
   const std::string& address(Link link) const { return link == Link::mgmt ? mgmt : storage; }
 };
@@ -182,6 +184,7 @@ struct Config {
   std::optional<Migration> migration;
   std::optional<Metrics> metrics;
   std::vector<ReportSink> reports;    // as they stand in the file
+  std::vector<PowerDevice> power_devices;
   std::vector<DomainConfig> domains;  // sorted by id
   std::vector<HostConfig> hosts;      // sorted by id
   std::uint32_t text_digest{0};       // a hash of the file as it is, remarks and all

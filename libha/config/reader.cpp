@@ -9,6 +9,7 @@
 #include <set>
 #include <utility>
 
+#include "libha/config/power_device_keys.hpp"
 #include "libha/config/redfish_keys.hpp"
 #include "libha/core/base/event.hpp"
 
@@ -77,6 +78,7 @@ class Reader {
     read_migration(section(top, root, "migration", false));
     read_metrics(section(top, root, "metrics", false));
     each_table(top, "report", [this](Section& s) { read_report(s); }, false);
+    outlets_.read_tables(top, problems_);
     each_table(top, "domain", [this](Section& s) { read_domain(s); });
     each_table(top, "host", [this](Section& s) { read_host(s); });
     top.finish();
@@ -448,6 +450,7 @@ class Reader {
     else
       addresses_.claim(s, storage, "storage", host.storage, user);
     if (const auto* bmc = s.get("bmc")) host.bmc = read_host_bmc(s, *bmc, user);
+    outlets_.read_host(s, host);
     s.strings("labels", [&](const toml::node& node, const std::string& label) {
       if (!is_name(label, true))
         s.report(node, "labels",
@@ -609,6 +612,7 @@ class Reader {
 
   Config config_;
   BmcConfig bmc_;  // [bmc]
+  OutletReader outlets_{config_.power_devices};
   Problems problems_;
   Problems own_problems_;                       // of the bmc table being read
   std::map<std::string, Place> places_;         // of durations

@@ -84,7 +84,9 @@ Kind cause_of_silence(const Steps& steps, const wire::StepMessage& verdict) {
     if (step == &verdict) break;
     if (step->step == core::Step::last_sign) last_sign = step->at;
     if (is(*step, Observation::booted)) booted = true;
-    if (step->step == core::Step::power_off) return Kind::hang;
+    // Outlets read on whether their host hangs or its cord is out.
+    if (step->step == core::Step::power_off)
+      return on || step->text.find("outlets ") == std::string::npos ? Kind::hang : Kind::silence;
     if (step->step != core::Step::power || off) continue;
     if (step->text.find(" reads off") != std::string::npos) off = step->at;
     if (step->text.find(" reads on") != std::string::npos) on = true;

@@ -29,13 +29,16 @@ int left_until(Clock::time_point until) {
 }
 
 // What it says until it closes the pipe, or has ended: a child of its own may hold the pipe open.
-void listen(int pipe, int process, Clock::time_point until, std::size_t limit, std::string& said) {
+void listen(int pipe, int process, Clock::time_point until, const ChildStreams& streams,
+            std::string& said) {
+  const auto limit = streams.max_output;
   std::array<char, 1024> buffer;
   for (;;) {
-    std::array<pollfd, 2> both{pollfd{pipe, POLLIN, 0}, pollfd{process, POLLIN, 0}};
+    std::array<pollfd, 3> both{pollfd{pipe, POLLIN, 0}, pollfd{process, POLLIN, 0},
+                               pollfd{streams.cancel, POLLIN, 0}};
     const int ready = ::poll(both.data(), both.size(), left_until(until));
     if (ready < 0 && errno == EINTR) continue;
-    if (ready <= 0) return;
+    if (ready <= 0 || both[2].revents != 0) return;
     if (both[0].revents != 0) {
       const auto got = ::read(pipe, buffer.data(), buffer.size());
       if (got <= 0) return;
@@ -56,6 +59,23 @@ Descriptor readable(const std::string& text) {
   const bool written =
       ::write(file.get(), text.data(), text.size()) == static_cast<ssize_t>(text.size());
   return written && ::lseek(file.get(), 0, SEEK_SET) == 0 ? std::move(file) : Descriptor();
+}
+
+void isolate(posix_spawnattr_t& attributes, posix_spawn_file_actions_t& actions) {
+  sigset_t signals;
+  ::sigemptyset(&signals);
+  ::posix_spawnattr_setsigmask(&attributes, &signals);
+  ::sigfillset(&signals);
+  ::posix_spawnattr_setsigdefault(&attributes, &signals);
+  ::posix_spawnattr_setflags(&attributes,
+                             POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
+  ::posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1);
+}
+
+char* const* minimal_environment() {
+  static const std::array<const char*, 3> kVariables{
+      "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LANG=C.UTF-8", nullptr};
+  return const_cast<char* const*>(kVariables.data());
 }
 
 }  // namespace
@@ -82,17 +102,25 @@ Ran run_child(const std::vector<std::string>& argv, milliseconds patience,
   ::posix_spawn_file_actions_adddup2(&actions, ends[1], 1);
   if (!streams.inherit) ::posix_spawn_file_actions_adddup2(&actions, ends[1], 2);
   pid_t pid = 0;
-  const int failed = ::posix_spawnp(&pid, words[0], &actions, nullptr, words.data(), environ);
+  posix_spawnattr_t attributes;
+  ::posix_spawnattr_init(&attributes);
+  if (streams.isolated) isolate(attributes, actions);
+  const int failed = ::posix_spawnp(&pid, words[0], &actions, &attributes, words.data(),
+                                    streams.isolated ? minimal_environment() : environ);
+  ::posix_spawnattr_destroy(&attributes);
   ::posix_spawn_file_actions_destroy(&actions);
   ::close(ends[1]);
   if (failed != 0) return not_started(failed);
   const Descriptor process(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0)));
-  listen(reader.get(), process.get(), until, streams.max_output, ran.said);
+  listen(reader.get(), process.get(), until, streams, ran.said);
   pollfd one{process.get(), POLLIN, 0};
-  while (::poll(&one, 1, left_until(until)) < 0 && errno == EINTR) {
+  std::array<pollfd, 2> end{one, pollfd{streams.cancel, POLLIN, 0}};
+  while (::poll(end.data(), end.size(), left_until(until)) < 0 && errno == EINTR) {
   }
+  // Before the child is reaped: until then no other group can have its id.
+  if (streams.isolated) ::kill(-pid, SIGKILL);
   int status = 0;
-  if (::waitpid(pid, &status, WNOHANG) == 0) {
+  if ((streams.isolated && end[0].revents == 0) || ::waitpid(pid, &status, WNOHANG) == 0) {
     ran.timed_out = true;
     ::kill(pid, SIGKILL);
     // One that hangs in the kernel is left to whoever comes after this process.

@@ -21,6 +21,10 @@ struct ChildStreams {
   std::size_t max_output{kMaxChildOutput};
   // The child shares the caller's standard input and error: `said` is its standard output alone.
   bool inherit{false};
+  // For a foreign program: it gets a session of its own, default signals, a minimal environment and
+  // no other descriptor of the caller's. What is left of its process group at its end is killed.
+  bool isolated{false};
+  int cancel{-1};  // a descriptor: once it is readable, the time is over
 };
 
 // argv[0] is looked for in PATH. What the child has started itself is not waited for. `input` is

@@ -523,6 +523,13 @@ void Loop::carry_out(core::Orders& orders, core::Now now) {
       ports_.power.power_off(off.ticket, off.host, off.guid);
   }
   for (const auto& ask : orders.ask_power) ports_.power.ask(ask.ticket, ask.host);
+  for (const auto& order : orders.outlets) {
+    if (order.action == core::OutletAction::off && !may_act())
+      own_inputs_.push_back(core::OutletAnswer{order.ticket, core::OutletState::unknown,
+                                               "this host may not act now; nothing was sent"});
+    else
+      ports_.outlets->submit(order);
+  }
   for (auto& read : orders.reads) ports_.volume.read(read.ticket, std::move(read.cells));
   // A guest must be on the list that the hook falls back to before it can be started here.
   if (member_.ready() && listed_ != member_.board_revision()) {

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "libha/core/member/member.hpp"
+#include "libha/port/outlets.hpp"
 #include "libha/port/start_aborter.hpp"
 #include "libha/runtime/device_rounds.hpp"
 #include "libha/runtime/inbox.hpp"
@@ -41,6 +42,7 @@ struct Ports {
   port::Hypervisor& hypervisor;
   port::QuorumDevice& quorum;
   port::StartAborter& aborter;
+  port::Outlets* outlets{nullptr};  // needed if a member has any
 };
 
 struct LoopEvents {

@@ -30,6 +30,7 @@ Requires:       corosync >= 3.1
 Requires:       libvirt-daemon-driver-qemu >= 7
 Suggests:       pacemaker >= 2.1
 Suggests:       pcs
+Suggests:       fence-agents-all
 
 %description
 Wardom watches the hosts of a Corosync cluster over two networks, a shared

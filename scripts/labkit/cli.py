@@ -51,6 +51,8 @@ def parser() -> Parser:
     start.add_argument("--no-bmc", action="store_true")
     start.add_argument("--bmc", choices=("ipmi", "redfish", "mixed"), default="ipmi",
                        help="the BMCs' protocol; mixed: Redfish for hosts with odd numbers")
+    start.add_argument("--pdu", nargs="?", choices=("confirmed", "unconfirmed"), const="confirmed",
+                       default="", help="every host has an outlet on each of two PDUs")
     start.add_argument("--outage", choices=("ride-out", "fence"), default="",
                        help="volume.outage; default: Wardom's")
     start.add_argument("--stay-up", action="store_true",
@@ -90,6 +92,10 @@ def parser() -> Parser:
     add("resume", "let a hung host go on", "host")
     add("bmc", "the BMC answers, is dead, says `off` of a running host, or has no GUID",
         "host").add_argument("action", choices=("up", "down", "lie", "anonymous"))
+    outlets = add("pdu", "a host's outlets: switched by hand, or they answer, say `off` of a "
+                  "running host, never answer, or take orders and stay on", "host")
+    outlets.add_argument("action", choices=("on", "off", "status", "up", "lie", "hang", "stuck"))
+    outlets.add_argument("--only", choices=tuple(layout.PDU_PORTS), help="the outlet on this PDU")
     link = add("link", "one cable of a host", "host")
     link.add_argument("link", choices=layout.LINKS)
     link.add_argument("action", choices=("up", "down"))
@@ -111,7 +117,7 @@ def parser() -> Parser:
     add("down", "end the lab; leaves nothing; also after a crash")
     for name in ("_init", "_boot"):
         commands.add_parser(name).add_argument("host")
-    for name in ("_record", "_supervise", "_watchdogs"):
+    for name in ("_record", "_supervise", "_watchdogs", "_pdu"):
         commands.add_parser(name)
     return top
 
@@ -138,6 +144,7 @@ def do_up(arguments: argparse.Namespace) -> int:
         raise errors.usage(f"{arguments.bmc} goes neither with --no-bmc nor with --stack stock",
                            "--bmc", "leave one of them out")
     lab.bmc_protocol = arguments.bmc
+    lab.pdu = arguments.pdu
     lab.outage = arguments.outage
     lab.token_ms, lab.token_coefficient_ms = arguments.token, arguments.token_coefficient
     lab.stay_up = arguments.stay_up
@@ -226,6 +233,13 @@ def do_resume(lab: Lab, arguments: argparse.Namespace) -> int:
 def do_bmc(lab: Lab, arguments: argparse.Namespace) -> int:
     bmc.set_mode(lab, lab.host(arguments.host), arguments.action)
     return say(arguments, {"host": arguments.host, "bmc": arguments.action}, "")
+
+
+def do_pdu(lab: Lab, arguments: argparse.Namespace) -> int:
+    from . import pdu
+    states = pdu.command(lab, lab.host(arguments.host), arguments.action, arguments.only)
+    return say(arguments, {"host": arguments.host, "outlets": states},
+               " ".join(f"{name}:{state}" for name, state in states.items()))
 
 
 def do_link(lab: Lab, arguments: argparse.Namespace) -> int:
@@ -324,7 +338,7 @@ READING: dict[str, Command] = {
 # shared, the fabric's record of faults, needs the lab's lock.
 CHANGING_ONE_HOST: dict[str, Command] = {
     "cut": do_cut, "pull": do_cut, "power": do_power, "hang": do_hang, "resume": do_resume,
-    "bmc": do_bmc, "service": do_service, "storage": do_storage}
+    "bmc": do_bmc, "pdu": do_pdu, "service": do_service, "storage": do_storage}
 CHANGING_FABRIC: dict[str, Command] = {"link": do_link, "split": do_split, "heal": do_heal}
 
 
@@ -339,6 +353,9 @@ def internal(lab: Lab, arguments: argparse.Namespace) -> int:
         recorder.record(lab)
     elif arguments.command == "_watchdogs":
         watchdog.watch(lab)
+    elif arguments.command == "_pdu":
+        from . import pdu
+        pdu.serve(lab)
     return errors.DONE
 
 

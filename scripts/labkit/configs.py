@@ -12,9 +12,9 @@ import shutil
 import uuid
 from pathlib import Path
 
-from . import guest
+from . import guest, pdu_config
 from .layout import (BMC_CIPHER_SUITE, BMC_PASSWORD, BMC_PORT, BMC_USER, HOST_BIN_DIR,
-                     HOST_LAB_DIR, LINKS, VOLUME_PATH, WATCHDOG_SOCKET, Host, Lab)
+                     HOST_LAB_DIR, LINKS, PDU_PASSWORD, VOLUME_PATH, WATCHDOG_SOCKET, Host, Lab)
 
 GUEST_XML_DIR = "/etc/wardom-lab/guests"
 NAMESPACE = uuid.UUID("0b6f7f0e-54b8-4b8a-9f5b-1f0f6b8e2f00")
@@ -180,6 +180,8 @@ def write_wardom(lab: Lab, disk: Path, upper: Path) -> None:
     put(disk / "etc/wardom/wardom.toml", wardom_toml(lab))
     put(disk / "etc/wardom/key", (lab.dir / "wardom.key").read_text(), 0o600)
     put(disk / "etc/wardom/bmc-password", f"{BMC_PASSWORD}\n", 0o600)
+    if lab.pdu:
+        put(disk / pdu_config.PASSWORD_FILE[1:], f"{PDU_PASSWORD}\n", 0o600)
     if lab.bmc_protocol != "ipmi":
         put(disk / "etc/wardom/bmc-ca.pem", lab.bmc_certificate.read_text())
     if lab.package:
@@ -251,6 +253,10 @@ workarounds = ["opensesspriv"]
 """
         if lab.bmc_protocol != "ipmi":
             text += 'ca_file = "/etc/wardom/bmc-ca.pem"\n'
+    if lab.pdu:
+        text += pdu_config.device_tables()
+    if lab.confirmed_outlets.exists():
+        text += lab.confirmed_outlets.read_text()
     names = list(lab.domains())
     for at, (domain, members) in enumerate(lab.domains().items()):
         text += f'\n[[domain]]\nname = "{domain}"\nid = {members[0].domain_id}\n'
@@ -269,6 +275,8 @@ domain = "{host.domain}"
 mgmt = "{host.address('mgmt')}"
 storage = "{host.address('storage')}"
 """
+    if lab.pdu:
+        text += pdu_config.outlets_line(host)
     if lab.has_redfish(host):
         return text + f'bmc = {{ address = "{host.bmc}", protocol = "redfish" }}\n'
     return text + (f'bmc = "{host.bmc}:{BMC_PORT}"\n' if lab.bmc else "")

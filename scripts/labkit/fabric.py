@@ -14,7 +14,7 @@ import os
 from collections.abc import Iterator
 
 from . import errors, flight, run
-from .layout import LINKS, STORAGE_SERVER, Host, Lab, netns_path
+from .layout import LINKS, PDU_ADDRESS, STORAGE_SERVER, Host, Lab, netns_path
 
 # Leaf bridges of a switch that never loops: forwarding starts at once, nothing is learnt by
 # listening to multicast.
@@ -36,6 +36,8 @@ def create(lab: Lab) -> None:
         lines.append(f"link set dev {link} up")
     lines.append(f"address add {STORAGE_SERVER}/24 dev storage")
     lines += [f"address add {host.bmc}/24 dev mgmt" for host in lab.machines if lab.bmc]
+    if lab.pdu:
+        lines.append(f"address add {PDU_ADDRESS}/24 dev mgmt")
     run.ip_batch(lab.fabric, lines)
     save_faults(lab, {"links": {}, "split": []})
 

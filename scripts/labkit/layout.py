@@ -36,6 +36,11 @@ BMC_USER = "admin"
 BMC_PASSWORD = "lab-secret"
 BMC_CIPHER_SUITE = 3
 
+PDU_ADDRESS = "10.77.0.201"
+PDU_PORTS = {"a": 1234, "b": 1235}
+PDU_USER = "admin"
+PDU_PASSWORD = "pdu-secret"
+
 # Where a host finds the lab's own code and directories after it has changed its root.
 HOST_CODE_DIR = Path("/opt/wardom-lab/code")
 HOST_LAB_DIR = Path("/opt/wardom-lab/host")
@@ -99,6 +104,7 @@ class Lab:
     one_home: bool = False  # all guests begin on the first host
     slow_guests: bool = False  # they count every few seconds: many go on little processor time
     bmc_protocol: str = "ipmi"  # or "redfish", or "mixed": Redfish for hosts with odd numbers
+    pdu: str = ""  # "confirmed" or "unconfirmed": every host has an outlet on each of two PDUs
     started_ms: int = 0
     complete: bool = False
 
@@ -145,6 +151,11 @@ class Lab:
     def bmc_certificate(self) -> Path:
         """Of all Redfish BMCs; its key lies beside it."""
         return self.dir / "bmc-certificate.pem"
+
+    @property
+    def confirmed_outlets(self) -> Path:
+        """The part of wardom.toml that confirms them."""
+        return self.dir / "confirmed-outlets.toml"
 
     def bmc_dir(self, host: Host) -> Path:
         return self.dir / "bmc" / host.name

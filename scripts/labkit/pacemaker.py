@@ -32,7 +32,8 @@ def operations(owner: str, ops: list[tuple[str, str, str]]) -> str:
         for name, interval, timeout in ops) + "</operations>"
 
 
-def cib(lab: Lab, fences: bool, resources: str, constraints: str = "") -> str:
+def cib(lab: Lab, fences: bool, resources: str, constraints: str = "",
+        topology: str = "") -> str:
     """The whole cluster configuration, one document. Only dc-deadtime is not Pacemaker's own: how
     long the very first start waits for other nodes, which plays no part in a failure."""
     options = nvpairs("cluster", {
@@ -48,7 +49,7 @@ admin_epoch="1" cib-last-written="" have-quorum="0">
 </crm_config>
   <nodes>{nodes}</nodes>
   <resources>{resources}</resources>
-  <constraints>{constraints}</constraints>
+  <constraints>{constraints}</constraints>{topology}
   <rsc_defaults><meta_attributes id="resource-defaults">{defaults}</meta_attributes></rsc_defaults>
  </configuration>
  <status/>

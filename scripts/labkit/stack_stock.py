@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from . import errors, host as hosts, pacemaker, run, services
+from . import errors, host as hosts, pacemaker, pdu_config, run, services
 from .configs import GUEST_XML_DIR
-from .layout import BMC_CIPHER_SUITE, BMC_PASSWORD, BMC_USER, Lab
+from .layout import BMC_CIPHER_SUITE, BMC_PASSWORD, BMC_USER, PDU_PASSWORD, PDU_PORTS, Lab
 from .pacemaker import nvpairs, operations
 
 START_LIMIT_S = 120.0
@@ -28,6 +28,30 @@ def fence_device(lab: Lab) -> str:
                  f'<instance_attributes id="{name}-attributes">{attributes}</instance_attributes>'
                  + operations(name, [("monitor", "60s", "20s")]) + "</primitive>")
     return text
+
+
+def pdu_devices(lab: Lab) -> str:
+    text = ""
+    for pdu in PDU_PORTS:
+        name = f"pdu-{pdu}"
+        attributes = nvpairs(name, {
+            **pdu_config.parameters(pdu), "password": PDU_PASSWORD,
+            "pcmk_host_map": ";".join(f"{host.name}:{host.id}" for host in lab.hosts)})
+        text += (f'<primitive id="{name}" class="stonith" type="{pdu_config.AGENT}">'
+                 f'<instance_attributes id="{name}-attributes">{attributes}</instance_attributes>'
+                 + operations(name, [("monitor", "60s", "20s")]) + "</primitive>")
+    return text
+
+
+def fencing_topology(lab: Lab) -> str:
+    """The BMC first, then both PDUs together."""
+    levels = ""
+    for host in lab.hosts:
+        devices = [f"fence-{host.name}"] * lab.bmc + [",".join(f"pdu-{pdu}" for pdu in PDU_PORTS)]
+        levels += "".join(f'<fencing-level id="level-{host.name}-{index}" target="{host.name}" '
+                          f'index="{index}" devices="{names}"/>'
+                          for index, names in enumerate(devices, 1))
+    return f"<fencing-topology>{levels}</fencing-topology>"
 
 
 def virtual_domain(name: str) -> str:
@@ -52,7 +76,12 @@ def write_configuration(lab: Lab) -> None:
     constraints += "".join(
         f'<rsc_location id="home-{name}" rsc="{name}" score="10" '
         f'node="{lab.home_of(name).name}"/>' for name in lab.guests)
-    pacemaker.write_configuration(lab, pacemaker.cib(lab, lab.bmc, resources, constraints))
+    topology = ""
+    if lab.pdu:
+        resources = pdu_devices(lab) + resources
+        topology = fencing_topology(lab)
+    pacemaker.write_configuration(
+        lab, pacemaker.cib(lab, lab.bmc or bool(lab.pdu), resources, constraints, topology))
 
 
 def start(lab: Lab, progress: Callable[[str], None]) -> None:

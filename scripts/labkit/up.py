@@ -10,8 +10,9 @@ from collections.abc import Callable, Iterable
 from pathlib import Path
 
 from . import (bmc, capabilities, down, errors, fabric, flight, host as hosts, layout, pacemaker,
-               recorder, run, services, stack_stock, stack_wardom, storage, watchdog)
-from .configs import GUEST_XML_DIR
+               pdu, pdu_config, recorder, run, services, stack_stock, stack_wardom, storage,
+               watchdog)
+from .configs import GUEST_XML_DIR, wardom_toml
 from .layout import Host, Lab
 
 BASE_LIMIT_S = 40.0
@@ -41,6 +42,7 @@ def each(hosts_: Iterable[Host], action: Callable[[Host], None]) -> None:
 def check_machine(lab: Lab) -> None:
     needed = [*PROGRAMS, *PROGRAMS_OF_STACK[lab.stack], *(PROGRAMS_OF_BMC if lab.bmc else ()),
               *(("openssl", "fence_redfish") if lab.bmc_protocol != "ipmi" else ()),
+              *((pdu_config.AGENT, "telnet") if lab.pdu else ()),
               *(("pacemakerd", "crm_mon") if lab.pacemaker else ())]
     missing = [name for name in needed if not shutil.which(name, path=run.CLEAN_ENV["PATH"])]
     if missing:
@@ -74,6 +76,8 @@ def up(lab: Lab, progress: Progress) -> None:
     fabric.create(lab)
     storage.start(lab)
     flight.note(lab, "up", stack=lab.stack, hosts=[host.name for host in lab.hosts])
+    if lab.pdu == "confirmed" and lab.stack == "wardom":
+        lab.confirmed_outlets.write_text(pdu_config.confirmations(lab, wardom_toml(lab)))
     for host in lab.machines:
         hosts.create(lab, host)
         capabilities.give(lab, host)
@@ -81,6 +85,8 @@ def up(lab: Lab, progress: Progress) -> None:
         if lab.bmc:
             bmc.configure(lab, host)
             bmc.start(lab, host)
+    if lab.pdu:
+        pdu.start(lab)
     if lab.stack == "stock":
         stack_stock.write_configuration(lab)
     if lab.pacemaker:

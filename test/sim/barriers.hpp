@@ -40,6 +40,8 @@ enum class Barrier : std::uint8_t {
   owner_has_epoch,        // L9: a daemon of a later epoch owns nothing
   directory_decided,      // L7: a ballot reads, and is made by, the directory of the last version
   stall_left_out,         // what the own clock shows of a stall is no part of another's silence
+  same_device_on,         // the outlets that read off are those that have read on
+  devices_agree,          // and no other device reads on
   witnesses,              // no verdict by a power-off that has silenced another host
   power_off_waits,        // no power-off for a silence shorter than timing.power_off_after
   majority_misses,        // without corosync, a majority must say that it does not hear the host

@@ -14,6 +14,8 @@ const char* to_text(Planted planted) {
     case Planted::stall_counted: return "a stall counts as another's silence";
     case Planted::guid_read_once: return "a BMC's GUID is read in the first session only";
     case Planted::witnesses_ignored: return "a verdict though the power-off silenced another host";
+    case Planted::on_of_another_device: return "outlets prove by the BMC's reading on";
+    case Planted::outlets_contradicted: return "outlets prove although the BMC reads on";
     case Planted::one_off_suffices: return "one off reading suffices";
     case Planted::unknown_is_off: return "an unknown reading counts as off";
     case Planted::slot_silence_ignored: return "slot silence not required";
@@ -208,6 +210,8 @@ Removed removed_for(Planted planted) {
     case Planted::owner_without_epoch: return {Barrier::owner_has_epoch, {}};
     case Planted::directory_undecided: return {Barrier::directory_decided, {}};
     case Planted::stall_counted: return {Barrier::stall_left_out, {}};
+    case Planted::on_of_another_device: return {Barrier::same_device_on, {}};
+    case Planted::outlets_contradicted: return {Barrier::devices_agree, {}};
     case Planted::witnesses_ignored: return {Barrier::witnesses, {}};
     case Planted::power_off_early: return {Barrier::power_off_waits, {}};
     case Planted::power_off_by_few: return {Barrier::majority_misses, {}};
@@ -297,6 +301,17 @@ Options planted_options(Planted planted, std::uint64_t seed) {
       options.focus = {{FaultKind::bmcs_swapped, ms(0), ms(0), false, 2},
                        {FaultKind::hang, ms(3000), ms(12000), false, 2}};
       break;
+    case Planted::on_of_another_device:
+    case Planted::outlets_contradicted: {
+      const bool mixed = planted == Planted::on_of_another_device;
+      options.outlets = true;
+      options.outlet_fault = mixed ? OutletFault::false_off : OutletFault::feed_nothing;
+      options.lease = options.stays_up = options.fences = options.swaps_bmcs = false;
+      options.focus = {
+          {FaultKind::hang, ms(0), ms(14000), false, 2},
+          {mixed ? FaultKind::bmc_unreachable : FaultKind::bmc_deaf, ms(0), ms(16000), false, 2}};
+      break;
+    }
     case Planted::one_off_suffices:
       options.focus = {{FaultKind::hang, ms(0), ms(6000), false},
                        {FaultKind::bmc_glitch, ms(200), ms(0), false}};

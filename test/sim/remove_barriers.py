@@ -98,6 +98,14 @@ BARRIERS = {
          "  if (newest != nullptr && newest->entry->generation > own.generation)\n",
          "  if (!{removed} && newest != nullptr && newest->entry->generation > own.generation)\n"),
     ],
+    "core/detect/outlet_rules.cpp": [
+        ("same_device_on",
+         "  const auto on = set.readings.on_answered;\n",
+         "  const auto on = {removed} ? member.power.on_answered : set.readings.on_answered;\n"),
+        ("devices_agree",
+         "  const auto off = set.readings.off_since;\n",
+         "  if ({removed}) return false;\n  const auto off = set.readings.off_since;\n"),
+    ],
     "core/detect/witnesses.cpp": [
         ("witnesses",
          "  if (!cause) return missing;\n",

@@ -265,6 +265,7 @@ void Domain::start_daemon(Host& host) {
     if (!host.file.members.test(one->index)) continue;
     member.members.push_back(one->id);
     if (one->id != host.id) member.with_bmc.push_back(one->id);
+    if (options.outlets) member.outlets[one->id] = {{"pdu:" + std::to_string(one->id.value)}};
   }
   member.domain = domain_of(host.index);
   if (options.domains > 1) member.guard = guard_of(member.domain);
@@ -326,7 +327,7 @@ void Domain::start_daemon(Host& host) {
                           host.wall_off_ms}};
       }},
       runtime::Ports{*host.hands, *host.hands, *host.hands, *host.hands, *host.hands,
-                     *host.hands, *host.hands},
+                     *host.hands, *host.hands, host.hands.get()},
       std::move(events));
   host.last_now = Duration{0};
   if (hooks) hooks->started(host);

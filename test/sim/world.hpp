@@ -92,6 +92,8 @@ enum class Planted : std::uint8_t {
   stall_counted,         // what the own clock shows of a stall counts as another's silence
   guid_read_once,        // a BMC's GUID is read in the first session only
   witnesses_ignored,     // a verdict although another host fell silent by the power-off
+  on_of_another_device,  // outlets that read off are believed because the BMC has read on
+  outlets_contradicted,  // or although it still does
   rollback_believed,     // a keeper keeps no copies, and serves what a rollback has left
   disarms_unacknowledged,  // a keeper that is stopped disarms before its slot says that it holds
   hold_ends_locally,     // the end of a hold's time begins the window without the volume
@@ -224,6 +226,7 @@ struct Host;
 struct Hands final : port::Volume,
                      port::Beats,
                      port::Power,
+                     port::Outlets,
                      port::Ring,
                      port::Hypervisor,
                      port::StartAborter,
@@ -240,6 +243,7 @@ struct Hands final : port::Volume,
   void send(HostId to, Link link, std::span<const std::uint8_t> bytes) override;
   void ask(Ticket ticket, HostId host) override;
   void power_off(Ticket ticket, HostId host, const Bits128& guid) override;
+  void submit(const core::OutletOrder& order) override;
   void identify(HostId address, const Host& machine, Duration delay);
   bool may_switch(HostId address, const Host& machine, const Bits128& guid);
   bool send(std::vector<std::uint8_t> bytes) override;
@@ -275,6 +279,22 @@ struct Bmc {
   Duration latency{ms(5)};
   Duration off_delay{ms(200)};
   std::optional<Time> first_off;  // for Planted::one_off_suffices
+};
+
+// The outlets of one host.
+struct Pdu {
+  bool lies_off{false};
+  bool hangs{false};
+  std::optional<std::uint64_t> off_in_life;  // of the host, when they were switched off
+  Duration latency{ms(300)};                 // of one run of the agent
+};
+
+// Of all hosts' outlets.
+enum class OutletFault : std::uint8_t {
+  none,
+  false_off,     // they cannot be read, and read off once their host hangs
+  feed_nothing,  // they switch, and the host keeps its power
+  one_stays_on,
 };
 
 // A hardware watchdog. It bites so long after the last feed: not later than W, often sooner.
@@ -446,6 +466,7 @@ struct Host {
   std::set<GuestId> blocked;                         // their pid files
   std::uint64_t deaf_guests{300};      // permille of shutdowns that the guest takes no notice of
   Bmc bmc;
+  Pdu pdu;
   bool bmc_lied{false};        // ever, in this run
 };
 
@@ -514,6 +535,8 @@ struct Options {
   std::optional<HostsFile> next_file;
   bool taken_back{false};
   bool swaps_bmcs{false};      // BMC addresses reach other machines at times
+  bool outlets{false};  // each host has a set of them
+  OutletFault outlet_fault{OutletFault::none};
   bool anonymous_bmcs{false};  // no BMC has a GUID
   bool stalls{false};          // daemons stall again and again
   bool wall_steps{false};      // the hosts' wall clocks are set, by seconds or years, at any time

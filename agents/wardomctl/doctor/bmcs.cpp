@@ -50,7 +50,7 @@ CheckResult judge_bmcs(const Setup& setup, const DaemonView& daemon,
   CheckResult result;
   std::vector<std::string> without;
   for (const auto* host : setup.config.members(setup.self.domain))
-    if (!host->bmc) without.push_back(host->name);
+    if (!host->bmc && host->outlets.empty()) without.push_back(host->name);
   if (!without.empty())
     result.warn(listed(without), "no BMC, so only a lease, a reboot or an operator proves a death",
                 "set `bmc` for the host in wardom.toml");

@@ -20,6 +20,11 @@ bool began_after(const SlotEvidence& disk, Instant at) {
   return *disk.not_before - at >= up + up * 2 * kClockErrorPercent / 100;
 }
 
+// The readings that a fencing goes by: the BMC's, unless outlets prove the power-off.
+const PowerEvidence& telling_device(const MemberEvidence& member, const PowerProof& proof) {
+  return member.readings_of(proof.complete ? proof.device : 0);
+}
+
 std::string words(Proof proof, HostId host, const Incarnation& boot, const std::string& detail) {
   return std::string(to_text(proof)) + ": incarnation " + to_text(boot) + " of " +
          host_text(host) + "; " + detail;
@@ -76,7 +81,9 @@ bool Fencing::look(Asked& asked, bool decides, Instant now) {
     const auto due = std::max(*asked.shown_since + shows->stands, shows->until);
     // One of the readings that show it may be a slip, and those of before are not counted: it may
     // have been switched on since.
-    const auto& asked_power = evidence_.of(asked.ask.host).power.asked;
+    const HostId host = asked.ask.host;
+    const auto& asked_power =
+        telling_device(evidence_.of(host), power_proof(evidence_, host, now)).asked;
     const bool again = !shows->read || (asked_power && *asked_power > *asked.shown_since);
     if (now >= due && again) {
       ended_.push_back({asked.ask, true, shows->how});
@@ -149,11 +156,11 @@ std::optional<Fencing::Shown> Fencing::shown(const Asked& asked, Instant now) co
   const auto& timing = evidence_.timing();
   if (verdict == nullptr || member.heard(now, timing) || member.heard_booting(now, timing))
     return std::nullopt;
-  const auto& power = member.power;
-  if (!power.asked || *power.asked < asked.at || power.last == Power::on) return std::nullopt;
   const auto by_power = power_proof(evidence_, host, now);
+  const auto& power = telling_device(member, by_power);
+  if (!power.asked || *power.asked < asked.at || power.last == Power::on) return std::nullopt;
   if (power.last == Power::unknown || member.bmc_distrusted() || by_power.witness != kNoHost ||
-      power.silenced != kNoHost)
+      member.power.silenced != kNoHost)
     return shown_by_silence(*verdict, now);
   if (power.offs < kOffs) return std::nullopt;
   const bool by_bmc = by_power.complete;
@@ -163,9 +170,10 @@ std::optional<Fencing::Shown> Fencing::shown(const Asked& asked, Instant now) co
   if (!by_bmc && verdict->proof == Proof::released) return std::nullopt;
   const bool all_since = power.first_off_asked && *power.first_off_asked >= asked.at;
   const auto proof = by_bmc ? Proof::power_off : verdict->proof;
+  const char* reads_off = by_power.device == 0 ? "its BMC reads off" : "its outlets read off";
   return Shown{proof,
                words(proof, host, boot,
-                     by_bmc && verdict->proof != proof ? "its BMC reads off" : verdict->detail),
+                     by_bmc && verdict->proof != proof ? reads_off : verdict->detail),
                late_wait(late_after_off_), {}, !all_since};
 }
 

@@ -1,6 +1,7 @@
 // The state of the search for proof about one silent host.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 
@@ -32,6 +33,16 @@ struct Inquiry {
   Instant next_off;
   int off_tries{0};
   std::string held;  // why no power-off is ordered; for people
+
+  // The same for outlets.
+  struct OutletTries {
+    Instant first;
+    Instant last;
+    int count{0};
+  };
+  std::map<std::size_t, OutletTries> outlet_tries;  // by set
+  Instant outlets_from;                             // none is switched before
+  std::string outlets_held;
 };
 
 }  // namespace wardom::core

@@ -5,6 +5,7 @@
 
 #include "libha/core/base/check.hpp"
 #include "libha/core/base/host_text.hpp"
+#include "libha/core/decider/outlet_choice.hpp"
 #include "libha/core/detect/verdict_text.hpp"
 #include "libha/core/model/guest_life.hpp"
 #include "libha/core/model/no_lease.hpp"
@@ -96,7 +97,8 @@ void Investigator::investigate_owner(const LockView& lock, const Authority& auth
   const bool fresh = !inquiries_.contains(owner);
   inquire(owner, fence, authority, turn);
   if (const auto found = inquiries_.find(owner); fresh && found != inquiries_.end())
-    found->second.next_off = turn.now.at + static_cast<std::int64_t>(lock.place) * kPowerOffPause;
+    found->second.next_off = found->second.outlets_from =
+        turn.now.at + static_cast<std::int64_t>(lock.place) * kPowerOffPause;
 }
 
 // Suspects, and hosts that were gone before this daemon started if their slot stands still.
@@ -126,6 +128,9 @@ std::optional<Investigator::Death> Investigator::inquire(HostId host, const Oper
   }
   poll_bmc(host, inquiry, turn);
   consider_power_off(host, inquiry, fence, authority, turn);
+  // A proof that only waits for the lock or a write needs no further device. A fencing may.
+  if (!proof.stands() || (fence != nullptr && proof.proof != Proof::power_off))
+    consider_outlets(host, inquiry, fence, authority, turn);
   return std::nullopt;
 }
 
@@ -197,6 +202,31 @@ void Investigator::consider_power_off(HostId host, Inquiry& inquiry, const Opera
                                                             : ", a majority of the hosts agrees";
   turn.note({Severity::warning, "decider", host, GuestId{}, inquiry.recovery, Step::power_off,
              why + ", power on" + consent + ": powering it off"});
+}
+
+// The same at its outlets, where the BMC is absent, dead or without effect.
+void Investigator::consider_outlets(HostId host, Inquiry& inquiry, const OperatorAsk* fence,
+                                    const Authority& authority, Turn& turn) {
+  const auto& member = evidence_.of(host);
+  const Instant now = turn.now.at;
+  if (member.outlets.empty() || now < inquiry.outlets_from) return;
+  const bool requested = fence != nullptr;
+  const bool bmc_usable = policy_.wrong_bmc_objection(host, requested).empty();
+  const auto set = outlets_to_switch(member, inquiry, bmc_usable, evidence_.timing(), now);
+  if (!set) return;
+  const auto outlets = "outlets " + member.outlets[*set].settings.name;
+  const auto held = policy_.objection(host, inquiry, requested, authority, now, true);
+  if (std::exchange(inquiry.outlets_held, held) != held && !held.empty())
+    turn.note({Severity::notice, "decider", host, GuestId{}, inquiry.recovery, Step::held,
+               outlets + " are on; no power-off yet: " + held});
+  if (!held.empty()) return;
+  if (!requested && inquiry.outlet_tries.empty()) policy_.count_power_off(host, now);
+  auto& tries = inquiry.outlet_tries[*set];
+  tries = {tries.count == 0 ? now : tries.first, now, tries.count + 1};
+  turn.orders.outlets.push_back({turn.ticket(), host, *set, OutletAction::off});
+  turn.note({Severity::warning, "decider", host, GuestId{}, inquiry.recovery, Step::power_off,
+             (requested ? "to be fenced, says " + fence->by : "silent on both links and on disk") +
+                 ", no proof by a BMC: switching " + outlets + " off"});
 }
 
 Investigator::Death Investigator::pronounce(HostId host, const Incarnation& incarnation,
@@ -317,6 +347,8 @@ std::vector<Problem> Investigator::problems(Duration late_writes, Instant now) c
                        : life           ? "silent everywhere for " + seconds_text(now - *life)
                                         : "silent everywhere since wardomd started here";
     if (!inquiry.held.empty()) what += "; " + inquiry.held;
+    if (!inquiry.outlets_held.empty() && inquiry.outlets_held != inquiry.held)
+      what += "; " + inquiry.outlets_held;
     const auto proof = proof_about(evidence_, host, evidence_.of(host).incarnation(), now);
     what += proof.stands() ? "; proof " + std::string(to_text(proof.proof)) + " is at hand"
                            : "; not proved dead; missing: " + proof.missing();

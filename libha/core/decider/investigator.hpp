@@ -72,6 +72,8 @@ class Investigator {
   void poll_bmc(HostId host, Inquiry& inquiry, Turn& turn);
   void consider_power_off(HostId host, Inquiry& inquiry, const OperatorAsk* fence,
                           const Authority& authority, Turn& turn);
+  void consider_outlets(HostId host, Inquiry& inquiry, const OperatorAsk* fence,
+                        const Authority& authority, Turn& turn);
   Death pronounce(HostId host, const Incarnation& incarnation, const ProofAbout& proof,
                   const Inquiry* inquiry, Turn& turn);
   Duration bmc_reply_timeout() const;

@@ -11,17 +11,19 @@
 namespace wardom::core {
 
 std::string PowerOffPolicy::objection(HostId host, const Inquiry& inquiry, bool requested,
-                                      const Authority& authority, Instant now) const {
+                                      const Authority& authority, Instant now,
+                                      bool at_outlets) const {
   if (!authority.armed) return "the domain is disarmed";
   if (!board_.words_read_since(inquiry.since)) return "reading what others have decided";
   if (const auto unknown = board_.unknown_word(); !unknown.empty())
     return "a cell of the state volume cannot be relied upon: " + unknown;
-  if (auto why = wrong_bmc_objection(host, requested); !why.empty()) return why;
+  if (auto why = wrong_bmc_objection(host, requested); !at_outlets && !why.empty()) return why;
   // A fence request has its own reasons: signs of life do not count against it.
   if (!requested)
     if (auto why = silence_objection(host, inquiry, authority, now); !why.empty()) return why;
-  if (evidence_.of(host).bmc_distrusted()) return "its BMC is distrusted";
-  if (inquiry.off_tries >= kPowerOffTriesAtMost)
+  if (evidence_.of(host).bmc_distrusted())
+    return at_outlets ? "its power devices are distrusted" : "its BMC is distrusted";
+  if (!at_outlets && inquiry.off_tries >= kPowerOffTriesAtMost)
     return "powered off " + std::to_string(inquiry.off_tries) + " times without effect";
   if (requested) return {};
   // Last, so that people learn at once of an objection that will outlast the wait.

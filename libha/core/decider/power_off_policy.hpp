@@ -44,16 +44,16 @@ class PowerOffPolicy {
         labels_(std::move(labels)) {}
 
   // Why the host must not be powered off now, for people; empty: it may be.
-  // requested: there is a fence request for it.
+  // requested: there is a fence request for it. at_outlets: what concerns only its BMC is left out.
   std::string objection(HostId host, const Inquiry& inquiry, bool requested,
-                        const Authority& authority, Instant now) const;
+                        const Authority& authority, Instant now, bool at_outlets = false) const;
+  std::string wrong_bmc_objection(HostId host, bool requested) const;
   // Counts a power-off that nobody requested against kPowerOffsAtMost.
   void count_power_off(HostId host, Instant now) { powered_off_[host] = now; }
   // The lock or a guest waits for this host's death.
   bool death_awaited(HostId host, const Authority& authority) const;
 
  private:
-  std::string wrong_bmc_objection(HostId host, bool requested) const;
   std::string silence_objection(HostId host, const Inquiry& inquiry, const Authority& authority,
                                 Instant now) const;
   std::string storm_objection(HostId host, const Inquiry& inquiry, Instant now) const;

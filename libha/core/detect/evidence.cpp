@@ -33,6 +33,55 @@ void forget_readings(PowerEvidence& power) {
   power.offs = 0;
 }
 
+template <class Visit>
+void each_device(MemberEvidence& member, Visit visit) {
+  visit(member.power);
+  for (auto& set : member.outlets) visit(set.readings);
+}
+
+void end_off_run(PowerEvidence& power) {
+  power.offs = 0;
+  power.first_off_asked.reset();
+}
+
+void forget_off(PowerEvidence& power) { power.off_since.reset(); }
+
+void note_answer(PowerEvidence& evidence, Power power, const std::string& error, Instant asked,
+                 Instant now) {
+  evidence.last = power;
+  evidence.error = error;
+  evidence.last_answered = now;
+  evidence.asked = asked;
+}
+
+// Of the answer that was noted last. life: the host's last sign.
+void weigh_answer(PowerEvidence& evidence, std::optional<Instant> life, Instant asked,
+                  Instant now) {
+  if (evidence.last != Power::unknown)
+    evidence.unanswered_since.reset();
+  else if (!evidence.unanswered_since)
+    evidence.unanswered_since = asked;
+  switch (evidence.last) {
+    case Power::unknown:
+      return;  // says nothing either way: neither ends a run of "off" nor adds to it
+    case Power::on:
+      evidence.on_answered = now;
+      evidence.on_asked = asked;
+      forget_off(evidence);
+      end_off_run(evidence);
+      return;
+    case Power::off:
+      // A reading that was asked while the host still lived, and answered after its last sign, must
+      // not stand at the head of the run: then no later reading could complete the proof.
+      if (life && evidence.offs > 0 && *evidence.first_off_asked <= *life) evidence.offs = 0;
+      if (evidence.offs == 0) evidence.first_off_asked = asked;
+      if (!evidence.off_since) evidence.off_since = now;
+      evidence.off_asked = asked;
+      ++evidence.offs;
+      return;
+  }
+}
+
 }  // namespace
 
 std::optional<Instant> MemberEvidence::last_life() const {
@@ -85,11 +134,11 @@ void Evidence::note_life(MemberEvidence& member, Instant not_before, Duration la
   auto& power = member.power;
   const auto under_way =
       timing_.suspect_after + 2 * timing_.disk_interval + bmc_word_lasts(timing_) + late;
-  if (power.off_since && power.last == Power::off && not_before - *power.off_since > under_way) {
-    note_lie(member);
-  }
-  power.offs = 0;
-  power.first_off_asked.reset();
+  each_device(member, [&](PowerEvidence& device) {
+    if (device.off_since && device.last == Power::off && not_before - *device.off_since > under_way)
+      note_lie(member);
+    end_off_run(device);
+  });
   if (power.off_ordered && not_before - power.off_ordered->last > kPowerOffActsWithin)
     power.off_ordered.reset();
   if (member.operator_word &&
@@ -126,14 +175,14 @@ void Evidence::new_boot(MemberEvidence& member) {
   // A host that boots while its BMC reads off confirms that the BMC is another's.
   if (member.power.last != Power::off) member.power.silenced = kNoHost;
   member.power.off_ordered.reset();
-  member.power.off_since.reset();
-  member.power.offs = 0;
-  member.power.first_off_asked.reset();
+  each_device(member, forget_off);
+  each_device(member, end_off_run);
+  for (auto& set : member.outlets) set.switched.reset();
 }
 
 void Evidence::weigh_anew(MemberEvidence& member) {
   new_boot(member);
-  member.power.on_answered.reset();
+  each_device(member, [](PowerEvidence& device) { device.on_answered.reset(); });
 }
 
 // The proof `rebooted` (docs/proofs.md): a higher number of the same machine, and the earlier boot
@@ -160,11 +209,11 @@ void Evidence::on_stall(Instant now, Duration length) {
   resumes_by_ = observer_fit_ ? now + volume_patience(timing_) : resumes_by_ + length;
   if (asked_since_) asked_since_ = std::min(*asked_since_ + length, now);
   for (auto& member : table_) {
-    auto& power = member.power;
-    power.on_answered.reset();
-    power.offs = 0;
-    power.first_off_asked.reset();
-    power.off_since.reset();
+    each_device(member, [](PowerEvidence& device) {
+      device.on_answered.reset();
+      end_off_run(device);
+      forget_off(device);
+    });
     if (member.disk.timer_zero) member.disk.timer_zero = now;
     member.disk.same_read_issued.reset();
     member.disk.silence.leave_out(length, now);
@@ -278,7 +327,7 @@ BeatNews Evidence::on_beat(const Beat& beat, Instant now) {
   const bool distrusted = member.bmc_distrusted();
   // Of an earlier boot, or of a wardomd that starts and has no keeper yet: nothing that its BMC
   // said about the present one is a lie for that.
-  if (beat.incarnation.number < member.incarnation().number) member.power.off_since.reset();
+  if (beat.incarnation.number < member.incarnation().number) each_device(member, forget_off);
   note_life(member, now, {});
   return same && !learned && distrusted == member.bmc_distrusted() ? BeatNews::alive
                                                                    : BeatNews::changed;
@@ -331,7 +380,7 @@ SlotNews Evidence::on_slot(const CellSeen& cell, Instant issued, Instant now) {
     if (issued >= stall_ended_ || !disk.later_boot.since) disk.later_boot.seen(issued, now);
     if (!first) {
       disk.grew = true;
-      if (cell.incarnation.number < member.incarnation().number) member.power.off_since.reset();
+      if (cell.incarnation.number < member.incarnation().number) each_device(member, forget_off);
       note_life(member, disk.not_before.value_or(now), late_after_off_);
     }
     return same ? SlotNews::grew : SlotNews::changed;
@@ -362,38 +411,37 @@ SlotNews Evidence::on_slot(const CellSeen& cell, Instant issued, Instant now) {
 void Evidence::on_power(HostId host, Power power, const std::string& error, Instant asked,
                         Instant now) {
   if (!has(host)) return;
-  auto& evidence = at(host).power;
-  evidence.last = power;
-  evidence.error = error;
-  evidence.last_answered = now;
-  evidence.asked = asked;
+  auto& member = at(host);
+  note_answer(member.power, power, error, asked, now);
   if (identities_.of(host).disabled()) return forget_disabled_bmcs();
-  if (power != Power::unknown)
-    evidence.unanswered_since.reset();
-  else if (!evidence.unanswered_since)
-    evidence.unanswered_since = asked;
-  switch (power) {
-    case Power::unknown:
-      return;  // says nothing either way: neither ends a run of "off" nor adds to it
-    case Power::on:
-      evidence.on_answered = now;
-      evidence.on_asked = asked;
-      evidence.off_since.reset();
-      evidence.offs = 0;
-      evidence.first_off_asked.reset();
-      return;
-    case Power::off:
-      // A reading that was asked while the host still lived, and answered after its last sign, must
-      // not stand at the head of the run: then no later reading could complete the proof.
-      if (const auto life = at(host).last_life();
-          life && evidence.offs > 0 && *evidence.first_off_asked <= *life)
-        evidence.offs = 0;
-      if (evidence.offs == 0) evidence.first_off_asked = asked;
-      if (!evidence.off_since) evidence.off_since = now;
-      evidence.off_asked = asked;
-      ++evidence.offs;
-      return;
-  }
+  weigh_answer(member.power, member.last_life(), asked, now);
+}
+
+void Evidence::expect_outlets(HostId host, const std::vector<OutletSetSettings>& sets) {
+  for (const auto& settings : sets) at(host).outlets.push_back({settings});
+}
+
+void Evidence::on_outlets(HostId host, std::size_t set, const OutletAnswer& answer, Instant asked,
+                          Instant now) {
+  auto& member = at(host);
+  auto& seen = member.outlets.at(set);
+  // Agents are slow: an answer may be from before a stall of this host, or a boot of that one.
+  if (asked < stall_ended_ || (answer.state == OutletState::off && asked < member.boot_seen))
+    return;
+  seen.state = answer.state;
+  const auto power = answer.state == OutletState::on    ? Power::on
+                     : answer.state == OutletState::off ? Power::off
+                                                        : Power::unknown;
+  note_answer(seen.readings, power, answer.error, asked, now);
+  weigh_answer(seen.readings, member.last_life(), asked, now);
+  if (answer.state != OutletState::partly_on) return;
+  forget_off(seen.readings);
+  end_off_run(seen.readings);
+}
+
+void Evidence::on_outlets_switched(HostId host, std::size_t set, Instant now) {
+  at(host).outlets.at(set).switched = now;
+  on_power_off_ordered(host, now);
 }
 
 void Evidence::on_bmc_guid(HostId host, const Bits128& guid) {

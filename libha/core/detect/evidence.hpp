@@ -114,6 +114,15 @@ struct PowerEvidence {
   std::string error;
 };
 
+// One outlet set. Its readings are never mixed with another device's. What PowerEvidence says of
+// lies, witnesses and ordered power-offs is kept for the whole host, in MemberEvidence::power.
+struct OutletEvidence {
+  OutletSetSettings settings;
+  OutletState state{OutletState::unknown};  // of the newest reading
+  PowerEvidence readings{};                 // partly on counts as unknown
+  std::optional<Instant> switched{};        // when this host last ordered it off
+};
+
 // An operator says that this incarnation was seen switched off. A later sign of its life voids it.
 struct OperatorEvidence {
   Incarnation incarnation;
@@ -131,7 +140,8 @@ struct MemberEvidence {
   HostId host;
   BeatEvidence beats;
   SlotEvidence disk;
-  PowerEvidence power;
+  PowerEvidence power;  // its BMC
+  std::vector<OutletEvidence> outlets;
   std::optional<OperatorEvidence> operator_word;
   // The newest life that has told this daemon that it knows this host's present incarnation.
   std::optional<DaemonLife> knows_me;
@@ -161,8 +171,12 @@ struct MemberEvidence {
     const bool by_beat = beats.newest && beats.newest->incarnation.number > disk.incarnation.number;
     return by_beat ? beats.newest->incarnation : disk.incarnation;
   }
-  // Its BMC lies: nothing that it says about this boot, or an earlier one, counts. Of a boot that
-  // only others have seen yet, they know more than this host.
+  // Device 0 is the BMC; the outlet sets follow.
+  const PowerEvidence& readings_of(std::size_t device) const {
+    return device == 0 ? power : outlets[device - 1].readings;
+  }
+  // One of its power devices lies: nothing that any of them says about this boot, or an earlier
+  // one, counts. Of a boot that only others have seen yet, they know more than this host.
   bool bmc_distrusted() const {
     return power.lied || (power.turn % 2 == 1 && power.lied_in >= incarnation().number);
   }
@@ -212,6 +226,10 @@ class Evidence {
   void on_other_level(HostId host, const Levels& speaks) { at(host).foreign_speaks = speaks; }
   SlotNews on_slot(const CellSeen& cell, Instant issued, Instant now);
   void on_power(HostId host, Power power, const std::string& error, Instant asked, Instant now);
+  void expect_outlets(HostId host, const std::vector<OutletSetSettings>& sets);
+  void on_outlets(HostId host, std::size_t set, const OutletAnswer& answer, Instant asked,
+                  Instant now);
+  void on_outlets_switched(HostId host, std::size_t set, Instant now);
   // What wardom.toml says that the BMC must report, and what it does report in a new session.
   void expect_bmc_guid(HostId host, const Bits128& guid) { identities_.set_configured(host, guid); }
   void on_bmc_guid(HostId host, const Bits128& guid);

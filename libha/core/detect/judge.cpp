@@ -1,6 +1,7 @@
 #include "libha/core/detect/judge.hpp"
 
 #include "libha/core/base/host_text.hpp"
+#include "libha/core/detect/outlet_rules.hpp"
 #include "libha/core/detect/witnesses.hpp"
 
 namespace wardom::core {
@@ -94,14 +95,17 @@ Judgement judge(const Evidence& evidence, HostId host, bool verdict, bool volume
 
 namespace {
 
-// By the host's own signs and its own BMC.
-PowerProof power_readings(const Evidence& evidence, HostId host, Instant now) {
+// By the host's own signs and one of its power devices.
+PowerProof device_readings(const Evidence& evidence, HostId host, std::size_t device, Instant now) {
   const auto& member = evidence.of(host);
   const auto& timing = evidence.timing();
+  const auto& power = member.readings_of(device);
+  const auto* set = device == 0 ? nullptr : &member.outlets[device - 1];
   PowerProof proof;
-  proof.offs = member.power.offs;
+  proof.device = device;
+  proof.offs = power.offs;
   const auto life = member.last_life();
-  if (evidence.identities().of(host).disabled()) {
+  if (set == nullptr && evidence.identities().of(host).disabled()) {
     proof.missing = "its BMC is another machine's and is disabled";
     return proof;
   }
@@ -112,13 +116,17 @@ PowerProof power_readings(const Evidence& evidence, HostId host, Instant now) {
   // Read `on` within the last poll period before the first missed sign (or after it): then the
   // BMC was answering, and telling the truth, while the host lived.
   const auto lived = member.last_activity();
-  proof.credible = !member.bmc_distrusted() && member.power.on_answered &&
-                   *member.power.on_answered + bmc_word_lasts(timing) >= lived;
+  proof.credible =
+      !member.bmc_distrusted() &&
+      (set != nullptr ? read_on_before(member, *set, timing)
+                      : power.on_answered && *power.on_answered + bmc_word_lasts(timing) >= lived);
   // Silent for more than one interval, jitter included: a read *issued* so long after timer zero.
   proof.slot_silent = evidence.slot_stood(member, slot_misses_one(timing), now);
-  const bool life_older = member.power.first_off_asked && *life < *member.power.first_off_asked;
+  const bool life_older = power.first_off_asked && *life < *power.first_off_asked;
   if (member.bmc_distrusted())
-    proof.missing = "its BMC read off beside a life sign and is distrusted";
+    proof.missing = member.outlets.empty()
+                        ? "its BMC read off beside a life sign and is distrusted"
+                        : "a power device of it read off beside a life sign, so all are distrusted";
   else if (member.heard(now, timing))
     proof.missing = "it is still heard";
   else if (proof.offs < 2 || !life_older)
@@ -127,11 +135,24 @@ PowerProof power_readings(const Evidence& evidence, HostId host, Instant now) {
                         : "two readings off since the last life sign (now 0)";
   else if (!proof.credible)
     proof.missing = "a reading on within the poll period before the first missed sign";
+  else if (set != nullptr && is_contradicted(member, *set, timing))
+    proof.missing = "its outlets read off, but another of its power devices reads on";
   else if (!proof.slot_silent)
     proof.missing = "its slot silent for more than one heartbeat interval";
   else
     proof.complete = true;
   return proof;
+}
+
+// The first device that proves it; else the one that has read off most often.
+PowerProof power_readings(const Evidence& evidence, HostId host, Instant now) {
+  auto best = device_readings(evidence, host, 0, now);
+  const auto sets = evidence.of(host).outlets.size();
+  for (std::size_t device = 1; device <= sets && !best.complete; ++device)
+    if (const auto next = device_readings(evidence, host, device, now);
+        next.complete || next.offs > best.offs)
+      best = next;
+  return best;
 }
 
 }  // namespace
@@ -142,12 +163,13 @@ PowerProof power_proof(const Evidence& evidence, HostId host, Instant now) {
   if (!proof.complete) return proof;
   MemberSet explained;
   explained.set(evidence.index_of(host));
-  auto missing = missing_witnesses(evidence, host, now);
+  auto missing = missing_witnesses(evidence, host, proof.device, now);
   while ((missing &= ~explained).any()) {
     std::size_t next = 0;
     while (!missing.test(next)) ++next;
     const HostId witness = evidence.members()[next];
-    if (!power_readings(evidence, witness, now).complete) {
+    const auto theirs = power_readings(evidence, witness, now);
+    if (!theirs.complete) {
       proof.complete = false;
       proof.missing = "a sign of life from every other host since its BMC read off, to show that "
                       "no other machine was powered off";
@@ -155,7 +177,7 @@ PowerProof power_proof(const Evidence& evidence, HostId host, Instant now) {
       break;
     }
     explained.set(next);
-    missing |= missing_witnesses(evidence, witness, now);
+    missing |= missing_witnesses(evidence, witness, theirs.device, now);
   }
   return proof;
 }

@@ -52,6 +52,7 @@ struct PowerProof {
   // All that is missing is a sign of life from this host, whose own BMC does not explain its
   // silence: a power-off may have hit it instead (witnesses.hpp).
   HostId witness;
+  std::size_t device{0};  // that all this is about, as for MemberEvidence::readings_of
 };
 PowerProof power_proof(const Evidence& evidence, HostId host, Instant now);
 

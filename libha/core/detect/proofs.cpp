@@ -101,8 +101,10 @@ Wait earlier_lease(const Evidence& evidence, const MemberEvidence& member,
                   seen ? disk.earlier->slot : *disk.slot, now);
 }
 
-std::string power_detail(const MemberEvidence& member) {
-  return "BMC read off " + std::to_string(member.power.offs) +
+std::string power_detail(const MemberEvidence& member, const PowerProof& proof) {
+  const auto device =
+      proof.device == 0 ? "BMC" : "outlets " + member.outlets[proof.device - 1].settings.name;
+  return device + " read off " + std::to_string(proof.offs) +
          " times, no life sign since the first, slot silent";
 }
 
@@ -124,7 +126,7 @@ std::optional<ProofAbout> without_waiting(const MemberEvidence& member,
   }
   if (incarnation.number <= member.incarnation().number && power.complete) {
     about.proof = Proof::power_off;
-    about.detail = power_detail(member);
+    about.detail = power_detail(member, power);
     return about;
   }
   const auto& word = member.operator_word;

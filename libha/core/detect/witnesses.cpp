@@ -22,8 +22,7 @@ Instant earliest_power_off(const MemberEvidence& member, const Timing& timing) {
 
 // nullopt: no power-off explains the reading at `off`.
 std::optional<PowerOff> power_off_before(const Evidence& evidence, const MemberEvidence& member,
-                                         Instant off) {
-  const auto& power = member.power;
+                                         const PowerEvidence& power, Instant off) {
   const auto earliest = earliest_power_off(member, evidence.timing());
   // While this host has decided, no other has sent one.
   const auto decides = evidence.deciding_since();
@@ -31,8 +30,8 @@ std::optional<PowerOff> power_off_before(const Evidence& evidence, const MemberE
   std::optional<PowerOff> found;
   if (const bool hung = power.on_asked >= earliest; off >= earliest && (hung || others_may))
     found = PowerOff{earliest, hung};
-  if (power.off_ordered && power.off_ordered->first <= off) {
-    const auto first = power.off_ordered->first;
+  if (const auto& ordered = member.power.off_ordered; ordered && ordered->first <= off) {
+    const auto first = ordered->first;
     found = PowerOff{found && others_may ? std::min(first, earliest) : first, true};
   }
   // A BMC may read on for a moment after the power has gone.
@@ -53,12 +52,13 @@ bool seen_alive_after(const Evidence& evidence, const MemberEvidence& witness, I
 
 }  // namespace
 
-MemberSet missing_witnesses(const Evidence& evidence, HostId host, Instant now) {
+MemberSet missing_witnesses(const Evidence& evidence, HostId host, std::size_t device,
+                            Instant now) {
   MemberSet missing;
-  const auto& power = evidence.of(host).power;
+  const auto& power = evidence.of(host).readings_of(device);
   if (!power.off_since) return missing;
   const auto off = *power.off_since;
-  const auto cause = power_off_before(evidence, evidence.of(host), off);
+  const auto cause = power_off_before(evidence, evidence.of(host), power, off);
   if (!cause) return missing;
   const auto lived_then = cause->from - slot_misses_one(evidence.timing());
   for (const HostId other : evidence.members()) {

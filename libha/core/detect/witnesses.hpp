@@ -7,8 +7,8 @@
 
 namespace wardom::core {
 
-// The members that lived until the BMC of `host` went off, and have not been seen alive since. None
-// where that BMC went off with its host's silence, as in a power cut.
-MemberSet missing_witnesses(const Evidence& evidence, HostId host, Instant now);
+// The members that lived until that power device of `host` went off, and have not been seen alive
+// since. None where it went off with its host's silence, as in a power cut.
+MemberSet missing_witnesses(const Evidence& evidence, HostId host, std::size_t device, Instant now);
 
 }  // namespace wardom::core

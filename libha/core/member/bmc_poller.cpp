@@ -27,7 +27,16 @@ bool distrusted_in_known_boot(const MemberEvidence& member) {
   return member.bmc_distrusted() && !member.incarnation().is_none();
 }
 
-const char* trust_change_text(const MemberEvidence& member, bool distrusted) {
+// The record of a lie names the host, and not the device.
+std::string lying_device_text(const MemberEvidence& member) {
+  if (member.outlets.empty()) return "its BMC read off beside a life sign and is distrusted";
+  std::string devices = "its BMC";
+  for (const auto& set : member.outlets) devices += " or its outlets " + set.settings.name;
+  return devices + " read off beside a life sign, so all its power devices are distrusted";
+}
+
+std::string trust_change_text(const MemberEvidence& member, bool distrusted) {
+  if (distrusted && !member.outlets.empty()) return lying_device_text(member);
   if (!distrusted)
     return member.power.lied_in >= member.incarnation().number
                ? "an operator calls its BMC mended: it is trusted again"
@@ -45,7 +54,8 @@ BmcPoller::BmcPoller(const MemberSettings& settings, Evidence& evidence, const B
       evidence_(evidence),
       board_(board),
       decider_(decider),
-      reported_(settings.members.size()) {}
+      reported_(settings.members.size()),
+      outlets_(settings, evidence, decider.inquiries()) {}
 
 void BmcPoller::on_power(const PowerSeen& answer, Turn& turn) {
   const auto found = pending_.find(answer.ticket);
@@ -76,6 +86,8 @@ void BmcPoller::poll(const LockView& lock, bool may_act, Turn& turn) {
   const auto timeout = 3 * settings_.timing.bmc_timeout;
   std::erase_if(pending_, [&](const auto& one) { return now - one.second.sent > timeout; });
   const bool was_polling = std::exchange(next_poll_, Instant::never()) != Instant::never();
+  polls_ = lock.mine || lock.backup || (polls_ && !may_act);
+  outlets_.poll(polls_, turn);
   if (!lock.mine && !lock.backup && !(was_polling && !may_act)) return;
   for (HostId host : settings_.with_bmc) {
     if (host == settings_.self || decider_.inquiries().contains(host)) continue;
@@ -120,7 +132,7 @@ void BmcPoller::review_power_off(HostId host, Turn& turn) {
   if (power.offs == 0) return;
   const auto proof = power_proof(evidence_, host, now);
   if (proof.complete) evidence_.set_silenced(host, kNoHost);
-  if (proof.witness == kNoHost || power.silenced != kNoHost) return;
+  if (proof.device != 0 || proof.witness == kNoHost || power.silenced != kNoHost) return;
   const auto& witness = evidence_.of(proof.witness);
   if (witness.heard(now, settings_.timing) || witness.power.last == Power::off ||
       !witness.disk.silence.lasted(disk_silent_after(settings_.timing)))
@@ -178,11 +190,14 @@ LyingBmc BmcPoller::unrecorded_liar(std::uint64_t beat_number) const {
 }
 
 void BmcPoller::add_problems(std::vector<Problem>& list, const LockView& lock, Instant now) const {
+  outlets_.add_problems(list, now);
   for (HostId host : settings_.members)
     if (distrusted_in_known_boot(evidence_.of(host)))
-      list.push_back({"its BMC read off beside a life sign and is distrusted", host_text(host),
-                      "mend the BMC, or name the right one in wardom.toml; then run `wardomctl "
-                      "host trust-bmc " +
+      list.push_back({lying_device_text(evidence_.of(host)), host_text(host),
+                      std::string("mend the ") +
+                          (evidence_.of(host).outlets.empty() ? "BMC" : "device") +
+                          ", or name the right one in wardom.toml; then run `wardomctl host "
+                          "trust-bmc " +
                           host_text(host) + "`, or boot that host anew",
                       false, Scope::domain});
   for (HostId host : settings_.members) {

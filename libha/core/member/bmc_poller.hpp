@@ -3,6 +3,7 @@
 // when it dies, or is not trusted, its recovery waits for its lease.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -13,6 +14,7 @@
 #include "libha/core/detect/evidence.hpp"
 #include "libha/core/lock/lock.hpp"
 #include "libha/core/member/member_settings.hpp"
+#include "libha/core/member/outlet_poller.hpp"
 #include "libha/core/model/board.hpp"
 #include "libha/core/model/problem.hpp"
 #include "libha/core/model/turn.hpp"
@@ -28,6 +30,7 @@ class BmcPoller {
 
   // The answer to a poll of this class or of the decider.
   void on_power(const PowerSeen& answer, Turn& turn);
+  void on_outlets(const OutletAnswer& answer, Turn& turn) { outlets_.on_answer(answer, turn); }
   // The answer is not awaited, or is one more `on` of a host that is not being investigated.
   bool is_routine(const PowerSeen& answer) const;
 
@@ -36,7 +39,7 @@ class BmcPoller {
   // Records this turn's power-offs and whom they have silenced, and reports each change of a BMC's
   // health once.
   void review(const LockView& lock, Turn& turn);
-  Instant next_deadline() const { return next_poll_; }
+  Instant next_deadline() const { return std::min(next_poll_, outlets_.next_deadline()); }
 
   // A lying BMC that the leading decision, which all hosts read, does not list yet. Several take
   // turns, by the number of the beat that carries them.
@@ -70,6 +73,8 @@ class BmcPoller {
   ByHost<Instant> due_;
   Instant next_poll_{Instant::never()};  // the earliest of `due_` that is this host's to make
   std::vector<Reported> reported_;       // by member
+  OutletPoller outlets_;                 // read by the hosts that poll BMCs
+  bool polls_{false};
 };
 
 }  // namespace wardom::core

@@ -432,6 +432,7 @@ void Member::take(const OtherLevel& seen, Turn&) {
 void Member::take(const Load& load, Turn&) { beats_->on_load(load); }
 
 void Member::take(const BmcIdentified& bmc, Turn&) { evidence_.on_bmc_guid(bmc.host, bmc.guid); }
+void Member::take(const OutletAnswer& answer, Turn& turn) { bmcs_->on_outlets(answer, turn); }
 void Member::take(const PowerSeen& answer, Turn& turn) { bmcs_->on_power(answer, turn); }
 void Member::take(const PowerOffTaken& taken, Turn& turn) { decider_->on_power_off(taken, turn); }
 

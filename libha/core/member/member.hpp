@@ -154,6 +154,7 @@ class Member {
   void take(const OtherLevel& seen, Turn& turn);
   void take(const Load& load, Turn& turn);
   void take(const BmcIdentified& bmc, Turn& turn);
+  void take(const OutletAnswer& answer, Turn& turn);
   void take(const PowerSeen& answer, Turn& turn);
   void take(const PowerOffTaken& taken, Turn& turn);
   void take(const RingMembers& members, Turn& turn);

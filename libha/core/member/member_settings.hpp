@@ -8,6 +8,7 @@
 #include "libha/core/base/ids.hpp"
 #include "libha/core/base/level.hpp"
 #include "libha/core/base/timing.hpp"
+#include "libha/core/model/outlets.hpp"
 #include "libha/core/model/target_settings.hpp"
 #include "libha/core/placement/placing.hpp"
 #include "libha/core/site/guard.hpp"
@@ -20,6 +21,7 @@ struct MemberSettings {
   std::vector<HostId> members;            // sorted by id, self included
   std::vector<HostId> with_bmc;           // members whose BMC is configured
   std::map<HostId, Bits128> bmc_guids{};  // what their BMCs must report, according to wardom.toml
+  std::map<HostId, std::vector<OutletSetSettings>> outlets{};  // confirmed, in their order
   GuardSettings guard{};
   Timing timing;
   std::uint64_t config_digest{0};  // as in a beat

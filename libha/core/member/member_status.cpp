@@ -87,6 +87,11 @@ std::vector<HostView> view_hosts(const MemberSettings& settings, const Evidence&
     view.disk = disk.test(evidence.index_of(host));
     view.power = member.power.last;
     view.power_known = member.power.last_answered.has_value();
+    for (const auto& set : member.outlets)
+      if (view.power == Power::unknown && set.readings.last != Power::unknown) {
+        view.power = set.readings.last;
+        view.power_known = true;
+      }
     view.speaks = levels_supported_by(host, settings, evidence);
     if (self)
       view.since_life = Duration::zero();

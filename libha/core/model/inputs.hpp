@@ -14,6 +14,7 @@
 #include "libha/core/base/step.hpp"
 #include "libha/core/base/time.hpp"
 #include "libha/core/model/guest_change.hpp"
+#include "libha/core/model/outlets.hpp"
 #include "libha/core/model/quorum_device.hpp"
 #include "libha/core/model/records.hpp"
 
@@ -327,7 +328,7 @@ using Input =
                  HostOffers, HostMisses, ActDone, Protect, Unprotect, GuestUp, StartGuest,
                  StopGuest, MigrateGuest, HookAllowed, PleaseAssign, Load, OperatorAsk,
                  OperatorAnswer, DeviceSet, DeviceLost, RingFormed, VoteTaken, MachineStops,
-                 BmcIdentified,
+                 BmcIdentified, OutletAnswer,
                  HypervisorSilent, Leaving>;
 
 // ---- orders -------------------------------------------------------------------------------------
@@ -439,6 +440,7 @@ struct Orders {
   std::vector<FormRing> form_ring;
   std::vector<SwitchOff> switch_off;
   std::vector<AskPower> ask_power;
+  std::vector<OutletOrder> outlets;
   std::vector<ReadCells> reads;
   std::vector<ListStart> list_starts;
   std::vector<SettleStart> settle_starts;
@@ -465,6 +467,7 @@ struct Orders {
     visit(form_ring);
     visit(switch_off);
     visit(ask_power);
+    visit(outlets);
     visit(reads);
     visit(list_starts);
     visit(settle_starts);
