@@ -97,6 +97,16 @@ TEST_CASE("time_for_a_crash_dump_is_kept_although_corosync_has_dropped_the_host"
   CHECK(sim.time_to_verdict(victim) < ms(125000));
 }
 
+TEST_CASE("a_peer_that_returns_does_not_begin_the_wait_anew") {
+  Hung sim(1, 5, ms(30000));
+  sim.d.kill_daemon(*sim.d.hosts[4]);
+  sim.run_for(ms(2000));
+  sim.hang(2);
+  sim.run_for(ms(25000));
+  sim.d.start_daemon(*sim.d.hosts[4]);
+  CHECK(sim.orders_off_within(ms(7000)));
+}
+
 TEST_CASE("a_stall_of_the_observer_costs_no_more_than_its_length") {
   const auto victim = GENERATE(as<std::size_t>{}, 0, 2);
   const auto stall = ms(GENERATE(1200, 2400));
@@ -158,6 +168,18 @@ TEST_CASE("every_veto_outlasts_the_wait") {
     for (std::size_t other = 0; other < 7; ++other)
       if (other != 2) strike(d, {0, Time{0}, FaultKind::cut_pair, 2, other, kForEver});
     sim.strike_now(FaultKind::storage_stall, 2, kForEver);
+  }
+  SECTION("a member beyond a split hears it") {
+    for (const std::size_t apart : {6U, 7U})
+      for (std::size_t other = 0; other < 6; ++other)
+        strike(d, {0, Time{0}, FaultKind::cut_pair, apart, other, kForEver});
+    sim.run_for(ms(1500));
+    sim.strike_now(FaultKind::storage_stall, 7, ms(4000));
+  }
+  SECTION("its wardomd is down and its storage stalls") {
+    d.kill_daemon(*d.hosts[2]);
+    sim.run_for(ms(3000));
+    sim.strike_now(FaultKind::storage_stall, 2, ms(4000));
   }
   SECTION("its slot grows") { sim.strike_now(FaultKind::cut_all, 2, kForEver); }
   SECTION("it owns no guest") {

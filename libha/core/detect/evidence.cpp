@@ -315,7 +315,8 @@ BeatNews Evidence::on_beat(const Beat& beat, Instant now) {
   beats.sequence[link] = beat.sequence;
   beats.last[link] = now;
   member.foreign_speaks.reset();
-  if (!same && beats.newest) note_lost_hosts(*beats.newest, beat, now);
+  if (!same && beats.newest && beats.newest->run == beat.run)
+    note_lost_hosts(*beats.newest, beat, now);
   beats.newest = beat;
   if (!own_.is_none() && beat.word.knows >= own_.number) {
     const DaemonLife life{beat.incarnation, beat.epoch};

@@ -50,6 +50,20 @@ bool misses(const Evidence& evidence, const MemberEvidence& peer, HostId host, I
   return !hears.test(evidence.index_of(host)) && hears.test(evidence.index_of(evidence.self()));
 }
 
+// By a member whose beats do not arrive here.
+bool heard_beyond_a_split(const Evidence& evidence, HostId host, Instant now) {
+  const auto& timing = evidence.timing();
+  return std::ranges::any_of(evidence.members(), [&](HostId other) {
+    const auto& peer = evidence.of(other);
+    if (other == host || other == evidence.self() || peer.heard(now, timing) ||
+        !peer.slot_fresh(now, timing, evidence.read_horizon()) ||
+        !peer.daemon_progresses(now, timing))
+      return false;
+    const auto& slot = peer.disk.slot;
+    return slot && (slot->sees_mgmt | slot->sees_storage).test(evidence.index_of(host));
+  });
+}
+
 // Why the hosts' own word is not enough; empty: it is.
 std::string why_no_majority(const Evidence& evidence, HostId host, Instant now) {
   const auto& member = evidence.of(host);
@@ -60,9 +74,16 @@ std::string why_no_majority(const Evidence& evidence, HostId host, Instant now) 
   const auto& beat = member.beats.newest;
   if (beat && beat->incarnation == member.incarnation() && (beat->restarting || beat->leaving))
     return "its wardomd was stopped in order";
+  // Beats that had ended before its slot stopped say nothing of the host.
+  const auto& timing = evidence.timing();
+  if (member.heard_booting(now, timing) ||
+      (member.disk.not_before && !member.daemon_progresses(*member.disk.not_before, timing)))
+    return "its wardomd was not working when its slot stopped";
+  if (heard_beyond_a_split(evidence, host, now))
+    return "another member's slot says that it hears it";
   const auto& members = evidence.members();
   const auto missing = static_cast<std::size_t>(std::ranges::count_if(members, [&](HostId other) {
-    if (other == evidence.self()) return !member.heard(now, evidence.timing());
+    if (other == evidence.self()) return !member.heard(now, timing);
     return other != host && misses(evidence, evidence.of(other), host, now);
   }));
   if (2 * missing > members.size()) return {};
