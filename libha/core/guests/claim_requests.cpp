@@ -22,6 +22,17 @@ void ClaimRequests::add_start(const StartGuest& start, Instant now) {
   request.entry.manager = Manager::pacemaker;
 }
 
+void ClaimRequests::add_operator_start(Ticket ticket, const GuestEntry& record, Instant deadline,
+                                       Instant now) {
+  GuestEntry entry;
+  entry.guest = record.guest;
+  entry.name = record.name;
+  entry.priority = record.priority;
+  entry.wanted = record.wanted;
+  entry.manager = Manager::wardom;
+  requests_[record.guest] = {ticket, std::move(entry), deadline, now, true};
+}
+
 void ClaimRequests::fail(GuestId guest, int exit_code, const std::string& why, Turn& turn) {
   const auto found = requests_.find(guest);
   if (found == requests_.end()) return;
@@ -43,7 +54,7 @@ void ClaimRequests::reply_to_fulfilled(Turn& turn) {
     const auto* seen = guests_.find(at->first);
     bool done = own != nullptr;
     if (at->second.start)
-      done = done && !own->parting && own->manager == Manager::pacemaker &&
+      done = done && !own->parting && own->manager == at->second.entry.manager &&
              own->wanted == Wanted::running && runs(seen) && seen->running != Running::crashed;
     if (done) reply(at->second, true, 0, "", turn);
     at = done ? requests_.erase(at) : std::next(at);

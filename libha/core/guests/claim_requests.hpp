@@ -1,5 +1,6 @@
-// Open requests for this host to claim a guest: to protect it, or to start it for Pacemaker. Asks
-// the decider for the assignment, and replies once the outcome is stored or the time is over.
+// Open requests for this host to claim a guest: to protect it, or to start it for Pacemaker or an
+// operator. Asks the decider for the assignment, and replies once the outcome is stored or the time
+// is over.
 #pragma once
 
 #include <map>
@@ -18,7 +19,7 @@ struct ClaimRequest {
   GuestEntry entry;
   Instant deadline;
   Instant ask_again;
-  bool start{false};  // by Pacemaker: the guest is to run here
+  bool start{false};  // the guest is to run here, under `entry.manager`
 };
 
 class ClaimRequests {
@@ -26,9 +27,11 @@ class ClaimRequests {
   ClaimRequests(const Board& board, const OwnTable& table, const LocalGuests& guests)
       : board_(board), table_(table), guests_(guests) {}
 
-  // These two replace an open request for the same guest without a reply.
+  // These three replace an open request for the same guest without a reply.
   void add_protect(Ticket ticket, const GuestEntry& entry, Turn& turn);
   void add_start(const StartGuest& start, Instant now);
+  // By the guest's newest record. If the start fails, the guest is wanted as `record` says.
+  void add_operator_start(Ticket ticket, const GuestEntry& record, Instant deadline, Instant now);
 
   // Ends the guest's request, if there is one.
   void fail(GuestId guest, int exit_code, const std::string& why, Turn& turn);

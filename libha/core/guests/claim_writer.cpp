@@ -49,7 +49,8 @@ GuestEntry ClaimWriter::draft_start(GuestId guest, const ClaimRequest* request) 
   }
   if (claim.name.empty()) claim.name = asked.name;
   if (asked.isolation) claim.isolation = asked.isolation;
-  claim.manager = Manager::pacemaker;
+  claim.manager = asked.manager;
+  if (claim.manager == Manager::wardom) claim.failures = 0;
   claim.wanted = Wanted::running;
   if (claim.xml.empty()) claim.reason = "nothing is recorded of it, and its start names no XML";
   return claim;

@@ -179,10 +179,9 @@ void FailureHandler::add_problems(std::vector<Problem>& list) const {
         failure ? describe_failure(*failure) : "is off, and libvirt does not say why";
     if (left) what += "; " + why_left(own, response_to(*failure, own, policy_));
     list.push_back({std::move(what), own.name,
-                    failure == Failure::io_error ? "look at its disks' storage on this host"
-                    : table_.me().stays_up
-                        ? "`wardomctl guest unprotect`, start it, `guest protect`"
-                        : "start it on this host: `virsh start " + own.name + "`"});
+                    failure == Failure::io_error
+                        ? "look at its disks' storage on this host"
+                        : "start it: `wardomctl guest retry " + own.name + "`"});
   }
 }
 

@@ -61,6 +61,7 @@ class OwnTable {
   bool released_all() const;
 
   HostId self() const { return evidence_.self(); }
+  const Board& board() const { return board_; }
   const VolumeReady& me() const { return me_; }
   bool loaded() const { return loaded_; }
   // A verdict names this incarnation.

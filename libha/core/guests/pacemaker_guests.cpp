@@ -109,7 +109,8 @@ void PacemakerGuests::tick(Turn& turn) {
     at = done ? stops_.erase(at) : std::next(at);
   }
   for (const auto& [guest, request] : requests_.all())
-    if (request.start) advance_start(guest, request, turn);
+    if (request.start && request.entry.manager == Manager::pacemaker)
+      advance_start(guest, request, turn);
 }
 
 // true: no QEMU of the guest is left here, none will appear, and the volume says so.

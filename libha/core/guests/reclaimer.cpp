@@ -1,6 +1,8 @@
 #include "libha/core/guests/reclaimer.hpp"
 
+#include <algorithm>
 #include <cstddef>
+#include <vector>
 
 #include "libha/core/guests/board_queries.hpp"
 
@@ -13,10 +15,14 @@ constexpr Duration kReclaimPause = std::chrono::seconds{15};
 }  // namespace
 
 void Reclaimer::tick(bool machine_stops, Turn& turn) {
+  next_yield_ = Instant::never();
+  if (std::erase_if(left_alone_, [&](const auto& one) { return turn.now.at >= one.second; }) > 0)
+    scanned_ = {};
   if (machine_stops) {
     found_any_ = false;
     return;
   }
+  yield_earlier_boots(turn);
   const auto revisions = input_revisions(board_, table_, guests_);
   if (turn.now.at < next_scan_ || (revisions == scanned_ && !found_any_) || !guests_.connected())
     return;
@@ -42,10 +48,41 @@ void Reclaimer::tick(bool machine_stops, Turn& turn) {
   if (found_any_) next_scan_ = turn.now.at + kReclaimPause;
 }
 
+// The keeper has begun this incarnation only when nothing of the earlier one was left. The guest
+// may have been started just before that one's end, unrecorded, so its writes are waited out.
+void Reclaimer::yield_earlier_boots(Turn& turn) {
+  const auto* leading = board_.leading_decision();
+  if (!guests_.connected() || leading == nullptr || leading->guardian != DomainId{}) return;
+  std::vector<GuestId> due;
+  for (const auto& own : table_.entries()) {
+    if (own.holder.number >= table_.me().incarnation.number || own.phase != GuestPhase::holding ||
+        own.hand_over || !is_off_here(own) ||
+        board_.verdict_on(table_.self(), own.holder) != nullptr)
+      continue;
+    const auto quiet = guests_.last_activity(own.guest) + late_wait(table_.me().late_writes);
+    if (turn.now.at >= quiet)
+      due.push_back(own.guest);
+    else
+      next_yield_ = std::min(next_yield_, quiet);
+  }
+  for (const auto& guest : due) {
+    auto& own = *table_.change(guest);
+    mark_yielded(own, "was off when this host's earlier boot ended", turn.now.wall);
+    turn.note({Severity::notice, "target", table_.self(), guest, RecoveryId{}, Step::none,
+               own.name + " " + own.reason + ": yielded"});
+    next_scan_ = turn.now.at;
+  }
+}
+
 bool Reclaimer::is_unowned(const GuestEntry& own) const {
+  return !table_.owns(own) && !requests_.contains(own.guest) && !left_alone_.contains(own.guest) &&
+         is_off_here(own);
+}
+
+// It is off on purpose, libvirt has it here, and no host has had it since.
+bool Reclaimer::is_off_here(const GuestEntry& own) const {
   if (own.wanted != Wanted::stopped || own.manager != Manager::wardom || own.xml.empty() ||
-      had_by(own) == Generation{} || table_.owns(own) || starter_.contains(own.guest) ||
-      requests_.contains(own.guest))
+      had_by(own) == Generation{} || starter_.contains(own.guest))
     return false;
   const auto* newest = find_newest_claim(board_, own.guest);
   const auto* seen = guests_.find(own.guest);
@@ -55,7 +92,9 @@ bool Reclaimer::is_unowned(const GuestEntry& own) const {
 }
 
 Instant Reclaimer::next_deadline() const {
-  return found_any_ && guests_.connected() ? next_scan_ : Instant::never();
+  auto next = found_any_ && guests_.connected() ? next_scan_ : Instant::never();
+  for (const auto& [guest, until] : left_alone_) next = std::min(next, until);
+  return std::min(next, next_yield_);
 }
 
 }  // namespace wardom::core

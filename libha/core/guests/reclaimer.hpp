@@ -1,6 +1,10 @@
 // Protects again the guests that were off when an earlier boot of this host, or its lease, ended,
-// and that have gone nowhere else since. Nobody could start them otherwise.
+// and that have gone nowhere else since. `virsh start` could not start them otherwise.
+// Those of an earlier boot are yielded first, so that they need not wait for a verdict on it
+// (decision 0041).
 #pragma once
+
+#include <map>
 
 #include "libha/core/guests/claim_requests.hpp"
 #include "libha/core/guests/input_revisions.hpp"
@@ -14,25 +18,31 @@ namespace wardom::core {
 
 class Reclaimer {
  public:
-  Reclaimer(const Board& board, const OwnTable& table, const LocalGuests& guests,
+  Reclaimer(const Board& board, OwnTable& table, const LocalGuests& guests,
             ClaimRequests& requests, const Starter& starter)
       : board_(board), table_(table), guests_(guests), requests_(requests), starter_(starter) {}
 
   // Requests a batch of such guests, unless the machine shuts down.
   void tick(bool machine_stops, Turn& turn);
+  // Another host is about to start the guest.
+  void leave_alone(GuestId guest, Instant until) { left_alone_[guest] = until; }
   Instant next_deadline() const;
 
  private:
+  void yield_earlier_boots(Turn& turn);
   bool is_unowned(const GuestEntry& own) const;
+  bool is_off_here(const GuestEntry& own) const;
 
   const Board& board_;
-  const OwnTable& table_;
+  OwnTable& table_;
   const LocalGuests& guests_;
   ClaimRequests& requests_;
   const Starter& starter_;
   InputRevisions scanned_;
   bool found_any_{false};  // in the last scan, so another one follows
   Instant next_scan_{};
+  Instant next_yield_{Instant::never()};
+  std::map<GuestId, Instant> left_alone_;
 };
 
 }  // namespace wardom::core

@@ -117,6 +117,8 @@ void Starter::claim_after_listing(const Assignment& assignment, Turn& turn) {
   const GuestId guest = assignment.guest;
   const auto* request = requests_.find(guest);
   if (assignment.cause == Cause::protect) {
+    // A start by the record brings no definition to protect.
+    if (request != nullptr && request->start && request->entry.xml.empty()) request = nullptr;
     write_claim(assignment, ClaimWriter::draft_protection(guest, request), turn);
     if (request != nullptr && request->ticket == Ticket{})
       starts_.at(guest).reclaims = had_by(request->entry);
@@ -127,7 +129,11 @@ void Starter::claim_after_listing(const Assignment& assignment, Turn& turn) {
   } else {
     auto claim = writer_.draft_start(guest, request);
     const std::string refusal = claim.reason;
+    const bool was_off = request != nullptr && request->entry.manager == Manager::wardom &&
+                         request->entry.wanted == Wanted::stopped;
     write_claim(assignment, std::move(claim), turn);
+    if (const auto begun = starts_.find(guest); begun != starts_.end())
+      begun->second.was_off = was_off;
     if (!refusal.empty()) requests_.fail_start(guest, refusal, turn);
   }
 }
@@ -255,7 +261,10 @@ void Starter::check(GuestId guest, PendingStart& pending, Turn& turn) {
     if (const auto* seen = guests_.find(guest)) recorder_.record_state(*seen, turn);
     return;
   }
-  if (is_recovery(cause) && record != nullptr && is_tombstone(*record->entry))
+  const auto* own = table_.find(guest);
+  const bool by_operator =
+      cause == Cause::start && own != nullptr && own->manager == Manager::wardom;
+  if ((is_recovery(cause) || by_operator) && record != nullptr && is_tombstone(*record->entry))
     return refuse(guest, pending, "its protection has ended on " + host_text(record->host), turn);
   if (!guests_.responsive())
     return refuse(guest, pending, "libvirt does not answer on this host", turn);
@@ -619,8 +628,10 @@ void Starter::withdraw_protection(GuestId guest, const std::string& reason, Turn
 
 void Starter::conclude(GuestId guest, GuestPhase phase, const std::string& reason, Turn& turn) {
   const bool replied = step_of<Cancelling>(guest) != nullptr;
-  starts_.erase(guest);
+  const auto ended = starts_.extract(guest);
   if (!writer_.conclude(guest, phase, reason, turn)) return;
+  if (phase == GuestPhase::refused && ended && ended.mapped().was_off)
+    table_.change(guest)->wanted = Wanted::stopped;
   if (phase == GuestPhase::holding)
     timeouts_.erase(guest);
   else if (!replied)

@@ -139,6 +139,7 @@ class Starter {
     std::optional<Generation> reclaims{};
     // Of a cold start; none for a guest that already ran, or that arrives by migration.
     std::optional<StartWatch> watch{};
+    bool was_off{false};  // on purpose, before an operator's start: a refusal leaves it so
   };
 
   template <class State>

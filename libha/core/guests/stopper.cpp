@@ -102,6 +102,7 @@ StopPlan Stopper::inherited_plan(const GuestEntry& own, Turn& turn) {
   StopPlan plan{"stopped by Pacemaker"};
   plan.writes_late = own.anew != Anew::no;
   if (own.wanted == Wanted::stopped) {
+    if (own.manager == Manager::wardom) plan.why = "stopped by an operator";
     plan.shutdown_timeout = timing_.shutdown_patience;
     return plan;
   }
@@ -209,6 +210,12 @@ void Stopper::shut_down(GuestId guest, StopSequence& sequence, ShuttingDown& ste
 bool Stopper::finish(GuestId guest, const StopPlan& plan, const std::string& how, Turn& turn) {
   auto* own = table_.change(guest);
   if (own == nullptr || !table_.holds(*own)) return false;
+  if (plan.keeps) {
+    own->parting = false;
+    turn.note({Severity::notice, "target", table_.self(), guest, RecoveryId{}, Step::none,
+               own->name + ": " + how + "; it stays off", WallTime{}, Event::guest_shut_down});
+    return true;
+  }
   if (plan.for_maintenance) own->anew = Anew::elsewhere;
   mark_yielded(*own, plan.why + ": " + how + ", then yielded", turn.now.wall);
   own->recovery = plan.recovery;

@@ -1,6 +1,6 @@
 // Stops guests that this host holds and yields them, so that they can start anew or elsewhere.
 // Every such stop takes this way: an isolation response, a failure, maintenance, this host's
-// shutdown, a stop by Pacemaker.
+// shutdown, a stop by Pacemaker or by an operator.
 //
 //   Recording -> ShuttingDown -> Killing -> Draining -> yielded
 //
@@ -40,6 +40,7 @@ struct StopPlan {
   bool failed{false};                          // it cannot react to its power button
   bool writes_late{false};                     // its disks have failed too
   bool for_maintenance{false};                 // since it cannot migrate
+  bool keeps{false};                           // it is not yielded, but stays here, off
 };
 
 class Stopper {

@@ -17,7 +17,6 @@ Target::Target(const Evidence& evidence, Board& board, const Capacity& capacity,
       requests_(board, table_, guests_),
       starter_(evidence, board, table_, guests_, kill_list_, late_writes_, recorder_, requests_,
                settings.parallel_starts),
-      hook_gate_(board, table_, kill_list_, requests_, starter_),
       stopper_(evidence.timing(), board, table_, guests_, late_writes_, starter_,
                settings.isolation),
       pacemaker_(table_, guests_, late_writes_, requests_, starter_, stopper_),
@@ -29,6 +28,7 @@ Target::Target(const Evidence& evidence, Board& board, const Capacity& capacity,
                  settings.migrates),
       relinquisher_(evidence.timing(), board, table_, guests_, starter_, stopper_, idle_),
       reclaimer_(board, table_, guests_, requests_, starter_),
+      operator_(board, table_, guests_, requests_, starter_, stopper_, idle_, reclaimer_),
       protection_(board, table_, guests_, requests_, starter_),
       commands_(table_, evacuator_) {}
 
@@ -39,6 +39,7 @@ void Target::tick(bool volume_ok, std::optional<Duration> isolated, Turn& turn) 
   acting_ = false;
   protection_.expire(turn);
   pacemaker_.expire_stops(turn);
+  operator_.expire(turn);
   requests_.tick(starter_.guests(), turn);
 
   // Nothing else is done without the volume and the own table.
@@ -67,6 +68,7 @@ void Target::manage_guests(std::optional<Duration> isolated, Turn& turn) {
   // they precede the migrations, which give way to a stop.
   pacemaker_.on_gone(starter_.tick(turn));
   pacemaker_.tick(turn);
+  operator_.tick(turn);
   requests_.reply_to_fulfilled(turn);
 
   // Each failure is handled at once: it may change the table, and no guest is sent while that has
@@ -93,6 +95,7 @@ void Target::give_all_up(bool volume_ok, Turn& turn) {
   requests_.on_lease_ended(turn);
   protection_.on_lease_ended(turn);
   pacemaker_.on_lease_ended(turn);
+  operator_.on_lease_ended(turn);
   migrator_.on_lease_ended(turn);
   evacuator_.on_lease_ended();
   commands_.on_lease_ended(turn);
@@ -124,7 +127,7 @@ void Target::handle(const Migrator::Outcome& failed, Turn& turn) {
 // Only what tick() can act on: a deadline that has passed and stays would spin the loop.
 Instant Target::next_deadline() const {
   auto next = std::min({requests_.next_deadline(starter_.guests()), pacemaker_.expiry_deadline(),
-                        protection_.next_deadline()});
+                        operator_.next_deadline(), protection_.next_deadline()});
   if (!acting_) return next;
   next = std::min(next, table_.next_deadline());
   if (table_.declared_dead()) return std::min(next, reaper_.next_deadline());

@@ -3,6 +3,7 @@
 // state are in the parts. One thread, pure.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -19,6 +20,7 @@
 #include "libha/core/guests/late_writes.hpp"
 #include "libha/core/guests/local_guests.hpp"
 #include "libha/core/guests/migrator.hpp"
+#include "libha/core/guests/operator_guests.hpp"
 #include "libha/core/guests/orphan_reaper.hpp"
 #include "libha/core/guests/own_table.hpp"
 #include "libha/core/guests/pacemaker_guests.hpp"
@@ -76,6 +78,9 @@ class Target {
   }
   void on_start_guest(const StartGuest& start, Turn& turn) { pacemaker_.on_start(start, turn); }
   void on_stop_guest(const StopGuest& stop, Turn& turn) { pacemaker_.on_stop(stop, turn); }
+  void on_guest_command(const GuestCommand& command, Turn& turn) {
+    operator_.on_command(command, turn);
+  }
   void on_please(const PleaseAssign& please, Turn& turn);
   void on_migrate_guest(const MigrateGuest& migrate, Turn& turn) {
     migrator_.on_request(migrate, turn);
@@ -100,7 +105,8 @@ class Target {
 
   // As Member::may_start, without regard to the lease.
   StartAnswer may_start(GuestId guest, const std::string& name, HookOp op, Instant now) const {
-    return hook_gate_.may_start(guest, name, op, now);
+    return HookGate(table_.board(), table_, kill_list_, requests_, starter_)
+        .may_start(guest, name, op, now);
   }
   bool hypervisor_ok() const { return guests_.responsive(); }
   bool loaded() const { return table_.loaded(); }
@@ -116,6 +122,7 @@ class Target {
   Sequence sequence() const { return table_.sequence(); }
   const HostTable& table() const { return table_.content(); }
   const GuestSeen* seen(GuestId guest) const { return guests_.find(guest); }
+  const std::map<GuestId, GuestSeen>& all_seen() const { return guests_.all(); }
   std::optional<GuestHere> here(const std::string& guest) const { return kill_list_.locate(guest); }
   std::vector<Problem> problems() const;
 
@@ -132,7 +139,6 @@ class Target {
   GuestRecorder recorder_;
   ClaimRequests requests_;
   Starter starter_;
-  HookGate hook_gate_;
   Stopper stopper_;
   PacemakerGuests pacemaker_;
   Migrator migrator_;
@@ -142,6 +148,7 @@ class Target {
   Evacuator evacuator_;
   Relinquisher relinquisher_;
   Reclaimer reclaimer_;
+  OperatorGuests operator_;
   ProtectionHandler protection_;
   HostCommands commands_;
   bool acting_{false};  // the last tick had the volume and the table

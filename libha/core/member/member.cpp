@@ -484,6 +484,9 @@ void Member::take(const Unprotect& unprotect, Turn& turn) {
 void Member::take(const MigrateGuest& migrate, Turn& turn) {
   if (accept_change(migrate.request, turn)) target_->on_migrate_guest(migrate, turn);
 }
+void Member::take(const GuestCommand& command, Turn& turn) {
+  if (accept_change(command.request, turn)) target_->on_guest_command(command, turn);
+}
 
 // These two are not refused, but wait until their timeout: Pacemaker blames a failure on the host.
 void Member::take(const StartGuest& start, Turn& turn) { target_->on_start_guest(start, turn); }
@@ -600,6 +603,10 @@ std::vector<Foreseen> Member::foresee(const std::vector<HostId>& lost, Instant n
   return decider_->foresee(lost, now);
 }
 
+Place Member::place_for(const GuestEntry& guest, HostId only, Instant now) const {
+  return decider_->capacity().way_out(guest, kNoHost, only, now);
+}
+
 std::vector<GuestView> Member::guests() const {
   return view_guests(board_, *target_, settings_.self);
 }
@@ -612,6 +619,7 @@ std::vector<GuestId> Member::protected_guests() const { return protected_guest_i
 std::set<std::string> Member::needs() const { return needs_of_guests(board_); }
 const HostTable& Member::own_table() const { return target_->table(); }
 const GuestSeen* Member::seen_here(GuestId guest) const { return target_->seen(guest); }
+const std::map<GuestId, GuestSeen>& Member::all_seen_here() const { return target_->all_seen(); }
 
 std::optional<GuestHere> Member::guest_here(const std::string& guest) const {
   return target_->here(guest);

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -118,6 +119,8 @@ class Member {
   // Where the guests of these hosts would go if the hosts died now: by the planner that recovers
   // them, and by what this host knows of the others.
   std::vector<Foreseen> foresee(const std::vector<HostId>& lost, Instant now) const;
+  // Where the same planner would start a guest that is off. `only`: kNoHost for any host.
+  Place place_for(const GuestEntry& guest, HostId only, Instant now) const;
 
   // Its guests.
 
@@ -134,6 +137,8 @@ class Member {
   const HostTable& own_table() const;
   // libvirt's last report of a guest on this host; nullptr: it knows none.
   const GuestSeen* seen_here(GuestId guest) const;
+  // The same of all guests that libvirt has reported here.
+  const std::map<GuestId, GuestSeen>& all_seen_here() const;
   // What of a guest is on this host according to libvirt and the keeper's list, whether or not it
   // is protected. By name or UUID; nullopt: nothing is known of it here.
   std::optional<GuestHere> guest_here(const std::string& guest) const;
@@ -179,6 +184,7 @@ class Member {
   void take(const MigrateGuest& migrate, Turn& turn);
   void take(const StartGuest& start, Turn& turn);
   void take(const StopGuest& stop, Turn& turn);
+  void take(const GuestCommand& command, Turn& turn);
   void take(const PleaseAssign& please, Turn& turn);
   void take(const OperatorAsk& ask, Turn& turn);
   void take(const OperatorAnswer& answer, Turn& turn);

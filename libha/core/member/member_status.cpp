@@ -46,6 +46,7 @@ const Claim* protecting_claim(const GuestFacts& facts) {
 GuestView view_claim(const Claim& claim, const Board& board, const Target& target, HostId self) {
   GuestView view;
   view.entry = *claim.entry;
+  view.recorded_on = claim.host;
   const bool dead = board.verdict_on(claim.host, claim.entry->holder) != nullptr;
   if (is_active(claim.entry->phase) && !dead)
     view.owner = claim.host;

@@ -28,6 +28,7 @@ struct GuestView {
   GuestEntry entry;
   HostId owner;                       // kNoHost: nobody owns it now
   Running running{Running::unknown};  // according to libvirt, for guests of this host
+  HostId recorded_on{};               // whose table has `entry`
 };
 
 }  // namespace wardom::core

@@ -240,6 +240,23 @@ struct StopGuest {
   Duration patience{};
 };
 
+// What an operator wants of this host with a guest that Wardom manages (operator_guests.hpp).
+enum class GuestVerb : std::uint8_t {
+  start,    // it is to run here
+  retry,    // the same, also where an I/O error has paused it; its failures are forgotten
+  stop,     // it is to be off, and to stay so
+  release,  // it is off, and is given up so that another host can start it
+  adopt,    // no host has it: it is to be this host's, and off
+};
+struct GuestCommand {
+  Ticket request;
+  GuestId guest;
+  GuestVerb verb{GuestVerb::start};
+  Duration timeout{};   // of the answer; what has begun by then goes on
+  Duration shutdown{};  // stop: the guest's own time to shut down, before it is killed
+  std::string by{};
+};
+
 // The running guest of this host is to go on on that host (migrator.hpp). Answered once it runs
 // there; as failed where it stays here, or when `patience` is over.
 struct MigrateGuest {
@@ -326,7 +343,8 @@ using Input =
                  CellWritten, BeatSeen, OtherLevel, PowerSeen, PowerOffTaken, RingMembers,
                  RingQuorum, RingLost, GuestSeen, HypervisorUp, HypervisorDown, GuestDefinition,
                  HostOffers, HostMisses, ActDone, Protect, Unprotect, GuestUp, StartGuest,
-                 StopGuest, MigrateGuest, HookAllowed, PleaseAssign, Load, OperatorAsk,
+                 StopGuest, GuestCommand, MigrateGuest,
+                 HookAllowed, PleaseAssign, Load, OperatorAsk,
                  OperatorAnswer, DeviceSet, DeviceLost, RingFormed, VoteTaken, MachineStops,
                  BmcIdentified, OutletAnswer,
                  HypervisorSilent, Leaving>;

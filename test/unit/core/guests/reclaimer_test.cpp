@@ -33,6 +33,24 @@ TEST_CASE_METHOD(ReclaimRig, "stopped_guest_of_an_earlier_boot_is_requested_agai
   CHECK(orders.asks.size() == 2);
 }
 
+TEST_CASE_METHOD(ReclaimRig, "guest_that_was_off_in_an_earlier_boot_is_yielded_after_l_late",
+                 "[reclaimer]") {
+  ready.late_writes = std::chrono::seconds{10};
+  auto own = held_entry();
+  own.holder = boot(4);
+  own.wanted = GENERATE(Wanted::stopped, Wanted::running);
+  const auto running = GENERATE(Running::no, Running::yes);
+  load({own});
+  see(running);
+  pass(ready.late_writes);
+  reclaimer.tick(false, turn);
+  CHECK(entry().phase == GuestPhase::holding);
+  pass(std::chrono::seconds{1});
+  reclaimer.tick(false, turn);
+  const bool off = own.wanted == Wanted::stopped && running == Running::no;
+  CHECK(entry().phase == (off ? GuestPhase::yielded : GuestPhase::holding));
+}
+
 TEST_CASE_METHOD(ReclaimRig, "nothing_is_reclaimed_that_may_be_elsewhere_or_during_shutdown",
                  "[reclaimer]") {
   bool machine_stops = false;

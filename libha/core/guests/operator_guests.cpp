@@ -1,0 +1,248 @@
+#include "libha/core/guests/operator_guests.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <iterator>
+#include <utility>
+
+#include "libha/core/base/exit_codes.hpp"
+#include "libha/core/base/host_text.hpp"
+#include "libha/core/base/local_formats.hpp"
+#include "libha/core/guests/board_queries.hpp"
+#include "libha/core/guests/guest_orders.hpp"
+
+namespace wardom::core {
+namespace {
+
+// For so long a released guest is left to the host that is to start it.
+constexpr Duration kReleasedFor = std::chrono::seconds{30};
+constexpr const char* kNoLongerProtected = "it is no longer protected";
+
+}  // namespace
+
+void OperatorGuests::on_command(const GuestCommand& command, Turn& turn) {
+  if (table_.declared_dead())
+    return reject_request(command.request, kFailed,
+                          "this host's incarnation was declared dead; reboot it", turn);
+  if (const auto earlier = pending_.find(command.guest); earlier != pending_.end()) {
+    const auto why = "a newer command of " + command.by + " has replaced this one";
+    if (earlier->second.requested)
+      requests_.fail_start(command.guest, why, turn);
+    else
+      reject_request(earlier->second.command.request, kFailed, why, turn);
+  }
+  pending_[command.guest] = {command, turn.now.at + command.timeout};
+}
+
+void OperatorGuests::on_lease_ended(Turn& turn) {
+  for (const auto& [guest, pending] : pending_)
+    if (!pending.requested) reject_for_ended_lease(pending.command.request, turn);
+  pending_.clear();
+}
+
+void OperatorGuests::expire(Turn& turn) {
+  std::erase_if(pending_, [&](const auto& one) {
+    const auto& [guest, pending] = one;
+    if (turn.now.at < pending.deadline) return false;
+    if (!pending.requested) reject_request(pending.command.request, kFailed, why_late(guest), turn);
+    return true;
+  });
+}
+
+void OperatorGuests::tick(Turn& turn) {
+  for (auto at = pending_.begin(); at != pending_.end();)
+    at = advance(at->second, turn) ? pending_.erase(at) : std::next(at);
+}
+
+// true: the command is answered.
+bool OperatorGuests::advance(Pending& pending, Turn& turn) {
+  const auto& command = pending.command;
+  if (pending.requested) {
+    const auto* request = requests_.find(command.guest);
+    if (request == nullptr || request->ticket != command.request) return true;
+    const auto taken =
+        starter_.contains(command.guest) ? Progress{} : taken_elsewhere(command.guest);
+    if (taken) requests_.fail(command.guest, taken->exit_code, taken->text, turn);
+    return taken.has_value();
+  }
+  Progress step;
+  switch (command.verb) {
+    case GuestVerb::start:
+    case GuestVerb::retry:
+      step = start(pending, turn);
+      break;
+    case GuestVerb::stop:
+    case GuestVerb::adopt: {
+      const auto* own = table_.find_held(command.guest);
+      step = own != nullptr ? stop_held(pending, *own, turn) : stop_unheld(pending, turn);
+      break;
+    }
+    case GuestVerb::release:
+      step = release(pending, turn);
+      break;
+  }
+  if (step)
+    turn.orders.replies.push_back(
+        {command.request, step->exit_code == kDone, step->exit_code, std::move(step->text)});
+  return step.has_value();
+}
+
+OperatorGuests::Progress OperatorGuests::start(Pending& pending, Turn& turn) {
+  const GuestId guest = pending.command.guest;
+  if (requests_.contains(guest) || starter_.contains(guest)) return std::nullopt;
+  if (const auto* own = table_.find_held(guest)) return start_held(pending, *own, turn);
+  if (auto taken = taken_elsewhere(guest)) return taken;
+  const auto* record = record_of(guest);
+  if (record == nullptr) return Outcome{kFailed, kNoLongerProtected};
+  turn.note({Severity::notice, "operator", table_.self(), guest, RecoveryId{}, Step::none,
+             record->name + " is to start here, says " + pending.command.by});
+  request_start(pending, *record, turn.now.at);
+  return std::nullopt;
+}
+
+OperatorGuests::Progress OperatorGuests::start_held(Pending& pending, const GuestEntry& own,
+                                                    Turn& turn) {
+  const auto* seen = guests_.find(own.guest);
+  if (!state_known(own.guest) || own.parting) return std::nullopt;
+  const bool retries = pending.command.verb == GuestVerb::retry;
+  if (goes_on(seen)) {
+    if (seen->running == Running::paused)
+      return Outcome{kFailed, own.name + " is paused; run `virsh resume " + own.name + "` on " +
+                                  host_text(table_.self())};
+    if (retries && own.failures > 0) table_.change(own.guest)->failures = 0;
+    return Outcome{kDone, "it runs already"};
+  }
+  if (!idle_.is_idle(own)) return std::nullopt;
+  if (!retries && seen != nullptr && seen->running == Running::io_error)
+    return Outcome{kFailed, own.name + " is paused by an I/O error of a disk; `wardomctl guest " +
+                                "retry " + own.name + "` kills it and starts it anew"};
+  if (auto no = why_not_yielded(own)) return no;
+  request_start(pending, own, turn.now.at);
+  begin_stop(pending, "is to start anew", turn);
+  return std::nullopt;
+}
+
+void OperatorGuests::request_start(Pending& pending, const GuestEntry& record, Instant now) {
+  requests_.add_operator_start(pending.command.request, record, pending.deadline, now);
+  pending.requested = true;
+}
+
+OperatorGuests::Progress OperatorGuests::stop_held(Pending& pending, const GuestEntry& own,
+                                                   Turn& turn) {
+  const auto& command = pending.command;
+  if (own.parting) {
+    if (!pending.stopping && own.wanted == Wanted::stopped)
+      stopper_.hurry(own.guest, turn.now.at + command.shutdown, turn.now.at);
+    return std::nullopt;
+  }
+  const bool off = state_known(own.guest) && !runs(guests_.find(own.guest));
+  if (pending.stopping || command.verb == GuestVerb::adopt ||
+      (off && own.wanted == Wanted::stopped))
+    return table_.settled() ? Progress{Outcome{}} : std::nullopt;
+  if (idle_.is_idle(own) && state_known(own.guest)) begin_stop(pending, "is to stop", turn);
+  return std::nullopt;
+}
+
+// A guest that waits for a host is stopped by claiming it as one that is off.
+OperatorGuests::Progress OperatorGuests::stop_unheld(const Pending& pending, Turn& turn) {
+  const GuestId guest = pending.command.guest;
+  if (starter_.contains(guest)) return std::nullopt;
+  if (auto taken = taken_elsewhere(guest)) return taken;
+  if (requests_.contains(guest) || !table_.settled()) return std::nullopt;
+  const auto* record = record_of(guest);
+  if (record == nullptr) return Outcome{kFailed, kNoLongerProtected};
+  const auto* newest = find_newest_claim(board_, guest);
+  const bool ended = !is_active(newest->entry->phase) || holder_is_dead(board_, *newest);
+  if (pending.command.verb == GuestVerb::stop && ended && newest->entry->wanted == Wanted::stopped)
+    return Outcome{};
+  GuestEntry entry = *record;
+  copy_policy(entry, board_.wishes_of(*record));
+  entry.reason.clear();
+  entry.wanted = Wanted::stopped;
+  entry.manager = Manager::wardom;
+  entry.failures = 0;
+  requests_.add_protect(Ticket{}, entry, turn);
+  return std::nullopt;
+}
+
+OperatorGuests::Progress OperatorGuests::release(Pending& pending, Turn& turn) {
+  const GuestId guest = pending.command.guest;
+  reclaimer_.leave_alone(guest, turn.now.at + kReleasedFor);
+  if (requests_.contains(guest) || starter_.contains(guest)) return std::nullopt;
+  const auto* own = table_.find_held(guest);
+  if (own == nullptr) return table_.settled() ? Progress{Outcome{}} : std::nullopt;
+  if (!state_known(guest) || !idle_.is_idle(*own)) return std::nullopt;
+  if (const auto* seen = guests_.find(guest); runs(seen) && seen->running != Running::crashed)
+    return Outcome{kFailed, own->name + " runs on " + host_text(table_.self()) +
+                                "; `wardomctl guest migrate` sends it to another host"};
+  if (auto no = why_not_yielded(*own)) return no;
+  begin_stop(pending, "is to start on another host", turn);
+  return std::nullopt;
+}
+
+void OperatorGuests::begin_stop(Pending& pending, const std::string& why, Turn& turn) {
+  const auto& command = pending.command;
+  StopPlan plan{why + ", says " + command.by};
+  plan.shutdown_timeout = command.shutdown;
+  plan.keeps = command.verb == GuestVerb::stop;
+  const auto text = plan.why;
+  auto& own = stopper_.begin(command.guest, std::move(plan));
+  own.wanted = Wanted::stopped;
+  own.failures = 0;
+  pending.stopping = true;
+  turn.note({Severity::notice, "operator", table_.self(), command.guest, RecoveryId{}, Step::none,
+             own.name + " " + text});
+}
+
+// A saved guest would lose its memory, and one that was migrated by hand runs somewhere.
+OperatorGuests::Progress OperatorGuests::why_not_yielded(const GuestEntry& own) const {
+  const auto* seen = guests_.find(own.guest);
+  if (seen == nullptr || seen->running != Running::no) return std::nullopt;
+  const auto there = " on " + host_text(table_.self());
+  if (seen->stopped == Stopped::saved)
+    return Outcome{kRefused, own.name + " was saved with its memory" + there + "; `virsh start " +
+                                 own.name + "` or `virsh restore` there resumes it"};
+  if (seen->stopped == Stopped::migrated)
+    return Outcome{kRefused, own.name + " was migrated away by hand, and may run there; once it " +
+                                 "is off there, run `virsh start " + own.name + "`" + there};
+  return std::nullopt;
+}
+
+OperatorGuests::Progress OperatorGuests::taken_elsewhere(GuestId guest) const {
+  const auto* newest = find_newest_claim(board_, guest);
+  if (newest == nullptr || newest->host == table_.self() || !is_active(newest->entry->phase) ||
+      holder_is_dead(board_, *newest))
+    return std::nullopt;
+  return Outcome{kNotYet, newest->entry->name + " belongs to " + host_text(newest->host) + " now"};
+}
+
+// nullptr: it is not protected.
+const GuestEntry* OperatorGuests::record_of(GuestId guest) const {
+  const auto* facts = find_guest_facts(board_, guest);
+  const auto* record = facts == nullptr ? nullptr : facts->record();
+  return record == nullptr || record->entry->xml.empty() ? nullptr : record->entry;
+}
+
+bool OperatorGuests::state_known(GuestId guest) const {
+  const auto* seen = guests_.find(guest);
+  return guests_.responsive() && (seen == nullptr || seen->running != Running::unknown);
+}
+
+std::string OperatorGuests::why_late(GuestId guest) const {
+  const auto there = " on " + host_text(table_.self());
+  if (!table_.loaded()) return "the state volume is not read" + there + "; see `wardomctl status`";
+  if (!guests_.responsive()) return "libvirt does not answer" + there;
+  if (starter_.contains(guest)) return "a start of it is still under way" + there;
+  const auto* own = table_.find_held(guest);
+  if (own == nullptr) return "the decider gave no assignment in time; see `wardomctl status`";
+  return own->name + (own->parting ? " is still being stopped" : " is being migrated") + there +
+         "; `wardomctl why " + own->name + "` says more";
+}
+
+Instant OperatorGuests::next_deadline() const {
+  auto next = Instant::never();
+  for (const auto& [guest, pending] : pending_) next = std::min(next, pending.deadline);
+  return next;
+}
+
+}  // namespace wardom::core

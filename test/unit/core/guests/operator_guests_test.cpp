@@ -1,0 +1,156 @@
+#include "libha/core/guests/operator_guests.hpp"
+
+#include "core/guests/guests_rig.hpp"
+#include "libha/core/base/exit_codes.hpp"
+#include "libha/core/base/local_formats.hpp"
+
+namespace wardom::core::sample {
+
+namespace {
+
+struct OperatorRig : GuestsRig {
+  Reclaimer reclaimer{board, table, guests, requests, starter};
+  OperatorGuests commands{board, table, guests, requests, starter, stopper, idle, reclaimer};
+
+  void command(GuestVerb verb, Duration shutdown = {}) {
+    commands.on_command({kRequest, kWeb, verb, std::chrono::seconds{60}, shutdown, "root"}, turn);
+    commands.tick(turn);
+  }
+  void load_off() {
+    auto own = held_entry();
+    own.wanted = Wanted::stopped;
+    load({own});
+    see(Running::no, Stopped::by_admin);
+  }
+  // From the stop's record to its end on the volume.
+  void finish_stop() {
+    write();
+    stopper.tick(std::nullopt, turn);
+    stopper.on_done(finish(Act::kill, Running::no), now());
+    see(Running::no, Stopped::by_admin);
+    pass(std::chrono::seconds{1});
+    stopper.tick(std::nullopt, turn);
+    write();
+    commands.tick(turn);
+  }
+  // From the decider's assignment to the call of libvirt.
+  void claim_assigned_start() {
+    decision.assignments = {assigned(Cause::start, kSelf)};
+    read();
+    starter.tick(turn);
+    starter.on_start_listed(grant_listing(), turn);
+    check_claims();
+    starter.on_start_listed(grant_listing(), turn);
+  }
+};
+
+}  // namespace
+
+TEST_CASE_METHOD(OperatorRig, "operator_start_of_a_held_guest_needs_a_new_assignment",
+                 "[operator_guests]") {
+  load_off();
+  command(GuestVerb::start);
+  finish_stop();
+  CHECK(entry().phase == GuestPhase::yielded);
+  requests.tick({}, turn);
+  REQUIRE(orders.asks.size() == 1);
+  CHECK(orders.asks[0].start);
+  CHECK(orders.acts.empty());
+  claim_assigned_start();
+  auto done = finish(Act::start, Running::yes);
+  SECTION("it runs") {
+    starter.on_start_done(done, turn);
+    write();
+    requests.reply_to_fulfilled(turn);
+    CHECK(take_reply().ok);
+    CHECK(entry().wanted == Wanted::running);
+  }
+  SECTION("it fails, and stays off") {
+    done.ok = false;
+    done.running = Running::no;
+    done.error = "no such disk";
+    starter.on_start_done(done, turn);
+    CHECK(mentions(take_reply().text, "no such disk"));
+    pass(std::chrono::seconds{1});
+    starter.tick(turn);
+    CHECK(entry().phase == GuestPhase::refused);
+    CHECK(entry().wanted == Wanted::stopped);
+  }
+  CHECK(entry().manager == Manager::wardom);
+  CHECK(entry().generation == Generation{4});
+}
+
+TEST_CASE_METHOD(OperatorRig, "operator_start_leaves_alone_what_runs_or_is_saved_or_elsewhere",
+                 "[operator_guests]") {
+  int expected = kDone;
+  SECTION("it runs") { load_running(); }
+  SECTION("it is saved") {
+    load_off();
+    see(Running::no, Stopped::saved);
+    expected = kRefused;
+  }
+  SECTION("another host has it") {
+    stored[kPeer].guests = {held_entry()};
+    load();
+    expected = kNotYet;
+  }
+  SECTION("it is not protected") {
+    load();
+    expected = kFailed;
+  }
+  command(GuestVerb::start);
+  CHECK(take_reply().exit_code == expected);
+  CHECK(table.settled());
+  CHECK_FALSE(requests.contains(kWeb));
+}
+
+TEST_CASE_METHOD(OperatorRig, "operator_stop_keeps_the_guest_here", "[operator_guests]") {
+  load_running();
+  command(GuestVerb::stop);
+  CHECK(orders.replies.empty());
+  finish_stop();
+  CHECK(take_reply().ok);
+  CHECK(table.holds(entry()));
+  CHECK_FALSE(entry().parting);
+  CHECK(entry().wanted == Wanted::stopped);
+}
+
+TEST_CASE_METHOD(OperatorRig, "forced_stop_cuts_a_graceful_one_short", "[operator_guests]") {
+  load_running();
+  command(GuestVerb::stop, std::chrono::seconds{50});
+  write();
+  stopper.tick(std::nullopt, turn);
+  stopper.on_done(finish(Act::shutdown, Running::yes), now());
+  command(GuestVerb::stop);
+  CHECK(mentions(take_reply().text, "replaced"));
+  stopper.tick(std::nullopt, turn);
+  finish(Act::kill, Running::no);
+}
+
+TEST_CASE_METHOD(OperatorRig, "operator_stop_claims_a_guest_that_waits_for_a_host",
+                 "[operator_guests]") {
+  stored[kPeer].guests = {entry_in(GuestPhase::yielded)};
+  load();
+  command(GuestVerb::stop);
+  REQUIRE(requests.contains(kWeb));
+  CHECK_FALSE(requests.find(kWeb)->start);
+  CHECK(requests.find(kWeb)->entry.wanted == Wanted::stopped);
+  pass(std::chrono::seconds{60});
+  commands.expire(turn);
+  CHECK(mentions(take_reply().text, "no assignment"));
+}
+
+TEST_CASE_METHOD(OperatorRig, "released_guest_is_not_reclaimed_at_once", "[operator_guests]") {
+  load_off();
+  command(GuestVerb::release);
+  finish_stop();
+  CHECK(take_reply().ok);
+  CHECK(entry().phase == GuestPhase::yielded);
+  reclaimer.tick(false, turn);
+  CHECK(orders.asks.empty());
+  pass(reclaimer.next_deadline() - now());
+  reclaimer.tick(false, turn);
+  CHECK(orders.asks.size() == 1);
+}
+
+}  // namespace wardom::core::sample
