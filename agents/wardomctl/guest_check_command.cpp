@@ -7,6 +7,7 @@
 #include <memory>
 
 #include "agents/wardomctl/command.hpp"
+#include "agents/wardomctl/guest_batch.hpp"
 #include "libha/config/config.hpp"
 #include "libha/guestxml/guest_xml.hpp"
 #include "libha/needs/report_json.hpp"
@@ -17,11 +18,11 @@ namespace {
 namespace json = boost::json;
 
 struct GuestCheckOptions {
-  std::string guest;
+  GuestChoice guests;
+  std::string on;
   std::string xml_file;
   std::string config_file;
   std::vector<std::string> waive;
-  bool as_json{false};
 };
 
 std::string print_findings(const json::array& findings, const std::string& label,
@@ -35,24 +36,29 @@ std::string print_findings(const json::array& findings, const std::string& label
   return out;
 }
 
-int print_check(const json::value& result, bool as_json) {
+int check_exit_code(const json::value& result) {
+  return field_list(result, "refusals").empty() ? kDone : kRefused;
+}
+
+std::string check_text(const json::value& result, const Paint& paint) {
   const auto& refusals = field_list(result, "refusals");
-  const int code = refusals.empty() ? kDone : kRefused;
-  if (as_json) {
-    std::cout << result << "\n";
-    return code;
-  }
-  const Paint paint(stdout_takes_colours());
-  std::cout << "guest " << field_text(result, "guest") << " would be "
-            << (refusals.empty() ? paint(Colour::good, "accepted")
-                                 : paint(Colour::bad, "refused") +
-                                       "; correct each, or accept it with --waive NAME")
-            << "\n"
-            << print_findings(refusals, paint(Colour::bad, "refused"), paint)
-            << print_remarks(result, paint);
+  auto out = "guest " + field_text(result, "guest") + " would be " +
+             (refusals.empty() ? paint(Colour::good, "accepted")
+                               : paint(Colour::bad, "refused") +
+                                     "; correct each, or accept it with --waive NAME") +
+             "\n" + print_findings(refusals, paint(Colour::bad, "refused"), paint) +
+             print_remarks(result, paint);
   for (const auto& one : field_list(result, "needs"))
-    if (one.is_string()) std::cout << "  needs  " << printable(one.get_string()) << "\n";
-  return code;
+    if (one.is_string()) out += "  needs  " + printable(one.get_string()) + "\n";
+  return out;
+}
+
+int print_check(const json::value& result, bool as_json) {
+  if (as_json)
+    std::cout << result << "\n";
+  else
+    std::cout << check_text(result, Paint(stdout_takes_colours()));
+  return check_exit_code(result);
 }
 
 Result<std::string> read_definition(const std::string& file) {
@@ -92,18 +98,21 @@ int check_xml_file(const GuestCheckOptions& options) {
   auto report = needs::inspect(site, {xml.value(), options.waive});
   if (!report) return fail(kUsage, options.xml_file + ": " + report.error().message);
   if (without_config) report.value().remarks.push_back(*without_config);
-  return print_check(needs::report_json(report.value()), options.as_json);
+  return print_check(needs::report_json(report.value()), options.guests.as_json);
 }
 
 int check_guest(const GuestCheckOptions& options, const std::string& socket) {
   if (!options.xml_file.empty()) return check_xml_file(options);
-  if (options.guest.empty()) return fail(kUsage, "guest check: name a guest, or give --xml FILE");
-  const auto answer = ask(
-      socket,
-      {{"do", "guest-check"}, {"guest", options.guest}, {"waive", json::value_from(options.waive)}},
-      kProtectPatience);
-  if (answer.exit_code != kDone) return fail(answer.exit_code, answer.error);
-  return print_check(answer.result, options.as_json);
+  if (options.guests.names.empty() && !options.guests.all)
+    return fail(kUsage, "guest check: name a guest, or give --all or --xml FILE");
+  GuestAction action{{{"do", "guest-check"}, {"waive", json::value_from(options.waive)}},
+                     [](const std::string&, const json::value& result, const Paint& paint) {
+                       return check_text(result, paint);
+                     }};
+  if (!options.on.empty()) action.request["on"] = options.on;
+  action.all = AllGuests::every;
+  action.exit_code = check_exit_code;
+  return for_each_guest(socket, options.guests, action);
 }
 
 }  // namespace
@@ -115,13 +124,13 @@ std::string print_remarks(const json::value& result, const Paint& paint) {
 void add_guest_check(CLI::App& guest, const std::string& socket, int& exit_code) {
   const auto options = std::make_shared<GuestCheckOptions>();
   auto* check = guest.add_subcommand("check", "What protect would say of a guest; changes nothing");
-  add_json_flag(*check, options->as_json);
-  auto* name = check->add_option("GUEST", options->guest, "The guest's name in libvirt");
+  auto* name = add_guest_choice(*check, options->guests, "Every guest of every host");
+  auto* on = check->add_option("--on", options->on, "By the definition on this host");
   auto* xml = check
                   ->add_option("--xml", options->xml_file,
                                "A definition in this file instead (-: standard input); needs no "
                                "wardomd and no configuration")
-                  ->excludes(name);
+                  ->excludes(name, on, check->get_option("--all"));
   check
       ->add_option("--config", options->config_file,
                    "With --xml, take guests.shared_paths from this file; default: "

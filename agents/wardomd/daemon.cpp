@@ -18,6 +18,8 @@
 #include "agents/wardomd/journal.hpp"
 #include "libha/api/commands.hpp"
 #include "libha/api/foresight.hpp"
+#include "libha/api/guest_router.hpp"
+#include "libha/api/loop_link.hpp"
 #include "libha/api/metrics.hpp"
 #include "libha/api/metrics_server.hpp"
 #include "libha/api/overview.hpp"
@@ -182,6 +184,17 @@ libvirt::MigrationOptions migration_of(const Config& config, const HostConfig& s
   return options;
 }
 
+// How commands get to other hosts, and theirs here.
+struct OtherHosts {
+  OtherHosts(const Config& config, runtime::Loop& loop, SightSource sight, control::Handler serve)
+      : link(config, loop), relay(link, std::move(serve)), router(std::move(sight), relay) {
+    relay.tick();
+  }
+  LoopLink link;
+  Relay relay;
+  GuestRouter router;
+};
+
 }  // namespace
 
 class Daemon::Impl {
@@ -315,6 +328,7 @@ class Daemon::Impl {
   std::unique_ptr<runtime::Loop> loop_;
   std::optional<history::Recorder> recorder_;
   std::unique_ptr<Requests> requests_;
+  std::unique_ptr<OtherHosts> others_;
   std::unique_ptr<control::ControlServer> control_;
   std::unique_ptr<control::ControlServer> alerts_;
   Metrics metrics_;
@@ -498,6 +512,8 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
   };
   events.beat = [this](const Beat& beat, Instant at) { overview_.on_beat(beat, at); };
   events.host_report = [this](const wire::HostReport& report) { overview_.on_report(report); };
+  events.relay_request = [this](const auto& request) { others_->relay.on_request(request); };
+  events.relay_reply = [this](const auto& reply) { others_->relay.on_reply(reply); };
   loop_ = std::make_unique<runtime::Loop>(
       runtime::LoopOptions{settings_of(options_.config, self_), key, std::move(next), key_store(),
                            overview_.run()},
@@ -509,6 +525,8 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
     loop_->remember(step);
     if (step.teller != self_.id) pacemaker_.on_step(step);  // this host may have booted since
   }
+  others_ = std::make_unique<OtherHosts>(
+      options_.config, *loop_, [this] { return sight(); }, serve(Socket::relay));
   requests_ = std::make_unique<Requests>([this] { return sight(); }, *hypervisor_,
                                          needs_.inspections(),
                                          [this](const std::string& xml, auto answer) {
@@ -534,8 +552,8 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
 
 control::Handler Daemon::Impl::serve(Socket socket) {
   return [this, socket](const boost::json::object& request, const control::Answer& answer) {
-    dispatch({[this] { return sight(); }, *requests_, pacemaker_, *reports_}, socket, request,
-             answer);
+    dispatch({[this] { return sight(); }, *requests_, pacemaker_, *reports_, &others_->router},
+             socket, request, answer);
   };
 }
 
@@ -625,6 +643,8 @@ void Daemon::Impl::turn() {
   loop_->turn(arrivals);
   if (overview_.due()) overview_.publish(sight());
   needs_.after_turn(loop_->member());
+  others_->relay.tick();
+  others_->router.tick();
   tell_ready();
   if (leaves_ && loop_->member().left()) return io_.stop();
   const auto wait = loop_->deadline() - read_clocks().at;

@@ -8,6 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "libha/api/guest_names.hpp"
+#include "libha/api/guest_router.hpp"
 #include "libha/api/pacemaker_desk.hpp"
 #include "libha/api/report_desk.hpp"
 #include "libha/api/request_fields.hpp"
@@ -74,11 +76,34 @@ void view(const CommandHandlers& handlers, const json::object& request,
                : control::reply_error(kFailed, shown.error().message));
 }
 
-template <auto method, auto... leading_arguments>
+// A name that several protected guests have is refused, unless a host has it too.
+template <View (*render)(const Sight&, const json::object&)>
+void view_of_guest(const CommandHandlers& handlers, const json::object& request,
+                   const control::Answer& answer) {
+  const auto sight = handlers.sight();
+  const bool any_kind = request.contains("about");
+  const auto name = text_of(request, any_kind ? "about" : "guest");
+  if (!any_kind || member_called(sight, name) == nullptr)
+    if (const auto more = ambiguity(sight, name, recorded_as(sight, name)); !more.empty())
+      return answer(control::reply_error(kUsage, more));
+  view<render>(handlers, request, answer);
+}
+
+template <auto part, auto method, auto... leading_arguments>
 void action(const CommandHandlers& handlers, const json::object& request,
             const control::Answer& answer) {
-  (handlers.requests.*method)(leading_arguments..., request, answer);
+  ((handlers.requests.*part).*method)(leading_arguments..., request, answer);
 }
+
+template <auto method>
+constexpr Command::Handler for_hosts = action<&Requests::hosts, method>;
+template <auto method>
+constexpr Command::Handler for_protection = action<&Requests::protection, method>;
+template <wire::DeviceStep step>
+constexpr Command::Handler for_quorum =
+    action<&Requests::quorum, &QuorumRequests::ask_devices, step>;
+template <core::GuestVerb verb>
+constexpr Command::Handler guest_verb = action<&Requests::guests, &GuestRequests::command, verb>;
 
 template <auto method>
 void for_pacemaker(const CommandHandlers& handlers, const json::object& request,
@@ -92,53 +117,67 @@ void for_reports(const CommandHandlers& handlers, const json::object& request,
   (handlers.reports.*method)(request, answer);
 }
 
+constexpr Command routed(std::string_view name, Command::Handler handler,
+                         decltype(Command::route) route) {
+  return {.name = name, .handler = handler, .relayed = true, .route = route};
+}
+
 constexpr auto kCommands = std::to_array<Command>({
     // The domain.
     {"status", view<status>},
-    {"why", view<why_view>},
+    {"why", view_of_guest<why_view>},
     {"timeline", view<timeline_view>},
     {"timeline-list", view<timeline_list>},
     {"whatif", view<what_if_view>},
-    {"arm", action<&Requests::arm>},
-    {"disarm", action<&Requests::disarm>},
+    {"arm", for_hosts<&HostRequests::arm>},
+    {"disarm", for_hosts<&HostRequests::disarm>},
 
     // Hosts.
     {"host-list", view<host_list>},
     {"host-show", view<host_show_view>},
     {"host-here", view<host_here>},
-    {"host-confirm-dead", action<&Requests::confirm_dead>},
-    {"host-trust-bmc", action<&Requests::trust_bmc>},
-    {"host-fence", action<&Requests::fence>},
-    {"host-maintenance", action<&Requests::maintain>},
+    {"host-confirm-dead", for_hosts<&HostRequests::confirm_dead>},
+    {"host-trust-bmc", for_hosts<&HostRequests::trust_bmc>},
+    {"host-fence", for_hosts<&HostRequests::fence>},
+    {"host-maintenance", for_hosts<&HostRequests::maintain>},
 
     // Guests.
     {"guest-list", view<guest_list_view>},
-    {"guest-show", view<guest_show_view>},
+    {"guest-show", view_of_guest<guest_show_view>},
     {"guest-here", view<guest_here_view>},
-    {"guest-check", action<&Requests::check_guest>},
-    {"guest-protect", action<&Requests::protect>},
-    {"guest-set", action<&Requests::set_guest>},
-    {"guest-unprotect", action<&Requests::unprotect>},
-    {"guest-start", action<&Requests::start_guest>},
-    {"guest-stop", action<&Requests::stop_guest>},
-    {"guest-migrate", action<&Requests::migrate_guest>},
-    {"may-start", action<&Requests::may_start>},  // from the libvirt hook
+    {.name = "guest-find", .handler = view<find_guests>, .relayed = true},
+    {.name = "guest-list-unprotected", .handler = nullptr, .route = &GuestRouter::list_unprotected},
+    routed("guest-check", for_protection<&ProtectionRequests::check>, &GuestRouter::check),
+    routed("guest-protect", for_protection<&ProtectionRequests::protect>, &GuestRouter::protect),
+    {"guest-set", for_protection<&ProtectionRequests::set>},  // the core carries it to its host
+    routed("guest-unprotect", for_protection<&ProtectionRequests::unprotect>,
+           &GuestRouter::unprotect),
+    routed("guest-migrate", action<&Requests::guests, &GuestRequests::migrate>,
+           &GuestRouter::migrate),
+    routed("guest-power-on", guest_verb<core::GuestVerb::start>, &GuestRouter::start),
+    routed("guest-power-off", guest_verb<core::GuestVerb::stop>, &GuestRouter::stop),
+    routed("guest-retry", guest_verb<core::GuestVerb::retry>, &GuestRouter::retry),
+    {.name = "guest-release", .handler = guest_verb<core::GuestVerb::release>, .relayed = true},
+    {.name = "guest-adopt", .handler = guest_verb<core::GuestVerb::adopt>, .relayed = true},
+    {"may-start", action<&Requests::hook, &HookRequests::may_start>},
 
     // The cluster key.
     {"key-status", view<key_status>},
-    {"key-rotate", action<&Requests::change_key>},
-    {"key-give-up", action<&Requests::give_up_key>},
+    {"key-rotate", action<&Requests::keys, &KeyRequests::change_key>},
+    {"key-give-up", action<&Requests::keys, &KeyRequests::give_up_key>},
 
     // The quorum device.
-    {"quorum-look", action<&Requests::ask_devices, wire::DeviceStep::look>},
-    {"quorum-try", action<&Requests::ask_devices, wire::DeviceStep::trial>},
-    {"quorum-write", action<&Requests::ask_devices, wire::DeviceStep::write>},
+    {"quorum-look", for_quorum<wire::DeviceStep::look>},
+    {"quorum-try", for_quorum<wire::DeviceStep::trial>},
+    {"quorum-write", for_quorum<wire::DeviceStep::write>},
 
     // Reports.
     {"report-list", for_reports<&ReportDesk::list>},
     {"report-test", for_reports<&ReportDesk::test>},
 
     // Pacemaker's agents.
+    {"guest-start", action<&Requests::pacemaker, &PacemakerRequests::start>},
+    {"guest-stop", action<&Requests::pacemaker, &PacemakerRequests::stop>},
     {"guard", for_pacemaker<&PacemakerDesk::take_guard>},
     {.name = "pacemaker-alert",
      .handler = for_pacemaker<&PacemakerDesk::take_alert>,
@@ -156,7 +195,11 @@ void dispatch(const CommandHandlers& handlers, Socket socket, const json::object
   const bool known = command != kCommands.end();
   if (socket == Socket::alerts && !(known && command->on_alert_socket))
     return answer(control::reply_error(kUsage, "only alerts of Pacemaker are taken here"));
-  if (!known)
+  if (socket == Socket::relay && !(known && command->relayed))
+    return answer(control::reply_error(kUsage, "\"" + name + "\" is not taken from other hosts"));
+  if (known && socket == Socket::control && command->route != nullptr && handlers.router != nullptr)
+    return (handlers.router->*command->route)(request, answer);
+  if (!known || command->handler == nullptr)
     return answer(control::reply_error(
         kUsage, "unknown request \"" + name + "\"; is wardomctl of another release?"));
   command->handler(handlers, request, answer);

@@ -14,13 +14,15 @@
 
 namespace wardom::daemon {
 
+class GuestRouter;
 class PacemakerDesk;
 class ReportDesk;
-class Requests;
+struct Requests;
 struct Sight;
 
 enum class Socket : std::uint8_t {
   control,  // only for root and the daemon's own user; accepts every command
+  relay,    // from a daemon of the domain, this one too (relay.hpp); is never passed on
   alerts,   // also for Pacemaker's unprivileged alert agent
 };
 
@@ -30,6 +32,7 @@ struct CommandHandlers {
   Requests& requests;
   PacemakerDesk& pacemaker;
   ReportDesk& reports;
+  GuestRouter* router{nullptr};  // nullptr: no command is passed to another host
 };
 
 struct Command {
@@ -37,8 +40,11 @@ struct Command {
                            const control::Answer& answer);
 
   std::string_view name;  // the request's field "do"
-  Handler handler;        // answers exactly once, at once or later
+  Handler handler;        // answers exactly once, at once or later; nullptr: only `route` does
   bool on_alert_socket{false};
+  bool relayed{false};  // another host may ask it of this one
+  // On the control socket, this takes the handler's place: it finds the host, and asks that.
+  void (GuestRouter::*route)(const boost::json::object&, const control::Answer&){nullptr};
 };
 
 std::span<const Command> commands();

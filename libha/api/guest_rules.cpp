@@ -4,6 +4,7 @@
 #include <boost/json.hpp>
 #include <boost/outcome/try.hpp>
 
+#include "libha/api/guest_names.hpp"
 #include "libha/api/request_fields.hpp"
 #include "libha/config/values.hpp"
 #include "libha/core/model/failures.hpp"
@@ -174,7 +175,8 @@ Result<void> change_order(const Sight& sight, const std::string& guest, GuestWis
     if (!before)
       return failure("after names " + name + ", and no protected guest is called so; `wardomctl "
                      "guest list`");
-    if (auto more = namesakes(member, name); !more.empty()) return failure("after: " + more);
+    if (auto more = ambiguity(sight, name, recorded_as(sight, name)); !more.empty())
+      return failure("after: " + more);
     const auto id = before->entry.guest;
     if (name == guest || (itself && itself->entry.guest == id))
       return failure("after names the guest itself");
@@ -262,18 +264,6 @@ std::bitset<core::GuestChange::kParts> named_parts(const json::object& request) 
   look(GuestChange::kAfter, "after");
   look(GuestChange::kUpWhen, "up_when");
   return named;
-}
-
-std::string namesakes(const core::Member& member, const std::string& name) {
-  std::string ids;
-  std::size_t count = 0;
-  for (const auto& view : member.guests()) {
-    if (view.entry.name != name) continue;
-    ids += (count == 0 ? "" : ", ") + to_uuid(view.entry.guest);
-    ++count;
-  }
-  return count < 2 ? std::string()
-                   : "several guests are called " + name + "; name one by its UUID: " + ids;
 }
 
 json::object rules_object(const Names& names, const GuestRules& rules) {

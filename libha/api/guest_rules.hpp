@@ -23,9 +23,6 @@ Result<GuestWishes> changed_wishes(const Sight& sight, const std::string& guest,
 // Which of them the request names.
 std::bitset<core::GuestChange::kParts> named_parts(const boost::json::object& request);
 
-// Why that name stands for more than one guest; empty: it does not.
-std::string namesakes(const core::Member& member, const std::string& name);
-
 // The same lists, for people and programs.
 boost::json::object rules_object(const Names& names, const GuestRules& rules);
 // "started", "30s", "agent", "tcp:10.0.0.5:5432"

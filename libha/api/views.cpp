@@ -7,6 +7,7 @@
 #include <set>
 #include <tuple>
 
+#include "libha/api/guest_names.hpp"
 #include "libha/api/guest_rules.hpp"
 #include "libha/api/host_problems.hpp"
 #include "libha/api/overview.hpp"
@@ -58,16 +59,6 @@ bool guests_unknown(const core::Member& member) {
 constexpr const char* kGuestsUnknown =
     "the state volume cannot be read here, so the protected guests are not known; `wardomctl "
     "status` says why";
-
-// The boot of the owner that held the guest is over, and no verdict about it stands yet.
-bool boot_is_over(const Sight& sight, const core::GuestView& view) {
-  if (view.owner == kNoHost) return false;
-  const auto& member = sight.loop.member();
-  const auto* owner = member.evidence().find(view.owner);
-  if (owner == nullptr) return false;  // wardom.toml names it no more
-  const auto now = view.owner == sight.self.id ? member.incarnation() : owner->incarnation();
-  return now.number > view.entry.holder.number;
-}
 
 const char* word_of(core::Running running) {
   switch (running) {
@@ -243,7 +234,7 @@ json::value on_grants_ms(const core::Member& member, Instant now) {
 std::string guest_state(const Sight& sight, const core::GuestView& view) {
   const auto& entry = view.entry;
   const bool held = entry.phase == GuestPhase::holding && !entry.parting &&
-                    view.owner != kNoHost && !boot_is_over(sight, view);
+                    view.owner != kNoHost && !holder_has_rebooted(sight, view);
   if (held && sight.overview != nullptr)
     if (const auto state = sight.overview->run_state(sight, view))
       return *state == wire::RunState::hung ? "hung" : word_of(running_of(*state));
@@ -254,10 +245,9 @@ std::string state_known_here(const Sight& sight, const core::GuestView& view) {
   const auto& entry = view.entry;
   const bool own = view.owner == sight.self.id;
   if (entry.phase == GuestPhase::refused) return "refused";
-  const bool managed = entry.manager == Manager::pacemaker;
   if (entry.phase == GuestPhase::yielded)
-    return managed && entry.wanted == Wanted::stopped ? "stopped" : "yielded";
-  if (view.owner == kNoHost || boot_is_over(sight, view)) return "lost";
+    return entry.wanted == Wanted::stopped ? "stopped" : "yielded";
+  if (view.owner == kNoHost || holder_has_rebooted(sight, view)) return "lost";
   if (entry.phase != GuestPhase::holding) return core::to_text(entry.phase);
   if (entry.parting) return "yielding";
   if (own) return word_of(view.running);

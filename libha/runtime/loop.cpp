@@ -347,6 +347,13 @@ void Loop::take_ring(const port::RingMessage& message, core::Now now, core::Orde
                       [&](const wire::DeviceAnswer& answer) {
                         if (answer.from == message.from) devices_.on_answer(answer);
                       },
+                      [&](const wire::RelayRequest& request) {
+                        if (!echo && request.from == message.from) events_.relay_request(request);
+                      },
+                      [&](const wire::RelayReply& reply) {
+                        if (reply.from == message.from && reply.to == options_.member.self)
+                          events_.relay_reply(reply);
+                      },
                       [&](const wire::ReportAsk& ask) {
                         if (ask.from == message.from && ask.to == options_.member.self)
                           events_.report_asked(ask);

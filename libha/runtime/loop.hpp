@@ -62,6 +62,9 @@ struct LoopEvents {
   std::function<void(const wire::HostReport&)> host_report;
   // Optional. Before a note of a recovery is told: may correct its time, and record other steps.
   std::function<void(core::Note&)> amend;
+  // Another member passes a control request on; and a reply to one of this host (api/relay.hpp).
+  std::function<void(const wire::RelayRequest&)> relay_request;
+  std::function<void(const wire::RelayReply&)> relay_reply;
 };
 
 struct LoopOptions {
@@ -101,6 +104,8 @@ class Loop {
   DeviceRounds& devices() { return devices_; }
   // To all members: what the owner of the loop has to ask and to answer by itself.
   void say(const wire::RingMessage& message) { send_to_ring(message); }
+  // This run of the daemon, at its newest beat.
+  wire::RelayAddress address() const { return {options_.member.self, options_.run, sequence_[0]}; }
   const Refusals& refusals() const { return refusals_; }
   const Pace& pace() const { return pace_; }
   // As the keeper told them last; empty while there is no connection to it.

@@ -143,6 +143,8 @@ MessageKind kind_of(const DeviceAsk&) { return kDeviceAskKind; }
 MessageKind kind_of(const DeviceAnswer&) { return kDeviceAnswerKind; }
 MessageKind kind_of(const ReportAsk&) { return kReportAskKind; }
 MessageKind kind_of(const ReportAnswer&) { return kReportAnswerKind; }
+MessageKind kind_of(const RelayRequest&) { return kRelayRequestKind; }
+MessageKind kind_of(const RelayReply&) { return kRelayReplyKind; }
 
 Level first_level_of_kind(MessageKind kind) {
   return kind <= kLastFirstLevelKind ? kFirstLevel : kSecondLevel;
@@ -314,6 +316,10 @@ Result<RingMessage> decode_ring_message(const Key& key, View sealed) {
     message = read_report_ask(in);
   else if (opened.value().kind == kReportAnswerKind)
     message = read_report_answer(in);
+  else if (opened.value().kind == kRelayRequestKind)
+    message = read_relay_request(in);
+  else if (opened.value().kind == kRelayReplyKind)
+    message = read_relay_reply(in);
   else
     return failure("ring message: unknown kind " + std::to_string(opened.value().kind.value));
   if (!in.complete()) return failure("ring message: malformed");

@@ -12,6 +12,7 @@
 #include "libha/wire/bytes.hpp"
 #include "libha/wire/envelope.hpp"
 #include "libha/wire/host_report.hpp"
+#include "libha/wire/relay_messages.hpp"
 
 namespace wardom::wire {
 
@@ -26,6 +27,8 @@ inline constexpr MessageKind kReportAskKind{8};
 inline constexpr MessageKind kReportAnswerKind{9};
 // Kinds above this one are of level 2: at level 1 they are neither sent nor accepted.
 inline constexpr MessageKind kLastFirstLevelKind = kReportAnswerKind;
+inline constexpr MessageKind kRelayRequestKind{10};
+inline constexpr MessageKind kRelayReplyKind{11};
 inline constexpr MessageKind kHostReportKind{16};
 inline constexpr std::size_t kMaxStepNameBytes = 32;
 inline constexpr std::size_t kMaxStepTextBytes = 500;
@@ -126,7 +129,7 @@ struct ReportAnswer {
 
 using RingMessage = std::variant<core::PleaseAssign, StepMessage, core::OperatorAsk,
                                  core::OperatorAnswer, KeyWord, DeviceAsk, DeviceAnswer,
-                                 ReportAsk, ReportAnswer, HostReport>;
+                                 ReportAsk, ReportAnswer, RelayRequest, RelayReply, HostReport>;
 
 // The lowest format level that has this kind of message.
 Level first_level_of(const RingMessage& message);

@@ -109,6 +109,8 @@ void seed_ring_messages() {
     bytes.insert(bytes.end(), sealed.begin() + 12, sealed.end() - kMessageHashBytes);
     seed("ring_message", name, bytes);
   };
+  message("relay-request", RelayRequest{HostId{1}, 2, 3, {{HostId{2}, 4, Sequence{5}}}, "{}"});
+  message("relay-reply", RelayReply{HostId{2}, HostId{1}, 2, 3, "{}"});
   message("please", core::PleaseAssign{HostId{1}, {}, {}, {}, 5, true, HostId{2}});
   message("step", StepMessage{HostId{1}, {}, {}, HostId{2}, {}, "judge",
                               core::Step::suspect, "silent"});

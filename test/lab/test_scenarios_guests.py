@@ -181,11 +181,14 @@ class Guests(ScenarioCase):
         self.cluster.must("n2", "wardomctl", "guest", "protect", "g2", "--priority", "0")
         self.assert_all_untouched()
 
-    def test_protect_of_another_hosts_guest_is_refused(self) -> None:
+    def test_protect_of_another_hosts_guest_leaves_it_there(self) -> None:
         self.cluster.must("n3", "virsh", "define", GUEST_XML.format("g2"))
         self.addCleanup(self.cluster.run, "n3", "virsh", "undefine", "g2")
-        done = self.cluster.run("n3", "wardomctl", "guest", "protect", "g2")
+        done = self.cluster.run("n3", "wardomctl", "guest", "protect", "g2", "--on", "n3")
         self.assertIn(done.returncode, (1, 3), done.stderr)  # 1: its definition is gone already
+        eventually("n3 passes it on to n2", lambda: self.cluster.run(
+            "n3", "wardomctl", "guest", "protect", "g2").returncode == 0)
+        self.assertEqual(self.cluster.guest_view("n3", "g2")["owner"], "n2")
         eventually("the definition there is removed",
                    lambda: "g2" not in self.cluster.defined("n3"))
         self.assert_all_untouched()

@@ -103,7 +103,7 @@ class AddHost(Lifecycle):
         self.await_told("n1", "n4", NOT_YET, "n2", "n3")
         self.await_told("n2", "n2", "heartbeats come from 10.77.0.4 (mgmt)")
         self.await_state("n4", "alive", "n1")
-        refused = self.cluster.run("n4", "wardomctl", "guest", "protect", "g1")
+        refused = self.cluster.run("n4", "wardomctl", "guest", "protect", "g1", "--on", "n4")
         self.assertNotEqual(refused.returncode, 0)
         self.assert_all_untouched()
 

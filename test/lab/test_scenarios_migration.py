@@ -88,8 +88,8 @@ class Migration(ScenarioCase):
                 done = self.cluster.run(source, "wardomctl", "guest", "migrate", *words)
                 self.assertNotEqual(done.returncode, 0, words)
                 self.assertIn(reason, done.stderr)
-            done = self.migrate("g1", third, target)
-            self.assertIn(f"but on {source}", done.stderr)
+            done = self.migrate("g1", third, source)
+            self.assertEqual(done.stdout, f"guest g1 runs on {source}: it is there already\n")
 
             self.cluster.lab("service", target, "libvirtd", "stop")
             done = self.migrate("g1", source, target, "--timeout", "10s")

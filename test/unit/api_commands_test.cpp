@@ -72,6 +72,17 @@ TEST_CASE_METHOD(ApiFixture, "alert_socket_accepts_only_alerts") {
   CHECK(submitted.empty());
 }
 
+TEST_CASE_METHOD(ApiFixture, "other_hosts_may_ask_only_what_the_table_allows") {
+  for (const auto& command : commands()) {
+    if (command.relayed) continue;
+    const std::string name(command.name);
+    CHECK(ask({{"do", name}}, Socket::relay).at("error") ==
+          boost::json::value("\"" + name + "\" is not taken from other hosts"));
+  }
+  CHECK(submitted.empty());
+  CHECK(ask({{"do", "guest-find"}}, Socket::relay).at("result").as_array().empty());
+}
+
 TEST_CASE_METHOD(ApiFixture, "views_answer_at_once") {
   CHECK(ask({{"do", "status"}}).at("result").at("hosts").as_array().size() == 2);
   CHECK(ask({{"do", "why"}, {"about", "n2"}}).at("result").at("about") == "n2");

@@ -57,6 +57,11 @@ VIEWS = {
     "quorum_status": (["quorum", "status"], {"do": "quorum-look"}),
     "report_list": (["report", "list"], {"do": "report-list"}),
     "guest_unprotect": (["guest", "unprotect", "g1"], {"do": "guest-unprotect", "guest": "g1"}),
+    "guest_start": (["guest", "start", "g1", "--on", "n2"],
+                    {"do": "guest-power-on", "guest": "g1", "on": "n2", "patience_ms": 300000}),
+    "guest_stop": (["guest", "stop", "g1", "--timeout", "30s"],
+                   {"do": "guest-power-off", "guest": "g1", "shutdown_ms": 30000,
+                    "patience_ms": 210000}),
     "guest_migrate": (["guest", "migrate", "g1", "n2", "--timeout", "90s"],
                       {"do": "guest-migrate", "guest": "g1", "to": "n2", "patience_ms": 90000}),
     "guest_migrate_again": (["guest", "migrate", "g1", "n2"],
@@ -157,12 +162,24 @@ class Views(unittest.TestCase):
                 result, sent = converse(arguments, reply)
                 self.assertEqual(result.stderr, "")
                 self.assertEqual(result.returncode, 0)
-                self.assertEqual(json.loads(sent), request | {"version": 1})
+                asked = json.loads(sent)
+                if name.startswith("guest_") and not name.startswith(("guest_list", "guest_show")):
+                    self.assertTrue(asked.pop("by"))
+                self.assertEqual(asked, request | {"version": 1})
                 self.assertEqual(sent.count(b"\n"), 1)
                 golden = GOLDEN / f"{name}.txt"
                 if REWRITE:
                     golden.write_text(result.stdout)
                 self.assertEqual(result.stdout, golden.read_text())
+
+    def test_guests_are_named_or_all(self):
+        for words in ("start", "stop g1 --all", "migrate g1", "migrate --all", "check",
+                      "stop g1 --force --timeout 1s", "start g1 --timeout 2h"):
+            self.assertEqual(run(["guest", *words.split()], "/nonexistent").returncode, 2, words)
+
+    def test_the_guest_may_follow_what_is_waived(self):
+        _, sent = converse(["guest", "protect", "--waive", "nvram", "g1"], b'{"ok":true}')
+        self.assertEqual((json.loads(sent)["guest"], json.loads(sent)["waive"]), ("g1", ["nvram"]))
 
     def test_help_fits_a_terminal(self):
         for command, text in helps():

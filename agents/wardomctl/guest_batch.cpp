@@ -1,0 +1,176 @@
+#include "agents/wardomctl/guest_batch.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <deque>
+#include <future>
+#include <iostream>
+#include <thread>
+#include <tuple>
+#include <utility>
+
+#include "agents/wardomctl/command.hpp"
+
+namespace wardom::ctl {
+namespace {
+
+namespace json = boost::json;
+
+constexpr std::chrono::milliseconds kAskAgainPause{300};
+// A wait is mentioned once it has lasted so long.
+constexpr std::chrono::seconds kQuietWait{2};
+// Well below the connections that wardomd takes.
+constexpr std::size_t kStopsAtOnce = 16;
+
+struct ChosenGuest {
+  std::string name;  // for people
+  std::string id;    // for wardomd
+  std::int64_t priority{0};
+};
+
+struct ChosenGuests {
+  std::vector<ChosenGuest> guests;
+  int exit_code{kDone};  // not 0: the list may be incomplete
+};
+
+ChosenGuest chosen_from(const json::value& guest) {
+  const auto* priority = guest.is_object() ? guest.get_object().if_contains("priority") : nullptr;
+  return {field_text(guest, "name"), field_text(guest, "uuid"),
+          priority != nullptr && priority->is_int64() ? priority->get_int64() : 0};
+}
+
+void add_protected_guests(const std::string& socket, AllGuests all, ChosenGuests& chosen) {
+  const auto answer = ask(socket, {{"do", "guest-list"}}, kAskPatience);
+  if (answer.exit_code != kDone) chosen.exit_code = fail(answer.exit_code, answer.error);
+  if (!answer.result.is_array()) return;
+  const bool only_wardoms = all == AllGuests::wardoms || all == AllGuests::running;
+  for (const auto& guest : answer.result.get_array()) {
+    if (only_wardoms && field_text(guest, "manager") == "pacemaker") continue;
+    if (all == AllGuests::running && field_text(guest, "wanted") != "running") continue;
+    chosen.guests.push_back(chosen_from(guest));
+  }
+}
+
+void add_unprotected_guests(const std::string& socket, ChosenGuests& chosen) {
+  const auto answer = ask(socket, {{"do", "guest-list-unprotected"}}, kProtectPatience);
+  if (answer.exit_code != kDone) chosen.exit_code = fail(answer.exit_code, answer.error);
+  for (const auto& guest : field_list(answer.result, "guests"))
+    chosen.guests.push_back(chosen_from(guest));
+  for (const auto& host : field_list(answer.result, "silent"))
+    if (host.is_string())
+      chosen.exit_code =
+          fail(kFailed, "left out are the unprotected guests of " + printable(host.get_string()) +
+                            "; run the command there");
+}
+
+ChosenGuests choose_guests(const std::string& socket, const GuestChoice& choice,
+                           const GuestAction& action) {
+  ChosenGuests chosen;
+  for (const auto& name : choice.names)
+    if (std::ranges::find(chosen.guests, name, &ChosenGuest::id) == chosen.guests.end())
+      chosen.guests.push_back({name, name});
+  if (!choice.all) return chosen;
+  if (action.all != AllGuests::unprotected) add_protected_guests(socket, action.all, chosen);
+  if (chosen.exit_code == kDone &&
+      (action.all == AllGuests::unprotected || action.all == AllGuests::every))
+    add_unprotected_guests(socket, chosen);
+  std::ranges::sort(chosen.guests, {}, [&](const ChosenGuest& guest) {
+    return std::tuple(action.stops ? guest.priority : -guest.priority, guest.name, guest.id);
+  });
+  return chosen;
+}
+
+control::Answer ask_about(const std::string& socket, const ChosenGuest& guest,
+                          const GuestAction& action, bool alone) {
+  using std::chrono::steady_clock;
+  auto request = action.request;
+  request["guest"] = guest.id;
+  if (!alone) request["one_of_several"] = true;
+  const auto began = steady_clock::now();
+  for (bool mentioned = false;;) {
+    auto answer = ask(socket, request, action.timeout);
+    const auto waited = steady_clock::now() - began;
+    if (!answer.not_yet || waited >= action.waits) return answer;
+    if (waited >= kQuietWait && !std::exchange(mentioned, true))
+      std::cerr << "wardomctl: waiting: " + answer.error + "\n";
+    std::this_thread::sleep_for(kAskAgainPause);
+  }
+}
+
+// Prints the answers as they come, and sums them up.
+class BatchReport {
+ public:
+  BatchReport(const GuestChoice& choice, const GuestAction& action, bool alone, int exit_code)
+      : action_(action), as_json_(choice.as_json), alone_(alone), exit_code_(exit_code) {}
+
+  void add(const ChosenGuest& guest, const control::Answer& answer) {
+    const bool answered = answer.exit_code == kDone;
+    const int code =
+        answered && action_.exit_code ? action_.exit_code(answer.result) : answer.exit_code;
+    if (code != kDone) exit_code_ = exit_code_ == kDone || exit_code_ == code ? code : kFailed;
+    if (as_json_ && !alone_)
+      list_.push_back(
+          json::object{{"guest", guest.name},
+                       {"ok", code == kDone},
+                       {"exit", code},
+                       {"result", answer.result},
+                       {"error", answered ? json::value() : json::value(answer.error)}});
+    else if (!answered)
+      fail(code, alone_ ? answer.error : "guest " + guest.name + ": " + answer.error);
+    else if (as_json_)
+      std::cout << answer.result << "\n";
+    else
+      std::cout << action_.print(guest.name, answer.result, paint_) << std::flush;
+  }
+
+  [[nodiscard]] int finish() const {
+    if (as_json_ && !alone_) std::cout << list_ << "\n";
+    return exit_code_;
+  }
+
+ private:
+  const GuestAction& action_;
+  bool as_json_;
+  bool alone_;
+  int exit_code_;
+  Paint paint_{stdout_takes_colours()};
+  json::array list_;
+};
+
+}  // namespace
+
+CLI::Option* add_guest_choice(CLI::App& command, GuestChoice& choice, const std::string& all_help) {
+  add_json_flag(command, choice.as_json);
+  command.add_flag("--all", choice.all, all_help);
+  return command.add_option("GUEST", choice.names, "Guests, by their names in libvirt or by UUID");
+}
+
+int for_each_guest(const std::string& socket, const GuestChoice& choice,
+                   const GuestAction& action) {
+  if (choice.all == !choice.names.empty())
+    return fail(kUsage,
+                choice.all ? "name guests or give --all, not both" : "name a guest, or give --all");
+  const auto chosen = choose_guests(socket, choice, action);
+  if (chosen.guests.empty() && chosen.exit_code == kDone && !choice.as_json)
+    std::cout << "--all finds no guest for this command\n";
+  const bool alone = choice.names.size() == 1;
+  BatchReport report(choice, action, alone, chosen.exit_code);
+  std::deque<std::pair<const ChosenGuest*, std::future<control::Answer>>> open;
+  const auto await_oldest = [&] {
+    report.add(*open.front().first, open.front().second.get());
+    open.pop_front();
+  };
+  const std::size_t at_once = action.stops ? kStopsAtOnce : 1;
+  for (const auto& guest : chosen.guests) {
+    while (open.size() >= at_once ||
+           (!open.empty() && open.front().first->priority != guest.priority))
+      await_oldest();
+    open.emplace_back(
+        &guest, std::async(action.stops ? std::launch::async : std::launch::deferred, ask_about,
+                           std::cref(socket), std::cref(guest), std::cref(action), alone));
+  }
+  while (!open.empty()) await_oldest();
+  return report.finish();
+}
+
+}  // namespace wardom::ctl

@@ -1,0 +1,55 @@
+// Runs one `wardomctl guest` command for one guest, for several, or for all.
+#pragma once
+
+#include <CLI/CLI.hpp>
+#include <boost/json.hpp>
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "agents/wardomctl/client.hpp"
+#include "libha/text/table.hpp"
+
+namespace wardom::ctl {
+
+// As the command line names them.
+struct GuestChoice {
+  std::vector<std::string> names;
+  bool all{false};
+  bool as_json{false};
+};
+
+// What --all stands for.
+enum class AllGuests : std::uint8_t {
+  protected_ones,
+  wardoms,  // the same without those that Pacemaker manages
+  running,  // of Wardom's
+  unprotected,
+  every,
+};
+
+struct GuestAction {
+  boost::json::object request;  // without the guest
+  std::function<std::string(const std::string& guest, const boost::json::value& result,
+                            const Paint& paint)>
+      print;
+  AllGuests all{AllGuests::protected_ones};
+  std::chrono::milliseconds timeout{kProtectPatience};  // of one answer
+  // For so long it is asked again while wardomd says "not yet".
+  std::chrono::milliseconds waits{0};
+  // Of a result; unset: 0.
+  std::function<int(const boost::json::value& result)> exit_code{};
+  // Guests of one priority are dealt with at once, by --all with the lowest priority first.
+  bool stops{false};
+};
+
+// Adds GUEST..., --all and --json. Returns the first.
+CLI::Option* add_guest_choice(CLI::App& command, GuestChoice& choice, const std::string& all_help);
+
+// Prints each result, and returns the exit code: that of the guests that have failed, or 1 if
+// theirs differ. With --json one named guest's result stands alone; otherwise there is a list.
+int for_each_guest(const std::string& socket, const GuestChoice& choice, const GuestAction& action);
+
+}  // namespace wardom::ctl

@@ -1,0 +1,269 @@
+#include "agents/wardomctl/guest_commands.hpp"
+
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "agents/wardomctl/command.hpp"
+#include "agents/wardomctl/guest_batch.hpp"
+#include "agents/wardomctl/guest_check_command.hpp"
+#include "agents/wardomctl/guest_wishes.hpp"
+#include "agents/wardomctl/print.hpp"
+#include "agents/wardomctl/print_details.hpp"
+#include "libha/config/values.hpp"
+
+namespace wardom::ctl {
+namespace {
+
+namespace json = boost::json;
+
+// What is under way when the time is over has to be called back first.
+constexpr std::chrono::seconds kTimeForTheAnswer{20};
+
+// Each subcommand has its own.
+struct GuestOptions {
+  GuestChoice guests;
+  WishOptions wishes;
+  std::vector<std::string> waived;
+  std::string on;  // a host
+  std::string time;
+  bool force{false};
+};
+
+// Makes the subcommands of `guest`.
+class GuestSubcommands {
+ public:
+  using Run = int (*)(const std::string& socket, const CLI::App& command, GuestOptions& options);
+  struct Made {
+    CLI::App& command;
+    GuestOptions& options;
+  };
+
+  GuestSubcommands(CLI::App& guest, const std::string& socket, int& exit_code)
+      : guest_(guest), socket_(socket), exit_code_(exit_code) {}
+
+  Made add(const char* name, const char* help, const char* all_help, Run run) {
+    const auto options = std::make_shared<GuestOptions>();
+    auto* command = guest_.add_subcommand(name, help);
+    add_guest_choice(*command, options->guests, all_help);
+    command->callback([options, command, run, &socket = socket_, &exit_code = exit_code_] {
+      exit_code = run(socket, *command, *options);
+    });
+    return {*command, *options};
+  }
+
+ private:
+  CLI::App& guest_;
+  const std::string& socket_;
+  int& exit_code_;
+};
+
+// nullopt: the error is printed.
+std::optional<std::chrono::milliseconds> timeout_of(const CLI::App& command,
+                                                    const GuestOptions& options,
+                                                    std::chrono::minutes most) {
+  const auto time = parse_duration(options.time);
+  if (time && *time > Duration::zero() && *time <= most)
+    return std::chrono::ceil<std::chrono::milliseconds>(*time);
+  fail(kUsage,
+       "guest " + command.get_name() + " --timeout " + options.time + ": give a time of at most " +
+           (most == std::chrono::hours{1} ? "an hour" : std::to_string(most.count()) + "m") +
+           ", such as 90s or 10m");
+  return std::nullopt;
+}
+
+// "guest g1 STATE", with what the daemon adds.
+std::string state_line(const std::string& guest, const std::string& state,
+                       const json::value& result) {
+  const auto how = field_text(result, "how");
+  const auto warning = field_text(result, "warning");
+  return "guest " + guest + " " + state + (how.empty() ? "" : ": " + how) + "\n" +
+         (warning.empty() ? "" : "warning: " + warning + "\n");
+}
+
+// What a change of a guest leads to: the daemon's own words, or a plain confirmation.
+GuestAction change_of_guest(json::object request, const char* done) {
+  request["by"] = who();
+  return {std::move(request),
+          [done](const std::string& guest, const json::value& result, const Paint& paint) {
+            auto plain = result;
+            if (plain.is_object()) plain.get_object().erase("remarks");
+            return "guest " + guest + " is " + done + "\n" + print_plain(plain, paint) +
+                   print_remarks(result, paint);
+          }};
+}
+
+int show_guests(const std::string& socket, const CLI::App& /*command*/, GuestOptions& options) {
+  const bool alone = options.guests.names.size() == 1;
+  GuestAction action{{{"do", "guest-show"}},
+                     [alone](const std::string&, const json::value& result, const Paint& paint) {
+                       return print_details(result, paint) + (alone ? "" : "\n");
+                     }};
+  action.timeout = kAskPatience;
+  return for_each_guest(socket, options.guests, action);
+}
+
+int protect_guests(const std::string& socket, const CLI::App& command, GuestOptions& options) {
+  // --waive takes several words, so also the guest's name if that comes last.
+  if (options.guests.names.empty() && !options.guests.all && options.waived.size() > 1) {
+    options.guests.names.push_back(std::move(options.waived.back()));
+    options.waived.pop_back();
+  }
+  json::object request{{"do", "guest-protect"}, {"waive", json::value_from(options.waived)}};
+  if (!options.on.empty()) request["on"] = options.on;
+  put_wishes(command, options.wishes, request);
+  auto action = change_of_guest(std::move(request), "protected");
+  action.all = AllGuests::unprotected;
+  return for_each_guest(socket, options.guests, action);
+}
+
+int set_guests(const std::string& socket, const CLI::App& command, GuestOptions& options) {
+  json::object request{{"do", "guest-set"}};
+  put_wishes(command, options.wishes, request);
+  return for_each_guest(socket, options.guests, change_of_guest(std::move(request), "set"));
+}
+
+int unprotect_guests(const std::string& socket, const CLI::App& /*command*/,
+                     GuestOptions& options) {
+  auto action = change_of_guest({{"do", "guest-unprotect"}}, "no longer protected");
+  action.all = AllGuests::wardoms;
+  return for_each_guest(socket, options.guests, action);
+}
+
+int migrate_guests(const std::string& socket, const CLI::App& command, GuestOptions& options) {
+  const auto time = timeout_of(command, options, std::chrono::hours{1});
+  if (!time) return kUsage;
+  auto& names = options.guests.names;
+  if (names.size() < (options.guests.all ? 1U : 2U))
+    return fail(kUsage, "guest migrate: name the guests or give --all, and then the host");
+  const auto to = std::move(names.back());
+  names.pop_back();
+  GuestAction action{
+      {{"do", "guest-migrate"}, {"to", to}, {"patience_ms", time->count()}, {"by", who()}},
+      [to](const std::string& guest, const json::value& result, const Paint&) {
+        return state_line(guest, "runs on " + to, result);
+      }};
+  action.all = AllGuests::running;
+  action.timeout = *time + kTimeForTheAnswer;
+  return for_each_guest(socket, options.guests, action);
+}
+
+// Both `start` and `retry`.
+int start_guests(const std::string& socket, const CLI::App& command, GuestOptions& options) {
+  const auto time = timeout_of(command, options, std::chrono::hours{1});
+  if (!time) return kUsage;
+  GuestAction action{{{"do", command.get_name() == "retry" ? "guest-retry" : "guest-power-on"},
+                      {"patience_ms", time->count()},
+                      {"by", who()}},
+                     [](const std::string& guest, const json::value& result, const Paint&) {
+                       const auto host = field_text(result, "host");
+                       return state_line(guest, host.empty() ? "stays off" : "runs on " + host,
+                                         result);
+                     }};
+  if (!options.on.empty()) action.request["on"] = options.on;
+  action.all = AllGuests::wardoms;
+  action.timeout = *time + kTimeForTheAnswer;
+  action.waits = *time;
+  return for_each_guest(socket, options.guests, action);
+}
+
+int stop_guests(const std::string& socket, const CLI::App& command, GuestOptions& options) {
+  // For the kill and for writes in flight; or for the proof about a silent host.
+  constexpr std::chrono::minutes kAfterShutdown{3};
+  const auto time = timeout_of(command, options, std::chrono::minutes{50});
+  if (!time) return kUsage;
+  const auto shutdown = options.force ? std::chrono::milliseconds{0} : *time;
+  GuestAction action{{{"do", "guest-power-off"},
+                      {"shutdown_ms", shutdown.count()},
+                      {"patience_ms", (shutdown + kAfterShutdown).count()},
+                      {"by", who()}},
+                     [](const std::string& guest, const json::value& result, const Paint&) {
+                       return state_line(guest, "is off", result);
+                     }};
+  action.all = AllGuests::wardoms;
+  action.timeout = shutdown + kAfterShutdown + kTimeForTheAnswer;
+  action.waits = kAfterShutdown;
+  action.stops = true;
+  return for_each_guest(socket, options.guests, action);
+}
+
+CLI::Option* add_timeout(const GuestSubcommands::Made& made, const char* usual, const char* help) {
+  made.options.time = usual;
+  return made.command.add_option("--timeout", made.options.time, help)->capture_default_str();
+}
+
+void add_protection_commands(GuestSubcommands& commands) {
+  const auto protect = commands.add("protect", "Let Wardom restart guests when their host dies",
+                                    "Every guest that is not protected yet", protect_guests);
+  protect.command.add_option("--on", protect.options.on, "By the definition on this host");
+  protect.command.add_option("--waive", protect.options.waived,
+                             "Accept a host-local thing that the guest needs, by the name that the "
+                             "refusal gives it; may be repeated");
+  protect.command
+      .add_option("--isolation", protect.options.wishes.isolation,
+                  "What becomes of it while its host is cut off from a larger group of hosts, "
+                  "which decides: it is left running, or it is shut down or killed and started "
+                  "elsewhere; default: isolation.response of wardom.toml")
+      ->check(CLI::IsMember({"leave", "shutdown", "kill"}));
+  add_wish_options(protect.command, protect.options.wishes);
+
+  const auto set =
+      commands.add("set", "Change what was said of protected guests; the rest stays as it is",
+                   "Every protected guest", set_guests);
+  set.command
+      .add_option("--isolation", set.options.wishes.isolation,
+                  "As for protect; default: as isolation.response of wardom.toml says")
+      ->check(CLI::IsMember({"leave", "shutdown", "kill", "default"}));
+  add_wish_options(set.command, set.options.wishes);
+
+  commands.add("unprotect", "Leave guests alone from now on", "Every guest that Wardom manages",
+               unprotect_guests);
+}
+
+void add_power_commands(GuestSubcommands& commands) {
+  constexpr const char* kAll = "Every guest that Wardom manages";
+  for (const auto& made :
+       {commands.add("start", "Start protected guests that are off", kAll, start_guests),
+        commands.add("retry", "Start guests now that were refused or given up", kAll,
+                     start_guests)}) {
+    made.command.add_option("--on", made.options.on,
+                            "The host; default: the one that has the guest, or else the best one");
+    add_timeout(made, "5m", "How long to wait, also for the proof that its last host is dead");
+  }
+
+  const auto stop =
+      commands.add("stop", "Shut protected guests down; they stay off", kAll, stop_guests);
+  auto* timeout = add_timeout(stop, "2m", "It is killed if it has not shut down by then");
+  stop.command.add_flag("--force", stop.options.force, "Kill it at once")->excludes(timeout);
+
+  const auto migrate = commands.add("migrate", "Send running guests to another host, live",
+                                    "Every running guest that Wardom manages", migrate_guests);
+  migrate.command.get_option("GUEST")->description(
+      "Guests, by name or UUID; and last the HOST where they go on");
+  add_timeout(migrate, "5m", "It stays where it is if it takes longer");
+}
+
+}  // namespace
+
+void add_guest_commands(CLI::App& app, const std::string& socket, int& exit_code) {
+  auto* guest = app.add_subcommand("guest", "Protected guests, on whichever host they are");
+  guest->require_subcommand(1);
+
+  const auto as_json = std::make_shared<bool>(false);
+  auto* list = guest->add_subcommand("list", "Every protected guest of the domain");
+  add_json_flag(*list, *as_json);
+  list->callback([as_json, &socket, &exit_code] {
+    exit_code = show(socket, *as_json, {{"do", "guest-list"}}, print_guests);
+  });
+
+  GuestSubcommands commands(*guest, socket, exit_code);
+  commands.add("show", "All that is recorded about guests", "Every protected guest", show_guests);
+  add_guest_check(*guest, socket, exit_code);
+  add_protection_commands(commands);
+  add_power_commands(commands);
+}
+
+}  // namespace wardom::ctl

@@ -1,0 +1,390 @@
+#include "libha/api/guest_router.hpp"
+
+#include <algorithm>
+#include <boost/json.hpp>
+#include <chrono>
+#include <map>
+
+#include "libha/api/guest_requests.hpp"
+#include "libha/api/request_fields.hpp"
+#include "libha/core/base/exit_codes.hpp"
+#include "libha/core/base/local_formats.hpp"
+#include "libha/core/model/guest_life.hpp"
+
+namespace wardom::daemon {
+namespace {
+
+namespace json = boost::json;
+using control::reply_error;
+using control::reply_with;
+
+constexpr Duration kSearchTimeout = std::chrono::seconds{3};
+// For a request that names no time, and beyond the time that one names.
+constexpr Duration kPassTimeout = std::chrono::seconds{22};
+constexpr Duration kPassMargin = std::chrono::seconds{15};
+// A success waits so long for this host to read it, so that the next command here goes by it.
+constexpr Duration kSettleTimeout = std::chrono::seconds{2};
+
+bool succeeded(const json::value& reply) { return reply.at("ok") == true; }
+
+json::value nothing_to_do(const std::string& how) {
+  return reply_with(json::object{{"done", true}, {"how", how}});
+}
+
+std::string name_of_host(const Sight& sight, HostId host) {
+  return Names(sight.config, sight.loop.member()).host_text(host);
+}
+
+std::string listed(const std::vector<std::string>& items, const char* between) {
+  std::string all;
+  for (const auto& item : items) all += (all.empty() ? "" : between) + item;
+  return all;
+}
+
+// Of an unprotected guest: where it runs; else where it is defined. This host comes first.
+Result<HostId> host_of_definition(const Sight& sight, const std::vector<FoundGuest>& found) {
+  const bool runs = std::ranges::any_of(found, &FoundGuest::runs);
+  std::vector<std::string> hosts;
+  HostId host = kNoHost;
+  for (const auto& one : found) {
+    if (one.runs != runs) continue;
+    if (one.host == sight.self.id) return one.host;
+    host = one.host;
+    hosts.push_back(name_of_host(sight, host));
+  }
+  if (hosts.size() == 1) return host;
+  return failure(found.front().name + (runs ? " runs on " : " is off, and defined on ") +
+                 listed(hosts, " and ") + "; choose one with --on HOST");
+}
+
+// A guest stays with its owner unless that is in maintenance. `wanted`: kNoHost for any host.
+Result<HostId> host_to_start_on(const Sight& sight, const core::GuestView& view, HostId wanted) {
+  const auto& member = sight.loop.member();
+  const auto in_maintenance = [&](HostId host) {
+    const auto& maintenance = member.maintenance(host);
+    return maintenance && maintenance->on;
+  };
+  if (view.owner != kNoHost && (wanted == kNoHost || wanted == view.owner) &&
+      (view.entry.wanted == Wanted::running || !in_maintenance(view.owner)))
+    return view.owner;
+  const auto place = member.place_for(view.entry, wanted, sight.loop.now().at);
+  if (place.target != kNoHost) return place.target;
+  const auto why = Names(sight.config, member).in_text(place.why);
+  if (wanted == kNoHost) return failure("no host can take " + view.entry.name + ": " + why);
+  return failure(name_of_host(sight, wanted) + " cannot take " + view.entry.name + ": " +
+                 (in_maintenance(wanted)   ? "it is in maintenance"
+                  : place.rejected.empty() ? "it is not fit for guests; see `wardomctl status`"
+                                           : why));
+}
+
+// A start or a stop does no harm if it is repeated, and a silent host may just have died.
+control::Answer again_after_silence(control::Answer answer) {
+  return [answer = std::move(answer)](json::value reply) {
+    if (reply.as_object().contains("silent")) reply.as_object()["exit"] = kNotYet;
+    answer(std::move(reply));
+  };
+}
+
+auto runs_on(HostId host) {
+  return [host](const std::optional<core::GuestView>& view) {
+    return view && view->owner == host && view->entry.phase == GuestPhase::holding &&
+           view->entry.wanted == Wanted::running;
+  };
+}
+
+}  // namespace
+
+// ---- guests that need not be protected ----------------------------------------------------------
+
+void GuestRouter::search(const std::string& guest, std::function<void(const Search&)> then) {
+  relay_.ask_all({{"do", "guest-find"}, {"guest", guest}}, kSearchTimeout,
+                 [this, then = std::move(then)](Relay::Replies replies) {
+                   Search search;
+                   for (const auto& [host, reply] : replies.by_host) {
+                     if (!succeeded(reply))
+                       replies.silent[host] = text_of(reply.get_object(), "error");
+                     else
+                       for (auto& one : read_found(host, reply.at("result")))
+                         search.found.push_back(std::move(one));
+                   }
+                   for (const auto& [host, why] : replies.silent)
+                     search.unasked.push_back(name_of_host(sight_(), host) + " (" + why + ")");
+                   then(search);
+                 });
+}
+
+void GuestRouter::list_unprotected(const json::object& /*request*/, const control::Answer& answer) {
+  if (!has_read_all(sight_().loop.member())) return answer(not_yet());
+  search("", [answer](const Search& search) {
+    std::map<GuestId, std::string> distinct;
+    for (const auto& one : search.found) distinct.emplace(one.guest, one.name);
+    json::array guests;
+    for (const auto& [guest, name] : distinct)
+      guests.push_back(json::object{{"uuid", to_uuid(guest)}, {"name", name}});
+    answer(reply_with(
+        json::object{{"guests", std::move(guests)}, {"silent", json::value_from(search.unasked)}}));
+  });
+}
+
+void GuestRouter::check(const json::object& request, const control::Answer& answer) {
+  to_definition(request, false, answer);
+}
+
+void GuestRouter::protect(const json::object& request, const control::Answer& answer) {
+  to_definition(request, true, answer);
+}
+
+void GuestRouter::to_definition(const json::object& request, bool protects,
+                                const control::Answer& answer) {
+  const auto guest = text_of(request, "guest");
+  if (guest.empty()) return answer(reply_error(kUsage, "no guest is named"));
+  if (const auto on = text_of(request, "on"); !on.empty()) {
+    const auto* host = member_called(sight_(), on);
+    if (host == nullptr) return answer(no_host(on));
+    return relay_.ask(host->id, request, kPassTimeout, answer);
+  }
+  search(guest, [this, request, protects, answer](const Search& search) {
+    to_found(search, request, protects, answer);
+  });
+}
+
+void GuestRouter::to_found(const Search& search, json::object request, bool protects,
+                           const control::Answer& answer) {
+  const auto sight = sight_();
+  const auto name = text_of(request, "guest");
+  auto all = recorded_as(sight, name);
+  all.insert(all.end(), search.found.begin(), search.found.end());
+  if (const auto more = ambiguity(sight, name, all); !more.empty())
+    return answer(reply_error(kUsage, more));
+  // libvirt may not have told of a new guest yet, so it is asked.
+  if (all.empty()) {
+    const auto elsewhere =
+        search.unasked.empty()
+            ? "; no other host of the domain has it either"
+            : "; if it is on one of these, run the command there: " + listed(search.unasked, ", ");
+    return relay_.ask(sight.self.id, request, kPassTimeout, [answer, elsewhere](json::value reply) {
+      if (!succeeded(reply) && text_of(reply.get_object(), "error").starts_with("libvirt on "))
+        reply.at("error").as_string() += elsewhere;
+      answer(std::move(reply));
+    });
+  }
+  const GuestId guest = all.front().guest;
+  const auto view = sight.loop.member().guest_called(to_uuid(guest));
+  // Any host can check a protected guest by its record.
+  HostId host = sight.self.id;
+  if (view && view->owner != kNoHost) {
+    const bool reachable = relay_.why_unreachable(view->owner).empty();
+    if (protects && !reachable && waits_for_owner(*view, answer)) return;
+    if (protects || reachable) host = view->owner;
+  } else if (!search.found.empty()) {
+    const auto chosen = host_of_definition(sight, search.found);
+    if (!chosen) return answer(reply_error(kUsage, chosen.error().message));
+    host = chosen.value();
+  } else if (protects) {
+    return answer(reply_error(kFailed, name + " is protected already, and no host has it now; " +
+                                           "use `wardomctl guest set` or `guest start`"));
+  }
+  const auto owned = [host](const Record& now) { return now && now->owner == host; };
+  pass(host, guest, std::move(request), protects ? once_shown(guest, owned, answer) : answer);
+}
+
+// ---- protected guests ---------------------------------------------------------------------------
+
+// nullopt: the request is answered.
+GuestRouter::Record GuestRouter::resolve(const json::object& request,
+                                         const control::Answer& answer) const {
+  const auto sight = sight_();
+  const auto& member = sight.loop.member();
+  const auto guest = text_of(request, "guest");
+  if (const auto more = namesakes_here(sight, guest); !more.empty()) {
+    answer(reply_error(kUsage, more));
+    return std::nullopt;
+  }
+  auto view = member.guest_called(guest);
+  if (!view) answer(has_read_all(member) ? reply_error(kFailed, no_guest(guest)) : not_yet());
+  return view;
+}
+
+// Its owner is gone, and not proved to be yet. true: the request is answered.
+bool GuestRouter::waits_for_owner(const core::GuestView& view,
+                                  const control::Answer& answer) const {
+  if (view.owner == kNoHost) return false;
+  const auto sight = sight_();
+  const auto& member = sight.loop.member();
+  const auto now = sight.loop.now().at;
+  const auto owner = name_of_host(sight, view.owner);
+  if (holder_has_rebooted(sight, view)) {
+    answer(reply_error(kNotYet, view.entry.name + " was on " + owner + " before its reboot, and " +
+                                    "that boot is not proved to be over yet"));
+    return true;
+  }
+  for (const auto& host : member.hosts(now)) {
+    if (host.host != view.owner || host.host == sight.self.id) continue;
+    const auto state = host.judged.state;
+    // It may be on its way down, or up.
+    if (state == core::HostState::daemon_down || state == core::HostState::left) {
+      answer(reply_error(kNotYet, view.entry.name + " belongs to " + owner +
+                                      ", whose wardomd does not run and which is not proved dead" +
+                                      "; start wardomd, and run the command on " + owner));
+      return true;
+    }
+    if (!silent(state)) continue;
+    answer(reply_error(
+        kNotYet,
+        view.entry.name + " belongs to " + owner + ", which is silent and not proved " +
+            "dead yet (" + Names(sight.config, member).in_text(proof_text(sight, host, now)) +
+            "); if you have seen it off, run `wardomctl host confirm-dead " + owner + "`"));
+    return true;
+  }
+  return false;
+}
+
+void GuestRouter::unprotect(const json::object& request, const control::Answer& answer) {
+  const auto view = resolve(request, answer);
+  if (!view) return;
+  const auto& entry = view->entry;
+  const HostId self = sight_().self.id;
+  const auto done = once_shown(
+      entry.guest, [](const Record& now) { return !now; }, answer);
+  // A host can end the protection by its own record, even of an earlier boot.
+  const bool by_record = (core::is_active(entry.phase) || entry.manager == Manager::pacemaker) &&
+                         relay_.why_unreachable(view->recorded_on).empty();
+  if (!by_record && waits_for_owner(*view, answer)) return;
+  if (view->owner != kNoHost || by_record)
+    return pass(view->recorded_on, entry.guest, request, done);
+  auto timed = request;
+  timed["patience_ms"] = whole_ms(kPassTimeout);
+  pass_after("guest-adopt", self, self, entry.guest, timed, done);
+}
+
+void GuestRouter::migrate(const json::object& request, const control::Answer& answer) {
+  const auto sight = sight_();
+  // Pacemaker asks the source itself, and relies on a failure anywhere else.
+  if (request.contains("to_node")) return relay_.ask(sight.self.id, request, {}, answer);
+  const auto view = resolve(request, answer);
+  if (!view) return;
+  const auto& entry = view->entry;
+  const auto to = text_of(request, "to");
+  const auto* target = member_called(sight, to);
+  if (target == nullptr) return answer(no_host(to));
+  if (view->owner == kNoHost)
+    return answer(reply_error(kFailed, entry.name + " runs on no host; `wardomctl guest start " +
+                                           entry.name + " --on " + to + "` starts it there"));
+  if (view->owner == target->id && entry.phase == GuestPhase::holding &&
+      (target->id != sight.self.id || request.contains("one_of_several")))
+    return answer(nothing_to_do("it is there already"));
+  auto done = once_shown(entry.guest, runs_on(target->id), answer);
+  if (entry.manager == Manager::pacemaker)
+    done = with_field(done, "warning",
+                      json::value("Pacemaker manages it, and takes this for a failure; use "
+                                  "`pcs resource move RESOURCE " +
+                                  to + "`"));
+  auto timed = request;
+  timed.emplace("patience_ms", whole_ms(kUsualGuestCommand));
+  pass(view->owner, entry.guest, std::move(timed), done);
+}
+
+void GuestRouter::start(const json::object& request, const control::Answer& answer) {
+  const auto view = resolve(request, answer);
+  if (!view) return;
+  if (view->entry.manager == Manager::pacemaker)
+    return answer(reply_error(kRefused, use_pcs(view->entry.name, core::GuestVerb::start)));
+  bring_up(*view, request, answer);
+}
+
+void GuestRouter::retry(const json::object& request, const control::Answer& answer) {
+  const auto view = resolve(request, answer);
+  if (!view) return;
+  const auto& entry = view->entry;
+  if (entry.manager == Manager::pacemaker)
+    return answer(reply_error(kRefused, use_pcs(entry.name, core::GuestVerb::retry)));
+  if (entry.wanted == Wanted::stopped && entry.phase != GuestPhase::refused)
+    return answer(reply_with(json::object{
+        {"done", true},
+        {"host", nullptr},
+        {"how", "it is off on purpose; `wardomctl guest start " + entry.name + "` starts it"}}));
+  bring_up(*view, request, answer);
+}
+
+void GuestRouter::bring_up(const core::GuestView& view, const json::object& request,
+                           const control::Answer& answer) {
+  const auto sight = sight_();
+  const auto on = text_of(request, "on");
+  const auto* wanted = on.empty() ? nullptr : member_called(sight, on);
+  if (!on.empty() && wanted == nullptr) return answer(no_host(on));
+  if (waits_for_owner(view, answer)) return;
+  const auto chosen = host_to_start_on(sight, view, wanted == nullptr ? kNoHost : wanted->id);
+  if (!chosen) return answer(reply_error(kFailed, chosen.error().message));
+  const HostId host = chosen.value();
+  const GuestId guest = view.entry.guest;
+  const auto name = name_of_host(sight, host);
+  const auto done = with_field(once_shown(guest, runs_on(host), again_after_silence(answer)),
+                               "host", json::value(name));
+  auto timed = request;
+  timed.emplace("patience_ms", whole_ms(kUsualGuestCommand));
+  // A guest is not given up for a host that cannot be asked.
+  if (view.owner == kNoHost || view.owner == host || !relay_.why_unreachable(host).empty())
+    return pass(host, guest, std::move(timed), done);
+  pass_after("guest-release", view.owner, host, guest, timed, done);
+}
+
+void GuestRouter::stop(const json::object& request, const control::Answer& answer) {
+  const auto view = resolve(request, answer);
+  if (!view) return;
+  const auto& entry = view->entry;
+  if (entry.manager == Manager::pacemaker)
+    return answer(reply_error(kRefused, use_pcs(entry.name, core::GuestVerb::stop)));
+  if (waits_for_owner(*view, answer)) return;
+  const auto off = [](const Record& now) {
+    return now && now->entry.wanted == Wanted::stopped && !now->entry.parting;
+  };
+  auto timed = request;
+  timed.emplace("patience_ms", whole_ms(kUsualGuestCommand));
+  pass(view->owner == kNoHost ? sight_().self.id : view->owner, entry.guest, std::move(timed),
+       once_shown(entry.guest, off, again_after_silence(answer)));
+}
+
+// ---- passing on ---------------------------------------------------------------------------------
+
+// By its UUID: that host may know other guests by its name.
+void GuestRouter::pass(HostId host, GuestId guest, json::object request,
+                       const control::Answer& answer) {
+  const auto timeout = time_of(request, "patience_ms", kMostGuestCommand, Duration::zero());
+  if (!timeout) return answer(bad_times());
+  request["guest"] = to_uuid(guest);
+  relay_.ask(host, request, std::max(kPassTimeout, *timeout + kPassMargin), answer);
+}
+
+// The same, once the command `first` has succeeded on `first_host`.
+void GuestRouter::pass_after(const char* first, HostId first_host, HostId host, GuestId guest,
+                             const json::object& request, const control::Answer& answer) {
+  auto before = request;
+  before["do"] = first;
+  pass(first_host, guest, std::move(before),
+       [this, host, guest, request, answer](json::value reply) {
+         if (!succeeded(reply)) return answer(std::move(reply));
+         pass(host, guest, request, answer);
+       });
+}
+
+control::Answer GuestRouter::once_shown(GuestId guest, Shows shows, const control::Answer& answer) {
+  return [this, guest, shows = std::move(shows), answer](json::value reply) {
+    if (!succeeded(reply)) return answer(std::move(reply));
+    settling_.push_back({guest, shows, sight_().loop.now().at + kSettleTimeout,
+                         [answer, reply] { answer(reply); }});
+  };
+}
+
+void GuestRouter::tick() {
+  if (settling_.empty()) return;
+  const auto sight = sight_();
+  for (auto& one : std::exchange(settling_, {})) {
+    if (sight.loop.now().at >= one.until ||
+        one.shows(sight.loop.member().guest_called(to_uuid(one.guest))))
+      one.answer();
+    else
+      settling_.push_back(std::move(one));
+  }
+}
+
+}  // namespace wardom::daemon

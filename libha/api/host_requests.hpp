@@ -1,0 +1,27 @@
+// An operator's requests about a host or the whole domain. The core carries them to the host
+// concerned, or to the decider.
+#pragma once
+
+#include <boost/json/object.hpp>
+
+#include "libha/api/core_requests.hpp"
+#include "libha/control/control_server.hpp"
+
+namespace wardom::daemon {
+
+class HostRequests {
+ public:
+  explicit HostRequests(CoreRequests& core) : core_(core) {}
+
+  void confirm_dead(const boost::json::object& request, const control::Answer& answer);
+  void trust_bmc(const boost::json::object& request, const control::Answer& answer);
+  void fence(const boost::json::object& request, const control::Answer& answer);
+  void maintain(const boost::json::object& request, const control::Answer& answer);
+  void arm(const boost::json::object& request, const control::Answer& answer);
+  void disarm(const boost::json::object& request, const control::Answer& answer);
+
+ private:
+  CoreRequests& core_;
+};
+
+}  // namespace wardom::daemon

@@ -1,0 +1,157 @@
+#include "libha/api/protection_requests.hpp"
+
+#include <boost/json.hpp>
+#include <utility>
+
+#include "libha/api/guest_names.hpp"
+#include "libha/api/guest_rules.hpp"
+#include "libha/api/request_fields.hpp"
+#include "libha/core/base/exit_codes.hpp"
+#include "libha/libvirt/states.hpp"
+#include "libha/needs/report_json.hpp"
+
+namespace wardom::daemon {
+namespace {
+
+namespace json = boost::json;
+using control::reply_error;
+using control::reply_with;
+
+// A guest that was off when the host that has it died or was rebooted: nobody recovers what is not
+// wanted running, and who protects it anew goes on with what was recorded.
+std::optional<core::GuestView> off_with_its_host(const core::Member& member,
+                                                 const std::string& guest) {
+  auto view = member.guest_called(guest);
+  const bool off = view && view->owner == kNoHost && view->entry.phase == GuestPhase::holding &&
+                   view->entry.wanted == Wanted::stopped &&
+                   view->entry.manager == Manager::wardom && !view->entry.xml.empty();
+  return off ? std::move(view) : std::nullopt;
+}
+
+}  // namespace
+
+void ProtectionRequests::protect(const json::object& request, const control::Answer& answer) {
+  Protecting protecting{answer, waives_of(request), {}};
+  const auto guest = text_of(request, "guest");
+  if (guest.empty()) return answer(reply_error(kUsage, "guest protect: no guest is named"));
+  const auto sight = core_.sight();
+  const auto& member = sight.loop.member();
+  const auto here = member.guest_here(guest);
+  // By its UUID: another guest may have its name by now.
+  const auto before = here ? off_with_its_host(member, to_uuid(here->guest)) : std::nullopt;
+  auto wishes =
+      changed_wishes(sight, guest, before ? GuestWishes{before->entry} : GuestWishes{}, request);
+  if (!wishes) return answer(reply_error(kUsage, "guest protect: " + wishes.error().message));
+  protecting.wishes = std::move(wishes).value();
+  if (const auto view = core_.sight().loop.member().guest_called(guest);
+      view && view->entry.manager == Manager::pacemaker)
+    protecting.answer = with_field(
+        answer, "warning",
+        "it was Pacemaker's, and is so again with the next monitor unless its resource is "
+        "gone; `wardomctl guest set` changes its rules without that");
+  if (describing_.size() >= kMaxPending) return answer(too_many());
+  const auto asked = core_.ticket();
+  describing_.emplace(asked, std::move(protecting));
+  hypervisor_.describe(asked, guest);
+}
+
+void ProtectionRequests::check(const json::object& request, const control::Answer& answer) {
+  const auto guest = text_of(request, "guest");
+  if (guest.empty()) return answer(reply_error(kUsage, "guest check: no guest is named"));
+  if (describing_.size() >= kMaxPending) return answer(too_many());
+  const auto asked = core_.ticket();
+  describing_.emplace(asked, Protecting{answer, waives_of(request), {}, guest});
+  hypervisor_.describe(asked, guest);
+}
+
+void ProtectionRequests::on_described(const port::ActDone& done) {
+  const auto found = describing_.find(done.ticket);
+  if (found == describing_.end()) return;
+  auto protecting = std::move(found->second);
+  describing_.erase(found);
+  if (!protecting.checks.empty()) return answer_check(done, protecting);
+  if (!done.ok) {
+    protecting.answer(
+        reply_error(kFailed, "libvirt on " + core_.sight().self.name + ": " + done.error));
+    return;
+  }
+  check_protection(done, protecting);
+}
+
+// A protected guest that libvirt does not have on this host is checked as it is recorded.
+void ProtectionRequests::answer_check(const port::ActDone& done, const Protecting& checking) {
+  const auto& answer = checking.answer;
+  const auto view = core_.sight().loop.member().guest_called(checking.checks);
+  if (!done.ok && !view)
+    return answer(
+        reply_error(kFailed, "libvirt on " + core_.sight().self.name + ": " + done.error));
+  const auto xml = done.ok ? done.xml : view->entry.xml;
+  inspect(inspections_, {xml, checking.waive}, answer, [this, xml, answer](needs::Report report) {
+    conflict_(xml, [answer, report = std::move(report)](std::optional<std::string> why) mutable {
+      if (why)
+        report.refusals.push_back(
+            {"disk-conflict", std::move(*why), "give it disks of its own; there is no waiver"});
+      answer(reply_with(needs::report_json(report)));
+    });
+  });
+}
+
+void ProtectionRequests::check_protection(const port::ActDone& done, const Protecting& protecting) {
+  inspect(inspections_, {done.xml, protecting.waive}, protecting.answer,
+          [this, done, protecting](const needs::Report& report) {
+            if (!report.refusals.empty()) return protecting.answer(refusal_of(report));
+            submit_protection(done, protecting, report);
+          });
+}
+
+// A guest is protected only if no protected guest shares a disk with it.
+void ProtectionRequests::submit_protection(const port::ActDone& done, Protecting protecting,
+                                           const needs::Report& report) {
+  core::Protect protect;
+  auto& entry = protect.entry;
+  static_cast<GuestWishes&>(entry) = std::move(protecting.wishes);
+  entry.guest = done.guest;
+  entry.name = done.name;
+  entry.needs = report.needs;
+  entry.memory_kib = done.memory_kib;
+  entry.vcpus = done.vcpus;
+  entry.waived = report.waived;
+  entry.xml = done.xml;
+  entry.wanted = libvirt::is_off(done.state) ? Wanted::stopped : Wanted::running;
+  auto answer = std::move(protecting.answer);
+  if (!report.remarks.empty())
+    answer = with_field(answer, "remarks", needs::findings_json(report.remarks));
+  conflict_(done.xml, [this, protect, answer](std::optional<std::string> why) {
+    if (why) return answer(reply_error(kRefused, std::move(*why)));
+    core_.submit(protect, answer);
+  });
+}
+
+// What the request does not name stays as it is recorded.
+void ProtectionRequests::set(const json::object& request, const control::Answer& answer) {
+  const auto guest = text_of(request, "guest");
+  const auto sight = core_.sight();
+  const auto& member = sight.loop.member();
+  const auto view = member.guest_called(guest);
+  if (!view) return answer(reply_error(kFailed, no_guest(guest)));
+  if (auto more = namesakes_here(sight, guest); !more.empty())
+    return answer(reply_error(kUsage, "guest set: " + more));
+  auto wishes = changed_wishes(sight, guest, view->entry, request);
+  if (!wishes) return answer(reply_error(kUsage, "guest set: " + wishes.error().message));
+  core::OperatorAsk ask;
+  ask.wish = core::Wish::set_guest;
+  ask.host = view->owner;  // it takes the change over, or, where there is none, who decides
+  ask.guest = view->entry.guest;
+  ask.change = {std::move(wishes).value(), named_parts(request)};
+  core_.submit_for_domain(std::move(ask), request, answer);
+}
+
+void ProtectionRequests::unprotect(const json::object& request, const control::Answer& answer) {
+  const auto guest = text_of(request, "guest");
+  const auto sight = core_.sight();
+  const auto view = sight.loop.member().guest_called(guest);
+  if (!view) return answer(reply_error(kFailed, no_guest(guest)));
+  core_.submit(core::Unprotect{{}, view->entry.guest}, answer);
+}
+
+}  // namespace wardom::daemon

@@ -1,0 +1,120 @@
+// Passes control requests to the wardomd of other hosts of the domain over the ring, and serves
+// theirs (decision 0041). A request is carried out at most once, by the run of the daemon that the
+// sender has just heard, and never passed on. On the loop's thread.
+#pragma once
+
+#include <boost/json/object.hpp>
+#include <boost/json/value.hpp>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "libha/control/control_server.hpp"
+#include "libha/core/base/level.hpp"
+#include "libha/core/base/time.hpp"
+#include "libha/wire/ring_messages.hpp"
+
+namespace wardom::daemon {
+
+// The field of a relayed request that names the host on which it was given. The field "by" names
+// the person.
+inline constexpr const char* kFromHost = "from_host";
+// Requests that wait for other hosts; and as many of theirs that wait here.
+inline constexpr std::size_t kMaxRelayed = 256;
+// A request that took longer to arrive is dropped.
+inline constexpr Duration kRelayMaxAge = std::chrono::seconds{8};
+// A host that has neither answered nor accepted a request by then counts as silent.
+inline constexpr Duration kRelayAcceptTimeout = std::chrono::seconds{10};
+
+// What a relay needs of its daemon.
+class RelayLink {
+ public:
+  virtual Instant now() const = 0;
+  virtual Level level() const = 0;
+  virtual bool ring_up() const = 0;
+  virtual std::vector<HostId> members() const = 0;  // this host too
+  virtual std::string name(HostId host) const = 0;
+  virtual wire::RelayAddress own() const = 0;
+  // nullopt: its wardomd is not in the ring, or was never heard.
+  virtual std::optional<wire::RelayAddress> peer(HostId host) const = 0;
+  virtual void send(const wire::RingMessage& message) = 0;
+
+ protected:
+  ~RelayLink() = default;
+};
+
+class Relay {
+ public:
+  // Replies are as on the control socket: control::reply_with or control::reply_error.
+  struct Replies {
+    std::map<HostId, boost::json::value> by_host;
+    std::map<HostId, std::string> silent;  // with the reason
+  };
+
+  // `serve`: carries a request out on this host. It has the field kFromHost.
+  Relay(RelayLink& link, control::Handler serve) : link_(link), serve_(std::move(serve)) {}
+
+  // Why that host cannot be asked now; empty: it can. This host always can, without a ring too.
+  std::string why_unreachable(HostId host) const;
+  // Answers once, within `timeout`. If the host gives no reply, the error says whether the request
+  // may have been carried out; then it has the field "silent". The timeout holds only for other
+  // hosts.
+  void ask(HostId host, const boost::json::object& request, Duration timeout,
+           const control::Answer& answer);
+  // Asks every member, this host too. Each is in one of the two lists.
+  void ask_all(const boost::json::object& request, Duration timeout,
+               std::function<void(Replies)> then);
+
+  void on_request(const wire::RelayRequest& request);
+  void on_reply(const wire::RelayReply& reply);
+  // Before the loop's first turn, and after each.
+  void tick();
+
+ private:
+  struct Awaited {
+    std::uint64_t run{0};
+    bool accepted{false};
+  };
+  struct Round {
+    Instant since;
+    Duration timeout{};
+    std::map<HostId, Awaited> awaited;
+    Replies replies;
+    std::function<void(Replies)> then;
+  };
+  struct Taken {
+    std::uint64_t number{0};
+    Instant at;
+  };
+
+  std::string why_not_sent(HostId host, std::size_t bytes) const;
+  void begin(const std::vector<HostId>& hosts, const boost::json::object& request, Duration timeout,
+             std::function<void(Replies)> then);
+  void serve(HostId from, boost::json::object request, const control::Answer& answer);
+  void record(std::uint64_t number, HostId host, boost::json::value reply);
+  void finish(std::uint64_t number);
+  std::string why_silent(HostId host, const Awaited& awaited, const Round& round) const;
+  void note_beat();
+  bool is_new(const wire::RelayRequest& request);
+
+  RelayLink& link_;
+  control::Handler serve_;
+  std::uint64_t last_number_{0};
+  std::map<std::uint64_t, Round> rounds_;
+  // This host's beat sequence, once a second, for the last kRelayMaxAge.
+  std::deque<std::pair<Instant, Sequence>> beats_;
+  // The newest request of each sender's run, for as long as a replay of it is not too old.
+  std::map<std::pair<HostId, std::uint64_t>, Taken> taken_;
+  // Each request that is being served holds a copy.
+  std::shared_ptr<int> serving_{std::make_shared<int>()};
+};
+
+}  // namespace wardom::daemon
