@@ -328,6 +328,10 @@ int Errand::status() {
   }
   if (const HostOutlets outlets(config_, *host_); !outlets.empty()) {
     const auto reading = outlets.read(Clock::now() + left() / 2);
+    const bool told = reading.state == core::OutletState::on ||
+                      reading.state == core::OutletState::off;
+    if (told && host_->bmc)
+      warned(host_->name + " is judged by its outlets; its BMC does not tell: " + why);
     if (reading.state == core::OutletState::on) return kDone;
     if (reading.state == core::OutletState::off) return kOff;
     why += "; " + reading.error;

@@ -84,7 +84,7 @@ std::string count(std::size_t n, const std::string& what) {
 }  // namespace
 
 std::vector<ConfigProblem> check_named_files(const Config& config) {
-  Findings findings{{config, {}}, {}};
+  Findings findings{{config, fence_agent::check_devices(config, true)}, {}};
   check_secrets(findings);
   return findings.checked.problems;
 }

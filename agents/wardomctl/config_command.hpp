@@ -12,7 +12,7 @@ namespace wardom::ctl {
 // names. With a file, perhaps a draft from elsewhere: that file alone. Returns the exit code.
 int check_config_file(const std::string& file, bool as_json);
 
-// What is wrong with the key, password and certificate files that a good configuration names.
+// What is wrong with the secrets, certificates and fence agents that a good configuration names.
 std::vector<ConfigProblem> check_named_files(const Config& config);
 
 }  // namespace wardom::ctl

@@ -37,7 +37,8 @@ CheckResult judge_config(const ConfigFacts& facts) {
 CheckResult judge_secrets(const std::vector<ConfigProblem>& problems) {
   CheckResult result{"the cluster key and the password files are usable"};
   for (const auto& problem : problems) {
-    auto finding = failure_from(problem.what, "copy the file from another host, with mode 0600");
+    auto finding =
+        failure_from(problem.what, "correct it; `wardomctl config check` checks it again");
     finding.where = problem.key;
     result.findings.push_back(finding);
   }
