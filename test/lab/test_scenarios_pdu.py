@@ -124,7 +124,12 @@ class OffTestCase(PduCase):
         return "/tmp/changed"
 
     def await_all_alive(self) -> None:
-        eventually("all hosts alive", self.cluster.all_alive, explain=self.cluster.picture)
+        def all_run() -> bool:
+            statuses = map(self.cluster.status, self.cluster.host_names)
+            return all(status and all(host["state"] in ("alive", "maintenance")
+                                      for host in status["hosts"]) for status in statuses)
+
+        eventually("all hosts run", all_run, explain=self.cluster.picture)
 
 
 @slow
@@ -161,6 +166,7 @@ class OffTest(OffTestCase):
         self.assertEqual([one for one in cluster.problems(victim)
                           if one.startswith(victim) and "not confirmed" in one], [])
         cluster.must(victim, "wardomctl", "host", "maintenance", "off", victim)
+        eventually("all hosts alive", cluster.all_alive, explain=cluster.picture)
         cluster.lab("bmc", victim, "down")
         cluster.must(cluster.others(victim)[0], "fence_wardom", "--action=off", f"--plug={victim}")
         self.assertEqual(self.outlets(victim), ["off", "off"])
@@ -171,6 +177,7 @@ class WrongOutlets(OffTestCase):
     up_words = ("--hosts", "3", "--guests", "0", "--pdu", "unconfirmed", "--no-bmc")
 
     def reset(self) -> None:
+        """There is no BMC to heal."""
         self.await_all_alive()
 
     def test_outlets_of_another_host_fail_the_test(self) -> None:
