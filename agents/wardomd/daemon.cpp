@@ -43,6 +43,7 @@
 #include "libha/libvirt/hypervisor.hpp"
 #include "libha/libvirt/limits.hpp"
 #include "libha/net/udp_beats.hpp"
+#include "libha/power/bmc_name.hpp"
 #include "libha/power/host_power.hpp"
 #include "libha/probe/disk_guard.hpp"
 #include "libha/probe/guest_findings.hpp"
@@ -143,6 +144,8 @@ core::MemberSettings settings_of(const Config& config, const HostConfig& self) {
   for (const auto& [host, sets] : domain_outlets(config, self))
     for (const auto& set : sets)
       settings.outlets[host].push_back(fence_agent::settings_of(set, config.power_devices));
+  for (const auto* host : config.members(self.domain))
+    if (host->bmc) settings.bmc_names[host->id] = bmc_name(*host->bmc);
   settings.guard = guard_of(config, self.domain);
   settings.timing = config.timing;
   settings.config_digest = told_digest(config, self.domain);

@@ -26,8 +26,6 @@ struct BmcAccess {
   // Names as in FreeIPMI's ipmipower(8): authcap intel20 supermicro20 sun20 opensesspriv
   // integritycheckvalue nochecksumcheck.
   std::vector<std::string> workarounds;
-  // Only its system GUID is wanted: no session is kept open, since a BMC has few.
-  bool guid_only{false};
 };
 
 // FreeIPMI's flag bits for the names. Error: the first unknown name, and the known ones.

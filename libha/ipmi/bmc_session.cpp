@@ -57,26 +57,46 @@ bool is_silence(int error) {
          error == IPMI_ERR_CONNECTION_TIMEOUT || error == IPMI_ERR_MESSAGE_TIMEOUT;
 }
 
-BmcFailure failure_of(ipmi_ctx_t context) {
+// "CAUSE; REMEDY". FreeIPMI's own texts, such as "password invalid", name no remedy.
+std::string explain(ipmi_ctx_t context) {
   const int error = ipmi_ctx_errnum(context);
-  return {kind_of(error), is_silence(error) ? "no answer in time" : ipmi_ctx_errormsg(context)};
+  if (is_silence(error)) return no_answer();
+  switch (error) {
+    case IPMI_ERR_USERNAME_INVALID:
+      return "it does not know the user; correct `user` in wardom.toml and restart wardomd, or "
+             "enable that user on the BMC";
+    case IPMI_ERR_PASSWORD_INVALID:
+    case IPMI_ERR_PASSWORD_VERIFICATION_TIMEOUT:
+      return "it refuses the password; correct the file named by `password_file` and restart "
+             "wardomd, or unlock the account on the BMC";
+    case IPMI_ERR_K_G_INVALID:
+      return "it demands a BMC key (K_g); clear that key on the BMC";
+    case IPMI_ERR_PRIVILEGE_LEVEL_CANNOT_BE_OBTAINED:
+    case IPMI_ERR_PRIVILEGE_LEVEL_INSUFFICIENT:
+      return "it denies the user the privilege level; make the user an operator on the BMC's LAN "
+             "channel, or correct `privilege` in wardom.toml";
+    case IPMI_ERR_BMC_BUSY:
+      return "it is busy or has no free session; close other IPMI clients, or wait a minute for "
+             "abandoned sessions to expire";
+    case IPMI_ERR_HOSTNAME_INVALID:
+      return "its name cannot be resolved; correct `address` in wardom.toml, or give an IP address";
+    case IPMI_ERR_IPMI_2_0_UNAVAILABLE:
+      return "it does not speak IPMI 2.0; enable that on the BMC, or use Redfish";
+    default:
+      return std::string("it fails with \"") + ipmi_ctx_errormsg(context) +
+             "\"; see the BMC's log, and `workarounds` in wardom.toml(5)";
+  }
 }
 
-BmcFailure failure_to_open(ipmi_ctx_t context, const BmcAccess& access, unsigned suite) {
-  auto failed = failure_of(context);
-  if (is_silence(ipmi_ctx_errnum(context)))
-    failed.message = "no answer from " + access.address +
-                     "; check the BMC's power and network, and that IPMI over LAN is enabled";
-  else
-    failed.message += " (cipher suite " + std::to_string(suite) + ")";
-  return failed;
+BmcFailure failure_of(ipmi_ctx_t context) {
+  return {kind_of(ipmi_ctx_errnum(context)), explain(context)};
 }
 
 BmcFailure no_common_suite(const BmcAccess& access, BmcFailure last) {
   std::string suites;
   for (const auto suite : access.cipher_suites)
     suites += (suites.empty() ? "" : " or ") + std::to_string(suite);
-  last.message = "the BMC opens no session with cipher suite " + suites + ": " + last.message +
+  last.message = "it opens no session with cipher suite " + suites +
                  "; set bmc.cipher_suite to one that `ipmitool lan print` lists on that host";
   return last;
 }
@@ -97,6 +117,11 @@ class Response {
 };
 
 }  // namespace
+
+std::string no_answer() {
+  return "no answer in time; check the BMC's power, address and network, and that IPMI over LAN is "
+         "enabled";
+}
 
 struct BmcSession::Context {
   ipmi_ctx_t ipmi{ipmi_ctx_create()};
@@ -179,7 +204,7 @@ std::unique_ptr<BmcSession> BmcSession::open(const BmcAccess& access, SessionTim
       *choice = {index, true};
       return std::unique_ptr<BmcSession>(new BmcSession(std::move(context)));
     }
-    *failure = failure_to_open(context->ipmi, access, suite);
+    *failure = failure_of(context->ipmi);
     const int error = ipmi_ctx_errnum(context->ipmi);
     if (error == IPMI_ERR_PRIVILEGE_LEVEL_CANNOT_BE_OBTAINED) {
       no_privilege = *failure;

@@ -28,6 +28,9 @@ struct BmcFailure {
   std::string message;
 };
 
+// What is said of a BMC that is silent.
+std::string no_answer();
+
 struct SessionTimes {
   std::chrono::milliseconds idle_timeout{0};    // see above: longer than the longest idle time
   std::chrono::milliseconds retransmission{0};  // an unanswered packet is sent again after this

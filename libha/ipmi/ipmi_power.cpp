@@ -84,6 +84,7 @@ class IpmiPower::Impl {
   Impl(IpmiOptions options, port::PowerEvents events);
   ~Impl();
   void submit(Ticket ticket, HostId host, Want want, const Bits128& guid = {});
+  void release(HostId host);
   std::uint64_t sessions_opened(HostId host) const;
 
  private:
@@ -98,7 +99,7 @@ class IpmiPower::Impl {
     milliseconds reopen_after{kPowerReopenMin};
     milliseconds hold_for{kPowerHoldMin};
     Clock::time_point held_until;
-    std::string held_because;
+    std::string why_closed;  // why the last session could not be opened
     Bits128 guid;  // as told last
     int guid_unanswered{0};
     CipherChoice cipher;
@@ -107,6 +108,8 @@ class IpmiPower::Impl {
     pthread_t thread{};
     std::condition_variable wake;
     std::deque<Request> waiting;
+    bool wanted{false};    // asked since the last release
+    bool released{false};  // the session is to be closed before the next request
     std::optional<Request> current;  // in hand and not answered yet
     std::optional<Clock::time_point> cut_at;  // a FreeIPMI call is under way until then
 
@@ -214,7 +217,22 @@ void IpmiPower::Impl::submit(Ticket ticket, HostId host, Want want, const Bits12
     refused_.push_back(std::move(answer));
   } else {
     (*found)->waiting.push_back(request);
+    (*found)->wanted = true;
     (*found)->wake.notify_one();
+  }
+  supervise_.notify_one();
+}
+
+// What still waits is answered without the BMC, or it would open the session again.
+void IpmiPower::Impl::release(HostId host) {
+  const std::lock_guard lock(mutex_);
+  for (auto& worker : workers_) {
+    if (worker->access.host != host) continue;
+    for (const auto& request : std::exchange(worker->waiting, {}))
+      refused_.push_back({.request = request, .error = "the session was closed; nothing was sent"});
+    worker->wanted = false;
+    worker->released = true;
+    worker->wake.notify_one();
   }
   supervise_.notify_one();
 }
@@ -228,7 +246,12 @@ std::uint64_t IpmiPower::Impl::sessions_opened(HostId host) const {
 void IpmiPower::Impl::run(Worker& worker) {
   std::unique_lock lock(mutex_);
   while (!stopping_) {
-    if (!worker.waiting.empty()) {
+    if (std::exchange(worker.released, false)) {
+      lock.unlock();
+      drop_session(worker);
+      close_spent(worker);
+      lock.lock();
+    } else if (!worker.waiting.empty()) {
       const Request request = worker.waiting.front();
       worker.waiting.pop_front();
       worker.current = request;
@@ -241,6 +264,8 @@ void IpmiPower::Impl::run(Worker& worker) {
       if (mine) deliver(answer);
       close_spent(worker);
       lock.lock();
+    } else if (!worker.wanted) {
+      worker.wake.wait(lock);
     } else if (Clock::now() >= worker.tend_at) {
       lock.unlock();
       tend(worker);
@@ -261,6 +286,7 @@ Answer IpmiPower::Impl::serve(Worker& worker, const Request& request) {
   if (worker.session) {
     const auto patience = Clock::now() + options_.session_timeout / 2;
     if (attempt(worker, request, std::min(patience, request.limit), &answer)) return answer;
+    close_spent(worker);  // a BMC that is only slow would hold both sessions
   }
   if (!open_session(worker, request.limit, &answer.error)) return answer;
   attempt(worker, request, request.limit, &answer);
@@ -271,7 +297,7 @@ Answer IpmiPower::Impl::serve(Worker& worker, const Request& request) {
 bool IpmiPower::Impl::attempt(Worker& worker, const Request& request, Clock::time_point until,
                               Answer* answer) {
   if (Clock::now() >= request.limit) {
-    answer->error = "no time was left to ask the BMC";
+    answer->error = no_answer();
     return true;
   }
   if (request.want != Want::read && request.guid != worker.guid) {
@@ -303,11 +329,12 @@ bool IpmiPower::Impl::open_session(Worker& worker, Clock::time_point until, std:
   const auto now = Clock::now();
   if (now < worker.held_until) {
     const auto left = std::chrono::ceil<std::chrono::seconds>(worker.held_until - now);
-    *error = worker.held_because + "; left alone for " + std::to_string(left.count()) + " s more";
+    *error =
+        "left alone for " + std::to_string(left.count()) + " s more, since " + worker.why_closed;
     return false;
   }
   if (now >= until) {
-    *error = "no time was left to open a session with the BMC";
+    *error = worker.why_closed.empty() ? no_answer() : worker.why_closed;
     return false;
   }
   BmcFailure failure;
@@ -320,18 +347,19 @@ bool IpmiPower::Impl::open_session(Worker& worker, Clock::time_point until, std:
   }
   if (worker.session && !identify(worker)) {
     drop_session(worker);
-    failure = {BmcFailure::Kind::session, std::string(kGuidUnanswered)};
+    failure = {BmcFailure::Kind::session,
+               std::string(kGuidUnanswered) + "; if that lasts, restart the BMC"};
   }
   if (worker.session) {
     ++worker.opened;
+    worker.why_closed.clear();
     worker.reopen_after = kPowerReopenMin;
     worker.hold_for = kPowerHoldMin;
     worker.tend_at = Clock::now() + options_.keep_alive;
     return true;
   }
-  *error = failure.message;
+  *error = worker.why_closed = failure.message;
   if (failure.kind == BmcFailure::Kind::credentials) {
-    worker.held_because = failure.message;
     worker.held_until = Clock::now() + worker.hold_for;
     worker.hold_for = std::min(2 * worker.hold_for, kPowerHoldMax);
   }
@@ -363,10 +391,7 @@ void IpmiPower::Impl::tend(Worker& worker) {
   const auto until = Clock::now() + options_.session_timeout / 2;
   std::string error;
   if (!worker.session) {
-    if (open_session(worker, until, &error) && worker.access.guid_only) {
-      drop_session(worker);
-      worker.tend_at = Clock::now() + kGuidOnlyInterval;
-    }
+    open_session(worker, until, &error);
   } else {
     Answer unasked;
     unasked.request.limit = until;
@@ -381,7 +406,7 @@ void IpmiPower::Impl::drop_session(Worker& worker) {
 }
 
 // Ending a session waits for the BMC's word, up to one retransmission time, so it comes after the
-// answer that somebody waits for.
+// answer that somebody waits for, unless that needs a new session.
 void IpmiPower::Impl::close_spent(Worker& worker) {
   while (!worker.spent.empty()) {
     const Cut cut(*this, worker, Clock::now() + kCloseLimit);
@@ -423,7 +448,7 @@ Clock::time_point IpmiPower::Impl::look_after(Worker& worker, Clock::time_point 
       return false;
     }
     Answer answer{request};
-    answer.error = workers_ended_ ? "the power adapter was stopped" : "no answer in time";
+    answer.error = workers_ended_ ? "the power adapter was stopped" : no_answer();
     late->push_back(std::move(answer));
     return true;
   };
@@ -439,10 +464,14 @@ Clock::time_point IpmiPower::Impl::look_after(Worker& worker, Clock::time_point 
 
 void IpmiPower::Impl::deliver(const Answer& answer) {
   const Request& request = answer.request;
+  auto error = answer.error;
+  for (const auto& worker : workers_)
+    if (!error.empty() && worker->access.host == request.host)
+      error = "IPMI at " + worker->access.address + ": " + error;
   if (request.want == Want::read)
-    events_.reading({request.ticket, request.host, answer.state, answer.error});
+    events_.reading({request.ticket, request.host, answer.state, std::move(error)});
   else
-    events_.off_sent({request.ticket, request.host, answer.accepted, answer.error});
+    events_.off_sent({request.ticket, request.host, answer.accepted, std::move(error)});
 }
 
 Result<std::unique_ptr<IpmiPower>> IpmiPower::create(IpmiOptions options,
@@ -478,6 +507,7 @@ void IpmiPower::power_off(Ticket ticket, HostId host, const Bits128& guid) {
 void IpmiPower::power_on(Ticket ticket, HostId host, const Bits128& guid) {
   impl_->submit(ticket, host, Want::power_up, guid);
 }
+void IpmiPower::release(HostId host) { impl_->release(host); }
 std::uint64_t IpmiPower::sessions_opened(HostId host) const {
   return impl_->sessions_opened(host);
 }

@@ -1,4 +1,4 @@
-// port::Power by IPMI 2.0: one thread and one standing session per BMC.
+// port::Power by IPMI 2.0: one thread and at most one session per BMC.
 //
 // Promises, beyond the port's:
 //  * an answer comes within session_timeout + kPowerAnswerSlack, whatever the BMC, the network, the
@@ -17,7 +17,7 @@
 // Takes the real-time signal SIGRTMIN + 3 for itself (bmc_session.hpp says why); its threads block
 // all other signals.
 //
-// A BMC has few sessions, often four. Each IpmiPower holds one per BMC in it.
+// A BMC has few sessions, often four. One is opened by the first request and kept until release().
 #pragma once
 
 #include <chrono>
@@ -41,10 +41,8 @@ inline constexpr std::chrono::milliseconds kPowerHoldMax{60'000};
 // BMCs end a session after 60 s without a packet (IPMI 2.0, section 6.12.15).
 inline constexpr std::chrono::milliseconds kPowerKeepAliveMax{50'000};
 inline constexpr int kGuidTries = 2;
-// The error of a request whose session was given up for that.
+// In the error of a request whose session was given up for that.
 inline constexpr std::string_view kGuidUnanswered = "no answer to Get System GUID";
-// Between two sessions with a BMC of which only the GUID is wanted.
-inline constexpr std::chrono::minutes kGuidOnlyInterval{10};
 
 struct IpmiOptions {
   std::vector<BmcAccess> bmcs;
@@ -55,7 +53,7 @@ struct IpmiOptions {
 
 class IpmiPower final : public port::PowerAdapter {
  public:
-  // Starts the threads; opens the sessions in the background. Error: what is wrong with an option.
+  // Starts the threads. Error: what is wrong with an option.
   static Result<std::unique_ptr<IpmiPower>> create(IpmiOptions options, port::PowerEvents events);
   // Answers what is still open with `unknown`, ends the sessions. No event follows.
   ~IpmiPower() override;
@@ -65,6 +63,7 @@ class IpmiPower final : public port::PowerAdapter {
   void ask(Ticket ticket, HostId host) override;
   void power_off(Ticket ticket, HostId host, const Bits128& guid) override;
   void power_on(Ticket ticket, HostId host, const Bits128& guid) override;
+  void release(HostId host) override;
   // Sessions opened with this host's BMC so far. One that grows while nothing is wrong tells of a
   // BMC that restarts or forgets its sessions. 0: no BMC. From any thread.
   std::uint64_t sessions_opened(HostId host) const;

@@ -18,7 +18,8 @@ struct PowerReading {
   Ticket ticket;
   HostId host;
   PowerState state{PowerState::unknown};
-  std::string error;  // for people; empty when the BMC answered
+  // For people, as "DEVICE: CAUSE; REMEDY", where silence is "no answer". Empty: it was read.
+  std::string error;
 };
 
 // How a power-off request was taken. Acceptance proves nothing: read the state until it is off.
@@ -30,8 +31,7 @@ struct PowerOffSent {
 };
 
 // The system GUID (IPMI 2.0, section 22.14; Redfish's UUID) that a BMC reports in a new session, in
-// its own byte order; zero: it has none. Told before any answer from that session, and whether or
-// not anybody asks.
+// its own byte order; zero: it has none. Told before any answer from that session.
 struct BmcIdentified {
   HostId host;
   Bits128 guid;

@@ -10,10 +10,9 @@
 namespace wardom {
 namespace {
 
-Result<void> add_ipmi(IpmiOptions& options, const HostConfig& host, bool guid_only) {
+Result<void> add_ipmi(IpmiOptions& options, const HostConfig& host) {
   auto access = configured_bmc(host);
   if (!access) return access.error();
-  access.value().guid_only = guid_only;
   options.bmcs.push_back(std::move(access).value());
   return success();
 }
@@ -52,9 +51,8 @@ Result<std::unique_ptr<HostPower>> HostPower::create(const Timing& timing,
   auto by_redfish = redfish_times(timing);
   for (const auto* host : hosts) {
     if (!host->bmc) continue;
-    const auto added = host->bmc->protocol == BmcProtocol::redfish
-                           ? add_redfish(by_redfish, *host)
-                           : add_ipmi(by_ipmi, *host, host->id == self);
+    const auto added = host->bmc->protocol == BmcProtocol::redfish ? add_redfish(by_redfish, *host)
+                                                                   : add_ipmi(by_ipmi, *host);
     if (added)
       power->protocols_[host->id] = host->bmc->protocol;
     else if (host->id != self)
@@ -83,8 +81,11 @@ void HostPower::power_on(Ticket ticket, HostId host, const Bits128& guid) {
   adapter_of(host).power_on(ticket, host, guid);
 }
 
+void HostPower::release(HostId host) { adapter_of(host).release(host); }
+
 bool HostPower::is_worth_repeating(const port::PowerReading& reading) {
-  return reading.error == kGuidUnanswered || reading.error.ends_with(redfish::kSlowLogin);
+  return reading.error.find(kGuidUnanswered) != std::string::npos ||
+         reading.error.ends_with(redfish::kSlowLogin);
 }
 
 }  // namespace wardom

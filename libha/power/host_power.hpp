@@ -24,6 +24,7 @@ class HostPower final : public port::PowerAdapter {
   void ask(Ticket ticket, HostId host) override;
   void power_off(Ticket ticket, HostId host, const Bits128& guid) override;
   void power_on(Ticket ticket, HostId host, const Bits128& guid) override;
+  void release(HostId host) override;
 
   // The BMC lives, but the session was not ready in time: another try may succeed.
   static bool is_worth_repeating(const port::PowerReading& reading);

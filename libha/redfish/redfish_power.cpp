@@ -15,11 +15,8 @@
 namespace wardom::redfish {
 namespace {
 
-constexpr std::chrono::minutes kIdentifyInterval{10};
-constexpr std::chrono::seconds kIdentifyRetryMin{1};
-constexpr std::chrono::seconds kIdentifyRetryMax{60};
-// A session that nobody has asked for waits so long for a first request.
-constexpr std::chrono::seconds kLinger{1};
+// A session that could not be closed is tried again after this.
+constexpr std::chrono::seconds kCloseAgain{5};
 
 enum class Task : std::uint8_t { read, power_off, power_on };
 
@@ -92,10 +89,17 @@ class RedfishPower::Impl {
     const auto now = Clock::now();
     open_.emplace(++submitted_, Request{ticket, host, task, guid, now + timeout_});
     timer_wake_.notify_one();
-    if (const auto found = bmcs_.find(host); found != bmcs_.end()) {
-      found->second.wanted_until = now + idle_timeout_;
-      found->second.wake.notify_one();
-    }
+    if (const auto found = bmcs_.find(host); found != bmcs_.end()) found->second.wake.notify_one();
+  }
+
+  // Requests that still wait are left to the timer, or they would open the session again.
+  void release(HostId host) {
+    const std::lock_guard lock(mutex_);
+    const auto found = bmcs_.find(host);
+    if (found == bmcs_.end()) return;
+    found->second.released = true;
+    found->second.released_after = submitted_;
+    found->second.wake.notify_one();
   }
 
  private:
@@ -103,51 +107,45 @@ class RedfishPower::Impl {
     std::string url;
     std::thread thread;
     std::condition_variable wake;
-    Clock::time_point wanted_until;  // under mutex_
     std::atomic<bool> logging_in{false};
+    // Under mutex_.
+    bool released{false};             // the session is to be closed before the next request
+    std::uint64_t released_after{0};  // the number of the last request before that
   };
 
   // A BMC's thread.
   void serve(Bmc& bmc, Access access) {
     const HostId host = access.host;
-    auto identify_at = Clock::now();
-    auto close_at = Clock::time_point::max();
-    std::chrono::seconds retry_after = kIdentifyRetryMin;
     const auto identified = [&](const Bits128& guid) {
-      retry_after = kIdentifyRetryMin;
       if (events_.identified) events_.identified({host, guid});
     };
     Session session(std::move(access), timeout_, shutdown_,
                     {identified, [&](bool is) { bmc.logging_in = is; }});
+    Clock::time_point close_at;
     std::unique_lock lock(mutex_);
     while (!shutdown_.begun()) {
       const auto now = Clock::now();
       const auto next = std::ranges::find_if(open_, [&](const auto& one) {
-        return one.second.host == host && now < one.second.deadline;
+        return one.second.host == host && one.first > bmc.released_after &&
+               now < one.second.deadline;
       });
-      const auto idle_at = std::max(close_at, bmc.wanted_until);
-      if (next != open_.end()) {
+      const bool idle = next == open_.end() && session.is_open() && now >= close_at;
+      if (std::exchange(bmc.released, false) || idle) {
+        close_at = now + kCloseAgain;
+        lock.unlock();
+        session.log_out();
+        lock.lock();
+      } else if (next != open_.end()) {
         const auto [number, request] = *next;
         lock.unlock();
         auto outcome = carry_out(session, request);
-        if (outcome.error.empty()) identify_at = Clock::now() + kIdentifyInterval;
-        close_at = Clock::now() + kLinger;
         if (claim(number)) deliver(request, std::move(outcome));
         lock.lock();
-      } else if (now >= identify_at) {
-        lock.unlock();
-        const bool read = session.read().has_value();
-        identify_at = Clock::now() + (read ? kIdentifyInterval : retry_after);
-        if (!read) retry_after = std::min(2 * retry_after, kIdentifyRetryMax);
-        close_at = Clock::now() + kLinger;
-        lock.lock();
-      } else if (now >= idle_at) {
-        lock.unlock();
-        session.log_out();
-        close_at = Clock::time_point::max();
-        lock.lock();
+        close_at = Clock::now() + idle_timeout_;
+      } else if (session.is_open()) {
+        bmc.wake.wait_until(lock, close_at);
       } else {
-        bmc.wake.wait_until(lock, std::min(identify_at, idle_at));
+        bmc.wake.wait(lock);
       }
     }
   }
@@ -225,5 +223,6 @@ void RedfishPower::power_off(Ticket ticket, HostId host, const Bits128& guid) {
 void RedfishPower::power_on(Ticket ticket, HostId host, const Bits128& guid) {
   impl_->submit(ticket, host, Task::power_on, guid);
 }
+void RedfishPower::release(HostId host) { impl_->release(host); }
 
 }  // namespace wardom::redfish

@@ -5,8 +5,9 @@
 //    serves later requests;
 //  * a reading is the response to an HTTP request that was sent after ask();
 //  * no order is sent after its timeout;
-//  * every system's UUID is read at the start and every ten minutes, and with every reading;
-//  * a session is closed when nobody has asked for `idle_timeout`, and at the end;
+//  * the system's UUID is read with every reading;
+//  * a session is opened by a request. It is closed by release(), when nobody has asked for
+//    `idle_timeout`, and at the end;
 //  * after a failed login requests are answered `unknown` at once for a while, since BMCs lock
 //    accounts.
 //
@@ -45,6 +46,7 @@ class RedfishPower final : public port::PowerAdapter {
   void ask(Ticket ticket, HostId host) override;
   void power_off(Ticket ticket, HostId host, const Bits128& guid) override;
   void power_on(Ticket ticket, HostId host, const Bits128& guid) override;
+  void release(HostId host) override;
 
  private:
   class Impl;

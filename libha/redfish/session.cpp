@@ -218,6 +218,7 @@ Result<HttpsResponse> Session::send_reset(bool on, const Bits128& guid,
 }
 
 void Session::log_out() {
+  last_.reset();  // the next reading tells the GUID, also if this session stays
   if (!is_open() || session_path_.empty()) return;
   const auto until = Clock::now() + kLateFactor * timeout_;
   const auto sent = client_.send({.method = Method::remove,

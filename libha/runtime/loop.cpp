@@ -529,6 +529,7 @@ void Loop::carry_out(core::Orders& orders, core::Now now) {
     else
       ports_.power.power_off(off.ticket, off.host, off.guid);
   }
+  for (const HostId host : orders.release_bmcs) ports_.power.release(host);
   for (const auto& ask : orders.ask_power) ports_.power.ask(ask.ticket, ask.host);
   for (const auto& order : orders.outlets) {
     if (order.action == core::OutletAction::off && !may_act())

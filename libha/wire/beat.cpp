@@ -1,6 +1,7 @@
 #include "libha/wire/beat.hpp"
 
 #include "libha/core/base/check.hpp"
+#include "libha/core/base/second_level.hpp"
 
 namespace wardom::wire {
 namespace {
@@ -12,11 +13,14 @@ constexpr std::uint8_t kReleased = 8;
 constexpr std::uint8_t kRestarting = 16;
 constexpr std::uint8_t kAllFlags =
     kVolumeOk | kHypervisorOk | kLeaving | kReleased | kRestarting;
+constexpr std::size_t kBmcSessionsBytes = 51;
 constexpr std::size_t kBeatLevelAt = 4;
 constexpr std::size_t kBeatHeadBytes = 12;  // what is the same in every level
 
 // A field that a level adds to the beat is counted here.
-std::size_t beat_bytes(Level) { return kBeatBytes; }
+std::size_t beat_bytes(Level level) {
+  return kBeatBytes + (level >= kSecondLevel ? kBmcSessionsBytes : 0);
+}
 
 void write(FixedWriter& out, const DirectoryWord& word) {
   out.u64(word.version.value);
@@ -26,6 +30,25 @@ void write(FixedWriter& out, const DirectoryWord& word) {
 DirectoryWord read_directory(Reader& in) {
   const LockVersion version{in.u64()};
   return {version, in.u64()};
+}
+
+void write(FixedWriter& out, const BmcSessions& bmcs) {
+  out.members(bmcs.sessions);
+  out.members(bmcs.crowded);
+  out.u8(bmcs.waits ? 1 : 0);
+  out.u16(bmcs.host.value);
+  out.bits(bmcs.guid);
+}
+
+// false: a field is out of its range.
+bool read_bmc_sessions(Reader& in, BmcSessions& bmcs) {
+  bmcs.sessions = in.members();
+  bmcs.crowded = in.members();
+  const auto waits = in.u8();
+  bmcs.waits = waits == 1;
+  bmcs.host = HostId{in.u16()};
+  bmcs.guid = in.bits();
+  return waits <= 1;
 }
 
 void write_word(FixedWriter& out, const BeatWord& word) {
@@ -136,6 +159,7 @@ Bytes encode_beat(const Key& key, const Beat& beat, Bytes room) {
   out.u64(beat.lying_bmc.boot);
   out.u16(beat.lying_bmc.turn);
   write_word(out, beat.word);
+  if (beat.level >= kSecondLevel) write(out, beat.bmcs);
   out.bytes(key.beat_hash(out.view()));
   WARDOM_CHECK(out.size() == beat_bytes(beat.level));
   return room;
@@ -188,6 +212,7 @@ BeatResult<Beat> decode_beat(const Key& key, View datagram, HostId self, Link li
   beat.speaks = head.value().speaks;
   beat.from = head.value().from;
   beat.word.to = self;
+  if (beat.level >= kSecondLevel && !read_bmc_sessions(in, beat.bmcs)) return BeatError::malformed;
   const bool in_range = (flags & ~kAllFlags) == 0 && beat.from != kNoHost &&
                         !(beat.released && beat.incarnation.is_none()) &&
                         (beat.lying_bmc.host == kNoHost) == (beat.lying_bmc.boot == 0) &&

@@ -11,6 +11,7 @@ from .layout import (BMC_CIPHER_SUITE, BMC_PASSWORD, BMC_PORT, BMC_USER, REDFISH
 
 START_LIMIT_S = 10.0
 IPMI_LIMIT_S = 15.0
+INNER_PORT = 6230  # of ipmi_sim behind session_limit.py
 
 LAN_CONF = """\
 name "{name}"
@@ -52,7 +53,8 @@ def configure_redfish(lab: Lab, host: Host, anonymous: bool) -> None:
     lab.bmc_dir(host).mkdir(parents=True, exist_ok=True)
     (lab.bmc_dir(host) / "redfish.json").write_text(json.dumps({
         "address": host.bmc, "port": REDFISH_PORT, "user": BMC_USER, "password": BMC_PASSWORD,
-        "layout": ("dell", "hpe", "supermicro")[host.id % 3], "max_sessions": 16,
+        "layout": ("dell", "hpe", "supermicro")[host.id % 3],
+        "max_sessions": lab.bmc_sessions or 16,
         "uuid": str(uuid.UUID(int=0) if anonymous else machine_uuid(lab, host)),
         "certificate": str(lab.bmc_certificate),
         "key": str(lab.bmc_certificate.with_suffix(".key")),
@@ -69,7 +71,8 @@ def configure(lab: Lab, host: Host, anonymous: bool = False) -> None:
     own = uuid.UUID(int=0) if anonymous else machine_uuid(lab, host)
     guid = (own.bytes, own.bytes_le, own.bytes[::-1])[host.id % 3]
     (directory / "lan.conf").write_text(LAN_CONF.format(
-        name=host.name, address=host.bmc, port=BMC_PORT, guid=guid.hex(), lab_dir=lab.dir,
+        name=host.name, address=host.bmc, port=INNER_PORT if lab.bmc_sessions else BMC_PORT,
+        guid=guid.hex(), lab_dir=lab.dir,
         chassis=lab.code / "labkit" / "chassis.sh", lab=lab.name, user=BMC_USER,
         password=BMC_PASSWORD))
     (directory / "sim.emu").write_text(EMULATION)
@@ -86,6 +89,10 @@ def start(lab: Lab, host: Host) -> None:
     else:
         argv = ["ipmi_sim", "-n", "-c", str(directory / "lan.conf"),
                 "-f", str(directory / "sim.emu"), "-s", str(directory / "state")]
+        if lab.bmc_sessions:
+            argv = ["/usr/bin/python3", "-I", str(lab.code / "labkit" / "session_limit.py"),
+                    host.bmc, str(BMC_PORT), str(INNER_PORT), str(lab.bmc_sessions),
+                    str(directory / "most-sessions"), *argv]
     pid = run.spawn(run.in_netns(lab.fabric, argv), str(directory / "log"))
     run.put_ahead(pid)
     (directory / "pid").write_text(f"{pid}\n")
@@ -121,6 +128,11 @@ def mode_of(lab: Lab, host: Host) -> str | None:
         return "down"
     path = lab.host_dir(host) / "bmc-mode"
     return path.read_text().strip() if path.exists() else "up"
+
+
+def most_sessions(lab: Lab, host: Host) -> int:
+    """That were wanted at once of an IPMI BMC with a limit, since its start."""
+    return int((lab.bmc_dir(host) / "most-sessions").read_text())
 
 
 def recorded_pid(lab: Lab, host: Host) -> int:

@@ -53,6 +53,8 @@ def parser() -> Parser:
                        help="the BMCs' protocol; mixed: Redfish for hosts with odd numbers")
     start.add_argument("--pdu", nargs="?", choices=("confirmed", "unconfirmed"), const="confirmed",
                        default="", help="every host has an outlet on each of two PDUs")
+    start.add_argument("--bmc-sessions", type=int, choices=range(1, 17), default=0, metavar="N",
+                       help="each BMC takes only so many sessions")
     start.add_argument("--outage", choices=("ride-out", "fence"), default="",
                        help="volume.outage; default: Wardom's")
     start.add_argument("--stay-up", action="store_true",
@@ -145,6 +147,7 @@ def do_up(arguments: argparse.Namespace) -> int:
                            "--bmc", "leave one of them out")
     lab.bmc_protocol = arguments.bmc
     lab.pdu = arguments.pdu
+    lab.bmc_sessions = arguments.bmc_sessions
     lab.outage = arguments.outage
     lab.token_ms, lab.token_coefficient_ms = arguments.token, arguments.token_coefficient
     lab.stay_up = arguments.stay_up

@@ -105,6 +105,7 @@ class Lab:
     slow_guests: bool = False  # they count every few seconds: many go on little processor time
     bmc_protocol: str = "ipmi"  # or "redfish", or "mixed": Redfish for hosts with odd numbers
     pdu: str = ""  # "confirmed" or "unconfirmed": every host has an outlet on each of two PDUs
+    bmc_sessions: int = 0  # that each BMC takes; 0: plenty
     started_ms: int = 0
     complete: bool = False
 

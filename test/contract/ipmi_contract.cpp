@@ -3,8 +3,10 @@
 #include <poll.h>
 #include <sys/socket.h>
 
+#include <array>
 #include <catch2/catch.hpp>
 #include <condition_variable>
+#include <cstdio>
 #include <map>
 #include <mutex>
 #include <set>
@@ -92,6 +94,17 @@ class SimulatedBmc {
   std::string calls() const {
     std::ifstream file(folder_ / "power.calls");
     return {std::istreambuf_iterator<char>(file), {}};
+  }
+  // Beside that of ipmitool, which counts them. -1: it got none.
+  int sessions() const {
+    const auto command = "ipmitool -I lanplus -C 3 -H 127.0.0.1 -U admin -P secret -p " +
+                         std::to_string(port_) + " session info active";
+    std::array<char, 1024> said{};
+    FILE* output = popen(command.c_str(), "r");
+    const std::string text(said.data(), fread(said.data(), 1, said.size(), output));
+    pclose(output);
+    const auto line = text.find("active sessions");
+    return line == std::string::npos ? -1 : std::stoi(text.substr(text.find(':', line) + 1)) - 1;
   }
   BmcAccess access(HostId host = kHost) const {
     BmcAccess access;
@@ -320,15 +333,20 @@ TEST_CASE("each session tells the GUID, and another BMC is not switched off", "[
   CHECK(bmc.power());
 }
 
-TEST_CASE("a BMC tells its GUID though nobody asks", "[ipmi]") {
+TEST_CASE("a session lasts from the first request to its release", "[ipmi]") {
   if (!have_sim()) return;
   SimulatedBmc bmc;
-  auto access = bmc.access();
-  access.guid_only = GENERATE(false, true);
-  Rig rig(access);
-  CHECK(sandbox::eventually([&] { return !rig.answers.guid().is_zero(); }, 10s));
+  const Rig unasked(bmc.access());
+  Rig rig(bmc.access());
   rig.until_known();
-  CHECK(rig.power->sessions_opened(kHost) == (access.guid_only ? 2 : 1));
+  CHECK_FALSE(rig.answers.guid().is_zero());
+  const bool can_count = !sandbox::find_program("ipmitool").empty();
+  if (can_count) CHECK(bmc.sessions() == 1);
+  rig.power->release(kHost);
+  if (can_count) CHECK(sandbox::eventually([&] { return bmc.sessions() == 0; }, 10s));
+  rig.until_known();
+  CHECK(rig.power->sessions_opened(kHost) == 2);
+  CHECK(unasked.power->sessions_opened(kHost) == 0);
 }
 
 TEST_CASE("cipher suite 17 comes before 3, and the one that worked is kept", "[ipmi]") {
@@ -368,7 +386,8 @@ TEST_CASE("a dead BMC is called silent, and no cipher suite is blamed", "[ipmi]"
   bmc.kill();
   for (int i = 0; i < 2; ++i)
     CHECK_THAT(rig.ask().error, !Catch::Contains("internal") && !Catch::Contains("cipher") &&
-                                    (Catch::Contains("no answer") || Catch::Contains("no time")));
+                                    Catch::StartsWith("IPMI at 127.0.0.1:") &&
+                                    Catch::Contains("no answer in time; check the BMC's power"));
 }
 
 TEST_CASE("a chassis that refuses is reported and the session stays", "[ipmi]") {
@@ -452,10 +471,23 @@ TEST_CASE("a wrong password is unknown, named, and not tried again at once", "[i
   CHECK(first.state == PowerState::unknown);
   const auto second = rig.ask();
   CHECK(second.state == PowerState::unknown);
+  for (const auto& error : {first.error, second.error})
+    CHECK_THAT(error, Catch::StartsWith("IPMI at " + access.address) &&
+                          Catch::Contains("refuses the password; correct the file") &&
+                          !Catch::Contains("cipher") && !Catch::Contains("network"));
   CHECK(second.error.find("left alone") != std::string::npos);
   CHECK(rig.took < 50ms);
   CHECK(second.error.find("wrong-one") == std::string::npos);
   CHECK(second.error.find(access.user) == std::string::npos);
+}
+
+TEST_CASE("an unknown user is named as that", "[ipmi]") {
+  if (!have_sim()) return;
+  SimulatedBmc bmc;
+  { Rig(bmc.access()).until_known(); }
+  auto access = bmc.access();
+  access.user = "nobody";
+  CHECK_THAT(Rig(access).ask().error, Catch::Contains("does not know the user; correct `user`"));
 }
 
 TEST_CASE("each request is answered exactly once, also in overload and at the end", "[ipmi]") {

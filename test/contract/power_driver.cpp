@@ -1,7 +1,7 @@
 // The power adapters as wardomd composes them, driven by lines for the tests in redfish.py.
 //
 //   power_driver WARDOM.TOML
-//   in:   ask HOST | off HOST UUID | on HOST UUID
+//   in:   ask HOST | off HOST UUID | on HOST UUID | release HOST
 //   out:  identified HOST UUID | reading HOST on|off|unknown ERROR | sent HOST yes|no ERROR
 #include <iostream>
 #include <mutex>
@@ -60,6 +60,7 @@ int main(int argc, char** argv) {
     const auto guid = core::smbios_order(parse_bits(uuid).value_or(Bits128{}));
     ticket = ticket.next();
     if (verb == "ask") power.value()->ask(ticket, host);
+    if (verb == "release") power.value()->release(host);
     if (verb == "off") power.value()->power_off(ticket, host, guid);
     if (verb == "on") power.value()->power_on(ticket, host, guid);
   }

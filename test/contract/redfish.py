@@ -313,6 +313,7 @@ class Switching(Base):
             driver = self.driver(self.bmc(), own_bmc=(
                 f'bmc = {{ address = "127.0.0.1:{ipmi.getsockname()[1]}", protocol = "ipmi", '
                 f'password_file = "{self.folder}/short" }}'))
+            self.assertEqual(driver.do("ask 1")[0], "unknown")
             self.assertEqual(ipmi.recv(100)[:4], b"\x06\x00\xff\x07", "an RMCP header")
             self.assertEqual(driver.ask(), ("on", ""))
             self.assertEqual(driver.do("ask 3"), ("unknown", "no BMC is configured for this host"))
@@ -409,10 +410,14 @@ class Certificates(Base):
 
 
 class Sessions(Base):
-    def test_the_uuid_is_read_unasked_and_that_session_is_closed(self):
+    def test_a_released_session_is_closed_and_the_next_tells_the_uuid_again(self):
         bmc = self.bmc()
         driver = self.driver(bmc)
-        self.eventually(lambda: driver.uuids == [UUID] and not bmc.service.sessions)
+        self.assertEqual((driver.ask(), len(bmc.service.sessions)), (("on", ""), 1))
+        driver.send("release 2")
+        self.eventually(lambda: not bmc.service.sessions)
+        self.assertEqual(driver.ask(), ("on", ""))
+        self.assertEqual((driver.uuids, bmc.logins()), ([UUID, UUID], 2))
 
     def test_an_expired_session_is_replaced_within_the_request(self):
         bmc = self.bmc()
@@ -447,6 +452,7 @@ class Sessions(Base):
         release = threading.Event()
         bmc.on(bmc.service.layout.sessions, lambda _: release.wait(LIMIT_S) and None)
         driver = self.driver(bmc, timeout_s=1)
+        self.assertEqual(driver.ask()[0], "unknown")
         self.eventually(bmc.logins)
         self.assert_error(driver.do(f"off 2 {UUID}"), "no", "login is still under way")
         release.set()
@@ -474,6 +480,7 @@ class Sessions(Base):
         bmc = self.bmc()
         bmc.on(bmc.service.layout.sessions, lambda _: time.sleep(0.5))
         driver = self.driver(bmc)
+        driver.send("ask 2")
         self.eventually(lambda: bmc.service.sessions)
         driver.end()
         self.assertEqual(bmc.service.sessions, {})
@@ -508,11 +515,11 @@ class Sessions(Base):
 
 
 class Programs(Base):
-    def fence(self, action):
+    def fence(self, action, timeout_s=30):
         return subprocess.run(
             [FENCE], text=True, capture_output=True, check=False, timeout=60,
             input=f"action={action}\nplug=victim\nconfig={self.config}\n"
-                  f"socket={self.folder}/none.sock\npower_timeout=30\n")
+                  f"socket={self.folder}/none.sock\npower_timeout={timeout_s}\n")
 
     def test_fence_wardom_waits_for_a_slow_bmc(self):
         bmc = self.bmc("dell")
@@ -535,6 +542,22 @@ class Programs(Base):
         done = self.fence("status")
         self.assertEqual(done.returncode, 1)
         self.assertIn(f"reports system GUID {UUID}", done.stderr)
+        self.assertIn("correct the host's BMC address (Redfish at https://", done.stderr)
+        self.assertNotIn("ipmitool", done.stderr)
+
+    def test_fence_wardom_ends_within_its_timeout_while_a_login_hangs(self):
+        bmc = self.bmc()
+        self.configure(bmc, f'guid = "{UUID}"', timeout_s=3)
+        release = threading.Event()
+        self.addCleanup(release.set)
+        bmc.on(bmc.service.layout.sessions, lambda _: release.wait(60) and None)
+        for action in ("status", "on"):
+            began = time.monotonic()
+            done = self.fence(action, timeout_s=7)
+            # Three readings and a logout would take 12 s.
+            self.assertLess(time.monotonic() - began, 9.5, action)
+            self.assertEqual(done.returncode, 1)
+            self.assertIn("the login is still under way", done.stderr)
 
     def test_fence_wardom_validates_the_ca_file(self):
         bmc = self.bmc()

@@ -1,6 +1,6 @@
 add_library(wardom_sim STATIC
   outlets.cpp
-  idle.cpp planned_hold.cpp
+  bmc_sessions.cpp idle.cpp planned_hold.cpp
   check.cpp faults.cpp hold.cpp lease.cpp maintenance.cpp migration.cpp pacemaker.cpp planted.cpp
   hung_libvirt.cpp ports.cpp quorum.cpp rollback.cpp run.cpp shutdown.cpp storage.cpp wiring.cpp world.cpp)
 target_include_directories(wardom_sim PUBLIC ${CMAKE_SOURCE_DIR})
@@ -36,6 +36,7 @@ sim_scenarios(takeover takeover.cpp 60)
 sim_scenarios(bmc_lies bmc_lies.cpp 60)
 sim_scenarios(wiring wiring_scenarios.cpp 120)
 sim_scenarios(outlets outlet_scenarios.cpp 120)
+sim_scenarios(sessions session_scenarios.cpp 120)
 sim_scenarios(stalls stall_scenarios.cpp 120)
 sim_scenarios(hang hang_scenarios.cpp 120)
 sim_scenarios(rollout rollout.cpp 60)

@@ -33,6 +33,7 @@ void Hands::ask(Ticket ticket, HostId to) {
   auto& d = domain;
   auto& h = host;
   auto& peer = d.reached_by(to);
+  open_session(to);
   if (!peer.bmc.powered || !peer.bmc.reachable)
     return d.to_daemon(h, d.options.timing.bmc_timeout,
                        port::PowerReading{ticket, to, d.bend(h, peer, port::PowerState::unknown),
@@ -46,7 +47,8 @@ void Hands::ask(Ticket ticket, HostId to) {
         peer.bmc.speaks_again = d.clock.now();
       peer.bmc.heard = d.clock.now();
     }
-    if (h.loop) h.hands->identify(to, peer, peer.bmc.latency / 2);
+    if (h.loop && h.hands->sessions.contains(to))
+      h.hands->identify(to, peer, peer.bmc.latency / 2);
     auto state = peer.powered ? port::PowerState::on : port::PowerState::off;
     if (peer.bmc.lies_off && peer.bmc.lies_to.test(h.index)) state = port::PowerState::off;
     if (peer.bmc.false_offs > 0) {
@@ -63,6 +65,7 @@ void Hands::power_off(Ticket ticket, HostId to, const Bits128& guid) {
   auto& d = domain;
   auto& h = host;
   auto& peer = d.reached_by(to);
+  open_session(to);
   ++d.marks["power-off ordered"];
   d.trace("host " + std::to_string(h.id.value) + " orders host " + std::to_string(to.value) +
           " off");

@@ -87,7 +87,7 @@ void settle(Domain& d) {
   Time good_since = Time::max();
   while (!d.violation && d.clock.now() < until) {
     d.clock.run(d.clock.now() + ms(500), stop);
-    if (!d.unsettled_guests().empty())
+    if (!d.unsettled_guests().empty() || !d.crowded_bmc().empty())
       good_since = Time::max();
     else if (good_since == Time::max())
       good_since = d.clock.now();
@@ -95,6 +95,7 @@ void settle(Domain& d) {
       return;
   }
   if (const auto why = d.unsettled_guests(); !d.violation && !why.empty()) d.fail(128, why);
+  if (const auto why = d.crowded_bmc(); !d.violation && !why.empty()) d.fail(128, why);
 }
 
 std::vector<Fault> run_round(Domain& d, std::size_t round) {

@@ -264,6 +264,7 @@ void Domain::start_daemon(Host& host) {
   for (const auto& one : hosts) {
     if (!host.file.members.test(one->index)) continue;
     member.members.push_back(one->id);
+    member.bmc_names[one->id] = "simulated";
     if (one->id != host.id) member.with_bmc.push_back(one->id);
     if (options.outlets) member.outlets[one->id] = {{"pdu:" + std::to_string(one->id.value)}};
   }

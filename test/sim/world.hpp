@@ -244,6 +244,8 @@ struct Hands final : port::Volume,
   void ask(Ticket ticket, HostId host) override;
   void power_off(Ticket ticket, HostId host, const Bits128& guid) override;
   void submit(const core::OutletOrder& order) override;
+  void release(HostId address) override;
+  void open_session(HostId address);
   void identify(HostId address, const Host& machine, Duration delay);
   bool may_switch(HostId address, const Host& machine, const Bits128& guid);
   bool send(std::vector<std::uint8_t> bytes) override;
@@ -265,6 +267,7 @@ struct Hands final : port::Volume,
   Domain& domain;
   Host& host;
   std::map<HostId, Bits128> guids;  // of the sessions with BMCs
+  std::set<HostId> sessions;        // the addresses that it has asked and not released
 };
 
 struct Bmc {
@@ -589,6 +592,8 @@ struct Domain {
   Bits128 guid_of(const Host& host) const;
   Host& reached_by(HostId address);
   void swap_bmcs(const Host& one, const Host& other);
+  std::size_t sessions_with(HostId address) const;  // of running daemons
+  std::string crowded_bmc() const;                  // empty: none has more than two
   // pacemaker.cpp
   void begin_managing();
   void manage(GuestTruth& guest);
@@ -785,6 +790,7 @@ struct Domain {
   std::map<HostId, Sequence> slots_at_first;  // when the volume began to be held
   std::vector<std::unique_ptr<Host>> hosts;
   std::vector<GuestTruth> guests;
+  std::size_t most_sessions{0};       // that any BMC has had at once
   std::map<HostId, HostId> miswired;  // whose BMC the address of a host reaches
   Ways<bool> cut;
   Ways<std::uint16_t> loss;  // permille

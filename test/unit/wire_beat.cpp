@@ -34,6 +34,18 @@ BeatError error_of(const BeatResult<Beat>& result) {
 
 }  // namespace
 
+TEST_CASE("a_beat_tells_of_bmc_sessions_from_level_2_on") {
+  auto beat = samples::beat();
+  beat.bmcs = {0b110, 0b100, true, HostId{3}, {}};
+  beat.bmcs.guid.bytes[15] = 7;
+  const auto decoded = [&] {
+    return decode_beat(key(1), encode_beat(key(1), beat), kTo, beat.link).value();
+  };
+  CHECK(decoded() == samples::beat());
+  beat.level = beat.speaks.newest = Level{2};
+  CHECK(decoded() == beat);
+}
+
 TEST_CASE("beat_round_trip_keeps_every_field") {
   const auto bytes = encode_beat(key(1), samples::beat());
   CHECK(bytes.size() == kBeatBytes);

@@ -103,9 +103,12 @@ std::string BmcIdentities::why_unknown(HostId host,
          (machine.dmi->placeholder ? " is a placeholder" : " is another host's too");
 }
 
-BmcIdentities::Finding BmcIdentities::describe(
-    HostId host, const std::function<std::string(HostId)>& name) const {
+BmcIdentities::Finding BmcIdentities::describe(HostId host,
+                                               const std::function<std::string(HostId)>& name,
+                                               const std::string& device) const {
   const auto& machine = machines_.at(host);
+  const std::string address = device.empty() ? "address" : "address (" + device + ")";
+  const std::string reaches = " this very machine (turn on the identify LED through it)";
   const auto identity = machine.identity;
   const std::string restart = " in wardom.toml on all hosts and restart wardomd";
   auto guid = to_uuid(smbios_order(reported(host)));
@@ -115,9 +118,7 @@ BmcIdentities::Finding BmcIdentities::describe(
                 (identity.may_switch() ? "; a wrong address would power off another machine"
                                        : "; that is the DMI UUID of " + name(identity.owner) +
                                              ", so no power-off is sent to it"),
-            "check that the BMC address reaches this very machine (`ipmitool chassis identify`); "
-            "then " +
-                vouch};
+            "check that the BMC " + address + " reaches" + reaches + "; then " + vouch};
   if (identity.owner != kNoHost)
     if (const auto& theirs = machines_.at(identity.owner).dmi) guid = to_uuid(theirs->bits);
   std::string what = "its BMC is disabled: it reports system GUID " + guid;
@@ -127,13 +128,10 @@ BmcIdentities::Finding BmcIdentities::describe(
   else if (machine.dmi && !machine.dmi->bits.is_zero())
     what += "; the host's DMI UUID is " + to_uuid(machine.dmi->bits);
   what += ". It is sent no power-off, and its readings prove nothing";
-  const auto correct = "correct the host's BMC address" + restart;
+  const auto correct = "correct the host's BMC " + address + restart;
   return {what, identity.owner != kNoHost
                     ? correct
-                    : correct +
-                          ". If the address does reach this very machine (`ipmitool chassis "
-                          "identify`), " +
-                          vouch};
+                    : correct + ". If the address does reach" + reaches + ", " + vouch};
 }
 
 }  // namespace wardom::core

@@ -46,7 +46,9 @@ class BmcIdentities {
     std::string what;
     std::string remedy;
   };
-  Finding describe(HostId host, const std::function<std::string(HostId)>& name) const;
+  // device: the BMC's protocol and address; may be empty.
+  Finding describe(HostId host, const std::function<std::string(HostId)>& name,
+                   const std::string& device = {}) const;
 
  private:
   struct Guid {

@@ -265,7 +265,9 @@ bool same_words(const Beat& a, const Beat& b) {
          a.leaving == b.leaving && a.restarting == b.restarting && a.released == b.released &&
          a.load == b.load &&
          a.request == b.request && a.request_under == b.request_under && a.ring == b.ring &&
-         a.cleared == b.cleared && a.device_digest == b.device_digest && a.word == b.word;
+         a.cleared == b.cleared && a.device_digest == b.device_digest && a.word == b.word &&
+         a.bmcs.sessions == b.bmcs.sessions && a.bmcs.crowded == b.bmcs.crowded &&
+         a.bmcs.waits == b.bmcs.waits;
 }
 
 // Apart from what tells that time passes there.
@@ -443,6 +445,16 @@ void Evidence::on_outlets(HostId host, std::size_t set, const OutletAnswer& answ
 void Evidence::on_outlets_switched(HostId host, std::size_t set, Instant now) {
   at(host).outlets.at(set).switched = now;
   on_power_off_ordered(host, now);
+}
+
+void Evidence::on_bmc_released(HostId host) {
+  auto& power = at(host).power;
+  // An `off` that no later reading can correct would convict the BMC at the next sign of life.
+  const auto on_answered = power.on_answered;
+  forget_readings(power);
+  power.on_answered = on_answered;
+  power.last_answered.reset();
+  power.error.clear();
 }
 
 void Evidence::on_bmc_guid(HostId host, const Bits128& guid) {

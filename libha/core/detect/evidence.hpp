@@ -230,6 +230,8 @@ class Evidence {
   void on_outlets(HostId host, std::size_t set, const OutletAnswer& answer, Instant asked,
                   Instant now);
   void on_outlets_switched(HostId host, std::size_t set, Instant now);
+  // This host stops polling that BMC. Only its last reading `on` still counts, for that time.
+  void on_bmc_released(HostId host);
   // What wardom.toml says that the BMC must report, and what it does report in a new session.
   void expect_bmc_guid(HostId host, const Bits128& guid) { identities_.set_configured(host, guid); }
   void on_bmc_guid(HostId host, const Bits128& guid);

@@ -58,9 +58,12 @@ struct LockView {
   HostId decider;       // the owner, unless it is known to be gone; kNoHost: nobody decides
   LockVersion version;  // highest that is known to be decided
   bool mine{false};     // this host owns the lock and may act
-  bool backup{false};   // next in line: keeps its BMC sessions warm
+  bool backup{false};   // next in line, or about to be: watches the slots
   bool asks{false};     // asks about a silent owner until there is proof
   std::size_t place{0}; // in the line, the owner taken out: who stands behind shoots later
+  // The members before this host in the line, with the owner and the heavier split groups; none:
+  // it is not in the line.
+  std::optional<MemberSet> ahead;
   HostId owner;         // of `version`, gone or not
   // The owner has not given the lock up, and no proof says that its life is over: its death is
   // waited for, whatever it has of guests.

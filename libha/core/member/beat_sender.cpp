@@ -11,7 +11,8 @@ bool has_urgent_change(const Beat& last, const Beat& beat) {
          last.leaving != beat.leaving || last.restarting != beat.restarting ||
          last.released != beat.released || last.ring != beat.ring || last.cleared != beat.cleared ||
          (last.lying_bmc == LyingBmc{} && beat.lying_bmc != LyingBmc{}) ||
-         last.sees_mgmt != beat.sees_mgmt || last.sees_storage != beat.sees_storage;
+         (beat.bmcs.sessions & ~last.bmcs.sessions).any() || last.sees_mgmt != beat.sees_mgmt ||
+         last.sees_storage != beat.sees_storage;
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/decider/decider.hpp"
 #include "libha/core/detect/judge.hpp"
+#include "libha/core/detect/power_error.hpp"
 #include "libha/core/member/host_note.hpp"
 #include "libha/core/member/peers.hpp"
 
@@ -46,6 +47,15 @@ std::string trust_change_text(const MemberEvidence& member, bool distrusted) {
                              "signs of life: distrusted";
 }
 
+std::string remedy_of(const MemberEvidence& member) {
+  const auto remedy = PowerError(member.power.error).remedy;
+  return remedy.empty() ? "look at the BMC and at its network" : std::string(remedy);
+}
+
+std::string remedy_clause(const MemberEvidence& member) {
+  return member.power.error.substr(PowerError(member.power.error).cause.size());
+}
+
 }  // namespace
 
 BmcPoller::BmcPoller(const MemberSettings& settings, Evidence& evidence, const Board& board,
@@ -54,14 +64,18 @@ BmcPoller::BmcPoller(const MemberSettings& settings, Evidence& evidence, const B
       evidence_(evidence),
       board_(board),
       decider_(decider),
+      roster_(evidence),
+      guids_(settings, evidence),
       reported_(settings.members.size()),
       outlets_(settings, evidence, decider.inquiries()) {}
 
 void BmcPoller::on_power(const PowerSeen& answer, Turn& turn) {
+  guids_.on_power(answer, turn);
   const auto found = pending_.find(answer.ticket);
   if (found == pending_.end()) return;
   const auto [host, sent] = found->second;
   pending_.erase(found);
+  if (evidence_.has(host)) failed_[evidence_.index_of(host)] = answer.power == Power::unknown;
   evidence_.on_power(host, answer.power, answer.error, sent, turn.now.at);
   const auto& accepted = evidence_.of(host).power;
   decider_.on_power({answer.ticket, host, accepted.last, accepted.error}, sent, turn);
@@ -76,21 +90,46 @@ bool BmcPoller::is_routine(const PowerSeen& answer) const {
          !decider_.inquiries().contains(host);
 }
 
-// The decider and its backup poll every BMC: a reading of `off` counts only if the BMC read `on`
-// just before the silence. They go on polling without the volume, since it may be held or away for
-// all hosts, and then nobody takes their places.
+LockView BmcPoller::plan(LockView lock, const BmcRoster::Standing& standing, Turn& turn) {
+  roster_.update(lock, standing, turn.now.at);
+  // The decider may have asked about a silent host before the roster's wait was over.
+  const auto unwanted = lock.mine ? MemberSet{} : open_ & ~roster_.polled();
+  for (std::size_t i = 0; unwanted.any() && i < settings_.members.size(); ++i)
+    if (unwanted.test(i)) release(settings_.members[i], turn);
+  lock.asks = lock.asks && evidence_.has(lock.owner) &&
+              roster_.polled().test(evidence_.index_of(lock.owner));
+  return lock;
+}
+
+void BmcPoller::release(HostId host, Turn& turn) {
+  const auto index = evidence_.index_of(host);
+  open_.reset(index);
+  failed_.reset(index);
+  reported_[index].unresponsive = false;
+  due_[host] = {};
+  std::erase_if(pending_, [&](const auto& one) { return one.second.host == host; });
+  guids_.on_released(host);
+  evidence_.on_bmc_released(host);
+  turn.orders.release_bmcs.push_back(host);
+}
+
+// All the time: a reading of `off` counts only if the BMC read `on` just before the silence.
 void BmcPoller::poll(const LockView& lock, bool may_act, Turn& turn) {
   const Instant now = turn.now.at;
-  for (const auto& ask : turn.orders.ask_power)
+  for (const auto& ask : turn.orders.ask_power) {
+    if (ask.host == settings_.self) continue;
     pending_.try_emplace(ask.ticket, PendingPoll{ask.host, now});
+    open_.set(evidence_.index_of(ask.host));
+  }
   const auto timeout = 3 * settings_.timing.bmc_timeout;
   std::erase_if(pending_, [&](const auto& one) { return now - one.second.sent > timeout; });
-  const bool was_polling = std::exchange(next_poll_, Instant::never()) != Instant::never();
   polls_ = lock.mine || lock.backup || (polls_ && !may_act);
   outlets_.poll(polls_, turn);
-  if (!lock.mine && !lock.backup && !(was_polling && !may_act)) return;
+  guids_.ask_own_bmc(turn);
+  next_poll_ = Instant::never();
   for (HostId host : settings_.with_bmc) {
-    if (host == settings_.self || decider_.inquiries().contains(host)) continue;
+    const auto index = evidence_.index_of(host);
+    if (!roster_.polled().test(index) || decider_.inquiries().contains(host)) continue;
     auto& next = due_[host];
     const bool due = now >= next;
     if (due) next = now + settings_.timing.power_poll;
@@ -100,8 +139,15 @@ void BmcPoller::poll(const LockView& lock, bool may_act, Turn& turn) {
       continue;
     const auto ticket = turn.ticket();
     pending_[ticket] = {host, now};
+    open_.set(index);
     turn.orders.ask_power.push_back({ticket, host});
   }
+}
+
+BmcSessions BmcPoller::announcement(std::uint64_t beat_number) const {
+  const HostId host = guids_.to_announce(beat_number);
+  return {open_ & ~failed_, roster_.crowded(), roster_.waits(), host,
+          host == kNoHost ? Bits128{} : evidence_.identities().reported(host)};
 }
 
 void BmcPoller::review(const LockView& lock, Turn& turn) {
@@ -117,12 +163,17 @@ void BmcPoller::review(const LockView& lock, Turn& turn) {
     review_response(members[i], reported_[i], lock, turn);
 }
 
+BmcIdentities::Finding BmcPoller::describe_identity(HostId host) const {
+  const auto name = settings_.bmc_names.find(host);
+  return evidence_.identities().describe(host, host_text,
+                                         name == settings_.bmc_names.end() ? "" : name->second);
+}
+
 void BmcPoller::review_identity(HostId host, Reported& reported, Turn& turn) const {
   const bool disabled = evidence_.identities().of(host).disabled();
   if (std::exchange(reported.disabled, disabled) == disabled) return;
   turn.note(host_note(disabled ? Severity::error : Severity::notice, "power", host,
-                      disabled ? evidence_.identities().describe(host, host_text).what
-                               : "its BMC is no longer disabled"));
+                      disabled ? describe_identity(host).what : "its BMC is no longer disabled"));
 }
 
 // Whether another host fell silent when this one's BMC went off (detect/witnesses.hpp).
@@ -154,20 +205,22 @@ void BmcPoller::review_response(HostId host, Reported& reported, const LockView&
   const auto duration = unresponsive_for(host, lock, turn.now.at);
   if (std::exchange(reported.unresponsive, duration.has_value()) == duration.has_value()) return;
   if (duration)
-    turn.note(host_note(Severity::warning, "power", host, unresponsive_text(host, *duration),
+    turn.note(host_note(Severity::warning, "power", host,
+                        unresponsive_text(host, *duration) + remedy_clause(evidence_.of(host)),
                         lock.mine ? Event::bmc_unreachable : Event::none));
   else if (!evidence_.of(host).power.unanswered_since)
     turn.note(host_note(Severity::notice, "power", host, "its BMC answers again",
                         lock.mine ? Event::bmc_back : Event::none));
 }
 
-// nullopt: not worth a report. Only the decider and its backup poll, and the investigation of a
+// nullopt: not worth a report. Only the decider and its backup report, and the investigation of a
 // silent host has reports of its own.
 std::optional<Duration> BmcPoller::unresponsive_for(HostId host, const LockView& lock,
                                                     Instant now) const {
   if (!lock.mine && !lock.backup) return std::nullopt;
   const auto since = evidence_.of(host).power.unanswered_since;
   if (!since || now - *since < kBmcUnresponsiveAfter) return std::nullopt;
+  if (std::ranges::count(settings_.with_bmc, host) == 0) return std::nullopt;
   if (host == settings_.self || peer_has_verdict(evidence_, board_, host) ||
       decider_.inquiries().contains(host))
     return std::nullopt;
@@ -175,8 +228,9 @@ std::optional<Duration> BmcPoller::unresponsive_for(HostId host, const LockView&
 }
 
 std::string BmcPoller::unresponsive_text(HostId host, Duration duration) const {
-  return "its BMC has not answered for " + std::to_string(whole_ms(duration) / 1000) +
-         " s: " + evidence_.of(host).power.error;
+  const PowerError error(evidence_.of(host).power.error);
+  return (error.is_silence() ? "its BMC has not answered for " : "its BMC has been unusable for ") +
+         std::to_string(whole_ms(duration) / 1000) + " s: " + std::string(error.cause);
 }
 
 LyingBmc BmcPoller::unrecorded_liar(std::uint64_t beat_number) const {
@@ -208,15 +262,15 @@ void BmcPoller::add_problems(std::vector<Problem>& list, const LockView& lock, I
                       "`wardomctl host confirm-dead`"});
     const auto state = evidence_.identities().of(host).state;
     if (state != BmcIdentity::State::mismatch && state != BmcIdentity::State::unknown) continue;
-    auto found = evidence_.identities().describe(host, host_text);
+    auto found = describe_identity(host);
     list.push_back({std::move(found.what), host_text(host), std::move(found.remedy),
                     state == BmcIdentity::State::unknown});
   }
   for (HostId host : settings_.with_bmc)
     if (const auto duration = unresponsive_for(host, lock, now))
       list.push_back({unresponsive_text(host, *duration), host_text(host),
-                      "look at the BMC and at its network; until it answers, a death of this host "
-                      "is proved only by its lease"});
+                      remedy_of(evidence_.of(host)) +
+                          "; until then a death of this host is proved only by its lease"});
 }
 
 }  // namespace wardom::core

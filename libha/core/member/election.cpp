@@ -161,6 +161,10 @@ LockView Election::view_among(const Contention& candidates, Instant now) const {
   view.owner_awaited = held && !gone && view.owner != settings_.self;
   view.backup = !view.mine && place && (*place == 0 || candidates.young);
   if (place) view.place = *place;
+  if (view.mine || (place && view.decider == settings_.self))
+    view.ahead = MemberSet{};
+  else if (place)
+    view.ahead = hosts_ahead(candidates, view);
   // The owner's BMC is polled as soon as the owner is a suspect, like that of any other host,
   // though nobody else decides before it is silent. Later candidates poll as well, each after a
   // further pause: the earlier ones may be unable to.
@@ -169,6 +173,17 @@ LockView Election::view_among(const Contention& candidates, Instant now) const {
   if (view.mine && partition_settled(now))
     view.groups = groups_by_host(candidates.groups, settings_.members);
   return view;
+}
+
+MemberSet Election::hosts_ahead(const Contention& candidates, const LockView& view) const {
+  MemberSet ahead;
+  if (view.owner_awaited && evidence_.has(view.owner)) ahead.set(evidence_.index_of(view.owner));
+  for (std::size_t i = 0; i < candidates.groups.own; ++i) ahead |= candidates.groups.list[i].hosts;
+  for (const HostId host : candidates.order) {
+    if (host == settings_.self) break;
+    ahead.set(evidence_.index_of(host));
+  }
+  return ahead;
 }
 
 // A verdict names that life, or there is proof that nobody could pronounce yet, or its host's slot

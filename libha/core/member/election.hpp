@@ -54,6 +54,7 @@ class Election {
   Contention candidates(const Candidacy& own, Instant now) const;
   LockStanding standing(const Contention& candidates, const Candidacy& own, Instant now) const;
   LockView view_among(const Contention& candidates, Instant now) const;
+  MemberSet hosts_ahead(const Contention& candidates, const LockView& view) const;
   void update_timers(const Contention& candidates, Instant now);
   void update_ring_consent();
   bool owner_silent(Instant now) const;

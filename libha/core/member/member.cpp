@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "libha/core/base/host_text.hpp"
+#include "libha/core/base/second_level.hpp"
 #include "libha/core/decider/decider.hpp"
 #include "libha/core/decider/fencing.hpp"
 #include "libha/core/detect/apart.hpp"
@@ -74,7 +75,9 @@ void Member::tick(Now now, Orders& orders) {
   const Groups groups = elect(turn);
   // Decide. The decider and the target go by one answer to whether this host may act.
   const bool acting = volume_->may_act(now.at) && !shutdown_->leaving();
-  decider_->tick(election_->last_view(), acting, target_->hypervisor_ok(), turn);
+  const BmcRoster::Standing standing{level(), shutdown_->leaving() || shutdown_->restarting()};
+  const LockView lock = bmcs_->plan(election_->last_view(), standing, turn);
+  decider_->tick(lock, acting, target_->hypervisor_ok(), turn);
   // Run guests. Isolation responses depend on whether this host decides after its decider's tick.
   run_guests(groups, acting, turn);
   // Poll. All of the above only ask the board for records; one read fetches them together.
@@ -230,6 +233,7 @@ Beat Member::make_beat(Instant now) const {
   beat.cleared = quorum_.cleared();
   beat.device_digest = quorum_.device_digest();
   beat.lying_bmc = bmcs_->unrecorded_liar(beats_->beats_sent());
+  if (beat.level >= kSecondLevel) beat.bmcs = bmcs_->announcement(beats_->beats_sent());
   return beat;
 }
 
@@ -406,6 +410,7 @@ void Member::take(const BeatSeen& seen, Turn& turn) {
     bare.sees_mgmt.reset();
     bare.sees_storage.reset();
     bare.sees_disk.reset();
+    bare.bmcs = {};
     news = evidence_.on_beat(bare, turn.now.at);
   }
   if (news == BeatNews::none) return;
@@ -414,6 +419,7 @@ void Member::take(const BeatSeen& seen, Turn& turn) {
     election_->on_changed_beat(beat, turn);
   }
   grants_->on_beat(beat, turn.now.at);
+  bmcs_->on_beat(beat, turn.now.at);
   const bool wanted = board_.wants();
   board_.promise(beat.from, beat.decision_sequence, beat.ballot_sequence, beat.table_sequence);
   board_.on_given_up({beat.from, beat.incarnation, beat.epoch}, beat.given_up);
@@ -431,7 +437,7 @@ void Member::take(const OtherLevel& seen, Turn&) {
 
 void Member::take(const Load& load, Turn&) { beats_->on_load(load); }
 
-void Member::take(const BmcIdentified& bmc, Turn&) { evidence_.on_bmc_guid(bmc.host, bmc.guid); }
+void Member::take(const BmcIdentified& bmc, Turn& turn) { bmcs_->on_identified(bmc, turn.now.at); }
 void Member::take(const OutletAnswer& answer, Turn& turn) { bmcs_->on_outlets(answer, turn); }
 void Member::take(const PowerSeen& answer, Turn& turn) { bmcs_->on_power(answer, turn); }
 void Member::take(const PowerOffTaken& taken, Turn& turn) { decider_->on_power_off(taken, turn); }

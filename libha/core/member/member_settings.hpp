@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <string>
 #include <vector>
 
 #include "libha/core/base/ids.hpp"
@@ -22,6 +23,7 @@ struct MemberSettings {
   std::vector<HostId> with_bmc;           // members whose BMC is configured
   std::map<HostId, Bits128> bmc_guids{};  // what their BMCs must report, according to wardom.toml
   std::map<HostId, std::vector<OutletSetSettings>> outlets{};  // confirmed, in their order
+  std::map<HostId, std::string> bmc_names{};  // protocol and address of each BMC, its own too
   GuardSettings guard{};
   Timing timing;
   std::uint64_t config_digest{0};  // as in a beat

@@ -459,6 +459,7 @@ struct Orders {
   std::vector<SwitchOff> switch_off;
   std::vector<AskPower> ask_power;
   std::vector<OutletOrder> outlets;
+  std::vector<HostId> release_bmcs;
   std::vector<ReadCells> reads;
   std::vector<ListStart> list_starts;
   std::vector<SettleStart> settle_starts;
@@ -486,6 +487,7 @@ struct Orders {
     visit(switch_off);
     visit(ask_power);
     visit(outlets);
+    visit(release_bmcs);
     visit(reads);
     visit(list_starts);
     visit(settle_starts);

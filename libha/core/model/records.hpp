@@ -74,6 +74,17 @@ struct LyingBmc {
   friend bool operator==(const LyingBmc&, const LyingBmc&) = default;
 };
 
+// What a beat says of its sender's BMC sessions, from format level 2 on (member/bmc_roster.hpp).
+struct BmcSessions {
+  MemberSet sessions;  // whose BMCs it polls, unless their last reading failed
+  MemberSet crowded;   // whose BMCs it knows to hold two sessions of lost pollers
+  bool waits{false};   // to poll another; a change has the others check their own sessions at once
+  // One of the BMCs that it polls, each in turn, with the GUID that it reports; kNoHost: none.
+  HostId host;
+  Bits128 guid;
+  friend bool operator==(const BmcSessions&, const BmcSessions&) = default;
+};
+
 // What a beat says to its one addressee alone.
 struct BeatWord {
   HostId to;
@@ -131,6 +142,7 @@ struct Beat {
   // What the sender knows of it, where the leading decision does not say so yet. Several take
   // turns.
   LyingBmc lying_bmc;
+  BmcSessions bmcs;
   BeatWord word;                     // to this host; sent ones are made for each addressee
   friend bool operator==(const Beat&, const Beat&) = default;
 };

@@ -11,8 +11,10 @@ namespace {
 struct BmcRig : MemberRig {
   BmcPoller bmcs{settings, evidence, board, decider};
 
-  std::vector<AskPower> poll(const LockView& lock, std::int64_t ms, bool may_act = true) {
-    bmcs.poll(lock, may_act, turn(ms));
+  std::vector<AskPower> poll(const LockView& lock, std::int64_t ms) {
+    auto& now = turn(ms);
+    bmcs.plan(lock, {}, now);
+    bmcs.poll(lock, true, now);
     return orders.ask_power;
   }
   void poll_and_answer(Power power, std::int64_t ms) {
@@ -47,11 +49,51 @@ TEST_CASE("an_answer_after_the_timeout_is_no_evidence") {
 }
 
 TEST_CASE("a_former_decider_goes_on_polling_only_while_it_has_no_volume") {
+  auto settings = member_settings();
+  settings.members = {kSelf, kPeer, kThird, HostId{4}};
+  Evidence evidence{settings.members, kSelf, settings.timing};
+  const Board board{settings.members};
   BmcRig rig;
-  rig.poll_and_answer(Power::on, 0);
-  CHECK(rig.poll(as_bystander(), 1000, false).size() == 2);
-  rig.poll(as_bystander(), 1100, true);
-  CHECK(rig.bmcs.next_deadline() == Instant::never());
+  BmcPoller bmcs{settings, evidence, board, rig.decider};
+  const auto poll = [&](const LockView& lock, std::int64_t ms) {
+    auto& now = rig.turn(ms);
+    bmcs.plan(lock, {}, now);
+    bmcs.poll(lock, true, now);
+    return rig.orders.ask_power;
+  };
+  poll(as_decider(), 0);
+  for (const auto& ask : poll(as_decider(), 200))
+    bmcs.on_power({ask.ticket, ask.host, Power::on, {}}, rig.turn(200));
+  auto lock = as_bystander();
+  const auto last = poll(lock, 1200);
+  REQUIRE(last.size() == 2);
+  lock.ahead = MemberSet{0b1110};
+  poll(lock, 1300);
+  CHECK(rig.orders.release_bmcs == std::vector{kPeer, kThird});
+  CHECK(bmcs.next_deadline() == Instant::never());
+  CHECK(bmcs.announcement(0) == BmcSessions{});
+  bmcs.on_power({last[0].ticket, kPeer, Power::off, {}}, rig.turn(1400));
+  CHECK(evidence.of(kPeer).power.offs == 0);
+}
+
+TEST_CASE("a_bmc_that_refuses_is_not_called_silent_and_has_its_own_remedy") {
+  BmcRig rig;
+  const auto ask = rig.poll(as_decider(), 0).at(0);
+  rig.bmcs.on_power({ask.ticket, kPeer, Power::unknown, "IPMI at b2: it refuses; correct it"},
+                    rig.turn(0));
+  std::vector<Problem> problems;
+  rig.bmcs.add_problems(problems, as_decider(), at(12'000));
+  CHECK(problems.at(0).what == "its BMC has been unusable for 12 s: IPMI at b2: it refuses");
+  CHECK(problems.at(0).where == "host 2");
+  CHECK(problems.at(0).remedy.starts_with("correct it; until then"));
+}
+
+TEST_CASE("a_host_without_a_bmc_has_none_that_does_not_answer") {
+  BmcRig rig;
+  rig.settings.with_bmc = {kThird};
+  rig.evidence.on_power(kPeer, Power::unknown, "no BMC is configured", at(0), at(0));
+  rig.bmcs.review(as_decider(), rig.turn(124'000));
+  CHECK(rig.orders.notes.empty());
 }
 
 TEST_CASE("a_bmc_that_does_not_answer_is_reported_once_and_so_is_its_return") {

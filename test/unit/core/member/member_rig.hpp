@@ -158,6 +158,7 @@ inline LockView as_decider() {
   LockView lock;
   lock.decider = lock.owner = kSelf;
   lock.mine = true;
+  lock.ahead = MemberSet{};
   return lock;
 }
 
