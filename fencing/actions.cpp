@@ -15,12 +15,12 @@
 
 #include "fencing/bmc_check.hpp"
 #include "fencing/bmcs.hpp"
-#include "fencing/cluster_nodes.hpp"
 #include "fencing/metadata.hpp"
 #include "fencing/outlets.hpp"
 #include "fencing/said.hpp"
 #include "libha/control_client/control_client.hpp"
 #include "libha/fence_agent/device_check.hpp"
+#include "libha/pacemaker/cluster_nodes.hpp"
 
 namespace wardom::fencing {
 namespace {
@@ -62,7 +62,9 @@ class Errand {
 
  private:
   Result<void> look_up(bool host_wanted);
-  NodeMap nodes() const { return cluster_nodes(config_, *self_, request_.corosync_conf); }
+  NodeMap nodes() const {
+    return pacemaker::cluster_nodes(config_, *self_, request_.corosync_conf);
+  }
   bool off();
   bool off_without_daemon();
   Result<void> off_by_bmc(Bmcs& bmcs, BmcCheck& check, const std::filesystem::path& witnesses,
@@ -174,12 +176,12 @@ bool Errand::off_without_daemon() {
   const HostOutlets outlets(config_, *host_);
   for (const auto& open : fence_agent::unconfirmed_outlets(*host_))
     warned(host_->name + ": " + open.what + "; " + open.remedy);
-  auto bmcs = Bmcs::create(config_.timing, {host_});
+  auto bmcs = Bmcs::create(config_.timing, {host_}, until_);
   if (!bmcs && outlets.empty())
     return gives_up("no wardomd runs here, and " + bmcs.error().message);
   warned(std::string("no wardomd runs here: asking the ") + (bmcs ? "BMC" : "outlets") + " of " +
          host_->name + " without it");
-  BmcCheck check(config_, *self_);
+  BmcCheck check(config_, *self_, until_);
   const auto witnesses = std::filesystem::path(request_.socket)
                              .replace_filename("fence-witnesses-" + host_->name);
   const auto by_bmc = bmcs ? off_by_bmc(*bmcs.value(), check, witnesses, !outlets.empty())
@@ -253,19 +255,19 @@ bool Errand::on(Clock::time_point until) {
     warned(host_->name + ": " + fed.error().message);
   if (!host_->bmc) return fed.has_value();
   if (on_by_bmc(until - config_.timing.bmc_timeout)) return true;
-  const auto bmcs = Bmcs::create(config_.timing, {host_});
+  const auto bmcs = Bmcs::create(config_.timing, {host_}, until);
   return fed && !(bmcs && bmcs.value()->read(host_->id).state == port::PowerState::off);
 }
 
 bool Errand::on_by_bmc(Clock::time_point until) {
-  auto bmcs = Bmcs::create(config_.timing, {host_});
+  auto bmcs = Bmcs::create(config_.timing, {host_}, until);
   if (!bmcs) {
     warned(host_->name + " is not powered on: " + bmcs.error().message);
     return false;
   }
   std::optional<Clock::time_point> ordered;
   std::string last = "no time was left";
-  BmcCheck check(config_, *self_);
+  BmcCheck check(config_, *self_, until);
   while (may_ask_by(until)) {
     const auto reading = bmcs.value()->read(host_->id);
     if (!check.identity(host_->id, *bmcs.value()).may_switch()) {
@@ -316,9 +318,11 @@ void Errand::on_by_itself() {
 // As its BMC reads; where that says nothing, as its outlets do, or as wardomd sees it live.
 int Errand::status() {
   std::string why;
-  if (auto bmcs = Bmcs::create(config_.timing, {host_}); bmcs) {
+  const auto until = until_ - kLastWords;  // the rest is for wardomd
+  if (auto bmcs = Bmcs::create(config_.timing, {host_}, until); bmcs) {
+    BmcCheck check(config_, *self_, until);
     auto reading = bmcs.value()->read(host_->id);
-    if (BmcCheck check(config_, *self_); check.identity(host_->id, *bmcs.value()).disabled())
+    if (check.identity(host_->id, *bmcs.value()).disabled())
       reading = {{}, host_->id, port::PowerState::unknown, check.describe(host_->id)};
     if (reading.state == port::PowerState::on) return kDone;
     if (reading.state == port::PowerState::off) return kOff;
@@ -359,9 +363,9 @@ int Errand::list(bool with_status) {
     std::vector<HostId> with_bmc;
     for (const auto* host : members)
       if (host->bmc) with_bmc.push_back(host->id);
-    if (auto bmcs = Bmcs::create(config_.timing, members); bmcs) {
+    if (auto bmcs = Bmcs::create(config_.timing, members, until_); bmcs) {
+      BmcCheck check(config_, *self_, until_);
       readings = bmcs.value()->read(with_bmc);
-      BmcCheck check(config_, *self_);
       for (const HostId host : with_bmc)
         if (check.identity(host, *bmcs.value()).disabled()) readings.erase(host);
     }
@@ -394,7 +398,7 @@ int Errand::monitor() {
                                    std::min<milliseconds>(kViewPatience, left()));
   if (answer.exit_code == kDone) return kDone;
   if (answer.heard != control::Heard::nobody) return failed(answer.error);
-  const auto bmcs = Bmcs::create(config_.timing, config_.members(self_->domain));
+  const auto bmcs = Bmcs::create(config_.timing, config_.members(self_->domain), until_);
   const bool has_outlets =
       std::ranges::any_of(config_.members(self_->domain),
                           [this](const auto* one) { return !HostOutlets(config_, *one).empty(); });

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "fencing/said.hpp"
+#include "libha/power/bmc_name.hpp"
 
 namespace wardom::fencing {
 namespace {
@@ -28,9 +29,11 @@ Bits128 own_dmi_uuid() {
 
 }  // namespace
 
-BmcCheck::BmcCheck(const Config& config, const HostConfig& self)
+BmcCheck::BmcCheck(const Config& config, const HostConfig& self,
+                   std::chrono::steady_clock::time_point until)
     : config_(config),
       self_(self.id),
+      until_(until),
       members_(config.members(self.domain)),
       ids_(ids_of(members_)),
       slots_(read_slots(config, ids_, kSlotReadTimeout)) {
@@ -51,7 +54,7 @@ core::BmcIdentity BmcCheck::identity(HostId host, const Bmcs& bmcs) {
   if (identities_.of(host).disabled() && !std::exchange(asked_all_, true)) {
     auto others = members_;
     std::erase_if(others, [&](const auto* one) { return !one->bmc || one->id == host; });
-    if (const auto theirs = Bmcs::create(config_.timing, others)) {
+    if (const auto theirs = Bmcs::create(config_.timing, others, until_)) {
       theirs.value()->read(ids_of(others));
       for (const auto& [id, guid] : theirs.value()->guids()) identities_.set_reported(id, guid);
     }
@@ -63,7 +66,9 @@ std::string BmcCheck::describe(HostId host) const {
   if (identities_.of(host).state == core::BmcIdentity::State::unread)
     return "its BMC cannot be verified to be its own: " +
            (slots_ ? "its slot on the state volume cannot be read" : slots_.error().message);
-  const auto found = identities_.describe(host, [this](HostId one) { return name(one); });
+  const auto& bmc = config_.find_host(host)->bmc;
+  const auto found = identities_.describe(
+      host, [this](HostId one) { return name(one); }, bmc ? bmc_name(*bmc) : "");
   return found.what + "; " + found.remedy;
 }
 
@@ -98,7 +103,7 @@ void BmcCheck::record_witnesses(HostId host, const std::filesystem::path& file) 
 
 bool BmcCheck::reads_off(HostId host) const {
   const auto found = std::ranges::find(members_, host, &HostConfig::id);
-  const auto bmcs = Bmcs::create(config_.timing, {*found});
+  const auto bmcs = Bmcs::create(config_.timing, {*found}, until_);
   return bmcs && bmcs.value()->read(host).state == port::PowerState::off;
 }
 

@@ -17,8 +17,10 @@ namespace wardom::fencing {
 
 class BmcCheck {
  public:
-  // Reads the slots of the domain of `self`, for their DMI UUIDs.
-  BmcCheck(const Config& config, const HostConfig& self);
+  // Reads the slots of the domain of `self`, for their DMI UUIDs. No BMC is waited for beyond
+  // `until`.
+  BmcCheck(const Config& config, const HostConfig& self,
+           std::chrono::steady_clock::time_point until);
 
   // After a reading of that host's BMC. Where it seems to be another machine's, the other BMCs of
   // the domain are asked once, since a duplicate GUID is no mismatch.
@@ -41,6 +43,7 @@ class BmcCheck {
 
   const Config& config_;
   HostId self_;
+  std::chrono::steady_clock::time_point until_;
   std::vector<const HostConfig*> members_;
   std::vector<HostId> ids_;
   Result<Slots> slots_;

@@ -4,6 +4,7 @@
 // nothing of what becomes of it (port/power.hpp).
 #pragma once
 
+#include <chrono>
 #include <map>
 #include <memory>
 #include <string>
@@ -17,8 +18,11 @@ namespace wardom::fencing {
 class Bmcs {
  public:
   // Of those hosts that have one. Error: a password cannot be read, or no host has one.
+  // No call waits beyond `until`, nor does the destructor, which may leave a thread behind then:
+  // the program must end by _exit().
   static Result<std::unique_ptr<Bmcs>> create(const Timing& timing,
-                                              const std::vector<const HostConfig*>& hosts);
+                                              const std::vector<const HostConfig*>& hosts,
+                                              std::chrono::steady_clock::time_point until);
   ~Bmcs();
 
   // All at once; each is answered within [bmc] session_timeout.

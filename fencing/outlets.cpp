@@ -27,8 +27,10 @@ void add_reason(std::string& reasons, const OutletSet& set, const std::string& r
 HostOutlets::HostOutlets(const Config& config, const HostConfig& host)
     : config_(config), host_(host), sets_(fence_agent::confirmed_sets(host)) {}
 
-bool HostOutlets::bmc_reads_on() const {
-  const auto bmcs = Bmcs::create(config_.timing, {&host_});
+// One whole reading is always waited for, since it may veto the fencing.
+bool HostOutlets::bmc_reads_on(Deadline until) const {
+  const auto last = std::max(until, Deadline::clock::now()) + config_.timing.bmc_timeout;
+  const auto bmcs = Bmcs::create(config_.timing, {&host_}, last);
   return bmcs && bmcs.value()->read(host_.id).state == port::PowerState::on;
 }
 
@@ -62,7 +64,7 @@ Result<std::string> HostOutlets::fence(const BmcCheck& check,
                              .state;
       return state == OutletState::on || state == OutletState::partly_on;
     });
-    if (contradicted || bmc_reads_on()) {
+    if (contradicted || bmc_reads_on(until)) {
       add_reason(reasons, set, "read off, but another of its power devices reads on");
       continue;
     }

@@ -32,7 +32,7 @@ class HostOutlets {
  private:
   Result<void> fence_by(const OutletSet& set, const BmcCheck& check,
                         const std::filesystem::path& witnesses, Deadline until) const;
-  bool bmc_reads_on() const;
+  bool bmc_reads_on(Deadline until) const;
 
   const Config& config_;
   const HostConfig& host_;

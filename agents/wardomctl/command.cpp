@@ -37,9 +37,11 @@ const boost::json::array& field_list(const boost::json::value& of, const char* k
 }
 
 int show(const std::string& socket, bool as_json, const boost::json::object& request,
-         const Printer& print, std::chrono::milliseconds patience) {
-  const auto answer = ask(socket, request, patience);
+         const Printer& print, std::chrono::milliseconds patience,
+         void (*amend)(boost::json::value&)) {
+  auto answer = ask(socket, request, patience);
   if (answer.exit_code != kDone) return fail(answer.exit_code, answer.error);
+  if (amend != nullptr) amend(answer.result);
   if (as_json)
     std::cout << json_text(answer.result) << "\n";
   else

@@ -29,7 +29,9 @@ const boost::json::array& field_list(const boost::json::value& of, const char* k
 using Printer = std::function<std::string(const boost::json::value&, const Paint&)>;
 
 // Asks, and prints the result: as JSON, or else as `print` puts it. Returns the exit code.
+// amend: adds to the result what wardomd does not know.
 int show(const std::string& socket, bool as_json, const boost::json::object& request,
-         const Printer& print, std::chrono::milliseconds patience = kAskPatience);
+         const Printer& print, std::chrono::milliseconds patience = kAskPatience,
+         void (*amend)(boost::json::value&) = nullptr);
 
 }  // namespace wardom::ctl

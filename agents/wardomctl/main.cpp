@@ -8,6 +8,7 @@
 #include "agents/wardomctl/config_command.hpp"
 #include "agents/wardomctl/doctor_command.hpp"
 #include "agents/wardomctl/domain_command.hpp"
+#include "agents/wardomctl/fencer_facts.hpp"
 #include "agents/wardomctl/guest_commands.hpp"
 #include "agents/wardomctl/host_watchdog_command.hpp"
 #include "agents/wardomctl/import_command.hpp"
@@ -56,7 +57,8 @@ void add_views(CLI::App& app, Options& options, int& exit_code) {
   add_json_flag(*why, options.as_json);
   why->add_option("HOST|GUEST", options.subject, "Its name")->required();
   why->callback([&] {
-    exit_code = view(options, {{"do", "why"}, {"about", options.subject}}, print_why);
+    exit_code = show(options.socket, options.as_json, {{"do", "why"}, {"about", options.subject}},
+                     print_why, kAskPatience, add_fencer_facts);
   });
 
   auto* whatif = app.add_subcommand(

@@ -16,11 +16,6 @@ constexpr const char* kAlignNodes =
     "give each node in corosync.conf the id and the addresses that its host has in wardom.toml, "
     "and restart corosync";
 
-// Pacemaker ignores letter case in node names.
-bool same_name(const std::string& one, const std::string& other) {
-  return ::strcasecmp(one.c_str(), other.c_str()) == 0;
-}
-
 std::string short_name(const std::string& name) { return name.substr(0, name.find('.')); }
 
 // As wardom.toml's addresses are spelled. Empty: not an IP address.
@@ -88,6 +83,10 @@ void append(std::string& list, const std::string& item) {
 }
 
 }  // namespace
+
+bool same_name(const std::string& one, const std::string& other) {
+  return ::strcasecmp(one.c_str(), other.c_str()) == 0;
+}
 
 NodeMap::NodeMap(const Config& config, const HostConfig& self, corosync_conf::NodeList nodes)
     : config_(&config), self_(&self) {

@@ -16,6 +16,9 @@
 
 namespace wardom {
 
+// Pacemaker ignores letter case in node names.
+bool same_name(const std::string& one, const std::string& other);
+
 class NodeMap {
  public:
   // `config` and `self` must outlive the map. An empty list: Corosync's nodes are not known.

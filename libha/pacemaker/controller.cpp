@@ -3,9 +3,7 @@
 #include <crm/common/ipc_controld.h>
 #include <crm/common/results.h>
 
-#include <future>
-#include <thread>
-#include <utility>
+#include "libha/pacemaker/in_time.hpp"
 
 namespace wardom::pacemaker {
 namespace {
@@ -47,16 +45,6 @@ NodeNames ask_controller(std::chrono::milliseconds timeout) {
 
 }  // namespace
 
-NodeNames node_names(std::chrono::milliseconds timeout) {
-  std::packaged_task<NodeNames(std::chrono::milliseconds)> task(ask_controller);
-  auto names = task.get_future();
-  std::thread asking(std::move(task), timeout);
-  if (names.wait_for(timeout) != std::future_status::ready) {
-    asking.detach();
-    return {};
-  }
-  asking.join();
-  return names.get();
-}
+NodeNames node_names(std::chrono::milliseconds timeout) { return in_time(ask_controller, timeout); }
 
 }  // namespace wardom::pacemaker

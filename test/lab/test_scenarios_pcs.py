@@ -114,6 +114,29 @@ class OtherNodeNames(StackCase):
             cluster.ask_manager(host, "start", "pacemaker")
         self.await_online("n1", "n1", "n2.example.org", "gamma")
 
+    def fencer_facts(self, asked: str, about: str) -> list[str]:
+        return [fact["what"] for fact in self.cluster.ctl(asked, "why", about)["chain"]
+                if fact["source"] == "fencer"]
+
+    @slow
+    def test_a_changed_file_does_not_outweigh_pacemakers_names(self) -> None:
+        """The file now calls n2 "n3" and n3 "beta", and corosync was not restarted."""
+        cluster = self.cluster
+        self.await_online("n1", "n1", "n2", "n3")
+        whole = cluster.must("n1", "cat", CONF)
+        edited = whole.replace("name: n3", "name: beta").replace("name: n2", "name: n3")
+        for path in (CONF, "/run/edited.conf"):
+            self.put("n1", path, edited)
+        by_file = cluster.must("n1", "fence_wardom",
+                               stdin="action=list\ncorosync_conf=/run/edited.conf\n")
+        self.assertIn("beta,", by_file.split())
+        eventually("only Pacemaker's names are listed", lambda: cluster.must(
+            "n1", "fence_wardom", "-o", "list").split() == ["n1,", "n2,", "n3,"])
+        cluster.must("n1", "fence_wardom", stdin="action=off\nnodename=n3\nplug=n3\n")
+        self.put("n1", CONF, whole)
+        self.assertEqual([cluster.is_powered(host) for host in cluster.host_names],
+                         [True, True, False])
+
     @slow
     def test_a_node_is_migrated_to_and_fenced_as_its_host(self) -> None:
         cluster = self.cluster
@@ -130,6 +153,12 @@ class OtherNodeNames(StackCase):
         cluster.must("n1", "stonith_admin", "--fence", "gamma")
         self.assertEqual([cluster.is_powered(host) for host in cluster.host_names],
                          [True, True, False])
+        # No alert agent is configured.
+        for asked in ("n1", "n2"):
+            fact, = eventually("the fencing is done", lambda asked=asked: [
+                one for one in self.fencer_facts(asked, "n3") if "no proof" in one])
+            self.assertRegex(fact, "^off of node gamma, requested by stonith_admin.* on n1: done")
+        self.assertEqual(self.fencer_facts("n1", "n2"), [])
 
 
 class FaultyResource(StackCase):

@@ -370,6 +370,9 @@ class GuestResources(ScenarioCase):
             self.assertIn("n3", fact["what"])
             shown = self.cluster.ctl(asked, "host", "show", "n3")
             self.assertEqual(shown["fenced_says_pacemaker"]["what"], fact["what"])
+            eventually(f"{asked} shows the fencer's history", lambda: any(
+                one["source"] == "fencer" and "no proof" in one["what"]
+                for one in self.cluster.ctl(asked, "why", "n3")["chain"]))
         self.quiet_watch(3.0, also=self.assert_nobody_dead)
         self.assertEqual(self.cluster.state("n1", "n3"), "alive")
         self.assert_all_untouched()

@@ -1,11 +1,11 @@
-// The cluster's nodes as fence_wardom finds them, with or without a running wardomd.
+// The cluster's nodes as a short-lived program finds them, with or without a running wardomd.
 #pragma once
 
 #include <string>
 
 #include "libha/nodes/node_map.hpp"
 
-namespace wardom::fencing {
+namespace wardom::pacemaker {
 
 // Ids and addresses come from that corosync.conf. If it is this host's own, the names come from
 // Pacemaker where it answers: it knows nodes that the file leaves unnamed, and its names are the
@@ -13,4 +13,4 @@ namespace wardom::fencing {
 NodeMap cluster_nodes(const Config& config, const HostConfig& self,
                       const std::string& corosync_conf_file);
 
-}  // namespace wardom::fencing
+}  // namespace wardom::pacemaker

@@ -1,6 +1,4 @@
-#include "fencing/cluster_nodes.hpp"
-
-#include <strings.h>
+#include "libha/pacemaker/cluster_nodes.hpp"
 
 #include <chrono>
 #include <utility>
@@ -8,7 +6,7 @@
 #include "libha/corosync_conf/device_file.hpp"
 #include "libha/pacemaker/controller.hpp"
 
-namespace wardom::fencing {
+namespace wardom::pacemaker {
 namespace {
 
 constexpr std::chrono::milliseconds kControllerTimeout{500};
@@ -26,7 +24,7 @@ NodeMap cluster_nodes(const Config& config, const HostConfig& self,
                       const std::string& corosync_conf_file) {
   auto nodes = listed_in(corosync_conf_file);
   if (corosync_conf_file == corosync_conf::kCorosyncConf && NodeMap(config, self, nodes).usable()) {
-    auto names = pacemaker::node_names(kControllerTimeout);
+    auto names = node_names(kControllerTimeout);
     // The file may be the domain's while corosync still runs a ring of its own, with other ids.
     if (names.size() < 2 || !names.contains(self.id.value)) names.clear();
     for (auto& node : nodes) {
@@ -35,7 +33,7 @@ NodeMap cluster_nodes(const Config& config, const HostConfig& self,
       // The file was changed and corosync not restarted: it does not say who Pacemaker's nodes are.
       const auto* host = config.find_host(named->second);
       if (node.name.empty() ? host != nullptr && host->id.value != node.id
-                            : ::strcasecmp(node.name.c_str(), named->second.c_str()) != 0)
+                            : !same_name(node.name, named->second))
         return {config, self, {}};
       node.name = named->second;
     }
@@ -43,4 +41,4 @@ NodeMap cluster_nodes(const Config& config, const HostConfig& self,
   return {config, self, std::move(nodes)};
 }
 
-}  // namespace wardom::fencing
+}  // namespace wardom::pacemaker
