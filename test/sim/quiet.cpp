@@ -56,6 +56,9 @@ TEST_CASE("a_target_that_waits_for_an_offer_does_not_read_without_pause") {
           d.store.read({Region::decision, d.hosts[3 - source - target]->id.value});
       return !wire::decode_decision(decision.payload, decision.level).value().assignments.empty();
     }));
+    // Until its slot has grown, the source is a suspect, and others read for that reason.
+    site.run_for(ms(1000));
+    REQUIRE(d.hosts[source]->daemon_hung);
     const auto before = d.volume.reads;
     site.run_for(ms(1000));
     INFO("reads " << d.volume.reads - before);
