@@ -53,10 +53,12 @@ void GuestRequests::migrate(const json::object& request, const control::Answer& 
     return answer(reply_error(kUsage,
                               "wardom.toml has no [migration], which says how hosts reach "
                               "each other's libvirt; see wardom.toml(5)"));
+  // NOLINTBEGIN(performance-inefficient-string-concatenation): at most once
   for (const auto& host : member.hosts(sight.loop.now().at))
     if (host.host == target->id && host.judged.state != core::HostState::alive)
       return answer(reply_error(kFailed, to + " is " + core::to_text(host.judged.state) + ", so " +
                                              name + " stays here; `wardomctl why " + to + "`"));
+  // NOLINTEND(performance-inefficient-string-concatenation)
   core_.submit(core::MigrateGuest{{}, view->entry.guest, target->id, *patience}, answer);
 }
 

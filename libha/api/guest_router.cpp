@@ -218,6 +218,7 @@ bool GuestRouter::waits_for_owner(const core::GuestView& view,
                                     "that boot is not proved to be over yet"));
     return true;
   }
+  // NOLINTBEGIN(performance-inefficient-string-concatenation): at most once
   for (const auto& host : member.hosts(now)) {
     if (host.host != view.owner || host.host == sight.self.id) continue;
     const auto state = host.judged.state;
@@ -236,6 +237,7 @@ bool GuestRouter::waits_for_owner(const core::GuestView& view,
             "); if you have seen it off, run `wardomctl host confirm-dead " + owner + "`"));
     return true;
   }
+  // NOLINTEND(performance-inefficient-string-concatenation)
   return false;
 }
 

@@ -46,9 +46,9 @@ std::string command_instead(const Sight& sight, const core::GuestView& view, cor
     return "Pacemaker manages it: use `pcs resource " +
            (migrates ? "move RESOURCE " + here : "enable RESOURCE") + "`";
   const auto name = unique_name(sight, view);
-  const auto use =
-      migrates ? "to move it here, run `wardomctl guest migrate " + name + " " + here + "`"
-               : "to start it here, run `wardomctl guest start " + name + " --on " + here + "`";
+  auto use = migrates
+                 ? "to move it here, run `wardomctl guest migrate " + name + " " + here + "`"
+                 : "to start it here, run `wardomctl guest start " + name + " --on " + here + "`";
   if (op != core::HookOp::restore) return use;
   return "saved memory can be restored only on the host that has the guest; " + use +
          (migrates ? "" : ", which boots it anew");
@@ -59,7 +59,7 @@ std::string command_instead(const Sight& sight, const core::GuestView& view, cor
 std::string hook_refusal(const Sight& sight, GuestId guest, core::HookOp op,
                          const std::string& reason) {
   const auto& member = sight.loop.member();
-  const auto why = Names(sight.config, member).in_text(reason);
+  auto why = Names(sight.config, member).in_text(reason);
   const auto view = member.guest_called(to_uuid(guest));
   if (!view) return why;
   const bool held = view->owner == sight.self.id && !holder_has_rebooted(sight, *view);

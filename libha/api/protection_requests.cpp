@@ -39,8 +39,9 @@ void ProtectionRequests::protect(const json::object& request, const control::Ans
   const auto here = member.guest_here(guest);
   // By its UUID: another guest may have its name by now.
   const auto before = here ? off_with_its_host(member, to_uuid(here->guest)) : std::nullopt;
-  auto wishes =
-      changed_wishes(sight, guest, before ? GuestWishes{before->entry} : GuestWishes{}, request);
+  auto wishes = changed_wishes(
+      sight, guest, before ? static_cast<const GuestWishes&>(before->entry) : GuestWishes{},
+      request);
   if (!wishes) return answer(reply_error(kUsage, "guest protect: " + wishes.error().message));
   protecting.wishes = std::move(wishes).value();
   if (const auto view = core_.sight().loop.member().guest_called(guest);
@@ -136,7 +137,7 @@ void ProtectionRequests::set(const json::object& request, const control::Answer&
   if (!view) return answer(reply_error(kFailed, no_guest(guest)));
   if (auto more = namesakes_here(sight, guest); !more.empty())
     return answer(reply_error(kUsage, "guest set: " + more));
-  auto wishes = changed_wishes(sight, guest, view->entry, request);
+  auto wishes = changed_wishes(sight, guest, static_cast<const GuestWishes&>(view->entry), request);
   if (!wishes) return answer(reply_error(kUsage, "guest set: " + wishes.error().message));
   core::OperatorAsk ask;
   ask.wish = core::Wish::set_guest;

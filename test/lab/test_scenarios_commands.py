@@ -124,7 +124,7 @@ class AfterTrouble(GuestCommands):
         self.does("n1", "unprotect", "g2")
         self.assertEqual(self.cluster.guest_view("n1", "g2"), {})
 
-    def test_a_guest_that_was_off_when_its_host_was_shut_down(self) -> None:
+    def test_no_start_while_its_host_has_left_without_proof(self) -> None:
         self.does("n1", "stop", "g3", "--force")
         self.cluster.ask_manager("n3", "stop", "wardomd")
         eventually(
@@ -132,9 +132,11 @@ class AfterTrouble(GuestCommands):
             lambda: "run the command on n3" in self.guest("n1", "protect", "g3").stderr,
         )
         self.cluster.ask_manager("n3", "stop", "keeper")
+        self.await_state("n3", "left", "n1")
         self.cluster.lab("cut", "n3")
-        self.does("n1", "start", "g3", "--on", "n2")
-        self.assert_runs("g3", "n2")
+        # A host that has left holds no lease, so its silence proves nothing.
+        self.assertIn("not proved dead", self.refused(1, "n1", "start", "g3", "--timeout", "1s"))
+        self.assert_runs("g3")
 
 
 @slow
