@@ -160,7 +160,8 @@ class OffTest(OffTestCase):
         text = cluster.must(self.decider, "cat", CONFIG)
         for host in cluster.host_names:
             cluster.must(host, "tee", CONFIG, stdin=text)
-            cluster.lab("service", host, "wardomd", "restart")
+            cluster.lab("service", host, "wardomd", "stop")
+            cluster.lab("service", host, "wardomd", "start")
             self.await_all_alive()
         self.await_decider()
         self.assertEqual([one for one in cluster.problems(victim)
