@@ -235,6 +235,9 @@ std::string BmcPoller::unresponsive_text(HostId host, Duration duration) const {
 
 LyingBmc BmcPoller::unrecorded_liar(std::uint64_t beat_number) const {
   auto liars = evidence_.lying_bmcs();
+  // That a BMC is mended is left to the decision: a beat would overtake the operator's word in the
+  // ring, and a host that has seen the lie would take it for a new one.
+  std::erase_if(liars, [](const LyingBmc& liar) { return !liar.lies(); });
   if (liars.empty()) return {};
   if (const auto* leading = board_.leading_decision())
     std::erase_if(liars, [&](const LyingBmc& liar) {
