@@ -162,6 +162,7 @@ TEST_CASE("ballot_at_odds_with_itself_is_refused") {
 
 TEST_CASE("decision_round_trip_and_refusals") {
   Decision decision;
+  decision.level = spoken_levels().newest;
   decision.version = LockVersion{9};
   decision.verdicts = {samples::verdict()};
   decision.assignments = {samples::assignment(), samples::assignment()};
@@ -175,6 +176,7 @@ TEST_CASE("decision_round_trip_and_refusals") {
 
 TEST_CASE("disarmed_decision_round_trip") {
   Decision decision;
+  decision.level = spoken_levels().newest;
   decision.disarmed = Disarmed{std::chrono::milliseconds{GENERATE(0, 7'200'000)}, WallTime{123},
                                "alice as root on n1"};
   const auto bytes = encode_decision(decision, kRoom);
@@ -187,6 +189,7 @@ TEST_CASE("disarmed_decision_round_trip") {
 
 TEST_CASE("decision_names_lying_bmcs_in_order") {
   Decision decision;
+  decision.level = spoken_levels().newest;
   decision.assignments = {samples::assignment()};
   const auto without = encode_decision(decision, kRoom).value();
   decision.lying_bmcs = {{HostId{2}, 7}, {HostId{2000}, 1ULL << 63, 2}};
@@ -215,6 +218,7 @@ TEST_CASE("decision_names_lying_bmcs_in_order") {
 
 TEST_CASE("decision_with_lying_bmcs_out_of_bounds_is_not_written") {
   Decision decision;
+  decision.level = spoken_levels().newest;
   decision.lying_bmcs = {{HostId{3}, 1}, {HostId{2}, 1}};
   CHECK_FALSE(encode_decision(decision, kRoom));
   decision.lying_bmcs = {{HostId{3}, 0}};
@@ -232,6 +236,7 @@ TEST_CASE("decision_with_lying_bmcs_out_of_bounds_is_not_written") {
 
 TEST_CASE("decision_names_guests_that_change_their_domain") {
   Decision decision;
+  decision.level = spoken_levels().newest;
   decision.guardian = DomainId{3};
   const TakenGuest taken{GuestId{samples::bits(9)}, Generation{7}, HostId{12}, Generation{8},
                          true, {LockVersion{6}, 1}};
@@ -370,6 +375,7 @@ TEST_CASE("reports_for_a_peer_to_bring_round_trip") {
 
 TEST_CASE("decision_that_says_nothing_certain_is_refused") {
   Decision decision;
+  decision.level = spoken_levels().newest;
   decision.verdicts = {samples::verdict()};
   decision.verdicts[0].proof = Proof::none;
   CHECK_FALSE(decode_decision(encode_decision(decision, kRoom).value()));
@@ -387,6 +393,7 @@ TEST_CASE("decision_that_says_nothing_certain_is_refused") {
 
 TEST_CASE("decision_above_a_limit_is_refused_before_it_is_written") {
   Decision decision;
+  decision.level = spoken_levels().newest;
   decision.assignments.resize(kMaxAssignments, samples::assignment());
   CHECK(encode_decision(decision, 1 << 20).has_value());
   CHECK_FALSE(encode_decision(decision, kRoom).has_value());
