@@ -1,6 +1,7 @@
 #include "fencing/outlets.hpp"
 
 #include <algorithm>
+#include <fstream>
 #include <iterator>
 
 #include "libha/fence_agent/blocking_outlets.hpp"
@@ -16,6 +17,17 @@ using fence_agent::BlockingOutlets;
 HostOutlets::Deadline share_of(HostOutlets::Deadline until, std::size_t sets_left) {
   const auto now = BlockingOutlets::Clock::now();
   return now + (until - now) / static_cast<int>(sets_left);
+}
+
+// A retry finds the outlets as the call before has left them, so that one's reading counts on.
+constexpr std::chrono::minutes kReadingOnLasts{5};
+
+bool is_recent(const std::filesystem::path& file) {
+  std::error_code error;
+  const auto written = std::filesystem::last_write_time(file, error);
+  if (error) return false;
+  const auto now = std::filesystem::file_time_type::clock::now();
+  return written <= now && now - written < kReadingOnLasts;
 }
 
 void add_reason(std::string& reasons, const OutletSet& set, const std::string& reason) {
@@ -37,10 +49,17 @@ bool HostOutlets::bmc_reads_on(Deadline until) const {
 Result<void> HostOutlets::fence_by(const OutletSet& set, const BmcCheck& check,
                                    const std::filesystem::path& witnesses, Deadline until) const {
   BlockingOutlets outlets(config_.power_devices, set);
-  if (const auto before = outlets.run(OutletAction::read, until); before.state != OutletState::on)
+  const auto read_on = witnesses.parent_path() / ("fence-outlets-on-" + set.digest);
+  const auto before = outlets.run(OutletAction::read, until);
+  if (before.state == OutletState::on) {
+    std::error_code ignored;
+    std::filesystem::create_directories(read_on.parent_path(), ignored);
+    std::ofstream(read_on) << set.name << '\n';
+  } else if (!before.error.empty() || !is_recent(read_on)) {
     return failure(
         fence_agent::describe(before) +
         (before.error.empty() ? ", and prove something only after all have read on" : ""));
+  }
   // Those of a power-off at the BMC stay: it may have hit one of them.
   if (!std::filesystem::exists(witnesses)) check.record_witnesses(host_.id, witnesses);
   return outlets.switch_to(OutletState::off, until);

@@ -73,22 +73,25 @@ Result<OffTest::Heard> OffTest::look() const {
   if (status.exit_code != kDone) return failure(status.error);
   Heard heard;
   for (const auto& host : field_list(status.result, "hosts"))
-    heard[field_text(host, "name")] = is_heard_host(host);
+    heard[field_text(host, "name")] = {is_heard_host(host), field_text(host, "disk") == "ok"};
   return heard;
 }
 
 Result<void> OffTest::watch_silence(const Heard& before) const {
-  const auto until = OffTestClock::now() + config_.timing.suspect_after + kSilentWithin;
+  const auto until = OffTestClock::now() + config_.timing.suspect_after +
+                     disk_silent_after(config_.timing) + kSilentWithin;
   for (auto last_heard = OffTestClock::now();; std::this_thread::sleep_for(kBetweenLooks)) {
     auto heard = look();
     if (!heard) return heard.error();
     const auto now = OffTestClock::now();
-    const bool lives = heard.value()[host_.name];
+    // Outlets that feed only a switch silence the links, and not the slot.
+    const bool lives = heard.value()[host_.name].link || heard.value()[host_.name].disk;
     if (lives) last_heard = now;
     if (lives ? now < until : now - last_heard < config_.timing.suspect_after + kStaysSilentFor)
       continue;
-    for (const auto& [name, was_heard] : before)
-      if (name != host_.name && was_heard && !heard.value()[name])
+    for (const auto& [name, had] : before)
+      if (const auto has = heard.value()[name];
+          name != host_.name && ((had.link && !has.link) || (had.disk && !has.disk)))
         return failure(name +
                        " fell silent when they went off; trace the cables, and correct "
                        "`outlets` in wardom.toml");
@@ -117,6 +120,11 @@ Result<void> OffTest::run() const {
   if (const auto allowed = check(); !allowed) return allowed.error();
   const auto before = look();
   if (!before) return before.error();
+  if (const auto own = before.value().find(host_.name);
+      own == before.value().end() || !own->second.disk)
+    return failure(host_.name +
+                   " writes no disk heartbeat, so its silence would tell nothing; "
+                   "see `wardomctl status`");
   hold_back_signals();  // before the adapter's threads are made, which inherit that
   fence_agent::BlockingOutlets outlets(config_.power_devices, set_);
   auto passed = cut(outlets, before.value());

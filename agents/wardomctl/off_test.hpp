@@ -22,7 +22,11 @@ class OffTest {
   Result<void> run() const;
 
  private:
-  using Heard = std::map<std::string, bool>;  // by host name
+  struct Signs {
+    bool link{false};
+    bool disk{false};  // its slot grows
+  };
+  using Heard = std::map<std::string, Signs>;  // by host name
 
   Result<Heard> look() const;
   Result<void> watch_silence(const Heard& before) const;

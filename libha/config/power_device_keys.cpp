@@ -10,6 +10,7 @@
 #include <string_view>
 #include <utility>
 
+#include "libha/config/agent_kinds.hpp"
 #include "libha/input/text.hpp"
 
 namespace wardom {
@@ -41,6 +42,8 @@ const char* why_reserved(std::string_view name) {
   if (is_among(name, {"plug", "port", "nodename", "plug_separator"}))
     return "chooses the outlet; name that in the host's `outlets`, and a TCP port with `ipport`";
   if (name == "missing_as_off") return "makes a wrong outlet read off; remove it";
+  if (name == "network_fencing") return "cuts the network and not the power; remove it";
+  if (name == "quiet") return "hides the agent's errors, which void a reading off; remove it";
   if (is_among(name, {"verbose", "verbose_level", "debug", "debug_file"}))
     return "makes the agent log its password; remove it";
   return nullptr;
@@ -49,7 +52,7 @@ const char* why_reserved(std::string_view name) {
 bool names_a_secret(std::string_view name) {
   if (name.ends_with("_script") || name.ends_with("_file") || name.ends_with("_path")) return false;
   return std::ranges::any_of(
-      std::array{"passw", "secret", "token", "apikey", "api_key"},
+      std::array{"passw", "secret", "token", "apikey", "api_key", "community"},
       [&](const char* part) { return name.find(part) != std::string_view::npos; });
 }
 
@@ -82,7 +85,8 @@ void each_parameter(toml_text::Section& section, const char* key, const PowerDev
 std::optional<std::string> parameter_text(const toml::node& node) {
   if (const auto* text = node.as_string()) return text->get();
   if (const auto* number = node.as_integer()) return std::to_string(number->get());
-  if (const auto* flag = node.as_boolean()) return flag->get() ? "1" : "0";
+  // Agents take a flag for set once it is there, even as 0. An empty value is not sent.
+  if (const auto* flag = node.as_boolean()) return flag->get() ? "1" : "";
   return std::nullopt;
 }
 
@@ -125,9 +129,7 @@ void read_agent(toml_text::Section& section, PowerDevice& device) {
     section.report(*node, "agent",
                    "is " + toml_text::in_quotes(*text) +
                        "; give a fence agent's name, such as \"fence_apc\", or its absolute path");
-  else if (is_among(device.agent.filename().native(),
-                    {"fence_wardom", "fence_sbd", "fence_kdump", "fence_scsi", "fence_mpath",
-                     "fence_watchdog", "fence_ack_manual"}))
+  else if (agent_reads_no_power(device.agent.filename().native()))
     section.report(*node, "agent",
                    "is " + toml_text::in_quotes(*text) +
                        ", which reads no power state; give the agent of a PDU, a chassis, a BMC or "

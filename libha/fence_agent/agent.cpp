@@ -69,11 +69,13 @@ std::string without_time(const std::string& line) {
              : line;
 }
 
-// As it is, and as it may stand in a URL or in a Python string.
+// As it is, and as it may stand in a URL, a Python string or a shell command.
 std::vector<std::string> spellings_of(const std::string& secret) {
   constexpr std::string_view kDigits = "0123456789ABCDEF";
   std::string in_url;
   std::string in_python;
+  std::string in_repr;
+  std::string in_shell;
   for (const char c : secret) {
     const auto byte = static_cast<unsigned char>(c);
     if (std::isalnum(byte) != 0 || std::strchr("-._~", c) != nullptr)
@@ -82,8 +84,12 @@ std::vector<std::string> spellings_of(const std::string& secret) {
       in_url += {'%', kDigits[byte / 16U], kDigits[byte % 16U]};
     if (c == '\\') in_python += c;
     in_python += c;
+    if (c == '\\' || c == '\'') in_repr += '\\';
+    in_repr += c;
+    if (c == '\'') in_shell += R"('\')";
+    in_shell += c;
   }
-  return {secret, in_url, in_python, std::string(input::trim(secret))};
+  return {secret, in_url, in_python, in_repr, in_shell, std::string(input::trim(secret))};
 }
 
 }  // namespace
@@ -92,7 +98,7 @@ Result<Agent> Agent::create(const PowerDevice& device) {
   Agent agent;
   agent.device_ = device;
   for (const auto& [name, value] : device.parameters)
-    agent.parameters_ += protocol_line(name, value);
+    if (!value.empty()) agent.parameters_ += protocol_line(name, value);
   for (const auto& [name, file] : device.secret_files) {
     const auto secret = load_secret(file);
     if (!secret) return secret.error();
@@ -139,7 +145,9 @@ Outcome Agent::run(OutletAction action, const std::string& plug, int cancel) con
   if (ran.timed_out)
     return unknown(agent + " did not end within " + to_text(device_.timeout) + " and was killed");
   if (!ran.code) return unknown(agent + " was ended by a signal");
-  if (!reads && ran.code == 0) return {};
+  if (!reads && ran.code == 0)
+    return {.error = {},
+            .switched_off = ran.said.find("Success: Powered OFF") != std::string::npos};
   if (const auto state = reads ? state_of(ran) : OutletState::unknown;
       state != OutletState::unknown)
     return {state, {}};

@@ -14,6 +14,7 @@ namespace wardom::fence_agent {
 struct Outcome {
   core::OutletState state{core::OutletState::unknown};  // of a reading: on, off or unknown
   std::string error;                                    // one line, without secrets
+  bool switched_off{false};                             // this very run has done that
 };
 
 class Agent {

@@ -6,8 +6,12 @@
 #include <iterator>
 #include <utility>
 
+#include "libha/config/agent_kinds.hpp"
+
 namespace wardom::fence_agent {
 namespace {
+
+constexpr const char* kWithdrawn = "it was withdrawn, since its reason has gone";
 
 int urgency_of(core::OutletAction action) {
   return action == core::OutletAction::poll ? 0 : action == core::OutletAction::read ? 1 : 2;
@@ -48,7 +52,7 @@ core::OutletSetSettings settings_of(const OutletSet& set, const std::vector<Powe
 
 AgentOutlets::AgentOutlets(const std::vector<PowerDevice>& devices, SetsByHost sets,
                            port::OutletEvents events)
-    : sets_(std::move(sets)), events_(std::move(events)), cancel_(::eventfd(0, EFD_CLOEXEC)) {
+    : sets_(std::move(sets)), events_(std::move(events)) {
   std::size_t sessions = 0;
   for (const auto& [host, own] : sets_)
     for (const auto& set : own)
@@ -56,7 +60,8 @@ AgentOutlets::AgentOutlets(const std::vector<PowerDevice>& devices, SetsByHost s
         if (devices_.contains(outlet.device)) continue;
         const auto& device = devices[outlet.device];
         devices_.emplace(outlet.device,
-                         Device{Agent::create(device), device.timeout, device.sessions});
+                         Device{Agent::create(device), device.timeout, device.sessions,
+                                agent_reads_suspended_as_off(device.agent.filename().native())});
         sessions += device.sessions;
       }
   if (sessions == 0) return;
@@ -69,17 +74,18 @@ AgentOutlets::~AgentOutlets() {
   {
     const std::lock_guard lock(mutex_);
     stops_ = true;
+    for (const auto& job : running_) ::eventfd_write(job.request->cancel.get(), 1);
   }
   changed_.notify_all();
-  ::eventfd_write(cancel_.get(), 1);
   for (auto& thread : threads_) thread.join();
 }
 
 void AgentOutlets::submit(const core::OutletOrder& order) {
+  if (order.action == core::OutletAction::withdraw) return withdraw(order.ticket);
   const auto& set = sets_.at(order.host).at(order.set);
   const auto count = set.outlets.size();
-  const auto request =
-      std::make_shared<Request>(Request{order, set, std::vector<Outcome>(count), count});
+  const auto request = std::make_shared<Request>(Request{
+      order, set, std::vector<Outcome>(count), count, proc::Descriptor(::eventfd(0, EFD_CLOEXEC))});
   const std::lock_guard lock(mutex_);
   const auto place = std::ranges::find_if(waiting_, [&](const Job& job) {
     return urgency_of(job.request->order.action) < urgency_of(order.action);
@@ -89,11 +95,50 @@ void AgentOutlets::submit(const core::OutletOrder& order) {
   changed_.notify_all();
 }
 
+void AgentOutlets::withdraw(Ticket ticket) {
+  const std::lock_guard lock(mutex_);
+  for (const auto& job : running_)
+    if (job.request->order.ticket == ticket) {
+      job.request->withdrawn = true;
+      ::eventfd_write(job.request->cancel.get(), 1);
+    }
+  std::erase_if(waiting_, [&](const Job& job) {
+    if (job.request->order.ticket != ticket) return false;
+    finish(job, {core::OutletState::unknown, kWithdrawn});
+    return true;
+  });
+}
+
+void AgentOutlets::allow_power_offs(Duration time) {
+  if (threads_.empty()) return;
+  const auto now = Clock::now();
+  const std::lock_guard lock(mutex_);
+  const bool had_lapsed = std::exchange(offs_until_, now + time) <= now;
+  if (had_lapsed && !waiting_.empty()) changed_.notify_all();
+}
+
+// A suspended machine resumes with its guests. One that was switched off while it ran does not.
+Outcome AgentOutlets::weigh(const Job& job, Outcome outcome) {
+  if (job.request->withdrawn && !outcome.error.empty()) outcome.error = kWithdrawn;
+  auto& device = device_of(job);
+  if (!device.off_may_be_suspended) return outcome;
+  const auto& plug = job.request->set.outlets[job.outlet].plug;
+  if (outcome.state == core::OutletState::on || job.request->order.action == core::OutletAction::on)
+    device.switched_off.erase(plug);
+  else if (outcome.switched_off)
+    device.switched_off.insert(plug);
+  if (outcome.state != core::OutletState::off || device.switched_off.contains(plug)) return outcome;
+  return {core::OutletState::unknown,
+          "its agent says off also of a suspended machine, and it was not switched off from here"};
+}
+
 AgentOutlets::Device& AgentOutlets::device_of(const Job& job) {
   return devices_.at(job.request->set.outlets[job.outlet].device);
 }
 
 bool AgentOutlets::can_start(const Job& job) {
+  if (job.request->order.action == core::OutletAction::off && Clock::now() >= offs_until_)
+    return false;
   return device_of(job).free_sessions > 0 && Clock::now() < job.start_by &&
          (job.request->order.action != core::OutletAction::poll || polling_ < kMaxPollingAgents);
 }
@@ -115,8 +160,8 @@ void AgentOutlets::run_jobs() {
       changed_.wait(lock);
       continue;
     }
-    const Job job = std::move(*next);
-    waiting_.erase(next);
+    running_.splice(running_.end(), waiting_, next);
+    const Job& job = *next;
     auto& device = device_of(job);
     const auto action = job.request->order.action;
     const std::size_t polls = action == core::OutletAction::poll ? 1 : 0;
@@ -124,12 +169,13 @@ void AgentOutlets::run_jobs() {
     polling_ += polls;
     lock.unlock();
     const auto& plug = job.request->set.outlets[job.outlet].plug;
-    auto outcome = device.agent ? device.agent.value().run(action, plug, cancel_.get())
+    auto outcome = device.agent ? device.agent.value().run(action, plug, job.request->cancel.get())
                                 : Outcome{core::OutletState::unknown, device.agent.error().message};
     lock.lock();
     ++device.free_sessions;
     polling_ -= polls;
-    finish(job, std::move(outcome));
+    finish(job, weigh(job, std::move(outcome)));
+    running_.erase(next);
     changed_.notify_all();
   }
 }

@@ -10,6 +10,8 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
+#include <string>
 #include <thread>
 #include <vector>
 
@@ -42,6 +44,8 @@ class AgentOutlets final : public port::Outlets {
 
   // Only for a set that was given.
   void submit(const core::OutletOrder& order) override;
+  // Until the first call, power-offs are allowed.
+  void allow_power_offs(Duration time) override;
 
  private:
   using Clock = std::chrono::steady_clock;
@@ -49,12 +53,16 @@ class AgentOutlets final : public port::Outlets {
     Result<Agent> agent;
     Duration timeout;
     unsigned free_sessions;
+    bool off_may_be_suspended;
+    std::set<std::string> switched_off{};  // plugs: by this program, and not seen on since
   };
   struct Request {
     core::OutletOrder order;
     const OutletSet& set;
     std::vector<Outcome> outcomes;  // by outlet
     std::size_t open;
+    proc::Descriptor cancel;  // an eventfd
+    bool withdrawn{false};
   };
   struct Job {
     std::shared_ptr<Request> request;
@@ -63,6 +71,8 @@ class AgentOutlets final : public port::Outlets {
   };
 
   Device& device_of(const Job& job);
+  void withdraw(Ticket ticket);
+  Outcome weigh(const Job& job, Outcome outcome);
   bool can_start(const Job& job);
   void finish(const Job& job, Outcome outcome);
   void run_jobs();
@@ -71,10 +81,11 @@ class AgentOutlets final : public port::Outlets {
   const SetsByHost sets_;
   const port::OutletEvents events_;
   std::map<std::size_t, Device> devices_;
-  proc::Descriptor cancel_;
   std::mutex mutex_;
   std::condition_variable changed_;
   std::list<Job> waiting_;  // the most urgent first
+  std::list<Job> running_;
+  Clock::time_point offs_until_{Clock::time_point::max()};
   std::size_t polling_{0};
   bool stops_{false};
   std::vector<std::thread> threads_;

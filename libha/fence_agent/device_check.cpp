@@ -1,5 +1,7 @@
 #include "libha/fence_agent/device_check.hpp"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <cstring>
 #include <map>
@@ -20,6 +22,8 @@ constexpr std::chrono::seconds kMetadataTimeout{20};
 struct Metadata {
   std::vector<std::string> parameters;
   std::map<std::string, std::string> older_names;  // of the required ones; empty: it has none
+  std::map<std::string, bool> flags;               // with their defaults
+  std::map<std::string, std::string> programs;     // that it cannot do without; the default paths
 };
 
 std::string parameter_name(const pugi::xml_attribute& attribute) {
@@ -55,6 +59,12 @@ Result<Metadata> read_metadata(const std::filesystem::path& agent) {
   for (const auto parameter : root.child("parameters").children("parameter")) {
     const auto name = parameter_name(parameter.attribute("name"));
     metadata.parameters.push_back(name);
+    const auto content = parameter.child("content");
+    if (std::strcmp(content.attribute("type").value(), "boolean") == 0)
+      metadata.flags[name] = content.attribute("default").as_bool();
+    if ((name.starts_with("snmp") && name.ends_with("_path")) || name == "ipmitool_path" ||
+        name == "amttool_path")
+      metadata.programs[name] = content.attribute("default").value();
     if (parameter.attribute("required").as_bool() && !parameter.attribute("deprecated").as_bool() &&
         !parameter.child("content").attribute("default") && name != "action")
       metadata.older_names[name] = parameter_name(parameter.attribute("obsoletes"));
@@ -78,6 +88,8 @@ class DeviceCheck {
     if (!known->second)
       return report(key + ".agent", known->second.error().message + users_of(index));
     check_parameters(device, known->second.value(), key);
+    check_flags(device, known->second.value(), key);
+    check_programs(device, known->second.value(), key);
     check_plugs(index, known->second.value());
   }
   std::vector<ConfigProblem> take() { return std::move(problems_); }
@@ -126,6 +138,30 @@ class DeviceCheck {
     for (const auto& [name, older] : metadata.older_names)
       if (name != "plug" && name != "port" && !given.contains(name) && !given.contains(older))
         lacks(name);
+  }
+
+  void check_flags(const PowerDevice& device, const Metadata& metadata, const std::string& key) {
+    const auto table = key + ".parameters.";
+    for (const auto& [name, value] : device.parameters) {
+      const auto flag = metadata.flags.find(name);
+      if (flag == metadata.flags.end()) continue;
+      if (!value.empty() && value != "1")
+        report(table + name,
+               "is a flag, which agents take for set even as 0; write true or false, unquoted");
+      else if (value.empty() && flag->second)
+        report(table + name, "is always set in this agent; remove it, or choose another agent");
+    }
+  }
+
+  // An agent that cannot start its client logs the command line, secret included.
+  void check_programs(const PowerDevice& device, const Metadata& metadata, const std::string& key) {
+    for (const auto& [name, usual] : metadata.programs) {
+      const auto given = device.parameters.find(name);
+      const auto& path = given == device.parameters.end() ? usual : given->second;
+      if (path.starts_with('/') && ::access(path.c_str(), X_OK) != 0)
+        report(key + ".agent",
+               ("needs " + path).append("; install that program, or correct `" + name + "`"));
+    }
   }
 
   void check_plugs(std::size_t device, const Metadata& metadata) {

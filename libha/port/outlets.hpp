@@ -15,6 +15,8 @@ using OutletEvents = std::function<void(core::OutletAnswer)>;
 class Outlets {
  public:
   virtual void submit(const core::OutletOrder& order) = 0;
+  // No agent starts a power-off later than `time` from now, unless this is called again.
+  virtual void allow_power_offs(Duration time) = 0;
 
  protected:
   ~Outlets() = default;

@@ -4,6 +4,7 @@
 #include <poll.h>
 #include <spawn.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -12,6 +13,7 @@
 #include <array>
 #include <cerrno>
 #include <csignal>
+#include <mutex>
 #include <utility>
 
 #include "libha/proc/descriptor.hpp"
@@ -61,21 +63,80 @@ Descriptor readable(const std::string& text) {
   return written && ::lseek(file.get(), 0, SEEK_SET) == 0 ? std::move(file) : Descriptor();
 }
 
-void isolate(posix_spawnattr_t& attributes, posix_spawn_file_actions_t& actions) {
-  sigset_t signals;
-  ::sigemptyset(&signals);
-  ::posix_spawnattr_setsigmask(&attributes, &signals);
-  ::sigfillset(&signals);
-  ::posix_spawnattr_setsigdefault(&attributes, &signals);
-  ::posix_spawnattr_setflags(&attributes,
-                             POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
-  ::posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1);
-}
-
 char* const* minimal_environment() {
   static const std::array<const char*, 3> kVariables{
       "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LANG=C.UTF-8", nullptr};
   return const_cast<char* const*>(kVariables.data());
+}
+
+// In the child of a vfork, with all signals blocked. Writes errno to `errors` if it fails.
+[[noreturn]] void exec_isolated(char* const* words, char* const* environment, int input, int output,
+                                int errors, pid_t parent) {
+  constexpr int kErrors = STDERR_FILENO + 1;
+  constexpr int kNotRun = 127;
+  ::setsid();
+  // It follows the parent's thread, which waits for this child.
+  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  if (::getppid() != parent) ::_exit(kNotRun);
+  const struct sigaction by_default {};
+  for (int signal = 1; signal < NSIG; ++signal) ::sigaction(signal, &by_default, nullptr);
+  sigset_t none;
+  ::sigemptyset(&none);
+  ::sigprocmask(SIG_SETMASK, &none, nullptr);
+  ::dup2(input, STDIN_FILENO);
+  ::dup2(output, STDOUT_FILENO);
+  ::dup2(output, STDERR_FILENO);
+  for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) ::fcntl(stream, F_SETFD, 0);
+  if (errors != kErrors) ::dup3(errors, kErrors, O_CLOEXEC);
+  ::closefrom(kErrors + 1);
+  ::execve(words[0], words, environment);
+  const int error = errno;
+  [[maybe_unused]] const auto written = ::write(kErrors, &error, sizeof error);
+  ::_exit(kNotRun);
+}
+
+// As posix_spawn, which has no way to end a child with its parent.
+[[gnu::noinline]] int spawn_isolated(pid_t& pid, char* const* words, int input, int output) {
+  std::array<int, 2> ends{};
+  if (::pipe2(ends.data(), O_CLOEXEC) != 0) return errno;
+  const Descriptor errors(ends[0]);
+  sigset_t all;
+  sigset_t before;
+  ::sigfillset(&all);
+  ::pthread_sigmask(SIG_SETMASK, &all, &before);
+  const pid_t parent = ::getpid();
+  auto* const* environment = minimal_environment();
+  // NOLINTBEGIN(clang-analyzer-*): the child makes only system calls, as posix_spawn's does
+  const pid_t child = ::vfork();
+  if (child == 0) exec_isolated(words, environment, input, output, ends[1], parent);
+  // NOLINTEND(clang-analyzer-*)
+  int error = child < 0 ? errno : 0;
+  ::close(ends[1]);
+  if (child > 0 && ::read(errors.get(), &error, sizeof error) > 0) ::waitpid(child, nullptr, 0);
+  ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
+  pid = child;
+  return error;
+}
+
+// input: negative to share the caller's standard input and error.
+int spawn_plain(pid_t& pid, char* const* words, int input, int output) {
+  posix_spawn_file_actions_t actions;
+  ::posix_spawn_file_actions_init(&actions);
+  if (input >= 0) ::posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO);
+  ::posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO);
+  if (input >= 0) ::posix_spawn_file_actions_adddup2(&actions, output, STDERR_FILENO);
+  const int error = ::posix_spawnp(&pid, words[0], &actions, nullptr, words, environ);
+  ::posix_spawn_file_actions_destroy(&actions);
+  return error;
+}
+
+// Reaps the killed children that have ended by now. killed: one more of them.
+void reap_killed(std::optional<pid_t> killed = {}) {
+  static std::mutex mutex;
+  static std::vector<pid_t> pids;
+  const std::lock_guard lock(mutex);
+  if (killed) pids.push_back(*killed);
+  std::erase_if(pids, [](pid_t pid) { return ::waitpid(pid, nullptr, WNOHANG) != 0; });
 }
 
 }  // namespace
@@ -96,19 +157,11 @@ Ran run_child(const std::vector<std::string>& argv, milliseconds patience,
   std::vector<char*> words;
   for (const auto& word : argv) words.push_back(const_cast<char*>(word.c_str()));
   words.push_back(nullptr);
-  posix_spawn_file_actions_t actions;
-  ::posix_spawn_file_actions_init(&actions);
-  if (!streams.inherit) ::posix_spawn_file_actions_adddup2(&actions, text.get(), 0);
-  ::posix_spawn_file_actions_adddup2(&actions, ends[1], 1);
-  if (!streams.inherit) ::posix_spawn_file_actions_adddup2(&actions, ends[1], 2);
+  reap_killed();
   pid_t pid = 0;
-  posix_spawnattr_t attributes;
-  ::posix_spawnattr_init(&attributes);
-  if (streams.isolated) isolate(attributes, actions);
-  const int failed = ::posix_spawnp(&pid, words[0], &actions, &attributes, words.data(),
-                                    streams.isolated ? minimal_environment() : environ);
-  ::posix_spawnattr_destroy(&attributes);
-  ::posix_spawn_file_actions_destroy(&actions);
+  const int failed =
+      streams.isolated ? spawn_isolated(pid, words.data(), text.get(), ends[1])
+                       : spawn_plain(pid, words.data(), streams.inherit ? -1 : text.get(), ends[1]);
   ::close(ends[1]);
   if (failed != 0) return not_started(failed);
   const Descriptor process(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0)));
@@ -123,10 +176,10 @@ Ran run_child(const std::vector<std::string>& argv, milliseconds patience,
   if ((streams.isolated && end[0].revents == 0) || ::waitpid(pid, &status, WNOHANG) == 0) {
     ran.timed_out = true;
     ::kill(pid, SIGKILL);
-    // One that hangs in the kernel is left to whoever comes after this process.
+    // One that hangs in the kernel is reaped by a later run.
     constexpr int kKillPatienceMs = 200;
     ::poll(&one, 1, kKillPatienceMs);
-    ::waitpid(pid, &status, WNOHANG);
+    reap_killed(pid);
     return ran;
   }
   if (WIFEXITED(status)) ran.code = WEXITSTATUS(status);

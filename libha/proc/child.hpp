@@ -23,6 +23,7 @@ struct ChildStreams {
   bool inherit{false};
   // For a foreign program: it gets a session of its own, default signals, a minimal environment and
   // no other descriptor of the caller's. What is left of its process group at its end is killed.
+  // It is killed with the caller, and argv[0] is its path.
   bool isolated{false};
   int cancel{-1};  // a descriptor: once it is readable, the time is over
 };

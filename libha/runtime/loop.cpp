@@ -538,6 +538,9 @@ void Loop::carry_out(core::Orders& orders, core::Now now) {
     else
       ports_.outlets->submit(order);
   }
+  // After the withdrawals of this turn.
+  if (ports_.outlets != nullptr)
+    ports_.outlets->allow_power_offs(member_.act_until() - clock_.now().at);
   for (auto& read : orders.reads) ports_.volume.read(read.ticket, std::move(read.cells));
   // A guest must be on the list that the hook falls back to before it can be started here.
   if (member_.ready() && listed_ != member_.board_revision()) {

@@ -5,9 +5,11 @@ and fence_wardom with Debian's fence_netio on a loopback PDU, and with agents th
 """
 
 import json
+import os
 import pathlib
 import shutil
 import socket
+import socketserver
 import subprocess
 import sys
 import tempfile
@@ -56,11 +58,32 @@ input=$(cat)
 cd "$(dirname "$0")"
 case "$input" in *action=metadata*) cat <<END
 <resource-agent name="fence_own"><parameters><parameter name="plug" required="1"/>
-<parameter name="password"/></parameters>
+<parameter name="ssh"/><parameter name="ssl_insecure"><content type="boolean"/></parameter>
+<parameter name="lanplus"><content type="boolean" default="1"/></parameter>
+<parameter name="snmpget_path"/><parameter name="password"/></parameters>
 <actions><action name="on"/><action name="off"/><action name="status"/></actions></resource-agent>
 END
 exit ;; esac
 """
+# An outlet whose state is the file `off`.
+SWITCH = """case "$input" in *action=on*) rm -f off ;;
+*action=off*) [ -e off ] && echo 'Success: Already OFF' && exit; touch off; %s ;;
+*) [ -e off ] && echo 'Status: OFF' && exit 2; echo 'Status: ON' ;; esac"""
+
+
+def wait_for(condition):
+    deadline = time.monotonic() + 60
+    while not condition():
+        assert time.monotonic() < deadline
+        time.sleep(0.05)
+
+
+def has_ended(pid_file):
+    try:
+        stat = pathlib.Path("/proc", pid_file.read_text().strip(), "stat").read_text()
+    except (FileNotFoundError, ProcessLookupError):
+        return True
+    return stat.rsplit(") ", 1)[1][0] in "ZX"
 
 
 class Base(unittest.TestCase):
@@ -80,8 +103,8 @@ class Base(unittest.TestCase):
             agent=agent, parameters=parameters, folder=self.folder, self=socket.gethostname(),
             outlets=outlets, own=own, timeout=timeout))
 
-    def own_agent(self, body):
-        path = self.folder / "fence_own"
+    def own_agent(self, body, name="fence_own"):
+        path = self.folder / name
         path.write_text(AGENT + body + "\n")
         path.chmod(0o700)
         return path
@@ -118,6 +141,15 @@ class Configuration(Base):
                 ({"parameters": 'action = "reboot"'}, "would replace the action"),
                 ({"parameters": "port = 3"}, "ipport"),
                 ({"parameters": "missing-as-off = true"}, "makes a wrong outlet read off"),
+                ({"parameters": "quiet = true"}, "hides the agent's errors"),
+                ({"parameters": "network_fencing = true"}, "not the power"),
+                ({"parameters": f'community = "{SECRET}"'}, "is a secret"),
+                ({"parameters": "ssl_insecure = 0"}, "write true or false"),
+                ({"parameters": 'ssl_insecure = "false"'}, "write true or false"),
+                ({"parameters": "lanplus = false"}, "is always set"),
+                ({"parameters": 'snmpget_path = "/nonexistent"'}, "install that program"),
+                ({"agent": "fence_crosslink"}, "reads no power state"),
+                ({"agent": "fence_heuristics_ping"}, "reads no power state"),
                 ({"parameters": "verbose = 1"}, "log its password"),
                 ({"parameters": f'passwd = "{SECRET}"'}, "is a secret"),
                 ({"parameters": r'ip = "a\naction=off"'}, "without control characters"),
@@ -197,18 +229,51 @@ class Protocol(Base):
     def test_an_agent_that_hangs_is_killed_with_its_children(self):
         done = self.status_by("sleep 600 & echo $! > child; yes", timeout="3s")
         self.expect(done, UNKNOWN, "did not end within 3s")
-        stat = pathlib.Path("/proc", (self.folder / "child").read_text().strip(), "stat")
+        wait_for(lambda: has_ended(self.folder / "child"))
 
-        def lives():
+    def test_an_agent_does_not_outlive_its_caller(self):
+        self.write(self.own_agent("echo $$ > new; mv new agent; exec sleep 100"), timeout="2m")
+        self.confirm()
+        with subprocess.Popen([FENCE_WARDOM, "--action=status", "--plug=victim",
+                               "--power-timeout=300", f"--config={self.config}"]) as caller:
             try:
-                return stat.read_text().rsplit(") ", 1)[1][0] not in "ZX"
-            except OSError:
-                return False
+                wait_for((self.folder / "agent").exists)
+            finally:
+                caller.kill()
+        wait_for(lambda: has_ended(self.folder / "agent"))
 
-        deadline = time.monotonic() + 30
-        while lives():
-            self.assertLess(time.monotonic(), deadline)
-            time.sleep(0.05)
+    def test_a_secret_in_a_shell_command_is_not_shown(self):
+        self.set_password("left'right")
+        done = self.status_by("cat <<'END'\nFailed: -c 'left'\\''right' 'left\\'right'\nEND\n"
+                              "exit 1")
+        self.expect(done, UNKNOWN, "-c '***' '***'")
+
+    def test_a_false_flag_is_not_sent(self):
+        self.write(self.own_agent('echo "$input" > input'), "ssl_insecure = false, ssh = true")
+        self.confirm()
+        self.fence("status")
+        self.assertEqual((self.folder / "input").read_text(),
+                         f"ssh=1\npassword={SECRET}\nplug=1\naction=status\n")
+
+    def test_a_machine_that_may_be_suspended_is_off_only_by_our_own_power_off(self):
+        self.write(self.own_agent(SWITCH % "echo 'Success: Powered OFF'", "fence_virsh"))
+        self.confirm()
+        self.expect(self.fence("off"), 0, "is fenced")
+        self.expect(self.fence("status"), UNKNOWN, "suspended")
+        (self.folder / "off").unlink()
+        # It is suspended between the reading and the power-off.
+        self.own_agent(SWITCH % "echo 'Success: Already OFF'", "fence_virsh")
+        self.expect(self.fence("off", seconds=12), 1, "is not fenced")
+        self.assertTrue((self.folder / "off").exists())
+
+    def test_a_retry_counts_on_a_recent_reading_on(self):
+        self.write(self.own_agent(SWITCH % "true"))
+        self.confirm()
+        self.expect(self.fence("off"), 0)
+        self.expect(self.fence("off"), 0, "is fenced")
+        (record,) = self.folder.glob("fence-outlets-on-*")
+        os.utime(record, (time.time() - 301,) * 2)
+        self.expect(self.fence("off"), 1, "only after all have read on")
 
     def test_outlets_that_have_not_read_on_fence_nobody(self):
         self.expect(self.status_by("echo 'Status: OFF'; exit 2"), OFF)
@@ -222,6 +287,38 @@ class Protocol(Base):
         self.write(self.own_agent("touch ran; echo 'Status: ON'"))
         self.expect(self.fence("off"), 1, "not confirmed")
         self.assertFalse((self.folder / "ran").exists())
+
+
+class OffTest(Base):
+    def off_test(self, stops):
+        """`stops`: the signs of life that end with the power, as wardomd would report them."""
+        def host(name):
+            def gone(sign):
+                return (name, sign) in stops and (self.folder / "off").exists()
+
+            return {"name": name, "state": "alive", "disk": "silent" if gone("disk") else "ok",
+                    "links": {"mgmt": "down" if gone("links") else "up"}}
+
+        class Status(socketserver.StreamRequestHandler):
+            def handle(self):
+                self.rfile.readline()
+                result = {"hosts": [host("victim"), host("other")]}
+                self.wfile.write(json.dumps({"ok": True, "result": result}).encode() + b"\n")
+
+        daemon = socketserver.UnixStreamServer(str(self.folder / "sock"), Status)
+        threading.Thread(target=daemon.serve_forever, daemon=True).start()
+        self.addCleanup(daemon.server_close)
+        self.addCleanup(daemon.shutdown)
+        self.write(self.own_agent(SWITCH % "true"))
+        return self.finish([WARDOMCTL, "--socket", self.folder / "sock", "host", "test-outlets",
+                            "victim", "--config", self.config, "--yes-cut-the-power"])
+
+    def test_outlets_that_feed_only_a_switch_fail(self):
+        self.expect(self.off_test({("victim", "links")}), 1, "went on running")
+
+    def test_outlets_that_stop_another_hosts_disk_heartbeat_fail(self):
+        stops = {("victim", "links"), ("victim", "disk"), ("other", "disk")}
+        self.expect(self.off_test(stops), 1, "other fell silent")
 
 
 @unittest.skipUnless(shutil.which("fence_netio", path="/usr/sbin") and shutil.which("telnet"),

@@ -24,6 +24,7 @@ void switch_outlets_off(Domain& d, Host& fed) {
 }  // namespace
 
 void Hands::submit(const core::OutletOrder& order) {
+  if (order.action == core::OutletAction::withdraw) return;  // the worst case: it comes too late
   auto& d = domain;
   auto& h = host;
   auto& fed = *d.hosts[order.host.value - 1u];

@@ -244,6 +244,7 @@ struct Hands final : port::Volume,
   void ask(Ticket ticket, HostId host) override;
   void power_off(Ticket ticket, HostId host, const Bits128& guid) override;
   void submit(const core::OutletOrder& order) override;
+  void allow_power_offs(Duration) override {}  // no agent waits for another here
   void release(HostId address) override;
   void open_session(HostId address);
   void identify(HostId address, const Host& machine, Duration delay);

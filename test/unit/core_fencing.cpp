@@ -294,3 +294,27 @@ TEST_CASE("no_more_fencings_are_kept_than_have_room", "[fencing]") {
   for (std::size_t i = 0; i < kMaxFencings; ++i) REQUIRE(site.fencing.take(ask, at(0)));
   CHECK_FALSE(site.fencing.take(ask, at(0)));
 }
+
+TEST_CASE("an_old_verdict_fences_nothing_while_outlets_may_feed_the_host", "[fencing]") {
+  Site site;
+  site.evidence.expect_outlets(kPeer, {{"a:2"}});
+  site.leaves_ring();
+  site.slot_stands(20'000);
+  site.verdict(Proof::power_off);
+  site.fencing.look(true, at(20'000));
+  site.ask(40'000);
+  const auto outlets_read = [&](OutletState state) {
+    site.evidence.on_outlets(kPeer, 0, {{}, state, {}}, at(40'000), at(40'100));
+  };
+  bool fenced = false;
+  SECTION("they read on") { outlets_read(GENERATE(OutletState::on, OutletState::partly_on)); }
+  SECTION("they have not answered yet") {}
+  SECTION("they cannot be read") {
+    outlets_read(OutletState::unknown);
+    fenced = true;
+  }
+  site.power(Power::unknown, 40'100);
+  CHECK_FALSE(site.ended(40'200));
+  site.power(Power::unknown, 54'000);
+  CHECK(site.ended(55'000).has_value() == fenced);
+}

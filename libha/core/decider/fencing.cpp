@@ -25,6 +25,18 @@ const PowerEvidence& telling_device(const MemberEvidence& member, const PowerPro
   return member.readings_of(proof.complete ? proof.device : 0);
 }
 
+// A set reads on, or has not had the time to answer since `asked`. Whatever an old verdict says,
+// the host may have been switched on again. Outlets stay on under a BMC that reads off.
+bool outlets_may_feed(const MemberEvidence& member, Instant asked, Instant now) {
+  constexpr Duration kLongestWait = std::chrono::seconds{20};
+  return member.power.last != Power::off &&
+         std::ranges::any_of(member.outlets, [&](const OutletEvidence& set) {
+           return set.state == OutletState::on || set.state == OutletState::partly_on ||
+                  (set.readings.last_answered < asked &&
+                   now - asked < std::min(set.settings.timeout, kLongestWait));
+         });
+}
+
 std::string words(Proof proof, HostId host, const Incarnation& boot, const std::string& detail) {
   return std::string(to_text(proof)) + ": incarnation " + to_text(boot) + " of " +
          host_text(host) + "; " + detail;
@@ -161,7 +173,7 @@ std::optional<Fencing::Shown> Fencing::shown(const Asked& asked, Instant now) co
   if (!power.asked || *power.asked < asked.at || power.last == Power::on) return std::nullopt;
   if (power.last == Power::unknown || member.bmc_distrusted() || by_power.witness != kNoHost ||
       member.power.silenced != kNoHost)
-    return shown_by_silence(*verdict, now);
+    return outlets_may_feed(member, asked.at, now) ? std::nullopt : shown_by_silence(*verdict, now);
   if (power.offs < kOffs) return std::nullopt;
   const bool by_bmc = by_power.complete;
   // A BMC that has not been weighed against this very silence may be another machine's.

@@ -43,6 +43,7 @@ struct Inquiry {
   std::map<std::size_t, OutletTries> outlet_tries;  // by set
   Instant outlets_from;                             // none is switched before
   std::string outlets_held;
+  bool outlets_barred{false};  // in this tick; a power-off that is under way is withdrawn
 };
 
 }  // namespace wardom::core

@@ -25,6 +25,11 @@ const char* power_text(Power power) {
   return "?";
 }
 
+// Each tick has to find anew that nothing speaks against a power-off.
+void bar_outlets(std::map<HostId, Inquiry>& inquiries) {
+  for (auto& [host, inquiry] : inquiries) inquiry.outlets_barred = true;
+}
+
 }  // namespace
 
 void Investigator::on_power(const PowerSeen& seen, Turn& turn) {
@@ -63,6 +68,7 @@ void Investigator::on_power_off(const PowerOffTaken& taken, Turn& turn) {
 std::vector<Investigator::Death> Investigator::investigate_members(const Authority& authority,
                                                                    Turn& turn) {
   polling_ = true;
+  bar_outlets(inquiries_);
   std::vector<Death> deaths;
   for (HostId host : evidence_.members()) {
     if (host == evidence_.self()) continue;
@@ -80,6 +86,7 @@ std::vector<Investigator::Death> Investigator::investigate_members(const Authori
 
 void Investigator::investigate_owner(const LockView& lock, const Authority& authority, Turn& turn) {
   WARDOM_CHECK(!authority.deciding);
+  bar_outlets(inquiries_);
   const HostId owner = lock.owner;
   const OperatorAsk* fence = nullptr;
   const auto in_doubt = [&] {
@@ -213,9 +220,11 @@ void Investigator::consider_outlets(HostId host, Inquiry& inquiry, const Operato
   const bool requested = fence != nullptr;
   const bool bmc_usable = policy_.wrong_bmc_objection(host, requested).empty();
   const auto set = outlets_to_switch(member, inquiry, bmc_usable, evidence_.timing(), now);
+  if (!set && inquiry.outlet_tries.empty()) return;
+  const auto held = policy_.objection(host, inquiry, requested, authority, now, true);
+  inquiry.outlets_barred = !held.empty();
   if (!set) return;
   const auto outlets = "outlets " + member.outlets[*set].settings.name;
-  const auto held = policy_.objection(host, inquiry, requested, authority, now, true);
   if (std::exchange(inquiry.outlets_held, held) != held && !held.empty())
     turn.note({Severity::notice, "decider", host, GuestId{}, inquiry.recovery, Step::held,
                outlets + " are on; no power-off yet: " + held});

@@ -23,6 +23,7 @@ bool bmc_gives_way(const PowerEvidence& bmc, const Inquiry& inquiry, Instant now
 // It has power, and reading off would prove something.
 bool is_worth_switching(const MemberEvidence& member, const OutletEvidence& set, Instant since,
                         const Timing& timing) {
+  if (set.readings.silenced != kNoHost) return false;
   return (set.state == OutletState::on || set.state == OutletState::partly_on) &&
          set.readings.last_answered >= since && read_on_before(member, set, timing);
 }

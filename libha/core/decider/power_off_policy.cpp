@@ -18,6 +18,11 @@ std::string PowerOffPolicy::objection(HostId host, const Inquiry& inquiry, bool 
   if (const auto unknown = board_.unknown_word(); !unknown.empty())
     return "a cell of the state volume cannot be relied upon: " + unknown;
   if (auto why = wrong_bmc_objection(host, requested); !at_outlets && !why.empty()) return why;
+  if (at_outlets && !requested)
+    for (HostId other : evidence_.members())
+      for (const auto& set : evidence_.of(other).outlets)
+        if (set.readings.silenced == host)
+          return "it fell silent when the outlets of " + host_text(other) + " went off";
   // A fence request has its own reasons: signs of life do not count against it.
   if (!requested)
     if (auto why = silence_objection(host, inquiry, authority, now); !why.empty()) return why;

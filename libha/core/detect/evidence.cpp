@@ -172,8 +172,10 @@ void Evidence::note_released(MemberEvidence& member, const Incarnation& incarnat
 // What a BMC said about an earlier boot neither convicts nor acquits it now.
 void Evidence::new_boot(MemberEvidence& member) {
   member.power.lied = false;
-  // A host that boots while its BMC reads off confirms that the BMC is another's.
-  if (member.power.last != Power::off) member.power.silenced = kNoHost;
+  // A host that boots while a device reads off confirms that the device is another's.
+  each_device(member, [](PowerEvidence& device) {
+    if (device.last != Power::off) device.silenced = kNoHost;
+  });
   member.power.off_ordered.reset();
   each_device(member, forget_off);
   each_device(member, end_off_run);

@@ -115,7 +115,7 @@ struct PowerEvidence {
 };
 
 // One outlet set. Its readings are never mixed with another device's. What PowerEvidence says of
-// lies, witnesses and ordered power-offs is kept for the whole host, in MemberEvidence::power.
+// lies and ordered power-offs is kept for the whole host, in MemberEvidence::power.
 struct OutletEvidence {
   OutletSetSettings settings;
   OutletState state{OutletState::unknown};  // of the newest reading
@@ -237,7 +237,11 @@ class Evidence {
   void on_bmc_guid(HostId host, const Bits128& guid);
   const BmcIdentities& identities() const { return identities_; }
   void on_power_off_ordered(HostId host, Instant now);
-  void set_silenced(HostId host, HostId witness) { at(host).power.silenced = witness; }
+  // device: as for MemberEvidence::readings_of.
+  void set_silenced(HostId host, HostId witness, std::size_t device = 0) {
+    auto& member = at(host);
+    (device == 0 ? member.power : member.outlets.at(device - 1).readings).silenced = witness;
+  }
   // Since when this host has held the domain lock without a break; none: it does not.
   void set_deciding(bool holds, Instant now) {
     deciding_since_ = holds ? std::optional(deciding_since_.value_or(now)) : std::nullopt;

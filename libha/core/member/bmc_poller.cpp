@@ -23,6 +23,19 @@ std::string silenced_text(HostId witness) {
          host_text(witness) + ", so the reading proves nothing";
 }
 
+std::string silenced_text(const MemberEvidence& member, std::size_t device) {
+  const HostId witness = member.readings_of(device).silenced;
+  if (device == 0) return silenced_text(witness);
+  return host_text(witness) + " fell silent when this host's outlets " +
+         member.outlets[device - 1].settings.name + " went off: they may feed " +
+         host_text(witness) + ", so they are not switched again";
+}
+
+bool a_device_reads_off(const MemberEvidence& member) {
+  return member.power.last == Power::off ||
+         std::ranges::count(member.outlets, OutletState::off, &OutletEvidence::state) != 0;
+}
+
 // An old record about a host that has not been seen yet is mostly about an earlier boot.
 bool distrusted_in_known_boot(const MemberEvidence& member) {
   return member.bmc_distrusted() && !member.incarnation().is_none();
@@ -176,20 +189,20 @@ void BmcPoller::review_identity(HostId host, Reported& reported, Turn& turn) con
                       disabled ? describe_identity(host).what : "its BMC is no longer disabled"));
 }
 
-// Whether another host fell silent when this one's BMC went off (detect/witnesses.hpp).
+// Whether another host fell silent when a device of this one went off (detect/witnesses.hpp).
 void BmcPoller::review_power_off(HostId host, Turn& turn) {
   const Instant now = turn.now.at;
-  const auto& power = evidence_.of(host).power;
-  if (power.offs == 0) return;
+  const auto& member = evidence_.of(host);
+  if (member.power.offs == 0 && !a_device_reads_off(member)) return;
   const auto proof = power_proof(evidence_, host, now);
-  if (proof.complete) evidence_.set_silenced(host, kNoHost);
-  if (proof.device != 0 || proof.witness == kNoHost || power.silenced != kNoHost) return;
+  if (proof.complete) evidence_.set_silenced(host, kNoHost, proof.device);
+  if (proof.witness == kNoHost || member.readings_of(proof.device).silenced != kNoHost) return;
   const auto& witness = evidence_.of(proof.witness);
-  if (witness.heard(now, settings_.timing) || witness.power.last == Power::off ||
+  if (witness.heard(now, settings_.timing) || a_device_reads_off(witness) ||
       !witness.disk.silence.lasted(disk_silent_after(settings_.timing)))
     return;
-  evidence_.set_silenced(host, proof.witness);
-  turn.note(host_note(Severity::error, "power", host, silenced_text(proof.witness)));
+  evidence_.set_silenced(host, proof.witness, proof.device);
+  turn.note(host_note(Severity::error, "power", host, silenced_text(member, proof.device)));
 }
 
 void BmcPoller::review_trust(HostId host, Reported& reported, Turn& turn) const {
@@ -263,6 +276,13 @@ void BmcPoller::add_problems(std::vector<Problem>& list, const LockView& lock, I
                       "check the BMC addresses of both hosts in wardom.toml, and restart wardomd "
                       "on all hosts after a correction; if this host is really off, run "
                       "`wardomctl host confirm-dead`"});
+    const auto& member = evidence_.of(host);
+    for (std::size_t device = 1; device <= member.outlets.size(); ++device)
+      if (member.readings_of(device).silenced != kNoHost)
+        list.push_back({silenced_text(member, device), host_text(host),
+                        "trace the cables of both hosts, correct `outlets` in wardom.toml, and "
+                        "restart wardomd on all hosts; if this host is really off, run "
+                        "`wardomctl host confirm-dead`"});
     const auto state = evidence_.identities().of(host).state;
     if (state != BmcIdentity::State::mismatch && state != BmcIdentity::State::unknown) continue;
     auto found = describe_identity(host);

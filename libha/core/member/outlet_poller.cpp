@@ -92,10 +92,23 @@ void OutletPoller::track_power_offs(Turn& turn) {
     }
 }
 
+// An agent may wait long for its device, and take long to log in.
+void OutletPoller::withdraw_power_offs(Turn& turn) {
+  for (auto& set : sets_) {
+    if (!set.pending || set.pending->order.action != OutletAction::off) continue;
+    const auto inquiry = inquiries_.find(set.host);
+    if (inquiry != inquiries_.end() && !inquiry->second.outlets_barred) continue;
+    if (std::exchange(set.pending->withdrawn, true)) continue;
+    turn.orders.outlets.push_back(
+        {set.pending->order.ticket, set.host, set.index, OutletAction::withdraw});
+  }
+}
+
 void OutletPoller::poll(bool routine, Turn& turn) {
   if (sets_.empty()) return;
   const Instant now = turn.now.at;
   track_power_offs(turn);
+  withdraw_power_offs(turn);
   routine_ = routine;
   deadline_ = Instant::never();
   const bool rests = a_silence_is_new(now);
@@ -142,8 +155,9 @@ void OutletPoller::on_answer(const OutletAnswer& answer, Turn& turn) {
   }
   const auto inquiry = inquiries_.find(set->host);
   const bool taken = answer.error.empty();
-  turn.note({taken ? Severity::notice : Severity::error, "power", set->host, GuestId{},
-             inquiry == inquiries_.end() ? RecoveryId{} : inquiry->second.recovery, Step::power_off,
+  turn.note({taken || sent.withdrawn ? Severity::notice : Severity::error, "power", set->host,
+             GuestId{}, inquiry == inquiries_.end() ? RecoveryId{} : inquiry->second.recovery,
+             Step::power_off,
              "outlets " + evidence_of(*set).settings.name +
                  (taken ? " took the power-off; reading until they are off"
                         : " did not take the power-off: " + answer.error)});

@@ -34,6 +34,7 @@ class OutletPoller {
   struct Sent {
     OutletOrder order;
     Instant at;
+    bool withdrawn{false};
   };
   struct Set {
     HostId host;
@@ -49,6 +50,7 @@ class OutletPoller {
   Instant next_urgent_reading(const Set& set, const Inquiry& inquiry) const;
   bool a_silence_is_new(Instant now) const;
   void track_power_offs(Turn& turn);
+  void withdraw_power_offs(Turn& turn);
   void report(Set& set, const std::string& error, Turn& turn);
 
   Evidence& evidence_;

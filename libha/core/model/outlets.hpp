@@ -21,7 +21,9 @@ struct OutletSetSettings {
 // on, off: every outlet reads so. partly_on: one reads on, and another off or not at all.
 enum class OutletState : std::uint8_t { unknown, on, partly_on, off };
 
-enum class OutletAction : std::uint8_t { poll, read, off, on };  // a poll may wait for the others
+// A poll may wait for the others. withdraw: ends the order with the same ticket, as far as it has
+// not been carried out; only that order is answered.
+enum class OutletAction : std::uint8_t { poll, read, off, on, withdraw };
 
 struct OutletOrder {
   Ticket ticket;

@@ -100,3 +100,24 @@ TEST_CASE("a_released_boot_gets_its_verdict_while_it_is_heard", "[investigator]"
   CHECK(c.investigator.pronounce_ended_boots(true, c.turn(2100)).size() == 1);
   CHECK(c.cell.wanted().verdicts.at(0).proof == Proof::released);
 }
+
+TEST_CASE("a_power_off_at_the_outlets_stays_allowed_only_while_nothing_objects", "[investigator]") {
+  Investigation c;
+  c.evidence.expect_outlets(kPeer, {{"a:2"}});
+  c.bmc_reads(Power::unknown, 2010);
+  c.evidence.on_outlets(kPeer, 0, {{}, OutletState::on, {}}, at(2010), at(2010));
+  c.read_all(2020);
+  c.investigate(2020);
+  c.miss(kPeer, 3200);
+  c.investigate(3200);
+  REQUIRE(c.orders.outlets.size() == 1);
+  c.investigate(3250);
+  CHECK_FALSE(c.investigator.inquiries().at(kPeer).outlets_barred);
+  SECTION("disarmed") { c.authority.armed = false; }
+  SECTION("the outlets of another host have hit it") {
+    c.evidence.expect_outlets(kThird, {{"a:3"}});
+    c.evidence.set_silenced(kThird, kPeer, 1);
+  }
+  c.investigate(3300);
+  CHECK(c.investigator.inquiries().at(kPeer).outlets_barred);
+}

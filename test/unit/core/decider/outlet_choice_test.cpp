@@ -74,3 +74,11 @@ TEST_CASE("a_set_that_went_partly_off_is_switched_again", "[outlets]") {
   CHECK(c.chosen(4999) == -1);
   CHECK(c.chosen(5000) == 0);
 }
+
+TEST_CASE("a_set_that_has_silenced_another_host_is_not_switched_again", "[outlets]") {
+  OutletChoice c;
+  c.set_reads(0, OutletState::on, 500);
+  REQUIRE(c.chosen(3000) == 0);
+  c.evidence.set_silenced(kPeer, kThird, 1);
+  CHECK(c.chosen(3000) == 1);
+}

@@ -40,6 +40,33 @@ TEST_CASE("the_decider_polls_each_other_bmc_with_one_request_at_a_time") {
   CHECK_FALSE(rig.bmcs.is_routine({second[0].ticket, kPeer, Power::off, {}}));
 }
 
+TEST_CASE("outlets_that_have_silenced_another_host_are_a_problem") {
+  BmcRig rig;
+  auto& evidence = rig.evidence;
+  evidence.expect_outlets(kPeer, {{"a:2"}});
+  const auto outlets_read = [&](OutletState state, std::int64_t ms) {
+    evidence.on_outlets(kPeer, 0, {{}, state, {}}, at(ms), at(ms));
+  };
+  evidence.on_observer(true);
+  for (const HostId host : {kPeer, kThird}) {
+    evidence.on_slot(slot(host, 1), at(0), at(0));
+    evidence.on_slot(slot(host, 2), at(100), at(100));
+  }
+  outlets_read(OutletState::on, 500);
+  evidence.on_beat(beat(kThird, Link::mgmt, 1), at(3000));
+  evidence.on_outlets_switched(kPeer, 0, at(3000));
+  outlets_read(OutletState::off, 3300);
+  outlets_read(OutletState::off, 3600);
+  for (const HostId host : {kPeer, kThird}) evidence.on_slot(slot(host, 2), at(8000), at(8000));
+  rig.bmcs.review(as_decider(), rig.turn(8000));
+  CHECK(evidence.of(kPeer).outlets[0].readings.silenced == kThird);
+  std::vector<Problem> problems;
+  rig.bmcs.add_problems(problems, as_decider(), at(8000));
+  CHECK(std::ranges::any_of(problems, [](const Problem& one) {
+    return one.what.find("outlets a:2 went off") != std::string::npos;
+  }));
+}
+
 TEST_CASE("an_answer_after_the_timeout_is_no_evidence") {
   BmcRig rig;
   const auto first = rig.poll(as_decider(), 0);

@@ -77,3 +77,19 @@ TEST_CASE("outlets_that_cannot_be_read_become_a_problem_after_a_while", "[outlet
   REQUIRE(problems.size() == 1);
   CHECK(problems[0].what == "its outlets a:2 cannot be read: a:2: login refused");
 }
+
+TEST_CASE("a_power_off_is_withdrawn_once_when_its_reason_has_gone", "[outlets]") {
+  OutletPolling c;
+  c.inquiries[kPeer].since = at(400);
+  auto& turn = c.turn(3000);
+  const auto ticket = turn.ticket();
+  turn.orders.outlets.push_back({ticket, kPeer, 0, OutletAction::off});
+  c.poller.poll(false, turn);
+  REQUIRE(c.polls(3100, false) == 0);
+  SECTION("the inquiry has ended") { c.inquiries.clear(); }
+  SECTION("there is an objection") { c.inquiries[kPeer].outlets_barred = true; }
+  REQUIRE(c.polls(3200, false) == 1);
+  CHECK(c.orders.outlets[0].action == OutletAction::withdraw);
+  CHECK(c.orders.outlets[0].ticket == ticket);
+  CHECK(c.polls(3300, false) == 0);
+}
