@@ -39,12 +39,29 @@ void ProtectionHandler::on_protect(const Protect& protect, HostId decider, Turn&
           !(claim.host == table_.self() && table_.is_mine(*claim.entry)))
         return reject(3, name + " is protected and belongs to " + host_text(claim.host) +
                              " (incarnation " + to_text(claim.entry->holder) + ")");
+  if (const HostId later = later_holder(protect.entry); later != kNoHost)
+    return reject(3, name + " is protected already, and " + host_text(later) +
+                         " has had it since its definition on " + host_text(table_.self()) +
+                         " was used; `wardomctl guest start` and `guest set` go by the newer one");
   if (table_.entries().size() >= kMaxGuestsPerHost)
     return reject(1, "this host's table is full: " + std::to_string(kMaxGuestsPerHost) + " guests");
   if (const auto* earlier = requests_.find(guest);
       earlier != nullptr && earlier->ticket != Ticket{})
     return reject(1, name + " is being protected already; wait for the answer");
   requests_.add_protect(protect.request, protect.entry, turn);
+}
+
+// The host whose record would be replaced by what is left of an earlier stay here, or kNoHost.
+HostId ProtectionHandler::later_holder(const GuestEntry& offered) const {
+  const auto* own = table_.find(offered.guest);
+  const auto* facts = find_guest_facts(board_, offered.guest);
+  const auto* record = facts == nullptr ? nullptr : facts->record();
+  if (offered.wanted == Wanted::running || own == nullptr || record == nullptr) return kNoHost;
+  const auto& newer = *record->entry;
+  const bool stale = had_by(*own) != Generation{} && had_by(newer) > had_by(*own) &&
+                     newer.manager == Manager::wardom && !newer.xml.empty() &&
+                     newer.xml != offered.xml;
+  return stale ? record->host : kNoHost;
 }
 
 void ProtectionHandler::update_protection(const Protect& protect) {

@@ -46,6 +46,7 @@ class ProtectionHandler {
     Instant since;  // all cells must be read by reads issued from here on
   };
 
+  HostId later_holder(const GuestEntry& offered) const;
   void update_protection(const Protect& protect);
   void end_protection(const Unprotect& unprotect, Turn& turn);
   bool has_gone_elsewhere(GuestId guest) const;

@@ -59,4 +59,18 @@ TEST_CASE_METHOD(ProtectionRig, "entry_of_an_earlier_boot_is_unprotected_only_af
   CHECK_FALSE(is_tombstone(entry()));
 }
 
+TEST_CASE_METHOD(ProtectionRig, "definition_of_an_earlier_stay_does_not_replace_the_record",
+                 "[protection_handler]") {
+  auto newer = held_entry(1, 4);
+  newer.xml = "<domain>newer</domain>";
+  stored[kThird].guests = {newer};
+  load({entry_in(GuestPhase::yielded)});
+  pronounce_dead(kThird);
+  auto offered = held_entry();
+  offered.wanted = Wanted::stopped;
+  handler.on_protect({kRequest, offered}, kPeer, turn);
+  CHECK(mentions(take_reply().text, "has had it since"));
+  CHECK_FALSE(requests.contains(kWeb));
+}
+
 }  // namespace wardom::core::sample
