@@ -22,7 +22,7 @@ using control::reply_with;
 std::optional<core::GuestView> off_with_its_host(const core::Member& member,
                                                  const std::string& guest) {
   auto view = member.guest_called(guest);
-  const bool off = view && view->owner == kNoHost && view->entry.phase == GuestPhase::holding &&
+  const bool off = view && view->owner == kNoHost && view->entry.phase != GuestPhase::refused &&
                    view->entry.wanted == Wanted::stopped &&
                    view->entry.manager == Manager::wardom && !view->entry.xml.empty();
   return off ? std::move(view) : std::nullopt;

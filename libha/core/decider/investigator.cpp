@@ -74,7 +74,7 @@ std::vector<Investigator::Death> Investigator::investigate_members(const Authori
     if (host == evidence_.self()) continue;
     const auto judged = liveness_.judgement(host, turn.now.at);
     const auto* fence = liveness_.volume_ok() ? fencing_.wish(host, judged.state) : nullptr;
-    if (fence != nullptr || needs_inquiry(host, judged.state, authority)) {
+    if (fence != nullptr || needs_inquiry(host, judged.state, authority, turn.now.at)) {
       if (const auto death = inquire(host, fence, authority, turn)) deaths.push_back(*death);
     } else if (inquiries_.erase(host) > 0 && judged.state != HostState::dead) {
       turn.note({Severity::notice, "decider", host, GuestId{}, RecoveryId{}, Step::none,
@@ -93,7 +93,7 @@ void Investigator::investigate_owner(const LockView& lock, const Authority& auth
     const auto state = liveness_.judgement(owner, turn.now.at).state;
     // Of two live groups the one with the lock decides; the other must not power it off.
     if (fences_owner(owner, state)) fence = fencing_.wish(owner, state);
-    return fence != nullptr || needs_inquiry(owner, state, authority);
+    return fence != nullptr || needs_inquiry(owner, state, authority, turn.now.at);
   };
   const bool silent =
       liveness_.volume_ok() && evidence_.has(owner) && owner != evidence_.self() && in_doubt();
@@ -109,13 +109,28 @@ void Investigator::investigate_owner(const LockView& lock, const Authority& auth
 }
 
 // Suspects, and hosts that were gone before this daemon started if their slot stands still.
-bool Investigator::needs_inquiry(HostId host, HostState state, const Authority& authority) const {
+bool Investigator::needs_inquiry(HostId host, HostState state, const Authority& authority,
+                                 Instant now) const {
   if (state == HostState::suspect) return true;
-  // A host that has left has no guests, unless one was assigned to it meanwhile.
-  if (state == HostState::left) return policy_.death_awaited(host, authority);
+  // A host that has left runs no guests, unless one was assigned to it meanwhile.
+  if (state == HostState::left)
+    return policy_.death_awaited(host, authority) || (authority.armed && verdict_due(host, now));
   const auto& disk = evidence_.of(host).disk;
   return state == HostState::unknown && liveness_.volume_ok() &&
          disk.silence.lasted(disk_silent_after(evidence_.timing()));
+}
+
+// For a host that has left no proof is sought. One that stands anyway is used if it is an
+// operator's word, or frees a guest that the host has kept while it was off.
+bool Investigator::verdict_due(HostId host, Instant now) const {
+  const auto& member = evidence_.of(host);
+  const auto holds = [&](const GuestEntry& entry) {
+    return is_active(entry.phase) && board_.verdict_on(host, entry.holder) == nullptr;
+  };
+  const auto& word = member.operator_word;
+  const bool confirmed = word && word->incarnation == member.incarnation();
+  return (confirmed || std::ranges::any_of(board_.table(host).record.guests, holds)) &&
+         proof_about(evidence_, host, member.incarnation(), now).stands();
 }
 
 // fence: the request to power the host off; nullptr: it is only silent.

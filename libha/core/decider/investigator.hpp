@@ -65,7 +65,8 @@ class Investigator {
   std::vector<Problem> problems(Duration late_writes, Instant now) const;
 
  private:
-  bool needs_inquiry(HostId host, HostState state, const Authority& authority) const;
+  bool needs_inquiry(HostId host, HostState state, const Authority& authority, Instant now) const;
+  bool verdict_due(HostId host, Instant now) const;
   std::optional<Death> inquire(HostId host, const OperatorAsk* fence, const Authority& authority,
                                Turn& turn);
   void open_inquiry(HostId host, Inquiry& inquiry, const OperatorAsk* fence, Turn& turn);

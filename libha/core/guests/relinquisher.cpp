@@ -24,6 +24,23 @@ void Relinquisher::tick(Turn& turn) {
     if (due && own.wanted == Wanted::running && idle_.is_idle(own)) stopping.push_back(own.guest);
   }
   for (const auto& guest : stopping) stop_for_shutdown(guest, turn);
+  if (stops_guests_) yield_stopped_guests();
+}
+
+// Nothing may ever prove a host dead that has left, so no other could start them. This host takes
+// them back when it returns. It keeps one whose memory is saved here, or that was migrated by hand.
+void Relinquisher::yield_stopped_guests() {
+  std::vector<GuestId> stopped;
+  for (const auto& own : table_.entries()) {
+    if (own.wanted != Wanted::stopped || own.manager != Manager::wardom || !idle_.is_idle(own))
+      continue;
+    const auto* seen = guests_.find(own.guest);
+    if (seen == nullptr || (seen->running == Running::no && seen->stopped != Stopped::saved &&
+                            seen->stopped != Stopped::migrated))
+      stopped.push_back(own.guest);
+  }
+  for (const auto& guest : stopped)
+    stopper_.begin(guest, {"was off when its host shut down", RecoveryId{}, Duration::zero()});
 }
 
 // A guest that Pacemaker has not stopped before its own end is left for Pacemaker to start again.

@@ -26,7 +26,8 @@ class Relinquisher {
         idle_(idle) {}
 
   // From here on guests that should run are given up as soon as they are off. With `stops_guests`
-  // those that still run are shut down. Neither can be taken back.
+  // those that still run are shut down, and those that are off on purpose are yielded. Neither can
+  // be taken back.
   void on_machine_stops(bool stops_guests);
   bool machine_stops() const { return machine_stops_; }
   void tick(Turn& turn);
@@ -37,6 +38,7 @@ class Relinquisher {
 
  private:
   void stop_for_shutdown(GuestId guest, Turn& turn);
+  void yield_stopped_guests();
 
   const Timing& timing_;
   const Board& board_;

@@ -49,4 +49,17 @@ TEST_CASE_METHOD(RelinquishRig, "ended_lease_yields_holdings_and_refuses_claims"
   CHECK(starter.empty());
 }
 
+TEST_CASE_METHOD(RelinquishRig, "shutdown_yields_guests_that_are_off_unless_they_are_saved",
+                 "[relinquisher]") {
+  auto off = held_entry();
+  off.wanted = Wanted::stopped;
+  load({off});
+  const auto how = GENERATE(Stopped::by_admin, Stopped::saved, Stopped::migrated);
+  see(Running::no, how);
+  relinquisher.on_machine_stops(true);
+  relinquisher.tick(turn);
+  CHECK(entry().parting == (how == Stopped::by_admin));
+  CHECK(entry().wanted == Wanted::stopped);
+}
+
 }  // namespace wardom::core::sample
