@@ -57,16 +57,27 @@ Result<HostId> host_of_definition(const Sight& sight, const std::vector<FoundGue
                  listed(hosts, " and ") + "; choose one with --on HOST");
 }
 
-// A guest stays with its owner unless that is in maintenance. `wanted`: kNoHost for any host.
-Result<HostId> host_to_start_on(const Sight& sight, const core::GuestView& view, HostId wanted) {
+// Of a protected guest without an owner, the copies that may replace its record: one that runs, or
+// that of its last host. Else this host's, which the core refuses if it is from an earlier stay.
+std::vector<FoundGuest> current_copies(std::vector<FoundGuest> found, HostId last, HostId self) {
+  const bool on_last = std::ranges::find(found, last, &FoundGuest::host) != found.end();
+  std::erase_if(found, [&](const FoundGuest& one) {
+    return !one.runs && one.host != (on_last ? last : self);
+  });
+  return found;
+}
+
+// A guest stays at `home` unless that is in maintenance. `wanted`: kNoHost for any host.
+Result<HostId> host_to_start_on(const Sight& sight, const core::GuestView& view, HostId home,
+                                HostId wanted) {
   const auto& member = sight.loop.member();
   const auto in_maintenance = [&](HostId host) {
     const auto& maintenance = member.maintenance(host);
     return maintenance && maintenance->on;
   };
-  if (view.owner != kNoHost && (wanted == kNoHost || wanted == view.owner) &&
-      (view.entry.wanted == Wanted::running || !in_maintenance(view.owner)))
-    return view.owner;
+  if (home != kNoHost && (wanted == kNoHost || wanted == home) &&
+      (view.entry.wanted == Wanted::running || !in_maintenance(home)))
+    return home;
   const auto place = member.place_for(view.entry, wanted, sight.loop.now().at);
   if (place.target != kNoHost) return place.target;
   const auto why = Names(sight.config, member).in_text(place.why);
@@ -172,14 +183,22 @@ void GuestRouter::to_found(const Search& search, json::object request, bool prot
   const auto view = sight.loop.member().guest_called(to_uuid(guest));
   // Any host can check a protected guest by its record.
   HostId host = sight.self.id;
+  const auto found =
+      view ? current_copies(search.found, view->recorded_on, sight.self.id) : search.found;
   if (view && view->owner != kNoHost) {
     const bool reachable = relay_.why_unreachable(view->owner).empty();
     if (protects && !reachable && waits_for_owner(*view, answer)) return;
     if (protects || reachable) host = view->owner;
-  } else if (!search.found.empty()) {
-    const auto chosen = host_of_definition(sight, search.found);
+  } else if (!found.empty()) {
+    const auto chosen = host_of_definition(sight, found);
     if (!chosen) return answer(reply_error(kUsage, chosen.error().message));
     host = chosen.value();
+    if (protects && !view && host != sight.self.id && !search.unasked.empty() &&
+        std::ranges::none_of(found, &FoundGuest::runs))
+      return answer(reply_error(kRefused, name + " is off on " + name_of_host(sight, host) +
+                                              ", but may run on " + listed(search.unasked, ", ") +
+                                              "; if it does not, add --on " +
+                                              name_of_host(sight, host)));
   } else if (protects) {
     return answer(reply_error(kFailed, name + " is protected already, and no host has it now; " +
                                            "use `wardomctl guest set` or `guest start`"));
@@ -226,7 +245,9 @@ bool GuestRouter::waits_for_owner(const core::GuestView& view,
     if (state == core::HostState::daemon_down || state == core::HostState::left) {
       answer(reply_error(kNotYet, view.entry.name + " belongs to " + owner +
                                       ", whose wardomd does not run and which is not proved dead" +
-                                      "; start wardomd, and run the command on " + owner));
+                                      "; start wardomd, and run the command on " + owner +
+                                      ", or, if you have seen it off, run `wardomctl host " +
+                                      "confirm-dead " + owner + "`"));
       return true;
     }
     if (!silent(state)) continue;
@@ -315,7 +336,11 @@ void GuestRouter::bring_up(const core::GuestView& view, const json::object& requ
   const auto* wanted = on.empty() ? nullptr : member_called(sight, on);
   if (!on.empty() && wanted == nullptr) return answer(no_host(on));
   if (waits_for_owner(view, answer)) return;
-  const auto chosen = host_to_start_on(sight, view, wanted == nullptr ? kNoHost : wanted->id);
+  // Its last host takes back a guest that is off, with what libvirt has of it there.
+  const bool returns = view.owner == kNoHost && view.entry.wanted == Wanted::stopped &&
+                       relay_.why_unreachable(view.recorded_on).empty();
+  const HostId home = returns ? view.recorded_on : view.owner;
+  const auto chosen = host_to_start_on(sight, view, home, wanted == nullptr ? kNoHost : wanted->id);
   if (!chosen) return answer(reply_error(kFailed, chosen.error().message));
   const HostId host = chosen.value();
   const GuestId guest = view.entry.guest;
@@ -325,9 +350,9 @@ void GuestRouter::bring_up(const core::GuestView& view, const json::object& requ
   auto timed = request;
   timed.emplace("patience_ms", whole_ms(kUsualGuestCommand));
   // A guest is not given up for a host that cannot be asked.
-  if (view.owner == kNoHost || view.owner == host || !relay_.why_unreachable(host).empty())
+  if (home == kNoHost || home == host || !relay_.why_unreachable(host).empty())
     return pass(host, guest, std::move(timed), done);
-  pass_after("guest-release", view.owner, host, guest, timed, done);
+  pass_after("guest-release", home, host, guest, timed, done);
 }
 
 void GuestRouter::stop(const json::object& request, const control::Answer& answer) {

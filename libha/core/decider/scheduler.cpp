@@ -134,8 +134,9 @@ std::vector<Seeker> Scheduler::placement_requests(const std::vector<Candidate>& 
     }
     const Claim* newest = facts.newest();
     without_owner.insert(guest);
-    const bool late =
-        delays_.writes_may_land(facts, turn.now.at) || delays_.gives_way(*newest, turn.now.at);
+    const bool late = delays_.writes_may_land(facts, turn.now.at) ||
+                      delays_.gives_way(*newest, turn.now.at) ||
+                      delays_.awaits_operator(*newest->entry, turn.now.at);
     if (!late)
       if (auto one = placement_request(guest, facts, fit, turn))
         requests.push_back(std::move(*one));

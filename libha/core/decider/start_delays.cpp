@@ -1,6 +1,7 @@
 #include "libha/core/decider/start_delays.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "libha/core/detect/proofs.hpp"
 #include "libha/core/model/guest_life.hpp"
@@ -10,6 +11,8 @@ namespace {
 
 // The reason to give way can end without any write to the volume, so it is checked again.
 constexpr Duration kGiveWayRecheck = std::chrono::seconds{1};
+// The host that an operator has chosen asks for the guest within this time, unless it fails.
+constexpr Duration kOperatorStartTimeout = std::chrono::seconds{10};
 
 }  // namespace
 
@@ -103,6 +106,19 @@ bool StartDelays::gives_way(const Claim& newest, Instant now) {
     return false;
   given_way_to_ = pending_priority_;
   next_expiry_ = std::min(next_expiry_.value_or(Instant::never()), now + kGiveWayRecheck);
+  return true;
+}
+
+// Only an operator's start or retry yields a guest that should run without a recovery.
+bool StartDelays::awaits_operator(const GuestEntry& newest, Instant now) {
+  if (newest.phase != GuestPhase::yielded || newest.anew != Anew::anywhere ||
+      !newest.recovery.is_zero())
+    return false;
+  auto& [generation, until] = operator_starts_[newest.guest];
+  if (std::exchange(generation, newest.generation) != newest.generation)
+    until = now + kOperatorStartTimeout;
+  if (now >= until) return false;
+  next_expiry_ = std::min(next_expiry_.value_or(Instant::never()), until);
   return true;
 }
 

@@ -22,6 +22,8 @@ class StartDelays {
   void begin_round(Instant now);
   // The guest with this newest claim waits for guests of that priority.
   bool gives_way(const Claim& newest, Instant now);
+  // It was yielded for an operator, and is left to the host of that command for a while.
+  bool awaits_operator(const GuestEntry& newest, Instant now);
   // true once when the earliest delay has ended.
   bool take_expired(Instant now);
 
@@ -42,6 +44,7 @@ class StartDelays {
   Duration late_writes_{VolumeReady{}.late_writes};                      // L_late
   Duration late_writes_after_off_{VolumeReady{}.late_writes_after_off};  // L_late_after_off
   std::map<std::pair<HostId, Incarnation>, Instant> late_until_;  // of boots that a verdict covers
+  std::map<GuestId, std::pair<Generation, Instant>> operator_starts_;  // awaited until then
   std::optional<Instant> next_expiry_;
   std::optional<std::int32_t> pending_priority_;  // as of this round
   std::optional<std::int32_t> given_way_to_;

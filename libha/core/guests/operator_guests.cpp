@@ -34,6 +34,18 @@ void OperatorGuests::on_command(const GuestCommand& command, Turn& turn) {
   pending_[command.guest] = {command, turn.now.at + command.timeout};
 }
 
+void OperatorGuests::on_done(const ActDone& done, Turn& turn) {
+  const auto found = pending_.find(done.guest);
+  if (found == pending_.end() || found->second.defining != done.ticket) return;
+  found->second.defining.reset();
+  if (done.ok) return;
+  reject_request(found->second.command.request, kFailed,
+                 "its stale definition on " + host_text(table_.self()) + " cannot be replaced (" +
+                     done.error + "); undefine it there, or run the command on another host",
+                 turn);
+  pending_.erase(found);
+}
+
 void OperatorGuests::on_lease_ended(Turn& turn) {
   for (const auto& [guest, pending] : pending_)
     if (!pending.requested) reject_for_ended_lease(pending.command.request, turn);
@@ -92,6 +104,7 @@ OperatorGuests::Progress OperatorGuests::start(Pending& pending, Turn& turn) {
   if (requests_.contains(guest) || starter_.contains(guest)) return std::nullopt;
   if (const auto* own = table_.find_held(guest)) return start_held(pending, *own, turn);
   if (auto taken = taken_elsewhere(guest)) return taken;
+  if (reclaimer_.reclaim_now(guest, turn)) return std::nullopt;
   const auto* record = record_of(guest);
   if (record == nullptr) return Outcome{kFailed, kNoLongerProtected};
   turn.note({Severity::notice, "operator", table_.self(), guest, RecoveryId{}, Step::none,
@@ -144,17 +157,28 @@ OperatorGuests::Progress OperatorGuests::stop_held(Pending& pending, const Guest
 }
 
 // A guest that waits for a host is stopped by claiming it as one that is off.
-OperatorGuests::Progress OperatorGuests::stop_unheld(const Pending& pending, Turn& turn) {
+OperatorGuests::Progress OperatorGuests::stop_unheld(Pending& pending, Turn& turn) {
   const GuestId guest = pending.command.guest;
   if (starter_.contains(guest)) return std::nullopt;
   if (auto taken = taken_elsewhere(guest)) return taken;
   if (requests_.contains(guest) || !table_.settled()) return std::nullopt;
   const auto* record = record_of(guest);
   if (record == nullptr) return Outcome{kFailed, kNoLongerProtected};
-  const auto* newest = find_newest_claim(board_, guest);
+  const auto& facts = *find_guest_facts(board_, guest);
+  for (const auto& one : facts.standing)
+    if (const HostId target = one.assignment->target; target != table_.self())
+      return Outcome{kNotYet, record->name + " is assigned to " + host_text(target) + " now"};
+  if (!facts.standing.empty()) return std::nullopt;
+  const auto* newest = facts.newest();
   const bool ended = !is_active(newest->entry->phase) || holder_is_dead(board_, *newest);
   if (pending.command.verb == GuestVerb::stop && ended && newest->entry->wanted == Wanted::stopped)
     return Outcome{};
+  if (facts.record()->host != table_.self()) {
+    if (pending.defining || !state_known(guest)) return std::nullopt;
+    const auto* seen = guests_.find(guest);
+    if (seen != nullptr && (seen->defined || runs(seen)) && pending.defined != record->xml)
+      return replace_stale_definition(pending, *record, turn);
+  }
   GuestEntry entry = *record;
   copy_policy(entry, board_.wishes_of(*record));
   entry.reason.clear();
@@ -165,10 +189,27 @@ OperatorGuests::Progress OperatorGuests::stop_unheld(const Pending& pending, Tur
   return std::nullopt;
 }
 
+// Once the guest is held, libvirt's definition is recorded, and `virsh start` boots it.
+OperatorGuests::Progress OperatorGuests::replace_stale_definition(Pending& pending,
+                                                                  const GuestEntry& record,
+                                                                  Turn& turn) {
+  const auto* seen = guests_.find(record.guest);
+  if (runs(seen) || seen->stopped == Stopped::saved)
+    return Outcome{kRefused, host_text(table_.self()) + " has a " +
+                                 (runs(seen) ? "running" : "saved") + " copy of " + record.name +
+                                 ", which another host has had since; run the command on " +
+                                 "another host"};
+  auto& act = order_act(Act::define, record, turn);
+  act.xml = pending.defined = record.xml;
+  pending.defining = act.ticket;
+  return std::nullopt;
+}
+
 OperatorGuests::Progress OperatorGuests::release(Pending& pending, Turn& turn) {
   const GuestId guest = pending.command.guest;
+  if (requests_.contains(guest) || starter_.contains(guest) || reclaimer_.reclaim_now(guest, turn))
+    return std::nullopt;
   reclaimer_.leave_alone(guest, turn.now.at + kReleasedFor);
-  if (requests_.contains(guest) || starter_.contains(guest)) return std::nullopt;
   const auto* own = table_.find_held(guest);
   if (own == nullptr) return table_.settled() ? Progress{Outcome{}} : std::nullopt;
   if (!state_known(guest) || !idle_.is_idle(*own)) return std::nullopt;
@@ -187,7 +228,11 @@ void OperatorGuests::begin_stop(Pending& pending, const std::string& why, Turn& 
   plan.keeps = command.verb == GuestVerb::stop;
   const auto text = plan.why;
   auto& own = stopper_.begin(command.guest, std::move(plan));
-  own.wanted = Wanted::stopped;
+  // A guest that should run stays so: if the start is lost, the decider places it (StartDelays).
+  if (command.verb == GuestVerb::stop)
+    own.wanted = Wanted::stopped;
+  else if (own.wanted == Wanted::running)
+    own.anew = Anew::anywhere;
   own.failures = 0;
   pending.stopping = true;
   turn.note({Severity::notice, "operator", table_.self(), command.guest, RecoveryId{}, Step::none,

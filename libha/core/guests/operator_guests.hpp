@@ -38,6 +38,8 @@ class OperatorGuests {
 
   // The newest command about a guest fails an earlier one.
   void on_command(const GuestCommand& command, Turn& turn);
+  // For any answer of libvirt.
+  void on_done(const ActDone& done, Turn& turn);
   void on_lease_ended(Turn& turn);
   // Replies to the commands whose time is over.
   void expire(Turn& turn);
@@ -48,8 +50,10 @@ class OperatorGuests {
   struct Pending {
     GuestCommand command;
     Instant deadline;
-    bool stopping{false};   // Stopper was told
-    bool requested{false};  // a start that is ClaimRequests' to answer
+    bool stopping{false};              // Stopper was told
+    bool requested{false};             // a start that is ClaimRequests' to answer
+    std::optional<Ticket> defining{};  // libvirt is replacing a stale definition
+    std::string defined{};             // by this one
   };
   struct Outcome {
     int exit_code{0};
@@ -62,7 +66,8 @@ class OperatorGuests {
   Progress start_held(Pending& pending, const GuestEntry& own, Turn& turn);
   void request_start(Pending& pending, const GuestEntry& record, Instant now);
   Progress stop_held(Pending& pending, const GuestEntry& own, Turn& turn);
-  Progress stop_unheld(const Pending& pending, Turn& turn);
+  Progress stop_unheld(Pending& pending, Turn& turn);
+  Progress replace_stale_definition(Pending& pending, const GuestEntry& record, Turn& turn);
   Progress release(Pending& pending, Turn& turn);
   void begin_stop(Pending& pending, const std::string& why, Turn& turn);
   Progress why_not_yielded(const GuestEntry& own) const;

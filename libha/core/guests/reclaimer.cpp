@@ -15,6 +15,7 @@ constexpr Duration kReclaimPause = std::chrono::seconds{15};
 }  // namespace
 
 void Reclaimer::tick(bool machine_stops, Turn& turn) {
+  machine_stops_ = machine_stops;
   next_yield_ = Instant::never();
   if (std::erase_if(left_alone_, [&](const auto& one) { return turn.now.at >= one.second; }) > 0)
     scanned_ = {};
@@ -39,24 +40,41 @@ void Reclaimer::tick(bool machine_stops, Turn& turn) {
     if (requested == kReclaimBatch) break;
     if (!is_unowned(own)) continue;
     ++requested;
-    GuestEntry entry = own;
-    copy_policy(entry, board_.wishes_of(own));
-    entry.reason.clear();
-    requests_.add_protect(Ticket{}, entry, turn);
+    request(own, turn);
   }
   found_any_ = requested > 0;
   if (found_any_) next_scan_ = turn.now.at + kReclaimPause;
 }
 
+bool Reclaimer::reclaim_now(GuestId guest, Turn& turn) {
+  const auto* own = table_.find(guest);
+  if (machine_stops_ || own == nullptr || table_.owns(*own) || left_alone_.contains(guest) ||
+      !was_last_here(*own))
+    return false;
+  const auto* leading = board_.leading_decision();
+  if (leading != nullptr && leading->guardian != DomainId{}) return false;
+  if (leading == nullptr || !guests_.connected()) return true;
+  if (is_unowned(*own)) request(*own, turn);
+  return requests_.contains(guest);
+}
+
+void Reclaimer::request(const GuestEntry& own, Turn& turn) {
+  GuestEntry entry = own;
+  copy_policy(entry, board_.wishes_of(own));
+  entry.reason.clear();
+  requests_.add_protect(Ticket{}, entry, turn);
+}
+
 // The keeper has begun this incarnation only when nothing of the earlier one was left. The guest
 // may have been started just before that one's end, unrecorded, so its writes are waited out.
+// One that was being stopped may have run to the end, and waits for a verdict.
 void Reclaimer::yield_earlier_boots(Turn& turn) {
   const auto* leading = board_.leading_decision();
   if (!guests_.connected() || leading == nullptr || leading->guardian != DomainId{}) return;
   std::vector<GuestId> due;
   for (const auto& own : table_.entries()) {
     if (own.holder.number >= table_.me().incarnation.number || own.phase != GuestPhase::holding ||
-        own.hand_over || !is_off_here(own) ||
+        own.hand_over || own.parting || !is_off_here(own) ||
         board_.verdict_on(table_.self(), own.holder) != nullptr)
       continue;
     const auto quiet = guests_.last_activity(own.guest) + late_wait(table_.me().late_writes);
@@ -79,16 +97,19 @@ bool Reclaimer::is_unowned(const GuestEntry& own) const {
          is_off_here(own);
 }
 
-// It is off on purpose, libvirt has it here, and no host has had it since.
-bool Reclaimer::is_off_here(const GuestEntry& own) const {
+// It is off on purpose, and no host has had it since.
+bool Reclaimer::was_last_here(const GuestEntry& own) const {
   if (own.wanted != Wanted::stopped || own.manager != Manager::wardom || own.xml.empty() ||
       had_by(own) == Generation{} || starter_.contains(own.guest))
     return false;
   const auto* newest = find_newest_claim(board_, own.guest);
-  const auto* seen = guests_.find(own.guest);
   return newest != nullptr && newest->host == table_.self() &&
-         newest->entry->generation == own.generation && seen != nullptr && seen->defined &&
-         seen->running == Running::no;
+         newest->entry->generation == own.generation;
+}
+
+bool Reclaimer::is_off_here(const GuestEntry& own) const {
+  const auto* seen = guests_.find(own.guest);
+  return was_last_here(own) && seen != nullptr && seen->defined && seen->running == Running::no;
 }
 
 Instant Reclaimer::next_deadline() const {

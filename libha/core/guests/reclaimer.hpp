@@ -18,18 +18,23 @@ namespace wardom::core {
 
 class Reclaimer {
  public:
-  Reclaimer(const Board& board, OwnTable& table, const LocalGuests& guests,
-            ClaimRequests& requests, const Starter& starter)
+  Reclaimer(const Board& board, OwnTable& table, const LocalGuests& guests, ClaimRequests& requests,
+            const Starter& starter)
       : board_(board), table_(table), guests_(guests), requests_(requests), starter_(starter) {}
 
   // Requests a batch of such guests, unless the machine shuts down.
   void tick(bool machine_stops, Turn& turn);
+  // Requests this guest out of turn, if it is such a one. true: it is this host's again soon, and a
+  // command has to wait for that, since libvirt may have a newer definition or saved memory.
+  bool reclaim_now(GuestId guest, Turn& turn);
   // Another host is about to start the guest.
   void leave_alone(GuestId guest, Instant until) { left_alone_[guest] = until; }
   Instant next_deadline() const;
 
  private:
   void yield_earlier_boots(Turn& turn);
+  void request(const GuestEntry& own, Turn& turn);
+  bool was_last_here(const GuestEntry& own) const;
   bool is_unowned(const GuestEntry& own) const;
   bool is_off_here(const GuestEntry& own) const;
 
@@ -39,6 +44,7 @@ class Reclaimer {
   ClaimRequests& requests_;
   const Starter& starter_;
   InputRevisions scanned_;
+  bool machine_stops_{false};
   bool found_any_{false};  // in the last scan, so another one follows
   Instant next_scan_{};
   Instant next_yield_{Instant::never()};

@@ -256,6 +256,9 @@ void Starter::check(GuestId guest, PendingStart& pending, Turn& turn) {
   const auto* record = facts.record();
   if (pending.reclaims && record != nullptr && had_by(*record->entry) > *pending.reclaims)
     return withdraw_protection(guest, host_text(record->host) + " has had it since", turn);
+  if (pending.reclaims && record != nullptr && record->host != table_.self() &&
+      record->entry->xml != table_.find(guest)->xml)
+    return withdraw_protection(guest, host_text(record->host) + " has a newer definition", turn);
   if (protect) {
     hold(guest, turn);
     if (const auto* seen = guests_.find(guest)) recorder_.record_state(*seen, turn);

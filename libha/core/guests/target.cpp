@@ -203,6 +203,7 @@ void Target::on_done(const ActDone& done, Turn& turn) {
                "libvirt: " + done.error});
   if (done.act == Act::kill && done.ok && done.running == Running::no) guests_.mark_off(done.guest);
   reaper_.on_done(done);
+  operator_.on_done(done, turn);
   stopper_.on_done(done, turn.now.at);
   pacemaker_.on_done(done, turn.now.at);
   if (!starter_.on_define_done(done, turn)) handle(migrator_.on_done(done, turn), turn);

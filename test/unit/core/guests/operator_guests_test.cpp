@@ -153,4 +153,76 @@ TEST_CASE_METHOD(OperatorRig, "released_guest_is_not_reclaimed_at_once", "[opera
   CHECK(orders.asks.size() == 1);
 }
 
+TEST_CASE_METHOD(OperatorRig, "operator_stop_replaces_a_stale_definition_before_its_claim",
+                 "[operator_guests]") {
+  auto newer = held_entry(1, 4);
+  newer.xml = "<domain>newer</domain>";
+  stored[kPeer].guests = {newer};
+  load({entry_in(GuestPhase::yielded)});
+  pronounce_dead(kPeer);
+  const auto verb = GENERATE(GuestVerb::stop, GuestVerb::adopt);
+  SECTION("its memory is saved here") {
+    see(Running::no, Stopped::saved);
+    command(verb);
+    CHECK(take_reply().exit_code == kRefused);
+    CHECK(orders.acts.empty());
+  }
+  SECTION("it is defined here") {
+    see(Running::no);
+    command(verb);
+    commands.tick(turn);
+    CHECK_FALSE(requests.contains(kWeb));
+    CHECK(orders.acts.at(0).xml == newer.xml);
+    auto done = finish(Act::define, Running::no);
+    done.ok = GENERATE(true, false);
+    commands.on_done(done, turn);
+    commands.tick(turn);
+    CHECK(requests.contains(kWeb) == done.ok);
+    if (!done.ok) CHECK(mentions(take_reply().text, "stale definition"));
+  }
+}
+
+TEST_CASE_METHOD(OperatorRig, "operator_stop_is_not_done_while_a_start_is_assigned",
+                 "[operator_guests]") {
+  auto off = entry_in(GuestPhase::yielded);
+  off.wanted = Wanted::stopped;
+  stored[kPeer].guests = {off};
+  decision.assignments = {assigned(Cause::start, kPeer, kThird)};
+  load();
+  command(GuestVerb::stop);
+  CHECK(take_reply().exit_code == kNotYet);
+}
+
+TEST_CASE_METHOD(OperatorRig, "failed_guest_stays_wanted_through_an_operators_yield",
+                 "[operator_guests]") {
+  load({held_entry()});
+  see(Running::no, Stopped::failed);
+  command(GENERATE(GuestVerb::release, GuestVerb::retry));
+  CHECK(entry().wanted == Wanted::running);
+  finish_stop();
+  CHECK(entry().phase == GuestPhase::yielded);
+  CHECK(entry().wanted == Wanted::running);
+}
+
+TEST_CASE_METHOD(OperatorRig, "last_host_takes_a_guest_back_before_it_is_started_or_released",
+                 "[operator_guests]") {
+  auto off = entry_in(GuestPhase::yielded);
+  off.wanted = Wanted::stopped;
+  load({off});
+  see(Running::no, Stopped::saved);
+  command(GENERATE(GuestVerb::release, GuestVerb::start));
+  CHECK(orders.replies.empty());
+  REQUIRE(requests.contains(kWeb));
+  CHECK_FALSE(requests.find(kWeb)->start);
+  decision.assignments = {assigned(Cause::protect, kSelf)};
+  read();
+  starter.tick(turn);
+  starter.on_start_listed(grant_listing(), turn);
+  check_claims();
+  write();
+  requests.reply_to_fulfilled(turn);
+  commands.tick(turn);
+  CHECK(mentions(take_reply().text, "saved with its memory"));
+}
+
 }  // namespace wardom::core::sample

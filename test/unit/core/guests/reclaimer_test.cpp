@@ -39,6 +39,7 @@ TEST_CASE_METHOD(ReclaimRig, "guest_that_was_off_in_an_earlier_boot_is_yielded_a
   auto own = held_entry();
   own.holder = boot(4);
   own.wanted = GENERATE(Wanted::stopped, Wanted::running);
+  own.parting = GENERATE(false, true);
   const auto running = GENERATE(Running::no, Running::yes);
   load({own});
   see(running);
@@ -47,7 +48,7 @@ TEST_CASE_METHOD(ReclaimRig, "guest_that_was_off_in_an_earlier_boot_is_yielded_a
   CHECK(entry().phase == GuestPhase::holding);
   pass(std::chrono::seconds{1});
   reclaimer.tick(false, turn);
-  const bool off = own.wanted == Wanted::stopped && running == Running::no;
+  const bool off = own.wanted == Wanted::stopped && running == Running::no && !own.parting;
   CHECK(entry().phase == (off ? GuestPhase::yielded : GuestPhase::holding));
 }
 
