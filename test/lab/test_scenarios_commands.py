@@ -114,6 +114,12 @@ class AfterTrouble(GuestCommands):
         self.await_problem("n2", "has crashed", "wardomctl guest retry g2")
         self.does("n1", "retry", "g2")
         self.assert_runs("g2", "n2")
+        pid = self.cluster.must("n2", "cat", "/run/libvirt/qemu/g2.pid").strip()
+        self.cluster.must("n2", "kill", "-KILL", pid)
+        self.await_problem("n2", "has crashed", "wardomctl guest retry g2")
+        self.does("n1", "retry", "g2", "--on", "n3")
+        self.assert_runs("g2", "n3")
+        self.does("n1", "migrate", "g2", "n2")
 
     def test_guests_that_were_off_when_their_host_died(self) -> None:
         self.does("n1", "migrate", "g2", "n3")
@@ -124,7 +130,7 @@ class AfterTrouble(GuestCommands):
         self.does("n1", "unprotect", "g2")
         self.assertEqual(self.cluster.guest_view("n1", "g2"), {})
 
-    def test_no_start_while_its_host_has_left_without_proof(self) -> None:
+    def test_a_guest_that_was_off_when_its_host_left(self) -> None:
         self.does("n1", "stop", "g3", "--force")
         self.cluster.ask_manager("n3", "stop", "wardomd")
         eventually(
@@ -134,9 +140,18 @@ class AfterTrouble(GuestCommands):
         self.cluster.ask_manager("n3", "stop", "keeper")
         self.await_state("n3", "left", "n1")
         self.cluster.lab("cut", "n3")
-        # A host that has left holds no lease, so its silence proves nothing.
-        self.assertIn("not proved dead", self.refused(1, "n1", "start", "g3", "--timeout", "1s"))
-        self.assert_runs("g3")
+        self.does("n1", "start", "g3", "--on", "n2")
+        self.assert_runs("g3", "n2")
+
+    def test_protect_asks_before_it_takes_a_copy_that_may_run_elsewhere(self) -> None:
+        self.does("n1", "stop", "g2", "--force")
+        self.does("n1", "unprotect", "g2")
+        self.cluster.ask_manager("n3", "stop", "wardomd")
+        self.assertIn("may run on n3", self.refused(3, "n1", "protect", "g2"))
+        self.cluster.ask_manager("n3", "start", "wardomd")
+        self.does("n1", "protect", "g2", "--on", "n2")
+        self.does("n1", "start", "g2")
+        self.assert_runs("g2", "n2")
 
 
 @slow
