@@ -24,7 +24,13 @@ std::size_t Domain::sessions_with(HostId address) const {
 }
 
 // TwoSessions. While faults last, hosts may see different lines, so this is for the time after.
+// Beats of format level 1 do not tell of sessions: every host may ask a silent decider's BMC.
 std::string Domain::crowded_bmc() const {
+  if (std::ranges::any_of(hosts, [](const auto& host) {
+        return host->loop && host->loop->member().level() == kFirstLevel &&
+               host->loop->member().lock(host->loop->now().at).asks;
+      }))
+    return {};
   for (const auto& host : hosts)
     if (const auto count = sessions_with(host->id); count > core::kPollersPerBmc)
       return "TwoSessions: the BMC of host " + std::to_string(host->id.value) + " has " +
