@@ -179,7 +179,7 @@ class Machine:
         # TCG: the test must also run where /dev/kvm is missing or broken. A reset ends QEMU.
         self.process = subprocess.Popen(
             ["qemu-system-x86_64", "-machine", "q35,accel=tcg", "-cpu", "max", "-smp", "1",
-             "-m", "512", "-nodefaults", "-display", "none", "-no-reboot", "-serial", "stdio",
+             "-m", "768", "-nodefaults", "-display", "none", "-no-reboot", "-serial", "stdio",
              "-qmp", f"unix:{qmp},server=on,wait=off",
              "-kernel", str(next((root / "boot").glob("vmlinuz-*"))), "-initrd", str(initrd),
              "-append", "console=ttyS0 quiet panic=-1 mitigations=off tsc=reliable",
