@@ -10,7 +10,7 @@ namespace wardom {
 // They cut storage or a network, only wait or ask, or cannot read the power back.
 inline bool agent_reads_no_power(std::string_view agent) {
   constexpr auto kAgents = std::to_array<std::string_view>(
-      {"fence_ack_manual", "fence_aws_vpc_net", "fence_compute", "fence_crosslink", "fence_dummy",
+      {"fence_ack_manual", "fence_aws_vpc_net", "fence_compute", "fence_crosslink",
        "fence_evacuate", "fence_ifmib", "fence_kdump", "fence_legacy", "fence_mpath", "fence_ovh",
        "fence_rcd_serial", "fence_sbd", "fence_scsi", "fence_wardom", "fence_watchdog"});
   return agent.starts_with("fence_heuristics_") || std::ranges::count(kAgents, agent) != 0;
