@@ -194,12 +194,11 @@ void Evacuator::add_problems(std::vector<Problem>& list) const {
                                    : "is to go home to " + host_text(to)) +
                         ", and stays: " + attempt.obstacle,
                     own->name,
-                    to == kNoHost
-                        ? "make room for it; or let it be shut down, to start elsewhere: "
-                          "`wardomctl host maintenance on " +
-                              host_text(table_.self()) + " --restart`"
-                        : "make room for it there; or `wardomctl host maintenance off " +
-                              host_text(to) + "`, without --return, and it stays"});
+                    to == kNoHost ? "make room for it; or let it be shut down, to start elsewhere: "
+                                    "`wardomctl host maintenance on " +
+                                        host_text(table_.self()) + " --restart`"
+                                  : "make room for it there; or `wardomctl host maintenance off " +
+                                        host_text(to) + "`, without --return, and it stays"});
   }
 }
 

@@ -126,9 +126,8 @@ void OwnTable::add_problems(std::vector<Problem>& list) const {
     list.push_back({"this host's incarnation was declared dead", host_text(self()),
                     "reboot it: it comes back under a new incarnation", false, Scope::viewpoint});
   if (load_failed_)
-    list.push_back(
-        {"its table on the state volume cannot be read", host_text(self()),
-         "run `wardomctl volume check`"});
+    list.push_back({"its table on the state volume cannot be read", host_text(self()),
+                    "run `wardomctl volume check`"});
 }
 
 }  // namespace wardom::core
