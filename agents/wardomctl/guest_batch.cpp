@@ -19,6 +19,7 @@ namespace json = boost::json;
 constexpr std::chrono::milliseconds kAskAgainPause{300};
 // A wait is mentioned once it has lasted so long.
 constexpr std::chrono::seconds kQuietWait{2};
+constexpr std::chrono::seconds kListWait{5};
 // Well below the connections that wardomd takes.
 constexpr std::size_t kStopsAtOnce = 16;
 
@@ -39,8 +40,19 @@ ChosenGuest chosen_from(const json::value& guest) {
           priority != nullptr && priority->is_int64() ? priority->get_int64() : 0};
 }
 
+// A cell that is read while it is written is in doubt for a moment.
+control::Answer ask_for_list(const std::string& socket, const char* command,
+                             std::chrono::milliseconds timeout) {
+  const auto deadline = std::chrono::steady_clock::now() + kListWait;
+  for (;;) {
+    auto answer = ask(socket, {{"do", command}}, timeout);
+    if (!answer.not_yet || std::chrono::steady_clock::now() >= deadline) return answer;
+    std::this_thread::sleep_for(kAskAgainPause);
+  }
+}
+
 void add_protected_guests(const std::string& socket, AllGuests all, ChosenGuests& chosen) {
-  const auto answer = ask(socket, {{"do", "guest-list"}}, kAskPatience);
+  const auto answer = ask_for_list(socket, "guest-list", kAskPatience);
   if (answer.exit_code != kDone) chosen.exit_code = fail(answer.exit_code, answer.error);
   if (!answer.result.is_array()) return;
   const bool only_wardoms = all == AllGuests::wardoms || all == AllGuests::running;
@@ -52,7 +64,7 @@ void add_protected_guests(const std::string& socket, AllGuests all, ChosenGuests
 }
 
 void add_unprotected_guests(const std::string& socket, ChosenGuests& chosen) {
-  const auto answer = ask(socket, {{"do", "guest-list-unprotected"}}, kProtectPatience);
+  const auto answer = ask_for_list(socket, "guest-list-unprotected", kProtectPatience);
   if (answer.exit_code != kDone) chosen.exit_code = fail(answer.exit_code, answer.error);
   for (const auto& guest : field_list(answer.result, "guests"))
     chosen.guests.push_back(chosen_from(guest));
