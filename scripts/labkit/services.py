@@ -32,7 +32,10 @@ def specification(lab: Lab) -> dict[str, dict]:
         "volume": service(["nbdfuse", VOLUME_PATH,
                            f"nbd://{STORAGE_SERVER}:{VOLUME_PORT}/volume"], restart=True,
                           nice=run.AHEAD),
-        "corosync": service(["corosync", "-f"]),
+        # Denied real-time scheduling: the hosts share their cores, so corosyncs that spin while
+        # a ring changes would make all of them stand still and lose their leases.
+        "corosync": service(["setpriv", "--bounding-set=-sys_nice", "corosync", "-f"],
+                            nice=run.AHEAD),
         "libvirtd": service(["libvirtd", "--listen"]),
         "keeper": service(unit_command(lab, "wardom-keeper"), ["volume"], restart=True,
                           nice=unit_nice(lab, "wardom-keeper")),
