@@ -114,6 +114,7 @@ int protect_guests(const std::string& socket, const CLI::App& command, GuestOpti
   }
   json::object request{{"do", "guest-protect"}, {"waive", json::value_from(options.waived)}};
   if (!options.on.empty()) request["on"] = options.on;
+  if (options.guests.all) request["one_of_all"] = true;
   put_wishes(command, options.wishes, request);
   auto action = change_of_guest(std::move(request), "protected");
   action.all = AllGuests::unprotected;

@@ -41,20 +41,43 @@ std::string listed(const std::vector<std::string>& items, const char* between) {
   return all;
 }
 
-// Of an unprotected guest: where it runs; else where it is defined. This host comes first.
-Result<HostId> host_of_definition(const Sight& sight, const std::vector<FoundGuest>& found) {
+// Of an unprotected guest: where it runs; else where it is defined. `first` wins among several.
+Result<HostId> host_of_definition(const Sight& sight, const std::vector<FoundGuest>& found,
+                                  HostId first) {
   const bool runs = std::ranges::any_of(found, &FoundGuest::runs);
   std::vector<std::string> hosts;
   HostId host = kNoHost;
   for (const auto& one : found) {
     if (one.runs != runs) continue;
-    if (one.host == sight.self.id) return one.host;
+    if (one.host == first) return one.host;
     host = one.host;
     hosts.push_back(name_of_host(sight, host));
   }
   if (hosts.size() == 1) return host;
   return failure(found.front().name + (runs ? " runs on " : " is off, and defined on ") +
                  listed(hosts, " and ") + "; choose one with --on HOST");
+}
+
+// A host may be running guests although its wardomd cannot say which.
+bool a_running_host_is_silent(const Sight& sight) {
+  using enum core::HostState;
+  return std::ranges::any_of(sight.loop.member().hosts(sight.loop.now().at), [](const auto& host) {
+    const auto state = host.judged.state;
+    return state == daemon_down || state == suspect || state == isolated || state == split;
+  });
+}
+
+// Protecting another copy would kill the one that runs. Empty: none runs on a host but `chosen`.
+std::string runs_elsewhere(const Sight& sight, const std::vector<FoundGuest>& found,
+                           HostId chosen) {
+  std::string why;
+  for (const auto& one : found) {
+    if (!one.runs) continue;
+    if (one.host == chosen) return {};
+    why = one.name + " runs on " + name_of_host(sight, one.host) +
+          "; leave out --on, or shut it down there first";
+  }
+  return why;
 }
 
 // Of a protected guest without an owner, the copies that may replace its record: one that runs, or
@@ -152,7 +175,11 @@ void GuestRouter::to_definition(const json::object& request, bool protects,
   if (const auto on = text_of(request, "on"); !on.empty()) {
     const auto* host = member_called(sight_(), on);
     if (host == nullptr) return answer(no_host(on));
-    return relay_.ask(host->id, request, kPassTimeout, answer);
+    return search(guest, [this, request, answer, chosen = host->id](const Search& search) {
+      if (const auto why = runs_elsewhere(sight_(), search.found, chosen); !why.empty())
+        return answer(reply_error(kRefused, why));
+      relay_.ask(chosen, request, kPassTimeout, answer);
+    });
   }
   search(guest, [this, request, protects, answer](const Search& search) {
     to_found(search, request, protects, answer);
@@ -190,10 +217,13 @@ void GuestRouter::to_found(const Search& search, json::object request, bool prot
     if (protects && !reachable && waits_for_owner(*view, answer)) return;
     if (protects || reachable) host = view->owner;
   } else if (!found.empty()) {
-    const auto chosen = host_of_definition(sight, found);
+    // Who names a guest here means this host's definition; `--all` says nothing of the kind.
+    const bool named = view || !request.contains("one_of_all");
+    const auto chosen = host_of_definition(sight, found, named ? sight.self.id : kNoHost);
     if (!chosen) return answer(reply_error(kUsage, chosen.error().message));
     host = chosen.value();
-    if (protects && !view && host != sight.self.id && !search.unasked.empty() &&
+    if (protects && !view && !search.unasked.empty() &&
+        (host != sight.self.id || a_running_host_is_silent(sight)) &&
         std::ranges::none_of(found, &FoundGuest::runs))
       return answer(reply_error(kRefused, name + " is off on " + name_of_host(sight, host) +
                                               ", but may run on " + listed(search.unasked, ", ") +
@@ -203,8 +233,15 @@ void GuestRouter::to_found(const Search& search, json::object request, bool prot
     return answer(reply_error(kFailed, name + " is protected already, and no host has it now; " +
                                            "use `wardomctl guest set` or `guest start`"));
   }
-  const auto owned = [host](const Record& now) { return now && now->owner == host; };
-  pass(host, guest, std::move(request), protects ? once_shown(guest, owned, answer) : answer);
+  if (!protects) return pass(host, guest, std::move(request), answer);
+  auto shown = once_shown(
+      guest, [host](const Record& now) { return now && now->owner == host; }, answer);
+  if (!view && found.size() > 1 && std::ranges::none_of(found, &FoundGuest::runs))
+    shown = with_field(shown, "warning",
+                       json::value("other hosts define it too, and the definition of " +
+                                   name_of_host(sight, host) +
+                                   " was taken; check its disks with `wardomctl guest show`"));
+  pass(host, guest, std::move(request), shown);
 }
 
 // ---- protected guests ---------------------------------------------------------------------------

@@ -7,6 +7,7 @@
 #include "libha/api/guest_rules.hpp"
 #include "libha/api/request_fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
+#include "libha/libvirt/running_disks.hpp"
 #include "libha/libvirt/states.hpp"
 #include "libha/needs/report_json.hpp"
 
@@ -98,6 +99,15 @@ void ProtectionRequests::answer_check(const port::ActDone& done, const Protectin
 }
 
 void ProtectionRequests::check_protection(const port::ActDone& done, const Protecting& protecting) {
+  // On its last host, a definition with a backing image is right after a commit.
+  const auto sight = core_.sight();
+  if (const auto view = sight.loop.member().guest_called(to_uuid(done.guest));
+      view && view->recorded_on != sight.self.id && libvirt::is_off(done.state) &&
+      libvirt::follow_record(done.xml, view->entry.xml, {}) != done.xml)
+    return protecting.answer(reply_error(
+        kRefused, done.name + " is protected already, and its definition on " + sight.self.name +
+                      " names a backing image of the disk that it last ran on; `wardomctl guest "
+                      "start` goes by the record. After a commit, `guest unprotect` it first"));
   inspect(inspections_, {done.xml, protecting.waive}, protecting.answer,
           [this, done, protecting](const needs::Report& report) {
             if (!report.refusals.empty()) return protecting.answer(refusal_of(report));

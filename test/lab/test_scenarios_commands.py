@@ -7,6 +7,7 @@ Run as root: /usr/bin/python3 test/lab/test_scenarios_commands.py
 from __future__ import annotations
 
 import json
+import os
 import subprocess
 import time
 import unittest
@@ -64,6 +65,20 @@ class FromAnyHost(GuestCommands):
         self.assertIn("no other host", self.refused(1, "n3", "protect", "nobody"))
         self.assert_all_untouched()
 
+    def test_no_second_definition_is_protected_beside_a_running_guest(self) -> None:
+        self.does("n1", "unprotect", "g2")
+        self.cluster.must("n1", "virsh", "define", GUEST_XML.format("g2"))
+        self.addCleanup(self.cluster.run, "n1", "virsh", "undefine", "g2")
+        self.assertIn("g2 runs on n2", self.refused(3, "n1", "protect", "g2", "--on", "n1"))
+
+        self.cluster.ask_manager("n2", "stop", "wardomd")
+        self.await_state("n2", "daemon-down", "n1")
+        self.assertIn("may run on n2", self.refused(3, "n1", "protect", "g2"))
+        self.cluster.ask_manager("n2", "start", "wardomd")
+        self.await_relay()
+        eventually("g2 is protected", lambda: self.guest("n2", "protect", "g2").returncode == 0)
+        self.assert_all_untouched()
+
     def test_a_name_of_two_guests_is_refused(self) -> None:
         first = self.cluster.ctl("n2", "guest", "show", "g1")["uuid"]
         twin = "<domain type='qemu'><name>g1</name><memory>16384</memory>"
@@ -102,6 +117,42 @@ class FromAnyHost(GuestCommands):
         for number in "123":
             self.assert_runs(f"g{number}", f"n{number}")
         self.assertIn("runs already", self.does("n3", "start", "g1"))
+
+
+@slow
+class OlderDefinition(GuestCommands):
+    def test_it_is_not_protected_in_place_of_the_snapshots(self) -> None:
+        top = f"/run/wardom-lab/{self.cluster.name}/disks/guests/g1-top"
+        base = ["-u", "-F", "raw", "-b", "nbd://10.78.0.200:10809/g1"]
+        subprocess.run(["qemu-img", "create", "-q", "-f", "qcow2", *base, top, "1M"], check=True)
+        os.truncate(top, 4 << 20)
+        snapshot = (
+            "<domainsnapshot><disks><disk name='hda' snapshot='external' type='network'>"
+            "<driver type='qcow2'/><source protocol='nbd' name='g1-top'>"
+            "<host name='10.78.0.200' port='10809'/></source></disk></disks></domainsnapshot>"
+        )
+        options = ("/dev/stdin", "--disk-only", "--reuse-external", "--no-metadata")
+        self.cluster.must("n1", "virsh", "snapshot-create", "g1", *options, stdin=snapshot)
+        eventually("it is recorded", lambda: "g1-top" in self.does("n2", "show", "g1", "--json"))
+        self.does("n2", "stop", "g1", "--force")
+
+        self.does("n2", "unprotect", "g1")
+        self.cluster.must("n2", "virsh", "define", GUEST_XML.format("g1"))
+        eventually("both are found", lambda: "n1 and n2" in self.guest("n3", "check", "g1").stderr)
+        done = self.guest("n2", "protect", "--all")
+        self.assertIn("choose one with --on", done.stdout + done.stderr)
+        self.cluster.must("n2", "virsh", "undefine", "g1")
+        self.does("n1", "protect", "g1")
+
+        self.cluster.lab("cut", "n1")
+        self.await_state("n1", "dead", "n3")
+        self.cluster.must("n3", "virsh", "define", GUEST_XML.format("g1"))
+        self.assertIn("backing image", self.refused(3, "n3", "protect", "g1", "--on", "n3"))
+        self.does("n3", "start", "g1", "--on", "n3")
+        self.assertIn("g1-top", self.cluster.must("n3", "virsh", "domblklist", "g1"))
+
+    def reset(self) -> None:
+        """The lab cannot read a guest's counter from an overlay, and this is its only test."""
 
 
 @slow
