@@ -515,7 +515,7 @@ class ScenarioCase(unittest.TestCase):
         last recovery.)"""
         def told() -> bool:
             decider = self.cluster.decider()
-            return decider is not None and any(
+            return decider in self.cluster.answering() and any(
                 f"dead, by {proof}:" in fact["what"]
                 for fact in self.cluster.ctl(decider, "why", victim)["chain"])
 
