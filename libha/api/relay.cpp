@@ -50,13 +50,22 @@ std::string Relay::why_not_sent(HostId host, std::size_t bytes) const {
   return why_unreachable(host);
 }
 
+bool Relay::has_just_left(HostId host) const {
+  const auto last = in_ring_at_.find(host);
+  return last != in_ring_at_.end() && !link_.peer(host) &&
+         link_.now() - last->second < kRelayJustLeft;
+}
+
 void Relay::ask(HostId host, const json::object& request, Duration timeout,
                 const control::Answer& answer) {
   if (host == link_.own().host) return serve(host, request, answer);
   const auto name = link_.name(host);
-  if (const auto why = why_not_sent(host, json::serialize(request).size()); !why.empty())
-    return answer(control::reply_error(
-        kFailed, "this is for " + name + " to do, and " + why + "; run the command on " + name));
+  if (const auto why = why_not_sent(host, json::serialize(request).size()); !why.empty()) {
+    auto error = control::reply_error(
+        kFailed, "this is for " + name + " to do, and " + why + "; run the command on " + name);
+    if (has_just_left(host)) error.as_object()["silent"] = true;
+    return answer(std::move(error));
+  }
   begin({host}, request, timeout, [host, name, answer](Replies replies) {
     if (replies.silent.empty()) return answer(std::move(replies.by_host.at(host)));
     auto error = control::reply_error(
@@ -162,8 +171,12 @@ void Relay::tick() {
 
 void Relay::note_beat() {
   const auto now = link_.now();
-  if (beats_.empty() || now - beats_.back().first >= std::chrono::seconds{1})
+  if (beats_.empty() || now - beats_.back().first >= std::chrono::seconds{1}) {
     beats_.emplace_back(now, link_.own().beat);
+    if (link_.level() >= kSecondLevel)
+      for (const HostId host : link_.members())
+        if (link_.peer(host)) in_ring_at_[host] = now;
+  }
   while (now - beats_.front().first > kRelayMaxAge) beats_.pop_front();
 }
 

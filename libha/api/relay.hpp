@@ -33,6 +33,8 @@ inline constexpr std::size_t kMaxRelayed = 256;
 inline constexpr Duration kRelayMaxAge = std::chrono::seconds{8};
 // A host that has neither answered nor accepted a request by then counts as silent.
 inline constexpr Duration kRelayAcceptTimeout = std::chrono::seconds{10};
+// For so long after a host's wardomd has left the ring, it may be restarting or about to be judged.
+inline constexpr Duration kRelayJustLeft = std::chrono::seconds{15};
 
 // What a relay needs of its daemon.
 class RelayLink {
@@ -65,8 +67,8 @@ class Relay {
   // Why that host cannot be asked now; empty: it can. This host always can, without a ring too.
   std::string why_unreachable(HostId host) const;
   // Answers once, within `timeout`. If the host gives no reply, the error says whether the request
-  // may have been carried out; then it has the field "silent". The timeout holds only for other
-  // hosts.
+  // may have been carried out; then it has the field "silent", as it has if that wardomd has just
+  // left the ring. The timeout holds only for other hosts.
   void ask(HostId host, const boost::json::object& request, Duration timeout,
            const control::Answer& answer);
   // Asks every member, this host too. Each is in one of the two lists.
@@ -96,6 +98,7 @@ class Relay {
   };
 
   std::string why_not_sent(HostId host, std::size_t bytes) const;
+  bool has_just_left(HostId host) const;
   void begin(const std::vector<HostId>& hosts, const boost::json::object& request, Duration timeout,
              std::function<void(Replies)> then);
   void serve(HostId from, boost::json::object request, const control::Answer& answer);
@@ -111,6 +114,8 @@ class Relay {
   std::map<std::uint64_t, Round> rounds_;
   // This host's beat sequence, once a second, for the last kRelayMaxAge.
   std::deque<std::pair<Instant, Sequence>> beats_;
+  // When each host's wardomd was last found in the ring, looked at once a second.
+  std::map<HostId, Instant> in_ring_at_;
   // The newest request of each sender's run, for as long as a replay of it is not too old.
   std::map<std::pair<HostId, std::uint64_t>, Taken> taken_;
   // Each request that is being served holds a copy.

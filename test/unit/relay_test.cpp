@@ -201,6 +201,19 @@ TEST_CASE_METHOD(RelayRig, "what_cannot_be_relayed_names_the_host_to_use") {
   CHECK(ring.under_way.empty());
 }
 
+TEST_CASE_METHOD(RelayRig, "daemon_that_has_left_the_ring_counts_as_silent_only_for_a_while") {
+  pass(1);
+  ring.heard.erase(HostId{2});
+  ask_n2();
+  ring.now = ring.now + kRelayJustLeft;
+  n1.relay->tick();
+  ask_n2();
+  REQUIRE(answers.size() == 2);
+  CHECK(answers[0].as_object().contains("silent"));
+  CHECK_FALSE(answers[1].as_object().contains("silent"));
+  CHECK(ring.under_way.empty());
+}
+
 TEST_CASE_METHOD(RelayRig, "relayed_reply_that_is_too_large_is_an_error") {
   n2.slow = true;
   ask_n2();

@@ -102,8 +102,13 @@ StopPlan Stopper::inherited_plan(const GuestEntry& own, Turn& turn) {
   StopPlan plan{"stopped by Pacemaker"};
   plan.writes_late = own.anew != Anew::no;
   if (own.wanted == Wanted::stopped) {
-    if (own.manager == Manager::wardom) plan.why = "stopped by an operator";
     plan.shutdown_timeout = timing_.shutdown_patience;
+    if (own.manager != Manager::wardom) return plan;
+    plan.why = "stopped by an operator";
+    turn.note({Severity::notice, "target", table_.self(), own.guest, RecoveryId{}, Step::none,
+               own.name + " was being stopped when wardomd was restarted: the stop goes on, " +
+                   "and it is killed after " + wardom::to_text(timing_.shutdown_patience) +
+                   " unless the stop is repeated with a shorter timeout"});
     return plan;
   }
   plan.recovery = isolation_recovery(turn);

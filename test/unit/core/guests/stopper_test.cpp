@@ -37,6 +37,19 @@ TEST_CASE_METHOD(GuestsRig, "inherited_stop_goes_on_without_isolation", "[stoppe
   CHECK(finish(Act::kill, Running::no).guest == kWeb);
 }
 
+TEST_CASE_METHOD(GuestsRig, "inherited_stop_of_an_operator_is_noted_once", "[stopper]") {
+  auto own = held_entry();
+  own.parting = true;
+  own.wanted = Wanted::stopped;
+  load({own});
+  orders.notes.clear();
+  stopper.tick(std::nullopt, turn);
+  stopper.tick(std::nullopt, turn);
+  REQUIRE(orders.notes.size() == 1);
+  CHECK(orders.notes[0].guest == kWeb);
+  CHECK_THAT(orders.notes[0].text, Catch::Contains("the stop goes on, and it is killed after "));
+}
+
 TEST_CASE_METHOD(GuestsRig, "guest_that_ignores_its_power_button_is_killed", "[stopper]") {
   load_running();
   stopper.stop_for_pacemaker(kWeb, now() + seconds{5}, turn);
