@@ -77,7 +77,7 @@ Result<OffTest::Heard> OffTest::look() const {
   return heard;
 }
 
-Result<void> OffTest::watch_silence(const Heard& before) const {
+Result<void> OffTest::watch_silence(const Heard& before) {
   const auto until = OffTestClock::now() + config_.timing.suspect_after +
                      disk_silent_after(config_.timing) + kSilentWithin;
   for (auto last_heard = OffTestClock::now();; std::this_thread::sleep_for(kBetweenLooks)) {
@@ -91,30 +91,37 @@ Result<void> OffTest::watch_silence(const Heard& before) const {
       continue;
     for (const auto& [name, had] : before)
       if (const auto has = heard.value()[name];
-          name != host_.name && ((had.link && !has.link) || (had.disk && !has.disk)))
+          name != host_.name && ((had.link && !has.link) || (had.disk && !has.disk))) {
+        disproved_ = true;
         return failure(name +
                        " fell silent when they went off; trace the cables, and correct "
                        "`outlets` in wardom.toml");
+      }
     if (!lives) return success();
+    disproved_ = true;
     return failure("they read off, but " + host_.name +
                    " went on running; trace its cables, and name all its outlets in wardom.toml");
   }
 }
 
-Result<void> OffTest::cut(fence_agent::BlockingOutlets& outlets, const Heard& before) const {
+Result<void> OffTest::cut(fence_agent::BlockingOutlets& outlets, const Heard& before) {
+  switched_ = true;
   std::cerr << "switching " << set_.name << " off\n";
   if (const auto off = outlets.switch_to(core::OutletState::off, time_to_switch(outlets)); !off)
     return failure("after the power-off they " + off.error().message);
   return watch_silence(before);
 }
 
-Result<void> OffTest::run() const {
+Result<void> OffTest::run() {
   {
     fence_agent::BlockingOutlets outlets(config_.power_devices, set_);
     const auto reading = outlets.run(core::OutletAction::read, time_to_switch(outlets));
     if (reading.state != core::OutletState::on)
       return failure("they " + fence_agent::describe(reading) +
-                     "; all must read on before it, so nothing was switched");
+                     "; all must read on before it, so nothing was switched" +
+                     (reading.error.empty() ? ""
+                                            : "; check the device, and on this host the password "
+                                              "in the file that `secret_files` names"));
   }
   // A person may have taken long to confirm.
   if (const auto allowed = check(); !allowed) return allowed.error();

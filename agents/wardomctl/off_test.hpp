@@ -19,7 +19,11 @@ class OffTest {
   // Error: why it must not be run now.
   Result<void> check() const;
   // Once it has begun to switch, the signals that end a command wait until the power is back.
-  Result<void> run() const;
+  Result<void> run();
+  // After a run that has failed: whether it gave the power-off, and whether it has shown that the
+  // outlets do not feed this host alone.
+  bool switched() const { return switched_; }
+  bool disproved() const { return disproved_; }
 
  private:
   struct Signs {
@@ -29,13 +33,15 @@ class OffTest {
   using Heard = std::map<std::string, Signs>;  // by host name
 
   Result<Heard> look() const;
-  Result<void> watch_silence(const Heard& before) const;
-  Result<void> cut(fence_agent::BlockingOutlets& outlets, const Heard& before) const;
+  Result<void> watch_silence(const Heard& before);
+  Result<void> cut(fence_agent::BlockingOutlets& outlets, const Heard& before);
 
   const Config& config_;
   const HostConfig& host_;
   const OutletSet& set_;
   const std::string& socket_;
+  bool switched_{false};
+  bool disproved_{false};
 };
 
 }  // namespace wardom::ctl

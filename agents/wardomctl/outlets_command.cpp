@@ -123,15 +123,16 @@ int confirm_outlets(const OutletOptions& options) {
   const auto& set = *chosen.value();
   if (const auto faults = fence_agent::check_devices(config, set); !faults.empty())
     return fail(kUsage, to_text(faults.front(), options.file));
-  const OffTest test(config, *host, set, options.socket);
+  OffTest test(config, *host, set, options.socket);
   if (const auto allowed = options.tests ? test.check() : Result<void>(success()); !allowed)
     return fail(kRefused, "host test-outlets: " + allowed.error().message);
   if (const auto typed = have_name_typed(options, set); !typed)
     return fail(kRefused, typed.error().message);
   if (const auto passed = options.tests ? test.run() : Result<void>(success()); !passed)
     return fail(kFailed, "outlets " + set.name + " of " + host->name +
-                             " failed the test: " + passed.error().message +
-                             (set.confirmed
+                             (test.switched() ? " failed the test: " : " were not tested: ") +
+                             passed.error().message +
+                             (set.confirmed && test.disproved()
                                   ? "; remove their [[confirmed_outlets]] with digest " + set.digest
                                   : ""));
   if (!set.confirmed)

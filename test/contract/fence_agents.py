@@ -290,7 +290,7 @@ class Protocol(Base):
 
 
 class OffTest(Base):
-    def off_test(self, stops):
+    def off_test(self, stops, agent=SWITCH % "true", confirmed=False):
         """`stops`: the signs of life that end with the power, as wardomd would report them."""
         def host(name):
             def gone(sign):
@@ -309,7 +309,9 @@ class OffTest(Base):
         threading.Thread(target=daemon.serve_forever, daemon=True).start()
         self.addCleanup(daemon.server_close)
         self.addCleanup(daemon.shutdown)
-        self.write(self.own_agent(SWITCH % "true"))
+        self.write(self.own_agent(agent))
+        if confirmed:
+            self.confirm()
         return self.finish([WARDOMCTL, "--socket", self.folder / "sock", "host", "test-outlets",
                             "victim", "--config", self.config, "--yes-cut-the-power"])
 
@@ -319,6 +321,15 @@ class OffTest(Base):
     def test_outlets_that_stop_another_hosts_disk_heartbeat_fail(self):
         stops = {("victim", "links"), ("victim", "disk"), ("other", "disk")}
         self.expect(self.off_test(stops), 1, "other fell silent")
+
+    def test_a_confirmation_that_is_disproved_is_to_be_removed(self):
+        stops = {("victim", "links"), ("victim", "disk"), ("other", "disk")}
+        self.expect(self.off_test(stops, confirmed=True), 1, "remove their [[confirmed_outlets]]")
+
+    def test_outlets_that_cannot_be_read_keep_their_confirmation(self):
+        done = self.off_test(set(), "echo 'login refused' >&2; exit 1", confirmed=True)
+        self.expect(done, 1, "were not tested", "nothing was switched", "secret_files")
+        self.assertNotIn("confirmed_outlets", done.stdout)
 
 
 @unittest.skipUnless(shutil.which("fence_netio", path="/usr/sbin") and shutil.which("telnet"),

@@ -280,6 +280,7 @@ void BmcPoller::add_problems(std::vector<Problem>& list, const LockView& lock, I
     for (std::size_t device = 1; device <= member.outlets.size(); ++device)
       if (member.readings_of(device).silenced != kNoHost)
         list.push_back({silenced_text(member, device), host_text(host),
+                        "switch those outlets on again at the device, which Wardom does not do; "
                         "trace the cables of both hosts, correct `outlets` in wardom.toml, and "
                         "restart wardomd on all hosts; if this host is really off, run "
                         "`wardomctl host confirm-dead`"});

@@ -155,12 +155,14 @@ void OutletPoller::on_answer(const OutletAnswer& answer, Turn& turn) {
   }
   const auto inquiry = inquiries_.find(set->host);
   const bool taken = answer.error.empty();
+  std::string outcome = " took the power-off; reading until they are off";
+  if (!taken)
+    outcome = sent.withdrawn ? " may or may not have gone off: their power-off was withdrawn, and "
+                               "may have been carried out before that"
+                             : " did not take the power-off: " + answer.error;
   turn.note({taken || sent.withdrawn ? Severity::notice : Severity::error, "power", set->host,
              GuestId{}, inquiry == inquiries_.end() ? RecoveryId{} : inquiry->second.recovery,
-             Step::power_off,
-             "outlets " + evidence_of(*set).settings.name +
-                 (taken ? " took the power-off; reading until they are off"
-                        : " did not take the power-off: " + answer.error)});
+             Step::power_off, "outlets " + evidence_of(*set).settings.name + outcome});
 }
 
 // Each change once; in an inquiry also its first reading, and the second off.
@@ -185,6 +187,8 @@ void OutletPoller::report(Set& set, const std::string& error, Turn& turn) {
 }
 
 void OutletPoller::add_problems(std::vector<Problem>& list, Instant now) const {
+  const auto self = host_text(evidence_.self());
+  const auto unread = ", polled from " + self + ", cannot be read: ";
   for (const auto& set : sets_) {
     if (!routine_ && !inquiries_.contains(set.host)) continue;
     const auto& seen = evidence_of(set);
@@ -196,9 +200,11 @@ void OutletPoller::add_problems(std::vector<Problem>& list, Instant now) const {
                       "switch them all on (`fence_wardom --action on --plug " +
                           host_text(set.host) + "`), or correct `outlets` in wardom.toml"});
     else if (since && now - *since >= kOutletsUnreadAfter)
-      list.push_back({its + " cannot be read: " + seen.readings.error, host_text(set.host),
-                      "check the device, its network, and its parameters and password in "
-                      "wardom.toml (`wardomctl config check`); until then they prove nothing"});
+      list.push_back({its + unread + seen.readings.error, host_text(set.host),
+                      "check the device and its network, and on " + self +
+                          " its parameters in wardom.toml and the password in the file that "
+                          "`secret_files` names (`wardomctl config check`); until then they "
+                          "prove nothing"});
   }
 }
 

@@ -63,7 +63,8 @@ TEST_CASE("outlets_that_have_silenced_another_host_are_a_problem") {
   std::vector<Problem> problems;
   rig.bmcs.add_problems(problems, as_decider(), at(8000));
   CHECK(std::ranges::any_of(problems, [](const Problem& one) {
-    return one.what.find("outlets a:2 went off") != std::string::npos;
+    return one.what.find("outlets a:2 went off") != std::string::npos &&
+           one.remedy.starts_with("switch those outlets on again");
   }));
 }
 

@@ -3,6 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "core/decider_samples.hpp"
+#include "libha/core/base/host_text.hpp"
 
 using namespace wardom;
 using namespace wardom::core;
@@ -75,7 +76,10 @@ TEST_CASE("outlets_that_cannot_be_read_become_a_problem_after_a_while", "[outlet
   CHECK(problems.empty());
   c.poller.add_problems(problems, at(10'000));
   REQUIRE(problems.size() == 1);
-  CHECK(problems[0].what == "its outlets a:2 cannot be read: a:2: login refused");
+  const auto self = host_text(kSelf);
+  CHECK(problems[0].what ==
+        "its outlets a:2, polled from " + self + ", cannot be read: a:2: login refused");
+  CHECK_THAT(problems[0].remedy, Catch::Contains("on " + self) && Catch::Contains("secret_files"));
 }
 
 TEST_CASE("a_power_off_is_withdrawn_once_when_its_reason_has_gone", "[outlets]") {
@@ -92,4 +96,7 @@ TEST_CASE("a_power_off_is_withdrawn_once_when_its_reason_has_gone", "[outlets]")
   CHECK(c.orders.outlets[0].action == OutletAction::withdraw);
   CHECK(c.orders.outlets[0].ticket == ticket);
   CHECK(c.polls(3300, false) == 0);
+  c.poller.on_answer({ticket, OutletState::unknown, "it was withdrawn"}, c.turn(3400));
+  CHECK(c.noted("may have been carried out"));
+  CHECK_FALSE(c.noted("did not take"));
 }
