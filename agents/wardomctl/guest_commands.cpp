@@ -90,7 +90,10 @@ GuestAction change_of_guest(json::object request, const char* done) {
   return {std::move(request),
           [done](const std::string& guest, const json::value& result, const Paint& paint) {
             auto plain = result;
-            if (plain.is_object()) plain.get_object().erase("remarks");
+            if (auto* fields = plain.if_object()) {
+              fields->erase("remarks");
+              fields->erase("done");
+            }
             return "guest " + guest + " is " + done + "\n" + print_plain(plain, paint) +
                    print_remarks(result, paint);
           }};
@@ -124,7 +127,15 @@ int protect_guests(const std::string& socket, const CLI::App& command, GuestOpti
 int set_guests(const std::string& socket, const CLI::App& command, GuestOptions& options) {
   json::object request{{"do", "guest-set"}};
   put_wishes(command, options.wishes, request);
-  return for_each_guest(socket, options.guests, change_of_guest(std::move(request), "set"));
+  const bool changes = request.size() > 1;
+  auto action = change_of_guest(std::move(request), "set");
+  if (!changes)
+    action.print = [](const std::string& guest, const json::value&, const Paint&) {
+      return "guest " + guest +
+             ": nothing was changed; give --priority, --isolation, --on-crash, --on-io-error, "
+             "--on-shutdown, --prefer, --avoid, --apart, --label, --after or --up-when\n";
+    };
+  return for_each_guest(socket, options.guests, action);
 }
 
 int unprotect_guests(const std::string& socket, const CLI::App& /*command*/,

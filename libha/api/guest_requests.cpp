@@ -1,5 +1,6 @@
 #include "libha/api/guest_requests.hpp"
 
+#include <algorithm>
 #include <boost/json.hpp>
 #include <string>
 #include <utility>
@@ -14,6 +15,15 @@ namespace {
 namespace json = boost::json;
 using control::reply_error;
 using control::reply_with;
+
+control::Answer with_warning(control::Answer answer, std::string warning) {
+  return [answer = std::move(answer), warning = std::move(warning)](json::value reply) {
+    if (auto* result = reply.as_object().if_contains("result");
+        result != nullptr && result->is_object())
+      result->get_object()["warning"] = warning;
+    answer(std::move(reply));
+  };
+}
 
 }  // namespace
 
@@ -59,7 +69,12 @@ void GuestRequests::migrate(const json::object& request, const control::Answer& 
       return answer(reply_error(kFailed, to + " is " + core::to_text(host.judged.state) + ", so " +
                                              name + " stays here; `wardomctl why " + to + "`"));
   // NOLINTEND(performance-inefficient-string-concatenation)
-  core_.submit(core::MigrateGuest{{}, view->entry.guest, target->id, *patience}, answer);
+  const bool avoided = std::ranges::count(view->entry.rules.avoid, target->id) != 0;
+  core_.submit(core::MigrateGuest{{}, view->entry.guest, target->id, *patience},
+               avoided ? with_warning(answer, name + " is to avoid " + target->name +
+                                                  "; migrate it again, or change that with " +
+                                                  "`wardomctl guest set " + name + " --avoid`")
+                       : answer);
 }
 
 // `guest`: a UUID. The router has checked the command against what its own host knows.

@@ -83,6 +83,21 @@ core::GuestSeen seen_of(const port::GuestState& state) {
   return seen;
 }
 
+// The core takes a guest for defined after any start. If the start failed before it defined the
+// guest, no event of libvirt corrects that.
+std::optional<core::GuestSeen> left_undefined(const core::Member& member,
+                                              const port::ActDone& done) {
+  if (done.act != port::Act::start || done.ok || done.state != port::RunState::absent)
+    return std::nullopt;
+  const auto& all = member.all_seen_here();
+  const auto found = all.find(done.guest);
+  if (found == all.end() || !found->second.defined || found->second.running != core::Running::no)
+    return std::nullopt;
+  auto seen = found->second;
+  seen.defined = false;
+  return seen;
+}
+
 core::Act act_of(port::Act act) {
   switch (act) {
     case port::Act::define: return core::Act::define;
@@ -225,12 +240,14 @@ void Loop::take(const Arrival& arrival, core::Now now, core::Orders& orders) {
           },
           [&](const port::HostOffers& offers) { step(core::HostOffers{offers.names}); },
           [&](const port::ActDone& done) {
-            if (acts_.erase(done.ticket) > 0)
+            if (acts_.erase(done.ticket) > 0) {
               step(input_of(done));
-            else if (descriptions_.erase(done.ticket) > 0)
+              if (const auto absent = left_undefined(member_, done)) step(*absent);
+            } else if (descriptions_.erase(done.ticket) > 0) {
               take_description(done, now, orders);
-            else
+            } else {
               events_.described(done);
+            }
           },
           [&](const core::Input& input) { step(input); }},
       arrival);

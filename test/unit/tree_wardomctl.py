@@ -280,6 +280,12 @@ class Operators(unittest.TestCase):
         self.assertEqual(result.returncode, 3)
         self.assertIn("may be alive", result.stderr)
 
+    def test_set_without_an_option_says_what_can_be_set(self):
+        result, request = self.say(["guest", "set", "g1"])
+        self.assertEqual(request, {"do": "guest-set", "guest": "g1"})
+        self.assertEqual(result.returncode, 0)
+        self.assertIn("guest g1: nothing was changed; give --priority", result.stdout)
+
     def test_trust_bmc(self):
         result, request = self.say(["host", "trust-bmc", "n3"])
         self.assertEqual(request, {"do": "host-trust-bmc", "host": "n3"})

@@ -3,6 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "libha/api/foresight.hpp"
+#include "libha/api/guest_requests.hpp"
 #include "libha/api/guest_rules.hpp"
 #include "libha/probe/load.hpp"
 #include "test/unit/views_fixture.hpp"
@@ -140,6 +141,46 @@ TEST_CASE("of_two_changes_at_a_time_both_come_to_stand") {
   CHECK(now->entry.isolation == IsolationResponse::kill);
   CHECK(now->entry.rules.avoid == std::vector{HostId{2}});
   CHECK(now->entry.on_failure[0] == FailureResponse::leave);
+}
+
+TEST_CASE("migration_to_an_avoided_host_is_made_with_a_warning") {
+  Guests g;
+  g.config.migration.emplace();
+  g.set(1, {{}, {HostId{2}}, {}, {}});
+  Ticket ticket;
+  daemon::CoreRequests requests(
+      [&] { return g.sight(); },
+      [&](const core::Input& input) { ticket = std::get<core::MigrateGuest>(input).request; });
+  const auto migrate = [&](std::size_t guest) {
+    json::value reply;
+    daemon::GuestRequests(requests).migrate({{"guest", g.name(guest)}, {"to", "n2"}},
+                                        [&](json::value answer) { reply = std::move(answer); });
+    requests.on_reply({ticket, true, 0, ""});
+    return reply.at("result").as_object();
+  };
+  CHECK_FALSE(migrate(0).contains("warning"));
+  CHECK_THAT(std::string(migrate(1).at("warning").as_string()),
+             Catch::StartsWith(g.name(1) + " is to avoid n2"));
+}
+
+TEST_CASE("start_that_fails_before_its_definition_leaves_the_guest_undefined") {
+  Guests g;
+  auto& domain = g.two.domain;
+  auto& target = *domain.hosts[1];
+  g.set(1, {{}, {HostId{2}}, {}, {}});  // so that only the other one is started there
+  domain.power_off(g.host, false, Duration::zero());
+  domain.clock.run(domain.clock.now() + sim::ms(120000),
+                   [&] { return target.last_start != Ticket{}; });
+  REQUIRE(target.last_start != Ticket{});
+  port::ActDone done;
+  done.ticket = target.last_start;
+  done.guest = domain.guests[0].id;
+  done.error = "its current disk image is unknown";
+  done.state = GENERATE(port::RunState::absent, port::RunState::shut_off);
+  domain.to_daemon(target, sim::us(10), done);
+  g.two.run(sim::ms(5));
+  CHECK(target.loop->member().all_seen_here().at(done.guest).defined ==
+        (done.state == port::RunState::shut_off));
 }
 
 TEST_CASE("a_guest_is_up_by_a_sign_that_can_be_looked_for") {
