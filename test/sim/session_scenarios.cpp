@@ -70,6 +70,19 @@ TEST_CASE("pollers_that_die_alone_or_together_are_proved_by_power") {
   });
 }
 
+// The line changes whenever a rebooted host stops being young, and when the only old one dies.
+TEST_CASE("the_decider_is_proved_by_power_at_any_moment_after_the_others_have_rebooted") {
+  const auto pause = ms(GENERATE(range(3000, 12000, 500)));
+  CAPTURE(whole_ms(pause));
+  Polled sim(1);
+  for (std::size_t host = 4; host > 0; --host) {
+    sim.cut_and_prove({host});
+    sim.d.power_on(*sim.d.hosts[host], ms(500));
+    sim.run_for(host == 1 ? pause : ms(4500));
+  }
+  sim.cut_and_prove({0});
+}
+
 TEST_CASE("a_returning_host_takes_its_sessions_back_after_they_are_closed") {
   for_seeds(kSessionSeeds, [](std::uint64_t seed) {
     Polled sim(seed);

@@ -5,6 +5,17 @@
 #include "libha/core/base/second_level.hpp"
 
 namespace wardom::core {
+namespace {
+
+// Only a host that read its BMC on before can prove it dead, whatever has become of the line.
+bool has_just_fallen_silent(const Evidence& evidence, HostId host, Instant now) {
+  constexpr Duration kProofTakes = std::chrono::seconds{10};
+  const auto& member = evidence.of(host);
+  const auto last = member.last_activity();
+  return last && !member.heard(now, evidence.timing()) && now - *last < kProofTakes;
+}
+
+}  // namespace
 
 BmcRoster::BmcRoster(const Evidence& evidence)
     : evidence_(evidence), waits_(evidence.members().size()), open_(evidence.members().size()) {}
@@ -101,8 +112,12 @@ void BmcRoster::follow_line(const LockView& lock, const MemberSet& ahead, const 
     const bool first = before == 0 || (stand_in && members[i] == lock.owner);
     // The second session would be the fourth beside two lost ones, and lock the operator out.
     const bool room = !crowded_.test(i) && !others.crowded.test(i);
-    const bool wanted =
-        members[i] != evidence_.self() && (first || (before < kPollersPerBmc && room));
+    // A poller that has become the second goes on until the first has a session.
+    const bool second =
+        before < kPollersPerBmc && (room || (polled_.test(i) && !others.polled_ahead.test(i)));
+    const bool witness = polled_.test(i) && members[i] == lock.owner &&
+                         has_just_fallen_silent(evidence_, lock.owner, now);
+    const bool wanted = members[i] != evidence_.self() && (first || second || witness);
     if (wanted && !polled_.test(i)) {
       const auto opens = may_open_at(i, first, others, level, now);
       if (now < opens) {

@@ -80,7 +80,19 @@ TEST_CASE("the_second_poller_leaves_a_bmc_that_another_host_calls_crowded") {
   RosterRig rig(0b00010);
   REQUIRE(rig.after(500) == 0b11110);
   rig.beats[0].bmcs.crowded = 0b11111;
+  CHECK(rig.after(100) == 0b11110);  // until the first has a session
+  rig.beats[0].bmcs.sessions = 0b11101;
   CHECK(rig.after(100) == 0b00010);
+}
+
+TEST_CASE("a_poller_of_a_silent_owner_outlasts_a_change_of_the_line_for_a_while") {
+  RosterRig rig(0b00010);
+  REQUIRE(rig.after(500).test(1));
+  rig.beats.erase(rig.beats.begin());
+  rig.after(1000);
+  rig.lock.ahead = MemberSet{0b11110};
+  CHECK(rig.after(5000) == 0b00010);
+  CHECK(rig.after(5000).none());
 }
 
 TEST_CASE("only_daemons_that_vanish_leave_sessions_behind") {
