@@ -189,9 +189,9 @@ class Machine:
              "-device", "virtio-blk-pci,drive=own"],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         threading.Thread(target=self.read_console, daemon=True).start()
-        wait_for(qmp.exists, ANSWER_LIMIT_S, "QEMU")
         self.monitor = socket.socket(socket.AF_UNIX)
-        self.monitor.connect(str(qmp))
+        # The socket's file exists before QEMU listens on it.
+        wait_for(lambda: self.monitor.connect_ex(str(qmp)) == 0, ANSWER_LIMIT_S, "QEMU")
         self.monitor.sendall(b'{"execute":"qmp_capabilities"}\n')
         threading.Thread(target=self.read_monitor, daemon=True).start()
 
