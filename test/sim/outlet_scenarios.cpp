@@ -103,7 +103,9 @@ TEST_CASE("outlets_that_lie_or_hang_are_named_and_prove_nothing") {
   sim.host().bmc.reachable = false;
   (lies ? sim.host().pdu.lies_off : sim.host().pdu.hangs) = true;
   REQUIRE(sim.within(ms(30'000), [&] {
-    return sim.tells(0, lies ? "outlets pdu:3 read off beside a life sign" : "pdu:3 cannot be read",
+    return sim.tells(0,
+                     lies ? "outlets pdu:3 read off beside a life sign"
+                          : "pdu:3, polled from host 1, cannot be read",
                      "host 3");
   }));
   sim.hang();
