@@ -175,6 +175,7 @@ void GuestRouter::to_definition(const json::object& request, bool protects,
   if (const auto on = text_of(request, "on"); !on.empty()) {
     const auto* host = member_called(sight_(), on);
     if (host == nullptr) return answer(no_host(on));
+    if (!protects) return relay_.ask(host->id, request, kPassTimeout, answer);
     return search(guest, [this, request, answer, chosen = host->id](const Search& search) {
       if (const auto why = runs_elsewhere(sight_(), search.found, chosen); !why.empty())
         return answer(reply_error(kRefused, why));
@@ -211,7 +212,7 @@ void GuestRouter::to_found(const Search& search, json::object request, bool prot
   // Any host can check a protected guest by its record.
   HostId host = sight.self.id;
   const auto found =
-      view ? current_copies(search.found, view->recorded_on, sight.self.id) : search.found;
+      view ? current_copies(search.found, view->last_held_on, sight.self.id) : search.found;
   if (view && view->owner != kNoHost) {
     const bool reachable = relay_.why_unreachable(view->owner).empty();
     if (protects && !reachable && waits_for_owner(*view, answer)) return;
@@ -375,8 +376,8 @@ void GuestRouter::bring_up(const core::GuestView& view, const json::object& requ
   if (waits_for_owner(view, answer)) return;
   // Its last host takes back a guest that is off, with what libvirt has of it there.
   const bool returns = view.owner == kNoHost && view.entry.wanted == Wanted::stopped &&
-                       relay_.why_unreachable(view.recorded_on).empty();
-  const HostId home = returns ? view.recorded_on : view.owner;
+                       relay_.why_unreachable(view.last_held_on).empty();
+  const HostId home = returns ? view.last_held_on : view.owner;
   const auto chosen = host_to_start_on(sight, view, home, wanted == nullptr ? kNoHost : wanted->id);
   if (!chosen) return answer(reply_error(kFailed, chosen.error().message));
   const HostId host = chosen.value();

@@ -102,7 +102,7 @@ void ProtectionRequests::check_protection(const port::ActDone& done, const Prote
   // On its last host, a definition with a backing image is right after a commit.
   const auto sight = core_.sight();
   if (const auto view = sight.loop.member().guest_called(to_uuid(done.guest));
-      view && view->recorded_on != sight.self.id && libvirt::is_off(done.state) &&
+      view && view->last_held_on != sight.self.id && libvirt::is_off(done.state) &&
       libvirt::follow_record(done.xml, view->entry.xml, {}) != done.xml)
     return protecting.answer(reply_error(
         kRefused, done.name + " is protected already, and its definition on " + sight.self.name +

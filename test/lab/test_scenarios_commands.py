@@ -70,6 +70,7 @@ class FromAnyHost(GuestCommands):
         self.cluster.must("n1", "virsh", "define", GUEST_XML.format("g2"))
         self.addCleanup(self.cluster.run, "n1", "virsh", "undefine", "g2")
         self.assertIn("g2 runs on n2", self.refused(3, "n1", "protect", "g2", "--on", "n1"))
+        self.assertIn("would be accepted", self.does("n1", "check", "g2", "--on", "n1"))
 
         self.cluster.ask_manager("n2", "stop", "wardomd")
         self.await_state("n2", "daemon-down", "n1")
@@ -97,6 +98,20 @@ class FromAnyHost(GuestCommands):
         self.assertIn("ambiguous", self.cluster.run("n3", "wardomctl", "why", "g1").stderr)
         self.does("n3", "unprotect", second)
         self.assert_all_untouched()
+
+    def test_a_host_that_refused_a_start_is_not_the_guests_last_host(self) -> None:
+        hook = "/etc/libvirt/hooks/qemu.d/wardom"
+        target = self.cluster.must("n2", "readlink", hook).strip()
+        self.does("n3", "stop", "g1", "--force")
+        self.cluster.must("n2", "ln", "-sf", "/bin/false", hook)
+        self.addCleanup(self.cluster.run, "n2", "ln", "-sf", target, hook)
+        self.refused(1, "n3", "start", "g1", "--on", "n2")
+        eventually(
+            "n3 has read the refusal",
+            lambda: self.cluster.ctl("n3", "guest", "show", "g1")["owner"] != "n2",
+        )
+        self.assertEqual(self.does("n3", "start", "g1"), "guest g1 runs on n1\n")
+        self.assert_runs("g1", "n1")
 
     def test_stop_start_and_migrate(self) -> None:
         self.assertEqual(self.does("n2", "stop", "g1", "--force"), "guest g1 is off\n")

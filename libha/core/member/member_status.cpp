@@ -47,6 +47,7 @@ GuestView view_claim(const Claim& claim, const Board& board, const Target& targe
   GuestView view;
   view.entry = *claim.entry;
   view.recorded_on = claim.host;
+  view.last_held_on = board.guests().at(claim.entry->guest).record()->host;
   const bool dead = board.verdict_on(claim.host, claim.entry->holder) != nullptr;
   if (is_active(claim.entry->phase) && !dead)
     view.owner = claim.host;

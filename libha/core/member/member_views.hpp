@@ -29,6 +29,7 @@ struct GuestView {
   HostId owner;                       // kNoHost: nobody owns it now
   Running running{Running::unknown};  // according to libvirt, for guests of this host
   HostId recorded_on{};               // whose table has `entry`
+  HostId last_held_on{};              // the same, unless that host only claimed or refused it
 };
 
 }  // namespace wardom::core
