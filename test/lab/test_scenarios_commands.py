@@ -100,11 +100,10 @@ class FromAnyHost(GuestCommands):
         self.assert_all_untouched()
 
     def test_a_host_that_refused_a_start_is_not_the_guests_last_host(self) -> None:
-        hook = "/etc/libvirt/hooks/qemu.d/wardom"
-        target = self.cluster.must("n2", "readlink", hook).strip()
+        hook = "/etc/libvirt/hooks/qemu.d/refuse"
         self.does("n3", "stop", "g1", "--force")
-        self.cluster.must("n2", "ln", "-sf", "/bin/false", hook)
-        self.addCleanup(self.cluster.run, "n2", "ln", "-sf", target, hook)
+        self.cluster.must("n2", "ln", "-s", "/bin/false", hook)
+        self.addCleanup(self.cluster.run, "n2", "rm", hook)
         self.refused(1, "n3", "start", "g1", "--on", "n2")
         eventually(
             "n3 has read the refusal",
