@@ -400,7 +400,8 @@ Result<void> Daemon::Impl::open_adapters() {
                              },
                              [this](const port::HostOffers& offers) {
                                asio::post(io_, [this, offers] { needs_.on_offers(offers.names); });
-                             }, arrives<port::HypervisorSilent>()});
+                             }, arrives<port::HypervisorSilent>(),
+                             arrives<core::MigrationProgress>()});
   volume_ = std::make_unique<keeper_client::KeeperClient>(
       options_.keeper_socket, self_.id,
       port::VolumeEvents{[this](port::VolumeReady ready) {

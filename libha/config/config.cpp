@@ -38,17 +38,17 @@ std::string in_uri(const std::string& address) {
 
 }  // namespace
 
-std::string Config::Migration::uri_of(const HostConfig& host) const {
+std::string Config::Migration::uri_of(const HostConfig& host, Link over) const {
   std::string text = uri;
-  for (const auto& [word, value] : {std::pair{"{address}", in_uri(host.address(link))},
+  for (const auto& [word, value] : {std::pair{"{address}", in_uri(host.address(over))},
                                     std::pair{"{name}", host.name}})
     if (const auto at = text.find(word); at != std::string::npos)
       text.replace(at, std::string_view(word).size(), value);
   return text;
 }
 
-std::string Config::Migration::data_uri_of(const HostConfig& host) const {
-  return "tcp://" + in_uri(host.address(link));
+std::string Config::Migration::data_uri_of(const HostConfig& host, Link over) {
+  return "tcp://" + in_uri(host.address(over));
 }
 
 bool ReportSink::wants(std::string_view event) const {

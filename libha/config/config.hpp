@@ -19,6 +19,7 @@
 #include "libha/core/base/ids.hpp"
 #include "libha/core/base/result.hpp"
 #include "libha/core/base/timing.hpp"
+#include "libha/core/model/migration.hpp"
 #include "libha/core/model/records.hpp"
 #include "libha/core/model/target_settings.hpp"
 #include "libha/core/placement/placement.hpp"
@@ -143,16 +144,14 @@ struct Config {
   };
 
   // Live migration between hosts. Without it no guest is migrated by Wardom.
-  struct Migration {
-    std::string uri;               // of a host's libvirtd, with {address} or {name} for the host
-    Link link{Link::storage};      // on which that address is; a guest's memory takes it too
-    unsigned max{2};               // from one host at a time
-    std::uint64_t bandwidth_mib{0};  // per second, for each guest; 0: as much as there is
-    bool auto_converge{false};     // slows a guest down that writes faster than that
+  struct Migration : core::MigrationPolicy {
+    std::string uri;  // of a host's libvirtd, with {address} or {name} for the host
 
     // Of the libvirtd there, and of where QEMU sends a guest's memory.
-    std::string uri_of(const HostConfig& host) const;
-    std::string data_uri_of(const HostConfig& host) const;
+    std::string uri_of(const HostConfig& host, Link over) const;
+    std::string uri_of(const HostConfig& host) const { return uri_of(host, link); }
+    static std::string data_uri_of(const HostConfig& host, Link over);
+    std::string data_uri_of(const HostConfig& host) const { return data_uri_of(host, link); }
   };
 
   // What becomes of guests for which nobody has said otherwise. Delay and patience are in Timing.

@@ -9,6 +9,7 @@
 #include <set>
 #include <utility>
 
+#include "libha/config/migration_keys.hpp"
 #include "libha/config/power_device_keys.hpp"
 #include "libha/config/redfish_keys.hpp"
 #include "libha/core/base/event.hpp"
@@ -24,15 +25,6 @@ using toml_text::place_of;
 using toml_text::Problems;
 using toml_text::Section;
 using toml_text::type_name;
-
-// It has to tell one host from another, and to be of the guests that wardomd looks after.
-bool is_migration_uri(std::string_view text) {
-  const auto count = [&](char c) { return std::count(text.begin(), text.end(), c); };
-  const bool names = text.find("{name}") != text.npos || text.find("{address}") != text.npos;
-  return text.size() <= kMaxMigrationUriBytes && text.starts_with("qemu+") && names &&
-         count('{') == 1 && count('}') == 1 && text.find("/system") != text.npos &&
-         std::all_of(text.begin(), text.end(), [](char c) { return c > ' ' && c < 0x7f; });
-}
 
 // The IPMI cipher suites that encrypt with xRC4.
 bool needs_rc4(unsigned suite) {
@@ -320,25 +312,7 @@ class Reader {
   }
 
   void read_migration(Section s) {
-    if (s.absent()) return;
-    Config::Migration migration;
-    const auto* uri = s.need("uri", "\"qemu+tls://{name}/system\"");
-    if (const auto text = s.text(uri, "uri")) {
-      if (is_migration_uri(*text))
-        migration.uri = *text;
-      else
-        s.report(*uri, "uri",
-                 "is " + in_quotes(*text) + "; give libvirt's URI of a host, with {name} or "
-                     "{address} for the host, such as \"qemu+tls://{name}/system\"");
-    }
-    if (const auto link = s.word("link", {"mgmt", "storage"}))
-      migration.link = *link == 0 ? Link::mgmt : Link::storage;
-    if (const auto n = s.number(s.get("max"), "max", 1, kMaxMigrations))
-      migration.max = static_cast<unsigned>(*n);
-    s.mebibytes("bandwidth", migration.bandwidth_mib);
-    if (const auto converge = s.flag("auto_converge")) migration.auto_converge = *converge;
-    s.finish();
-    config_.migration = std::move(migration);
+    if (!s.absent()) config_.migration = read_migration_keys(s);
   }
 
   // Each has one of three keys, which says where its reports go.

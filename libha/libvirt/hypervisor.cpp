@@ -712,7 +712,9 @@ void LibvirtHypervisor::unmark(Ticket ticket, GuestId guest) {
                   return answer;
                 });
 }
-void LibvirtHypervisor::migrate(Ticket ticket, GuestId guest, HostId to) {
+void LibvirtHypervisor::limit_migration(GuestId, std::uint64_t) {}
+void LibvirtHypervisor::migrate(Ticket ticket, GuestId guest, HostId to,
+                                const core::MigrationSpec&) {
   impl_->migrations().migrate(ticket, guest, to);
 }
 void LibvirtHypervisor::abort_migration(Ticket ticket, GuestId guest) {

@@ -79,7 +79,8 @@ class LibvirtHypervisor final : public port::Hypervisor {
   void mark(Ticket ticket, GuestId guest, Generation generation) override;
   void unmark(Ticket ticket, GuestId guest) override;
   // Only a running guest is sent, by libvirt's peer-to-peer migration.
-  void migrate(Ticket ticket, GuestId guest, HostId to) override;
+  void migrate(Ticket ticket, GuestId guest, HostId to, const core::MigrationSpec& spec) override;
+  void limit_migration(GuestId guest, std::uint64_t rate_mib) override;
   void abort_migration(Ticket ticket, GuestId guest) override;
   void resume(Ticket ticket, GuestId guest) override;
   // Whether the guest agent in the running guest answers, which takes some seconds where it does

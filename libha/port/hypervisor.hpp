@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "libha/core/base/ids.hpp"
+#include "libha/core/model/migration.hpp"
 #include "libha/core/model/records.hpp"
 
 namespace wardom::port {
@@ -96,6 +97,8 @@ struct ActDone {
   // start only: it failed because another process holds a lock on one of the guest's images
   // (QEMU's own image locking, virtlockd or sanlock).
   bool image_locked{false};
+  // migrate only: the steering has ended a pre-copy job that does not converge.
+  bool not_converging{false};
 };
 
 struct HypervisorEvents {
@@ -106,6 +109,7 @@ struct HypervisorEvents {
   std::function<void(ActDone)> done;
   std::function<void(HostOffers)> offers{};  // after `up`, and when they have changed
   std::function<void(HypervisorSilent)> silent{};
+  std::function<void(core::MigrationProgress)> progress{};  // a few times a second for each job
 };
 
 class Hypervisor {
@@ -136,7 +140,10 @@ class Hypervisor {
   // not kept waiting. ok: all of it has arrived, no QEMU of it is left here, and what was sent has
   // not run on since. Otherwise it is here as it was (what libvirt left paused is resumed), if it
   // was not ended meanwhile.
-  virtual void migrate(Ticket ticket, GuestId guest, HostId to) = 0;
+  virtual void migrate(Ticket ticket, GuestId guest, HostId to,
+                       const core::MigrationSpec& spec) = 0;
+  // A new rate limit for the guest's migrate(), in MiB/s; 0: none. Not answered.
+  virtual void limit_migration(GuestId guest, std::uint64_t rate_mib) = 0;
   // Ends a migrate() that is under way, also one that an earlier daemon began. Answered, ok, once
   // none is: `state` and `cause` tell what is left of the guest here.
   virtual void abort_migration(Ticket ticket, GuestId guest) = 0;

@@ -28,7 +28,8 @@ using Arrival =
                  port::VolumeLost, port::Datagram, port::PowerReading, port::PowerOffSent,
                  port::RingMembers, port::RingQuorum, port::RingMessage, port::RingLost,
                  port::HypervisorUp, port::HypervisorDown, port::GuestChanged, port::GuestDefined,
-                 port::HostOffers, port::HypervisorSilent, port::ActDone, core::Input>;
+                 port::HostOffers, port::HypervisorSilent, port::ActDone, core::MigrationProgress,
+                 core::Input>;
 
 class Inbox {
  public:

@@ -124,7 +124,7 @@ core::Input input_of(const port::HypervisorUp& up) {
 core::Input input_of(const port::ActDone& done) {
   return core::ActDone{done.ticket,  act_of(done.act),       done.guest,             done.ok,
                        done.settled, running_of(done.state), stopped_of(done.cause), done.error,
-                       done.image_locked};
+                       done.image_locked, done.not_converging};
 }
 
 // The core has just taken it: it is no replay.
@@ -237,6 +237,9 @@ void Loop::take(const Arrival& arrival, core::Now now, core::Orders& orders) {
           [&](const port::GuestDefined& defined) {
             step(core::GuestDefinition{defined.guest, defined.name, defined.xml,
                                        defined.memory_kib, defined.vcpus, defined.needs});
+          },
+          [&](const core::MigrationProgress& progress) {
+            if (events_.migration_progress) events_.migration_progress(progress);
           },
           [&](const port::HostOffers& offers) { step(core::HostOffers{offers.names}); },
           [&](const port::ActDone& done) {
@@ -456,7 +459,9 @@ void Loop::act(const core::GuestAct& act) {
     case core::Act::undefine: hypervisor.undefine(act.ticket, act.guest); break;
     case core::Act::mark: hypervisor.mark(act.ticket, act.guest, act.generation); break;
     case core::Act::unmark: hypervisor.unmark(act.ticket, act.guest); break;
-    case core::Act::migrate: hypervisor.migrate(act.ticket, act.guest, act.to); break;
+    case core::Act::migrate:
+      hypervisor.migrate(act.ticket, act.guest, act.to, act.migration);
+      break;
     case core::Act::abort_migration: hypervisor.abort_migration(act.ticket, act.guest); break;
     case core::Act::abort_start: ports_.aborter.abort_start(act.ticket, act.guest, act.name); break;
     case core::Act::resume: hypervisor.resume(act.ticket, act.guest); break;
@@ -572,6 +577,8 @@ void Loop::carry_out(core::Orders& orders, core::Now now) {
     ports_.volume.settle_start(one.guest, one.process);
   for (const auto& guest : orders.unlist) ports_.volume.unlist(guest);
   for (const auto& one : orders.acts) act(one);
+  for (const auto& one : orders.migration_limits)
+    ports_.hypervisor.limit_migration(one.guest, one.rate_mib);
   describe_own();
   for (const auto& please : orders.asks) send_to_ring(please);
   for (const auto& ask : orders.operator_asks) send_to_ring(ask);
@@ -580,6 +587,8 @@ void Loop::carry_out(core::Orders& orders, core::Now now) {
     if (events_.amend && !note.recovery.is_zero()) events_.amend(note);
     tell(note, now);
   }
+  if (events_.migration)
+    for (const auto& event : orders.migration_events) events_.migration(event);
   for (const auto& reply : orders.replies) events_.reply(reply);
 }
 

@@ -65,6 +65,9 @@ struct LoopEvents {
   // Another member passes a control request on; and a reply to one of this host (api/relay.hpp).
   std::function<void(const wire::RelayRequest&)> relay_request;
   std::function<void(const wire::RelayReply&)> relay_reply;
+  // Optional: the course of this host's outgoing migrations.
+  std::function<void(const core::MigrationEvent&)> migration;
+  std::function<void(const core::MigrationProgress&)> migration_progress;
 };
 
 struct LoopOptions {

@@ -122,7 +122,7 @@ struct Fixture {
     return one;
   }
   std::uint64_t migrate(const Guest& guest, HostId to = kThere) {
-    here->migrate(Ticket{++ticket}, guest.id, to);
+    here->migrate(Ticket{++ticket}, guest.id, to, {});
     return ticket;
   }
   std::uint64_t abort(const Guest& guest) {

@@ -80,7 +80,7 @@ bool Domain::libvirt_reaches(const Host& from, const Host& to) {
          link(to.index, from.index, Link::mgmt);
 }
 
-void Hands::migrate(Ticket ticket, GuestId guest, HostId to) {
+void Hands::migrate(Ticket ticket, GuestId guest, HostId to, const core::MigrationSpec&) {
   auto& d = domain;
   auto& h = host;
   auto& peer = *d.hosts[to.value - 1u];

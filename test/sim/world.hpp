@@ -260,7 +260,8 @@ struct Hands final : port::Volume,
   void describe(Ticket ticket, std::string name) override;
   void mark(Ticket ticket, GuestId guest, Generation generation) override;
   void unmark(Ticket ticket, GuestId guest) override;
-  void migrate(Ticket ticket, GuestId guest, HostId to) override;
+  void migrate(Ticket ticket, GuestId guest, HostId to, const core::MigrationSpec& spec) override;
+  void limit_migration(GuestId, std::uint64_t) override {}  // simulated links have no rate
   void abort_migration(Ticket ticket, GuestId guest) override;
   void resume(Ticket ticket, GuestId guest) override;
   void abort_start(Ticket ticket, GuestId guest, std::string name) override;

@@ -40,6 +40,13 @@ void Migrator::begin(const MigrateGuest& request, Instant deadline, Instant now)
   migrations_[request.guest] = {request, deadline, {}, Requesting{now}};
 }
 
+bool Migrator::cancel(GuestId guest, std::string why) {
+  const auto found = migrations_.find(guest);
+  if (found == migrations_.end() || std::holds_alternative<Sent>(found->second.step)) return false;
+  found->second.cancelled = std::move(why);
+  return true;
+}
+
 void Migrator::adopt_recorded(Instant now) {
   for (const auto& own : table_.entries())
     if (table_.holds(own) && own.hand_over && !migrations_.contains(own.guest))
@@ -92,6 +99,7 @@ Migrator::Outcome Migrator::request_assignment(const GuestEntry& own, Migration&
   const GuestId guest = own.guest;
   const HostId to = migration.request->to;
   if (const auto no = why_not_migratable(own); !no.empty()) return fail(guest, no, turn);
+  if (!migration.cancelled.empty()) return fail(guest, std::string(migration.cancelled), turn);
   if (migration.is_evacuation() && !maintenance_move(board_, table_, own))
     return fail(guest, "the maintenance is over", turn);
   if (turn.now.at >= migration.deadline)
@@ -127,6 +135,7 @@ void Migrator::send_if_ready(const GuestEntry& own, Migration& migration, Turn& 
   if (!ready) return;
   auto& act = order_act(Act::migrate, own, turn);
   act.to = to;
+  if (migration.request) act.migration = migration.request->spec;
   migration.step = Sending{act.ticket, std::nullopt, turn.now.at};
   turn.note({Severity::notice, "target", table_.self(), own.guest, RecoveryId{}, Step::none,
              own.name + " is sent live to " + host_text(to)});
@@ -295,6 +304,7 @@ std::string Migrator::why_given_up(const GuestEntry& own, const Migration& migra
                                    Instant now) const {
   const auto& hand_over = *own.hand_over;
   const auto there = host_text(hand_over.other);
+  if (!migration.cancelled.empty()) return migration.cancelled;
   if (now >= migration.deadline) return "it did not arrive at " + there + " in time";
   if (is_being_stopped(own)) return "it is being ended here";
   if (migration.is_evacuation() && std::holds_alternative<Offering>(migration.step) &&

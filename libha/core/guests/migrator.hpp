@@ -48,6 +48,9 @@ class Migrator {
   void on_request(const MigrateGuest& request, Turn& turn);
   // A migration for maintenance. It is given up if that ends before the guest is sent.
   void begin_evacuation(GuestId guest, HostId to, Instant now);
+  // The migration fails with this reason, unless it ends first. false: there is none, or the guest
+  // has switched.
+  bool cancel(GuestId guest, std::string why);
   // Takes over what the table shows of an earlier daemon's migrations: libvirt may be sending them.
   void adopt_recorded(Instant now);
   // `guest`: one of guests().
@@ -89,6 +92,7 @@ class Migrator {
     Instant deadline{Instant::never()};
     std::string failure{};  // why sending has failed or is aborted
     std::variant<Requesting, Offering, Sending, Locating, Sent> step;
+    std::string cancelled{};  // the reason
     bool is_evacuation() const { return request && request->request == Ticket{}; }
   };
 

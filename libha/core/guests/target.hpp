@@ -82,6 +82,11 @@ class Target {
     operator_.on_command(command, turn);
   }
   void on_please(const PleaseAssign& please, Turn& turn);
+  void on_cancel_migration(const CancelMigration& cancel, Turn& turn) {
+    const bool found = migrator_.cancel(cancel.guest, "it was cancelled by " + cancel.by);
+    turn.orders.replies.push_back(
+        {cancel.request, found, found ? 0 : 1, found ? "" : "it has no migration to cancel"});
+  }
   void on_migrate_guest(const MigrateGuest& migrate, Turn& turn) {
     migrator_.on_request(migrate, turn);
   }

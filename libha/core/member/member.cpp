@@ -490,6 +490,9 @@ void Member::take(const Unprotect& unprotect, Turn& turn) {
 void Member::take(const MigrateGuest& migrate, Turn& turn) {
   if (accept_change(migrate.request, turn)) target_->on_migrate_guest(migrate, turn);
 }
+void Member::take(const CancelMigration& cancel, Turn& turn) {
+  if (accept_change(cancel.request, turn)) target_->on_cancel_migration(cancel, turn);
+}
 void Member::take(const GuestCommand& command, Turn& turn) {
   if (accept_change(command.request, turn)) target_->on_guest_command(command, turn);
 }

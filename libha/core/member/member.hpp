@@ -182,6 +182,7 @@ class Member {
   void take(const Protect& protect, Turn& turn);
   void take(const Unprotect& unprotect, Turn& turn);
   void take(const MigrateGuest& migrate, Turn& turn);
+  void take(const CancelMigration& cancel, Turn& turn);
   void take(const StartGuest& start, Turn& turn);
   void take(const StopGuest& stop, Turn& turn);
   void take(const GuestCommand& command, Turn& turn);

@@ -14,6 +14,7 @@
 #include "libha/core/base/step.hpp"
 #include "libha/core/base/time.hpp"
 #include "libha/core/model/guest_change.hpp"
+#include "libha/core/model/migration.hpp"
 #include "libha/core/model/outlets.hpp"
 #include "libha/core/model/quorum_device.hpp"
 #include "libha/core/model/records.hpp"
@@ -207,6 +208,7 @@ struct ActDone {
   Stopped stopped{Stopped::none};  // after migrate and abort_migration
   std::string error;
   bool image_locked{false};  // a start has failed, since somebody holds the lock of an image
+  bool not_converging{false};  // a pre-copy job was ended by its steering
 };
 
 // A local operator's request, already checked by the runtime (XML, host-local things).
@@ -264,6 +266,14 @@ struct MigrateGuest {
   GuestId guest;
   HostId to;
   Duration patience{};
+  MigrationSpec spec{};
+  std::vector<HostId> other_targets{};  // for further attempts, in the order of preference
+};
+// Ends the guest's migration from this host, queued or begun, unless the guest has switched.
+struct CancelMigration {
+  Ticket request;
+  GuestId guest;
+  std::string by{};
 };
 
 // What libvirt asks its hook before a guest comes to life here, in this order: `migrate` only for
@@ -343,7 +353,7 @@ using Input =
                  CellWritten, BeatSeen, OtherLevel, PowerSeen, PowerOffTaken, RingMembers,
                  RingQuorum, RingLost, GuestSeen, HypervisorUp, HypervisorDown, GuestDefinition,
                  HostOffers, HostMisses, ActDone, Protect, Unprotect, GuestUp, StartGuest,
-                 StopGuest, GuestCommand, MigrateGuest,
+                 StopGuest, GuestCommand, MigrateGuest, CancelMigration,
                  HookAllowed, PleaseAssign, Load, OperatorAsk,
                  OperatorAnswer, DeviceSet, DeviceLost, RingFormed, VoteTaken, MachineStops,
                  BmcIdentified, OutletAnswer,
@@ -394,6 +404,11 @@ struct GuestAct {
   std::string xml;  // define, start
   Generation generation;  // mark
   HostId to{kNoHost};     // migrate
+  MigrationSpec migration{};  // migrate
+};
+struct LimitMigration {
+  GuestId guest;
+  std::uint64_t rate_mib{0};
 };
 struct Publish {
   MemberSet sees_mgmt;
@@ -465,10 +480,12 @@ struct Orders {
   std::vector<SettleStart> settle_starts;
   std::vector<GuestId> unlist;
   std::vector<GuestAct> acts;
+  std::vector<LimitMigration> migration_limits;
   std::vector<PleaseAssign> asks;
   std::vector<OperatorAsk> operator_asks;
   std::vector<OperatorAnswer> operator_answers;
   std::vector<Note> notes;
+  std::vector<MigrationEvent> migration_events;
   std::vector<Reply> replies;
 
   // The fields in their order, for what concerns all of them alike.
@@ -493,10 +510,12 @@ struct Orders {
     visit(settle_starts);
     visit(unlist);
     visit(acts);
+    visit(migration_limits);
     visit(asks);
     visit(operator_asks);
     visit(operator_answers);
     visit(notes);
+    visit(migration_events);
     visit(replies);
   }
   bool empty() {

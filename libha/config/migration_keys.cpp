@@ -1,0 +1,90 @@
+#include "libha/config/migration_keys.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace wardom {
+namespace {
+
+constexpr unsigned kMaxMigrationsPerLink = 64;
+constexpr unsigned kMaxReservePercent = 90;
+constexpr unsigned kMaxMigrationRetries = 10;
+
+// It has to tell one host from another, and to be of the guests that wardomd looks after.
+bool is_migration_uri(std::string_view text) {
+  const auto count = [&](char c) { return std::ranges::count(text, c); };
+  const bool names = text.find("{name}") != std::string_view::npos ||
+                     text.find("{address}") != std::string_view::npos;
+  return text.size() <= kMaxMigrationUriBytes && text.starts_with("qemu+") && names &&
+         count('{') == 1 && count('}') == 1 && text.find("/system") != std::string_view::npos &&
+         std::ranges::all_of(text, [](char c) { return c > ' ' && c < 0x7f; });
+}
+
+void read_migration_uri(toml_text::Section& s, std::string& target) {
+  const auto* uri = s.need("uri", "\"qemu+tls://{name}/system\"");
+  const auto text = s.text(uri, "uri");
+  if (!text) return;
+  if (is_migration_uri(*text))
+    target = *text;
+  else
+    s.report(*uri, "uri",
+             "is " + toml_text::in_quotes(*text) +
+                 "; give libvirt's URI of a host, with {name} or {address} for the host, such as "
+                 "\"qemu+tls://{name}/system\"");
+}
+
+void read_count(toml_text::Section& s, const char* key, unsigned least, unsigned most,
+                unsigned& target) {
+  if (const auto n = s.number(s.get(key), key, least, most)) target = static_cast<unsigned>(*n);
+}
+
+void read_time(toml_text::Section& s, const char* key, Duration least, Duration most,
+               Duration& target) {
+  const auto value = s.duration(key);
+  if (!value) return;
+  if (*value >= least && *value <= most)
+    target = *value;
+  else
+    s.report(*s.get(key), key,
+             "is " + to_text(*value) + "; give " + to_text(least) + " to " + to_text(most));
+}
+
+void read_budgets(toml_text::Section& s, core::MigrationPolicy& policy) {
+  if (const auto link = s.word("link", {"mgmt", "storage"}))
+    policy.link = *link == 0 ? Link::mgmt : Link::storage;
+  policy.link_fallback = s.flag("link_fallback").value_or(policy.link_fallback);
+  read_count(s, "max", 1, kMaxMigrations, policy.max);
+  policy.max_incoming = policy.max;
+  read_count(s, "max_incoming", 1, kMaxMigrations, policy.max_incoming);
+  read_count(s, "max_per_link", 1, kMaxMigrationsPerLink, policy.max_per_link);
+  s.mebibytes("bandwidth", policy.bandwidth_mib);
+  s.mebibytes("link_rate", policy.link_rate_mib);
+  read_count(s, "reserve_percent", 0, kMaxReservePercent, policy.reserve_percent);
+  read_count(s, "retries", 0, kMaxMigrationRetries, policy.retries);
+}
+
+void read_steering(toml_text::Section& s, core::MigrationPolicy& policy) {
+  using std::chrono::hours;
+  using std::chrono::seconds;
+  read_time(s, "max_pause", core::kLeastMaxPause, core::kMostMaxPause, policy.max_pause);
+  policy.auto_converge = s.flag("auto_converge").value_or(policy.auto_converge);
+  read_time(s, "max_throttle_time", seconds{1}, hours{1}, policy.max_throttle_time);
+  policy.post_copy = s.flag("post_copy").value_or(policy.post_copy);
+  read_time(s, "verify_timeout", seconds{1}, hours{1}, policy.verify_timeout);
+}
+
+}  // namespace
+
+Config::Migration read_migration_keys(toml_text::Section& section) {
+  Config::Migration migration;
+  read_migration_uri(section, migration.uri);
+  read_budgets(section, migration);
+  read_steering(section, migration);
+  section.finish();
+  return migration;
+}
+
+}  // namespace wardom

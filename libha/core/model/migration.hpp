@@ -1,0 +1,91 @@
+// What is asked of a live migration, and what is told of it. Data only.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "libha/core/base/ids.hpp"
+#include "libha/core/base/time.hpp"
+#include "libha/core/model/records.hpp"
+
+namespace wardom::core {
+
+// How one libvirt job sends the memory. By pre-copy the guest arrives whole and paused. By
+// post-copy it runs at the target first, and needs both hosts until its last page has arrived.
+enum class MigrationMethod : std::uint8_t { pre_copy, post_copy };
+
+enum class MigrationCause : std::uint8_t { command, pacemaker, maintenance };
+
+// The limits of a guest's pause budget.
+inline constexpr Duration kLeastMaxPause = std::chrono::milliseconds{10};
+inline constexpr Duration kMostMaxPause = std::chrono::seconds{60};
+
+// The [migration] table of wardom.toml, as far as decisions go by it. Rates are MiB/s.
+struct MigrationPolicy {
+  Link link{Link::storage};
+  bool link_fallback{false};  // the other link may be used while that one is down
+  unsigned max{2};            // jobs from one host at a time
+  unsigned max_incoming{2};   // jobs to one host
+  unsigned max_per_link{8};   // jobs of the whole domain on one link
+  std::uint64_t bandwidth_mib{0};  // of each job; 0: no limit of its own
+  std::uint64_t link_rate_mib{0};  // 0: the speed that the kernel reports for the interface
+  unsigned reserve_percent{20};    // of a link, for heartbeats and storage
+  Duration max_pause{std::chrono::seconds{1}};  // of guests that have no budget of their own
+  bool auto_converge{true};
+  Duration max_throttle_time{std::chrono::minutes{5}};
+  bool post_copy{false};  // for guests that have no setting of their own
+  unsigned retries{2};
+  Duration verify_timeout{std::chrono::seconds{60}};
+};
+
+// Of one job. What a request leaves unset is filled from the guest's settings and the policy before
+// the job is ordered.
+struct MigrationSpec {
+  MigrationCause cause{MigrationCause::command};
+  std::string by{};  // the person who asked
+  MigrationMethod method{MigrationMethod::pre_copy};
+  // A pre-copy job that does not converge may be followed by a post-copy job.
+  std::optional<bool> allow_post_copy{};
+  std::optional<Duration> max_pause{};
+  std::optional<Link> link{};
+  std::uint64_t rate_mib{0};  // at the job's begin; 0: no limit
+  std::vector<std::string> copy_disks{};  // target names, such as "vdb", of disks to copy
+};
+
+// A request makes one `queued`, then `began` for each attempt and `retrying` between two, and one
+// `done` or `failed`.
+struct MigrationEvent {
+  enum class Kind : std::uint8_t { queued, began, retrying, done, failed };
+  Kind kind{Kind::queued};
+  GuestId guest;
+  std::string name{};
+  HostId to{kNoHost};  // kNoHost: not chosen yet
+  MigrationSpec spec{};
+  std::string why{};  // what it waits for, or why it has failed
+};
+
+// A reading of libvirt's job at the source. The last one precedes the job's ActDone.
+struct MigrationProgress {
+  GuestId guest;
+  MigrationMethod method{MigrationMethod::pre_copy};
+  bool encrypted{false};
+  bool stalled{false};    // it has not come nearer to its end for a while
+  bool completed{false};  // the last reading of a job that has succeeded
+  Duration elapsed{};
+  std::uint64_t total_bytes{0};  // of memory and copied disks
+  std::uint64_t sent_bytes{0};
+  std::uint64_t remaining_bytes{0};
+  std::uint64_t bytes_per_second{0};
+  std::uint64_t dirty_bytes_per_second{0};
+  std::uint32_t passes{0};
+  unsigned throttle_percent{0};
+  std::optional<Duration> time_left{};
+  std::optional<WallTime> paused_at{};  // when the guest's processors stopped at the source
+  std::optional<Duration> downtime{};   // libvirt's own figure, without the hand-over
+  std::string action{};                 // the steering's last step, for people
+};
+
+}  // namespace wardom::core
