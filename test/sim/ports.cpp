@@ -153,6 +153,14 @@ Duration turn_of(Domain& d, Host& h, GuestId guest, Duration takes) {
   return wait + takes;
 }
 
+// A hang of the host can make a start end later than turn_of() has reckoned.
+void after_start(Domain& d, Host& h, GuestId guest, const std::function<void()>& call) {
+  d.in_libvirt(h, StartStep::none, [&d, &h, guest, call] {
+    if (!h.starting.contains(guest)) return call();
+    d.on_host(h, ms(5), [&d, &h, guest, call] { after_start(d, h, guest, call); });
+  });
+}
+
 }  // namespace
 
 void Hands::start(Ticket ticket, GuestId guest, std::string xml) {
@@ -254,7 +262,7 @@ void Hands::kill(Ticket ticket, GuestId guest) {
     d.stop_qemu(h, guest, port::StopCause::destroyed);
     answer.give(true, true, "");
   };
-  d.on_host(h, ends, [&d, &h, destroy] { d.in_libvirt(h, StartStep::none, destroy); });
+  d.on_host(h, ends, [&d, &h, guest, destroy] { after_start(d, h, guest, destroy); });
 }
 
 void Hands::undefine(Ticket ticket, GuestId guest) {

@@ -560,6 +560,10 @@ void Starter::begin_cancelling(GuestId guest, PendingStart& pending, Cancelling 
 // true: the guest is gone, and refused.
 bool Starter::advance_cancelling(GuestId guest, Cancelling& cancelling, Turn& turn) {
   const auto now = turn.now.at;
+  if (cancelling.drain && runs(guests_.find(guest))) {  // a start has overtaken the kill
+    cancelling.drain.reset();
+    cancelling.kill_at = now;
+  }
   if (cancelling.drain) {
     // An abort that is still in progress could hit the guest's next start on this host.
     if (cancelling.aborting ||
@@ -605,7 +609,9 @@ void Starter::on_cancel_done(const ActDone& done, Turn& turn) {
   } else {
     return;
   }
-  if (done.ok && done.running == Running::no && !step->drain) step->drain = WriteDrain{now};
+  if (!done.ok || done.running != Running::no) return;
+  guests_.mark_off(done.guest);
+  if (!step->drain) step->drain = WriteDrain{now};
 }
 
 // A kill in progress may have been lost with the connection.
@@ -651,7 +657,7 @@ std::set<GuestId> Starter::guests() const {
 
 bool Starter::is_draining(GuestId guest) const {
   const auto* cancelling = step_of<Cancelling>(guest);
-  return cancelling != nullptr && cancelling->drain;
+  return cancelling != nullptr && cancelling->drain && !runs(guests_.find(guest));
 }
 
 Instant Starter::listing_deadline() const {

@@ -131,6 +131,9 @@ bool Stopper::advance(GuestId guest, StopSequence& sequence, bool isolated, Turn
   }
   if (auto* step = std::get_if<ShuttingDown>(&sequence.step))
     shut_down(guest, sequence, *step, turn);
+  if (const auto* step = std::get_if<Draining>(&sequence.step);
+      step != nullptr && runs(guests_.find(guest)))  // a start has overtaken the kill
+    sequence.step = Killing{step->how, std::nullopt, now};
   if (auto* step = std::get_if<Killing>(&sequence.step)) {
     plan.writes_late = plan.writes_late || late_writes_.possible(guest, now);
     if (guests_.connected() && !step->asked && now >= step->next)
@@ -255,7 +258,8 @@ void Stopper::on_libvirt_disconnected() {
 
 bool Stopper::is_draining(GuestId guest) const {
   const auto found = sequences_.find(guest);
-  return found != sequences_.end() && std::holds_alternative<Draining>(found->second.step);
+  return found != sequences_.end() && std::holds_alternative<Draining>(found->second.step) &&
+         !runs(guests_.find(guest));
 }
 
 std::size_t Stopper::stops_for_maintenance() const {

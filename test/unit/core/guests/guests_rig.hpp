@@ -221,6 +221,13 @@ struct GuestsRig : GuestsWorld {
     see(Running::yes);
   }
 
+  // As Target does, which takes the answer to a kill for news of the guest.
+  ActDone finish(Act act, Running running) {
+    auto done = GuestsWorld::finish(act, running);
+    if (act == Act::kill && running == Running::no) guests.mark_off(done.guest);
+    return done;
+  }
+
   void see(Running running, Stopped stopped = Stopped::none, std::uint8_t number = 1) {
     guests.on_guest(seen_as(running, stopped, number), now());
   }

@@ -63,6 +63,24 @@ TEST_CASE_METHOD(GuestsRig, "overdue_start_is_refused_only_after_a_kill_and_a_dr
   CHECK(entry().phase == GuestPhase::refused);
 }
 
+TEST_CASE_METHOD(GuestsRig, "guest_that_comes_up_after_its_kill_is_killed_again", "[starter]") {
+  load();
+  claim_yielded_guest();
+  check_claims();
+  starter.on_start_listed(grant_listing(), turn);
+  finish(Act::start, Running::unknown);
+  starter.cancel(kWeb, "Pacemaker has it stopped", turn);
+  starter.on_cancel_done(finish(Act::kill, Running::no), turn);
+  see(Running::yes);
+  CHECK_FALSE(starter.is_draining(kWeb));
+  pass(milliseconds{250});
+  CHECK(starter.tick(turn).empty());
+  CHECK(entry().phase == GuestPhase::claimed);
+  starter.on_cancel_done(finish(Act::kill, Running::no), turn);
+  pass(milliseconds{250});
+  CHECK(starter.tick(turn) == std::vector{kWeb});
+}
+
 TEST_CASE_METHOD(GuestsRig, "inherited_claim_is_never_started", "[starter]") {
   load({entry_in(GuestPhase::claimed), entry_in(GuestPhase::claimed, 2)});
   see(Running::yes);

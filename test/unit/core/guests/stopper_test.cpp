@@ -20,6 +20,21 @@ TEST_CASE_METHOD(GuestsRig, "isolated_guest_is_recorded_killed_drained_and_yield
   CHECK(stopper.empty());
 }
 
+TEST_CASE_METHOD(GuestsRig, "guest_that_runs_again_in_the_drain_is_not_yielded", "[stopper]") {
+  load_running();
+  stopper.tick(seconds{10}, turn);
+  write();
+  stopper.tick(seconds{11}, turn);
+  stopper.on_done(finish(Act::kill, Running::no), now());
+  see(Running::yes);
+  CHECK_FALSE(stopper.is_draining(kWeb));
+  pass(milliseconds{250});
+  CHECK(stopper.tick(std::nullopt, turn).empty());
+  stopper.on_done(finish(Act::kill, Running::no), now());
+  pass(milliseconds{250});
+  CHECK(stopper.tick(std::nullopt, turn) == std::vector{kWeb});
+}
+
 TEST_CASE_METHOD(GuestsRig, "isolation_response_that_has_not_begun_is_called_off", "[stopper]") {
   load_running();
   stopper.tick(seconds{10}, turn);
