@@ -179,11 +179,12 @@ libvirt::MigrationOptions migration_of(const Config& config, const HostConfig& s
   libvirt::MigrationOptions options;
   if (!config.migration) return options;
   const auto& how = *config.migration;
-  options.most = how.max;
+  options.policy = static_cast<const core::MigrationPolicy&>(how);
   for (const auto* host : config.members(self.domain))
-    if (host->id != self.id)
-      options.ways[host->id] = {how.uri_of(*host), how.data_uri_of(*host), how.bandwidth_mib,
-                                how.auto_converge};
+    for (const Link link : {Link::mgmt, Link::storage})
+      if (host->id != self.id)
+        options.ways[{host->id, link}] = {how.uri_of(*host, link), how.data_uri_of(*host, link),
+                                          host->name};
   return options;
 }
 

@@ -76,6 +76,26 @@ void read_steering(toml_text::Section& s, core::MigrationPolicy& policy) {
   read_time(s, "verify_timeout", seconds{1}, hours{1}, policy.verify_timeout);
 }
 
+void read_transport(toml_text::Section& s, core::MigrationPolicy& policy) {
+  using core::MigrationCompression;
+  if (const auto* streams = s.get("streams"); streams != nullptr && streams->is_string()) {
+    if (const auto text = s.text(streams, "streams"); text && *text != "auto")
+      s.report(*streams, "streams",
+               "is " + toml_text::in_quotes(*text) + "; give \"auto\", or a number from 1 to " +
+                   std::to_string(core::kMaxMigrationStreams));
+  } else if (const auto n = s.number(streams, "streams", 1, core::kMaxMigrationStreams)) {
+    policy.streams = static_cast<unsigned>(*n);
+  }
+  if (const auto word = s.word("compression", {"auto", "none", "xbzrle", "zstd"}))
+    policy.compression = static_cast<MigrationCompression>(*word);
+  if (policy.compression == MigrationCompression::xbzrle && policy.streams > 1)
+    s.report(*s.get("compression"), "compression",
+             "is \"xbzrle\", which QEMU does not use with parallel streams; remove `streams`");
+  if (policy.compression == MigrationCompression::zstd && policy.streams == 1)
+    s.report(*s.get("compression"), "compression",
+             "is \"zstd\", which needs parallel streams; remove `streams`, or give 2 or more");
+}
+
 }  // namespace
 
 Config::Migration read_migration_keys(toml_text::Section& section) {
@@ -83,6 +103,7 @@ Config::Migration read_migration_keys(toml_text::Section& section) {
   read_migration_uri(section, migration.uri);
   read_budgets(section, migration);
   read_steering(section, migration);
+  read_transport(section, migration);
   section.finish();
   return migration;
 }

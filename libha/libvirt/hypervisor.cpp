@@ -49,7 +49,7 @@ class LibvirtHypervisor::Impl : public std::enable_shared_from_this<Impl> {
           const auto self = weak.lock();
           return self ? self->life() : 0;
         },
-        events_.done);
+        events_.done, events_.progress);
     dumps_ =
         std::make_unique<DumpWatch>(options_.uri, options_.dump_within,
                                     [weak = weak_from_this()](const GuestId& guest, bool dumping) {
@@ -329,6 +329,10 @@ void LibvirtHypervisor::Impl::on_lifecycle(std::uint64_t number, Early event) {
     const std::lock_guard lock(mutex_);
     if (number != number_ || stopping_) return;
   }
+  if (event.event == VIR_DOMAIN_EVENT_SUSPENDED &&
+      (event.detail == VIR_DOMAIN_EVENT_SUSPENDED_MIGRATED ||
+       event.detail == VIR_DOMAIN_EVENT_SUSPENDED_POSTCOPY))
+    migrations_->note_paused(event.guest);
   bool flooded = false;
   {
     const std::lock_guard lock(emit_mutex_);
@@ -712,10 +716,12 @@ void LibvirtHypervisor::unmark(Ticket ticket, GuestId guest) {
                   return answer;
                 });
 }
-void LibvirtHypervisor::limit_migration(GuestId, std::uint64_t) {}
+void LibvirtHypervisor::limit_migration(GuestId guest, std::uint64_t rate_mib) {
+  impl_->migrations().limit(guest, rate_mib);
+}
 void LibvirtHypervisor::migrate(Ticket ticket, GuestId guest, HostId to,
-                                const core::MigrationSpec&) {
-  impl_->migrations().migrate(ticket, guest, to);
+                                const core::MigrationSpec& spec) {
+  impl_->migrations().migrate(ticket, guest, to, spec);
 }
 void LibvirtHypervisor::abort_migration(Ticket ticket, GuestId guest) {
   impl_->migrations().abort(ticket, guest);

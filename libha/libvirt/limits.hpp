@@ -55,5 +55,8 @@ inline constexpr std::size_t kMigrationEnds = 8;  // under way at a time
 // A migration that is told to stop may have to wait for TCP to give its target up (127 s).
 inline constexpr std::chrono::seconds kMigrationEndsWithin{180};
 inline constexpr std::chrono::milliseconds kMigrationEndAsked{100};  // how often
+inline constexpr std::chrono::milliseconds kMigrationReadingInterval{250};
+// No statistics are read for this long after libvirt has stopped the guest for the switch.
+inline constexpr std::chrono::seconds kMigrationSwitchQuiet{1};
 
 }  // namespace wardom::libvirt

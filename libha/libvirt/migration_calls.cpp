@@ -1,9 +1,14 @@
 #include "libha/libvirt/migration_calls.hpp"
 
+#include <algorithm>
+#include <cstdlib>
+#include <thread>
 
 #include "libha/libvirt/guest_answers.hpp"
 #include "libha/libvirt/guest_state_files.hpp"
+#include "libha/libvirt/pre_copy.hpp"
 #include "libha/libvirt/states.hpp"
+#include "libha/libvirt/versions.hpp"
 
 namespace wardom::libvirt {
 
@@ -12,28 +17,6 @@ using port::RunState;
 using port::StopCause;
 
 namespace {
-
-class Params {
- public:
-  Params() = default;
-  ~Params() { virTypedParamsFree(list_, count_); }
-  Params(const Params&) = delete;
-  Params& operator=(const Params&) = delete;
-
-  bool add(const char* name, const std::string& text) {
-    return virTypedParamsAddString(&list_, &count_, &room_, name, text.c_str()) == 0;
-  }
-  bool add(const char* name, std::uint64_t number) {
-    return virTypedParamsAddULLong(&list_, &count_, &room_, name, number) == 0;
-  }
-  virTypedParameterPtr list() const { return list_; }
-  int count() const { return count_; }
-
- private:
-  virTypedParameterPtr list_{nullptr};
-  int count_{0};
-  int room_{0};
-};
 
 enum class Job { none, outgoing, other, unknown };
 
@@ -65,33 +48,47 @@ void resume_if_left_paused(virConnectPtr conn, const GuestId& guest) {
   if (found.guest && job_of(found.guest.get()) == Job::none) virDomainResume(found.guest.get());
 }
 
+unsigned idle_cores() {
+  double load = 0;
+  if (getloadavg(&load, 1) != 1) return 0;
+  return static_cast<unsigned>(std::max(std::thread::hardware_concurrency() - load, 0.0));
+}
+
+// The target is asked for its versions only where they matter.
+core::Transport transport_of(virConnectPtr conn, const MigrationJob& job, bool encrypted) {
+  const auto spec = job.spec();
+  const core::TransportFacts facts{encrypted, idle_cores()};
+  if (core::wanted_transport(spec, job.policy(), facts).plain()) return {};
+  return core::choose_transport(spec, job.policy(), facts,
+                                core::older_of(versions_of(conn), versions_at(job.way().uri)));
+}
+
 }  // namespace
 
-ActDone migrate_guest(virConnectPtr conn, GuestId guest, const MigrationWay& way,
+ActDone migrate_guest(virConnectPtr conn, MigrationJob& job, bool encrypted,
                       DefinitionReader& reader) {
+  const GuestId guest = job.guest();
   const Found found = find(conn, guest);
   if (!found.answered) return failed(conn, guest, "look-up: " + found.fault.text);
   if (!found.guest || state_of(conn, guest) != RunState::running)
     return failed(conn, guest, "it does not run here, and only a running guest is migrated");
   if (auto error = keep_tpm_state(found.guest.get()))
     return failed(conn, guest, "define it, so that its TPM state is kept: " + *error);
-  keep_tpm_state_at(way.uri, found.guest.get());
+  keep_tpm_state_at(job.way().uri, found.guest.get());
   const auto recorded =
       reader.recorded_xml(found.guest.get(), DefinitionReader::Purpose::migration);
   if (!recorded) return failed(conn, guest, "read its definition: " + last_fault().text);
-  Params params;
-  if (!params.add(VIR_MIGRATE_PARAM_URI, way.data_uri) ||
-      !params.add(VIR_MIGRATE_PARAM_PERSIST_XML, *recorded) ||
-      (way.bandwidth_mib > 0 && !params.add(VIR_MIGRATE_PARAM_BANDWIDTH, way.bandwidth_mib)))
-    return failed(conn, guest, "migrate: " + last_fault().text);
-  unsigned flags = VIR_MIGRATE_LIVE | VIR_MIGRATE_PEER2PEER | VIR_MIGRATE_PERSIST_DEST |
-                   VIR_MIGRATE_PAUSED | VIR_MIGRATE_ABORT_ON_ERROR;
-  if (way.auto_converge) flags |= VIR_MIGRATE_AUTO_CONVERGE;
-  if (virDomainMigrateToURI3(found.guest.get(), way.uri.c_str(), params.list(),
-                             static_cast<unsigned>(params.count()), flags) != 0) {
-    const std::string error = last_fault().text;
+  const JobFacts facts{encrypted, std::uint64_t{virDomainGetMaxMemory(found.guest.get())} * 1024,
+                       *recorded, transport_of(conn, job, encrypted)};
+  const auto spec = job.spec();
+  const auto plan = plan_migration(spec, job.policy(), job.way(), facts);
+  if (spec.method != core::MigrationMethod::pre_copy)
+    return failed(conn, guest, "migrate: post-copy is not available");
+  if (const auto failure = run_pre_copy(found.guest.get(), job, plan)) {
     resume_if_left_paused(conn, guest);
-    return failed(conn, guest, "migrate: " + error);
+    ActDone answer = failed(conn, guest, failure->error);
+    answer.not_converging = failure->not_converging;
+    return answer;
   }
   ActDone answer = done(conn, guest);
   answer.ok = answer.state == RunState::absent ||

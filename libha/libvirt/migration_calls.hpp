@@ -7,20 +7,14 @@
 
 #include "libha/libvirt/definition_reader.hpp"
 #include "libha/libvirt/handles.hpp"
+#include "libha/libvirt/migration_job.hpp"
 #include "libha/port/hypervisor.hpp"
 
 namespace wardom::libvirt {
 
-struct MigrationWay {
-  std::string uri;       // of the target's libvirtd, as this host's libvirtd reaches it
-  std::string data_uri;  // where QEMU sends the guest's memory: tcp://ADDRESS
-  std::uint64_t bandwidth_mib{0};  // per second; 0: no limit
-  bool auto_converge{false};
-};
-
 // Returns when libvirt does: after minutes, maybe. The target gets its definition from `reader`,
 // since it cannot know which disks the guest has stopped using.
-port::ActDone migrate_guest(virConnectPtr conn, GuestId guest, const MigrationWay& way,
+port::ActDone migrate_guest(virConnectPtr conn, MigrationJob& job, bool encrypted,
                             DefinitionReader& reader);
 
 // Has the guest's outgoing migration aborted again and again until there is none. `wait` is called

@@ -25,14 +25,16 @@ ActDone not_done(const GuestId& guest, std::string why) {
 Migrations::Migrations(MigrationOptions options, std::string uri,
                        std::chrono::milliseconds give_up_after,
                        std::shared_ptr<DefinitionReader> reader,
-                       std::function<std::uint64_t()> life, std::function<void(ActDone)> done)
+                       std::function<std::uint64_t()> life, std::function<void(ActDone)> done,
+                       std::function<void(core::MigrationProgress)> progress)
     : options_(std::move(options)),
       uri_(std::move(uri)),
       give_up_after_(give_up_after),
       reader_(std::move(reader)),
       life_(std::move(life)),
       done_(std::move(done)),
-      outgoing_(std::make_shared<JobLane>(options_.most, kMaxWaitingMigrations)),
+      progress_(std::move(progress)),
+      outgoing_(std::make_shared<JobLane>(options_.policy.max, kMaxWaitingMigrations)),
       ends_(std::make_shared<JobLane>(kMigrationEnds, kMaxWaitingMigrations)) {}
 
 void Migrations::stop() {
@@ -45,12 +47,16 @@ void Migrations::stop() {
 }
 
 void Migrations::answer(ActDone done) {
+  hand_on([&] { done_(std::move(done)); });
+}
+
+void Migrations::hand_on(const std::function<void()>& event) {
   {
     const std::lock_guard lock(mutex_);
     if (stopped_) return;
     ++answering_;
   }
-  done_(std::move(done));
+  event();
   const std::lock_guard lock(mutex_);
   --answering_;
   wake_.notify_all();
@@ -60,6 +66,12 @@ void Migrations::answer(ActDone done) {
 bool Migrations::pause() {
   std::unique_lock lock(mutex_);
   return !wake_.wait_for(lock, kMigrationEndAsked, [&] { return stopped_; });
+}
+
+Connect Migrations::connect() const {
+  Connect own(virConnectOpen(uri_.c_str()));
+  if (own && !set_keep_alive(own.get(), give_up_after_)) own.reset();
+  return own;
 }
 
 ActDone Migrations::carry_out(const GuestId& guest, std::uint64_t life, const Work& work) const {
@@ -89,18 +101,45 @@ void Migrations::submit(const std::shared_ptr<JobLane>& lane, Act act, Ticket ti
   if (!taken) tell(not_done(guest, "too many migrations are waiting; nothing was done"));
 }
 
-void Migrations::migrate(Ticket ticket, const GuestId& guest, HostId to) {
-  const auto way = options_.ways.find(to);
+void Migrations::migrate(Ticket ticket, const GuestId& guest, HostId to,
+                         const core::MigrationSpec& spec) {
+  const auto way = options_.ways.find({to, spec.link.value_or(options_.policy.link)});
   if (way == options_.ways.end()) {
     ActDone refusal = not_done(guest, "wardom.toml has no [migration] for that host");
     refusal.act = Act::migrate;
     refusal.ticket = ticket;
     return answer(std::move(refusal));
   }
-  submit(outgoing_, Act::migrate, ticket, guest,
-         [guest, way = way->second, reader = reader_](virConnectPtr conn) {
-           return migrate_guest(conn, guest, way, *reader);
-         });
+  const auto self = shared_from_this();
+  const auto report = [self](core::MigrationProgress reading) {
+    if (self->progress_) self->hand_on([&] { self->progress_(std::move(reading)); });
+  };
+  const auto job = std::make_shared<MigrationJob>(
+      guest, spec, way->second, options_.policy,
+      MigrationJob::Surroundings{[self] { return self->connect(); }, report});
+  {
+    const std::lock_guard lock(mutex_);
+    std::erase_if(jobs_, [](const auto& one) { return one.second.expired(); });
+    jobs_[guest] = job;
+  }
+  submit(outgoing_, Act::migrate, ticket, guest, [self, job](virConnectPtr conn) {
+    const auto& encrypts = self->options_.encrypts;
+    return migrate_guest(conn, *job, encrypts && encrypts(), *self->reader_);
+  });
+}
+
+std::shared_ptr<MigrationJob> Migrations::job_of(const GuestId& guest) {
+  const std::lock_guard lock(mutex_);
+  const auto found = jobs_.find(guest);
+  return found == jobs_.end() ? nullptr : found->second.lock();
+}
+
+void Migrations::limit(const GuestId& guest, std::uint64_t rate_mib) {
+  if (const auto job = job_of(guest)) job->limit(rate_mib);
+}
+
+void Migrations::note_paused(const GuestId& guest) {
+  if (const auto job = job_of(guest)) job->note_paused();
 }
 
 void Migrations::abort(Ticket ticket, const GuestId& guest) {

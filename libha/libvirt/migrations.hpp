@@ -16,19 +16,17 @@
 
 namespace wardom::libvirt {
 
-struct MigrationOptions {
-  std::map<HostId, MigrationWay> ways;  // by target; empty: no guest is migrated
-  std::size_t most{2};                  // at a time
-};
-
 class Migrations : public std::enable_shared_from_this<Migrations> {
  public:
   // life: a number of the connection to libvirtd that counts now, 0 where there is none.
   Migrations(MigrationOptions options, std::string uri, std::chrono::milliseconds give_up_after,
              std::shared_ptr<DefinitionReader> reader, std::function<std::uint64_t()> life,
-             std::function<void(port::ActDone)> done);
+             std::function<void(port::ActDone)> done,
+             std::function<void(core::MigrationProgress)> progress);
 
-  void migrate(Ticket ticket, const GuestId& guest, HostId to);
+  void migrate(Ticket ticket, const GuestId& guest, HostId to, const core::MigrationSpec& spec);
+  void limit(const GuestId& guest, std::uint64_t rate_mib);
+  void note_paused(const GuestId& guest);  // by libvirt, for the switch
   void abort(Ticket ticket, const GuestId& guest);
   bool busy(const GuestId& guest) const { return outgoing_->busy(guest); }
   // What of the guest's has not begun is answered, and not made.
@@ -41,7 +39,10 @@ class Migrations : public std::enable_shared_from_this<Migrations> {
   void submit(const std::shared_ptr<JobLane>& lane, port::Act act, Ticket ticket,
               const GuestId& guest, Work work);
   port::ActDone carry_out(const GuestId& guest, std::uint64_t life, const Work& work) const;
+  Connect connect() const;
   void answer(port::ActDone done);
+  void hand_on(const std::function<void()>& event);
+  std::shared_ptr<MigrationJob> job_of(const GuestId& guest);
   bool pause();
 
   const MigrationOptions options_;
@@ -50,13 +51,15 @@ class Migrations : public std::enable_shared_from_this<Migrations> {
   const std::shared_ptr<DefinitionReader> reader_;
   const std::function<std::uint64_t()> life_;
   const std::function<void(port::ActDone)> done_;
+  const std::function<void(core::MigrationProgress)> progress_;
   const std::shared_ptr<JobLane> outgoing_;
   const std::shared_ptr<JobLane> ends_;
 
   std::mutex mutex_;  // guards what follows
   std::condition_variable wake_;
   bool stopped_{false};
-  int answering_{0};  // threads that are in done_ now
+  int answering_{0};  // threads that are in done_ or progress_ now
+  std::map<GuestId, std::weak_ptr<MigrationJob>> jobs_;  // the newest of each guest
 };
 
 }  // namespace wardom::libvirt

@@ -26,11 +26,14 @@ constexpr HostId kNobody{3};
 sandbox::Process libvirtd;
 sandbox::Process other;
 
-// Writes to half a megabyte of memory again and again: mov bx,0x1000; l: mov es,bx; xor di,di;
-// mov cx,0x8000; mov ax,dx; rep stosw; inc dx; add bh,0x10; cmp bh,0x90; jb l; jmp begin.
+// Writes to half a megabyte of memory again and again: in al,0x92; xor al,2; out 0x92,al;
+// mov bx,0x1000; l: mov es,bx; xor di,di; mov cx,0x8000; mov ax,dx; rep stosw; inc dx;
+// add bh,0x10; cmp bh,0x90; jb l; jmp begin. Toggling A20 flushes the emulator's TLB: QEMU 7.2
+// does not notice a second write to a page that stays in it.
 const std::string kRestless =
-    std::string("\xbb\x00\x10\x8e\xc3\x31\xff\xb9\x00\x80\x89\xd0\xf3\xab\x42\x80\xc7\x10"
-                "\x80\xff\x90\x72\xec\xeb\xe7", 25);
+    std::string("\xe4\x92\x34\x02\xe6\x92"
+                "\xbb\x00\x10\x8e\xc3\x31\xff\xb9\x00\x80\x89\xd0\xf3\xab\x42\x80\xc7\x10"
+                "\x80\xff\x90\x72\xec\xeb\xe1", 31);
 
 std::vector<std::string> ip(std::vector<std::string> words) {
   words.insert(words.begin(), sandbox::find_program("ip"));
@@ -69,11 +72,24 @@ sandbox::Process start_other() {
   return started;
 }
 
-HypervisorOptions here_options(std::uint64_t bandwidth_mib) {
+core::MigrationPolicy policy_with(std::uint64_t bandwidth_mib) {
+  core::MigrationPolicy policy;
+  policy.max = 1;
+  policy.bandwidth_mib = bandwidth_mib;
+  policy.auto_converge = false;
+  // What goes slowly may not stand still for it.
+  if (bandwidth_mib > 0) policy.max_pause = core::kLeastMaxPause;
+  return policy;
+}
+
+// The mgmt link leads nowhere.
+HypervisorOptions here_options(const core::MigrationPolicy& policy) {
   HypervisorOptions options;
-  options.migration.ways[kThere] = {kFarUri, "tcp://" + kFar, bandwidth_mib, false};
-  options.migration.ways[kNobody] = {"qemu+tcp://127.0.0.1/system", "tcp://127.0.0.1", 0, false};
-  options.migration.most = 1;
+  auto& ways = options.migration.ways;
+  ways[{kThere, Link::storage}] = {kFarUri, "tcp://" + kFar, "other"};
+  ways[{kNobody, Link::storage}] = {"qemu+tcp://127.0.0.1/system", "tcp://127.0.0.1"};
+  ways[{kThere, Link::mgmt}] = {"qemu+tcp://127.0.0.2/system", "tcp://127.0.0.2"};
+  options.migration.policy = policy;
   return options;
 }
 
@@ -85,9 +101,8 @@ struct Fixture {
   sandbox::Folder disks;  // on a file system that both see
   std::uint64_t ticket{1000};
 
-  explicit Fixture(std::uint64_t bandwidth_mib = 0)
-      : here(std::make_unique<LibvirtHypervisor>(here_options(bandwidth_mib),
-                                                 here_record.events())),
+  explicit Fixture(const HypervisorOptions& options = here_options(policy_with(0)))
+      : here(std::make_unique<LibvirtHypervisor>(options, here_record.events())),
         there({kFarUri, "", ""}, there_record.events()) {
     REQUIRE(here_record.up().has_value());
     REQUIRE(there_record.up().has_value());
@@ -104,8 +119,9 @@ struct Fixture {
     one.name = "m" + std::to_string(number);
     one.id.bytes = {0x4d, 0xea, 0x22, 0xb3, 0x1d, 0x52, 0xd8, 0xf3, 0x25, 0x17};
     one.id.bytes[15] = static_cast<std::uint8_t>(number);
-    const auto disk =
-        disks.write(one.name, code + std::string(510 - code.size(), '\0') + "\x55\xaa");
+    // The BIOS boots from no disk of less than a cylinder.
+    const auto disk = disks.write(one.name, code + std::string(510 - code.size(), '\0') +
+                                                "\x55\xaa" + std::string(2047 * 512, '\0'));
     one.xml = "<domain type='qemu'><name>" + one.name + "</name><uuid>" + to_uuid(one.id) +
               "</uuid><memory unit='MiB'>16</memory><os><type arch='x86_64' machine='pc'>hvm"
               "</type></os><features><acpi/></features><devices><emulator>" +
@@ -121,8 +137,9 @@ struct Fixture {
     REQUIRE(here_record.changed(one.id, RunState::running).has_value());
     return one;
   }
-  std::uint64_t migrate(const Guest& guest, HostId to = kThere) {
-    here->migrate(Ticket{++ticket}, guest.id, to, {});
+  std::uint64_t migrate(const Guest& guest, HostId to = kThere,
+                        const core::MigrationSpec& spec = {}) {
+    here->migrate(Ticket{++ticket}, guest.id, to, spec);
     return ticket;
   }
   std::uint64_t abort(const Guest& guest) {
@@ -162,15 +179,18 @@ struct Fixture {
     CHECK(answer(record, ticket).ok);
   }
   void remove(const Guest& guest) { remove(guest, *here, here_record); }
+  void remove_arrived(const Guest& guest) {
+    remove(guest, there, there_record);
+    here->undefine(Ticket{++ticket}, guest.id);
+    CHECK(answer(here_record, ticket).ok);
+  }
 };
 
 struct Slow : Fixture {
-  Slow() : Fixture(1) {}
+  Slow() : Fixture(here_options(policy_with(1))) {}
   // Changes its memory faster than that goes, and may not stand still for it.
   Guest never_arrives(int number, const std::string& devices = "") {
-    auto one = guest(number, kRestless, devices);
-    REQUIRE(host::virsh({"migrate-setmaxdowntime", one.name, "1"}));
-    return one;
+    return guest(number, kRestless, devices);
   }
 };
 
@@ -310,9 +330,7 @@ TEST_CASE_METHOD(Slow, "no_migration_deletes_tpm_state") {
   end_there(one);
   CHECK(std::filesystem::exists(state_there));
 
-  sent = migrate(one);
-  REQUIRE(sandbox::eventually(
-      [&] { return host::virsh({"migrate-setmaxdowntime", one.name, "100000"}); }, 10s));
+  sent = migrate(one, kThere, {.max_pause = 60s, .rate_mib = 100});
   const auto done = answer(here_record, sent);
   INFO(done.error);
   CHECK(done.ok);
@@ -371,7 +389,7 @@ TEST_CASE_METHOD(Slow, "a_migration_of_an_earlier_daemon_is_ended") {
   const auto began = Clock::now();
   here.reset();
   CHECK(Clock::now() - began < 5s);
-  here = std::make_unique<LibvirtHypervisor>(here_options(1), here_record.events());
+  here = std::make_unique<LibvirtHypervisor>(here_options(policy_with(1)), here_record.events());
   REQUIRE(here_record.up().has_value());
   const auto done = answer(here_record, abort(one));
   INFO(done.error);
@@ -416,6 +434,115 @@ TEST_CASE_METHOD(Slow, "a_source_libvirtd_that_dies_leaves_the_guest_here") {
   CHECK(done->state == RunState::running);
   expect_runs_here(one);
   remove(one);
+}
+
+TEST_CASE_METHOD(Fixture, "the_last_reading_precedes_the_answer") {
+  const auto one = guest(1, host::kIdle);
+  const auto wall_ms = [] { return whole_ms(std::chrono::system_clock::now().time_since_epoch()); };
+  const auto began = wall_ms();
+  REQUIRE(answer(here_record, migrate(one)).ok);
+  const auto last = here_record.progress([](auto& p) { return p.completed; }, 0ms);
+  REQUIRE(last.has_value());
+  CHECK(last->guest == one.id);
+  CHECK(last->total_bytes >= 16U << 20);
+  CHECK(last->sent_bytes > 0);
+  CHECK(last->passes >= 1);
+  CHECK(last->downtime.has_value());
+  CHECK_FALSE(last->encrypted);
+  REQUIRE(last->paused_at.has_value());
+  CHECK(last->paused_at->ms >= began);
+  CHECK(last->paused_at->ms <= wall_ms());
+  remove_arrived(one);
+}
+
+TEST_CASE_METHOD(Fixture, "the_spec_chooses_the_link") {
+  const auto one = guest(1, host::kIdle);
+  const auto done = answer(here_record, migrate(one, kThere, {.link = Link::mgmt}));
+  CHECK_FALSE(done.ok);
+  CHECK_THAT(done.error, Catch::Contains("127.0.0.2"));
+  remove(one);
+}
+
+TEST_CASE_METHOD(Slow, "a_new_rate_limit_reaches_the_running_job") {
+  const auto one = never_arrives(1);
+  const auto sent = migrate(one);
+  const auto slow = here_record.progress([](auto& p) { return p.passes > 2; });
+  REQUIRE(slow.has_value());
+  CHECK_FALSE(slow->completed);
+  CHECK(slow->bytes_per_second < 3U << 20);
+  CHECK(slow->throttle_percent == 0);
+  here->limit_migration(one.id, 10'000);
+  CHECK(answer(here_record, sent).ok);
+  remove_arrived(one);
+}
+
+TEST_CASE_METHOD(Slow, "the_pause_is_raised_within_the_budget") {
+  const auto one = never_arrives(1);
+  REQUIRE(answer(here_record, migrate(one, kThere, {.max_pause = 5s})).ok);
+  const auto last = here_record.progress([](auto& p) { return p.completed; });
+  REQUIRE(last.has_value());
+  CHECK_THAT(last->action, Catch::Contains("allowed a pause"));
+  remove_arrived(one);
+}
+
+TEST_CASE_METHOD(Slow, "pre_copy_is_given_up_early_where_post_copy_may_follow") {
+  const auto one = never_arrives(1);
+  const auto done = answer(here_record, migrate(one, kThere, {.allow_post_copy = true}));
+  CHECK_FALSE(done.ok);
+  CHECK(done.not_converging);
+  CHECK(done.state == RunState::running);
+  expect_runs_here(one);
+  remove(one);
+}
+
+TEST_CASE("a_guest_is_slowed_for_a_bounded_time_and_not_after_the_job") {
+  auto policy = policy_with(1);
+  policy.auto_converge = true;
+  policy.max_throttle_time = 1s;
+  Fixture f(here_options(policy));
+  const auto one = f.guest(1, kRestless);
+  const auto done = answer(f.here_record, f.migrate(one));
+  CHECK(done.not_converging);
+  CHECK_THAT(done.error, Catch::Contains("slowed for 1s") && Catch::Contains("--max-pause"));
+  CHECK(f.here_record.progress([](auto& p) { return p.throttle_percent > 0; }).has_value());
+  f.expect_runs_here(one);
+  // A new job shows QEMU's throttle as it is.
+  while (f.here_record.progress([](auto&) { return true; }, 0ms)) continue;
+  const auto again = f.migrate(one);
+  const auto first = f.here_record.progress([](auto& p) { return p.passes > 0; });
+  REQUIRE(first.has_value());
+  CHECK(first->throttle_percent == 0);
+  CHECK(answer(f.here_record, f.abort(one)).ok);
+  CHECK_FALSE(answer(f.here_record, again).ok);
+  f.expect_runs_here(one);
+  f.remove(one);
+}
+
+TEST_CASE("without_certificates_an_encrypted_job_fails") {
+  auto options = here_options(policy_with(0));
+  options.migration.encrypts = [] { return true; };
+  Fixture f(options);
+  const auto one = f.guest(1, host::kIdle);
+  const auto done = answer(f.here_record, f.migrate(one));
+  CHECK_FALSE(done.ok);
+  CHECK_THAT(done.error, Catch::Contains("/etc/pki") || Catch::Contains("TLS"));
+  f.expect_runs_here(one);
+  f.remove(one);
+}
+
+// Where libvirt has no zstd, the job goes without.
+TEST_CASE("libvirt_takes_streams_and_compression") {
+  using core::MigrationCompression;
+  auto policy = policy_with(0);
+  std::tie(policy.streams, policy.compression) =
+      GENERATE(std::pair{1U, MigrationCompression::xbzrle},
+               std::pair{2U, MigrationCompression::zstd});
+  Fixture f(here_options(policy));
+  const auto one = f.guest(1, host::kIdle);
+  const auto done = answer(f.here_record, f.migrate(one));
+  INFO(done.error);
+  REQUIRE(done.ok);
+  f.remove_arrived(one);
 }
 
 int main(int argc, char** argv) {

@@ -29,6 +29,7 @@ class Recorder {
     e.done = [this](port::ActDone v) { put(done_, std::move(v)); };
     e.offers = [this](port::HostOffers v) { put(offers_, std::move(v)); };
     e.silent = [this](port::HypervisorSilent v) { put(silent_, v); };
+    e.progress = [this](core::MigrationProgress v) { put(progress_, std::move(v)); };
     return e;
   }
 
@@ -65,6 +66,11 @@ class Recorder {
   }
   std::optional<port::ActDone> done(std::uint64_t ticket) {
     return take(done_, [&](auto& d) { return d.ticket == Ticket{ticket}; });
+  }
+  std::optional<core::MigrationProgress> progress(
+      const std::function<bool(const core::MigrationProgress&)>& fits,
+      std::chrono::milliseconds timeout = kPatience) {
+    return take(progress_, fits, timeout);
   }
   std::vector<std::uint64_t> tickets_done() {
     const std::lock_guard lock(mutex_);
@@ -108,6 +114,7 @@ class Recorder {
   std::list<port::ActDone> done_;
   std::list<port::HostOffers> offers_;
   std::list<port::HypervisorSilent> silent_;
+  std::list<core::MigrationProgress> progress_;
 };
 
 }  // namespace contract

@@ -19,6 +19,9 @@ enum class MigrationMethod : std::uint8_t { pre_copy, post_copy };
 
 enum class MigrationCause : std::uint8_t { command, pacemaker, maintenance };
 
+enum class MigrationCompression : std::uint8_t { automatic, none, xbzrle, zstd };
+inline constexpr unsigned kMaxMigrationStreams = 16;
+
 // The limits of a guest's pause budget.
 inline constexpr Duration kLeastMaxPause = std::chrono::milliseconds{10};
 inline constexpr Duration kMostMaxPause = std::chrono::seconds{60};
@@ -36,6 +39,8 @@ struct MigrationPolicy {
   Duration max_pause{std::chrono::seconds{1}};  // of guests that have no budget of their own
   bool auto_converge{true};
   Duration max_throttle_time{std::chrono::minutes{5}};
+  unsigned streams{0};  // parallel connections of each job; 0: "auto"
+  MigrationCompression compression{MigrationCompression::automatic};
   bool post_copy{false};  // for guests that have no setting of their own
   unsigned retries{2};
   Duration verify_timeout{std::chrono::seconds{60}};

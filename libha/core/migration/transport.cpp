@@ -1,0 +1,108 @@
+#include "libha/core/migration/transport.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace wardom::core {
+namespace {
+
+constexpr HypervisorVersions kStreamsSince{5'002'000, 4'000'000};
+constexpr HypervisorVersions kEncryptedStreamsSince{5'002'000, 5'002'000};
+constexpr HypervisorVersions kPostCopyStreamsSince{5'002'000, 10'001'000};
+constexpr HypervisorVersions kZstdSince{9'004'000, 5'000'000};
+constexpr HypervisorVersions kXbzrleSince{1'003'004, 1'002'000};
+
+// What one core is taken to send, in MiB/s.
+constexpr std::uint64_t kStreamMib = 1200;
+constexpr std::uint64_t kEncryptedStreamMib = 600;
+constexpr unsigned kMostAutomaticStreams = 8;
+constexpr unsigned kZstdStreams = 2;
+
+std::string release_text(std::uint64_t version) {
+  return std::to_string(version / 1'000'000) + "." + std::to_string(version / 1000 % 1000);
+}
+
+// Empty: `have` is enough.
+std::string version_lack(const HypervisorVersions& have, const HypervisorVersions& need) {
+  if (have.libvirt == 0 || have.qemu == 0)
+    return "the versions of libvirt and QEMU could not be read on both hosts";
+  const auto lack = [](const std::string& program, std::uint64_t has, std::uint64_t needs) {
+    return "it needs " + program + " " + release_text(needs) + " on both hosts, and one has " +
+           release_text(has);
+  };
+  if (have.libvirt < need.libvirt) return lack("libvirt", have.libvirt, need.libvirt);
+  if (have.qemu < need.qemu) return lack("QEMU", have.qemu, need.qemu);
+  return {};
+}
+
+unsigned automatic_streams(const MigrationSpec& spec, const MigrationPolicy& policy,
+                           const TransportFacts& facts) {
+  std::uint64_t rate = spec.rate_mib > 0 ? spec.rate_mib : policy.bandwidth_mib;
+  if (rate == 0) rate = policy.link_rate_mib;
+  const auto each = facts.encrypted ? kEncryptedStreamMib : kStreamMib;
+  const auto streams = std::min<std::uint64_t>(
+      {(rate + each - 1) / each, facts.idle_cores / 2, kMostAutomaticStreams});
+  return std::max(static_cast<unsigned>(streams), 1U);
+}
+
+}  // namespace
+
+HypervisorVersions older_of(const HypervisorVersions& one, const HypervisorVersions& other) {
+  return {std::min(one.libvirt, other.libvirt), std::min(one.qemu, other.qemu)};
+}
+
+Transport wanted_transport(const MigrationSpec& spec, const MigrationPolicy& policy,
+                           const TransportFacts& facts) {
+  const bool post_copy = spec.method == MigrationMethod::post_copy;
+  Transport wanted;
+  // A post-copy job sends each page once, and most of them outside the parallel streams.
+  if (!post_copy && policy.compression != MigrationCompression::automatic)
+    wanted.compression = policy.compression;
+  if (policy.streams > 0)
+    wanted.streams = policy.streams;
+  else if (wanted.compression == MigrationCompression::zstd)
+    wanted.streams = std::max(automatic_streams(spec, policy, facts), kZstdStreams);
+  else if (!post_copy && wanted.compression == MigrationCompression::none)
+    wanted.streams = automatic_streams(spec, policy, facts);
+  return wanted;
+}
+
+Transport choose_transport(const MigrationSpec& spec, const MigrationPolicy& policy,
+                           const TransportFacts& facts, const HypervisorVersions& versions) {
+  Transport chosen = wanted_transport(spec, policy, facts);
+  const auto report = [&](const std::string& setting, const std::string& lack) {
+    chosen.unmet.push_back("`" + setting + "` of [migration] is not used: " + lack +
+                           "; upgrade, or set it to \"auto\"");
+  };
+  if (chosen.compression != MigrationCompression::none) {
+    const bool zstd = chosen.compression == MigrationCompression::zstd;
+    if (const auto lack = version_lack(versions, zstd ? kZstdSince : kXbzrleSince); !lack.empty()) {
+      report(zstd ? "compression = \"zstd\"" : "compression = \"xbzrle\"", lack);
+      chosen.compression = MigrationCompression::none;
+      if (policy.streams == 0) chosen.streams = automatic_streams(spec, policy, facts);
+    }
+  }
+  if (chosen.streams == 1) return chosen;
+  auto needed = facts.encrypted ? kEncryptedStreamsSince : kStreamsSince;
+  const bool post_copy = spec.method == MigrationMethod::post_copy;
+  if (post_copy) needed = kPostCopyStreamsSince;
+  const auto lack = version_lack(versions, needed);
+  if (lack.empty()) return chosen;
+  if (policy.streams > 0)
+    report("streams = " + std::to_string(policy.streams),
+           (post_copy ? "with post-copy " : "") + lack);
+  else if (chosen.compression == MigrationCompression::zstd)
+    report("compression = \"zstd\"", lack);
+  chosen.streams = 1;
+  chosen.compression = MigrationCompression::none;
+  return chosen;
+}
+
+std::vector<std::string> unmet_transport(const MigrationPolicy& policy,
+                                         const HypervisorVersions& versions) {
+  return choose_transport({}, policy, {}, versions).unmet;
+}
+
+}  // namespace wardom::core

@@ -1,0 +1,44 @@
+// How a job's memory crosses the link: in how many streams, and compressed by what.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "libha/core/model/migration.hpp"
+
+namespace wardom::core {
+
+// As libvirt counts them: major * 1,000,000 + minor * 1,000 + release. 0: unknown.
+struct HypervisorVersions {
+  std::uint64_t libvirt{0};
+  std::uint64_t qemu{0};
+};
+// What two hosts have in common.
+HypervisorVersions older_of(const HypervisorVersions& one, const HypervisorVersions& other);
+
+struct Transport {
+  unsigned streams{1};
+  MigrationCompression compression{MigrationCompression::none};  // never `automatic`
+  // What wardom.toml asks for and the job goes without, each with the reason and the remedy.
+  std::vector<std::string> unmet{};
+
+  bool plain() const { return streams == 1 && compression == MigrationCompression::none; }
+};
+
+struct TransportFacts {
+  bool encrypted{false};
+  unsigned idle_cores{0};  // of the source
+};
+
+// What the policy asks for, or what pays for this job, whatever the versions.
+Transport wanted_transport(const MigrationSpec& spec, const MigrationPolicy& policy,
+                           const TransportFacts& facts);
+// As much of that as these versions offer.
+Transport choose_transport(const MigrationSpec& spec, const MigrationPolicy& policy,
+                           const TransportFacts& facts, const HypervisorVersions& versions);
+// What `streams` and `compression` ask for and these versions cannot do in a pre-copy job.
+std::vector<std::string> unmet_transport(const MigrationPolicy& policy,
+                                         const HypervisorVersions& versions);
+
+}  // namespace wardom::core

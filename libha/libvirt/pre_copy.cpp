@@ -1,0 +1,68 @@
+#include "libha/libvirt/pre_copy.hpp"
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "libha/core/migration/steering.hpp"
+
+namespace wardom::libvirt {
+namespace {
+
+bool set_max_downtime(virDomainPtr guest, Duration downtime) {
+  const auto ms = static_cast<unsigned long long>(whole_ms(downtime));
+  return virDomainMigrateSetMaxDowntime(guest, ms, 0) == 0;
+}
+
+class PreCopyPilot {
+ public:
+  explicit PreCopyPilot(const core::SteeringLimits& limits) : steering_(limits) {}
+
+  // Also after libvirt has refused it once.
+  bool apply_downtime(virDomainPtr guest) {
+    if (applied_ != steering_.downtime() && set_max_downtime(guest, steering_.downtime()))
+      applied_ = steering_.downtime();
+    return applied_ == steering_.downtime();
+  }
+
+  void on_reading(virDomainPtr guest, core::MigrationProgress& reading, std::uint64_t rate_mib) {
+    const auto order = steering_.steer(reading, rate_mib);
+    apply_downtime(guest);
+    if (order.kind != core::SteeringOrder::Kind::give_up) return;
+    given_up_ = order.why;
+    virDomainAbortJob(guest);  // refused: the job is about to end, or the order comes again
+  }
+
+  const std::string& given_up() const { return given_up_; }
+
+ private:
+  core::Steering steering_;
+  Duration applied_{0};
+  std::string given_up_;
+};
+
+}  // namespace
+
+std::optional<PreCopyFailure> run_pre_copy(virDomainPtr guest, MigrationJob& job,
+                                           const MigrationPlan& plan) {
+  const auto pilot =
+      std::make_shared<PreCopyPilot>(core::steering_limits(job.spec(), job.policy()));
+  unsigned long long downtime_before = 0;
+  virDomainMigrateGetMaxDowntime(guest, &downtime_before, 0);
+  if (!pilot->apply_downtime(guest))
+    return PreCopyFailure{"limit its downtime: " + last_fault().text};
+  const auto fault =
+      job.run(guest, plan,
+              [pilot](virDomainPtr watched, core::MigrationProgress& reading, std::uint64_t rate) {
+                pilot->on_reading(watched, reading, rate);
+              });
+  if (!fault) return std::nullopt;
+  // QEMU ends its throttle with the job, but keeps this.
+  if (downtime_before > 0) virDomainMigrateSetMaxDowntime(guest, downtime_before, 0);
+  if (fault->code == VIR_ERR_OPERATION_ABORTED && !pilot->given_up().empty())
+    return PreCopyFailure{pilot->given_up(), true};
+  return PreCopyFailure{"migrate: " + fault->text};
+}
+
+}  // namespace wardom::libvirt

@@ -1,0 +1,22 @@
+// A pre-copy job under the steering of core/migration.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "libha/libvirt/handles.hpp"
+#include "libha/libvirt/migration_job.hpp"
+#include "libha/libvirt/migration_plan.hpp"
+
+namespace wardom::libvirt {
+
+struct PreCopyFailure {
+  std::string error;
+  bool not_converging{false};  // the steering has ended it
+};
+
+// Blocks as MigrationJob::run does.
+std::optional<PreCopyFailure> run_pre_copy(virDomainPtr guest, MigrationJob& job,
+                                           const MigrationPlan& plan);
+
+}  // namespace wardom::libvirt

@@ -1,0 +1,64 @@
+#include "libha/core/migration/transport.hpp"
+
+#include <catch2/catch.hpp>
+
+using namespace wardom;
+using namespace wardom::core;
+
+namespace {
+
+constexpr HypervisorVersions kBookworm{9'000'000, 7'002'022};
+constexpr HypervisorVersions kRecent{11'006'000, 10'001'000};
+constexpr TransportFacts kManyCores{.idle_cores = 32};
+
+}  // namespace
+
+TEST_CASE("streams_follow_the_rate_and_the_idle_cores", "[transport]") {
+  const auto streams = [](std::uint64_t rate_mib, const TransportFacts& facts) {
+    return choose_transport({.rate_mib = rate_mib}, {}, facts, kBookworm).streams;
+  };
+  CHECK(streams(0, kManyCores) == 1);
+  CHECK(streams(1000, kManyCores) == 1);
+  CHECK(streams(1000, {.encrypted = true, .idle_cores = 32}) == 2);
+  CHECK(streams(4000, kManyCores) == 4);
+  CHECK(streams(4000, {.idle_cores = 2}) == 1);
+  CHECK(streams(100'000, kManyCores) == 8);
+}
+
+TEST_CASE("what_auto_cannot_have_is_not_complained_of", "[transport]") {
+  const auto chosen = choose_transport({.rate_mib = 4000}, {}, kManyCores, {});
+  CHECK(chosen.plain());
+  CHECK(chosen.unmet.empty());
+}
+
+TEST_CASE("zstd_needs_both_hosts_to_have_it", "[transport]") {
+  const MigrationPolicy policy{.compression = MigrationCompression::zstd};
+  const auto chosen = choose_transport({}, policy, {}, kRecent);
+  CHECK(chosen.compression == MigrationCompression::zstd);
+  CHECK(chosen.streams == 2);
+  CHECK(unmet_transport(policy, kRecent).empty());
+
+  const auto mixed = older_of(kRecent, kBookworm);
+  CHECK(choose_transport({}, policy, {}, mixed).plain());
+  const auto unmet = unmet_transport(policy, mixed);
+  REQUIRE(unmet.size() == 1);
+  CHECK_THAT(unmet[0], Catch::Contains("libvirt 9.4") && Catch::Contains("one has 9.0"));
+}
+
+TEST_CASE("post_copy_has_one_stream_before_qemu_10_1", "[transport]") {
+  const MigrationSpec spec{.method = MigrationMethod::post_copy};
+  const MigrationPolicy policy{.streams = 4};
+  const auto chosen = choose_transport(spec, policy, {}, kBookworm);
+  CHECK(chosen.plain());
+  REQUIRE(chosen.unmet.size() == 1);
+  CHECK_THAT(chosen.unmet[0], Catch::Contains("post-copy") && Catch::Contains("QEMU 10.1"));
+  CHECK(choose_transport(spec, policy, {}, kRecent).streams == 4);
+  CHECK(choose_transport({}, policy, {}, kBookworm).streams == 4);
+}
+
+TEST_CASE("xbzrle_has_one_stream", "[transport]") {
+  const auto chosen = choose_transport(
+      {.rate_mib = 4000}, {.compression = MigrationCompression::xbzrle}, kManyCores, kBookworm);
+  CHECK(chosen.compression == MigrationCompression::xbzrle);
+  CHECK(chosen.streams == 1);
+}
