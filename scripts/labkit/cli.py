@@ -11,9 +11,10 @@ import os
 import sys
 import time
 from collections.abc import Callable
+from pathlib import Path
 
-from . import (bmc, errors, fabric, flight, host as hosts, layout, recorder, run, services, state,
-               storage, views, watchdog)
+from . import (bmc, errors, fabric, flight, host as hosts, layout, memory_guest, recorder, run,
+               services, state, storage, traffic, views, watchdog)
 from .layout import Lab
 
 SERVICES = ("corosync", "libvirtd", "keeper", "wardomd", "pacemaker", "volume")
@@ -81,6 +82,14 @@ def parser() -> Parser:
                        help="all guests begin on the first host")
     start.add_argument("--slow-guests", action="store_true",
                        help="they count every 3.5 s instead of every 55 ms")
+    start.add_argument("--guest-memory", type=int, metavar="MiB",
+                       help="guests fill so much memory, check it, and measure their pauses")
+    start.add_argument("--dirty", type=float, metavar="MiB/s",
+                       help="and rewrite it at this rate; alone, it gives them "
+                       f"{memory_guest.DEFAULT_MIB} MiB")
+    for name in layout.LINKS:
+        start.add_argument(f"--{name}-rate", default="off", metavar="MiB/s",
+                           help=f"limit of every host's {name} cable, in each direction")
     execute = commands.add_parser("exec", help="run a command on a host, as on its console",
                                   description="run a command on a host, as on its console")
     execute.add_argument("host")
@@ -100,8 +109,11 @@ def parser() -> Parser:
     outlets.add_argument("--only", choices=tuple(layout.PDU_PORTS), help="the outlet on this PDU")
     link = add("link", "one cable of a host", "host")
     link.add_argument("link", choices=layout.LINKS)
-    link.add_argument("action", choices=("up", "down"))
+    link.add_argument("action", choices=("up", "down", "rate", "capture"))
+    link.add_argument("value", nargs="?", metavar="MiB/s|FILE|off", help="for rate and capture")
     link.add_argument("--one-way", choices=("in", "out"), help="block only what it gets or sends")
+    add("dirty", "the rate at which a guest rewrites its memory", "guest").add_argument(
+        "rate", type=float, metavar="MiB/s")
     add("split", "block both links between groups of hosts, for example n1,n2|n3", "groups")
     store = add("storage", "all shared storage at once: pause, resume, error on, error off")
     store.add_argument("action", choices=("pause", "resume", "error"))
@@ -160,6 +172,17 @@ def do_up(arguments: argparse.Namespace) -> int:
         raise errors.usage("it is one cluster", "--pacemaker", "it goes with one domain")
     lab.pacemaker = arguments.pacemaker
     lab.slow_guests = arguments.slow_guests
+    if arguments.guest_memory is not None or arguments.dirty is not None:
+        if lab.slow_guests:
+            raise errors.usage("slow guests use no memory", "--slow-guests",
+                               "leave it out, or --guest-memory and --dirty")
+        lab.guest_memory_mib = (memory_guest.DEFAULT_MIB if arguments.guest_memory is None
+                                else arguments.guest_memory)
+        lab.dirty_mib_s = arguments.dirty or 0.0
+        memory_guest.check_size(lab.guest_memory_mib)
+        memory_guest.check_rate(lab.dirty_mib_s, "--dirty")
+    lab.link_rates = {link: traffic.parse_rate(getattr(arguments, f"{link}_rate"), f"--{link}-rate")
+                      for link in layout.LINKS}
     lab.one_home = arguments.one_home
     lab.watchdog = lab.stack == "wardom" and not arguments.no_watchdog
     began = time.monotonic()
@@ -245,7 +268,38 @@ def do_pdu(lab: Lab, arguments: argparse.Namespace) -> int:
                " ".join(f"{name}:{state}" for name, state in states.items()))
 
 
+def do_dirty(lab: Lab, arguments: argparse.Namespace) -> int:
+    disk = lab.guest_disk(arguments.guest)
+    if not lab.guest_memory_mib:
+        raise errors.refused("its guests use no memory", f"lab '{lab.name}'",
+                             "start it with --guest-memory")
+    memory_guest.check_rate(arguments.rate, "dirty")
+    memory_guest.set_dirty_rate(disk, arguments.rate)
+    flight.note(lab, "dirty", guest=arguments.guest, mib_s=arguments.rate)
+    return say(arguments, {"guest": arguments.guest, "dirty_mib_s": arguments.rate}, "")
+
+
+def do_traffic(lab: Lab, arguments: argparse.Namespace) -> int:
+    host, link = lab.host(arguments.host), arguments.link
+    if arguments.action == "rate":
+        mib_s = traffic.parse_rate(arguments.value, f"link {host.name} {link} rate")
+        with fabric.host_lock(lab, host):
+            traffic.set_rate(lab, host, link, mib_s, plugged_in=bool(hosts.living(lab, host)))
+        return say(arguments, {"host": host.name, "link": link, "mib_s": mib_s or None}, "")
+    if arguments.value == "off":
+        counts = traffic.stop_capture(lab, host, link)
+        return say(arguments, counts, f"{counts['packets']} packets, {counts['dropped']} dropped")
+    traffic.start_capture(lab, host, link, Path(arguments.value))
+    return say(arguments, {"host": host.name, "link": link, "file": arguments.value}, "")
+
+
 def do_link(lab: Lab, arguments: argparse.Namespace) -> int:
+    takes_value = arguments.action in ("rate", "capture")
+    if takes_value != (arguments.value is not None) or takes_value and arguments.one_way:
+        raise errors.usage(f"wrong arguments for `{arguments.action}`", "link",
+                           "use up, down [--one-way in|out], rate MiB/s|off or capture FILE|off")
+    if takes_value:
+        return do_traffic(lab, arguments)
     fabric.set_link(lab, lab.host(arguments.host), arguments.link, arguments.action == "up",
                     arguments.one_way)
     return say(arguments, fabric.load_faults(lab), "")
@@ -341,7 +395,7 @@ READING: dict[str, Command] = {
 # shared, the fabric's record of faults, needs the lab's lock.
 CHANGING_ONE_HOST: dict[str, Command] = {
     "cut": do_cut, "pull": do_cut, "power": do_power, "hang": do_hang, "resume": do_resume,
-    "bmc": do_bmc, "pdu": do_pdu, "service": do_service, "storage": do_storage}
+    "bmc": do_bmc, "pdu": do_pdu, "service": do_service, "storage": do_storage, "dirty": do_dirty}
 CHANGING_FABRIC: dict[str, Command] = {"link": do_link, "split": do_split, "heal": do_heal}
 
 

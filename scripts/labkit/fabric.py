@@ -13,7 +13,7 @@ import json
 import os
 from collections.abc import Iterator
 
-from . import errors, flight, run
+from . import errors, flight, run, traffic
 from .layout import LINKS, PDU_ADDRESS, STORAGE_SERVER, Host, Lab, netns_path
 
 # Leaf bridges of a switch that never loops: forwarding starts at once, nothing is learnt by
@@ -65,6 +65,7 @@ def plug_in(lab: Lab, host: Host) -> None:
         inside.append(f"link set dev {link} up")
     run.ip_batch(lab.fabric, outside)
     run.ip_batch(lab.netns(host), inside)
+    traffic.restore_rates(lab, host)
 
 
 def connect(lab: Lab, host: Host, *, may_boot: bool = False) -> None:

@@ -5,11 +5,10 @@ from __future__ import annotations
 import os
 import struct
 import uuid
-from pathlib import Path
 from typing import NamedTuple
 
-from . import boot_sector
-from .layout import GUEST_PORT, STORAGE_SERVER, Lab
+from . import boot_sector, memory_guest
+from .layout import GUEST_DISK_BYTES, GUEST_PORT, STORAGE_SERVER, Lab
 
 MEMORY_MIB = 16
 NAMESPACE = uuid.UUID("6f1d0a52-6f0e-4b8e-9d6c-3b7f7a5b1c00")
@@ -49,13 +48,19 @@ class Sample(NamedTuple):
 def xml(lab: Lab, name: str) -> str:
     """The same text on every host of the lab, and in every lab of that name."""
     return XML.format(name=name, uuid=uuid.uuid5(NAMESPACE, f"{lab.name}/{name}"),
-                      memory=MEMORY_MIB, server=STORAGE_SERVER, port=GUEST_PORT)
+                      memory=lab.guest_memory_mib or MEMORY_MIB, server=STORAGE_SERVER,
+                      port=GUEST_PORT)
 
 
-def write_disk(path: Path, size: int, slow: bool) -> None:
-    with open(path, "wb") as disk:
-        disk.write(boot_sector.assemble(slow))
-        disk.truncate(size)
+def write_disks(lab: Lab) -> None:
+    program = (memory_guest.assemble(lab.guest_memory_mib) if lab.guest_memory_mib
+               else boot_sector.assemble(lab.slow_guests))
+    for name in lab.guests:
+        with open(lab.guest_disk(name), "wb") as disk:
+            disk.write(program)
+            disk.truncate(GUEST_DISK_BYTES)
+        if lab.dirty_mib_s:
+            memory_guest.set_dirty_rate(lab.guest_disk(name), lab.dirty_mib_s)
 
 
 def sample(descriptor: int) -> Sample:

@@ -103,6 +103,9 @@ class Lab:
     guarded: bool = False  # each domain is the guardian of the one before it
     one_home: bool = False  # all guests begin on the first host
     slow_guests: bool = False  # they count every few seconds: many go on little processor time
+    guest_memory_mib: int = 0  # that each guest fills and checks; 0: they only count
+    dirty_mib_s: float = 0.0   # at which they begin to rewrite it
+    link_rates: dict[str, float] = dataclasses.field(default_factory=dict)  # MiB/s, at first
     bmc_protocol: str = "ipmi"  # or "redfish", or "mixed": Redfish for hosts with odd numbers
     pdu: str = ""  # "confirmed" or "unconfirmed": every host has an outlet on each of two PDUs
     bmc_sessions: int = 0  # that each BMC takes; 0: plenty
@@ -144,6 +147,12 @@ class Lab:
     @property
     def flight_state(self) -> Path:
         return self.dir / "flight.state"
+
+    def guest_disk(self, guest: str) -> Path:
+        if guest not in self.guests:
+            raise errors.usage(f"no such guest '{guest}'", f"lab '{self.name}'",
+                               "`lab guests` lists them")
+        return self.disks / "guests" / guest
 
     def host_dir(self, host: Host) -> Path:
         return self.dir / "hosts" / host.name

@@ -12,7 +12,7 @@ import socket
 from pathlib import Path
 
 from . import errors, flight, guest, procs, run
-from .layout import (GUEST_DISK_BYTES, GUEST_PORT, STORAGE_SERVER, VOLUME_BYTES, VOLUME_PORT, Lab)
+from .layout import GUEST_PORT, STORAGE_SERVER, VOLUME_BYTES, VOLUME_PORT, Lab
 
 START_LIMIT_S = 10.0
 CONTROL_LIMIT_S = 5.0
@@ -29,8 +29,7 @@ SERVERS = {"guests": (GUEST_PORT, 2), "volume": (VOLUME_PORT, 8)}
 def create_disks(lab: Lab) -> None:
     for name in SERVERS:
         (lab.disks / name).mkdir(parents=True)
-    for name in lab.guests:
-        guest.write_disk(lab.disks / "guests" / name, GUEST_DISK_BYTES, lab.slow_guests)
+    guest.write_disks(lab)
     with open(lab.disks / "volume" / "volume", "wb") as volume:
         volume.truncate(VOLUME_BYTES)
 

@@ -43,6 +43,7 @@ def check_machine(lab: Lab) -> None:
     needed = [*PROGRAMS, *PROGRAMS_OF_STACK[lab.stack], *(PROGRAMS_OF_BMC if lab.bmc else ()),
               *(("openssl", "fence_redfish") if lab.bmc_protocol != "ipmi" else ()),
               *((pdu_config.AGENT, "telnet") if lab.pdu else ()),
+              *(("as", "ld") if lab.guest_memory_mib else ()),
               *(("pacemakerd", "crm_mon") if lab.pacemaker else ())]
     missing = [name for name in needed if not shutil.which(name, path=run.CLEAN_ENV["PATH"])]
     if missing:

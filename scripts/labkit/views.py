@@ -5,7 +5,8 @@ from __future__ import annotations
 import os
 import time
 
-from . import bmc, errors, fabric, guest, host as hosts, procs, recorder, run, services, storage
+from . import (bmc, errors, fabric, guest, host as hosts, memory_guest, procs, recorder, run,
+               services, storage, traffic)
 from .layout import Host, Lab
 
 SAMPLE_S = 0.15
@@ -69,6 +70,7 @@ def guests(lab: Lab) -> list[dict]:
         # A migration has two processes for a while, and its target's was started with -incoming;
         # two that were started on their own are two running copies.
         started = {host for host, _, incoming in processes[name] if not incoming}
+        memory = memory_guest.report(lab.guest_disk(name))
         report.append({
             "guest": name,
             "counter": after[index].counter,
@@ -79,6 +81,7 @@ def guests(lab: Lab) -> list[dict]:
             or (two_writers_ms > 0 and now_ms - two_writers_ms < TWO_WRITERS_MS),
             "two_writers_count": count,
             "since_ms": now_ms - moved_ms if moved_ms else None,
+            **(memory._asdict() if memory else dict.fromkeys(memory_guest.Report._fields)),
         })
     return report
 
@@ -116,6 +119,8 @@ def host_status(lab: Lab, host: Host) -> dict:
         "bmc": {"address": host.bmc, "state": bmc.mode_of(lab, host)} if lab.bmc else None,
         "links": {link: fabric.load_faults(lab)["links"].get(host.name, {}).get(link, "up")
                   for link in ("mgmt", "storage")},
+        "link_rates": {link: traffic.rate_of(lab, host, link) or None
+                       for link in ("mgmt", "storage")},
         "services": state,
     }
 
@@ -144,6 +149,10 @@ def guests_text(report: list[dict]) -> str:
             f"silent for {entry['since_ms'] / 1000:.1f} s")
         if entry["two_writers"]:
             state += ", TWO WRITERS"
+        if entry["sweeps"] is not None:
+            state += (f", {entry['dirty_mib_s']:g} MiB/s, {entry['sweeps']} sweeps, "
+                      + ("MEMORY DAMAGED" if entry["damaged"] else "intact")
+                      + (f", last pause {entry['last_pause_ms']} ms" if entry["pauses"] else ""))
         lines.append(f"{entry['guest']:8} {','.join(entry['running_on']) or '-':12} "
                      f"{entry['counter']:>10} {entry['boot'] or '-':>17}  {state}")
     return "\n".join(lines)
