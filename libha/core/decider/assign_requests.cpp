@@ -7,6 +7,13 @@
 
 namespace wardom::core {
 
+bool AssignRequests::waits_for_budget(const PleaseAssign& request, Instant now) {
+  if (request.to == kNoHost || !admissible(request, now) || admission_.admits(request, now))
+    return false;
+  admission_.remember(request, now);
+  return true;
+}
+
 bool AssignRequests::enqueue(const PleaseAssign& request) {
   if (queue_.size() >= kMaxAssignRequests) return false;
   queue_.push_back(request);
@@ -15,16 +22,27 @@ bool AssignRequests::enqueue(const PleaseAssign& request) {
 
 void AssignRequests::answer_all(Turn& turn) {
   const auto& guests = board_.guests();
+  const auto now = turn.now.at;
+  std::vector<std::pair<PleaseAssign, const GuestFacts*>> migrations;
   for (const auto& request : std::exchange(queue_, {})) {
-    if (!admissible(request, turn.now.at)) continue;
+    if (!admissible(request, now)) continue;
     if (assignments_.full()) return;
     const auto found = guests.find(request.guest);
     const GuestFacts* facts = found == guests.end() ? nullptr : &found->second;
-    if (request.to != kNoHost)
-      answer_migration(request, facts, turn);
-    else
+    if (request.to == kNoHost) {
       answer_start_or_protect(request, facts, turn);
+    } else if (may_migrate(request, facts, now)) {
+      admission_.remember(request, now);
+      migrations.emplace_back(request, facts);
+    } else {
+      admission_.forget(request.guest);
+    }
   }
+  // Each of them has its rank by now.
+  for (const auto& [request, facts] : migrations)
+    if (!assignments_.is_open(request.guest) && !assignments_.full() &&
+        admission_.admits(request, now))
+      answer_migration(request, facts, turn);
 }
 
 bool AssignRequests::admissible(const PleaseAssign& request, Instant now) const {
@@ -39,25 +57,31 @@ bool AssignRequests::admissible(const PleaseAssign& request, Instant now) const 
          state == HostState::storage_lost;
 }
 
-// Granted if the requester holds the guest and no other host has a claim on it.
-void AssignRequests::answer_migration(const PleaseAssign& request, const GuestFacts* facts,
-                                      Turn& turn) {
-  if (facts == nullptr || !evidence_.has(request.to) || request.to == request.from) return;
+// The requester holds the guest, no other host has a claim on it, and the target is fit.
+bool AssignRequests::may_migrate(const PleaseAssign& request, const GuestFacts* facts,
+                                 Instant now) const {
+  if (facts == nullptr || !evidence_.has(request.to) || request.to == request.from) return false;
   const bool sole = std::all_of(facts->claims.begin(), facts->claims.end(), [&](const Claim& one) {
     const auto& entry = *one.entry;
     const bool holder = one.host == request.from && entry.holder == request.incarnation &&
                         entry.phase == GuestPhase::holding && !entry.parting && !entry.hand_over;
     return holder || liveness_.ended(one);
   });
-  const auto fit = capacity_.fit_hosts(turn.now.at);
+  const auto fit = capacity_.fit_hosts(now);
   const bool target_fit = std::any_of(fit.begin(), fit.end(),
                                       [&](const Candidate& one) { return one.host == request.to; });
-  if (!sole || !liveness_.owned(*facts) || !target_fit) return;
+  return sole && liveness_.owned(*facts) && target_fit;
+}
+
+void AssignRequests::answer_migration(const PleaseAssign& request, const GuestFacts* facts,
+                                      Turn& turn) {
+  admission_.forget(request.guest);
   auto assignment = assignments_.draft(request.guest, facts, Cause::migrate);
   assignments_.set_target(assignment, request.to);
   assignment.from = request.from;
   assignment.from_incarnation = request.incarnation;
   assignment.priority = request.priority;
+  assignment.link = request.link;
   assignments_.add(assignment);
   turn.note(
       {Severity::info, "decider", request.to, request.guest, RecoveryId{}, Step::none,

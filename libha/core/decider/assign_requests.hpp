@@ -2,9 +2,11 @@
 // it live. A request that cannot be granted is dropped; the host asks again. One thread, pure.
 #pragma once
 
+#include <utility>
 #include <vector>
 
 #include "libha/core/decider/assignments.hpp"
+#include "libha/core/decider/migration_admission.hpp"
 #include "libha/core/decider/start_delays.hpp"
 #include "libha/core/placement/capacity.hpp"
 
@@ -16,23 +18,30 @@ class AssignRequests {
  public:
   AssignRequests(const Evidence& evidence, const Board& board, OwnCell<Decision>& cell,
                  const Liveness& liveness, const Capacity& capacity, Assignments& assignments,
-                 StartDelays& delays)
+                 StartDelays& delays, MigrationPolicy migration = {})
       : evidence_(evidence),
         board_(board),
         cell_(cell),
         liveness_(liveness),
         capacity_(capacity),
         assignments_(assignments),
-        delays_(delays) {}
+        delays_(delays),
+        admission_(board, cell, std::move(migration)) {}
 
+  // true: it is for a migration that has no room in the budgets, and needs no placement round.
+  bool waits_for_budget(const PleaseAssign& request, Instant now);
   // false: the queue is full.
   bool enqueue(const PleaseAssign& request);
-  void clear() { queue_.clear(); }
+  void clear() {
+    queue_.clear();
+    admission_.clear();
+  }
   // Empties the queue. Call only in a placement round, when every cell has just been read.
   void answer_all(Turn& turn);
 
  private:
   bool admissible(const PleaseAssign& request, Instant now) const;
+  bool may_migrate(const PleaseAssign& request, const GuestFacts* facts, Instant now) const;
   void answer_migration(const PleaseAssign& request, const GuestFacts* facts, Turn& turn);
   void answer_start_or_protect(const PleaseAssign& request, const GuestFacts* facts, Turn& turn);
 
@@ -43,6 +52,7 @@ class AssignRequests {
   const Capacity& capacity_;
   Assignments& assignments_;
   StartDelays& delays_;
+  MigrationAdmission admission_;
   std::vector<PleaseAssign> queue_;
 };
 

@@ -6,7 +6,7 @@
 namespace wardom::core {
 
 Decider::Decider(const Evidence& evidence, Board& board, Placing placing, Levels supported_levels,
-                 bool stay_up, GuardSettings guard)
+                 bool stay_up, GuardSettings guard, MigrationPolicy migration)
     : evidence_(evidence),
       board_(board),
       liveness_(evidence, board, cell_),
@@ -16,7 +16,8 @@ Decider::Decider(const Evidence& evidence, Board& board, Placing placing, Levels
       investigator_(evidence, board, cell_, liveness_, fencing_, capacity_.settings().labels),
       assignments_(evidence, board, cell_, liveness_),
       delays_(evidence, board, liveness_),
-      requests_(evidence, board, cell_, liveness_, capacity_, assignments_, delays_),
+      requests_(evidence, board, cell_, liveness_, capacity_, assignments_, delays_,
+                std::move(migration)),
       scheduler_(evidence, board, cell_, liveness_, capacity_, assignments_, delays_),
       commands_(evidence, board, cell_, liveness_, fencing_, investigator_, assignments_,
                 scheduler_),
@@ -44,8 +45,9 @@ void Decider::on_written(const CellWritten& written, Turn& turn) {
   scheduler_.request_round();
 }
 
-void Decider::on_please(const PleaseAssign& request, Turn&) {
-  if (deciding() && requests_.enqueue(request)) scheduler_.request_round();
+void Decider::on_please(const PleaseAssign& request, Turn& turn) {
+  if (!deciding() || requests_.waits_for_budget(request, turn.now.at)) return;
+  if (requests_.enqueue(request)) scheduler_.request_round();
 }
 
 // The order matters because verdicts, answers and assignments each wait until the decision cell is

@@ -26,7 +26,7 @@ class Decider {
  public:
   // supported_levels: by this daemon. stay_up: see fencing.hpp.
   Decider(const Evidence& evidence, Board& board, Placing placing, Levels supported_levels = {},
-          bool stay_up = false, GuardSettings guard = {});
+          bool stay_up = false, GuardSettings guard = {}, MigrationPolicy migration = {});
   // The parts refer to one another.
   Decider(const Decider&) = delete;
   Decider& operator=(const Decider&) = delete;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <limits>
 #include <utility>
 
 #include "libha/core/base/host_text.hpp"
@@ -11,11 +12,12 @@
 namespace wardom::core {
 namespace {
 
-constexpr std::size_t kEvacuationsAtOnce = 2;
 // A guest that had to stay is tried again after this pause: a host may have room by then.
 constexpr Duration kEvacuationRetryPause = std::chrono::seconds{30};
+// A guest whose migration was cancelled stays so long, or until the maintenance is begun anew.
+constexpr Duration kPauseAfterCancel = std::chrono::minutes{10};
 // Where a restart is allowed: so many migrations have to fail before it, with this pause between.
-constexpr int kMigrationsBeforeRestart = 2;
+constexpr unsigned kMigrationsBeforeRestart = 2;
 constexpr Duration kPauseBeforeRestart = std::chrono::seconds{5};
 
 }  // namespace
@@ -54,25 +56,19 @@ void Evacuator::tick(Turn& turn) {
   }
   drop_finished_attempts();
   drop_finished_maintenance();
-  for (const auto& guest : due) {
-    if (in_progress() >= kEvacuationsAtOnce) return;
-    send_away(guest, turn);
-  }
+  for (const auto& guest : due) send_away(guest, turn);
 }
 
 bool Evacuator::has_to_go(const GuestEntry& own) const {
-  return idle_.is_supervised(own) && maintenance_move(board_, table_, own);
-}
-
-std::size_t Evacuator::in_progress() const {
-  return migrator_.evacuations() + stopper_.stops_for_maintenance();
+  return idle_.is_supervised(own) && !queue_.contains(own.guest) &&
+         maintenance_move(board_, table_, own);
 }
 
 void Evacuator::drop_finished_attempts() {
   for (auto at = attempts_.begin(); at != attempts_.end();) {
     const GuestId guest = at->first;
     const auto* own = table_.find(guest);
-    const bool goes = own != nullptr && (migrator_.contains(guest) || own->parting ||
+    const bool goes = own != nullptr && (queue_.contains(guest) || own->parting ||
                                          maintenance_move(board_, table_, *own));
     if (!goes) publish_obstacle(guest, "");
     at = goes ? std::next(at) : attempts_.erase(at);
@@ -112,7 +108,7 @@ void Evacuator::send_away(GuestId guest, Turn& turn) {
                     seen != nullptr && seen->running == Running::yes;
   if (live) {
     if (attempt.obstacle.empty()) publish_obstacle(guest, "");  // clears an earlier daemon's
-    return migrator_.begin_evacuation(guest, place.target, now);
+    return queue_migration(*table_.find(guest), move, turn);
   }
   if (!can_migrate_) attempt.obstacle = "wardom.toml has no [migration], so it cannot go live";
   if (attempt.obstacle.empty()) attempt.obstacle = "it does not run, so it cannot go live";
@@ -124,6 +120,19 @@ void Evacuator::send_away(GuestId guest, Turn& turn) {
     attempt.retry_at = now + kPauseBeforeRestart;
   else
     stop_to_restart(guest, place.target, attempt.obstacle, turn);
+}
+
+// Leaving is urgent, and going home is not.
+void Evacuator::queue_migration(const GuestEntry& own, const MaintenanceMove& move, Turn& turn) {
+  const bool leaves = move.to == kNoHost;
+  MigrationSpec spec;
+  spec.by = leaves ? table_.content().maintenance->by
+                   : find_maintenance(board_, table_, own.home)->by;
+  spec.in_window = !leaves;
+  const unsigned most_retries =
+      move.restart ? kMigrationsBeforeRestart - attempts_.at(own.guest).failed_migrations - 1
+                   : std::numeric_limits<unsigned>::max();
+  queue_.add_evacuation(own, std::move(spec), most_retries, turn);
 }
 
 // A guest that was stopped to leave has no new host yet, and may take the room that was found for
@@ -160,24 +169,26 @@ void Evacuator::publish_obstacle(GuestId guest, const std::string& obstacle) {
   if (own != nullptr && own->reason != obstacle) table_.change(guest)->reason = obstacle;
 }
 
-void Evacuator::on_migration_failed(const FailedMigration& failed, Instant now) {
+void Evacuator::on_migration_failed(const FailedEvacuation& failed, Instant now) {
   const auto* own = table_.find_held(failed.guest);
-  if (!failed.evacuation || own == nullptr || own->parting) return;
+  if (own == nullptr || own->parting) return;
   const auto move = maintenance_move(board_, table_, *own);
   if (!move) return;
   auto& attempt = attempts_[failed.guest];
   attempt.obstacle = failed.why;
-  if (failed.attempted) ++attempt.failed_migrations;
+  if (failed.cancelled) {
+    attempt.retry_at = now + kPauseAfterCancel;
+    return publish_obstacle(failed.guest, failed.why);
+  }
+  attempt.failed_migrations += failed.sent;
   attempt.retry_at = now + (move->restart ? kPauseBeforeRestart : kEvacuationRetryPause);
   // Otherwise the guest soon leaves by a restart.
-  if (!move->restart || !failed.attempted) publish_obstacle(failed.guest, failed.why);
+  if (!move->restart || failed.sent == 0) publish_obstacle(failed.guest, failed.why);
 }
 
 Instant Evacuator::next_deadline() const {
   auto next = Instant::never();
-  if (!table_.loaded() || !guests_.connected() || !table_.settled() ||
-      in_progress() >= kEvacuationsAtOnce)
-    return next;
+  if (!table_.loaded() || !guests_.connected() || !table_.settled()) return next;
   for (const auto& [guest, attempt] : attempts_) {
     const auto* own = table_.find(guest);
     if (own != nullptr && has_to_go(*own)) next = std::min(next, attempt.retry_at);

@@ -1,11 +1,10 @@
 // Empties this host for its maintenance, and sends guests home after another host's.
 //
-// The host that has a guest orders its migration by itself. A guest that cannot migrate stays,
+// The host that has a guest queues its migration by itself. A guest that cannot migrate stays,
 // unless the operator has allowed a restart: then Stopper yields it, and it starts elsewhere. The
 // tables hold all that there is to know, so any daemon can carry on.
 #pragma once
 
-#include <cstddef>
 #include <map>
 #include <string>
 #include <vector>
@@ -13,7 +12,8 @@
 #include "libha/core/base/timing.hpp"
 #include "libha/core/guests/idle_guests.hpp"
 #include "libha/core/guests/local_guests.hpp"
-#include "libha/core/guests/migrator.hpp"
+#include "libha/core/guests/maintenance_rules.hpp"
+#include "libha/core/guests/migration_queue.hpp"
 #include "libha/core/guests/own_table.hpp"
 #include "libha/core/guests/stopper.hpp"
 #include "libha/core/model/board.hpp"
@@ -27,23 +27,22 @@ class Evacuator {
  public:
   // `can_migrate`: wardom.toml configures live migration.
   Evacuator(const Timing& timing, const Board& board, const Capacity& capacity, OwnTable& table,
-            const LocalGuests& guests, Stopper& stopper, Migrator& migrator, const IdleGuests& idle,
-            bool can_migrate)
+            const LocalGuests& guests, Stopper& stopper, MigrationQueue& queue,
+            const IdleGuests& idle, bool can_migrate)
       : timing_(timing),
         board_(board),
         capacity_(capacity),
         table_(table),
         guests_(guests),
         stopper_(stopper),
-        migrator_(migrator),
+        queue_(queue),
         idle_(idle),
         can_migrate_(can_migrate) {}
 
   // Begins or ends this host's maintenance. false: there is none to end.
   bool set_maintenance(const OperatorAsk& command, Turn& turn);
   void tick(Turn& turn);
-  // Ignores migrations that this class has not begun.
-  void on_migration_failed(const FailedMigration& failed, Instant now);
+  void on_migration_failed(const FailedEvacuation& failed, Instant now);
   void on_lease_ended() { attempts_.clear(); }
 
   Instant next_deadline() const;
@@ -54,14 +53,14 @@ class Evacuator {
   struct Attempt {
     std::string obstacle{};
     Instant retry_at{};
-    int failed_migrations{0};
+    unsigned failed_migrations{0};
   };
 
   bool has_to_go(const GuestEntry& own) const;
-  std::size_t in_progress() const;
   void drop_finished_attempts();
   void drop_finished_maintenance();
   void send_away(GuestId guest, Turn& turn);
+  void queue_migration(const GuestEntry& own, const MaintenanceMove& move, Turn& turn);
   bool a_restart_is_unplaced() const;
   void stop_to_restart(GuestId guest, HostId to, const std::string& obstacle, Turn& turn);
   void publish_obstacle(GuestId guest, const std::string& obstacle);
@@ -72,8 +71,8 @@ class Evacuator {
   OwnTable& table_;
   const LocalGuests& guests_;
   Stopper& stopper_;
-  Migrator& migrator_;
-  const IdleGuests& idle_;
+  MigrationQueue& queue_;
+  const IdleGuests idle_;
   const bool can_migrate_;
   std::map<GuestId, Attempt> attempts_;
 };

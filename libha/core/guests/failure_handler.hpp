@@ -71,7 +71,7 @@ class FailureHandler {
   const LocalGuests& guests_;
   const LateWrites& late_writes_;
   Stopper& stopper_;
-  const IdleGuests& idle_;
+  const IdleGuests idle_;
   const FailurePolicy policy_;
   std::map<GuestId, Watched> watched_;
   InputRevisions scanned_;

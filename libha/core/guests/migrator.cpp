@@ -9,35 +9,28 @@
 #include "libha/core/guests/maintenance_rules.hpp"
 
 namespace wardom::core {
-namespace {
 
-constexpr Duration kEvacuationTimeout = std::chrono::minutes{30};
-// The decider assigns the guest within this time, or its destination is chosen again.
-constexpr Duration kEvacuationAssignTimeout = std::chrono::seconds{10};
-
-}  // namespace
-
-void Migrator::on_request(const MigrateGuest& request, Turn& turn) {
-  const auto reject = [&](std::string why) {
-    reject_request(request.request, 1, std::move(why), turn);
-  };
-  if (!table_.loaded()) return reject("the state volume is not read yet; see `wardomctl status`");
-  if (table_.declared_dead()) return reject("this host's incarnation was declared dead; reboot it");
-  const auto* own = table_.find_held(request.guest);
-  if (own == nullptr) return reject("this host does not hold it");
-  if (const auto no = why_not_migratable(*own); !no.empty()) return reject(own->name + " " + no);
-  if (request.to == table_.self()) return reject(own->name + " is on that host already");
-  if (migrations_.contains(request.guest))
-    return reject(own->name + " is being handed over already; wait for the answer");
-  begin(request, turn.now.at + request.patience, turn.now.at);
+// An assignment that the destination has claimed belongs to an earlier attempt, and ends soon.
+bool Migrator::can_use(const Assignment& assignment) const {
+  const auto* own = table_.find_held(assignment.guest);
+  return own != nullptr && find_assignment(*own, assignment.target) == &assignment &&
+         find_claim(own->guest, assignment.target, assignment.generation) == nullptr;
 }
 
-void Migrator::begin_evacuation(GuestId guest, HostId to, Instant now) {
-  begin({Ticket{}, guest, to, kEvacuationTimeout}, now + kEvacuationAssignTimeout, now);
+void Migrator::begin(const Assignment& assignment, const MigrationSpec& spec, Instant deadline) {
+  auto* own = table_.change(assignment.guest);
+  own->hand_over = HandOver{assignment.target, assignment.generation};
+  record_home(board_, table_, *own);
+  migrations_[assignment.guest] = {Request{assignment.target, spec}, deadline, {}, Offering{}};
 }
 
-void Migrator::begin(const MigrateGuest& request, Instant deadline, Instant now) {
-  migrations_[request.guest] = {request, deadline, {}, Requesting{now}};
+void Migrator::limit(GuestId guest, std::uint64_t rate_mib, Turn& turn) {
+  const auto found = migrations_.find(guest);
+  if (found == migrations_.end()) return;
+  auto& migration = found->second;
+  if (migration.request) migration.request->spec.rate_mib = rate_mib;
+  if (std::holds_alternative<Sending>(migration.step))
+    turn.orders.migration_limits.push_back({guest, rate_mib});
 }
 
 bool Migrator::cancel(GuestId guest, std::string why) {
@@ -56,73 +49,39 @@ void Migrator::adopt_recorded(Instant now) {
 Migrator::Outcome Migrator::advance(GuestId guest, Turn& turn) {
   auto& migration = migrations_.at(guest);
   if (std::holds_alternative<Sent>(migration.step))
-    return await_destination(guest, migration, turn);
+    return await_destination(guest, migration, turn.now.at);
   const auto* own = table_.find(guest);
   if (own == nullptr || !table_.holds(*own)) {
     if (std::holds_alternative<Sending>(migration.step) && own != nullptr)
       order_act(Act::abort_migration, *own, turn);
-    return fail(guest, "this host holds it no more", turn);
+    return fail(guest, "this host holds it no more");
   }
   // After an overdue migration is reported, nobody waits for its end any more.
-  auto overdue = report_overdue(guest, migration, turn);
+  auto overdue = report_overdue(guest, migration, turn.now.at);
   auto failed = take_step(*own, migration, turn);
   return overdue ? std::move(overdue) : std::move(failed);
 }
 
 Migrator::Outcome Migrator::take_step(const GuestEntry& own, Migration& migration, Turn& turn) {
   const GuestId guest = own.guest;
-  if (std::holds_alternative<Requesting>(migration.step))
-    return request_assignment(own, migration, turn);
   if (auto* locating = std::get_if<Locating>(&migration.step)) {
-    if (!own.hand_over) return fail(guest, "wardomd was restarted in the middle of it", turn);
+    if (!own.hand_over) return fail(guest, "wardomd was restarted in the middle of it");
     if (guests_.connected() && !locating->asked && turn.now.at >= locating->next)
       locating->asked = order_act(Act::abort_migration, own, turn).ticket;
     return {};
   }
-  if (!own.hand_over) return fail(guest, "it was given up", turn);
-  const auto why = why_given_up(own, migration, turn.now.at);
+  if (!own.hand_over) return fail(guest, "it was given up");
+  const auto [why, retry] = why_given_up(own, migration, turn.now.at);
   if (auto* sending = std::get_if<Sending>(&migration.step)) {
     if (why.empty() || sending->aborting || turn.now.at < sending->next) return {};
     migration.failure = why;
+    migration.retry = retry;
     sending->aborting = order_act(Act::abort_migration, own, turn).ticket;
     return {};
   }
+  migration.retry = retry;
   if (!why.empty()) return withdraw_offer(guest, why, turn);
   send_if_ready(own, migration, turn);
-  return {};
-}
-
-// First the decider assigns the guest to its destination, by a new generation. Then the own table
-// offers it.
-Migrator::Outcome Migrator::request_assignment(const GuestEntry& own, Migration& migration,
-                                               Turn& turn) {
-  const GuestId guest = own.guest;
-  const HostId to = migration.request->to;
-  if (const auto no = why_not_migratable(own); !no.empty()) return fail(guest, no, turn);
-  if (!migration.cancelled.empty()) return fail(guest, std::string(migration.cancelled), turn);
-  if (migration.is_evacuation() && !maintenance_move(board_, table_, own))
-    return fail(guest, "the maintenance is over", turn);
-  if (turn.now.at >= migration.deadline)
-    return fail(guest,
-                "the decider gave no assignment to " + host_text(to) +
-                    " in time; is it alive, with libvirt and the state volume? see "
-                    "`wardomctl status`",
-                turn);
-  // An assignment that the destination has claimed belongs to an earlier attempt, and ends soon.
-  const auto* assignment = find_assignment(own, to);
-  if (assignment != nullptr && find_claim(guest, to, assignment->generation) == nullptr) {
-    auto* changed = table_.change(guest);
-    changed->hand_over = HandOver{to, assignment->generation};
-    record_home(board_, table_, *changed);
-    if (migration.is_evacuation()) migration.deadline = turn.now.at + migration.request->patience;
-    migration.step = Offering{};
-    return {};
-  }
-  auto& requesting = std::get<Requesting>(migration.step);
-  if (turn.now.at < requesting.ask_at) return {};
-  requesting.ask_at = turn.now.at + kAssignRequestInterval;
-  turn.orders.asks.push_back(
-      {table_.self(), table_.me().incarnation, table_.me().epoch, guest, own.priority, false, to});
   return {};
 }
 
@@ -161,7 +120,11 @@ Migrator::Outcome Migrator::on_done(const ActDone& done, Turn& turn) {
   }
   if (sending->ticket != done.ticket) return {};
   if (done.ok && done.running == Running::no) return yield_sent(done.guest, turn);
-  if (migration.failure.empty()) migration.failure = "libvirt: " + done.error;
+  if (migration.failure.empty()) {
+    migration.failure = "libvirt: " + done.error;
+    migration.retry = done.would_repeat ? Retry::elsewhere : Retry::anywhere;
+    migration.not_converging = done.not_converging;
+  }
   if (!known) {
     migration.step = Locating{std::nullopt, turn.now.at};
     return {};
@@ -193,16 +156,18 @@ Migrator::Outcome Migrator::yield_sent(GuestId guest, Turn& turn) {
   changed->hand_over = HandOver{hand_over.other, hand_over.generation, true};
   auto& migration = migrations_.at(guest);
   migration.step = Sent{};
+  migration.retry = Retry::never;
   turn.note({Severity::notice, "target", table_.self(), guest, RecoveryId{}, Step::none,
              changed->name + ": " + changed->reason});
   if (!migration.request) migrations_.erase(guest);  // nobody waits for it
   return {};
 }
 
-Migrator::Outcome Migrator::await_destination(GuestId guest, Migration& migration, Turn& turn) {
+Migrator::Outcome Migrator::await_destination(GuestId guest, const Migration& migration,
+                                              Instant now) {
   const auto* own = table_.find(guest);
   if (own != nullptr && own->phase != GuestPhase::yielded)
-    return fail(guest, "it was given back to this host since", turn);
+    return fail(guest, "it was given back to this host since");
   const HostId to = migration.request->to;
   const auto* there = own != nullptr && own->hand_over
                           ? find_claim(guest, to, own->hand_over->generation)
@@ -212,62 +177,53 @@ Migrator::Outcome Migrator::await_destination(GuestId guest, Migration& migratio
                           (own == nullptr && newest != nullptr && newest->host == to &&
                            newest->entry->phase == GuestPhase::holding);
   if (held_there) {
-    if (!migration.is_evacuation())
-      turn.orders.replies.push_back({migration.request->request, true, 0, ""});
     migrations_.erase(guest);
-    return {};
+    return MigrationOutcome{guest, true};
   }
   const auto sent_but = "all of it was sent, but " + host_text(to);
   if (there != nullptr && holder_is_dead(board_, *there))
-    return fail(guest, sent_but + " is dead", turn);
+    return fail(guest, sent_but + " is dead");
   if (there != nullptr && there->entry->phase == GuestPhase::refused)
-    return fail(guest, sent_but + " refused it: " + there->entry->reason, turn);
-  if (turn.now.at >= migration.deadline)
-    return fail(guest, sent_but + " has not said yet that it runs", turn);
+    return fail(guest, sent_but + " refused it: " + there->entry->reason);
+  if (now >= migration.deadline)
+    return fail(guest, sent_but + " has not said yet that it runs");
   return {};
 }
 
 // The request is answered when its time is over, even if the outcome is still being found out.
-Migrator::Outcome Migrator::report_overdue(GuestId guest, Migration& migration, Turn& turn) {
+Migrator::Outcome Migrator::report_overdue(GuestId guest, Migration& migration, Instant now) {
   const bool open = std::holds_alternative<Locating>(migration.step) ||
                     (std::holds_alternative<Sending>(migration.step) && !migration.failure.empty());
-  if (!open || !migration.request || turn.now.at < migration.deadline) return {};
-  auto failed = report(guest, migration,
-                       (migration.failure.empty() ? std::string() : migration.failure + "; ") +
-                           "libvirt has not said yet whether it is still here",
-                       turn);
+  if (!open || !migration.request || now < migration.deadline) return {};
   migration.request.reset();
-  return failed;
+  const bool attempted = !migration.failure.empty();
+  return MigrationOutcome{guest, false,
+                          (attempted ? migration.failure + "; " : std::string()) +
+                              "libvirt has not said yet whether it is still here",
+                          Retry::never, attempted};
 }
 
 Migrator::Outcome Migrator::withdraw_offer(GuestId guest, const std::string& why, Turn& turn) {
   // libvirt may answer after the table was read anew, and lacks the entry.
-  if (table_.find(guest) == nullptr) return fail(guest, why, turn);
+  if (table_.find(guest) == nullptr) return fail(guest, why);
   auto* own = table_.change(guest);
   own->hand_over.reset();
   turn.note({Severity::warning, "target", table_.self(), guest, RecoveryId{}, Step::none,
              own->name + " stays here: " + why});
-  return fail(guest, why, turn);
+  return fail(guest, why);
 }
 
-Migrator::Outcome Migrator::fail(GuestId guest, const std::string& why, Turn& turn) {
-  auto failed = report(guest, migrations_.at(guest), why, turn);
+Migrator::Outcome Migrator::fail(GuestId guest, const std::string& why) {
+  const auto& migration = migrations_.at(guest);
+  MigrationOutcome failed{guest, false, why, migration.retry, !migration.failure.empty()};
+  failed.not_converging = migration.not_converging;
   migrations_.erase(guest);
   return failed;
 }
 
-FailedMigration Migrator::report(GuestId guest, const Migration& migration, const std::string& why,
-                                 Turn& turn) {
-  if (migration.request && !migration.is_evacuation())
-    reject_request(migration.request->request, 1, why, turn);
-  return {guest, why, migration.is_evacuation(), !migration.failure.empty()};
-}
-
 void Migrator::on_table_reset(Instant now) {
   for (auto& [guest, migration] : migrations_)
-    if (!std::holds_alternative<Requesting>(migration.step) &&
-        !std::holds_alternative<Sent>(migration.step))
-      migration.step = Locating{std::nullopt, now};
+    if (!std::holds_alternative<Sent>(migration.step)) migration.step = Locating{std::nullopt, now};
 }
 
 // An abort in progress may have been lost with the connection.
@@ -278,18 +234,11 @@ void Migrator::on_libvirt_disconnected() {
   }
 }
 
-void Migrator::on_lease_ended(Turn& turn) {
-  for (const auto& [guest, migration] : migrations_)
-    if (migration.request) reject_for_ended_lease(migration.request->request, turn);
-  migrations_.clear();
-}
-
 void Migrator::hurry(Instant until) {
   for (auto& [guest, migration] : migrations_)
     migration.deadline = std::min(migration.deadline, until);
 }
 
-// Empty: nothing on this host speaks against it.
 std::string Migrator::why_not_migratable(const GuestEntry& own) const {
   if (is_being_stopped(own)) return "is being ended here";
   if (starter_.contains(own.guest)) return "is being claimed here";
@@ -299,24 +248,26 @@ std::string Migrator::why_not_migratable(const GuestEntry& own) const {
   return {};
 }
 
-// For a guest that is offered or being sent. Empty: the migration goes on.
-std::string Migrator::why_given_up(const GuestEntry& own, const Migration& migration,
-                                   Instant now) const {
+// For a guest that is offered or being sent.
+Migrator::Obstacle Migrator::why_given_up(const GuestEntry& own, const Migration& migration,
+                                          Instant now) const {
   const auto& hand_over = *own.hand_over;
   const auto there = host_text(hand_over.other);
-  if (!migration.cancelled.empty()) return migration.cancelled;
-  if (now >= migration.deadline) return "it did not arrive at " + there + " in time";
-  if (is_being_stopped(own)) return "it is being ended here";
-  if (migration.is_evacuation() && std::holds_alternative<Offering>(migration.step) &&
-      !maintenance_move(board_, table_, own))
-    return "the maintenance is over";
+  const bool offering = std::holds_alternative<Offering>(migration.step);
+  if (!migration.cancelled.empty()) return {migration.cancelled};
+  if (now >= migration.deadline) return {"it did not arrive at " + there + " in time"};
+  if (is_being_stopped(own)) return {"it is being ended here"};
+  if (migration.is_evacuation() && offering && !maintenance_move(board_, table_, own))
+    return {"the maintenance is over"};
   if (const auto* claim = find_claim(own.guest, hand_over.other, hand_over.generation)) {
-    if (holder_is_dead(board_, *claim)) return there + " is dead";
-    if (!is_active(claim->entry->phase)) return there + " refused it: " + claim->entry->reason;
-    return {};
+    if (holder_is_dead(board_, *claim)) return {there + " is dead", Retry::elsewhere};
+    if (is_active(claim->entry->phase)) return {};
+    // A host that had accepted the guest refuses it only after a fault, which may have passed.
+    return {there + " refused it: " + claim->entry->reason,
+            offering ? Retry::elsewhere : Retry::anywhere};
   }
   if (board_.leading_decision() != nullptr && find_assignment(own, hand_over.other) == nullptr)
-    return there + " did not claim it, and its assignment was withdrawn";
+    return {there + " did not claim it, and its assignment was withdrawn", Retry::anywhere};
   return {};
 }
 
@@ -350,24 +301,17 @@ std::vector<GuestId> Migrator::guests() const {
   return all;
 }
 
-std::size_t Migrator::evacuations() const {
+std::size_t Migrator::unsent() const {
   return static_cast<std::size_t>(std::ranges::count_if(
-      migrations_, [](const auto& one) { return one.second.is_evacuation(); }));
-}
-
-bool Migrator::any_unsent() const {
-  return std::ranges::any_of(
-      migrations_, [](const auto& one) { return !std::holds_alternative<Sent>(one.second.step); });
+      migrations_, [](const auto& one) { return !std::holds_alternative<Sent>(one.second.step); }));
 }
 
 Instant Migrator::next_deadline() const {
   auto next = Instant::never();
   for (const auto& [guest, migration] : migrations_) {
     const auto& step = migration.step;
-    const auto* requesting = std::get_if<Requesting>(&step);
     const auto* locating = std::get_if<Locating>(&step);
     const auto* sending = std::get_if<Sending>(&step);
-    if (requesting != nullptr) next = std::min({next, requesting->ask_at, migration.deadline});
     if (std::holds_alternative<Offering>(step) || std::holds_alternative<Sent>(step))
       next = std::min(next, migration.deadline);
     if (guests_.connected() && locating != nullptr && !locating->asked)

@@ -1,4 +1,5 @@
-// The source's side of a live migration; the destination's is in Starter.
+// The source's side of one attempt at a live migration; the destination's is in Starter. Requests,
+// replies and further attempts are MigrationQueue's.
 //
 //   source:      holding, hand_over -> libvirt sends it -> yielded, hand_over done
 //   destination: claimed_incoming -> all claims read: hand_over done -> resumed -> holding
@@ -12,6 +13,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
@@ -27,27 +29,39 @@
 
 namespace wardom::core {
 
-// A migration that has failed or run out of time. An operator who asked for it has had the reply.
-struct FailedMigration {
+// Whether another attempt can succeed.
+enum class Retry : std::uint8_t { never, elsewhere, anywhere };
+
+// How an attempt has ended. A failure is also returned when the time is over and the guest is still
+// being located; a second one may follow that.
+struct MigrationOutcome {
   GuestId guest;
-  std::string why;
-  bool evacuation{false};  // begun by begin_evacuation(), and not reported before
+  bool done{false};  // the destination holds the guest
+  std::string why{};
+  Retry retry{Retry::never};
   bool attempted{false};   // libvirt had been told to send the guest
   bool guest_lost{false};  // it is off, though it is wanted running
+  bool not_converging{false};
 };
 
 class Migrator {
  public:
   // The caller has to act on it before it calls this class again.
-  using Outcome = std::optional<FailedMigration>;
+  using Outcome = std::optional<MigrationOutcome>;
 
   Migrator(const Board& board, OwnTable& table, LocalGuests& guests, const Starter& starter,
            const PacemakerGuests& pacemaker)
       : board_(board), table_(table), guests_(guests), starter_(starter), pacemaker_(pacemaker) {}
 
-  void on_request(const MigrateGuest& request, Turn& turn);
-  // A migration for maintenance. It is given up if that ends before the guest is sent.
-  void begin_evacuation(GuestId guest, HostId to, Instant now);
+  // Empty: nothing on this host speaks against it.
+  std::string why_not_migratable(const GuestEntry& own) const;
+  // It lets this host send a guest that it holds, and no earlier attempt has used it.
+  bool can_use(const Assignment& assignment) const;
+  // Offers the guest by an assignment that it can_use(). A migration for maintenance is given up if
+  // that ends before the guest is sent.
+  void begin(const Assignment& assignment, const MigrationSpec& spec, Instant deadline);
+  // A new rate limit in MiB/s; 0: none.
+  void limit(GuestId guest, std::uint64_t rate_mib, Turn& turn);
   // The migration fails with this reason, unless it ends first. false: there is none, or the guest
   // has switched.
   bool cancel(GuestId guest, std::string why);
@@ -59,21 +73,18 @@ class Migrator {
   // The table is loaded again: where a guest is that may have been sent has to be found out.
   void on_table_reset(Instant now);
   void on_libvirt_disconnected();
-  void on_lease_ended(Turn& turn);
+  void on_lease_ended() { migrations_.clear(); }
   // No migration in progress goes on for longer.
   void hurry(Instant until);
 
   bool contains(GuestId guest) const { return migrations_.contains(guest); }
   std::vector<GuestId> guests() const;
-  std::size_t evacuations() const;
-  // Some migration has not come to its yield yet.
-  bool any_unsent() const;
+  // So many migrations have not come to their yield yet.
+  std::size_t unsent() const;
+  bool any_unsent() const { return unsent() > 0; }
   Instant next_deadline() const;
 
  private:
-  struct Requesting {  // an assignment from the decider
-    Instant ask_at;
-  };
   struct Offering {};  // in the own table; the destination is not ready yet
   struct Sending {
     Ticket ticket;
@@ -87,30 +98,37 @@ class Migrator {
     Instant next;
   };
   struct Sent {};  // and yielded; the destination does not hold it yet
+  struct Request {
+    HostId to;
+    MigrationSpec spec;
+  };
   struct Migration {
-    std::optional<MigrateGuest> request;  // none: an earlier daemon's, or already answered
+    std::optional<Request> request;  // none: an earlier daemon's, or its outcome was returned
     Instant deadline{Instant::never()};
     std::string failure{};  // why sending has failed or is aborted
-    std::variant<Requesting, Offering, Sending, Locating, Sent> step;
+    std::variant<Offering, Sending, Locating, Sent> step;
     std::string cancelled{};  // the reason
-    bool is_evacuation() const { return request && request->request == Ticket{}; }
+    Retry retry{Retry::never};
+    bool not_converging{false};
+    bool is_evacuation() const {
+      return request && request->spec.cause == MigrationCause::maintenance;
+    }
+  };
+  struct Obstacle {
+    std::string why;  // empty: the migration goes on
+    Retry retry{Retry::never};
   };
 
-  void begin(const MigrateGuest& request, Instant deadline, Instant now);
   Outcome take_step(const GuestEntry& own, Migration& migration, Turn& turn);
-  Outcome request_assignment(const GuestEntry& own, Migration& migration, Turn& turn);
   void send_if_ready(const GuestEntry& own, Migration& migration, Turn& turn);
-  Outcome await_destination(GuestId guest, Migration& migration, Turn& turn);
-  Outcome report_overdue(GuestId guest, Migration& migration, Turn& turn);
+  Outcome await_destination(GuestId guest, const Migration& migration, Instant now);
+  static Outcome report_overdue(GuestId guest, Migration& migration, Instant now);
   Outcome conclude(const ActDone& done, const std::string& why, Turn& turn);
   Outcome yield_sent(GuestId guest, Turn& turn);
   Outcome withdraw_offer(GuestId guest, const std::string& why, Turn& turn);
-  Outcome fail(GuestId guest, const std::string& why, Turn& turn);
-  static FailedMigration report(GuestId guest, const Migration& migration, const std::string& why,
-                                Turn& turn);
+  Outcome fail(GuestId guest, const std::string& why);
 
-  std::string why_not_migratable(const GuestEntry& own) const;
-  std::string why_given_up(const GuestEntry& own, const Migration& migration, Instant now) const;
+  Obstacle why_given_up(const GuestEntry& own, const Migration& migration, Instant now) const;
   bool is_being_stopped(const GuestEntry& own) const;
   const Assignment* find_assignment(const GuestEntry& own, HostId to) const;
   const Claim* find_claim(GuestId guest, HostId host, Generation generation) const;

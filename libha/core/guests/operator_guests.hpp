@@ -82,7 +82,7 @@ class OperatorGuests {
   ClaimRequests& requests_;
   const Starter& starter_;
   Stopper& stopper_;
-  const IdleGuests& idle_;
+  const IdleGuests idle_;
   Reclaimer& reclaimer_;
   std::map<GuestId, Pending> pending_;
 };

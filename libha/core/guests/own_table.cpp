@@ -63,6 +63,7 @@ bool OwnTable::on_written(const CellWritten& written, Turn& turn) {
 void OwnTable::record_resources() {
   if (offers_ && *offers_ != cell_.wanted().offers) cell_.change().offers = *offers_;
   if (missing_ && *missing_ != cell_.wanted().missing) cell_.change().missing = *missing_;
+  if (link_mib_ && *link_mib_ != cell_.wanted().link_mib) cell_.change().link_mib = *link_mib_;
 }
 
 void OwnTable::keep_level(Level level) {

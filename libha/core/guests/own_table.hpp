@@ -45,7 +45,8 @@ class OwnTable {
   bool on_written(const CellWritten& written, Turn& turn);
   void on_offers(const HostOffers& offers) { offers_ = offers.names; }
   void on_missing(const HostMisses& misses) { missing_ = misses.names; }
-  // Copies what these two have reported into the table.
+  void on_link_rates(const LinkRates& rates) { link_mib_ = rates; }
+  // Copies what these three have reported into the table.
   void record_resources();
   // Rewrites, once, a table that is stored in a format level below the domain's.
   void keep_level(Level level);
@@ -107,6 +108,7 @@ class OwnTable {
   // nullopt: not reported yet, so the stored lists stay.
   std::optional<std::vector<std::string>> offers_;
   std::optional<std::vector<std::string>> missing_;
+  std::optional<LinkRates> link_mib_;
 };
 
 }  // namespace wardom::core

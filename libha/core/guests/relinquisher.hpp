@@ -46,7 +46,7 @@ class Relinquisher {
   const LocalGuests& guests_;
   Starter& starter_;
   Stopper& stopper_;
-  const IdleGuests& idle_;
+  const IdleGuests idle_;
   bool machine_stops_{false};
   bool stops_guests_{false};
   RecoveryId shutdown_;  // shared by all guests that the shutdown stops

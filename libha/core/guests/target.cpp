@@ -21,14 +21,15 @@ Target::Target(const Evidence& evidence, Board& board, const Capacity& capacity,
                settings.isolation),
       pacemaker_(table_, guests_, late_writes_, requests_, starter_, stopper_),
       migrator_(board, table_, guests_, starter_, pacemaker_),
-      idle_(table_, requests_, starter_, migrator_),
+      queue_(table_, guests_, {evidence, board, capacity, table_, settings.migration}, migrator_),
       reaper_(board, table_, guests_, recorder_, starter_),
-      failures_(board, capacity, table_, guests_, late_writes_, stopper_, idle_, settings.failures),
-      evacuator_(evidence.timing(), board, capacity, table_, guests_, stopper_, migrator_, idle_,
+      failures_(board, capacity, table_, guests_, late_writes_, stopper_, idle(),
+                settings.failures),
+      evacuator_(evidence.timing(), board, capacity, table_, guests_, stopper_, queue_, idle(),
                  settings.migrates),
-      relinquisher_(evidence.timing(), board, table_, guests_, starter_, stopper_, idle_),
+      relinquisher_(evidence.timing(), board, table_, guests_, starter_, stopper_, idle()),
       reclaimer_(board, table_, guests_, requests_, starter_),
-      operator_(board, table_, guests_, requests_, starter_, stopper_, idle_, reclaimer_),
+      operator_(board, table_, guests_, requests_, starter_, stopper_, idle(), reclaimer_),
       protection_(board, table_, guests_, requests_, starter_),
       commands_(table_, evacuator_) {}
 
@@ -40,6 +41,7 @@ void Target::tick(bool volume_ok, std::optional<Duration> isolated, Turn& turn) 
   protection_.expire(turn);
   pacemaker_.expire_stops(turn);
   operator_.expire(turn);
+  queue_.expire(turn);
   requests_.tick(starter_.guests(), turn);
 
   // Nothing else is done without the volume and the own table.
@@ -75,6 +77,8 @@ void Target::manage_guests(std::optional<Duration> isolated, Turn& turn) {
   // an unwritten change.
   migrator_.adopt_recorded(turn.now.at);
   for (const GuestId guest : migrator_.guests()) handle(migrator_.advance(guest, turn), turn);
+  queue_.tick(turn);
+  pass_on_failed_evacuations(turn.now.at);
 
   // These three go by which guests are wanted running, so they wait for the recorder. Each takes
   // only idle guests, so the first one wins: a guest that has to leave is not restarted here.
@@ -96,7 +100,8 @@ void Target::give_all_up(bool volume_ok, Turn& turn) {
   protection_.on_lease_ended(turn);
   pacemaker_.on_lease_ended(turn);
   operator_.on_lease_ended(turn);
-  migrator_.on_lease_ended(turn);
+  migrator_.on_lease_ended();
+  queue_.on_lease_ended(turn);
   evacuator_.on_lease_ended();
   commands_.on_lease_ended(turn);
   if (!volume_ok || !table_.begin_release(turn.now.at) || !ensure_loaded(turn)) return;
@@ -118,10 +123,16 @@ bool Target::ensure_loaded(Turn& turn) {
 }
 
 // The evacuator first: it ignores a guest that is being stopped.
-void Target::handle(const Migrator::Outcome& failed, Turn& turn) {
-  if (!failed) return;
-  evacuator_.on_migration_failed(*failed, turn.now.at);
-  if (failed->guest_lost) stopper_.give_up_lost(failed->guest, failed->why, turn);
+void Target::handle(const Migrator::Outcome& outcome, Turn& turn) {
+  if (!outcome) return;
+  queue_.on_outcome(*outcome, turn);
+  pass_on_failed_evacuations(turn.now.at);
+  if (outcome->guest_lost) stopper_.give_up_lost(outcome->guest, outcome->why, turn);
+}
+
+void Target::pass_on_failed_evacuations(Instant now) {
+  for (const auto& failed : queue_.take_failed_evacuations())
+    evacuator_.on_migration_failed(failed, now);
 }
 
 // Only what tick() can act on: a deadline that has passed and stays would spin the loop.
@@ -134,7 +145,8 @@ Instant Target::next_deadline() const {
   next =
       std::min({next, starter_.listing_deadline(), stopper_.next_deadline(),
                 pacemaker_.next_deadline(), migrator_.next_deadline(), failures_.next_deadline(),
-                evacuator_.next_deadline(), reclaimer_.next_deadline(), starter_.next_deadline()});
+                evacuator_.next_deadline(), reclaimer_.next_deadline(), starter_.next_deadline(),
+                queue_.next_deadline()});
   // libvirt's return is an input.
   return guests_.connected() ? std::min(next, reaper_.next_deadline()) : next;
 }

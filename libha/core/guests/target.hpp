@@ -19,6 +19,7 @@
 #include "libha/core/guests/kill_list.hpp"
 #include "libha/core/guests/late_writes.hpp"
 #include "libha/core/guests/local_guests.hpp"
+#include "libha/core/guests/migration_queue.hpp"
 #include "libha/core/guests/migrator.hpp"
 #include "libha/core/guests/operator_guests.hpp"
 #include "libha/core/guests/orphan_reaper.hpp"
@@ -82,22 +83,27 @@ class Target {
     operator_.on_command(command, turn);
   }
   void on_please(const PleaseAssign& please, Turn& turn);
-  void on_cancel_migration(const CancelMigration& cancel, Turn& turn) {
-    const bool found = migrator_.cancel(cancel.guest, "it was cancelled by " + cancel.by);
-    turn.orders.replies.push_back(
-        {cancel.request, found, found ? 0 : 1, found ? "" : "it has no migration to cancel"});
-  }
   void on_migrate_guest(const MigrateGuest& migrate, Turn& turn) {
-    migrator_.on_request(migrate, turn);
+    queue_.on_request(migrate, turn);
+  }
+  void on_cancel_migration(const CancelMigration& cancel, Turn& turn) {
+    queue_.on_cancel(cancel, turn);
+  }
+  void on_conditions(const MigrationConditions& conditions) {
+    table_.on_link_rates(conditions.link_mib);
+    queue_.set_clock(conditions.clock);
   }
 
   // This host shuts down: guests that are off are given up, and with `ends_guests` the others are
   // shut down first.
   void on_machine_stops(bool ends_guests) { relinquisher_.on_machine_stops(ends_guests); }
   // No live migration goes on for longer.
-  void hurry_moves(Instant until) { migrator_.hurry(until); }
+  void hurry_moves(Instant until) { queue_.hurry(until); }
   // The domain has reached this format level.
-  void keep_level(Level level) { table_.keep_level(level); }
+  void keep_level(Level level) {
+    table_.keep_level(level);
+    queue_.set_level(level);
+  }
 
   // `isolated`: for how long this host has been isolated, once that exceeds the isolation delay.
   void tick(bool volume_ok, std::optional<Duration> isolated, Turn& turn);
@@ -129,12 +135,15 @@ class Target {
   const GuestSeen* seen(GuestId guest) const { return guests_.find(guest); }
   const std::map<GuestId, GuestSeen>& all_seen() const { return guests_.all(); }
   std::optional<GuestHere> here(const std::string& guest) const { return kill_list_.locate(guest); }
+  std::vector<QueuedMigration> migration_queue(Instant now) const { return queue_.view(now); }
   std::vector<Problem> problems() const;
 
  private:
+  IdleGuests idle() const { return {table_, requests_, starter_, migrator_}; }
   bool ensure_loaded(Turn& turn);
   void manage_guests(std::optional<Duration> isolated, Turn& turn);
-  void handle(const Migrator::Outcome& failed, Turn& turn);
+  void handle(const Migrator::Outcome& outcome, Turn& turn);
+  void pass_on_failed_evacuations(Instant now);
 
   // Each part uses only parts above it.
   OwnTable table_;
@@ -147,7 +156,7 @@ class Target {
   Stopper stopper_;
   PacemakerGuests pacemaker_;
   Migrator migrator_;
-  IdleGuests idle_;
+  MigrationQueue queue_;
   OrphanReaper reaper_;
   FailureHandler failures_;
   Evacuator evacuator_;

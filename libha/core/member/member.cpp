@@ -38,7 +38,8 @@ Member::Member(MemberSettings settings)
       domain_lock_(settings_.self, settings_.members, settings_.timing, board_),
       quorum_(settings_.self, settings_.members, settings_.timing, board_),
       decider_(std::make_unique<Decider>(evidence_, board_, settings_.placing, settings_.speaks,
-                                         settings_.stay_up, settings_.guard)),
+                                         settings_.stay_up, settings_.guard,
+                                         settings_.guests.migration)),
       target_(std::make_unique<Target>(evidence_, board_, decider_->capacity(), settings_.guests)),
       desk_(std::make_unique<OperatorDesk>(evidence_, board_, *decider_, *target_)),
       scheduler_(std::make_unique<TickScheduler>(settings_.timing)),
@@ -493,6 +494,9 @@ void Member::take(const MigrateGuest& migrate, Turn& turn) {
 void Member::take(const CancelMigration& cancel, Turn& turn) {
   if (accept_change(cancel.request, turn)) target_->on_cancel_migration(cancel, turn);
 }
+void Member::take(const MigrationConditions& conditions, Turn&) {
+  target_->on_conditions(conditions);
+}
 void Member::take(const GuestCommand& command, Turn& turn) {
   if (accept_change(command.request, turn)) target_->on_guest_command(command, turn);
 }
@@ -629,6 +633,10 @@ std::set<std::string> Member::needs() const { return needs_of_guests(board_); }
 const HostTable& Member::own_table() const { return target_->table(); }
 const GuestSeen* Member::seen_here(GuestId guest) const { return target_->seen(guest); }
 const std::map<GuestId, GuestSeen>& Member::all_seen_here() const { return target_->all_seen(); }
+
+std::vector<QueuedMigration> Member::migration_queue(Instant now) const {
+  return target_->migration_queue(now);
+}
 
 std::optional<GuestHere> Member::guest_here(const std::string& guest) const {
   return target_->here(guest);

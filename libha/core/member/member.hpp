@@ -135,6 +135,8 @@ class Member {
   std::set<std::string> needs() const;
   // What this host records of its own guests on the volume, or is about to.
   const HostTable& own_table() const;
+  // The migrations that are asked of this host: those in progress, then the others in their order.
+  std::vector<QueuedMigration> migration_queue(Instant now) const;
   // libvirt's last report of a guest on this host; nullptr: it knows none.
   const GuestSeen* seen_here(GuestId guest) const;
   // The same of all guests that libvirt has reported here.
@@ -183,6 +185,7 @@ class Member {
   void take(const Unprotect& unprotect, Turn& turn);
   void take(const MigrateGuest& migrate, Turn& turn);
   void take(const CancelMigration& cancel, Turn& turn);
+  void take(const MigrationConditions& conditions, Turn& turn);
   void take(const StartGuest& start, Turn& turn);
   void take(const StopGuest& stop, Turn& turn);
   void take(const GuestCommand& command, Turn& turn);

@@ -138,8 +138,8 @@ SteeringOrder Steering::decide(const MigrationProgress& reading, bool new_pass,
   // libvirt may refuse an abort.
   if (!given_up_.empty()) return {.kind = SteeringOrder::Kind::give_up, .why = given_up_};
   if (throttled_at_ && reading.elapsed - *throttled_at_ >= limits_.max_throttle_time)
-    return give_up("it was slowed for " + to_text(limits_.max_throttle_time) + ", by up to " +
-                       std::to_string(reading.throttle_percent) + " %",
+    return give_up("it was slowed for " + wardom::to_text(limits_.max_throttle_time) +
+                       ", by up to " + std::to_string(reading.throttle_percent) + " %",
                    "raise `max_throttle_time`");
   // The limit may have been raised for a rate limit that has changed since.
   const Duration most = max_downtime(rate_mib);
@@ -162,15 +162,17 @@ SteeringOrder Steering::decide(const MigrationProgress& reading, bool new_pass,
   const bool may_be_slowed = limits_.may_throttle && (futile_passes_ < kPassesUntilThrottle ||
                                                       futile_for < kTimeUntilThrottle);
   if (!throttled_at_ && !may_be_slowed && futile_for >= limits_.max_throttle_time)
-    return give_up("it has come no nearer to its end for " + to_text(limits_.max_throttle_time),
-                   limits_.may_throttle ? "" : "set `auto_converge = true`");
+    return give_up(
+        "it has come no nearer to its end for " + wardom::to_text(limits_.max_throttle_time),
+        limits_.may_throttle ? "" : "set `auto_converge = true`");
   return {};
 }
 
 SteeringOrder Steering::raise_downtime(Duration to) {
   downtime_ = to;
   futile_passes_ = 0;
-  action_ = "allowed a pause of " + to_text(std::min(to, downtime_within(limits_.max_pause)));
+  action_ =
+      "allowed a pause of " + wardom::to_text(std::min(to, downtime_within(limits_.max_pause)));
   return {.kind = SteeringOrder::Kind::set_downtime, .downtime = to};
 }
 
@@ -178,8 +180,8 @@ SteeringOrder Steering::give_up(const std::string& reason, const std::string& re
   action_ = limits_.post_copy_follows ? "ended pre-copy for post-copy" : "gave up";
   given_up_ = "the migration does not converge: " + reason + "; " + mib_text(pass_bytes_) +
               " are left to send at " + mib_text(bytes_per_second_) +
-              "/s, which needs a pause of " + to_text(time_to_send(pass_bytes_)) +
-              ", and the guest's budget is " + to_text(limits_.max_pause);
+              "/s, which needs a pause of " + wardom::to_text(time_to_send(pass_bytes_)) +
+              ", and the guest's budget is " + wardom::to_text(limits_.max_pause);
   if (!limits_.post_copy_follows)
     given_up_ += "; give a longer --max-pause, allow post-copy, " +
                  (remedy.empty() ? "" : remedy + " in [migration], ") +

@@ -209,6 +209,7 @@ struct ActDone {
   std::string error;
   bool image_locked{false};  // a start has failed, since somebody holds the lock of an image
   bool not_converging{false};  // a pre-copy job was ended by its steering
+  bool would_repeat{false};    // libvirt refuses this migration, however often it is asked
 };
 
 // A local operator's request, already checked by the runtime (XML, host-local things).
@@ -259,8 +260,8 @@ struct GuestCommand {
   std::string by{};
 };
 
-// The running guest of this host is to go on on that host (migrator.hpp). Answered once it runs
-// there; as failed where it stays here, or when `patience` is over.
+// The running guest of this host is to go on on that host (migration_queue.hpp). Answered once it
+// runs there; as failed where it stays here, or when `patience` is over.
 struct MigrateGuest {
   Ticket request;
   GuestId guest;
@@ -296,6 +297,7 @@ struct PleaseAssign {
   std::int32_t priority{0};
   bool start{false};
   HostId to{kNoHost};  // "I hold it, and it is to go there, live"
+  std::optional<Link> link{};  // of that migration, from format level 2 on
 };
 
 // An operator's word to the whole domain. A daemon takes it from its own socket and carries it to
@@ -353,7 +355,7 @@ using Input =
                  CellWritten, BeatSeen, OtherLevel, PowerSeen, PowerOffTaken, RingMembers,
                  RingQuorum, RingLost, GuestSeen, HypervisorUp, HypervisorDown, GuestDefinition,
                  HostOffers, HostMisses, ActDone, Protect, Unprotect, GuestUp, StartGuest,
-                 StopGuest, GuestCommand, MigrateGuest, CancelMigration,
+                 StopGuest, GuestCommand, MigrateGuest, CancelMigration, MigrationConditions,
                  HookAllowed, PleaseAssign, Load, OperatorAsk,
                  OperatorAnswer, DeviceSet, DeviceLost, RingFormed, VoteTaken, MachineStops,
                  BmcIdentified, OutletAnswer,

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -26,6 +27,33 @@ inline constexpr unsigned kMaxMigrationStreams = 16;
 inline constexpr Duration kLeastMaxPause = std::chrono::milliseconds{10};
 inline constexpr Duration kMostMaxPause = std::chrono::seconds{60};
 
+// A part of each week, in local time.
+struct TimeWindow {
+  std::uint8_t days{0};          // on which it opens; bit 0: Monday
+  std::chrono::minutes opens{};  // after midnight
+  std::chrono::minutes length{};
+  friend bool operator==(const TimeWindow&, const TimeWindow&) = default;
+};
+
+// How a host's local time follows from WallTime.
+struct LocalClock {
+  struct Change {  // such as the begin of daylight saving time
+    WallTime at;
+    std::chrono::seconds utc_offset{};
+    friend bool operator==(const Change&, const Change&) = default;
+  };
+  std::chrono::seconds utc_offset{};
+  std::optional<Change> next_change{};
+  friend bool operator==(const LocalClock&, const LocalClock&) = default;
+};
+
+// What the daemon reads of its host for the queue. It is told again when it changes.
+struct MigrationConditions {
+  LinkRates link_mib{};
+  LocalClock clock{};
+  friend bool operator==(const MigrationConditions&, const MigrationConditions&) = default;
+};
+
 // The [migration] table of wardom.toml, as far as decisions go by it. Rates are MiB/s.
 struct MigrationPolicy {
   Link link{Link::storage};
@@ -43,6 +71,7 @@ struct MigrationPolicy {
   MigrationCompression compression{MigrationCompression::automatic};
   bool post_copy{false};  // for guests that have no setting of their own
   unsigned retries{2};
+  std::vector<TimeWindow> windows{};  // for migrations that are not urgent; none: any time
   Duration verify_timeout{std::chrono::seconds{60}};
 };
 
@@ -58,6 +87,7 @@ struct MigrationSpec {
   std::optional<Link> link{};
   std::uint64_t rate_mib{0};  // at the job's begin; 0: no limit
   std::vector<std::string> copy_disks{};  // target names, such as "vdb", of disks to copy
+  bool in_window{false};                  // not urgent: it begins only in a time window
 };
 
 // A request makes one `queued`, then `began` for each attempt and `retrying` between two, and one
@@ -70,6 +100,17 @@ struct MigrationEvent {
   HostId to{kNoHost};  // kNoHost: not chosen yet
   MigrationSpec spec{};
   std::string why{};  // what it waits for, or why it has failed
+};
+
+// A request in the queue of its guest's host.
+struct QueuedMigration {
+  GuestId guest;
+  std::string name{};
+  HostId to{kNoHost};  // kNoHost: not chosen yet
+  MigrationSpec spec{};
+  std::size_t place{0};     // from 1; 0: an attempt is in progress
+  unsigned attempts{0};     // that have begun
+  std::string waits_for{};  // completes "it waits for"; empty while an attempt is in progress
 };
 
 // A reading of libvirt's job at the source. The last one precedes the job's ActDone.

@@ -39,6 +39,8 @@ inline constexpr std::uint64_t kMaxDisarmedMs = 24 * 3600 * 1000;  // longer: un
 
 enum class Link : std::uint8_t { mgmt = 0, storage = 1 };
 inline constexpr std::size_t kLinks = 2;
+// The speed of a host's interface on each link, in MiB/s; 0: unknown.
+using LinkRates = std::array<std::uint32_t, kLinks>;
 
 // Bit i: the domain's i-th member, members sorted by host id.
 using MemberSet = std::bitset<kMaxDomainHosts>;
@@ -256,6 +258,7 @@ struct Assignment {
   std::vector<Ended> ended;
   RecoveryId recovery;
   std::int32_t priority{0};
+  std::optional<Link> link{};  // of a migration, from format level 2 on
   friend bool operator==(const Assignment&, const Assignment&) = default;
 };
 
@@ -543,6 +546,7 @@ struct HostTable {
   // What it has looked for, since guests of this domain need it, and has not found; sorted.
   std::vector<std::string> missing{};
   std::optional<Maintenance> maintenance{};
+  LinkRates link_mib{};  // from format level 2 on
   friend bool operator==(const HostTable&, const HostTable&) = default;
 };
 

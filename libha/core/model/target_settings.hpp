@@ -2,6 +2,7 @@
 #pragma once
 
 #include "libha/core/model/failures.hpp"
+#include "libha/core/model/migration.hpp"
 #include "libha/core/model/records.hpp"
 
 namespace wardom::core {
@@ -15,6 +16,7 @@ struct TargetSettings {
   FailurePolicy failures;
   unsigned parallel_starts{kMaxParallelStarts};
   bool migrates{false};  // wardom.toml says how hosts reach each other's libvirt
+  MigrationPolicy migration{};
 };
 
 }  // namespace wardom::core

@@ -36,6 +36,7 @@ Script::Script() {
   settings_.with_bmc = {HostId{2}, HostId{3}};
   settings_.seed = 1;
   settings_.guests.migrates = true;
+  settings_.guests.migration.retries = 0;  // a script plays each attempt
   for (HostId host : settings_.members) {
     auto& peer = peers_[host];
     peer.incarnation.number = 5;

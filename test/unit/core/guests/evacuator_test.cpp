@@ -7,7 +7,7 @@ namespace wardom::core::sample {
 namespace {
 
 struct EvacuationRig : GuestsRig {
-  Evacuator evacuator{timing, board, capacity, table, guests, stopper, migrator, idle, true};
+  Evacuator evacuator{timing, board, capacity, table, guests, stopper, queue, idle, true};
 
   void begin_maintenance(Wish wish, std::uint8_t running) {
     std::vector<GuestEntry> entries;
@@ -27,7 +27,9 @@ TEST_CASE_METHOD(EvacuationRig, "two_guests_leave_at_a_time", "[evacuator]") {
   begin_maintenance(Wish::maintain, 3);
   hear_peer();
   evacuator.tick(turn);
-  CHECK(migrator.evacuations() == 2);
+  queue.tick(turn);
+  CHECK(queue.view(now()).size() == 3);
+  CHECK(orders.asks.size() == 2);
 }
 
 TEST_CASE_METHOD(EvacuationRig, "guest_without_a_place_stays_and_its_entry_says_why",
@@ -47,13 +49,13 @@ TEST_CASE_METHOD(EvacuationRig, "guest_that_cannot_migrate_is_stopped_only_if_al
   const auto wish = GENERATE(Wish::maintain, Wish::maintain_by_restart);
   begin_maintenance(wish, 1);
   for (int i = 0; i < 2; ++i)
-    evacuator.on_migration_failed({kWeb, "libvirt: no", true, true}, now());
+    evacuator.on_migration_failed({kWeb, "libvirt: no", 1}, now());
   if (!table.settled()) write();
   pass(evacuator.next_deadline() - now());
   hear_peer();
   evacuator.tick(turn);
   CHECK(entry().parting == (wish == Wish::maintain_by_restart));
-  CHECK(migrator.contains(kWeb) == (wish == Wish::maintain));
+  CHECK(queue.contains(kWeb) == (wish == Wish::maintain));
 }
 
 TEST_CASE_METHOD(EvacuationRig, "ended_maintenance_is_recorded_until_its_guests_are_home",

@@ -192,6 +192,9 @@ struct GuestsWorld {
 };
 
 struct GuestsRig : GuestsWorld {
+  explicit GuestsRig(const MigrationPolicy& migration = {})
+      : queue{table, guests, {evidence, board, capacity, table, migration}, migrator} {}
+
   const Timing& timing{evidence.timing()};
   FailurePolicy policy;
   OwnTable table{evidence, board};
@@ -204,6 +207,7 @@ struct GuestsRig : GuestsWorld {
   Stopper stopper{timing, board, table, guests, late_writes, starter, IsolationResponse::kill};
   PacemakerGuests pacemaker{table, guests, late_writes, requests, starter, stopper};
   Migrator migrator{board, table, guests, starter, pacemaker};
+  MigrationQueue queue;
   IdleGuests idle{table, requests, starter, migrator};
 
   // Begins with this own table, and with libvirt connected.

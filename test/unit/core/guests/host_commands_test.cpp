@@ -7,7 +7,7 @@ namespace wardom::core::sample {
 namespace {
 
 struct CommandRig : GuestsRig {
-  Evacuator evacuator{timing, board, capacity, table, guests, stopper, migrator, idle, true};
+  Evacuator evacuator{timing, board, capacity, table, guests, stopper, queue, idle, true};
   HostCommands commands{table, evacuator};
 
   void set_priority() {

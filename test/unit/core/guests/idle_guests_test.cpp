@@ -9,7 +9,7 @@ TEST_CASE_METHOD(GuestsRig, "guest_with_anything_in_progress_is_not_idle", "[idl
   CHECK(idle.is_idle(entry()));
   SECTION("request") { requests.add_start({kRequest, held_entry(), seconds{1}}, now()); }
   SECTION("stop") { stopper.begin(kWeb, {"test"}); }
-  SECTION("migration") { migrator.begin_evacuation(kWeb, kPeer, now()); }
+  SECTION("migration") { migrator.begin(assigned(Cause::migrate, kSelf, kPeer), {}, now()); }
   CHECK_FALSE(idle.is_idle(entry()));
 }
 

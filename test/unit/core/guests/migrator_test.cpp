@@ -10,12 +10,11 @@ struct MigrationRig : GuestsRig {
   // Takes a migration to host 2 as far as libvirt's call, and returns that call's success.
   ActDone send() {
     load_running();
-    migrator.on_request({kRequest, kWeb, kPeer, seconds{60}}, turn);
-    REQUIRE_FALSE(migrator.advance(kWeb, turn));
-    REQUIRE(orders.asks.size() == 1);
     decision.assignments = {assigned(Cause::migrate, kSelf, kPeer)};
     read();
-    REQUIRE_FALSE(migrator.advance(kWeb, turn));
+    const auto& assignment = board.leading_decision()->assignments.front();
+    REQUIRE(migrator.can_use(assignment));
+    migrator.begin(assignment, {}, now() + seconds{60});
     write();
     REQUIRE_FALSE(migrator.advance(kWeb, turn));
     REQUIRE(orders.acts.empty());  // the destination is not ready
@@ -30,16 +29,15 @@ struct MigrationRig : GuestsRig {
 
 }  // namespace
 
-TEST_CASE_METHOD(MigrationRig, "sent_guest_is_yielded_and_answered_when_held_there", "[migrator]") {
+TEST_CASE_METHOD(MigrationRig, "sent_guest_is_yielded_and_done_when_held_there", "[migrator]") {
   CHECK_FALSE(migrator.on_done(send(), turn));
   CHECK(entry().phase == GuestPhase::yielded);
   CHECK(entry().hand_over == HandOver{kPeer, Generation{4}, true});
   CHECK_FALSE(migrator.any_unsent());
-  CHECK(orders.replies.empty());
+  CHECK_FALSE(migrator.advance(kWeb, turn));
   stored[kPeer].guests[0].phase = GuestPhase::holding;
   read();
-  CHECK_FALSE(migrator.advance(kWeb, turn));
-  CHECK(take_reply().ok);
+  CHECK(migrator.advance(kWeb, turn).value().done);
 }
 
 TEST_CASE_METHOD(MigrationRig, "failed_migration_keeps_the_guest_here", "[migrator]") {
@@ -49,11 +47,11 @@ TEST_CASE_METHOD(MigrationRig, "failed_migration_keeps_the_guest_here", "[migrat
   const auto failed = migrator.on_done(done, turn);
   REQUIRE(failed);
   CHECK(failed->attempted);
-  CHECK_FALSE(failed->evacuation);
+  CHECK(failed->retry == Retry::anywhere);
   CHECK(failed->guest_lost == (done.running == Running::no));
   CHECK(entry().phase == GuestPhase::holding);
   CHECK_FALSE(entry().hand_over);
-  CHECK_FALSE(take_reply().ok);
+  CHECK_FALSE(failed->done);
 }
 
 TEST_CASE_METHOD(MigrationRig, "lost_answer_is_settled_by_an_abort", "[migrator]") {
@@ -77,15 +75,15 @@ TEST_CASE_METHOD(MigrationRig, "migration_fails_after_its_entry_is_gone", "[migr
   REQUIRE(failed);
   CHECK_FALSE(failed->guest_lost);
   CHECK_FALSE(migrator.contains(kWeb));
-  CHECK_FALSE(take_reply().ok);
+  CHECK_FALSE(failed->done);
 }
 
 TEST_CASE_METHOD(MigrationRig, "guest_that_does_not_run_is_not_migrated", "[migrator]") {
   load({held_entry()});
   see(Running::paused);
-  migrator.on_request({kRequest, kWeb, kPeer, seconds{60}}, turn);
+  queue.on_request({kRequest, kWeb, kPeer, seconds{60}}, turn);
   CHECK(mentions(take_reply().text, "does not run"));
-  CHECK_FALSE(migrator.contains(kWeb));
+  CHECK_FALSE(queue.contains(kWeb));
 }
 
 }  // namespace wardom::core::sample

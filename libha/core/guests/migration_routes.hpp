@@ -1,0 +1,55 @@
+// Which way a guest of this host migrates: to which host, over which link, and at what rate.
+// Keeps no state.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "libha/core/detect/evidence.hpp"
+#include "libha/core/guests/own_table.hpp"
+#include "libha/core/migration/budget.hpp"
+#include "libha/core/model/board.hpp"
+#include "libha/core/model/migration.hpp"
+#include "libha/core/placement/capacity.hpp"
+
+namespace wardom::core {
+
+class MigrationRoutes {
+ public:
+  MigrationRoutes(const Evidence& evidence, const Board& board, const Capacity& capacity,
+                  const OwnTable& table, MigrationPolicy policy);
+
+  const MigrationPolicy& policy() const { return policy_; }
+  // The domain's jobs, as far as the volume shows them.
+  MigrationLoad load() const;
+
+  // The planner's choice for a guest that has to go for a maintenance. Hosts in `failed_on`, and
+  // hosts whose budget is used up, are chosen only for want of others. `asked`: jobs that have no
+  // assignment yet, and so take no memory of their targets.
+  Place choose_target(const GuestEntry& own, const std::vector<HostId>& failed_on,
+                      const MigrationLoad& load, const std::vector<MigrationJob>& asked,
+                      Instant now) const;
+  // The decider would assign a guest to it.
+  bool is_fit(HostId host, Instant now) const;
+  // For a request that names no link. `failed`: the link of the last attempt, if that failed.
+  Link choose_link(HostId to, std::optional<Link> failed, Instant now) const;
+  // MiB/s; 0: no limit. `wanted`: the request's own limit, or 0.
+  std::uint64_t rate(const MigrationJob& job, std::uint64_t wanted,
+                     const MigrationLoad& load) const;
+
+ private:
+  void keep_room_for_restarts(const GuestEntry& own, std::vector<Candidate>& hosts) const;
+  std::vector<Seeker> restarts_without_host() const;
+  bool works(Link link, HostId to, Instant now) const;
+  std::uint64_t link_rate(HostId host, Link link) const;
+
+  const Evidence& evidence_;
+  const Board& board_;
+  const Capacity& capacity_;
+  const OwnTable& table_;
+  const MigrationPolicy policy_;
+};
+
+}  // namespace wardom::core
