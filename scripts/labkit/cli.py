@@ -90,6 +90,8 @@ def parser() -> Parser:
     for name in layout.LINKS:
         start.add_argument(f"--{name}-rate", default="off", metavar="MiB/s",
                            help=f"limit of every host's {name} cable, in each direction")
+    start.add_argument("--migration", action="append", default=[], metavar="KEY=VALUE",
+                       help="a line for [migration] of wardom.toml; may be repeated")
     execute = commands.add_parser("exec", help="run a command on a host, as on its console",
                                   description="run a command on a host, as on its console")
     execute.add_argument("host")
@@ -183,6 +185,7 @@ def do_up(arguments: argparse.Namespace) -> int:
         memory_guest.check_rate(lab.dirty_mib_s, "--dirty")
     lab.link_rates = {link: traffic.parse_rate(getattr(arguments, f"{link}_rate"), f"--{link}-rate")
                       for link in layout.LINKS}
+    lab.migration_keys = arguments.migration
     lab.one_home = arguments.one_home
     lab.watchdog = lab.stack == "wardom" and not arguments.no_watchdog
     began = time.monotonic()

@@ -234,6 +234,7 @@ port = 9177
 [migration]
 uri = "qemu+tcp://{address}/system"
 """
+    text += "".join(f"{line}\n" for line in lab.migration_keys)
     if lab.watchdog:
         text += f"""
 [watchdog]

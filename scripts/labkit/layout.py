@@ -106,6 +106,7 @@ class Lab:
     guest_memory_mib: int = 0  # that each guest fills and checks; 0: they only count
     dirty_mib_s: float = 0.0   # at which they begin to rewrite it
     link_rates: dict[str, float] = dataclasses.field(default_factory=dict)  # MiB/s, at first
+    migration_keys: list[str] = dataclasses.field(default_factory=list)  # lines of [migration]
     bmc_protocol: str = "ipmi"  # or "redfish", or "mixed": Redfish for hosts with odd numbers
     pdu: str = ""  # "confirmed" or "unconfirmed": every host has an outlet on each of two PDUs
     bmc_sessions: int = 0  # that each BMC takes; 0: plenty

@@ -14,7 +14,7 @@ import unittest
 from scenario_support import ROOT, Cluster, eventually
 
 # isort: split
-from labkit import memory_guest
+from labkit import memory_guest, migrations
 
 MEMORY_MIB = 16
 LINK_MIB_S = 16
@@ -53,8 +53,7 @@ class MemoryGuest(unittest.TestCase):
         capture = self.cluster.record.dir / "capture.pcap"
         self.cluster.lab("link", "n1", "storage", "capture", str(capture))
         began = time.monotonic()
-        self.cluster.must("n1", "virsh", "migrate", "--live", "g1", "qemu+tcp://10.78.0.2/system",
-                          "--migrateuri", "tcp://10.78.0.2")
+        self.cluster.must("n1", *migrations.virsh_migrate(self.cluster.record, "g1", "n2"))
         self.assertGreater(time.monotonic() - began, 0.9 * (MEMORY_MIB - 1) / LINK_MIB_S)
         counts = json.loads(self.cluster.lab("link", "n1", "storage", "capture", "off", "--json"))
         self.assertGreater(counts["packets"], 0)
