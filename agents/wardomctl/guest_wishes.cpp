@@ -56,6 +56,17 @@ void put_rules(const CLI::App& command, const WishOptions& options, json::object
   if (!options.up_when.empty()) request["up_when"] = options.up_when;
 }
 
+void add_migration_settings(CLI::App& command, WishOptions& options) {
+  command.add_option("--max-pause", options.max_pause,
+                     "The longest pause that a live migration may aim for, as 300ms; default: "
+                     "migration.max_pause of wardom.toml");
+  command
+      .add_option("--post-copy", options.post_copy,
+                  "Whether it may migrate by post-copy; default: migration.post_copy of "
+                  "wardom.toml")
+      ->check(CLI::IsMember({"on", "off", "default"}));
+}
+
 }  // namespace
 
 void add_wish_options(CLI::App& command, WishOptions& options) {
@@ -64,6 +75,7 @@ void add_wish_options(CLI::App& command, WishOptions& options) {
       ->check(CLI::Range(-kPriorityLimit, kPriorityLimit));
   add_failure_options(command, options);
   add_rules(command, options);
+  add_migration_settings(command, options);
 }
 
 void put_wishes(const CLI::App& command, const WishOptions& options, json::object& request) {
@@ -71,6 +83,8 @@ void put_wishes(const CLI::App& command, const WishOptions& options, json::objec
   if (!options.isolation.empty()) request["isolation"] = options.isolation;
   put_failures(options, request);
   put_rules(command, options, request);
+  if (!options.max_pause.empty()) request["max_pause"] = options.max_pause;
+  if (!options.post_copy.empty()) request["post_copy"] = options.post_copy;
 }
 
 }  // namespace wardom::ctl

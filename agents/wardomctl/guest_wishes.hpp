@@ -1,5 +1,5 @@
 // The options that `guest protect` and `guest set` share: what becomes of a guest that fails,
-// where it goes, and when it starts.
+// where it goes, when it starts, and how it migrates.
 #pragma once
 
 #include <CLI/CLI.hpp>
@@ -19,6 +19,8 @@ struct WishOptions {
   std::array<std::string, kFailures> on_failure;          // by Failure; empty: not given
   std::map<std::string, std::vector<std::string>> rules;  // by their key in the request
   std::string up_when;                                    // empty: not given
+  std::string max_pause;                                  // empty: not given
+  std::string post_copy;                                  // empty: not given
 };
 
 // All but --isolation, whose words differ.

@@ -1,7 +1,7 @@
 # What wardomd answers: the commands of its sockets, their JSON views, and the metrics.
 wardom_layer(api
   SOURCES commands.cpp foresight.cpp guest_rules.cpp metrics.cpp metrics_server.cpp
-          pacemaker_desk.cpp report_desk.cpp views.cpp
+          migration_settings.cpp pacemaker_desk.cpp report_desk.cpp views.cpp
           timeline.cpp why.cpp
           flap_watch.cpp host_problems.cpp host_reports.cpp link_problems.cpp overview.cpp
           problems.cpp wording.cpp

@@ -5,6 +5,7 @@
 #include <boost/outcome/try.hpp>
 
 #include "libha/api/guest_names.hpp"
+#include "libha/api/migration_settings.hpp"
 #include "libha/api/request_fields.hpp"
 #include "libha/config/values.hpp"
 #include "libha/core/model/failures.hpp"
@@ -229,6 +230,7 @@ Result<GuestWishes> changed_wishes(const Sight& sight, const std::string& guest,
   BOOST_OUTCOME_TRY(auto rules, changed_rules(sight, guest, wishes.rules, request));
   wishes.rules = std::move(rules);
   BOOST_OUTCOME_TRY(change_order(sight, guest, wishes, request));
+  BOOST_OUTCOME_TRY(change_migration(request, sight.loop.member().level(), wishes.migration));
   return wishes;
 }
 
@@ -263,6 +265,8 @@ std::bitset<core::GuestChange::kParts> named_parts(const json::object& request) 
   look(GuestChange::kLabels, "labels");
   look(GuestChange::kAfter, "after");
   look(GuestChange::kUpWhen, "up_when");
+  look(GuestChange::kMaxPause, "max_pause");
+  look(GuestChange::kPostCopy, "post_copy");
   return named;
 }
 

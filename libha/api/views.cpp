@@ -9,6 +9,7 @@
 
 #include "libha/api/guest_names.hpp"
 #include "libha/api/guest_rules.hpp"
+#include "libha/api/migration_settings.hpp"
 #include "libha/api/host_problems.hpp"
 #include "libha/api/overview.hpp"
 #include "libha/api/problems.hpp"
@@ -530,6 +531,7 @@ Result<json::value> guest_show(const Sight& sight, const std::string& guest) {
     shown["after"] = after;
     shown["up_when"] = to_text(entry.up_when);
     shown["up"] = entry.up;
+    show_migration(entry.migration, shown);
     shown["home"] = names.host(entry.home.host);
     shown["needs"] = json::value_from(entry.needs);
     shown["problems"] = problem_list(domain_problems(sight), false, entry.name);

@@ -151,19 +151,19 @@ bool in_order(const std::vector<LyingBmc>& liars) {
   });
 }
 
-void write(Writer& out, const std::vector<WishesOf>& list) {
+void write(Writer& out, const std::vector<WishesOf>& list, Level level) {
   out.u16(static_cast<std::uint16_t>(list.size()));
   for (const auto& one : list) {
     out.bits(one.guest);
-    write(out, one.wishes);
+    write(out, one.wishes, level);
   }
 }
 
-std::vector<WishesOf> read_list_of_wishes(Reader& in) {
+std::vector<WishesOf> read_list_of_wishes(Reader& in, Level level) {
   std::vector<WishesOf> list(in.count16(kMaxWishes, 16 + kWishesLeast));
   for (auto& one : list) {
     one.guest = GuestId{in.bits()};
-    one.wishes = read_wishes(in);
+    one.wishes = read_wishes(in, level);
     if (one.guest.is_zero()) in.fail();
   }
   return list;
@@ -343,7 +343,7 @@ Result<Bytes> encode_decision(const Decision& decision, std::size_t capacity) {
   out.u8(static_cast<std::uint8_t>(decision.groups.size()));
   for (const auto& group : decision.groups) write(out, group);
   write(out, decision.lying_bmcs);
-  write(out, decision.wishes);
+  write(out, decision.wishes, decision.level);
   out.u16(decision.guardian.value);
   out.flag(decision.looks_back);
   write(out, decision.takeovers);
@@ -375,7 +375,7 @@ Result<Decision> decode_decision(View payload, Level level) {
   for (std::size_t i = 0; i < groups && !in.failed(); ++i)
     decision.groups.push_back(read_group(in));
   decision.lying_bmcs = read_liars(in);
-  decision.wishes = read_list_of_wishes(in);
+  decision.wishes = read_list_of_wishes(in, level);
   decision.guardian = DomainId{in.u16()};
   decision.looks_back = in.flag();
   decision.takeovers = read_takeovers(in);

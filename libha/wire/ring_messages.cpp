@@ -49,7 +49,7 @@ Bytes body(const core::OperatorAsk& ask) {
   if (ask.wish == core::Wish::set_guest) {
     out.bits(ask.guest);
     out.u16(static_cast<std::uint16_t>(ask.change.named.to_ulong()));
-    write(out, ask.change.to);
+    write(out, ask.change.to, ask.change.needs_second_level() ? kSecondLevel : kFirstLevel);
   }
   return out.take();
 }
@@ -136,7 +136,9 @@ Bytes body(const HostReport& report) { return encode_host_report(report); }
 MessageKind kind_of(const HostReport&) { return kHostReportKind; }
 MessageKind kind_of(const core::PleaseAssign&) { return kPleaseAssignKind; }
 MessageKind kind_of(const StepMessage&) { return kStepKind; }
-MessageKind kind_of(const core::OperatorAsk&) { return kOperatorAskKind; }
+MessageKind kind_of(const core::OperatorAsk& ask) {
+  return ask.change.needs_second_level() ? kSecondOperatorAskKind : kOperatorAskKind;
+}
 MessageKind kind_of(const core::OperatorAnswer&) { return kOperatorAnswerKind; }
 MessageKind kind_of(const KeyWord&) { return kKeyWordKind; }
 MessageKind kind_of(const DeviceAsk&) { return kDeviceAskKind; }
@@ -175,7 +177,7 @@ StepMessage read_step(Reader& in) {
   return step;
 }
 
-core::OperatorAsk read_ask(Reader& in) {
+core::OperatorAsk read_ask(Reader& in, MessageKind kind) {
   core::OperatorAsk ask;
   ask.from = HostId{in.u16()};
   ask.request = Ticket{in.u64()};
@@ -191,8 +193,9 @@ core::OperatorAsk read_ask(Reader& in) {
     const auto named = in.u16();
     if (named >> core::GuestChange::kParts != 0) in.fail();
     ask.change.named = named;
-    ask.change.to = read_wishes(in);
+    ask.change.to = read_wishes(in, first_level_of_kind(kind));
   }
+  if (kind_of(ask) != kind) in.fail();
   return ask;
 }
 
@@ -302,8 +305,8 @@ Result<RingMessage> decode_ring_message(const Key& key, View sealed) {
     message = read_host_report(in);
   else if (opened.value().kind == kStepKind)
     message = read_step(in);
-  else if (opened.value().kind == kOperatorAskKind)
-    message = read_ask(in);
+  else if (opened.value().kind == kOperatorAskKind || opened.value().kind == kSecondOperatorAskKind)
+    message = read_ask(in, opened.value().kind);
   else if (opened.value().kind == kOperatorAnswerKind)
     message = read_operator_answer(in);
   else if (opened.value().kind == kKeyWordKind)

@@ -6,6 +6,8 @@
 #include <new>
 #include <string_view>
 
+#include "libha/core/base/second_level.hpp"
+#include "libha/wire/local_disks.hpp"
 #include "libha/wire/wishes.hpp"
 
 namespace wardom::wire {
@@ -21,7 +23,7 @@ constexpr int kSmallTableLevel = -1;
 constexpr std::size_t kGuestLeast = kWishesLeast + 16 + 2 + 8 + 1 + 8 + 24 + 4 + 4 + 2 + 11 + 1 +
                                     10 + 8 + 4 + 8 + 16 + 8 + 2 + 2 + 2 + 4;
 
-void write(Writer& out, const GuestEntry& g) {
+void write(Writer& out, const GuestEntry& g, Level level) {
   out.bits(g.guest);
   out.text16(g.name);
   out.u64(g.generation.value);
@@ -50,12 +52,13 @@ void write(Writer& out, const GuestEntry& g) {
   out.text16(std::string_view(g.reason).substr(0, kMaxReasonBytes));
   out.u16(static_cast<std::uint16_t>(g.waived.size()));
   for (const auto& w : g.waived) out.text16(w);
-  write(out, static_cast<const GuestWishes&>(g));
+  write(out, static_cast<const GuestWishes&>(g), level);
+  if (level >= kSecondLevel) write_local_disks(out, g.local_disks);
   write_words(out, g.needs);
   out.text32(g.xml);
 }
 
-GuestEntry read_guest(Reader& in) {
+GuestEntry read_guest(Reader& in, Level level) {
   GuestEntry g;
   g.guest = GuestId{in.bits()};
   g.name = in.text16(kMaxGuestNameBytes);
@@ -86,7 +89,8 @@ GuestEntry read_guest(Reader& in) {
   g.reason = in.text16(kMaxReasonBytes);
   g.waived.resize(in.count16(kMaxWaived, 2));
   for (auto& w : g.waived) w = in.text16(kMaxWaivedBytes);
-  static_cast<GuestWishes&>(g) = read_wishes(in);
+  static_cast<GuestWishes&>(g) = read_wishes(in, level);
+  if (level >= kSecondLevel) g.local_disks = read_local_disks(in);
   g.needs = read_words(in, kMaxNeeds, kMaxOfferBytes);
   g.xml = in.text32(kMaxGuestXmlBytes);
   if (g.guest.is_zero()) in.fail();
@@ -122,6 +126,7 @@ std::string fault_of(const GuestEntry& g) {
     if (w.size() > kMaxWaivedBytes) return "waives a thing whose name exceeds 1024 bytes";
   if (auto fault = wire::fault_of(static_cast<const GuestWishes&>(g)); !fault.empty())
     return fault;
+  if (!fits(g.local_disks)) return "has more than 32 local disks, or one with too long a name";
   if (!within(g.needs, kMaxNeeds, kMaxOfferBytes))
     return "needs more than 64 things, or one whose name exceeds 255 bytes";
   return {};
@@ -163,7 +168,7 @@ Result<Bytes> TablePacker::encode(const HostTable& table, std::size_t capacity, 
   for (const auto& g : table.guests) {
     if (auto fault = fault_of(g); !fault.empty())
       return failure("host table: guest " + g.name + " " + fault);
-    write(plain, g);
+    write(plain, g, level);
   }
   if (!within(table.offers, kMaxOffers, kMaxOfferBytes))
     return failure("host table: more than " + std::to_string(kMaxOffers) +
@@ -204,7 +209,8 @@ Result<HostTable> TablePacker::decode(View payload, Level level) {
   Reader in(plain);
   HostTable table;
   const auto guests = in.count16(kMaxGuestsPerHost, kGuestLeast);
-  for (std::size_t i = 0; i < guests && !in.failed(); ++i) table.guests.push_back(read_guest(in));
+  for (std::size_t i = 0; i < guests && !in.failed(); ++i)
+    table.guests.push_back(read_guest(in, level));
   table.offers = read_words(in, kMaxOffers, kMaxOfferBytes);
   table.missing = read_words(in, kMaxMissing, kMaxOfferBytes);
   table.maintenance = read_maintenance(in);

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "libha/core/base/second_level.hpp"
+#include "libha/core/model/migration.hpp"
+
 namespace wardom::wire {
 namespace {
 
@@ -26,6 +29,23 @@ std::vector<HostId> read_hosts(Reader& in) {
   return hosts;
 }
 
+bool within_limits(const MigrationSettings& settings) {
+  const auto pause = settings.max_pause.value_or(core::kLeastMaxPause);
+  return pause >= core::kLeastMaxPause && pause <= core::kMostMaxPause;
+}
+
+void write_migration(Writer& out, const MigrationSettings& settings) {
+  out.u32(static_cast<std::uint32_t>(whole_ms(settings.max_pause.value_or(Duration::zero()))));
+  write_optional(out, settings.post_copy);
+}
+MigrationSettings read_migration(Reader& in) {
+  MigrationSettings settings;
+  if (const auto ms = in.u32(); ms != 0) settings.max_pause = std::chrono::milliseconds{ms};
+  settings.post_copy = read_optional(in, true);
+  if (!within_limits(settings)) in.fail();
+  return settings;
+}
+
 }  // namespace
 
 void write_words(Writer& out, const std::vector<std::string>& words) {
@@ -45,7 +65,7 @@ bool within(const std::vector<std::string>& words, std::size_t most, std::size_t
   });
 }
 
-void write(Writer& out, const GuestWishes& wishes) {
+void write(Writer& out, const GuestWishes& wishes, Level level) {
   out.i32(wishes.priority);
   write_optional(out, wishes.isolation);
   for (const auto& response : wishes.on_failure) write_optional(out, response);
@@ -58,9 +78,10 @@ void write(Writer& out, const GuestWishes& wishes) {
   out.u8(static_cast<std::uint8_t>(wishes.up_when.sign));
   out.u16(wishes.up_when.number);
   out.text8(wishes.up_when.address);
+  if (level >= kSecondLevel) write_migration(out, wishes.migration);
 }
 
-GuestWishes read_wishes(Reader& in) {
+GuestWishes read_wishes(Reader& in, Level level) {
   constexpr std::size_t kGuestIdBytes = 16;
   GuestWishes wishes;
   wishes.priority = in.i32();
@@ -76,6 +97,7 @@ GuestWishes read_wishes(Reader& in) {
   wishes.up_when.sign = in.enumeration(UpSign::port);
   wishes.up_when.number = in.u16();
   wishes.up_when.address = in.text8(kMaxAddressBytes);
+  if (level >= kSecondLevel) wishes.migration = read_migration(in);
   return wishes;
 }
 
@@ -90,6 +112,7 @@ std::string fault_of(const GuestWishes& wishes) {
     return "has more than 16 groups or labels, or one of more than 64 bytes";
   if (wishes.after.size() > kMaxAfter) return "starts after more than 16 guests";
   if (wishes.up_when.address.size() > kMaxAddressBytes) return "is up by no IP address";
+  if (!within_limits(wishes.migration)) return "has a pause budget outside 10 ms to 60 s";
   return {};
 }
 

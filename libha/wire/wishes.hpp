@@ -14,8 +14,8 @@ inline constexpr std::int32_t kMaxPriority = 1000;
 // Bytes of one at least.
 inline constexpr std::size_t kWishesLeast = 4 + 1 + kFailures + 4 * 2 + 2 + 1 + 2 + 1;
 
-void write(Writer& out, const GuestWishes& wishes);
-GuestWishes read_wishes(Reader& in);
+void write(Writer& out, const GuestWishes& wishes, Level level);
+GuestWishes read_wishes(Reader& in, Level level);
 // Which limit they exceed, as the rest of a sentence; empty: none.
 std::string fault_of(const GuestWishes& wishes);
 

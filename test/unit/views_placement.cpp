@@ -5,6 +5,7 @@
 #include "libha/api/foresight.hpp"
 #include "libha/api/guest_requests.hpp"
 #include "libha/api/guest_rules.hpp"
+#include "libha/api/migration_settings.hpp"
 #include "libha/probe/load.hpp"
 #include "test/unit/views_fixture.hpp"
 
@@ -123,6 +124,35 @@ TEST_CASE("guests_start_after_others_and_never_in_a_circle") {
   CHECK(wishes(0, after(0)).error().message == "after names the guest itself");
   CHECK(wishes(0, {{"after", json::array{"nobody"}}}).error().message ==
         "after names nobody, and no protected guest is called so; `wardomctl guest list`");
+}
+
+TEST_CASE("migration_settings_are_recorded_shown_and_reset") {
+  Guests g;
+  const auto set = [&](const json::object& request) {
+    const auto wishes = daemon::changed_wishes(g.sight(), g.name(0), {}, request);
+    REQUIRE(wishes.has_value());
+    g.change(0, {wishes.value(), daemon::named_parts(request)});
+    g.two.run(sim::ms(1000));
+    const auto shown = daemon::guest_show(g.sight(), g.name(0)).value();
+    return json::array{shown.at("max_pause_ms"), shown.at("post_copy")};
+  };
+  CHECK(set({{"max_pause", "300ms"}}) == json::array{300, nullptr});
+  CHECK(set({{"post_copy", "off"}}) == json::array{300, false});
+  CHECK(set({{"max_pause", "default"}, {"post_copy", "on"}}) == json::array{nullptr, true});
+  CHECK(set({{"post_copy", "default"}}) == json::array{nullptr, nullptr});
+}
+
+TEST_CASE("bad_migration_settings_are_refused_with_the_reason") {
+  const auto refusal = [](const json::object& request, Level level = Level{2}) {
+    MigrationSettings settings;
+    const auto changed = daemon::change_migration(request, level, settings);
+    return changed ? "" : changed.error().message;
+  };
+  for (const auto& pause : json::array{"0ms", "9ms", "61s", "soon", 300})
+    CHECK(refusal({{"max_pause", pause}}).starts_with("max_pause is a time from 10"));
+  CHECK(refusal({{"post_copy", "yes"}}) == "post_copy is on, off or default");
+  CHECK(refusal({{"post_copy", "on"}}, Level{1}).find("format level 2") != std::string::npos);
+  CHECK(refusal({{"priority", 1}}, Level{1}).empty());
 }
 
 TEST_CASE("of_two_changes_at_a_time_both_come_to_stand") {

@@ -419,6 +419,47 @@ TEST_CASE("table_round_trip_and_refusals") {
   REQUIRE(decode_table(encode_table(HostTable{}, kRoom).value()).has_value());
 }
 
+TEST_CASE("migration_settings_and_local_disks_are_stored_from_level_2_on") {
+  HostTable plain;
+  plain.guests = {samples::guest(1)};
+  auto table = plain;
+  auto& guest = table.guests[0];
+  guest.migration = {std::chrono::milliseconds{300}, GENERATE(false, true)};
+  guest.local_disks = {HostId{2},
+                       Generation{3},
+                       Generation{4},
+                       {{"vdb", "/srv/b", DiskImage::Format::qcow2, 1ULL << 40, 5, 6, 7, 0640}},
+                       {{HostId{1}, Generation{3}}}};
+  CHECK(decode_table(encode_table(table, kRoom).value()).value() == table);
+  CHECK(encode_table(table, kRoom, kFirstLevel).value() ==
+        encode_table(plain, kRoom, kFirstLevel).value());
+  Decision decision;
+  decision.version = LockVersion{9};
+  decision.level = Level{2};
+  decision.wishes = {{guest.guest, guest}};
+  CHECK(decode_decision(encode_decision(decision, kRoom).value(), Level{2}).value() == decision);
+  guest.migration.max_pause = std::chrono::seconds{61};
+  CHECK_FALSE(encode_table(table, kRoom));
+  guest.migration = {};
+  guest.local_disks.images.resize(kMaxCopiedDisks + 1);
+  CHECK_FALSE(encode_table(table, kRoom));
+}
+
+TEST_CASE("only_a_change_of_migration_settings_needs_level_2_on_the_ring") {
+  const Key key(std::array<std::uint8_t, kKeyBytes>{7, 7});
+  core::OperatorAsk ask;
+  ask.wish = core::Wish::set_guest;
+  ask.change.to.migration = {std::chrono::seconds{2}, true};
+  ask.change.named.set(core::GuestChange::kUpWhen);
+  CHECK(first_level_of(ask) == kFirstLevel);
+  ask.change.named.set(core::GuestChange::kPostCopy);
+  CHECK(first_level_of(ask) == Level{2});
+  const auto asked = decode_ring_message(key, encode_ring_message(key, ask));
+  REQUIRE(asked);
+  CHECK(std::get<core::OperatorAsk>(asked.value()).change.to == ask.change.to);
+  CHECK(std::get<core::OperatorAsk>(asked.value()).change.named == ask.change.named);
+}
+
 TEST_CASE("table_keeps_every_isolation_response") {
   for (auto response : {std::optional<IsolationResponse>{}, std::optional{IsolationResponse::leave},
                         std::optional{IsolationResponse::shutdown},

@@ -16,6 +16,8 @@ void GuestChange::make(GuestWishes& wishes) const {
   take(kLabels, wishes.rules.labels, to.rules.labels);
   take(kAfter, wishes.after, to.after);
   take(kUpWhen, wishes.up_when, to.up_when);
+  take(kMaxPause, wishes.migration.max_pause, to.migration.max_pause);
+  take(kPostCopy, wishes.migration.post_copy, to.migration.post_copy);
 }
 
 }  // namespace wardom::core

@@ -21,6 +21,8 @@ struct GuestChange {
     kLabels,
     kAfter,
     kUpWhen,
+    kMaxPause,  // this and the next ones need format level 2
+    kPostCopy,
     kParts,
   };
   GuestWishes to;
@@ -28,6 +30,7 @@ struct GuestChange {
 
   // All of them.
   static GuestChange whole(GuestWishes to) { return {std::move(to), std::bitset<kParts>().set()}; }
+  bool needs_second_level() const { return (named >> kMaxPause).any(); }
   void make(GuestWishes& wishes) const;
 };
 

@@ -88,6 +88,7 @@ struct MigrationSpec {
   std::uint64_t rate_mib{0};  // at the job's begin; 0: no limit
   std::vector<std::string> copy_disks{};  // target names, such as "vdb", of disks to copy
   bool in_window{false};                  // not urgent: it begins only in a time window
+  std::vector<DiskImage> copy_images{};   // the same disks
 };
 
 // A request makes one `queued`, then `began` for each attempt and `retrying` between two, and one

@@ -26,6 +26,8 @@ inline constexpr std::size_t kMaxOffers = 2048;    // of one host
 inline constexpr std::size_t kMaxOfferBytes = 255; // of a need or offer
 inline constexpr std::size_t kMaxMissing = 1024;   // needs of others' guests that a host names
 inline constexpr std::size_t kMaxAfter = 16;       // guests that one guest starts after
+inline constexpr std::size_t kMaxCopiedDisks = 32;  // of one guest
+inline constexpr std::size_t kMaxDiskPathBytes = 1000;
 inline constexpr std::size_t kMaxAddressBytes = 45;  // of an IPv4 or IPv6 address, as a text
 inline constexpr std::size_t kMaxWishes = 32;      // in one decision
 inline constexpr std::size_t kMaxTakeovers = 16;   // in one decision
@@ -311,6 +313,13 @@ inline constexpr std::size_t kFailures = 3;
 enum class FailureResponse : std::uint8_t { leave = 0, restart = 1, elsewhere = 2, resume = 3 };
 using FailureResponses = std::array<std::optional<FailureResponse>, kFailures>;
 
+// A guest's own settings for live migration; none: as the holder's wardom.toml says. Level 2.
+struct MigrationSettings {
+  std::optional<Duration> max_pause{};
+  std::optional<bool> post_copy{};
+  friend bool operator==(const MigrationSettings&, const MigrationSettings&) = default;
+};
+
 // What its operator has said of a guest.
 struct GuestWishes {
   std::int32_t priority{0};                    // higher starts first; -1000..1000
@@ -319,6 +328,7 @@ struct GuestWishes {
   GuestRules rules;
   std::vector<GuestId> after;                  // it starts once these are up (waves.hpp)
   UpWhen up_when;
+  MigrationSettings migration{};
   friend bool operator==(const GuestWishes&, const GuestWishes&) = default;
 };
 
@@ -472,6 +482,38 @@ struct Home {
   friend bool operator==(const Home&, const Home&) = default;
 };
 
+// An image file that is not shared, as a migration's target has to create it.
+struct DiskImage {
+  enum class Format : std::uint8_t { raw = 0, qcow2 = 1 };
+  std::string target;  // such as "vdb"
+  std::string path;
+  Format format{Format::raw};
+  std::uint64_t capacity{0};  // bytes that the guest sees
+  std::uint64_t space{0};     // bytes that a copy takes
+  std::uint32_t uid{0};
+  std::uint32_t gid{0};
+  std::uint16_t mode{0};
+  friend bool operator==(const DiskImage&, const DiskImage&) = default;
+};
+
+// A host that had a guest's current images until it sent them on.
+struct StaleCopy {
+  HostId host;
+  Generation generation;  // by which it held the guest last
+  friend bool operator==(const StaleCopy&, const StaleCopy&) = default;
+};
+
+// Which host has a guest's current images, from the first migration that copies them on
+// (core/model/local_disks.hpp). Level 2.
+struct LocalDisks {
+  HostId host;         // kNoHost: nothing is recorded
+  Generation since;    // by which the guest was held when this record began
+  Generation offered;  // of the newest hand-over that was to copy them
+  std::vector<DiskImage> images{};
+  std::vector<StaleCopy> stale{};  // each host once
+  friend bool operator==(const LocalDisks&, const LocalDisks&) = default;
+};
+
 // One protected guest in its host's table.
 struct GuestEntry : GuestWishes {
   GuestId guest;
@@ -506,6 +548,7 @@ struct GuestEntry : GuestWishes {
   WallTime since;                 // of the phase
   std::string reason;             // why refused or yielded, for people, at most 500 bytes
   std::vector<std::string> waived;  // host-local things that the operator accepted by name
+  LocalDisks local_disks{};
   std::string xml;                // full libvirt XML, inactive, secrets included
   friend bool operator==(const GuestEntry&, const GuestEntry&) = default;
 };
