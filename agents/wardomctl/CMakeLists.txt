@@ -16,7 +16,7 @@ target_link_libraries(wardomctl PRIVATE wardom_fence_agent)
 set(root ${CMAKE_BINARY_DIR}/layers/wardomctl)
 file(MAKE_DIRECTORY ${root}/agents)
 file(CREATE_LINK ${CMAKE_CURRENT_SOURCE_DIR} ${root}/agents/wardomctl SYMBOLIC)
-target_sources(wardomctl PRIVATE fencer_facts.cpp)
+target_sources(wardomctl PRIVATE fencer_facts.cpp print_dry_run.cpp)
 target_include_directories(wardomctl PRIVATE ${root})
 target_compile_definitions(wardomctl PRIVATE WARDOM_VERSION="${PROJECT_VERSION}")
 target_link_libraries(wardomctl PRIVATE wardom_config wardom_control_client wardom_corosync_conf wardom_disk

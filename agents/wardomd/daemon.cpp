@@ -22,6 +22,8 @@
 #include "libha/api/loop_link.hpp"
 #include "libha/api/metrics.hpp"
 #include "libha/api/metrics_server.hpp"
+#include "libha/api/migration_audit.hpp"
+#include "libha/api/migration_planner.hpp"
 #include "libha/api/overview.hpp"
 #include "libha/api/pacemaker_desk.hpp"
 #include "libha/api/report_desk.hpp"
@@ -309,6 +311,9 @@ class Daemon::Impl {
   Overview overview_{self_.id, draw(), options_.config.timing,
                      [this](const wire::HostReport& report) { loop_->say(report); }};
   GuestNeeds needs_;
+  MigrationPlanner planner_{io_, [this] { return sight(); }, needs_.site(),
+                            std::filesystem::path(options_.archive).parent_path() / "link-paces"};
+  MigrationAudit migration_audit_{io_, [this] { return sight(); }, needs_.site()};
   DiskGuard disk_guard_{options_.protected_list + guestdisks::kDiskListSuffix,
                         proc::kLibvirtPidDir};
   std::optional<std::vector<std::string>> told_missing_;
@@ -432,6 +437,7 @@ Sight Daemon::Impl::sight() {
   for (const auto* host : options_.config.members(self_.domain))
     for (auto& problem : fence_agent::unconfirmed_outlets(*host))
       sight.problems.push_back(std::move(problem));
+  for (const auto& note : migration_audit_.notes()) sight.problems.push_back(note);
   sight.unplaced = foresight_.unplaced();
   sight.report_troubles = reports_->troubles();
   for (auto& problem : reports_->ignored()) sight.problems.push_back(std::move(problem));
@@ -673,6 +679,7 @@ void Daemon::Impl::sample_load() {
   foresight_.look(loop_->member(), read_clocks().at);
   up_watch_.look(loop_->member(), read_clocks().at);
   disk_guard_.look(loop_->member());
+  if (options_.config.migration) migration_audit_.every_second(loop_->member(), read_clocks().at);
   needs_.every_second(loop_->member(), geometry_, read_clocks().at);
   if (auto missing = disk_guard_.with_conflicts(needs_.missing());
       missing != told_missing_) {

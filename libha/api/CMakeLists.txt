@@ -2,11 +2,13 @@
 wardom_layer(api
   SOURCES commands.cpp foresight.cpp guest_rules.cpp metrics.cpp metrics_server.cpp
           migration_settings.cpp pacemaker_desk.cpp report_desk.cpp views.cpp
+          link_paces.cpp migration_audit.cpp migration_plan.cpp migration_planner.cpp
+          migration_targets.cpp migration_terms.cpp
           timeline.cpp why.cpp
           flap_watch.cpp host_problems.cpp host_reports.cpp link_problems.cpp overview.cpp
           problems.cpp wording.cpp
           core_requests.cpp guest_requests.cpp hook_requests.cpp host_requests.cpp key_requests.cpp
           pacemaker_requests.cpp protection_requests.cpp quorum_requests.cpp request_parts.cpp
           guest_names.cpp guest_router.cpp loop_link.cpp relay.cpp
-  DEPENDS config control corosync_conf guestxml history host_files input json libvirt needs nodes probe report runtime
+  DEPENDS config control corosync_conf guestxml history host_files input json libvirt needs nodes preflight probe report runtime
   LIBRARIES Threads::Threads)

@@ -218,4 +218,8 @@ LibvirtAnswers ask_needs(const Site& site, const std::vector<Wanted>& wanted) {
   return exchange(site, false, question).value_or(LibvirtAnswers{});
 }
 
+LibvirtAnswers ask_needs(virConnectPtr connection, const std::vector<Wanted>& wanted) {
+  return NeedFinder(connection).find(wanted);
+}
+
 }  // namespace wardom::needs

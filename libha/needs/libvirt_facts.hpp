@@ -12,6 +12,8 @@
 #include "libha/guestxml/host_xml.hpp"
 #include "libha/needs/site.hpp"
 
+struct _virConnect;
+
 namespace wardom::needs {
 
 struct LibvirtState {
@@ -45,5 +47,7 @@ struct LibvirtAnswers {
 };
 // Of those needs that libvirt can tell about. What it does not answer is not lacking.
 LibvirtAnswers ask_needs(const Site& site, const std::vector<Wanted>& wanted);
+// The same of any libvirtd, for as long as it takes.
+LibvirtAnswers ask_needs(_virConnect* connection, const std::vector<Wanted>& wanted);
 
 }  // namespace wardom::needs

@@ -30,6 +30,7 @@ class GuestNeeds {
     return guard_.refusal(guest, xml);
   }
   std::vector<std::string> missing() const { return sight_.missing(); }
+  const needs::Site& site() const { return site_; }
   Inspections& inspections() { return inspections_; }
   const std::vector<core::Problem>& problems() const { return problems_; }
 

@@ -1,0 +1,38 @@
+#include "libha/api/migration_terms.hpp"
+
+#include <cstddef>
+
+#include "libha/core/migration/budget.hpp"
+
+namespace wardom::daemon {
+
+void settle_terms(const Sight& sight, const GuestEntry& guest, const MigrationAsk& ask,
+                  MigrationPlan& plan) {
+  const auto& how = *sight.config.migration;
+  const bool allowed = guest.migration.post_copy.value_or(how.post_copy);
+  const bool risen = sight.loop.member().level() > kFirstLevel;
+  plan.spec.cause = ask.cause;
+  plan.spec.rate_mib = ask.rate_mib;
+  plan.spec.max_pause = ask.max_pause.value_or(guest.migration.max_pause.value_or(how.max_pause));
+  plan.spec.allow_post_copy = allowed && risen && ask.mode != core::MigrationMode::pre_copy;
+  if (ask.mode != core::MigrationMode::post_copy) return;
+  if (!allowed)
+    plan.refuse({"post-copy-not-allowed",
+                 "post-copy is not allowed for " + guest.name +
+                     ": the death of either host would end the guest",
+                 "`wardomctl guest set " + guest.name + " --post-copy on` allows it"},
+                kRefused);
+  if (!risen)
+    plan.refuse({"format-level", "post-copy needs format level 2, and the domain has not risen yet",
+                 "upgrade every host of the domain, or use --mode pre-copy"});
+}
+
+std::uint64_t rate_limit_mib(const Sight& sight, Link link) {
+  const auto& how = *sight.config.migration;
+  const auto told = sight.loop.member().own_table().link_mib.at(static_cast<std::size_t>(link));
+  const auto link_mib = how.link_rate_mib > 0 ? how.link_rate_mib : told;
+  return core::lower_rate(how.bandwidth_mib,
+                          core::MigrationLoad().share({}, sight.self.id, link_mib, how));
+}
+
+}  // namespace wardom::daemon

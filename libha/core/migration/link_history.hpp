@@ -1,0 +1,42 @@
+// What this host's migrations have shown of each link: the pace that the estimate goes by.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+
+#include "libha/core/base/time.hpp"
+#include "libha/core/model/migration.hpp"
+
+namespace wardom::core {
+
+struct LinkMemory {
+  std::uint64_t bytes_per_second{0};  // 0: no migration has shown it
+  std::optional<Duration> overhead{};
+  friend bool operator==(const LinkMemory&, const LinkMemory&) = default;
+};
+
+class LinkHistory {
+ public:
+  void restore(Link link, const LinkMemory& memory) { links_[link] = memory; }
+  LinkMemory of(Link link) const;
+
+  // True: it has learned something.
+  bool on_event(const MigrationEvent& event, Instant now);
+  void on_progress(const MigrationProgress& progress);
+
+ private:
+  struct Job {
+    Instant began;
+    Link link{Link::storage};
+    std::uint64_t limit_mib{0};
+    bool alone{true};
+    std::optional<MigrationProgress> last{};  // of a job that has succeeded
+  };
+  void learn(const Job& job, Instant now);
+
+  std::map<GuestId, Job> jobs_;
+  std::map<Link, LinkMemory> links_;
+};
+
+}  // namespace wardom::core
