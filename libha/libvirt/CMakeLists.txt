@@ -8,7 +8,7 @@ endif()
 wardom_layer(libvirt SOURCES call_pool.cpp definition_watch.cpp guest_answers.cpp guest_calls.cpp
                      host_offers.cpp hypervisor.cpp job_lane.cpp migration_calls.cpp migrations.cpp session.cpp
                      states.cpp
-                     definition_reader.cpp dump_watch.cpp guest_state_files.cpp overlay_check.cpp
+                     definition_reader.cpp departure_watch.cpp dump_watch.cpp guest_state_files.cpp overlay_check.cpp
                      running_disks.cpp silence_watch.cpp storage_pools.cpp xml_facts.cpp
                      migration_job.cpp migration_plan.cpp pre_copy.cpp versions.cpp
              DEPENDS port guestxml proc LIBRARIES PkgConfig::LIBVIRT ${pugixml} Threads::Threads)

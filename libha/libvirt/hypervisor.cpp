@@ -43,8 +43,10 @@ class LibvirtHypervisor::Impl : public std::enable_shared_from_this<Impl> {
     const QuietSignals quiet;
     start_event_loop();
     pool_ = std::make_unique<CallPool>(kWorkers, kStackBytes, kMaxWaitingCalls);
+    auto migration = options_.migration;
+    migration.pid_dir = options_.pid_dir;
     migrations_ = std::make_shared<Migrations>(
-        options_.migration, options_.uri, options_.give_up_after, reader_,
+        std::move(migration), options_.uri, options_.give_up_after, reader_,
         [weak = weak_from_this()] {
           const auto self = weak.lock();
           return self ? self->life() : 0;
@@ -687,7 +689,8 @@ void LibvirtHypervisor::kill(Ticket ticket, GuestId guest) { impl_->kill(ticket,
 void LibvirtHypervisor::undefine(Ticket ticket, GuestId guest) {
   impl_->submit(Act::undefine, ticket, guest, to_hex(guest),
                 [guest, archive = impl_->options().snapshot_archive,
-                 reader = &impl_->reader()](virConnectPtr conn) {
+                 reader = &impl_->reader(), migrations = &impl_->migrations()](virConnectPtr conn) {
+                  migrations->await_last_reading(guest);
                   auto answer = undefine_guest(conn, guest, archive);
                   if (answer.ok) reader->forget(guest);
                   return answer;

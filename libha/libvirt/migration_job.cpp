@@ -13,6 +13,7 @@
 
 #include "libha/libvirt/guest_answers.hpp"
 #include "libha/libvirt/limits.hpp"
+#include "libha/libvirt/small_thread.hpp"
 
 namespace wardom::libvirt {
 namespace {
@@ -81,29 +82,6 @@ std::optional<core::MigrationProgress> read_outgoing_job(virDomainPtr guest, uns
   return reading;
 }
 
-// With a small stack, since a process with locked memory pays for all of it.
-std::optional<pthread_t> start_watching_thread(std::function<void()> work) {
-  using Work = std::function<void()>;
-  auto owned = std::make_unique<Work>(std::move(work));
-  pthread_attr_t attributes;
-  pthread_attr_init(&attributes);
-  pthread_attr_setstacksize(&attributes, kStackBytes);
-  pthread_t thread{};
-  const int refused = pthread_create(
-      &thread, &attributes,
-      [](void* given) -> void* {
-        const std::unique_ptr<Work> own(static_cast<Work*>(given));
-        pthread_setname_np(pthread_self(), "libvirt-steer");
-        (*own)();
-        return nullptr;
-      },
-      owned.get());
-  pthread_attr_destroy(&attributes);
-  if (refused != 0) return std::nullopt;
-  [[maybe_unused]] const Work* const threads_own = owned.release();
-  return thread;
-}
-
 }  // namespace
 
 MigrationJob::MigrationJob(GuestId guest, core::MigrationSpec spec, MigrationWay way,
@@ -148,8 +126,9 @@ std::optional<Fault> MigrationJob::run(virDomainPtr guest, const MigrationPlan& 
     encrypted_ = (plan.flags & VIR_MIGRATE_TLS) != 0;
     ended_ = false;
   }
-  const auto watcher = start_watching_thread([self = shared_from_this(), pilot = std::move(pilot),
-                                              planned_mib] { self->watch(pilot, planned_mib); });
+  const auto watcher =
+      start_small_thread("libvirt-steer", [self = shared_from_this(), pilot = std::move(pilot),
+                                           planned_mib] { self->watch(pilot, planned_mib); });
   if (!watcher) return Fault{VIR_ERR_SYSTEM_ERROR, VIR_FROM_NONE, "cannot create a thread"};
 
   std::optional<Fault> fault;

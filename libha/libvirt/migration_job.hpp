@@ -27,6 +27,9 @@ class MigrationJob : public std::enable_shared_from_this<MigrationJob> {
   struct Surroundings {
     std::function<Connect()> connect;  // to this host's libvirtd; may fail
     std::function<void(core::MigrationProgress)> progress;
+    // For DepartureWatch: libvirtd's status files, and who is told. Empty: nothing is watched.
+    std::string pid_dir{};
+    std::function<void()> departed{};
   };
   MigrationJob(GuestId guest, core::MigrationSpec spec, MigrationWay way,
                core::MigrationPolicy policy, Surroundings surroundings);
@@ -34,6 +37,7 @@ class MigrationJob : public std::enable_shared_from_this<MigrationJob> {
   const GuestId& guest() const { return guest_; }
   const MigrationWay& way() const { return way_; }
   const core::MigrationPolicy& policy() const { return policy_; }
+  const Surroundings& surroundings() const { return surroundings_; }
   core::MigrationSpec spec() const;  // with the newest rate limit
 
   // From any thread.

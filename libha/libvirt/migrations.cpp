@@ -1,5 +1,6 @@
 #include "libha/libvirt/migrations.hpp"
 
+#include <atomic>
 #include <chrono>
 #include <utility>
 
@@ -17,6 +18,15 @@ ActDone not_done(const GuestId& guest, std::string why) {
   ActDone answer;
   answer.guest = guest;
   answer.error = std::move(why);
+  return answer;
+}
+
+ActDone departed(const GuestId& guest) {
+  ActDone answer;
+  answer.guest = guest;
+  answer.ok = true;
+  answer.state = port::RunState::shut_off;
+  answer.cause = port::StopCause::migrated;
   return answer;
 }
 
@@ -84,13 +94,17 @@ ActDone Migrations::carry_out(const GuestId& guest, std::uint64_t life, const Wo
   return work(own.get());
 }
 
-void Migrations::submit(const std::shared_ptr<JobLane>& lane, Act act, Ticket ticket,
-                        const GuestId& guest, Work work) {
-  const auto tell = [self = shared_from_this(), act, ticket](ActDone done) {
+Migrations::Tell Migrations::answer_once(Act act, Ticket ticket) {
+  return [self = shared_from_this(), act, ticket,
+          told = std::make_shared<std::atomic<bool>>(false)](ActDone done) {
     done.act = act;
     done.ticket = ticket;
-    self->answer(std::move(done));
+    if (!told->exchange(true)) self->answer(std::move(done));
   };
+}
+
+void Migrations::submit(const std::shared_ptr<JobLane>& lane, const Tell& tell,
+                        const GuestId& guest, Work work) {
   const auto life = life_();
   if (life == 0) return tell(not_done(guest, "libvirtd is away; nothing was done"));
   const bool taken = lane->add(
@@ -104,25 +118,23 @@ void Migrations::submit(const std::shared_ptr<JobLane>& lane, Act act, Ticket ti
 void Migrations::migrate(Ticket ticket, const GuestId& guest, HostId to,
                          const core::MigrationSpec& spec) {
   const auto way = options_.ways.find({to, spec.link.value_or(options_.policy.link)});
-  if (way == options_.ways.end()) {
-    ActDone refusal = not_done(guest, "wardom.toml has no [migration] for that host");
-    refusal.act = Act::migrate;
-    refusal.ticket = ticket;
-    return answer(std::move(refusal));
-  }
+  const auto tell = answer_once(Act::migrate, ticket);
+  if (way == options_.ways.end())
+    return tell(not_done(guest, "wardom.toml has no [migration] for that host"));
   const auto self = shared_from_this();
   const auto report = [self](core::MigrationProgress reading) {
     if (self->progress_) self->hand_on([&] { self->progress_(std::move(reading)); });
   };
   const auto job = std::make_shared<MigrationJob>(
       guest, spec, way->second, options_.policy,
-      MigrationJob::Surroundings{[self] { return self->connect(); }, report});
+      MigrationJob::Surroundings{[self] { return self->connect(); }, report, options_.pid_dir,
+                                 [tell, guest] { tell(departed(guest)); }});
   {
     const std::lock_guard lock(mutex_);
     std::erase_if(jobs_, [](const auto& one) { return one.second.expired(); });
     jobs_[guest] = job;
   }
-  submit(outgoing_, Act::migrate, ticket, guest, [self, job](virConnectPtr conn) {
+  submit(outgoing_, tell, guest, [self, job](virConnectPtr conn) {
     const auto& encrypts = self->options_.encrypts;
     return migrate_guest(conn, *job, encrypts && encrypts(), *self->reader_);
   });
@@ -132,6 +144,12 @@ std::shared_ptr<MigrationJob> Migrations::job_of(const GuestId& guest) {
   const std::lock_guard lock(mutex_);
   const auto found = jobs_.find(guest);
   return found == jobs_.end() ? nullptr : found->second.lock();
+}
+
+void Migrations::await_last_reading(const GuestId& guest) {
+  const auto latest = Clock::now() + kLastReadingWithin;
+  while (busy(guest) && Clock::now() < latest && pause()) {
+  }
 }
 
 void Migrations::limit(const GuestId& guest, std::uint64_t rate_mib) {
@@ -144,7 +162,7 @@ void Migrations::note_paused(const GuestId& guest) {
 
 void Migrations::abort(Ticket ticket, const GuestId& guest) {
   outgoing_->drop(guest);
-  submit(ends_, Act::abort_migration, ticket, guest,
+  submit(ends_, answer_once(Act::abort_migration, ticket), guest,
          [self = shared_from_this(), guest](virConnectPtr conn) {
            const auto latest = Clock::now() + kMigrationEndsWithin;
            return abort_migration(

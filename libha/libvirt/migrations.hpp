@@ -29,6 +29,8 @@ class Migrations : public std::enable_shared_from_this<Migrations> {
   void note_paused(const GuestId& guest);  // by libvirt, for the switch
   void abort(Ticket ticket, const GuestId& guest);
   bool busy(const GuestId& guest) const { return outgoing_->busy(guest); }
+  // libvirt forgets a job's final statistics with the guest's definition. Blocks for a short time.
+  void await_last_reading(const GuestId& guest);
   // What of the guest's has not begun is answered, and not made.
   void call_off(const GuestId& guest) { outgoing_->drop(guest); }
   // What waits is answered. What runs goes on in libvirtd, and is not answered any more.
@@ -36,8 +38,10 @@ class Migrations : public std::enable_shared_from_this<Migrations> {
 
  private:
   using Work = std::function<port::ActDone(virConnectPtr)>;
-  void submit(const std::shared_ptr<JobLane>& lane, port::Act act, Ticket ticket,
-              const GuestId& guest, Work work);
+  using Tell = std::function<void(port::ActDone)>;
+  Tell answer_once(port::Act act, Ticket ticket);
+  void submit(const std::shared_ptr<JobLane>& lane, const Tell& tell, const GuestId& guest,
+              Work work);
   port::ActDone carry_out(const GuestId& guest, std::uint64_t life, const Work& work) const;
   Connect connect() const;
   void answer(port::ActDone done);

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "libha/core/migration/steering.hpp"
+#include "libha/libvirt/departure_watch.hpp"
 
 namespace wardom::libvirt {
 namespace {
@@ -52,6 +53,9 @@ std::optional<PreCopyFailure> run_pre_copy(virDomainPtr guest, MigrationJob& job
   virDomainMigrateGetMaxDowntime(guest, &downtime_before, 0);
   if (!pilot->apply_downtime(guest))
     return PreCopyFailure{"limit its downtime: " + last_fault().text};
+  std::optional<DepartureWatch> departure;
+  if (const auto& around = job.surroundings(); !around.pid_dir.empty())
+    departure.emplace(job.guest(), virDomainGetName(guest), around.pid_dir, around.departed);
   const auto fault =
       job.run(guest, plan,
               [pilot](virDomainPtr watched, core::MigrationProgress& reading, std::uint64_t rate) {

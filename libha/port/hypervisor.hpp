@@ -137,9 +137,9 @@ class Hypervisor {
   virtual void unmark(Ticket ticket, GuestId guest) = 0;
   // Sends the running guest, live, to that host's libvirt, where it arrives whole and stays paused
   // until resume() there. Takes as long as it takes, beside other calls about the guest: a kill is
-  // not kept waiting. ok: all of it has arrived, no QEMU of it is left here, and what was sent has
-  // not run on since. Otherwise it is here as it was (what libvirt left paused is resumed), if it
-  // was not ended meanwhile.
+  // not kept waiting. ok: all of it has arrived, its QEMU here is gone or exiting, and what was
+  // sent has not run on since. Otherwise it is here as it was (what libvirt left paused is
+  // resumed), if it was not ended meanwhile.
   virtual void migrate(Ticket ticket, GuestId guest, HostId to,
                        const core::MigrationSpec& spec) = 0;
   // A new rate limit for the guest's migrate(), in MiB/s; 0: none. Not answered.

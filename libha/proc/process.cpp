@@ -16,6 +16,8 @@ namespace {
 
 constexpr std::size_t kStartTimeField = 22;  // proc(5), counted from 1
 constexpr std::size_t kNameField = 2;
+constexpr std::size_t kFlagsField = 9;
+constexpr unsigned kExitingFlag = 0x4;  // PF_EXITING
 
 template <class Value>
 std::optional<Value> leading_number(std::string_view text) {
@@ -92,6 +94,8 @@ std::optional<ProcessStat> stat_of(std::int32_t pid, const std::string& proc) {
     const auto blank = left.find(' ', 1);
     if (blank == std::string_view::npos) return std::nullopt;
     left.remove_prefix(blank);
+    if (field + 2 == kFlagsField)
+      stat.exiting = (leading_number<unsigned>(left.substr(1)).value_or(0) & kExitingFlag) != 0;
   }
   left.remove_prefix(std::min<std::size_t>(left.size(), 1));
   const auto start = leading_number<std::uint64_t>(left);
@@ -124,6 +128,21 @@ bool lives(std::int32_t pid, const std::string& proc) {
   const auto stat = stat_of(pid, proc);
   if (!stat) return false;
   return (stat->state != 'Z' && stat->state != 'X') || !living_threads(pid, proc).empty();
+}
+
+bool is_exiting(const GuestProcess& process, const std::string& proc) {
+  const auto is_gone = [](const std::string& path) {
+    return ::access(path.c_str(), F_OK) != 0 && errno == ENOENT;
+  };
+  const auto folder = proc + "/" + std::to_string(process.pid);
+  const auto first = stat_of(process.pid, proc);
+  if (!first) return is_gone(folder);
+  if (first->start_time != process.start_time) return true;
+  const auto threads = all_pids(folder + "/task");
+  return first->exiting && threads && std::ranges::all_of(*threads, [&](std::int32_t thread) {
+           const auto stat = stat_of(thread, folder + "/task");
+           return stat ? stat->exiting : is_gone(folder + "/task/" + std::to_string(thread));
+         });
 }
 
 Left left_of(const GuestId& guest, const std::map<std::int32_t, std::uint64_t>& others,

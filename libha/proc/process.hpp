@@ -23,10 +23,11 @@ std::optional<std::vector<std::int32_t>> all_pids(const std::string& proc = "/pr
 // What stands after `-uuid` on a process's command line, as /proc/PID/cmdline has it.
 std::optional<GuestId> guest_in(const std::string& command_line);
 
-// Of /proc/PID/stat, fields 3 and 22.
+// Of /proc/PID/stat, fields 3, 9 and 22.
 struct ProcessStat {
   char state{'?'};
   std::uint64_t start_time{0};
+  bool exiting{false};  // the thread is in the kernel's exit, and never returns from it
 };
 // nullopt: there is no such process.
 std::optional<ProcessStat> stat_of(std::int32_t pid, const std::string& proc = "/proc");
@@ -35,6 +36,10 @@ std::optional<std::uint64_t> start_time_of(std::int32_t pid, const std::string& 
 // A thread of it is left. A process whose first thread has ended looks like a zombie, and others of
 // its may still hang in the storage.
 bool lives(std::int32_t pid, const std::string& proc = "/proc");
+
+// The process is gone, or each of its threads is exiting: it makes no further system call, though
+// the kernel may need seconds to free its memory. false: not so, or /proc does not tell.
+bool is_exiting(const GuestProcess& process, const std::string& proc = "/proc");
 
 // What is left of a guest's QEMU on this machine, for people; empty: no thread of any.
 struct Left {

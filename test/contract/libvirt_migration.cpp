@@ -441,7 +441,7 @@ TEST_CASE_METHOD(Fixture, "the_last_reading_precedes_the_answer") {
   const auto wall_ms = [] { return whole_ms(std::chrono::system_clock::now().time_since_epoch()); };
   const auto began = wall_ms();
   REQUIRE(answer(here_record, migrate(one)).ok);
-  const auto last = here_record.progress([](auto& p) { return p.completed; }, 0ms);
+  const auto last = here_record.progress([](auto& p) { return p.completed; });
   REQUIRE(last.has_value());
   CHECK(last->guest == one.id);
   CHECK(last->total_bytes >= 16U << 20);

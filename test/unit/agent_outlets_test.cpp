@@ -47,7 +47,10 @@ struct QueuedAgents {
   std::string error_of(Ticket ticket) { return answers.at(ticket).get_future().get().error; }
   bool has(const char* file) const { return std::filesystem::exists(folder / file); }
   void await(const char* file) const {
-    while (!has(file)) std::this_thread::sleep_for(std::chrono::milliseconds{10});
+    const auto until = std::chrono::steady_clock::now() + std::chrono::seconds{30};
+    while (!has(file) && std::chrono::steady_clock::now() < until)
+      std::this_thread::sleep_for(std::chrono::milliseconds{10});
+    REQUIRE(has(file));
   }
   void go() const { std::ofstream(folder / "go").flush(); }
 };

@@ -79,3 +79,27 @@ TEST_CASE("a_process_without_a_command_line_that_is_no_qemu_is_nobodys") {
   CHECK(proc::left_of(kGuest, {}, proc.path).why.empty());
   CHECK(proc::left_of(kGuest, {}, proc.path + "/none").why != "");
 }
+
+TEST_CASE("a_process_is_exiting_only_when_each_of_its_threads_is") {
+  const FakeProc proc;
+  const GuestProcess qemu{77, 5, ""};
+  const auto thread = [&](const std::string& folder, bool exiting) {
+    std::string stat = "77 (qemu) R";
+    for (int field = 4; field <= 22; ++field)
+      stat += field != 9 ? " 5" : exiting ? " 4194372" : " 4194368";
+    proc.put(folder + "stat", stat + "\n");
+  };
+  CHECK(proc::is_exiting(qemu, proc.path));
+  proc.put("stat", "");
+  CHECK_FALSE(proc::is_exiting(qemu, proc.path));
+  thread("", false);
+  thread("task/77/", false);
+  thread("task/78/", false);
+  CHECK_FALSE(proc::is_exiting(qemu, proc.path));
+  CHECK(proc::is_exiting({77, 4, ""}, proc.path));
+  thread("", true);
+  thread("task/77/", true);
+  CHECK_FALSE(proc::is_exiting(qemu, proc.path));
+  thread("task/78/", true);
+  CHECK(proc::is_exiting(qemu, proc.path));
+}

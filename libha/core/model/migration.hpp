@@ -114,7 +114,8 @@ struct QueuedMigration {
   std::string waits_for{};  // completes "it waits for"; empty while an attempt is in progress
 };
 
-// A reading of libvirt's job at the source. The last one precedes the job's ActDone.
+// A reading of libvirt's job at the source. The last one may follow the job's ActDone, and so the
+// event `done`, by some hundred milliseconds.
 struct MigrationProgress {
   GuestId guest;
   MigrationMethod method{MigrationMethod::pre_copy};
