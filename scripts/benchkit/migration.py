@@ -8,13 +8,14 @@ from typing import Any
 
 from labkit import errors
 
+from . import migration_queue
 from .lab import Lab, summary, tell
 from .migration_runs import GUESTS, Pair, Run
 from .monitor_cost import target
 
 # On a slow link, the last of the memory makes most of a pause. `unlimited`, an idle guest on a link
 # without a limit, shows the hand-over and the command's own time.
-CASES = ("unlimited", "idle", "busy", "overloaded", "post-copy")
+CASES = ("unlimited", "idle", "busy", "overloaded", "post-copy", "queue")
 WARDOM_TIMEOUT_S = 600
 EXTRA_PAUSE_MS = 100
 POST_COPY_PAUSE_MS = 100
@@ -22,6 +23,7 @@ WHOLE_TIME_RATIO = 1.1
 ESTIMATE_ERROR = 0.3
 ESTIMATES_WITHIN = 0.9
 PACE_LOSS_PERCENT = 15
+QUEUE_GROWTH_MIB = 10
 
 Runs = dict[str, list[Run]]
 
@@ -39,6 +41,8 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--overloaded-rounds", type=int, default=1, metavar="ROUNDS")
     parser.add_argument("--virsh-timeout", type=int, default=30, metavar="S",
                         help="after which virsh has not moved an overloaded guest")
+    parser.add_argument("--queued", type=int, default=100, metavar="GUESTS",
+                        help="migrations that wait at once")
     parser.add_argument("--set", action="append", default=[], metavar="KEY=VALUE",
                         help="a line for [migration] of wardom.toml")
 
@@ -75,6 +79,8 @@ def figures(runs: list[Run]) -> dict[str, Any]:
 
 
 def measure(case: str, options: argparse.Namespace) -> dict[str, Any]:
+    if case == "queue":
+        return migration_queue.memory(options.queued)
     post_copy = case == "post-copy"
     rounds = options.overloaded_rounds if case == "overloaded" else options.rounds
     virsh_timeout_s = options.virsh_timeout if case == "overloaded" else WARDOM_TIMEOUT_S
@@ -97,6 +103,8 @@ def measure(case: str, options: argparse.Namespace) -> dict[str, Any]:
 
 
 def targets_of(case: str, result: dict[str, Any]) -> dict[str, Any]:
+    if case == "queue":
+        return {"growth_mib": target(QUEUE_GROWTH_MIB, result["growth_mib"])}
     ours, plain = result["wardom"], result["virsh"]
     found = {"moved": target(ours["runs"], ours["moved"], at_least=True),
              "intact": target(plain["intact"] if case == "post-copy" else ours["runs"],
@@ -120,7 +128,7 @@ def estimates_target(cases: dict[str, dict[str, Any]]) -> dict[str, Any]:
     """A migration without an estimate counts as a miss."""
     within = [one["estimate_s"] is not None
               and abs(one["estimate_s"] - one["took_s"]) <= ESTIMATE_ERROR * one["took_s"]
-              for result in cases.values() for one in result["estimates"]]
+              for result in cases.values() for one in result.get("estimates", [])]
     if not within:
         return {}
     return {"estimates_within_30_percent": target(
@@ -129,8 +137,9 @@ def estimates_target(cases: dict[str, dict[str, Any]]) -> dict[str, Any]:
 
 def migration(options: argparse.Namespace) -> dict[str, Any]:
     """Live migration of idle, busy and overloaded guests: Wardom against plain virsh."""
-    if min(options.rounds, options.overloaded_rounds, options.virsh_timeout) < 1:
-        raise RuntimeError("give --rounds, --overloaded-rounds and --virsh-timeout of 1 or more")
+    if min(options.rounds, options.overloaded_rounds, options.virsh_timeout, options.queued) < 1:
+        raise RuntimeError("give --rounds, --overloaded-rounds, --virsh-timeout and --queued of 1 "
+                           "or more")
     try:
         cases = {case: measure(case, options) for case in CASES if case in options.cases}
     except errors.LabError as error:

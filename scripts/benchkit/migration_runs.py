@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import subprocess
 import time
 from dataclasses import dataclass
 
@@ -56,14 +57,16 @@ class Pair:
         estimate = json.loads(done.stdout)["estimate_s"]
         return None if estimate is None else float(estimate)
 
-    def command(self, tool: str, target: str, timeout_s: int, post_copy: bool) -> list[str]:
+    def command(self, tool: str, way: tuple[layout.Host, str], timeout_s: int,
+                post_copy: bool) -> subprocess.CompletedProcess[str]:
+        source, target = way
         options = POST_COPY[tool] if post_copy else ()
-        if tool == "wardom":
-            return ["wardomctl", "guest", "migrate", GUESTS[tool], target, *options,
-                    "--timeout", f"{timeout_s}s"]
-        # virsh ends its job at SIGINT.
-        return ["timeout", "--signal=INT", str(timeout_s),
-                *migrations.virsh_migrate(self.record, GUESTS[tool], target, *options)]
+        if tool == "virsh":
+            return migrations.virsh_migrate(self.record, GUESTS[tool], source.name, target,
+                                            *options, timeout_s=timeout_s)
+        return hosts.execute(self.record, source, [
+            "wardomctl", "guest", "migrate", GUESTS[tool], target, *options, "--timeout",
+            f"{timeout_s}s"], limit_s=timeout_s + COMMAND_MARGIN_S, check=False)
 
     def migrate(self, tool: str, timeout_s: int, *, post_copy: bool = False) -> Run:
         guest = GUESTS[tool]
@@ -71,9 +74,7 @@ class Pair:
         with Watched(self.record.guest_disk(guest)) as watched:
             time.sleep(BEFORE_S)
             before, began = migrations.report(self.record, guest), time.monotonic()
-            done = hosts.execute(self.record, source,
-                                 self.command(tool, target, timeout_s, post_copy),
-                                 limit_s=timeout_s + COMMAND_MARGIN_S, check=False)
+            done = self.command(tool, (source, target), timeout_s, post_copy)
             at_end, ended = migrations.report(self.record, guest), time.monotonic()
             try:
                 after = migrations.settled(self.record, guest,

@@ -3,21 +3,33 @@ guest's own figures."""
 
 from __future__ import annotations
 
-from . import errors, memory_guest, run
+import subprocess
+import threading
+
+from . import errors, host as hosts, memory_guest, run
 from .layout import Lab
 from .memory_guest import Report
 
 GROWTH_TIMEOUT_S = 60.0
+ABORT_TIMEOUT_S = 60.0
 # One sweep may have begun before the event.
 SWEEPS_FOR_A_CHECK = 2
 SECONDS_FOR_A_PAUSE = 3
 
 
-def virsh_migrate(lab: Lab, guest: str, target: str, *options: str) -> list[str]:
-    """The command for the source, with libvirt's defaults and over the link that Wardom uses."""
-    address = lab.host(target).address("storage")
-    return ["virsh", "migrate", "--live", *options, guest, f"qemu+tcp://{address}/system",
-            "--migrateuri", f"tcp://{address}"]
+def virsh_migrate(lab: Lab, guest: str, source: str, target: str, *options: str,
+                  timeout_s: float = GROWTH_TIMEOUT_S) -> subprocess.CompletedProcess[str]:
+    """With libvirt's defaults, over the link that Wardom uses; aborted at the timeout."""
+    host, address = lab.host(source), lab.host(target).address("storage")
+    command = ["virsh", "migrate", "--live", *options, guest, f"qemu+tcp://{address}/system",
+               "--migrateuri", f"tcp://{address}"]
+    abort = threading.Timer(timeout_s, lambda: hosts.execute(
+        lab, host, ["virsh", "domjobabort", guest], check=False))
+    abort.start()
+    try:
+        return hosts.execute(lab, host, command, limit_s=timeout_s + ABORT_TIMEOUT_S, check=False)
+    finally:
+        abort.cancel()
 
 
 def report(lab: Lab, guest: str) -> Report:

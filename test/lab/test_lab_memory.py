@@ -53,7 +53,8 @@ class MemoryGuest(unittest.TestCase):
         capture = self.cluster.record.dir / "capture.pcap"
         self.cluster.lab("link", "n1", "storage", "capture", str(capture))
         began = time.monotonic()
-        self.cluster.must("n1", *migrations.virsh_migrate(self.cluster.record, "g1", "n2"))
+        done = migrations.virsh_migrate(self.cluster.record, "g1", "n1", "n2")
+        self.assertEqual(done.returncode, 0, done.stderr)
         self.assertGreater(time.monotonic() - began, 0.9 * (MEMORY_MIB - 1) / LINK_MIB_S)
         counts = json.loads(self.cluster.lab("link", "n1", "storage", "capture", "off", "--json"))
         self.assertGreater(counts["packets"], 0)
