@@ -137,6 +137,33 @@ Leaving leaving_of(const json::value& host) {
   return left;
 }
 
+// The guests that run on a host without being protected: its maintenance does not migrate them.
+struct LeftBehind {
+  std::optional<std::vector<std::string>> names;  // nullopt: that host could not be asked
+
+  LeftBehind(const std::string& socket, const std::string& host) {
+    const auto answer = ask(socket, {{"do", "guest-list-unprotected"}}, kOperatorPatience);
+    if (answer.exit_code != kDone) return;
+    for (const auto& silent : field_list(answer.result, "silent"))
+      if (silent.is_string() && silent.get_string().starts_with(host + " (")) return;
+    names.emplace();
+    for (const auto& guest : field_list(answer.result, "running"))
+      if (field_text(guest, "host") == host) names->push_back(field_text(guest, "name"));
+  }
+  // Empty, or a line break and a line.
+  std::string text() const {
+    if (!names) return "\nunprotected guests may be left on it; see `virsh list` there";
+    if (names->empty()) return {};
+    return "\nnot protected, so left running on it: " + joined(*names, ", ") +
+           "; protect them, and they leave too, or shut them down";
+  }
+  json::value added_to(json::value result) const {
+    if (auto* object = result.if_object())
+      (*object)["left_behind"] = names ? json::value_from(*names) : json::value(nullptr);
+    return result;
+  }
+};
+
 // Tells on standard error who is still there, until nobody is, or nobody goes any more.
 int wait_until_left(const WordOptions& options, const std::string& host) {
   constexpr std::chrono::milliseconds kPause{500};
@@ -161,13 +188,15 @@ int wait_until_left(const WordOptions& options, const std::string& host) {
       return fail(kFailed, "host " + host + " is in maintenance, and these guests stay on it:\n  " +
                                joined(left.stay, "\n  ") + managed +
                                (left.restart ? "" : "\n--restart lets them be shut down, to start "
-                                                    "elsewhere"));
+                                                    "elsewhere") +
+                               LeftBehind(options.socket, host).text());
     if (left.go.empty()) {
+      const LeftBehind behind(options.socket, host);
       if (options.as_json)
-        std::cout << answer.result << "\n";
+        std::cout << behind.added_to(answer.result) << "\n";
       else
         std::cout << "host " << host << " is in maintenance, and no guest of Wardom's runs on it"
-                  << managed << "\n";
+                  << managed << behind.text() << "\n";
       return kDone;
     }
     if (auto now = joined(left.go, ", "); now != told) {
@@ -195,13 +224,16 @@ int maintain(const WordOptions& options) {
   const auto answer = ask(options.socket, request, kOperatorPatience);
   if (answer.exit_code != kDone) return fail(answer.exit_code, answer.error);
   if (on && !options.no_wait) return wait_until_left(options, host);
+  const auto behind = on ? std::optional(LeftBehind(options.socket, host)) : std::nullopt;
   if (options.as_json)
-    std::cout << answer.result << "\n";
+    std::cout << (behind ? behind->added_to(answer.result) : answer.result) << "\n";
+  else if (behind)
+    std::cout << "host " << host << " is in maintenance: its guests leave it" << behind->text()
+              << "\n";
   else
     std::cout << "host " << host
-              << (on                   ? " is in maintenance: its guests leave it\n"
-                  : options.comes_home ? " is in service again: its guests come home\n"
-                                       : " is in service again\n");
+              << (options.comes_home ? " is in service again: its guests come home\n"
+                                     : " is in service again\n");
   return kDone;
 }
 

@@ -51,6 +51,7 @@
 #include "libha/probe/guest_findings.hpp"
 #include "libha/probe/guest_needs.hpp"
 #include "libha/probe/load.hpp"
+#include "libha/probe/migration_conditions.hpp"
 #include "libha/probe/start_aborter.hpp"
 #include "libha/probe/system_stop.hpp"
 #include "libha/probe/up_watch.hpp"
@@ -307,6 +308,7 @@ class Daemon::Impl {
   std::unique_ptr<ReportDesk> reports_;  // there before any adapter
   std::optional<Instant> without_watchdog_;
   LoadSampler sampler_;
+  MigrationConditionsWatch conditions_{self_.mgmt, self_.storage};
   Foresight foresight_;
   Overview overview_{self_.id, draw(), options_.config.timing,
                      [this](const wire::HostReport& report) { loop_->say(report); }};
@@ -694,6 +696,11 @@ void Daemon::Impl::sample_load() {
   overview_.every_second(loop_->member(), read_clocks().at);
   look_at_watchdog();
   look_for_shutdown();
+  if (options_.config.migration && conditions_.due(read_clocks().at))
+    asio::post(system_looks_, [this] {
+      if (const auto changed = conditions_.read_changes(read_clocks().wall))
+        inbox_.put(core::Input{*changed});
+    });
   complete_list();
   load_timer_.expires_after(kLoadInterval);
   load_timer_.async_wait([this](error_code cancelled) {

@@ -149,14 +149,20 @@ void GuestRouter::search(const std::string& guest, std::function<void(const Sear
 
 void GuestRouter::list_unprotected(const json::object& /*request*/, const control::Answer& answer) {
   if (!has_read_all(sight_().loop.member())) return answer(not_yet());
-  search("", [answer](const Search& search) {
+  search("", [this, answer](const Search& search) {
+    json::array running;
+    for (const auto& one : search.found)
+      if (one.runs)
+        running.push_back(
+            json::object{{"name", one.name}, {"host", name_of_host(sight_(), one.host)}});
     std::map<GuestId, std::string> distinct;
     for (const auto& one : search.found) distinct.emplace(one.guest, one.name);
     json::array guests;
     for (const auto& [guest, name] : distinct)
       guests.push_back(json::object{{"uuid", to_uuid(guest)}, {"name", name}});
-    answer(reply_with(
-        json::object{{"guests", std::move(guests)}, {"silent", json::value_from(search.unasked)}}));
+    answer(reply_with(json::object{{"guests", std::move(guests)},
+                                   {"running", std::move(running)},
+                                   {"silent", json::value_from(search.unasked)}}));
   });
 }
 

@@ -3,8 +3,12 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <limits>
 #include <string>
 #include <string_view>
+#include <vector>
+
+#include "libha/core/migration/windows.hpp"
 
 namespace wardom {
 namespace {
@@ -52,6 +56,39 @@ void read_time(toml_text::Section& s, const char* key, Duration least, Duration 
              "is " + to_text(*value) + "; give " + to_text(least) + " to " + to_text(most));
 }
 
+// A `bandwidth` of zero has always meant no limit, and still does.
+void read_link_rate(toml_text::Section& s, std::uint64_t& target) {
+  constexpr auto kUnset = std::numeric_limits<std::uint64_t>::max();
+  auto rate = kUnset;
+  s.mebibytes("link_rate", rate);
+  if (rate == 0)
+    s.report(*s.get("link_rate"), "link_rate",
+             "is zero, so no guest could migrate; give the link's speed per second, such as "
+             "\"1190MiB\" for 10 Gbit/s, or remove the key to use the interface's speed");
+  else if (rate != kUnset)
+    target = rate;
+}
+
+void read_windows(toml_text::Section& s, std::vector<core::TimeWindow>& windows) {
+  const bool given = s.strings("windows", [&](const toml::node& node, const std::string& text) {
+    if (const auto window = core::parse_time_window(text))
+      windows.push_back(window.value());
+    else
+      s.report(node, "windows",
+               "has " + toml_text::in_quotes(text) + ", which " + window.error().message);
+  });
+  if (!given) return;
+  const auto& list = *s.get("windows")->as_array();
+  if (list.empty())
+    s.report(list, "windows",
+             "is empty, so no window would ever open; give one such as \"Mon-Fri 22:00-06:00\", or "
+             "remove the key to migrate at any time");
+  if (list.size() > core::kMaxTimeWindows)
+    s.report(list, "windows",
+             "has " + std::to_string(list.size()) + " entries; give at most " +
+                 std::to_string(core::kMaxTimeWindows));
+}
+
 void read_budgets(toml_text::Section& s, core::MigrationPolicy& policy) {
   if (const auto link = s.word("link", {"mgmt", "storage"}))
     policy.link = *link == 0 ? Link::mgmt : Link::storage;
@@ -61,9 +98,10 @@ void read_budgets(toml_text::Section& s, core::MigrationPolicy& policy) {
   read_count(s, "max_incoming", 1, kMaxMigrations, policy.max_incoming);
   read_count(s, "max_per_link", 1, kMaxMigrationsPerLink, policy.max_per_link);
   s.mebibytes("bandwidth", policy.bandwidth_mib);
-  s.mebibytes("link_rate", policy.link_rate_mib);
+  read_link_rate(s, policy.link_rate_mib);
   read_count(s, "reserve_percent", 0, kMaxReservePercent, policy.reserve_percent);
   read_count(s, "retries", 0, kMaxMigrationRetries, policy.retries);
+  read_windows(s, policy.windows);
 }
 
 void read_steering(toml_text::Section& s, core::MigrationPolicy& policy) {

@@ -88,6 +88,7 @@ ActDone migrate_guest(virConnectPtr conn, MigrationJob& job, bool encrypted,
     resume_if_left_paused(conn, guest);
     ActDone answer = failed(conn, guest, failure->error);
     answer.not_converging = failure->not_converging;
+    answer.would_repeat = failure->would_repeat;
     return answer;
   }
   ActDone answer = done(conn, guest);

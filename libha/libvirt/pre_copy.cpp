@@ -43,6 +43,22 @@ class PreCopyPilot {
   std::string given_up_;
 };
 
+bool is_lasting_refusal(int code) {
+  switch (code) {
+    case VIR_ERR_MIGRATE_UNSAFE:
+    case VIR_ERR_CONFIG_UNSUPPORTED:
+    case VIR_ERR_CPU_INCOMPATIBLE:
+    case VIR_ERR_ARGUMENT_UNSUPPORTED:
+    case VIR_ERR_OPERATION_UNSUPPORTED:
+    case VIR_ERR_NO_SUPPORT:
+    case VIR_ERR_NO_NETWORK:
+    case VIR_ERR_AUTH_FAILED:
+      return true;
+    default:
+      return false;
+  }
+}
+
 }  // namespace
 
 std::optional<PreCopyFailure> run_pre_copy(virDomainPtr guest, MigrationJob& job,
@@ -66,7 +82,7 @@ std::optional<PreCopyFailure> run_pre_copy(virDomainPtr guest, MigrationJob& job
   if (downtime_before > 0) virDomainMigrateSetMaxDowntime(guest, downtime_before, 0);
   if (fault->code == VIR_ERR_OPERATION_ABORTED && !pilot->given_up().empty())
     return PreCopyFailure{pilot->given_up(), true};
-  return PreCopyFailure{"migrate: " + fault->text};
+  return PreCopyFailure{"migrate: " + fault->text, false, is_lasting_refusal(fault->code)};
 }
 
 }  // namespace wardom::libvirt

@@ -13,6 +13,7 @@ namespace wardom::libvirt {
 struct PreCopyFailure {
   std::string error;
   bool not_converging{false};  // the steering has ended it
+  bool would_repeat{false};    // libvirt refuses this guest for this target
 };
 
 // Blocks as MigrationJob::run does.

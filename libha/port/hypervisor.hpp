@@ -99,6 +99,8 @@ struct ActDone {
   bool image_locked{false};
   // migrate only: the steering has ended a pre-copy job that does not converge.
   bool not_converging{false};
+  // migrate only: libvirt refuses this guest for this target, however often it is asked.
+  bool would_repeat{false};
 };
 
 struct HypervisorEvents {

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "libha/core/base/second_level.hpp"
 #include "libha/wire/wishes.hpp"
 
 namespace wardom::wire {
@@ -81,6 +82,20 @@ Assignment read_assignment(Reader& in) {
   }
   if (a.target == kNoHost || a.guest.is_zero()) in.fail();
   return a;
+}
+
+// Level 2: for each migration, whether its link is known, and which it is.
+void write_links(Writer& out, const std::vector<Assignment>& assignments) {
+  for (const auto& a : assignments) {
+    if (a.cause != Cause::migrate) continue;
+    out.flag(a.link.has_value());
+    if (a.link) out.u8(static_cast<std::uint8_t>(*a.link));
+  }
+}
+
+void read_links(Reader& in, std::vector<Assignment>& assignments) {
+  for (auto& a : assignments)
+    if (a.cause == Cause::migrate && in.flag()) a.link = in.enumeration(Link::storage);
 }
 
 void write(Writer& out, const Disarmed& d) {
@@ -350,6 +365,7 @@ Result<Bytes> encode_decision(const Decision& decision, std::size_t capacity) {
   write(out, decision.ceded);
   write(out, decision.seeks);
   write(out, decision.bids);
+  if (decision.level >= kSecondLevel) write_links(out, decision.assignments);
   if (out.size() > capacity)
     return failure("decision: " + std::to_string(out.size()) + " bytes; the volume has room for " +
                    std::to_string(capacity));
@@ -382,6 +398,7 @@ Result<Decision> decode_decision(View payload, Level level) {
   decision.ceded = read_ceded(in);
   decision.seeks = read_sought(in);
   decision.bids = read_bids(in);
+  if (level >= kSecondLevel) read_links(in, decision.assignments);
   if (!in.complete()) return failure("decision: malformed");
   return decision;
 }

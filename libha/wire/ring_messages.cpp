@@ -21,6 +21,7 @@ Bytes body(const core::PleaseAssign& please) {
   out.i32(please.priority);
   out.flag(please.start);
   out.u16(please.to.value);
+  if (please.link) out.u8(static_cast<std::uint8_t>(*please.link));
   return out.take();
 }
 
@@ -134,7 +135,9 @@ Bytes body(const ReportAnswer& answer) {
 Bytes body(const HostReport& report) { return encode_host_report(report); }
 
 MessageKind kind_of(const HostReport&) { return kHostReportKind; }
-MessageKind kind_of(const core::PleaseAssign&) { return kPleaseAssignKind; }
+MessageKind kind_of(const core::PleaseAssign& please) {
+  return please.link ? kPleaseMigrateKind : kPleaseAssignKind;
+}
 MessageKind kind_of(const StepMessage&) { return kStepKind; }
 MessageKind kind_of(const core::OperatorAsk& ask) {
   return ask.change.needs_second_level() ? kSecondOperatorAskKind : kOperatorAskKind;
@@ -161,6 +164,12 @@ core::PleaseAssign read_please(Reader& in) {
   please.priority = in.i32();
   please.start = in.flag();
   please.to = HostId{in.u16()};
+  return please;
+}
+
+core::PleaseAssign read_please_migrate(Reader& in) {
+  auto please = read_please(in);
+  please.link = in.enumeration(Link::storage);
   return please;
 }
 
@@ -301,6 +310,8 @@ Result<RingMessage> decode_ring_message(const Key& key, View sealed) {
   RingMessage message;
   if (opened.value().kind == kPleaseAssignKind)
     message = read_please(in);
+  else if (opened.value().kind == kPleaseMigrateKind)
+    message = read_please_migrate(in);
   else if (opened.value().kind == kHostReportKind)
     message = read_host_report(in);
   else if (opened.value().kind == kStepKind)

@@ -32,6 +32,7 @@ inline constexpr MessageKind kRelayReplyKind{11};
 inline constexpr MessageKind kHostReportKind{16};
 // An OperatorAsk that changes a guest's migration settings.
 inline constexpr MessageKind kSecondOperatorAskKind{24};
+inline constexpr MessageKind kPleaseMigrateKind{17};  // a PleaseAssign with its link
 inline constexpr std::size_t kMaxStepNameBytes = 32;
 inline constexpr std::size_t kMaxStepTextBytes = 500;
 inline constexpr std::size_t kMaxAnswerBytes = 500;

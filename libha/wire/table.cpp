@@ -179,6 +179,8 @@ Result<Bytes> TablePacker::encode(const HostTable& table, std::size_t capacity, 
                    " missing things, or one whose name exceeds 255 bytes");
   write_words(plain, table.missing);
   write(plain, table.maintenance);
+  if (level >= kSecondLevel)
+    for (const auto rate : table.link_mib) plain.u32(rate);
   if (plain.size() > kMaxTableBytes)
     return failure("host table: " + text_of(plain.size()) + " unpacked; the limit is " +
                    text_of(kMaxTableBytes));
@@ -214,6 +216,8 @@ Result<HostTable> TablePacker::decode(View payload, Level level) {
   table.offers = read_words(in, kMaxOffers, kMaxOfferBytes);
   table.missing = read_words(in, kMaxMissing, kMaxOfferBytes);
   table.maintenance = read_maintenance(in);
+  if (level >= kSecondLevel)
+    for (auto& rate : table.link_mib) rate = in.u32();
   if (!in.complete()) return failure("host table: malformed");
   return table;
 }

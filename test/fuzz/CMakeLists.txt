@@ -14,7 +14,8 @@ add_custom_target(fuzz_corpus ALL DEPENDS ${corpus}/done)
 add_library(fuzz_replay OBJECT replay_main.cpp)
 pkg_check_modules(FUZZ_ZSTD REQUIRED IMPORTED_TARGET libzstd)
 foreach(target ballot beat cell config decision envelope guest_list guest_xml hook_reply keeper_protocol
-               corosync_conf inventory redfish ring_message slot superblock table volume_dump)
+               corosync_conf inventory redfish ring_message slot superblock table time_window
+               volume_dump)
   add_executable(fuzz_${target} fuzz_${target}.cpp)
   target_link_libraries(fuzz_${target} PRIVATE wardom_wire)
   add_dependencies(fuzz_${target} fuzz_corpus)

@@ -202,6 +202,8 @@ int main(int argc, char** argv) {
   seed_records();
   seed_protocol();
   seed_ring_messages();
+  const std::string window = "Mon-Wed,Sat 22:00-06:00";
+  seed("time_window", "nights", Bytes(window.begin(), window.end()));
   const auto list = encode_guest_list({{GuestId{samples::bits(1)}, {4711, 12, "/a/qemu"}, {}},
                                        {GuestId{samples::bits(2)}, {}, DaemonEpoch{3}}});
   seed("guest_list", "two", Bytes(list.begin(), list.end()));

@@ -49,6 +49,20 @@ class Maintenance(ScenarioCase):
         eventually("nothing is left of it", lambda: self.cluster.ctl(
             "n1", "host", "show", "n2")["maintenance"] is None)
 
+    def test_an_unprotected_guest_is_named_and_leaves_once_it_is_protected(self) -> None:
+        guest = self.guests_of("n2")[0]
+        self.cluster.must("n2", "wardomctl", "guest", "unprotect", guest)
+        self.assertIn(f"not protected, so left running on it: {guest};",
+                      self.maintenance("on", "n2"))
+        self.assertEqual(self.cluster.ctl("n1", "host", "maintenance", "on", "n2")["left_behind"],
+                         [guest])
+        self.await_problem("n3", guest, "is not protected, so the maintenance of")
+        self.cluster.must("n2", "wardomctl", "guest", "protect", guest)
+        eventually(f"{guest} has left", lambda: self.on(guest) not in ([], ["n2"]), LIMIT_S,
+                   self.cluster.picture)
+        self.assertNotIn("not protected", self.maintenance("on", "n2"))
+        self.assert_all_untouched()
+
     def test_a_host_in_maintenance_is_given_no_guest_of_the_dead(self) -> None:
         self.maintenance("on", "n3")
         self.cluster.lab("cut", "n2")

@@ -50,6 +50,7 @@ sim_scenarios(unheard unheard.cpp 60)
 sim_scenarios(no_lease no_lease_scenarios.cpp 60)
 sim_scenarios(starts start_scenarios.cpp 120)
 sim_scenarios(commands command_scenarios.cpp 300)
+sim_scenarios(budgets budget_scenarios.cpp 120)
 sim_scenarios(shutdown shutdown_scenarios.cpp 60)
 
 # Where no product could do better, and the checks once said that it must.

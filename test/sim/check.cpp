@@ -36,10 +36,25 @@ void Domain::check_submitted(Host& host, Cell cell,
   if (cell.region == Region::decision && clock.now() > host.may_decide_until)
     fail(129, "ActsInTime: host " + std::to_string(host.id.value) +
                   " decides later than T_F/2 after its newest acknowledged heartbeat");
+  if (cell.region == Region::decision)
+    if (const auto stored = wire::decode_decision(payload, level)) check_budgets(stored.value());
   if (cell.region == Region::table) host.tables_ordered.emplace_back(payload, level);
   if (cell.region != Region::ballot) return;
   const auto ballot = wire::decode_ballot(payload, level);
   if (ballot) check_ballot(host.domain, ballot.value());
+}
+
+// WithinBudgets: no decision has more migrations from a host, to a host or on a link than allowed.
+void Domain::check_budgets(const Decision& decision) {
+  const auto& policy = options.migration;
+  std::map<HostId, unsigned> from, to;
+  std::map<Link, unsigned> on;
+  for (const auto& one : decision.assignments)
+    if (one.cause == Cause::migrate &&
+        (++from[one.from] > policy.max || ++to[one.target] > policy.max_incoming ||
+         ++on[one.link.value_or(policy.link)] > policy.max_per_link))
+      return fail(129, "WithinBudgets: a migration from host " + std::to_string(one.from.value) +
+                           " to host " + std::to_string(one.target.value) + " is one too many");
 }
 
 // OneActing: no two hosts whose wardomd works count themselves the decider.

@@ -280,6 +280,7 @@ void Domain::start_daemon(Host& host) {
   member.guests.failures.steady = ms(1000);  // guests that move all the time run nowhere for long
   if (options.crashes) member.guests.parallel_starts = static_cast<unsigned>(1 + options.seed % 3);
   member.guests.migrates = options.tends;
+  member.guests.migration = options.migration;
   member.placing.waves.after_patience = ms(15000);
   member.seed = ids.next();
   member.speaks = host.speaks;

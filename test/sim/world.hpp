@@ -519,6 +519,7 @@ struct Options {
   bool fences{false};          // hosts are fenced at times, by any other
   bool pacemaker{false};       // Pacemaker manages some of the guests
   bool migrates{false};        // guests are sent from host to host, live
+  core::MigrationPolicy migration{};
   bool shutdowns{false};       // hosts are rebooted in good order
   std::uint64_t guest_gib{1};  // each host has 64
   bool priorities{false};      // guests have different ones
@@ -747,6 +748,7 @@ struct Domain {
   void check_ballot(DomainId domain, const Ballot& ballot);
   void check_submitted(Host& host, Cell cell, const std::vector<std::uint8_t>& payload,
                        Level level);
+  void check_budgets(const Decision& decision);
   void check_one_acts(const Host& of);
   void fenced(Host& host, const core::Reply& reply);
   bool makes_itself_known(const Host& host) const;

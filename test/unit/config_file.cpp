@@ -261,6 +261,22 @@ TEST_CASE("refuse_a_migration_that_names_no_host") {
   expect_one(section(uri + "link = \"wan\"\n"), "migration.link is \"wan\"; give one of");
 }
 
+TEST_CASE("refuse_migration_budgets_and_windows_that_allow_nothing") {
+  const auto section = [](const std::string& keys) {
+    return with("[bmc]", "[migration]\nuri = \"qemu+tls://{name}/system\"\n" + keys + "\n[bmc]");
+  };
+  for (const std::string key : {"max", "max_incoming", "max_per_link"})
+    expect_one(section(key + " = 0"), "migration." + key + " is 0; give a whole number from 1");
+  expect_one(section("link_rate = \"0MiB\""), "migration.link_rate is zero, so no guest");
+  expect_one(section("reserve_percent = 100"), "migration.reserve_percent is 100; give");
+  expect_one(section("windows = []"), "migration.windows is empty, so no window");
+  expect_one(section("windows = [\"Sat 02:00-02:00\"]"), "which never opens");
+  const auto config =
+      parse_config(section("bandwidth = \"0MiB\"\nwindows = [\"Sat\", \"22:00-06:00\"]"), "f");
+  REQUIRE(config);
+  CHECK(config.value().migration->windows.size() == 2);
+}
+
 TEST_CASE("report_place_and_key") {
   const auto bad = with("[bmc]", "[timing]\nbeat_interval = 100\n[bmc]");
   const auto read = parse_config(bad, "/etc/wardom/wardom.toml");

@@ -1,5 +1,6 @@
 # What guests need of their hosts: the check of a definition, and a host's answer to it.
-add_executable(unit-needs needs_host.cpp needs_inspection.cpp needs_named_disks.cpp)
+add_executable(unit-needs needs_host.cpp needs_inspection.cpp needs_named_disks.cpp
+                          migration_conditions.cpp)
 target_include_directories(unit-needs PRIVATE ${CMAKE_SOURCE_DIR})
 target_link_libraries(unit-needs PRIVATE wardom_needs wardom_libvirt wardom_probe wardom_catch_main)
 add_test(NAME unit.needs COMMAND unit-needs)

@@ -8,6 +8,7 @@
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/base/second_level.hpp"
 #include "libha/core/base/timing.hpp"
+#include "libha/core/guests/board_queries.hpp"
 #include "libha/core/guests/guest_orders.hpp"
 #include "libha/core/guests/maintenance_rules.hpp"
 #include "libha/core/migration/windows.hpp"
@@ -19,6 +20,8 @@ namespace {
 constexpr Duration kEvacuationTimeout = std::chrono::minutes{30};
 // The decider assigns a guest within this time, unless a budget is used up.
 constexpr Duration kMigrationAssignTimeout = std::chrono::seconds{10};
+// The same, while the target of an earlier attempt has neither refused the guest nor been judged.
+constexpr Duration kMigrationReassignTimeout = std::chrono::minutes{2};
 // Times the number of attempts so far.
 constexpr Duration kMigrationRetryPause = std::chrono::seconds{2};
 // Time windows and heartbeats are looked at so often.
@@ -37,7 +40,8 @@ std::string no_assignment_text(HostId to) {
 // One pass over the waiting requests, in their order.
 struct MigrationQueue::Plan {
   MigrationLoad load;                 // with the requests that have their turn
-  std::vector<MigrationJob> asked{};  // those requests
+  std::set<HostId> fit;               // hosts that can take guests
+  std::vector<MigrationJob> asked{};  // the requests that have their turn
   std::set<HostId> awaited{};         // targets of blocked requests that the decider is told of
   std::size_t blocked_choices{0};
   bool reserved{false};  // an overdue request keeps its place in the budgets
@@ -222,7 +226,7 @@ void MigrationQueue::begin(Entry& entry, const Assignment& assignment, Turn& tur
 }
 
 void MigrationQueue::plan(Turn& turn) {
-  Plan plan{load()};
+  Plan plan{load(), routes_.fit_hosts(turn.now.at)};
   share_rates(plan.load, turn);
   for (const GuestId guest : waiting_by_rank(turn.now.at))
     plan_entry(entries_.at(guest), plan, turn);
@@ -252,12 +256,13 @@ void MigrationQueue::plan_entry(Entry& entry, Plan& plan, Turn& turn) {
 
   const auto job = job_of(entry);
   const auto budget = plan.load.exhausted(job, policy);
-  if (!budget || may_reserve) {
+  const bool fit = plan.fit.contains(job.to);
+  if (fit && (!budget || may_reserve)) {
     plan.load.add(job);
     plan.asked.push_back(job);
   }
-  if (!budget) return await_decider(entry, turn);
-  plan.reserved = plan.reserved || may_reserve;
+  if (!budget) return await_decider(entry, fit, turn);
+  plan.reserved = plan.reserved || (fit && may_reserve);
   if (entry.is_evacuation()) ++plan.blocked_choices;
   entry.wait = budget == Budget::source   ? Wait::source
                : budget == Budget::target ? Wait::target
@@ -293,22 +298,24 @@ bool MigrationQueue::plan_route(Entry& entry, const Plan& plan, Turn& turn) {
 }
 
 // The budgets have room for the request, as far as this host knows.
-void MigrationQueue::await_decider(Entry& entry, Turn& turn) {
+void MigrationQueue::await_decider(Entry& entry, bool target_fit, Turn& turn) {
   const auto now = turn.now.at;
   if (entry.wait != Wait::decider || !entry.ask_at) {
     entry.wait = Wait::decider;
     entry.ask_at = entry.unanswered_since = now;
   }
-  if (now < entry.unanswered_since + kMigrationAssignTimeout) return;
-  entry.unanswered_since = now;
   auto& request = entry.request;
-  const bool fit = routes_.is_fit(request.to, now);
+  const auto* facts = find_guest_facts(table_.board(), request.guest);
+  const bool reassigns = target_fit && facts != nullptr && !facts->standing.empty();
+  const auto timeout = reassigns ? kMigrationReassignTimeout : kMigrationAssignTimeout;
+  if (now < entry.unanswered_since + timeout) return;
+  entry.unanswered_since = now;
   // The decider may keep the room for a request of another host.
-  if (fit && load().any_other_than(request.guest)) return;
-  if (!fit && !request.other_targets.empty()) {
+  if (target_fit && load().any_other_than(request.guest)) return;
+  if (!target_fit && !request.other_targets.empty()) {
     request.to = request.other_targets.front();
     request.other_targets.erase(request.other_targets.begin());
-  } else if (entry.is_evacuation() || entry.history.attempts > 0) {
+  } else if (entry.is_evacuation() || entry.history.attempts > 0 || routes_.is_dead(request.to)) {
     fail(entry, no_assignment_text(request.to), turn);
   }
 }
@@ -481,11 +488,6 @@ std::string MigrationQueue::wait_text(const Entry& entry) const {
       break;
   }
   return {};
-}
-
-bool MigrationQueue::waits_for_window(GuestId guest) const {
-  const auto found = entries_.find(guest);
-  return found != entries_.end() && found->second.wait == Wait::window;
 }
 
 std::vector<QueuedMigration> MigrationQueue::view(Instant now) const {

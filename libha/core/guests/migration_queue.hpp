@@ -60,7 +60,6 @@ class MigrationQueue {
   }
 
   bool contains(GuestId guest) const { return entries_.contains(guest); }
-  bool waits_for_window(GuestId guest) const;
   // Those in progress first, then the others in their order.
   std::vector<QueuedMigration> view(Instant now) const;
   Instant next_deadline() const;
@@ -108,7 +107,7 @@ class MigrationQueue {
   void plan(Turn& turn);
   void plan_entry(Entry& entry, Plan& plan, Turn& turn);
   bool plan_route(Entry& entry, const Plan& plan, Turn& turn);
-  void await_decider(Entry& entry, Turn& turn);
+  void await_decider(Entry& entry, bool target_fit, Turn& turn);
   void ask_decider(Turn& turn);
   void share_rates(const MigrationLoad& load, Turn& turn);
   void retry_or_fail(Entry& entry, const MigrationOutcome& outcome, Turn& turn);

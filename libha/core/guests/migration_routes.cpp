@@ -104,8 +104,15 @@ std::vector<Seeker> MigrationRoutes::restarts_without_host() const {
   return seekers;
 }
 
-bool MigrationRoutes::is_fit(HostId host, Instant now) const {
-  return std::ranges::count(capacity_.fit_hosts(now), host, &Candidate::host) != 0;
+std::set<HostId> MigrationRoutes::fit_hosts(Instant now) const {
+  std::set<HostId> hosts;
+  for (const auto& one : capacity_.fit_hosts(now)) hosts.insert(one.host);
+  return hosts;
+}
+
+bool MigrationRoutes::is_dead(HostId host) const {
+  const auto* member = evidence_.find(host);
+  return member != nullptr && board_.verdict_on(host, member->incarnation()) != nullptr;
 }
 
 Link MigrationRoutes::choose_link(HostId to, std::optional<Link> failed, Instant now) const {

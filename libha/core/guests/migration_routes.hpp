@@ -4,7 +4,7 @@
 
 #include <cstdint>
 #include <optional>
-#include <string>
+#include <set>
 #include <vector>
 
 #include "libha/core/detect/evidence.hpp"
@@ -31,8 +31,9 @@ class MigrationRoutes {
   Place choose_target(const GuestEntry& own, const std::vector<HostId>& failed_on,
                       const MigrationLoad& load, const std::vector<MigrationJob>& asked,
                       Instant now) const;
-  // The decider would assign a guest to it.
-  bool is_fit(HostId host, Instant now) const;
+  // Those to which the decider would assign a guest.
+  std::set<HostId> fit_hosts(Instant now) const;
+  bool is_dead(HostId host) const;
   // For a request that names no link. `failed`: the link of the last attempt, if that failed.
   Link choose_link(HostId to, std::optional<Link> failed, Instant now) const;
   // MiB/s; 0: no limit. `wanted`: the request's own limit, or 0.

@@ -594,6 +594,7 @@ std::vector<Problem> Member::problems(Instant now) const {
   });
   for (auto& problem : decider_->problems(now)) list.push_back(std::move(problem));
   for (auto& problem : target_->problems()) list.push_back(std::move(problem));
+  add_left_behind_problems(list, board_, *target_);
   return list;
 }
 

@@ -32,6 +32,8 @@ std::vector<GuestView> view_guests(const Board& board, const Target& target, Hos
 std::optional<GuestView> view_guest(const std::string& guest, const Board& board,
                                     const Target& target, HostId self);
 std::vector<GuestId> protected_guest_ids(const Board& board);
+// Guests that are not protected, and run on this host during its maintenance.
+void add_left_behind_problems(std::vector<Problem>& list, const Board& board, const Target& target);
 std::set<std::string> needs_of_guests(const Board& board);
 
 // As the newest decision records it; nullopt: the domain is armed.

@@ -48,14 +48,43 @@ TEST_CASE_METHOD(EvacuationRig, "guest_that_cannot_migrate_is_stopped_only_if_al
                  "[evacuator]") {
   const auto wish = GENERATE(Wish::maintain, Wish::maintain_by_restart);
   begin_maintenance(wish, 1);
-  for (int i = 0; i < 2; ++i)
-    evacuator.on_migration_failed({kWeb, "libvirt: no", 1}, now());
+  for (int i = 0; i < 2; ++i) evacuator.on_migration_failed({kWeb, "libvirt: no", 1}, now());
   if (!table.settled()) write();
   pass(evacuator.next_deadline() - now());
   hear_peer();
   evacuator.tick(turn);
   CHECK(entry().parting == (wish == Wish::maintain_by_restart));
   CHECK(queue.contains(kWeb) == (wish == Wish::maintain));
+}
+
+TEST_CASE_METHOD(EvacuationRig, "cancelled_guest_is_neither_sent_again_at_once_nor_stopped",
+                 "[evacuator]") {
+  begin_maintenance(Wish::maintain_by_restart, 1);
+  hear_peer();
+  evacuator.tick(turn);
+  CHECK(orders.migration_events.at(0).spec.by == "root");
+  CHECK_FALSE(orders.migration_events.at(0).spec.in_window);
+  queue.on_cancel({kRequest, kWeb, "admin"}, turn);
+  evacuator.on_migration_failed(queue.take_failed_evacuations().at(0), now());
+  write();
+  pass(seconds{120});
+  hear_peer();
+  evacuator.tick(turn);
+  CHECK_FALSE(queue.contains(kWeb));
+  CHECK_FALSE(entry().parting);
+  CHECK(entry().reason == "it was cancelled by admin");
+}
+
+TEST_CASE_METHOD(EvacuationRig, "going_home_waits_for_a_time_window", "[evacuator]") {
+  auto away = held_entry();
+  away.home = {kPeer, WallTime{1}};
+  stored[kPeer].maintenance = Maintenance{false, false, WallTime{1}, "root"};
+  load({away});
+  see(Running::yes);
+  hear_peer();
+  evacuator.tick(turn);
+  CHECK(queue.view(now()).at(0).to == kPeer);
+  CHECK(queue.view(now()).at(0).spec.in_window);
 }
 
 TEST_CASE_METHOD(EvacuationRig, "ended_maintenance_is_recorded_until_its_guests_are_home",
