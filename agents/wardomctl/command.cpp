@@ -5,6 +5,7 @@
 #include <iostream>
 
 #include "agents/wardomctl/json_text.hpp"
+#include "libha/config/values.hpp"
 
 namespace wardom::ctl {
 
@@ -15,6 +16,16 @@ void add_json_flag(CLI::App& command, bool& as_json) {
 int fail(int code, const std::string& message) {
   std::cerr << "wardomctl: " << message << "\n";
   return code;
+}
+
+// Hours are minutes to the parser of wardom.toml.
+std::optional<Duration> parse_up_to_a_day(std::string time) {
+  const bool hours = time.ends_with('h');
+  if (hours) time.back() = 'm';
+  const auto parsed = parse_duration(time);
+  if (!parsed || *parsed <= Duration::zero() || (hours && *parsed > std::chrono::minutes{24}))
+    return std::nullopt;
+  return hours ? *parsed * 60 : *parsed;
 }
 
 std::string joined(const std::vector<std::string>& words, const char* between) {

@@ -6,10 +6,12 @@
 #include <boost/json.hpp>
 #include <chrono>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "agents/wardomctl/client.hpp"
+#include "libha/core/base/time.hpp"
 #include "libha/text/table.hpp"
 
 namespace wardom::ctl {
@@ -18,6 +20,9 @@ void add_json_flag(CLI::App& command, bool& as_json);
 
 // Prints the message on standard error. Returns the code.
 int fail(int code, const std::string& message);
+
+// "90s", "30m" or "2h". nullopt: anything else, also zero or more than a day.
+std::optional<Duration> parse_up_to_a_day(std::string time);
 
 std::string joined(const std::vector<std::string>& words, const char* between = ", ");
 // A field of a result of wardomd, fit for a terminal. `none`: where it is missing or null.

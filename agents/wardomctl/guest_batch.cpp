@@ -100,7 +100,7 @@ control::Answer ask_about(const std::string& socket, const ChosenGuest& guest,
   if (!alone) request["one_of_several"] = true;
   const auto began = steady_clock::now();
   for (bool mentioned = false;;) {
-    auto answer = ask(socket, request, action.timeout);
+    auto answer = action.send ? action.send(request) : ask(socket, request, action.timeout);
     const auto waited = steady_clock::now() - began;
     if (!answer.not_yet || waited >= action.waits) return answer;
     if (waited >= kQuietWait && !std::exchange(mentioned, true))
@@ -129,10 +129,11 @@ class BatchReport {
                        {"error", answered ? json::value() : json::value(answer.error)}});
     else if (!answered)
       fail(code, alone_ ? answer.error : "guest " + guest.name + ": " + answer.error);
-    else if (as_json_)
-      std::cout << answer.result << "\n";
-    else
+    else if (!as_json_)
       std::cout << action_.print(guest.name, answer.result, paint_) << std::flush;
+    // A migration that has failed has a result too.
+    if (as_json_ && alone_ && (answered || !answer.result.is_null()))
+      std::cout << answer.result << "\n";
   }
 
   [[nodiscard]] int finish() const {

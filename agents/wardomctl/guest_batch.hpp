@@ -43,6 +43,8 @@ struct GuestAction {
   std::function<int(const boost::json::value& result)> exit_code{};
   // Guests of one priority are dealt with at once, by --all with the lowest priority first.
   bool stops{false};
+  // Takes the place of asking wardomd once, within `timeout`.
+  std::function<control::Answer(const boost::json::object& request)> send{};
 };
 
 // Adds GUEST..., --all and --json. Returns the first.

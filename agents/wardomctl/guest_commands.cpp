@@ -11,6 +11,7 @@
 #include "agents/wardomctl/guest_batch.hpp"
 #include "agents/wardomctl/guest_check_command.hpp"
 #include "agents/wardomctl/guest_wishes.hpp"
+#include "agents/wardomctl/migration_commands.hpp"
 #include "agents/wardomctl/print.hpp"
 #include "agents/wardomctl/print_details.hpp"
 #include "libha/config/values.hpp"
@@ -146,24 +147,6 @@ int unprotect_guests(const std::string& socket, const CLI::App& /*command*/,
   return for_each_guest(socket, options.guests, action);
 }
 
-int migrate_guests(const std::string& socket, const CLI::App& command, GuestOptions& options) {
-  const auto time = timeout_of(command, options, std::chrono::hours{1});
-  if (!time) return kUsage;
-  auto& names = options.guests.names;
-  if (names.size() < (options.guests.all ? 1U : 2U))
-    return fail(kUsage, "guest migrate: name the guests or give --all, and then the host");
-  const auto to = std::move(names.back());
-  names.pop_back();
-  GuestAction action{
-      {{"do", "guest-migrate"}, {"to", to}, {"patience_ms", time->count()}, {"by", who()}},
-      [to](const std::string& guest, const json::value& result, const Paint&) {
-        return state_line(guest, "runs on " + to, result);
-      }};
-  action.all = AllGuests::running;
-  action.timeout = *time + kTimeForTheAnswer;
-  return for_each_guest(socket, options.guests, action);
-}
-
 // Both `start` and `retry`.
 int start_guests(const std::string& socket, const CLI::App& command, GuestOptions& options) {
   const auto time = timeout_of(command, options, std::chrono::hours{1});
@@ -251,12 +234,6 @@ void add_power_commands(GuestSubcommands& commands) {
       commands.add("stop", "Shut protected guests down; they stay off", kAll, stop_guests);
   auto* timeout = add_timeout(stop, "2m", "It is killed if it has not shut down by then");
   stop.command.add_flag("--force", stop.options.force, "Kill it at once")->excludes(timeout);
-
-  const auto migrate = commands.add("migrate", "Send running guests to another host, live",
-                                    "Every running guest that Wardom manages", migrate_guests);
-  migrate.command.get_option("GUEST")->description(
-      "Guests, by name or UUID; and last the HOST where they go on");
-  add_timeout(migrate, "5m", "It stays where it is if it takes longer");
 }
 
 }  // namespace
@@ -277,6 +254,7 @@ void add_guest_commands(CLI::App& app, const std::string& socket, int& exit_code
   add_guest_check(*guest, socket, exit_code);
   add_protection_commands(commands);
   add_power_commands(commands);
+  add_guest_migrate(*guest, socket, exit_code);
 }
 
 }  // namespace wardom::ctl

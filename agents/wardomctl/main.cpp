@@ -13,6 +13,7 @@
 #include "agents/wardomctl/host_watchdog_command.hpp"
 #include "agents/wardomctl/import_command.hpp"
 #include "agents/wardomctl/key_command.hpp"
+#include "agents/wardomctl/migration_commands.hpp"
 #include "agents/wardomctl/operator_commands.hpp"
 #include "agents/wardomctl/outlets_command.hpp"
 #include "agents/wardomctl/print.hpp"
@@ -118,6 +119,9 @@ int main(int argc, char** argv) {
   app.add_option("--socket", options.socket, "Where wardomd listens")->capture_default_str();
   add_views(app, options, exit_code);
   add_guest_commands(app, options.socket, exit_code);
+  auto* migration = app.add_subcommand("migration", "Live migrations, on whichever host they are");
+  migration->require_subcommand(1);
+  add_migration_commands(*migration, options.socket, exit_code);
   add_config_commands(app, options, exit_code);
   add_doctor_command(app, options.socket, exit_code);
   add_domain_commands(app, exit_code);

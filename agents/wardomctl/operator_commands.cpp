@@ -85,16 +85,11 @@ int confirm_dead(const WordOptions& options) {
 int disarm(const WordOptions& options) {
   json::object request{{"do", "disarm"}};
   if (!options.time.empty()) {
-    // Hours are minutes to the parser of wardom.toml.
-    auto time = options.time;
-    const bool hours = time.ends_with('h');
-    if (hours) time.back() = 'm';
-    const auto parsed = parse_duration(time);
-    if (!parsed || *parsed <= Duration::zero() ||
-        (hours && *parsed > std::chrono::minutes{24}))
+    const auto time = parse_up_to_a_day(options.time);
+    if (!time)
       return fail(kUsage, "disarm --for " + options.time +
                               ": give a time of at most a day, such as 90s, 30m or 2h");
-    request["for_ms"] = whole_ms(hours ? *parsed * 60 : *parsed);
+    request["for_ms"] = whole_ms(*time);
   }
   return say(options, std::move(request),
              (options.time.empty() ? "disarmed until `wardomctl arm`"

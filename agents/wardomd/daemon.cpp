@@ -24,6 +24,7 @@
 #include "libha/api/metrics_server.hpp"
 #include "libha/api/migration_audit.hpp"
 #include "libha/api/migration_planner.hpp"
+#include "libha/api/migrations.hpp"
 #include "libha/api/overview.hpp"
 #include "libha/api/pacemaker_desk.hpp"
 #include "libha/api/report_desk.hpp"
@@ -52,6 +53,7 @@
 #include "libha/probe/guest_needs.hpp"
 #include "libha/probe/load.hpp"
 #include "libha/probe/migration_conditions.hpp"
+#include "libha/probe/port_probe.hpp"
 #include "libha/probe/start_aborter.hpp"
 #include "libha/probe/system_stop.hpp"
 #include "libha/probe/up_watch.hpp"
@@ -279,6 +281,7 @@ class Daemon::Impl {
   Result<void> open_adapters();
   void make_loop(const ClusterKey& key);
   void open_recorder();
+  void open_migrations();
   void open_alerts();
   void open_metrics();
   runtime::KeyStore key_store();
@@ -341,6 +344,7 @@ class Daemon::Impl {
   std::optional<history::Recorder> recorder_;
   std::unique_ptr<Requests> requests_;
   std::unique_ptr<OtherHosts> others_;
+  std::unique_ptr<Migrations> migrations_;
   std::unique_ptr<control::ControlServer> control_;
   std::unique_ptr<control::ControlServer> alerts_;
   Metrics metrics_;
@@ -448,6 +452,9 @@ Sight Daemon::Impl::sight() {
   if (const auto trouble = disk_guard_.trouble(); !trouble.empty())
     sight.problems.push_back({"the libvirt hook does not know all protected disks: " + trouble,
                               self_.name, "make room on that disk"});
+  if (const auto trouble = migrations_ ? migrations_->tracker.trouble() : ""; !trouble.empty())
+    sight.problems.push_back({"the records of migrations end with this wardomd: " + trouble,
+                              self_.name, "make room on that disk"});
   sight.hook_absent = has_started_ && !requests_->hook_has_asked();
   add_guest_findings(*hypervisor_, loop_->member(), self_.id, sight.problems);
   return sight;
@@ -513,7 +520,18 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
       metrics_.on_step(step, history::counted_from(loop_->book(), step), self_.id);
   };
   events.amend = [this](core::Note& note) { recorder_->amend(note); };
-  events.reply = [this](const core::Reply& reply) { requests_->on_reply(reply); };
+  events.reply = [this](const core::Reply& reply) {
+    requests_->on_reply(reply);
+    migrations_->desk.on_reply(reply);
+  };
+  events.migration = [this](const core::MigrationEvent& event) {
+    planner_.on_event(event);
+    migrations_->tracker.on_event(event);
+  };
+  events.migration_progress = [this](const core::MigrationProgress& progress) {
+    planner_.on_progress(progress);
+    migrations_->tracker.on_progress(progress);
+  };
   events.described = [this](const port::ActDone& done) { requests_->on_described(done); };
   events.protected_ = [this](const std::vector<GuestId>& guests) { write_protected(guests); };
   events.device_asked = [this](const wire::DeviceAsk& ask) { look_at_device(ask); };
@@ -566,7 +584,8 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
 
 control::Handler Daemon::Impl::serve(Socket socket) {
   return [this, socket](const boost::json::object& request, const control::Answer& answer) {
-    dispatch({[this] { return sight(); }, *requests_, pacemaker_, *reports_, &others_->router},
+    dispatch({[this] { return sight(); }, *requests_, pacemaker_, *reports_, &others_->router,
+              migrations_.get()},
              socket, request, answer);
   };
 }
@@ -583,6 +602,7 @@ Result<void> Daemon::Impl::start() {
   if (auto opened = open_adapters(); !opened) return opened.error();
   make_loop(key.value());
   open_recorder();
+  open_migrations();
   open_alerts();
   open_metrics();
   return success();
@@ -600,12 +620,30 @@ void Daemon::Impl::open_recorder() {
   last_run_.keep_current();
 }
 
+void Daemon::Impl::open_migrations() {
+  Migrations::Hands hands;
+  hands.tell = [this](const core::Note& note) { loop_->tell(note); };
+  hands.probe = [this](GuestId guest, const UpWhen& when, const std::function<void(bool)>& then) {
+    if (when.sign == UpSign::port) return probe_port(io_, when, then);
+    hypervisor_->ask_agent(guest, [this, then](bool answers) {
+      asio::post(io_, [then, answers] { then(answers); });
+    });
+  };
+  hands.plan = [this](const MigrationAsk& ask, MigrationPlanner::Done done) {
+    planner_.plan(ask, std::move(done));
+  };
+  migrations_ = std::make_unique<Migrations>(
+      requests_->to_core, others_->relay, std::move(hands),
+      std::filesystem::path(options_.archive).parent_path() / "migrations.jsonl");
+}
+
 // No guest is to suffer for a port that somebody else has.
 void Daemon::Impl::open_metrics() {
   const auto& wanted = options_.config.metrics;
   if (!wanted) return;
-  auto server = MetricsServer::create(io_, wanted->address, wanted->port,
-                                      [this] { return metrics_.text(status(sight())); });
+  auto server = MetricsServer::create(io_, wanted->address, wanted->port, [this] {
+    return metrics_.text(status(sight())) + migrations_->tracker.metrics();
+  });
   if (server)
     metrics_server_ = std::move(server).value();
   else
@@ -654,10 +692,12 @@ void Daemon::Impl::turn() {
   const auto arrivals = inbox_.take_all();
   overview_.before_turn(arrivals, read_clocks().at);
   recorder_->before_turn(arrivals);
+  migrations_->verifier.before_turn(arrivals, read_clocks());
   loop_->turn(arrivals);
   if (overview_.due()) overview_.publish(sight());
   needs_.after_turn(loop_->member());
   others_->relay.tick();
+  migrations_->tick();
   others_->router.tick();
   tell_ready();
   if (leaves_ && loop_->member().left()) return io_.stop();

@@ -10,5 +10,7 @@ wardom_layer(api
           core_requests.cpp guest_requests.cpp hook_requests.cpp host_requests.cpp key_requests.cpp
           pacemaker_requests.cpp protection_requests.cpp quorum_requests.cpp request_parts.cpp
           guest_names.cpp guest_router.cpp loop_link.cpp relay.cpp
+          migration_desk.cpp migration_finder.cpp migration_request.cpp migration_tracker.cpp
+          migration_verifier.cpp
   DEPENDS config control corosync_conf guestxml history host_files input json libvirt needs nodes preflight probe report runtime
   LIBRARIES Threads::Threads)

@@ -10,6 +10,7 @@
 
 #include "libha/api/guest_names.hpp"
 #include "libha/api/guest_router.hpp"
+#include "libha/api/migrations.hpp"
 #include "libha/api/pacemaker_desk.hpp"
 #include "libha/api/report_desk.hpp"
 #include "libha/api/request_fields.hpp"
@@ -117,6 +118,21 @@ void for_reports(const CommandHandlers& handlers, const json::object& request,
   (handlers.reports.*method)(request, answer);
 }
 
+template <auto part, auto method>
+void for_migrations(const CommandHandlers& handlers, const json::object& request,
+                    const control::Answer& answer) {
+  ((handlers.migrations->*part).*method)(request, answer);
+}
+
+template <auto method>
+constexpr Command::Handler for_desk = for_migrations<&Migrations::desk, method>;
+template <auto method>
+constexpr Command::Handler for_finder = for_migrations<&Migrations::finder, method>;
+
+constexpr Command between_hosts(std::string_view name, Command::Handler handler) {
+  return {.name = name, .handler = handler, .relayed = true};
+}
+
 constexpr Command routed(std::string_view name, Command::Handler handler,
                          decltype(Command::route) route) {
   return {.name = name, .handler = handler, .relayed = true, .route = route};
@@ -152,14 +168,27 @@ constexpr auto kCommands = std::to_array<Command>({
     {"guest-set", for_protection<&ProtectionRequests::set>},  // the core carries it to its host
     routed("guest-unprotect", for_protection<&ProtectionRequests::unprotect>,
            &GuestRouter::unprotect),
-    routed("guest-migrate", action<&Requests::guests, &GuestRequests::migrate>,
-           &GuestRouter::migrate),
     routed("guest-power-on", guest_verb<core::GuestVerb::start>, &GuestRouter::start),
     routed("guest-power-off", guest_verb<core::GuestVerb::stop>, &GuestRouter::stop),
     routed("guest-retry", guest_verb<core::GuestVerb::retry>, &GuestRouter::retry),
     {.name = "guest-release", .handler = guest_verb<core::GuestVerb::release>, .relayed = true},
     {.name = "guest-adopt", .handler = guest_verb<core::GuestVerb::adopt>, .relayed = true},
     {"may-start", action<&Requests::hook, &HookRequests::may_start>},
+
+    // Migrations. An older wardomd refuses the second name, where it would ignore new fields.
+    routed("guest-migrate", for_desk<&MigrationDesk::migrate>, &GuestRouter::migrate),
+    routed("migration-request", for_desk<&MigrationDesk::migrate>, &GuestRouter::migrate),
+    {"migration-list", for_finder<&MigrationFinder::list>},
+    {"migration-show", for_finder<&MigrationFinder::show>},
+    {"migration-cancel", for_finder<&MigrationFinder::cancel>},
+    {"migration-wait", for_finder<&MigrationFinder::wait>},
+    between_hosts("migration-records", for_finder<&MigrationFinder::records>),
+    between_hosts("migration-cancel-here", for_desk<&MigrationDesk::cancel>),
+    between_hosts("migration-wait-here", for_desk<&MigrationDesk::wait>),
+    between_hosts("migration-copy",
+                  for_migrations<&Migrations::tracker, &MigrationTracker::take_copy>),
+    between_hosts("migration-probe",
+                  for_migrations<&Migrations::verifier, &MigrationVerifier::probe>),
 
     // The cluster key.
     {"key-status", view<key_status>},

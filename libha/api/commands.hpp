@@ -17,6 +17,7 @@ namespace wardom::daemon {
 class GuestRouter;
 class PacemakerDesk;
 class ReportDesk;
+struct Migrations;
 struct Requests;
 struct Sight;
 
@@ -32,7 +33,8 @@ struct CommandHandlers {
   Requests& requests;
   PacemakerDesk& pacemaker;
   ReportDesk& reports;
-  GuestRouter* router{nullptr};  // nullptr: no command is passed to another host
+  GuestRouter* router{nullptr};     // nullptr: no command is passed to another host
+  Migrations* migrations{nullptr};  // needed by their commands only
 };
 
 struct Command {

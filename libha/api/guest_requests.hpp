@@ -1,4 +1,4 @@
-// The requests that start, stop and migrate a protected guest on this host, at an operator's word.
+// The requests that start and stop a protected guest on this host, at an operator's word.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -17,7 +17,6 @@ class GuestRequests {
  public:
   explicit GuestRequests(CoreRequests& core) : core_(core) {}
 
-  void migrate(const boost::json::object& request, const control::Answer& answer);
   void command(core::GuestVerb verb, const boost::json::object& request,
                const control::Answer& answer);
 

@@ -6,6 +6,7 @@
 #include <map>
 
 #include "libha/api/guest_requests.hpp"
+#include "libha/api/migration_request.hpp"
 #include "libha/api/request_fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/local_formats.hpp"
@@ -26,10 +27,6 @@ constexpr Duration kPassMargin = std::chrono::seconds{15};
 constexpr Duration kSettleTimeout = std::chrono::seconds{2};
 
 bool succeeded(const json::value& reply) { return reply.at("ok") == true; }
-
-json::value nothing_to_do(const std::string& how) {
-  return reply_with(json::object{{"done", true}, {"how", how}});
-}
 
 std::string name_of_host(const Sight& sight, HostId host) {
   return Names(sight.config, sight.loop.member()).host_text(host);
@@ -333,19 +330,28 @@ void GuestRouter::migrate(const json::object& request, const control::Answer& an
   const auto& entry = view->entry;
   const auto to = text_of(request, "to");
   const auto* target = member_called(sight, to);
-  if (target == nullptr) return answer(no_host(to));
+  if (target == nullptr && !to.empty()) return answer(no_host(to));
+  const auto host_word = to.empty() ? "HOST" : to;
   if (view->owner == kNoHost)
     return answer(reply_error(kFailed, entry.name + " runs on no host; `wardomctl guest start " +
-                                           entry.name + " --on " + to + "` starts it there"));
-  if (view->owner == target->id && entry.phase == GuestPhase::holding &&
+                                           entry.name + " --on " + host_word +
+                                           "` starts it there"));
+  if (target != nullptr && view->owner == target->id && entry.phase == GuestPhase::holding &&
       (target->id != sight.self.id || request.contains("one_of_several")))
-    return answer(nothing_to_do("it is there already"));
-  auto done = once_shown(entry.guest, runs_on(target->id), answer);
+    return answer(already_on(to));
+  // A retry may have taken it elsewhere, and a dry run or a detached migration nowhere yet.
+  control::Answer done = [this, guest = entry.guest, answer](json::value reply) {
+    const auto* result = succeeded(reply) ? reply.at("result").if_object() : nullptr;
+    const auto* host = result != nullptr && text_of(*result, "state") == "done"
+                           ? member_called(sight_(), text_of(*result, "to"))
+                           : nullptr;
+    (host == nullptr ? answer : once_shown(guest, runs_on(host->id), answer))(std::move(reply));
+  };
   if (entry.manager == Manager::pacemaker)
     done = with_field(done, "warning",
                       json::value("Pacemaker manages it, and takes this for a failure; use "
                                   "`pcs resource move RESOURCE " +
-                                  to + "`"));
+                                  host_word + "`"));
   auto timed = request;
   timed.emplace("patience_ms", whole_ms(kUsualGuestCommand));
   pass(view->owner, entry.guest, std::move(timed), done);

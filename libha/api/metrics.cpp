@@ -123,7 +123,7 @@ std::string unprotected_text(const json::object& status) {
 
 void Histogram::add(double seconds) {
   for (std::size_t i = 0; i < kBounds.size(); ++i)
-    if (seconds <= kBounds[i]) ++within_[i];
+    if (seconds <= bounds_[i]) ++within_[i];
   ++count_;
   sum_ += seconds;
 }
@@ -131,7 +131,7 @@ void Histogram::add(double seconds) {
 std::string Histogram::text(const std::string& name) const {
   std::string text;
   for (std::size_t i = 0; i < kBounds.size(); ++i)
-    text += name + "_bucket{le=\"" + number(kBounds[i]) + "\"} " + std::to_string(within_[i]) +
+    text += name + "_bucket{le=\"" + number(bounds_[i]) + "\"} " + std::to_string(within_[i]) +
             "\n";
   text += name + "_bucket{le=\"+Inf\"} " + std::to_string(count_) + "\n";
   return text + name + "_sum " + number(sum_) + "\n" + name + "_count " + std::to_string(count_) +
@@ -188,6 +188,36 @@ std::string Metrics::text(const json::value& status) const {
   text += head("wardom_guest_down_seconds", "histogram",
                "From the first sign of a failure until a guest runs on this host.");
   return text + down_.text("wardom_guest_down_seconds");
+}
+
+void MigrationMetrics::on_ended(const history::MigrationRecord& record) {
+  ++results_[record.state];
+  const auto& figures = record.figures;
+  if (figures.pause_ms) pause_.add(static_cast<double>(*figures.pause_ms) / 1000);
+  if (record.state == history::MigrationState::done && figures.total_ms && figures.waited_ms)
+    duration_.add(static_cast<double>(*figures.total_ms - *figures.waited_ms) / 1000);
+}
+
+std::string MigrationMetrics::text(std::size_t running, std::size_t queued) const {
+  using State = history::MigrationState;
+  std::string text = one("wardom_migrations_running", "Migrations from this host in progress.",
+                         static_cast<double>(running));
+  text += one("wardom_migrations_queued", "Migrations from this host that wait for their turn.",
+              static_cast<double>(queued));
+  text += head("wardom_migrations_total", "counter", "Migrations from this host, by result.");
+  for (const auto result :
+       {State::done, State::failed, State::cancelled, State::unverified, State::interrupted})
+    text += "wardom_migrations_total{" + label("result", history::to_text(result)) + "} " +
+            std::to_string(results_.contains(result) ? results_.at(result) : 0) + "\n";
+  text += head("wardom_migration_sent_bytes_total", "counter",
+               "Bytes that migrations from this host have sent.");
+  text += "wardom_migration_sent_bytes_total " + std::to_string(bytes_) + "\n";
+  text += head("wardom_migration_pause_seconds", "histogram",
+               "From a guest's stop on this host until it ran on its target.");
+  text += pause_.text("wardom_migration_pause_seconds");
+  text += head("wardom_migration_seconds", "histogram",
+               "From a migration's first attempt until it was done.");
+  return text + duration_.text("wardom_migration_seconds");
 }
 
 }  // namespace wardom::daemon

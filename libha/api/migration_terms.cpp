@@ -9,7 +9,9 @@ namespace wardom::daemon {
 void settle_terms(const Sight& sight, const GuestEntry& guest, const MigrationAsk& ask,
                   MigrationPlan& plan) {
   const auto& how = *sight.config.migration;
-  const bool allowed = guest.migration.post_copy.value_or(how.post_copy);
+  // Who asks for post-copy allows it, unless the guest's own setting forbids it.
+  const bool allowed = guest.migration.post_copy.value_or(
+      how.post_copy || ask.mode == core::MigrationMode::post_copy);
   const bool risen = sight.loop.member().level() > kFirstLevel;
   plan.spec.cause = ask.cause;
   plan.spec.rate_mib = ask.rate_mib;

@@ -98,9 +98,9 @@ Answer read_reply(const std::string& socket, const std::string& reply) {
     return no_answer(socket, "its reply makes no sense", "are both of the same version?");
   Answer answer;
   answer.heard = Heard::answer;
+  if (const auto* result = object->if_contains("result")) answer.result = *result;
   if (ok->get_bool()) {
     answer.exit_code = kDone;
-    if (const auto* result = object->if_contains("result")) answer.result = *result;
     return answer;
   }
   const auto* code = object->if_contains("exit");

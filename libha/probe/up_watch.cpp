@@ -1,16 +1,12 @@
 #include "libha/probe/up_watch.hpp"
 
 #include <algorithm>
-#include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/steady_timer.hpp>
+
+#include "libha/probe/port_probe.hpp"
 
 namespace wardom::daemon {
 namespace {
 
-namespace asio = boost::asio;
-using boost::system::error_code;
-
-constexpr std::chrono::seconds kKnockPatience{2};
 // A guest that boots is asked often, one that never answers seldom.
 constexpr Duration kPauseLeast = std::chrono::seconds{1};
 constexpr Duration kPauseMost = std::chrono::seconds{30};
@@ -48,29 +44,11 @@ void UpWatch::ask(GuestId guest, Rising& rising, const UpWhen& when, Instant now
     case UpSign::agent:
       if (asked_.try_emplace(guest, rising.generation).second) hands_.ask_agent(guest);
       return;
-    case UpSign::port: return knock(guest, when);
+    case UpSign::port:
+      return probe_port(io_, when, [this, guest](bool answers) {
+        if (answers) tell(guest);
+      });
   }
-}
-
-void UpWatch::knock(GuestId guest, const UpWhen& when) {
-  error_code wrong;
-  const auto address = asio::ip::make_address(when.address, wrong);
-  if (wrong) return;
-  struct Knock {
-    explicit Knock(asio::io_context& io) : socket(io), timer(io) {}
-    asio::ip::tcp::socket socket;
-    asio::steady_timer timer;
-  };
-  const auto knock = std::make_shared<Knock>(io_);
-  knock->timer.expires_after(kKnockPatience);
-  knock->timer.async_wait([knock](error_code cancelled) {
-    error_code ignored;
-    if (!cancelled) knock->socket.close(ignored);
-  });
-  knock->socket.async_connect({address, when.number}, [this, knock, guest](error_code failed) {
-    knock->timer.cancel();
-    if (!failed) tell(guest);
-  });
 }
 
 void UpWatch::on_agent(GuestId guest, bool answers) {

@@ -32,7 +32,6 @@ class UpWatch {
     bool up{false};   // and the core was told
   };
   void ask(GuestId guest, Rising& rising, const UpWhen& when, Instant now);
-  void knock(GuestId guest, const UpWhen& when);
   void tell(GuestId guest);
 
   boost::asio::io_context& io_;

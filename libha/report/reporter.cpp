@@ -41,8 +41,11 @@ Reporter::~Reporter() {
 }
 
 void Reporter::add(const Report& report) {
+  const bool routine = core::is_routine(report.event);
   for (std::size_t i = 0; i < sinks_.size(); ++i)
-    if (sinks_[i].wants(report.event)) couriers_[i]->add(report);
+    if (sinks_[i].wants(report.event) &&
+        (!routine || couriers_[i]->view().waiting < kMaxQueuedBeforeRoutine))
+      couriers_[i]->add(report);
 }
 
 void Reporter::on_ring(const std::vector<HostId>& daemons) {

@@ -10,6 +10,10 @@
 
 namespace wardom::report {
 
+// While so many reports wait for a sink it gets no routine ones, which would delay or crowd out the
+// report of a failure.
+inline constexpr std::size_t kMaxQueuedBeforeRoutine = 100;
+
 class Reporter {
  public:
   // What an earlier daemon has left in `folder` is brought to its sinks.

@@ -63,6 +63,19 @@ TEST_CASE("a_sink_that_fails_for_a_while_gets_all_in_the_end") {
   CHECK_FALSE(reporter.views()[0].failing);
 }
 
+TEST_CASE("routine_reports_leave_room_for_failures") {
+  const Folder folder;
+  const HttpSink receiver(folder.path);
+  Ring ring;
+  Reporter reporter({webhook(receiver.url("/busy/1000"))}, folder.path / "queue", ring.hands(1));
+  for (std::uint8_t i = 1; i <= kMaxQueuedBeforeRoutine + 5; ++i) {
+    auto report = report_of(i);
+    report.event = i <= kMaxQueuedBeforeRoutine + 4 ? "migration-done" : "migration-failed";
+    reporter.add(report);
+  }
+  CHECK(reporter.views()[0].waiting == kMaxQueuedBeforeRoutine + 1);
+}
+
 TEST_CASE("what_a_hanging_sink_has_not_taken_outlives_the_daemon_and_holds_no_other_up") {
   const Folder folder;
   const HttpSink receiver(folder.path);

@@ -164,6 +164,11 @@ void seed_texts(const char* example) {
   seed("hook_reply", "no", "{\"ok\":false,\"exit\":3,\"error\":\"g1 belongs to n2\"}\n");
   seed("hook_reply", "list", "5e2f0a8c-7c1d-4a35-9d0e-0f4b8f7a1c22\n");
   seed("hook_reply", "guest", kGuest);
+  seed("migration_record", "done",
+       R"({"format":1,"id":"0123456789ab","revision":4,"guest":"g1","by":"root on n3",)"
+       R"("uuid":"5e2f0a8c-7c1d-4a35-9d0e-0f4b8f7a1c22","cause":"command","state":"done",)"
+       R"("from":"n1","to":"n2","asked_at_ms":1,"ended_at_ms":9,"pause_ms":4,"encrypted":true,)"
+       R"("attempts":[{"to":"n2","mode":"post-copy","began_at_ms":2,"why":null}]})");
   seed("redfish", "link", "https://192.0.2.1:443/redfish/v1/Systems/1");
   seed("redfish", "root",
        R"({"Systems":{"@odata.id":"/s"},"Links":{"Sessions":{"@odata.id":"/l"}}})");

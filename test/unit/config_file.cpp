@@ -542,6 +542,8 @@ TEST_CASE("reports_are_read_and_may_be_left_out") {
   CHECK(reports[1].command == "msmtp root");
   CHECK(reports[1].timeout == 5s);
   CHECK(reports[1].wants("lock-moved"));
+  CHECK(reports[1].wants("migration-failed"));
+  CHECK_FALSE(reports[1].wants("migration-done"));
 }
 
 TEST_CASE("masakari_gets_what_it_has_notifications_for") {
@@ -561,6 +563,7 @@ password_file = "/etc/wardom/masakari-password"
   CHECK(reports[0].project == "service");
   CHECK(reports[0].wants("host-dead"));
   CHECK_FALSE(reports[0].wants("lock-moved"));
+  CHECK_FALSE(reports[0].wants("migration-failed"));
   auto asked = reports[0];
   asked.events = {"daemon-lost", "daemon-back"};
   for (const auto& event : asked.events) {

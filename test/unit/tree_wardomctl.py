@@ -66,7 +66,16 @@ VIEWS = {
                       {"do": "guest-migrate", "guest": "g1", "to": "n2", "patience_ms": 90000}),
     "guest_migrate_again": (["guest", "migrate", "g1", "n2"],
                             {"do": "guest-migrate", "guest": "g1", "to": "n2",
-                             "patience_ms": 300000}),
+                             "patience_ms": 3600000, "timeout_ms": "auto"}),
+    "guest_migrate_detach": (["guest", "migrate", "g1", "--detach", "--mode", "post-copy",
+                              "--max-pause", "300ms", "--bandwidth", "2GiB/s", "--copy-storage",
+                              "--in-window", "--timeout", "3h"],
+                             {"do": "migration-request", "guest": "g1", "detach": True,
+                              "mode": "post-copy", "max_pause_ms": 300, "bandwidth_mib": 2048,
+                              "copy_storage": True, "in_window": True, "patience_ms": 3600000,
+                              "timeout_ms": 10800000}),
+    "migration_list": (["migration", "list"], {"do": "migration-list", "about": "", "last": 20}),
+    "migration_show": (["migration", "show", "g1"], {"do": "migration-show", "about": "g1"}),
 }
 
 
@@ -165,6 +174,8 @@ class Views(unittest.TestCase):
                 asked = json.loads(sent)
                 if name.startswith("guest_") and not name.startswith(("guest_list", "guest_show")):
                     self.assertTrue(asked.pop("by"))
+                if name.startswith("guest_migrate"):
+                    self.assertRegex(asked.pop("id"), "^[0-9a-f]{12}$")
                 self.assertEqual(asked, request | {"version": 1})
                 self.assertEqual(sent.count(b"\n"), 1)
                 golden = GOLDEN / f"{name}.txt"
@@ -173,7 +184,7 @@ class Views(unittest.TestCase):
                 self.assertEqual(result.stdout, golden.read_text())
 
     def test_guests_are_named_or_all(self):
-        for words in ("start", "stop g1 --all", "migrate g1", "migrate --all", "check",
+        for words in ("start", "stop g1 --all", "migrate", "migrate --all", "check",
                       "stop g1 --force --timeout 1s", "start g1 --timeout 2h"):
             self.assertEqual(run(["guest", *words.split()], "/nonexistent").returncode, 2, words)
 
@@ -307,10 +318,18 @@ class Operators(unittest.TestCase):
             self.assertIn("at most a day", result.stderr)
 
     def test_migrate_in_no_time_is_wrong_usage(self):
-        for text in ("0s", "61m", "2", "soon"):
+        for text in ("0s", "25h", "2", "soon"):
             result = run(["guest", "migrate", "g1", "n2", f"--timeout={text}"], "/nonexistent")
             self.assertEqual(result.returncode, 2, text)
-            self.assertIn("at most an hour", result.stderr)
+            self.assertIn("at most a day", result.stderr)
+
+    def test_migrate_with_a_budget_of_zero_is_wrong_usage(self):
+        for words, remedy in (("--max-pause 0ms", "10ms to 60s"), ("--max-pause 2m", "10ms to 60s"),
+                              ("--bandwidth 0MiB", "200MiB"), ("--bandwidth 200", "200MiB"),
+                              ("--mode fast", "pre-copy"), ("--dry-run --detach", "excludes")):
+            result = run(["guest", "migrate", "g1", *words.split()], "/nonexistent")
+            self.assertEqual(result.returncode, 2, words)
+            self.assertIn(remedy, result.stderr)
 
 
 class Failures(unittest.TestCase):

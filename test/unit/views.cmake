@@ -7,6 +7,12 @@ target_link_libraries(unit-views PRIVATE wardom_api wardom_history wardom_probe 
 add_test(NAME unit.views COMMAND unit-views)
 set_tests_properties(unit.views PROPERTIES LABELS "unit;fast" TIMEOUT 60)
 
+# The same for migrations: requests, records and their verification.
+add_executable(unit-migrations migration_desk_test.cpp migration_records_test.cpp)
+target_link_libraries(unit-migrations PRIVATE wardom_api wardom_history wardom_sim wardom_catch_main)
+add_test(NAME unit.migrations COMMAND unit-migrations)
+set_tests_properties(unit.migrations PROPERTIES LABELS "unit;fast" TIMEOUT 120)
+
 # The same for the files of the key.
 add_executable(unit-key-files daemon_key_files.cpp)
 target_link_libraries(unit-key-files PRIVATE wardom_host_files wardom_catch_main)

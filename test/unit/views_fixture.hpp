@@ -47,6 +47,16 @@ struct TwoHosts {
   void run(Duration time) {
     domain.clock.run(domain.clock.now() + time, [] { return false; });
   }
+  // An administrator starts every guest there, and protects it.
+  void protect_all_on(sim::Host& host) {
+    for (auto& guest : domain.guests) {
+      host.definitions[guest.id] = guest.version;
+      domain.run_qemu(host, guest.id, guest.version, "its administrator");
+      domain.from_libvirt(host, sim::us(100), port::GuestChanged{domain.state_of(host, guest.id)});
+      domain.protect(host, guest);
+    }
+    run(sim::ms(5000));
+  }
   sim::Domain domain;
 };
 

@@ -3,7 +3,6 @@
 #include <catch2/catch.hpp>
 
 #include "libha/api/foresight.hpp"
-#include "libha/api/guest_requests.hpp"
 #include "libha/api/guest_rules.hpp"
 #include "libha/api/migration_settings.hpp"
 #include "libha/probe/load.hpp"
@@ -20,14 +19,7 @@ struct Guests {
     config.hosts[1].labels = {"ssd"};
     two.power_on();
     two.run(sim::ms(5000));
-    for (auto& guest : two.domain.guests) {
-      host.definitions[guest.id] = guest.version;
-      two.domain.run_qemu(host, guest.id, guest.version, "its administrator");
-      two.domain.from_libvirt(host, sim::us(100),
-                              port::GuestChanged{two.domain.state_of(host, guest.id)});
-      two.domain.protect(host, guest);
-    }
-    two.run(sim::ms(5000));
+    two.protect_all_on(host);
   }
   daemon::Sight sight() { return {config, *config.find_host(host.id), *host.loop, {}, ""}; }
   std::string name(std::size_t i) const { return two.domain.guests[i].name; }
@@ -171,26 +163,6 @@ TEST_CASE("of_two_changes_at_a_time_both_come_to_stand") {
   CHECK(now->entry.isolation == IsolationResponse::kill);
   CHECK(now->entry.rules.avoid == std::vector{HostId{2}});
   CHECK(now->entry.on_failure[0] == FailureResponse::leave);
-}
-
-TEST_CASE("migration_to_an_avoided_host_is_made_with_a_warning") {
-  Guests g;
-  g.config.migration.emplace();
-  g.set(1, {{}, {HostId{2}}, {}, {}});
-  Ticket ticket;
-  daemon::CoreRequests requests(
-      [&] { return g.sight(); },
-      [&](const core::Input& input) { ticket = std::get<core::MigrateGuest>(input).request; });
-  const auto migrate = [&](std::size_t guest) {
-    json::value reply;
-    daemon::GuestRequests(requests).migrate({{"guest", g.name(guest)}, {"to", "n2"}},
-                                        [&](json::value answer) { reply = std::move(answer); });
-    requests.on_reply({ticket, true, 0, ""});
-    return reply.at("result").as_object();
-  };
-  CHECK_FALSE(migrate(0).contains("warning"));
-  CHECK_THAT(std::string(migrate(1).at("warning").as_string()),
-             Catch::StartsWith(g.name(1) + " is to avoid n2"));
 }
 
 TEST_CASE("start_that_fails_before_its_definition_leaves_the_guest_undefined") {

@@ -40,10 +40,22 @@ const char* to_text(Event event) {
       return "bmc-back";
     case Event::watchdog_missing:
       return "watchdog-missing";
+    case Event::migration_began:
+      return "migration-began";
+    case Event::migration_stalled:
+      return "migration-stalled";
+    case Event::migration_failed:
+      return "migration-failed";
+    case Event::migration_done:
+      return "migration-done";
     case Event::test:
       return "test";
   }
   return "?";
+}
+
+bool is_routine(std::string_view event) {
+  return event == to_text(Event::migration_began) || event == to_text(Event::migration_done);
 }
 
 }  // namespace wardom::core

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string_view>
 
 namespace wardom::core {
 
@@ -25,10 +26,16 @@ enum class Event : std::uint8_t {
   bmc_unreachable,
   bmc_back,
   watchdog_missing,
+  migration_began,  // of the host that tells
+  migration_stalled,
+  migration_failed,
+  migration_done,
   test,  // an operator tries how reports arrive
 };
 
 // "host-dead": as reports and wardom.toml have it.
 const char* to_text(Event event);
+// By its text: it tells of work that goes as planned, and may come by the hundred.
+bool is_routine(std::string_view event);
 
 }  // namespace wardom::core

@@ -1,0 +1,23 @@
+// Waits for one migration in the foreground: shows its progress on standard error, and cancels it
+// at Ctrl-C.
+#pragma once
+
+#include <boost/json/object.hpp>
+#include <chrono>
+#include <string>
+
+#include "agents/wardomctl/client.hpp"
+
+namespace wardom::ctl {
+
+// wardomd answers within this time, with how things stand if the migration goes on.
+inline constexpr std::chrono::milliseconds kLongestMigrationWait = std::chrono::hours{1};
+// What is under way when the time is over has to be called off first.
+inline constexpr std::chrono::seconds kMigrationAnswerMargin{20};
+inline constexpr std::chrono::seconds kCancelAnswerTimeout{55};
+
+// Sends `request` with an id of its own, and returns wardomd's last answer. After a Ctrl-C no
+// further migration is begun, and a second one ends the wait.
+control::Answer follow_migration(const std::string& socket, boost::json::object request);
+
+}  // namespace wardom::ctl

@@ -1,0 +1,425 @@
+// Requests about migrations on n1 of a simulated domain. The test plays the core's queue, and n2's
+// side of the relay.
+#include <algorithm>
+#include <boost/json.hpp>
+#include <catch2/catch.hpp>
+#include <chrono>
+#include <functional>
+#include <optional>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "libha/api/migration_targets.hpp"
+#include "libha/api/migration_terms.hpp"
+#include "libha/api/migrations.hpp"
+#include "libha/api/request_fields.hpp"
+#include "libha/core/base/second_level.hpp"
+#include "test/unit/needs_fixture.hpp"
+#include "test/unit/views_fixture.hpp"
+
+namespace wardom::daemon {
+namespace {
+
+namespace json = boost::json;
+using Kind = core::MigrationEvent::Kind;
+using Catch::Contains;
+
+struct MigrationRig final : RelayLink {
+  static constexpr HostId kSource{1};
+  static constexpr HostId kTarget{2};
+
+  MigrationRig() {
+    config.migration.emplace().verify_timeout = std::chrono::seconds{3};
+    two.power_on();
+    two.run(sim::ms(5000));
+    two.protect_all_on(host);
+    restart();
+  }
+
+  Instant now() const override { return host.loop->now().at; }
+  Level level() const override { return domain_level; }
+  bool ring_up() const override { return true; }
+  std::vector<HostId> members() const override { return {kSource, kTarget}; }
+  std::string name(HostId id) const override { return config.find_host(id)->name; }
+  wire::RelayAddress own() const override { return {kSource, 1, {}}; }
+  std::optional<wire::RelayAddress> peer(HostId id) const override {
+    return wire::RelayAddress{id, 2, {}};
+  }
+  void send(const wire::RingMessage& message) override {
+    to_target.push_back(std::get<wire::RelayRequest>(message));
+  }
+
+  void restart() {
+    parts.reset();
+    Migrations::Hands hands;
+    hands.tell = [this](const core::Note& note) { told.push_back(note); };
+    hands.probe = [](GuestId, const UpWhen& when, const auto& then) { then(when.number == 22); };
+    hands.plan = [this](const MigrationAsk& ask, const auto& done) {
+      checked = [this, ask, done] { done(plan(ask)); };
+      if (!slow_check) checked();
+    };
+    parts.emplace(requests, relay, std::move(hands), storage.root + "/migrations.jsonl");
+  }
+
+  // The planner's steps that need no libvirt.
+  [[nodiscard]] MigrationPlan plan(const MigrationAsk& ask) const {
+    const auto sight = requests.sight();
+    const auto entry = sight.loop.member().guest_called(guest.name)->entry;
+    MigrationPlan made{guest.name, "n1", judge_target(sight, entry, {}, ask)};
+    settle_terms(sight, entry, ask, made);
+    made.targets = {{kTarget, "n2"}};
+    return made;
+  }
+
+  // Until n2 has answered all that it is asked.
+  void settle() {
+    for (parts->tick(); !to_target.empty(); parts->tick())
+      for (const auto& asked : std::exchange(to_target, {})) {
+        const auto request = json::parse(asked.json).as_object();
+        json::object result{{"found", found_at_target}, {"migrations", json::array{}}};
+        if (request.at("do") == "migration-copy") copy = request.at("record");
+        relay.on_reply({kTarget, kSource, asked.run, asked.number,
+                        json::serialize(control::reply_with(std::move(result)))});
+      }
+  }
+
+  void set(GuestWishes wishes) {
+    core::OperatorAsk ask;
+    ask.from = ask.host = host.id;
+    ask.request = requests.ticket();
+    ask.wish = core::Wish::set_guest;
+    ask.guest = guest.id;
+    ask.change = core::GuestChange::whole(std::move(wishes));
+    host.tended.insert(ask.request.value);
+    two.domain.to_daemon(host, sim::us(10), core::Input{std::move(ask)});
+    two.run(sim::ms(1000));
+  }
+  void set_probe(std::uint16_t port) {
+    GuestWishes wishes;
+    wishes.up_when = {UpSign::port, port, "10.0.0.9"};
+    set(wishes);
+  }
+
+  static control::Answer into(json::value& kept) {
+    kept = nullptr;
+    return [&kept](json::value answer) { kept = std::move(answer); };
+  }
+  void migrate(json::object fields = {}) {
+    fields.emplace("guest", guest.name);
+    fields.emplace("to", "n2");
+    fields.emplace("by", "ada");
+    parts->desk.migrate(fields, into(reply));
+    if (!inputs.empty()) order = std::get<core::MigrateGuest>(std::exchange(inputs, {}).at(0));
+  }
+  // As the loop does: the event, the reply, the tick.
+  void happens(Kind kind, const std::string& why = "") {
+    parts->tracker.on_event({kind, order.guest, guest.name, order.to, order.spec, why});
+    if (kind == Kind::done || kind == Kind::failed)
+      parts->desk.on_reply({order.request, kind == Kind::done, kFailed, why});
+    settle();
+  }
+  void begin(json::object fields = {}) {
+    migrate(std::move(fields));
+    happens(Kind::queued, "the decider's assignment");
+    happens(Kind::began);
+  }
+  void sends(std::uint64_t bytes, std::uint32_t passes, bool stalled = false) {
+    parts->tracker.on_progress(
+        {.guest = guest.id, .stalled = stalled, .sent_bytes = bytes, .passes = passes});
+  }
+  template <class Method>
+  json::value find(Method method, const json::object& request) {
+    (parts->finder.*method)(request, into(found));
+    settle();
+    return found;
+  }
+
+  [[nodiscard]] std::string error() const { return text_of(reply.as_object(), "error"); }
+  [[nodiscard]] const json::value& result(const char* key) const {
+    return reply.at("result").at(key);
+  }
+  [[nodiscard]] std::vector<core::Event> events() const {
+    std::vector<core::Event> all;
+    all.reserve(told.size());
+    for (const auto& note : told) all.push_back(note.event);
+    return all;
+  }
+
+  needs_test::Storage storage;
+  Config config = two_hosts();
+  TwoHosts two{1};
+  sim::Host& host = *two.domain.hosts[0];
+  sim::GuestTruth& guest = two.domain.guests[0];
+  Level domain_level{kSecondLevel};
+  std::string found_at_target{"runs"};
+  bool slow_check{false};
+  std::function<void()> checked;
+
+  std::vector<core::Input> inputs;
+  core::MigrateGuest order;
+  std::vector<wire::RelayRequest> to_target;
+  std::vector<core::Note> told;
+  json::value reply;
+  json::value found;
+  json::value copy;  // the last that n2 has got
+
+  CoreRequests requests{[this] {
+                          return Sight{config, *config.find_host(kSource), *host.loop, {}, ""};
+                        },
+                        [this](core::Input input) { inputs.push_back(std::move(input)); }};
+  Relay relay{*this, [this](const json::object& request, const control::Answer& answer) {
+                if (request.at("do") == "migration-records")
+                  parts->finder.records(request, answer);
+                else
+                  parts->desk.cancel(request, answer);
+              }};
+  std::optional<Migrations> parts;
+};
+
+}  // namespace
+
+TEST_CASE("migration_fields_become_the_spec") {
+  MigrationRig rig;
+  rig.migrate({{"mode", "post-copy"},
+               {"max_pause_ms", 300},
+               {"bandwidth_mib", 40},
+               {"in_window", true},
+               {"timeout_ms", 7'200'000}});
+  const auto& spec = rig.order.spec;
+  CHECK(spec.allow_post_copy == true);
+  CHECK(spec.max_pause == std::chrono::milliseconds{300});
+  CHECK(spec.rate_mib == 40);
+  CHECK(spec.in_window);
+  CHECK(spec.by == "ada on n1");
+  CHECK(std::chrono::ceil<std::chrono::seconds>(rig.order.patience) == std::chrono::hours{2});
+}
+
+TEST_CASE("post_copy_is_refused_where_the_guest_forbids_it") {
+  MigrationRig rig;
+  GuestWishes wishes;
+  wishes.migration.post_copy = false;
+  rig.set(wishes);
+  rig.migrate({{"mode", "post-copy"}});
+  CHECK(rig.reply.at("exit") == kRefused);
+  CHECK_THAT(rig.error(), Contains("--post-copy on"));
+  CHECK(rig.order.guest.is_zero());
+  CHECK(rig.parts->tracker.all().empty());
+}
+
+TEST_CASE("dry_run_orders_nothing") {
+  MigrationRig rig;
+  rig.migrate({{"dry_run", true}});
+  CHECK(rig.result("possible") == true);
+  CHECK(rig.order.guest.is_zero());
+  CHECK(rig.parts->tracker.all().empty());
+}
+
+TEST_CASE("migration_that_is_cancelled_during_its_check_never_begins") {
+  MigrationRig rig;
+  rig.slow_check = true;
+  rig.migrate();
+  CHECK(rig.find(&MigrationFinder::cancel, {{"about", rig.guest.name}}).at("ok") == true);
+  rig.checked();
+  CHECK(rig.result("state") == "cancelled");
+  CHECK(rig.inputs.empty());
+}
+
+TEST_CASE("migration_with_a_wrong_field_is_refused") {
+  MigrationRig rig;
+  for (const auto& field : json::object{{"mode", "fast"},
+                                        {"max_pause_ms", 0},
+                                        {"bandwidth_mib", 0},
+                                        {"dry_run", "yes"},
+                                        {"timeout_ms", -1},
+                                        {"patience_ms", 0},
+                                        {"id", "../x"},
+                                        {"to", ""}}) {
+    rig.migrate({{field.key(), field.value()}});
+    CHECK(rig.reply.at("exit") == kUsage);
+    CHECK_THAT(rig.error(), Contains(std::string(field.key())));
+  }
+  CHECK(rig.order.guest.is_zero());
+}
+
+TEST_CASE("automatic_timeout_grows_with_size_limit_and_queue") {
+  using std::chrono::hours;
+  using std::chrono::minutes;
+  const core::MigrationPolicy policy;
+  MigrationRequest request;
+  CHECK(automatic_timeout(request, policy, 0, 0) == minutes{10});
+  CHECK(automatic_timeout(request, policy, 0, 100) > hours{8});
+  CHECK(automatic_timeout(request, policy, std::uint64_t{512} * 1024, 0) > hours{12});
+  request.bandwidth_mib = 1;
+  CHECK(automatic_timeout(request, policy, 4096, 0) > hours{4});
+}
+
+TEST_CASE("migration_to_an_avoided_host_is_made_with_a_warning") {
+  MigrationRig rig;
+  rig.begin();
+  rig.happens(Kind::done);
+  CHECK_FALSE(rig.reply.at("result").as_object().contains("warning"));
+  GuestWishes wishes;
+  wishes.rules.avoid = {MigrationRig::kTarget};
+  rig.set(wishes);
+  rig.begin();
+  rig.happens(Kind::done);
+  CHECK_THAT(std::string(rig.result("warning").as_string()),
+             Catch::StartsWith(rig.guest.name + " is to avoid n2"));
+}
+
+TEST_CASE("migration_with_a_retry_has_one_record_and_one_report_of_each_kind") {
+  using enum core::Event;
+  MigrationRig rig;
+  rig.begin();
+  rig.sends(100, 1, true);
+  rig.sends(300, 2, true);
+  rig.happens(Kind::retrying, "host 2 refused it");
+  rig.happens(Kind::began);
+  rig.sends(50, 1, true);
+  CHECK(rig.reply.is_null());
+  CHECK_THAT(rig.parts->tracker.metrics(), Contains("wardom_migrations_running 1\n"));
+  rig.happens(Kind::done);
+  CHECK(rig.result("done") == true);
+  CHECK(rig.result("bytes") == 350);
+  CHECK(rig.result("passes") == 3);
+  CHECK(rig.result("pause_ms").is_null());
+  CHECK(rig.result("attempts").at(0).at("why") == "n2 refused it");
+  CHECK(rig.copy.at("state") == "done");
+  CHECK(rig.events() == std::vector{migration_began, migration_stalled, migration_done});
+  CHECK_THAT(rig.parts->tracker.metrics(),
+             Contains("wardom_migrations_total{result=\"done\"} 1\n") &&
+                 Contains("wardom_migration_sent_bytes_total 350\n"));
+}
+
+TEST_CASE("migration_that_the_core_refuses_leaves_no_record") {
+  MigrationRig rig;
+  rig.migrate({{"detach", true}});
+  rig.parts->desk.on_reply({rig.order.request, false, kFailed, "host 2 is full"});
+  CHECK(rig.error() == "n2 is full");
+  CHECK(rig.parts->tracker.all().empty());
+  CHECK(rig.told.empty());
+}
+
+TEST_CASE("migration_is_done_once_its_probe_answers") {
+  MigrationRig rig;
+  rig.set_probe(22);
+  rig.found_at_target = "no answer";
+  const bool by_pacemaker = GENERATE(false, true);
+  rig.begin(by_pacemaker ? json::object{{"to_node", true}} : json::object{});
+  rig.happens(Kind::done);
+  CHECK(rig.reply.is_null() != by_pacemaker);
+  const bool answers = GENERATE(false, true);
+  if (answers) rig.found_at_target = "answers";
+  rig.two.run(sim::ms(answers ? 1000 : 3000));
+  rig.settle();
+  CHECK(rig.reply.at("ok") == (answers || by_pacemaker));
+  CHECK(rig.copy.at("state") == (answers ? "done" : "unverified"));
+  CHECK(rig.copy.at("verified") == answers);
+  CHECK(rig.events().back() ==
+        (answers ? core::Event::migration_done : core::Event::migration_failed));
+  CHECK(rig.inputs.empty());
+}
+
+TEST_CASE("migration_at_level_1_is_done_with_a_warning_about_its_probe") {
+  MigrationRig rig;
+  rig.set_probe(22);
+  rig.domain_level = kFirstLevel;
+  rig.begin();
+  rig.happens(Kind::done);
+  CHECK(rig.result("done") == true);
+  CHECK(rig.result("verified").is_null());
+  CHECK_THAT(std::string(rig.result("warning").as_string()), Contains("format level 2"));
+  const auto list = rig.find(&MigrationFinder::list, {}).at("result");
+  CHECK(list.at("migrations").as_array().size() == 1);
+  CHECK(list.at("silent").at(0).at("host") == "n2");
+}
+
+TEST_CASE("target_tells_what_it_finds_of_a_guest") {
+  MigrationRig rig;
+  const auto found = [&](GuestId guest) {
+    rig.parts->verifier.probe({{"guest", to_uuid(guest)}}, MigrationRig::into(rig.reply));
+    return rig.result("found");
+  };
+  CHECK(found(GuestId{}) == "gone");
+  CHECK(found(rig.guest.id) == "runs");
+  rig.set_probe(22);
+  CHECK(found(rig.guest.id) == "answers");
+  rig.set_probe(23);
+  CHECK(found(rig.guest.id) == "no answer");
+}
+
+TEST_CASE("cancellation_is_answered_with_the_outcome") {
+  MigrationRig rig;
+  rig.begin();
+  CHECK(rig.find(&MigrationFinder::cancel, {{"about", rig.guest.name}, {"by", "bob"}}).is_null());
+  const auto cancel = std::get<core::CancelMigration>(rig.inputs.at(0));
+  rig.parts->desk.on_reply({cancel.request, true, 0, ""});
+  SECTION("in time") {
+    rig.happens(Kind::failed, "it was cancelled");
+    CHECK(rig.found.at("result").at("state") == "cancelled");
+    CHECK(rig.error() == "cancelled by bob on n1; " + rig.guest.name + " goes on running on n1");
+  }
+  SECTION("too late") {
+    rig.happens(Kind::done);
+    CHECK_THAT(text_of(rig.found.as_object(), "error"), Contains("has switched to n2"));
+    CHECK(rig.result("done") == true);
+  }
+}
+
+TEST_CASE("client_that_gives_an_id_waits_in_turns") {
+  MigrationRig rig;
+  rig.begin({{"id", "0123456789ab"}, {"patience_ms", 1}, {"timeout_ms", "auto"}});
+  rig.two.run(sim::ms(11'000));
+  rig.settle();
+  CHECK(rig.reply.at("ok") == true);
+  CHECK(rig.result("state") == "running");
+  rig.parts->desk.wait({{"id", "0123456789ab"}}, MigrationRig::into(rig.reply));
+  CHECK(rig.reply.is_null());
+  rig.happens(Kind::done);
+  CHECK(rig.result("done") == true);
+}
+
+TEST_CASE("migration_that_a_restart_interrupts_says_so") {
+  MigrationRig rig;
+  rig.begin();
+  rig.restart();
+  const auto shown = rig.find(&MigrationFinder::show, {{"about", rig.guest.name}}).at("result");
+  CHECK(shown.at("state") == "interrupted");
+  CHECK(shown.at("why") == "wardomd of n1 stopped while it was running");
+  CHECK(rig.events().back() == core::Event::migration_failed);
+}
+
+TEST_CASE("copy_of_a_record_counts_only_until_its_source_is_asked") {
+  MigrationRig rig;
+  rig.begin();
+  auto record = rig.copy.as_object();
+  record["id"] = "0123456789ab";
+  const auto take = [&](const char* from) {
+    record["from"] = from;
+    rig.parts->tracker.take_copy({{"record", record}, {kFromHost, "n2"}},
+                                 MigrationRig::into(rig.found));
+    return rig.found.at("ok").as_bool();
+  };
+  CHECK_FALSE(take("n1"));
+  CHECK(take("n2"));
+  CHECK(rig.find(&MigrationFinder::show, {{"about", "0123"}}).at("result").at("state") ==
+        "unknown");
+}
+
+TEST_CASE("long_list_of_migrations_comes_in_pages") {
+  MigrationRig rig;
+  rig.order.to = MigrationRig::kTarget;
+  rig.order.spec.cause = core::MigrationCause::maintenance;
+  for (std::uint8_t i = 1; i <= 250; ++i) {
+    rig.order.guest.bytes[0] = i;
+    rig.happens(Kind::queued, "its turn");
+  }
+  CHECK(rig.find(&MigrationFinder::records, {}).at("result").at("next").is_number());
+  CHECK(rig.find(&MigrationFinder::list, {}).at("result").at("migrations").as_array().size() ==
+        250);
+  CHECK(rig.find(&MigrationFinder::cancel, {{"about", rig.guest.name}}).at("exit") == kUsage);
+}
+
+}  // namespace wardom::daemon
