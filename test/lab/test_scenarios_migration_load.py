@@ -7,6 +7,7 @@ Run as root: /usr/bin/python3 test/lab/test_scenarios_migration_load.py
 from __future__ import annotations
 
 import concurrent.futures
+import itertools
 import sys
 import time
 import unittest
@@ -22,14 +23,16 @@ MIB = 1 << 20
 LOOK_S = 0.25
 
 
+@slow
 class SaturatedLink(MemoryCase):
     """Heartbeats and the state volume wait in the same queue as four guests' memory, for longer
     than a lease lasts."""
 
     up_words = ("--hosts", "3", "--guests", "4", "--one-home", "--profile", "fast",
-                "--guest-memory", "20", "--storage-rate", str(LINK_MIB_S), "--migration", "max=4")
+                "--guest-memory", "32", "--storage-rate", str(LINK_MIB_S), "--migration", "max=4")
     T_F_MS = 6000
     SATURATED = 0.75  # of the link's rate
+    SATURATED_S = 5.0
 
     def views(self) -> list[dict]:
         """Of every host, by every host."""
@@ -58,11 +61,12 @@ class SaturatedLink(MemoryCase):
         for one in pending:
             self.assertEqual(one.result().returncode, 0, one.result().stderr)
 
-        self.assertGreater(len(all_four), 1, "the four were never under way together")
-        (began, first), (ended, last) = all_four[0], all_four[-1]
-        mib_s = (last - first) / MIB / (ended - began)
-        print(f"four at once for {ended - began:.1f} s at {mib_s:.1f} MiB/s; the oldest disk "
-              f"heartbeat: {oldest_slot_ms} ms", file=sys.stderr)
+        # The link rests while the QEMUs start and end.
+        mib_s = max(((last - first) / MIB / (ended - began)
+                     for (began, first), (ended, last) in itertools.combinations(all_four, 2)
+                     if ended - began >= self.SATURATED_S), default=0)
+        print(f"four at once at {mib_s:.1f} MiB/s; the oldest disk heartbeat: {oldest_slot_ms} ms",
+              file=sys.stderr)
         self.assertGreater(mib_s, self.SATURATED * LINK_MIB_S)
         self.assertLess(oldest_slot_ms, self.T_F_MS)
         self.assertEqual(self.suspicions(), suspicions)
