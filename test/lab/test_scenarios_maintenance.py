@@ -50,7 +50,8 @@ class Maintenance(ScenarioCase):
             "n1", "host", "show", "n2")["maintenance"] is None)
 
     def test_an_unprotected_guest_is_named_and_leaves_once_it_is_protected(self) -> None:
-        guest = self.guests_of("n2")[0]
+        guests = self.guests_of("n2")
+        guest = guests[0]
         self.cluster.must("n2", "wardomctl", "guest", "unprotect", guest)
         self.assertIn(f"not protected, so left running on it: {guest};",
                       self.maintenance("on", "n2"))
@@ -61,6 +62,9 @@ class Maintenance(ScenarioCase):
         eventually(f"{guest} has left", lambda: self.on(guest) not in ([], ["n2"]), LIMIT_S,
                    self.cluster.picture)
         self.assertNotIn("not protected", self.maintenance("on", "n2"))
+        self.maintenance("off", "n2", "--return")
+        eventually("they are at home", lambda: all(
+            self.on(one) == ["n2"] for one in guests), LIMIT_S, self.cluster.picture)
         self.assert_all_untouched()
 
     def test_a_host_in_maintenance_is_given_no_guest_of_the_dead(self) -> None:

@@ -270,7 +270,8 @@ TEST_CASE("refuse_migration_budgets_and_windows_that_allow_nothing") {
   expect_one(section("link_rate = \"0MiB\""), "migration.link_rate is zero, so no guest");
   expect_one(section("reserve_percent = 100"), "migration.reserve_percent is 100; give");
   expect_one(section("windows = []"), "migration.windows is empty, so no window");
-  expect_one(section("windows = [\"Sat 02:00-02:00\"]"), "which never opens");
+  expect_one(section("windows = [\"Sat 02:00-02:00\"]"),
+             "migration.windows has \"Sat 02:00-02:00\", which never opens");
   const auto config =
       parse_config(section("bandwidth = \"0MiB\"\nwindows = [\"Sat\", \"22:00-06:00\"]"), "f");
   REQUIRE(config);
