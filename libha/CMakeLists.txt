@@ -10,6 +10,7 @@ foreach(adapter json text control control_client guestxml proc guestdisks report
   endif()
 endforeach()
 add_subdirectory(redfish)
+add_subdirectory(tls)
 add_subdirectory(fence_agent)
 add_subdirectory(power)
 add_subdirectory(history)

@@ -18,6 +18,8 @@ set(root ${CMAKE_BINARY_DIR}/layers/wardomctl)
 file(MAKE_DIRECTORY ${root}/agents)
 file(CREATE_LINK ${CMAKE_CURRENT_SOURCE_DIR} ${root}/agents/wardomctl SYMBOLIC)
 target_sources(wardomctl PRIVATE fencer_facts.cpp print_dry_run.cpp)
+target_sources(wardomctl PRIVATE tls_command.cpp)
+target_link_libraries(wardomctl PRIVATE wardom_tls)
 target_include_directories(wardomctl PRIVATE ${root})
 target_compile_definitions(wardomctl PRIVATE WARDOM_VERSION="${PROJECT_VERSION}")
 target_link_libraries(wardomctl PRIVATE wardom_config wardom_control_client wardom_corosync_conf wardom_disk
@@ -29,7 +31,7 @@ add_library(wardom_checks STATIC cib.cpp cib_limits.cpp import_checks.cpp doctor
             doctor/config.cpp doctor/daemon_view.cpp doctor/libvirt.cpp doctor/links.cpp
             doctor/pacemaker.cpp doctor/paths.cpp doctor/report.cpp doctor/result.cpp
             doctor/ring.cpp doctor/services.cpp doctor/status_problems.cpp doctor/volume.cpp
-            doctor/watchdog.cpp)
+            doctor/watchdog.cpp doctor/migration.cpp)
 target_include_directories(wardom_checks PUBLIC ${root})
 target_link_libraries(wardom_checks PUBLIC wardom_config wardom_control_client wardom_guestxml
                       wardom_json wardom_needs wardom_nodes wardom_pacemaker wardom_text

@@ -20,6 +20,7 @@
 #include "agents/wardomctl/print_history.hpp"
 #include "agents/wardomctl/quorum_command.hpp"
 #include "agents/wardomctl/report_command.hpp"
+#include "agents/wardomctl/tls_command.hpp"
 #include "agents/wardomctl/volume_command.hpp"
 #include "libha/text/help.hpp"
 
@@ -122,6 +123,7 @@ int main(int argc, char** argv) {
   auto* migration = app.add_subcommand("migration", "Live migrations, on whichever host they are");
   migration->require_subcommand(1);
   add_migration_commands(*migration, options.socket, exit_code);
+  add_tls_command(*migration, options.socket, exit_code);
   add_config_commands(app, options, exit_code);
   add_doctor_command(app, options.socket, exit_code);
   add_domain_commands(app, exit_code);

@@ -24,6 +24,7 @@
 #include "libha/api/metrics_server.hpp"
 #include "libha/api/migration_audit.hpp"
 #include "libha/api/migration_planner.hpp"
+#include "libha/api/migration_tls.hpp"
 #include "libha/api/migrations.hpp"
 #include "libha/api/overview.hpp"
 #include "libha/api/pacemaker_desk.hpp"
@@ -285,6 +286,7 @@ class Daemon::Impl {
   void open_alerts();
   void open_metrics();
   runtime::KeyStore key_store();
+  MigrationTls::Hands tls_hands();
   void look_at_device(const wire::DeviceAsk& ask);
   Result<void> ask_devices(wire::DeviceAsk ask);
   Sight sight();
@@ -315,6 +317,8 @@ class Daemon::Impl {
   Foresight foresight_;
   Overview overview_{self_.id, draw(), options_.config.timing,
                      [this](const wire::HostReport& report) { loop_->say(report); }};
+  MigrationTls tls_{options_.config, self_,
+                    std::filesystem::path(options_.protected_list).parent_path(), tls_hands()};
   GuestNeeds needs_;
   MigrationPlanner planner_{io_, [this] { return sight(); }, needs_.site(),
                             std::filesystem::path(options_.archive).parent_path() / "link-paces"};
@@ -396,6 +400,7 @@ Result<void> Daemon::Impl::open_adapters() {
     return needs_.last_check(guest, xml);
   };
   libvirt_options.migration = migration_of(options_.config, self_);
+  libvirt_options.migration.encrypts = tls_.encrypts();
   libvirt_options.give_up_after = libvirt::give_up_after(options_.config.timing.feed_window);
   libvirt_options.start_within = libvirt_options.give_up_after;
   libvirt_options.last_runs_dir =
@@ -439,6 +444,7 @@ Sight Daemon::Impl::sight() {
   sight.pacemaker = &pacemaker_;
   sight.nodes = &nodes_;
   sight.overview = &overview_;
+  sight.tls = &tls_.state();
   sight.problems.insert(sight.problems.end(), needs_.problems().begin(), needs_.problems().end());
   for (const auto* host : options_.config.members(self_.domain))
     for (auto& problem : fence_agent::unconfirmed_outlets(*host))
@@ -477,6 +483,15 @@ runtime::KeyStore Daemon::Impl::key_store() {
           [this, work](const wire::Secret& secret) {
             work([this, secret] { return key_files_.adopt(secret); });
           }};
+}
+
+// That thread also reads and writes the certificates for migrations.
+MigrationTls::Hands Daemon::Impl::tls_hands() {
+  return {[this](auto job) {
+            asio::post(key_writer_, [this, job = std::move(job)] { asio::post(io_, job()); });
+          },
+          [this](const std::string& text) { journal_.write(core::Severity::notice, text); },
+          [this]() -> Relay& { return others_->relay; }};
 }
 
 // The same for corosync.conf, by another thread: one after the other, in the order of the ring.
@@ -543,7 +558,10 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
     reports_->reporter().on_answer(answer);
   };
   events.beat = [this](const Beat& beat, Instant at) { overview_.on_beat(beat, at); };
-  events.host_report = [this](const wire::HostReport& report) { overview_.on_report(report); };
+  events.host_report = [this](const wire::HostReport& report) {
+    overview_.on_report(report);
+    tls_.on_report(report);
+  };
   events.relay_request = [this](const auto& request) { others_->relay.on_request(request); };
   events.relay_reply = [this](const auto& reply) { others_->relay.on_reply(reply); };
   loop_ = std::make_unique<runtime::Loop>(
@@ -585,7 +603,7 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
 control::Handler Daemon::Impl::serve(Socket socket) {
   return [this, socket](const boost::json::object& request, const control::Answer& answer) {
     dispatch({[this] { return sight(); }, *requests_, pacemaker_, *reports_, &others_->router,
-              migrations_.get()},
+              migrations_.get(), &tls_},
              socket, request, answer);
   };
 }
@@ -694,6 +712,7 @@ void Daemon::Impl::turn() {
   recorder_->before_turn(arrivals);
   migrations_->verifier.before_turn(arrivals, read_clocks());
   loop_->turn(arrivals);
+  tls_.after_turn(loop_->member(), overview_, read_clocks().at);
   if (overview_.due()) overview_.publish(sight());
   needs_.after_turn(loop_->member());
   others_->relay.tick();

@@ -5,6 +5,7 @@ wardom_layer(api
           link_paces.cpp migration_audit.cpp migration_plan.cpp migration_planner.cpp
           migration_targets.cpp migration_terms.cpp
           timeline.cpp why.cpp
+          migration_tls.cpp tls_views.cpp
           flap_watch.cpp host_problems.cpp host_reports.cpp link_problems.cpp overview.cpp
           problems.cpp wording.cpp
           core_requests.cpp guest_requests.cpp hook_requests.cpp host_requests.cpp key_requests.cpp
@@ -12,5 +13,5 @@ wardom_layer(api
           guest_names.cpp guest_router.cpp loop_link.cpp relay.cpp
           migration_desk.cpp migration_finder.cpp migration_request.cpp migration_tracker.cpp
           migration_verifier.cpp
-  DEPENDS config control corosync_conf guestxml history host_files input json libvirt needs nodes preflight probe report runtime
+  DEPENDS config control corosync_conf guestxml history host_files input json libvirt needs nodes preflight probe report runtime tls
   LIBRARIES Threads::Threads)

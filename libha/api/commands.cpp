@@ -10,6 +10,7 @@
 
 #include "libha/api/guest_names.hpp"
 #include "libha/api/guest_router.hpp"
+#include "libha/api/migration_tls.hpp"
 #include "libha/api/migrations.hpp"
 #include "libha/api/pacemaker_desk.hpp"
 #include "libha/api/report_desk.hpp"
@@ -113,6 +114,13 @@ void for_pacemaker(const CommandHandlers& handlers, const json::object& request,
 }
 
 template <auto method>
+void for_tls(const CommandHandlers& handlers, const json::object& request,
+             const control::Answer& answer) {
+  if (handlers.tls == nullptr) return answer(control::reply_error(kFailed, "not served here"));
+  (handlers.tls->*method)(handlers.sight(), request, answer);
+}
+
+template <auto method>
 void for_reports(const CommandHandlers& handlers, const json::object& request,
                  const control::Answer& answer) {
   (handlers.reports.*method)(request, answer);
@@ -194,6 +202,11 @@ constexpr auto kCommands = std::to_array<Command>({
     {"key-status", view<key_status>},
     {"key-rotate", action<&Requests::keys, &KeyRequests::change_key>},
     {"key-give-up", action<&Requests::keys, &KeyRequests::give_up_key>},
+
+    // The certificates for migrations.
+    {"migration-tls-hosts", for_tls<&MigrationTls::list_hosts>},
+    {"migration-tls-forward", for_tls<&MigrationTls::forward>},
+    {.name = "migration-tls-step", .handler = for_tls<&MigrationTls::step>, .relayed = true},
 
     // The quorum device.
     {"quorum-look", for_quorum<wire::DeviceStep::look>},

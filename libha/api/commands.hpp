@@ -15,6 +15,7 @@
 namespace wardom::daemon {
 
 class GuestRouter;
+class MigrationTls;
 class PacemakerDesk;
 class ReportDesk;
 struct Migrations;
@@ -35,6 +36,7 @@ struct CommandHandlers {
   ReportDesk& reports;
   GuestRouter* router{nullptr};     // nullptr: no command is passed to another host
   Migrations* migrations{nullptr};  // needed by their commands only
+  MigrationTls* tls{nullptr};
 };
 
 struct Command {

@@ -111,6 +111,19 @@ std::string guests_text(const json::array& guests) {
                     static_cast<double>(down));
 }
 
+std::string tls_text(const json::object& status) {
+  const auto* tls = status.if_contains("migration_tls");
+  if (tls == nullptr || !tls->is_object()) return {};
+  return one("wardom_migration_tls_required", "Whether migrations must be encrypted.",
+             tls->at("required").get_bool() ? 1 : 0) +
+         each_host(tls->at("hosts").get_array(), "wardom_migration_certificate_expiry_seconds",
+                   "When a host's certificates for migration expire, since 1970.",
+                   [](const json::object& host, const auto& line) {
+                     const auto& expires = host.at("expires_ms");
+                     if (expires.is_number()) line("", expires.to_number<double>() / 1000);
+                   });
+}
+
 std::string unprotected_text(const json::object& status) {
   const auto* list = status.if_contains("unprotected");
   const bool known = list != nullptr && list->is_array();
@@ -174,6 +187,7 @@ std::string Metrics::text(const json::value& status) const {
     text += "wardom_reports_waiting{" + label("sink", std::string(sink.key())) + "} " +
             number(sink.value().to_number<double>()) + "\n";
   text += hosts_text(all.at("hosts").get_array());
+  text += tls_text(all);
   text += guests_text(all.at("guests").get_array()) + unprotected_text(all);
   text += head("wardom_recoveries_total", "counter",
                "Deaths that this host has decided, by proof.");

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "libha/api/tls_views.hpp"
 #include "libha/core/model/needs.hpp"
 
 namespace wardom::daemon {
@@ -34,6 +35,8 @@ std::optional<preflight::Finding> state_obstacle(const Sight& sight, const core:
   if (!usable_link(*sight.config.migration, host))
     return {{"link-down", name + " is " + core::to_text(state) + ", and migrations use that link",
              "repair the link (" + why + "), or set `link_fallback = true` in [migration]"}};
+  if (const auto problem = tls_obstacle(sight, host.host))
+    return {{"certificates", problem->what, problem->remedy}};
   return std::nullopt;
 }
 

@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "libha/api/problems.hpp"
+#include "libha/api/tls_views.hpp"
 #include "libha/api/wording.hpp"
 #include "libha/core/base/second_level.hpp"
 
@@ -116,6 +117,7 @@ wire::HostReport Overview::own_report(const Sight& sight, bool decides) const {
         entry.wanted == Wanted::running ? wire::RunState::running : wire::RunState::stopped;
     if (state != wanted) report.guests.push_back({entry.guest, entry.generation, state});
   }
+  if (sight.tls != nullptr) report.tls = sight.tls->own;
   report.observations = flaps_.observations(now);
   for (const HostId host : member.evidence().members()) {
     const auto& power = member.evidence().of(host).power;

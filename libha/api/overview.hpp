@@ -1,6 +1,6 @@
 // What makes `status` the same on every host: wardomd reports to the ring what only it knows, and
-// keeps what the others report (decision 0042). For people alone: nothing is decided by it, and the
-// core does not know of it. The loop's thread.
+// keeps what the others report (decision 0042). The core does not know of it, and only MigrationTls
+// decides by it. The loop's thread.
 #pragma once
 
 #include <cstdint>

@@ -10,6 +10,7 @@
 #include "libha/api/link_problems.hpp"
 #include "libha/api/outage_notes.hpp"
 #include "libha/api/overview.hpp"
+#include "libha/api/tls_views.hpp"
 #include "libha/api/wording.hpp"
 #include "libha/core/base/host_text.hpp"
 #include "libha/input/text.hpp"
@@ -143,6 +144,7 @@ std::vector<core::Problem> own_problems(const Sight& sight) {
   if (sight.nodes != nullptr)
     for (auto& finding : sight.nodes->findings()) list.push_back(std::move(finding));
   add_key_problems(sight, names, list);
+  add_tls_problems(sight, list);
   add_unplaced(sight, names, list);
   if (sight.overview != nullptr) sight.overview->add_own_problems(sight, list);
   for (auto& problem : list)

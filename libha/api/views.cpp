@@ -13,6 +13,7 @@
 #include "libha/api/host_problems.hpp"
 #include "libha/api/overview.hpp"
 #include "libha/api/problems.hpp"
+#include "libha/api/tls_views.hpp"
 #include "libha/api/wording.hpp"
 #include "libha/core/base/host_names.hpp"
 #include "libha/core/model/guest_life.hpp"
@@ -346,6 +347,7 @@ json::value status(const Sight& sight) {
       {"problems", problem_list(found, false)},
       {"notes", problem_list(found, true)},
       {"unreported", unreported},
+      {"migration_tls", tls_status(sight)},
       {"volume_write_ms", ms_or_null(sight.loop.pace().volume_write())},
       {"reports_waiting", reports_waiting},
       {"refused", refusals_of(sight.loop.refusals())}};

@@ -32,6 +32,7 @@ class Names {
 };
 
 class Overview;
+struct TlsState;
 
 struct Sight {
   const Config& config;
@@ -48,6 +49,7 @@ struct Sight {
   bool hook_absent{false};  // libvirt has started a guest without asking Wardom's hook
   std::vector<core::Problem> problems{};  // and notes, of the daemon's other parts
   const NodeMap* nodes{nullptr};          // corosync's; nullptr: nothing is known of them
+  const TlsState* tls{nullptr};           // of migrations; nullptr: nothing is known of it
   const Overview* overview{nullptr};      // nullptr: only this host's own knowledge is shown
 };
 

@@ -146,6 +146,7 @@ struct Config {
   // Live migration between hosts. Without it no guest is migrated by Wardom.
   struct Migration : core::MigrationPolicy {
     std::string uri;  // of a host's libvirtd, with {address} or {name} for the host
+    bool tls{false};  // false does not end what `wardomctl migration tls-setup` has begun
 
     // Of the libvirtd there, and of where QEMU sends a guest's memory.
     std::string uri_of(const HostConfig& host, Link over) const;

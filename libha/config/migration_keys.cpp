@@ -139,6 +139,7 @@ void read_transport(toml_text::Section& s, core::MigrationPolicy& policy) {
 Config::Migration read_migration_keys(toml_text::Section& section) {
   Config::Migration migration;
   read_migration_uri(section, migration.uri);
+  migration.tls = section.flag("tls").value_or(false);
   read_budgets(section, migration);
   read_steering(section, migration);
   read_transport(section, migration);

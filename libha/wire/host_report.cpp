@@ -7,15 +7,45 @@ namespace wardom::wire {
 namespace {
 
 // Never inside a UTF-8 character.
-void shorten(std::string& text) {
-  if (text.size() <= kMaxProblemTextBytes) return;
-  auto end = kMaxProblemTextBytes;
+void shorten(std::string& text, std::size_t limit = kMaxProblemTextBytes) {
+  if (text.size() <= limit) return;
+  auto end = limit;
   while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xc0U) == 0x80U) --end;
   text.resize(end);
 }
 
 std::size_t text_bytes(const core::Problem& problem) {
   return problem.what.size() + problem.where.size() + problem.remedy.size();
+}
+
+void write_tls_report(Writer& out, const TlsReport& tls) {
+  out.u32(tls.epoch);
+  out.flag(tls.certificates.has_value());
+  if (!tls.certificates) return;
+  out.text16(tls.certificates->fault);
+  out.i64(tls.certificates->not_before);
+  out.i64(tls.certificates->not_after);
+  for (const auto* ids : {&tls.certificates->issuers, &tls.certificates->trusted}) {
+    out.u16(static_cast<std::uint16_t>(ids->size()));
+    for (const auto id : *ids) out.u64(id);
+  }
+}
+
+TlsReport read_tls_report(Reader& in) {
+  constexpr std::int64_t kYear10000 = 253'402'300'800;  // X.509 has no later time
+  TlsReport tls{in.u32()};
+  if (!in.flag()) return tls;
+  auto& certificates = tls.certificates.emplace();
+  certificates.fault = in.text16(kMaxTlsFaultBytes);
+  for (auto* time : {&certificates.not_before, &certificates.not_after}) {
+    *time = in.i64();
+    if (*time < -kYear10000 || *time > kYear10000) in.fail();
+  }
+  for (auto* ids : {&certificates.issuers, &certificates.trusted}) {
+    ids->resize(in.count16(kMaxAuthorities, sizeof(AuthorityId)));
+    for (auto& id : *ids) id = in.u64();
+  }
+  return tls;
 }
 
 }  // namespace
@@ -34,6 +64,7 @@ void fit(HostReport& report) {
   report.problems.resize(kept);
   report.guests.resize(std::min(report.guests.size(), kMaxReportedGuests));
   report.observations.resize(std::min(report.observations.size(), kMaxObservations));
+  if (report.tls.certificates) shorten(report.tls.certificates->fault, kMaxTlsFaultBytes);
 }
 
 Bytes encode_host_report(const HostReport& report) {
@@ -61,6 +92,7 @@ Bytes encode_host_report(const HostReport& report) {
     out.u16(seen.host.value);
     out.u8(static_cast<std::uint8_t>(seen.sign));
   }
+  write_tls_report(out, report.tls);
   return out.take();
 }
 
@@ -95,6 +127,7 @@ HostReport read_host_report(Reader& in) {
     seen.host = HostId{in.u16()};
     seen.sign = in.enumeration(Sign::no_report);
   }
+  report.tls = read_tls_report(in);
   return report;
 }
 

@@ -1,5 +1,5 @@
 // What only one host knows, for `status` on the others: a ring message of format level 2. For
-// people alone: nothing is decided by it.
+// people alone, except for `tls`.
 #pragma once
 
 #include <cstddef>
@@ -9,6 +9,7 @@
 #include "libha/core/base/ids.hpp"
 #include "libha/core/model/problem.hpp"
 #include "libha/wire/bytes.hpp"
+#include "libha/wire/tls_report.hpp"
 
 namespace wardom::wire {
 
@@ -54,6 +55,7 @@ struct HostReport {
   std::uint32_t omitted{0};               // problems of the scope `host` that did not fit
   std::vector<GuestRunState> guests{};    // only those that are not as the sender's table wants
   std::vector<Observation> observations{};
+  TlsReport tls{};
   friend bool operator==(const HostReport&, const HostReport&) = default;
 };
 

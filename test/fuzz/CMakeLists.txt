@@ -15,7 +15,7 @@ add_library(fuzz_replay OBJECT replay_main.cpp)
 pkg_check_modules(FUZZ_ZSTD REQUIRED IMPORTED_TARGET libzstd)
 foreach(target ballot beat cell config decision envelope guest_list guest_xml hook_reply keeper_protocol
                corosync_conf inventory redfish ring_message slot superblock table time_window
-               migration_record volume_dump)
+               migration_record qemu_conf volume_dump)
   add_executable(fuzz_${target} fuzz_${target}.cpp)
   target_link_libraries(fuzz_${target} PRIVATE wardom_wire)
   add_dependencies(fuzz_${target} fuzz_corpus)
@@ -34,6 +34,7 @@ target_link_libraries(fuzz_inventory PRIVATE wardom_split)
 target_link_libraries(fuzz_guest_xml PRIVATE wardom_guestxml)
 target_link_libraries(fuzz_hook_reply PRIVATE wardom_qemu_hook)
 target_link_libraries(fuzz_migration_record PRIVATE wardom_history)
+target_link_libraries(fuzz_qemu_conf PRIVATE wardom_tls)
 target_link_libraries(fuzz_redfish PRIVATE wardom_redfish)
 target_sources(fuzz_volume_dump PRIVATE ${CMAKE_SOURCE_DIR}/agents/wardomctl/volume_json.cpp)
 target_include_directories(fuzz_volume_dump PRIVATE ${CMAKE_BINARY_DIR}/layers/wardomctl
@@ -43,7 +44,8 @@ target_link_libraries(fuzz_volume_dump PRIVATE wardom_disk wardom_json)
 # Coverage is wanted of the code under test, not of the targets alone.
 if(WARDOM_FUZZ)
   foreach(library wardom_core wardom_wire wardom_config wardom_disk wardom_guestxml
-                  wardom_corosync_conf wardom_history wardom_input wardom_redfish wardom_split)
+                  wardom_corosync_conf wardom_history wardom_input wardom_redfish wardom_split
+                  wardom_tls)
     target_compile_options(${library} PRIVATE -fsanitize=fuzzer-no-link,address,undefined)
     target_link_options(${library} PUBLIC -fsanitize=address,undefined)
   endforeach()

@@ -122,7 +122,8 @@ void seed_ring_messages() {
   message("device-answer", DeviceAnswer{});
   message("host-report", HostReport{HostId{1}, 2, 3, {{"what", "where", "do"}}, 4,
                                     {{GuestId{}, Generation{5}, RunState::hung}},
-                                    {{HostId{2}, Sign::power_off}}});
+                                    {{HostId{2}, Sign::power_off}},
+                                    {1, TlsCertificates{"fault", 5, 6, {7}, {7, 8}}}});
   message("report-ask", ReportAsk{HostId{1}, HostId{2}, Ticket{3}, "pager", "{}"});
   message("report-answer", ReportAnswer{HostId{2}, HostId{1}, Ticket{3}, false, "why"});
 }
@@ -153,6 +154,9 @@ void seed_texts(const char* example) {
   seed("corosync_conf", "ring",
        "quorum {\n provider: corosync_votequorum\n}\n# n1\nnodelist {\n node {\n  nodeid: 1\n"
        "  ring0_addr: 10.0.0.1\n }\n}\n");
+  seed("qemu_conf", "tls",
+       "#user = \"root\"\nuser = '+7' # QEMU\nmigrate_tls_x509_cert_dir = \"/etc/pki/a\"\n"
+       "default_tls_x509_verify = 0\n");
   seed("inventory", "table",
        "\xef\xbb\xbfHosts\r\nName;Feed;BMC;Notes\r\nn1;a+b;b1:623;\"x\"\"\ny\"\r\n#\nn2;A;;\n");
   seed("inventory", "utf16", Bytes{0xff, 0xfe, 'n', 0, 'a', 0, 'm', 0, 'e', 0, '\n', 0, 'n', 0});

@@ -73,6 +73,8 @@ class Doctor(ScenarioCase):
                 if one["outcome"] != "ok" and not is_due_to_load(one)
             }
 
+        self.await_named({"migration": "warning .*travels in clear"})
+        self.cluster.must("n1", "wardomctl", "migration", "tls-setup")
         eventually(
             "all is ok",
             lambda: not_ok() == {"paths": "skipped", "pacemaker": "skipped"},

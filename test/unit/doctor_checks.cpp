@@ -242,6 +242,7 @@ TEST_CASE_METHOD(Healthy, "every_problem_of_status_fails_a_check") {
        {"libvirt starts guests without asking Wardom's hook", "hook"},
        {"corosync's ring is not this domain: its nodelist lacks n2", "names"},
        {"no corosync ring here", "ring"},
+       {"the migration certificates of n2 cannot be used: ca-cert.pem is missing", "migration"},
        {"reads of the state volume do not complete", "volume"},
        {"is down and fits nowhere: each host is without the state volume", "domain"},
        {"something that a later release names", "domain"}}));

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "libha/api/host_problems.hpp"
+#include "libha/api/migration_tls.hpp"
 #include "libha/api/overview.hpp"
 #include "libha/api/problems.hpp"
 #include "libha/api/wording.hpp"
@@ -25,6 +26,7 @@ struct Reporting {
   TwoHosts two{1};
   std::array<std::unique_ptr<Overview>, 2> overviews;
   std::array<std::vector<core::Problem>, 2> local;
+  std::array<TlsState, 2> tls;
   std::size_t messages{0};
 
   Reporting() {
@@ -52,6 +54,7 @@ struct Reporting {
   Sight sight(std::size_t i) const {
     Sight sight{config, *config.find_host(id(i)), loop(i), {}, ""};
     sight.problems = local[i];
+    sight.tls = &tls[i];
     sight.overview = overviews[i].get();
     return sight;
   }
@@ -99,6 +102,68 @@ TEST_CASE("both_hosts_tell_the_same_problems_once_and_by_name") {
   r.local[0].clear();
   r.run(1);
   CHECK_THAT(r.shown(1), !Contains("is odd"));
+}
+
+TEST_CASE("migration_in_clear_is_a_note_and_no_obstacle") {
+  Reporting r;
+  CHECK(r.shown(0, "migration_tls") == "null");
+  r.config.migration.emplace();
+  r.run(2);
+  CHECK_THAT(r.shown(0, "notes"), Contains("travels in clear") && Contains("tls-setup"));
+  CHECK_THAT(r.shown(0), !Contains("migrat"));
+  CHECK_FALSE(tls_obstacle(r.sight(0), r.id(1)));
+}
+
+TEST_CASE("certificates_of_either_host_are_an_obstacle_and_a_problem_on_both") {
+  constexpr std::int64_t kDay = 24 * 3600;
+  Reporting r;
+  r.config.migration.emplace();
+  const auto now = seconds_now(r.sight(0));
+  for (auto& one : r.tls)
+    one.own = {1, wire::TlsCertificates{"", now - kDay, now + 31 * kDay, {7}, {7}}};
+  auto& changed = *r.tls[1].own.certificates;
+  const auto obstacle = [&](const char* words) {
+    r.run(2);
+    for (std::size_t i = 0; i < 2; ++i) {
+      CHECK_THAT(tls_obstacle(r.sight(i), r.id(1 - i)).value().what, Contains(words));
+      CHECK_THAT(r.shown(i), Contains(words) && Contains("tls-setup"));
+    }
+  };
+  r.run(2);
+  CHECK_THAT(r.shown(0) + r.shown(0, "notes"), !Contains("migrat"));
+  changed.not_after = now + 29 * kDay;
+  r.run(2);
+  CHECK_THAT(r.shown(0), Contains("certificates expire at"));
+  CHECK_FALSE(tls_obstacle(r.sight(0), r.id(1)));
+  changed.issuers = {8};
+  obstacle("of another CA");
+  changed.not_before = now + kDay;
+  obstacle("not valid before");
+  changed.not_after = now;
+  obstacle("of n2 cannot be used: a certificate expired");
+  changed = {"ca-cert.pem is missing"};
+  obstacle("is missing");
+}
+
+TEST_CASE("a_host_without_a_record_sends_nothing_in_clear_before_it_has_heard_a_peer") {
+  Reporting r;
+  r.config.cluster.key_file = "/nonexistent/key";
+  MigrationTls host(r.config, *r.config.find_host(r.id(0)), "/nonexistent",
+                    {[](const auto&) {}, [](const auto&) {}, {}});
+  const auto turn = [&] {
+    host.after_turn(r.loop(0).member(), *r.overviews[0], r.loop(0).now().at);
+  };
+  turn();
+  CHECK_FALSE(host.state().known);
+  r.run(2);
+  turn();
+  CHECK_FALSE(host.encrypts()());
+  for (const auto& [epoch, encrypts] : {std::pair{3U, true}, {2U, true}, {4U, false}}) {
+    wire::HostReport report;
+    report.tls.epoch = epoch;
+    host.on_report(report);
+    CHECK(host.encrypts()() == encrypts);
+  }
 }
 
 TEST_CASE("a_quiet_domain_sends_no_reports") {

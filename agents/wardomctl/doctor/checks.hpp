@@ -52,6 +52,9 @@ CheckResult judge_volume(const Setup& setup, const VolumeFacts& facts);
 CheckResult judge_libvirt(const needs::LibvirtState& state);
 CheckResult judge_hook(const HookFacts& facts);
 
+// migration.cpp
+CheckResult judge_migration(const Setup& setup, const DaemonView& daemon);
+
 // paths.cpp
 CheckResult judge_paths(const std::vector<SharedPath>& paths);
 

@@ -45,6 +45,10 @@ DaemonView daemon_view(const boost::json::value& status, const boost::json::valu
       view.problems.push_back({text_at(one, "/what"), text_at(one, "/where"),
                                remedy.empty() ? "nothing needs to be done" : remedy, note});
     }
+  view.encrypts_migrations =
+      value_at(status, "/migration_tls/required") == boost::json::value(true);
+  for (const auto& host : list_at(status, "/migration_tls/hosts"))
+    if (value_at(host, "/fault").is_null()) ++view.hosts_with_certificates;
   view.has_keeper = value_at(host_here, "/keeper") == boost::json::value(true);
   if (const auto proof = ctl::slowest_proof_in(status); !proof.assumed)
     view.slowest_proof = proof.time;

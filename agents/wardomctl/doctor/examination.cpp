@@ -53,6 +53,8 @@ class Examination {
     });
     check("libvirt", [&] { return judge_libvirt(needs::ask_state({.timeout = timeout})); });
     check("hook", [] { return judge_hook(probe_hook()); });
+    check_with_setup("migration",
+                     [&](const Setup& setup) { return judge_migration(setup, daemon_); });
     check_with_setup("paths", [&](const Setup& setup) {
       return judge_paths(probe_paths(setup.config, timeout));
     });

@@ -59,6 +59,8 @@ struct DaemonView {
   std::vector<core::Problem> problems;  // and notes
   bool has_keeper{false};
   std::chrono::seconds slowest_proof{0};  // D + L_late; 0: not known
+  bool encrypts_migrations{false};
+  std::size_t hosts_with_certificates{0};  // that can be used now
 
   [[nodiscard]] bool answers() const { return error.empty(); }
 };

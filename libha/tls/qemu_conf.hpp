@@ -1,0 +1,22 @@
+// What libvirt's qemu.conf says about the certificates for migration. Pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace wardom::tls {
+
+inline constexpr const char* kQemuConf = "/etc/libvirt/qemu.conf";
+
+struct QemuConf {
+  std::string directory{"/etc/pki/qemu"};
+  bool verifies{true};  // the target demands a certificate of the source
+  std::string user{};   // as which QEMU runs: a name, a number or "+number"; empty: the default
+  std::string group{};
+  friend bool operator==(const QemuConf&, const QemuConf&) = default;
+};
+
+// Skips what it does not understand: judging the file is libvirt's job.
+QemuConf parse_qemu_conf(std::string_view text);
+
+}  // namespace wardom::tls

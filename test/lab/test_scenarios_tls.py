@@ -1,0 +1,189 @@
+#!/usr/bin/python3
+"""Encrypted migration: what a capture of the link shows, and that nothing leads back to clear.
+
+Run as root: /usr/bin/python3 test/lab/test_scenarios_tls.py
+"""
+
+from __future__ import annotations
+
+import subprocess
+import unittest
+
+from scenario_support import ScenarioCase, eventually, slow
+
+# isort: split
+from labkit import memory_guest
+
+MEMORY_MIB = 16
+PKI = "/etc/pki/qemu"
+EPOCH_FILES = "/var/lib/wardom/migration-tls /etc/wardom/migration-tls"
+EXPIRE = f"""
+cd {PKI}
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=old -days 9 \
+    -keyout /tmp/ca.key -out /tmp/ca.pem
+openssl req -new -key server-key.pem -subj /CN=$(uname -n) |
+    openssl x509 -req -CA /tmp/ca.pem -CAkey /tmp/ca.key -days -1 -out server-cert.pem
+cat /tmp/ca.pem >> ca-cert.pem
+"""
+METRICS = """
+import urllib.request
+print(urllib.request.urlopen("http://127.0.0.1:9177/metrics").read().decode())
+"""
+
+
+class TlsCase(ScenarioCase):
+    up_words = ("--hosts", "3", "--guests", "1", "--guest-memory", str(MEMORY_MIB))
+
+    def tls_setup(self, host: str, *words: str) -> subprocess.CompletedProcess:
+        return self.cluster.run(host, "wardomctl", "migration", "tls-setup", *words)
+
+    def set_up(self, host: str, *words: str) -> dict:
+        """Once the domain has risen, and every daemon is in the ring."""
+
+        def reported() -> bool:
+            status = self.cluster.status(host)
+            return bool(status) and status["level"] > 1 and not status["unreported"]
+
+        eventually("all report", reported, explain=self.cluster.picture)
+        return self.cluster.ctl(host, "migration", "tls-setup", *words)
+
+    def await_problem(self, host: str, words: str) -> None:
+        eventually(
+            f"{host} names the problem: {words}",
+            lambda: any(words in one for one in self.cluster.problems(host)),
+            explain=self.cluster.picture,
+        )
+
+    def await_valid(self) -> None:
+        def valid(host: str) -> bool:
+            tls = (self.cluster.status(host) or {}).get("migration_tls", {"hosts": []})
+            return [one["fault"] for one in tls["hosts"]] == [None] * 3 and not any(
+                "another CA" in one or "libvirt" in one for one in self.cluster.problems(host)
+            )
+
+        for host in self.cluster.host_names:
+            eventually(
+                f"{host} knows of valid certificates",
+                lambda host=host: valid(host),
+                explain=self.cluster.picture,
+            )
+
+    def captured(self, target: str) -> tuple[subprocess.CompletedProcess, bytes]:
+        """A migration of the guest, and what crossed its source's link meanwhile."""
+        (source,) = self.cluster.truth()["g1"]["running_on"]
+        capture = self.cluster.record.dir / "capture.pcap"
+        capture.unlink(missing_ok=True)
+        self.cluster.lab("link", source, "storage", "capture", str(capture))
+        done = self.cluster.run(source, "wardomctl", "guest", "migrate", "g1", target)
+        self.cluster.lab("link", source, "storage", "capture", "off")
+        return done, capture.read_bytes()
+
+    def patterns_in_migration(self, target: str) -> int:
+        done, seen = self.captured(target)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertGreater(len(seen), 2**20, "the capture has missed the migration")
+        eventually(
+            f"g1 runs on {target} alone",
+            lambda: self.cluster.truth()["g1"]["running_on"] == [target],
+        )
+        return seen.count(memory_guest.PATTERN)
+
+    def assert_refused(self, target: str, words: str) -> None:
+        before = self.cluster.truth()["g1"]["running_on"]
+        done, seen = self.captured(target)
+        self.assertNotEqual(done.returncode, 0)
+        self.assertRegex(done.stderr, words)
+        self.assertEqual(seen.count(memory_guest.PATTERN), 0)
+        self.assertEqual(self.cluster.truth()["g1"]["running_on"], before)
+
+    def assert_intact(self) -> None:
+        wanted = self.cluster.truth()["g1"]["sweeps"] + 2
+        eventually("two sweeps", lambda: self.cluster.truth()["g1"]["sweeps"] >= wanted)
+        entry = self.cluster.truth()["g1"]
+        self.assertEqual((entry["damaged"], entry["boot"]), (0, self.before["g1"]["boot"]))
+
+
+class Encryption(TlsCase):
+    def test_the_link_shows_memory_only_before_the_setup(self) -> None:
+        self.assertIn("travels in clear", str(self.cluster.status("n3")["notes"]))
+        self.assertGreater(self.patterns_in_migration("n2"), 1000)
+
+        result = self.set_up("n3", "--days", "29")
+        self.assertEqual([one["name"] for one in result["hosts"]], ["n1", "n2", "n3"])
+        self.assertNotIn("travels in clear", str(self.cluster.status("n1")["notes"]))
+        self.await_problem("n1", "n1, n2, n3: the migration certificates expire at")
+        self.assertIn(
+            'wardom_migration_certificate_expiry_seconds{host="n2"} '
+            f"{result['hosts'][1]['expires_ms'] // 1000}\n",
+            self.cluster.must("n1", "python3", "-c", METRICS),
+        )
+        text = self.cluster.must("n2", "openssl", "x509", "-text", "-in", f"{PKI}/server-cert.pem")
+        n2 = self.cluster.record.host("n2")
+        self.assertIn(
+            f"DNS:n2, IP Address:{n2.address('mgmt')}, IP Address:{n2.address('storage')}", text
+        )
+        self.assertEqual(self.patterns_in_migration("n1"), 0)
+        self.assert_intact()
+
+
+@slow
+class NoWayBack(TlsCase):
+    def wardomd(self, verb: str, *hosts: str) -> None:
+        for host in hosts:
+            self.cluster.ask_manager(host, verb, "wardomd")
+
+    def test_from_the_first_setup_to_its_end(self) -> None:
+        self.check_a_host_that_is_down()
+        self.check_expired_and_renewed()
+        self.check_a_reinstalled_host()
+        self.check_a_skipped_host()
+        self.check_restart_without_state()
+        self.assertEqual(self.set_up("n2", "--disable"), {"required": False})
+        self.assertGreater(self.patterns_in_migration("n1"), 1000)
+        self.assert_intact()
+
+    def check_a_host_that_is_down(self) -> None:
+        self.wardomd("stop", "n3")
+        self.assertRegex(self.tls_setup("n1").stderr, "(?s)n3: .*nothing was changed")
+        self.assertIn("only for a renewal", self.tls_setup("n1", "--skip", "n3").stderr)
+        self.assertEqual(self.tls_setup("n1", "--skip", "n9").returncode, 2)
+        self.assertGreater(self.patterns_in_migration("n2"), 1000)
+        self.cluster.heal()
+        self.set_up("n1")
+
+    def check_expired_and_renewed(self) -> None:
+        self.cluster.must("n1", "sh", "-ec", EXPIRE)
+        self.await_problem("n2", "of n1 cannot be used: a certificate expired")
+        self.assert_refused("n1", "of n1 cannot be used: a certificate expired.*tls-setup")
+        self.assertIn("--replace", self.tls_setup("n2").stderr)
+        backups = [one["backup"] for one in self.set_up("n2", "--replace")["hosts"]]
+        self.assertEqual([bool(one) for one in backups], [True, False, False])
+        self.await_valid()
+        self.assertEqual(self.patterns_in_migration("n1"), 0)
+
+    def check_a_reinstalled_host(self) -> None:
+        self.wardomd("stop", "n1")
+        self.cluster.must("n1", "sh", "-ec", f"rm -r {PKI} {EPOCH_FILES}")
+        self.cluster.heal()
+        self.await_problem("n1", "ca-cert.pem is missing")
+        self.assert_refused("n2", "of n1 cannot be used: .*ca-cert.pem is missing")
+        self.set_up("n1")
+        self.await_valid()
+
+    def check_a_skipped_host(self) -> None:
+        self.set_up("n1", "--skip", "n3")
+        self.await_problem("n1", "of n3 are of another CA")
+        self.assert_refused("n3", "of n3 are of another CA")
+        self.set_up("n3")
+
+    def check_restart_without_state(self) -> None:
+        self.wardomd("stop", "n1", "n2", "n3")
+        for host in self.cluster.host_names:
+            self.cluster.must(host, "sh", "-ec", f"for f in {EPOCH_FILES}; do echo x > $f; done")
+        self.cluster.heal()
+        self.await_valid()
+        self.assertEqual(self.patterns_in_migration("n3"), 0)
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)
