@@ -52,6 +52,9 @@ std::optional<json::value> early_reply(const Sight& sight, const core::GuestView
   const auto hosts = member.hosts(sight.loop.now().at);
   const auto host = std::ranges::find(hosts, target->id, &core::HostView::host);
   if (host == hosts.end() || host->judged.state == core::HostState::alive) return std::nullopt;
+  const bool has_one_link = host->judged.state == core::HostState::mgmt_lost ||
+                            host->judged.state == core::HostState::storage_lost;
+  if (has_one_link && sight.config.migration->link_fallback) return std::nullopt;
   return reply_error(kFailed, target->name + " is " + core::to_text(host->judged.state) + ", so " +
                                   name + " stays here; `wardomctl why " + target->name + "`");
 }
