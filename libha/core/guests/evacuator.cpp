@@ -126,8 +126,8 @@ void Evacuator::send_away(GuestId guest, Turn& turn) {
 void Evacuator::queue_migration(const GuestEntry& own, const MaintenanceMove& move, Turn& turn) {
   const bool leaves = move.to == kNoHost;
   MigrationSpec spec;
-  spec.by = leaves ? table_.content().maintenance->by
-                   : find_maintenance(board_, table_, own.home)->by;
+  spec.by =
+      leaves ? table_.content().maintenance->by : find_maintenance(board_, table_, own.home)->by;
   spec.in_window = !leaves;
   const unsigned most_retries =
       move.restart ? kMigrationsBeforeRestart - attempts_.at(own.guest).failed_migrations - 1

@@ -181,12 +181,10 @@ Migrator::Outcome Migrator::await_destination(GuestId guest, const Migration& mi
     return MigrationOutcome{guest, true};
   }
   const auto sent_but = "all of it was sent, but " + host_text(to);
-  if (there != nullptr && holder_is_dead(board_, *there))
-    return fail(guest, sent_but + " is dead");
+  if (there != nullptr && holder_is_dead(board_, *there)) return fail(guest, sent_but + " is dead");
   if (there != nullptr && there->entry->phase == GuestPhase::refused)
     return fail(guest, sent_but + " refused it: " + there->entry->reason);
-  if (now >= migration.deadline)
-    return fail(guest, sent_but + " has not said yet that it runs");
+  if (now >= migration.deadline) return fail(guest, sent_but + " has not said yet that it runs");
   return {};
 }
 

@@ -142,11 +142,10 @@ Instant Target::next_deadline() const {
   if (!acting_) return next;
   next = std::min(next, table_.next_deadline());
   if (table_.declared_dead()) return std::min(next, reaper_.next_deadline());
-  next =
-      std::min({next, starter_.listing_deadline(), stopper_.next_deadline(),
-                pacemaker_.next_deadline(), migrator_.next_deadline(), failures_.next_deadline(),
-                evacuator_.next_deadline(), reclaimer_.next_deadline(), starter_.next_deadline(),
-                queue_.next_deadline()});
+  next = std::min({next, starter_.listing_deadline(), stopper_.next_deadline(),
+                   pacemaker_.next_deadline(), migrator_.next_deadline(), failures_.next_deadline(),
+                   evacuator_.next_deadline(), reclaimer_.next_deadline(), starter_.next_deadline(),
+                   queue_.next_deadline()});
   // libvirt's return is an input.
   return guests_.connected() ? std::min(next, reaper_.next_deadline()) : next;
 }

@@ -57,10 +57,10 @@ struct MigrationConditions {
 // The [migration] table of wardom.toml, as far as decisions go by it. Rates are MiB/s.
 struct MigrationPolicy {
   Link link{Link::storage};
-  bool link_fallback{false};  // the other link may be used while that one is down
-  unsigned max{2};            // jobs from one host at a time
-  unsigned max_incoming{2};   // jobs to one host
-  unsigned max_per_link{8};   // jobs of the whole domain on one link
+  bool link_fallback{false};       // the other link may be used while that one is down
+  unsigned max{2};                 // jobs from one host at a time
+  unsigned max_incoming{2};        // jobs to one host
+  unsigned max_per_link{8};        // jobs of the whole domain on one link
   std::uint64_t bandwidth_mib{0};  // of each job; 0: no limit of its own
   std::uint64_t link_rate_mib{0};  // 0: the speed that the kernel reports for the interface
   unsigned reserve_percent{20};    // of a link, for heartbeats and storage
@@ -85,7 +85,7 @@ struct MigrationSpec {
   std::optional<bool> allow_post_copy{};
   std::optional<Duration> max_pause{};
   std::optional<Link> link{};
-  std::uint64_t rate_mib{0};  // at the job's begin; 0: no limit
+  std::uint64_t rate_mib{0};              // at the job's begin; 0: no limit
   std::vector<std::string> copy_disks{};  // target names, such as "vdb", of disks to copy
   bool in_window{false};                  // not urgent: it begins only in a time window
   std::vector<DiskImage> copy_images{};   // the same disks
