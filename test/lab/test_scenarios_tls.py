@@ -15,6 +15,7 @@ from scenario_support import ScenarioCase, eventually, slow
 from labkit import memory_guest
 
 MEMORY_MIB = 16
+CONFIG = "/etc/wardom/wardom.toml"
 PKI = "/etc/pki/qemu"
 EPOCH_FILES = "/var/lib/wardom/migration-tls /etc/wardom/migration-tls"
 EXPIRE = f"""
@@ -135,11 +136,13 @@ class NoWayBack(TlsCase):
     def test_from_the_first_setup_to_its_end(self) -> None:
         self.check_a_host_that_is_down()
         self.check_expired_and_renewed()
+        self.check_a_deleted_certificate()
         self.check_a_reinstalled_host()
         self.check_a_skipped_host()
         self.check_restart_without_state()
         self.assertEqual(self.set_up("n2", "--disable"), {"required": False})
         self.assertGreater(self.patterns_in_migration("n1"), 1000)
+        self.check_required_by_the_configuration()
         self.assert_intact()
 
     def check_a_host_that_is_down(self) -> None:
@@ -154,12 +157,22 @@ class NoWayBack(TlsCase):
     def check_expired_and_renewed(self) -> None:
         self.cluster.must("n1", "sh", "-ec", EXPIRE)
         self.await_problem("n2", "of n1 cannot be used: a certificate expired")
-        self.assert_refused("n1", "of n1 cannot be used: a certificate expired.*tls-setup")
+        self.assert_refused("n1", "(?s)of n1 cannot be used: a certificate expired.*tls-setup")
         self.assertIn("--replace", self.tls_setup("n2").stderr)
         backups = [one["backup"] for one in self.set_up("n2", "--replace")["hosts"]]
         self.assertEqual([bool(one) for one in backups], [True, False, False])
         self.await_valid()
         self.assertEqual(self.patterns_in_migration("n1"), 0)
+
+    def check_a_deleted_certificate(self) -> None:
+        """From libvirt's directory, while wardomd checks a copy: so QEMU has to refuse."""
+        conf = "/etc/libvirt/qemu.conf"
+        copy = f"cp -a {PKI} /tmp/pki; echo 'migrate_tls_x509_cert_dir = \"/tmp/pki\"' >> {conf}"
+        self.cluster.must("n2", "sh", "-ec", f"{copy}; rm {PKI}/server-cert.pem")
+        self.assert_refused("n2", "(?s)credentials.*server-cert.pem")
+        self.cluster.must("n2", "sed", "-i", "$d", conf)
+        self.await_problem("n1", "server-cert.pem is missing")
+        self.assert_refused("n2", "of n2 cannot be used: .*server-cert.pem is missing")
 
     def check_a_reinstalled_host(self) -> None:
         self.wardomd("stop", "n1")
@@ -183,6 +196,15 @@ class NoWayBack(TlsCase):
         self.cluster.heal()
         self.await_valid()
         self.assertEqual(self.patterns_in_migration("n3"), 0)
+
+    def check_required_by_the_configuration(self) -> None:
+        for host in self.cluster.host_names:
+            self.cluster.must(host, "sed", "-i", r"/^\[migration\]/a tls = true", CONFIG)
+            self.wardomd("stop", host)
+            self.cluster.heal()
+        self.await_valid()
+        self.assertEqual(self.patterns_in_migration("n2"), 0)
+        self.assertIn("tls = true", self.tls_setup("n1", "--disable").stderr)
 
 
 if __name__ == "__main__":
