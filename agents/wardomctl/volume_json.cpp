@@ -234,9 +234,11 @@ json::value decoded(const Result<Record>& record, ToJson to_json) {
 
 json::value hand_over_json(const std::optional<HandOver>& way) {
   if (!way) return nullptr;
-  return json::object{{"other", way->other.value},
-                      {"generation", way->generation.value},
-                      {"done", way->done}};
+  json::object shown{
+      {"other", way->other.value}, {"generation", way->generation.value}, {"done", way->done}};
+  if (way->post_copy != PostCopy::no)
+    shown["post_copy"] = way->post_copy == PostCopy::committed ? "committed" : "switched";
+  return shown;
 }
 
 }  // namespace

@@ -251,7 +251,8 @@ std::optional<port::GuestState> read_guest(virDomainPtr guest) {
   virDomainGetAutostart(guest, &autostart);  // a transient guest has none
   return port::GuestState{id_of(guest),  virDomainGetName(guest),
                           meaning.state, meaning.cause,
-                          virDomainIsPersistent(guest) == 1, autostart != 0, {}};
+                          virDomainIsPersistent(guest) == 1, autostart != 0, {},
+                          meaning.in_post_copy};
 }
 
 }  // namespace wardom::libvirt

@@ -390,6 +390,7 @@ void LibvirtHypervisor::Impl::apply(const Early& event) {
   state.name = event.name;
   state.state = meaning->state;
   state.cause = meaning->cause;
+  state.in_post_copy = meaning->in_post_copy;
   // A guest without a definition is gone when it stops.
   const bool gone = state.state == RunState::shut_off && !state.persistent;
   if (gone) state.state = RunState::absent;

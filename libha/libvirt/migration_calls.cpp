@@ -6,6 +6,7 @@
 
 #include "libha/libvirt/guest_answers.hpp"
 #include "libha/libvirt/guest_state_files.hpp"
+#include "libha/libvirt/post_copy.hpp"
 #include "libha/libvirt/pre_copy.hpp"
 #include "libha/libvirt/states.hpp"
 #include "libha/libvirt/versions.hpp"
@@ -67,6 +68,7 @@ core::Transport transport_of(virConnectPtr conn, const MigrationJob& job, bool e
 
 ActDone migrate_guest(virConnectPtr conn, MigrationJob& job, bool encrypted,
                       DefinitionReader& reader) {
+  if (job.spec().continues) return continue_post_copy(conn, job, encrypted);
   const GuestId guest = job.guest();
   const Found found = find(conn, guest);
   if (!found.answered) return failed(conn, guest, "look-up: " + found.fault.text);
@@ -82,8 +84,8 @@ ActDone migrate_guest(virConnectPtr conn, MigrationJob& job, bool encrypted,
                        *recorded, transport_of(conn, job, encrypted)};
   const auto spec = job.spec();
   const auto plan = plan_migration(spec, job.policy(), job.way(), facts);
-  if (spec.method != core::MigrationMethod::pre_copy)
-    return failed(conn, guest, "migrate: post-copy is not available");
+  if (spec.method == core::MigrationMethod::post_copy)
+    return run_post_copy(conn, found.guest.get(), job, plan);
   if (const auto failure = run_pre_copy(found.guest.get(), job, plan)) {
     resume_if_left_paused(conn, guest);
     ActDone answer = failed(conn, guest, failure->error);
@@ -100,23 +102,30 @@ ActDone migrate_guest(virConnectPtr conn, MigrationJob& job, bool encrypted,
                 "migrate: libvirt says that it is done, and not that the guest has gone");
 }
 
-ActDone abort_migration(virConnectPtr conn, GuestId guest, const std::function<bool()>& expected,
-                        const std::function<bool()>& wait) {
+std::optional<std::string> end_outgoing_job(virConnectPtr conn, GuestId guest,
+                                            const std::function<bool()>& expected,
+                                            const std::function<bool()>& wait) {
   for (;;) {
     const bool may_begin = expected();
     const Found found = find(conn, guest);
-    if (!found.answered) return failed(conn, guest, "look-up: " + found.fault.text);
-    const RunState state = state_of(conn, guest);
-    if (!may_begin && state != RunState::unknown && !is_active(state)) break;
+    if (!found.answered) return "look-up: " + found.fault.text;
+    const auto now = condition_of(conn, guest).now;
+    if (now.in_post_copy) return std::nullopt;
+    if (!may_begin && now.state != RunState::unknown && !is_active(now.state)) return std::nullopt;
     const Job job = found.guest ? job_of(found.guest.get()) : Job::none;
-    if (job == Job::unknown) return failed(conn, guest, "job: " + last_fault().text);
+    if (job == Job::unknown) return "job: " + last_fault().text;
     if (job == Job::outgoing) virDomainAbortJob(found.guest.get());  // refused: it is about to end
-    if (job != Job::outgoing && !may_begin) break;
-    if (!wait()) {
-      ActDone answer = failed(conn, guest, "the migration was told to stop, and goes on");
-      answer.settled = false;
-      return answer;
-    }
+    if (job != Job::outgoing && !may_begin) return std::nullopt;
+    if (!wait()) return "the migration was told to stop, and goes on";
+  }
+}
+
+ActDone abort_migration(virConnectPtr conn, GuestId guest, const std::function<bool()>& expected,
+                        const std::function<bool()>& wait) {
+  if (const auto error = end_outgoing_job(conn, guest, expected, wait)) {
+    ActDone answer = failed(conn, guest, *error);
+    answer.settled = false;
+    return answer;
   }
   resume_if_left_paused(conn, guest);
   // What the state tells is what it has come to: without it, nothing is known.

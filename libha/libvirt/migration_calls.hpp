@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 
 #include "libha/libvirt/definition_reader.hpp"
@@ -19,7 +20,11 @@ port::ActDone migrate_guest(virConnectPtr conn, MigrationJob& job, bool encrypte
 
 // Has the guest's outgoing migration aborted again and again until there is none. `wait` is called
 // in between; false ends the attempt. `expected`: one may begin at any moment, also where libvirt
-// knows of none.
+// knows of none. A post-copy job that has switched is left alone. Returns why the job may go on.
+std::optional<std::string> end_outgoing_job(virConnectPtr conn, GuestId guest,
+                                            const std::function<bool()>& expected,
+                                            const std::function<bool()>& wait);
+// The same for a pre-copy job; a guest that it has left paused is resumed.
 port::ActDone abort_migration(virConnectPtr conn, GuestId guest,
                               const std::function<bool()>& expected,
                               const std::function<bool()>& wait);

@@ -110,7 +110,8 @@ void MigrationJob::note_paused() {
   quiet_until_ = std::chrono::steady_clock::now() + kMigrationSwitchQuiet;
 }
 
-std::optional<Fault> MigrationJob::run(virDomainPtr guest, const MigrationPlan& plan, Pilot pilot) {
+std::optional<Fault> MigrationJob::run(virDomainPtr guest, const MigrationPlan& plan, Pilot pilot,
+                                       const Call& call) {
   TypedParameters parameters;
   std::uint64_t planned_mib = 0;
   for (const auto& parameter : plan.parameters) {
@@ -118,7 +119,8 @@ std::optional<Fault> MigrationJob::run(virDomainPtr guest, const MigrationPlan& 
       return parameters.add(parameter.first.c_str(), value);
     };
     if (!std::visit(add, parameter.second)) return last_fault();
-    if (parameter.first == VIR_MIGRATE_PARAM_BANDWIDTH)
+    if (parameter.first == VIR_MIGRATE_PARAM_BANDWIDTH ||
+        parameter.first == VIR_MIGRATE_PARAM_BANDWIDTH_POSTCOPY)  // the later one
       planned_mib = std::get<std::uint64_t>(parameter.second);
   }
   {
@@ -132,8 +134,10 @@ std::optional<Fault> MigrationJob::run(virDomainPtr guest, const MigrationPlan& 
   if (!watcher) return Fault{VIR_ERR_SYSTEM_ERROR, VIR_FROM_NONE, "cannot create a thread"};
 
   std::optional<Fault> fault;
-  if (virDomainMigrateToURI3(guest, way_.uri.c_str(), parameters.list(), parameters.count(),
-                             plan.flags) != 0)
+  if (call)
+    fault = call(parameters.list(), parameters.count());
+  else if (virDomainMigrateToURI3(guest, way_.uri.c_str(), parameters.list(), parameters.count(),
+                                  plan.flags) != 0)
     fault = last_fault();
   {
     const std::lock_guard lock(mutex_);
@@ -152,6 +156,10 @@ std::optional<Fault> MigrationJob::run(virDomainPtr guest, const MigrationPlan& 
 // On a connection of its own: libvirt 9 can crash when the keepalive ends one on which two threads
 // wait.
 void MigrationJob::watch(const Pilot& pilot, std::uint64_t applied_mib) {
+  // The rate of a post-copy job before its switch must stay.
+  const unsigned which_rate = spec().method == core::MigrationMethod::post_copy
+                                  ? static_cast<unsigned>(VIR_DOMAIN_MIGRATE_MAX_SPEED_POSTCOPY)
+                                  : 0U;
   Connect connection;
   Domain guest;
   while (await_next_reading()) {
@@ -163,7 +171,7 @@ void MigrationJob::watch(const Pilot& pilot, std::uint64_t applied_mib) {
     const auto rate_mib = rate_limit(spec().rate_mib, policy_);
     const auto wanted_mib = rate_mib > 0 ? rate_mib : kNoRateLimitMib;
     if (wanted_mib != applied_mib && reading->passes > 0 &&
-        virDomainMigrateSetMaxSpeed(guest.get(), wanted_mib, 0) == 0)
+        virDomainMigrateSetMaxSpeed(guest.get(), wanted_mib, which_rate) == 0)
       applied_mib = wanted_mib;
     pilot(guest.get(), *reading, applied_mib == kNoRateLimitMib ? 0 : applied_mib);
     report(std::move(*reading));

@@ -44,10 +44,13 @@ class MigrationJob : public std::enable_shared_from_this<MigrationJob> {
   void limit(std::uint64_t rate_mib);
   void note_paused();  // libvirt has stopped the guest's processors for the switch
 
+  // In place of the peer-to-peer call, with the plan's parameters.
+  using Call = std::function<std::optional<Fault>(virTypedParameterPtr, unsigned count)>;
   // Blocks as long as libvirt does; the result is libvirt's error. After an error the pilot has
   // ended. After a success it is not waited for, since the guest stands still: it must own what it
   // uses. No reading is reported after the return; the last one of a success is `completed`.
-  std::optional<Fault> run(virDomainPtr guest, const MigrationPlan& plan, Pilot pilot);
+  std::optional<Fault> run(virDomainPtr guest, const MigrationPlan& plan, Pilot pilot,
+                           const Call& call = {});
 
  private:
   void watch(const Pilot& pilot, std::uint64_t applied_mib);

@@ -25,6 +25,20 @@ void plan_pre_copy(MigrationPlan& plan, std::uint64_t rate_mib, const core::Migr
   plan.parameters.emplace_back(VIR_MIGRATE_PARAM_AUTO_CONVERGE_INCREMENT, steps.increment_percent);
 }
 
+// Until its switch the job sends at the lowest rate, so that it cannot converge (decision 0047).
+void plan_post_copy(MigrationPlan& plan, const core::MigrationSpec& spec, std::uint64_t rate_mib) {
+  plan.flags &= ~static_cast<unsigned>(VIR_MIGRATE_PEER2PEER);
+  plan.flags |= VIR_MIGRATE_POSTCOPY;
+  if (spec.continues) plan.flags |= VIR_MIGRATE_POSTCOPY_RESUME;
+  std::erase_if(plan.parameters, [&](const auto& one) {
+    return one.first == VIR_MIGRATE_PARAM_BANDWIDTH ||
+           (spec.continues && one.first == VIR_MIGRATE_PARAM_PERSIST_XML);
+  });
+  plan.parameters.emplace_back(VIR_MIGRATE_PARAM_BANDWIDTH, std::uint64_t{1});
+  plan.parameters.emplace_back(VIR_MIGRATE_PARAM_BANDWIDTH_POSTCOPY,
+                               rate_mib > 0 ? rate_mib : kNoRateLimitMib);
+}
+
 // A quarter of the guest's memory at most; QEMU takes only powers of two.
 std::uint64_t xbzrle_cache(std::uint64_t memory_bytes) {
   std::uint64_t size = kLeastXbzrleCache;
@@ -61,6 +75,7 @@ MigrationPlan plan_migration(const core::MigrationSpec& spec, const core::Migrat
                      {VIR_MIGRATE_PARAM_PERSIST_XML, facts.definition},
                      {VIR_MIGRATE_PARAM_BANDWIDTH, rate_mib > 0 ? rate_mib : kNoRateLimitMib}};
   if (spec.method == core::MigrationMethod::pre_copy) plan_pre_copy(plan, rate_mib, policy, facts);
+  if (spec.method == core::MigrationMethod::post_copy) plan_post_copy(plan, spec, rate_mib);
   if (facts.encrypted) {
     plan.flags |= VIR_MIGRATE_TLS;
     plan.parameters.emplace_back(VIR_MIGRATE_PARAM_TLS_DESTINATION, way.name);

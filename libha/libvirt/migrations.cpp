@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "libha/libvirt/limits.hpp"
+#include "libha/libvirt/post_copy.hpp"
 
 namespace wardom::libvirt {
 
@@ -133,6 +134,10 @@ void Migrations::migrate(Ticket ticket, const GuestId& guest, HostId to,
     const std::lock_guard lock(mutex_);
     std::erase_if(jobs_, [](const auto& one) { return one.second.expired(); });
     jobs_[guest] = job;
+    if (spec.method == core::MigrationMethod::post_copy)
+      by_post_copy_.insert(guest);
+    else
+      by_post_copy_.erase(guest);
   }
   submit(outgoing_, tell, guest, [self, job](virConnectPtr conn) {
     const auto& encrypts = self->options_.encrypts;
@@ -162,10 +167,13 @@ void Migrations::note_paused(const GuestId& guest) {
 
 void Migrations::abort(Ticket ticket, const GuestId& guest) {
   outgoing_->drop(guest);
+  std::unique_lock lock(mutex_);
+  const auto end = by_post_copy_.contains(guest) ? abort_post_copy : abort_migration;
+  lock.unlock();
   submit(ends_, answer_once(Act::abort_migration, ticket), guest,
-         [self = shared_from_this(), guest](virConnectPtr conn) {
+         [self = shared_from_this(), guest, end](virConnectPtr conn) {
            const auto latest = Clock::now() + kMigrationEndsWithin;
-           return abort_migration(
+           return end(
                conn, guest, [&] { return self->busy(guest); },
                [&] { return self->pause() && Clock::now() < latest; });
          });

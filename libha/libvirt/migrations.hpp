@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <string>
 
 #include "libha/libvirt/job_lane.hpp"
@@ -61,6 +62,7 @@ class Migrations : public std::enable_shared_from_this<Migrations> {
 
   std::mutex mutex_;  // guards what follows
   std::condition_variable wake_;
+  std::set<GuestId> by_post_copy_;  // guests whose last job was of that method
   bool stopped_{false};
   int answering_{0};  // threads that are in done_ or progress_ now
   std::map<GuestId, std::weak_ptr<MigrationJob>> jobs_;  // the newest of each guest

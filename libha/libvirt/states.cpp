@@ -26,6 +26,8 @@ StopCause shut_off_cause(int reason) {
 
 StateAndCause paused(int reason) {
   switch (reason) {
+    case VIR_DOMAIN_PAUSED_POSTCOPY:
+    case VIR_DOMAIN_PAUSED_POSTCOPY_FAILED: return {RunState::paused, StopCause::none, true};
     case VIR_DOMAIN_PAUSED_IOERROR: return {RunState::paused_io_error, StopCause::none};
     // Its own watchdog has fired, or its system has panicked: it does not go on by itself.
     case VIR_DOMAIN_PAUSED_WATCHDOG:
@@ -39,6 +41,9 @@ StateAndCause paused(int reason) {
 StateAndCause from_state(int state, int reason) {
   switch (state) {
     case VIR_DOMAIN_RUNNING:
+      return {RunState::running, StopCause::none,
+              reason == VIR_DOMAIN_RUNNING_POSTCOPY ||
+                  reason == VIR_DOMAIN_RUNNING_POSTCOPY_FAILED};
     case VIR_DOMAIN_BLOCKED: return {RunState::running, StopCause::none};
     case VIR_DOMAIN_PAUSED: return paused(reason);
     case VIR_DOMAIN_PMSUSPENDED: return {RunState::paused, StopCause::none};
@@ -92,8 +97,14 @@ std::optional<StateAndCause> LifecycleTable::on_event(const GuestId& guest, int 
       // An incoming migration: QEMU is there, but the guest runs elsewhere until RESUMED.
       if (detail == VIR_DOMAIN_EVENT_STARTED_MIGRATED) return StateAndCause{RunState::paused, {}};
       return StateAndCause{RunState::running, StopCause::none};
-    case VIR_DOMAIN_EVENT_RESUMED: return StateAndCause{RunState::running, StopCause::none};
+    case VIR_DOMAIN_EVENT_RESUMED:
+      return StateAndCause{RunState::running, StopCause::none,
+                           detail == VIR_DOMAIN_EVENT_RESUMED_POSTCOPY ||
+                               detail == VIR_DOMAIN_EVENT_RESUMED_POSTCOPY_FAILED};
     case VIR_DOMAIN_EVENT_SUSPENDED:
+      if (detail == VIR_DOMAIN_EVENT_SUSPENDED_POSTCOPY ||
+          detail == VIR_DOMAIN_EVENT_SUSPENDED_POSTCOPY_FAILED)
+        return paused(VIR_DOMAIN_PAUSED_POSTCOPY);
       return paused(detail == VIR_DOMAIN_EVENT_SUSPENDED_IOERROR    ? VIR_DOMAIN_PAUSED_IOERROR
                     : detail == VIR_DOMAIN_EVENT_SUSPENDED_WATCHDOG ? VIR_DOMAIN_PAUSED_WATCHDOG
                                                                     : VIR_DOMAIN_PAUSED_UNKNOWN);

@@ -11,6 +11,7 @@ namespace wardom::libvirt {
 struct StateAndCause {
   port::RunState state{port::RunState::unknown};
   port::StopCause cause{port::StopCause::none};
+  bool in_post_copy{false};
   friend bool operator==(const StateAndCause&, const StateAndCause&) = default;
 };
 

@@ -40,6 +40,7 @@ struct GuestState {
   bool persistent{false};
   bool autostart{false};
   GuestProcess process;  // while it runs; all zero where libvirt does not tell
+  bool in_post_copy{false};  // its post-copy job has switched, and is not over; at both hosts
 };
 
 // Lifecycle change, or the result of the resynchronisation after a (re)connect.
@@ -101,6 +102,8 @@ struct ActDone {
   bool not_converging{false};
   // migrate only: libvirt refuses this guest for this target, however often it is asked.
   bool would_repeat{false};
+  // migrate and abort_migration only: the guest has switched, and is paused here for good.
+  bool in_post_copy{false};
 };
 
 struct HypervisorEvents {
@@ -141,13 +144,15 @@ class Hypervisor {
   // until resume() there. Takes as long as it takes, beside other calls about the guest: a kill is
   // not kept waiting. ok: all of it has arrived, its QEMU here is gone or exiting, and what was
   // sent has not run on since. Otherwise it is here as it was (what libvirt left paused is
-  // resumed), if it was not ended meanwhile.
+  // resumed), if it was not ended meanwhile. By post-copy it runs there as soon as it is paused
+  // here, and a failure after that leaves it `in_post_copy`, for a call with `spec.continues`.
   virtual void migrate(Ticket ticket, GuestId guest, HostId to,
                        const core::MigrationSpec& spec) = 0;
   // A new rate limit for the guest's migrate(), in MiB/s; 0: none. Not answered.
   virtual void limit_migration(GuestId guest, std::uint64_t rate_mib) = 0;
   // Ends a migrate() that is under way, also one that an earlier daemon began. Answered, ok, once
-  // none is: `state` and `cause` tell what is left of the guest here.
+  // none is: `state` and `cause` tell what is left of the guest here. A post-copy job that has
+  // switched goes on.
   virtual void abort_migration(Ticket ticket, GuestId guest) = 0;
   // Lets a guest run that has arrived by migrate(), or that QEMU has paused on an I/O error.
   // Refused (settled, not ok) unless it is here and paused, and all of it has arrived. Runs

@@ -80,6 +80,7 @@ core::GuestSeen seen_of(const port::GuestState& state) {
   seen.stopped = stopped_of(state.cause);
   seen.defined = state.persistent;
   seen.process = state.process;
+  seen.in_post_copy = state.in_post_copy;
   return seen;
 }
 
@@ -124,7 +125,8 @@ core::Input input_of(const port::HypervisorUp& up) {
 core::Input input_of(const port::ActDone& done) {
   return core::ActDone{done.ticket,  act_of(done.act),       done.guest,             done.ok,
                        done.settled, running_of(done.state), stopped_of(done.cause), done.error,
-                       done.image_locked, done.not_converging, done.would_repeat};
+                       done.image_locked, done.not_converging, done.would_repeat,
+                       done.in_post_copy};
 }
 
 // The core has just taken it: it is no replay.
@@ -239,6 +241,7 @@ void Loop::take(const Arrival& arrival, core::Now now, core::Orders& orders) {
                                        defined.memory_kib, defined.vcpus, defined.needs});
           },
           [&](const core::MigrationProgress& progress) {
+            if (progress.advances) step(core::PostCopyAdvanced{progress.guest});
             if (events_.migration_progress) events_.migration_progress(progress);
           },
           [&](const port::HostOffers& offers) { step(core::HostOffers{offers.names}); },

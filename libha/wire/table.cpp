@@ -41,6 +41,7 @@ void write(Writer& out, const GuestEntry& g, Level level) {
   out.u16(hand_over.other.value);
   out.u64(hand_over.generation.value);
   out.u8(hand_over.done ? 1 : 0);
+  if (level >= kSecondLevel) out.u8(static_cast<std::uint8_t>(hand_over.post_copy));
   out.flag(g.up);
   out.u16(g.home.host.value);
   out.i64(g.home.since.ms);
@@ -77,6 +78,7 @@ GuestEntry read_guest(Reader& in, Level level) {
   hand_over.other = HostId{in.u16()};
   hand_over.generation = Generation{in.u64()};
   hand_over.done = in.flag();
+  if (level >= kSecondLevel) hand_over.post_copy = in.enumeration(PostCopy::switched);
   if (hand_over.other != kNoHost) g.hand_over = hand_over;
   g.up = in.flag();
   g.home.host = HostId{in.u16()};
@@ -168,6 +170,10 @@ Result<Bytes> TablePacker::encode(const HostTable& table, std::size_t capacity, 
   for (const auto& g : table.guests) {
     if (auto fault = fault_of(g); !fault.empty())
       return failure("host table: guest " + g.name + " " + fault);
+    // A destination's word may be dropped: its source sends nothing without it.
+    if (level < kSecondLevel && g.phase == GuestPhase::holding && g.hand_over &&
+        g.hand_over->post_copy != PostCopy::no)
+      return failure("host table: the post-copy of guest " + g.name + " needs format level 2");
     write(plain, g, level);
   }
   if (!within(table.offers, kMaxOffers, kMaxOfferBytes))

@@ -1,5 +1,5 @@
 add_library(wardom_sim STATIC
-  outlets.cpp
+  outlets.cpp post_copy.cpp
   bmc_sessions.cpp idle.cpp planned_hold.cpp
   check.cpp faults.cpp hold.cpp lease.cpp maintenance.cpp migration.cpp pacemaker.cpp planted.cpp
   hung_libvirt.cpp ports.cpp quorum.cpp rollback.cpp run.cpp shutdown.cpp storage.cpp wiring.cpp world.cpp)
@@ -48,6 +48,7 @@ sim_scenarios(guard guard.cpp 300)
 sim_scenarios(rollback rollback_scenarios.cpp 60)
 sim_scenarios(unheard unheard.cpp 60)
 sim_scenarios(no_lease no_lease_scenarios.cpp 60)
+sim_scenarios(migrations migration_scenarios.cpp 600)
 sim_scenarios(starts start_scenarios.cpp 120)
 sim_scenarios(commands command_scenarios.cpp 300)
 sim_scenarios(budgets budget_scenarios.cpp 120)

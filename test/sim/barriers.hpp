@@ -48,6 +48,8 @@ enum class Barrier : std::uint8_t {
   witness_hears,          // of peers that hear the host which counts them
   heard_since_outage,     // and the host must have been heard since the volume was away
   peers_signs,            // what a peer has heard of a host is a sign of its life
+  held_when_whole,        // a guest in post-copy is held after its source's yield, and whole
+  half_killed,            // and refused only after a kill
   count
 };
 

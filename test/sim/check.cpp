@@ -371,6 +371,8 @@ std::string Domain::unsettled_guests() {
       if (runner(guest.id) == nullptr) unproved.insert(guest.id);
       continue;
     }
+    if (const auto* runs = runner(guest.id); runs != nullptr && runs->partial.contains(guest.id))
+      return guest.name + " still waits for its memory";
     if (runner(guest.id) == nullptr)
       return guest.name + " runs nowhere; its newest record is " + found->second.second +
              ", generation " + std::to_string(std::get<Generation>(found->second.first).value);

@@ -3,11 +3,13 @@
 // libvirt as it is (peer to peer, the guest to stay paused): the destination's hook is asked, its
 // QEMU receives the memory, the source's stops for the last of it. Then the destination says that
 // it has all: on that word the source's QEMU is ended. Where the word is lost, the source's libvirt
-// resumes its QEMU by itself, while the other one waits, whole.
+// resumes its QEMU by itself, while the other one waits, whole. Post-copy is in post_copy.cpp.
 #include "test/sim/world.hpp"
 
 namespace wardom::sim {
 namespace {
+
+constexpr const char* kNotConverging = "it does not converge";
 
 port::ActDone done_of(Ticket ticket, port::Act act, GuestId guest) {
   port::ActDone done;
@@ -41,10 +43,18 @@ void Domain::order_move(Host& host, GuestTruth& guest, const Host& to) {
   migrate.guest = guest.id;
   migrate.to = to.id;
   migrate.patience = movers.between(ms(100), ms(15000));
-  trace(guest.name + " is to go live from host " + std::to_string(host.id.value) + " to host " +
-        std::to_string(to.id.value));
+  if (options.post_copies && movers.chance(500))
+    migrate.spec.method = core::MigrationMethod::post_copy;
+  else if (options.post_copies)
+    migrate.spec.allow_post_copy = movers.chance(500);
+  order_move(host, migrate);
+}
+
+void Domain::order_move(Host& host, const core::MigrateGuest& migrate) {
+  trace(truth(migrate.guest)->name + " is to go live from host " + std::to_string(host.id.value) +
+        " to host " + std::to_string(migrate.to.value));
   ++marks["migrations asked for"];
-  host.moves[migrate.request.value] = {guest.id, to.index};
+  host.moves[migrate.request.value] = {migrate.guest, migrate.to.value - 1u};
   to_daemon(host, us(10), core::Input{migrate});
 }
 
@@ -80,10 +90,14 @@ bool Domain::libvirt_reaches(const Host& from, const Host& to) {
          link(to.index, from.index, Link::mgmt);
 }
 
-void Hands::migrate(Ticket ticket, GuestId guest, HostId to, const core::MigrationSpec&) {
+void Hands::migrate(Ticket ticket, GuestId guest, HostId to, const core::MigrationSpec& spec) {
   auto& d = domain;
   auto& h = host;
   auto& peer = *d.hosts[to.value - 1u];
+  if (spec.continues) return d.post_copies.go_on(h, ticket, guest);
+  if (spec.method == core::MigrationMethod::post_copy)
+    return d.post_copies.begin(h, peer, ticket, guest);
+  const bool converges = !spec.allow_post_copy.value_or(false);  // so that post-copy follows
   const auto daemon = h.daemon_life;
   const auto libvirt = h.libvirt_life;
   const auto answer = [&d, &h, ticket, guest, daemon, libvirt](bool ok, const char* error) {
@@ -91,6 +105,7 @@ void Hands::migrate(Ticket ticket, GuestId guest, HostId to, const core::Migrati
     auto done = done_of(ticket, port::Act::migrate, guest);
     done.ok = ok;
     done.error = error;
+    done.not_converging = done.error == kNotConverging;
     done.settled = h.libvirt_up && h.libvirt_life == libvirt;
     if (done.settled) {
       const auto state = d.state_of(h, guest);
@@ -127,8 +142,9 @@ void Hands::migrate(Ticket ticket, GuestId guest, HostId to, const core::Migrati
   const auto takes = [&d](Duration least, Duration most) { return d.movers.between(least, most); };
   const auto memory =
       d.movers.chance(300) ? takes(ms(500), ms(9000)) : takes(ms(20), ms(500));
-  const bool lost = d.movers.chance(d.options.planted == Planted::arrival_unyielded ? 700 : 80);
-  const bool open = d.movers.chance(50);
+  const bool lost = d.movers.chance(d.options.planted == Planted::arrival_unyielded ? 700 : 80) &&
+                    d.options.answers_lost;
+  const bool open = d.movers.chance(50) && d.options.answers_lost;
   const auto told = [=, &d, &h, &peer] {
     if (!under_way() || !h.sending.at(guest).stopped) return;
     const auto stopped = *h.sending.at(guest).stopped;
@@ -138,6 +154,7 @@ void Hands::migrate(Ticket ticket, GuestId guest, HostId to, const core::Migrati
     // A libvirtd that was restarted in between knows no better than one that was not told.
     if (!heard || (cut_short && d.movers.chance(500))) {
       ++d.marks["source resumed by libvirt itself"];
+      ++d.marks["guest went on with its memory"];
       d.run_qemu(h, guest, stopped.version, "libvirt, which was not told that it has arrived");
       return answer(false, "the destination's answer was lost");
     }
@@ -156,6 +173,7 @@ void Hands::migrate(Ticket ticket, GuestId guest, HostId to, const core::Migrati
     const bool good =
         still() && arrival != peer.arrivals.end() && arrival->second.job == job;
     if (!fail_unless(good, "the connection to the destination broke")) return;
+    if (!fail_unless(converges, kNotConverging)) return;
     // Its processors have stopped, its disks are flushed; all of it is there.
     arrival->second = Arrival{number, job, h.qemus.at(guest).version, true};
     if (h.definitions.contains(guest)) peer.definitions[guest] = h.definitions.at(guest);
@@ -188,6 +206,7 @@ void Hands::migrate(Ticket ticket, GuestId guest, HostId to, const core::Migrati
 void Hands::abort_migration(Ticket ticket, GuestId guest) {
   auto& d = domain;
   auto& h = host;
+  if (d.post_copies.abort(h, ticket, guest)) return;
   auto done = done_of(ticket, port::Act::abort_migration, guest);
   if (!h.libvirt_up) {
     done.error = "libvirtd is away; nothing was done";
@@ -256,6 +275,7 @@ void Domain::run_arrival(Host& host, GuestId guest) {
     return fail(129, "StaleMemory: " + truth(guest)->name + " goes on on host " +
                          std::to_string(host.id.value) +
                          " with memory from before it ran elsewhere");
+  ++marks["guest went on with its memory"];
   run_qemu(host, guest, arrival.version, "its arrival");
   if (host.libvirt_up) from_libvirt(host, us(60), port::GuestChanged{state_of(host, guest)});
 }

@@ -80,6 +80,10 @@ const char* to_text(Planted planted) {
     case Planted::power_off_by_deaf: return "a deaf peer counts towards the majority";
     case Planted::power_off_after_outage: return "a power-off of a host unheard since an outage";
     case Planted::power_off_just_lost: return "a silence counts although a peer heard the host";
+    case Planted::post_copy_converges: return "a post-copy job converges before its switch";
+    case Planted::half_resumed: return "what post-copy has left at the source is resumed";
+    case Planted::partial_held: return "a guest is held before post-copy has ended";
+    case Planted::partial_spared: return "a guest in post-copy is refused without a kill";
     case Planted::idle_ungated: return "an idle host claims without its lease";
   }
   return "?";
@@ -218,6 +222,8 @@ Removed removed_for(Planted planted) {
     case Planted::power_off_by_deaf: return {Barrier::witness_hears, {}};
     case Planted::power_off_after_outage: return {Barrier::heard_since_outage, {}};
     case Planted::power_off_just_lost: return {Barrier::peers_signs, {}};
+    case Planted::partial_held: return {Barrier::held_when_whole, {}};
+    case Planted::partial_spared: return {Barrier::half_killed, {}};
     default: return {};
   }
 }
@@ -546,12 +552,24 @@ Options planted_options(Planted planted, std::uint64_t seed) {
       options.pacemaker = true;
       options.focus = {{FaultKind::lossy, ms(0), ms(1000), false}};
       break;
+    case Planted::post_copy_converges:
+    case Planted::half_resumed:
+    case Planted::partial_held:
+      options.migrates = options.post_copies = true;
+      options.focus = {{FaultKind::cut_mgmt, ms(0), ms(2000), false}};
+      break;
+    case Planted::partial_spared:
+      options.migrates = options.post_copies = true;
+      options.focus = {{FaultKind::power_cut, ms(0), ms(1000), false}};
+      break;
     case Planted::sent_untrue:
       options.migrates = true;
+      options.post_copies = false;
       options.focus = {{FaultKind::cut_mgmt, ms(0), ms(2000), false}};
       break;
     case Planted::arrival_unyielded:
       options.migrates = true;
+      options.post_copies = false;
       options.focus = {{FaultKind::daemon_hang, ms(1000), ms(9000), false, 0},
                        {FaultKind::power_cut, ms(3000), ms(9000), false, 0}};
       break;

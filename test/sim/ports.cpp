@@ -304,6 +304,9 @@ void Hands::describe(Ticket ticket, std::string name) {
 }
 
 void Hands::mark(Ticket ticket, GuestId guest, Generation) {
+  if (host.partial.contains(guest))  // it is marked when it is held
+    domain.fail(129, "HeldIsWhole: " + domain.truth(guest)->name + " is held by host " +
+                         std::to_string(host.id.value) + ", and lacks memory there");
   Answer{domain, host, host.daemon_life, host.libvirt_life, ticket, port::Act::mark, guest}.give(
       host.libvirt_up, true, host.libvirt_up ? "" : "libvirtd is away; nothing was done");
 }

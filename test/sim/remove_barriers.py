@@ -60,6 +60,14 @@ BARRIERS = {
          "      if (&kept.record == leading || {removed}) facts"),
     ],
     "core/guests/starter.cpp": [
+        ("held_when_whole",
+         "  if (finding.kind != PostCopyArrival::Finding::Kind::whole) return;\n",
+         "  if (finding.kind != PostCopyArrival::Finding::Kind::whole && !({removed} && switched))\n"
+         "    return;\n"),
+        ("half_killed",
+         "  if (!kill_list_.start_listed(guest) && !runs(guests_.find(guest)))\n",
+         "  if (({removed} && runs(guests_.find(guest)) && guests_.find(guest)->in_post_copy) ||\n"
+         "      (!kill_list_.start_listed(guest) && !runs(guests_.find(guest))))\n"),
         ("highest_version",
          "  for (const auto& assignment : leading->assignments) {\n",
          "  auto obeyed = leading->assignments;\n"

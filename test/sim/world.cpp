@@ -153,6 +153,8 @@ void Domain::power_off(Host& host, bool pull, Duration late) {
   host.qemus.clear();
   host.sending.clear();
   host.arrivals.clear();
+  host.halves.clear();
+  host.partial.clear();
   host.off_by.clear();
   host.shuts_down = false;
   host.loop.reset();
@@ -595,7 +597,9 @@ port::GuestState Domain::state_of(const Host& host, GuestId guest) const {
   if (const auto* known = truth(guest)) state.name = known->name;
   state.persistent = host.definitions.contains(guest);
   const auto sent = host.sending.find(guest);
-  const bool stopped = sent != host.sending.end() && sent->second.stopped.has_value();
+  const bool stopped = host.halves.contains(guest) ||
+                       (sent != host.sending.end() && sent->second.stopped.has_value());
+  state.in_post_copy = host.halves.contains(guest) || host.partial.contains(guest);
   state.state = host.qemus.contains(guest)                  ? port::RunState::running
                 : host.arrivals.contains(guest) || stopped ? port::RunState::paused
                 : state.persistent                          ? port::RunState::shut_off
@@ -613,6 +617,7 @@ std::vector<port::GuestState> Domain::guests_of(const Host& host) const {
   for (const auto& [guest, version] : host.definitions) there.insert(guest);
   for (const auto& [guest, qemu] : host.qemus) there.insert(guest);
   for (const auto& [guest, arrival] : host.arrivals) there.insert(guest);
+  for (const auto& [guest, job] : host.halves) there.insert(guest);
   std::vector<port::GuestState> states;
   for (const auto& guest : there) states.push_back(state_of(host, guest));
   return states;
@@ -647,7 +652,8 @@ void Domain::run_qemu(Host& host, GuestId guest, std::uint32_t version, const ch
 void Domain::stop_qemu(Host& host, GuestId guest, port::StopCause cause) {
   if (cause == port::StopCause::crashed || cause == port::StopCause::host_signal)
     lose_untold_wishes(host, guest);
-  bool ended = host.qemus.erase(guest) + host.arrivals.erase(guest) > 0;
+  bool ended = host.qemus.erase(guest) + host.arrivals.erase(guest) + host.halves.erase(guest) > 0;
+  host.partial.erase(guest);
   if (const auto sent = host.sending.find(guest); sent != host.sending.end()) {
     ended = ended || sent->second.stopped;
     const auto answer = sent->second.answer;

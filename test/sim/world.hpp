@@ -21,6 +21,7 @@
 #include "test/sim/barriers.hpp"
 #include "test/sim/clockwork.hpp"
 #include "test/sim/no_lease.hpp"
+#include "test/sim/post_copy.hpp"
 #include "test/sim/rollback.hpp"
 #include "test/sim/volume.hpp"
 
@@ -104,8 +105,12 @@ enum class Planted : std::uint8_t {
   power_off_by_deaf,     // a peer that hears nobody counts towards the majority
   power_off_after_outage,  // or although it has not been heard since an outage of the volume
   power_off_just_lost,   // the silence counts although a peer heard the host meanwhile
+  post_copy_converges,   // a job with the post-copy flag converges before its switch
+  half_resumed,          // what post-copy has left paused at the source is resumed
+  partial_held,          // the target holds a guest as soon as it runs there
+  partial_spared,        // the target refuses a guest without killing its half
 };
-inline constexpr int kPlanted = 69;
+inline constexpr int kPlanted = 73;
 const char* to_text(Planted planted);
 
 enum class FaultKind : std::uint8_t {
@@ -348,7 +353,12 @@ struct Host {
   std::map<GuestId, Sending> sending;
   std::map<GuestId, Arrival> arrivals;
   std::map<GuestId, port::StopCause> off_by;  // as libvirt remembers it
-  bool has_qemu(GuestId guest) const { return qemus.contains(guest) || arrivals.contains(guest); }
+  // By post-copy job: paused QEMUs that send, and those of `qemus` that still lack memory.
+  std::map<GuestId, std::uint64_t> halves;
+  std::map<GuestId, std::uint64_t> partial;
+  bool has_qemu(GuestId guest) const {
+    return qemus.contains(guest) || arrivals.contains(guest) || halves.contains(guest);
+  }
   // storage as seen from here
   bool storage_ok{true};
   Time stalled_since{0};
@@ -520,6 +530,8 @@ struct Options {
   bool pacemaker{false};       // Pacemaker manages some of the guests
   bool migrates{false};        // guests are sent from host to host, live
   core::MigrationPolicy migration{};
+  bool post_copies{false};     // by any method
+  bool answers_lost{true};     // of a migration, at times, while nothing is wrong
   bool shutdowns{false};       // hosts are rebooted in good order
   std::uint64_t guest_gib{1};  // each host has 64
   bool priorities{false};      // guests have different ones
@@ -616,6 +628,7 @@ struct Domain {
   void begin_moving();
   void move_at_times(GuestTruth& guest);
   void order_move(Host& host, GuestTruth& guest, const Host& to);
+  void order_move(Host& host, const core::MigrateGuest& migrate);
   bool take_moved(Host& host, const core::Reply& reply);
   void drop_arrival(Host& host, GuestId guest, std::uint64_t job);
   bool libvirt_reaches(const Host& from, const Host& to);
@@ -786,6 +799,7 @@ struct Domain {
   Clockwork clock;
   Store store;
   Rollbacks rollbacks{*this};
+  PostCopies post_copies{*this};
   VolumeState use;             // as the superblocks of the present volume say
   std::uint64_t changes{0};
   std::uint64_t volumes{0};    // so many times it was moved

@@ -489,6 +489,19 @@ TEST_CASE("table_keeps_where_a_guest_goes_and_comes_from") {
     }
 }
 
+TEST_CASE("post_copy_is_recorded_from_level_2_on") {
+  HostTable table;
+  table.guests = {samples::guest(1)};
+  auto& guest = table.guests[0];
+  guest.phase = GuestPhase::holding;
+  guest.hand_over = HandOver{HostId{7}, Generation{12}, false, PostCopy::committed};
+  CHECK(decode_table(encode_table(table, kRoom, Level{2}).value(), Level{2}).value() == table);
+  CHECK_FALSE(encode_table(table, kRoom, kFirstLevel).has_value());
+  guest.phase = GuestPhase::claimed_incoming;
+  const auto back = decode_table(encode_table(table, kRoom, kFirstLevel).value(), kFirstLevel);
+  CHECK(back.value().guests[0].hand_over->post_copy == PostCopy::no);
+}
+
 TEST_CASE("table_above_a_limit_is_refused_with_the_guest_named") {
   HostTable table;
   table.guests = {samples::guest(1)};

@@ -20,6 +20,10 @@ struct MigrationOffer {
   };
   State state{State::none};
   const Claim* claim{nullptr};
+  // By post-copy: the guest may run here before it is yielded.
+  bool committed() const {
+    return claim != nullptr && claim->entry->hand_over->post_copy != PostCopy::no;
+  }
 };
 
 class ClaimChecker {

@@ -1,6 +1,7 @@
 #include "libha/core/guests/migrator.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "libha/core/base/host_text.hpp"
@@ -9,6 +10,18 @@
 #include "libha/core/guests/maintenance_rules.hpp"
 
 namespace wardom::core {
+namespace {
+
+// A post-copy job that has not switched by then is aborted, long before it could converge.
+constexpr Duration kPostCopySwitchTimeout = std::chrono::seconds{30};
+// One that has switched, and then sends nothing for so long, is ended with its guest.
+constexpr Duration kPostCopyStallTimeout = std::chrono::seconds{60};
+
+bool is_committed(const GuestEntry& own) {
+  return own.hand_over && own.hand_over->post_copy != PostCopy::no;
+}
+
+}  // namespace
 
 // An assignment that the destination has claimed belongs to an earlier attempt, and ends soon.
 bool Migrator::can_use(const Assignment& assignment) const {
@@ -20,6 +33,7 @@ bool Migrator::can_use(const Assignment& assignment) const {
 void Migrator::begin(const Assignment& assignment, const MigrationSpec& spec, Instant deadline) {
   auto* own = table_.change(assignment.guest);
   own->hand_over = HandOver{assignment.target, assignment.generation};
+  if (spec.method == MigrationMethod::post_copy) own->hand_over->post_copy = PostCopy::committed;
   record_home(board_, table_, *own);
   migrations_[assignment.guest] = {Request{assignment.target, spec}, deadline, {}, Offering{}};
 }
@@ -29,13 +43,15 @@ void Migrator::limit(GuestId guest, std::uint64_t rate_mib, Turn& turn) {
   if (found == migrations_.end()) return;
   auto& migration = found->second;
   if (migration.request) migration.request->spec.rate_mib = rate_mib;
-  if (std::holds_alternative<Sending>(migration.step))
+  if (std::holds_alternative<Sending>(migration.step) || migration.stalls_at)
     turn.orders.migration_limits.push_back({guest, rate_mib});
 }
 
 bool Migrator::cancel(GuestId guest, std::string why) {
   const auto found = migrations_.find(guest);
-  if (found == migrations_.end() || std::holds_alternative<Sent>(found->second.step)) return false;
+  if (found == migrations_.end() || std::holds_alternative<Sent>(found->second.step) ||
+      found->second.stalls_at)
+    return false;
   found->second.cancelled = std::move(why);
   return true;
 }
@@ -56,6 +72,10 @@ Migrator::Outcome Migrator::advance(GuestId guest, Turn& turn) {
       order_act(Act::abort_migration, *own, turn);
     return fail(guest, "this host holds it no more");
   }
+  if (is_committed(*own) && !std::holds_alternative<Offering>(migration.step)) {
+    auto ended = supervise_post_copy(*own, migration, turn);
+    if (ended || !table_.holds(*own)) return ended;
+  }
   // After an overdue migration is reported, nobody waits for its end any more.
   auto overdue = report_overdue(guest, migration, turn.now.at);
   auto failed = take_step(*own, migration, turn);
@@ -67,10 +87,11 @@ Migrator::Outcome Migrator::take_step(const GuestEntry& own, Migration& migratio
   if (auto* locating = std::get_if<Locating>(&migration.step)) {
     if (!own.hand_over) return fail(guest, "wardomd was restarted in the middle of it");
     if (guests_.connected() && !locating->asked && turn.now.at >= locating->next)
-      locating->asked = order_act(Act::abort_migration, own, turn).ticket;
+      locating->asked = locate(own, migration, turn);
     return {};
   }
   if (!own.hand_over) return fail(guest, "it was given up");
+  if (migration.stalls_at) return {};  // there is no way back
   const auto [why, retry] = why_given_up(own, migration, turn.now.at);
   if (auto* sending = std::get_if<Sending>(&migration.step)) {
     if (why.empty() || sending->aborting || turn.now.at < sending->next) return {};
@@ -91,13 +112,80 @@ void Migrator::send_if_ready(const GuestEntry& own, Migration& migration, Turn& 
   const auto* there = find_claim(own.guest, to, own.hand_over->generation);
   const bool ready = there != nullptr && there->entry->phase == GuestPhase::claimed_incoming &&
                      there->entry->hand_over && there->entry->hand_over->done;
-  if (!ready) return;
+  if (!ready || is_committed(*there->entry) != is_committed(own)) return;
   auto& act = order_act(Act::migrate, own, turn);
   act.to = to;
   if (migration.request) act.migration = migration.request->spec;
-  migration.step = Sending{act.ticket, std::nullopt, turn.now.at};
+  migration.step =
+      Sending{act.ticket, std::nullopt, turn.now.at,
+              is_committed(own) ? turn.now.at + kPostCopySwitchTimeout : Instant::never()};
   turn.note({Severity::notice, "target", table_.self(), own.guest, RecoveryId{}, Step::none,
              own.name + " is sent live to " + host_text(to)});
+}
+
+Ticket Migrator::locate(const GuestEntry& own, const Migration& migration, Turn& turn) {
+  if (!is_committed(own)) return order_act(Act::abort_migration, own, turn).ticket;
+  auto& act = order_act(Act::migrate, own, turn);
+  act.to = own.hand_over->other;
+  if (migration.request) act.migration = migration.request->spec;
+  act.migration.method = MigrationMethod::post_copy;
+  act.migration.continues = true;
+  return act.ticket;
+}
+
+// For a job that may have begun.
+Migrator::Outcome Migrator::supervise_post_copy(const GuestEntry& own, Migration& migration,
+                                                Turn& turn) {
+  const auto now = turn.now.at;
+  const auto* seen = guests_.find(own.guest);
+  // The call that continues the job may hang in a link that the job itself does not need.
+  if (std::holds_alternative<Locating>(migration.step) && seen != nullptr &&
+      seen->running == Running::no && seen->stopped == Stopped::migrated)
+    return yield_sent(own.guest, turn);
+  if (!migration.stalls_at) {
+    if (!(seen != nullptr && seen->in_post_copy) && !has_run_at_destination(own)) return {};
+    migration.stalls_at = now + kPostCopyStallTimeout;
+  }
+  // The job may advance unseen. A stop ends the guest by itself, or is called off.
+  if (!guests_.responsive() || is_being_stopped(own))
+    migration.stalls_at = now + kPostCopyStallTimeout;
+  if (is_being_stopped(own)) {
+    migration.host_stops_at = Instant::never();
+    return {};
+  }
+  const auto there = host_text(own.hand_over->other);
+  const auto* claim = find_claim(own.guest, own.hand_over->other, own.hand_over->generation);
+  if (claim != nullptr && holder_is_dead(board_, *claim))
+    return lose_guest(own.guest, there + " died during post-copy", turn);
+  if (claim != nullptr && !is_active(claim->entry->phase))
+    return lose_guest(own.guest, there + " ended it during post-copy: " + claim->entry->reason,
+                      turn);
+  if (now >= migration.host_stops_at)
+    return lose_guest(own.guest, "this host shut down during post-copy", turn);
+  if (now < *migration.stalls_at) return {};
+  return lose_guest(own.guest,
+                    "post-copy to " + there + " sent nothing for " +
+                        wardom::to_text(kPostCopyStallTimeout) + "; check the migration link",
+                    turn);
+}
+
+// Without the offer the destination kills its half. The caller has this half killed.
+Migrator::Outcome Migrator::lose_guest(GuestId guest, const std::string& why, Turn& turn) {
+  auto* own = table_.change(guest);
+  own->hand_over.reset();
+  turn.note({Severity::error, "target", table_.self(), guest, RecoveryId{}, Step::none,
+             own->name + " is ended on both hosts, and its memory is lost: " + why});
+  auto failed = fail(guest, why);
+  failed->retry = Retry::never;
+  failed->attempted = true;
+  failed->guest_lost = true;
+  return failed;
+}
+
+void Migrator::on_advanced(GuestId guest, Instant now) {
+  const auto found = migrations_.find(guest);
+  if (found != migrations_.end() && found->second.stalls_at)
+    found->second.stalls_at = now + kPostCopyStallTimeout;
 }
 
 Migrator::Outcome Migrator::on_done(const ActDone& done, Turn& turn) {
@@ -108,7 +196,7 @@ Migrator::Outcome Migrator::on_done(const ActDone& done, Turn& turn) {
   if (auto* locating = std::get_if<Locating>(&migration.step)) {
     if (locating->asked != done.ticket) return {};
     *locating = {std::nullopt, turn.now.at + kActRetryPause};
-    if (!done.ok || !known) return {};
+    if ((!done.ok && done.act == Act::abort_migration) || !known) return {};
     if (migration.failure.empty()) migration.failure = "its migration was ended";
     return conclude(done, std::string(migration.failure), turn);
   }
@@ -137,6 +225,24 @@ Migrator::Outcome Migrator::conclude(const ActDone& done, const std::string& why
   const bool off = done.running == Running::no;
   if (off && done.stopped == Stopped::migrated) return yield_sent(done.guest, turn);
   const auto* own = table_.find(done.guest);
+  if (own != nullptr && table_.holds(*own) && is_committed(*own)) {
+    if (done.in_post_copy) {
+      auto& migration = migrations_.at(done.guest);
+      if (!migration.stalls_at) migration.stalls_at = turn.now.at + kPostCopyStallTimeout;
+      if (std::holds_alternative<Sending>(migration.step))
+        migration.step = Locating{std::nullopt, turn.now.at};
+      return {};
+    }
+    const bool switched = has_run_at_destination(*own);
+    // A restarted libvirtd has forgotten why the guest is off. The destination knows if it is
+    // whole.
+    if (switched && off && done.stopped == Stopped::none) return yield_sent(done.guest, turn);
+    if (switched && !is_being_stopped(*own))
+      return lose_guest(done.guest,
+                        off ? "its QEMU ended at the source during post-copy"
+                            : "libvirt resumed it at the source after the switch",
+                        turn);
+  }
   const bool lost = off && own != nullptr && own->wanted == Wanted::running && !own->parting;
   auto failed = withdraw_offer(done.guest, why, turn);
   failed->guest_lost = lost;
@@ -153,9 +259,10 @@ Migrator::Outcome Migrator::yield_sent(GuestId guest, Turn& turn) {
   auto* changed = table_.change(guest);
   changed->wanted = Wanted::running;
   mark_yielded(*changed, "handed over live to " + host_text(hand_over.other), turn.now.wall);
-  changed->hand_over = HandOver{hand_over.other, hand_over.generation, true};
+  changed->hand_over = HandOver{hand_over.other, hand_over.generation, true, hand_over.post_copy};
   auto& migration = migrations_.at(guest);
   migration.step = Sent{};
+  migration.stalls_at.reset();
   migration.retry = Retry::never;
   turn.note({Severity::notice, "target", table_.self(), guest, RecoveryId{}, Step::none,
              changed->name + ": " + changed->reason});
@@ -192,8 +299,13 @@ Migrator::Outcome Migrator::await_destination(GuestId guest, const Migration& mi
 Migrator::Outcome Migrator::report_overdue(GuestId guest, Migration& migration, Instant now) {
   const bool open = std::holds_alternative<Locating>(migration.step) ||
                     (std::holds_alternative<Sending>(migration.step) && !migration.failure.empty());
-  if (!open || !migration.request || now < migration.deadline) return {};
+  if ((!open && !migration.stalls_at) || !migration.request || now < migration.deadline) return {};
   migration.request.reset();
+  if (migration.stalls_at)
+    return MigrationOutcome{guest, false,
+                            "its time is over, but it has switched to its target, and post-copy "
+                            "goes on; see `wardomctl status`",
+                            Retry::never, true};
   const bool attempted = !migration.failure.empty();
   return MigrationOutcome{guest, false,
                           (attempted ? migration.failure + "; " : std::string()) +
@@ -233,8 +345,10 @@ void Migrator::on_libvirt_disconnected() {
 }
 
 void Migrator::hurry(Instant until) {
-  for (auto& [guest, migration] : migrations_)
+  for (auto& [guest, migration] : migrations_) {
     migration.deadline = std::min(migration.deadline, until);
+    migration.host_stops_at = std::min(migration.host_stops_at, until);
+  }
 }
 
 std::string Migrator::why_not_migratable(const GuestEntry& own) const {
@@ -255,6 +369,14 @@ Migrator::Obstacle Migrator::why_given_up(const GuestEntry& own, const Migration
   if (!migration.cancelled.empty()) return {migration.cancelled};
   if (now >= migration.deadline) return {"it did not arrive at " + there + " in time"};
   if (is_being_stopped(own)) return {"it is being ended here"};
+  if (offering && is_committed(own) && starter_.machine_stops())
+    return {"this host shuts down, and post-copy would need it to the end"};
+  if (offering && is_committed(own) && migration.request &&
+      !migration.request->spec.copy_disks.empty())
+    return {"post-copy cannot copy disks; migrate it by pre-copy"};
+  if (const auto* sending = std::get_if<Sending>(&migration.step);
+      sending != nullptr && now >= sending->switch_by)
+    return {"it did not switch to post-copy in time", Retry::anywhere};
   if (migration.is_evacuation() && offering && !maintenance_move(board_, table_, own))
     return {"the maintenance is over"};
   if (const auto* claim = find_claim(own.guest, hand_over.other, hand_over.generation)) {
@@ -267,6 +389,12 @@ Migrator::Obstacle Migrator::why_given_up(const GuestEntry& own, const Migration
   if (board_.leading_decision() != nullptr && find_assignment(own, hand_over.other) == nullptr)
     return {there + " did not claim it, and its assignment was withdrawn", Retry::anywhere};
   return {};
+}
+
+bool Migrator::has_run_at_destination(const GuestEntry& own) const {
+  const auto* there = find_claim(own.guest, own.hand_over->other, own.hand_over->generation);
+  return there != nullptr && there->entry->hand_over &&
+         there->entry->hand_over->post_copy == PostCopy::switched;
 }
 
 bool Migrator::is_being_stopped(const GuestEntry& own) const {
@@ -314,8 +442,12 @@ Instant Migrator::next_deadline() const {
       next = std::min(next, migration.deadline);
     if (guests_.connected() && locating != nullptr && !locating->asked)
       next = std::min(next, locating->next);
-    if (sending != nullptr && !sending->aborting)
-      next = std::min(next, std::max(migration.deadline, sending->next));
+    if (migration.stalls_at)
+      next = std::min({next, *migration.stalls_at, migration.host_stops_at,
+                       migration.request ? migration.deadline : Instant::never()});
+    else if (sending != nullptr && !sending->aborting)
+      next =
+          std::min(next, std::max(std::min(migration.deadline, sending->switch_by), sending->next));
   }
   return next;
 }

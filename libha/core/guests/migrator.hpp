@@ -10,6 +10,10 @@
 // daemon or a host, the source keeps the guest or is proved dead, and what has arrived is killed
 // and refused. So a source that libvirt resumes by itself runs beside nothing, and what has arrived
 // never runs on a disk that is newer than its memory.
+//
+// By post-copy (decision 0047) the offer says `committed`, and the guest runs at the destination
+// from the switch on. What is left here is never resumed: the job is continued until it ends, or
+// the guest is lost, and both halves are killed.
 #pragma once
 
 #include <cstddef>
@@ -40,7 +44,7 @@ struct MigrationOutcome {
   std::string why{};
   Retry retry{Retry::never};
   bool attempted{false};   // libvirt had been told to send the guest
-  bool guest_lost{false};  // it is off, though it is wanted running
+  bool guest_lost{false};  // it is off or split, though it is wanted running
   bool not_converging{false};
 };
 
@@ -70,6 +74,8 @@ class Migrator {
   // `guest`: one of guests().
   [[nodiscard]] Outcome advance(GuestId guest, Turn& turn);
   [[nodiscard]] Outcome on_done(const ActDone& done, Turn& turn);
+  // Its post-copy job has sent more memory.
+  void on_advanced(GuestId guest, Instant now);
   // The table is loaded again: where a guest is that may have been sent has to be found out.
   void on_table_reset(Instant now);
   void on_libvirt_disconnected();
@@ -90,9 +96,10 @@ class Migrator {
     Ticket ticket;
     std::optional<Ticket> aborting;
     Instant next;
+    Instant switch_by{Instant::never()};  // of post-copy
   };
   // libvirt's answer was lost, or went to an earlier daemon. The answer to an abort shows whether
-  // the guest is still here.
+  // the guest is still here. A post-copy job that has switched is continued instead.
   struct Locating {
     std::optional<Ticket> asked;
     Instant next;
@@ -110,6 +117,9 @@ class Migrator {
     std::string cancelled{};  // the reason
     Retry retry{Retry::never};
     bool not_converging{false};
+    // Once post-copy has switched: when the guest is lost, unless the job advances.
+    std::optional<Instant> stalls_at{};
+    Instant host_stops_at{Instant::never()};
     bool is_evacuation() const {
       return request && request->spec.cause == MigrationCause::maintenance;
     }
@@ -121,6 +131,9 @@ class Migrator {
 
   Outcome take_step(const GuestEntry& own, Migration& migration, Turn& turn);
   void send_if_ready(const GuestEntry& own, Migration& migration, Turn& turn);
+  static Ticket locate(const GuestEntry& own, const Migration& migration, Turn& turn);
+  Outcome supervise_post_copy(const GuestEntry& own, Migration& migration, Turn& turn);
+  Outcome lose_guest(GuestId guest, const std::string& why, Turn& turn);
   Outcome await_destination(GuestId guest, const Migration& migration, Instant now);
   static Outcome report_overdue(GuestId guest, Migration& migration, Instant now);
   Outcome conclude(const ActDone& done, const std::string& why, Turn& turn);
@@ -129,6 +142,7 @@ class Migrator {
   Outcome fail(GuestId guest, const std::string& why);
 
   Obstacle why_given_up(const GuestEntry& own, const Migration& migration, Instant now) const;
+  bool has_run_at_destination(const GuestEntry& own) const;
   bool is_being_stopped(const GuestEntry& own) const;
   const Assignment* find_assignment(const GuestEntry& own, HostId to) const;
   const Claim* find_claim(GuestId guest, HostId host, Generation generation) const;

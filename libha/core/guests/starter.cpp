@@ -152,6 +152,12 @@ void Starter::read_source(HostId source, Instant now) {
   if (!fresh) board_.want_table(source);
 }
 
+// Without its beats nothing announces the source's next write.
+void Starter::poll_unheard_source(HostId source, Instant now) {
+  const auto* sender = evidence_.find(source);
+  if (sender == nullptr || !sender->heard(now, evidence_.timing())) read_source(source, now);
+}
+
 // ---- listing and checking -----------------------------------------------------------------------
 
 // Takes one step if what it waits for is there. true: the guest was refused after a kill.
@@ -405,10 +411,19 @@ void Starter::await_arrival(GuestId guest, PendingStart& pending, Turn& turn) {
     return refuse(guest, pending, "its claim is gone", turn);
   const HostId source = own->hand_over->other;
   // A dead host sends no beat that would have its table read.
-  if (board_.table(source).in_doubt()) return read_source(source, turn.now.at);
+  if (board_.table(source).in_doubt()) {
+    if (auto* arriving = std::get_if<Arriving>(&pending.step)) arriving->post_copy.suspend();
+    return read_source(source, turn.now.at);
+  }
   const auto* seen = guests_.find(guest);
   const auto offer = checker_.offer(*facts, source, own->hand_over->generation, own->generation);
   const auto from = host_text(source);
+  if (offer.state != MigrationOffer::State::none && own->hand_over->done) {
+    const bool post_copy = own->hand_over->post_copy != PostCopy::no;
+    if (post_copy != offer.committed())
+      return refuse(guest, pending, from + " hands it over by another method now", turn);
+    if (post_copy) return follow_post_copy(guest, pending, offer, turn);
+  }
   switch (offer.state) {
     case MigrationOffer::State::none:
       return refuse(guest, pending, from + " hands it over no more", turn);
@@ -425,17 +440,40 @@ void Starter::await_arrival(GuestId guest, PendingStart& pending, Turn& turn) {
         }
         pending.step = arriving;
       }
-      if (!own->hand_over->done && !std::get<Arriving>(pending.step).defining)
-        table_.change(guest)->hand_over->done = true;  // the source may send
-      // Without its beats nothing announces the source's next write.
-      if (const auto* sender = evidence_.find(offer.claim->host);
-          sender == nullptr || !sender->heard(turn.now.at, evidence_.timing()))
-        read_source(offer.claim->host, turn.now.at);
-      return;
+      if (!own->hand_over->done && !std::get<Arriving>(pending.step).defining) {
+        auto& ready = *table_.change(guest)->hand_over;
+        ready.done = true;  // the source may send
+        if (offer.committed()) ready.post_copy = PostCopy::committed;
+      }
+      return poll_unheard_source(source, turn.now.at);
     case MigrationOffer::State::sent:
       writer_.adopt_source_record(*offer.claim->entry);
       return request_listing(guest, pending, false, turn);
   }
+}
+
+void Starter::follow_post_copy(GuestId guest, PendingStart& pending, const MigrationOffer& offer,
+                               Turn& turn) {
+  auto& arrival = std::get<Arriving>(pending.step).post_copy;
+  const bool yielded = offer.state == MigrationOffer::State::sent;
+  if (!yielded) poll_unheard_source(offer.claim->host, turn.now.at);
+  if (!guests_.responsive()) return arrival.suspend();
+  const auto* seen = guests_.find(guest);
+  const auto* own = table_.find(guest);
+  if (seen != nullptr && seen->running == Running::yes &&
+      own->hand_over->post_copy != PostCopy::switched) {
+    table_.change(guest)->hand_over->post_copy = PostCopy::switched;
+    turn.note({Severity::notice, "target", table_.self(), guest, RecoveryId{}, Step::none,
+               own->name + " has switched here by post-copy, and needs " +
+                   host_text(offer.claim->host) + " until all of its memory has arrived"});
+  }
+  const bool switched = own->hand_over->post_copy == PostCopy::switched;
+  const auto finding = arrival.judge(seen, switched, yielded, turn.now.at);
+  if (finding.kind == PostCopyArrival::Finding::Kind::lost)
+    return refuse(guest, pending, finding.why, turn);
+  if (finding.kind != PostCopyArrival::Finding::Kind::whole) return;
+  writer_.adopt_source_record(*offer.claim->entry);
+  hold(guest, turn);
 }
 
 bool Starter::on_define_done(const ActDone& done, Turn& turn) {
@@ -451,6 +489,13 @@ bool Starter::on_define_done(const ActDone& done, Turn& turn) {
 void Starter::check_inherited_arrival(GuestId guest, PendingStart& pending, Turn& turn) {
   const auto* own = table_.find(guest);
   const auto* seen = guests_.find(guest);
+  // A job in progress goes on, or a restart would cost the guest its memory. No refusal can be in
+  // flight while its QEMU exists, and the hook lets no other in.
+  if (runs(seen) && own->hand_over && own->hand_over->done &&
+      (seen->running == Running::paused || own->hand_over->post_copy != PostCopy::no)) {
+    pending.step = Arriving{turn.now.at, HookOp::start};
+    return await_arrival(guest, pending, turn);
+  }
   if (seen == nullptr || seen->running != Running::yes || !own->hand_over)
     return refuse(guest, pending, "wardomd was restarted before it had arrived", turn);
   const HostId source = own->hand_over->other;
@@ -683,6 +728,8 @@ Instant Starter::next_deadline() const {
       continue;
     }
     if (pending.watch) next = std::min(next, pending.watch->deadline());
+    if (const auto* arriving = std::get_if<Arriving>(&pending.step))
+      next = std::min(next, arriving->post_copy.next_deadline());
     if (!guests_.responsive()) continue;
     if (const auto* locked = std::get_if<Locked>(&pending.step))
       next = std::min(next, locked->retry_at);

@@ -5,6 +5,7 @@
 //   Pacemaker start: Listing -> Claiming -> Checking -> Listing -> Starting -> holding
 //   protection:      Listing -> Claiming -> Checking -> holding
 //   migration:       Listing -> Claiming -> Checking -> Arriving -> Listing -> Starting -> holding
+//   post-copy:       Listing -> Claiming -> Checking -> Arriving -> holding
 //
 // `refused` says that no QEMU of the guest exists here, none will appear, and nothing that one
 // wrote can land any more: another host starts the guest on that record. So wherever a start may
@@ -30,6 +31,7 @@
 #include "libha/core/guests/late_writes.hpp"
 #include "libha/core/guests/local_guests.hpp"
 #include "libha/core/guests/own_table.hpp"
+#include "libha/core/guests/post_copy_arrival.hpp"
 #include "libha/core/guests/start_watch.hpp"
 #include "libha/core/model/board.hpp"
 #include "libha/core/model/problem.hpp"
@@ -45,7 +47,7 @@ class Starter {
 
   // Takes over the claims that an earlier daemon of this boot left unfinished. None of them is
   // started: that daemon's refusal may be on its way to the volume, and another host's start may
-  // follow from it. A guest that runs is held, any other is refused.
+  // follow from it. A guest that runs is held, one that is arriving goes on, any other is refused.
   void on_table_loaded(Instant now);
   // Claims new assignments and advances every claim. Returns the guests that were refused after a
   // kill, of which nothing is left here.
@@ -62,6 +64,7 @@ class Starter {
   void on_libvirt_disconnected(Instant now);
   // No assignment is taken any more, and starts that have not begun are refused.
   void on_machine_stops() { machine_stops_ = true; }
+  bool machine_stops() const { return machine_stops_; }
 
   // Refuses a pending start, after a kill where one is needed. A protection is left to finish.
   void cancel(GuestId guest, const std::string& reason, Turn& turn);
@@ -107,6 +110,7 @@ class Starter {
     std::optional<Instant> begun;      // the hook has allowed the migration
     HookOp last{HookOp::migrate};      // the latest call that the hook has allowed
     std::optional<Ticket> defining{};  // the source may send once libvirt has answered this
+    PostCopyArrival post_copy{};
   };
   struct Starting {  // or resuming what has arrived
     Ticket ticket;
@@ -153,6 +157,7 @@ class Starter {
   void claim_after_listing(const Assignment& assignment, Turn& turn);
   void write_claim(const Assignment& assignment, GuestEntry claim, Turn& turn);
   void read_source(HostId source, Instant now);
+  void poll_unheard_source(HostId source, Instant now);
 
   bool advance(GuestId guest, PendingStart& pending, Turn& turn);
   void request_listing(GuestId guest, PendingStart& pending, bool before_claim, Turn& turn);
@@ -170,6 +175,8 @@ class Starter {
   bool cancel_if_overdue(GuestId guest, PendingStart& pending, Turn& turn);
 
   void await_arrival(GuestId guest, PendingStart& pending, Turn& turn);
+  void follow_post_copy(GuestId guest, PendingStart& pending, const MigrationOffer& offer,
+                        Turn& turn);
   void check_inherited_arrival(GuestId guest, PendingStart& pending, Turn& turn);
   bool retry_resume(GuestId guest, PendingStart& pending, Instant now);
 

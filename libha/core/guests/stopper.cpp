@@ -43,6 +43,11 @@ void Stopper::hurry(GuestId guest, Instant kill_at, Instant now) {
 
 void Stopper::give_up_lost(GuestId guest, const std::string& why, Turn& turn) {
   begin(guest, {"lost while it was handed over (" + why + ")", RecoveryId{turn.random.bits()}});
+  // What post-copy has left of it is killed once the table says so.
+  if (!guests_.connected() || runs(guests_.find(guest))) {
+    sequences_.at(guest).plan.shutdown_timeout = Duration::zero();
+    return;
+  }
   sequences_.at(guest).step = Killing{"it was off", std::nullopt, turn.now.at};
 }
 
@@ -200,7 +205,7 @@ void Stopper::shut_down(GuestId guest, StopSequence& sequence, ShuttingDown& ste
   if (gone) {
     sequence.step = Killing{"shut down" + by, std::nullopt, now};
   } else if (plan.shutdown_timeout == Duration::zero() ||
-             (seen != nullptr && seen->running == Running::io_error)) {
+             (seen != nullptr && (seen->running == Running::io_error || seen->in_post_copy))) {
     sequence.step = Killing{"killed", std::nullopt, now};  // it cannot react to its power button
   } else if (now >= step.kill_at) {
     const auto timeout = wardom::to_text(plan.shutdown_timeout.value_or(timing_.shutdown_patience));

@@ -64,7 +64,7 @@ class Stopper {
   // Shortens the time to shut down. For a stop that an earlier daemon began, nothing says how much
   // of that time was left.
   void hurry(GuestId guest, Instant kill_at, Instant now);
-  // A failed migration has left the guest off. It is yielded after a kill, to start anew.
+  // A failed migration has left the guest off or split. It is yielded after a kill, to start anew.
   void give_up_lost(GuestId guest, const std::string& why, Turn& turn);
 
   // Begins isolation responses and advances every sequence. `isolated`: as for Target::tick.

@@ -64,6 +64,7 @@ class Target {
   void on_hypervisor_silent(bool silent, Turn& turn);
   void on_definition(const GuestDefinition& definition, Turn& turn);
   void on_done(const ActDone& done, Turn& turn);
+  void on_post_copy_advanced(GuestId guest, Instant now) { migrator_.on_advanced(guest, now); }
   void on_hook(const HookAllowed& allowed, Turn& turn) { starter_.on_hook(allowed, turn.now.at); }
   void on_offers(const HostOffers& offers) { table_.on_offers(offers); }
   void on_missing(const HostMisses& misses) { table_.on_missing(misses); }

@@ -494,6 +494,9 @@ void Member::take(const MigrateGuest& migrate, Turn& turn) {
 void Member::take(const CancelMigration& cancel, Turn& turn) {
   if (accept_change(cancel.request, turn)) target_->on_cancel_migration(cancel, turn);
 }
+void Member::take(const PostCopyAdvanced& advanced, Turn& turn) {
+  target_->on_post_copy_advanced(advanced.guest, turn.now.at);
+}
 void Member::take(const MigrationConditions& conditions, Turn&) {
   target_->on_conditions(conditions);
 }

@@ -186,6 +186,7 @@ class Member {
   void take(const MigrateGuest& migrate, Turn& turn);
   void take(const CancelMigration& cancel, Turn& turn);
   void take(const MigrationConditions& conditions, Turn& turn);
+  void take(const PostCopyAdvanced& advanced, Turn& turn);
   void take(const StartGuest& start, Turn& turn);
   void take(const StopGuest& stop, Turn& turn);
   void take(const GuestCommand& command, Turn& turn);

@@ -167,6 +167,11 @@ struct GuestSeen {
   Stopped stopped{Stopped::none};
   bool defined{false};
   GuestProcess process{};
+  bool in_post_copy{false};  // only a part of it is here
+};
+// The guest's post-copy job has sent more of its memory.
+struct PostCopyAdvanced {
+  GuestId guest;
 };
 struct HypervisorUp {
   std::vector<GuestSeen> guests;
@@ -210,6 +215,7 @@ struct ActDone {
   bool image_locked{false};  // a start has failed, since somebody holds the lock of an image
   bool not_converging{false};  // a pre-copy job was ended by its steering
   bool would_repeat{false};    // libvirt refuses this migration, however often it is asked
+  bool in_post_copy{false};    // it has switched, and what is left here must not run
 };
 
 // A local operator's request, already checked by the runtime (XML, host-local things).
@@ -359,7 +365,7 @@ using Input =
                  HookAllowed, PleaseAssign, Load, OperatorAsk,
                  OperatorAnswer, DeviceSet, DeviceLost, RingFormed, VoteTaken, MachineStops,
                  BmcIdentified, OutletAnswer,
-                 HypervisorSilent, Leaving>;
+                 HypervisorSilent, PostCopyAdvanced, Leaving>;
 
 // ---- orders -------------------------------------------------------------------------------------
 

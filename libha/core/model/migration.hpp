@@ -89,6 +89,8 @@ struct MigrationSpec {
   std::vector<std::string> copy_disks{};  // target names, such as "vdb", of disks to copy
   bool in_window{false};                  // not urgent: it begins only in a time window
   std::vector<DiskImage> copy_images{};   // the same disks
+  // Of post-copy: no job is begun. One that has switched is resumed, any other is aborted.
+  bool continues{false};
 };
 
 // A request makes one `queued`, then `began` for each attempt and `retrying` between two, and one
@@ -134,6 +136,7 @@ struct MigrationProgress {
   std::optional<WallTime> paused_at{};  // when the guest's processors stopped at the source
   std::optional<Duration> downtime{};   // libvirt's own figure, without the hand-over
   std::string action{};                 // the steering's last step, for people
+  bool advances{false};  // post-copy has switched, and sent memory since the last reading
 };
 
 }  // namespace wardom::core

@@ -464,6 +464,11 @@ enum class Anew : std::uint8_t { no = 0, anywhere = 1, elsewhere = 2 };
 // Who has a guest started and stopped: Wardom itself recovers it, or Pacemaker asks for each start.
 enum class Manager : std::uint8_t { wardom = 0, pacemaker = 1 };
 
+// Of a hand-over, from format level 2 on (decision 0047). At the source, `committed` lets the guest
+// run at `other` before it is yielded. The destination repeats that when it is ready, and records
+// `switched` once the guest runs there.
+enum class PostCopy : std::uint8_t { no = 0, committed = 1, switched = 2 };
+
 // A live migration, as the tables of both its hosts have it (core/guests/migrator.hpp).
 //   holding, not done: it is to go to `other`, which claims it by `generation`
 //   yielded, done: all of it has arrived there; it has not run here since, and never will
@@ -472,6 +477,7 @@ struct HandOver {
   HostId other;
   Generation generation;
   bool done{false};
+  PostCopy post_copy{PostCopy::no};
   friend bool operator==(const HandOver&, const HandOver&) = default;
 };
 

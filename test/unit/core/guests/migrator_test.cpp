@@ -8,13 +8,15 @@ namespace {
 
 struct MigrationRig : GuestsRig {
   // Takes a migration to host 2 as far as libvirt's call, and returns that call's success.
-  ActDone send() {
+  ActDone send(MigrationMethod method = MigrationMethod::pre_copy) {
     load_running();
     decision.assignments = {assigned(Cause::migrate, kSelf, kPeer)};
     read();
     const auto& assignment = board.leading_decision()->assignments.front();
     REQUIRE(migrator.can_use(assignment));
-    migrator.begin(assignment, {}, now() + seconds{60});
+    MigrationSpec spec;
+    spec.method = method;
+    migrator.begin(assignment, spec, now() + seconds{60});
     write();
     REQUIRE_FALSE(migrator.advance(kWeb, turn));
     REQUIRE(orders.acts.empty());  // the destination is not ready
@@ -22,6 +24,12 @@ struct MigrationRig : GuestsRig {
     incoming.phase = GuestPhase::claimed_incoming;
     incoming.hand_over = HandOver{kSelf, Generation{3}, true};
     read();
+    if (method == MigrationMethod::post_copy) {
+      REQUIRE_FALSE(migrator.advance(kWeb, turn));
+      REQUIRE(orders.acts.empty());  // it has not repeated `committed`
+      incoming.hand_over->post_copy = PostCopy::committed;
+      read();
+    }
     REQUIRE_FALSE(migrator.advance(kWeb, turn));
     return finish(Act::migrate, Running::no);
   }
@@ -64,6 +72,30 @@ TEST_CASE_METHOD(MigrationRig, "lost_answer_is_settled_by_an_abort", "[migrator]
   aborted.stopped = Stopped::migrated;
   CHECK_FALSE(migrator.on_done(aborted, turn));
   CHECK(entry().phase == GuestPhase::yielded);
+}
+
+TEST_CASE_METHOD(MigrationRig, "failed_post_copy_is_continued_and_not_cancelled", "[migrator]") {
+  auto done = send(MigrationMethod::post_copy);
+  done.ok = false;
+  done.running = Running::paused;
+  done.in_post_copy = true;
+  CHECK_FALSE(migrator.on_done(done, turn));
+  CHECK_FALSE(migrator.cancel(kWeb, "cancelled"));
+  CHECK_FALSE(migrator.advance(kWeb, turn));
+  REQUIRE(orders.acts.size() == 1);
+  CHECK(orders.acts[0].migration.continues);
+  CHECK(entry().hand_over == HandOver{kPeer, Generation{4}, false, PostCopy::committed});
+}
+
+TEST_CASE_METHOD(MigrationRig, "source_that_runs_after_the_switch_is_ended", "[migrator]") {
+  auto done = send(MigrationMethod::post_copy);
+  const bool switched = GENERATE(false, true);
+  if (switched) stored[kPeer].guests[0].hand_over->post_copy = PostCopy::switched;
+  read();
+  done.ok = false;
+  done.running = Running::yes;
+  CHECK(migrator.on_done(done, turn).value().guest_lost == switched);
+  CHECK_FALSE(entry().hand_over);
 }
 
 TEST_CASE_METHOD(MigrationRig, "migration_fails_after_its_entry_is_gone", "[migrator]") {

@@ -1,0 +1,198 @@
+#include "libha/libvirt/post_copy.hpp"
+
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <thread>
+
+#include "libha/libvirt/guest_answers.hpp"
+#include "libha/libvirt/limits.hpp"
+#include "libha/libvirt/migration_calls.hpp"
+#include "libha/libvirt/states.hpp"
+
+namespace wardom::libvirt {
+namespace {
+
+// From the first reading in which QEMU sends. The switch needs about 100 ms.
+constexpr std::chrono::seconds kSwitchTimeout{5};
+constexpr std::chrono::seconds kPostCopyStallsAfter{2};
+constexpr std::chrono::seconds kTargetKeepAlive{10};
+// So long one call of continue_post_copy() tries, at this interval.
+constexpr std::chrono::seconds kContinueTime{10};
+constexpr std::chrono::milliseconds kContinueInterval{500};
+
+class PostCopyPilot {
+ public:
+  explicit PostCopyPilot(bool switched) : switched_(switched) {}
+
+  void on_reading(virDomainPtr guest, core::MigrationProgress& reading) {
+    const auto now = std::chrono::steady_clock::now();
+    if (reading.passes == 0) return;  // QEMU forgets a request that precedes its job
+    if (!switched_) request_switch(guest, now);
+    reading.advances = switched_ && remaining_ && reading.remaining_bytes < *remaining_;
+    if (reading.advances || !switched_) advanced_at_ = now;
+    remaining_ = reading.remaining_bytes;
+    reading.stalled = stalled();
+    reading.action = switched_ ? "switched to post-copy" : "switching to post-copy";
+    if (switched_ && !reading.stalled && reading.bytes_per_second > 0)
+      reading.time_left =
+          std::chrono::milliseconds(reading.remaining_bytes * 1000 / reading.bytes_per_second);
+  }
+
+  // From any thread.
+  bool stalled() const {
+    return std::chrono::steady_clock::now() - advanced_at_.load() >= kPostCopyStallsAfter;
+  }
+  const std::string& given_up() const { return given_up_; }
+
+ private:
+  using Moment = std::chrono::steady_clock::time_point;
+
+  // libvirt recognises post-copy by the reason of the pause. A guest that is paused for another
+  // reason would be resumed here after a failure, so it must not switch.
+  void request_switch(virDomainPtr guest, Moment now) {
+    int state = 0;
+    int reason = 0;
+    if (virDomainGetState(guest, &state, &reason, 0) != 0) return;
+    switched_ = from_state(state, reason).in_post_copy;
+    if (switched_) return;
+    if (!asked_at_) asked_at_ = now;
+    const bool switching = state == VIR_DOMAIN_PAUSED && reason == VIR_DOMAIN_PAUSED_MIGRATION;
+    if (state != VIR_DOMAIN_RUNNING && !switching)
+      given_up_ = "it was paused before the switch to post-copy";
+    else if (now - *asked_at_ >= kSwitchTimeout)
+      given_up_ = "QEMU did not switch to post-copy in time";
+    else if (virDomainMigrateStartPostCopy(guest, 0) != 0)
+      given_up_ = "switch to post-copy: " + last_fault().text;
+    if (!given_up_.empty()) virDomainAbortJob(guest);  // refused once it has switched
+  }
+
+  bool switched_;
+  std::optional<Moment> asked_at_;
+  std::atomic<Moment> advanced_at_{std::chrono::steady_clock::now()};
+  std::optional<std::uint64_t> remaining_;
+  std::string given_up_;
+};
+
+Pilot pilot_of(const std::shared_ptr<PostCopyPilot>& pilot) {
+  return [pilot](virDomainPtr guest, core::MigrationProgress& reading, std::uint64_t) {
+    pilot->on_reading(guest, reading);
+  };
+}
+
+// This process conducts the job, and not libvirtd: the target runs the guest only by a call that
+// this thread makes, and drops what has arrived if this process ends before that.
+std::optional<Fault> migrate_managed(virDomainPtr guest, const std::string& uri,
+                                     virTypedParameterPtr parameters, unsigned count,
+                                     unsigned flags) {
+  const Connect target(virConnectOpen(uri.c_str()));
+  if (!target || !set_keep_alive(target.get(), kTargetKeepAlive)) {
+    Fault fault = last_fault();
+    fault.text = "cannot connect to " + uri + ": " + fault.text;
+    return fault;
+  }
+  const Domain arrived(virDomainMigrate3(guest, target.get(), parameters, count, flags));
+  if (arrived) return std::nullopt;
+  return last_fault();
+}
+
+// A guest that libvirt has left paused for a migration may run at its target too, so it counts as
+// switched.
+port::ActDone post_copy_answer(virConnectPtr conn, const GuestId& guest, const std::string& error) {
+  const auto [now, reason] = condition_of(conn, guest);
+  port::ActDone answer;
+  answer.guest = guest;
+  answer.state = now.state;
+  answer.cause = now.cause;
+  answer.settled = now.state != port::RunState::unknown;
+  answer.in_post_copy = now.in_post_copy || (now.state == port::RunState::paused &&
+                                             reason == VIR_DOMAIN_PAUSED_MIGRATION);
+  answer.ok = now.cause == port::StopCause::migrated || (error.empty() && is_off(now.state));
+  if (!answer.ok) answer.error = error.empty() ? "post-copy has not come to its end" : error;
+  return answer;
+}
+
+// The target's QEMU refuses the capability before anything is sent.
+bool lacks_userfaultfd(const Fault& fault) {
+  return fault.text.find("Postcopy is not supported") != std::string::npos ||
+         fault.text.find("serfaultfd") != std::string::npos;
+}
+
+}  // namespace
+
+port::ActDone run_post_copy(virConnectPtr conn, virDomainPtr guest, MigrationJob& job,
+                            const MigrationPlan& plan) {
+  // With the plan's rate, this keeps the job from converging before its switch.
+  unsigned long long downtime_before = 0;
+  virDomainMigrateGetMaxDowntime(guest, &downtime_before, 0);
+  if (virDomainMigrateSetMaxDowntime(guest, 1, 0) != 0)
+    return failed(conn, job.guest(), "limit its downtime: " + last_fault().text);
+  const auto pilot = std::make_shared<PostCopyPilot>(false);
+  const auto fault =
+      job.run(guest, plan, pilot_of(pilot), [&](virTypedParameterPtr parameters, unsigned count) {
+        return migrate_managed(guest, job.way().uri, parameters, count, plan.flags);
+      });
+  if (!fault) return post_copy_answer(conn, job.guest(), {});
+  const bool aborted = fault->code == VIR_ERR_OPERATION_ABORTED && !pilot->given_up().empty();
+  std::string error = aborted ? pilot->given_up() : "migrate: " + fault->text;
+  if (lacks_userfaultfd(*fault))
+    error = "QEMU on " + job.way().name +
+            " cannot use userfaultfd, which post-copy needs; set the sysctl "
+            "vm.unprivileged_userfaultfd = 1 there, or migrate by pre-copy (" +
+            fault->text + ")";
+  auto answer = post_copy_answer(conn, job.guest(), error);
+  answer.would_repeat = lacks_userfaultfd(*fault);
+  if (answer.state == port::RunState::running && downtime_before > 0)
+    virDomainMigrateSetMaxDowntime(guest, downtime_before, 0);
+  return answer;
+}
+
+port::ActDone continue_post_copy(virConnectPtr conn, MigrationJob& job, bool encrypted) {
+  const GuestId id = job.guest();
+  const auto latest = std::chrono::steady_clock::now() + kContinueTime;
+  const auto wait = [&] {
+    std::this_thread::sleep_for(kContinueInterval);
+    return std::chrono::steady_clock::now() < latest;
+  };
+  const auto never = [] { return false; };
+  if (auto left = abort_post_copy(conn, id, never, wait); !left.in_post_copy) {
+    left.ok = false;
+    if (left.error.empty()) left.error = "its post-copy job is over";
+    return left;
+  }
+  const Found found = find(conn, id);
+  if (!found.guest) return post_copy_answer(conn, id, "look-up: " + found.fault.text);
+  const auto plan = plan_migration(job.spec(), job.policy(), job.way(), {encrypted});
+  const auto pilot = std::make_shared<PostCopyPilot>(true);
+  const auto resume = [&](virTypedParameterPtr parameters, unsigned count) -> std::optional<Fault> {
+    for (;;) {
+      // libvirt refuses a resume while either QEMU takes the old connection for sound. It would
+      // miss the end of a job that came during the attempt, so a job that advances is left alone.
+      std::optional<Fault> fault = Fault{VIR_ERR_OK, VIR_FROM_NONE, "QEMU still sends"};
+      if (pilot->stalled())
+        fault = migrate_managed(found.guest.get(), job.way().uri, parameters, count, plan.flags);
+      const bool goes_on = fault && (wait() || !pilot->stalled());
+      const auto now = condition_of(conn, id).now;
+      if (!fault || now.cause == port::StopCause::migrated) return std::nullopt;
+      if (!goes_on || !now.in_post_copy) return fault;
+    }
+  };
+  const auto fault = job.run(found.guest.get(), plan, pilot_of(pilot), resume);
+  return post_copy_answer(conn, id, fault ? "resume post-copy: " + fault->text : "");
+}
+
+port::ActDone abort_post_copy(virConnectPtr conn, GuestId guest,
+                              const std::function<bool()>& expected,
+                              const std::function<bool()>& wait) {
+  const auto error = end_outgoing_job(conn, guest, expected, wait);
+  auto answer = post_copy_answer(conn, guest, {});
+  answer.settled = answer.settled && !error;
+  answer.ok = answer.settled;
+  answer.error = error.value_or("");
+  return answer;
+}
+
+}  // namespace wardom::libvirt

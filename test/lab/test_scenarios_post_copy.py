@@ -1,0 +1,167 @@
+#!/usr/bin/python3
+"""Post-copy: the guest goes on at its target, or starts cold, once; it never runs twice.
+
+Emulation has damaged guests in post-copy with plain libvirt too, so nothing here asks for intact
+memory.
+
+Run as root: /usr/bin/python3 test/lab/test_scenarios_post_copy.py
+"""
+
+from __future__ import annotations
+
+import subprocess
+import unittest
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+
+from scenario_support import ScenarioCase, eventually, slow, views
+
+LIMIT_S = 120.0
+SLOW_LINK_MIB_S = "2"
+CUT_S = 12.0  # longer than the keepalive of the job's connection to the target
+
+
+class PostCopy(ScenarioCase):
+    up_words = ("--hosts", "3", "--guests", "1", "--guest-memory", "32", "--dirty", "2")
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.source = self.before["g1"]["running_on"][0]
+        self.target, self.third = self.cluster.others(self.source)
+
+    def migrate(self) -> subprocess.CompletedProcess:
+        return self.cluster.run(self.source, "wardomctl", "guest", "migrate", "g1", self.target,
+                                "--mode", "post-copy")
+
+    def state_on(self, host: str) -> str:
+        return self.cluster.run(host, "virsh", "domstate", "--reason", "g1").stdout
+
+    def during_post_copy(self, fault: Callable[[], object]) -> subprocess.CompletedProcess:
+        """The fault, while the guest runs at the target and lacks most of its memory."""
+        self.cluster.lab("link", self.target, "storage", "rate", SLOW_LINK_MIB_S)
+        with ThreadPoolExecutor(1) as pool:
+            answer = pool.submit(self.migrate)
+            try:
+                eventually("it has switched",
+                           lambda: "running (post-copy)" in self.state_on(self.target),
+                           explain=self.cluster.picture)
+                fault()
+            finally:
+                self.cluster.lab("link", self.target, "storage", "rate", "off")
+            return answer.result()
+
+    def await_held(self, *hosts: str) -> None:
+        """One QEMU is left of it, on one of these hosts, and that host holds the guest."""
+        def held() -> bool:
+            qemus = [host for host, _, _ in views.qemu_processes(self.cluster.record)["g1"]]
+            if len(qemus) != 1 or qemus[0] not in hosts:
+                return False
+            view = self.cluster.guest_view(qemus[0], "g1")
+            return (view.get("owner"), view.get("state")) == (qemus[0], "running")
+        eventually(f"g1 is held on one of {hosts}", held, LIMIT_S, self.cluster.picture)
+
+    def assert_arrived(self) -> None:
+        self.await_held(self.target)
+        self.assertNotIn("post-copy", self.state_on(self.target))
+        self.assertIn("has switched here by post-copy",
+                      self.cluster.log_path(self.target, "wardomd").read_text())
+        self.starts_of("g1", 0)
+
+    def assert_started_cold(self, *hosts: str) -> None:
+        eventually("g1 boots", lambda: self.cluster.starts(self.began_ms), LIMIT_S,
+                   self.cluster.picture)
+        self.await_held(*hosts)
+        self.starts_of("g1", 1)
+
+    def test_arrives(self) -> None:
+        done = self.migrate()
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.await_held(self.target)
+        self.assertIn("has switched here by post-copy",
+                      self.cluster.log_path(self.target, "wardomd").read_text())
+
+    @slow
+    def test_is_not_cancelled(self) -> None:
+        def cancel() -> None:
+            refused = self.cluster.run(self.source, "wardomctl", "migration", "cancel", "g1")
+            self.assertIn("no way back", refused.stderr)
+        self.assertEqual(self.during_post_copy(cancel).returncode, 0)
+        self.assert_arrived()
+
+    @slow
+    def test_source_dies(self) -> None:
+        self.during_post_copy(lambda: self.cluster.lab("cut", self.source))
+        self.assert_started_cold(self.target, self.third)
+
+    @slow
+    def test_target_dies(self) -> None:
+        done = self.during_post_copy(lambda: self.cluster.lab("cut", self.target))
+        self.assertEqual(done.returncode, 1, done.stdout)
+        self.assert_started_cold(self.source, self.third)
+
+    @slow
+    def test_link_is_cut(self) -> None:
+        def cut() -> None:
+            self.cluster.lab("split", f"{self.source}|{self.target}")
+            eventually("the job has failed", lambda: "failed" in self.state_on(self.source),
+                       3 * CUT_S, self.cluster.picture)
+            self.cluster.lab("heal")
+        self.assertEqual(self.during_post_copy(cut).returncode, 0)
+        self.assert_arrived()
+
+    @slow
+    def test_link_stays_cut(self) -> None:
+        done = self.during_post_copy(
+            lambda: self.cluster.lab("split", f"{self.source}|{self.target}"))
+        self.assertEqual(done.returncode, 1, done.stdout)
+        self.assert_started_cold(self.source, self.target, self.third)
+
+    @slow
+    def test_connection_breaks(self) -> None:
+        done = self.during_post_copy(
+            lambda: self.cluster.must(self.source, "virsh", "domjobabort", "--postcopy", "g1"))
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assert_arrived()
+
+    def restart_libvirtd(self, host: str) -> None:
+        self.cluster.lab("service", host, "libvirtd", "kill")
+        self.cluster.lab("service", host, "libvirtd", "start")
+
+    @slow
+    def test_source_libvirtd_restarts(self) -> None:
+        self.during_post_copy(lambda: self.restart_libvirtd(self.source))
+        self.assert_arrived()
+
+    @slow
+    def test_target_libvirtd_restarts(self) -> None:
+        self.during_post_copy(lambda: self.restart_libvirtd(self.target))
+        self.assert_arrived()
+
+    @slow
+    def test_source_wardomd_restarts(self) -> None:
+        self.during_post_copy(lambda: self.cluster.kill_service(self.source, "wardomd"))
+        self.assert_arrived()
+
+    @slow
+    def test_target_wardomd_restarts(self) -> None:
+        self.during_post_copy(lambda: self.cluster.kill_service(self.target, "wardomd"))
+        self.assert_arrived()
+
+    @slow
+    def test_decider_dies(self) -> None:
+        self.cluster.make_decider(self.third)
+        done = self.during_post_copy(lambda: self.cluster.lab("cut", self.third))
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assert_arrived()
+
+    @slow
+    def test_volume_pauses(self) -> None:
+        def pause() -> None:
+            self.cluster.lab("storage", "pause")
+            self.cluster.lab("storage", "resume")
+        self.assertEqual(self.during_post_copy(pause).returncode, 0)
+        self.assert_arrived()
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)
