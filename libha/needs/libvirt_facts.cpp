@@ -178,7 +178,10 @@ class NeedFinder {
 LibvirtState ask_state(const Site& site) {
   const auto question = [](virConnectPtr connection) {
     const int count = connection == nullptr ? -1 : virConnectNumOfDomains(connection);
-    return LibvirtState{true, count < 0 ? virGetLastErrorMessage() : "", count};
+    LibvirtState state{true, count < 0 ? virGetLastErrorMessage() : "", count};
+    if (count >= 0 && virConnectGetLibVersion(connection, &state.libvirt_version) == 0)
+      virConnectGetVersion(connection, &state.qemu_version);
+    return state;
   };
   return exchange(site, true, question).value_or(LibvirtState{});
 }

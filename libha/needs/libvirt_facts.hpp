@@ -20,6 +20,8 @@ struct LibvirtState {
   bool answered{false};  // in time
   std::string error;     // libvirt's; empty: it works
   int running_guests{0};
+  unsigned long libvirt_version{0};  // as libvirt counts; 0: unknown
+  unsigned long qemu_version{0};
 };
 LibvirtState ask_state(const Site& site);
 

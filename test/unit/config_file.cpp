@@ -278,6 +278,25 @@ TEST_CASE("refuse_migration_budgets_and_windows_that_allow_nothing") {
   CHECK(config.value().migration->windows.size() == 2);
 }
 
+TEST_CASE("read_streams_and_compression") {
+  const auto section = [](const std::string& keys) {
+    return with("[bmc]", "[migration]\nuri = \"qemu+tls://{name}/system\"\n" + keys + "\n[bmc]");
+  };
+  auto migration = *parse_config(section("streams = \"auto\""), "f").value().migration;
+  CHECK(migration.streams == 0);
+  CHECK(migration.compression == core::MigrationCompression::automatic);
+  migration = *parse_config(section("streams = 4\ncompression = \"zstd\""), "f").value().migration;
+  CHECK(migration.streams == 4);
+  CHECK(migration.compression == core::MigrationCompression::zstd);
+  expect_one(section("streams = 0"), "migration.streams is 0; give a whole number from 1 to 16");
+  expect_one(section("streams = \"many\""), "migration.streams is \"many\"; give \"auto\"");
+  expect_one(section("compression = \"mt\""), "migration.compression is \"mt\"; give one of");
+  expect_one(section("streams = 2\ncompression = \"xbzrle\""),
+             "migration.compression is \"xbzrle\", which");
+  expect_one(section("streams = 1\ncompression = \"zstd\""),
+             "migration.compression is \"zstd\", which needs");
+}
+
 TEST_CASE("report_place_and_key") {
   const auto bad = with("[bmc]", "[timing]\nbeat_interval = 100\n[bmc]");
   const auto read = parse_config(bad, "/etc/wardom/wardom.toml");

@@ -217,6 +217,13 @@ TEST_CASE("libvirt_may_hang_or_be_gone") {
   CHECK_THAT(told(judge_hook({"hook", "hook cannot be run"})), is("failed", "a second time"));
 }
 
+TEST_CASE("libvirt_may_be_too_old_for_the_migration_settings") {
+  const core::MigrationPolicy zstd{.compression = core::MigrationCompression::zstd};
+  CHECK_THAT(told(judge_libvirt({true, "", 2, 9'000'000, 7'002'000}, zstd)),
+             is("warning", "one has 9.0|upgrade"));
+  CHECK_THAT(told(judge_libvirt({true, "", 2, 9'004'000, 7'002'000}, zstd)), is("ok", "2 guests"));
+}
+
 TEST_CASE("shared_paths_must_be_there_on_a_suitable_mount") {
   const auto on = [](const std::string& mount,
                      needs::Presence presence = needs::Presence::present) {

@@ -49,7 +49,8 @@ CheckResult judge_watchdog(const Config::Watchdog& wanted, const WatchdogFacts& 
 CheckResult judge_volume(const Setup& setup, const VolumeFacts& facts);
 
 // libvirt.cpp
-CheckResult judge_libvirt(const needs::LibvirtState& state);
+CheckResult judge_libvirt(const needs::LibvirtState& state,
+                          const core::MigrationPolicy& migration = {});
 CheckResult judge_hook(const HookFacts& facts);
 
 // migration.cpp

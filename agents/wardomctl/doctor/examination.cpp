@@ -51,7 +51,11 @@ class Examination {
       if (daemon_.answers()) return judge_bmcs(setup, daemon_, {});
       return judge_bmcs(setup, daemon_, probe_bmcs(setup, request_.config_file, timeout));
     });
-    check("libvirt", [&] { return judge_libvirt(needs::ask_state({.timeout = timeout})); });
+    check("libvirt", [&] {
+      const auto migration = config_.self == nullptr ? std::nullopt : setup().config.migration;
+      return judge_libvirt(needs::ask_state({.timeout = timeout}),
+                           migration.value_or(Config::Migration{}));
+    });
     check("hook", [] { return judge_hook(probe_hook()); });
     check_with_setup("migration",
                      [&](const Setup& setup) { return judge_migration(setup, daemon_); });
