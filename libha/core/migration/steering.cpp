@@ -30,7 +30,6 @@ constexpr unsigned kFutilePasses = 2;
 constexpr Duration kTellingPass = std::chrono::seconds{2};
 // A job that sends this share of its rate limit is held back by the limit, not by the link.
 constexpr double kAtRateLimit = 0.8;
-constexpr unsigned kHeavyThrottle = 90;
 // After both, QEMU is not going to slow the guest.
 constexpr unsigned kPassesUntilThrottle = 4;
 constexpr Duration kTimeUntilThrottle = std::chrono::seconds{30};
@@ -151,8 +150,7 @@ SteeringOrder Steering::decide(const MigrationProgress& reading, bool new_pass,
   if (!new_pass || futile_passes_ < (needed >= kTellingPass ? 1 : kFutilePasses)) return {};
 
   // A longer limit that does not end the job only makes its pause longer in the end.
-  const bool helps = needed <= most || reading.throttle_percent >= kHeavyThrottle;
-  if (helps && downtime_ < most)
+  if (needed <= most && downtime_ < most)
     return raise_downtime(
         std::min(most, std::max(2 * downtime_, in_whole_ms(Seconds(needed) * kDowntimeMargin))));
   if (limits_.post_copy_follows)

@@ -179,7 +179,7 @@ TEST_CASE("an_overloaded_guest_arrives_by_being_slowed", "[steering]") {
   INFO(load.memory << " MiB: " << run.why);
   CHECK(run.arrived);
   CHECK(run.throttled > 0s);
-  CHECK(run.pause < 1s);
+  CHECK(run.pause <= 400ms);
 }
 
 TEST_CASE("slowing_is_bounded_and_ends_with_a_remedy", "[steering]") {
