@@ -16,7 +16,6 @@ constexpr HypervisorVersions kXbzrleSince{1'003'004, 1'002'000};
 
 // What one core is taken to send, in MiB/s.
 constexpr std::uint64_t kStreamMib = 1200;
-constexpr std::uint64_t kEncryptedStreamMib = 600;
 constexpr unsigned kMostAutomaticStreams = 8;
 constexpr unsigned kZstdStreams = 2;
 
@@ -41,9 +40,8 @@ unsigned automatic_streams(const MigrationSpec& spec, const MigrationPolicy& pol
                            const TransportFacts& facts) {
   std::uint64_t rate = spec.rate_mib > 0 ? spec.rate_mib : policy.bandwidth_mib;
   if (rate == 0) rate = policy.link_rate_mib;
-  const auto each = facts.encrypted ? kEncryptedStreamMib : kStreamMib;
   const auto streams = std::min<std::uint64_t>(
-      {(rate + each - 1) / each, facts.idle_cores / 2, kMostAutomaticStreams});
+      {(rate + kStreamMib - 1) / kStreamMib, facts.idle_cores / 2, kMostAutomaticStreams});
   return std::max(static_cast<unsigned>(streams), 1U);
 }
 

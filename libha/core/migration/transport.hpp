@@ -31,7 +31,7 @@ struct TransportFacts {
   unsigned idle_cores{0};  // of the source
 };
 
-// What the policy asks for, or what pays for this job, whatever the versions.
+// What the policy asks for, or what "auto" chooses for this job, whatever the versions.
 Transport wanted_transport(const MigrationSpec& spec, const MigrationPolicy& policy,
                            const TransportFacts& facts);
 // As much of that as these versions offer.

@@ -19,7 +19,7 @@ TEST_CASE("streams_follow_the_rate_and_the_idle_cores", "[transport]") {
   };
   CHECK(streams(0, kManyCores) == 1);
   CHECK(streams(1000, kManyCores) == 1);
-  CHECK(streams(1000, {.encrypted = true, .idle_cores = 32}) == 2);
+  CHECK(streams(2000, kManyCores) == 2);
   CHECK(streams(4000, kManyCores) == 4);
   CHECK(streams(4000, {.idle_cores = 2}) == 1);
   CHECK(streams(100'000, kManyCores) == 8);
