@@ -137,6 +137,14 @@ struct Fixture {
     REQUIRE(here_record.changed(one.id, RunState::running).has_value());
     return one;
   }
+  // Once it has left the BIOS, where it is idle.
+  Guest restless(int number, const std::string& devices = "") {
+    const auto one = guest(number, kRestless, devices);
+    const auto in_its_loop =
+        "virsh qemu-monitor-command " + one.name + " --hmp info registers | grep -q EIP=00007c";
+    REQUIRE(sandbox::eventually([&] { return sandbox::run({"/bin/sh", "-c", in_its_loop}); }, 30s));
+    return one;
+  }
   std::uint64_t migrate(const Guest& guest, HostId to = kThere,
                         const core::MigrationSpec& spec = {}) {
     here->migrate(Ticket{++ticket}, guest.id, to, spec);
@@ -190,7 +198,7 @@ struct Slow : Fixture {
   Slow() : Fixture(here_options(policy_with(1))) {}
   // Changes its memory faster than that goes, and may not stand still for it.
   Guest never_arrives(int number, const std::string& devices = "") {
-    return guest(number, kRestless, devices);
+    return restless(number, devices);
   }
 };
 
@@ -500,7 +508,7 @@ TEST_CASE("a_guest_is_slowed_for_a_bounded_time_and_not_after_the_job") {
   policy.auto_converge = true;
   policy.max_throttle_time = 1s;
   Fixture f(here_options(policy));
-  const auto one = f.guest(1, kRestless);
+  const auto one = f.restless(1);
   const auto done = answer(f.here_record, f.migrate(one));
   CHECK(done.not_converging);
   CHECK_THAT(done.error, Catch::Contains("slowed for 1s") && Catch::Contains("--max-pause"));
