@@ -25,6 +25,9 @@ namespace json = boost::json;
 
 // Each silent host may take three seconds, and so may each further page of a long list.
 constexpr std::chrono::seconds kRecordsAnswerTimeout{20};
+// An older wardomd refuses this name. By "guest-migrate" it would ignore new options, and migrate
+// for a dry run.
+constexpr const char* kNewMigrationCommand = "migration-request";
 constexpr std::chrono::minutes kDryRunTimeout{2};
 constexpr std::uint64_t kMostBandwidthMib = std::uint64_t{1024} * 1024;
 
@@ -70,8 +73,7 @@ Result<json::object> migration_request(const CLI::App& command, const MigrateOpt
   auto fields = migration_fields(command, options);
   if (!fields) return fields;
   auto request = std::move(fields).value();
-  // An older wardomd knows only the first name: it must not migrate for a dry run.
-  const char* name = request.empty() ? "guest-migrate" : "migration-request";
+  const char* name = request.empty() ? "guest-migrate" : kNewMigrationCommand;
   request["do"] = name;
   request["by"] = who();
   request["patience_ms"] = kLongestMigrationWait.count();
@@ -116,6 +118,8 @@ int migrate_guests(const std::string& socket, const CLI::App& command, MigrateOp
     to = std::move(names.back());
     names.pop_back();
     request.value()["to"] = to;
+  } else {
+    request.value()["do"] = kNewMigrationCommand;
   }
   GuestAction action{std::move(request).value(),
                      [to](const std::string& guest, const json::value& result, const Paint& paint) {

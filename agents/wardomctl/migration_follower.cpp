@@ -132,7 +132,7 @@ class MigrationFollower {
   }
 
   control::Answer concluded(control::Answer answer) {
-    if (answer.heard == control::Heard::silence)
+    if (answer.heard == control::Heard::silence || answer.host_silent)
       answer.error += "; `wardomctl migration show " + id_ + "` tells what became of the migration";
     if (answer.exit_code == kDone && ctrl_c_count > 0)
       display_.say("too late to cancel: the guest had switched to its target");

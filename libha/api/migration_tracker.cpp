@@ -19,6 +19,8 @@ using history::MigrationState;
 using history::recorded_text;
 
 constexpr Duration kRecordCopyTimeout = std::chrono::seconds{5};
+// The hand-over does not wait for libvirt's last reading, but the record's figures need it.
+constexpr Duration kLastReadingTimeout = std::chrono::seconds{5};
 
 json::object progress_object(const core::MigrationProgress& progress) {
   return {{"elapsed_ms", whole_ms(progress.elapsed)},
@@ -49,6 +51,20 @@ std::string figures_text(const history::MigrationFigures& figures) {
   if (figures.pause_ms) text += ", paused for " + std::to_string(*figures.pause_ms) + " ms";
   if (figures.bytes) text += ", " + std::to_string(*figures.bytes >> 20) + " MiB sent";
   return text;
+}
+
+// A maintenance tries a guest again and again. Its first failure is reported, and then its success.
+bool repeats_a_failure(const history::MigrationLog& log, const history::MigrationRecord& record) {
+  constexpr std::int64_t kRepeatWithinMs = whole_ms(std::chrono::minutes{10});
+  if (record.cause != core::MigrationCause::maintenance || record.state == MigrationState::done ||
+      record.state == MigrationState::unverified)
+    return false;
+  return std::ranges::any_of(log.records(), [&](const history::MigrationRecord& earlier) {
+    return earlier.id != record.id && earlier.guest == record.guest &&
+           earlier.cause == record.cause && earlier.state == MigrationState::failed &&
+           !earlier.attempts.empty() && earlier.ended_at &&
+           record.asked_at.ms - earlier.ended_at->ms < kRepeatWithinMs;
+  });
 }
 
 }  // namespace
@@ -169,8 +185,11 @@ void MigrationTracker::begin_attempt(Live& live, core::MigrationMethod method) {
 
 void MigrationTracker::on_progress(const core::MigrationProgress& progress) {
   const auto found = std::ranges::find_if(live_, [&](const auto& one) {
-    return one.second.record.guest == progress.guest &&
-           one.second.record.state == MigrationState::running;
+    const Live& live = one.second;
+    const bool complete = live.progress && live.progress->completed;
+    return live.record.guest == progress.guest &&
+           (live.record.state == MigrationState::running ||
+            (live.record.state == MigrationState::verifying && !complete));
   });
   if (found == live_.end()) return;
   auto& live = found->second;
@@ -210,20 +229,34 @@ void MigrationTracker::cancelled_by(const std::string& id, const std::string& by
 void MigrationTracker::verify(Live& live) {
   live.record.state = MigrationState::verifying;
   live.record.why.clear();
+  live.switched = sight_().loop.now().at;
   save(live.record);
-  verifier_.verify(live.record.guest, live.to,
-                   live.progress ? live.progress->paused_at : std::nullopt,
-                   [this, id = live.record.id](const auto& outcome) { on_verified(id, outcome); });
+  verifier_.verify(
+      live.record.guest, live.to, live.progress ? live.progress->paused_at : std::nullopt,
+      [this, id = live.record.id](const auto& outcome) { live_.at(id).verification = outcome; });
 }
 
-void MigrationTracker::on_verified(const std::string& id, const Verification& outcome) {
-  auto& live = live_.at(id);
+void MigrationTracker::tick() {
+  for (auto at = live_.begin(); at != live_.end();) {
+    auto& live = (at++)->second;
+    if (live.verification && ((live.progress && live.progress->completed) ||
+                              sight_().loop.now().at >= live.switched + kLastReadingTimeout))
+      end_verified(live);
+  }
+}
+
+void MigrationTracker::end_verified(Live& live) {
+  const auto outcome = *live.verification;
   auto& figures = live.record.figures;
   figures.verified = outcome.answered;
   if (outcome.pause) {
     using std::chrono::milliseconds;
     figures.pause_ms = std::chrono::round<milliseconds>(outcome.pause->length).count();
     figures.pause_error_ms = std::chrono::ceil<milliseconds>(outcome.pause->error).count();
+  }
+  if (!live.progress || !live.progress->completed) {  // these would be too low
+    figures.bytes.reset();
+    figures.passes.reset();
   }
   if (!outcome.failed) return end(live, MigrationState::done, outcome.why);
   end(live, MigrationState::unverified,
@@ -280,6 +313,7 @@ void MigrationTracker::save(Record& record) {
 
 void MigrationTracker::report(const Record& record, core::Event event, core::Severity severity,
                               const std::string& text) {
+  if (repeats_a_failure(log_, record)) event = core::Event::none;
   tell_({severity, "target", sight_().self.id, record.guest, RecoveryId{}, core::Step::none,
          "migration " + record.id + " of " + route_text(record) + " " + text, WallTime{}, event});
 }

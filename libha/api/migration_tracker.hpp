@@ -38,6 +38,8 @@ class MigrationTracker {
   void cancelled_by(const std::string& id, const std::string& by);
   void on_event(const core::MigrationEvent& event);
   void on_progress(const core::MigrationProgress& progress);
+  // After the verifier's tick.
+  void tick();
   // Notes what each queued migration waits for now.
   void look_at_queue();
   // The command "migration-copy": another host's record.
@@ -64,6 +66,8 @@ class MigrationTracker {
     std::optional<core::MigrationProgress> progress{};  // of the present attempt
     std::string cancelled_by{};
     bool told_stall{false};
+    Instant switched{};
+    std::optional<Verification> verification{};
   };
 
   Live& add(const std::string& id, GuestId guest, const std::string& name,
@@ -71,7 +75,7 @@ class MigrationTracker {
   Live* live_for(const core::MigrationEvent& event);
   void begin_attempt(Live& live, core::MigrationMethod method);
   void verify(Live& live);
-  void on_verified(const std::string& id, const Verification& outcome);
+  void end_verified(Live& live);
   void fail(Live& live, const std::string& why);
   void end(Live& live, history::MigrationState state, const std::string& why);
   void conclude(Record& record);

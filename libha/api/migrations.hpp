@@ -30,6 +30,7 @@ struct Migrations {
   // After each turn of the loop, and after the relay's tick.
   void tick() {
     verifier.tick();
+    tracker.tick();
     desk.tick();
   }
 

@@ -109,6 +109,7 @@ Answer read_reply(const std::string& socket, const std::string& reply) {
       code->get_int64() <= kRefused)
     answer.exit_code = static_cast<int>(code->get_int64());
   answer.not_yet = code != nullptr && code->is_int64() && code->get_int64() == kNotYet;
+  answer.host_silent = object->contains("silent");
   answer.error = why != nullptr && why->is_string() ? std::string(why->get_string())
                                                     : "wardomd gives no reason";
   return answer;

@@ -23,6 +23,7 @@ struct Answer {
   Heard heard{Heard::silence};
   int exit_code{1};           // 0: done; as every Wardom tool ends
   bool not_yet{false};        // it cannot say now, and will be able to soon: ask again
+  bool host_silent{false};    // another host was asked, and has not answered
   boost::json::value result;  // when exit_code is 0; of a failed migration too
   std::string error;          // otherwise: what is wrong, where, what to do
 };

@@ -119,6 +119,9 @@ struct MigrationRig final : RelayLink {
     if (kind == Kind::done || kind == Kind::failed)
       parts->desk.on_reply({order.request, kind == Kind::done, kFailed, why});
     settle();
+    if (kind != Kind::done || !last_reading) return;
+    parts->tracker.on_progress(*last_reading);
+    settle();
   }
   void begin(json::object fields = {}) {
     migrate(std::move(fields));
@@ -154,6 +157,8 @@ struct MigrationRig final : RelayLink {
   sim::GuestTruth& guest = two.domain.guests[0];
   Level domain_level{kSecondLevel};
   std::string found_at_target{"runs"};
+  std::optional<core::MigrationProgress> last_reading{
+      core::MigrationProgress{.guest = guest.id, .completed = true}};
   bool slow_check{false};
   std::function<void()> checked;
 
@@ -277,7 +282,8 @@ TEST_CASE("migration_with_a_retry_has_one_record_and_one_report_of_each_kind") {
   rig.sends(300, 2, true);
   rig.happens(Kind::retrying, "host 2 refused it");
   rig.happens(Kind::began);
-  rig.sends(50, 1, true);
+  rig.sends(20, 1, true);
+  rig.last_reading->sent_bytes = 50;
   CHECK(rig.reply.is_null());
   CHECK_THAT(rig.parts->tracker.metrics(), Contains("wardom_migrations_running 1\n"));
   rig.happens(Kind::done);
@@ -291,6 +297,32 @@ TEST_CASE("migration_with_a_retry_has_one_record_and_one_report_of_each_kind") {
   CHECK_THAT(rig.parts->tracker.metrics(),
              Contains("wardom_migrations_total{result=\"done\"} 1\n") &&
                  Contains("wardom_migration_sent_bytes_total 350\n"));
+}
+
+TEST_CASE("migration_without_a_last_reading_ends_without_its_bytes") {
+  MigrationRig rig;
+  rig.last_reading.reset();
+  rig.begin();
+  rig.sends(20, 1);
+  rig.happens(Kind::done);
+  CHECK(rig.reply.is_null());
+  rig.two.run(sim::ms(5100));
+  rig.settle();
+  CHECK(rig.result("done") == true);
+  CHECK(rig.result("bytes").is_null());
+}
+
+TEST_CASE("maintenance_that_fails_again_and_again_is_reported_once") {
+  using enum core::Event;
+  MigrationRig rig;
+  rig.order = {{}, rig.guest.id, MigrationRig::kTarget};
+  rig.order.spec.cause = core::MigrationCause::maintenance;
+  for (const auto end : {Kind::failed, Kind::failed, Kind::failed, Kind::done})
+    for (const auto kind : {Kind::queued, Kind::began, end}) rig.happens(kind);
+  auto events = rig.events();
+  std::erase(events, none);
+  CHECK(events == std::vector{migration_began, migration_failed, migration_done});
+  CHECK(rig.parts->tracker.all().size() == 4);
 }
 
 TEST_CASE("migration_that_the_core_refuses_leaves_no_record") {
