@@ -28,6 +28,18 @@ Result<const HostConfig*> named_target(const Sight& sight, const MigrationReques
   return failure(text_of(no_host(request.to).get_object(), "error"));
 }
 
+std::optional<json::value> refusal_unless_alive(const Sight& sight, const std::string& guest,
+                                                const HostConfig& target) {
+  const auto hosts = sight.loop.member().hosts(sight.loop.now().at);
+  const auto host = std::ranges::find(hosts, target.id, &core::HostView::host);
+  if (host == hosts.end() || host->judged.state == core::HostState::alive) return std::nullopt;
+  const bool has_one_link = host->judged.state == core::HostState::mgmt_lost ||
+                            host->judged.state == core::HostState::storage_lost;
+  if (has_one_link && sight.config.migration->link_fallback) return std::nullopt;
+  return reply_error(kFailed, target.name + " is " + core::to_text(host->judged.state) + ", so " +
+                                  guest + " stays here; `wardomctl why " + target.name + "`");
+}
+
 // The reply, where there is one before the guest and its target are looked into.
 std::optional<json::value> early_reply(const Sight& sight, const core::GuestView& view,
                                        const HostConfig* target, bool dry_run) {
@@ -49,14 +61,7 @@ std::optional<json::value> early_reply(const Sight& sight, const core::GuestView
                        "wardom.toml has no [migration], which says how hosts reach each other's "
                        "libvirt; see wardom.toml(5)");
   if (target == nullptr || dry_run) return std::nullopt;
-  const auto hosts = member.hosts(sight.loop.now().at);
-  const auto host = std::ranges::find(hosts, target->id, &core::HostView::host);
-  if (host == hosts.end() || host->judged.state == core::HostState::alive) return std::nullopt;
-  const bool has_one_link = host->judged.state == core::HostState::mgmt_lost ||
-                            host->judged.state == core::HostState::storage_lost;
-  if (has_one_link && sight.config.migration->link_fallback) return std::nullopt;
-  return reply_error(kFailed, target->name + " is " + core::to_text(host->judged.state) + ", so " +
-                                  name + " stays here; `wardomctl why " + target->name + "`");
+  return refusal_unless_alive(sight, name, *target);
 }
 
 json::value with_result(json::value error, json::object result) {
@@ -125,13 +130,15 @@ void MigrationDesk::migrate(const json::object& request, const control::Answer& 
                                           : Waiter::Until::ended;
   const auto now = sight.loop.now().at;
   waiters_.push_back({asked.id, until, now + asked.wait + kCallOffTime, asks_again, answer});
+  if (target.value() != nullptr) checking_[asked.id] = target.value();
   plan_(ask, [this, asked, now](const MigrationPlan& plan) { begin(asked, plan, now); });
 }
 
 void MigrationDesk::begin(const MigrationRequest& request, const MigrationPlan& plan,
                           Instant asked) {
+  checking_.erase(request.id);
   const auto* record = tracker_.find(request.id);
-  if (record == nullptr || record->state != MigrationState::checking) return;  // cancelled
+  if (record == nullptr || record->state != MigrationState::checking) return;  // ended meanwhile
   const auto sight = core_.sight();
   const auto timeout =
       request.timeout ? *request.timeout - (sight.loop.now().at - asked)
@@ -221,8 +228,21 @@ void MigrationDesk::answer_waiters(const std::string& id, bool only_cancellers,
   }
 }
 
+// The check would wait for the libvirtd of a host that has just been cut off.
+void MigrationDesk::refuse_lost_targets() {
+  for (const auto& [id, target] : checking_) {
+    const auto* record = tracker_.find(id);
+    if (record == nullptr || record->state != MigrationState::checking) continue;
+    if (const auto refusal = refusal_unless_alive(core_.sight(), record->name, *target)) {
+      tracker_.on_reply(id, false, "");
+      answer_waiters(id, false, *refusal);
+    }
+  }
+}
+
 void MigrationDesk::tick() {
   if (waiters_.empty()) return;
+  refuse_lost_targets();
   const auto now = core_.sight().loop.now().at;
   for (auto& waiter : std::exchange(waiters_, {})) {
     if (auto reply = reply_for(waiter, now))

@@ -58,6 +58,7 @@ class MigrationDesk {
   };
 
   void begin(const MigrationRequest& request, const MigrationPlan& plan, Instant asked);
+  void refuse_lost_targets();
   void answer_waiters(const std::string& id, bool only_cancellers, const boost::json::value& reply);
   [[nodiscard]] std::optional<boost::json::value> reply_for(const Waiter& waiter,
                                                             Instant now) const;
@@ -66,6 +67,7 @@ class MigrationDesk {
   CoreRequests& core_;
   MigrationTracker& tracker_;
   Plan plan_;
+  std::map<std::string, const HostConfig*> checking_;  // by id: the target that it names
   std::map<Ticket, Submitted> submitted_;
   std::vector<Waiter> waiters_;
 };

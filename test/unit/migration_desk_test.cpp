@@ -231,6 +231,18 @@ TEST_CASE("migration_that_is_cancelled_during_its_check_never_begins") {
   CHECK(rig.inputs.empty());
 }
 
+TEST_CASE("migration_is_refused_when_its_target_fails_during_the_check") {
+  MigrationRig rig;
+  rig.slow_check = true;
+  rig.migrate();
+  rig.two.domain.power_off(*rig.two.domain.hosts[1], false, {});
+  rig.two.run(sim::ms(2000));
+  rig.settle();
+  CHECK_THAT(rig.error(), Contains("stays here; `wardomctl why n2`"));
+  rig.checked();
+  CHECK(rig.inputs.empty());
+}
+
 TEST_CASE("migration_with_a_wrong_field_is_refused") {
   MigrationRig rig;
   for (const auto& field : json::object{{"mode", "fast"},
