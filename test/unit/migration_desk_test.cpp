@@ -31,7 +31,8 @@ struct MigrationRig final : RelayLink {
   static constexpr HostId kTarget{2};
 
   MigrationRig() {
-    config.migration.emplace().verify_timeout = std::chrono::seconds{3};
+    config.migration = Config::Migration{};
+    config.migration->verify_timeout = std::chrono::seconds{3};
     two.power_on();
     two.run(sim::ms(5000));
     two.protect_all_on(host);
