@@ -63,7 +63,7 @@ class TargetLook {
     const auto& on = guest.platform;
     const needs::Wanted cpu{need::make(need::kCpu, "host"),
                             guest.name,
-                            {guest.host_cpu, on.emulator, on.arch, on.machine}};
+                            {guest.host_cpu, on.emulator, on.arch, on.machine, on.accelerator}};
     if (!needs::ask_needs(conn_, {cpu}).lacking.empty())
       (target_.named ? findings.remarks : findings.refusals)
           .push_back({"host-cpu",

@@ -8,3 +8,9 @@ set_tests_properties(unit.needs PROPERTIES LABELS "unit;fast" TIMEOUT 60)
 add_test(NAME unit.wardomctl.guest_check COMMAND Python3::Interpreter
          ${CMAKE_CURRENT_SOURCE_DIR}/tree_guest_check.py $<TARGET_FILE:wardomctl>)
 set_tests_properties(unit.wardomctl.guest_check PROPERTIES LABELS "unit;fast" TIMEOUT 60)
+
+# The check before a live migration, as far as it is pure.
+add_executable(unit-preflight preflight_test.cpp)
+target_link_libraries(unit-preflight PRIVATE wardom_preflight wardom_catch_main)
+add_test(NAME unit.preflight COMMAND unit-preflight)
+set_tests_properties(unit.preflight PROPERTIES LABELS "unit;fast" TIMEOUT 60)
