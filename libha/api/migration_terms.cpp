@@ -2,6 +2,7 @@
 
 #include <cstddef>
 
+#include "libha/api/tls_views.hpp"
 #include "libha/core/migration/budget.hpp"
 
 namespace wardom::daemon {
@@ -13,6 +14,7 @@ void settle_terms(const Sight& sight, const GuestEntry& guest, const MigrationAs
   const bool allowed = guest.migration.post_copy.value_or(
       how.post_copy || ask.mode == core::MigrationMode::post_copy);
   const bool risen = sight.loop.member().level() > kFirstLevel;
+  plan.encrypted = sight.tls != nullptr && sight.tls->required();
   plan.spec.cause = ask.cause;
   plan.spec.rate_mib = ask.rate_mib;
   plan.spec.max_pause = ask.max_pause.value_or(guest.migration.max_pause.value_or(how.max_pause));
