@@ -62,7 +62,14 @@ KnownPace LinkPaces::of(const Sight& sight, Link link, std::optional<std::uint64
 }
 
 std::function<void()> LinkPaces::on_event(const core::MigrationEvent& event, Instant now) {
-  if (!history_.on_event(event, now)) return {};
+  return history_.on_event(event, now) ? saving() : nullptr;
+}
+
+std::function<void()> LinkPaces::on_progress(const core::MigrationProgress& progress) {
+  return history_.on_progress(progress) ? saving() : nullptr;
+}
+
+std::function<void()> LinkPaces::saving() const {
   json::object links;
   for (const auto link : {Link::mgmt, Link::storage})
     if (const auto memory = history_.of(link); memory.overhead)

@@ -27,9 +27,11 @@ class LinkPaces {
 
   // Where it has learned something: the work that writes the file, for any thread.
   std::function<void()> on_event(const core::MigrationEvent& event, Instant now);
-  void on_progress(const core::MigrationProgress& progress) { history_.on_progress(progress); }
+  std::function<void()> on_progress(const core::MigrationProgress& progress);
 
  private:
+  std::function<void()> saving() const;
+
   std::string file_;
   core::LinkHistory history_;
 };

@@ -203,6 +203,10 @@ void MigrationPlanner::finish(const Running& check) {
   check->done(std::move(check->plan));
 }
 
+void MigrationPlanner::on_progress(const core::MigrationProgress& progress) {
+  if (auto save = paces_.on_progress(progress)) boost::asio::post(pool_, std::move(save));
+}
+
 void MigrationPlanner::on_event(const core::MigrationEvent& event) {
   if (auto save = paces_.on_event(event, sight_().loop.now().at))
     boost::asio::post(pool_, std::move(save));

@@ -30,7 +30,7 @@ class MigrationPlanner {
 
   // Of every migration from this host.
   void on_event(const core::MigrationEvent& event);
-  void on_progress(const core::MigrationProgress& progress) { paces_.on_progress(progress); }
+  void on_progress(const core::MigrationProgress& progress);
 
  private:
   struct Check;

@@ -17,12 +17,13 @@ constexpr std::chrono::milliseconds kProbingTime{500};
 // Of the quickest question but the first, which opens TCP's window.
 ProbeTime time_of_probe(virConnectPtr conn) {
   using Clock = std::chrono::steady_clock;
-  const auto question = "<cpu><model>qemu64</model></cpu>" + std::string(kProbeBytes, ' ');
+  // libvirtd only compares it with the kinds of device that it knows.
+  const std::string question(kProbeBytes, 'x');
   const auto until = Clock::now() + kProbingTime;
   auto best = ProbeTime::max();
-  for (int i = 0; i < kMostProbes && (i < 2 || Clock::now() < until); ++i) {
+  for (int i = 0; i < kMostProbes && (i < 3 || Clock::now() < until); ++i) {
     const auto began = Clock::now();
-    virConnectCompareCPU(conn, question.c_str(), 0);
+    virNodeNumOfDevices(conn, question.c_str(), 0);
     if (i > 0) best = std::min<ProbeTime>(best, Clock::now() - began);
   }
   return best;
@@ -35,7 +36,7 @@ std::optional<std::uint64_t> probe_link_rate(const std::string& uri, const std::
   ProbeTime there{};
   ProbeTime here{};
   if (exchange(uri, timeout, there, time_of_probe) ||
-      exchange(own_uri, timeout, here, time_of_probe) || there < 2 * here)
+      exchange(own_uri, timeout, here, time_of_probe) || there < 1.5 * here)
     return std::nullopt;
   return static_cast<std::uint64_t>(kProbeBytes / (there - here).count());
 }

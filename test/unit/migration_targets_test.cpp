@@ -19,7 +19,7 @@ struct Leaving {
   Leaving() {
     config.migration.emplace();
     two.power_on();
-    two.run(sim::ms(5000));
+    two.run(sim::ms(10000));
     guest.name = "g";
     guest.memory_kib = 1024;
   }

@@ -21,19 +21,25 @@ class LinkHistory {
   void restore(Link link, const LinkMemory& memory) { links_[link] = memory; }
   LinkMemory of(Link link) const;
 
-  // True: it has learned something.
+  // True: it has learned something. A job's last reading may come before or after its `done`.
   bool on_event(const MigrationEvent& event, Instant now);
-  void on_progress(const MigrationProgress& progress);
+  bool on_progress(const MigrationProgress& progress);
 
  private:
   struct Job {
     Instant began;
     Link link{Link::storage};
     std::uint64_t limit_mib{0};
-    bool alone{true};
+    bool telling{true};  // it has the link to itself, and copies no disk
+    std::optional<Instant> done{};
+    // The first and the newest reading while memory flowed.
+    std::optional<MigrationProgress> first{};
+    std::optional<MigrationProgress> newest{};
     std::optional<MigrationProgress> last{};  // of a job that has succeeded
   };
-  void learn(const Job& job, Instant now);
+  static std::uint64_t rate_of(const Job& job);
+  bool learn_if_complete(GuestId guest);
+  void learn(const Job& job);
 
   std::map<GuestId, Job> jobs_;
   std::map<Link, LinkMemory> links_;

@@ -53,6 +53,27 @@ TEST_CASE_METHOD(Learning, "a_rate_limit_is_not_taken_for_the_link") {
   CHECK(known_mib() == 200);
 }
 
+TEST_CASE_METHOD(Learning, "the_rate_is_taken_from_the_readings_while_memory_flows") {
+  tell(Kind::began, 1);
+  MigrationProgress reading;
+  reading.guest.bytes[0] = 1;
+  for (const unsigned mib : {0U, 10U, 50U, 90U}) {
+    reading.elapsed += std::chrono::seconds{1};
+    reading.sent_bytes = mib << 20U;
+    history.on_progress(reading);
+  }
+  send(1, 100, 1000);
+  tell(Kind::done, 1);
+  CHECK(known_mib() == 40);
+}
+
+TEST_CASE_METHOD(Learning, "the_last_reading_may_follow_the_end") {
+  tell(Kind::began, 1);
+  CHECK_FALSE(tell(Kind::done, 1));
+  send(1, 1000, 100);
+  CHECK(known_mib() == 100);
+}
+
 TEST_CASE_METHOD(Learning, "a_tiny_guest_shows_only_the_overhead") {
   CHECK(migrate(1, 1000));
   CHECK(known_mib() == 0);
