@@ -15,10 +15,12 @@ LIMIT_S = 60.0
 
 
 class DryRunCase(ScenarioCase):
+    asked = "n3"
+
     def plan(self, *words: str) -> dict:
         """The exit code says whether it is possible."""
-        done = self.cluster.run("n3", "wardomctl", "guest", "migrate", "g1", *words, "--dry-run",
-                                "--json")
+        done = self.cluster.run(self.asked, "wardomctl", "guest", "migrate", "g1", *words,
+                                "--dry-run", "--json")
         self.assertTrue(done.stdout, done.stderr)
         plan = json.loads(done.stdout)
         self.assertEqual(done.returncode == 0, plan["possible"], done.stdout + done.stderr)
@@ -34,7 +36,7 @@ class DryRunCase(ScenarioCase):
         eventually(f"{target} is refused with {finding}",
                    lambda: finding in [one["id"] for one in self.plan(target)["refusals"]],
                    LIMIT_S, lambda: self.plan(target))
-        done = self.cluster.run("n3", "wardomctl", "guest", "migrate", "g1", target)
+        done = self.cluster.run(self.asked, "wardomctl", "guest", "migrate", "g1", target)
         self.assertEqual(done.returncode, 1, done.stdout)
         self.assertIn(remedy, done.stderr)
 
@@ -83,6 +85,7 @@ class DryRun(DryRunCase):
 
     @slow
     def test_a_paused_guest_a_namesake_and_a_dead_host(self) -> None:
+        self.asked = "n1"  # on n3 the name will be ambiguous
         self.cluster.must("n1", "virsh", "suspend", "g1")
         self.assert_refused("n2", "paused", "let it run again")
         self.cluster.must("n1", "virsh", "resume", "g1")
