@@ -33,6 +33,7 @@ std::optional<json::value> refusal_unless_alive(const Sight& sight, const std::s
   const auto hosts = sight.loop.member().hosts(sight.loop.now().at);
   const auto host = std::ranges::find(hosts, target.id, &core::HostView::host);
   if (host == hosts.end() || host->judged.state == core::HostState::alive) return std::nullopt;
+  if (host->judged.state == core::HostState::maintenance) return std::nullopt;  // the check's
   const bool has_one_link = host->judged.state == core::HostState::mgmt_lost ||
                             host->judged.state == core::HostState::storage_lost;
   if (has_one_link && sight.config.migration->link_fallback) return std::nullopt;
