@@ -17,7 +17,7 @@ namespace {
 // A guest of n1, which could go to n2.
 struct Leaving {
   Leaving() {
-    config.migration.emplace();
+    config.migration = Config::Migration{};
     two.power_on();
     two.run(sim::ms(10000));
     guest.name = "g";
