@@ -17,7 +17,7 @@ GUESTS = {"wardom": "g1", "virsh": "g2"}
 COMMAND_MARGIN_S = 60.0
 BEFORE_S = 0.2  # the disk is watched from so long before the command
 POST_COPY = {"wardom": ("--mode", "post-copy"),
-             "virsh": ("--postcopy", "--timeout", "1", "--timeout-postcopy")}
+             "virsh": ("--postcopy", "--postcopy-after-precopy")}
 
 
 @dataclass(frozen=True)
