@@ -58,7 +58,7 @@ struct QueueRig : GuestsRig {
     tick();
     auto& incoming = (stored[to].guests = {held_entry(1, generation)}).front();
     incoming.phase = GuestPhase::claimed_incoming;
-    incoming.hand_over = HandOver{kSelf, Generation{3}, true};
+    incoming.hand_over = HandOver{kSelf, Generation{3}, true, entry().hand_over.value().post_copy};
     read();
     tick();
     REQUIRE(orders.acts.size() == 1);
