@@ -209,7 +209,9 @@ void MigrationTracker::on_progress(const core::MigrationProgress& progress) {
     report(live.record, core::Event::migration_stalled, core::Severity::warning,
            "has stalled with " + std::to_string(now.remaining_bytes >> 20) + " MiB left" +
                (now.action.empty() ? "" : " (" + now.action + ")") +
-               "; `wardomctl migration cancel " + live.record.id + "` ends it");
+               (now.method == core::MigrationMethod::post_copy
+                    ? "; check the migration link, or the guest loses its memory"
+                    : "; `wardomctl migration cancel " + live.record.id + "` ends it"));
 }
 
 void MigrationTracker::on_reply(const std::string& id, bool ok, const std::string& why) {

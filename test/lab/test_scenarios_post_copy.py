@@ -123,6 +123,10 @@ class PostCopy(ScenarioCase):
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assert_arrived()
 
+    def restart_wardomd(self, host: str) -> None:
+        self.cluster.kill_service(host, "wardomd")
+        eventually(f"{host} knows g1 again", lambda: self.cluster.guest_view(host, "g1"))
+
     def restart_libvirtd(self, host: str) -> None:
         self.cluster.lab("service", host, "libvirtd", "kill")
         self.cluster.lab("service", host, "libvirtd", "start")
@@ -139,12 +143,14 @@ class PostCopy(ScenarioCase):
 
     @slow
     def test_source_wardomd_restarts(self) -> None:
-        self.during_post_copy(lambda: self.cluster.kill_service(self.source, "wardomd"))
+        self.during_post_copy(lambda: self.restart_wardomd(self.source))
         self.assert_arrived()
+        # For a while, a restarted wardomd refuses the start by hand that would bring it home.
+        self.cluster.must(self.target, "wardomctl", "guest", "migrate", "g1", self.source)
 
     @slow
     def test_target_wardomd_restarts(self) -> None:
-        self.during_post_copy(lambda: self.cluster.kill_service(self.target, "wardomd"))
+        self.during_post_copy(lambda: self.restart_wardomd(self.target))
         self.assert_arrived()
 
     @slow

@@ -110,7 +110,7 @@ enum class Planted : std::uint8_t {
   partial_held,          // the target holds a guest as soon as it runs there
   partial_spared,        // the target refuses a guest without killing its half
 };
-inline constexpr int kPlanted = 73;
+inline constexpr int kPlanted = static_cast<int>(Planted::partial_spared) + 1;
 const char* to_text(Planted planted);
 
 enum class FaultKind : std::uint8_t {
