@@ -33,6 +33,11 @@ void Domain::check_ballot(DomainId domain, const Ballot& ballot) {
 // lease allows it; DECIDED says what this host will never deny again.
 void Domain::check_submitted(Host& host, Cell cell,
                              const std::vector<std::uint8_t>& payload, Level level) {
+  if (host.loop && !host.partial.empty())
+    for (const auto& entry : host.loop->member().own_table().guests)
+      if (entry.phase == GuestPhase::refused && host.partial.contains(entry.guest))
+        return fail(129, "RefusedIsGone: " + truth(entry.guest)->name + " is refused by host " +
+                             std::to_string(host.id.value) + ", and runs there");
   if (cell.region == Region::decision && clock.now() > host.may_decide_until)
     fail(129, "ActsInTime: host " + std::to_string(host.id.value) +
                   " decides later than T_F/2 after its newest acknowledged heartbeat");

@@ -560,7 +560,8 @@ Options planted_options(Planted planted, std::uint64_t seed) {
       break;
     case Planted::partial_spared:
       options.migrates = options.post_copies = true;
-      options.focus = {{FaultKind::power_cut, ms(0), ms(1000), false}};
+      options.guests = 6;
+      options.focus = {{FaultKind::power_cut, ms(4000), ms(1000), false}};
       break;
     case Planted::sent_untrue:
       options.migrates = true;
