@@ -9,6 +9,8 @@ foreach(adapter json text control control_client guestxml proc guestdisks report
     add_subdirectory(${adapter})
   endif()
 endforeach()
+add_subdirectory(disk_copy)
+add_subdirectory(resource_migration)
 add_subdirectory(redfish)
 add_subdirectory(tls)
 add_subdirectory(fence_agent)

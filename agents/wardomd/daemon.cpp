@@ -231,6 +231,7 @@ class Daemon::Impl {
                                  alert.text);
             }),
         needs_(io_, options_.config, self_.id, options_.libvirt_uri,
+               std::filesystem::path(options_.protected_list).parent_path(),
                {[this](core::Input input) { inbox_.put(std::move(input)); },
                 [this](const core::Note& note) { loop_->tell(note); }}),
         up_watch_(io_, {[this](GuestId guest) {
@@ -321,7 +322,10 @@ class Daemon::Impl {
                     std::filesystem::path(options_.protected_list).parent_path(), tls_hands()};
   GuestNeeds needs_;
   MigrationPlanner planner_{io_, [this] { return sight(); }, needs_.site(),
-                            std::filesystem::path(options_.archive).parent_path() / "link-paces"};
+                            std::filesystem::path(options_.archive).parent_path() / "link-paces",
+                            [this](HostId host, const auto& request, const auto& answer) {
+                              others_->relay.ask(host, request, kRelayAcceptTimeout, answer);
+                            }};
   MigrationAudit migration_audit_{io_, [this] { return sight(); }, needs_.site()};
   DiskGuard disk_guard_{options_.protected_list + guestdisks::kDiskListSuffix,
                         proc::kLibvirtPidDir};
@@ -450,6 +454,7 @@ Sight Daemon::Impl::sight() {
     for (auto& problem : fence_agent::unconfirmed_outlets(*host))
       sight.problems.push_back(std::move(problem));
   for (const auto& note : migration_audit_.notes()) sight.problems.push_back(note);
+  needs_.disk_copies().add_problems(loop_->member(), sight.problems);
   sight.unplaced = foresight_.unplaced();
   sight.report_troubles = reports_->troubles();
   for (auto& problem : reports_->ignored()) sight.problems.push_back(std::move(problem));
@@ -603,7 +608,7 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
 control::Handler Daemon::Impl::serve(Socket socket) {
   return [this, socket](const boost::json::object& request, const control::Answer& answer) {
     dispatch({[this] { return sight(); }, *requests_, pacemaker_, *reports_, &others_->router,
-              migrations_.get(), &tls_},
+              migrations_.get(), &tls_, &needs_.disk_copies()},
              socket, request, answer);
   };
 }

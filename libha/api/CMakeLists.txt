@@ -1,9 +1,9 @@
 # What wardomd answers: the commands of its sockets, their JSON views, and the metrics.
 wardom_layer(api
   SOURCES commands.cpp foresight.cpp guest_rules.cpp metrics.cpp metrics_server.cpp
-          migration_settings.cpp pacemaker_desk.cpp report_desk.cpp views.cpp
           link_paces.cpp migration_audit.cpp migration_plan.cpp migration_planner.cpp
           migration_targets.cpp migration_terms.cpp
+          image_check.cpp migration_settings.cpp pacemaker_desk.cpp report_desk.cpp views.cpp
           timeline.cpp why.cpp
           migration_tls.cpp tls_views.cpp
           flap_watch.cpp host_problems.cpp host_reports.cpp link_problems.cpp overview.cpp
@@ -13,5 +13,5 @@ wardom_layer(api
           guest_names.cpp guest_router.cpp loop_link.cpp relay.cpp
           migration_desk.cpp migration_finder.cpp migration_request.cpp migration_tracker.cpp
           migration_verifier.cpp
-  DEPENDS config control corosync_conf guestxml history host_files input json libvirt needs nodes preflight probe report runtime tls
+  DEPENDS config control corosync_conf disk_copy guestxml history host_files input json libvirt needs nodes preflight probe report resource_migration runtime tls
   LIBRARIES Threads::Threads)

@@ -10,6 +10,7 @@
 
 #include "libha/api/guest_names.hpp"
 #include "libha/api/guest_router.hpp"
+#include "libha/api/image_check.hpp"
 #include "libha/api/migration_tls.hpp"
 #include "libha/api/migrations.hpp"
 #include "libha/api/pacemaker_desk.hpp"
@@ -141,6 +142,13 @@ constexpr Command between_hosts(std::string_view name, Command::Handler handler)
   return {.name = name, .handler = handler, .relayed = true};
 }
 
+void images_check(const CommandHandlers& handlers, const json::object& request,
+                  const control::Answer& answer) {
+  if (handlers.disk_copies == nullptr)
+    return answer(control::reply_error(kFailed, "this host takes no copied disks"));
+  check_images(*handlers.disk_copies, handlers.sight().loop.member(), request, answer);
+}
+
 constexpr Command routed(std::string_view name, Command::Handler handler,
                          decltype(Command::route) route) {
   return {.name = name, .handler = handler, .relayed = true, .route = route};
@@ -181,6 +189,7 @@ constexpr auto kCommands = std::to_array<Command>({
     routed("guest-retry", guest_verb<core::GuestVerb::retry>, &GuestRouter::retry),
     {.name = "guest-release", .handler = guest_verb<core::GuestVerb::release>, .relayed = true},
     {.name = "guest-adopt", .handler = guest_verb<core::GuestVerb::adopt>, .relayed = true},
+    {.name = "images-check", .handler = images_check, .relayed = true},
     {"may-start", action<&Requests::hook, &HookRequests::may_start>},
 
     // Migrations. An older wardomd refuses the second name, where it would ignore new fields.

@@ -14,6 +14,7 @@
 
 namespace wardom::daemon {
 
+class DiskCopies;
 class GuestRouter;
 class MigrationTls;
 class PacemakerDesk;
@@ -37,6 +38,7 @@ struct CommandHandlers {
   GuestRouter* router{nullptr};     // nullptr: no command is passed to another host
   Migrations* migrations{nullptr};  // needed by their commands only
   MigrationTls* tls{nullptr};
+  DiskCopies* disk_copies{nullptr};  // nullptr: this host takes no copied disks
 };
 
 struct Command {

@@ -11,6 +11,7 @@
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/local_formats.hpp"
 #include "libha/core/model/guest_life.hpp"
+#include "libha/core/model/local_disks.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -91,6 +92,9 @@ std::vector<FoundGuest> current_copies(std::vector<FoundGuest> found, HostId las
 Result<HostId> host_to_start_on(const Sight& sight, const core::GuestView& view, HostId home,
                                 HostId wanted) {
   const auto& member = sight.loop.member();
+  if (wanted == kNoHost) wanted = core::disk_host(view.entry);
+  if (const auto no = core::disks_elsewhere(view.entry, wanted); !no.empty())
+    return failure(view.entry.name + " is not started: " + Names(sight.config, member).in_text(no));
   const auto in_maintenance = [&](HostId host) {
     const auto& maintenance = member.maintenance(host);
     return maintenance && maintenance->on;

@@ -106,6 +106,7 @@ void MigrationDesk::migrate(const json::object& request, const control::Answer& 
       asked.bandwidth_mib,
       asked.dry_run,
       asked.by_pacemaker ? core::MigrationCause::pacemaker : core::MigrationCause::command};
+  ask.overrides = asked.overrides;
   if (asked.dry_run)
     return plan_(ask, [answer](const MigrationPlan& plan) {
       auto shown = to_json(plan);

@@ -23,6 +23,7 @@ struct MigrationAsk {
   bool dry_run{false};        // it may take a few seconds, to measure the dirty rate and the link
   // Pacemaker has chosen by its own rules: Wardom's rules and reserves are then only remarks.
   core::MigrationCause cause{core::MigrationCause::command};
+  core::MigrationOverrides overrides{};
 };
 
 struct PlannedTarget {

@@ -2,14 +2,19 @@
 
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <boost/json.hpp>
 #include <chrono>
 #include <optional>
 #include <utility>
 #include <vector>
 
+#include "libha/api/image_check.hpp"
 #include "libha/api/migration_targets.hpp"
 #include "libha/api/migration_terms.hpp"
+#include "libha/api/request_fields.hpp"
 #include "libha/core/migration/budget.hpp"
+#include "libha/core/model/local_disks.hpp"
+#include "libha/disk_copy/survey.hpp"
 #include "libha/preflight/link_look.hpp"
 
 namespace wardom::daemon {
@@ -52,6 +57,13 @@ void take_findings(const preflight::Findings& findings, MigrationPlan& plan) {
   plan.findings.add({{}, findings.remarks});
 }
 
+void take_images(Result<std::vector<DiskImage>> images, MigrationPlan& plan) {
+  if (!images) return plan.refuse({"copy-storage", images.error().message});
+  plan.spec.copy_images = std::move(images).value();
+  for (const auto& image : plan.spec.copy_images) plan.size.disk_bytes += image.space;
+  if (!plan.spec.copy_images.empty()) plan.spec.allow_post_copy = false;
+}
+
 void refuse_for_want_of_targets(MigrationPlan& plan) {
   plan.refuse({"no-target", "no other host can take it",
                plan.excluded.empty() ? "add a host to its domain" : ""});
@@ -71,8 +83,12 @@ struct MigrationPlanner::Check {
 };
 
 MigrationPlanner::MigrationPlanner(boost::asio::io_context& io, SightSource sight, needs::Site site,
-                                   std::string pace_file)
-    : io_(io), sight_(std::move(sight)), site_(std::move(site)), paces_(std::move(pace_file)) {}
+                                   std::string pace_file, AskHost ask_host)
+    : io_(io),
+      sight_(std::move(sight)),
+      ask_host_(std::move(ask_host)),
+      site_(std::move(site)),
+      paces_(std::move(pace_file)) {}
 
 void MigrationPlanner::plan(const MigrationAsk& ask, Done done) {
   const auto sight = sight_();
@@ -94,8 +110,23 @@ void MigrationPlanner::plan(const MigrationAsk& ask, Done done) {
         take_findings(own.facts.findings, own.plan);
         own.plan.size = own.facts.size;
         own.plan.spec.copy_disks = own.facts.copy_disks;
+        take_images(disk_copy::survey(site_, own.ask.guest, own.facts.copy_disks), own.plan);
       },
-      &MigrationPlanner::choose_targets);
+      &MigrationPlanner::judge_disks);
+}
+
+// Against what the volume records of them.
+void MigrationPlanner::judge_disks(const Running& check) {
+  const auto& member = sight_().loop.member();
+  auto spec = check->plan.spec;
+  if (check->ask.mode == core::MigrationMode::post_copy)
+    spec.method = core::MigrationMethod::post_copy;
+  if (const auto view = member.guest_called(to_uuid(check->ask.guest));
+      view && check->plan.possible())
+    if (auto why = core::disks_forbid(view->entry, spec, member.level()); !why.empty())
+      check->plan.refuse({"copy-storage", std::move(why)});
+  check->guest.local_disks = {};
+  choose_targets(check);
 }
 
 void MigrationPlanner::beside_loop(const Running& check, std::function<void(Check&)> work,
@@ -136,6 +167,8 @@ void MigrationPlanner::ask_targets(const Running& check) {
   std::vector<preflight::Target> libvirts;
   for (const auto& target : check->plan.targets)
     libvirts.push_back(libvirt_of(sight, target.host, check->ask.to != kNoHost));
+  if (const auto& uri = check->ask.overrides.uri; !uri.empty())
+    for (auto& libvirt : libvirts) libvirt.uri = uri;
   const auto work = [libvirts](Check& own) {
     auto& plan = own.plan;
     const auto until = std::chrono::steady_clock::now() + kAskingTime;
@@ -156,7 +189,31 @@ void MigrationPlanner::ask_targets(const Running& check) {
     }
     if (plan.possible() && plan.targets.empty()) refuse_for_want_of_targets(plan);
   };
-  beside_loop(check, work, &MigrationPlanner::measure);
+  beside_loop(check, work, &MigrationPlanner::ask_for_images);
+}
+
+// One after the other, until one could create them.
+void MigrationPlanner::ask_for_images(const Running& check) {
+  const auto& plan = check->plan;
+  if (!plan.possible() || plan.spec.copy_images.empty()) return measure(check);
+  const auto answered = [this, check](const boost::json::value& reply) {
+    if (reply.at("ok") == true) return measure(check);
+    auto& own = check->plan;
+    const auto name = own.targets.front().name;
+    const preflight::Finding finding{
+        "target-images", name + " cannot take its disks: " + text_of(reply.get_object(), "error")};
+    own.targets.erase(own.targets.begin());
+    own.why_target = "the best host that can take its disks";
+    if (check->ask.to != kNoHost) {
+      own.refuse(finding);
+    } else {
+      own.excluded.push_back({name, finding});
+      if (own.targets.empty()) refuse_for_want_of_targets(own);
+    }
+    ask_for_images(check);
+  };
+  ask_host_(plan.targets.front().host,
+            images_check_request(check->ask.guest, plan.spec.copy_images), answered);
 }
 
 void MigrationPlanner::measure(const Running& check) {

@@ -20,9 +20,12 @@ class MigrationPlanner {
  public:
   using Done = std::function<void(MigrationPlan)>;
 
+  // Passes a control request to another host's wardomd.
+  using AskHost = std::function<void(HostId, const boost::json::object&, const control::Answer&)>;
+
   // `pace_file`: keeps what migrations have shown of the links.
   MigrationPlanner(boost::asio::io_context& io, SightSource sight, needs::Site site,
-                   std::string pace_file);
+                   std::string pace_file, AskHost ask_host);
 
   // Calls `done` once, perhaps before it returns. Without a dry run that takes some tens of
   // milliseconds, unless a libvirtd hangs.
@@ -38,14 +41,17 @@ class MigrationPlanner {
   using Step = void (MigrationPlanner::*)(const Running&);
 
   void beside_loop(const Running& check, std::function<void(Check&)> work, Step then);
+  void judge_disks(const Running& check);
   void choose_targets(const Running& check);
   void ask_targets(const Running& check);
+  void ask_for_images(const Running& check);
   void measure(const Running& check);
   void estimate(const Running& check);
   void finish(const Running& check);
 
   boost::asio::io_context& io_;
   SightSource sight_;
+  AskHost ask_host_;
   const needs::Site site_;
   LinkPaces paces_;
   std::size_t open_{0};

@@ -8,6 +8,7 @@
 #include "libha/api/request_fields.hpp"
 #include "libha/api/request_parts.hpp"
 #include "libha/core/base/migration_id.hpp"
+#include "libha/resource_migration/overrides_json.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -73,6 +74,10 @@ Result<MigrationRequest> read_migration_request(const json::object& request) {
     return failure("id is 12 lower-case hex digits");
   if (const auto times = read_migration_times(request, read); !times) return times.error();
   if (const auto options = read_migration_options(request, read); !options) return options.error();
+  auto overrides = resource::read_overrides(request);
+  if (!overrides) return overrides.error();
+  if (read.to.empty() && request.contains("overrides")) return failure("overrides need `to`");
+  read.overrides = std::move(overrides).value();
   return read;
 }
 

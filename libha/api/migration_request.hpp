@@ -35,6 +35,7 @@ struct MigrationRequest {
   Duration wait{};  // for the answer: "patience_ms"
   // Of the migration: "timeout_ms", and without that `wait`. None: "auto", by the guest's size.
   std::optional<Duration> timeout{};
+  core::MigrationOverrides overrides{};
 };
 
 // Error: which field is wrong, and what it takes.

@@ -73,6 +73,7 @@ preflight::Finding rejection_finding(const core::Rejection& no, const GuestEntry
       return {"label", why, "choose another host, or change that with " + set + " --label`"};
     case Obstacle::suspended:
       return {"suspended", why, "`wardomctl guest check " + guest.name + "` says why"};
+    case Obstacle::disks:
     case Obstacle::tried:
     case Obstacle::need:
     case Obstacle::link_down:
@@ -105,6 +106,7 @@ bool lift(const core::Rejection& no, GuestEntry& guest) {
     case Obstacle::suspended:
       return std::erase_if(guest.needs,
                            [](const auto& one) { return one.starts_with(need::kSuspended); }) != 0;
+    case Obstacle::disks:
     case Obstacle::tried:
     case Obstacle::memory:
     case Obstacle::huge_pages:

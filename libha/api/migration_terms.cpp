@@ -11,11 +11,12 @@ void settle_terms(const Sight& sight, const GuestEntry& guest, const MigrationAs
                   MigrationPlan& plan) {
   const auto& how = *sight.config.migration;
   // Who asks for post-copy allows it, unless the guest's own setting forbids it.
-  const bool allowed = guest.migration.post_copy.value_or(
-      how.post_copy || ask.mode == core::MigrationMode::post_copy);
+  const bool allowed = ask.overrides.post_copy.value_or(guest.migration.post_copy.value_or(
+      how.post_copy || ask.mode == core::MigrationMode::post_copy));
   const bool risen = sight.loop.member().level() > kFirstLevel;
   plan.encrypted = sight.tls != nullptr && sight.tls->required();
   plan.spec.cause = ask.cause;
+  plan.spec.overrides = ask.overrides;
   plan.spec.rate_mib = ask.rate_mib;
   plan.spec.max_pause = ask.max_pause.value_or(guest.migration.max_pause.value_or(how.max_pause));
   plan.spec.allow_post_copy = allowed && risen && ask.mode != core::MigrationMode::pre_copy;

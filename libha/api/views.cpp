@@ -16,6 +16,7 @@
 #include "libha/api/tls_views.hpp"
 #include "libha/api/wording.hpp"
 #include "libha/core/base/host_names.hpp"
+#include "libha/core/model/local_disks.hpp"
 #include "libha/core/model/guest_life.hpp"
 
 namespace wardom::daemon {
@@ -534,6 +535,7 @@ Result<json::value> guest_show(const Sight& sight, const std::string& guest) {
     shown["up_when"] = to_text(entry.up_when);
     shown["up"] = entry.up;
     show_migration(entry.migration, shown);
+    shown["disks_on"] = names.host(core::disk_host(entry));
     shown["home"] = names.host(entry.home.host);
     shown["needs"] = json::value_from(entry.needs);
     shown["problems"] = problem_list(domain_problems(sight), false, entry.name);

@@ -6,6 +6,7 @@
 
 #include "libha/libvirt/guest_answers.hpp"
 #include "libha/libvirt/guest_state_files.hpp"
+#include "libha/libvirt/migration_overrides.hpp"
 #include "libha/libvirt/post_copy.hpp"
 #include "libha/libvirt/pre_copy.hpp"
 #include "libha/libvirt/states.hpp"
@@ -83,6 +84,11 @@ ActDone migrate_guest(virConnectPtr conn, MigrationJob& job, bool encrypted,
   const JobFacts facts{encrypted, std::uint64_t{virDomainGetMaxMemory(found.guest.get())} * 1024,
                        *recorded, transport_of(conn, job, encrypted)};
   const auto spec = job.spec();
+  if (!spec.copy_images.empty()) {
+    const CText running(virDomainGetXMLDesc(found.guest.get(), 0));
+    if (auto why = images_changed(running ? running.get() : "", spec.copy_images); !why.empty())
+      return failed(conn, guest, why);
+  }
   const auto plan = plan_migration(spec, job.policy(), job.way(), facts);
   if (spec.method == core::MigrationMethod::post_copy)
     return run_post_copy(conn, found.guest.get(), job, plan);

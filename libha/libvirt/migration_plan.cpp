@@ -71,14 +71,22 @@ MigrationPlan plan_migration(const core::MigrationSpec& spec, const core::Migrat
   MigrationPlan plan;
   plan.flags = VIR_MIGRATE_LIVE | VIR_MIGRATE_PEER2PEER | VIR_MIGRATE_PERSIST_DEST |
                VIR_MIGRATE_ABORT_ON_ERROR;
+  // libvirt gives each disk the whole limit. MigrationJob restores it once memory is sent.
+  const auto share_mib =
+      std::max<std::uint64_t>(rate_mib / std::max<std::size_t>(spec.copy_images.size(), 1), 1);
   plan.parameters = {{VIR_MIGRATE_PARAM_URI, way.data_uri},
                      {VIR_MIGRATE_PARAM_PERSIST_XML, facts.definition},
-                     {VIR_MIGRATE_PARAM_BANDWIDTH, rate_mib > 0 ? rate_mib : kNoRateLimitMib}};
+                     {VIR_MIGRATE_PARAM_BANDWIDTH, rate_mib > 0 ? share_mib : kNoRateLimitMib}};
   if (spec.method == core::MigrationMethod::pre_copy) plan_pre_copy(plan, rate_mib, policy, facts);
   if (spec.method == core::MigrationMethod::post_copy) plan_post_copy(plan, spec, rate_mib);
   if (facts.encrypted) {
     plan.flags |= VIR_MIGRATE_TLS;
     plan.parameters.emplace_back(VIR_MIGRATE_PARAM_TLS_DESTINATION, way.name);
+  }
+  // Without the list, libvirt would copy every writable disk, the shared ones onto themselves.
+  for (const auto& image : spec.copy_images) {
+    plan.flags |= VIR_MIGRATE_NON_SHARED_DISK;
+    plan.parameters.emplace_back(VIR_MIGRATE_PARAM_MIGRATE_DISKS, image.target);
   }
   plan_transport(plan, facts);
   return plan;

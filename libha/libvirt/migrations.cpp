@@ -4,7 +4,9 @@
 #include <chrono>
 #include <utility>
 
+#include "libha/libvirt/guest_answers.hpp"
 #include "libha/libvirt/limits.hpp"
+#include "libha/libvirt/migration_overrides.hpp"
 #include "libha/libvirt/post_copy.hpp"
 
 namespace wardom::libvirt {
@@ -127,7 +129,8 @@ void Migrations::migrate(Ticket ticket, const GuestId& guest, HostId to,
     if (self->progress_) self->hand_on([&] { self->progress_(std::move(reading)); });
   };
   const auto job = std::make_shared<MigrationJob>(
-      guest, spec, way->second, options_.policy,
+      guest, spec, overridden(way->second, spec.overrides),
+      overridden(options_.policy, spec.overrides),
       MigrationJob::Surroundings{[self] { return self->connect(); }, report, options_.pid_dir,
                                  [tell, guest] { tell(departed(guest)); }});
   {
@@ -139,9 +142,15 @@ void Migrations::migrate(Ticket ticket, const GuestId& guest, HostId to,
     else
       by_post_copy_.erase(guest);
   }
-  submit(outgoing_, tell, guest, [self, job](virConnectPtr conn) {
+  const bool weakens = weakens_encryption(way->second, spec.overrides);
+  submit(outgoing_, tell, guest, [self, job, weakens](virConnectPtr conn) {
     const auto& encrypts = self->options_.encrypts;
-    return migrate_guest(conn, *job, encrypts && encrypts(), *self->reader_);
+    const bool required = encrypts && encrypts();
+    if (required && weakens)
+      return failed(conn, job->guest(),
+                    "migrations are encrypted, and its resource asks for qemu+tcp; remove its "
+                    "migration_transport or remoteuri");
+    return migrate_guest(conn, *job, required || job->spec().overrides.encrypt, *self->reader_);
   });
 }
 

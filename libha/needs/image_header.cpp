@@ -10,6 +10,7 @@ constexpr std::string_view kQcowMagic = "QFI\xfb";
 constexpr std::size_t kVersionAt = 4;
 constexpr std::size_t kBackingOffsetAt = 8;
 constexpr std::size_t kBackingSizeAt = 16;
+constexpr std::size_t kSnapshotCountAt = 60;
 constexpr std::size_t kHeaderLengthAt = 100;  // from version 3
 constexpr std::size_t kVersion2Length = 72;
 constexpr std::uint64_t kBackingFormatExtension = 0xe2792aca;
@@ -36,6 +37,7 @@ std::optional<ImageHeader> read_image_header(std::string_view head) {
     return std::nullopt;
   if (offset != 0) header.backing = head.substr(offset, size);
   if (version < 2) return header;
+  header.has_snapshots = big_endian(head, kSnapshotCountAt, 4) != 0;
   const auto end = offset == 0 ? head.size() : offset;
   for (auto at = version == 2 ? kVersion2Length : big_endian(head, kHeaderLengthAt, 4);
        at + 8 <= end;) {

@@ -14,6 +14,7 @@ struct ImageHeader {
   std::string backing;         // as it is written there; empty: none
   std::string backing_format;  // empty: not recorded
   std::string data_file;       // an external one; empty: none
+  bool has_snapshots{false};   // internal ones
 };
 
 // Of an image's first bytes. What is no qcow2 refers to nothing. nullopt: the header is damaged, or

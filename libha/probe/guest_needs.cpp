@@ -15,7 +15,8 @@ needs::Site site_of(const Config& config, const std::string& libvirt_uri) {
 }  // namespace
 
 GuestNeeds::GuestNeeds(boost::asio::io_context& io, const Config& config, HostId self,
-                       const std::string& libvirt_uri, Outputs outputs)
+                       const std::string& libvirt_uri, const std::filesystem::path& state_dir,
+                       Outputs outputs)
     : site_(site_of(config, libvirt_uri)),
       outputs_(std::move(outputs)),
       sight_(site_),
@@ -23,7 +24,8 @@ GuestNeeds::GuestNeeds(boost::asio::io_context& io, const Config& config, HostId
       inspections_(io, site_),
       audit_(inspections_, self,
              {[this](core::GuestDefinition checked) { outputs_.submit(std::move(checked)); },
-              outputs_.tell}) {}
+              outputs_.tell}),
+      disk_copies_(io, site_, state_dir / "disk-copies", self, {outputs_.submit, outputs_.tell}) {}
 
 void GuestNeeds::every_second(const core::Member& member, const Geometry& geometry, Instant now) {
   if (member.ready() &&
@@ -35,6 +37,7 @@ void GuestNeeds::every_second(const core::Member& member, const Geometry& geomet
     problems_ = need_problems(guests, std::chrono::milliseconds{l_late_ms_});
   }
   audit_.look(member, now);
+  disk_copies_.every_second(member, now);
   tell_offers();
 }
 

@@ -2,10 +2,12 @@
 // thread makes every call but last_check().
 #pragma once
 
+#include <filesystem>
 #include <functional>
 
 #include "libha/config/config.hpp"
 #include "libha/probe/definition_audit.hpp"
+#include "libha/probe/disk_copies.hpp"
 #include "libha/probe/inspections.hpp"
 #include "libha/probe/need_sight.hpp"
 #include "libha/probe/start_guard.hpp"
@@ -19,10 +21,14 @@ class GuestNeeds {
     std::function<void(core::Note)> tell;
   };
   GuestNeeds(boost::asio::io_context& io, const Config& config, HostId self,
-             const std::string& libvirt_uri, Outputs outputs);
+             const std::string& libvirt_uri, const std::filesystem::path& state_dir,
+             Outputs outputs);
 
   void every_second(const core::Member& member, const Geometry& geometry, Instant now);
-  void after_turn(const core::Member& member) { guard_.look(member); }
+  void after_turn(const core::Member& member) {
+    guard_.look(member);
+    disk_copies_.after_turn(member);
+  }
   // What libvirt offers; it goes on to the core with this host's free huge pages.
   void on_offers(std::vector<std::string> offers);
 
@@ -32,6 +38,7 @@ class GuestNeeds {
   std::vector<std::string> missing() const { return sight_.missing(); }
   const needs::Site& site() const { return site_; }
   Inspections& inspections() { return inspections_; }
+  DiskCopies& disk_copies() { return disk_copies_; }
   const std::vector<core::Problem>& problems() const { return problems_; }
 
  private:
@@ -43,6 +50,7 @@ class GuestNeeds {
   StartGuard guard_;
   Inspections inspections_;
   DefinitionAudit audit_;
+  DiskCopies disk_copies_;
   std::uint64_t revision_{0};  // of the board, when its guests were read
   std::uint32_t l_late_ms_{0};
   std::vector<core::Problem> problems_;

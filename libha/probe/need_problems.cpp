@@ -2,6 +2,8 @@
 
 #include <map>
 
+#include "libha/core/base/host_text.hpp"
+#include "libha/core/model/local_disks.hpp"
 #include "libha/core/model/needs.hpp"
 #include "libha/needs/inspection.hpp"
 
@@ -39,6 +41,10 @@ void add_of_guest(const core::GuestView& view, std::vector<core::Problem>& probl
     problems.push_back(
         {"may not start on another host, or with other data; waived: " + some_of(guest.waived),
          guest.name, check + " on its host says how to share it", true});
+  if (const HostId host = core::disk_host(guest); host != kNoHost)
+    problems.push_back({"cannot be restarted after its host's death: its disks are on " +
+                            core::host_text(host) + " alone",
+                        guest.name, check + " on its host says how to share them", true});
   if (const auto accepted = need::names(guest.needs, need::kAccepted); !accepted.empty())
     problems.push_back(
         {"was protected before this was checked, and other hosts may lack it: " + some_of(accepted),

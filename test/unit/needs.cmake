@@ -14,3 +14,8 @@ add_executable(unit-preflight preflight_test.cpp)
 target_link_libraries(unit-preflight PRIVATE wardom_preflight wardom_catch_main)
 add_test(NAME unit.preflight COMMAND unit-preflight)
 set_tests_properties(unit.preflight PROPERTIES LABELS "unit;fast" TIMEOUT 60)
+
+add_executable(unit-disk-copy disk_copy_test.cpp)
+target_link_libraries(unit-disk-copy PRIVATE wardom_disk_copy wardom_catch_main)
+add_test(NAME unit.disk_copy COMMAND unit-disk-copy)
+set_tests_properties(unit.disk_copy PROPERTIES LABELS "unit;fast" TIMEOUT 60)

@@ -70,6 +70,8 @@ bool ClaimWriter::write(const Assignment& assignment, GuestEntry claim, Turn& tu
   const Generation held_before = had                 ? before->generation
                                  : before != nullptr ? before->held_before
                                                      : Generation{};
+  if (assignment.cause != Cause::migrate)
+    claim.local_disks = recorded_local_disks(assignment.guest);
   // A refusal keeps the earlier record, which is still the newest that is known.
   if (!claim.reason.empty() && before != nullptr &&
       (is_tombstone(*before) || !before->xml.empty())) {
@@ -131,8 +133,28 @@ void ClaimWriter::adopt_source_record(const GuestEntry& source) {
   copy_policy(updated, source);
   updated.waived = source.waived;
   updated.manager = source.manager;
+  updated.local_disks = source.local_disks;
   copy_definition(updated, source);
   if (updated != *own) *table_.change(source.guest) = std::move(updated);
+}
+
+void ClaimWriter::refresh_local_disks(GuestId guest) {
+  const auto* own = table_.find(guest);
+  auto recorded = recorded_local_disks(guest);
+  if (own != nullptr && own->local_disks != recorded)
+    table_.change(guest)->local_disks = std::move(recorded);
+}
+
+// Whatever definition a claim brings: a stale one names the same paths.
+LocalDisks ClaimWriter::recorded_local_disks(GuestId guest) const {
+  const auto* facts = find_guest_facts(board_, guest);
+  const auto* read = facts == nullptr ? nullptr : facts->record();
+  const auto* record = read == nullptr ? nullptr : read->entry;
+  const auto* own = table_.find(guest);
+  if (own != nullptr && had_by(*own) != Generation{} &&
+      (record == nullptr || had_by(*own) >= had_by(*record)))
+    record = own;
+  return record == nullptr || record->xml.empty() ? LocalDisks{} : record->local_disks;
 }
 
 void ClaimWriter::report_delay(GuestId guest, Step step, const std::string& what, Turn& turn) {

@@ -34,8 +34,11 @@ class ClaimWriter {
   void report_delay(GuestId guest, Step step, const std::string& what, Turn& turn);
   // Ends the claim as `holding` or `refused`. false: the table has no entry of the guest.
   bool conclude(GuestId guest, GuestPhase phase, const std::string& reason, Turn& turn);
+  // Once all cells are read: the claim takes over where the guest's record has its disks.
+  void refresh_local_disks(GuestId guest);
 
  private:
+  LocalDisks recorded_local_disks(GuestId guest) const;
   GuestEntry newest_record(const GuestEntry& read) const;
   const GuestEntry* startable_record(GuestId guest) const;
 

@@ -20,6 +20,14 @@ constexpr Duration kPauseAfterCancel = std::chrono::minutes{10};
 constexpr unsigned kMigrationsBeforeRestart = 2;
 constexpr Duration kPauseBeforeRestart = std::chrono::seconds{5};
 
+// The remedy for a guest that may have disks of this host's own.
+std::string by_copy(const GuestEntry& own) {
+  const auto is_file = [](const std::string& thing) { return thing.starts_with("file:"); };
+  if (std::ranges::none_of(own.waived, is_file)) return {};
+  return "; if its disks are not shared, run `wardomctl guest migrate " + own.name +
+         " --copy-storage`";
+}
+
 }  // namespace
 
 bool Evacuator::set_maintenance(const OperatorAsk& command, Turn& turn) {
@@ -207,7 +215,7 @@ void Evacuator::add_problems(std::vector<Problem>& list) const {
                     own->name,
                     to == kNoHost ? "make room for it; or let it be shut down, to start elsewhere: "
                                     "`wardomctl host maintenance on " +
-                                        host_text(table_.self()) + " --restart`"
+                                        host_text(table_.self()) + " --restart`" + by_copy(*own)
                                   : "make room for it there; or `wardomctl host maintenance off " +
                                         host_text(to) + "`, without --return, and it stays"});
   }

@@ -2,6 +2,7 @@
 
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/guests/board_queries.hpp"
+#include "libha/core/model/local_disks.hpp"
 
 namespace wardom::core {
 
@@ -53,6 +54,9 @@ StartAnswer HookGate::may_start_owned(const GuestEntry& own, const std::string& 
     return {false, true,
             name + " is being handed over live to " + host_text(own.hand_over->other) +
                 "; it may be there already"};
+  if (const auto no = disks_elsewhere(own, table_.self());
+      !no.empty() && own.phase != GuestPhase::claimed_incoming)
+    return {false, true, name + " cannot start here: " + no};
   const bool pending = starter_.contains(guest);
   if (pending && !starter_.expects_hook(guest, op, now)) {
     if (!own.reason.empty()) return {false, true, name + " " + own.reason};

@@ -12,6 +12,7 @@
 #include "libha/core/guests/guest_orders.hpp"
 #include "libha/core/guests/maintenance_rules.hpp"
 #include "libha/core/migration/windows.hpp"
+#include "libha/core/model/local_disks.hpp"
 
 namespace wardom::core {
 namespace {
@@ -66,6 +67,7 @@ std::string MigrationQueue::why_refused(const MigrateGuest& request, Now now) co
   const auto* own = table_.find_held(request.guest);
   if (own == nullptr) return "this host does not hold it";
   if (const auto no = migrator_.why_not_migratable(*own); !no.empty()) return own->name + " " + no;
+  if (auto no = disks_forbid(*own, request.spec, level_); !no.empty()) return no;
   if (request.to == table_.self()) return own->name + " is on that host already";
   if (migrator_.contains(request.guest))
     return own->name + " is being handed over already; wait for the answer";
@@ -180,6 +182,8 @@ void MigrationQueue::drop_obsolete(Turn& turn) {
     const bool state_known = guests_.connected() && turn.now.at >= entry.not_before;
     if (auto no = migrator_.why_not_migratable(own); !no.empty() && (state_known || own.parting)) {
       fail(entry, std::move(no), turn);
+    } else if (auto disks = disks_forbid(own, entry.request.spec, level_); !disks.empty()) {
+      fail(entry, std::move(disks), turn);
     } else if (entry.is_evacuation()) {
       const auto move = maintenance_move(table_.board(), table_, own);
       // Going home is not urgent, and leaving is.
@@ -217,8 +221,11 @@ void MigrationQueue::begin(Entry& entry, const Assignment& assignment, Turn& tur
 
   auto& spec = entry.attempt = entry.request.spec;
   spec.link = entry.link;
-  spec.max_pause = spec.max_pause.value_or(policy.max_pause);
-  spec.allow_post_copy = spec.allow_post_copy.value_or(policy.post_copy) && level_ >= kSecondLevel;
+  const auto& own = table_.find(assignment.guest)->migration;
+  spec.max_pause = spec.max_pause.value_or(own.max_pause.value_or(policy.max_pause));
+  spec.allow_post_copy = spec.allow_post_copy.value_or(own.post_copy.value_or(policy.post_copy)) &&
+                         level_ >= kSecondLevel;
+  if (!spec.copy_images.empty()) spec.allow_post_copy = false;
   spec.rate_mib = routes_.rate(job_of(entry), entry.request.spec.rate_mib, load());
   migrator_.begin(assignment, spec, std::min(entry.deadline, turn.now.at + entry.request.patience));
   emit(MigrationEvent::Kind::began, entry, "", turn);

@@ -8,6 +8,7 @@
 #include "libha/core/guests/board_queries.hpp"
 #include "libha/core/guests/guest_orders.hpp"
 #include "libha/core/guests/maintenance_rules.hpp"
+#include "libha/core/model/local_disks.hpp"
 
 namespace wardom::core {
 namespace {
@@ -34,6 +35,7 @@ void Migrator::begin(const Assignment& assignment, const MigrationSpec& spec, In
   auto* own = table_.change(assignment.guest);
   own->hand_over = HandOver{assignment.target, assignment.generation};
   if (spec.method == MigrationMethod::post_copy) own->hand_over->post_copy = PostCopy::committed;
+  offer_disks(*own, spec.copy_images, table_.self());
   record_home(board_, table_, *own);
   migrations_[assignment.guest] = {Request{assignment.target, spec}, deadline, {}, Offering{}};
 }
@@ -113,6 +115,7 @@ void Migrator::send_if_ready(const GuestEntry& own, Migration& migration, Turn& 
   const bool ready = there != nullptr && there->entry->phase == GuestPhase::claimed_incoming &&
                      there->entry->hand_over && there->entry->hand_over->done;
   if (!ready || is_committed(*there->entry) != is_committed(own)) return;
+  if (there->entry->local_disks != own.local_disks) return;
   auto& act = order_act(Act::migrate, own, turn);
   act.to = to;
   if (migration.request) act.migration = migration.request->spec;
@@ -260,6 +263,7 @@ Migrator::Outcome Migrator::yield_sent(GuestId guest, Turn& turn) {
   changed->wanted = Wanted::running;
   mark_yielded(*changed, "handed over live to " + host_text(hand_over.other), turn.now.wall);
   changed->hand_over = HandOver{hand_over.other, hand_over.generation, true, hand_over.post_copy};
+  hand_disks_over(*changed, hand_over.other);
   auto& migration = migrations_.at(guest);
   migration.step = Sent{};
   migration.stalls_at.reset();

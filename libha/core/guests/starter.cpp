@@ -8,6 +8,7 @@
 #include "libha/core/guests/board_queries.hpp"
 #include "libha/core/guests/guest_orders.hpp"
 #include "libha/core/guests/start_problems.hpp"
+#include "libha/core/model/local_disks.hpp"
 
 namespace wardom::core {
 namespace {
@@ -265,6 +266,14 @@ void Starter::check(GuestId guest, PendingStart& pending, Turn& turn) {
   if (pending.reclaims && record != nullptr && record->host != table_.self() &&
       record->entry->xml != table_.find(guest)->xml)
     return withdraw_protection(guest, host_text(record->host) + " has a newer definition", turn);
+  if (cause != Cause::migrate) writer_.refresh_local_disks(guest);
+  if (const auto* claim = table_.find(guest); claim != nullptr && cause != Cause::migrate) {
+    // One that is off may be held anywhere: the hook keeps it from starting.
+    const auto no = disks_elsewhere(*claim, table_.self());
+    if (!no.empty() && cold) return refuse(guest, pending, no, turn);
+    if (!no.empty() && claim->wanted == Wanted::running)
+      return withdraw_protection(guest, no, turn);
+  }
   if (protect) {
     hold(guest, turn);
     if (const auto* seen = guests_.find(guest)) recorder_.record_state(*seen, turn);
@@ -440,7 +449,8 @@ void Starter::await_arrival(GuestId guest, PendingStart& pending, Turn& turn) {
         }
         pending.step = arriving;
       }
-      if (!own->hand_over->done && !std::get<Arriving>(pending.step).defining) {
+      if (!own->hand_over->done && !std::get<Arriving>(pending.step).defining &&
+          (pending.has_images || !copies_disks(*own))) {
         auto& ready = *table_.change(guest)->hand_over;
         ready.done = true;  // the source may send
         if (offer.committed()) ready.post_copy = PostCopy::committed;
@@ -483,6 +493,13 @@ bool Starter::on_define_done(const ActDone& done, Turn& turn) {
   arriving->defining.reset();
   if (!done.ok) refuse(done.guest, found->second, "libvirt: " + done.error, turn);
   return true;
+}
+
+void Starter::on_images(const ImagesCreated& created, Turn& turn) {
+  const auto found = starts_.find(created.guest);
+  if (found == starts_.end() || found->second.assignment.generation != created.generation) return;
+  found->second.has_images = created.error.empty();
+  if (!created.error.empty()) cancel(created.guest, created.error, turn);
 }
 
 // If the guest runs, the earlier daemon has resumed it, or a person has.
@@ -534,6 +551,9 @@ StartAnswer Starter::may_arrive(GuestId guest, const std::string& name) const {
   if (arriving == nullptr || arriving->defining || !table_.settled())
     return {false, true,
             name + " is protected, and nothing has assigned its migration to this host"};
+  if (const auto* own = table_.find(guest);
+      own != nullptr && copies_disks(*own) && !starts_.at(guest).has_images)
+    return {false, true, "the images of " + name + " are not created here yet"};
   if (arriving->begun)
     return {false, true, name + " has begun to arrive here before: it is handed over anew"};
   return {true, true, ""};

@@ -59,6 +59,7 @@ class Starter {
   bool on_define_done(const ActDone& done, Turn& turn);
   // For any answer of libvirt that may belong to a kill or an abort.
   void on_cancel_done(const ActDone& done, Turn& turn);
+  void on_images(const ImagesCreated& created, Turn& turn);
   void on_hook(const HookAllowed& allowed, Instant now);
   void on_libvirt_back(Instant now);
   void on_libvirt_disconnected(Instant now);
@@ -143,7 +144,8 @@ class Starter {
     std::optional<Generation> reclaims{};
     // Of a cold start; none for a guest that already ran, or that arrives by migration.
     std::optional<StartWatch> watch{};
-    bool was_off{false};  // on purpose, before an operator's start: a refusal leaves it so
+    bool was_off{false};     // on purpose, before an operator's start: a refusal leaves it so
+    bool has_images{false};  // created here, for an arrival whose disks are copied
   };
 
   template <class State>

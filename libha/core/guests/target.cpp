@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "libha/core/base/host_text.hpp"
+#include "libha/core/guests/board_queries.hpp"
 #include "libha/core/model/needs.hpp"
 
 namespace wardom::core {
@@ -229,6 +230,15 @@ void Target::on_please(const PleaseAssign& please, Turn& turn) {
 
 std::optional<Instant> Target::killed(GuestId guest) const {
   return starter_.contains(guest) ? std::nullopt : kill_list_.killed_at(guest);
+}
+
+CopyFate Target::copy_fate(GuestId guest, Generation claimed_by) const {
+  const auto* facts = table_.loaded() ? find_guest_facts(table_.board(), guest) : nullptr;
+  const auto* record = facts == nullptr ? nullptr : facts->record();
+  if (record == nullptr) return CopyFate::open;
+  const auto* own = table_.find(guest);
+  if (own != nullptr && !table_.is_mine(*own)) own = nullptr;  // it ended with an earlier boot
+  return core::copy_fate(record->entry, own, table_.self(), claimed_by);
 }
 
 bool Target::busy() const {

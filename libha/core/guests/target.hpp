@@ -32,6 +32,7 @@
 #include "libha/core/guests/stopper.hpp"
 #include "libha/core/lock/lock.hpp"
 #include "libha/core/model/board.hpp"
+#include "libha/core/model/local_disks.hpp"
 #include "libha/core/model/local_guest.hpp"
 #include "libha/core/model/problem.hpp"
 #include "libha/core/model/target_settings.hpp"
@@ -69,6 +70,7 @@ class Target {
   void on_offers(const HostOffers& offers) { table_.on_offers(offers); }
   void on_missing(const HostMisses& misses) { table_.on_missing(misses); }
   void on_up(const GuestUp& up) { recorder_.record_up(up); }
+  void on_images(const ImagesCreated& created, Turn& turn) { starter_.on_images(created, turn); }
 
   // From operators, Pacemaker and other hosts.
   void on_operator(const OperatorAsk& ask, Turn& turn) { commands_.on_command(ask, turn); }
@@ -127,6 +129,7 @@ class Target {
   // When the keeper may last have killed the guest, so that its writes may be in flight. nullopt:
   // it has not, the guest was off before, or its start follows an assignment, which has waited.
   std::optional<Instant> killed(GuestId guest) const;
+  CopyFate copy_fate(GuestId guest, Generation claimed_by) const;
   // A claim, a read or a write is in progress.
   bool busy() const;
   // Busy, or a guest is being stopped or sent away.

@@ -471,6 +471,7 @@ void Member::take(const GuestDefinition& definition, Turn& turn) {
 void Member::take(const HostOffers& offers, Turn&) { target_->on_offers(offers); }
 void Member::take(const HostMisses& misses, Turn&) { target_->on_missing(misses); }
 void Member::take(const GuestUp& up, Turn&) { target_->on_up(up); }
+void Member::take(const ImagesCreated& created, Turn& turn) { target_->on_images(created, turn); }
 void Member::take(const ActDone& done, Turn& turn) { target_->on_done(done, turn); }
 void Member::take(const HookAllowed& allowed, Turn& turn) { target_->on_hook(allowed, turn); }
 
@@ -635,6 +636,16 @@ std::optional<GuestView> Member::guest_called(const std::string& guest) const {
 std::vector<GuestId> Member::protected_guests() const { return protected_guest_ids(board_); }
 std::set<std::string> Member::needs() const { return needs_of_guests(board_); }
 const HostTable& Member::own_table() const { return target_->table(); }
+std::vector<GuestId> Member::guests_with_local_disks() const {
+  std::vector<GuestId> found;
+  for (const auto& [guest, facts] : board_.guests())
+    if (const auto* newest = facts.newest(); newest != nullptr && copies_disks(*newest->entry))
+      found.push_back(guest);
+  return found;
+}
+CopyFate Member::copy_fate(GuestId guest, Generation claimed_by) const {
+  return target_->copy_fate(guest, claimed_by);
+}
 const GuestSeen* Member::seen_here(GuestId guest) const { return target_->seen(guest); }
 const std::map<GuestId, GuestSeen>& Member::all_seen_here() const { return target_->all_seen(); }
 

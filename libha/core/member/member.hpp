@@ -20,6 +20,7 @@
 #include "libha/core/member/member_settings.hpp"
 #include "libha/core/member/member_views.hpp"
 #include "libha/core/model/board.hpp"
+#include "libha/core/model/local_disks.hpp"
 #include "libha/core/model/local_guest.hpp"
 #include "libha/core/model/problem.hpp"
 #include "libha/core/model/turn.hpp"
@@ -135,6 +136,9 @@ class Member {
   std::set<std::string> needs() const;
   // What this host records of its own guests on the volume, or is about to.
   const HostTable& own_table() const;
+  std::vector<GuestId> guests_with_local_disks() const;
+  // Of the images that this host created for its claim by that generation.
+  CopyFate copy_fate(GuestId guest, Generation claimed_by) const;
   // The migrations that are asked of this host: those in progress, then the others in their order.
   std::vector<QueuedMigration> migration_queue(Instant now) const;
   // libvirt's last report of a guest on this host; nullptr: it knows none.
@@ -179,6 +183,7 @@ class Member {
   void take(const HostOffers& offers, Turn& turn);
   void take(const HostMisses& misses, Turn& turn);
   void take(const GuestUp& up, Turn& turn);
+  void take(const ImagesCreated& created, Turn& turn);
   void take(const ActDone& done, Turn& turn);
   void take(const HookAllowed& allowed, Turn& turn);
   void take(const Protect& protect, Turn& turn);

@@ -233,6 +233,13 @@ struct GuestUp {
   Generation generation;
 };
 
+// This host has created the images for an incoming guest that it claims by that generation.
+struct ImagesCreated {
+  GuestId guest;
+  Generation generation;
+  std::string error;  // not empty: it could not
+};
+
 // What Pacemaker wants of this host with a guest that it manages (ocf:wardom:Guest). Answered once
 // the outcome stands on the volume; as failed when `patience` is over, and then nothing is taken
 // back: the next word about that guest says what is to become of it.
@@ -364,7 +371,7 @@ using Input =
                  StopGuest, GuestCommand, MigrateGuest, CancelMigration, MigrationConditions,
                  HookAllowed, PleaseAssign, Load, OperatorAsk,
                  OperatorAnswer, DeviceSet, DeviceLost, RingFormed, VoteTaken, MachineStops,
-                 BmcIdentified, OutletAnswer,
+                 BmcIdentified, OutletAnswer, ImagesCreated,
                  HypervisorSilent, PostCopyAdvanced, Leaving>;
 
 // ---- orders -------------------------------------------------------------------------------------

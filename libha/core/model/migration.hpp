@@ -75,6 +75,20 @@ struct MigrationPolicy {
   Duration verify_timeout{std::chrono::seconds{60}};
 };
 
+// What a Pacemaker resource says in the place of wardom.toml. Nothing here turns encryption off.
+struct MigrationOverrides {
+  std::string uri{};           // of the target's libvirtd
+  std::string data_uri{};      // tcp://HOST[:PORT], where QEMU sends to
+  std::uint16_t data_port{0};  // at the address of wardom.toml; 0: libvirt chooses
+  bool encrypt{false};
+  std::string tls_name{};  // in the target's certificate
+  std::optional<bool> post_copy{};
+  bool auto_converge{false};
+  unsigned streams{0};
+  std::optional<MigrationCompression> compression{};
+  friend bool operator==(const MigrationOverrides&, const MigrationOverrides&) = default;
+};
+
 // Of one job. What a request leaves unset is filled from the guest's settings and the policy before
 // the job is ordered.
 struct MigrationSpec {
@@ -88,9 +102,10 @@ struct MigrationSpec {
   std::uint64_t rate_mib{0};              // at the job's begin; 0: no limit
   std::vector<std::string> copy_disks{};  // target names, such as "vdb", of disks to copy
   bool in_window{false};                  // not urgent: it begins only in a time window
-  std::vector<DiskImage> copy_images{};   // the same disks
+  std::vector<DiskImage> copy_images{};   // the disks of `copy_disks`
   // Of post-copy: no job is begun. One that has switched is resumed, any other is aborted.
   bool continues{false};
+  MigrationOverrides overrides{};
 };
 
 // A request makes one `queued`, then `began` for each attempt and `retrying` between two, and one

@@ -8,6 +8,7 @@
 #include <tuple>
 
 #include "libha/core/base/host_text.hpp"
+#include "libha/core/model/local_disks.hpp"
 #include "libha/core/placement/packing.hpp"
 
 namespace wardom::core {
@@ -37,6 +38,8 @@ bool lacks(const Candidate& host, const std::string& need) {
 
 // What the rules of a guest, and what it needs, say about a host, whoever else is there.
 std::optional<Rejection> barred(const Seeker& seeker, const Candidate& host) {
+  if (seeker.disks_on != kNoHost && seeker.disks_on != host.host)
+    return Rejection{host.host, Obstacle::disks};
   if (has(seeker.tried, host.host)) return Rejection{host.host, Obstacle::tried};
   if (has(seeker.rules.avoid, host.host)) return Rejection{host.host, Obstacle::avoided};
   for (std::size_t i = 0; i < seeker.rules.labels.size(); ++i)
@@ -86,7 +89,7 @@ struct Kind {
 struct SameKind {
   bool operator()(const Seeker* a, const Seeker* b) const {
     const auto fields = [](const Seeker& s) {
-      return std::tie(s.rules.avoid, s.rules.apart, s.rules.labels, s.tried, s.needs);
+      return std::tie(s.rules.avoid, s.rules.apart, s.rules.labels, s.tried, s.needs, s.disks_on);
     };
     return fields(*a) < fields(*b);
   }
@@ -297,6 +300,11 @@ std::string Planner::why_nowhere(const Turn& turn, const std::vector<Rejection>&
                   [](const Rejection& no) { return no.obstacle == Obstacle::suspended; }))
     return "its recovery is suspended: its definition is unsafe on other hosts; see `wardomctl "
            "status`";
+  if (std::all_of(rejected.begin(), rejected.end(),
+                  [](const Rejection& no) { return no.obstacle == Obstacle::disks; }))
+    return "its disks are on " + host_text(turn.seeker->disks_on) +
+           " alone; while it runs, `wardomctl guest migrate " + turn.seeker->name +
+           " --copy-storage` takes them along";
   std::string why = "needs " + std::to_string(turn.item.size) + " MiB";
   for (std::size_t i = 0; i < rejected.size() && i < kMostNamed; ++i)
     why += "; " + host_text(rejected[i].host) + " " + to_text(rejected[i], *turn.seeker);
@@ -394,7 +402,7 @@ void promise_memory(Candidate& host, const GuestEntry& entry) {
 
 Seeker seeker_of(const GuestEntry& entry, const GuestWishes& wishes) {
   return {entry.guest, entry.name, wishes.priority, entry.memory_kib, entry.vcpus, {}, {},
-          wishes.rules, entry.needs, kNoHost};
+          wishes.rules, entry.needs, kNoHost, disk_host(entry)};
 }
 
 std::string to_text(const Rejection& rejection, const Seeker& seeker) {
@@ -405,6 +413,7 @@ std::string to_text(const Rejection& rejection, const Seeker& seeker) {
     case Obstacle::need: return need::lack_text(seeker.needs[rejection.detail], seeker.name);
     case Obstacle::link_down: return "has no link on " + seeker.needs[rejection.detail];
     case Obstacle::suspended: return "is excluded: recovery is suspended";
+    case Obstacle::disks: return "does not have its disks";
     case Obstacle::huge_pages:
       return "has " + std::to_string(rejection.detail) + " MiB of free huge pages";
     case Obstacle::apart:

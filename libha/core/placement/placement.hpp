@@ -60,13 +60,14 @@ struct Seeker {
   GuestRules rules{};
   std::vector<std::string> needs{};  // GuestEntry
   HostId failed_on{};  // this host has it only for want of others
+  HostId disks_on{};   // no other host can start it (local_disks.hpp)
 };
 
 // `wishes`: the newest word on it, which may be newer than its record.
 Seeker seeker_of(const GuestEntry& entry, const GuestWishes& wishes);
 
 enum class Obstacle : std::uint8_t {
-  tried, avoided, label, need, apart, memory, suspended, link_down, huge_pages
+  tried, avoided, label, need, apart, memory, suspended, link_down, huge_pages, disks
 };
 
 // Why a host could not take a guest when that had its turn.

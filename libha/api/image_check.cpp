@@ -1,0 +1,56 @@
+#include "libha/api/image_check.hpp"
+
+#include <boost/json.hpp>
+#include <cstdint>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "libha/api/request_fields.hpp"
+#include "libha/core/base/exit_codes.hpp"
+
+namespace wardom::daemon {
+namespace {
+
+namespace json = boost::json;
+
+// nullopt: the request is malformed.
+std::optional<std::vector<DiskImage>> images_in(const json::object& request) {
+  const auto* list = request.if_contains("images");
+  if (list == nullptr || !list->is_array() || list->get_array().size() > kMaxCopiedDisks)
+    return std::nullopt;
+  std::vector<DiskImage> images;
+  for (const auto& one : list->get_array()) {
+    const auto* space = one.is_object() ? one.get_object().if_contains("space") : nullptr;
+    if (space == nullptr || !space->is_int64() || space->get_int64() < 0) return std::nullopt;
+    auto& image = images.emplace_back();
+    image.path = text_of(one.get_object(), "path");
+    image.space = static_cast<std::uint64_t>(space->get_int64());
+    if (!image.path.starts_with('/') || image.path.size() > kMaxDiskPathBytes) return std::nullopt;
+  }
+  return images;
+}
+
+}  // namespace
+
+json::object images_check_request(GuestId guest, const std::vector<DiskImage>& images) {
+  json::array list;
+  for (const auto& image : images)
+    list.push_back(json::object{{"path", image.path}, {"space", image.space}});
+  return {{"do", "images-check"}, {"guest", to_uuid(guest)}, {"images", std::move(list)}};
+}
+
+void check_images(DiskCopies& copies, const core::Member& member, const json::object& request,
+                  const control::Answer& answer) {
+  const auto guest = parse_bits(text_of(request, "guest"));
+  const auto images = images_in(request);
+  if (!guest || !images)
+    return answer(control::reply_error(
+        kUsage, "images-check: give a guest's UUID, and at most 32 images with path and space"));
+  copies.check(member, GuestId{*guest}, *images, [answer](const Result<void>& checked) {
+    answer(checked ? control::reply_with(json::object{{"done", true}})
+                   : control::reply_error(kRefused, checked.error().message));
+  });
+}
+
+}  // namespace wardom::daemon

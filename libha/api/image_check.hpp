@@ -1,0 +1,20 @@
+// The request "images-check", by which a migration's source asks its target whether it could create
+// the images of the disks to copy. It changes nothing.
+#pragma once
+
+#include <boost/json/object.hpp>
+#include <vector>
+
+#include "libha/control/control_server.hpp"
+#include "libha/core/member/member.hpp"
+#include "libha/core/model/records.hpp"
+#include "libha/probe/disk_copies.hpp"
+
+namespace wardom::daemon {
+
+boost::json::object images_check_request(GuestId guest, const std::vector<DiskImage>& images);
+
+void check_images(DiskCopies& copies, const core::Member& member,
+                  const boost::json::object& request, const control::Answer& answer);
+
+}  // namespace wardom::daemon

@@ -1,0 +1,94 @@
+#include "libha/core/model/local_disks.hpp"
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "libha/core/base/host_text.hpp"
+#include "libha/core/base/second_level.hpp"
+#include "libha/core/model/guest_life.hpp"
+
+namespace wardom::core {
+namespace {
+
+// A backing file need not stand in the XML, but it has to be waived.
+bool uses_image(const GuestEntry& entry, const DiskImage& image) {
+  return entry.xml.find(image.path + "'") != std::string::npos ||
+         entry.xml.find(image.path + '"') != std::string::npos ||
+         std::ranges::count(entry.waived, "file:" + image.path) != 0;
+}
+
+}  // namespace
+
+HostId disk_host(const GuestEntry& entry) {
+  const auto used = [&](const DiskImage& image) { return uses_image(entry, image); };
+  return std::ranges::any_of(entry.local_disks.images, used) ? entry.local_disks.host : kNoHost;
+}
+
+std::string disks_elsewhere(const GuestEntry& entry, HostId host) {
+  const HostId there = disk_host(entry);
+  if (there == kNoHost || there == host) return {};
+  return "its disks are on " + host_text(there) + ", and any copy on " + host_text(host) +
+         " is stale or incomplete";
+}
+
+std::string disks_forbid(const GuestEntry& own, const MigrationSpec& spec, Level level) {
+  if (spec.copy_images.empty())
+    return disk_host(own) == kNoHost ? ""
+                                     : "its disks are not shared; `wardomctl guest migrate " +
+                                           own.name + " --copy-storage` takes them along";
+  if (level < kSecondLevel)
+    return "copying storage needs format level 2, to which the domain rises once all hosts run "
+           "this release";
+  if (spec.method == MigrationMethod::post_copy)
+    return "storage is not copied by post-copy; use --mode pre-copy";
+  for (const auto& image : own.local_disks.images)
+    if (uses_image(own, image) &&
+        std::ranges::count(spec.copy_images, image.path, &DiskImage::path) == 0)
+      return image.path + " would stay behind; if it is a backing file now, run `virsh " +
+             "blockpull`; if the guest no longer uses it, `wardomctl guest protect` the guest " +
+             "again without waiving it";
+  return {};
+}
+
+void offer_disks(GuestEntry& own, const std::vector<DiskImage>& images, HostId self) {
+  auto& disks = own.local_disks;
+  if (images.empty() || disks.host != self) disks = {};
+  if (images.empty() || !own.hand_over) return;
+  if (disks.host == kNoHost) disks.since = own.generation;
+  disks.host = self;
+  disks.offered = own.hand_over->generation;
+  disks.images = images;
+}
+
+void hand_disks_over(GuestEntry& own, HostId to) {
+  if (!copies_disks(own)) return;
+  auto& disks = own.local_disks;
+  std::erase_if(disks.stale, [&](const StaleCopy& copy) { return copy.host == to; });
+  if (disks.stale.size() >= kMaxDomainHosts) {  // no older copy may be taken for abandoned
+    disks.since = disks.stale.front().generation;
+    disks.stale.erase(disks.stale.begin());
+  }
+  disks.stale.push_back({disks.host, own.generation});
+  disks.host = to;
+}
+
+CopyFate copy_fate(const GuestEntry* record, const GuestEntry* own, HostId self,
+                   Generation claimed_by) {
+  if (own != nullptr && own->generation == claimed_by && is_active(own->phase))
+    return own->phase == GuestPhase::holding ? CopyFate::kept : CopyFate::open;
+  if (record == nullptr) return CopyFate::open;
+  const auto& disks = record->local_disks;
+  const bool had_them = std::ranges::any_of(disks.stale, [&](const StaleCopy& copy) {
+    return copy.host == self && copy.generation >= claimed_by;
+  });
+  if (record->xml.empty() || disks.host == kNoHost || disks.host == self || had_them ||
+      disks.since >= claimed_by)
+    return CopyFate::kept;
+  // Until the source has withdrawn its offer it may yet yield, whatever this host has refused.
+  const bool offered = record->hand_over && record->hand_over->other == self &&
+                       record->hand_over->generation == claimed_by;
+  return offered || disks.offered < claimed_by ? CopyFate::open : CopyFate::abandoned;
+}
+
+}  // namespace wardom::core

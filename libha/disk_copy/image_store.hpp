@@ -1,0 +1,57 @@
+// At the target: the images that this host creates for incoming guests. Each is noted with its
+// inode and birth time, so that nothing else is ever removed in its place. Blocks; one thread at a
+// time.
+#pragma once
+
+#include <filesystem>
+#include <functional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "libha/core/base/ids.hpp"
+#include "libha/core/base/result.hpp"
+#include "libha/core/model/records.hpp"
+#include "libha/needs/site.hpp"
+
+namespace wardom::disk_copy {
+
+// The images for one claim of one guest.
+struct CopyId {
+  GuestId guest;
+  Generation generation;
+  friend auto operator<=>(const CopyId&, const CopyId&) = default;
+};
+
+class ImageStore {
+ public:
+  struct Files {
+    std::function<Result<void>(const DiskImage&)> create;
+    std::function<Result<void>(const std::string& path)> remove;
+  };
+  // `notes`: a folder of this store's own.
+  ImageStore(needs::Site site, std::filesystem::path notes, Files files)
+      : site_(std::move(site)), notes_(std::move(notes)), files_(std::move(files)) {}
+
+  // Those that are noted.
+  std::vector<CopyId> copies() const;
+  // Error: why the images cannot be created here, with the remedy. What `leaving` has is ignored.
+  Result<void> check(const std::vector<DiskImage>& images,
+                     const std::vector<CopyId>& leaving = {}) const;
+  // After an error, what it has created stays noted.
+  Result<void> create(const CopyId& copy, const std::vector<DiskImage>& images) const;
+  // Deletes those of its files that are still the ones created, then the note.
+  Result<void> remove(const CopyId& copy) const;
+  // Deletes only the note.
+  void keep(const CopyId& copy) const;
+
+ private:
+  std::filesystem::path note_of(const CopyId& copy) const;
+  std::vector<std::string> created_files(const CopyId& copy) const;
+
+  needs::Site site_;
+  std::filesystem::path notes_;
+  Files files_;
+};
+
+}  // namespace wardom::disk_copy

@@ -1,0 +1,25 @@
+// The top image of each of a guest's disks, as its XML has them. Pure; any thread.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "libha/core/base/result.hpp"
+
+namespace wardom::guestxml {
+
+struct DiskSource {
+  std::string target;  // such as "vdb"
+  std::string type;    // "file", "block", "volume", "network" and others
+  std::string source;  // a path, or POOL/VOLUME; empty: no medium, or on the network
+  std::string format;
+  bool writable{false};
+  bool shareable{false};
+  bool has_backing{false};
+  bool special{false};  // encrypted, transient, a slice of a file, or with a data file
+};
+
+Result<std::vector<DiskSource>> disk_sources(std::string_view xml);
+
+}  // namespace wardom::guestxml

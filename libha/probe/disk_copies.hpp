@@ -1,0 +1,68 @@
+// Connects the file work of migrations that copy storage (libha/disk_copy) to the daemon's loop,
+// whose thread makes every call and gets every answer. It creates the images of incoming guests,
+// removes those of failed attempts, and finds the stale ones that guests have left here.
+#pragma once
+
+#include <boost/asio/io_context.hpp>
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "libha/core/member/member.hpp"
+#include "libha/disk_copy/image_store.hpp"
+#include "libha/libvirt/job_lane.hpp"
+#include "libha/needs/site.hpp"
+
+namespace wardom::daemon {
+
+class DiskCopies {
+ public:
+  struct Outputs {
+    std::function<void(core::Input)> submit;
+    std::function<void(core::Note)> tell;
+  };
+  // `notes`: a folder of its own.
+  DiskCopies(boost::asio::io_context& io, needs::Site site, const std::filesystem::path& notes,
+             HostId self, Outputs outputs);
+  ~DiskCopies();
+  DiskCopies(const DiskCopies&) = delete;
+  DiskCopies& operator=(const DiskCopies&) = delete;
+  DiskCopies(DiskCopies&&) = delete;
+  DiskCopies& operator=(DiskCopies&&) = delete;
+
+  // As a target: whether they could be created now. Creates nothing.
+  void check(const core::Member& member, GuestId guest, const std::vector<DiskImage>& images,
+             const std::function<void(Result<void>)>& done);
+
+  void after_turn(const core::Member& member);
+  void every_second(const core::Member& member, Instant now);
+  void add_problems(const core::Member& member, std::vector<core::Problem>& problems) const;
+
+ private:
+  struct Mailbox;
+  template <class Value>
+  void run(libvirt::JobLane& lane, GuestId guest, std::function<Result<Value>()> work,
+           std::function<void(Result<Value>)> done);
+  void settle(const core::Member& member);
+  void find_stale(const core::Member& member);
+  bool is_stale_here(const GuestEntry& record, const core::Member& member) const;
+
+  const needs::Site site_;
+  const disk_copy::ImageStore store_;
+  const HostId self_;
+  Outputs outputs_;
+  std::shared_ptr<Mailbox> mailbox_;
+  std::shared_ptr<libvirt::JobLane> store_lane_;  // one at a time, in order
+  std::shared_ptr<libvirt::JobLane> stale_lane_;
+  std::set<disk_copy::CopyId> copies_;    // noted, or being created
+  std::set<disk_copy::CopyId> settling_;  // those of them that are being kept or removed
+  std::set<disk_copy::CopyId> failed_;    // whose removal has failed since the last round
+  std::map<GuestId, std::vector<std::string>> stale_;
+  Instant next_round_;
+};
+
+}  // namespace wardom::daemon
