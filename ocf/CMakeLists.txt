@@ -19,8 +19,8 @@ endfunction()
 
 wardom_agent(wardom-ocf-guest
   SOURCES guest_main.cpp agent.cpp answer.cpp guest_agent.cpp guest_metadata.cpp
-          guest_note.cpp metadata.cpp
-  DEPENDS control_client guestxml proc)
+          guest_migration.cpp guest_note.cpp metadata.cpp
+  DEPENDS control_client guestxml proc resource_migration)
 wardom_agent(wardom-ocf-hostguard
   SOURCES hostguard_main.cpp agent.cpp answer.cpp hostguard_agent.cpp
           hostguard_metadata.cpp metadata.cpp supervisor.cpp

@@ -11,6 +11,8 @@
 #include <cstdlib>
 #include <string_view>
 
+#include "libha/core/base/ocf_boolean.hpp"
+
 namespace wardom::ocf {
 namespace {
 
@@ -60,12 +62,7 @@ std::optional<std::string> parameter(const char* name) {
 
 std::optional<bool> flag(const char* name, bool otherwise) {
   const auto text = parameter(name);
-  if (!text) return otherwise;
-  for (const std::string_view yes : {"1", "true", "yes", "y", "on", "True", "TRUE", "YES", "ON"})
-    if (*text == yes) return true;
-  for (const std::string_view no : {"0", "false", "no", "n", "off", "False", "FALSE", "NO", "OFF"})
-    if (*text == no) return false;
-  return std::nullopt;
+  return text ? ocf_boolean(*text) : otherwise;
 }
 
 bool validates_parameters_only(const Call& call) {

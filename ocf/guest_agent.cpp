@@ -17,7 +17,9 @@
 #include "libha/guestxml/guest_xml.hpp"
 #include "libha/proc/child.hpp"
 #include "libha/proc/process.hpp"
+#include "libha/resource_migration/overrides_json.hpp"
 #include "ocf/answer.hpp"
+#include "ocf/guest_migration.hpp"
 #include "ocf/guest_note.hpp"
 
 namespace wardom::ocf {
@@ -38,6 +40,8 @@ constexpr milliseconds kKillReserve{20000};
 constexpr milliseconds kLongestShutdown = std::chrono::hours{1};
 // Of a migrate_to's time, for calling back what did not arrive in time.
 constexpr milliseconds kCallBackReserve{7000};
+// The longest that wardomd keeps a request open, whatever migrate_to's timeout.
+constexpr milliseconds kLongestMigrationWait = std::chrono::hours{1};
 constexpr milliseconds kLookAgain{200};
 constexpr std::size_t kUuidLength = 36;
 
@@ -437,6 +441,9 @@ int migrate_to(const Call& call, const Named& named) {
       arrival_attribute(call, {"--update", named.uuid, "--private", "--node", *target}).code != 0)
     return fail(failed, "not migrated to " + *target + ": attrd_updater cannot tell it which "
                         "guest comes; give the resource guest= beside config=");
+  const auto how = migration_to(*target);
+  // Without on-fail=block a failure would have the guest stopped, for a typing error.
+  for (const auto& fault : how.faults) std::fprintf(stderr, "ignored: %s\n", fault.c_str());
   const auto reserve = std::min(kCallBackReserve, call.timeout / 4);
   bool asked = false;
   std::string why = "there was no time to ask wardomd";
@@ -450,11 +457,13 @@ int migrate_to(const Call& call, const Named& named) {
       if (!owner.empty() && owner != text_in(*shown, "host") && is_on(*shown, owner))
         return success;
     } else {
-      const json::object request{{"do", "guest-migrate"},
-                                 {"guest", named.guest},
-                                 {"to", *target},
-                                 {"to_node", true},
-                                 {"patience_ms", (call.left() - reserve).count()}};
+      const auto time = call.left() - reserve;
+      json::object request{{"do", "guest-migrate"},
+                           {"guest", named.guest},
+                           {"to", *target},
+                           {"to_node", true},
+                           {"patience_ms", std::min(time, kLongestMigrationWait).count()}};
+      resource::put_migration(how, request);
       const auto answer = ask(request, call.left());
       if (answer.heard == Heard::answer && answer.exit_code == 0) return success;
       why = answer.error;
@@ -519,7 +528,7 @@ int run_guest(const Call& call) {
   if (call.action == "monitor") return monitor(call, named);
   if (call.action == "migrate_to") return migrate_to(call, named);
   if (call.action == "migrate_from") return migrate_from(call, named);
-  if (call.action == "validate-all") return success;
+  if (call.action == "validate-all") return validate_migration();
   if (call.action == "reload-agent") return success;  // read anew with each call
   return fail(unimplemented, "no such action: " + call.action);
 }

@@ -30,6 +30,54 @@ constexpr Parameter kParameters[] = {
     {"waive", R"(reloadable="1")", "string", nullptr, "Host-local things that are accepted",
      "Things of one host that the guest's XML names, and that exist on all hosts all the same, as "
      "`wardomctl guest protect` prints them, separated by spaces."},
+    {"migration_mode", R"(reloadable="1")", "string", "auto",
+     "How it migrates",
+     "auto, pre-copy or post-copy, as with `wardomctl guest migrate --mode`."},
+    {"max_pause", R"(reloadable="1")", "string", nullptr,
+     "Pause budget of a migration",
+     "The longest pause that a migration may aim for: 10ms to 60s. Default: migration_downtime, "
+     "the guest's own setting, or wardom.toml."},
+    {"post_copy", R"(reloadable="1")", "boolean", nullptr,
+     "Allow post-copy",
+     "Whether it may migrate by post-copy, during which the death of either host ends it. Default:"
+     " the guest's own setting, or wardom.toml."},
+    {"copy_storage", R"(reloadable="1")", "boolean", "false",
+     "Copy disks that are not shared",
+     "Whether a migration copies the disks that are not shared. The guest then starts only on the "
+     "host that has the newest copy."},
+    {"migration_transport", R"(reloadable="1")", "string", nullptr,
+     "Transport to the target's libvirtd",
+     "As for VirtualDomain: tls, tcp, ssh, libssh or libssh2. Default: migration.uri of "
+     "wardom.toml, or tls if migration_user or migration_network_suffix is set."},
+    {"migration_user", R"(reloadable="1")", "string", nullptr,
+     "User on the target",
+     "As for VirtualDomain: the user in the URI of the target's libvirtd."},
+    {"migration_downtime", R"(reloadable="1")", "integer", "0",
+     "Pause budget in milliseconds",
+     "As for VirtualDomain: the longest pause that a migration may aim for, in milliseconds. 0: "
+     "not set."},
+    {"migration_speed", R"(reloadable="1")", "integer", "0",
+     "Rate limit in MiB/s",
+     "As for VirtualDomain: the migration's rate limit in MiB/s, within the budgets of "
+     "wardom.toml. 0: not set."},
+    {"migration_network_suffix", R"(reloadable="1")", "string", nullptr,
+     "Suffix of names on the migration network",
+     "As for VirtualDomain: added to the target node's name, before its first dot, both for its "
+     "libvirtd and for the guest's memory."},
+    {"migrateport", R"(reloadable="1")", "integer", nullptr,
+     "Port for the guest's memory",
+     "As for VirtualDomain: the target's TCP port for the guest's memory. Default: libvirt "
+     "chooses."},
+    {"migrateuri", R"(reloadable="1")", "string", nullptr,
+     "URI for the guest's memory",
+     "As for VirtualDomain: tcp://HOST[:PORT], with %n for the target node."},
+    {"remoteuri", R"(reloadable="1")", "string", nullptr,
+     "URI of the target's libvirtd",
+     "As for VirtualDomain: qemu+TRANSPORT://%n/system, with %n for the target node."},
+    {"migrate_options", R"(reloadable="1")", "string", nullptr,
+     "Options of virsh migrate",
+     "As for VirtualDomain, as far as they are safe and Wardom has a counterpart; see "
+     "ocf_wardom_Guest(7). None of them turns encryption off."},
     {"socket", R"(reloadable="1")", "string", "/run/wardom/wardomd.sock", "wardomd's socket",
      "Control socket of the local wardomd."},
 };

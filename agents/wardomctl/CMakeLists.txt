@@ -24,7 +24,7 @@ target_include_directories(wardomctl PRIVATE ${root})
 target_compile_definitions(wardomctl PRIVATE WARDOM_VERSION="${PROJECT_VERSION}")
 target_link_libraries(wardomctl PRIVATE wardom_config wardom_control_client wardom_corosync_conf wardom_disk
                       wardom_json wardom_needs wardom_proc wardom_text wardom_volume_admin wardom_watchdog CLI11::CLI11 pugixml::pugixml)
-target_link_libraries(wardomctl PRIVATE wardom_guestxml wardom_pacemaker)
+target_link_libraries(wardomctl PRIVATE wardom_guestxml wardom_pacemaker wardom_resource_migration)
 
 # What the import and the doctor judge by; tests link it too.
 add_library(wardom_checks STATIC cib.cpp cib_limits.cpp import_checks.cpp doctor/bmcs.cpp

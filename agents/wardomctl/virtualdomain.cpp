@@ -7,7 +7,9 @@
 #include <string_view>
 
 #include "agents/wardomctl/cib.hpp"
+#include "libha/core/base/ocf_boolean.hpp"
 #include "libha/pacemaker/values.hpp"
+#include "libha/resource_migration/parameters.hpp"
 
 namespace wardom::ctl {
 namespace {
@@ -20,13 +22,6 @@ using Names = std::vector<std::string>;
 bool is_one_of(std::string_view word, std::initializer_list<const char*> words) {
   return std::any_of(words.begin(), words.end(), [&](const char* one) { return word == one; });
 }
-// As ocf/agent.cpp takes them.
-bool is_yes(std::string_view value) {
-  return is_one_of(value, {"1", "true", "yes", "y", "on", "True", "TRUE", "YES", "ON"});
-}
-bool is_no(std::string_view value) {
-  return is_one_of(value, {"0", "false", "no", "n", "off", "False", "FALSE", "NO", "OFF"});
-}
 
 // What VirtualDomain does when it is told to, and Guest never does: told not to, it is as Guest.
 bool guest_never_does(std::string_view name) {
@@ -37,10 +32,8 @@ bool guest_never_does(std::string_view name) {
                           "stateless"});
 }
 
-// How VirtualDomain sends a guest. Of Wardom's guests that is said once, for all.
 bool says_how_to_migrate(std::string_view name) {
-  return is_one_of(name, {"migration_transport", "migration_user", "migration_speed",
-                          "migration_network_suffix", "migrateuri", "remoteuri"});
+  return std::ranges::count(resource::kMigrationParameters, name) != 0;
 }
 
 bool is_virtualdomain(const pugi::xml_node& node) {
@@ -248,7 +241,7 @@ class Importer {
   void judge(const CibParameter& parameter, ImportedResource& one,
              std::vector<CibParameter>& out) const {
     const auto& [pair, name, value, shared] = parameter;
-    const bool unsaid = value.empty() || (guest_never_does(name) && is_no(value));
+    const bool unsaid = value.empty() || (guest_never_does(name) && ocf_boolean(value) == false);
     if (dropped_.count(name) > 0 || unsaid) {
       if (shared) {
         one.reasons.push_back(parameter.text() + " is left out, but other resources refer to it "
@@ -261,14 +254,14 @@ class Importer {
     }
     if (name == "config") return;
     if (name == "hypervisor" && value == kUri) return;
-    if (name == "force_stop" && (is_yes(value) || is_no(value))) return;
+    if (name == "force_stop" && ocf_boolean(value).has_value()) return;
     if (name == "hypervisor")
       one.reasons.push_back(parameter.text() + ": Wardom's guests are those of " + kUri);
     else if (name == "force_stop")
       one.reasons.push_back(parameter.text() + ": is neither yes nor no");
     else if (says_how_to_migrate(name))
-      one.reasons.push_back(parameter.text() + ": how guests migrate is [migration] in "
-                            "wardom.toml, for all of them; once it is there, say --drop " + name);
+      for (const auto& fault : resource::read_migration({{name, unescaped(value)}}, "node").faults)
+        one.reasons.push_back(fault + "; correct it, or say --drop " + name);
     else
       one.reasons.push_back(parameter.text() + ": Guest has no such parameter; where it can do "
                             "without, say --drop " + name);

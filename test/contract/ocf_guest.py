@@ -368,6 +368,90 @@ class Guest(AgentTest, MetadataTests):
         self.assertEqual(self.migrate_to(timeout_ms=8000), SUCCESS, self.said)
         self.assertTrue(3000 < self.daemon.asked("guest-migrate")[1]["patience_ms"] <= 4000)
 
+    def migration_asked(self, **parameters):
+        """What the parameters add to the request."""
+        self.assertEqual(self.run_agent("validate-all", guest="g1", **parameters), SUCCESS,
+                         self.said)
+        self.assertEqual(self.run_agent("migrate_to", guest="g1", **parameters,
+                                        CRM_meta_migrate_target="n2.example.org"), SUCCESS)
+        return {key: value for key, value in self.daemon.asked("guest-migrate")[-1].items()
+                if key not in ("version", "do", "guest", "to", "to_node", "patience_ms", "by")}
+
+    def test_migrate_to_passes_its_own_parameters_on(self):
+        self.serve(lambda request: {"ok": True, "result": {"done": True}})
+        self.assertEqual(self.migration_asked(migration_speed="0", migration_downtime="0"), {})
+        self.assertEqual(
+            self.migration_asked(migration_mode="pre-copy", max_pause="2s", post_copy="no",
+                                 copy_storage="true", migration_downtime="50",
+                                 migrate_options="--postcopy"),
+            {"mode": "pre-copy", "max_pause_ms": 2000, "copy_storage": True,
+             "overrides": {"post_copy": False}})
+
+    def test_migrate_to_means_by_its_parameters_what_virtualdomain_does(self):
+        self.serve(lambda request: {"ok": True, "result": {"done": True}})
+        self.assertEqual(self.migration_asked(migration_downtime="250", migration_speed="80"),
+                         {"max_pause_ms": 250, "bandwidth_mib": 80})
+        for parameters, overrides in (
+                ({"migration_transport": "ssh", "migration_user": "virt"},
+                 {"uri": "qemu+ssh://virt@n2.example.org/system"}),
+                ({"migration_network_suffix": "-mig", "migrateport": "49200"},
+                 {"uri": "qemu://n2-mig.example.org/system",
+                  "data_uri": "tcp://n2-mig.example.org:49200"}),
+                ({"migrateport": "49200"}, {"data_port": 49200}),
+                ({"remoteuri": "qemu+ssh://%n:22/system?keyfile=/k", "migration_user": "virt"},
+                 {"uri": "qemu+ssh://n2.example.org:22/system?keyfile=/k"}),
+                ({"migrateuri": "tcp:%n:", "migrate_options": "--migrateuri=tcp://other"},
+                 {"data_uri": "tcp://n2.example.org"}),
+                ({"migrate_options": "--live --p2p --tls --tls-destination %n --auto-converge "
+                                     "--parallel-connections=4 --parallel --compressed "
+                                     "--timeout 5 --timeout-postcopy --migrateuri tcp://%n:1"},
+                 {"encrypt": True, "tls_name": "n2.example.org", "auto_converge": True,
+                  "streams": 4, "compression": "xbzrle", "post_copy": True,
+                  "data_uri": "tcp://n2.example.org:1"})):
+            self.assertEqual(self.migration_asked(**parameters), {"overrides": overrides})
+        self.assertEqual(self.migration_asked(migrate_options="--copy-storage-all --bandwidth 9"),
+                         {"copy_storage": True, "bandwidth_mib": 9})
+
+    def test_faulty_migration_parameters_fail_validation_and_nothing_else(self):
+        self.serve(lambda request: here("running"))
+        for name, value, reason in (
+                ("migrate_options", "--unsafe", "--unsafe: may corrupt"),
+                ("migrate_options", "--tunnelled", "tls-setup"),
+                ("migrate_options", "--migrate-disks vda", "could name a shared disk"),
+                ("migrate_options", "--timeout 5", "would pause the guest"),
+                ("migrate_options", "--frobnicate", "--frobnicate: is not known"),
+                ("migrate_options", "--parallel-connections 99", "up to 16"),
+                ("migration_transport", "ext", "none of tls, tcp"),
+                ("migration_user", "-oProxyCommand", "give qemu+TRANSPORT"),
+                ("migration_network_suffix", "/x", "letters, digits"),
+                ("migration_speed", "fast", "in MiB/s"),
+                ("migration_downtime", "-1", "in ms"),
+                ("migrateport", "65536", "up to 65535"),
+                ("migrateuri", "rdma://%n", "only TCP can be encrypted"),
+                ("remoteuri", "qemu+tls://n2/system", "has no %n"),
+                ("remoteuri", "qemu+tls://%n/system?no_verify=1", '"no_verify" is unsafe'),
+                ("remoteuri", "qemu+ssh://%n/session", "/system"),
+                ("migration_mode", "hybrid", "give auto"),
+                ("max_pause", "5ms", "10ms to 60s"),
+                ("copy_storage", "perhaps", "neither yes nor no")):
+            with self.subTest(f"{name}={value}"):
+                self.assertEqual(self.run_agent("validate-all", guest="g1", **{name: value}),
+                                 CONFIGURED)
+                self.assertIn(reason, self.said)
+                self.assertEqual(self.migrate_to(**{name: value}), SUCCESS)
+                self.assertIn(f"ignored: {name}", self.said)
+                self.assertFalse({"overrides", "mode", "max_pause_ms", "copy_storage",
+                                  "bandwidth_mib"} & set(self.daemon.asked("guest-migrate")[-1]))
+        for action in ("start", "monitor"):
+            self.assertEqual(self.run_agent(action, guest="g1", migrate_options="--unsafe"), SUCCESS)
+        self.assertEqual(self.run_agent("validate-all", guest="g1", migration_mode="post-copy",
+                                        copy_storage="true"), CONFIGURED)
+
+    def test_migrate_to_with_a_very_long_timeout_asks_for_what_wardomd_takes(self):
+        self.serve(lambda request: {"ok": True, "result": {"done": True}})
+        self.assertEqual(self.migrate_to(timeout_ms=7200000), SUCCESS, self.said)
+        self.assertEqual(self.daemon.asked("guest-migrate")[0]["patience_ms"], 3600000)
+
     def test_migrate_to_that_is_refused_says_why(self):
         said = {}
         self.serve(lambda request: no(said["code"], "n2 is storage-lost, so g1 stays here"))

@@ -187,6 +187,25 @@ class GuestResources(ScenarioCase):
         eventually(f"Pacemaker has found g1 again on {target}", lambda: "blocked" not in
                    self.explain() and self.located("g1", target) == target, LIMIT_S, self.explain)
 
+    @slow
+    def test_moved_live_by_its_own_parameters(self) -> None:
+        """They reach libvirt: the memory goes to the port that the resource names."""
+        first = self.manage("g1", live=True)
+        target = self.cluster.others(first)[0]
+        for name, value in (("migrateport", "49333"), ("migration_speed", "1"),
+                            ("migration_downtime", "400"), ("migrate_options", "--p2p --unsafe")):
+            self.cluster.must(first, "crm_resource", "--resource", "vm-g1", "--set-parameter", name,
+                              "--parameter-value", value)
+        self.cluster.must(first, "crm_resource", "--wait", "--timeout", "60")
+        self.cluster.must(target, "crm_resource", "--resource", "vm-g1", "--move", "--node", target)
+        self.await_on("g1", target)
+        self.cluster.must(target, "crm_resource", "--wait", "--timeout", "60")
+        self.assertEqual(self.cluster.truth()["g1"]["boot"], self.before["g1"]["boot"])
+        self.assertNotIn("fail-count", self.explain())
+        self.assertRegex(self.cluster.must(target, "ss", "-tan"), r":49333\b")
+        record = self.cluster.ctl(first, "migration", "show", "g1")
+        self.assertEqual((record["cause"], record["to"]), ("pacemaker", target))
+
     def test_moved_live_to_a_host_without_its_file(self) -> None:
         """It is watched there, and in the end stopped: a stop that fails would cost the host."""
         self.cluster.must("n1", "cp", GUEST_XML.format("g1"), "/tmp/only-here.xml")

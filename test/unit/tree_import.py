@@ -143,9 +143,10 @@ class Import(unittest.TestCase):
 
     def test_refuses_what_guest_cannot_do(self):
         for name, value, reason in (
-                ("migration_transport", "ssh", "[migration] in wardom.toml, for all of them; once "
-                                               "it is there, say --drop migration_transport"),
-                ("migrateport", "49200", "no such parameter"),
+                ("migration_transport", "ext", "none of tls, tcp, ssh, libssh and libssh2; correct "
+                                               "it, or say --drop migration_transport"),
+                ("migrateport", "high", "give a number up to 65535"),
+                ("migrate_options", "--live --unsafe", "--unsafe: may corrupt the guest's disks"),
                 ("snapshot", "/var/snap", "snapshot=/var/snap: Guest has no such parameter"),
                 ("autoset_utilization_cpu", "true", "autoset_utilization_cpu=true: Guest has no"),
                 ("monitor_scripts", "/usr/bin/look", "--drop monitor_scripts"),
@@ -158,8 +159,16 @@ class Import(unittest.TestCase):
                 self.refuses(cib(guest("web", **{name: value})), "web: stays ocf:heartbeat:Virtual",
                              reason)
 
+    def test_keeps_how_a_guest_migrates(self):
+        text = cib(guest("web", migration_transport="ssh", migration_user="virt",
+                         migration_downtime="200", migration_speed="100", migrateport="49200",
+                         migration_network_suffix="-mig", migrateuri="tcp://%n",
+                         remoteuri="qemu+ssh://%n/system?no_tty=1&amp;keyfile=/k",
+                         migrate_options="--p2p --auto-converge"))
+        self.assertEqual(self.converted(text), text.replace(VIRTUALDOMAIN, GUEST))
+
     def test_drops_what_it_is_told_to_drop(self):
-        text = cib(guest("web", migration_transport="ssh", migrateport="49200"))
+        text = cib(guest("web", migration_transport="ext", migrateport="49200"))
         after = self.converted(text, "--drop", "migration_transport", "--drop", "migrateport")
         self.assertEqual(after, cib(guest("web")).replace(VIRTUALDOMAIN, GUEST))
         self.run_it("--drop", "migrateport", "-", text=text, code=3)
