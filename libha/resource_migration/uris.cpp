@@ -58,6 +58,8 @@ std::string data_uri_fault(std::string_view uri) {
 }
 
 std::string host_name_fault(std::string_view name) {
+  constexpr std::size_t kMaxHostNameBytes = 253;
+  if (name.size() > kMaxHostNameBytes) return "is longer than a host's name can be";
   return is_made_of(name, ":._-") ? "" : "give letters, digits and . _ - only";
 }
 

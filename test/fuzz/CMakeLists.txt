@@ -15,7 +15,7 @@ add_library(fuzz_replay OBJECT replay_main.cpp)
 pkg_check_modules(FUZZ_ZSTD REQUIRED IMPORTED_TARGET libzstd)
 foreach(target ballot beat cell config decision envelope guest_list guest_xml hook_reply keeper_protocol
                corosync_conf inventory redfish ring_message slot superblock table time_window
-               migration_record qemu_conf volume_dump)
+               migration_record qemu_conf resource_migration volume_dump)
   add_executable(fuzz_${target} fuzz_${target}.cpp)
   target_link_libraries(fuzz_${target} PRIVATE wardom_wire)
   add_dependencies(fuzz_${target} fuzz_corpus)
@@ -35,6 +35,7 @@ target_link_libraries(fuzz_guest_xml PRIVATE wardom_guestxml)
 target_link_libraries(fuzz_hook_reply PRIVATE wardom_qemu_hook)
 target_link_libraries(fuzz_migration_record PRIVATE wardom_history)
 target_link_libraries(fuzz_qemu_conf PRIVATE wardom_tls)
+target_link_libraries(fuzz_resource_migration PRIVATE wardom_resource_migration)
 target_link_libraries(fuzz_redfish PRIVATE wardom_redfish)
 target_sources(fuzz_volume_dump PRIVATE ${CMAKE_SOURCE_DIR}/agents/wardomctl/volume_json.cpp)
 target_include_directories(fuzz_volume_dump PRIVATE ${CMAKE_BINARY_DIR}/layers/wardomctl
@@ -45,7 +46,7 @@ target_link_libraries(fuzz_volume_dump PRIVATE wardom_disk wardom_json)
 if(WARDOM_FUZZ)
   foreach(library wardom_core wardom_wire wardom_config wardom_disk wardom_guestxml
                   wardom_corosync_conf wardom_history wardom_input wardom_redfish wardom_split
-                  wardom_tls)
+                  wardom_resource_migration wardom_tls)
     target_compile_options(${library} PRIVATE -fsanitize=fuzzer-no-link,address,undefined)
     target_link_options(${library} PUBLIC -fsanitize=address,undefined)
   endforeach()

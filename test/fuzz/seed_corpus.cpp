@@ -173,6 +173,11 @@ void seed_texts(const char* example) {
        R"("uuid":"5e2f0a8c-7c1d-4a35-9d0e-0f4b8f7a1c22","cause":"command","state":"done",)"
        R"("from":"n1","to":"n2","asked_at_ms":1,"ended_at_ms":9,"pause_ms":4,"encrypted":true,)"
        R"("attempts":[{"to":"n2","mode":"post-copy","began_at_ms":2,"why":null}]})");
+  seed("resource_migration", "own", "post-copy\n300ms\nyes\nno");
+  seed("resource_migration", "suffix", "\n\n\n\nssh\nvirt\n200\n80\n-mig\n49200");
+  seed("resource_migration", "uris",
+       "\n\n\n\n\n\n\n\n\n\ntcp:%n:1\nqemu+ssh://%n/system?keyfile=/k&no_tty=1\n"
+       "--tls --tls-destination=%n --parallel-connections 4 --comp-methods zstd --unsafe");
   seed("redfish", "link", "https://192.0.2.1:443/redfish/v1/Systems/1");
   seed("redfish", "root",
        R"({"Systems":{"@odata.id":"/s"},"Links":{"Sessions":{"@odata.id":"/l"}}})");

@@ -117,8 +117,8 @@ class DiskCopyOnce(DiskCopyCase):
 class DiskCopyEncrypted(DiskCopyCase):
     def content_is_seen(self, source: str, target: str) -> bool:
         """On the link, during a copy."""
-        samples = self.cluster.must(
-            source, "sh", "-c", f"od -An -v -w32 -tx8 --endian=big {self.paths[0]} | sed -n 1~9999p")
+        dump = f"od -An -v -w32 -tx8 --endian=big {self.paths[0]}"
+        samples = self.cluster.must(source, "sh", "-c", f"{dump} | sed -n 1~9999p")
         capture = self.cluster.record.dir / f"{source}.pcap"
         self.cluster.lab("link", source, "storage", "capture", str(capture))
         self.copy_to(target)

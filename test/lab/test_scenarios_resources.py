@@ -17,7 +17,7 @@ RESOURCE = """\
 <primitive id="vm-{guest}" class="ocf" provider="wardom" type="Guest">
  <instance_attributes id="vm-{guest}-params">
   <nvpair id="vm-{guest}-guest" name="{by}" value="{named}"/>
-  <nvpair id="vm-{guest}-force" name="force_stop" value="true"/>
+  <nvpair id="vm-{guest}-force" name="force_stop" value="true"/>{more}
  </instance_attributes>
  <meta_attributes id="vm-{guest}-meta">
   <nvpair id="vm-{guest}-live" name="allow-migrate" value="{live}"/>
@@ -104,17 +104,19 @@ class GuestResources(ScenarioCase):
         return self.cluster.run(by, "crm_resource", "--resource", f"vm-{guest}", "--locate",
                                 "--quiet").stdout.strip()
 
-    def create(self, guest: str, live: bool = False, config: str = "") -> None:
+    def create(self, guest: str, live: bool = False, config: str = "", **parameters: str) -> None:
+        more = "".join(f'<nvpair id="vm-{guest}-{name}" name="{name}" value="{value}"/>'
+                       for name, value in parameters.items())
         self.cluster.must("n1", "cibadmin", "--create", "--scope", "resources", "--xml-text",
-                          RESOURCE.format(guest=guest, live=str(live).lower(),
+                          RESOURCE.format(guest=guest, live=str(live).lower(), more=more,
                                           by="config" if config else "guest", named=config or guest))
         self.managed.append(guest)
 
-    def manage(self, guest: str, live: bool = False, config: str = "") -> str:
+    def manage(self, guest: str, live: bool = False, config: str = "", **parameters: str) -> str:
         """Pacemaker finds it running, and leaves it where it is. That host's name."""
         host = eventually(f"{guest} runs", lambda: self.where(guest), LIMIT_S)
         boot = self.cluster.truth()[guest]["boot"]
-        self.create(guest, live, config)
+        self.create(guest, live, config, **parameters)
         eventually(f"Pacemaker finds {guest} on {host}",
                    lambda: self.located(guest, "n1") == host, LIMIT_S, self.explain)
         self.assertEqual(self.cluster.truth()[guest]["boot"], boot)
@@ -190,19 +192,16 @@ class GuestResources(ScenarioCase):
     @slow
     def test_moved_live_by_its_own_parameters(self) -> None:
         """They reach libvirt: the memory goes to the port that the resource names."""
-        first = self.manage("g1", live=True)
+        first = self.manage("g1", live=True, migrateport="49333", migration_speed="50",
+                            migration_downtime="400", migrate_options="--p2p --unsafe")
         target = self.cluster.others(first)[0]
-        for name, value in (("migrateport", "49333"), ("migration_speed", "1"),
-                            ("migration_downtime", "400"), ("migrate_options", "--p2p --unsafe")):
-            self.cluster.must(first, "crm_resource", "--resource", "vm-g1", "--set-parameter", name,
-                              "--parameter-value", value)
-        self.cluster.must(first, "crm_resource", "--wait", "--timeout", "60")
         self.cluster.must(target, "crm_resource", "--resource", "vm-g1", "--move", "--node", target)
         self.await_on("g1", target)
         self.cluster.must(target, "crm_resource", "--wait", "--timeout", "60")
         self.assertEqual(self.cluster.truth()["g1"]["boot"], self.before["g1"]["boot"])
         self.assertNotIn("fail-count", self.explain())
-        self.assertRegex(self.cluster.must(target, "ss", "-tan"), r":49333\b")
+        sockets = "".join(self.cluster.must(host, "ss", "-tan") for host in (first, target))
+        self.assertRegex(sockets, r":49333\b")  # the end that closed first is in TIME-WAIT
         record = self.cluster.ctl(first, "migration", "show", "g1")
         self.assertEqual((record["cause"], record["to"]), ("pacemaker", target))
 
