@@ -25,6 +25,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
+constexpr const char* kDedicatedDirectory = "pki/libvirt-migrate";  // in /etc
 constexpr const char* kOwnDirectory = "wardom";
 constexpr const char* kCurrentLink = "current";
 constexpr const char* kSetPrefix = "set-";
@@ -42,7 +43,8 @@ auto write_failure(const fs::path& path) {
       error == EROFS || error == EPERM
           ? "; wardomd.service needs the directory to exist at its start, in ReadWritePaths=, and "
             "CAP_CHOWN: see `systemctl cat wardomd`"
-          : "";
+      : error == EACCES ? "; wardomd writes only to a directory that belongs to root: `chown` it"
+                        : "";
   return failure("cannot write " + path.string() + ": " + std::generic_category().message(error) +
                  remedy);
 }
@@ -148,7 +150,9 @@ Result<CertificateStore> CertificateStore::open(const fs::path& qemu_conf) {
   const auto text = read_if_present(qemu_conf);
   if (!text) return text.error();
   CertificateStore store;
-  const auto& conf = store.conf_ = parse_qemu_conf(text.value().value_or(""));
+  const auto dedicated = (qemu_conf.parent_path().parent_path() / kDedicatedDirectory).string();
+  const auto& conf = store.conf_ = parse_qemu_conf(
+      text.value().value_or(""), ::access(dedicated.c_str(), F_OK) == 0 ? dedicated : "");
   if (!conf.directory.starts_with('/'))
     return failure(qemu_conf.string() + " names the certificate directory \"" +
                    input::printable(conf.directory) + "\", which is no absolute path");

@@ -18,7 +18,7 @@ std::string_view setting_value(std::string_view text) {
 
 }  // namespace
 
-QemuConf parse_qemu_conf(std::string_view text) {
+QemuConf parse_qemu_conf(std::string_view text, std::string_view dedicated) {
   std::map<std::string_view, std::string_view> settings;
   while (!text.empty()) {
     const auto line = text.substr(0, text.find('\n'));
@@ -36,10 +36,11 @@ QemuConf parse_qemu_conf(std::string_view text) {
         return std::string(found->second);
     return std::string(otherwise);
   };
-  return {
-      first_of({"migrate_tls_x509_cert_dir", "default_tls_x509_cert_dir"}, QemuConf{}.directory),
-      first_of({"migrate_tls_x509_verify", "default_tls_x509_verify"}, "1") != "0",
-      first_of({"user"}, ""), first_of({"group"}, "")};
+  const auto general = first_of({"default_tls_x509_cert_dir"}, QemuConf{}.directory);
+  if (dedicated.empty()) dedicated = general;
+  return {first_of({"migrate_tls_x509_cert_dir"}, dedicated),
+          first_of({"migrate_tls_x509_verify", "default_tls_x509_verify"}, "1") != "0",
+          first_of({"user"}, ""), first_of({"group"}, "")};
 }
 
 }  // namespace wardom::tls

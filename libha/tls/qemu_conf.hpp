@@ -16,7 +16,8 @@ struct QemuConf {
   friend bool operator==(const QemuConf&, const QemuConf&) = default;
 };
 
-// Skips what it does not understand: judging the file is libvirt's job.
-QemuConf parse_qemu_conf(std::string_view text);
+// Skips what it does not understand: judging the file is libvirt's job. `dedicated`: the path of
+// /etc/pki/libvirt-migrate if that exists, since libvirt prefers it to its default directory.
+QemuConf parse_qemu_conf(std::string_view text, std::string_view dedicated = {});
 
 }  // namespace wardom::tls

@@ -294,6 +294,19 @@ TEST_CASE_METHOD(Domain, "the_requirement_outlives_its_files_and_ends_only_on_re
   CHECK(load_epoch(copies) == 3);
 }
 
+TEST_CASE_METHOD(Domain, "a_directory_libvirt_migrate_goes_before_the_default_one") {
+  const auto conf = root / "n1/libvirt/qemu.conf";
+  const auto dedicated = root / "n1/pki/libvirt-migrate";
+  const auto chosen = [&] { return CertificateStore::open(conf).value().conf().directory; };
+  fs::create_directory(conf.parent_path());
+  put(conf, "default_tls_x509_cert_dir = '/a'");
+  CHECK(chosen() == "/a");
+  fs::create_directories(dedicated);
+  CHECK(chosen() == dedicated.string());
+  put(conf, "migrate_tls_x509_cert_dir = '/b'");
+  CHECK(chosen() == "/b");
+}
+
 TEST_CASE("qemu_conf_prefers_the_settings_for_migration") {
   CHECK(parse_qemu_conf("#default_tls_x509_verify = 0\n#user = \"root\"") == QemuConf{});
   CHECK(parse_qemu_conf("default_tls_x509_cert_dir = \"/a\"\r\n"
