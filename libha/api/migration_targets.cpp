@@ -68,9 +68,9 @@ preflight::Finding rejection_finding(const core::Rejection& no, const GuestEntry
               "change that with " + set + " --avoid`"};
     case Obstacle::apart:
       return {"apart", why + ", from which it is to stay apart",
-              "choose another host, or change that with " + set + " --apart`"};
+              "change that with " + set + " --apart`"};
     case Obstacle::label:
-      return {"label", why, "choose another host, or change that with " + set + " --label`"};
+      return {"label", why, "change that with " + set + " --label`"};
     case Obstacle::suspended:
       return {"suspended", why, "`wardomctl guest check " + guest.name + "` says why"};
     case Obstacle::disks:
@@ -115,9 +115,15 @@ bool lift(const core::Rejection& no, GuestEntry& guest) {
   return false;
 }
 
+// These bind the planner, and not a person who names the host.
+bool is_placement_rule(Obstacle obstacle) {
+  return obstacle == Obstacle::avoided || obstacle == Obstacle::apart ||
+         obstacle == Obstacle::label;
+}
+
 // A suspension is about the next boot, and a missing carrier does not stop libvirt.
 bool only_warns(Obstacle obstacle, core::MigrationCause cause) {
-  return cause == core::MigrationCause::pacemaker || obstacle == Obstacle::avoided ||
+  return cause == core::MigrationCause::pacemaker || is_placement_rule(obstacle) ||
          obstacle == Obstacle::suspended || obstacle == Obstacle::link_down;
 }
 
@@ -181,7 +187,7 @@ preflight::Findings judge_target(const Sight& sight, GuestEntry guest,
     if (place.rejected.empty()) return {{unready(name)}, {}};
     const auto& no = place.rejected.front();
     auto finding = rejection_finding(no, guest, name);
-    if (no.obstacle == Obstacle::avoided) finding.fix = "migrate it again, or " + finding.fix;
+    if (is_placement_rule(no.obstacle)) finding.fix = "migrate it again, or " + finding.fix;
     (only_warns(no.obstacle, ask.cause) ? findings.remarks : findings.refusals)
         .push_back(std::move(finding));
     if (!lift(no, guest)) return findings;

@@ -66,7 +66,6 @@ class DryRun(DryRunCase):
     def test_unfit_targets_are_refused_and_status_names_the_guest(self) -> None:
         for guest in ("g1", "g2"):
             self.cluster.ctl("n1", "guest", "set", guest, "--apart", "pair")
-        self.assert_refused("n2", "apart", "guest set g1 --apart")
         self.await_targets("n3")
         self.cluster.ctl("n1", "host", "maintenance", "on", "n3")
         self.assert_refused("n3", "target-maintenance", "host maintenance off n3")
@@ -77,6 +76,10 @@ class DryRun(DryRunCase):
         self.assertIn("could not leave n1 live: n3 is in maintenance", note["what"])
         self.assertFalse([one for one in self.cluster.problems("n2") if "not leave" in one])
         self.cluster.ctl("n1", "host", "maintenance", "off", "n3")
+        named = self.cluster.ctl("n1", "guest", "migrate", "g1", "n2")
+        self.assertEqual(named["to"], "n2")
+        self.assertIn("guest set g1 --apart", named["warning"])
+        self.cluster.ctl("n2", "guest", "migrate", "g1", "n1")
         for guest in ("g1", "g2"):
             self.cluster.ctl("n1", "guest", "set", guest, "--apart", "none")
         self.cluster.ctl("n1", "guest", "set", "g1", "--post-copy", "off")

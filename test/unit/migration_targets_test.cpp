@@ -61,11 +61,17 @@ TEST_CASE_METHOD(Leaving, "an_avoided_host_may_be_named_and_is_never_chosen") {
   CHECK(chosen() == "avoided");
 }
 
+TEST_CASE_METHOD(Leaving, "a_host_without_the_label_may_be_named_and_is_never_chosen") {
+  guest.rules.labels = {"ssd"};
+  CHECK(named() == "?label");
+  CHECK(chosen() == "label");
+}
+
 TEST_CASE_METHOD(Leaving, "every_obstacle_of_a_named_host_is_told_and_none_binds_pacemaker") {
   guest.rules.avoid = {HostId{2}};
   guest.rules.labels = {"ssd"};
   guest.memory_kib = 1ULL << 40U;
-  CHECK(named() == "!label!target-full?avoided");
+  CHECK(named() == "!target-full?avoided?label");
   ask.cause = core::MigrationCause::pacemaker;
   CHECK(named() == "?avoided?label?target-full");
 }
