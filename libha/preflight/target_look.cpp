@@ -1,6 +1,8 @@
 #include "libha/preflight/target_look.hpp"
 
+#include <atomic>
 #include <map>
+#include <memory>
 #include <optional>
 #include <utility>
 
@@ -104,20 +106,37 @@ Findings unreachable(const Target& target, const libvirt::Fault& fault) {
   return findings;
 }
 
+// A libvirtd that has just started probes its QEMU first. The migration would wait for that, and
+// Pacemaker answers a refusal by restarting the guest.
+Findings too_slow(const Target& target, const libvirt::Fault& fault) {
+  Findings findings;
+  (target.named ? findings.remarks : findings.refusals)
+      .push_back(
+          {"target-slow",
+           "libvirt on " + target.name + " has not said whether it can run it: " + fault.text,
+           "see what keeps its libvirtd busy"});
+  return findings;
+}
+
 }  // namespace
 
 std::vector<Findings> look_at_target(const Target& target, const std::vector<GuestFacts>& guests,
                                      std::chrono::milliseconds timeout) {
   std::vector<Findings> all;
-  const auto fault = exchange(target.uri, timeout, all, [target, guests](virConnectPtr conn) {
+  const auto connected = std::make_shared<std::atomic<bool>>(false);
+  const auto question = [target, guests, connected](virConnectPtr conn) {
+    *connected = true;
     TargetLook look(conn, target);
     std::vector<Findings> answers;
     answers.reserve(guests.size());
     for (const auto& guest : guests)
       answers.push_back(guest.xml.empty() ? Findings{} : look.judge(guest));
     return answers;
-  });
-  if (fault) all.assign(guests.size(), unreachable(target, *fault));
+  };
+  const auto fault = exchange(target.uri, timeout, all, question);
+  if (!fault) return all;
+  const bool slow = *connected && fault->code == VIR_ERR_OPERATION_TIMEOUT;
+  all.assign(guests.size(), slow ? too_slow(target, *fault) : unreachable(target, *fault));
   return all;
 }
 

@@ -14,7 +14,7 @@ namespace wardom::preflight {
 struct Target {
   std::string name;
   std::string uri;    // of its libvirtd
-  bool named{false};  // by a person: a CPU that may not do is then only a remark
+  bool named{false};  // by a person: a doubtful CPU or a slow answer is then only a remark
 };
 
 // One for each guest, all by one connection.

@@ -148,6 +148,26 @@ TEST_CASE_METHOD(Guest, "a_cpu_that_the_target_lacks") {
   CHECK(ids(named.remarks) == "host-cpu");
 }
 
+TEST_CASE_METHOD(Guest, "a_named_target_that_is_slow_to_probe_its_qemu_is_not_refused") {
+  start();
+  auto facts = look();
+  REQUIRE(host::virsh({"destroy", "g"}));
+  facts.platform.emulator = "/run/slow-qemu";
+  host::write("/run/slow-qemu", "#!/bin/sh\nuntil [ -e /run/go ]; do sleep 0.1; done\nexit 1\n");
+  std::filesystem::permissions("/run/slow-qemu", std::filesystem::perms{0755});
+  // Under load, even the connection may take longer than this timeout.
+  const auto ends_as = [&](bool named, std::vector<Finding> Findings::*list) {
+    const auto ask = [&] {
+      return look_at_target({"n2", site.libvirt_uri, named}, {facts}, std::chrono::seconds{1});
+    };
+    return sandbox::eventually([&] { return ids(ask().front().*list) == "target-slow"; },
+                               kLongTimeout);
+  };
+  CHECK(ends_as(true, &Findings::remarks));
+  CHECK(ends_as(false, &Findings::refusals));
+  host::write("/run/go", "");
+}
+
 TEST_CASE_METHOD(Guest, "a_libvirtd_that_does_not_answer") {
   const auto closed = at_target({}, "qemu+tcp://127.0.0.1/system").refusals;
   REQUIRE(ids(closed) == "unreachable");
