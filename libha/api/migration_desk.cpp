@@ -65,6 +65,10 @@ std::optional<json::value> early_reply(const Sight& sight, const core::GuestView
   return refusal_unless_alive(sight, name, *target);
 }
 
+std::string wait_or_cancel(const history::MigrationRecord& record) {
+  return "wait for that, or end it with `wardomctl migration cancel " + record.id + "`";
+}
+
 json::value with_result(json::value error, json::object result) {
   error.as_object()["result"] = std::move(result);
   return error;
@@ -108,16 +112,17 @@ void MigrationDesk::migrate(const json::object& request, const control::Answer& 
       asked.by_pacemaker ? core::MigrationCause::pacemaker : core::MigrationCause::command};
   ask.overrides = asked.overrides;
   if (asked.dry_run)
-    return plan_(ask, [answer](const MigrationPlan& plan) {
+    return plan_(ask, [this, answer, guest = ask.guest](MigrationPlan plan) {
+      if (const auto* other = tracker_.requested_for(guest))
+        plan.refuse({"migrating", "it is being migrated already", wait_or_cancel(*other)});
       auto shown = to_json(plan);
       shown["exit"] = plan.exit_code;
       answer(reply_with(std::move(shown)));
     });
   const auto& name = view->entry.name;
   if (const auto* other = tracker_.requested_for(view->entry.guest))
-    return answer(reply_error(kFailed, name + " is being migrated already; wait for that, or end " +
-                                           "it with `wardomctl migration cancel " + other->id +
-                                           "`"));
+    return answer(
+        reply_error(kFailed, name + " is being migrated already; " + wait_or_cancel(*other)));
   if (tracker_.find(asked.id) != nullptr)
     return answer(reply_error(kUsage, "guest migrate: another migration has the id " + asked.id));
   if (waiters_.size() >= kMaxPending) return answer(too_many());

@@ -80,6 +80,7 @@ struct MigrationPlanner::Check {
   GuestEntry guest{};
   preflight::GuestFacts facts{};
   std::optional<std::uint64_t> probed_rate{};
+  core::HypervisorVersions versions{};  // of source and target, in a dry run
 };
 
 MigrationPlanner::MigrationPlanner(boost::asio::io_context& io, SightSource sight, needs::Site site,
@@ -234,6 +235,8 @@ void MigrationPlanner::measure(const Running& check) {
   const auto work = [this, probes, uri = libvirt_of(sight, to, false).uri](Check& own) {
     own.plan.size.dirty_bytes_per_second = preflight::measure_dirty_rate(site_, own.facts);
     if (probes) own.probed_rate = preflight::probe_link_rate(uri, site_.libvirt_uri, site_.timeout);
+    if (own.ask.dry_run)
+      own.versions = preflight::common_versions(uri, site_.libvirt_uri, site_.timeout);
   };
   beside_loop(check, work, &MigrationPlanner::estimate);
 }
@@ -248,6 +251,7 @@ void MigrationPlanner::estimate(const Running& check) {
   plan.estimate =
       core::estimate_migration(plan.size, pace, check->ask.mode, spec, *sight.config.migration);
   plan.spec.method = plan.estimate->method;
+  if (check->ask.dry_run) remark_on_transport(*sight.config.migration, check->versions, plan);
   if (!plan.estimate->time)
     plan.findings.remarks.push_back(
         {"not-converging", "it changes its memory faster than the link carries it",

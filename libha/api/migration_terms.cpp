@@ -32,6 +32,13 @@ void settle_terms(const Sight& sight, const GuestEntry& guest, const MigrationAs
                  "upgrade every host of the domain, or use --mode pre-copy"});
 }
 
+void remark_on_transport(const core::MigrationPolicy& policy,
+                         const core::HypervisorVersions& versions, MigrationPlan& plan) {
+  for (const auto& unmet :
+       core::choose_transport(plan.spec, policy, {plan.encrypted}, versions).unmet)
+    plan.findings.remarks.push_back({"transport", unmet});
+}
+
 std::uint64_t rate_limit_mib(const Sight& sight, Link link) {
   const auto& how = *sight.config.migration;
   const auto told = sight.loop.member().own_table().link_mib.at(static_cast<std::size_t>(link));

@@ -8,6 +8,7 @@
 
 #include "libha/guestxml/bindings.hpp"
 #include "libha/libvirt/guest_answers.hpp"
+#include "libha/libvirt/versions.hpp"
 #include "libha/needs/libvirt_facts.hpp"
 #include "libha/preflight/exchange.hpp"
 
@@ -138,6 +139,15 @@ std::vector<Findings> look_at_target(const Target& target, const std::vector<Gue
   const bool slow = *connected && fault->code == VIR_ERR_OPERATION_TIMEOUT;
   all.assign(guests.size(), slow ? too_slow(target, *fault) : unreachable(target, *fault));
   return all;
+}
+
+core::HypervisorVersions common_versions(const std::string& uri, const std::string& own_uri,
+                                         std::chrono::milliseconds timeout) {
+  core::HypervisorVersions there;
+  core::HypervisorVersions here;
+  exchange(uri, timeout, there, &libvirt::versions_of);
+  exchange(own_uri, timeout, here, &libvirt::versions_of);
+  return core::older_of(there, here);
 }
 
 // Not a secret: the question would fetch its value.

@@ -222,6 +222,14 @@ TEST_CASE("dry_run_orders_nothing") {
   CHECK(rig.parts->tracker.all().empty());
 }
 
+TEST_CASE("dry_run_tells_of_a_migration_under_way") {
+  MigrationRig rig;
+  rig.begin({{"detach", true}});
+  rig.migrate({{"dry_run", true}});
+  CHECK(rig.result("exit") == kFailed);
+  CHECK(rig.result("refusals").at(0).at("id") == "migrating");
+}
+
 TEST_CASE("migration_that_is_cancelled_during_its_check_never_begins") {
   MigrationRig rig;
   rig.slow_check = true;

@@ -90,6 +90,19 @@ TEST_CASE_METHOD(Leaving, "post_copy_is_off_unless_asked_for_and_a_guest_can_for
   CHECK(terms().spec.allow_post_copy == false);
 }
 
+TEST_CASE("a_plan_names_what_the_versions_cannot_do") {
+  core::MigrationPolicy policy;
+  MigrationPlan plan{"g", "n1"};
+  remark_on_transport(policy, {}, plan);
+  policy.streams = 2;
+  remark_on_transport(policy, {9'000'000, 7'002'000}, plan);
+  CHECK(remark_text(plan).empty());
+  plan.spec.method = core::MigrationMethod::post_copy;
+  remark_on_transport(policy, {9'000'000, 7'002'000}, plan);
+  CHECK_THAT(remark_text(plan), Catch::Contains("streams = 2") && Catch::Contains("QEMU 10.1"));
+  CHECK(plan.possible());
+}
+
 TEST_CASE("a_refused_plan_has_every_key_and_null_for_what_is_unknown") {
   MigrationPlan plan{"g", "n1"};
   plan.refuse({"paused", "it is paused \xff", ""});
