@@ -67,6 +67,14 @@ bool repeats_a_failure(const history::MigrationLog& log, const history::Migratio
   });
 }
 
+// Why the core has dropped a migration that a maintenance needs no more; empty: it has failed.
+std::string why_withdrawn(const history::MigrationRecord& record, const std::string& why) {
+  if (record.cause != core::MigrationCause::maintenance) return {};
+  for (const std::string reason : {"the maintenance is over", "another request took its place"})
+    if (why.find(reason) != std::string::npos) return "cancelled: " + reason;
+  return {};
+}
+
 }  // namespace
 
 MigrationTracker::MigrationTracker(SightSource sight, Relay& relay, MigrationVerifier& verifier,
@@ -268,8 +276,10 @@ void MigrationTracker::end_verified(Live& live) {
 void MigrationTracker::fail(Live& live, const std::string& why) {
   if (live.record.state == MigrationState::running)
     live.record.attempts.back().why = recorded_text(why);
-  if (live.cancelled_by.empty()) return end(live, MigrationState::failed, why);
-  end(live, MigrationState::cancelled, "cancelled by " + live.cancelled_by);
+  const auto cancelled = live.cancelled_by.empty() ? why_withdrawn(live.record, why)
+                                                   : "cancelled by " + live.cancelled_by;
+  if (cancelled.empty()) return end(live, MigrationState::failed, why);
+  end(live, MigrationState::cancelled, cancelled);
 }
 
 void MigrationTracker::end(Live& live, MigrationState state, const std::string& why) {

@@ -59,6 +59,17 @@ class MigrationQueue(ScenarioCase):
         eventually("n1 takes guests again", self.cluster.all_alive, LIMIT_S)
         self.cluster.must("n1", "wardomctl", "guest", "migrate", "g1", "n1")
         self.await_on("g1", "n1")
+        listed = self.cluster.ctl("n1", "migration", "list", "g1")["migrations"]
+        self.assertEqual((listed[1]["state"], listed[1]["why"]),
+                         ("cancelled", "cancelled: another request took its place"))
+
+    def test_the_end_of_a_maintenance_cancels_what_waits(self) -> None:
+        self.cluster.must("n1", "wardomctl", "host", "maintenance", "on")
+        self.cluster.must("n1", "wardomctl", "host", "maintenance", "off", "--return")
+        self.await_why("g1", "waits for a time window")
+        self.cluster.must("n1", "wardomctl", "host", "maintenance", "off")
+        self.await_why("g1", "the maintenance is over")
+        self.assertEqual(self.record("g1")["state"], "cancelled")
 
     def test_the_other_link_is_taken_while_the_configured_one_is_down(self) -> None:
         self.cluster.lab("link", "n2", "mgmt", "down")

@@ -346,6 +346,19 @@ TEST_CASE("maintenance_that_fails_again_and_again_is_reported_once") {
   CHECK(rig.parts->tracker.all().size() == 4);
 }
 
+TEST_CASE("migration_that_a_maintenance_needs_no_more_is_cancelled") {
+  MigrationRig rig;
+  rig.order = {{}, rig.guest.id, MigrationRig::kTarget};
+  rig.order.spec.cause = core::MigrationCause::maintenance;
+  rig.happens(Kind::queued, "its turn");
+  rig.happens(Kind::failed, GENERATE("the maintenance is over", "another request took its place"));
+  CHECK(rig.parts->tracker.all().at(0)->state == history::MigrationState::cancelled);
+  CHECK(rig.events() == std::vector{core::Event::none});
+  CHECK(rig.told.at(0).severity == core::Severity::notice);
+  CHECK_THAT(rig.parts->tracker.metrics(),
+             Contains("wardom_migrations_total{result=\"cancelled\"} 1\n"));
+}
+
 TEST_CASE("migration_that_the_core_refuses_leaves_no_record") {
   MigrationRig rig;
   rig.migrate({{"detach", true}});
