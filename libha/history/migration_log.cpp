@@ -61,21 +61,32 @@ class MigrationLog::Writer {
     return trouble_;
   }
 
+  // Whether lines were lost since it was last asked, so that it needs all of them.
+  bool take_loss() {
+    const std::lock_guard lock(mutex_);
+    return std::exchange(lost_, false);
+  }
+
  private:
   void work() {
+    std::string unwritten;  // all lines of the file, while it cannot be replaced
     std::unique_lock lock(mutex_);
     for (;;) {
       more_.wait(lock, [this] { return stopping_ || !waiting_.empty(); });
       if (waiting_.empty()) return;
-      const auto lines = std::exchange(waiting_, {});
-      const bool whole = std::exchange(whole_, false);
+      if (whole_) unwritten.clear();
+      const bool whole = std::exchange(whole_, false) || !unwritten.empty();
+      auto lines = std::exchange(waiting_, {});
       const bool torn = !trouble_.empty();
       lock.unlock();
+      lines.insert(0, std::exchange(unwritten, {}));
       const auto written = whole ? proc::replace_file(path_, lines, proc::Flush::all)
                                  : append_lines(path_, torn ? "\n" + lines : lines);
       lock.lock();
       if (!written) trouble_ = written.error().message;
       if (written && whole) trouble_.clear();
+      if (!written && !whole) lost_ = true;
+      if (!written && whole) unwritten = std::move(lines);
     }
   }
 
@@ -84,6 +95,7 @@ class MigrationLog::Writer {
   std::condition_variable more_;
   std::string waiting_;
   bool whole_{false};
+  bool lost_{false};
   bool stopping_{false};
   std::string trouble_;
   std::thread thread_;  // the last: it uses what is above
@@ -145,7 +157,7 @@ bool MigrationLog::remember(const MigrationRecord& record) {
 
 void MigrationLog::put(const MigrationRecord& record) {
   if (!remember(record)) return;
-  if (!damaged_ && ++lines_ <= kMaxMigrationLogLines && trouble().empty())
+  if (!damaged_ && ++lines_ <= kMaxMigrationLogLines && !writer_->take_loss())
     return writer_->write(migration_line(record), false);
   std::string all;
   for (const auto& one : records_) all += migration_line(one);

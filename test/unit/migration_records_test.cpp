@@ -99,6 +99,23 @@ TEST_CASE_METHOD(LogFile, "migration_log_tells_of_a_failed_write_and_catches_up"
   CHECK(reloaded() == std::vector{sample_record(1), sample_record(2)});
 }
 
+TEST_CASE_METHOD(LogFile, "migration_log_catches_up_after_a_failed_append") {
+  std::ofstream(path) << migration_line(sample_record(0));
+  std::vector records{sample_record(0)};
+  {
+    MigrationLog log(path);
+    std::filesystem::remove(path);
+    std::filesystem::create_directories(std::filesystem::path(path) / "in the way");
+    const auto put = [&] { log.put(records.emplace_back(sample_record(records.size()))); };
+    put();
+    while (log.trouble().empty()) std::this_thread::yield();
+    for (int i = 0; i < 20; ++i) put();
+    std::filesystem::remove_all(path);
+    put();
+  }
+  CHECK(reloaded() == records);
+}
+
 TEST_CASE("recorded_text_is_bounded_utf8") {
   CHECK(recorded_text("a\n\xe9") == "a é");
   CHECK(recorded_text(std::string(kMaxRecordedTextBytes - 1, 'a') + "é").size() ==
