@@ -28,12 +28,6 @@ std::optional<Duration> parse_up_to_a_day(std::string time) {
   return hours ? *parsed * 60 : *parsed;
 }
 
-std::string joined(const std::vector<std::string>& words, const char* between) {
-  std::string all;
-  for (const auto& word : words) all += (all.empty() ? "" : between) + word;
-  return all;
-}
-
 std::string field_text(const boost::json::value& of, const char* key, const char* none) {
   const auto* value = of.is_object() ? of.get_object().if_contains(key) : nullptr;
   if (value == nullptr || value->is_null()) return none;

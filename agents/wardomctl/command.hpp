@@ -13,6 +13,7 @@
 #include "agents/wardomctl/client.hpp"
 #include "libha/core/base/time.hpp"
 #include "libha/text/table.hpp"
+#include "libha/text/join.hpp"
 
 namespace wardom::ctl {
 
@@ -24,7 +25,6 @@ int fail(int code, const std::string& message);
 // "90s", "30m" or "2h". nullopt: anything else, also zero or more than a day.
 std::optional<Duration> parse_up_to_a_day(std::string time);
 
-std::string joined(const std::vector<std::string>& words, const char* between = ", ");
 // A field of a result of wardomd, fit for a terminal. `none`: where it is missing or null.
 std::string field_text(const boost::json::value& of, const char* key, const char* none = "");
 // Empty where it is missing, or no list.

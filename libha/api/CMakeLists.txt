@@ -13,5 +13,5 @@ wardom_layer(api
           guest_names.cpp guest_router.cpp loop_link.cpp relay.cpp
           migration_desk.cpp migration_finder.cpp migration_request.cpp migration_tracker.cpp
           migration_verifier.cpp
-  DEPENDS config control corosync_conf disk_copy guestxml history host_files input json libvirt needs nodes preflight probe report resource_migration runtime tls
+  DEPENDS config control corosync_conf disk_copy guestxml history host_files input json libvirt needs nodes preflight probe report resource_migration runtime text tls
   LIBRARIES Threads::Threads)

@@ -12,6 +12,7 @@
 #include "libha/core/base/local_formats.hpp"
 #include "libha/core/model/guest_life.hpp"
 #include "libha/core/model/local_disks.hpp"
+#include "libha/text/join.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -33,12 +34,6 @@ std::string name_of_host(const Sight& sight, HostId host) {
   return Names(sight.config, sight.loop.member()).host_text(host);
 }
 
-std::string listed(const std::vector<std::string>& items, const char* between) {
-  std::string all;
-  for (const auto& item : items) all += (all.empty() ? "" : between) + item;
-  return all;
-}
-
 // Of an unprotected guest: where it runs; else where it is defined. `first` wins among several.
 Result<HostId> host_of_definition(const Sight& sight, const std::vector<FoundGuest>& found,
                                   HostId first) {
@@ -53,7 +48,7 @@ Result<HostId> host_of_definition(const Sight& sight, const std::vector<FoundGue
   }
   if (hosts.size() == 1) return host;
   return failure(found.front().name + (runs ? " runs on " : " is off, and defined on ") +
-                 listed(hosts, " and ") + "; choose one with --on HOST");
+                 joined(hosts, " and ") + "; choose one with --on HOST");
 }
 
 // A host may be running guests although its wardomd cannot say which.
@@ -207,7 +202,7 @@ void GuestRouter::to_found(const Search& search, json::object request, bool prot
     const auto elsewhere =
         search.unasked.empty()
             ? "; no other host of the domain has it either"
-            : "; if it is on one of these, run the command there: " + listed(search.unasked, ", ");
+            : "; if it is on one of these, run the command there: " + joined(search.unasked);
     return relay_.ask(sight.self.id, request, kPassTimeout, [answer, elsewhere](json::value reply) {
       if (!succeeded(reply) && text_of(reply.get_object(), "error").starts_with("libvirt on "))
         reply.at("error").as_string() += elsewhere;
@@ -234,7 +229,7 @@ void GuestRouter::to_found(const Search& search, json::object request, bool prot
         (host != sight.self.id || a_running_host_is_silent(sight)) &&
         std::ranges::none_of(found, &FoundGuest::runs))
       return answer(reply_error(kRefused, name + " is off on " + name_of_host(sight, host) +
-                                              ", but may run on " + listed(search.unasked, ", ") +
+                                              ", but may run on " + joined(search.unasked) +
                                               "; if it does not, add --on " +
                                               name_of_host(sight, host)));
   } else if (protects) {

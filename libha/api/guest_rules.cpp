@@ -10,6 +10,7 @@
 #include "libha/config/values.hpp"
 #include "libha/core/model/failures.hpp"
 #include "libha/core/model/guest_life.hpp"
+#include "libha/text/join.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -21,12 +22,6 @@ constexpr std::int64_t kMaxPriority = 1000;
 template <class List, class Value>
 bool has(const List& list, const Value& value) {
   return std::find(list.begin(), list.end(), value) != list.end();
-}
-
-std::string joined(const std::vector<std::string>& words) {
-  std::string text;
-  for (const auto& word : words) text += (text.empty() ? "" : ", ") + word;
-  return text;
 }
 
 // none: the request says nothing of it.
