@@ -33,7 +33,8 @@ constexpr std::size_t kMaxBlockedRequests = 8;
 
 std::string no_assignment_text(HostId to) {
   return "the decider gave no assignment to " + host_text(to) +
-         " in time; is it alive, with libvirt and the state volume? see `wardomctl status`";
+         " in time; is it alive and in service, with libvirt and the state volume? see "
+         "`wardomctl status`";
 }
 
 }  // namespace
