@@ -1,5 +1,6 @@
 #include "libha/libvirt/departure_watch.hpp"
 
+#include <libvirt/libvirt.h>
 #include <poll.h>
 #include <sys/eventfd.h>
 #include <sys/inotify.h>
@@ -18,6 +19,8 @@ namespace wardom::libvirt {
 namespace {
 
 constexpr int kExitLookMs = 1;
+// They tell Wardom's job from one that somebody has begun by hand in the same moment.
+constexpr unsigned kOwnJobFlags = VIR_MIGRATE_PEER2PEER | VIR_MIGRATE_PAUSED;
 
 }  // namespace
 
@@ -70,6 +73,7 @@ bool DepartureWatch::is_confirmed() const {
   const auto status = document.child("domstatus");
   const auto job = status.child("job");
   return status.attribute("pid").as_int() == qemu_.pid &&
+         (job.attribute("flags").as_uint() & kOwnJobFlags) == kOwnJobFlags &&
          std::string_view(job.attribute("async").value()) == "migration out" &&
          std::string_view(job.attribute("phase").value()) == "confirm3";
 }

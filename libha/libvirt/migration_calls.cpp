@@ -75,6 +75,8 @@ ActDone migrate_guest(virConnectPtr conn, MigrationJob& job, bool encrypted,
   if (!found.answered) return failed(conn, guest, "look-up: " + found.fault.text);
   if (!found.guest || state_of(conn, guest) != RunState::running)
     return failed(conn, guest, "it does not run here, and only a running guest is migrated");
+  if (job_of(found.guest.get()) == Job::outgoing)
+    return failed(conn, guest, "somebody else is migrating it; see `virsh domjobinfo`");
   if (auto error = keep_tpm_state(found.guest.get()))
     return failed(conn, guest, "define it, so that its TPM state is kept: " + *error);
   keep_tpm_state_at(job.way().uri, found.guest.get());
@@ -104,13 +106,16 @@ ActDone migrate_guest(virConnectPtr conn, MigrationJob& job, bool encrypted,
               (answer.state == RunState::shut_off && answer.cause == StopCause::migrated);
   if (answer.ok) return answer;
   resume_if_left_paused(conn, guest);
-  return failed(conn, guest,
-                "migrate: libvirt says that it is done, and not that the guest has gone");
+  answer =
+      failed(conn, guest, "migrate: libvirt says that it is done, and not that the guest has gone");
+  if (is_off(answer.state)) answer.settled = false;  // this job may have sent it
+  return answer;
 }
 
 std::optional<std::string> end_outgoing_job(virConnectPtr conn, GuestId guest,
                                             const std::function<bool()>& expected,
-                                            const std::function<bool()>& wait) {
+                                            const std::function<bool()>& wait,
+                                            bool (*abortable)(const Condition&)) {
   for (;;) {
     const bool may_begin = expected();
     const Found found = find(conn, guest);
@@ -120,7 +125,8 @@ std::optional<std::string> end_outgoing_job(virConnectPtr conn, GuestId guest,
     if (!may_begin && now.state != RunState::unknown && !is_active(now.state)) return std::nullopt;
     const Job job = found.guest ? job_of(found.guest.get()) : Job::none;
     if (job == Job::unknown) return "job: " + last_fault().text;
-    if (job == Job::outgoing) virDomainAbortJob(found.guest.get());  // refused: it is about to end
+    if (job == Job::outgoing && (abortable == nullptr || abortable(condition_of(conn, guest))))
+      virDomainAbortJob(found.guest.get());  // refused: it is about to end
     if (job != Job::outgoing && !may_begin) return std::nullopt;
     if (!wait()) return "the migration was told to stop, and goes on";
   }

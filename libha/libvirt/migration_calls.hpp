@@ -7,6 +7,7 @@
 #include <string>
 
 #include "libha/libvirt/definition_reader.hpp"
+#include "libha/libvirt/guest_answers.hpp"
 #include "libha/libvirt/handles.hpp"
 #include "libha/libvirt/migration_job.hpp"
 #include "libha/port/hypervisor.hpp"
@@ -20,10 +21,12 @@ port::ActDone migrate_guest(virConnectPtr conn, MigrationJob& job, bool encrypte
 
 // Has the guest's outgoing migration aborted again and again until there is none. `wait` is called
 // in between; false ends the attempt. `expected`: one may begin at any moment, also where libvirt
-// knows of none. A post-copy job that has switched is left alone. Returns why the job may go on.
+// knows of none. A post-copy job that has switched is left alone, and so is a job while the guest's
+// condition is not `abortable`. Returns why the job may go on.
 std::optional<std::string> end_outgoing_job(virConnectPtr conn, GuestId guest,
                                             const std::function<bool()>& expected,
-                                            const std::function<bool()>& wait);
+                                            const std::function<bool()>& wait,
+                                            bool (*abortable)(const Condition&) = nullptr);
 // The same for a pre-copy job; a guest that it has left paused is resumed.
 port::ActDone abort_migration(virConnectPtr conn, GuestId guest,
                               const std::function<bool()>& expected,

@@ -163,6 +163,11 @@ void MigrationJob::watch(const Pilot& pilot, std::uint64_t applied_mib) {
   Connect connection;
   Domain guest;
   while (await_next_reading()) {
+    // A post-copy job outlives a restart of libvirtd, and its call waits at the target meanwhile.
+    if (connection && virConnectIsAlive(connection.get()) != 1) {
+      guest.reset();
+      connection.reset();
+    }
     if (!connection) connection = surroundings_.connect();
     if (connection && !guest) guest = find(connection.get(), guest_).guest;
     auto reading = guest ? read_outgoing_job(guest.get(), 0) : std::nullopt;

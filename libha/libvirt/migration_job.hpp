@@ -2,6 +2,7 @@
 // statistics, has a pilot act on them, and reports them.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
@@ -43,6 +44,9 @@ class MigrationJob : public std::enable_shared_from_this<MigrationJob> {
   // From any thread.
   void limit(std::uint64_t rate_mib);
   void note_paused();  // libvirt has stopped the guest's processors for the switch
+  // An abort is ordered. libvirt cannot take it before its job has begun.
+  void note_aborted() { aborted_ = true; }
+  bool aborted() const { return aborted_; }
 
   // In place of the peer-to-peer call, with the plan's parameters.
   using Call = std::function<std::optional<Fault>(virTypedParameterPtr, unsigned count)>;
@@ -63,6 +67,7 @@ class MigrationJob : public std::enable_shared_from_this<MigrationJob> {
   const MigrationWay way_;
   const core::MigrationPolicy policy_;
   const Surroundings surroundings_;
+  std::atomic<bool> aborted_{false};
 
   mutable std::mutex mutex_;  // guards what follows
   std::condition_variable wake_;

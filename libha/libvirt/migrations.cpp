@@ -176,6 +176,7 @@ void Migrations::note_paused(const GuestId& guest) {
 
 void Migrations::abort(Ticket ticket, const GuestId& guest) {
   outgoing_->drop(guest);
+  if (const auto job = job_of(guest)) job->note_aborted();
   std::unique_lock lock(mutex_);
   const auto end = by_post_copy_.contains(guest) ? abort_post_copy : abort_migration;
   lock.unlock();

@@ -407,6 +407,39 @@ TEST_CASE_METHOD(Slow, "a_migration_of_an_earlier_daemon_is_ended") {
   remove(one);
 }
 
+TEST_CASE_METHOD(Slow, "a_guest_that_somebody_else_migrates_is_refused") {
+  const auto one = never_arrives(41);
+  Recorder record;
+  LibvirtHypervisor somebody{here_options(policy_with(1)), record.events()};
+  REQUIRE(record.up().has_value());
+  somebody.migrate(Ticket{1}, one.id, kThere, {});
+  await_begun(one);
+  const auto refused = answer(here_record, migrate(one));
+  CHECK_FALSE(refused.ok);
+  CHECK(refused.settled);
+  CHECK_THAT(refused.error, Catch::Contains("somebody else"));
+  somebody.abort_migration(Ticket{2}, one.id);
+  CHECK(answer(record, 2).ok);
+  expect_runs_here(one);
+  remove(one);
+}
+
+TEST_CASE_METHOD(Fixture, "post_copy_that_is_aborted_while_it_connects_never_begins") {
+  const auto one = guest(42, host::kIdle);
+  core::MigrationSpec spec;
+  spec.method = core::MigrationMethod::post_copy;
+  other.signal(SIGSTOP);
+  const auto job = migrate(one, kThere, spec);
+  const auto is_set = "virsh migrate-getmaxdowntime " + one.name + " | grep -qx 1";
+  CHECK(sandbox::eventually([&] { return sandbox::run({"/bin/sh", "-c", is_set}); }, 20s));
+  const auto aborting = abort(one);
+  other.signal(SIGCONT);
+  CHECK_THAT(answer(here_record, job).error, Catch::Contains("called off"));
+  CHECK(answer(here_record, aborting).ok);
+  expect_runs_here(one);
+  remove(one);
+}
+
 TEST_CASE_METHOD(Slow, "a_target_that_hangs_is_given_up") {
   const auto one = never_arrives(1);
   const auto sent = migrate(one);

@@ -133,7 +133,19 @@ class PostCopy(ScenarioCase):
 
     @slow
     def test_source_libvirtd_restarts(self) -> None:
-        self.during_post_copy(lambda: self.restart_libvirtd(self.source))
+        def sent() -> int:
+            record = self.cluster.ctl(self.source, "migration", "show", "g1")
+            return (record.get("progress") or {}).get("sent_bytes", 0)
+
+        def restart() -> None:
+            self.restart_libvirtd(self.source)
+            # Without readings, a long job would count as stalled.
+            for _ in range(2):
+                before = sent()
+                eventually("the job is read again", lambda least=before: sent() > least,
+                           explain=self.cluster.picture)
+            self.assertIn("post-copy", self.state_on(self.target))
+        self.during_post_copy(restart)
         self.assert_arrived()
 
     @slow

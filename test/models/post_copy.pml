@@ -8,7 +8,9 @@
  * guest when both have ended their claims or are proved dead.
  *
  * libvirt's job is a managed one. Up to `stopping`, any failure lets A go on. From `stopped` on it
- * never resumes A, unless the job has converged and is no post-copy to it. Only A's daemon makes the
+ * never resumes A, unless the job has converged and is no post-copy to it, or the guest was halted
+ * (paused for another reason) as it switched; PC2 assumes that no answer is lost then. A libvirtd
+ * that restarts in `stopping` may leave A paused. Only A's daemon makes the
  * call that runs B. The QEMUs finish by themselves, or never: the link is not modelled, and A's
  * timeout may come at any step. Hosts and QEMUs die at any step, proof follows. A daemon's or a
  * libvirtd's restart ends the call. Tables are registers whose write in flight may be read or not.
@@ -21,7 +23,8 @@
  * daemon resumes the paused guest), BACKONREFUSAL (A resumes it on B's refusal or death), EARLYHOLD
  * (B holds once it runs), BLINDHOLD (on A's yield alone), EARLYREF (B refuses without a kill),
  * EARLYYIELD (A yields without one), SOURCEONLY, TARGETONLY (a third host by one end alone),
- * EAGERLOSS (A gives the guest up on B's end before the switch), NOTIMEOUT (A waits for ever).
+ * EAGERLOSS (A gives the guest up on B's end before the switch), NOTIMEOUT (A waits for ever),
+ * ABORTHALTED (A aborts the job of a halted guest).
  */
 mtype = { holds, committed, parting, sent, lost, none, ready, switched, refused };
 mtype = { idle, sending, stopping, stopped, running, over };
@@ -31,6 +34,7 @@ mtype job = idle;
 bit qemu_a = 1, cpu_a = 1, qemu_b, cpu_b, cpu_c;
 bit whole;                              /* B has all of the memory */
 bit converged;                          /* libvirt knows of no post-copy */
+bit halted;                             /* nor here */
 bit migrated;                           /* A's libvirt says so of its guest that is off */
 bit call;                               /* of A's daemon, in progress */
 bit stream;                             /* the QEMUs can still finish */
@@ -96,7 +100,13 @@ active proctype Hosts() {
   :: atomic { job == sending && cpu_a && stream ->
               job = stopped; cpu_a = 0; stopped_a = 1; converged = 1; whole = 1 }
 #endif
+  :: atomic { job == sending && cpu_a && call && stream ->
+              job = stopped; cpu_a = 0; stopped_a = 1; halted = 1 }
+#ifdef ABORTHALTED
+  :: atomic { halted && call && qemu_a && !whole -> job = over; call = 0; END_B; RESUME_A }
+#endif
   :: atomic { job == stopping && qemu_a -> job = stopped }
+  :: atomic { job == stopping && qemu_a -> job = over; call = 0; stream = 0 }
   :: atomic { job == sending -> job = over; call = 0; stream = 0 }
   :: atomic { job == stopping && qemu_a -> job = over; call = 0; stream = 0; RESUME_A }
   :: atomic { job == stopped && call && qemu_b && (stream || whole) ->

@@ -57,10 +57,12 @@ struct Source {
   DepartureWatch watch(const GuestId& id) {
     return {id, "g", folder, [this] { told.set_value(); }};
   }
-  void enter(const std::string& phase, const std::string& metadata = "") const {
+  void enter(const std::string& phase, const std::string& metadata = "",
+             const std::string& flags = "0x82b") const {
     std::ofstream(folder + "/g.xml.new")
         << "<domstatus pid='" << qemu << "'><job type='none' async='migration out' phase='" << phase
-        << "'/><domain><metadata>" << metadata << "</metadata></domain></domstatus>";
+        << "' flags='" << flags << "'/><domain><metadata>" << metadata
+        << "</metadata></domain></domstatus>";
     std::filesystem::rename(folder + "/g.xml.new", folder + "/g.xml");
   }
   bool is_told_within(std::chrono::milliseconds time) const {
@@ -84,6 +86,13 @@ TEST_CASE_METHOD(Source, "a_qemu_that_dies_without_the_confirmation_has_not_depa
   const auto watching = watch(guest);
   enter(GENERATE("perform3", "perform3_done", "confirm3_cancelled"),
         "<job async='migration out' phase='confirm3'/>");
+  ::kill(qemu, SIGKILL);
+  CHECK_FALSE(is_told_within(kQuiet));
+}
+
+TEST_CASE_METHOD(Source, "a_job_that_was_begun_by_hand_is_no_departure") {
+  const auto watching = watch(guest);
+  enter("confirm3", "", GENERATE("0x101", "0x10b"));  // it arrives running
   ::kill(qemu, SIGKILL);
   CHECK_FALSE(is_told_within(kQuiet));
 }

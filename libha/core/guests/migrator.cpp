@@ -18,11 +18,22 @@ constexpr Duration kPostCopySwitchTimeout = std::chrono::seconds{30};
 // One that has switched, and then sends nothing for so long, is ended with its guest.
 constexpr Duration kPostCopyStallTimeout = std::chrono::seconds{60};
 
+// libvirt recognises post-copy by the reason of the guest's pause. With another reason it would
+// resume the guest after a failure, though that may have run at its destination.
+constexpr const char* kHalted =
+    "it crashed or was paused by an I/O error as it switched to post-copy";
+
 bool is_committed(const GuestEntry& own) {
   return own.hand_over && own.hand_over->post_copy != PostCopy::no;
 }
 
 }  // namespace
+
+void Migrator::Migration::observe(Running running, Stopped stopped) {
+  if (running == Running::no && stopped == Stopped::migrated) left = true;
+  if (job != Job::none && (running == Running::crashed || running == Running::io_error))
+    halted = true;
+}
 
 // An assignment that the destination has claimed belongs to an earlier attempt, and ends soon.
 bool Migrator::can_use(const Assignment& assignment) const {
@@ -37,14 +48,14 @@ void Migrator::begin(const Assignment& assignment, const MigrationSpec& spec, In
   if (spec.method == MigrationMethod::post_copy) own->hand_over->post_copy = PostCopy::committed;
   offer_disks(*own, spec.copy_images, table_.self());
   record_home(board_, table_, *own);
-  migrations_[assignment.guest] = {Request{assignment.target, spec}, deadline, {}, Offering{}};
+  migrations_[assignment.guest] = {assignment.target, spec, deadline, {}, Offering{}};
 }
 
 void Migrator::limit(GuestId guest, std::uint64_t rate_mib, Turn& turn) {
   const auto found = migrations_.find(guest);
   if (found == migrations_.end()) return;
   auto& migration = found->second;
-  if (migration.request) migration.request->spec.rate_mib = rate_mib;
+  migration.spec.rate_mib = rate_mib;
   if (std::holds_alternative<Sending>(migration.step) || migration.stalls_at)
     turn.orders.migration_limits.push_back({guest, rate_mib});
 }
@@ -59,9 +70,17 @@ bool Migrator::cancel(GuestId guest, std::string why) {
 }
 
 void Migrator::adopt_recorded(Instant now) {
-  for (const auto& own : table_.entries())
-    if (table_.holds(own) && own.hand_over && !migrations_.contains(own.guest))
-      migrations_[own.guest].step = Locating{std::nullopt, now};
+  for (const auto& own : table_.entries()) {
+    if (!table_.holds(own) || !own.hand_over || migrations_.contains(own.guest)) continue;
+    auto& migration = migrations_[own.guest];
+    migration.step = Locating{std::nullopt, now};
+    migration.job = Job::ordered;
+  }
+}
+
+void Migrator::on_guest(const GuestSeen& seen) {
+  if (const auto found = migrations_.find(seen.guest); found != migrations_.end())
+    found->second.observe(seen.running, seen.stopped);
 }
 
 Migrator::Outcome Migrator::advance(GuestId guest, Turn& turn) {
@@ -74,7 +93,9 @@ Migrator::Outcome Migrator::advance(GuestId guest, Turn& turn) {
       order_act(Act::abort_migration, *own, turn);
     return fail(guest, "this host holds it no more");
   }
-  if (is_committed(*own) && !std::holds_alternative<Offering>(migration.step)) {
+  if (const auto* seen = guests_.find(guest)) migration.observe(seen->running, seen->stopped);
+  if (migration.was_taken_away()) return withdraw_offer(guest, {}, turn);
+  if (is_committed(*own) && migration.job != Job::none) {
     auto ended = supervise_post_copy(*own, migration, turn);
     if (ended || !table_.holds(*own)) return ended;
   }
@@ -118,7 +139,8 @@ void Migrator::send_if_ready(const GuestEntry& own, Migration& migration, Turn& 
   if (there->entry->local_disks != own.local_disks) return;
   auto& act = order_act(Act::migrate, own, turn);
   act.to = to;
-  if (migration.request) act.migration = migration.request->spec;
+  act.migration = migration.spec;
+  migration.job = Job::ordered;
   migration.step =
       Sending{act.ticket, std::nullopt, turn.now.at,
               is_committed(own) ? turn.now.at + kPostCopySwitchTimeout : Instant::never()};
@@ -126,11 +148,14 @@ void Migrator::send_if_ready(const GuestEntry& own, Migration& migration, Turn& 
              own.name + " is sent live to " + host_text(to)});
 }
 
-Ticket Migrator::locate(const GuestEntry& own, const Migration& migration, Turn& turn) {
+Ticket Migrator::locate(const GuestEntry& own, const Migration& migration, Turn& turn) const {
   if (!is_committed(own)) return order_act(Act::abort_migration, own, turn).ticket;
   auto& act = order_act(Act::migrate, own, turn);
   act.to = own.hand_over->other;
-  if (migration.request) act.migration = migration.request->spec;
+  act.migration = migration.spec;
+  if (const auto* assignment = find_assignment(own, act.to);
+      assignment != nullptr && !act.migration.link)
+    act.migration.link = assignment->link;  // an earlier daemon's choice
   act.migration.method = MigrationMethod::post_copy;
   act.migration.continues = true;
   return act.ticket;
@@ -142,9 +167,10 @@ Migrator::Outcome Migrator::supervise_post_copy(const GuestEntry& own, Migration
   const auto now = turn.now.at;
   const auto* seen = guests_.find(own.guest);
   // The call that continues the job may hang in a link that the job itself does not need.
-  if (std::holds_alternative<Locating>(migration.step) && seen != nullptr &&
-      seen->running == Running::no && seen->stopped == Stopped::migrated)
+  if (std::holds_alternative<Locating>(migration.step) && migration.left)
     return yield_sent(own.guest, turn);
+  if (migration.halted && !migration.left && !is_being_stopped(own))
+    return lose_guest(own.guest, kHalted, turn);
   if (!migration.stalls_at) {
     if (!(seen != nullptr && seen->in_post_copy) && !has_run_at_destination(own)) return {};
     migration.stalls_at = now + kPostCopyStallTimeout;
@@ -195,13 +221,13 @@ Migrator::Outcome Migrator::on_done(const ActDone& done, Turn& turn) {
   const auto found = migrations_.find(done.guest);
   if (found == migrations_.end()) return {};
   auto& migration = found->second;
-  const bool known = done.settled && done.running != Running::unknown;
   if (auto* locating = std::get_if<Locating>(&migration.step)) {
     if (locating->asked != done.ticket) return {};
+    const bool known = done.settled && done.running != Running::unknown;
     *locating = {std::nullopt, turn.now.at + kActRetryPause};
     if ((!done.ok && done.act == Act::abort_migration) || !known) return {};
     if (migration.failure.empty()) migration.failure = "its migration was ended";
-    return conclude(done, std::string(migration.failure), turn);
+    return conclude(done, false, turn);
   }
   auto* sending = std::get_if<Sending>(&migration.step);
   if (sending == nullptr) return {};
@@ -210,36 +236,57 @@ Migrator::Outcome Migrator::on_done(const ActDone& done, Turn& turn) {
     sending->next = turn.now.at + kActRetryPause;
   }
   if (sending->ticket != done.ticket) return {};
+  return on_job_done(done, migration, turn);
+}
+
+// A failure that is settled has not sent the guest, unless post-copy has switched. If it names no
+// state, the call has done nothing.
+Migrator::Outcome Migrator::on_job_done(const ActDone& done, Migration& migration, Turn& turn) {
+  migration.step = Locating{std::nullopt, turn.now.at};  // unless this answer ends it
   if (done.ok && done.running == Running::no) return yield_sent(done.guest, turn);
   if (migration.failure.empty()) {
     migration.failure = "libvirt: " + done.error;
     migration.retry = done.would_repeat ? Retry::elsewhere : Retry::anywhere;
     migration.not_converging = done.not_converging;
   }
-  if (!known) {
-    migration.step = Locating{std::nullopt, turn.now.at};
+  if (!done.settled) return {};
+  if (done.running == Running::unknown) {
+    migration.job = Job::none;
     return {};
   }
-  return conclude(done, std::string(migration.failure), turn);
+  const bool switched =
+      done.in_post_copy || (migration.stalls_at && done.stopped != Stopped::migrated);
+  if (!switched) migration.job = Job::failed;
+  migration.observe(done.running, done.stopped);
+  return table_.loaded() ? conclude(done, true, turn) : std::nullopt;
 }
 
-// Nothing sends the guest any more, and `done` says what is left of it here.
-Migrator::Outcome Migrator::conclude(const ActDone& done, const std::string& why, Turn& turn) {
+// Nothing sends the guest any more, and `done` says what is left of it here. `witnessed`: it comes
+// from the libvirtd that ran the job. With no outcome and no yield, libvirt is asked again.
+Migrator::Outcome Migrator::conclude(const ActDone& done, bool witnessed, Turn& turn) {
+  auto& migration = migrations_.at(done.guest);
+  const std::string why = migration.failure;
   const bool off = done.running == Running::no;
-  if (off && done.stopped == Stopped::migrated) return yield_sent(done.guest, turn);
+  migration.observe(done.running, done.stopped);
+  if (migration.was_taken_away()) return withdraw_offer(done.guest, why, turn);
+  if (off && migration.left) return yield_sent(done.guest, turn);
+  // libvirt forgets a transient guest as it ends: only its event says why.
+  if (const auto* seen = guests_.find(done.guest); off && runs(seen) && !seen->defined) return {};
   const auto* own = table_.find(done.guest);
-  if (own != nullptr && table_.holds(*own) && is_committed(*own)) {
-    if (done.in_post_copy) {
-      auto& migration = migrations_.at(done.guest);
+  if (own != nullptr && table_.holds(*own) && is_committed(*own) && migration.job != Job::none) {
+    if (migration.halted && !is_being_stopped(*own)) return lose_guest(done.guest, kHalted, turn);
+    const bool switched = has_run_at_destination(*own);
+    // A libvirtd that was restarted as it ended the QEMU calls that a failure, or knows no reason.
+    const bool may_be_whole =
+        off && (done.stopped == Stopped::none || (done.stopped == Stopped::failed && !witnessed));
+    if (may_be_whole && switched) return yield_sent(done.guest, turn);  // the destination knows
+    // Only `switched` shows that the guest's writes from here have landed, so it is waited for.
+    const bool awaits_switched =
+        may_be_whole && (migration.stalls_at || !witnessed) && !is_being_stopped(*own);
+    if (done.in_post_copy || awaits_switched) {
       if (!migration.stalls_at) migration.stalls_at = turn.now.at + kPostCopyStallTimeout;
-      if (std::holds_alternative<Sending>(migration.step))
-        migration.step = Locating{std::nullopt, turn.now.at};
       return {};
     }
-    const bool switched = has_run_at_destination(*own);
-    // A restarted libvirtd has forgotten why the guest is off. The destination knows if it is
-    // whole.
-    if (switched && off && done.stopped == Stopped::none) return yield_sent(done.guest, turn);
     if (switched && !is_being_stopped(*own))
       return lose_guest(done.guest,
                         off ? "its QEMU ended at the source during post-copy"
@@ -270,7 +317,7 @@ Migrator::Outcome Migrator::yield_sent(GuestId guest, Turn& turn) {
   migration.retry = Retry::never;
   turn.note({Severity::notice, "target", table_.self(), guest, RecoveryId{}, Step::none,
              changed->name + ": " + changed->reason});
-  if (!migration.request) migrations_.erase(guest);  // nobody waits for it
+  if (!migration.awaited_at) migrations_.erase(guest);  // nobody waits for it
   return {};
 }
 
@@ -279,7 +326,7 @@ Migrator::Outcome Migrator::await_destination(GuestId guest, const Migration& mi
   const auto* own = table_.find(guest);
   if (own != nullptr && own->phase != GuestPhase::yielded)
     return fail(guest, "it was given back to this host since");
-  const HostId to = migration.request->to;
+  const HostId to = *migration.awaited_at;
   const auto* there = own != nullptr && own->hand_over
                           ? find_claim(guest, to, own->hand_over->generation)
                           : nullptr;
@@ -303,8 +350,9 @@ Migrator::Outcome Migrator::await_destination(GuestId guest, const Migration& mi
 Migrator::Outcome Migrator::report_overdue(GuestId guest, Migration& migration, Instant now) {
   const bool open = std::holds_alternative<Locating>(migration.step) ||
                     (std::holds_alternative<Sending>(migration.step) && !migration.failure.empty());
-  if ((!open && !migration.stalls_at) || !migration.request || now < migration.deadline) return {};
-  migration.request.reset();
+  if ((!open && !migration.stalls_at) || !migration.awaited_at || now < migration.deadline)
+    return {};
+  migration.awaited_at.reset();
   if (migration.stalls_at)
     return MigrationOutcome{guest, false,
                             "its time is over, but it has switched to its target, and post-copy "
@@ -322,6 +370,14 @@ Migrator::Outcome Migrator::withdraw_offer(GuestId guest, const std::string& why
   if (table_.find(guest) == nullptr) return fail(guest, why);
   auto* own = table_.change(guest);
   own->hand_over.reset();
+  if (auto& migration = migrations_.at(guest); migration.was_taken_away()) {
+    own->wanted = Wanted::stopped;
+    migration.retry = Retry::never;
+    turn.note({Severity::notice, "libvirt", table_.self(), guest, RecoveryId{}, Step::none,
+               own->name + " was migrated away, and not by Wardom: it is started nowhere",
+               WallTime{}, Event::guest_shut_down});
+    return fail(guest, "somebody else has migrated it away meanwhile");
+  }
   turn.note({Severity::warning, "target", table_.self(), guest, RecoveryId{}, Step::none,
              own->name + " stays here: " + why});
   return fail(guest, why);
@@ -335,9 +391,14 @@ Migrator::Outcome Migrator::fail(GuestId guest, const std::string& why) {
   return failed;
 }
 
+// A post-copy call stays open: one that continues the job would wait behind it, and abort nothing.
 void Migrator::on_table_reset(Instant now) {
-  for (auto& [guest, migration] : migrations_)
-    if (!std::holds_alternative<Sent>(migration.step)) migration.step = Locating{std::nullopt, now};
+  for (auto& [guest, migration] : migrations_) {
+    const bool stays = std::holds_alternative<Sent>(migration.step) ||
+                       (std::holds_alternative<Sending>(migration.step) &&
+                        migration.spec.method == MigrationMethod::post_copy);
+    if (!stays) migration.step = Locating{std::nullopt, now};
+  }
 }
 
 // An abort in progress may have been lost with the connection.
@@ -375,8 +436,7 @@ Migrator::Obstacle Migrator::why_given_up(const GuestEntry& own, const Migration
   if (is_being_stopped(own)) return {"it is being ended here"};
   if (offering && is_committed(own) && starter_.machine_stops())
     return {"this host shuts down, and post-copy would need it to the end"};
-  if (offering && is_committed(own) && migration.request &&
-      !migration.request->spec.copy_disks.empty())
+  if (offering && is_committed(own) && !migration.spec.copy_disks.empty())
     return {"post-copy cannot copy disks; migrate it by pre-copy"};
   if (const auto* sending = std::get_if<Sending>(&migration.step);
       sending != nullptr && now >= sending->switch_by)
@@ -448,7 +508,7 @@ Instant Migrator::next_deadline() const {
       next = std::min(next, locating->next);
     if (migration.stalls_at)
       next = std::min({next, *migration.stalls_at, migration.host_stops_at,
-                       migration.request ? migration.deadline : Instant::never()});
+                       migration.awaited_at ? migration.deadline : Instant::never()});
     else if (sending != nullptr && !sending->aborting)
       next =
           std::min(next, std::max(std::min(migration.deadline, sending->switch_by), sending->next));

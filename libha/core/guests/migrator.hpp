@@ -14,6 +14,9 @@
 // By post-copy (decision 0047) the offer says `committed`, and the guest runs at the destination
 // from the switch on. What is left here is never resumed: the job is continued until it ends, or
 // the guest is lost, and both halves are killed.
+//
+// libvirt does not say where a guest has migrated to. If no job of this attempt can have sent it,
+// somebody else's has: it runs where Wardom does not see it, and must be started nowhere.
 #pragma once
 
 #include <cstddef>
@@ -74,6 +77,8 @@ class Migrator {
   // `guest`: one of guests().
   [[nodiscard]] Outcome advance(GuestId guest, Turn& turn);
   [[nodiscard]] Outcome on_done(const ActDone& done, Turn& turn);
+  // At once, since libvirt's next event may hide this one before advance() is called.
+  void on_guest(const GuestSeen& seen);
   // Its post-copy job has sent more memory.
   void on_advanced(GuestId guest, Instant now);
   // The table is loaded again: where a guest is that may have been sent has to be found out.
@@ -105,12 +110,15 @@ class Migrator {
     Instant next;
   };
   struct Sent {};  // and yielded; the destination does not hold it yet
-  struct Request {
-    HostId to;
-    MigrationSpec spec;
+  // What this attempt has had libvirt do.
+  enum class Job : std::uint8_t {
+    none,
+    ordered,  // it may have sent the guest, or may yet
+    failed,   // it is over, and has not sent the guest
   };
   struct Migration {
-    std::optional<Request> request;  // none: an earlier daemon's, or its outcome was returned
+    std::optional<HostId> awaited_at;  // none: an earlier daemon's, or its outcome was returned
+    MigrationSpec spec{};
     Instant deadline{Instant::never()};
     std::string failure{};  // why sending has failed or is aborted
     std::variant<Offering, Sending, Locating, Sent> step;
@@ -120,9 +128,12 @@ class Migrator {
     // Once post-copy has switched: when the guest is lost, unless the job advances.
     std::optional<Instant> stalls_at{};
     Instant host_stops_at{Instant::never()};
-    bool is_evacuation() const {
-      return request && request->spec.cause == MigrationCause::maintenance;
-    }
+    Job job{Job::none};
+    bool left{false};    // libvirt has said that the guest has migrated
+    bool halted{false};  // it crashed or was paused by an I/O error during the job
+    bool is_evacuation() const { return awaited_at && spec.cause == MigrationCause::maintenance; }
+    bool was_taken_away() const { return left && job != Job::ordered; }
+    void observe(Running running, Stopped stopped);
   };
   struct Obstacle {
     std::string why;  // empty: the migration goes on
@@ -131,12 +142,13 @@ class Migrator {
 
   Outcome take_step(const GuestEntry& own, Migration& migration, Turn& turn);
   void send_if_ready(const GuestEntry& own, Migration& migration, Turn& turn);
-  static Ticket locate(const GuestEntry& own, const Migration& migration, Turn& turn);
+  Ticket locate(const GuestEntry& own, const Migration& migration, Turn& turn) const;
   Outcome supervise_post_copy(const GuestEntry& own, Migration& migration, Turn& turn);
   Outcome lose_guest(GuestId guest, const std::string& why, Turn& turn);
   Outcome await_destination(GuestId guest, const Migration& migration, Instant now);
   static Outcome report_overdue(GuestId guest, Migration& migration, Instant now);
-  Outcome conclude(const ActDone& done, const std::string& why, Turn& turn);
+  Outcome on_job_done(const ActDone& done, Migration& migration, Turn& turn);
+  Outcome conclude(const ActDone& done, bool witnessed, Turn& turn);
   Outcome yield_sent(GuestId guest, Turn& turn);
   Outcome withdraw_offer(GuestId guest, const std::string& why, Turn& turn);
   Outcome fail(GuestId guest, const std::string& why);

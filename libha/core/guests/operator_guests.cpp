@@ -119,6 +119,9 @@ OperatorGuests::Progress OperatorGuests::start_held(Pending& pending, const Gues
   if (!state_known(own.guest) || own.parting) return std::nullopt;
   const bool retries = pending.command.verb == GuestVerb::retry;
   if (goes_on(seen)) {
+    if (seen->running == Running::paused && (own.hand_over || seen->in_post_copy))
+      return Outcome{kFailed, own.name + " is being migrated, and must not be resumed on " +
+                                  host_text(table_.self()) + "; see `wardomctl migration list`"};
     if (seen->running == Running::paused)
       return Outcome{kFailed, own.name + " is paused; run `virsh resume " + own.name + "` on " +
                                   host_text(table_.self())};

@@ -19,6 +19,10 @@ class PostCopyArrival {
     std::string why{};  // it is lost
   };
 
+  // The guest runs here, or has. A plain pause does not tell: a guest arrives in that state.
+  static bool has_switched(const GuestSeen* seen) {
+    return runs(seen) && (seen->running != Running::paused || seen->in_post_copy);
+  }
   // `seen`: by a libvirt that answers. `switched`: the guest has run here. `yielded`: its source
   // has recorded that nothing of it is left there.
   Finding judge(const GuestSeen* seen, bool switched, bool yielded, Instant now);

@@ -470,8 +470,7 @@ void Starter::follow_post_copy(GuestId guest, PendingStart& pending, const Migra
   if (!guests_.responsive()) return arrival.suspend();
   const auto* seen = guests_.find(guest);
   const auto* own = table_.find(guest);
-  if (seen != nullptr && seen->running == Running::yes &&
-      own->hand_over->post_copy != PostCopy::switched) {
+  if (PostCopyArrival::has_switched(seen) && own->hand_over->post_copy != PostCopy::switched) {
     table_.change(guest)->hand_over->post_copy = PostCopy::switched;
     turn.note({Severity::notice, "target", table_.self(), guest, RecoveryId{}, Step::none,
                own->name + " has switched here by post-copy, and needs " +

@@ -9,6 +9,15 @@
 #include "libha/core/guests/maintenance_rules.hpp"
 
 namespace wardom::core {
+namespace {
+
+// It does not run here any more, and a stop would kill it at its destination.
+bool has_left_by_post_copy(const GuestEntry& own, const GuestSeen* seen) {
+  return own.hand_over && own.hand_over->post_copy != PostCopy::no && seen != nullptr &&
+         (seen->running == Running::no || (seen->running == Running::paused && seen->in_post_copy));
+}
+
+}  // namespace
 
 GuestEntry& Stopper::begin(GuestId guest, StopPlan plan) {
   auto& own = *table_.change(guest);
@@ -80,7 +89,8 @@ void Stopper::begin_isolation_responses(Duration isolated, Turn& turn) {
   std::vector<GuestId> stopping;
   for (const auto& own : table_.entries())
     if (table_.holds(own) && !own.parting && own.wanted == Wanted::running &&
-        response_of(own) != IsolationResponse::leave && !starter_.contains(own.guest))
+        response_of(own) != IsolationResponse::leave && !starter_.contains(own.guest) &&
+        !has_left_by_post_copy(own, guests_.find(own.guest)))
       stopping.push_back(own.guest);
   for (const auto& guest : stopping) {
     const RecoveryId recovery = isolation_recovery(turn);

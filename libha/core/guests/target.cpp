@@ -171,6 +171,7 @@ void Target::on_written(const CellWritten& written, Turn& turn) {
 
 void Target::on_guest(const GuestSeen& seen, Turn& turn) {
   guests_.on_guest(seen, turn.now.at);
+  migrator_.on_guest(seen);
   if (table_.loaded()) recorder_.record_state(seen, turn);
 }
 

@@ -7,19 +7,26 @@ namespace wardom::core::sample {
 namespace {
 
 struct MigrationRig : GuestsRig {
-  // Takes a migration to host 2 as far as libvirt's call, and returns that call's success.
-  ActDone send(MigrationMethod method = MigrationMethod::pre_copy) {
+  // Offers the guest to host 2, over the link that is not the default.
+  void offer(MigrationMethod method) {
     load_running();
     decision.assignments = {assigned(Cause::migrate, kSelf, kPeer)};
+    decision.assignments[0].link = Link::mgmt;
     read();
     const auto& assignment = board.leading_decision()->assignments.front();
     REQUIRE(migrator.can_use(assignment));
     MigrationSpec spec;
     spec.method = method;
+    spec.link = Link::mgmt;
     migrator.begin(assignment, spec, now() + seconds{60});
     write();
     REQUIRE_FALSE(migrator.advance(kWeb, turn));
     REQUIRE(orders.acts.empty());  // the destination is not ready
+  }
+
+  // Takes that migration as far as libvirt's call, and returns that call's success.
+  ActDone send(MigrationMethod method = MigrationMethod::pre_copy) {
+    offer(method);
     auto& incoming = stored[kPeer].guests.emplace_back(held_entry(1, 4));
     incoming.phase = GuestPhase::claimed_incoming;
     incoming.hand_over = HandOver{kSelf, Generation{3}, true};
@@ -32,6 +39,44 @@ struct MigrationRig : GuestsRig {
     }
     REQUIRE_FALSE(migrator.advance(kWeb, turn));
     return finish(Act::migrate, Running::no);
+  }
+
+  // As Target does.
+  void tell(const GuestSeen& seen) {
+    guests.on_guest(seen, now());
+    migrator.on_guest(seen);
+  }
+
+  void record_switched() {
+    stored[kPeer].guests[0].hand_over->post_copy = PostCopy::switched;
+    read();
+  }
+
+  // A post-copy job loses its answer, and the next libvirtd finds the guest off.
+  Migrator::Outcome find_off_after_restart(ActDone done, Stopped stopped) {
+    done.ok = done.settled = false;
+    done.running = Running::unknown;
+    REQUIRE_FALSE(migrator.on_done(done, turn));
+    see(Running::no, stopped);
+    return answer_off(stopped);
+  }
+
+  Migrator::Outcome answer_off(Stopped stopped) {
+    REQUIRE_FALSE(migrator.advance(kWeb, turn));
+    auto found = finish(Act::migrate, Running::no);
+    found.ok = false;
+    found.stopped = stopped;
+    return migrator.on_done(found, turn);
+  }
+
+  void check_taken_away(const Migrator::Outcome& outcome) const {
+    REQUIRE(outcome);
+    CHECK_FALSE(outcome->done);
+    CHECK_FALSE(outcome->guest_lost);
+    CHECK(outcome->retry == Retry::never);
+    CHECK(entry().phase == GuestPhase::holding);
+    CHECK(entry().wanted == Wanted::stopped);
+    CHECK_FALSE(entry().hand_over);
   }
 };
 
@@ -96,6 +141,131 @@ TEST_CASE_METHOD(MigrationRig, "source_that_runs_after_the_switch_is_ended", "[m
   done.running = Running::yes;
   CHECK(migrator.on_done(done, turn).value().guest_lost == switched);
   CHECK_FALSE(entry().hand_over);
+}
+
+TEST_CASE_METHOD(MigrationRig, "guest_migrated_by_hand_while_offered_stays_off", "[migrator]") {
+  offer(GENERATE(MigrationMethod::pre_copy, MigrationMethod::post_copy));
+  if (GENERATE(false, true)) migrator.on_table_reset(now());
+  see(Running::no, Stopped::migrated);
+  check_taken_away(migrator.advance(kWeb, turn));
+}
+
+TEST_CASE_METHOD(MigrationRig, "guest_migrated_by_hand_before_the_job_stays_off", "[migrator]") {
+  auto done = send(GENERATE(MigrationMethod::pre_copy, MigrationMethod::post_copy));
+  done.ok = false;
+  SECTION("the answer says so") {
+    done.stopped = Stopped::migrated;
+    check_taken_away(migrator.on_done(done, turn));
+  }
+  SECTION("an event has overtaken the answer") {
+    tell(seen_as(Running::no, Stopped::migrated));
+    done.running = Running::yes;
+    check_taken_away(migrator.on_done(done, turn));
+  }
+  SECTION("the call has done nothing") {
+    done.running = Running::unknown;
+    CHECK_FALSE(migrator.on_done(done, turn));
+    tell(seen_as(Running::no, Stopped::migrated));
+    check_taken_away(migrator.advance(kWeb, turn));
+  }
+  SECTION("it is transient, and the event is late") {
+    auto seen = seen_as(Running::yes);
+    seen.defined = false;
+    tell(seen);
+    CHECK_FALSE(migrator.on_done(done, turn));
+    tell(seen_as(Running::no, Stopped::migrated));
+    check_taken_away(migrator.advance(kWeb, turn));
+  }
+}
+
+TEST_CASE_METHOD(MigrationRig, "guest_halted_in_the_switch_is_never_taken_back", "[migrator]") {
+  auto done = send(MigrationMethod::post_copy);
+  const auto halt = GENERATE(Running::crashed, Running::io_error);
+  done.ok = false;
+  SECTION("the job goes on") {
+    tell(seen_as(halt));
+    CHECK(migrator.advance(kWeb, turn).value().guest_lost);
+    CHECK(orders.acts.empty());  // no abort
+  }
+  SECTION("libvirt has resumed it") {
+    tell(seen_as(halt));
+    tell(seen_as(Running::yes));
+    done.running = Running::yes;
+    CHECK(migrator.on_done(done, turn).value().guest_lost);
+  }
+  SECTION("only the answer says so") {
+    done.running = halt;
+    CHECK(migrator.on_done(done, turn).value().guest_lost);
+  }
+  CHECK_FALSE(entry().hand_over);
+}
+
+TEST_CASE_METHOD(MigrationRig, "switched_guest_is_yielded_after_libvirtds_restart", "[migrator]") {
+  const auto done = send(MigrationMethod::post_copy);
+  record_switched();
+  CHECK_FALSE(find_off_after_restart(done, GENERATE(Stopped::none, Stopped::failed)));
+  CHECK(entry().phase == GuestPhase::yielded);
+  CHECK(entry().hand_over.value().done);
+}
+
+TEST_CASE_METHOD(MigrationRig, "source_that_is_off_waits_for_the_targets_word", "[migrator]") {
+  CHECK_FALSE(find_off_after_restart(send(MigrationMethod::post_copy), Stopped::none));
+  CHECK(entry().phase == GuestPhase::holding);
+  SECTION("it has switched") {
+    record_switched();
+    pass(kActRetryPause);
+    CHECK_FALSE(answer_off(Stopped::none));
+    CHECK(entry().hand_over.value().done);
+  }
+  SECTION("it is refused") {
+    stored[kPeer].guests[0].phase = GuestPhase::refused;
+    read();
+    CHECK(migrator.advance(kWeb, turn).value().guest_lost);
+  }
+  SECTION("nothing comes") {
+    pass(seconds{60});
+    CHECK(migrator.advance(kWeb, turn).value().guest_lost);
+  }
+}
+
+TEST_CASE_METHOD(MigrationRig, "overdue_post_copy_is_resumed_over_its_link", "[migrator]") {
+  auto done = send(MigrationMethod::post_copy);
+  record_switched();
+  pass(seconds{60});
+  CHECK_FALSE(migrator.advance(kWeb, turn).value().guest_lost);
+  decision.assignments.clear();
+  read();
+  done.ok = false;
+  done.running = Running::paused;
+  done.in_post_copy = true;
+  CHECK_FALSE(migrator.on_done(done, turn));
+  CHECK_FALSE(migrator.advance(kWeb, turn));
+  CHECK(orders.acts.at(0).migration.link == Link::mgmt);
+}
+
+TEST_CASE_METHOD(MigrationRig, "inherited_post_copy_is_resumed_over_its_link", "[migrator]") {
+  send(MigrationMethod::post_copy);
+  Migrator next{board, table, guests, starter, pacemaker};
+  next.adopt_recorded(now());
+  CHECK_FALSE(next.advance(kWeb, turn));
+  CHECK(orders.acts.at(0).migration.link == Link::mgmt);
+}
+
+TEST_CASE_METHOD(MigrationRig, "post_copy_is_aborted_in_time_after_a_table_reset", "[migrator]") {
+  send(MigrationMethod::post_copy);
+  migrator.on_table_reset(now());
+  pass(seconds{30});
+  CHECK_FALSE(migrator.advance(kWeb, turn));
+  CHECK(orders.acts.at(0).act == Act::abort_migration);
+}
+
+TEST_CASE_METHOD(MigrationRig, "isolation_spares_a_guest_that_has_switched", "[migrator]") {
+  send(MigrationMethod::post_copy);
+  auto seen = seen_as(GENERATE(Running::yes, Running::paused, Running::no));
+  seen.in_post_copy = seen.running == Running::paused;
+  tell(seen);
+  stopper.tick(seconds{10}, turn);
+  CHECK(entry().parting == (seen.running == Running::yes));
 }
 
 TEST_CASE_METHOD(MigrationRig, "migration_fails_after_its_entry_is_gone", "[migrator]") {

@@ -46,6 +46,18 @@ struct OperatorRig : GuestsRig {
 
 }  // namespace
 
+TEST_CASE_METHOD(OperatorRig, "operator_is_not_told_to_resume_a_guest_that_migrates",
+                 "[operator_guests]") {
+  auto own = held_entry();
+  own.hand_over = HandOver{kPeer, Generation{4}, false, PostCopy::committed};
+  load({own});
+  see(Running::paused);
+  command(GENERATE(GuestVerb::start, GuestVerb::retry));
+  const auto reply = take_reply();
+  CHECK(mentions(reply.text, "is being migrated"));
+  CHECK_FALSE(mentions(reply.text, "virsh resume"));
+}
+
 TEST_CASE_METHOD(OperatorRig, "operator_start_of_a_held_guest_needs_a_new_assignment",
                  "[operator_guests]") {
   load_off();

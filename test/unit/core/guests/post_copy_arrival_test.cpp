@@ -28,6 +28,15 @@ TEST_CASE("post_copy_arrival_is_whole_after_the_yield_and_the_jobs_end", "[post_
   CHECK(arrival.judge(&whole, true, true, {}).kind == ArrivalKind::whole);
 }
 
+TEST_CASE("post_copy_arrival_has_switched_unless_it_is_plainly_paused", "[post_copy]") {
+  auto seen = arriving_guest(GENERATE(false, true));
+  seen.running = GENERATE(Running::yes, Running::io_error, Running::crashed);
+  CHECK(PostCopyArrival::has_switched(&seen));
+  seen.running = Running::paused;
+  CHECK(PostCopyArrival::has_switched(&seen) == seen.in_post_copy);
+  CHECK_FALSE(PostCopyArrival::has_switched(nullptr));
+}
+
 TEST_CASE("post_copy_arrival_is_lost_with_its_qemu", "[post_copy]") {
   PostCopyArrival arrival;
   auto seen = arriving_guest(true);
