@@ -432,6 +432,23 @@ bool note_arrival(const Call& call) {
   return uuid && (has_note(call) || has_qemu(to_uuid(*uuid))) && leave_note(call, to_uuid(*uuid));
 }
 
+// An older wardomd would ignore the parameters in silence, but refuses the newer request.
+control::Answer ask_to_migrate(const Call& call, const json::object& plain,
+                               const resource::Migration& how) {
+  auto request = plain;
+  resource::put_migration(how, request);
+  if (request != plain) {
+    request["do"] = "migration-request";
+    auto answer = ask(request, call.left());
+    if (answer.heard != Heard::answer || !answer.error.starts_with("unknown request"))
+      return answer;
+    std::fputs("ignored: all migration parameters, --tls too: wardomd is of an older release; "
+               "restart it\n",
+               stderr);
+  }
+  return ask(plain, call.left());
+}
+
 // On the source. wardomd refuses, before it touches the guest, what cannot succeed, and calls the
 // rest back while there is time: a failure means that the guest runs on here.
 int migrate_to(const Call& call, const Named& named) {
@@ -442,8 +459,7 @@ int migrate_to(const Call& call, const Named& named) {
     return fail(failed, "not migrated to " + *target + ": attrd_updater cannot tell it which "
                         "guest comes; give the resource guest= beside config=");
   const auto how = migration_to(*target);
-  // Without on-fail=block a failure would have the guest stopped, for a typing error.
-  for (const auto& fault : how.faults) std::fprintf(stderr, "ignored: %s\n", fault.c_str());
+  warn_of_faults(how);
   const auto reserve = std::min(kCallBackReserve, call.timeout / 4);
   bool asked = false;
   std::string why = "there was no time to ask wardomd";
@@ -463,8 +479,7 @@ int migrate_to(const Call& call, const Named& named) {
                            {"to", *target},
                            {"to_node", true},
                            {"patience_ms", std::min(time, kLongestMigrationWait).count()}};
-      resource::put_migration(how, request);
-      const auto answer = ask(request, call.left());
+      const auto answer = ask_to_migrate(call, request, how);
       if (answer.heard == Heard::answer && answer.exit_code == 0) return success;
       why = answer.error;
       if (answer.heard == Heard::answer && !answer.not_yet) break;
@@ -528,7 +543,10 @@ int run_guest(const Call& call) {
   if (call.action == "monitor") return monitor(call, named);
   if (call.action == "migrate_to") return migrate_to(call, named);
   if (call.action == "migrate_from") return migrate_from(call, named);
-  if (call.action == "validate-all") return validate_migration();
+  if (call.action == "validate-all") {
+    warn_of_faults(migration_to("node"));
+    return success;
+  }
   if (call.action == "reload-agent") return success;  // read anew with each call
   return fail(unimplemented, "no such action: " + call.action);
 }

@@ -1,5 +1,6 @@
 #include "ocf/guest_migration.hpp"
 
+#include <cstdio>
 #include <map>
 #include <string>
 #include <utility>
@@ -15,11 +16,8 @@ resource::Migration migration_to(const std::string& node) {
   return resource::read_migration(given, node);
 }
 
-int validate_migration() {
-  std::string all;
-  for (const auto& fault : migration_to("node").faults)
-    all.append(all.empty() ? "" : "; ").append(fault);
-  return all.empty() ? static_cast<int>(success) : fail(configured, all);
+void warn_of_faults(const resource::Migration& migration) {
+  for (const auto& fault : migration.faults) std::fprintf(stderr, "ignored: %s\n", fault.c_str());
 }
 
 }  // namespace wardom::ocf

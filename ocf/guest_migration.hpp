@@ -9,7 +9,7 @@ namespace wardom::ocf {
 
 resource::Migration migration_to(const std::string& node);
 
-// Their part of validate-all: the exit code.
-int validate_migration();
+// A faulty parameter fails no action: without on-fail=block that would have the guest stopped.
+void warn_of_faults(const resource::Migration& migration);
 
 }  // namespace wardom::ocf

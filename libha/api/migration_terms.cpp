@@ -4,6 +4,7 @@
 
 #include "libha/api/tls_views.hpp"
 #include "libha/core/migration/budget.hpp"
+#include "libha/libvirt/migration_overrides.hpp"
 
 namespace wardom::daemon {
 
@@ -17,6 +18,12 @@ void settle_terms(const Sight& sight, const GuestEntry& guest, const MigrationAs
   plan.encrypted = sight.tls != nullptr && sight.tls->required();
   plan.spec.cause = ask.cause;
   plan.spec.overrides = ask.overrides;
+  if (plan.encrypted && libvirt::weakens_encryption({how.uri, "", ""}, ask.overrides)) {
+    plan.spec.overrides.uri.clear();
+    plan.findings.remarks.push_back(
+        {"uri-ignored", "migrations are encrypted, so its resource's qemu+tcp is ignored",
+         "remove its migration_transport or remoteuri"});
+  }
   plan.spec.rate_mib = ask.rate_mib;
   plan.spec.max_pause = ask.max_pause.value_or(guest.migration.max_pause.value_or(how.max_pause));
   plan.spec.allow_post_copy = allowed && risen && ask.mode != core::MigrationMode::pre_copy;

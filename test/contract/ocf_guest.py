@@ -374,8 +374,19 @@ class Guest(AgentTest, MetadataTests):
                          self.said)
         self.assertEqual(self.run_agent("migrate_to", guest="g1", **parameters,
                                         CRM_meta_migrate_target="n2.example.org"), SUCCESS)
-        return {key: value for key, value in self.daemon.asked("guest-migrate")[-1].items()
-                if key not in ("version", "do", "guest", "to", "to_node", "patience_ms", "by")}
+        request = [one for one in self.daemon.requests if "to_node" in one][-1]
+        added = {key: value for key, value in request.items()
+                 if key not in ("version", "do", "guest", "to", "to_node", "patience_ms", "by")}
+        self.assertEqual(request["do"], "migration-request" if added else "guest-migrate")
+        return added
+
+    def test_migrate_to_says_that_an_older_wardomd_ignores_its_parameters(self):
+        self.serve(lambda request: no(2, 'unknown request "migration-request"; is wardomctl of '
+                                         "another release?")
+                   if request["do"] == "migration-request" else {"ok": True, "result": {}})
+        self.assertEqual(self.migrate_to(migrate_options="--tls"), SUCCESS, self.said)
+        self.assertIn("ignored: all migration parameters, --tls too", self.said)
+        self.assertEqual(len(self.daemon.asked("guest-migrate")), 1)
 
     def test_migrate_to_passes_its_own_parameters_on(self):
         self.serve(lambda request: {"ok": True, "result": {"done": True}})
@@ -412,7 +423,7 @@ class Guest(AgentTest, MetadataTests):
         self.assertEqual(self.migration_asked(migrate_options="--copy-storage-all --bandwidth 9"),
                          {"copy_storage": True, "bandwidth_mib": 9})
 
-    def test_faulty_migration_parameters_fail_validation_and_nothing_else(self):
+    def test_faulty_migration_parameters_are_ignored_with_a_warning(self):
         self.serve(lambda request: here("running"))
         for name, value, reason in (
                 ("migrate_options", "--unsafe", "--unsafe: may corrupt"),
@@ -436,7 +447,7 @@ class Guest(AgentTest, MetadataTests):
                 ("copy_storage", "perhaps", "neither yes nor no")):
             with self.subTest(f"{name}={value}"):
                 self.assertEqual(self.run_agent("validate-all", guest="g1", **{name: value}),
-                                 CONFIGURED)
+                                 SUCCESS)
                 self.assertIn(reason, self.said)
                 self.assertEqual(self.migrate_to(**{name: value}), SUCCESS)
                 self.assertIn(f"ignored: {name}", self.said)
@@ -445,7 +456,9 @@ class Guest(AgentTest, MetadataTests):
         for action in ("start", "monitor"):
             self.assertEqual(self.run_agent(action, guest="g1", migrate_options="--unsafe"), SUCCESS)
         self.assertEqual(self.run_agent("validate-all", guest="g1", migration_mode="post-copy",
-                                        copy_storage="true"), CONFIGURED)
+                                        copy_storage="true"), SUCCESS)
+        self.assertIn("ignored: migration_mode", self.said)
+        self.assertEqual(self.daemon.asked("migration-request"), [])
 
     def test_migrate_to_with_a_very_long_timeout_asks_for_what_wardomd_takes(self):
         self.serve(lambda request: {"ok": True, "result": {"done": True}})
