@@ -454,7 +454,7 @@ Sight Daemon::Impl::sight() {
     for (auto& problem : fence_agent::unconfirmed_outlets(*host))
       sight.problems.push_back(std::move(problem));
   for (const auto& note : migration_audit_.notes()) sight.problems.push_back(note);
-  needs_.disk_copies().add_problems(loop_->member(), sight.problems);
+  needs_.disk_copies().add_problems(loop_->member(), loop_->now().at, sight.problems);
   sight.unplaced = foresight_.unplaced();
   sight.report_troubles = reports_->troubles();
   for (auto& problem : reports_->ignored()) sight.problems.push_back(std::move(problem));

@@ -107,6 +107,28 @@ Result<HostId> host_to_start_on(const Sight& sight, const core::GuestView& view,
                                            : why));
 }
 
+// For a guest that is off and has no host: its definition belongs with its disks.
+HostId host_to_adopt(const Sight& sight, const Relay& relay, const GuestEntry& guest) {
+  const HostId host = core::disk_host(guest);
+  return host != kNoHost && relay.why_unreachable(host).empty() ? host : sight.self.id;
+}
+
+// With the guest's protection ends the record of which copy counts.
+control::Answer with_disk_warning(const Sight& sight, const GuestEntry& guest,
+                                  const control::Answer& answer) {
+  const HostId host = core::disk_host(guest);
+  if (host == kNoHost) return answer;
+  std::vector<std::string> stale;
+  stale.reserve(guest.local_disks.stale.size());
+  for (const auto& copy : guest.local_disks.stale) stale.push_back(name_of_host(sight, copy.host));
+  return with_field(
+      answer, "warning",
+      json::value("its current disks are on " + name_of_host(sight, host) + "; a copy on " +
+                  (stale.empty() ? "" : joined(stale) + " or ") +
+                  "any other host is stale or incomplete, and nothing keeps `virsh start` from " +
+                  "booting it now"));
+}
+
 // A start or a stop does no harm if it is repeated, and a silent host may just have died.
 control::Answer again_after_silence(control::Answer answer) {
   return [answer = std::move(answer)](json::value reply) {
@@ -306,9 +328,9 @@ void GuestRouter::unprotect(const json::object& request, const control::Answer& 
   const auto view = resolve(request, answer);
   if (!view) return;
   const auto& entry = view->entry;
-  const HostId self = sight_().self.id;
   const auto done = once_shown(
-      entry.guest, [](const Record& now) { return !now; }, answer);
+      entry.guest, [](const Record& now) { return !now; },
+      with_disk_warning(sight_(), entry, answer));
   // A host can end the protection by its own record, even of an earlier boot.
   const bool by_record = (core::is_active(entry.phase) || entry.manager == Manager::pacemaker) &&
                          relay_.why_unreachable(view->recorded_on).empty();
@@ -317,7 +339,8 @@ void GuestRouter::unprotect(const json::object& request, const control::Answer& 
     return pass(view->recorded_on, entry.guest, request, done);
   auto timed = request;
   timed["patience_ms"] = whole_ms(kPassTimeout);
-  pass_after("guest-adopt", self, self, entry.guest, timed, done);
+  const HostId host = host_to_adopt(sight_(), relay_, entry);
+  pass_after("guest-adopt", host, host, entry.guest, timed, done);
 }
 
 void GuestRouter::migrate(const json::object& request, const control::Answer& answer) {
@@ -416,8 +439,8 @@ void GuestRouter::stop(const json::object& request, const control::Answer& answe
   };
   auto timed = request;
   timed.emplace("patience_ms", whole_ms(kUsualGuestCommand));
-  pass(view->owner == kNoHost ? sight_().self.id : view->owner, entry.guest, std::move(timed),
-       once_shown(entry.guest, off, again_after_silence(answer)));
+  pass(view->owner == kNoHost ? host_to_adopt(sight_(), relay_, entry) : view->owner, entry.guest,
+       std::move(timed), once_shown(entry.guest, off, again_after_silence(answer)));
 }
 
 // ---- passing on ---------------------------------------------------------------------------------

@@ -1,13 +1,17 @@
 #include "libha/api/image_check.hpp"
 
 #include <boost/json.hpp>
+#include <chrono>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
 #include "libha/api/request_fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
+#include "libha/disk_copy/volumes.hpp"
+#include "libha/preflight/exchange.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -47,10 +51,25 @@ void check_images(DiskCopies& copies, const core::Member& member, const json::ob
   if (!guest || !images)
     return answer(control::reply_error(
         kUsage, "images-check: give a guest's UUID, and at most 32 images with path and space"));
-  copies.check(member, GuestId{*guest}, *images, [answer](const Result<void>& checked) {
-    answer(checked ? control::reply_with(json::object{{"done", true}})
+  copies.check(member, GuestId{*guest}, *images, [answer](const Result<std::string>& checked) {
+    answer(checked ? control::reply_with(json::object{{"host_uuid", checked.value()}})
                    : control::reply_error(kRefused, checked.error().message));
   });
+}
+
+std::string leads_elsewhere(const std::string& uri, const std::string& host_uuid, bool by_address,
+                            std::chrono::milliseconds timeout) {
+  std::string found;
+  const auto fault = preflight::exchange(uri, timeout, found, disk_copy::host_uuid_of);
+  if (!found.empty() && !host_uuid.empty())
+    return found == host_uuid ? ""
+                              : uri + " leads to another machine; correct `uri` in [migration], " +
+                                    "or the resource's remoteuri or migration_network_suffix";
+  if (by_address) return {};
+  return "wardomd cannot ask whether " + uri + " leads there" +
+         (fault ? " (" + fault->text + ")" : "") +
+         "; use {address} without a port as the host of `uri` in [migration], and no URI of the " +
+         "resource's own";
 }
 
 }  // namespace wardom::daemon

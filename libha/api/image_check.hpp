@@ -3,6 +3,8 @@
 #pragma once
 
 #include <boost/json/object.hpp>
+#include <chrono>
+#include <string>
 #include <vector>
 
 #include "libha/control/control_server.hpp"
@@ -16,5 +18,11 @@ boost::json::object images_check_request(GuestId guest, const std::vector<DiskIm
 
 void check_images(DiskCopies& copies, const core::Member& member,
                   const boost::json::object& request, const control::Answer& answer);
+
+// libvirt copies over whatever it finds at `uri`. Why that may not be the host which has answered
+// with `host_uuid`; empty: it is. `by_address`: `uri` names the address at which that host is
+// heard, which has to do where wardomd cannot connect. Blocks.
+std::string leads_elsewhere(const std::string& uri, const std::string& host_uuid, bool by_address,
+                            std::chrono::milliseconds timeout);
 
 }  // namespace wardom::daemon

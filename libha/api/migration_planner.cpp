@@ -5,6 +5,7 @@
 #include <boost/json.hpp>
 #include <chrono>
 #include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -168,7 +169,7 @@ void MigrationPlanner::ask_targets(const Running& check) {
   std::vector<preflight::Target> libvirts;
   for (const auto& target : check->plan.targets)
     libvirts.push_back(libvirt_of(sight, target.host, check->ask.to != kNoHost));
-  if (const auto& uri = check->ask.overrides.uri; !uri.empty())
+  if (const auto& uri = check->plan.spec.overrides.uri; !uri.empty())
     for (auto& libvirt : libvirts) libvirt.uri = uri;
   const auto work = [libvirts](Check& own) {
     auto& plan = own.plan;
@@ -198,7 +199,10 @@ void MigrationPlanner::ask_for_images(const Running& check) {
   const auto& plan = check->plan;
   if (!plan.possible() || plan.spec.copy_images.empty()) return measure(check);
   const auto answered = [this, check](const boost::json::value& reply) {
-    if (reply.at("ok") == true) return measure(check);
+    if (reply.at("ok") == true) {
+      const auto* result = reply.at("result").if_object();
+      return verify_way(check, result == nullptr ? "" : text_of(*result, "host_uuid"));
+    }
     auto& own = check->plan;
     const auto name = own.targets.front().name;
     const preflight::Finding finding{
@@ -215,6 +219,24 @@ void MigrationPlanner::ask_for_images(const Running& check) {
   };
   ask_host_(plan.targets.front().host,
             images_check_request(check->ask.guest, plan.spec.copy_images), answered);
+}
+
+void MigrationPlanner::verify_way(const Running& check, const std::string& host_uuid) {
+  const auto sight = sight_();
+  auto& plan = check->plan;
+  if (!check->ask.dry_run) plan.targets.resize(1);  // no retry goes to a host that was not verified
+  auto uri = plan.spec.overrides.uri;
+  const auto& pattern = sight.config.migration->uri;
+  const bool by_address = uri.empty() && (pattern.find("/{address}/") != std::string::npos ||
+                                          pattern.find("@{address}/") != std::string::npos);
+  if (uri.empty()) uri = libvirt_of(sight, plan.targets.front().host, false).uri;
+  const auto work = [uri, host_uuid, by_address](Check& own) {
+    const auto why = leads_elsewhere(uri, host_uuid, by_address, kTargetAnswerTimeout);
+    if (!why.empty())
+      own.plan.refuse({"target-identity",
+                       "its disks are not sent to " + own.plan.targets.front().name + ": " + why});
+  };
+  beside_loop(check, work, &MigrationPlanner::measure);
 }
 
 void MigrationPlanner::measure(const Running& check) {

@@ -45,6 +45,7 @@ class MigrationPlanner {
   void choose_targets(const Running& check);
   void ask_targets(const Running& check);
   void ask_for_images(const Running& check);
+  void verify_way(const Running& check, const std::string& host_uuid);
   void measure(const Running& check);
   void estimate(const Running& check);
   void finish(const Running& check);

@@ -1,20 +1,22 @@
 #include "libha/disk_copy/image_store.hpp"
 
-#include <fcntl.h>
-#include <sys/stat.h>
 #include <sys/statvfs.h>
 
 #include <algorithm>
 #include <boost/outcome/try.hpp>
+#include <cstddef>
 #include <cstdint>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <map>
+#include <optional>
 #include <string>
 #include <system_error>
 #include <vector>
 
+#include "libha/disk_copy/file_identity.hpp"
+#include "libha/disk_copy/survey.hpp"
 #include "libha/needs/path_probe.hpp"
 #include "libha/proc/replace_file.hpp"
 
@@ -27,20 +29,16 @@ constexpr std::uint64_t kBytesPerMib = std::uint64_t{1} << 20;
 // For the image's metadata, and for what the guest writes meanwhile.
 constexpr std::uint64_t kSpareMib = 64;
 
-// Tells a file from any other that has had or will have its path. Empty: it cannot be told.
-std::string identity_of(const std::string& path) {
-  struct statx file {};
-  if (::statx(AT_FDCWD, path.c_str(), AT_SYMLINK_NOFOLLOW, STATX_INO | STATX_BTIME, &file) != 0 ||
-      (file.stx_mask & STATX_BTIME) == 0 || file.stx_btime.tv_sec == 0)
-    return {};
-  return std::to_string(file.stx_ino) + ":" + std::to_string(file.stx_btime.tv_sec) + ":" +
-         std::to_string(file.stx_btime.tv_nsec);
-}
-
-// A dangling link counts too.
-bool path_is_free(const std::string& path) {
-  std::error_code error;
-  return fs::symlink_status(path, error).type() == fs::file_type::not_found;
+// A note has a line for each file: what `mark_of` said of it, a space, and its path. Returns the
+// paths of which it still says so, and counts all in `noted`.
+std::vector<std::string> unchanged_files(const fs::path& note,
+                                         std::string (*mark_of)(const std::string&),
+                                         std::size_t& noted) {
+  std::vector<std::string> paths;
+  std::ifstream in(note);
+  for (std::string mark, path; std::getline(in, mark, ' ') && std::getline(in, path); ++noted)
+    if (!mark.empty() && mark == mark_of(path)) paths.push_back(path);
+  return paths;
 }
 
 }  // namespace
@@ -62,13 +60,28 @@ std::vector<CopyId> ImageStore::copies() const {
   return found;
 }
 
-// A note has a line for each file: its identity, a space, and its path.
 std::vector<std::string> ImageStore::created_files(const CopyId& copy) const {
-  std::vector<std::string> paths;
-  std::ifstream note(note_of(copy));
-  for (std::string identity, path; std::getline(note, identity, ' ') && std::getline(note, path);)
-    if (!identity.empty() && identity == identity_of(path)) paths.push_back(path);
-  return paths;
+  std::size_t noted = 0;
+  return unchanged_files(note_of(copy), identity_of, noted);
+}
+
+fs::path ImageStore::blank_note_of(GuestId guest) const {
+  return notes_ / (to_uuid(guest) + ".blank");
+}
+
+std::optional<std::string> ImageStore::start_refusal(GuestId guest, const std::string& xml) const {
+  std::size_t noted = 0;
+  const auto blank = unchanged_files(blank_note_of(guest), version_of, noted);
+  const auto used = std::ranges::find_if(
+      blank, [&](const std::string& path) { return xml.find(path) != std::string::npos; });
+  if (blank.size() < noted || used == blank.end()) return std::nullopt;
+  return *used + " was created for a migration, and nothing has arrived in it; replace it by " +
+         "the copy on the migration's source";
+}
+
+void ImageStore::arrived(GuestId guest) const {
+  std::error_code ignored;  // the guest's first write has the same effect
+  fs::remove(blank_note_of(guest), ignored);
 }
 
 Result<void> ImageStore::check(const std::vector<DiskImage>& images,
@@ -100,20 +113,25 @@ Result<void> ImageStore::check(const std::vector<DiskImage>& images,
 }
 
 Result<void> ImageStore::create(const CopyId& copy, const std::vector<DiskImage>& images) const {
+  if (!std::ranges::all_of(images, is_plain_image))
+    return failure("the source names an image whose path or mode is not allowed");
   BOOST_OUTCOME_TRY(check(images));
   std::error_code ignored;  // replace_file() reports it
   fs::create_directories(notes_, ignored);
   std::string note;
+  std::string blank;
   // First without content: where nothing can be noted, nothing is created.
   BOOST_OUTCOME_TRY(proc::replace_file(note_of(copy), note));
   for (const auto& image : images) {
+    if (!path_is_free(image.path)) return failure(image.path + " has appeared there meanwhile");
     if (const auto created = files_.create(image); !created)
       return failure(image.path + " cannot be created: " + created.error().message);
     note.append(identity_of(image.path)).append(" ").append(image.path).append("\n");
     BOOST_OUTCOME_TRY(proc::replace_file(note_of(copy), note, proc::Flush::all));
     BOOST_OUTCOME_TRY(proc::flush_folder_of(image.path));
+    blank.append(version_of(image.path)).append(" ").append(image.path).append("\n");
   }
-  return success();
+  return proc::replace_file(blank_note_of(copy.guest), blank, proc::Flush::all);
 }
 
 Result<void> ImageStore::remove(const CopyId& copy) const {

@@ -5,6 +5,7 @@
 
 #include <filesystem>
 #include <functional>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -45,8 +46,15 @@ class ImageStore {
   // Deletes only the note.
   void keep(const CopyId& copy) const;
 
+  // Why a guest of that definition may not boot: it uses images that were all never written since
+  // their creation. By any thread.
+  std::optional<std::string> start_refusal(GuestId guest, const std::string& xml) const;
+  // The guest runs on them, so they are its disks even if those are empty.
+  void arrived(GuestId guest) const;
+
  private:
   std::filesystem::path note_of(const CopyId& copy) const;
+  std::filesystem::path blank_note_of(GuestId guest) const;
   std::vector<std::string> created_files(const CopyId& copy) const;
 
   needs::Site site_;

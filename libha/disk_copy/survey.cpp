@@ -125,4 +125,23 @@ Result<std::vector<DiskImage>> survey(const needs::Site& site, GuestId guest,
   return std::move(*images);
 }
 
+bool is_plain_image(const DiskImage& image) {
+  return is_plain_path(image.path) && image.mode <= kPermissionBits;
+}
+
+Result<void> check_defined(const std::string& xml, const std::vector<DiskImage>& images) {
+  BOOST_OUTCOME_TRY(auto disks, guestxml::disk_sources(xml));
+  for (const auto& image : images) {
+    const auto same = [&](const guestxml::DiskSource& disk) {
+      return disk.target == image.target && disk.source == image.path && disk.writable &&
+             xml_objection(disk).empty();
+    };
+    if (std::ranges::none_of(disks, same))
+      return failure(
+          "an image to copy is not a writable disk of the guest's recorded definition; "
+          "attach its disks with --persistent");
+  }
+  return success();
+}
+
 }  // namespace wardom::disk_copy

@@ -20,4 +20,9 @@ Result<std::vector<DiskImage>> survey(const needs::Site& site, GuestId guest,
 // One such disk, without its capacity.
 Result<DiskImage> describe_image(const needs::Site& site, const guestxml::DiskSource& disk);
 
+// For the target, which takes none of this on trust: path and mode are such as survey() gives.
+bool is_plain_image(const DiskImage& image);
+// Error: one of them is not a disk of that definition that may be copied.
+Result<void> check_defined(const std::string& xml, const std::vector<DiskImage>& images);
+
 }  // namespace wardom::disk_copy

@@ -7,6 +7,7 @@
 #include <memory>
 #include <sstream>
 #include <string>
+#include <string_view>
 
 #include "libha/libvirt/handles.hpp"
 
@@ -81,6 +82,21 @@ Result<void> delete_volume(const std::string& libvirt_uri, const std::string& pa
     const bool deleted = volume && virStorageVolDelete(volume.get(), 0) == 0;
     return deleted ? std::string() : libvirt::last_fault().text;
   });
+}
+
+std::string host_uuid_of(virConnectPtr connection) {
+  constexpr std::string_view kTag = "<uuid>";
+  const libvirt::CText capabilities(virConnectGetCapabilities(connection));
+  std::string_view xml = capabilities ? capabilities.get() : "";
+  const auto at = xml.find(kTag);
+  if (at == std::string_view::npos) return {};
+  xml.remove_prefix(at + kTag.size());
+  return std::string(xml.substr(0, xml.find('<')));
+}
+
+std::string host_uuid_at(const std::string& libvirt_uri) {
+  const libvirt::Connect connection(virConnectOpen(libvirt_uri.c_str()));
+  return connection ? host_uuid_of(connection.get()) : "";
 }
 
 }  // namespace wardom::disk_copy

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <boost/asio/post.hpp>
+#include <boost/outcome/try.hpp>
 #include <chrono>
 #include <mutex>
 #include <string>
@@ -11,6 +12,7 @@
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/model/guest_life.hpp"
 #include "libha/core/model/local_disks.hpp"
+#include "libha/disk_copy/survey.hpp"
 #include "libha/disk_copy/volumes.hpp"
 #include "libha/needs/path_probe.hpp"
 
@@ -28,16 +30,32 @@ disk_copy::ImageStore::Files files_by_libvirt(const std::string& uri) {
 }
 
 // What is on shared storage by now may be the guest's current image.
-std::vector<std::string> local_files(const needs::Site& site, const LocalDisks& disks) {
+std::vector<std::string> local_files(const needs::Site& site, std::vector<std::string> paths) {
   needs::PathProbe probe(site);
-  std::vector<std::string> paths;
-  for (const auto& image : disks.images) {
-    const auto facts = probe.look(image.path);
-    if (facts.presence == needs::Presence::present && !facts.mount.is_shared() &&
-        !probe.is_declared(image.path, facts) && !probe.is_exported(facts))
-      paths.push_back(image.path);
-  }
+  std::erase_if(paths, [&](const std::string& path) {
+    const auto facts = probe.look(path);
+    return facts.presence != needs::Presence::present || facts.mount.is_shared() ||
+           probe.is_declared(path, facts) || probe.is_exported(facts);
+  });
   return paths;
+}
+
+bool used_by_another(const core::Member& member, GuestId guest, const std::string& path) {
+  return std::ranges::any_of(member.own_table().guests, [&](const GuestEntry& own) {
+    return own.guest != guest && own.xml.find(path) != std::string::npos;
+  });
+}
+
+// Until then the stale images may be all that is left of the guest.
+bool runs_on_current_images(const core::GuestView& view, const core::Member& member, Instant now) {
+  const auto& entry = view.entry;
+  if (view.owner != entry.local_disks.host || entry.phase != GuestPhase::holding ||
+      entry.wanted != Wanted::running)
+    return false;
+  return std::ranges::any_of(member.hosts(now), [&](const core::HostView& host) {
+    return host.host == view.owner && host.incarnation == entry.holder &&
+           host.judged.state == core::HostState::alive;
+  });
 }
 
 }  // namespace
@@ -52,6 +70,7 @@ DiskCopies::DiskCopies(boost::asio::io_context& io, needs::Site site,
                        const std::filesystem::path& notes, HostId self, Outputs outputs)
     : site_(std::move(site)),
       store_(site_, notes, files_by_libvirt(site_.libvirt_uri)),
+      left_(notes),
       self_(self),
       outputs_(std::move(outputs)),
       mailbox_(std::make_shared<Mailbox>()),
@@ -84,17 +103,46 @@ void DiskCopies::run(libvirt::JobLane& lane, GuestId guest, std::function<Result
 // The copy of an attempt that has just failed is gone before the next one creates its own.
 void DiskCopies::check(const core::Member& member, GuestId guest,
                        const std::vector<DiskImage>& images,
-                       const std::function<void(Result<void>)>& done) {
+                       const std::function<void(Result<std::string>)>& done) {
   std::vector<CopyId> leaving;
   for (const auto& copy : copies_)
     if (copy.guest == guest && member.copy_fate(guest, copy.generation) != core::CopyFate::kept)
       leaving.push_back(copy);
-  run<void>(
-      *store_lane_, guest,
-      [store = store_, images, leaving] { return store.check(images, leaving); }, done);
+  const auto work = [store = store_, left = left_, uri = site_.libvirt_uri, guest, images,
+                     leaving]() -> Result<std::string> {
+    BOOST_OUTCOME_TRY(store.check(images, leaving));
+    BOOST_OUTCOME_TRY(left.check_return(guest, images));
+    return disk_copy::host_uuid_at(uri);
+  };
+  run<std::string>(*store_lane_, guest, work, done);
+}
+
+void DiskCopies::note_offers(const core::Member& member) {
+  for (const auto& own : member.own_table().guests) {
+    const auto& disks = own.local_disks;
+    if (own.phase != GuestPhase::holding || !own.hand_over || disks.host != self_ ||
+        own.hand_over->generation != disks.offered ||
+        std::exchange(offers_[own.guest], disks.offered) == disks.offered)
+      continue;
+    stale_.erase(own.guest);
+    run<void>(
+        *stale_lane_, own.guest,
+        [left = left_, guest = own.guest, held_by = own.generation, images = disks.images] {
+          return left.note(guest, held_by, images);
+        },
+        [this, guest = own.guest](const Result<void>& noted) {
+          if (!noted)
+            warn(guest, "the images that it leaves here are not noted: " + noted.error().message);
+        });
+  }
+}
+
+void DiskCopies::warn(GuestId guest, const std::string& text) const {
+  outputs_.tell({core::Severity::warning, "libvirt", self_, guest, {}, {}, text});
 }
 
 void DiskCopies::after_turn(const core::Member& member) {
+  note_offers(member);
   for (const auto& own : member.own_table().guests) {
     const CopyId copy{own.guest, own.generation};
     if (own.phase != GuestPhase::claimed_incoming || !core::copies_disks(own) ||
@@ -107,7 +155,10 @@ void DiskCopies::after_turn(const core::Member& member) {
     stale_.erase(own.guest);
     run<void>(
         *store_lane_, own.guest,
-        [store = store_, copy, images = own.local_disks.images] {
+        [store = store_, left = left_, copy, xml = own.xml,
+         images = own.local_disks.images]() -> Result<void> {
+          BOOST_OUTCOME_TRY(disk_copy::check_defined(xml, images));
+          BOOST_OUTCOME_TRY(left.check_return(copy.guest, images));
           return store.create(copy, images);
         },
         [this, copy](const Result<void>& created) {
@@ -132,8 +183,12 @@ void DiskCopies::settle(const core::Member& member) {
     const auto fate = member.copy_fate(copy.guest, copy.generation);
     if (fate == core::CopyFate::open || failed_.contains(copy) || !settling_.insert(copy).second)
       continue;
-    const auto work = [store = store_, copy, fate]() -> Result<void> {
+    const bool arrived = std::ranges::any_of(member.own_table().guests, [&](const GuestEntry& own) {
+      return CopyId{own.guest, own.generation} == copy && own.phase == GuestPhase::holding;
+    });
+    const auto work = [store = store_, copy, fate, arrived]() -> Result<void> {
       if (fate == core::CopyFate::abandoned) return store.remove(copy);
+      if (arrived) store.arrived(copy.guest);
       store.keep(copy);
       return success();
     };
@@ -144,13 +199,7 @@ void DiskCopies::settle(const core::Member& member) {
         return;
       }
       failed_.insert(copy);
-      outputs_.tell({core::Severity::warning,
-                     "libvirt",
-                     self_,
-                     copy.guest,
-                     {},
-                     {},
-                     "the incomplete copy " + settled.error().message});
+      warn(copy.guest, "the incomplete copy " + settled.error().message);
     });
   }
 }
@@ -171,9 +220,13 @@ void DiskCopies::find_stale(const core::Member& member) {
     const auto view = member.guest_called(to_uuid(guest));
     if (!view || !is_stale_here(view->entry, member) || stale_lane_->busy(guest)) continue;
     using Paths = std::vector<std::string>;
+    const auto held_by =
+        std::ranges::find(view->entry.local_disks.stale, self_, &StaleCopy::host)->generation;
     run<Paths>(
         *stale_lane_, guest,
-        [site = site_, disks = view->entry.local_disks] { return local_files(site, disks); },
+        [site = site_, left = left_, guest, held_by] {
+          return local_files(site, left.stale(guest, held_by));
+        },
         [this, guest](const Result<Paths>& paths) {
           stale_.erase(guest);
           if (paths && !paths.value().empty()) stale_[guest] = paths.value();
@@ -181,17 +234,23 @@ void DiskCopies::find_stale(const core::Member& member) {
   }
 }
 
-void DiskCopies::add_problems(const core::Member& member,
+void DiskCopies::add_problems(const core::Member& member, Instant now,
                               std::vector<core::Problem>& problems) const {
   for (const auto& [guest, paths] : stale_) {
     const auto view = member.guest_called(to_uuid(guest));
-    if (!view || !is_stale_here(view->entry, member)) continue;
+    if (!view || !is_stale_here(view->entry, member) || core::disk_host(view->entry) == kNoHost)
+      continue;
     std::string files;
-    for (const auto& path : paths) files.append(" '").append(path).append("'");
-    problems.push_back(
-        {"has left stale images on " + core::host_text(self_) + ", and cannot migrate back there",
-         view->entry.name,
-         "once you no longer want them, run on " + core::host_text(self_) + ": rm" + files, true});
+    for (const auto& path : paths)
+      if (!used_by_another(member, guest, path)) files.append(" '").append(path).append("'");
+    if (files.empty()) continue;
+    const auto here = core::host_text(self_);
+    std::string remedy = runs_on_current_images(*view, member, now)
+                             ? "once you no longer want them, run on " + here + ": rm"
+                             : "keep them while it is not seen to run on " +
+                                   core::host_text(view->entry.local_disks.host) + ":";
+    problems.push_back({"has left stale images on " + here + ", and cannot migrate back there",
+                        view->entry.name, remedy.append(files), true});
   }
 }
 

@@ -8,12 +8,14 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "libha/core/member/member.hpp"
 #include "libha/disk_copy/image_store.hpp"
+#include "libha/disk_copy/left_images.hpp"
 #include "libha/libvirt/job_lane.hpp"
 #include "libha/needs/site.hpp"
 
@@ -34,33 +36,42 @@ class DiskCopies {
   DiskCopies(DiskCopies&&) = delete;
   DiskCopies& operator=(DiskCopies&&) = delete;
 
-  // As a target: whether they could be created now. Creates nothing.
+  // As a target: whether they could be created now. Creates nothing. Gives libvirt's host UUID.
   void check(const core::Member& member, GuestId guest, const std::vector<DiskImage>& images,
-             const std::function<void(Result<void>)>& done);
+             const std::function<void(Result<std::string>)>& done);
+  // By any thread; blocks.
+  std::optional<std::string> start_refusal(GuestId guest, const std::string& xml) const {
+    return store_.start_refusal(guest, xml);
+  }
 
   void after_turn(const core::Member& member);
   void every_second(const core::Member& member, Instant now);
-  void add_problems(const core::Member& member, std::vector<core::Problem>& problems) const;
+  void add_problems(const core::Member& member, Instant now,
+                    std::vector<core::Problem>& problems) const;
 
  private:
   struct Mailbox;
   template <class Value>
   void run(libvirt::JobLane& lane, GuestId guest, std::function<Result<Value>()> work,
            std::function<void(Result<Value>)> done);
+  void note_offers(const core::Member& member);
+  void warn(GuestId guest, const std::string& text) const;
   void settle(const core::Member& member);
   void find_stale(const core::Member& member);
   bool is_stale_here(const GuestEntry& record, const core::Member& member) const;
 
   const needs::Site site_;
   const disk_copy::ImageStore store_;
+  const disk_copy::LeftImages left_;
   const HostId self_;
   Outputs outputs_;
   std::shared_ptr<Mailbox> mailbox_;
   std::shared_ptr<libvirt::JobLane> store_lane_;  // one at a time, in order
-  std::shared_ptr<libvirt::JobLane> stale_lane_;
-  std::set<disk_copy::CopyId> copies_;    // noted, or being created
-  std::set<disk_copy::CopyId> settling_;  // those of them that are being kept or removed
-  std::set<disk_copy::CopyId> failed_;    // whose removal has failed since the last round
+  std::shared_ptr<libvirt::JobLane> stale_lane_;  // the same, for all that writes `left_`
+  std::set<disk_copy::CopyId> copies_;            // noted, or being created
+  std::set<disk_copy::CopyId> settling_;          // those of them that are being kept or removed
+  std::set<disk_copy::CopyId> failed_;            // whose removal has failed since the last round
+  std::map<GuestId, Generation> offers_;  // the last of this host's that `left_` was told of
   std::map<GuestId, std::vector<std::string>> stale_;
   Instant next_round_;
 };

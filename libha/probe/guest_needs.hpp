@@ -33,6 +33,7 @@ class GuestNeeds {
   void on_offers(std::vector<std::string> offers);
 
   std::optional<std::string> last_check(GuestId guest, const std::string& xml) {
+    if (auto no = disk_copies_.start_refusal(guest, xml)) return no;
     return guard_.refusal(guest, xml);
   }
   std::vector<std::string> missing() const { return sight_.missing(); }

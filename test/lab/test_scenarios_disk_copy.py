@@ -16,6 +16,12 @@ IMAGES = "/var/lib/libvirt/images"
 DATA_MIB = 12
 # At this rate the copy outlasts whatever a test does meanwhile.
 CRAWL = ("--detach", "--bandwidth", "1MiB")
+ASK = """import socket, sys
+with socket.socket(socket.AF_UNIX) as daemon:
+    daemon.connect("/run/wardom/wardomd.sock")
+    daemon.sendall(sys.argv[1].encode() + b"\\n")
+    print(daemon.makefile().readline())
+"""
 
 
 class DiskCopyCase(ScenarioCase):
@@ -135,12 +141,21 @@ class DiskCopyEncrypted(DiskCopyCase):
 
 @slow
 class DiskCopy(DiskCopyCase):
+    def assert_wrong_uri_is_refused(self) -> None:
+        """As the agent asks for a resource whose remoteuri leads to n3 in the place of n2."""
+        request = {"do": "migration-request", "guest": "g1", "to": "n2", "copy_storage": True,
+                   "dry_run": True, "overrides": {"uri": "qemu+tcp://n3-storage/system"}}
+        self.assertIn("leads to another machine",
+                      self.cluster.must("n1", "python3", "-c", ASK, json.dumps(request)))
+
     def test_cancelled_then_copied_and_back(self) -> None:
         self.assert_refused(self.migrate("n2"), "--copy-storage")
         self.cluster.must("n3", "sh", "-c", f"echo other >{self.paths[1]}")
         for words in ((), ("--dry-run",)):
             self.assert_refused(self.migrate("n3", "--copy-storage", *words), "exists there")
         self.assertEqual(self.cluster.must("n3", "cat", self.paths[1]), "other\n")
+
+        self.assert_wrong_uri_is_refused()
 
         self.begin_copy("n2")
         self.cluster.ctl("n3", "migration", "cancel", "g1")
@@ -156,10 +171,20 @@ class DiskCopy(DiskCopyCase):
         self.assertIn(f"on n1: rm '{self.paths[0]}'", self.await_note("stale images on n1")["do"])
 
         self.assert_refused(self.migrate("n1", "--copy-storage"), "remove it on that host")
+        self.cluster.must("n1", "sh", "-c", f"echo other >{IMAGES}/new && "
+                          f"mv {IMAGES}/new {self.paths[0]}")
+        eventually("only the guest's own file is named", lambda: self.await_note(
+            "stale images on n1")["do"].endswith(f"on n1: rm '{self.paths[1]}'"))
         self.cluster.must("n1", "rm", *self.paths)
         self.copy_to("n1")
         self.assertEqual(self.cluster.truth()["g1"]["boot"], self.before["g1"]["boot"])
         self.assertNotIn("wardom", self.cluster.must("n1", "virsh", "pool-list", "--all"))
+
+        self.cluster.ctl("n3", "guest", "stop", "g1", "--force")
+        eventually("the stale images are to be kept",
+                   lambda: self.await_note("stale images on n2")["do"].startswith("keep them"))
+        self.assertIn("its current disks are on n1; a copy on n2",
+                      self.cluster.must("n3", "wardomctl", "guest", "unprotect", "g1"))
 
 
 @slow

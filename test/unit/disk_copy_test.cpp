@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <catch2/catch.hpp>
+#include <chrono>
 #include <cstdint>
 #include <filesystem>
 #include <fstream>
@@ -11,7 +12,9 @@
 #include <vector>
 
 #include "libha/disk_copy/image_store.hpp"
+#include "libha/disk_copy/left_images.hpp"
 #include "libha/disk_copy/survey.hpp"
+#include "libha/disk_copy/volumes.hpp"
 #include "libha/libvirt/migration_overrides.hpp"
 #include "libha/libvirt/migration_plan.hpp"
 
@@ -65,6 +68,11 @@ struct ImageFolder {
                     }}};
 };
 
+// A write within the same tick of the kernel's clock would leave the time as it is.
+void write_later(const fs::path& path) {
+  fs::last_write_time(path, fs::last_write_time(path) + std::chrono::seconds{1});
+}
+
 // A qcow2 header of version 3, with one byte set.
 std::string qcow2_with(std::size_t at, char value) {
   std::string header("QFI\xfb\0\0\0\3", 8);
@@ -113,6 +121,67 @@ TEST_CASE_METHOD(ImageFolder, "kept_image_is_never_removed") {
   store.keep(copy);
   CHECK(error_of(store.remove(copy)).empty());
   CHECK(fs::exists(folder / "a"));
+}
+
+TEST_CASE_METHOD(ImageFolder, "only_the_files_that_the_guest_has_left_are_stale") {
+  using Paths = std::vector<std::string>;
+  const LeftImages left(folder / "notes");
+  for (const char* name : {"a b", "c", "unrelated"}) std::ofstream(folder / name) << "data";
+  REQUIRE(left.note(copy.guest, Generation{3}, {image("a b"), image("c")}));
+  write_later(folder / "c");  // by the guest, before it leaves
+  CHECK(left.stale(copy.guest, Generation{2}).empty());
+  CHECK(left.stale(copy.guest, Generation{3}) == Paths{folder / "a b", folder / "c"});
+  SECTION("another file has the path") { fs::rename(folder / "unrelated", folder / "c"); }
+  SECTION("another guest has written it") { write_later(folder / "c"); }
+  CHECK(left.stale(copy.guest, Generation{3}) == Paths{folder / "a b"});
+  CHECK(store.copies().empty());
+}
+
+TEST_CASE_METHOD(ImageFolder, "guest_does_not_return_while_its_stale_copy_is_hidden") {
+  const LeftImages left(folder / "notes");
+  fs::create_directory(folder / "data");
+  std::ofstream(folder / "data/a") << "data";
+  REQUIRE(left.note(copy.guest, Generation{3}, {image("data/a")}));
+  const bool removed = GENERATE(true, false);
+  if (removed) fs::remove(folder / "data/a");
+  CHECK(left.stale(copy.guest, Generation{3}).empty() == removed);
+  CHECK(error_of(left.check_return(copy.guest, {image("data/a")})).empty());
+  fs::rename(folder / "data", folder / "unmounted");
+  fs::create_directory(folder / "data");
+  CHECK(left.stale(copy.guest, Generation{3}).empty());
+  CHECK(error_of(left.check_return(copy.guest, {image("data/a")})).empty() == removed);
+}
+
+TEST_CASE_METHOD(ImageFolder, "images_in_which_nothing_has_arrived_are_not_booted") {
+  const auto xml = guest_with("<disk><source file='" + image("a").path + "'/></disk>");
+  REQUIRE(store.create(copy, {image("a"), image("b")}));
+  store.keep(copy);
+  CHECK_THAT(store.start_refusal(copy.guest, xml).value_or(""), Contains("nothing has arrived"));
+  CHECK_FALSE(store.start_refusal(copy.guest, guest_with("")));
+  SECTION("one is written") { write_later(folder / "b"); }
+  SECTION("the guest has arrived with empty disks") { store.arrived(copy.guest); }
+  CHECK_FALSE(store.start_refusal(copy.guest, xml));
+}
+
+TEST_CASE_METHOD(ImageFolder, "target_creates_only_the_guests_own_disks") {
+  auto setuid = image("a");
+  setuid.mode = 04755;
+  for (const auto& odd : {setuid, image("a\nb"), image("notes/../a")})
+    CHECK_THAT(error_of(store.create(copy, {odd})), Contains("is not allowed"));
+  CHECK(fs::is_empty(folder));
+  CHECK_THAT(error_of(store.create(copy, {image("a"), image("a")})), Contains("has appeared"));
+  const auto defined = [&](const std::string& inside, const DiskImage& one) {
+    const auto disk = "<disk><source file='" + image("a").path + "'/>" + inside + "</disk>";
+    return check_defined(guest_with(disk), {one}).has_value();
+  };
+  CHECK(defined("<target dev='vdb'/>", image("a")));
+  CHECK_FALSE(defined("<target dev='vdb'/>", image("b")));
+  CHECK_FALSE(defined("<target dev='vdc'/>", image("a")));
+  CHECK_FALSE(defined("<target dev='vdb'/><readonly/>", image("a")));
+}
+
+TEST_CASE("libvirt_that_names_no_host_is_not_taken_for_one") {
+  CHECK(host_uuid_at("test:///default").empty());
 }
 
 TEST_CASE_METHOD(ImageFolder, "image_that_a_copy_would_change_is_refused") {

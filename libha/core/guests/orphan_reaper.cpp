@@ -5,6 +5,7 @@
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/guests/board_queries.hpp"
 #include "libha/core/guests/guest_orders.hpp"
+#include "libha/core/model/local_disks.hpp"
 
 namespace wardom::core {
 
@@ -73,6 +74,7 @@ void OrphanReaper::kill(GuestId guest, const std::string& name, const std::strin
 void OrphanReaper::remove_definition(const GuestSeen& seen, const Claim& owner, Turn& turn) {
   if (!seen.defined || unremovable_.contains(seen.guest) || !may_act(seen.guest, turn.now.at))
     return;
+  if (disk_host(*owner.entry) == table_.self()) return;  // it can run nowhere else
   // Until the guest has run on its new host, an image saved here is its newest state.
   if (owner.entry->wanted != Wanted::running && !owner.entry->up) return;
   retry_at_[seen.guest] = turn.now.at + kActRetryPause;

@@ -6,8 +6,22 @@
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/guests/board_queries.hpp"
 #include "libha/core/guests/guest_orders.hpp"
+#include "libha/core/model/needs.hpp"
 
 namespace wardom::core {
+namespace {
+
+// The check before protection lets a local image pass only if it is waived or accepted.
+void forget_shared_images(GuestEntry& own) {
+  auto local = need::names(own.needs, need::kAccepted);
+  local.insert(local.end(), own.waived.begin(), own.waived.end());
+  std::erase_if(own.local_disks.images, [&](const DiskImage& image) {
+    return std::ranges::none_of(local, [&](const auto& one) { return one.ends_with(image.path); });
+  });
+  if (own.local_disks.images.empty()) own.local_disks = {};
+}
+
+}  // namespace
 
 void ProtectionHandler::on_protect(const Protect& protect, HostId decider, Turn& turn) {
   const auto reject = [&](int exit_code, std::string why) {
@@ -69,6 +83,9 @@ void ProtectionHandler::update_protection(const Protect& protect) {
   copy_policy(own, protect.entry);
   own.waived = protect.entry.waived;
   own.needs = protect.entry.needs;
+  if (own.local_disks.host == table_.self() && table_.holds(own) && !own.hand_over &&
+      own.xml == protect.entry.xml)
+    forget_shared_images(own);
   // What Pacemaker wanted of the guest ends with its management.
   if (std::exchange(own.manager, Manager::wardom) == Manager::pacemaker)
     own.wanted = protect.entry.wanted;

@@ -239,7 +239,10 @@ CopyFate Target::copy_fate(GuestId guest, Generation claimed_by) const {
   if (record == nullptr) return CopyFate::open;
   const auto* own = table_.find(guest);
   if (own != nullptr && !table_.is_mine(*own)) own = nullptr;  // it ended with an earlier boot
-  return core::copy_fate(record->entry, own, table_.self(), claimed_by);
+  const auto fate = core::copy_fate(record->entry, own, table_.self(), claimed_by);
+  // A host that has only taken the record over withdraws nothing.
+  const bool by_other = record->host != record->entry->local_disks.host;
+  return fate == CopyFate::abandoned && by_other ? CopyFate::open : fate;
 }
 
 bool Target::busy() const {

@@ -82,13 +82,15 @@ CopyFate copy_fate(const GuestEntry* record, const GuestEntry* own, HostId self,
   const bool had_them = std::ranges::any_of(disks.stale, [&](const StaleCopy& copy) {
     return copy.host == self && copy.generation >= claimed_by;
   });
-  if (record->xml.empty() || disks.host == kNoHost || disks.host == self || had_them ||
+  if (record->xml.empty() || disk_host(*record) == kNoHost || disks.host == self || had_them ||
       disks.since >= claimed_by)
     return CopyFate::kept;
   // Until the source has withdrawn its offer it may yet yield, whatever this host has refused.
   const bool offered = record->hand_over && record->hand_over->other == self &&
                        record->hand_over->generation == claimed_by;
-  return offered || disks.offered < claimed_by ? CopyFate::open : CopyFate::abandoned;
+  // A guest that does not run has not shown that its other copy still exists.
+  const bool runs = record->phase == GuestPhase::holding && record->wanted == Wanted::running;
+  return offered || !runs || disks.offered < claimed_by ? CopyFate::open : CopyFate::abandoned;
 }
 
 }  // namespace wardom::core

@@ -77,6 +77,21 @@ TEST_CASE("copy_is_abandoned_only_once_the_source_has_withdrawn", "[local_disks]
     own.phase = GuestPhase::claimed_incoming;
     CHECK(fate() == CopyFate::open);
   }
+  SECTION("the source is lost, and the guest is stopped") {
+    record.hand_over.reset();
+    record.wanted = Wanted::stopped;
+    CHECK(fate() == CopyFate::open);
+  }
+  SECTION("the source is back, and cannot start the guest") {
+    record.hand_over.reset();
+    record.phase = GuestPhase::refused;
+    CHECK(fate() == CopyFate::open);
+  }
+  SECTION("the guest runs without that disk") {
+    record.hand_over.reset();
+    record.xml = "<domain/>";
+    CHECK(fate() == CopyFate::kept);
+  }
   SECTION("the source yields after the refusal") {
     hand_disks_over(record, kSelf);
     CHECK(fate() == CopyFate::kept);

@@ -43,6 +43,17 @@ TEST_CASE_METHOD(ReaperRig, "own_guest_is_killed_for_a_verdict_or_a_newer_holder
   CHECK(finish(Act::kill, Running::no).guest == kWeb);
 }
 
+TEST_CASE_METHOD(ReaperRig, "definition_stays_with_the_current_disks", "[orphan_reaper]") {
+  const HostId disks_on = GENERATE(kSelf, kPeer);
+  auto& owned = stored[kPeer].guests.emplace_back(held_entry(1, 4));
+  owned.waived = {"file:/srv/data"};
+  owned.local_disks = {disks_on, Generation{1}, Generation{2}, {{"vdb", "/srv/data"}}};
+  load({entry_in(GuestPhase::yielded)});
+  see(Running::no);
+  reaper.tick(turn);
+  CHECK(orders.acts.empty() == (disks_on == kSelf));
+}
+
 TEST_CASE_METHOD(ReaperRig, "old_entry_stays_until_the_stale_definition_is_removed",
                  "[orphan_reaper]") {
   stored[kPeer].guests = {held_entry(1, 4)};

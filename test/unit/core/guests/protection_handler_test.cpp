@@ -24,6 +24,21 @@ TEST_CASE_METHOD(ProtectionRig, "guest_of_another_host_is_protected_only_after_i
   CHECK(requests.contains(kWeb));
 }
 
+TEST_CASE_METHOD(ProtectionRig, "image_that_needs_no_waiver_on_its_host_is_shared",
+                 "[protection_handler]") {
+  const HostId disks_on = GENERATE(kSelf, kPeer);
+  const bool waived = GENERATE(true, false);
+  auto held = held_entry();
+  held.xml = "<domain><source file='/srv/data'/></domain>";
+  if (waived) held.waived = {"file:/srv/data"};
+  const Protect again{kRequest, held};
+  held.waived = {"file:/srv/data"};
+  held.local_disks = {disks_on, Generation{1}, Generation{2}, {{"vdb", "/srv/data"}}};
+  load({held});
+  handler.on_protect(again, kPeer, turn);
+  CHECK(entry().local_disks.host == (disks_on == kSelf && !waived ? kNoHost : disks_on));
+}
+
 TEST_CASE_METHOD(ProtectionRig, "unprotect_leaves_a_tombstone_and_replies_when_stored",
                  "[protection_handler]") {
   load_running();
