@@ -29,7 +29,8 @@ struct GuestOptions {
   GuestChoice guests;
   WishOptions wishes;
   std::vector<std::string> waived;
-  std::string on;  // a host
+  std::string on;        // a host
+  std::string disks_on;  // a host
   std::string time;
   bool force{false};
 };
@@ -118,6 +119,10 @@ int protect_guests(const std::string& socket, const CLI::App& command, GuestOpti
   }
   json::object request{{"do", "guest-protect"}, {"waive", json::value_from(options.waived)}};
   if (!options.on.empty()) request["on"] = options.on;
+  if (!options.disks_on.empty()) {
+    request["on"] = options.disks_on;
+    request["disks_on"] = options.disks_on;
+  }
   if (options.guests.all) request["one_of_all"] = true;
   put_wishes(command, options.wishes, request);
   auto action = change_of_guest(std::move(request), "protected");
@@ -195,6 +200,11 @@ void add_protection_commands(GuestSubcommands& commands) {
   const auto protect = commands.add("protect", "Let Wardom restart guests when their host dies",
                                     "Every guest that is not protected yet", protect_guests);
   protect.command.add_option("--on", protect.options.on, "By the definition on this host");
+  protect.command
+      .add_option("--disks-on", protect.options.disks_on,
+                  "As --on, and that host's copies of the guest's local disks count from now on, "
+                  "in the place of those that a migration has left current")
+      ->excludes("--on");
   protect.command.add_option("--waive", protect.options.waived,
                              "Accept a host-local thing that the guest needs, by the name that the "
                              "refusal gives it; may be repeated");

@@ -113,7 +113,7 @@ HostId host_to_adopt(const Sight& sight, const Relay& relay, const GuestEntry& g
   return host != kNoHost && relay.why_unreachable(host).empty() ? host : sight.self.id;
 }
 
-// With the guest's protection ends the record of which copy counts.
+// The record of which copy counts is enforced only while the guest is protected.
 control::Answer with_disk_warning(const Sight& sight, const GuestEntry& guest,
                                   const control::Answer& answer) {
   const HostId host = core::disk_host(guest);

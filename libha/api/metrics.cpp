@@ -102,7 +102,9 @@ std::string guests_text(const json::array& guests) {
   for (const auto& guest : guests) {
     const auto state = word(guest.get_object(), "state");
     ++states[state];
-    if (word(guest.get_object(), "wanted") == "running" && state != "running") ++down;
+    if (word(guest.get_object(), "wanted") == "running" && state != "running" &&
+        state != "migrating")
+      ++down;
   }
   std::string text = head("wardom_guests", "gauge", "Protected guests of the domain by state.");
   for (const auto& [state, count] : states)

@@ -7,6 +7,7 @@
 #include "libha/api/guest_rules.hpp"
 #include "libha/api/request_fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
+#include "libha/core/guests/disk_record.hpp"
 #include "libha/libvirt/running_disks.hpp"
 #include "libha/libvirt/states.hpp"
 #include "libha/needs/report_json.hpp"
@@ -45,6 +46,12 @@ void ProtectionRequests::protect(const json::object& request, const control::Ans
       request);
   if (!wishes) return answer(reply_error(kUsage, "guest protect: " + wishes.error().message));
   protecting.wishes = std::move(wishes).value();
+  const auto disks_on = text_of(request, "disks_on");
+  protecting.declares_disks = !disks_on.empty();
+  if (protecting.declares_disks && disks_on != sight.self.name)
+    return answer(reply_error(kUsage, "guest protect: it would be protected on " + sight.self.name +
+                                          ", which is not the host of --disks-on; stop it, " +
+                                          "unprotect it, and define it on that host"));
   if (const auto view = core_.sight().loop.member().guest_called(guest);
       view && view->entry.manager == Manager::pacemaker)
     protecting.answer = with_field(
@@ -128,6 +135,7 @@ void ProtectionRequests::submit_protection(const port::ActDone& done, Protecting
   entry.vcpus = done.vcpus;
   entry.waived = report.waived;
   entry.xml = done.xml;
+  if (protecting.declares_disks) entry.local_disks = core::declared_on(core_.sight().self.id);
   entry.wanted = libvirt::is_off(done.state) ? Wanted::stopped : Wanted::running;
   auto answer = std::move(protecting.answer);
   if (!report.remarks.empty())

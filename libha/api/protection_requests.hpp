@@ -40,6 +40,7 @@ class ProtectionRequests {
     std::vector<std::string> waive;
     GuestWishes wishes{};
     std::string checks{};  // the guest, if it is only to be checked
+    bool declares_disks{false};
   };
 
   void answer_check(const port::ActDone& done, const Protecting& checking);

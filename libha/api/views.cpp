@@ -238,10 +238,13 @@ std::string guest_state(const Sight& sight, const core::GuestView& view) {
   const auto& entry = view.entry;
   const bool held = entry.phase == GuestPhase::holding && !entry.parting &&
                     view.owner != kNoHost && !holder_has_rebooted(sight, view);
+  auto word = state_known_here(sight, view);
   if (held && sight.overview != nullptr)
     if (const auto state = sight.overview->run_state(sight, view))
-      return *state == wire::RunState::hung ? "hung" : word_of(running_of(*state));
-  return state_known_here(sight, view);
+      word = *state == wire::RunState::hung ? "hung" : word_of(running_of(*state));
+  // After post-copy's switch only the source's half is paused.
+  const bool post_copy = entry.hand_over && entry.hand_over->post_copy != PostCopy::no;
+  return post_copy && word == "paused" ? "migrating" : word;
 }
 
 std::string state_known_here(const Sight& sight, const core::GuestView& view) {

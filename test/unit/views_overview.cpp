@@ -187,6 +187,9 @@ TEST_CASE("a_guests_state_is_the_same_on_both_hosts_but_agents_get_the_recorded_
   const auto other = r.sight(1);
   CHECK(guest_show(other, guest.entry.name).value().at("state") == "paused");
   CHECK(guest_here(other, guest.entry.name).at("state") == "running");
+  auto switched = r.loop(1).member().guest_called(guest.entry.name).value();
+  switched.entry.hand_over = HandOver{other.self.id, {}, false, PostCopy::committed};
+  CHECK(guest_state(other, switched) == "migrating");
 }
 
 TEST_CASE("a_missing_report_is_named_once_and_asked_for") {

@@ -4,6 +4,7 @@
 
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/guests/board_queries.hpp"
+#include "libha/core/guests/disk_record.hpp"
 #include "libha/core/guests/maintenance_rules.hpp"
 
 namespace wardom::core {
@@ -70,6 +71,8 @@ bool ClaimWriter::write(const Assignment& assignment, GuestEntry claim, Turn& tu
   const Generation held_before = had                 ? before->generation
                                  : before != nullptr ? before->held_before
                                                      : Generation{};
+  const bool declares = assignment.cause == Cause::protect && claim.reason.empty() &&
+                        declares_disks(claim, table_.self());
   if (assignment.cause != Cause::migrate)
     claim.local_disks = recorded_local_disks(assignment.guest);
   // A refusal keeps the earlier record, which is still the newest that is known.
@@ -100,6 +103,7 @@ bool ClaimWriter::write(const Assignment& assignment, GuestEntry claim, Turn& tu
                 : claim.reason.empty() ? GuestPhase::claimed
                                        : GuestPhase::refused;
   claim.generation = assignment.generation;
+  if (declares && !claim.renews) take_declared_disks(claim, table_.self());
   claim.holder = table_.me().incarnation;
   claim.epoch = table_.me().epoch;
   claim.under = assignment.version;
@@ -138,14 +142,18 @@ void ClaimWriter::adopt_source_record(const GuestEntry& source) {
   if (updated != *own) *table_.change(source.guest) = std::move(updated);
 }
 
-void ClaimWriter::refresh_local_disks(GuestId guest) {
+void ClaimWriter::refresh_local_disks(GuestId guest, Cause cause) {
   const auto* own = table_.find(guest);
-  auto recorded = recorded_local_disks(guest);
-  if (own != nullptr && own->local_disks != recorded)
-    table_.change(guest)->local_disks = std::move(recorded);
+  if (own == nullptr) return;
+  GuestEntry updated = *own;
+  if (!has_declared_disks(*own)) updated.local_disks = recorded_local_disks(guest);
+  if (cause == Cause::protect && !own->renews && updated.local_disks.host == table_.self())
+    forget_shared_images(updated);
+  if (updated != *own) *table_.change(guest) = std::move(updated);
 }
 
-// Whatever definition a claim brings: a stale one names the same paths.
+// Whatever definition a claim brings: a stale one names the same paths. A tombstone counts too,
+// since the end of a protection removes no stale copy.
 LocalDisks ClaimWriter::recorded_local_disks(GuestId guest) const {
   const auto* facts = find_guest_facts(board_, guest);
   const auto* read = facts == nullptr ? nullptr : facts->record();
@@ -154,7 +162,7 @@ LocalDisks ClaimWriter::recorded_local_disks(GuestId guest) const {
   if (own != nullptr && had_by(*own) != Generation{} &&
       (record == nullptr || had_by(*own) >= had_by(*record)))
     record = own;
-  return record == nullptr || record->xml.empty() ? LocalDisks{} : record->local_disks;
+  return record == nullptr ? LocalDisks{} : record->local_disks;
 }
 
 void ClaimWriter::report_delay(GuestId guest, Step step, const std::string& what, Turn& turn) {

@@ -35,7 +35,7 @@ class ClaimWriter {
   // Ends the claim as `holding` or `refused`. false: the table has no entry of the guest.
   bool conclude(GuestId guest, GuestPhase phase, const std::string& reason, Turn& turn);
   // Once all cells are read: the claim takes over where the guest's record has its disks.
-  void refresh_local_disks(GuestId guest);
+  void refresh_local_disks(GuestId guest, Cause cause);
 
  private:
   LocalDisks recorded_local_disks(GuestId guest) const;

@@ -1,15 +1,32 @@
 #include "libha/core/guests/guest_recorder.hpp"
 
+#include <algorithm>
 #include <utility>
 
+#include "libha/core/guests/board_queries.hpp"
 #include "libha/core/model/needs.hpp"
 
 namespace wardom::core {
+namespace {
+
+// By post-copy. The destination records the switch only some time after it.
+bool may_have_switched(const Board& board, const GuestEntry& own) {
+  const auto* facts = find_guest_facts(board, own.guest);
+  if (!own.hand_over || own.hand_over->post_copy == PostCopy::no || facts == nullptr) return false;
+  return std::ranges::any_of(facts->claims, [&](const Claim& claim) {
+    const auto& there = *claim.entry;
+    return there.generation == own.hand_over->generation && there.hand_over &&
+           there.hand_over->done;
+  });
+}
+
+}  // namespace
 
 // A stop by the guest itself or by its administrator is intended. A crash is not, nor is the
 // shutdown of a guest whose policy restarts it. A guest that this host is stopping is only to stop
 // here, and so are all guests once a verdict names this host. One that somebody migrated away by
-// hand runs where Wardom does not see it, and must be started nowhere else.
+// hand runs where Wardom does not see it, and must be started nowhere else. Who destroys what post-copy
+// has left here ends a guest that runs elsewhere, which is a loss.
 void GuestRecorder::record_state(const GuestSeen& seen, Turn& turn) {
   const auto* own = table_.find_held(seen.guest);
   if (own == nullptr || own->parting || table_.declared_dead() || suspended()) return;
@@ -17,8 +34,9 @@ void GuestRecorder::record_state(const GuestSeen& seen, Turn& turn) {
   if (seen.running == Running::yes || seen.running == Running::paused) wanted = Wanted::running;
   const bool stays_off = response_to(Failure::shutdown, *own, policy_) == FailureResponse::leave;
   const bool taken_away = seen.stopped == Stopped::migrated && !own->hand_over;
+  const bool destroyed = seen.stopped == Stopped::by_admin && !may_have_switched(board_, *own);
   const bool intended = (seen.stopped == Stopped::by_guest && stays_off) || taken_away ||
-                        seen.stopped == Stopped::by_admin || seen.stopped == Stopped::saved;
+                        destroyed || seen.stopped == Stopped::saved;
   if (seen.running == Running::no && intended) wanted = Wanted::stopped;
   if (wanted == own->wanted) return;
   auto* changed = table_.change(seen.guest);

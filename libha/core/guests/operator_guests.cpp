@@ -151,6 +151,13 @@ OperatorGuests::Progress OperatorGuests::stop_held(Pending& pending, const Guest
       stopper_.hurry(own.guest, turn.now.at + command.shutdown, turn.now.at);
     return std::nullopt;
   }
+  // Pre-copy is cancelled first (waiting_stops). Post-copy has no way back, and only a kill ends it.
+  if (own.hand_over && command.verb == GuestVerb::stop) {
+    if (!pending.stopping && command.shutdown == Duration::zero() &&
+        own.hand_over->post_copy != PostCopy::no)
+      begin_stop(pending, "is to stop", turn);
+    return std::nullopt;
+  }
   const bool off = state_known(own.guest) && !runs(guests_.find(own.guest));
   if (pending.stopping || command.verb == GuestVerb::adopt ||
       (off && own.wanted == Wanted::stopped))
@@ -285,6 +292,14 @@ std::string OperatorGuests::why_late(GuestId guest) const {
   if (own == nullptr) return "the decider gave no assignment in time; see `wardomctl status`";
   return own->name + (own->parting ? " is still being stopped" : " is being migrated") + there +
          "; `wardomctl why " + own->name + "` says more";
+}
+
+std::map<GuestId, std::string> OperatorGuests::waiting_stops() const {
+  std::map<GuestId, std::string> stops;
+  for (const auto& [guest, pending] : pending_)
+    if (pending.command.verb == GuestVerb::stop && !pending.stopping)
+      stops.emplace(guest, pending.command.by);
+  return stops;
 }
 
 Instant OperatorGuests::next_deadline() const {

@@ -44,6 +44,8 @@ class OperatorGuests {
   // Replies to the commands whose time is over.
   void expire(Turn& turn);
   void tick(Turn& turn);
+  // The guests whose stop has not begun, each with who has asked for it.
+  std::map<GuestId, std::string> waiting_stops() const;
   Instant next_deadline() const;
 
  private:

@@ -5,23 +5,10 @@
 
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/guests/board_queries.hpp"
+#include "libha/core/guests/disk_record.hpp"
 #include "libha/core/guests/guest_orders.hpp"
-#include "libha/core/model/needs.hpp"
 
 namespace wardom::core {
-namespace {
-
-// The check before protection lets a local image pass only if it is waived or accepted.
-void forget_shared_images(GuestEntry& own) {
-  auto local = need::names(own.needs, need::kAccepted);
-  local.insert(local.end(), own.waived.begin(), own.waived.end());
-  std::erase_if(own.local_disks.images, [&](const DiskImage& image) {
-    return std::ranges::none_of(local, [&](const auto& one) { return one.ends_with(image.path); });
-  });
-  if (own.local_disks.images.empty()) own.local_disks = {};
-}
-
-}  // namespace
 
 void ProtectionHandler::on_protect(const Protect& protect, HostId decider, Turn& turn) {
   const auto reject = [&](int exit_code, std::string why) {
@@ -45,6 +32,11 @@ void ProtectionHandler::on_protect(const Protect& protect, HostId decider, Turn&
                   "this host is a member, and may be given no guest before all hosts have the "
                   "same wardom.toml; `wardomctl status` on " +
                       host_text(decider) + " says what that waits for");
+  if (const auto* facts = find_guest_facts(board_, guest);
+      facts != nullptr && facts->record() != nullptr)
+    if (auto no = why_not_protected_here(protect.entry, *facts->record()->entry, table_.self());
+        !no.empty())
+      return reject(3, std::move(no));
   if (const auto* own = table_.find(guest); own != nullptr && table_.owns(*own))
     return update_protection(protect);
   if (const auto* facts = find_guest_facts(board_, guest))

@@ -266,7 +266,7 @@ void Starter::check(GuestId guest, PendingStart& pending, Turn& turn) {
   if (pending.reclaims && record != nullptr && record->host != table_.self() &&
       record->entry->xml != table_.find(guest)->xml)
     return withdraw_protection(guest, host_text(record->host) + " has a newer definition", turn);
-  if (cause != Cause::migrate) writer_.refresh_local_disks(guest);
+  if (cause != Cause::migrate) writer_.refresh_local_disks(guest, cause);
   if (const auto* claim = table_.find(guest); claim != nullptr && cause != Cause::migrate) {
     // One that is off may be held anywhere: the hook keeps it from starting.
     const auto no = disks_elsewhere(*claim, table_.self());

@@ -77,6 +77,8 @@ void Target::manage_guests(std::optional<Duration> isolated, Turn& turn) {
   // Each failure is handled at once: it may change the table, and no guest is sent while that has
   // an unwritten change.
   migrator_.adopt_recorded(turn.now.at);
+  for (const auto& [guest, by] : operator_.waiting_stops())
+    migrator_.cancel(guest, "it is being stopped by " + by);
   for (const GuestId guest : migrator_.guests()) handle(migrator_.advance(guest, turn), turn);
   queue_.tick(turn);
   pass_on_failed_evacuations(turn.now.at);

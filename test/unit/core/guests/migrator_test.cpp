@@ -288,4 +288,15 @@ TEST_CASE_METHOD(MigrationRig, "guest_that_does_not_run_is_not_migrated", "[migr
   CHECK_FALSE(queue.contains(kWeb));
 }
 
+TEST_CASE_METHOD(MigrationRig, "destroying_the_source_is_a_loss_only_in_post_copy", "[migrator]") {
+  const bool post_copy = GENERATE(true, false);
+  auto done = send(post_copy ? MigrationMethod::post_copy : MigrationMethod::pre_copy);
+  see(Running::no, Stopped::by_admin);
+  recorder.record_state(*guests.find(kWeb), turn);
+  done.ok = false;
+  done.stopped = Stopped::by_admin;
+  CHECK(migrator.on_done(done, turn).value().guest_lost == post_copy);
+  CHECK(entry().wanted == (post_copy ? Wanted::running : Wanted::stopped));
+}
+
 }  // namespace wardom::core::sample

@@ -237,4 +237,23 @@ TEST_CASE_METHOD(OperatorRig, "last_host_takes_a_guest_back_before_it_is_started
   CHECK(mentions(take_reply().text, "saved with its memory"));
 }
 
+TEST_CASE_METHOD(OperatorRig, "only_a_forced_stop_ends_post_copy", "[operator_guests]") {
+  auto own = held_entry();
+  own.hand_over = HandOver{kPeer, Generation{4}, false, PostCopy::committed};
+  load({own});
+  see(Running::paused);
+  command(GuestVerb::stop, std::chrono::seconds{30});
+  CHECK_FALSE(entry().parting);
+  command(GuestVerb::stop);
+  CHECK_FALSE(take_reply().ok);  // the first is replaced
+  REQUIRE(entry().parting);
+  finish_stop();
+  CHECK(orders.replies.empty());  // the destination has not been told to end its half
+  table.change(kWeb)->hand_over.reset();
+  write();
+  commands.tick(turn);
+  CHECK(take_reply().ok);
+  CHECK(entry().wanted == Wanted::stopped);
+}
+
 }  // namespace wardom::core::sample

@@ -86,4 +86,36 @@ TEST_CASE_METHOD(TargetRig, "release_fails_open_requests_and_gives_all_up", "[ta
   CHECK(target.gave_all_up());
 }
 
+TEST_CASE_METHOD(TargetRig, "operator_stop_aborts_a_migration", "[target]") {
+  const auto settle = [&] {
+    for (int round = 0; round < 3; ++round) {
+      if (!orders.tables.empty()) target.on_written(store_table(), turn);
+      read();
+      tick();
+    }
+  };
+  begin({held_entry()}, seen_as(Running::yes));
+  hear_peer();
+  target.on_migrate_guest({Ticket{8000}, kWeb, kPeer, seconds{600}, {}}, turn);
+  settle();
+  decision.assignments = {assigned(Cause::migrate, kSelf, kPeer)};
+  auto incoming = held_entry(1, 4);
+  incoming.phase = GuestPhase::claimed_incoming;
+  incoming.hand_over = HandOver{kSelf, Generation{3}, true};
+  settle();
+  stored[kPeer].guests = {incoming};
+  settle();
+  auto sent = finish(Act::migrate, Running::yes);
+
+  target.on_guest_command({kRequest, kWeb, GuestVerb::stop, seconds{60}, seconds{30}, "root"}, turn);
+  tick();
+  target.on_done(finish(Act::abort_migration, Running::yes), turn);
+  sent.ok = false;
+  target.on_done(sent, turn);
+  CHECK(mentions(take_reply().text, "it is being stopped by root"));
+  settle();
+  CHECK(finish(Act::shutdown, Running::yes).guest == kWeb);
+  CHECK(stored[kSelf].guests.front().wanted == Wanted::stopped);
+}
+
 }  // namespace wardom::core::sample
