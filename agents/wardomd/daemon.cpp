@@ -19,6 +19,7 @@
 #include "libha/api/commands.hpp"
 #include "libha/api/foresight.hpp"
 #include "libha/api/guest_router.hpp"
+#include "libha/api/image_check.hpp"
 #include "libha/api/loop_link.hpp"
 #include "libha/api/metrics.hpp"
 #include "libha/api/metrics_server.hpp"
@@ -580,6 +581,10 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
     loop_->remember(step);
     if (step.teller != self_.id) pacemaker_.on_step(step);  // this host may have booted since
   }
+  needs_.disk_copies().set_confirmer([this](HostId host, GuestId guest, const auto& done) {
+    others_->relay.ask(host, images_confirm_request(guest), kRelayAcceptTimeout,
+                       [done](const boost::json::value& reply) { done(images_confirmed(reply)); });
+  });
   others_ = std::make_unique<OtherHosts>(
       options_.config, *loop_, [this] { return sight(); }, serve(Socket::relay));
   requests_ = std::make_unique<Requests>([this] { return sight(); }, *hypervisor_,

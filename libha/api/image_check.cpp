@@ -44,6 +44,19 @@ json::object images_check_request(GuestId guest, const std::vector<DiskImage>& i
   return {{"do", "images-check"}, {"guest", to_uuid(guest)}, {"images", std::move(list)}};
 }
 
+json::object images_confirm_request(GuestId guest) {
+  auto request = images_check_request(guest, {});
+  request["confirm"] = true;
+  return request;
+}
+
+bool images_confirmed(const json::value& reply) {
+  const auto* result = reply.is_object() ? reply.get_object().if_contains("result") : nullptr;
+  if (result == nullptr || !result->is_object()) return false;
+  const auto* confirmed = result->get_object().if_contains("confirmed");
+  return confirmed != nullptr && *confirmed == true;
+}
+
 void check_images(DiskCopies& copies, const core::Member& member, const json::object& request,
                   const control::Answer& answer) {
   const auto guest = parse_bits(text_of(request, "guest"));
@@ -51,6 +64,10 @@ void check_images(DiskCopies& copies, const core::Member& member, const json::ob
   if (!guest || !images)
     return answer(control::reply_error(
         kUsage, "images-check: give a guest's UUID, and at most 32 images with path and space"));
+  if (request.contains("confirm"))
+    return copies.confirm(GuestId{*guest}, [answer](const Result<bool>& same) {
+      answer(control::reply_with(json::object{{"confirmed", same.has_value() && same.value()}}));
+    });
   copies.check(member, GuestId{*guest}, *images, [answer](const Result<std::string>& checked) {
     answer(checked ? control::reply_with(json::object{{"host_uuid", checked.value()}})
                    : control::reply_error(kRefused, checked.error().message));

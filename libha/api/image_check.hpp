@@ -16,6 +16,9 @@ namespace wardom::daemon {
 
 boost::json::object images_check_request(GuestId guest, const std::vector<DiskImage>& images);
 
+// To the host with the guest's current images: are they still the files that it created?
+boost::json::object images_confirm_request(GuestId guest);
+bool images_confirmed(const boost::json::value& reply);
 void check_images(DiskCopies& copies, const core::Member& member,
                   const boost::json::object& request, const control::Answer& answer);
 

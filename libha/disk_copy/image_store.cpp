@@ -65,6 +65,24 @@ std::vector<std::string> ImageStore::created_files(const CopyId& copy) const {
   return unchanged_files(note_of(copy), identity_of, noted);
 }
 
+std::vector<std::string> ImageStore::lost_files(const CopyId& copy) const {
+  std::vector<std::string> paths;
+  std::ifstream in(note_of(copy));
+  for (std::string mark, path; std::getline(in, mark, ' ') && std::getline(in, path);)
+    if (path_is_free(path) || mark != identity_of(path)) paths.push_back(path);
+  return paths;
+}
+
+fs::path ImageStore::last_note_of(GuestId guest) const {
+  return notes_ / (to_uuid(guest) + ".last");
+}
+
+bool ImageStore::has_created_files(GuestId guest) const {
+  std::size_t noted = 0;
+  const auto unchanged = unchanged_files(last_note_of(guest), identity_of, noted);
+  return noted > 0 && unchanged.size() == noted;
+}
+
 fs::path ImageStore::blank_note_of(GuestId guest) const {
   return notes_ / (to_uuid(guest) + ".blank");
 }
@@ -131,6 +149,7 @@ Result<void> ImageStore::create(const CopyId& copy, const std::vector<DiskImage>
     BOOST_OUTCOME_TRY(proc::flush_folder_of(image.path));
     blank.append(version_of(image.path)).append(" ").append(image.path).append("\n");
   }
+  BOOST_OUTCOME_TRY(proc::replace_file(last_note_of(copy.guest), note, proc::Flush::all));
   return proc::replace_file(blank_note_of(copy.guest), blank, proc::Flush::all);
 }
 

@@ -46,6 +46,11 @@ class ImageStore {
   // Deletes only the note.
   void keep(const CopyId& copy) const;
 
+  // Those of its files that were removed or replaced since their creation.
+  std::vector<std::string> lost_files(const CopyId& copy) const;
+  // Whether all files that were last created for the guest are known to be still there.
+  bool has_created_files(GuestId guest) const;
+
   // Why a guest of that definition may not boot: it uses images that were all never written since
   // their creation. By any thread.
   std::optional<std::string> start_refusal(GuestId guest, const std::string& xml) const;
@@ -55,6 +60,7 @@ class ImageStore {
  private:
   std::filesystem::path note_of(const CopyId& copy) const;
   std::filesystem::path blank_note_of(GuestId guest) const;
+  std::filesystem::path last_note_of(GuestId guest) const;
   std::vector<std::string> created_files(const CopyId& copy) const;
 
   needs::Site site_;

@@ -117,6 +117,32 @@ void DiskCopies::check(const core::Member& member, GuestId guest,
   run<std::string>(*store_lane_, guest, work, done);
 }
 
+void DiskCopies::confirm(GuestId guest, const std::function<void(Result<bool>)>& done) {
+  run<bool>(
+      *store_lane_, guest,
+      [store = store_, guest]() -> Result<bool> { return store.has_created_files(guest); }, done);
+}
+
+// QEMU would go on writing into a deleted file. Once the source has yielded, a refusal could only
+// kill the guest.
+void DiskCopies::watch_incoming(const core::Member& member) {
+  for (const auto& own : member.own_table().guests) {
+    const CopyId copy{own.guest, own.generation};
+    if (own.phase != GuestPhase::claimed_incoming || !copies_.contains(copy) ||
+        own.local_disks.host == self_ || store_lane_->busy(own.guest))
+      continue;
+    using Paths = std::vector<std::string>;
+    run<Paths>(
+        *store_lane_, own.guest, [store = store_, copy] { return store.lost_files(copy); },
+        [this, copy](const Result<Paths>& lost) {
+          if (!lost || lost.value().empty()) return;
+          outputs_.submit(core::ImagesCreated{
+              copy.guest, copy.generation,
+              lost.value().front() + " was removed or replaced there during the copy"});
+        });
+  }
+}
+
 void DiskCopies::note_offers(const core::Member& member) {
   for (const auto& own : member.own_table().guests) {
     const auto& disks = own.local_disks;
@@ -175,6 +201,7 @@ void DiskCopies::every_second(const core::Member& member, Instant now) {
     failed_.clear();
     find_stale(member);
   }
+  watch_incoming(member);
   settle(member);
 }
 
@@ -227,28 +254,38 @@ void DiskCopies::find_stale(const core::Member& member) {
         [site = site_, left = left_, guest, held_by] {
           return local_files(site, left.stale(guest, held_by));
         },
-        [this, guest](const Result<Paths>& paths) {
-          stale_.erase(guest);
-          if (paths && !paths.value().empty()) stale_[guest] = paths.value();
+        [this, guest, host = view->entry.local_disks.host](const Result<Paths>& found) {
+          if (!found || found.value().empty()) {
+            stale_.erase(guest);
+            return;
+          }
+          const auto answered = [this, guest, host, paths = found.value()](bool confirmed) {
+            stale_[guest] = {paths, confirmed ? host : kNoHost};
+          };
+          if (!confirmer_) return answered(false);
+          confirmer_(host, guest, answered);
         });
   }
 }
 
 void DiskCopies::add_problems(const core::Member& member, Instant now,
                               std::vector<core::Problem>& problems) const {
-  for (const auto& [guest, paths] : stale_) {
+  for (const auto& [guest, stale] : stale_) {
     const auto view = member.guest_called(to_uuid(guest));
     if (!view || !is_stale_here(view->entry, member) || core::disk_host(view->entry) == kNoHost)
       continue;
     std::string files;
-    for (const auto& path : paths)
+    for (const auto& path : stale.paths)
       if (!used_by_another(member, guest, path)) files.append(" '").append(path).append("'");
     if (files.empty()) continue;
     const auto here = core::host_text(self_);
-    std::string remedy = runs_on_current_images(*view, member, now)
-                             ? "once you no longer want them, run on " + here + ": rm"
-                             : "keep them while it is not seen to run on " +
-                                   core::host_text(view->entry.local_disks.host) + ":";
+    const HostId current = view->entry.local_disks.host;
+    std::string remedy = "once you no longer want them, run on " + here + ": rm";
+    if (!runs_on_current_images(*view, member, now))
+      remedy = "keep them while it is not seen to run on " + core::host_text(current) + ":";
+    else if (stale.confirmed_by != current)
+      remedy = "keep them, and check its images on " + core::host_text(current) +
+               ", which does not confirm that they are still the files it created:";
     problems.push_back({"has left stale images on " + here + ", and cannot migrate back there",
                         view->entry.name, remedy.append(files), true});
   }

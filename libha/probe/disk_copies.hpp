@@ -11,6 +11,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "libha/core/member/member.hpp"
@@ -39,6 +40,11 @@ class DiskCopies {
   // As a target: whether they could be created now. Creates nothing. Gives libvirt's host UUID.
   void check(const core::Member& member, GuestId guest, const std::vector<DiskImage>& images,
              const std::function<void(Result<std::string>)>& done);
+  // As the host with the current images: whether they are still the files that it created.
+  void confirm(GuestId guest, const std::function<void(Result<bool>)>& done);
+  // How another host is asked for that. No stale image is offered for removal without it.
+  using Confirmer = std::function<void(HostId, GuestId, std::function<void(bool)>)>;
+  void set_confirmer(Confirmer confirmer) { confirmer_ = std::move(confirmer); }
   // By any thread; blocks.
   std::optional<std::string> start_refusal(GuestId guest, const std::string& xml) const {
     return store_.start_refusal(guest, xml);
@@ -51,12 +57,17 @@ class DiskCopies {
 
  private:
   struct Mailbox;
+  struct Stale {
+    std::vector<std::string> paths;
+    HostId confirmed_by;  // kNoHost: nobody has confirmed the current images
+  };
   template <class Value>
   void run(libvirt::JobLane& lane, GuestId guest, std::function<Result<Value>()> work,
            std::function<void(Result<Value>)> done);
   void note_offers(const core::Member& member);
   void warn(GuestId guest, const std::string& text) const;
   void settle(const core::Member& member);
+  void watch_incoming(const core::Member& member);
   void find_stale(const core::Member& member);
   bool is_stale_here(const GuestEntry& record, const core::Member& member) const;
 
@@ -72,7 +83,8 @@ class DiskCopies {
   std::set<disk_copy::CopyId> settling_;          // those of them that are being kept or removed
   std::set<disk_copy::CopyId> failed_;            // whose removal has failed since the last round
   std::map<GuestId, Generation> offers_;  // the last of this host's that `left_` was told of
-  std::map<GuestId, std::vector<std::string>> stale_;
+  std::map<GuestId, Stale> stale_;
+  Confirmer confirmer_;
   Instant next_round_;
 };
 

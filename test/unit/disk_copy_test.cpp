@@ -93,6 +93,22 @@ TEST_CASE_METHOD(ImageFolder, "nothing_is_created_if_one_path_exists") {
   CHECK(fs::exists(fs::symlink_status(folder / "b")));
 }
 
+TEST_CASE_METHOD(ImageFolder, "removed_image_is_noticed_during_the_copy_and_after_it") {
+  CHECK_FALSE(store.has_created_files(copy.guest));
+  REQUIRE(error_of(store.create(copy, {image("a"), image("b")})).empty());
+  CHECK(store.lost_files(copy).empty());
+  const bool arrived = GENERATE(true, false);
+  if (arrived) store.keep(copy);
+  CHECK(store.has_created_files(copy.guest));
+  SECTION("removed") { fs::remove(folder / "b"); }
+  SECTION("replaced") {
+    std::ofstream(folder / "other") << "data";
+    fs::rename(folder / "other", folder / "b");
+  }
+  CHECK_FALSE(store.has_created_files(copy.guest));
+  if (!arrived) CHECK(store.lost_files(copy) == std::vector{image("b").path});
+}
+
 TEST_CASE_METHOD(ImageFolder, "missing_folder_and_want_of_space_are_refused") {
   CHECK_THAT(error_of(store.check({image("nowhere/a")})), Contains("is missing there"));
   auto huge = image("a");

@@ -25,8 +25,8 @@ bool may_have_switched(const Board& board, const GuestEntry& own) {
 // A stop by the guest itself or by its administrator is intended. A crash is not, nor is the
 // shutdown of a guest whose policy restarts it. A guest that this host is stopping is only to stop
 // here, and so are all guests once a verdict names this host. One that somebody migrated away by
-// hand runs where Wardom does not see it, and must be started nowhere else. Who destroys what post-copy
-// has left here ends a guest that runs elsewhere, which is a loss.
+// hand runs where Wardom does not see it, and must be started nowhere else. Who destroys what
+// post-copy has left here ends a guest that runs elsewhere, which is a loss.
 void GuestRecorder::record_state(const GuestSeen& seen, Turn& turn) {
   const auto* own = table_.find_held(seen.guest);
   if (own == nullptr || own->parting || table_.declared_dead() || suspended()) return;

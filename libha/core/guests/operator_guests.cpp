@@ -151,7 +151,8 @@ OperatorGuests::Progress OperatorGuests::stop_held(Pending& pending, const Guest
       stopper_.hurry(own.guest, turn.now.at + command.shutdown, turn.now.at);
     return std::nullopt;
   }
-  // Pre-copy is cancelled first (waiting_stops). Post-copy has no way back, and only a kill ends it.
+  // Pre-copy is cancelled first (waiting_stops). Post-copy has no way back, and only a kill ends
+  // it.
   if (own.hand_over && command.verb == GuestVerb::stop) {
     if (!pending.stopping && command.shutdown == Duration::zero() &&
         own.hand_over->post_copy != PostCopy::no)

@@ -107,7 +107,8 @@ TEST_CASE_METHOD(TargetRig, "operator_stop_aborts_a_migration", "[target]") {
   settle();
   auto sent = finish(Act::migrate, Running::yes);
 
-  target.on_guest_command({kRequest, kWeb, GuestVerb::stop, seconds{60}, seconds{30}, "root"}, turn);
+  target.on_guest_command({kRequest, kWeb, GuestVerb::stop, seconds{60}, seconds{30}, "root"},
+                          turn);
   tick();
   target.on_done(finish(Act::abort_migration, Running::yes), turn);
   sent.ok = false;
