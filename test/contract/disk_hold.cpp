@@ -193,7 +193,7 @@ TEST_CASE("copy_keeps_every_word_where_the_places_differ") {
                 HostId{host}, 9, wire::encode_ballot(ballot).value());
     }
     old.write(wire::table_cell(HostId{host}), wire::kTwinB, HostId{host}, 2,
-              wire::encode_table({}, 4096).value());
+              wire::encode_table({}, 4096, kFirstLevel).value());
   }
   std::size_t steps = 0, all = 0;
   REQUIRE(disk::copy_cells(old.open(), fresh.open(), [&](std::size_t done, std::size_t of) {

@@ -187,7 +187,8 @@ TEST_CASE_METHOD(LeasedHost, "keeper_with_a_claim_or_the_lock_is_not_idle") {
     entry.phase = GuestPhase::claimed;
     entry.holder = incarnation;
     REQUIRE(
-        daemon->write(1, {Region::table, 1}, wire::encode_table(table, 4096).value()).acknowledged);
+        daemon->write(1, {Region::table, 1}, wire::encode_table(table, 4096, kFirstLevel).value())
+            .acknowledged);
   }
   SECTION("the lock") {
     Ballot ballot;

@@ -25,7 +25,7 @@ void put_back(const Site& site, const std::string& image) {
 }
 
 wire::Bytes table_offering(const std::string& offer) {
-  return wire::encode_table({{}, {offer}}, 4096).value();
+  return wire::encode_table({{}, {offer}}, 4096, kFirstLevel).value();
 }
 
 // Reads until the table says `offer`. It may be unknown meanwhile, and never says anything else.

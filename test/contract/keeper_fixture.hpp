@@ -288,7 +288,7 @@ inline void write_slot(const Site& site, std::uint64_t sequence, bool lease = tr
 inline wire::Bytes payload_for(Region region) {
   switch (region) {
     case Region::ballot: return wire::encode_ballot({}).value();
-    case Region::table: return wire::encode_table({}, 4096).value();
+    case Region::table: return wire::encode_table({}, 4096, kFirstLevel).value();
     case Region::decision:
     case Region::superblock:
     case Region::directory:
