@@ -342,7 +342,7 @@ Options planted_options(Planted planted, std::uint64_t seed) {
       break;
     case Planted::refusal_unsettled:
       options.focus = {{FaultKind::power_cut, ms(0), ms(1000), false},
-                       {FaultKind::start_slow, ms(0), ms(3000), true},
+                       {FaultKind::start_slow, ms(0), ms(15000), true},
                        {FaultKind::daemon_kill, ms(1600), ms(400), true},
                        {FaultKind::start_slow, ms(1600), ms(1), true}};
       break;
