@@ -202,7 +202,9 @@ class DiskCopyCut(DiskCopyCase):
         self.await_state("n2", "dead", "n1")
         self.cluster.run("n1", "wardomctl", "migration", "cancel", "g1")
         self.cluster.heal()
-        eventually("the incomplete copy is gone", lambda: not self.has_images("n2"))
+        self.await_running("n1")
+        # QEMU learns of the death by its next retransmission, which TCP delays by up to 120 s.
+        eventually("the incomplete copy is gone", lambda: not self.has_images("n2"), 150)
         self.await_running("n1")
 
         definition = self.cluster.must("n1", "virsh", "dumpxml", "--inactive", "g1")
