@@ -106,6 +106,8 @@ class Lease {
   // The incarnation that is over, until the first heartbeat of the next one is acknowledged.
   std::optional<Incarnation> released() const;
   std::optional<Instant> next_deadline(Instant now) const;
+  // The thread that kills guests is at work, and uses this object until its result is taken.
+  bool looking() const { return looking_; }
 
   // For the slot. Zeroes: no lease.
   struct Published {

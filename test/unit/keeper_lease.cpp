@@ -222,8 +222,16 @@ bool wait_for(Done done) {
 
 // The feeding thread is told before the test's surroundings go.
 struct Fed {
-  explicit Fed(Site& site) : lease(site.options, site.boot, site.completions) {}
-  ~Fed() { lease.leave(); }
+  explicit Fed(Site& site)
+      : completions(site.completions), lease(site.options, site.boot, site.completions) {}
+  ~Fed() {
+    CHECK(wait_for([&] {
+      completions.run();
+      return !lease.looking();
+    }));
+    lease.leave();
+  }
+  disk::Completions& completions;
   Lease lease;
 };
 
@@ -379,9 +387,7 @@ LeaseState after_the_window(Site& site, bool stays_up) {
   Fed fed(site);
   REQUIRE(fed.lease.begin(6s, 1s, kOver, stays_up));
   tick_until(site, fed, submitted + 8s);
-  const auto state = fed.lease.rights(raw_now()).lease;
-  ::poll(nullptr, 0, 1000);  // a look that is under way ends before the lease does
-  return state;
+  return fed.lease.rights(raw_now()).lease;
 }
 
 }  // namespace
@@ -403,7 +409,6 @@ TEST_CASE("lease_does_not_stay_up_after_a_keeper_that_had_begun_to_kill") {
   REQUIRE(fed.lease.begin(6s, 1s, kOver, true));
   tick_until(site, fed, submitted + 7s);
   CHECK(fed.lease.ended());
-  ::poll(nullptr, 0, 1000);  // as above
 }
 
 TEST_CASE("lease_publishes_no_w_below_the_devices_timeout") {
