@@ -107,7 +107,7 @@ TEST_CASE("both_hosts_tell_the_same_problems_once_and_by_name") {
 TEST_CASE("migration_in_clear_is_a_note_and_no_obstacle") {
   Reporting r;
   CHECK(r.shown(0, "migration_tls") == "null");
-  r.config.migration.emplace();
+  r.config.migration = Config::Migration{};
   r.run(2);
   CHECK_THAT(r.shown(0, "notes"), Contains("travels in clear") && Contains("tls-setup"));
   CHECK_THAT(r.shown(0), !Contains("migrat"));
@@ -117,7 +117,7 @@ TEST_CASE("migration_in_clear_is_a_note_and_no_obstacle") {
 TEST_CASE("certificates_of_either_host_are_an_obstacle_and_a_problem_on_both") {
   constexpr std::int64_t kDay = 24 * 3600;
   Reporting r;
-  r.config.migration.emplace();
+  r.config.migration = Config::Migration{};
   const auto now = seconds_now(r.sight(0));
   for (auto& one : r.tls)
     one.own = {1, wire::TlsCertificates{"", now - kDay, now + 31 * kDay, {7}, {7}}};
