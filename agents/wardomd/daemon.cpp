@@ -166,6 +166,7 @@ core::MemberSettings settings_of(const Config& config, const HostConfig& self) {
   settings.guests = {config.isolation.response, config.guests.failures,
                      config.placement.parallel_starts, config.migration.has_value()};
   if (config.migration) settings.guests.migration = *config.migration;
+  settings.guests.health = config.health;
   settings.stay_up = config.watchdog.stay_up;
   settings.hurry_ring = config.corosync.hurry;
   settings.ride_out = config.volume.ride_out;

@@ -19,6 +19,7 @@
 #include "libha/core/base/ids.hpp"
 #include "libha/core/base/result.hpp"
 #include "libha/core/base/timing.hpp"
+#include "libha/core/model/health.hpp"
 #include "libha/core/model/migration.hpp"
 #include "libha/core/model/records.hpp"
 #include "libha/core/model/target_settings.hpp"
@@ -155,6 +156,25 @@ struct Config {
     std::string data_uri_of(const HostConfig& host) const { return data_uri_of(host, link); }
   };
 
+  struct Health : core::HealthPolicy {
+    bool given{false};  // the file has the table, so wardom-health is meant to run
+    std::uint64_t history_mib{512};
+    std::vector<std::string> ignore{};  // names of parts that are recorded, and never judged
+    bool restart_libvirt{true};         // with `act`
+    bool retrain{true};                 // the disk model, from this site's history
+  };
+
+  // OpenStack's compute service, where it owns the guests.
+  struct Nova {
+    std::string url;       // of its API v2.1; empty: as Keystone's catalog says
+    std::string keystone;  // its API v3
+    std::string user;
+    std::string project{"service"};
+    std::filesystem::path password_file;  // read with load_secret()
+    std::filesystem::path ca_file{};
+    Duration timeout{std::chrono::seconds{30}};  // of one request
+  };
+
   // What becomes of guests for which nobody has said otherwise. Delay and patience are in Timing.
   struct Isolation {
     IsolationResponse response{IsolationResponse::leave};
@@ -182,6 +202,8 @@ struct Config {
   Guests guests;
   Isolation isolation;
   std::optional<Migration> migration;
+  Health health;
+  std::optional<Nova> nova;
   std::optional<Metrics> metrics;
   std::vector<ReportSink> reports;    // as they stand in the file
   std::vector<PowerDevice> power_devices;

@@ -45,17 +45,6 @@ void read_count(toml_text::Section& s, const char* key, unsigned least, unsigned
   if (const auto n = s.number(s.get(key), key, least, most)) target = static_cast<unsigned>(*n);
 }
 
-void read_time(toml_text::Section& s, const char* key, Duration least, Duration most,
-               Duration& target) {
-  const auto value = s.duration(key);
-  if (!value) return;
-  if (*value >= least && *value <= most)
-    target = *value;
-  else
-    s.report(*s.get(key), key,
-             "is " + to_text(*value) + "; give " + to_text(least) + " to " + to_text(most));
-}
-
 // A `bandwidth` of zero has always meant no limit, and still does.
 void read_link_rate(toml_text::Section& s, std::uint64_t& target) {
   constexpr auto kUnset = std::numeric_limits<std::uint64_t>::max();
@@ -107,11 +96,11 @@ void read_budgets(toml_text::Section& s, core::MigrationPolicy& policy) {
 void read_steering(toml_text::Section& s, core::MigrationPolicy& policy) {
   using std::chrono::hours;
   using std::chrono::seconds;
-  read_time(s, "max_pause", core::kLeastMaxPause, core::kMostMaxPause, policy.max_pause);
+  s.duration("max_pause", core::kLeastMaxPause, core::kMostMaxPause, policy.max_pause);
   policy.auto_converge = s.flag("auto_converge").value_or(policy.auto_converge);
-  read_time(s, "max_throttle_time", seconds{1}, hours{1}, policy.max_throttle_time);
+  s.duration("max_throttle_time", seconds{1}, hours{1}, policy.max_throttle_time);
   policy.post_copy = s.flag("post_copy").value_or(policy.post_copy);
-  read_time(s, "verify_timeout", seconds{1}, hours{1}, policy.verify_timeout);
+  s.duration("verify_timeout", seconds{1}, hours{1}, policy.verify_timeout);
 }
 
 void read_transport(toml_text::Section& s, core::MigrationPolicy& policy) {

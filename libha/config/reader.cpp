@@ -9,6 +9,7 @@
 #include <set>
 #include <utility>
 
+#include "libha/config/health_keys.hpp"
 #include "libha/config/migration_keys.hpp"
 #include "libha/config/power_device_keys.hpp"
 #include "libha/config/redfish_keys.hpp"
@@ -68,6 +69,7 @@ class Reader {
     read_guests(section(top, root, "guests", false));
     read_isolation(section(top, root, "isolation", false));
     read_migration(section(top, root, "migration", false));
+    read_health(section(top, root, "health", false));
     read_metrics(section(top, root, "metrics", false));
     each_table(top, "report", [this](Section& s) { read_report(s); }, false);
     outlets_.read_tables(top, problems_);
@@ -314,6 +316,8 @@ class Reader {
   void read_migration(Section s) {
     if (!s.absent()) config_.migration = read_migration_keys(s);
   }
+
+  void read_health(Section s) { config_.health = read_health_keys(s); }
 
   // Each has one of three keys, which says where its reports go.
   void read_report(Section& s) {

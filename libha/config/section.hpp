@@ -149,6 +149,16 @@ class Section {
 
   void duration(const char* key, Duration& target) { target = duration(key).value_or(target); }
 
+  void duration(const char* key, Duration least, Duration most, Duration& target) {
+    const auto value = duration(key);
+    if (!value) return;
+    if (*value >= least && *value <= most)
+      target = *value;
+    else
+      report(*get(key), key,
+             "is " + to_text(*value) + "; give " + to_text(least) + " to " + to_text(most));
+  }
+
   std::optional<Duration> duration(const char* key) {
     const auto* node = get(key);
     if (node == nullptr) return std::nullopt;

@@ -67,6 +67,7 @@ std::optional<Duration> parse_duration(std::string_view text) {
   if (quantity->unit == "ms") unit = std::chrono::milliseconds{1};
   if (quantity->unit == "s") unit = std::chrono::seconds{1};
   if (quantity->unit == "m") unit = std::chrono::minutes{1};
+  if (quantity->unit == "h") unit = std::chrono::hours{1};
   if (unit == Duration::zero()) return std::nullopt;
   if (quantity->number > static_cast<std::uint64_t>(kLongest / unit)) return std::nullopt;
   return unit * static_cast<std::int64_t>(quantity->number);

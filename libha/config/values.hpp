@@ -11,8 +11,8 @@
 
 namespace wardom {
 
-// "100ms", "2s", "1m": whole numbers with a unit. nullopt: anything else, also negative or longer
-// than a day.
+// "100ms", "2s", "1m", "8h": whole numbers with a unit. nullopt: anything else, also negative or
+// longer than a day.
 std::optional<Duration> parse_duration(std::string_view text);
 
 // "512MiB", "2GiB", "1TiB": whole numbers with a unit, in MiB. nullopt: anything else, also above

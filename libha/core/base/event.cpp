@@ -48,6 +48,12 @@ const char* to_text(Event event) {
       return "migration-failed";
     case Event::migration_done:
       return "migration-done";
+    case Event::host_ill:
+      return "host-ill";
+    case Event::host_healthy:
+      return "host-healthy";
+    case Event::health_action:
+      return "health-action";
     case Event::test:
       return "test";
   }

@@ -30,6 +30,9 @@ enum class Event : std::uint8_t {
   migration_stalled,
   migration_failed,
   migration_done,
+  host_ill,  // its health state has become `watch` or graver
+  host_healthy,
+  health_action,  // a quarantine, an evacuation or a lesser remedy begins or ends
   test,  // an operator tries how reports arrive
 };
 

@@ -51,6 +51,7 @@ void AdminCommands::on_command(const OperatorAsk& command, bool deciding, Turn& 
     case Wish::maintain_by_restart:
     case Wish::end_maintenance:
     case Wish::bring_home:
+    case Wish::clear_health:
       return;
   }
 }

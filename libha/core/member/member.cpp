@@ -498,6 +498,14 @@ void Member::take(const CancelMigration& cancel, Turn& turn) {
 void Member::take(const PostCopyAdvanced& advanced, Turn& turn) {
   target_->on_post_copy_advanced(advanced.guest, turn.now.at);
 }
+void Member::take(const HostHealth&, Turn&) {}
+
+DomainHealth Member::health(Instant) const {
+  DomainHealth health;
+  for (const HostId host : settings_.members) health.hosts.push_back({host});
+  return health;
+}
+
 void Member::take(const MigrationConditions& conditions, Turn&) {
   target_->on_conditions(conditions);
 }

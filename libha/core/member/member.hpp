@@ -111,6 +111,7 @@ class Member {
   const std::optional<Maintenance>& maintenance(HostId host) const {
     return board_.table(host).record.maintenance;
   }
+  DomainHealth health(Instant now) const;
   // The incarnations that an operator may confirm dead, newest first.
   std::vector<Incarnation> boots(HostId host) const;
   // What is proved about the newest incarnation of a member, and what is missing.
@@ -192,6 +193,7 @@ class Member {
   void take(const CancelMigration& cancel, Turn& turn);
   void take(const MigrationConditions& conditions, Turn& turn);
   void take(const PostCopyAdvanced& advanced, Turn& turn);
+  void take(const HostHealth& health, Turn& turn);
   void take(const StartGuest& start, Turn& turn);
   void take(const StopGuest& stop, Turn& turn);
   void take(const GuestCommand& command, Turn& turn);

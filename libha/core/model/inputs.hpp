@@ -14,6 +14,7 @@
 #include "libha/core/base/step.hpp"
 #include "libha/core/base/time.hpp"
 #include "libha/core/model/guest_change.hpp"
+#include "libha/core/model/health.hpp"
 #include "libha/core/model/migration.hpp"
 #include "libha/core/model/outlets.hpp"
 #include "libha/core/model/quorum_device.hpp"
@@ -330,6 +331,8 @@ enum class Wish : std::uint8_t {
   bring_home = 9,
   // What is said of a guest, anew: to the host that has it; kNoHost: to the decider, as none has.
   set_guest = 10,
+  // To that host, from format level 2 on: its latched findings and its probation end.
+  clear_health = 11,
 };
 constexpr bool is_for_one_host(Wish wish) {
   return wish >= Wish::maintain && wish <= Wish::set_guest;
@@ -372,7 +375,7 @@ using Input =
                  HookAllowed, PleaseAssign, Load, OperatorAsk,
                  OperatorAnswer, DeviceSet, DeviceLost, RingFormed, VoteTaken, MachineStops,
                  BmcIdentified, OutletAnswer, ImagesCreated,
-                 HypervisorSilent, PostCopyAdvanced, Leaving>;
+                 HypervisorSilent, PostCopyAdvanced, HostHealth, Leaving>;
 
 // ---- orders -------------------------------------------------------------------------------------
 

@@ -18,7 +18,7 @@ namespace wardom::core {
 // post-copy it runs at the target first, and needs both hosts until its last page has arrived.
 enum class MigrationMethod : std::uint8_t { pre_copy, post_copy };
 
-enum class MigrationCause : std::uint8_t { command, pacemaker, maintenance };
+enum class MigrationCause : std::uint8_t { command, pacemaker, maintenance, health };
 
 enum class MigrationCompression : std::uint8_t { automatic, none, xbzrle, zstd };
 inline constexpr unsigned kMaxMigrationStreams = 16;

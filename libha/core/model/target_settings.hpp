@@ -2,6 +2,7 @@
 #pragma once
 
 #include "libha/core/model/failures.hpp"
+#include "libha/core/model/health.hpp"
 #include "libha/core/model/migration.hpp"
 #include "libha/core/model/records.hpp"
 
@@ -17,6 +18,7 @@ struct TargetSettings {
   unsigned parallel_starts{kMaxParallelStarts};
   bool migrates{false};  // wardom.toml says how hosts reach each other's libvirt
   MigrationPolicy migration{};
+  HealthPolicy health{};
 };
 
 }  // namespace wardom::core

@@ -1,0 +1,1 @@
+wardom_layer(health_protocol DEPENDS core json)
