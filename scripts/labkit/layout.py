@@ -47,6 +47,9 @@ HOST_LAB_DIR = Path("/opt/wardom-lab/host")
 HOST_BIN_DIR = Path("/opt/wardom-lab/bin")
 WATCHDOG_SOCKET = "watchdog"  # in the host's lab directory
 VOLUME_PATH = "/var/lib/wardom/volume"
+# What wardom-health gets as --root and --smartctl inside a host: Lab.health_root and Lab.smartctl.
+HOST_HEALTH_ROOT = HOST_LAB_DIR / "hardware"
+HOST_SMARTCTL = HOST_HEALTH_ROOT / "smartctl"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -157,6 +160,14 @@ class Lab:
 
     def host_dir(self, host: Host) -> Path:
         return self.dir / "hosts" / host.name
+
+    def health_root(self, host: Host) -> Path:
+        """The kernel's files about the host's hardware: sys/, proc/ and dev/."""
+        return self.host_dir(host) / HOST_HEALTH_ROOT.name
+
+    def smartctl(self, host: Host) -> Path:
+        """A program that answers as smartctl would about the host's drives."""
+        return self.health_root(host) / HOST_SMARTCTL.name
 
     @property
     def bmc_certificate(self) -> Path:

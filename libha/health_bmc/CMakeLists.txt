@@ -1,0 +1,1 @@
+wardom_layer(health_bmc DEPENDS core config port)
