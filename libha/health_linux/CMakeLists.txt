@@ -1,0 +1,1 @@
+wardom_layer(health_linux DEPENDS core port)
