@@ -1,0 +1,53 @@
+// From the raw samples of one host to its findings. The rules and their thresholds stand in
+// docs/health.md, "How it is judged".
+#pragma once
+
+#include <memory>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "libha/core/base/time.hpp"
+#include "libha/core/health/sample.hpp"
+#include "libha/core/model/health.hpp"
+#include "libha/core/model/inputs.hpp"
+
+namespace wardom::core {
+
+class DiskModel;
+
+class HostJudge {
+ public:
+  // `ignored`: names of parts about which nothing is found.
+  explicit HostJudge(const HealthPolicy& settings, std::vector<std::string> ignored = {});
+  HostJudge(HostJudge&&) noexcept;
+  HostJudge& operator=(HostJudge&&) noexcept;
+  ~HostJudge();
+
+  // Takes effect with each drive's next reading. nullptr: drives are judged by facts alone.
+  void set_disk_model(std::shared_ptr<const DiskModel> model);
+  // A reading of a drive from history, for the model: oldest first, and before the first add().
+  // The drive is known by its serial number, or by its name if it has none.
+  void recall(const Part& drive, WallTime read_at);
+  // What judge() returned last before wardom-health was restarted: latched findings stay, and
+  // cleared ones stay cleared. Before the first add().
+  void restore(const HostHealth& earlier);
+
+  // Each reading once, also one that has failed.
+  void add(const Sample& sample, Now now);
+  HostHealth judge(Now now);
+  // The newest `wardomctl host clear`. One that is known already changes nothing.
+  void clear(WallTime when);
+
+ private:
+  friend HostHealth judge_once(std::span<const Sample>, std::shared_ptr<const DiskModel>);
+  struct State;
+  std::unique_ptr<State> state_;
+};
+
+// A single look, which demands no second reading. A part that says that it fails is never
+// `healthy`; without a part that can be read the host is `unknown`.
+HostHealth judge_once(std::span<const Sample> samples,
+                      std::shared_ptr<const DiskModel> model = nullptr);
+
+}  // namespace wardom::core
