@@ -1,0 +1,1 @@
+wardom_layer(health_remedies DEPENDS config health_protocol)
