@@ -1,0 +1,1 @@
+wardom_layer(health_store DEPENDS core health_protocol json)
