@@ -1,0 +1,26 @@
+// wardom-predict: trains, evaluates and applies the disk model, and judges saved readings.
+#include <CLI/CLI.hpp>
+#include <memory>
+#include <vector>
+
+#include "agents/predict/command.hpp"
+#include "libha/core/base/exit_codes.hpp"
+#include "libha/text/help.hpp"
+
+int main(int argc, char** argv) {
+  using namespace wardom::predict;
+  CLI::App app{"Trains, evaluates and applies Wardom's model of disk failures."};
+  app.formatter(std::make_shared<wardom::HelpFormatter>());
+  app.set_version_flag("--version", "wardom-predict " WARDOM_VERSION);
+  app.require_subcommand(1);
+  std::vector<Command> commands;
+  // One line a command: commands.push_back(add_NAME_command(app));
+  try {
+    app.parse(argc, argv);
+  } catch (const CLI::ParseError& error) {
+    return app.exit(error) == 0 ? wardom::kDone : wardom::kUsage;
+  }
+  for (const Command& command : commands)
+    if (command.app->parsed()) return command.run();
+  return wardom::kUsage;
+}
