@@ -6,7 +6,7 @@ add_executable(wardomctl main.cpp client.cpp command.cpp config_command.cpp doma
                json_text.cpp print_details.cpp
                print.cpp quorum_command.cpp quorum_domain.cpp report_command.cpp virtualdomain.cpp
                print_history.cpp result_fields.cpp
-               guest_batch.cpp guest_commands.cpp guest_wishes.cpp
+               health_command.cpp guest_batch.cpp guest_commands.cpp guest_wishes.cpp
                migration_commands.cpp migration_follower.cpp migration_text.cpp
                volume_change.cpp volume_command.cpp volume_common.cpp volume_dump.cpp
                volume_format.cpp volume_json.cpp volume_locks.cpp volume_repair.cpp volume_show.cpp

@@ -272,6 +272,12 @@ void add_hosts(CLI::App& host, const std::shared_ptr<WordOptions>& options) {
                    "The incarnation that was seen off, as `host show` prints it; instead of the "
                    "typed confirmation");
   dead->callback([options] { options->exit_code = confirm_dead(*options); });
+  add("clear", "Say that a host is repaired: its lasting findings and its probation end", true)
+      ->callback([options] {
+        options->exit_code = say(*options, {{"do", "host-clear"}, {"host", options->host}},
+                                 "the findings and the probation of " + options->host +
+                                     " are cleared; a fault that is still there is found again");
+      });
   add("trust-bmc", "Say that the BMC of a host, which was seen to lie, is mended", true)
       ->callback([options] {
         options->exit_code = say(*options, {{"do", "host-trust-bmc"}, {"host", options->host}},

@@ -92,19 +92,29 @@ std::string headline(const json::value& status, const Paint& paint) {
   return out + quorum_text(status, paint) + "\n";
 }
 
+// The column HEALTH is there only if something is known of it.
 TextTable host_table(const json::array& hosts, const json::value* self) {
-  TextTable table(
-      {"HOST", "STATE", "MGMT", "STORAGE", "DISK", "POWER", "LAST SEEN", "INCARNATION"});
+  const bool with_health = std::ranges::any_of(hosts, [](const json::value& host) {
+    return field_text(host, "health", "unknown") != "unknown";
+  });
+  std::vector<std::string> titles{"HOST", "STATE", "MGMT",      "STORAGE",
+                                  "DISK", "POWER", "LAST SEEN", "INCARNATION"};
+  if (with_health) titles.emplace_back("HEALTH");
+  TextTable table(std::move(titles));
   for (const auto& host : hosts) {
     const auto name = text(host, {"name"});
-    table.add({{self != nullptr && name == scalar(*self) ? name + " (here)" : name},
-               state_cell(text(host, {"state"})),
-               signal(host, {"links", "mgmt"}),
-               signal(host, {"links", "storage"}),
-               signal(host, {"disk"}),
-               signal(host, {"power"}),
-               {span(host, "last_seen_ms"), Colour::none, true},
-               {text(host, {"incarnation"}), Colour::faint}});
+    std::vector<TextCell> row{{self != nullptr && name == scalar(*self) ? name + " (here)" : name},
+                              state_cell(text(host, {"state"})),
+                              signal(host, {"links", "mgmt"}),
+                              signal(host, {"links", "storage"}),
+                              signal(host, {"disk"}),
+                              signal(host, {"power"}),
+                              {span(host, "last_seen_ms"), Colour::none, true},
+                              {text(host, {"incarnation"}), Colour::faint}};
+    if (with_health)
+      row.push_back(
+          health_state_cell(text(host, {"health"}), text(host, {"health_in_force"}) == "yes"));
+    table.add(std::move(row));
   }
   return table;
 }

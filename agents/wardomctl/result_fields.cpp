@@ -68,4 +68,12 @@ TextCell state_cell(const std::string& state) {
   return {state, Colour::warning};
 }
 
+TextCell health_state_cell(const std::string& state, bool in_force) {
+  if (state == "healthy") return {state, Colour::good};
+  if (state == "watch") return {state, Colour::warning};
+  if (state != "quarantined" && state != "evacuating") return {state, Colour::faint};
+  return {in_force ? state : state + " (advice)",
+          state == "evacuating" ? Colour::bad : Colour::warning};
+}
+
 }  // namespace wardom::ctl

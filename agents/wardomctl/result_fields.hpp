@@ -21,5 +21,7 @@ std::optional<std::int64_t> whole(const boost::json::value& from, const char* ke
 std::string span(const boost::json::value& from, const char* key);
 // The state of a host or guest, in its colour.
 TextCell state_cell(const std::string& state);
+// The same of a host's health. One that is not in force is marked as advice.
+TextCell health_state_cell(const std::string& state, bool in_force);
 
 }  // namespace wardom::ctl

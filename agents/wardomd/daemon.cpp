@@ -13,12 +13,14 @@
 #include <cstring>
 #include <ctime>
 #include <filesystem>
-#include <random>
 
 #include "agents/wardomd/journal.hpp"
+#include "agents/wardomd/settings.hpp"
 #include "libha/api/commands.hpp"
 #include "libha/api/foresight.hpp"
 #include "libha/api/guest_router.hpp"
+#include "libha/api/health_intake.hpp"
+#include "libha/api/health_views.hpp"
 #include "libha/api/image_check.hpp"
 #include "libha/api/loop_link.hpp"
 #include "libha/api/metrics.hpp"
@@ -40,6 +42,7 @@
 #include "libha/guestdisks/disk_list.hpp"
 #include "libha/history/archive.hpp"
 #include "libha/history/incident.hpp"
+#include "libha/history/observation.hpp"
 #include "libha/history/recorder.hpp"
 #include "libha/host_files/device_files.hpp"
 #include "libha/host_files/key_files.hpp"
@@ -48,7 +51,6 @@
 #include "libha/libvirt/hypervisor.hpp"
 #include "libha/libvirt/limits.hpp"
 #include "libha/net/udp_beats.hpp"
-#include "libha/power/bmc_name.hpp"
 #include "libha/power/host_power.hpp"
 #include "libha/probe/disk_guard.hpp"
 #include "libha/probe/guest_findings.hpp"
@@ -63,7 +65,6 @@
 #include "libha/proc/child.hpp"
 #include "libha/proc/notify.hpp"
 #include "libha/proc/process.hpp"
-#include "libha/wire/level.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -97,104 +98,12 @@ core::Now read_clocks() {
   return {{nanoseconds(CLOCK_MONOTONIC_RAW)}, {whole_ms(nanoseconds(CLOCK_REALTIME))}};
 }
 
-std::uint64_t draw() {
-  std::random_device device;
-  std::uint64_t value = 0;
-  while (value == 0) value = (std::uint64_t{device()} << 32) | device();
-  return value;
-}
-
 // As whom Pacemaker runs its alert agents.
 constexpr const char* kPacemakerUser = "hacluster";
 
 std::optional<uid_t> user_called(const char* name) {
   const auto* entry = ::getpwnam(name);
   return entry == nullptr ? std::nullopt : std::optional(entry->pw_uid);
-}
-
-std::vector<HostId> member_ids(const Config& config, DomainId domain) {
-  std::vector<HostId> ids;
-  for (const auto* host : config.members(domain)) ids.push_back(host->id);
-  return ids;
-}
-
-core::GuardSettings guard_of(const Config& config, DomainId own) {
-  core::GuardSettings guard;
-  guard.own = own;
-  for (const auto& domain : config.domains) {
-    if (domain.id == own) {
-      guard.guardian = domain.guardian;
-      continue;
-    }
-    if (domain.guardian == own) guard.wards.push_back(domain.id);
-    guard.others[domain.id] = member_ids(config, domain.id);
-  }
-  return guard;
-}
-
-fence_agent::SetsByHost domain_outlets(const Config& config, const HostConfig& self) {
-  fence_agent::SetsByHost sets;
-  for (const auto* host : config.members(self.domain))
-    sets[host->id] = fence_agent::confirmed_sets(*host);
-  return sets;
-}
-
-core::MemberSettings settings_of(const Config& config, const HostConfig& self) {
-  core::MemberSettings settings;
-  settings.self = self.id;
-  settings.domain = self.domain;
-  settings.members = member_ids(config, self.domain);
-  for (const auto* host : config.members(self.domain))
-    if (host->bmc && host->id != self.id) settings.with_bmc.push_back(host->id);
-  for (const auto* host : config.members(self.domain))
-    if (host->bmc && host->bmc->guid) settings.bmc_guids[host->id] = *host->bmc->guid;
-  for (const auto& [host, sets] : domain_outlets(config, self))
-    for (const auto& set : sets)
-      settings.outlets[host].push_back(fence_agent::settings_of(set, config.power_devices));
-  for (const auto* host : config.members(self.domain))
-    if (host->bmc) settings.bmc_names[host->id] = bmc_name(*host->bmc);
-  settings.guard = guard_of(config, self.domain);
-  settings.timing = config.timing;
-  settings.config_digest = told_digest(config, self.domain);
-  settings.placing.policy = config.placement.policy;
-  settings.placing.waves.store_starts = config.placement.store_starts;
-  settings.placing.waves.after_patience = config.placement.after_patience;
-  for (const auto& path : config.guests.shared_paths)
-    settings.placing.waves.stores.push_back(path.string());
-  for (const auto* host : config.members(self.domain))
-    settings.placing.labels[host->id] = host->labels;
-  settings.guests = {config.isolation.response, config.guests.failures,
-                     config.placement.parallel_starts, config.migration.has_value()};
-  if (config.migration) settings.guests.migration = *config.migration;
-  settings.guests.health = config.health;
-  settings.stay_up = config.watchdog.stay_up;
-  settings.hurry_ring = config.corosync.hurry;
-  settings.ride_out = config.volume.ride_out;
-  settings.speaks = wire::spoken_levels();
-  settings.seed = draw();
-  return settings;
-}
-
-BeatOptions links_of(const Config& config, const HostConfig& self) {
-  BeatOptions options;
-  options.port = config.beats.port;
-  options.own = {self.mgmt, self.storage};
-  for (const auto* host : config.members(self.domain))
-    if (host->id != self.id) options.peers.push_back({host->id, {host->mgmt, host->storage}});
-  return options;
-}
-
-libvirt::MigrationOptions migration_of(const Config& config, const HostConfig& self) {
-  libvirt::MigrationOptions options;
-  if (!config.migration) return options;
-  const auto& how = *config.migration;
-  options.policy = static_cast<const core::MigrationPolicy&>(how);
-  for (const auto* host : config.members(self.domain))
-    for (const Link link : {Link::mgmt, Link::storage})
-      if (host->id != self.id)
-        options.ways[{host->id, link}] = {how.uri_of(*host, link), how.data_uri_of(*host, link),
-                                          host->name};
-  return options;
 }
 
 // How commands get to other hosts, and theirs here.
@@ -320,6 +229,8 @@ class Daemon::Impl {
   Foresight foresight_;
   Overview overview_{self_.id, draw(), options_.config.timing,
                      [this](const wire::HostReport& report) { loop_->say(report); }};
+  HealthIntake health_{options_.config,
+                       {arrives<core::Input>(), [this](const auto& note) { loop_->tell(note); }}};
   MigrationTls tls_{options_.config, self_,
                     std::filesystem::path(options_.protected_list).parent_path(), tls_hands()};
   GuestNeeds needs_;
@@ -450,6 +361,7 @@ Sight Daemon::Impl::sight() {
   sight.pacemaker = &pacemaker_;
   sight.nodes = &nodes_;
   sight.overview = &overview_;
+  sight.health = &health_;
   sight.tls = &tls_.state();
   sight.problems.insert(sight.problems.end(), needs_.problems().begin(), needs_.problems().end());
   for (const auto* host : options_.config.members(self_.domain))
@@ -534,6 +446,7 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
     const Names names(options_.config, loop_->member());
     journal_.write(note, names);
     reports_->on_note(note, at, names);
+    history::record_health(*loop_, note, at);
   };
   events.step = [this](const wire::StepMessage& step) {
     archive_.add(step);
@@ -564,7 +477,10 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
   events.report_answered = [this](const wire::ReportAnswer& answer) {
     reports_->reporter().on_answer(answer);
   };
-  events.beat = [this](const Beat& beat, Instant at) { overview_.on_beat(beat, at); };
+  events.beat = [this](const Beat& beat, Instant at) {
+    overview_.on_beat(beat, at);
+    health_.on_beat(beat, at);
+  };
   events.host_report = [this](const wire::HostReport& report) {
     overview_.on_report(report);
     tls_.on_report(report);
@@ -614,7 +530,7 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
 control::Handler Daemon::Impl::serve(Socket socket) {
   return [this, socket](const boost::json::object& request, const control::Answer& answer) {
     dispatch({[this] { return sight(); }, *requests_, pacemaker_, *reports_, &others_->router,
-              migrations_.get(), &tls_, &needs_.disk_copies()},
+              migrations_.get(), &tls_, &needs_.disk_copies(), &health_, &others_->relay},
              socket, request, answer);
   };
 }
@@ -671,7 +587,9 @@ void Daemon::Impl::open_metrics() {
   const auto& wanted = options_.config.metrics;
   if (!wanted) return;
   auto server = MetricsServer::create(io_, wanted->address, wanted->port, [this] {
-    return metrics_.text(status(sight())) + migrations_->tracker.metrics();
+    const auto now = sight();
+    return metrics_.text(status(now)) + migrations_->tracker.metrics() +
+           health_metrics(domain_health(now), own_health(now));
   });
   if (server)
     metrics_server_ = std::move(server).value();
@@ -720,6 +638,7 @@ void Daemon::Impl::open_alerts() {
 void Daemon::Impl::turn() {
   const auto arrivals = inbox_.take_all();
   overview_.before_turn(arrivals, read_clocks().at);
+  health_.before_turn(arrivals);
   recorder_->before_turn(arrivals);
   migrations_->verifier.before_turn(arrivals, read_clocks());
   loop_->turn(arrivals);
@@ -764,6 +683,7 @@ void Daemon::Impl::sample_load() {
   }
   restore_marks(*hypervisor_, loop_->member(), self_.id);
   overview_.every_second(loop_->member(), read_clocks().at);
+  health_.every_second(read_clocks().at);
   look_at_watchdog();
   look_for_shutdown();
   if (options_.config.migration && conditions_.due(read_clocks().at))

@@ -10,6 +10,8 @@
 
 #include "libha/api/guest_names.hpp"
 #include "libha/api/guest_router.hpp"
+#include "libha/api/health_intake.hpp"
+#include "libha/api/health_views.hpp"
 #include "libha/api/image_check.hpp"
 #include "libha/api/migration_tls.hpp"
 #include "libha/api/migrations.hpp"
@@ -149,6 +151,17 @@ void images_check(const CommandHandlers& handlers, const json::object& request,
   check_images(*handlers.disk_copies, handlers.sight().loop.member(), request, answer);
 }
 
+void health_of_hosts(const CommandHandlers& handlers, const json::object& request,
+                     const control::Answer& answer) {
+  show_health(handlers.sight(), handlers.other_hosts, request, answer);
+}
+
+void health_report(const CommandHandlers& handlers, const json::object& request,
+                   const control::Answer& answer) {
+  if (handlers.health == nullptr) return answer(control::reply_error(kFailed, "not served here"));
+  handlers.health->take_report(handlers.sight(), request, answer);
+}
+
 constexpr Command routed(std::string_view name, Command::Handler handler,
                          decltype(Command::route) route) {
   return {.name = name, .handler = handler, .relayed = true, .route = route};
@@ -172,6 +185,12 @@ constexpr auto kCommands = std::to_array<Command>({
     {"host-trust-bmc", for_hosts<&HostRequests::trust_bmc>},
     {"host-fence", for_hosts<&HostRequests::fence>},
     {"host-maintenance", for_hosts<&HostRequests::maintain>},
+
+    // Health.
+    {"health", health_of_hosts},
+    between_hosts("health-here", view<own_health>),
+    {"health-report", health_report},
+    {"host-clear", for_hosts<&HostRequests::clear_health>},
 
     // Guests.
     {"guest-list", view<guest_list_view>},

@@ -16,8 +16,10 @@ namespace wardom::daemon {
 
 class DiskCopies;
 class GuestRouter;
+class HealthIntake;
 class MigrationTls;
 class PacemakerDesk;
+class Relay;
 class ReportDesk;
 struct Migrations;
 struct Requests;
@@ -39,6 +41,8 @@ struct CommandHandlers {
   Migrations* migrations{nullptr};  // needed by their commands only
   MigrationTls* tls{nullptr};
   DiskCopies* disk_copies{nullptr};  // nullptr: this host takes no copied disks
+  HealthIntake* health{nullptr};
+  Relay* other_hosts{nullptr};
 };
 
 struct Command {

@@ -13,6 +13,10 @@ wire::HostReport timeless(wire::HostReport report) {
     problem.what = without_durations(problem.what);
     problem.remedy = without_durations(problem.remedy);
   }
+  for (auto& finding : report.health.findings) {
+    finding.what = without_durations(finding.what);
+    finding.within.reset();
+  }
   return report;
 }
 

@@ -45,12 +45,21 @@ void HostRequests::confirm_dead(const json::object& request, const control::Answ
 }
 
 void HostRequests::trust_bmc(const json::object& request, const control::Answer& answer) {
+  ask_about_host(core::Wish::trust_bmc, request, answer);
+}
+
+void HostRequests::clear_health(const json::object& request, const control::Answer& answer) {
+  ask_about_host(core::Wish::clear_health, request, answer);
+}
+
+void HostRequests::ask_about_host(core::Wish wish, const json::object& request,
+                                  const control::Answer& answer) {
   const auto sight = core_.sight();
   const auto name = text_of(request, "host");
   const auto* found = member_called(sight, name);
   if (found == nullptr) return answer(no_host(name));
   core::OperatorAsk ask;
-  ask.wish = core::Wish::trust_bmc;
+  ask.wish = wish;
   ask.host = found->id;
   core_.submit_for_domain(std::move(ask), request, answer);
 }

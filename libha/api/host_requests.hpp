@@ -15,12 +15,16 @@ class HostRequests {
 
   void confirm_dead(const boost::json::object& request, const control::Answer& answer);
   void trust_bmc(const boost::json::object& request, const control::Answer& answer);
+  void clear_health(const boost::json::object& request, const control::Answer& answer);
   void fence(const boost::json::object& request, const control::Answer& answer);
   void maintain(const boost::json::object& request, const control::Answer& answer);
   void arm(const boost::json::object& request, const control::Answer& answer);
   void disarm(const boost::json::object& request, const control::Answer& answer);
 
  private:
+  void ask_about_host(core::Wish wish, const boost::json::object& request,
+                      const control::Answer& answer);
+
   CoreRequests& core_;
 };
 

@@ -206,6 +206,43 @@ std::string Metrics::text(const json::value& status) const {
   return text + down_.text("wardom_guest_down_seconds");
 }
 
+std::string health_metrics(const json::value& health, const json::value& own) {
+  const auto& hosts = health.at("hosts").get_array();
+  std::string text = head("wardom_health_mode", "gauge", "1 for this host's [health] mode.");
+  text += "wardom_health_mode{" + label("mode", word(health.get_object(), "mode")) + "} 1\n";
+  text += each_host(hosts, "wardom_host_health", "1 for the health state that a host is in.",
+                    [](const json::object& host, const auto& line) {
+                      line("," + label("state", word(host, "state")), 1);
+                    });
+  text += each_host(hosts, "wardom_host_health_in_force", "0 where that state is only advice.",
+                    [](const json::object& host, const auto& line) {
+                      line("", host.at("in_force").get_bool() ? 1 : 0);
+                    });
+  text += one("wardom_health_shared_causes", "Faults that many hosts show at once.",
+              static_cast<double>(health.at("shared").get_array().size()));
+  const auto& self = own.at("hosts").at(0).get_object();
+  text += one("wardom_health_collector_up", "Whether this host's wardom-health reports.",
+              word(self, "collector") == "running" ? 1 : 0);
+  std::map<std::string, unsigned> findings;
+  for (const auto& finding : self.at("findings").get_array())
+    ++findings[label("component", word(finding.get_object(), "component")) + "," +
+               label("calls_for", word(finding.get_object(), "calls_for"))];
+  text += head("wardom_health_findings", "gauge", "This host's findings.");
+  for (const auto& [labels, count] : findings)
+    text += "wardom_health_findings{" + labels + "} " + std::to_string(count) + "\n";
+  const auto* sources = self.if_contains("sources");
+  const auto each_source = [&](const std::string& name, const char* key, const char* help) {
+    text += head(name, "counter", help);
+    if (sources == nullptr) return;
+    for (const auto& source : sources->get_array())
+      text += name + "{" + label("source", word(source.get_object(), "name")) + "} " +
+              number(source.at(key).to_number<double>()) + "\n";
+  };
+  each_source("wardom_health_source_failures_total", "failures", "Readings that have failed.");
+  each_source("wardom_health_source_rejected_total", "rejected", "Input cut short or absurd.");
+  return text;
+}
+
 void MigrationMetrics::on_ended(const history::MigrationRecord& record) {
   ++results_[record.state];
   const auto& figures = record.figures;

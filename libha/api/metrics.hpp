@@ -49,6 +49,9 @@ class Metrics {
   Histogram down_;
 };
 
+// health: what domain_health() of health_views.hpp returns; own: what own_health() does.
+std::string health_metrics(const boost::json::value& health, const boost::json::value& own);
+
 // Migrations are counted at their source, so that sums over hosts are true.
 class MigrationMetrics {
  public:

@@ -6,6 +6,7 @@
 #include <string>
 #include <variant>
 
+#include "libha/api/health_intake.hpp"
 #include "libha/api/problems.hpp"
 #include "libha/api/tls_views.hpp"
 #include "libha/api/wording.hpp"
@@ -118,6 +119,7 @@ wire::HostReport Overview::own_report(const Sight& sight, bool decides) const {
     if (state != wanted) report.guests.push_back({entry.guest, entry.generation, state});
   }
   if (sight.tls != nullptr) report.tls = sight.tls->own;
+  if (sight.health != nullptr) report.health = sight.health->summary();
   report.observations = flaps_.observations(now);
   for (const HostId host : member.evidence().members()) {
     const auto& power = member.evidence().of(host).power;

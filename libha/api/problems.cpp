@@ -6,6 +6,8 @@
 #include <tuple>
 #include <utility>
 
+#include "libha/api/health_intake.hpp"
+#include "libha/api/health_views.hpp"
 #include "libha/api/host_problems.hpp"
 #include "libha/api/link_problems.hpp"
 #include "libha/api/outage_notes.hpp"
@@ -146,11 +148,13 @@ std::vector<core::Problem> own_problems(const Sight& sight) {
   add_key_problems(sight, names, list);
   add_tls_problems(sight, list);
   add_unplaced(sight, names, list);
+  add_health_problems(sight, list);
   if (sight.overview != nullptr) sight.overview->add_own_problems(sight, list);
   for (auto& problem : list)
     for (auto* text : {&problem.what, &problem.where, &problem.remedy})
       *text = names.in_text(*text);
   add_daemon_problems(sight, list);  // where "host 3" is meant as a number
+  if (sight.health != nullptr) sight.health->add_problems(sight, list);
   for (auto& problem : list) {
     // libvirt's and the system's messages can hold any bytes, and JSON cannot.
     for (auto* text : {&problem.what, &problem.where, &problem.remedy})

@@ -9,6 +9,7 @@
 
 #include "libha/api/guest_names.hpp"
 #include "libha/api/guest_rules.hpp"
+#include "libha/api/health_views.hpp"
 #include "libha/api/migration_settings.hpp"
 #include "libha/api/host_problems.hpp"
 #include "libha/api/overview.hpp"
@@ -146,6 +147,7 @@ json::array hosts_of(const Sight& sight, const Names& names, Instant now) {
   json::array hosts;
   for (const auto& view : sight.loop.member().hosts(now))
     hosts.push_back(host_object(sight, names, view));
+  add_health(sight, {hosts.data(), hosts.size()});
   return hosts;
 }
 
@@ -460,7 +462,9 @@ Result<json::value> host_show(const Sight& sight, const std::string& host) {
     // Evidence with its source named; no proof rests on it.
     shown["fenced_says_pacemaker"] = alert_object(
         sight.pacemaker == nullptr ? nullptr : sight.pacemaker->last_fencing(view.host));
-    return json::value(shown);
+    json::value with_health(std::move(shown));
+    add_health(sight, {&with_health, 1});
+    return with_health;
   }
   return failure("no host of this domain is called \"" + host + "\"; `wardomctl host list`");
 }
@@ -614,6 +618,7 @@ json::value host_here(const Sight& sight) {
                       {"decider", names.host(member.lock(now.at).decider)},
                       {"wants_lease", sight.config.watchdog.device.has_value()},
                       {"guard", guard && guard->runs},
+                      {"health", health_here(sight)},
                       {"troubles", troubles},
                       {"problems", problems}};
 }

@@ -31,6 +31,7 @@ class Names {
   const core::Member& member_;
 };
 
+class HealthIntake;
 class Overview;
 struct TlsState;
 
@@ -51,6 +52,7 @@ struct Sight {
   const NodeMap* nodes{nullptr};          // corosync's; nullptr: nothing is known of them
   const TlsState* tls{nullptr};           // of migrations; nullptr: nothing is known of it
   const Overview* overview{nullptr};      // nullptr: only this host's own knowledge is shown
+  const HealthIntake* health{nullptr};    // nullptr: nothing is known of wardom-health
 };
 
 // One word for people, with what the guest's host reports of it.

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <vector>
 
+#include "libha/api/health_views.hpp"
 #include "libha/core/base/host_text.hpp"
 #include "libha/history/incident.hpp"
 #include "libha/history/observation.hpp"
@@ -120,6 +121,8 @@ Result<json::value> why(const Sight& sight, const std::string& about) {
     Facts present{{now.wall, "judge", "now: " + view.judged.because()}};
     if (silent(view.judged.state))
       present.push_back({now.wall, "proof", proof_text(sight, view, now.at)});
+    for (auto& fact : health_facts(sight, view.host))
+      present.push_back({now.wall, "health", std::move(fact)});
     return json::value(
         json::object{{"about", about},
                      {"kind", "host"},

@@ -1,1 +1,1 @@
-wardom_layer(health_protocol DEPENDS core json)
+wardom_layer(health_protocol SOURCES fields.cpp messages.cpp DEPENDS core input json)

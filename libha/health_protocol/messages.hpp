@@ -70,6 +70,7 @@ struct Guidance {
 boost::json::object to_json(const core::Finding& finding);
 Result<core::Finding> finding_from(const boost::json::value& value);
 
+const char* to_text(SourceState::Is is);
 boost::json::object to_json(const SourceState& source);
 
 // The whole request, within the limits above: what stands first is kept.

@@ -31,6 +31,10 @@ Spelling spelling_of(Observation observation) {
       return {"last-alive", "wardomd"};
     case Observation::booted:
       return {"booted", "wardomd"};
+    case Observation::health:
+      return {"health", "health"};
+    case Observation::health_action:
+      return {"health-action", "health"};
     case Observation::guest_down:
       return {"guest-down", "libvirt"};
     case Observation::guest_seen:
@@ -56,6 +60,13 @@ void record(runtime::Loop& loop, Observation observation, const Subject& subject
   const auto [name, source] = spelling_of(observation);
   loop.record({loop.member().evidence().self(), subject.recovery, at, subject.host, subject.guest,
                source, core::StepName(name), std::move(text)});
+}
+
+void record_health(runtime::Loop& loop, const core::Note& note, WallTime at) {
+  const bool acts = note.event == core::Event::health_action;
+  if (acts || note.event == core::Event::host_ill || note.event == core::Event::host_healthy)
+    record(loop, acts ? Observation::health_action : Observation::health, {note.host}, at,
+           note.text);
 }
 
 WallTime wall_time(Instant at, core::Now now) {

@@ -22,6 +22,8 @@ enum class Observation : std::uint8_t {
   daemon_stall,
   last_alive,  // the last time at which the previous boot is known to have run
   booted,
+  health,         // its health state has changed; also told by the decider
+  health_action,  // what is done about that
 
   // Within a recovery.
   guest_down,   // libvirt reported that the guest has stopped
@@ -52,6 +54,9 @@ struct Subject {
 // Records it on this host, and sends it to the others.
 void record(runtime::Loop& loop, Observation observation, const Subject& subject, WallTime at,
             std::string text);
+
+// Records a note if it tells of a host's health, so that `why` and the history keep it.
+void record_health(runtime::Loop& loop, const core::Note& note, WallTime at);
 
 // Rounded to the earlier millisecond.
 WallTime wall_time(Instant at, core::Now now);

@@ -93,6 +93,7 @@ Bytes encode_host_report(const HostReport& report) {
     out.u8(static_cast<std::uint8_t>(seen.sign));
   }
   write_tls_report(out, report.tls);
+  write_health_summary(out, report.health);
   return out.take();
 }
 
@@ -128,6 +129,7 @@ HostReport read_host_report(Reader& in) {
     seen.sign = in.enumeration(Sign::no_report);
   }
   report.tls = read_tls_report(in);
+  report.health = read_health_summary(in);
   return report;
 }
 

@@ -9,6 +9,7 @@
 #include "libha/core/base/ids.hpp"
 #include "libha/core/model/problem.hpp"
 #include "libha/wire/bytes.hpp"
+#include "libha/wire/health_summary.hpp"
 #include "libha/wire/tls_report.hpp"
 
 namespace wardom::wire {
@@ -16,7 +17,7 @@ namespace wardom::wire {
 // Together they fit one ring message.
 inline constexpr std::size_t kMaxProblemTextBytes = 2000;  // each of what, where and remedy
 inline constexpr std::size_t kMaxReportedProblems = 256;
-inline constexpr std::size_t kMaxReportedTextBytes = 28 * 1024;  // of all problems
+inline constexpr std::size_t kMaxReportedTextBytes = 22 * 1024;  // of all problems
 inline constexpr std::size_t kMaxReportedGuests = 1024;
 inline constexpr std::size_t kMaxObservations = 1024;
 
@@ -56,6 +57,7 @@ struct HostReport {
   std::vector<GuestRunState> guests{};    // only those that are not as the sender's table wants
   std::vector<Observation> observations{};
   TlsReport tls{};
+  HealthSummary health{};
   friend bool operator==(const HostReport&, const HostReport&) = default;
 };
 

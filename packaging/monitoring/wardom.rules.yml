@@ -46,6 +46,35 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Some host does not hear {{ $labels.host }} on the {{ $labels.link }} network."
+      - alert: WardomHostFailing
+        expr: |
+          max by (domain, host) (
+            wardom_host_health{state="evacuating"}
+              * on (job, instance) group_left (domain) wardom_domain_info
+          ) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.host }} may fail soon. See `wardomctl health {{ $labels.host }}`."
+      - alert: WardomHostQuarantined
+        expr: |
+          max by (domain, host) (
+            wardom_host_health{state="quarantined"}
+              * on (job, instance) group_left (domain) wardom_domain_info
+          ) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.host }} is ill or on probation. See `wardomctl health {{ $labels.host }}`."
+      - alert: WardomSharedFault
+        expr: |
+          max by (domain) (
+            wardom_health_shared_causes * on (job, instance) group_left (domain) wardom_domain_info
+          ) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Many hosts of domain {{ $labels.domain }} show the same fault. See `wardomctl health`."
       - alert: WardomDisarmed
         expr: |
           min by (domain) (

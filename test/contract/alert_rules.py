@@ -18,6 +18,7 @@ RULES = MONITORING / "wardom.rules.yml"
 DOMAINS = {"n1": "a", "n2": "a", "n3": "b", "n4": "b"}
 HEALTHY = {
     "up": 1, "wardom_decider_known": 1, "wardom_armed": 1, "wardom_guests_down": 0,
+    "wardom_health_shared_causes": 0, 'wardom_host_health{host="x",state="watch"}': 1,
     "wardom_problems": 0, 'wardom_reports_waiting{sink="pager"}': 0,
     'wardom_host_state{host="x",state="alive"}': 1, 'wardom_link_up{host="x",link="mgmt"}': 1}
 # Each alert: what the hosts of domain b report, and the labels of what then fires.
@@ -29,6 +30,11 @@ FAULTS = {
                            ['domain="b",host="y",state="dead"']),
     "WardomLinkDown": ({'wardom_link_up{host="x",link="mgmt"}': 0},
                        ['domain="b",host="x",link="mgmt"']),
+    "WardomHostFailing": ({'wardom_host_health{host="y",state="evacuating"}': 1},
+                          ['domain="b",host="y"']),
+    "WardomHostQuarantined": ({'wardom_host_health{host="y",state="quarantined"}': 1},
+                              ['domain="b",host="y"']),
+    "WardomSharedFault": ({"wardom_health_shared_causes": 1}, ['domain="b"']),
     "WardomProblems": ({"wardom_problems": 1},
                        [f'domain="b",instance="{host}"' for host in ("n3", "n4")]),
     "WardomReportsWait": ({'wardom_reports_waiting{sink="pager"}': 1},

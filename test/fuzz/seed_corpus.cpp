@@ -123,7 +123,9 @@ void seed_ring_messages() {
   message("host-report", HostReport{HostId{1}, 2, 3, {{"what", "where", "do"}}, 4,
                                     {{GuestId{}, Generation{5}, RunState::hung}},
                                     {{HostId{2}, Sign::power_off}},
-                                    {1, TlsCertificates{"fault", 5, 6, {7}, {7, 8}}}});
+                                    {1, TlsCertificates{"fault", 5, 6, {7}, {7, 8}}},
+                                    {Collector::running, core::HealthState::watch,
+                                     {{.part = "sda", .what = "what", .risk = 0.5}}}});
   message("report-ask", ReportAsk{HostId{1}, HostId{2}, Ticket{3}, "pager", "{}"});
   message("report-answer", ReportAnswer{HostId{2}, HostId{1}, Ticket{3}, false, "why"});
 }

@@ -24,3 +24,9 @@ add_executable(unit-device-files daemon_device_files.cpp)
 target_link_libraries(unit-device-files PRIVATE wardom_host_files wardom_catch_main)
 add_test(NAME unit.device_files COMMAND unit-device-files)
 set_tests_properties(unit.device_files PROPERTIES LABELS "unit;fast" TIMEOUT 60)
+
+# The messages between wardom-health and wardomd.
+add_executable(unit-health-protocol health_protocol_test.cpp)
+target_link_libraries(unit-health-protocol PRIVATE wardom_health_protocol wardom_catch_main)
+add_test(NAME unit.health_protocol COMMAND unit-health-protocol)
+set_tests_properties(unit.health_protocol PROPERTIES LABELS "unit;fast" TIMEOUT 60)

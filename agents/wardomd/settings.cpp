@@ -1,0 +1,106 @@
+#include "agents/wardomd/settings.hpp"
+
+#include <random>
+
+#include "libha/fence_agent/device_check.hpp"
+#include "libha/power/bmc_name.hpp"
+#include "libha/wire/level.hpp"
+
+namespace wardom::daemon {
+namespace {
+
+core::GuardSettings guard_of(const Config& config, DomainId own) {
+  core::GuardSettings guard;
+  guard.own = own;
+  for (const auto& domain : config.domains) {
+    if (domain.id == own) {
+      guard.guardian = domain.guardian;
+      continue;
+    }
+    if (domain.guardian == own) guard.wards.push_back(domain.id);
+    guard.others[domain.id] = member_ids(config, domain.id);
+  }
+  return guard;
+}
+
+}  // namespace
+
+std::uint64_t draw() {
+  std::random_device device;
+  std::uint64_t value = 0;
+  while (value == 0) value = (std::uint64_t{device()} << 32) | device();
+  return value;
+}
+
+std::vector<HostId> member_ids(const Config& config, DomainId domain) {
+  std::vector<HostId> ids;
+  for (const auto* host : config.members(domain)) ids.push_back(host->id);
+  return ids;
+}
+
+fence_agent::SetsByHost domain_outlets(const Config& config, const HostConfig& self) {
+  fence_agent::SetsByHost sets;
+  for (const auto* host : config.members(self.domain))
+    sets[host->id] = fence_agent::confirmed_sets(*host);
+  return sets;
+}
+
+core::MemberSettings settings_of(const Config& config, const HostConfig& self) {
+  core::MemberSettings settings;
+  settings.self = self.id;
+  settings.domain = self.domain;
+  settings.members = member_ids(config, self.domain);
+  for (const auto* host : config.members(self.domain))
+    if (host->bmc && host->id != self.id) settings.with_bmc.push_back(host->id);
+  for (const auto* host : config.members(self.domain))
+    if (host->bmc && host->bmc->guid) settings.bmc_guids[host->id] = *host->bmc->guid;
+  for (const auto& [host, sets] : domain_outlets(config, self))
+    for (const auto& set : sets)
+      settings.outlets[host].push_back(fence_agent::settings_of(set, config.power_devices));
+  for (const auto* host : config.members(self.domain))
+    if (host->bmc) settings.bmc_names[host->id] = bmc_name(*host->bmc);
+  settings.guard = guard_of(config, self.domain);
+  settings.timing = config.timing;
+  settings.config_digest = told_digest(config, self.domain);
+  settings.placing.policy = config.placement.policy;
+  settings.placing.waves.store_starts = config.placement.store_starts;
+  settings.placing.waves.after_patience = config.placement.after_patience;
+  for (const auto& path : config.guests.shared_paths)
+    settings.placing.waves.stores.push_back(path.string());
+  for (const auto* host : config.members(self.domain))
+    settings.placing.labels[host->id] = host->labels;
+  settings.guests = {config.isolation.response, config.guests.failures,
+                     config.placement.parallel_starts, config.migration.has_value()};
+  if (config.migration) settings.guests.migration = *config.migration;
+  settings.guests.health = config.health;
+  settings.stay_up = config.watchdog.stay_up;
+  settings.hurry_ring = config.corosync.hurry;
+  settings.ride_out = config.volume.ride_out;
+  settings.speaks = wire::spoken_levels();
+  settings.seed = draw();
+  return settings;
+}
+
+BeatOptions links_of(const Config& config, const HostConfig& self) {
+  BeatOptions options;
+  options.port = config.beats.port;
+  options.own = {self.mgmt, self.storage};
+  for (const auto* host : config.members(self.domain))
+    if (host->id != self.id) options.peers.push_back({host->id, {host->mgmt, host->storage}});
+  return options;
+}
+
+libvirt::MigrationOptions migration_of(const Config& config, const HostConfig& self) {
+  libvirt::MigrationOptions options;
+  if (!config.migration) return options;
+  const auto& how = *config.migration;
+  options.policy = static_cast<const core::MigrationPolicy&>(how);
+  for (const auto* host : config.members(self.domain))
+    for (const Link link : {Link::mgmt, Link::storage})
+      if (host->id != self.id)
+        options.ways[{host->id, link}] = {how.uri_of(*host, link), how.data_uri_of(*host, link),
+                                          host->name};
+  return options;
+}
+
+}  // namespace wardom::daemon

@@ -1,0 +1,24 @@
+// What the core and the adapters are told of wardom.toml.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "libha/config/config.hpp"
+#include "libha/core/member/member_settings.hpp"
+#include "libha/fence_agent/agent_outlets.hpp"
+#include "libha/libvirt/hypervisor.hpp"
+#include "libha/net/udp_beats.hpp"
+
+namespace wardom::daemon {
+
+// A random number other than 0.
+std::uint64_t draw();
+
+std::vector<HostId> member_ids(const Config& config, DomainId domain);
+fence_agent::SetsByHost domain_outlets(const Config& config, const HostConfig& self);
+core::MemberSettings settings_of(const Config& config, const HostConfig& self);
+BeatOptions links_of(const Config& config, const HostConfig& self);
+libvirt::MigrationOptions migration_of(const Config& config, const HostConfig& self);
+
+}  // namespace wardom::daemon
