@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "libha/core/base/second_level.hpp"
+#include "libha/wire/health_records.hpp"
 #include "libha/wire/wishes.hpp"
 
 namespace wardom::wire {
@@ -366,6 +367,7 @@ Result<Bytes> encode_decision(const Decision& decision, std::size_t capacity) {
   write(out, decision.seeks);
   write(out, decision.bids);
   if (decision.level >= kSecondLevel) write_links(out, decision.assignments);
+  if (decision.level >= kSecondLevel) write_health_ruling(out, decision.health);
   if (out.size() > capacity)
     return failure("decision: " + std::to_string(out.size()) + " bytes; the volume has room for " +
                    std::to_string(capacity));
@@ -399,6 +401,7 @@ Result<Decision> decode_decision(View payload, Level level) {
   decision.seeks = read_sought(in);
   decision.bids = read_bids(in);
   if (level >= kSecondLevel) read_links(in, decision.assignments);
+  if (level >= kSecondLevel) decision.health = read_health_ruling(in);
   if (!in.complete()) return failure("decision: malformed");
   return decision;
 }

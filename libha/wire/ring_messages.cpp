@@ -140,7 +140,8 @@ MessageKind kind_of(const core::PleaseAssign& please) {
 }
 MessageKind kind_of(const StepMessage&) { return kStepKind; }
 MessageKind kind_of(const core::OperatorAsk& ask) {
-  return ask.change.needs_second_level() ? kSecondOperatorAskKind : kOperatorAskKind;
+  const bool second = ask.change.needs_second_level() || ask.wish == core::Wish::clear_health;
+  return second ? kSecondOperatorAskKind : kOperatorAskKind;
 }
 MessageKind kind_of(const core::OperatorAnswer&) { return kOperatorAnswerKind; }
 MessageKind kind_of(const KeyWord&) { return kKeyWordKind; }
@@ -190,7 +191,7 @@ core::OperatorAsk read_ask(Reader& in, MessageKind kind) {
   core::OperatorAsk ask;
   ask.from = HostId{in.u16()};
   ask.request = Ticket{in.u64()};
-  ask.wish = in.enumeration(core::Wish::set_guest);
+  ask.wish = in.enumeration(core::Wish::clear_health);
   ask.host = HostId{in.u16()};
   ask.incarnation = in.incarnation();
   const auto time = in.u64();

@@ -30,7 +30,7 @@ inline constexpr MessageKind kLastFirstLevelKind = kReportAnswerKind;
 inline constexpr MessageKind kRelayRequestKind{10};
 inline constexpr MessageKind kRelayReplyKind{11};
 inline constexpr MessageKind kHostReportKind{16};
-// An OperatorAsk that changes a guest's migration settings.
+// An OperatorAsk that changes a guest's migration settings, or clears a host's health.
 inline constexpr MessageKind kSecondOperatorAskKind{24};
 inline constexpr MessageKind kPleaseMigrateKind{17};  // a PleaseAssign with its link
 inline constexpr std::size_t kMaxStepNameBytes = 32;

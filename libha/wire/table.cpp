@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "libha/core/base/second_level.hpp"
+#include "libha/wire/health_records.hpp"
 #include "libha/wire/local_disks.hpp"
 #include "libha/wire/wishes.hpp"
 
@@ -187,6 +188,7 @@ Result<Bytes> TablePacker::encode(const HostTable& table, std::size_t capacity, 
   write(plain, table.maintenance);
   if (level >= kSecondLevel)
     for (const auto rate : table.link_mib) plain.u32(rate);
+  if (level >= kSecondLevel) write_health_record(plain, table.health);
   if (plain.size() > kMaxTableBytes)
     return failure("host table: " + text_of(plain.size()) + " unpacked; the limit is " +
                    text_of(kMaxTableBytes));
@@ -224,6 +226,7 @@ Result<HostTable> TablePacker::decode(View payload, Level level) {
   table.maintenance = read_maintenance(in);
   if (level >= kSecondLevel)
     for (auto& rate : table.link_mib) rate = in.u32();
+  if (level >= kSecondLevel) table.health = read_health_record(in);
   if (!in.complete()) return failure("host table: malformed");
   return table;
 }

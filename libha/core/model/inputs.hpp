@@ -335,7 +335,7 @@ enum class Wish : std::uint8_t {
   clear_health = 11,
 };
 constexpr bool is_for_one_host(Wish wish) {
-  return wish >= Wish::maintain && wish <= Wish::set_guest;
+  return wish >= Wish::maintain && wish <= Wish::clear_health;
 }
 struct OperatorAsk {
   HostId from;     // whose daemon took it

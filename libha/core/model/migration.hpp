@@ -19,6 +19,10 @@ namespace wardom::core {
 enum class MigrationMethod : std::uint8_t { pre_copy, post_copy };
 
 enum class MigrationCause : std::uint8_t { command, pacemaker, maintenance, health };
+// Nobody has asked for this very migration: a host is emptied, or a guest goes home afterwards.
+constexpr bool is_evacuation(MigrationCause cause) {
+  return cause == MigrationCause::maintenance || cause == MigrationCause::health;
+}
 
 enum class MigrationCompression : std::uint8_t { automatic, none, xbzrle, zstd };
 inline constexpr unsigned kMaxMigrationStreams = 16;
@@ -118,6 +122,8 @@ struct MigrationEvent {
   HostId to{kNoHost};  // kNoHost: not chosen yet
   MigrationSpec spec{};
   std::string why{};  // what it waits for, or why it has failed
+  // Of `failed`: why an evacuation needs it no more, which is no failure; otherwise empty.
+  std::string withdrawn{};
 };
 
 // A request in the queue of its guest's host.

@@ -12,6 +12,7 @@
 #include "libha/core/base/ids.hpp"
 #include "libha/core/base/level.hpp"
 #include "libha/core/base/time.hpp"
+#include "libha/core/model/health_records.hpp"
 
 namespace wardom {
 
@@ -406,6 +407,7 @@ struct Decision {
   std::vector<Bid> bids{};             // for such guests of others; at most kMaxBids
   // That it is written in. The highest one of a domain's decisions is the domain's level.
   Level level{kFirstLevel};
+  core::HealthRuling health{};  // from format level 2 on
   friend bool operator==(const Decision&, const Decision&) = default;
 };
 
@@ -481,7 +483,8 @@ struct HandOver {
   friend bool operator==(const HandOver&, const HandOver&) = default;
 };
 
-// The host that a guest has left for that host's maintenance, which began then; kNoHost: none.
+// The host that a guest has left for that host's maintenance or ill health, which began then;
+// kNoHost: none.
 struct Home {
   HostId host;
   WallTime since;
@@ -596,6 +599,8 @@ struct HostTable {
   std::vector<std::string> missing{};
   std::optional<Maintenance> maintenance{};
   LinkRates link_mib{};  // from format level 2 on
+  // Likewise. None: its mode is `off`, or it is `advise` and its wardom-health has never reported.
+  std::optional<core::HealthRecord> health{};
   friend bool operator==(const HostTable&, const HostTable&) = default;
 };
 
