@@ -53,7 +53,7 @@ std::optional<DiskReading> disk_reading_of(const Part& part) {
 std::string disk_feature_name(std::size_t feature) {
   const std::size_t series = feature / kFeaturesPerSeries;
   const std::size_t kind = feature % kFeaturesPerSeries;
-  if (series == kDiskSeries) return kind == 0 ? "hours" : "hours_unchanged";
+  if (series == kDiskSeries) return "hours";
   std::string name{series < kDiskAttributes.size() ? kDiskAttributes[series].metric.name
                                                    : "damage"};
   return name.append(".").append(kSeriesFeatureNames[kind]);
@@ -129,8 +129,7 @@ DiskFeatures DiskTrack::features() const {
                                series.rises_week, series.rises_month, series.rises_ever})
       *feature++ = static_cast<float>(value);
   }
-  features[kDiskFeatureCount - 2] = static_cast<float>(std::max(0.0, *hours_ - (now_ - at)));
-  features[kDiskFeatureCount - 1] = static_cast<float>(unchanged);
+  features.back() = static_cast<float>(std::max(0.0, *hours_ - (now_ - at)));
   return features;
 }
 

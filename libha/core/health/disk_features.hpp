@@ -45,8 +45,8 @@ std::optional<DiskReading> disk_reading_of(const Part& part);
 // A series is an attribute, or the last one: all damage together.
 inline constexpr std::size_t kDiskSeries = kDiskAttributes.size() + 1;
 inline constexpr std::size_t kFeaturesPerSeries = 8;
-// Series by series, then the age, and the hours for which no attribute has changed.
-inline constexpr std::size_t kDiskFeatureCount = kDiskSeries * kFeaturesPerSeries + 2;
+// Series by series, then the age.
+inline constexpr std::size_t kDiskFeatureCount = kDiskSeries * kFeaturesPerSeries + 1;
 using DiskFeatures = std::array<float, kDiskFeatureCount>;  // NaN: not reported
 
 // Model files name their features. A feature whose meaning changes needs a new name.
