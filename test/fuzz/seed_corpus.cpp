@@ -180,6 +180,27 @@ void seed_texts(const char* example) {
   seed("resource_migration", "uris",
        "\n\n\n\n\n\n\n\n\n\ntcp:%n:1\nqemu+ssh://%n/system?keyfile=/k&no_tty=1\n"
        "--tls --tls-destination=%n --parallel-connections 4 --comp-methods zstd --unsafe");
+  seed("health_drives", "ata",
+       R"({"json_format_version":[1,0],"device":{"name":"/dev/sda","type":"sat+megaraid,1"},)"
+       R"("smart_status":{"passed":true},"rotation_rate":7200,"ata_smart_attributes":{"table":[)"
+       R"({"id":5,"name":"A","value":9,"thresh":10,"raw":{"value":8,"string":"8"}}]}})");
+  seed("health_drives", "scsi",
+       R"({"smart_status":{"passed":false,"scsi":{"asc":93,"ie_string":"x"}},)"
+       R"("temperature":{"current":30,"drive_trip":60},)"
+       R"("scsi_self_test_0":{"result":{"value":7}}})");
+  seed("health_drives", "nvme",
+       R"([{"critical_warning":"0x04","temperature":300.0,"avail_spare":9,"spare_thresh":10,)"
+       R"("media_errors":"1,200"},{"Devices":[{"DevicePath":"/dev/nvme0n1"}]}])");
+  seed("health_drives", "scan", R"({"devices":[{"name":"/dev/bus/0","type":"megaraid,1"}]})");
+  seed("health_kernel", "log",
+       "0,1,2,-;mce: [Hardware Error]: CPU 3: Machine Check: 0 Bank 7: bc00000000010090\n"
+       "3,2,3,-;I/O error, dev sda, sector 8\n DEVICE=b8:0\n"
+       "4,3,4,-;{1}[Hardware Error]:  Error 0, type: fatal\n"
+       "4,4,5,-;{1}[Hardware Error]:   section_type: memory error\n");
+  seed("health_kernel", "tables",
+       "cpu 1 2 3 4 5 6 7 8\n1 0 8:1 / /a\\040b rw shared:1 - ext4 /dev/sda1 ro\n/swap file\n"
+       "8 0 sda 1 2 3 4 5 6 7 8 9 10 11\nMemTotal: 9 kB\nMemAvailable: 4 kB\nsome avg60=1.50 \n");
+  seed("health_kernel", "aer", "UnsupReq 1\nTOTAL_ERR_NONFATAL 2\n");
   seed("redfish", "link", "https://192.0.2.1:443/redfish/v1/Systems/1");
   seed("redfish", "root",
        R"({"Systems":{"@odata.id":"/s"},"Links":{"Sessions":{"@odata.id":"/l"}}})");

@@ -1,0 +1,80 @@
+// The requests of the host's own drives and of the devices under the shared storage, and the state
+// of its md arrays.
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "libha/health_linux/block_devices.hpp"
+#include "libha/health_linux/fields.hpp"
+#include "libha/health_linux/kernel_source.hpp"
+#include "libha/health_linux/kernel_tables.hpp"
+
+namespace wardom::health_linux {
+namespace {
+
+class Diskstats final : public KernelSource {
+ public:
+  Diskstats(const Tree& files, std::vector<std::string> shared_paths)
+      : KernelSource("diskstats", files), shared_paths_(std::move(shared_paths)) {}
+
+ private:
+  void discover() override {
+    const BlockDevices devices(tree());
+    std::set<std::string> shared;
+    for (const auto& path : shared_paths_) shared.merge(devices.under(tree(), path));
+    parts_.clear();
+    for (const auto& name : tree().names("sys/block")) {
+      const auto attachment = attachment_of(tree(), name);
+      core::Part part{.component = core::Component::disk,
+                      .name = clean(name),
+                      .condition = core::Condition::ok};
+      if (tree().line("sys/block/" + name + "/hidden") == "1") continue;  // a path of NVMe's
+      if (attachment == Attachment::local || name.starts_with("md"))
+        part.need = devices.need(name);
+      else if (shared.contains(name))
+        part.component = core::Component::storage;
+      else
+        continue;
+      parts_.emplace(name, std::move(part));
+    }
+  }
+
+  void check_array(const std::string& name, core::Part& part, core::Sample& sample) const {
+    const auto missing = tree().count("sys/block/" + name + "/md/degraded", sample).value_or(0);
+    if (missing == 0) return;
+    part.condition = core::Condition::warning;
+    part.says = "the array lacks " + std::to_string(missing) + " of its members";
+  }
+
+  void fill(core::Sample& sample) override {
+    const auto table = parse_diskstats(tree().text("proc/diskstats").value_or(""));
+    for (const auto& line : table.bad_lines)
+      reject(sample, tree().path("proc/diskstats") + " has the malformed line \"" + line + "\"");
+    for (const auto& counts : table.rows) {
+      const auto found = parts_.find(counts.name);
+      if (found == parts_.end()) continue;
+      auto part = found->second;
+      if (counts.name.starts_with("md")) {
+        check_array(counts.name, part, sample);
+      } else {
+        add_count(part, core::metric::kRequests, counts.requests);
+        add_count(part, core::metric::kRequestTime, counts.request_ms);
+      }
+      sample.parts.push_back(std::move(part));
+    }
+    absent_if_empty(sample, tree().path("proc/diskstats") + " lists no drive of this host");
+  }
+
+  std::vector<std::string> shared_paths_;
+  std::map<std::string, core::Part> parts_;
+};
+
+}  // namespace
+
+Source diskstats_source(const Tree& tree, std::vector<std::string> shared_paths) {
+  return std::make_unique<Diskstats>(tree, std::move(shared_paths));
+}
+
+}  // namespace wardom::health_linux
