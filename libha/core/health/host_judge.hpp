@@ -2,6 +2,7 @@
 // docs/health.md, "How it is judged".
 #pragma once
 
+#include <cstddef>
 #include <memory>
 #include <span>
 #include <string>
@@ -14,7 +15,11 @@
 
 namespace wardom::core {
 
-class DiskModel;
+struct DiskModel;
+
+// What comes beyond these is not judged.
+inline constexpr std::size_t kMaxJudgedSources = 32;
+inline constexpr std::size_t kMaxJudgedParts = 4096;  // of all sources together
 
 class HostJudge {
  public:
@@ -36,11 +41,12 @@ class HostJudge {
   // Each reading once, also one that has failed.
   void add(const Sample& sample, Now now);
   HostHealth judge(Now now);
-  // The newest `wardomctl host clear`. One that is known already changes nothing.
+  // The newest `wardomctl host clear`. Call it with every answer of wardomd, also with WallTime{}:
+  // one that is known already changes nothing.
   void clear(WallTime when);
 
  private:
-  friend HostHealth judge_once(std::span<const Sample>, std::shared_ptr<const DiskModel>);
+  friend HostHealth judge_once(std::span<const Sample>, const std::shared_ptr<const DiskModel>&);
   struct State;
   std::unique_ptr<State> state_;
 };
@@ -48,6 +54,6 @@ class HostJudge {
 // A single look, which demands no second reading. A part that says that it fails is never
 // `healthy`; without a part that can be read the host is `unknown`.
 HostHealth judge_once(std::span<const Sample> samples,
-                      std::shared_ptr<const DiskModel> model = nullptr);
+                      const std::shared_ptr<const DiskModel>& model = nullptr);
 
 }  // namespace wardom::core

@@ -1,0 +1,120 @@
+#include "libha/core/health/part_watch.hpp"
+
+#include <algorithm>
+
+#include "libha/core/health/part_facts.hpp"
+
+namespace wardom::core::judging {
+namespace {
+
+constexpr unsigned kReadingsToBeKnown = 3;
+constexpr unsigned kMissesToVanish = 10;
+constexpr unsigned kMissesToForget = 60;
+
+bool is_fixed(const Part& part) {
+  return part.component == Component::power || part.component == Component::fan ||
+         part.component == Component::temperature || part.component == Component::voltage ||
+         part.component == Component::memory ||
+         (part.component == Component::disk && part.condition != Condition::unknown &&
+          part.need != Need::none);
+}
+
+}  // namespace
+
+bool is_readable(const Part& part) {
+  if (part.condition != Condition::unknown) return part.condition != Condition::absent;
+  return std::ranges::any_of(part.measures, [&](const Measure& measure) {
+    if (measure.metric == metric::kTemperature)
+      return part.component != Component::disk && is_a_temperature(measure.value);
+    return measure.metric != metric::kPowerOnHours && measure.metric != metric::kSmart12;
+  });
+}
+
+PartWatch::PartWatch(const Part& part, bool ignored)
+    : component_(part.component), name_(part.name), serial_(part.serial), ignored_(ignored) {
+  switch (component_) {
+    case Component::fan:
+      rules_.emplace<FanRules>();
+      break;
+    case Component::temperature:
+      rules_ = std::make_unique<HeatRules>();
+      break;
+    case Component::memory:
+    case Component::pcie:
+    case Component::cpu:
+    case Component::host:
+      rules_.emplace<ErrorRules>();
+      break;
+    case Component::network:
+      rules_.emplace<LinkRules>();
+      break;
+    case Component::service:
+    case Component::storage:
+      rules_.emplace<ServiceRules>();
+      break;
+    case Component::power:
+    case Component::voltage:
+    case Component::disk:
+    case Component::filesystem:
+    case Component::load:
+    case Component::bmc:
+      break;
+  }
+}
+
+bool PartWatch::replaced_by(const Part& part) const {
+  return !serial_.empty() && !part.serial.empty() && serial_ != part.serial;
+}
+
+void PartWatch::judge(const Part& part, Cooling& cooling, DriveRules& drives, Round& round) {
+  if (serial_.empty() && !part.serial.empty()) serial_ = part.serial;
+  if (is_readable(part)) {
+    misses_ = 0;
+    readings_ = std::min(readings_ + 1, kReadingsToBeKnown);
+    // Some sensors are reported only while they tell of a fault.
+    fixed_ =
+        is_fixed(part) && (worked_ || part.condition == Condition::ok || !part.measures.empty());
+  } else if (part.measures.empty() || part.condition == Condition::absent) {
+    miss(round);
+    return;
+  }
+  if (auto* fan = std::get_if<FanRules>(&rules_))
+    fan->judge(part, cooling, round);
+  else if (component_ != Component::power && component_ != Component::temperature)
+    judge_condition(part, worked_, round);
+  worked_ = worked_ || part.condition == Condition::ok;
+  if (part.measures.empty()) return;
+  if (auto* errors = std::get_if<ErrorRules>(&rules_))
+    errors->judge(part, cooling, round);
+  else if (auto* link = std::get_if<LinkRules>(&rules_))
+    link->judge(part, round);
+  else if (auto* service = std::get_if<ServiceRules>(&rules_))
+    service->judge(part, round);
+  else if (component_ == Component::disk)
+    drives.judge(part, round);
+  change_.judge(part, round);
+}
+
+HeatRules* PartWatch::heat() {
+  auto* heat = std::get_if<std::unique_ptr<HeatRules>>(&rules_);
+  return heat == nullptr ? nullptr : heat->get();
+}
+
+bool PartWatch::miss(Round& round) {
+  if (misses_ >= kMissesToForget) return false;
+  if (++misses_ >= kMissesToVanish && fixed_ && readings_ >= kReadingsToBeKnown)
+    round
+        .say(component_, name_, "vanished", HealthState::watch,
+             subject(component_, name_) + " is no longer reported, so its state is unknown")
+        .after(1);
+  return true;
+}
+
+void PartWatch::clear() {
+  if (auto* errors = std::get_if<ErrorRules>(&rules_)) errors->clear();
+  if (auto* link = std::get_if<LinkRules>(&rules_)) link->clear();
+  if (auto* service = std::get_if<ServiceRules>(&rules_)) service->clear();
+  if (misses_ >= kMissesToVanish) readings_ = 0;
+}
+
+}  // namespace wardom::core::judging
