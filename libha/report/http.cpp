@@ -15,16 +15,23 @@ constexpr std::size_t kMaxAnswerBytes = 4096;  // the rest is read and dropped
 struct Heard {
   HttpAnswer& answer;
   const std::string& wanted;
+  const HttpRequest& request;
 };
 
 std::size_t take_body(char* bytes, std::size_t, std::size_t size, void* heard) {
   auto& body = static_cast<Heard*>(heard)->answer.body;
-  body.append(bytes, std::min(size, kMaxAnswerBytes - body.size()));
+  const auto most = static_cast<Heard*>(heard)->request.max_answer_bytes;
+  if (most > 0 && body.size() + size > most) return 0;
+  body.append(bytes, most > 0 ? size : std::min(size, kMaxAnswerBytes - body.size()));
   return size;
 }
 
+int is_cancelled(void* heard, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
+  return *static_cast<Heard*>(heard)->request.cancel ? 1 : 0;
+}
+
 std::size_t take_header(char* bytes, std::size_t, std::size_t size, void* heard) {
-  auto& [answer, wanted] = *static_cast<Heard*>(heard);
+  auto& [answer, wanted, request] = *static_cast<Heard*>(heard);
   std::string line(bytes, size);
   const auto colon = line.find(':');
   if (wanted.empty() || colon != wanted.size()) return size;
@@ -52,7 +59,7 @@ HttpAnswer send(const HttpRequest& request, const std::string& wanted_header) {
     answer.error = "no memory";
     return answer;
   }
-  Heard heard{answer, wanted_header};
+  Heard heard{answer, wanted_header, request};
   char why[CURL_ERROR_SIZE] = {};
   CURL* const easy = handle.get();
   curl_easy_setopt(easy, CURLOPT_URL, request.url.c_str());
@@ -60,6 +67,16 @@ HttpAnswer send(const HttpRequest& request, const std::string& wanted_header) {
   if (!request.body.empty()) {
     curl_easy_setopt(easy, CURLOPT_POSTFIELDSIZE, static_cast<long>(request.body.size()));
     curl_easy_setopt(easy, CURLOPT_POSTFIELDS, request.body.c_str());
+  }
+  if (request.put) curl_easy_setopt(easy, CURLOPT_CUSTOMREQUEST, "PUT");
+  if (!request.ca_file.empty()) {
+    curl_easy_setopt(easy, CURLOPT_CAINFO, request.ca_file.c_str());
+    curl_easy_setopt(easy, CURLOPT_CAPATH, static_cast<const char*>(nullptr));
+  }
+  if (request.cancel != nullptr) {
+    curl_easy_setopt(easy, CURLOPT_XFERINFOFUNCTION, is_cancelled);
+    curl_easy_setopt(easy, CURLOPT_XFERINFODATA, &heard);
+    curl_easy_setopt(easy, CURLOPT_NOPROGRESS, 0L);
   }
   curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(request.connect.count()));
   curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, static_cast<long>(request.timeout.count()));
@@ -80,6 +97,9 @@ HttpAnswer send(const HttpRequest& request, const std::string& wanted_header) {
   answer.sent = sent > 0;
   if (done == CURLE_OK)
     curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &answer.status);
+  else if (done == CURLE_WRITE_ERROR)
+    answer.error =
+        "the answer is longer than " + std::to_string(request.max_answer_bytes) + " bytes";
   else
     answer.error = why[0] != '\0' ? why : curl_easy_strerror(done);
   return answer;

@@ -1,7 +1,9 @@
 // One request over HTTP, by libcurl, to its end. Any thread; blocks for `timeout` at most.
 #pragma once
 
+#include <atomic>
 #include <chrono>
+#include <cstddef>
 #include <string>
 #include <vector>
 
@@ -13,6 +15,11 @@ struct HttpRequest {
   std::string body;                     // sent by POST; empty: GET
   std::chrono::milliseconds connect{};  // until the connection stands, names and TLS included
   std::chrono::milliseconds timeout{};  // for all of it
+  bool put{false};                      // the body is sent by PUT
+  std::string ca_file{};                // empty: the system's authorities
+  // The whole body is wanted, and a longer one is an error. 0: its beginning will do.
+  std::size_t max_answer_bytes{0};
+  const std::atomic<bool>* cancel{nullptr};  // once it is true, the request ends within a second
 };
 
 struct HttpAnswer {

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "libha/report/http.hpp"
+#include "libha/report/keystone.hpp"
 
 namespace wardom::report {
 namespace {
@@ -15,9 +16,7 @@ namespace json = boost::json;
 using std::chrono::milliseconds;
 
 constexpr long kOk = 200;
-constexpr long kCreated = 201;
 constexpr long kAccepted = 202;
-constexpr long kUnauthorized = 401;
 constexpr long kRequestTimeout = 408;
 constexpr long kConflict = 409;
 constexpr long kTooManyRequests = 429;
@@ -87,25 +86,21 @@ class WebhookSink final : public Sink {
 
 class MasakariSink final : public Sink {
  public:
-  explicit MasakariSink(const ReportSink& configured) : configured_(configured) {
-    if (configured_.keystone.empty()) token_ = configured_.user + ":" + configured_.project;
-  }
+  explicit MasakariSink(const ReportSink& configured)
+      : configured_(configured),
+        keystone_({configured.keystone, configured.user, configured.project,
+                   configured.password_file}) {}
 
   Delivery deliver(const Report& report, milliseconds reach) override {
-    const bool fresh = token_.empty();
-    if (fresh)
-      if (auto refused = log_in(reach); refused.outcome != Outcome::delivered) return refused;
     const auto notification = notification_of(report);
-    HttpRequest request{configured_.url + "/notifications",
-                        {"Content-Type: application/json", "X-Auth-Token: " + token_},
-                        notification,
-                        reach,
-                        timeout()};
-    const auto answer = send(request);
-    if (answer.status == kUnauthorized && !configured_.keystone.empty()) {
-      token_.clear();  // it was old
-      if (!fresh) return deliver(report, reach);
-    }
+    const auto [answer, no_login] = keystone_.send({configured_.url + "/notifications",
+                                                    {"Content-Type: application/json"},
+                                                    notification,
+                                                    reach,
+                                                    timeout()});
+    // A password that is wrong now may be right later: no report is given up for it.
+    if (no_login)
+      return {no_login->unreachable ? Outcome::unreachable : Outcome::failed, no_login->why};
     // It has none to try out: its list shows that it answers.
     const long wanted = notification.empty() ? kOk : kAccepted;
     if (answer.status == wanted) return {Outcome::delivered, ""};
@@ -119,34 +114,6 @@ class MasakariSink final : public Sink {
 
  private:
   milliseconds timeout() const { return std::chrono::ceil<milliseconds>(configured_.timeout); }
-
-  // A token of Keystone's, by its API v3.
-  Delivery log_in(milliseconds reach) {
-    const auto password = load_secret(configured_.password_file);
-    if (!password) return {Outcome::failed, password.error().message};
-    const json::object domain{{"name", "Default"}};
-    const json::object user{
-        {"name", configured_.user}, {"domain", domain}, {"password", password.value()}};
-    const json::object project{{"name", configured_.project}, {"domain", domain}};
-    const json::object auth{{"identity", json::object{{"methods", json::array{"password"}},
-                                                      {"password", json::object{{"user", user}}}}},
-                            {"scope", json::object{{"project", project}}}};
-    auto answer = send({configured_.keystone + "/auth/tokens",
-                        {"Content-Type: application/json"},
-                        json::serialize(json::object{{"auth", auth}}),
-                        reach,
-                        timeout()},
-                       "x-subject-token");
-    if (answer.status == kCreated && !answer.header.empty()) {
-      token_ = std::move(answer.header);
-      return {Outcome::delivered, ""};
-    }
-    auto delivery = delivery_of(answer);
-    // A password that is wrong now may be right later: no report is given up for it.
-    if (delivery.outcome != Outcome::unreachable) delivery.outcome = Outcome::failed;
-    delivery.why = "Keystone: " + (delivery.why.empty() ? "no token" : delivery.why);
-    return delivery;
-  }
 
   // Empty: there is none for it.
   static std::string notification_of(const Report& report) {
@@ -175,7 +142,7 @@ class MasakariSink final : public Sink {
   }
 
   ReportSink configured_;
-  std::string token_;  // empty: none yet
+  KeystoneSession keystone_;
 };
 
 }  // namespace

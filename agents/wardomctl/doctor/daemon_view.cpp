@@ -3,29 +3,13 @@
 #include <boost/json.hpp>
 
 #include "agents/wardomctl/import_checks.hpp"
+#include "libha/json/lookup.hpp"
 
 namespace wardom::doctor {
-namespace {
 
-const boost::json::value& value_at(const boost::json::value& root, const char* pointer) {
-  static const boost::json::value kNull;
-  boost::system::error_code error;
-  const auto* found = root.find_pointer(pointer, error);
-  return found == nullptr ? kNull : *found;
-}
-
-std::string text_at(const boost::json::value& root, const char* pointer) {
-  const auto* text = value_at(root, pointer).if_string();
-  return text == nullptr ? "" : std::string(*text);
-}
-
-const boost::json::array& list_at(const boost::json::value& root, const char* pointer) {
-  static const boost::json::array kEmpty;
-  const auto* list = value_at(root, pointer).if_array();
-  return list == nullptr ? kEmpty : *list;
-}
-
-}  // namespace
+using json_lookup::list_at;
+using json_lookup::text_at;
+using json_lookup::value_at;
 
 DaemonView daemon_view(const boost::json::value& status, const boost::json::value& host_here) {
   DaemonView view;
