@@ -81,6 +81,7 @@ struct HostConfig {
   std::vector<std::string> labels;  // by which guests are told where to go
   std::optional<BmcConfig> bmc;  // nullopt: the host has none
   std::vector<OutletSet> outlets{};  // used in this order, after the BMC
+  std::string nova_host{};           // its name in OpenStack Nova; empty: `name`
 
   const std::string& address(Link link) const { return link == Link::mgmt ? mgmt : storage; }
 };
@@ -161,6 +162,7 @@ struct Config {
     std::uint64_t history_mib{512};
     std::vector<std::string> ignore{};  // names of parts that are recorded, and never judged
     bool restart_libvirt{true};         // with `act`
+    Duration restart_libvirt_after{std::chrono::minutes{1}};  // of its silence
     bool retrain{true};                 // the disk model, from this site's history
   };
 
@@ -170,8 +172,11 @@ struct Config {
     std::string keystone;  // its API v3
     std::string user;
     std::string project{"service"};
+    std::string domain{"Default"};        // of the user and the project
     std::filesystem::path password_file;  // read with load_secret()
-    std::filesystem::path ca_file{};
+    std::string region{};                 // of the catalog's endpoint; empty: the only one
+    std::string interface{"public"};      // likewise
+    std::filesystem::path ca_file{};      // empty: the system's authorities
     Duration timeout{std::chrono::seconds{30}};  // of one request
   };
 

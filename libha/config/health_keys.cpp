@@ -52,6 +52,8 @@ Config::Health read_health_keys(toml_text::Section& section) {
   read_history_size(section, health.history_mib);
   read_ignored(section, health.ignore);
   health.restart_libvirt = section.flag("restart_libvirt").value_or(health.restart_libvirt);
+  using namespace std::chrono_literals;
+  section.duration("restart_libvirt_after", 1s, 1h, health.restart_libvirt_after);
   health.retrain = section.flag("retrain").value_or(health.retrain);
   section.finish();
   return health;

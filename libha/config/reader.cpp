@@ -11,6 +11,7 @@
 
 #include "libha/config/health_keys.hpp"
 #include "libha/config/migration_keys.hpp"
+#include "libha/config/nova_keys.hpp"
 #include "libha/config/power_device_keys.hpp"
 #include "libha/config/redfish_keys.hpp"
 #include "libha/core/base/event.hpp"
@@ -30,14 +31,6 @@ using toml_text::type_name;
 // The IPMI cipher suites that encrypt with xRC4.
 bool needs_rc4(unsigned suite) {
   return suite == 4 || suite == 5 || suite == 9 || suite == 10 || suite == 13 || suite == 14;
-}
-
-bool is_http_url(std::string_view text) {
-  const auto host = text.starts_with("https://")  ? text.substr(8)
-                    : text.starts_with("http://") ? text.substr(7)
-                                                  : std::string_view();
-  return !host.empty() && host.front() != '/' && text.size() <= kMaxReportTargetBytes &&
-         std::all_of(text.begin(), text.end(), [](char c) { return c > ' ' && c < 0x7f; });
 }
 
 std::vector<std::string> event_words() {
@@ -70,6 +63,7 @@ class Reader {
     read_isolation(section(top, root, "isolation", false));
     read_migration(section(top, root, "migration", false));
     read_health(section(top, root, "health", false));
+    read_nova(section(top, root, "nova", false));
     read_metrics(section(top, root, "metrics", false));
     each_table(top, "report", [this](Section& s) { read_report(s); }, false);
     outlets_.read_tables(top, problems_);
@@ -318,6 +312,7 @@ class Reader {
   }
 
   void read_health(Section s) { config_.health = read_health_keys(s); }
+  void read_nova(Section s) { config_.nova = read_nova_keys(s); }
 
   // Each has one of three keys, which says where its reports go.
   void read_report(Section& s) {
@@ -331,7 +326,7 @@ class Reader {
     const auto place = name == nullptr ? Place{} : place_of(name->source());
     if ((webhook != nullptr) + (command != nullptr) + (masakari != nullptr) != 1)
       s.report(place, "name", "has to stand beside one of webhook, command and masakari");
-    if (webhook != nullptr) sink.url = http_url(s, webhook, "webhook");
+    if (webhook != nullptr) sink.url = s.http_url(webhook, "webhook");
     if (command != nullptr) read_command(s, *command, sink);
     if (masakari != nullptr) read_masakari(s, masakari, sink);
     const auto* secret = s.get("secret_file");
@@ -358,15 +353,6 @@ class Reader {
                "is one too many; at most " + std::to_string(kMaxReportSinks) + " are served");
   }
 
-  // Empty: reported.
-  std::string http_url(Section& s, const toml::node* node, const char* key) {
-    const auto url = s.text(node, key);
-    if (!url || is_http_url(*url)) return url.value_or("");
-    s.report(*node, key,
-             "is " + in_quotes(*url) + "; give a URL that begins with http:// or https://");
-    return {};
-  }
-
   void read_command(Section& s, const toml::node& node, ReportSink& sink) {
     sink.kind = ReportSink::Kind::command;
     const auto text = s.text(&node, "command");
@@ -379,11 +365,11 @@ class Reader {
 
   void read_masakari(Section& s, const toml::node* node, ReportSink& sink) {
     sink.kind = ReportSink::Kind::masakari;
-    sink.url = http_url(s, node, "masakari");
+    sink.url = s.http_url(node, "masakari");
     sink.user = s.text(s.need("user", "\"masakari\""), "user").value_or("");
     if (const auto project = s.text(s.get("project"), "project")) sink.project = *project;
     if (const auto* keystone = s.get("keystone")) {
-      sink.keystone = http_url(s, keystone, "keystone");
+      sink.keystone = s.http_url(keystone, "keystone");
       s.path(s.need("password_file", "\"/…\""), "password_file", sink.password_file);
     }
   }
@@ -429,6 +415,8 @@ class Reader {
       addresses_.claim(s, storage, "storage", host.storage, user);
     if (const auto* bmc = s.get("bmc")) host.bmc = read_host_bmc(s, *bmc, user);
     outlets_.read_host(s, host);
+    const auto* nova_host = read_nova_host(s, host);
+    if (nova_host != nullptr) nova_hosts_.claim(s, nova_host, "nova_host", host.nova_host, user);
     s.strings("labels", [&](const toml::node& node, const std::string& label) {
       if (!is_name(label, true))
         s.report(node, "labels",
@@ -603,6 +591,7 @@ class Reader {
   std::vector<Guardian> guardians_;  // as named
   Once domain_names_{"name"}, domain_ids_{"id"};
   Once host_names_{"name"}, host_ids_{"id"}, addresses_{"address"}, bmcs_{"BMC"};
+  Once nova_hosts_{"the name"};
   Once report_names_{"name"};
 };
 

@@ -219,6 +219,15 @@ class Section {
       report(*node, key, "is " + in_quotes(*value) + "; give an IPv4 or IPv6 address, not a name");
   }
 
+  // Empty: missing, or reported.
+  std::string http_url(const toml::node* node, const char* key) {
+    const auto url = text(node, key);
+    if (!url || is_http_url(*url)) return url.value_or("");
+    report(*node, key,
+           "is " + in_quotes(*url) + "; give a URL that begins with http:// or https://");
+    return {};
+  }
+
   // A list of strings; `each` gets every one with its node. false: no list is given.
   template <class Each>
   bool strings(const char* key, Each each) {

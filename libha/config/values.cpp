@@ -122,6 +122,14 @@ std::optional<HostPort> parse_host_port(std::string_view text) {
   return result;
 }
 
+bool is_http_url(std::string_view text) {
+  const auto host = text.starts_with("https://")  ? text.substr(8)
+                    : text.starts_with("http://") ? text.substr(7)
+                                                  : std::string_view();
+  return !host.empty() && host.front() != '/' && text.size() <= kMaxReportTargetBytes &&
+         std::all_of(text.begin(), text.end(), [](char c) { return c > ' ' && c < 0x7f; });
+}
+
 bool is_name(std::string_view text, bool upper_and_dot) {
   if (text.empty() || text.size() > kMaxNameBytes || !is_alnum(text.front())) return false;
   return std::all_of(text.begin(), text.end(), [upper_and_dot](char c) {

@@ -32,6 +32,9 @@ std::optional<HostPort> parse_host_port(std::string_view text);
 // 1..64 characters that start with a letter or digit. `upper_and_dot`: as in host names.
 bool is_name(std::string_view text, bool upper_and_dot);
 
+// It begins with http:// or https:// and a host, and is printable ASCII of a bounded length.
+bool is_http_url(std::string_view text);
+
 // The word of `known` that `word` was probably meant to be. nullopt: none is near enough.
 std::optional<std::string> nearest(std::string_view word, const std::vector<std::string>& known);
 

@@ -630,3 +630,26 @@ TEST_CASE("read_the_guid_that_a_bmc_must_report", "[config]") {
   CHECK_FALSE(config.hosts[1].bmc->guid.has_value());
   CHECK_THAT(with("4c4c4544").error().message, Catch::Contains("give the BMC's system GUID"));
 }
+
+TEST_CASE("nova_is_read") {
+  const std::string nova = R"([nova]
+keystone = "https://controller:5000/v3/"
+user = "wardom"
+password_file = "/etc/wardom/nova-password"
+)";
+  CHECK_FALSE(check_config(kHead + kHosts).config.nova);
+  const auto read = check_config(kHead + nova + "interface = \"internal\"\n" + kHosts +
+                                 "nova_host = \"n3.example.org\"\n");
+  REQUIRE(read.problems.empty());
+  CHECK(read.config.nova->keystone == "https://controller:5000/v3");
+  CHECK(read.config.nova->interface == "internal");
+  CHECK(read.config.find_host("n3")->nova_host == "n3.example.org");
+
+  CHECK(problems(kHead + "[nova]\n" + kHosts).size() == 3);
+  expect_one(kHead + nova + "url = \"controller\"\n" + kHosts, "nova.url is \"controller\"");
+  expect_one(kHead + nova + "url = \"http://a:b@c/v2.1\"\n" + kHosts, "nova.url has a user");
+  expect_one(kHead + nova + "project = \"\"\n" + kHosts, "nova.project is \"\"");
+  expect_one(kHead + nova + "timeout = \"1h\"\n" + kHosts, "nova.timeout is");
+  expect_one(with("id = 2\n", "id = 2\nnova_host = \"x\"\n") + "nova_host = \"x\"\n",
+             "host.n3.nova_host the name x is already");
+}
