@@ -4,12 +4,14 @@
 
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
+#include <chrono>
 #include <cstdint>
 #include <filesystem>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "libha/core/base/result.hpp"
@@ -28,6 +30,11 @@ struct RecorderOptions {
   std::filesystem::path migrations{"/var/lib/wardom/migrations.jsonl"};
   // Called on the recorder's thread when a trouble begins or ends. May be empty.
   std::function<void(const std::string&)> log{};
+  // This host, as wardom.toml has it. Without an id, all recoveries count as this host's.
+  std::string host{};
+  HostId host_id{};
+  // Samples wait in memory for so long, and a write that has failed is tried again after it.
+  Duration write_interval{std::chrono::minutes{1}};
 };
 
 class Recorder {
@@ -55,11 +62,13 @@ class Recorder {
   [[nodiscard]] std::optional<health::Trouble> trouble() const;
 
   // For the query server. `answer` is called at most once, on any thread.
-  void ask(boost::json::object request, std::function<void(Result<boost::json::value>)> answer);
+  void ask(const boost::json::object& request,
+           const std::function<void(Result<boost::json::value>)>& answer);
 
  private:
   class Worker;
   std::shared_ptr<Worker> worker_;
+  std::thread thread_;
 };
 
 }  // namespace wardom::health_store

@@ -1,0 +1,9 @@
+# The history: its store, the requests for it, and `wardomctl history`.
+add_executable(unit-health-store health_store_samples.cpp health_store_events.cpp
+               health_store_troubles.cpp)
+target_link_libraries(unit-health-store PRIVATE wardom_health_store wardom_control_client
+                      wardom_catch_main)
+target_compile_definitions(unit-health-store PRIVATE
+                           WARDOM_RELEASED_DIR="${CMAKE_SOURCE_DIR}/test/released/212e04c")
+add_test(NAME unit.health_store COMMAND unit-health-store)
+set_tests_properties(unit.health_store PROPERTIES LABELS "unit;fast" TIMEOUT 300)
