@@ -43,6 +43,7 @@ std::string route_text(const history::MigrationRecord& record) {
 std::string asker_text(const history::MigrationRecord& record) {
   if (record.cause == core::MigrationCause::pacemaker) return "for Pacemaker";
   if (record.cause == core::MigrationCause::maintenance) return "for maintenance";
+  if (record.cause == core::MigrationCause::health) return "for a host's health";
   return "asked by " + record.by;
 }
 
@@ -53,10 +54,10 @@ std::string figures_text(const history::MigrationFigures& figures) {
   return text;
 }
 
-// A maintenance tries a guest again and again. Its first failure is reported, and then its success.
+// An evacuation tries a guest again and again. Its first failure is reported, and then its success.
 bool repeats_a_failure(const history::MigrationLog& log, const history::MigrationRecord& record) {
   constexpr std::int64_t kRepeatWithinMs = whole_ms(std::chrono::minutes{10});
-  if (record.cause != core::MigrationCause::maintenance || record.state == MigrationState::done ||
+  if (!core::is_evacuation(record.cause) || record.state == MigrationState::done ||
       record.state == MigrationState::unverified)
     return false;
   return std::ranges::any_of(log.records(), [&](const history::MigrationRecord& earlier) {
@@ -65,14 +66,6 @@ bool repeats_a_failure(const history::MigrationLog& log, const history::Migratio
            !earlier.attempts.empty() && earlier.ended_at &&
            record.asked_at.ms - earlier.ended_at->ms < kRepeatWithinMs;
   });
-}
-
-// Why the core has dropped a migration that a maintenance needs no more; empty: it has failed.
-std::string why_withdrawn(const history::MigrationRecord& record, const std::string& why) {
-  if (record.cause != core::MigrationCause::maintenance) return {};
-  for (const std::string reason : {"the maintenance is over", "another request took its place"})
-    if (why.find(reason) != std::string::npos) return "cancelled: " + reason;
-  return {};
 }
 
 }  // namespace
@@ -118,7 +111,7 @@ void MigrationTracker::open(const std::string& id, const GuestEntry& guest,
   add(id, guest.guest, guest.name, cause, by).record.to = to;
 }
 
-// A request may be checked while maintenance has the same guest in the queue.
+// A request may be checked while an evacuation has the same guest in the queue.
 MigrationTracker::Live* MigrationTracker::live_for(const core::MigrationEvent& event) {
   for (auto& [id, live] : live_)
     if (live.record.guest == event.guest && live.record.cause == event.spec.cause &&
@@ -147,7 +140,7 @@ void MigrationTracker::on_event(const core::MigrationEvent& event) {
     case Kind::done:
       return verify(*live);
     case Kind::failed:
-      return fail(*live, why);
+      return fail(*live, why, event.withdrawn);
     case Kind::queued:
     case Kind::retrying:
       if (record.state == MigrationState::running) record.attempts.back().why = why;
@@ -273,13 +266,13 @@ void MigrationTracker::end_verified(Live& live) {
       live.record.name + " " + outcome.why + "; it is not resumed on " + live.record.from);
 }
 
-void MigrationTracker::fail(Live& live, const std::string& why) {
+void MigrationTracker::fail(Live& live, const std::string& why, const std::string& withdrawn) {
   if (live.record.state == MigrationState::running)
     live.record.attempts.back().why = recorded_text(why);
-  const auto cancelled = live.cancelled_by.empty() ? why_withdrawn(live.record, why)
-                                                   : "cancelled by " + live.cancelled_by;
-  if (cancelled.empty()) return end(live, MigrationState::failed, why);
-  end(live, MigrationState::cancelled, cancelled);
+  if (!live.cancelled_by.empty())
+    return end(live, MigrationState::cancelled, "cancelled by " + live.cancelled_by);
+  if (!withdrawn.empty()) return end(live, MigrationState::cancelled, "cancelled: " + withdrawn);
+  end(live, MigrationState::failed, why);
 }
 
 void MigrationTracker::end(Live& live, MigrationState state, const std::string& why) {
@@ -293,7 +286,7 @@ void MigrationTracker::end(Live& live, MigrationState state, const std::string& 
   conclude(record);
 }
 
-// A restart, or the end of a maintenance, may end a hundred that have never begun. Of those only
+// A restart, or the end of an evacuation, may end a hundred that have never begun. Of those only
 // the log tells.
 void MigrationTracker::conclude(Record& record) {
   save(record);
@@ -302,8 +295,8 @@ void MigrationTracker::conclude(Record& record) {
     return report(
         record, core::Event::migration_done, core::Severity::notice,
         "is done: " + figures_text(record.figures) + (record.why.empty() ? "" : "; " + record.why));
-  const bool told = !record.attempts.empty() || (record.state == MigrationState::failed &&
-                                                 record.cause != core::MigrationCause::maintenance);
+  const bool told = !record.attempts.empty() ||
+                    (record.state == MigrationState::failed && !core::is_evacuation(record.cause));
   const auto severity = record.state == MigrationState::cancelled    ? core::Severity::notice
                         : record.state == MigrationState::unverified ? core::Severity::error
                                                                      : core::Severity::warning;
@@ -350,7 +343,7 @@ const MigrationTracker::Record* MigrationTracker::find(const std::string& id) co
 
 const MigrationTracker::Record* MigrationTracker::requested_for(GuestId guest) const {
   for (const auto& [id, live] : live_)
-    if (live.record.guest == guest && live.record.cause != core::MigrationCause::maintenance &&
+    if (live.record.guest == guest && !core::is_evacuation(live.record.cause) &&
         live.record.state != MigrationState::verifying)
       return &live.record;
   return nullptr;

@@ -76,7 +76,7 @@ class MigrationTracker {
   void begin_attempt(Live& live, core::MigrationMethod method);
   void verify(Live& live);
   void end_verified(Live& live);
-  void fail(Live& live, const std::string& why);
+  void fail(Live& live, const std::string& why, const std::string& withdrawn = {});
   void end(Live& live, history::MigrationState state, const std::string& why);
   void conclude(Record& record);
   void save(Record& record);

@@ -115,8 +115,8 @@ struct MigrationRig final : RelayLink {
     if (!inputs.empty()) order = std::get<core::MigrateGuest>(std::exchange(inputs, {}).at(0));
   }
   // As the loop does: the event, the reply, the tick.
-  void happens(Kind kind, const std::string& why = "") {
-    parts->tracker.on_event({kind, order.guest, guest.name, order.to, order.spec, why});
+  void happens(Kind kind, const std::string& why = "", const std::string& withdrawn = "") {
+    parts->tracker.on_event({kind, order.guest, guest.name, order.to, order.spec, why, withdrawn});
     if (kind == Kind::done || kind == Kind::failed)
       parts->desk.on_reply({order.request, kind == Kind::done, kFailed, why});
     settle();
@@ -349,9 +349,11 @@ TEST_CASE("maintenance_that_fails_again_and_again_is_reported_once") {
 TEST_CASE("migration_that_a_maintenance_needs_no_more_is_cancelled") {
   MigrationRig rig;
   rig.order = {{}, rig.guest.id, MigrationRig::kTarget};
-  rig.order.spec.cause = core::MigrationCause::maintenance;
+  rig.order.spec.cause = GENERATE(core::MigrationCause::maintenance, core::MigrationCause::health);
   rig.happens(Kind::queued, "its turn");
-  rig.happens(Kind::failed, GENERATE("the maintenance is over", "another request took its place"));
+  const std::string why = GENERATE("the maintenance is over", "another request took its place");
+  rig.happens(Kind::failed, why, why);
+  CHECK(rig.parts->tracker.all().at(0)->why == "cancelled: " + why);
   CHECK(rig.parts->tracker.all().at(0)->state == history::MigrationState::cancelled);
   CHECK(rig.events() == std::vector{core::Event::none});
   CHECK(rig.told.at(0).severity == core::Severity::notice);

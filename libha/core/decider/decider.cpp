@@ -6,7 +6,8 @@
 namespace wardom::core {
 
 Decider::Decider(const Evidence& evidence, Board& board, Placing placing, Levels supported_levels,
-                 bool stay_up, GuardSettings guard, MigrationPolicy migration)
+                 bool stay_up, GuardSettings guard, MigrationPolicy migration,
+                 const HealthPolicy& health)
     : evidence_(evidence),
       board_(board),
       liveness_(evidence, board, cell_),
@@ -21,7 +22,8 @@ Decider::Decider(const Evidence& evidence, Board& board, Placing placing, Levels
       scheduler_(evidence, board, cell_, liveness_, capacity_, assignments_, delays_),
       commands_(evidence, board, cell_, liveness_, fencing_, investigator_, assignments_,
                 scheduler_),
-      guard_(std::move(guard), evidence, board, assignments_.issued()) {}
+      guard_(std::move(guard), evidence, board, assignments_.issued()),
+      health_(board, cell_, liveness_, capacity_, scheduler_, health) {}
 
 void Decider::on_ready(const VolumeReady& ready, DomainId domain) {
   domain_ = domain;
@@ -71,6 +73,7 @@ void Decider::tick(const LockView& lock, bool volume_ok, bool hypervisor_ok, Tur
     return;
   }
 
+  const auto revision = cell_.revision();
   // A lying BMC is on the volume before any verdict that follows.
   if (deciding()) investigator_.record_lying_bmcs();
   // Also while catching up, to save time. Before the bookkeeping, which would delay a verdict.
@@ -85,6 +88,8 @@ void Decider::tick(const LockView& lock, bool volume_ok, bool hypervisor_ok, Tur
     // Nothing is assigned until it is known which guests the guardian domain has taken over.
     watch_other_domains(turn);
     if (!cell_.wanted().looks_back) reconcile(turn);
+    // After all the above, which it must not hold back.
+    health_.tick(cell_.revision() != revision, investigator_.urgent(turn.now.at), turn);
   }
   // Last, so that one write carries every change of this tick.
   if (const auto ticket = cell_.due(turn))
@@ -189,6 +194,7 @@ void Decider::start_deciding(LockVersion version, Turn& turn) {
   assignments_.on_takeover();
   scheduler_.on_takeover();
   commands_.on_takeover(turn.now.at);
+  health_.on_takeover();
   turn.note({Severity::notice, "decider", kNoHost, GuestId{}, RecoveryId{}, Step::none,
              "this host decides, version " + std::to_string(cell_.wanted().version.value)});
 }
@@ -210,6 +216,7 @@ Decision Decider::inherited_decision(LockVersion version, const Lead& last) cons
     mine.ceded = before.ceded;
     mine.seeks = before.seeks;
     mine.bids = before.bids;
+    mine.health = before.health;
     // A takeover that was only requested is requested again, on this host's own evidence.
     for (const auto& one : before.takeovers)
       if (one.stands) mine.takeovers.push_back(one);

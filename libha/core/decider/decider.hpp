@@ -16,6 +16,7 @@
 #include "libha/core/decider/admin_commands.hpp"
 #include "libha/core/decider/assign_requests.hpp"
 #include "libha/core/decider/format_upgrade.hpp"
+#include "libha/core/decider/health_ruler.hpp"
 #include "libha/core/decider/investigator.hpp"
 #include "libha/core/decider/scheduler.hpp"
 #include "libha/core/site/guard.hpp"
@@ -26,7 +27,8 @@ class Decider {
  public:
   // supported_levels: by this daemon. stay_up: see fencing.hpp.
   Decider(const Evidence& evidence, Board& board, Placing placing, Levels supported_levels = {},
-          bool stay_up = false, GuardSettings guard = {}, MigrationPolicy migration = {});
+          bool stay_up = false, GuardSettings guard = {}, MigrationPolicy migration = {},
+          const HealthPolicy& health = {});
   // The parts refer to one another.
   Decider(const Decider&) = delete;
   Decider& operator=(const Decider&) = delete;
@@ -123,6 +125,7 @@ class Decider {
   Scheduler scheduler_;
   AdminCommands commands_;
   Guard guard_;
+  HealthRuler health_;
 };
 
 }  // namespace wardom::core

@@ -339,6 +339,21 @@ void Scheduler::close_recoveries(Turn& turn) {
   }
 }
 
+bool Scheduler::recovering() const {
+  const auto restarts = [](const Assignment& assignment) { return is_recovery(assignment.cause); };
+  const auto unread = [&](const Verdict& verdict) {
+    return board_.verdict_on(verdict.host, verdict.incarnation) == nullptr;
+  };
+  const auto waits = [&](const auto& guest) {
+    const auto attempt = attempts_.find(guest.first);
+    return (attempt == attempts_.end() || attempt->second.rounds == 0) &&
+           liveness_.needs_host(guest.second);
+  };
+  return !cell_.wanted().disarmed && (std::ranges::any_of(assignments_.all(), restarts) ||
+                                      std::ranges::any_of(cell_.wanted().verdicts, unread) ||
+                                      std::ranges::any_of(board_.guests(), waits));
+}
+
 std::set<GuestId> Scheduler::unplaced(Instant now) {
   std::set<GuestId> guests;
   for (const auto& [guest, attempt] : attempts_) {

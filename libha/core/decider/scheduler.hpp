@@ -62,6 +62,8 @@ class Scheduler {
   std::set<GuestId> unplaced(Instant now);
   // The same, highest priority first.
   std::vector<GuestId> unplaced_by_priority(Instant now);
+  // A guest is being restarted, or is about to be. One that fits nowhere does not count.
+  bool recovering() const;
   bool reading() const { return reading_since_.has_value(); }
   // For an armed domain.
   Instant next_deadline() const;

@@ -5,7 +5,7 @@
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/guests/board_queries.hpp"
 #include "libha/core/guests/disk_record.hpp"
-#include "libha/core/guests/maintenance_rules.hpp"
+#include "libha/core/guests/evacuation_rules.hpp"
 
 namespace wardom::core {
 
@@ -96,8 +96,7 @@ bool ClaimWriter::write(const Assignment& assignment, GuestEntry claim, Turn& tu
   if (!incoming) claim.hand_over.reset();
   if (!incoming) claim.up = false;
   // It has no home to return to if it is at home, or if this start was to bring it there.
-  const auto* maintenance = find_maintenance(board_, table_, claim.home);
-  const bool away = maintenance != nullptr && maintenance->on;
+  const bool away = stays_away(board_, table_, claim.home);
   if (claim.home.host == table_.self() || (!incoming && !away)) claim.home = {};
   claim.phase = incoming               ? GuestPhase::claimed_incoming
                 : claim.reason.empty() ? GuestPhase::claimed

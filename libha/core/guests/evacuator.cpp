@@ -7,6 +7,7 @@
 
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/guests/board_queries.hpp"
+#include "libha/core/guests/evacuation_rules.hpp"
 #include "libha/core/guests/maintenance_rules.hpp"
 
 namespace wardom::core {
@@ -14,6 +15,8 @@ namespace {
 
 // A guest that had to stay is tried again after this pause: a host may have room by then.
 constexpr Duration kEvacuationRetryPause = std::chrono::seconds{30};
+// The same on a host that may not have long.
+constexpr Duration kIllHostRetryPause = std::chrono::seconds{10};
 // A guest whose migration was cancelled stays so long, or until the maintenance is begun anew.
 constexpr Duration kPauseAfterCancel = std::chrono::minutes{10};
 // Where a restart is allowed: so many migrations have to fail before it, with this pause between.
@@ -26,6 +29,29 @@ std::string by_copy(const GuestEntry& own) {
   if (std::ranges::none_of(own.waived, is_file)) return {};
   return "; if its disks are not shared, run `wardomctl guest migrate " + own.name +
          " --copy-storage`";
+}
+
+Duration retry_pause(const EvacuationMove& move) {
+  const bool flees = move.cause == MigrationCause::health && move.to == kNoHost;
+  return flees ? kIllHostRetryPause : kEvacuationRetryPause;
+}
+
+Problem stays_problem(const GuestEntry& own, const EvacuationMove& move, HostId self,
+                      const std::string& obstacle) {
+  const bool for_health = move.cause == MigrationCause::health;
+  if (move.to == kNoHost)
+    return {(for_health ? "is to leave " + host_text(self) + ", which is ill"
+                        : std::string("is to leave for maintenance")) +
+                ", and stays: " + obstacle,
+            own.name,
+            "make room for it; or let it be shut down, to start elsewhere: `wardomctl host "
+            "maintenance on " +
+                host_text(self) + " --restart`" + by_copy(own)};
+  const auto what = "is to go home to " + host_text(move.to) + ", and stays: " + obstacle;
+  if (for_health) return {what, own.name, "make room for it there, or leave it here", true};
+  return {what, own.name,
+          "make room for it there; or `wardomctl host maintenance off " + host_text(move.to) +
+              "`, without --return, and it stays"};
 }
 
 }  // namespace
@@ -68,16 +94,15 @@ void Evacuator::tick(Turn& turn) {
 }
 
 bool Evacuator::has_to_go(const GuestEntry& own) const {
-  return idle_.is_supervised(own) && !queue_.contains(own.guest) &&
-         maintenance_move(board_, table_, own);
+  return idle_.is_supervised(own) && !queue_.contains(own.guest) && evacuation_move(table_, own);
 }
 
 void Evacuator::drop_finished_attempts() {
   for (auto at = attempts_.begin(); at != attempts_.end();) {
     const GuestId guest = at->first;
     const auto* own = table_.find(guest);
-    const bool goes = own != nullptr && (queue_.contains(guest) || own->parting ||
-                                         maintenance_move(board_, table_, *own));
+    const bool goes =
+        own != nullptr && (queue_.contains(guest) || own->parting || evacuation_move(table_, *own));
     if (!goes) publish_obstacle(guest, "");
     at = goes ? std::next(at) : attempts_.erase(at);
   }
@@ -87,25 +112,16 @@ void Evacuator::drop_finished_attempts() {
 void Evacuator::drop_finished_maintenance() {
   const auto& here = table_.content().maintenance;
   if (!here || here->on || !board_.unknown_cell().empty()) return;
-  const Home home{table_.self(), here->since};
-  const bool away = std::ranges::any_of(board_.guests(), [&](const auto& one) {
-    const auto* newest = one.second.newest();
-    if (newest == nullptr || newest->entry->wanted != Wanted::running ||
-        newest->entry->home != home)
-      return false;
-    const auto* own = table_.find_held(one.first);
-    return own == nullptr || own->parting || own->hand_over.has_value();
-  });
-  if (!away) table_.change().maintenance.reset();
+  if (!any_guest_away(table_, {table_.self(), here->since})) table_.change().maintenance.reset();
 }
 
 void Evacuator::send_away(GuestId guest, Turn& turn) {
   const auto now = turn.now.at;
   const auto& own = *table_.find(guest);
-  const auto move = *maintenance_move(board_, table_, own);
+  const auto move = *evacuation_move(table_, own);
   const auto place = capacity_.way_out(own, table_.self(), move.to, now);
   auto& attempt = attempts_[guest];
-  attempt.retry_at = now + kEvacuationRetryPause;
+  attempt.retry_at = now + retry_pause(move);
   if (place.target == kNoHost) {
     attempt.obstacle = "no host can take it: " + place.why;
     return publish_obstacle(guest, attempt.obstacle);
@@ -131,11 +147,13 @@ void Evacuator::send_away(GuestId guest, Turn& turn) {
 }
 
 // Leaving is urgent, and going home is not.
-void Evacuator::queue_migration(const GuestEntry& own, const MaintenanceMove& move, Turn& turn) {
+void Evacuator::queue_migration(const GuestEntry& own, const EvacuationMove& move, Turn& turn) {
   const bool leaves = move.to == kNoHost;
   MigrationSpec spec;
-  spec.by =
-      leaves ? table_.content().maintenance->by : find_maintenance(board_, table_, own.home)->by;
+  spec.cause = move.cause;
+  if (move.cause == MigrationCause::maintenance)
+    spec.by =
+        leaves ? table_.content().maintenance->by : find_maintenance(board_, table_, own.home)->by;
   spec.in_window = !leaves;
   const unsigned most_retries =
       move.restart ? kMigrationsBeforeRestart - attempts_.at(own.guest).failed_migrations - 1
@@ -180,8 +198,12 @@ void Evacuator::publish_obstacle(GuestId guest, const std::string& obstacle) {
 void Evacuator::on_migration_failed(const FailedEvacuation& failed, Instant now) {
   const auto* own = table_.find_held(failed.guest);
   if (own == nullptr || own->parting) return;
-  const auto move = maintenance_move(board_, table_, *own);
+  const auto move = evacuation_move(table_, *own);
   if (!move) return;
+  if (failed.withdrawn) {  // it may have to go for another cause
+    attempts_[failed.guest].retry_at = now;
+    return;
+  }
   auto& attempt = attempts_[failed.guest];
   attempt.obstacle = failed.why;
   if (failed.cancelled) {
@@ -189,7 +211,7 @@ void Evacuator::on_migration_failed(const FailedEvacuation& failed, Instant now)
     return publish_obstacle(failed.guest, failed.why);
   }
   attempt.failed_migrations += failed.sent;
-  attempt.retry_at = now + (move->restart ? kPauseBeforeRestart : kEvacuationRetryPause);
+  attempt.retry_at = now + (move->restart ? kPauseBeforeRestart : retry_pause(*move));
   // Otherwise the guest soon leaves by a restart.
   if (!move->restart || failed.sent == 0) publish_obstacle(failed.guest, failed.why);
 }
@@ -208,16 +230,8 @@ void Evacuator::add_problems(std::vector<Problem>& list) const {
   for (const auto& [guest, attempt] : attempts_) {
     const auto* own = table_.find(guest);
     if (own == nullptr || attempt.obstacle.empty() || !has_to_go(*own)) continue;
-    const HostId to = maintenance_move(board_, table_, *own)->to;
-    list.push_back({(to == kNoHost ? std::string("is to leave for maintenance")
-                                   : "is to go home to " + host_text(to)) +
-                        ", and stays: " + attempt.obstacle,
-                    own->name,
-                    to == kNoHost ? "make room for it; or let it be shut down, to start elsewhere: "
-                                    "`wardomctl host maintenance on " +
-                                        host_text(table_.self()) + " --restart`" + by_copy(*own)
-                                  : "make room for it there; or `wardomctl host maintenance off " +
-                                        host_text(to) + "`, without --return, and it stays"});
+    list.push_back(
+        stays_problem(*own, *evacuation_move(table_, *own), table_.self(), attempt.obstacle));
   }
 }
 

@@ -1,8 +1,8 @@
-// Empties this host for its maintenance, and sends guests home after another host's.
+// Empties this host for its maintenance or its health, and sends guests home after another host's.
 //
 // The host that has a guest queues its migration by itself. A guest that cannot migrate stays,
-// unless the operator has allowed a restart: then Stopper yields it, and it starts elsewhere. The
-// tables hold all that there is to know, so any daemon can carry on.
+// unless the operator has allowed a restart for a maintenance: then Stopper yields it, and it
+// starts elsewhere. The tables hold all that there is to know, so any daemon can carry on.
 #pragma once
 
 #include <map>
@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "libha/core/base/timing.hpp"
+#include "libha/core/guests/evacuation_rules.hpp"
 #include "libha/core/guests/idle_guests.hpp"
 #include "libha/core/guests/local_guests.hpp"
-#include "libha/core/guests/maintenance_rules.hpp"
 #include "libha/core/guests/migration_queue.hpp"
 #include "libha/core/guests/own_table.hpp"
 #include "libha/core/guests/stopper.hpp"
@@ -60,7 +60,7 @@ class Evacuator {
   void drop_finished_attempts();
   void drop_finished_maintenance();
   void send_away(GuestId guest, Turn& turn);
-  void queue_migration(const GuestEntry& own, const MaintenanceMove& move, Turn& turn);
+  void queue_migration(const GuestEntry& own, const EvacuationMove& move, Turn& turn);
   bool a_restart_is_unplaced() const;
   void stop_to_restart(GuestId guest, HostId to, const std::string& obstacle, Turn& turn);
   void publish_obstacle(GuestId guest, const std::string& obstacle);

@@ -19,6 +19,11 @@ void HostCommands::on_command(const OperatorAsk& command, Turn& turn) {
     if (!table_.holds(*own)) return reject("it is being started on " + self + "; try again");
     if (own->hand_over) return reject("it is being handed over by " + self + "; try again");
     command.change.make(*table_.change(command.guest));
+  } else if (command.wish == Wish::clear_health) {
+    if (!health_.clear(command.by, turn))
+      return reject("health.mode is \"off\" on " + self + ", so there is nothing to clear");
+    if (table_.settled())  // below format level 2 nothing is stored
+      return turn.orders.operator_answers.push_back({command.from, command.request, 0, ""});
   } else if (!evacuator_.set_maintenance(command, turn)) {
     return reject(self + " is not in maintenance");
   }

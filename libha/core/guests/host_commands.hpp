@@ -1,5 +1,6 @@
 // Carries out the operator commands that are addressed to this host, whichever host has taken them:
-// maintenance, and changes to a guest's policy. A command is answered once its effect is stored.
+// maintenance, `host clear`, and changes to a guest's policy. A command is answered once its effect
+// is stored.
 #pragma once
 
 #include <cstdint>
@@ -7,6 +8,7 @@
 #include <vector>
 
 #include "libha/core/guests/evacuator.hpp"
+#include "libha/core/guests/own_health.hpp"
 #include "libha/core/guests/own_table.hpp"
 #include "libha/core/model/turn.hpp"
 
@@ -14,7 +16,8 @@ namespace wardom::core {
 
 class HostCommands {
  public:
-  HostCommands(OwnTable& table, Evacuator& evacuator) : table_(table), evacuator_(evacuator) {}
+  HostCommands(OwnTable& table, Evacuator& evacuator, OwnHealth& health)
+      : table_(table), evacuator_(evacuator), health_(health) {}
 
   void on_command(const OperatorAsk& command, Turn& turn);
   void on_table_written(Turn& turn);
@@ -31,6 +34,7 @@ class HostCommands {
 
   OwnTable& table_;
   Evacuator& evacuator_;
+  OwnHealth& health_;
   std::vector<Unwritten> unwritten_;
 };
 

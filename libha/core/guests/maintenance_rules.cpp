@@ -19,12 +19,4 @@ std::optional<MaintenanceMove> maintenance_move(const Board& board, const OwnTab
   return MaintenanceMove{own.home.host, false};  // nobody has allowed a second restart
 }
 
-void record_home(const Board& board, const OwnTable& table, GuestEntry& own) {
-  const auto& here = table.content().maintenance;
-  if (!here || !here->on) return;
-  const auto* first = find_maintenance(board, table, own.home);
-  if (own.home.host == table.self() || first == nullptr || !first->on)
-    own.home = {table.self(), here->since};
-}
-
 }  // namespace wardom::core

@@ -21,8 +21,4 @@ const Maintenance* find_maintenance(const Board& board, const OwnTable& table, c
 std::optional<MaintenanceMove> maintenance_move(const Board& board, const OwnTable& table,
                                                 const GuestEntry& own);
 
-// Makes this host the home of a guest that leaves it during its maintenance. A guest that came here
-// for another host's maintenance, which still lasts, keeps that home.
-void record_home(const Board& board, const OwnTable& table, GuestEntry& own);
-
 }  // namespace wardom::core

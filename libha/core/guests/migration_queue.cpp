@@ -9,15 +9,16 @@
 #include "libha/core/base/second_level.hpp"
 #include "libha/core/base/timing.hpp"
 #include "libha/core/guests/board_queries.hpp"
+#include "libha/core/guests/evacuation_rules.hpp"
 #include "libha/core/guests/guest_orders.hpp"
-#include "libha/core/guests/maintenance_rules.hpp"
+#include "libha/core/health/health_view.hpp"
 #include "libha/core/migration/windows.hpp"
 #include "libha/core/model/local_disks.hpp"
 
 namespace wardom::core {
 namespace {
 
-// Of each attempt for a maintenance. Its wait has no limit.
+// Of each attempt of an evacuation. Its wait has no limit.
 constexpr Duration kEvacuationTimeout = std::chrono::minutes{30};
 // The decider assigns a guest within this time, unless a budget is used up.
 constexpr Duration kMigrationAssignTimeout = std::chrono::seconds{10};
@@ -54,10 +55,8 @@ struct MigrationQueue::Plan {
 void MigrationQueue::on_request(const MigrateGuest& request, Turn& turn) {
   if (auto why = why_refused(request, turn.now); !why.empty())
     return reject_request(request.request, 1, std::move(why), turn);
-  if (const auto found = entries_.find(request.guest); found != entries_.end()) {
-    emit(MigrationEvent::Kind::failed, found->second, "another request took its place", turn);
-    remove(request.guest);
-  }
+  if (const auto found = entries_.find(request.guest); found != entries_.end())
+    withdraw(found->second, "another request took its place", turn);
   add(*table_.find(request.guest), request, turn.now.at + request.patience,
       routes_.policy().retries, turn);
 }
@@ -70,6 +69,10 @@ std::string MigrationQueue::why_refused(const MigrateGuest& request, Now now) co
   if (const auto no = migrator_.why_not_migratable(*own); !no.empty()) return own->name + " " + no;
   if (auto no = disks_forbid(*own, request.spec, level_); !no.empty()) return no;
   if (request.to == table_.self()) return own->name + " is on that host already";
+  // Pacemaker would answer a refusal with a restart.
+  if (request.spec.cause == MigrationCause::command && routes_.is_being_emptied(request.to))
+    return host_text(request.to) + " is being evacuated; choose another host, or see `wardomctl " +
+           "health " + host_text(request.to) + "`";
   if (migrator_.contains(request.guest))
     return own->name + " is being handed over already; wait for the answer";
   if (const auto found = entries_.find(request.guest);
@@ -89,8 +92,7 @@ std::string MigrationQueue::why_refused(const MigrateGuest& request, Now now) co
 
 void MigrationQueue::add_evacuation(const GuestEntry& own, MigrationSpec spec,
                                     unsigned most_retries, Turn& turn) {
-  spec.cause = MigrationCause::maintenance;
-  const auto move = maintenance_move(table_.board(), table_, own);
+  const auto move = evacuation_move(table_, own);
   add(own, {Ticket{}, own.guest, move ? move->to : kNoHost, kEvacuationTimeout, std::move(spec)},
       Instant::never(), std::min(most_retries, routes_.policy().retries), turn);
 }
@@ -185,11 +187,11 @@ void MigrationQueue::drop_obsolete(Turn& turn) {
       fail(entry, std::move(no), turn);
     } else if (auto disks = disks_forbid(own, entry.request.spec, level_); !disks.empty()) {
       fail(entry, std::move(disks), turn);
-    } else if (entry.is_evacuation()) {
-      const auto move = maintenance_move(table_.board(), table_, own);
-      // Going home is not urgent, and leaving is.
-      if (move) entry.request.spec.in_window = move->to != kNoHost;
-      if (!move) fail(entry, "the maintenance is over", turn);
+    } else if (!is_needed(entry)) {
+      withdraw(entry, evacuation_over_text(entry.request.spec.cause), turn);
+    } else if (entry.is_evacuation()) {  // going home is not urgent, and leaving is
+      entry.request.spec.in_window =
+          evacuation_move(table_, own).value_or(EvacuationMove{}).to != kNoHost;
     }
   }
 }
@@ -202,6 +204,8 @@ void MigrationQueue::begin_assigned(Turn& turn) {
     const auto found = entries_.find(assignment.guest);
     if (found == entries_.end() || migrator_.contains(assignment.guest)) continue;
     Entry& entry = found->second;
+    if (is_paused(entry) || (entry.is_evacuation() && routes_.is_being_emptied(assignment.target)))
+      continue;
     const auto wanted_link = entry.request.spec.link;
     const bool asked = std::ranges::count(entry.asked_for, assignment.target) != 0 &&
                        (!wanted_link || assignment.link.value_or(*wanted_link) == *wanted_link);
@@ -227,6 +231,10 @@ void MigrationQueue::begin(Entry& entry, const Assignment& assignment, Turn& tur
   spec.allow_post_copy = spec.allow_post_copy.value_or(own.post_copy.value_or(policy.post_copy)) &&
                          level_ >= kSecondLevel;
   if (!spec.copy_images.empty()) spec.allow_post_copy = false;
+  if (!may_post_copy(entry)) {
+    spec.allow_post_copy = false;
+    spec.method = entry.request.spec.method = MigrationMethod::pre_copy;
+  }
   spec.rate_mib = routes_.rate(job_of(entry), entry.request.spec.rate_mib, load());
   migrator_.begin(assignment, spec, std::min(entry.deadline, turn.now.at + entry.request.patience));
   emit(MigrationEvent::Kind::began, entry, "", turn);
@@ -290,6 +298,7 @@ bool MigrationQueue::plan_route(Entry& entry, const Plan& plan, Turn& turn) {
   auto& request = entry.request;
   // The target stays while its assignment is expected, unless it has no room in its budget.
   const bool expected = entry.wait == Wait::decider && entry.ask_at &&
+                        !routes_.is_being_emptied(request.to) &&
                         !plan.load.exhausted(job_of(entry), routes_.policy());
   if (entry.is_evacuation() && !expected) {
     const auto place = routes_.choose_target(*table_.find(request.guest), entry.history.failed_on,
@@ -367,6 +376,8 @@ void MigrationQueue::retry_or_fail(Entry& entry, const MigrationOutcome& outcome
   auto& request = entry.request;
   auto& history = entry.history;
   if (outcome.attempted) ++history.sent;
+  if (!outcome.attempted && !history.cancelled && !is_needed(entry))
+    return withdraw(entry, evacuation_over_text(request.spec.cause), turn);
   if (outcome.retry == Retry::never || outcome.guest_lost || history.cancelled)
     return fail(entry, outcome.why, turn);
   if (outcome.not_converging) {  // by pre-copy it would not converge another time either
@@ -419,6 +430,14 @@ void MigrationQueue::fail(const Entry& entry, std::string why, Turn& turn) {
   remove(guest);
 }
 
+// Only an evacuation's request, which nobody waits for.
+void MigrationQueue::withdraw(const Entry& entry, const std::string& why, Turn& turn) {
+  emit(MigrationEvent::Kind::failed, entry, why, turn);
+  turn.orders.migration_events.back().withdrawn = why;
+  failed_evacuations_.push_back({entry.request.guest, why, entry.history.sent, false, true});
+  remove(entry.request.guest);
+}
+
 void MigrationQueue::remove(GuestId guest) {
   entries_.erase(guest);
   plan_at_ = {};
@@ -433,9 +452,32 @@ void MigrationQueue::emit(MigrationEvent::Kind kind, const Entry& entry, std::st
 
 // ---- queries ------------------------------------------------------------------------------------
 
+// false: the guest is still here, and the cause of its evacuation's request is over.
+bool MigrationQueue::is_needed(const Entry& entry) const {
+  const auto* own = entry.is_evacuation() ? table_.find_held(entry.request.guest) : nullptr;
+  if (own == nullptr) return true;
+  const auto move = evacuation_move(table_, *own);
+  return move && move->cause == entry.request.spec.cause;
+}
+
+bool MigrationQueue::is_paused(const Entry& entry) const {
+  return entry.request.spec.cause == MigrationCause::health &&
+         standing_ruling(table_.board()).pause != HealthPause::none;
+}
+
+// A guest in post-copy is lost with either host, so Wardom does not choose it for an ill one.
+bool MigrationQueue::may_post_copy(const Entry& entry) const {
+  if (!entry.is_evacuation()) return true;
+  const auto& ruling = standing_ruling(table_.board());
+  const auto* own = ruling.in_force ? ruling.find(table_.self()) : nullptr;
+  return entry.request.spec.cause != MigrationCause::health &&
+         (own == nullptr || own->called < HealthState::quarantined);
+}
+
 // What a request waits for before it waits for the budgets.
 std::optional<MigrationQueue::Wait> MigrationQueue::held_back(const Entry& entry, Now now) const {
   if (now.at < entry.not_before) return Wait::pause;
+  if (is_paused(entry)) return Wait::recovery;
   if (entry.request.spec.in_window &&
       time_until_open(routes_.policy().windows, clock_, now.wall) > Duration::zero())
     return Wait::window;
@@ -480,6 +522,8 @@ std::string MigrationQueue::wait_text(const Entry& entry) const {
       return "its next attempt";
     case Wait::libvirt:
       return "libvirt on " + host_text(table_.self());
+    case Wait::recovery:
+      return "the end of a recovery or a split";
     case Wait::window:
       return "a time window (migration.windows)";
     case Wait::source:

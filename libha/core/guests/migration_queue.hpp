@@ -25,12 +25,13 @@
 
 namespace wardom::core {
 
-// A migration for a maintenance that the queue has given up.
+// A migration of an evacuation that the queue has given up.
 struct FailedEvacuation {
   GuestId guest;
   std::string why;
   unsigned sent{0};  // how often libvirt was told to send the guest
   bool cancelled{false};
+  bool withdrawn{false};  // it was needed no more
 };
 
 class MigrationQueue {
@@ -39,10 +40,10 @@ class MigrationQueue {
                  Migrator& migrator)
       : table_(table), guests_(guests), routes_(std::move(routes)), migrator_(migrator) {}
 
-  // Takes the place of a maintenance's request for the same guest, unless that has begun.
+  // Takes the place of an evacuation's request for the same guest, unless that has begun.
   void on_request(const MigrateGuest& request, Turn& turn);
-  // For a maintenance. The target is chosen when the guest's turn has come. `spec`: `by` and
-  // `in_window`. The policy's retries hold, up to `most_retries`.
+  // The target is chosen when the guest's turn has come. `spec`: `cause`, `by` and `in_window`.
+  // The policy's retries hold, up to `most_retries`.
   void add_evacuation(const GuestEntry& own, MigrationSpec spec, unsigned most_retries, Turn& turn);
   void on_cancel(const CancelMigration& cancel, Turn& turn);
   void on_outcome(const MigrationOutcome& outcome, Turn& turn);
@@ -65,7 +66,17 @@ class MigrationQueue {
   Instant next_deadline() const;
 
  private:
-  enum class Wait : std::uint8_t { pause, libvirt, window, source, target, link, decider, nothing };
+  enum class Wait : std::uint8_t {
+    pause,
+    libvirt,
+    recovery,
+    window,
+    source,
+    target,
+    link,
+    decider,
+    nothing
+  };
   // What the attempts so far have left.
   struct History {
     unsigned attempts{0};
@@ -93,7 +104,7 @@ class MigrationQueue {
     History history{};
 
     bool in_progress() const { return wait == Wait::nothing; }
-    bool is_evacuation() const { return request.spec.cause == MigrationCause::maintenance; }
+    bool is_evacuation() const { return core::is_evacuation(request.spec.cause); }
     MigrationRank rank(Instant now) const { return {priority, now - since, arrival}; }
   };
   struct Plan;
@@ -113,8 +124,12 @@ class MigrationQueue {
   void retry_or_fail(Entry& entry, const MigrationOutcome& outcome, Turn& turn);
   void requeue(Entry& entry, const std::string& why, Duration pause, Turn& turn);
   void fail(const Entry& entry, std::string why, Turn& turn);
+  void withdraw(const Entry& entry, const std::string& why, Turn& turn);
   void remove(GuestId guest);
 
+  bool is_needed(const Entry& entry) const;
+  bool is_paused(const Entry& entry) const;
+  bool may_post_copy(const Entry& entry) const;
   std::optional<Wait> held_back(const Entry& entry, Now now) const;
   MigrationLoad load() const;
   MigrationJob job_of(const Entry& entry) const;

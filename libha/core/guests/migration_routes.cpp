@@ -5,7 +5,9 @@
 #include <utility>
 
 #include "libha/core/guests/board_queries.hpp"
-#include "libha/core/guests/maintenance_rules.hpp"
+#include "libha/core/health/health_brakes.hpp"
+#include "libha/core/health/health_summary.hpp"
+#include "libha/core/health/health_view.hpp"
 
 namespace wardom::core {
 namespace {
@@ -35,12 +37,15 @@ MigrationLoad MigrationRoutes::load() const {
 Place MigrationRoutes::choose_target(const GuestEntry& own, const std::vector<HostId>& failed_on,
                                      const MigrationLoad& load,
                                      const std::vector<MigrationJob>& asked, Instant now) const {
-  const auto move = maintenance_move(board_, table_, own);
-  const HostId only = move ? move->to : kNoHost;
+  const auto move = evacuation_move(table_, own).value_or(EvacuationMove{});
+  const HostId only = move.to;
   auto hosts = capacity_.candidates(now);
   std::erase_if(hosts, [&](const Candidate& one) {
     return one.host == table_.self() || (only != kNoHost && one.host != only);
   });
+  const auto too_ill =
+      std::erase_if(hosts, [&](const Candidate& one) { return is_too_ill(one.host, move); });
+  if (too_ill > 0 && hosts.empty()) return {own.guest, kNoHost, "the other hosts are ill too"};
   for (auto& candidate : hosts)
     for (const auto& job : asked) {
       const auto* other = table_.find(job.guest);
@@ -69,6 +74,18 @@ Place MigrationRoutes::choose_target(const GuestEntry& own, const std::vector<Ho
              load.exhausted({own.guest, kNoHost, one.host}, policy_) == Budget::target;
     });
   return chosen;
+}
+
+bool MigrationRoutes::is_too_ill(HostId to, const EvacuationMove& move) const {
+  if (is_being_emptied(to)) return true;
+  if (move.cause != MigrationCause::health) return false;
+  const auto& record = board_.table(to).record.health;
+  return !is_refuge(standing_ruling(board_), table_.self(), to,
+                    record ? reported_state(*record) : HealthState::unknown);
+}
+
+bool MigrationRoutes::is_being_emptied(HostId host) const {
+  return standing_ruling(board_).state_in_force(host) == HealthState::evacuating;
 }
 
 // Removes the hosts on which the guest would take the only room of one that is down.

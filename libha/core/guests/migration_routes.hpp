@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "libha/core/detect/evidence.hpp"
+#include "libha/core/guests/evacuation_rules.hpp"
 #include "libha/core/guests/own_table.hpp"
 #include "libha/core/migration/budget.hpp"
 #include "libha/core/model/board.hpp"
@@ -25,7 +26,7 @@ class MigrationRoutes {
   // The domain's jobs, as far as the volume shows them.
   MigrationLoad load() const;
 
-  // The planner's choice for a guest that has to go for a maintenance. Hosts in `failed_on`, and
+  // The planner's choice for a guest that has to go for an evacuation. Hosts in `failed_on`, and
   // hosts whose budget is used up, are chosen only for want of others. `asked`: jobs that have no
   // assignment yet, and so take no memory of their targets.
   Place choose_target(const GuestEntry& own, const std::vector<HostId>& failed_on,
@@ -34,6 +35,8 @@ class MigrationRoutes {
   // Those to which the decider would assign a guest.
   std::set<HostId> fit_hosts(Instant now) const;
   bool is_dead(HostId host) const;
+  // For its health, so that no guest migrates to it.
+  bool is_being_emptied(HostId host) const;
   // For a request that names no link. `failed`: the link of the last attempt, if that failed.
   Link choose_link(HostId to, std::optional<Link> failed, Instant now) const;
   // MiB/s; 0: no limit. `wanted`: the request's own limit, or 0.
@@ -41,6 +44,7 @@ class MigrationRoutes {
                      const MigrationLoad& load) const;
 
  private:
+  bool is_too_ill(HostId to, const EvacuationMove& move) const;
   void keep_room_for_restarts(const GuestEntry& own, std::vector<Candidate>& hosts) const;
   std::vector<Seeker> restarts_without_host() const;
   bool works(Link link, HostId to, Instant now) const;

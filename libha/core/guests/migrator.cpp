@@ -6,8 +6,8 @@
 
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/guests/board_queries.hpp"
+#include "libha/core/guests/evacuation_rules.hpp"
 #include "libha/core/guests/guest_orders.hpp"
-#include "libha/core/guests/maintenance_rules.hpp"
 #include "libha/core/model/local_disks.hpp"
 
 namespace wardom::core {
@@ -441,8 +441,8 @@ Migrator::Obstacle Migrator::why_given_up(const GuestEntry& own, const Migration
   if (const auto* sending = std::get_if<Sending>(&migration.step);
       sending != nullptr && now >= sending->switch_by)
     return {"it did not switch to post-copy in time", Retry::anywhere};
-  if (migration.is_evacuation() && offering && !maintenance_move(board_, table_, own))
-    return {"the maintenance is over"};
+  if (migration.is_evacuation() && offering && !evacuation_move(table_, own))
+    return {evacuation_over_text(migration.spec.cause)};
   if (const auto* claim = find_claim(own.guest, hand_over.other, hand_over.generation)) {
     if (holder_is_dead(board_, *claim)) return {there + " is dead", Retry::elsewhere};
     if (is_active(claim->entry->phase)) return {};

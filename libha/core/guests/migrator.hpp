@@ -64,7 +64,7 @@ class Migrator {
   std::string why_not_migratable(const GuestEntry& own) const;
   // It lets this host send a guest that it holds, and no earlier attempt has used it.
   bool can_use(const Assignment& assignment) const;
-  // Offers the guest by an assignment that it can_use(). A migration for maintenance is given up if
+  // Offers the guest by an assignment that it can_use(). An evacuation's migration is given up if
   // that ends before the guest is sent.
   void begin(const Assignment& assignment, const MigrationSpec& spec, Instant deadline);
   // A new rate limit in MiB/s; 0: none.
@@ -131,7 +131,7 @@ class Migrator {
     Job job{Job::none};
     bool left{false};    // libvirt has said that the guest has migrated
     bool halted{false};  // it crashed or was paused by an I/O error during the job
-    bool is_evacuation() const { return awaited_at && spec.cause == MigrationCause::maintenance; }
+    bool is_evacuation() const { return awaited_at && core::is_evacuation(spec.cause); }
     bool was_taken_away() const { return left && job != Job::ordered; }
     void observe(Running running, Stopped stopped);
   };

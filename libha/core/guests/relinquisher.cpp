@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "libha/core/guests/maintenance_rules.hpp"
+#include "libha/core/guests/evacuation_rules.hpp"
 
 namespace wardom::core {
 

@@ -26,13 +26,14 @@ Target::Target(const Evidence& evidence, Board& board, const Capacity& capacity,
       reaper_(board, table_, guests_, recorder_, starter_),
       failures_(board, capacity, table_, guests_, late_writes_, stopper_, idle(),
                 settings.failures),
+      health_{{board, table_, settings.health}, {table_, health_.own, queue_, idle()}},
       evacuator_(evidence.timing(), board, capacity, table_, guests_, stopper_, queue_, idle(),
                  settings.migrates),
       relinquisher_(evidence.timing(), board, table_, guests_, starter_, stopper_, idle()),
       reclaimer_(board, table_, guests_, requests_, starter_),
       operator_(board, table_, guests_, requests_, starter_, stopper_, idle(), reclaimer_),
       protection_(board, table_, guests_, requests_, starter_),
-      commands_(table_, evacuator_) {}
+      commands_(table_, evacuator_, health_.own) {}
 
 // ---- the tick -----------------------------------------------------------------------------------
 
@@ -50,6 +51,9 @@ void Target::tick(bool volume_ok, std::optional<Duration> isolated, Turn& turn) 
   if (table_.me().incarnation.is_none() || !ensure_loaded(turn)) return;
   acting_ = true;
 
+  // Before the reaper removes what an earlier boot has left in the table.
+  if (!table_.declared_dead()) follow_health(turn);
+
   // The reaper comes first, since it finds a verdict on this host. After one, guests are only
   // killed.
   reaper_.tick(turn);
@@ -60,6 +64,12 @@ void Target::tick(bool volume_ok, std::optional<Duration> isolated, Turn& turn) 
   kill_list_.sync(starter_.guests(), turn);
   table_.record_resources();
   table_.flush(turn);
+}
+
+void Target::follow_health(Turn& turn) {
+  health_.own.tick(turn);
+  health_.response.tick(turn);
+  health_.own.store(turn.now.at);
 }
 
 void Target::manage_guests(std::optional<Duration> isolated, Turn& turn) {
@@ -122,6 +132,7 @@ bool Target::ensure_loaded(Turn& turn) {
   commands_.fail_unwritten(why, turn);
   starter_.on_table_loaded(turn.now.at);
   recorder_.suspend(turn.now.at);
+  health_.own.on_table_loaded(turn);
   return true;
 }
 

@@ -13,6 +13,7 @@
 #include "libha/core/guests/evacuator.hpp"
 #include "libha/core/guests/failure_handler.hpp"
 #include "libha/core/guests/guest_recorder.hpp"
+#include "libha/core/guests/health_response.hpp"
 #include "libha/core/guests/hook_gate.hpp"
 #include "libha/core/guests/host_commands.hpp"
 #include "libha/core/guests/idle_guests.hpp"
@@ -23,6 +24,7 @@
 #include "libha/core/guests/migrator.hpp"
 #include "libha/core/guests/operator_guests.hpp"
 #include "libha/core/guests/orphan_reaper.hpp"
+#include "libha/core/guests/own_health.hpp"
 #include "libha/core/guests/own_table.hpp"
 #include "libha/core/guests/pacemaker_guests.hpp"
 #include "libha/core/guests/protection_handler.hpp"
@@ -72,6 +74,9 @@ class Target {
   void on_up(const GuestUp& up) { recorder_.record_up(up); }
   void on_images(const ImagesCreated& created, Turn& turn) { starter_.on_images(created, turn); }
 
+  // From wardom-health.
+  void on_health(const HostHealth& report, Turn& turn) { health_.own.on_report(report, turn); }
+
   // From operators, Pacemaker and other hosts.
   void on_operator(const OperatorAsk& ask, Turn& turn) { commands_.on_command(ask, turn); }
   void on_protect(const Protect& protect, const LockView& lock, Turn& turn) {
@@ -99,7 +104,10 @@ class Target {
 
   // This host shuts down: guests that are off are given up, and with `ends_guests` the others are
   // shut down first.
-  void on_machine_stops(bool ends_guests) { relinquisher_.on_machine_stops(ends_guests); }
+  void on_machine_stops(bool ends_guests) {
+    relinquisher_.on_machine_stops(ends_guests);
+    health_.own.on_machine_stops();
+  }
   // No live migration goes on for longer.
   void hurry_moves(Instant until) { queue_.hurry(until); }
   // The domain has reached this format level.
@@ -136,6 +144,7 @@ class Target {
   bool hands_over() const;
   Sequence sequence() const { return table_.sequence(); }
   const HostTable& table() const { return table_.content(); }
+  const std::optional<HealthRecord>& health() const { return health_.own.record(); }
   const GuestSeen* seen(GuestId guest) const { return guests_.find(guest); }
   const std::map<GuestId, GuestSeen>& all_seen() const { return guests_.all(); }
   std::optional<GuestHere> here(const std::string& guest) const { return kill_list_.locate(guest); }
@@ -143,8 +152,14 @@ class Target {
   std::vector<Problem> problems() const;
 
  private:
+  struct Health {
+    OwnHealth own;
+    HealthResponse response;
+  };
+
   IdleGuests idle() const { return {table_, requests_, starter_, migrator_}; }
   bool ensure_loaded(Turn& turn);
+  void follow_health(Turn& turn);
   void manage_guests(std::optional<Duration> isolated, Turn& turn);
   void handle(const Migrator::Outcome& outcome, Turn& turn);
   void pass_on_failed_evacuations(Instant now);
@@ -163,6 +178,7 @@ class Target {
   MigrationQueue queue_;
   OrphanReaper reaper_;
   FailureHandler failures_;
+  Health health_;
   Evacuator evacuator_;
   Relinquisher relinquisher_;
   Reclaimer reclaimer_;

@@ -10,6 +10,7 @@
 #include "libha/core/decider/fencing.hpp"
 #include "libha/core/detect/apart.hpp"
 #include "libha/core/guests/target.hpp"
+#include "libha/core/health/health_view.hpp"
 #include "libha/core/member/beat_sender.hpp"
 #include "libha/core/member/bmc_poller.hpp"
 #include "libha/core/member/change_reporter.hpp"
@@ -39,7 +40,7 @@ Member::Member(MemberSettings settings)
       quorum_(settings_.self, settings_.members, settings_.timing, board_),
       decider_(std::make_unique<Decider>(evidence_, board_, settings_.placing, settings_.speaks,
                                          settings_.stay_up, settings_.guard,
-                                         settings_.guests.migration)),
+                                         settings_.guests.migration, settings_.guests.health)),
       target_(std::make_unique<Target>(evidence_, board_, decider_->capacity(), settings_.guests)),
       desk_(std::make_unique<OperatorDesk>(evidence_, board_, *decider_, *target_)),
       scheduler_(std::make_unique<TickScheduler>(settings_.timing)),
@@ -498,14 +499,7 @@ void Member::take(const CancelMigration& cancel, Turn& turn) {
 void Member::take(const PostCopyAdvanced& advanced, Turn& turn) {
   target_->on_post_copy_advanced(advanced.guest, turn.now.at);
 }
-void Member::take(const HostHealth&, Turn&) {}
-
-DomainHealth Member::health(Instant) const {
-  DomainHealth health;
-  for (const HostId host : settings_.members) health.hosts.push_back({host});
-  return health;
-}
-
+void Member::take(const HostHealth& health, Turn& turn) { target_->on_health(health, turn); }
 void Member::take(const MigrationConditions& conditions, Turn&) {
   target_->on_conditions(conditions);
 }
@@ -612,6 +606,10 @@ std::vector<Problem> Member::problems(Instant now) const {
 
 std::vector<HostView> Member::hosts(Instant now) const {
   return view_hosts(settings_, evidence_, board_, *lease_, volume_->reads_ok(now), now);
+}
+
+DomainHealth Member::health(Instant) const {
+  return view_health(board_, settings_.self, settings_.guests.health.mode, target_->health());
 }
 
 std::vector<Incarnation> Member::boots(HostId host) const { return desk_->boots(host); }

@@ -136,16 +136,21 @@ std::vector<GuestId> protected_guest_ids(const Board& board) {
 void add_left_behind_problems(std::vector<Problem>& list, const Board& board,
                               const Target& target) {
   const auto& maintenance = target.table().maintenance;
-  if (!maintenance || !maintenance->on || !board.unknown_cell().empty()) return;
+  const auto& health = target.table().health;
+  const bool maintained = maintenance && maintenance->on;
+  const bool evacuated = health && health->evacuation.phase == EvacuationPhase::leaving;
+  if ((!maintained && !evacuated) || !board.unknown_cell().empty()) return;
   for (const auto& [guest, seen] : target.all_seen()) {
     const auto facts = board.guests().find(guest);
     if (!has_process(seen.running) ||
         (facts != board.guests().end() && protecting_claim(facts->second) != nullptr))
       continue;
-    list.push_back({"is not protected, so the maintenance of this host leaves it running here",
-                    seen.name,
-                    "`wardomctl guest protect " + seen.name +
-                        "`, and it leaves too; or shut it down before the work"});
+    list.push_back(
+        {std::string("is not protected, so the ") + (maintained ? "maintenance" : "evacuation") +
+             " of this host leaves it running here",
+         seen.name,
+         "`wardomctl guest protect " + seen.name + "`, and it leaves too; or shut it down" +
+             (maintained ? " before the work" : "")});
   }
 }
 

@@ -4,6 +4,7 @@
 
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/host_text.hpp"
+#include "libha/core/base/second_level.hpp"
 #include "libha/core/detect/proofs.hpp"
 
 namespace wardom::core {
@@ -108,7 +109,10 @@ void OperatorDesk::on_ask(const OperatorAsk& ask, Turn& turn) {
 
 void OperatorDesk::tell_host(const OperatorAsk& ask, Turn& turn) {
   if (ask.from == evidence_.self()) {
-    if (const auto why = why_not_told(ask.host, turn.now.at); !why.empty()) {
+    auto why = why_not_told(ask.host, turn.now.at);
+    if (ask.wish == Wish::clear_health && ask.host != ask.from && board_.level() < kSecondLevel)
+      why = "until the domain has risen to format level 2, run this on " + host_text(ask.host);
+    if (!why.empty()) {
       turn.orders.replies.push_back({ask.request, false, kFailed, why});
       return;
     }

@@ -1,6 +1,8 @@
 #include "libha/core/placement/capacity.hpp"
 
 #include <algorithm>
+#include <cstddef>
+#include <functional>
 #include <map>
 
 namespace wardom::core {
@@ -11,10 +13,20 @@ void count_guest(Candidate& host, const GuestEntry& entry) {
   host.apart.insert(host.apart.end(), entry.rules.apart.begin(), entry.rules.apart.end());
 }
 
+// Rules and needs are no matter of room.
+bool lacks_memory(const Foreseen& guest) {
+  return guest.place.target == kNoHost &&
+         std::ranges::any_of(guest.place.rejected, [](const Rejection& no) {
+           return no.obstacle == Obstacle::memory || no.obstacle == Obstacle::huge_pages;
+         });
+}
+
 }  // namespace
 
 std::vector<Candidate> Capacity::fit_hosts(Instant now, bool include_maintenance) const {
   std::vector<Candidate> fit;
+  const auto& ruling =
+      (deciding_ ? cell_.wanted() : board_.decision(board_.newest_decision().host).record).health;
   for (HostId host : evidence_.members()) {
     if (!board_.in_directory(host)) continue;
     const auto& maintenance = board_.table(host).record.maintenance;
@@ -35,6 +47,9 @@ std::vector<Candidate> Capacity::fit_hosts(Instant now, bool include_maintenance
       candidate.load = newest->load;
       candidate.last_choice = impaired;
     }
+    const auto health = ruling.state_in_force(host);
+    candidate.last_choice = candidate.last_choice || health >= HealthState::quarantined;
+    candidate.being_emptied = health == HealthState::evacuating;
     fit.push_back(std::move(candidate));
   }
   return fit;
@@ -113,9 +128,32 @@ std::vector<Foreseen> Capacity::foresee(const std::vector<HostId>& lost, Instant
 Place Capacity::way_out(const GuestEntry& entry, HostId from, HostId only, Instant now) const {
   auto fit = candidates(now);
   std::erase_if(fit, [&](const Candidate& host) {
-    return host.host == from || (only != kNoHost && host.host != only);
+    return host.host == from || (only != kNoHost && host.host != only) ||
+           (host.being_emptied && from != kNoHost);
   });
   return place({seeker_of(entry, entry)}, fit, placing_.policy).front();
+}
+
+// The decider asks, and must not be held up: only the deaths that take most memory are tried.
+bool Capacity::has_spare_room(std::vector<HostId> emptied, Instant now) const {
+  constexpr std::size_t kDeathsTried = 4;
+  auto others = candidates(now);
+  std::erase_if(others,
+                [&](const Candidate& one) { return std::ranges::count(emptied, one.host) != 0; });
+  if (others.size() < 2) return false;
+  std::ranges::stable_sort(others, std::greater{}, [](const Candidate& one) {
+    return one.held_mib + one.load.memory_free_mib;
+  });
+  others.resize(std::min(others.size(), kDeathsTried));
+  for (const HostId host : evidence_.members())
+    if (const auto& maintenance = board_.table(host).record.maintenance;
+        maintenance && maintenance->on)
+      emptied.push_back(host);
+  return std::ranges::none_of(others, [&](const Candidate& dies) {
+    auto lost = emptied;
+    lost.push_back(dies.host);
+    return std::ranges::any_of(foresee(lost, now), lacks_memory);
+  });
 }
 
 }  // namespace wardom::core

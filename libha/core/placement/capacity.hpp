@@ -38,7 +38,11 @@ class Capacity {
   // Where the guests of these hosts would go if the hosts died. Leaves out Pacemaker's guests.
   std::vector<Foreseen> foresee(const std::vector<HostId>& lost, Instant now) const;
   // Where a guest of the live host `from` could go now: to `only`, or with kNoHost to any other.
+  // It flees to no host that is being emptied. `from` is kNoHost for a guest that is off.
   Place way_out(const GuestEntry& entry, HostId from, HostId only, Instant now) const;
+  // With these hosts empty, and those in maintenance, the others have the memory for the guests of
+  // one more that dies.
+  bool has_spare_room(std::vector<HostId> emptied, Instant now) const;
 
  private:
   const Evidence& evidence_;

@@ -107,6 +107,7 @@ struct Spot {
 
 // The lowest is the best.
 struct Rank {
+  bool being_emptied{false};
   bool last_choice{false};
   bool failed_there{false};
   bool not_preferred{false};
@@ -261,7 +262,7 @@ Rank Planner::rank(const Turn& turn, const Spot& spot) const {
   cost += policy_.memory * (kWhole - left) + policy_.pack * left;
   cost += policy_.spread * ((spot.guests + 1) * kWhole / all_guests_);
   if (!has(seeker.previous, spot.host->host)) cost += policy_.previous * kWhole;
-  return {spot.host->last_choice, spot.host->host == seeker.failed_on,
+  return {spot.host->being_emptied, spot.host->last_choice, spot.host->host == seeker.failed_on,
           !has(seeker.rules.prefer, spot.host->host), spot.kept_free, cost};
 }
 

@@ -8,7 +8,8 @@ namespace {
 
 struct CommandRig : GuestsRig {
   Evacuator evacuator{timing, board, capacity, table, guests, stopper, queue, idle, true};
-  HostCommands commands{table, evacuator};
+  OwnHealth health{board, table, {}};
+  HostCommands commands{table, evacuator, health};
 
   void set_priority() {
     auto command = host_command(Wish::set_guest);

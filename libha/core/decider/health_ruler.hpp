@@ -1,0 +1,51 @@
+// Keeps the decision's ruling on the hosts' health up to date, and tells what changes (decision
+// 0053). The rules are in core/health. One thread, pure.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "libha/core/decider/scheduler.hpp"
+#include "libha/core/detect/liveness.hpp"
+#include "libha/core/health/cause_correlator.hpp"
+#include "libha/core/model/board.hpp"
+#include "libha/core/model/turn.hpp"
+#include "libha/core/placement/capacity.hpp"
+
+namespace wardom::core {
+
+class HealthRuler {
+ public:
+  HealthRuler(const Board& board, OwnCell<Decision>& cell, const Liveness& liveness,
+              const Capacity& capacity, const Scheduler& scheduler, const HealthPolicy& policy)
+      : board_(board),
+        cell_(cell),
+        liveness_(liveness),
+        capacity_(capacity),
+        scheduler_(scheduler),
+        policy_(policy),
+        correlator_(policy) {}
+
+  // The decision has been filled with the previous decider's ruling.
+  void on_takeover();
+  // `written_anyway`: this tick has changed the decision. `inquires`: a verdict may be near.
+  void tick(bool written_anyway, bool inquires, Turn& turn);
+
+ private:
+  bool lives(HostId host, Instant now) const;
+  HealthRuling rule(bool recovering, Instant now);
+  bool has_spare_room(const std::vector<HostId>& emptied, Instant now);
+  void tell(const HealthRuling& ruling, Turn& turn) const;
+
+  const Board& board_;
+  OwnCell<Decision>& cell_;
+  const Liveness& liveness_;
+  const Capacity& capacity_;
+  const Scheduler& scheduler_;
+  const HealthPolicy policy_;
+  CauseCorrelator correlator_;
+  std::optional<Instant> deferred_since_;
+  std::optional<Instant> room_checked_;
+};
+
+}  // namespace wardom::core
