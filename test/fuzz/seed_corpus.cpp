@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "health_record_samples.hpp"
 #include "libha/wire/ballot.hpp"
 #include "libha/wire/beat.hpp"
 #include "libha/wire/decision.hpp"
@@ -59,11 +60,16 @@ void seed_records() {
   seed("decision", "full", encode_decision(decision, 4096).value());
   decision.lying_bmcs = {{HostId{2}, 7}, {HostId{2000}, 8}};
   seed("decision", "lying_bmcs", encode_decision(decision, 4096).value());
+  decision.level = spoken_levels().newest;
+  decision.health = samples::health_ruling();
+  seed("decision", "health", encode_decision(decision, 4096).value());
   HostTable table;
   seed("table", "empty", encode_table(table, 4096).value());
   table.guests = {samples::guest(1), samples::guest(2)};
   const auto packed = encode_table(table, 4096).value();
   seed("table", "two", packed);
+  table.health = samples::health_record();
+  seed("table", "health", encode_table(table, 4096).value());
 }
 
 void seed_protocol() {
