@@ -42,7 +42,10 @@ void Domain::check_submitted(Host& host, Cell cell,
     fail(129, "ActsInTime: host " + std::to_string(host.id.value) +
                   " decides later than T_F/2 after its newest acknowledged heartbeat");
   if (cell.region == Region::decision)
-    if (const auto stored = wire::decode_decision(payload, level)) check_budgets(stored.value());
+    if (const auto stored = wire::decode_decision(payload, level)) {
+      check_budgets(stored.value());
+      ailments.check_decision(host, stored.value());
+    }
   if (cell.region == Region::table) host.tables_ordered.emplace_back(payload, level);
   if (cell.region != Region::ballot) return;
   const auto ballot = wire::decode_ballot(payload, level);

@@ -147,6 +147,7 @@ Options options_of(std::uint64_t seed) {
   options.idles = newest && Stream(seed, 139).chance(700);
   options.holds = newest && Stream(seed, 138).chance(250);
   options.hurry = !newest || Stream(seed, 145).chance(500);
+  options.ails = newest && Stream(seed, 150).chance(400);
   // A schedule has little more time than the default delay.
   Stream isolation(seed, 51);
   options.timing.isolation_delay = isolation.chance(800) ? ms(3000) : ms(9000);
@@ -201,13 +202,14 @@ void draw_domains(Options& options) {
   options.quorum = options.moves = options.fences = options.pacemaker = options.migrates =
       options.tends = options.shutdowns = options.upgrades = options.ride_out =
           options.grants_always = false;
-  options.holds = false;
+  options.holds = options.ails = false;
   options.fenced.clear();
 }
 
 Outcome run(const Options& options) {
   removed_barriers.reset();
   Domain d(options);
+  if (options.ails) d.options.health = acting_health();
   build_up(d);
   if (options.upgrades) plan_upgrades(d);
   if (options.next_file) plan_rollout(d);
@@ -222,6 +224,7 @@ Outcome run(const Options& options) {
   if (options.pacemaker) d.begin_managing();
   if (options.migrates) d.begin_moving();
   if (options.tends) d.begin_tending();
+  if (options.ails) d.ailments.begin_drawing();
   for (Barrier barrier : options.without) removed_barriers.set(static_cast<std::size_t>(barrier));
   Outcome outcome;
   for (std::size_t round = 0; !d.violation; ++round) {

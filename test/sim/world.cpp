@@ -281,7 +281,9 @@ void Domain::start_daemon(Host& host) {
   member.grants_always = options.grants_always;
   member.guests.failures.steady = ms(1000);  // guests that move all the time run nowhere for long
   if (options.crashes) member.guests.parallel_starts = static_cast<unsigned>(1 + options.seed % 3);
-  member.guests.migrates = options.tends;
+  member.guests.migrates = options.tends || options.health.mode == core::HealthMode::act;
+  member.guests.health = options.health;
+  if (options.advising.contains(host.index)) member.guests.health.mode = core::HealthMode::advise;
   member.guests.migration = options.migration;
   member.placing.waves.after_patience = ms(15000);
   member.seed = ids.next();
@@ -289,6 +291,7 @@ void Domain::start_daemon(Host& host) {
   runtime::LoopEvents events;
   events.note = [this, &host](const core::Note& note, WallTime) {
     ++notes;
+    ailments.check_note(host, note);
     if (note.event != core::Event::none)
       told.push_back({note.event, host.id, note.host, note.guest});
     if (note.source == "target" && note.step == core::Step::stays)

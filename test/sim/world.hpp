@@ -18,6 +18,7 @@
 #include "libha/disk/twin_writer.hpp"
 #include "libha/runtime/loop.hpp"
 #include "libha/wire/level.hpp"
+#include "test/sim/ailments.hpp"
 #include "test/sim/barriers.hpp"
 #include "test/sim/clockwork.hpp"
 #include "test/sim/no_lease.hpp"
@@ -538,6 +539,9 @@ struct Options {
   bool start_troubles{false};  // libvirtd hangs in starts, and images are locked
   bool crashes{false};         // guests crash by themselves
   bool tends{false};           // hosts are in maintenance at times, and guests start after others
+  core::HealthPolicy health{};
+  std::set<std::size_t> advising;  // hosts whose health.mode is `advise` all the same
+  bool ails{false};            // hosts report random findings
   bool idles{false};           // a host that holds nothing publishes no lease
   bool idles_into_stall{false};  // and its storage stalls as it begins to say so
   bool holds{false};           // the volume is held for planned work, and keepers are stopped
@@ -800,6 +804,7 @@ struct Domain {
   Store store;
   Rollbacks rollbacks{*this};
   PostCopies post_copies{*this};
+  Ailments ailments{*this};
   VolumeState use;             // as the superblocks of the present volume say
   std::uint64_t changes{0};
   std::uint64_t volumes{0};    // so many times it was moved
