@@ -201,9 +201,9 @@ TEST_CASE("decision_names_lying_bmcs_in_order") {
   auto bad = bytes;
   bad.push_back(0);
   CHECK_FALSE(decode_decision(bad));
-  // The first of them. Behind them stand the numbers of five other lists, and the guardian with one
-  // byte more.
-  const auto list = without.size() - 13;
+  // The first of them. Behind them stand the numbers of five other lists, the guardian with one
+  // byte more, and an empty ruling on health.
+  const auto list = without.size() - 13 - 6;
   bad = bytes;
   bad[list] = bad[list + 12];  // two of one host, or out of order
   bad[list + 1] = bad[list + 13];
