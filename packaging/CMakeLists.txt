@@ -37,3 +37,9 @@ install(FILES man/wardomd.8 man/wardom-keeper.8 man/wardomctl.8 man/fence_wardom
 install(FILES man/ocf_wardom_Guest.7 man/ocf_wardom_HostGuard.7 DESTINATION /usr/share/man/man7)
 install(FILES man/wardom.toml.5 DESTINATION /usr/share/man/man5)
 install(FILES completion/wardomctl DESTINATION /usr/share/bash-completion/completions)
+
+install_program(wardom-predict /usr/sbin wardom-predict)
+install(FILES systemd/wardom-retrain.service systemd/wardom-retrain.timer
+        DESTINATION /usr/lib/systemd/system)
+install(FILES man/wardom-predict.8 DESTINATION /usr/share/man/man8)
+install(FILES completion/wardom-predict DESTINATION /usr/share/bash-completion/completions)

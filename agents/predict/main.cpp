@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "agents/predict/command.hpp"
+#include "agents/predict/disk_commands.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/text/help.hpp"
 
@@ -13,7 +14,8 @@ int main(int argc, char** argv) {
   app.formatter(std::make_shared<wardom::HelpFormatter>());
   app.set_version_flag("--version", "wardom-predict " WARDOM_VERSION);
   app.require_subcommand(1);
-  std::vector<Command> commands;
+  std::vector<Command> commands{add_score_disks_command(app), add_train_command(app),
+                                add_evaluate_command(app)};
   // One line a command: commands.push_back(add_NAME_command(app));
   try {
     app.parse(argc, argv);

@@ -25,7 +25,9 @@ BuildRequires:  libzstd-devel
 BuildRequires:  pacemaker-libs-devel
 BuildRequires:  pugixml-devel
 BuildRequires:  tomlplusplus-devel
+BuildRequires:  xgboost-devel
 BuildRequires:  xxhash-devel
+BuildRequires:  xz-devel
 Requires:       corosync >= 3.1
 Requires:       libvirt-daemon-driver-qemu >= 7
 Suggests:       pacemaker >= 2.1
@@ -120,6 +122,7 @@ fi
 %{_sbindir}/fence_wardom
 %{_sbindir}/wardom-qemu-hook
 %{_sbindir}/wardom-split
+%{_sbindir}/wardom-predict
 %dir %{_prefix}/lib/ocf/resource.d/wardom
 %{_prefix}/lib/ocf/resource.d/wardom/*
 %dir %{_prefix}/libexec/wardom
@@ -130,10 +133,12 @@ fi
 %{_unitdir}/wardom-keeper.service
 %{_unitdir}/wardomd.service
 %{_unitdir}/wardom-qdevice-unit.*
+%{_unitdir}/wardom-retrain.*
 %{_mandir}/man5/wardom.toml.5*
 %{_mandir}/man7/ocf_wardom_*.7*
 %{_mandir}/man8/*.8*
 %{_datadir}/bash-completion/completions/wardomctl
+%{_datadir}/bash-completion/completions/wardom-predict
 %{_datadir}/wardom
 %doc %{_docdir}/wardom/*
 %dir %{_docdir}/wardom

@@ -16,6 +16,7 @@ pkg_check_modules(FUZZ_ZSTD REQUIRED IMPORTED_TARGET libzstd)
 foreach(target ballot beat cell config decision envelope guest_list guest_xml hook_reply keeper_protocol
                health_drives health_kernel
                corosync_conf inventory redfish ring_message slot superblock table time_window
+               health_model health_tables
                migration_record qemu_conf resource_migration volume_dump)
   add_executable(fuzz_${target} fuzz_${target}.cpp)
   target_link_libraries(fuzz_${target} PRIVATE wardom_wire)
@@ -37,6 +38,8 @@ target_link_libraries(fuzz_health_drives PRIVATE wardom_health_linux)
 target_link_libraries(fuzz_health_kernel PRIVATE wardom_health_linux)
 target_link_libraries(fuzz_hook_reply PRIVATE wardom_qemu_hook)
 target_link_libraries(fuzz_migration_record PRIVATE wardom_history)
+target_link_libraries(fuzz_health_model PRIVATE wardom_health_model)
+target_link_libraries(fuzz_health_tables PRIVATE wardom_disk_learning)
 target_link_libraries(fuzz_qemu_conf PRIVATE wardom_tls)
 target_link_libraries(fuzz_resource_migration PRIVATE wardom_resource_migration)
 target_link_libraries(fuzz_redfish PRIVATE wardom_redfish)
@@ -48,6 +51,7 @@ target_link_libraries(fuzz_volume_dump PRIVATE wardom_disk wardom_json)
 # Coverage is wanted of the code under test, not of the targets alone.
 if(WARDOM_FUZZ)
   foreach(library wardom_core wardom_wire wardom_config wardom_disk wardom_guestxml wardom_health_linux
+                  wardom_health_model wardom_disk_learning
                   wardom_corosync_conf wardom_history wardom_input wardom_redfish wardom_split
                   wardom_resource_migration wardom_tls)
     target_compile_options(${library} PRIVATE -fsanitize=fuzzer-no-link,address,undefined)

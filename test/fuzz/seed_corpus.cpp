@@ -162,6 +162,12 @@ void seed_texts(const char* example) {
   seed("corosync_conf", "ring",
        "quorum {\n provider: corosync_votequorum\n}\n# n1\nnodelist {\n node {\n  nodeid: 1\n"
        "  ring0_addr: 10.0.0.1\n }\n}\n");
+  seed("health_model", "trees",
+       "wardom-disk-model 1\ncredit a\nmade b\nfitted 30 7 9\ncalibration -5.8 0.9\nfeature hours\n"
+       "feature smart_5.level\ntree 1?<1 0<9e+03 2.5 -0.1 0.3\ntree 0.5\n");
+  seed("health_tables", "drives",
+       "serial_number,hours,hours_from,hours_to,fails,smart_5,smart_188\n"
+       "a,9,9,4000,0,0,\nb,1,1,1,0,NA,65537\n\"a\",4000,4000,4024,1,8,1e+05\n");
   seed("qemu_conf", "tls",
        "#user = \"root\"\nuser = '+7' # QEMU\nmigrate_tls_x509_cert_dir = \"/etc/pki/a\"\n"
        "default_tls_x509_verify = 0\n");

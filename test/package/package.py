@@ -47,6 +47,11 @@ INSTALLED = {
     "usr/share/man/man7/ocf_wardom_HostGuard.7.gz": 0o644,
     "usr/share/man/man5/wardom.toml.5.gz": 0o644,
     "usr/share/bash-completion/completions/wardomctl": 0o644,
+    "usr/sbin/wardom-predict": 0o755,
+    "usr/share/man/man8/wardom-predict.8.gz": 0o644,
+    "usr/share/bash-completion/completions/wardom-predict": 0o644,
+    "usr/lib/systemd/system/wardom-retrain.service": 0o644,
+    "usr/lib/systemd/system/wardom-retrain.timer": 0o644,
     "usr/share/doc/wardom/wardom.toml.example": 0o644,
     "usr/share/doc/wardom/copyright": 0o644,
     **{f"usr/share/doc/wardom/{name}.md": 0o644
@@ -147,7 +152,7 @@ class Package(unittest.TestCase):
     def test_units_are_sound(self) -> None:
         with scratch.Machine(systemd=False) as machine:
             machine.install(self.package)
-            paths = [f"/usr/lib/systemd/system/{name}" for name in UNITS]
+            paths = [f"/usr/lib/systemd/system/{name}" for name in (*UNITS, "wardom-retrain.service")]
             said = machine.run("systemd-analyze", "verify", "--recursive-errors=no", "--man=no",
                                *paths, code=None)
             # Of systemd 254; what older ones do without it stands in the unit.

@@ -39,10 +39,9 @@ std::optional<DiskReading> disk_reading_of(const Part& part) {
     return found == part.measures.end() ? std::nullopt : std::optional{found->value};
   };
   const auto hours = value_of(metric::kPowerOnHours);
-  const bool spins =
-      value_of(metric::kSmart10) && !value_of(metric::kLifeUsed) && !value_of(metric::kSpare);
-  if (part.component != Component::disk || !hours || !spins || !value_of(metric::kSmart5) ||
-      !value_of(metric::kSmart197))
+  // Sources report these attributes of hard disks alone, and wear of SSDs alone.
+  if (part.component != Component::disk || !hours || !value_of(metric::kSmart5) ||
+      !value_of(metric::kSmart197) || value_of(metric::kLifeUsed) || value_of(metric::kSpare))
     return std::nullopt;
   DiskReading reading{*hours};
   for (std::size_t i = 0; i < kDiskAttributes.size(); ++i)
