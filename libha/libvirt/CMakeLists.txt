@@ -1,4 +1,5 @@
 pkg_check_modules(LIBVIRT REQUIRED IMPORTED_TARGET libvirt)
+pkg_check_modules(LIBVIRT_QEMU REQUIRED IMPORTED_TARGET libvirt-qemu)
 find_package(pugixml REQUIRED)
 # The same build of it as guestxml links.
 set(pugixml pugixml::pugixml)
@@ -8,7 +9,7 @@ endif()
 wardom_layer(libvirt SOURCES call_pool.cpp definition_watch.cpp guest_answers.cpp guest_calls.cpp
                      host_offers.cpp hypervisor.cpp job_lane.cpp migration_calls.cpp migrations.cpp session.cpp
                      states.cpp
-                     definition_reader.cpp departure_watch.cpp dump_watch.cpp guest_state_files.cpp overlay_check.cpp
+                     definition_reader.cpp departure_watch.cpp disk_copy_cutter.cpp dump_watch.cpp guest_state_files.cpp overlay_check.cpp
                      running_disks.cpp silence_watch.cpp storage_pools.cpp xml_facts.cpp
                      migration_job.cpp migration_overrides.cpp migration_plan.cpp post_copy.cpp pre_copy.cpp versions.cpp
-             DEPENDS port guestxml proc LIBRARIES PkgConfig::LIBVIRT ${pugixml} Threads::Threads)
+             DEPENDS port guestxml proc LIBRARIES PkgConfig::LIBVIRT PkgConfig::LIBVIRT_QEMU ${pugixml} Threads::Threads)

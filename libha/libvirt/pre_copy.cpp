@@ -4,9 +4,11 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "libha/core/migration/steering.hpp"
 #include "libha/libvirt/departure_watch.hpp"
+#include "libha/libvirt/disk_copy_cutter.hpp"
 
 namespace wardom::libvirt {
 namespace {
@@ -16,9 +18,20 @@ bool set_max_downtime(virDomainPtr guest, Duration downtime) {
   return virDomainMigrateSetMaxDowntime(guest, ms, 0) == 0;
 }
 
+std::vector<std::string> copied_disks_of(const core::MigrationSpec& spec) {
+  std::vector<std::string> disks;
+  disks.reserve(spec.copy_images.size());
+  for (const auto& image : spec.copy_images) disks.push_back(image.target);
+  return disks;
+}
+
 class PreCopyPilot {
  public:
-  explicit PreCopyPilot(const core::SteeringLimits& limits) : steering_(limits) {}
+  // The job's watching thread keeps the job alive.
+  explicit PreCopyPilot(const MigrationJob& job)
+      : job_(job),
+        steering_(core::steering_limits(job.spec(), job.policy())),
+        cutter_(copied_disks_of(job.spec())) {}
 
   // Also after libvirt has refused it once.
   bool apply_downtime(virDomainPtr guest) {
@@ -28,6 +41,7 @@ class PreCopyPilot {
   }
 
   void on_reading(virDomainPtr guest, core::MigrationProgress& reading, std::uint64_t rate_mib) {
+    if (job_.aborted() || !given_up_.empty()) cutter_.on_abort_pending(guest);
     const auto order = steering_.steer(reading, rate_mib);
     apply_downtime(guest);
     if (order.kind != core::SteeringOrder::Kind::give_up) return;
@@ -38,7 +52,9 @@ class PreCopyPilot {
   const std::string& given_up() const { return given_up_; }
 
  private:
+  const MigrationJob& job_;
   core::Steering steering_;
+  DiskCopyCutter cutter_;
   Duration applied_{0};
   std::string given_up_;
 };
@@ -63,8 +79,7 @@ bool is_lasting_refusal(int code) {
 
 std::optional<PreCopyFailure> run_pre_copy(virDomainPtr guest, MigrationJob& job,
                                            const MigrationPlan& plan) {
-  const auto pilot =
-      std::make_shared<PreCopyPilot>(core::steering_limits(job.spec(), job.policy()));
+  const auto pilot = std::make_shared<PreCopyPilot>(job);
   unsigned long long downtime_before = 0;
   virDomainMigrateGetMaxDowntime(guest, &downtime_before, 0);
   if (!pilot->apply_downtime(guest))

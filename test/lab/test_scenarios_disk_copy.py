@@ -201,10 +201,11 @@ class DiskCopyCut(DiskCopyCase):
         self.cut("n2")
         self.await_state("n2", "dead", "n1")
         self.cluster.run("n1", "wardomctl", "migration", "cancel", "g1")
+        eventually("libvirt's job ends while its target is still dead",
+                   lambda: "None" in self.cluster.must("n1", "virsh", "domjobinfo", "g1"))
         self.cluster.heal()
         self.await_running("n1")
-        # QEMU learns of the death by its next retransmission, which TCP delays by up to 120 s.
-        eventually("the incomplete copy is gone", lambda: not self.has_images("n2"), 150)
+        eventually("the incomplete copy is gone", lambda: not self.has_images("n2"))
         self.await_running("n1")
 
         definition = self.cluster.must("n1", "virsh", "dumpxml", "--inactive", "g1")
