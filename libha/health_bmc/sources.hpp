@@ -14,9 +14,9 @@ namespace wardom::health_bmc {
 
 struct SourceOptions {
   std::optional<BmcConfig> bmc{};  // of this host in wardom.toml
-  // For the cache of the BMC's sensor records and the position in its event log. It is created.
+  // For the position in the BMC's event log, and a refused login. It is created.
   std::filesystem::path state_dir{};
-  std::filesystem::path root{"/"};  // where dev/ipmi0 is looked for
+  std::filesystem::path root{"/"};  // of dev/ipmi0 and sys/class/dmi
   // Ends a read early. Wait a few seconds for the read to return before the process exits: it
   // closes its session, and a BMC has only a few.
   std::stop_token stop{};
@@ -25,7 +25,7 @@ struct SourceOptions {
 // "redfish" if wardom.toml says so; otherwise "ipmi": in-band if the host has an IPMI device, else
 // over the LAN. With neither, its samples are `absent`. It asks the BMC nothing before the first
 // read, and holds no session between reads. A read wants a timeout of about 20 s, and a thread that
-// blocks SIGPIPE. At most one per process. Call it before other threads use FreeIPMI or libcurl.
+// blocks SIGPIPE. Call it before other threads use FreeIPMI or libcurl.
 std::unique_ptr<port::HealthSource> make_bmc_source(SourceOptions options);
 
 // Reads captured Redfish resources, each in a file `index.json` of the directory that its URI

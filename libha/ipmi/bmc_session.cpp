@@ -217,6 +217,17 @@ std::unique_ptr<BmcSession> BmcSession::open(const BmcAccess& access, SessionTim
   return nullptr;
 }
 
+std::unique_ptr<BmcSession> BmcSession::open_in_band(const std::string& device) {
+  auto context = std::make_unique<Context>();
+  if (context->ipmi == nullptr ||
+      ipmi_ctx_open_inband(context->ipmi, IPMI_DEVICE_OPENIPMI, 1, 0, 0, device.c_str(),
+                           IPMI_WORKAROUND_FLAGS_DEFAULT, IPMI_FLAGS_DEFAULT) < 0)
+    return nullptr;
+  return std::unique_ptr<BmcSession>(new BmcSession(std::move(context)));
+}
+
+ipmi_ctx* BmcSession::handle() const { return context_->ipmi; }
+
 port::PowerState BmcSession::read(BmcFailure* failure) {
   const Response status(tmpl_cmd_get_chassis_status_rs);
   if (status.get() == nullptr ||

@@ -16,6 +16,8 @@
 #include "libha/ipmi/bmc_access.hpp"
 #include "libha/port/power.hpp"
 
+struct ipmi_ctx;  // FreeIPMI's
+
 namespace wardom {
 
 struct BmcFailure {
@@ -54,6 +56,8 @@ class BmcSession {
   // Fails with nullptr and *failure.
   static std::unique_ptr<BmcSession> open(const BmcAccess& access, SessionTimes times,
                                           CipherChoice* choice, BmcFailure* failure);
+  // The host's own BMC through the kernel's driver, without a login. nullptr: it does not open.
+  static std::unique_ptr<BmcSession> open_in_band(const std::string& device);
   // Tells the BMC that the session ends; waits for its answer for one retransmission time at most.
   ~BmcSession();
   BmcSession(const BmcSession&) = delete;
@@ -69,6 +73,9 @@ class BmcSession {
   bool power_down(BmcFailure* failure);
   // The same, power up.
   bool power_up(BmcFailure* failure);
+
+  // For FreeIPMI's other commands; it lives as long as the session.
+  ipmi_ctx* handle() const;
 
  private:
   struct Context;

@@ -6,23 +6,28 @@
 
 namespace wardom {
 
+Result<BmcAccess> configured_bmc(const BmcConfig& bmc) {
+  auto password = load_password(bmc.password_file);
+  if (!password) return password.error();
+  const auto port = std::to_string(bmc.port);
+  BmcAccess access;
+  access.address = bmc.address.find(':') == std::string::npos ? bmc.address + ":" + port
+                                                              : "[" + bmc.address + "]:" + port;
+  access.user = bmc.user;
+  access.password = std::move(password).value();
+  if (const auto suite = bmc.cipher_suite)
+    access.cipher_suites = {static_cast<std::uint8_t>(*suite)};
+  access.privilege = bmc.privilege;
+  access.workarounds = bmc.workarounds;
+  return access;
+}
+
 Result<BmcAccess> configured_bmc(const HostConfig& host) {
   const std::string who = "BMC of " + host.name + ": ";
   if (!host.bmc) return failure(who + "wardom.toml names none");
-  auto password = load_password(host.bmc->password_file);
-  if (!password) return failure(who + password.error().message);
-  const auto port = std::to_string(host.bmc->port);
-  BmcAccess access;
-  access.host = host.id;
-  access.address = host.bmc->address.find(':') == std::string::npos
-                       ? host.bmc->address + ":" + port
-                       : "[" + host.bmc->address + "]:" + port;
-  access.user = host.bmc->user;
-  access.password = std::move(password).value();
-  if (const auto suite = host.bmc->cipher_suite)
-    access.cipher_suites = {static_cast<std::uint8_t>(*suite)};
-  access.privilege = host.bmc->privilege;
-  access.workarounds = host.bmc->workarounds;
+  auto access = configured_bmc(*host.bmc);
+  if (!access) return failure(who + access.error().message);
+  access.value().host = host.id;
   return access;
 }
 

@@ -9,6 +9,8 @@ namespace wardom {
 
 // Reads the password's file. Error: it cannot be read, or the host has no BMC; names the host.
 Result<BmcAccess> configured_bmc(const HostConfig& host);
+// The same without a host.
+Result<BmcAccess> configured_bmc(const BmcConfig& bmc);
 
 // The times that wardom.toml's session_timeout leads to; without BMCs.
 struct IpmiOptions;

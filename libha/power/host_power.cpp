@@ -5,6 +5,7 @@
 
 #include "libha/ipmi/configured.hpp"
 #include "libha/ipmi/ipmi_power.hpp"
+#include "libha/power/redfish_access.hpp"
 #include "libha/redfish/redfish_power.hpp"
 
 namespace wardom {
@@ -18,15 +19,10 @@ Result<void> add_ipmi(IpmiOptions& options, const HostConfig& host) {
 }
 
 Result<void> add_redfish(redfish::Options& options, const HostConfig& host) {
-  const auto& bmc = *host.bmc;
-  auto password = load_bmc_password(bmc);
-  if (!password) return failure("BMC of " + host.name + ": " + password.error().message);
-  options.bmcs.push_back({.host = host.id,
-                          .origin = {bmc.address, bmc.port},
-                          .trust = {bmc.ca_file, bmc.fingerprint},
-                          .user = bmc.user,
-                          .password = std::move(password).value(),
-                          .system = bmc.system});
+  auto access = redfish_access(*host.bmc);
+  if (!access) return failure("BMC of " + host.name + ": " + access.error().message);
+  access.value().host = host.id;
+  options.bmcs.push_back(std::move(access).value());
   return success();
 }
 

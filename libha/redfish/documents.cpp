@@ -24,33 +24,6 @@ std::string excerpt(std::string_view text) {
   return '"' + shown + '"';
 }
 
-Result<json::value> parse_document(std::string_view body, const std::string& what) {
-  json::error_code error;
-  json::parse_options options;
-  options.allow_invalid_utf8 = true;  // asset tags and the like come from raw EEPROMs
-  auto document = json::parse(body, error, {}, options);
-  if (!error && document.is_object()) return document;
-  const auto first = body.find_first_not_of(" \t\r\n");
-  const bool html = first != std::string_view::npos && body[first] == '<';
-  return failure(what + (html ? " is HTML, not JSON" : " is not a complete JSON document") +
-                 kCheckService);
-}
-
-// Null where anything on the way is missing.
-const json::value& value_at(const json::value& from, std::initializer_list<const char*> keys) {
-  static const json::value kNull;
-  const json::value* value = &from;
-  for (const char* key : keys) {
-    value = value->is_object() ? value->get_object().if_contains(key) : nullptr;
-    if (value == nullptr) return kNull;
-  }
-  return *value;
-}
-
-std::string_view string_of(const json::value& value) {
-  return value.is_string() ? std::string_view(value.get_string()) : std::string_view();
-}
-
 Result<std::string> link_to(const Origin& origin, const json::value& link,
                             const std::string& what) {
   const auto text = string_of(link);
@@ -102,6 +75,32 @@ void read_power(std::string_view body, const json::value& document, System& syst
 }
 
 }  // namespace
+
+Result<json::value> parse_document(std::string_view body, const std::string& what) {
+  json::error_code error;
+  json::parse_options options;
+  options.allow_invalid_utf8 = true;  // asset tags and the like come from raw EEPROMs
+  auto document = json::parse(body, error, {}, options);
+  if (!error && document.is_object()) return document;
+  const auto first = body.find_first_not_of(" \t\r\n");
+  const bool html = first != std::string_view::npos && body[first] == '<';
+  return failure(what + (html ? " is HTML, not JSON" : " is not a complete JSON document") +
+                 kCheckService);
+}
+
+const json::value& value_at(const json::value& from, std::initializer_list<const char*> keys) {
+  static const json::value kNull;
+  const json::value* value = &from;
+  for (const char* key : keys) {
+    value = value->is_object() ? value->get_object().if_contains(key) : nullptr;
+    if (value == nullptr) return kNull;
+  }
+  return *value;
+}
+
+std::string_view string_of(const json::value& value) {
+  return value.is_string() ? std::string_view(value.get_string()) : std::string_view();
+}
 
 std::optional<std::string> local_path(const Origin& origin, std::string_view link) {
   if (link.size() > kMaxLinkBytes ||

@@ -3,6 +3,8 @@
 // An error says what is wrong and what to do. Text of the BMC in it is short and printable.
 #pragma once
 
+#include <boost/json/fwd.hpp>
+#include <initializer_list>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -16,6 +18,14 @@ namespace wardom::redfish {
 
 // A link as a path that begins with one slash. nullopt: it leads to another origin, or is no link.
 std::optional<std::string> local_path(const Origin& origin, std::string_view link);
+
+// Error: `body` is no JSON object; the message begins with `what`.
+Result<boost::json::value> parse_document(std::string_view body, const std::string& what);
+// Null where anything on the way is missing.
+const boost::json::value& value_at(const boost::json::value& from,
+                                   std::initializer_list<const char*> keys);
+// Empty unless it is a string.
+std::string_view string_of(const boost::json::value& value);
 
 struct ServiceRoot {
   std::string sessions;

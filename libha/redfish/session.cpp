@@ -83,7 +83,7 @@ Result<System> Session::read() {
   if (!opened || !is_denial(status_)) return system;
   log_out();
   forget();
-  return hold(system.error().message, kHoldMaxRefused);
+  return hold(system.error().message, Refusal::credentials);
 }
 
 Result<System> Session::read_in_session() {
@@ -101,6 +101,7 @@ Result<System> Session::read_in_session() {
   last_ = system.value();
   last_good_ = Clock::now();
   hold_for_ = {};
+  refusal_ = Refusal::none;
   return system;
 }
 
@@ -121,7 +122,7 @@ Result<void> Session::log_in() {
                                   .connect_by = now + kDiscoveryTimeout,
                                   .finish_by = now + kLoginTimeout,
                                   .outlasts_shutdown = true});
-  if (!sent) return hold(sent.error().message, kHoldMaxBusy);
+  if (!sent) return hold(sent.error().message, Refusal::busy);
   const auto& response = sent.value();
   if (!is_success(response.status)) {
     const bool full = parse_error_name(response.body) == "SessionLimitExceeded";
@@ -130,14 +131,14 @@ Result<void> Session::log_in() {
                       status_text(response) +
                       "); correct `user` or the password file and restart wardomd, or unlock the "
                       "account on the BMC",
-                  kHoldMaxRefused);
+                  Refusal::credentials);
     return hold("it opens no session (" + status_text(response) +
                     "); close unused sessions on the BMC, or restart it",
-                kHoldMaxBusy);
+                Refusal::busy);
   }
   if (!is_token(response.token))
     return hold("its answer to the login has no session token; update the BMC's firmware",
-                kHoldMaxRefused);
+                Refusal::credentials);
   token_ = response.token;
   auto path = local_path(access_.origin, response.location);
   if (!path) path = parse_own_path(access_.origin, response.body);
@@ -181,6 +182,11 @@ Result<std::string> Session::get(const std::string& path, Clock::duration timeou
   if (sent.value().cached)
     return failure("the answer comes from a cache; give the BMC's own address, not a proxy's");
   return std::move(sent.value().body);
+}
+
+Result<HttpsResponse> Session::fetch(const std::string& path, Clock::time_point deadline) {
+  return client_.send(
+      {.path = path, .token = token_, .connect_by = deadline, .finish_by = deadline});
 }
 
 Result<void> Session::switch_power(bool on, const Bits128& guid, Clock::time_point deadline) {
@@ -239,7 +245,9 @@ void Session::forget() {
   last_.reset();
 }
 
-Error Session::hold(std::string why, Clock::duration longest) {
+Error Session::hold(std::string why, Refusal refusal) {
+  refusal_ = refusal;
+  const auto longest = refusal == Refusal::credentials ? kHoldMaxRefused : kHoldMaxBusy;
   hold_for_ = std::clamp<Clock::duration>(2 * hold_for_, kHoldMin, longest);
   held_until_ = Clock::now() + hold_for_;
   held_because_ = std::move(why);

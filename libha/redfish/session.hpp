@@ -5,6 +5,7 @@
 // and a login that is given up leaves a session behind that nobody can close.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
@@ -24,6 +25,9 @@ class Session {
     std::function<void(bool)> logging_in;
   };
 
+  // Why a login has failed although the service answers.
+  enum class Refusal : std::uint8_t { none, busy, credentials };
+
   // timeout: that of one request of the port.
   Session(Access access, std::chrono::milliseconds timeout, const Shutdown& shutdown,
           Events events);
@@ -39,6 +43,12 @@ class Session {
   void log_out();
   bool is_open() const { return !token_.empty(); }
 
+  // Any resource, in the session that read() has opened. Error: there is no response.
+  Result<HttpsResponse> fetch(const std::string& path, Clock::time_point deadline);
+  // After a read() with success.
+  const std::string& system_path() const { return system_path_; }
+  Refusal refusal() const { return refusal_; }
+
  private:
   Result<System> read_in_session();
   Result<void> log_in();
@@ -46,7 +56,7 @@ class Session {
   Result<std::string> get(const std::string& path, Clock::duration timeout);
   Result<HttpsResponse> send_reset(bool on, const Bits128& guid, Clock::time_point deadline);
   void forget();
-  Error hold(std::string why, Clock::duration longest);
+  Error hold(std::string why, Refusal refusal);
 
   Access access_;
   const std::chrono::milliseconds timeout_;
@@ -64,6 +74,7 @@ class Session {
   Clock::duration hold_for_{};
   Clock::time_point held_until_;  // no login before that
   std::string held_because_;
+  Refusal refusal_{Refusal::none};  // since the last good reading
 };
 
 }  // namespace wardom::redfish

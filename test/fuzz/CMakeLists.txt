@@ -17,7 +17,7 @@ foreach(target ballot beat cell config decision envelope guest_list guest_xml ho
                health_drives health_kernel
                corosync_conf inventory redfish ring_message slot superblock table time_window
                health_model health_tables
-               migration_record qemu_conf resource_migration volume_dump)
+               migration_record qemu_conf redfish_health resource_migration volume_dump)
   add_executable(fuzz_${target} fuzz_${target}.cpp)
   target_link_libraries(fuzz_${target} PRIVATE wardom_wire)
   add_dependencies(fuzz_${target} fuzz_corpus)
@@ -43,6 +43,7 @@ target_link_libraries(fuzz_health_tables PRIVATE wardom_disk_learning)
 target_link_libraries(fuzz_qemu_conf PRIVATE wardom_tls)
 target_link_libraries(fuzz_resource_migration PRIVATE wardom_resource_migration)
 target_link_libraries(fuzz_redfish PRIVATE wardom_redfish)
+target_link_libraries(fuzz_redfish_health PRIVATE wardom_health_bmc)
 target_sources(fuzz_volume_dump PRIVATE ${CMAKE_SOURCE_DIR}/agents/wardomctl/volume_json.cpp)
 target_include_directories(fuzz_volume_dump PRIVATE ${CMAKE_BINARY_DIR}/layers/wardomctl
                                                     ${CMAKE_SOURCE_DIR}/test/unit)
@@ -53,7 +54,7 @@ if(WARDOM_FUZZ)
   foreach(library wardom_core wardom_wire wardom_config wardom_disk wardom_guestxml wardom_health_linux
                   wardom_health_model wardom_disk_learning
                   wardom_corosync_conf wardom_history wardom_input wardom_redfish wardom_split
-                  wardom_resource_migration wardom_tls)
+                  wardom_health_bmc wardom_resource_migration wardom_tls)
     target_compile_options(${library} PRIVATE -fsanitize=fuzzer-no-link,address,undefined)
     target_link_options(${library} PUBLIC -fsanitize=address,undefined)
   endforeach()

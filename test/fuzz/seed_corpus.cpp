@@ -224,6 +224,19 @@ void seed_texts(const char* example) {
        R"("PowerState":"Off","Status":{"State":"Disabled"},)"
        R"("UUID":"5e2f0a8c-7c1d-4a35-9d0e-0f4b8f7a1c22","Actions":{"#ComputerSystem.Reset":)"
        R"({"target":"/r","ResetType@Redfish.AllowableValues":["On","ForceOff"]}}})");
+  seed("redfish_health", "system",
+       R"({"@odata.type":"#ComputerSystem.X","Name":"PSU 1","Status":{"Health":"Critical"},)"
+       R"("Links":{"Chassis":[{"@odata.id":"/c"}],"Drives":[{"@odata.id":"/d#/0"}]},)"
+       R"("Thermal":{"@odata.id":"/t"},"Power":{"@odata.id":"/p"},"Storage":{"@odata.id":"/s"},)"
+       R"("Volumes":{"@odata.id":"/v"},"Memory":{"@odata.id":"/m"},"Sensors":{"@odata.id":"/e"},)"
+       R"("Members":[{"@odata.id":"/1"}],"Members@odata.nextLink":"/n?$skip=1","Reading":"4",)"
+       R"("Drives":[{"@odata.id":"/d"}],"FailurePredicted":true,"ReadingUnits":"Cel",)"
+       R"("Temperatures":[{"Name":"Inlet","ReadingCelsius":21,"UpperThresholdCritical":42}],)"
+       R"("Fans":[{"Reading":1e3},{"Reading":0}],"PowerSupplies":[{"LineInputVoltage":0}]})");
+  seed("redfish_health", "log",
+       R"({"@odata.type":"#LogEntryCollection.X","Members@odata.count":999,)"
+       R"("Members@odata.nextLink":"/n?$skip=2&x","Members":[{"@odata.id":"/1"},{"Id":"22",)"
+       R"("Created":"2020-01-01T00:00:00Z","Severity":"Critical","Message":"Uncorrectable ECC"}]})");
   seed("redfish", "error",
        R"({"error":{"code":"Base.1.0.A","@Message.ExtendedInfo":[{"MessageId":"Base.1.0.B"}]}})");
   seed("volume_dump", "slot", encode_slot(samples::slot()));

@@ -1,0 +1,36 @@
+// The source "redfish".
+#pragma once
+
+#include <memory>
+#include <stop_token>
+#include <string>
+
+#include "libha/health_bmc/own_bmc.hpp"
+#include "libha/health_bmc/redfish_log.hpp"
+#include "libha/health_bmc/redfish_resources.hpp"
+#include "libha/health_bmc/sources.hpp"
+#include "libha/redfish/session.hpp"
+
+namespace wardom::health_bmc {
+
+class RedfishSource final : public port::HealthSource {
+ public:
+  RedfishSource(const BmcConfig& config, const SourceOptions& options);
+  std::string name() const override { return "redfish"; }
+  core::Sample read(Duration timeout) override;
+
+ private:
+  Result<void> log_in(Duration timeout);
+  Result<void> walk(Clock::time_point began, Duration timeout, core::Sample& sample);
+
+  OwnBmc bmc_;
+  const std::stop_token stop_;
+  redfish::Shutdown shutdown_;
+  // Between reads only if it could not be closed: then it is used again, and no second is opened.
+  std::unique_ptr<redfish::Session> session_;
+  Resources resources_;
+  RedfishLogs logs_;
+  std::string summary_;
+};
+
+}  // namespace wardom::health_bmc
