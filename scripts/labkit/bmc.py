@@ -4,9 +4,10 @@ its host."""
 from __future__ import annotations
 
 import json
+import time
 import uuid
 
-from . import errors, flight, procs, run
+from . import errors, flight, hardware_ipmi, procs, run
 from .layout import (BMC_CIPHER_SUITE, BMC_PASSWORD, BMC_PORT, BMC_USER, REDFISH_PORT, Host, Lab)
 
 START_LIMIT_S = 10.0
@@ -32,8 +33,9 @@ set_working_mc 0x20
 
 EMULATION = """\
 mc_setbmc 0x20
-mc_add 0x20 0 no-device-sdrs 0x23 9 8 0x9f 0x1291 0xf02 persist_sdr
+mc_add 0x20 0 no-device-sdrs 0x23 9 8 0x9f 0x1291 0xf02
 sel_enable 0x20 1000 0x0a
+{sensors}\
 mc_enable 0x20
 """
 
@@ -49,11 +51,21 @@ def make_certificate(lab: Lab) -> None:
                                      [host.bmc for host in lab.machines])
 
 
+def redfish_layout(host: Host) -> str:
+    return ("dell", "hpe", "supermicro")[host.id % 3]
+
+
+def redfish_system(host: Host) -> str:
+    from . import redfish_service
+    layout = redfish_service.LAYOUTS[redfish_layout(host)]
+    return f"{layout.systems}/{layout.system}"
+
+
 def configure_redfish(lab: Lab, host: Host, anonymous: bool) -> None:
     lab.bmc_dir(host).mkdir(parents=True, exist_ok=True)
     (lab.bmc_dir(host) / "redfish.json").write_text(json.dumps({
         "address": host.bmc, "port": REDFISH_PORT, "user": BMC_USER, "password": BMC_PASSWORD,
-        "layout": ("dell", "hpe", "supermicro")[host.id % 3],
+        "layout": redfish_layout(host), "hardware": str(lab.sensors_dir(host) / "redfish.json"),
         "max_sessions": lab.bmc_sessions or 16,
         "uuid": str(uuid.UUID(int=0) if anonymous else machine_uuid(lab, host)),
         "certificate": str(lab.bmc_certificate),
@@ -75,7 +87,8 @@ def configure(lab: Lab, host: Host, anonymous: bool = False) -> None:
         guid=guid.hex(), lab_dir=lab.dir,
         chassis=lab.code / "labkit" / "chassis.sh", lab=lab.name, user=BMC_USER,
         password=BMC_PASSWORD))
-    (directory / "sim.emu").write_text(EMULATION)
+    (directory / "sim.emu").write_text(
+        EMULATION.format(sensors=hardware_ipmi.emulation(lab.sensors_dir(host))))
 
 
 def start(lab: Lab, host: Host) -> None:
@@ -104,6 +117,19 @@ def stop(lab: Lab, host: Host) -> None:
     (lab.bmc_dir(host) / "pid").unlink(missing_ok=True)
 
 
+def reset(lab: Lab, hosts: list[Host], silent_s: float) -> None:
+    """The BMCs are silent for a while, and lose their sessions and, with IPMI, their event log."""
+    for host in hosts:
+        stop(lab, host)
+        for log in lab.bmc_dir(host).glob("state/ipmi_sim/*/sel.*"):
+            log.unlink()
+    time.sleep(silent_s)
+    for host in hosts:
+        configure(lab, host, anonymous=stored_mode(lab, host) == "anonymous")
+        start(lab, host)
+        wait_ready(lab, host)
+
+
 def set_mode(lab: Lab, host: Host, mode: str) -> None:
     """`up`: answers the truth; `down`: the BMC is dead; `lie`: it says off and does nothing;
     `anonymous`: as `up`, but its system GUID is zero."""
@@ -126,6 +152,10 @@ def mode_of(lab: Lab, host: Host) -> str | None:
         return None
     if not is_running(lab, host):
         return "down"
+    return stored_mode(lab, host)
+
+
+def stored_mode(lab: Lab, host: Host) -> str:
     path = lab.host_dir(host) / "bmc-mode"
     return path.read_text().strip() if path.exists() else "up"
 

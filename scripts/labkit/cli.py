@@ -13,8 +13,8 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from . import (bmc, errors, fabric, flight, host as hosts, layout, memory_guest, recorder, run,
-               services, state, storage, traffic, views, watchdog)
+from . import (bmc, errors, fabric, flight, hardware, host as hosts, layout, memory_guest, recorder,
+               run, services, state, storage, traffic, views, watchdog)
 from .layout import Lab
 
 SERVICES = ("corosync", "libvirtd", "keeper", "wardomd", "pacemaker", "volume")
@@ -105,6 +105,9 @@ def parser() -> Parser:
     add("resume", "let a hung host go on", "host")
     add("bmc", "the BMC answers, is dead, says `off` of a running host, or has no GUID",
         "host").add_argument("action", choices=("up", "down", "lie", "anonymous"))
+    ill = add("ail", "make a host's hardware ill, or only look so; HOST may be `all`", "host")
+    ill.add_argument("ailment", choices=(*hardware.FAULTS, *hardware.HARMLESS))
+    ill.add_argument("action", nargs="?", choices=("clear",), help="end the ailment")
     outlets = add("pdu", "a host's outlets: switched by hand, or they answer, say `off` of a "
                   "running host, never answer, or take orders and stay on", "host")
     outlets.add_argument("action", choices=("on", "off", "status", "up", "lie", "hang", "stuck"))
@@ -133,7 +136,7 @@ def parser() -> Parser:
     add("down", "end the lab; leaves nothing; also after a crash")
     for name in ("_init", "_boot"):
         commands.add_parser(name).add_argument("host")
-    for name in ("_record", "_supervise", "_watchdogs", "_pdu"):
+    for name in ("_record", "_supervise", "_watchdogs", "_pdu", "_hardware"):
         commands.add_parser(name)
     return top
 
@@ -262,6 +265,14 @@ def do_resume(lab: Lab, arguments: argparse.Namespace) -> int:
 def do_bmc(lab: Lab, arguments: argparse.Namespace) -> int:
     bmc.set_mode(lab, lab.host(arguments.host), arguments.action)
     return say(arguments, {"host": arguments.host, "bmc": arguments.action}, "")
+
+
+def do_ail(lab: Lab, arguments: argparse.Namespace) -> int:
+    from . import ail
+    chosen = lab.hosts if arguments.host == "all" else [lab.host(arguments.host)]
+    ail.ail(lab, chosen, arguments.ailment, clear=bool(arguments.action))
+    return say(arguments, {"hosts": [host.name for host in chosen], "ailment": arguments.ailment,
+                           "cleared": bool(arguments.action)}, "")
 
 
 def do_pdu(lab: Lab, arguments: argparse.Namespace) -> int:
@@ -399,7 +410,8 @@ READING: dict[str, Command] = {
 CHANGING_ONE_HOST: dict[str, Command] = {
     "cut": do_cut, "pull": do_cut, "power": do_power, "hang": do_hang, "resume": do_resume,
     "bmc": do_bmc, "pdu": do_pdu, "service": do_service, "storage": do_storage, "dirty": do_dirty}
-CHANGING_FABRIC: dict[str, Command] = {"link": do_link, "split": do_split, "heal": do_heal}
+CHANGING_FABRIC: dict[str, Command] = {"link": do_link, "split": do_split, "heal": do_heal,
+                                       "ail": do_ail}
 
 
 def internal(lab: Lab, arguments: argparse.Namespace) -> int:
@@ -416,6 +428,9 @@ def internal(lab: Lab, arguments: argparse.Namespace) -> int:
     elif arguments.command == "_pdu":
         from . import pdu
         pdu.serve(lab)
+    elif arguments.command == "_hardware":
+        from . import ail
+        ail.drive(lab)
     return errors.DONE
 
 

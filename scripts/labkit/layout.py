@@ -110,6 +110,8 @@ class Lab:
     dirty_mib_s: float = 0.0   # at which they begin to rewrite it
     link_rates: dict[str, float] = dataclasses.field(default_factory=dict)  # MiB/s, at first
     migration_keys: list[str] = dataclasses.field(default_factory=list)  # lines of [migration]
+    health: str = ""  # health.mode; empty: there is no [health], and wardom-health does not run
+    health_keys: list[str] = dataclasses.field(default_factory=list)  # lines of [health]
     bmc_protocol: str = "ipmi"  # or "redfish", or "mixed": Redfish for hosts with odd numbers
     pdu: str = ""  # "confirmed" or "unconfirmed": every host has an outlet on each of two PDUs
     bmc_sessions: int = 0  # that each BMC takes; 0: plenty
@@ -164,6 +166,10 @@ class Lab:
     def health_root(self, host: Host) -> Path:
         """The kernel's files about the host's hardware: sys/, proc/ and dev/."""
         return self.host_dir(host) / HOST_HEALTH_ROOT.name
+
+    def sensors_dir(self, host: Host) -> Path:
+        """What the host's BMC reads its sensors from."""
+        return self.host_dir(host) / "sensors"
 
     def smartctl(self, host: Host) -> Path:
         """A program that answers as smartctl would about the host's drives."""

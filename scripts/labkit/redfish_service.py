@@ -4,6 +4,7 @@
 
 It has what power control needs: the service root, sessions, Basic authentication, the systems and
 their reset action. `LAYOUTS` has the differences between vendors that a client meets on that way.
+The sensors, components and log come from hardware_redfish.py.
 """
 
 from __future__ import annotations
@@ -103,6 +104,8 @@ class Service:
         self.session_timeout_s = 30.0  # the least that the standard allows
         self.sessions: dict[str, tuple[str, float]] = {}  # token -> path, last use
         self.lock = threading.Lock()
+        # More resources by path; for the root and a system, more properties.
+        self.hardware: Callable[[], dict[str, dict[str, Any]]] = dict
 
     def answer(self, request: Request) -> Response:
         path = request.path.rstrip("/")
@@ -110,7 +113,8 @@ class Service:
             return resource(ROOT, "ServiceRoot.v1_9_0", RedfishVersion="1.11.0",
                             Systems=link(self.layout.systems),
                             SessionService=link(f"{ROOT}/SessionService"),
-                            Links={"Sessions": link(self.layout.sessions)})
+                            Links={"Sessions": link(self.layout.sessions)},
+                            **self.hardware().get(ROOT, {}))
         with self.lock:
             oldest = time.monotonic() - self.session_timeout_s
             self.sessions = {token: one for token, one in self.sessions.items() if one[1] > oldest}
@@ -168,7 +172,8 @@ class Service:
                 return resource(path, "ActionInfo.v1_1_2", Parameters=[{
                     "Name": "ResetType", "Required": True, "DataType": "String",
                     "AllowableValues": RESET_TYPES}])
-        return error(404, "ResourceMissingAtURI")
+        found = self.hardware().get(path)
+        return Response(200, found) if found else error(404, "ResourceMissingAtURI")
 
     def system_document(self, path: str, system: System) -> Response:
         reset: dict[str, Any] = {"target": f"{path}/{self.layout.action}"}
@@ -182,7 +187,7 @@ class Service:
             UUID=system.uuid.upper() if self.layout.upper_case_uuid else system.uuid,
             Status={"State": "StandbyOffline" if power == "Off" else "Enabled", "Health": "OK"},
             Boot={"BootSourceOverrideEnabled": "Disabled", "BootSourceOverrideTarget": "None"},
-            Actions={"#ComputerSystem.Reset": reset})
+            Actions={"#ComputerSystem.Reset": reset}, **self.hardware().get(path, {}))
 
     @staticmethod
     def reset(system: System, request: Request) -> Response:
@@ -279,6 +284,7 @@ def main() -> None:
     service = Service(layout, settings["user"], settings["password"],
                       {layout.system: chassis_system(settings["uuid"], settings["chassis"])})
     service.max_sessions = settings["max_sessions"]
+    service.hardware = lambda: json.loads(Path(settings["hardware"]).read_text())
     Server((settings["address"], settings["port"]), Path(settings["certificate"]),
            Path(settings["key"]), service.answer).serve_forever()
 

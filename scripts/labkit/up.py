@@ -9,9 +9,9 @@ import shutil
 from collections.abc import Callable, Iterable
 from pathlib import Path
 
-from . import (bmc, capabilities, down, errors, fabric, flight, host as hosts, layout, pacemaker,
-               pdu, pdu_config, recorder, run, services, stack_stock, stack_wardom, storage,
-               watchdog)
+from . import (ail, bmc, capabilities, down, errors, fabric, flight, host as hosts, layout,
+               pacemaker, pdu, pdu_config, recorder, run, services, stack_stock, stack_wardom,
+               storage, watchdog)
 from .configs import GUEST_XML_DIR, wardom_toml
 from .layout import Host, Lab
 
@@ -81,11 +81,14 @@ def up(lab: Lab, progress: Progress) -> None:
         lab.confirmed_outlets.write_text(pdu_config.confirmations(lab, wardom_toml(lab)))
     for host in lab.machines:
         hosts.create(lab, host)
+        ail.create(lab, host)
         capabilities.give(lab, host)
         services.write(lab, host)
         if lab.bmc:
             bmc.configure(lab, host)
             bmc.start(lab, host)
+    if lab.health:
+        ail.start(lab)
     if lab.pdu:
         pdu.start(lab)
     if lab.stack == "stock":

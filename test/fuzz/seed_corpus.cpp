@@ -236,7 +236,8 @@ void seed_texts(const char* example) {
   seed("redfish_health", "log",
        R"({"@odata.type":"#LogEntryCollection.X","Members@odata.count":999,)"
        R"("Members@odata.nextLink":"/n?$skip=2&x","Members":[{"@odata.id":"/1"},{"Id":"22",)"
-       R"("Created":"2020-01-01T00:00:00Z","Severity":"Critical","Message":"Uncorrectable ECC"}]})");
+       R"("Created":"2020-01-01T00:00:00Z","Severity":"Critical",)"
+       R"("Message":"Uncorrectable ECC"}]})");
   seed("redfish", "error",
        R"({"error":{"code":"Base.1.0.A","@Message.ExtendedInfo":[{"MessageId":"Base.1.0.B"}]}})");
   seed("volume_dump", "slot", encode_slot(samples::slot()));

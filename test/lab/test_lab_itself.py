@@ -21,7 +21,7 @@ from pathlib import Path
 REPOSITORY = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(REPOSITORY / "scripts"))
 
-from labkit import (boot_sector, flight, guest, host as lab_hosts, layout,  # noqa: E402
+from labkit import (bmc, boot_sector, flight, guest, host as lab_hosts, layout,  # noqa: E402
                     procs, recorder, run, storage, up)
 
 LAB = str(REPOSITORY / "scripts" / "lab")
@@ -358,6 +358,26 @@ class Faults(unittest.TestCase):
         self.assertIn("g2", counting())
         lab("bmc", "n2", "up")
         self.assertEqual(lab("power", "n2", "status").strip(), "on")
+
+    def test_an_ailment_outlives_a_power_cut_and_a_reset_of_the_bmc(self) -> None:
+        record = layout.load(NAME)
+
+        def supply() -> str:
+            return bmc.ipmitool(record, record.host("n2"), "sdr", "type", "Power Supply").stdout
+
+        lab("ail", "n2", "psu")
+        lab("ail", "all", "disk")
+        lab("cut", "n2")
+        lab("ail", "n2", "bmc-reset")
+        lab("power", "n2", "on")
+        eventually("boot", self.hosts_ready, 20)
+        self.assertIn("Failure detected", supply())
+        smartctl = ("exec", "n2", "sh", "-c", f"{layout.HOST_SMARTCTL} --json /dev/sda; true")
+        eventually("the drive fails", lambda: '"passed": false' in lab(*smartctl))
+        lab("ail", "all", "disk", "clear")
+        lab("ail", "n2", "psu", "clear")
+        self.assertIn('"passed": true', lab(*smartctl))
+        eventually("the supply works", lambda: "Failure detected" not in supply())
 
     # --- hang --------------------------------------------------------------------------------
 
