@@ -104,6 +104,7 @@ TEST_CASE("an_ill_host_is_emptied_by_priority_and_its_death_restarts_nothing") {
     ward.strike_now(FaultKind::power_cut, 0, ms(1000));
     ward.run_for(ms(30000));
     CHECK(ward.running() == ward.d.guests.size());
+    CHECK(ward.view(0).reported == HealthState::unknown);
     ward.check_all_live();
     CHECK(ward.told(Event::host_ill, 0) == 1);
     CHECK(ward.told(Event::health_action, 0) == 1);

@@ -68,13 +68,13 @@ HealthRuling HealthRuler::rule(bool recovering, Instant now) {
       ruling.cautious = host;
   }
   ruling.in_force = acts && ruling.cautious == kNoHost && !decision.disarmed;
-  if (ruling.in_force && recovering) ruling.pause = HealthPause::recovery;
-  if (ruling.in_force && !decision.groups.empty()) ruling.pause = HealthPause::split;
   ruling.hosts = correlator_.weigh(living, decision.health, now);
+  if (ruling.in_force || !ruling.hosts.empty()) {
+    if (recovering) ruling.pause = HealthPause::recovery;
+    if (!decision.groups.empty()) ruling.pause = HealthPause::split;
+  }
   apply_brakes(ruling, decision.health, board_.members().size(),
-               [&](const std::vector<HostId>& emptied) {
-                 return !recovering && has_spare_room(emptied, now);
-               });
+               [&](const std::vector<HostId>& emptied) { return has_spare_room(emptied, now); });
   ruling.hosts.insert(ruling.hosts.end(), absent.begin(), absent.end());
   std::ranges::sort(ruling.hosts, {}, &HostRuling::host);
   return ruling;

@@ -72,10 +72,12 @@ void HealthResponse::send_away(HealthEvacuation& evacuation, EvacuationPhase pha
 void HealthResponse::shed(HealthEvacuation& evacuation, Turn& turn) {
   const auto now = turn.now.at;
   // The rest begins when the last one has left, or with this daemon.
-  if (queue_.contains(evacuation.shedding) || (!shed_at_ && evacuation.shed > 0)) shed_at_ = now;
-  if (table_.find_held(evacuation.shedding) == nullptr) evacuation.shedding = {};
-  if (shed_at_ && now - *shed_at_ < kSettlingsBetweenSheds * settling_time(health_.policy()))
-    return;
+  const bool has_left =
+      !evacuation.shedding.is_zero() && table_.find_held(evacuation.shedding) == nullptr;
+  if (has_left) evacuation.shedding = {};
+  if (has_left || (!shed_at_ && evacuation.shed > 0)) shed_at_ = now;
+  const auto rest = kSettlingsBetweenSheds * settling_time(health_.policy());
+  if (queue_.contains(evacuation.shedding) || (shed_at_ && now - *shed_at_ < rest)) return;
   const auto* busiest = evacuation.shed < kMaxShedGuests ? busiest_guest() : nullptr;
   if (busiest == nullptr) return;
   send_away(evacuation, EvacuationPhase::away, turn.now);

@@ -69,10 +69,7 @@ std::string MigrationQueue::why_refused(const MigrateGuest& request, Now now) co
   if (const auto no = migrator_.why_not_migratable(*own); !no.empty()) return own->name + " " + no;
   if (auto no = disks_forbid(*own, request.spec, level_); !no.empty()) return no;
   if (request.to == table_.self()) return own->name + " is on that host already";
-  // Pacemaker would answer a refusal with a restart.
-  if (request.spec.cause == MigrationCause::command && routes_.is_being_emptied(request.to))
-    return host_text(request.to) + " is being evacuated; choose another host, or see `wardomctl " +
-           "health " + host_text(request.to) + "`";
+  if (auto no = why_target_is_closed(request); !no.empty()) return no;
   if (migrator_.contains(request.guest))
     return own->name + " is being handed over already; wait for the answer";
   if (const auto found = entries_.find(request.guest);
@@ -88,6 +85,15 @@ std::string MigrationQueue::why_refused(const MigrateGuest& request, Now now) co
   return "the next window of migration.windows opens in " +
          wardom::to_text(std::chrono::ceil<std::chrono::minutes>(wait)) +
          ", after this request's timeout; give a longer --timeout, or leave out --in-window";
+}
+
+// Pacemaker would answer a refusal with a restart, and an evacuation chooses another target.
+std::string MigrationQueue::why_target_is_closed(const MigrateGuest& request) const {
+  if (request.spec.cause != MigrationCause::command || !routes_.is_being_emptied(request.to))
+    return {};
+  const auto target = host_text(request.to);
+  return target + " is being evacuated; choose another host, or see `wardomctl health " + target +
+         "`";
 }
 
 void MigrationQueue::add_evacuation(const GuestEntry& own, MigrationSpec spec,
@@ -187,6 +193,8 @@ void MigrationQueue::drop_obsolete(Turn& turn) {
       fail(entry, std::move(no), turn);
     } else if (auto disks = disks_forbid(own, entry.request.spec, level_); !disks.empty()) {
       fail(entry, std::move(disks), turn);
+    } else if (auto closed = why_target_is_closed(entry.request); !closed.empty()) {
+      fail(entry, std::move(closed), turn);
     } else if (!is_needed(entry)) {
       withdraw(entry, evacuation_over_text(entry.request.spec.cause), turn);
     } else if (entry.is_evacuation()) {  // going home is not urgent, and leaving is
@@ -461,8 +469,9 @@ bool MigrationQueue::is_needed(const Entry& entry) const {
 }
 
 bool MigrationQueue::is_paused(const Entry& entry) const {
-  return entry.request.spec.cause == MigrationCause::health &&
-         standing_ruling(table_.board()).pause != HealthPause::none;
+  if (entry.request.spec.cause != MigrationCause::health) return false;
+  const auto& ruling = standing_ruling(table_.board());
+  return ruling.pause != HealthPause::none || !ruling.in_force;
 }
 
 // A guest in post-copy is lost with either host, so Wardom does not choose it for an ill one.

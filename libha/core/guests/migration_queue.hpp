@@ -110,6 +110,7 @@ class MigrationQueue {
   struct Plan;
 
   std::string why_refused(const MigrateGuest& request, Now now) const;
+  std::string why_target_is_closed(const MigrateGuest& request) const;
   void add(const GuestEntry& own, MigrateGuest request, Instant deadline, unsigned retries,
            Turn& turn);
   void drop_obsolete(Turn& turn);

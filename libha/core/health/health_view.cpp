@@ -26,8 +26,9 @@ const char* shared_origin(Component component) {
     case Component::network:
     case Component::bmc:
       return "a switch";
-    case Component::storage:
     case Component::disk:
+      return "the store or the room's cooling";
+    case Component::storage:
     case Component::filesystem:
       return "the store";
     case Component::memory:
@@ -73,8 +74,8 @@ std::string brake_text(const HostRuling& host, const HealthRecord& record,
     case HealthBrake::too_many:
       return "over a third of the domain's hosts are ill, so Wardom only reports them";
     case HealthBrake::no_room:
-      return "without it the domain would have no room for the guests of one more host that "
-             "dies; `wardomctl host maintenance on " +
+      return "it keeps its guests, since the others would have no room for one more host's "
+             "failure; `wardomctl host maintenance on " +
              host_text(host.host) + "` empties it all the same";
     case HealthBrake::paused:
       return pause_text(ruling.pause);
@@ -122,13 +123,18 @@ void show_ruling(HealthView& view, const HealthRecord& record, const HealthRulin
   view.brake = brake_text(*host, record, ruling);
 }
 
-HealthView view_host_health(HostId host, const HealthRecord& record, const Board& board,
+// Of what a silent host has reported, only the latched causes are known to last.
+HealthView view_host_health(HostId host, const HealthRecord& record, bool heard, const Board& board,
                             HealthMode mode) {
   const auto& ruling = standing_ruling(board);
-  HealthView view{host, reported_state(record), reported_state(record)};
-  view.latched = std::ranges::any_of(record.causes, &HealthCause::latched);
+  const auto latched = std::ranges::find_if(record.causes, &HealthCause::latched);
+  HealthView view{host};
+  view.latched = latched != record.causes.end();
+  if (view.latched) view.reported = latched->calls_for;
+  if (heard) view.reported = reported_state(record);
+  view.state = view.reported;
   view.cleared = record.cleared;
-  if (!record.causes.empty()) view.why = cause_text(record.causes.front());
+  if (view.reported >= HealthState::watch) view.why = cause_text(record.causes.front());
   if (board.level() < kSecondLevel) {
     if (view.state >= HealthState::quarantined || mode == HealthMode::act)
       view.brake = "nothing is done until the domain has risen to format level 2";
@@ -167,7 +173,7 @@ std::string measure_text(HealthMeasure measure, bool in_force) {
       return in_force ? "is quarantined, and is given guests last"
                       : "would be quarantined, and would be given guests last";
     case HealthMeasure::withheld:
-      return "keeps its guests";
+      return "is left as it is";
     case HealthMeasure::none:
       break;
   }
@@ -181,16 +187,19 @@ const HealthRuling& standing_ruling(const Board& board) {
 }
 
 DomainHealth view_health(const Board& board, HostId self, HealthMode mode,
-                         const std::optional<HealthRecord>& own) {
+                         const std::optional<HealthRecord>& own,
+                         const std::function<bool(HostId)>& is_heard) {
   DomainHealth health;
+  if (mode == HealthMode::off) {
+    for (const HostId host : board.members()) health.hosts.push_back({host});
+    return health;
+  }
   const HealthRecord none;
   for (const HostId host : board.members()) {
     const auto& record = host == self ? own : board.table(host).record.health;
-    health.hosts.push_back(mode == HealthMode::off
-                               ? HealthView{host}
-                               : view_host_health(host, record ? *record : none, board, mode));
+    const bool heard = host == self || is_heard(host);
+    health.hosts.push_back(view_host_health(host, record ? *record : none, heard, board, mode));
   }
-  if (mode == HealthMode::off) return health;
   for (std::size_t bit = 0; bit < kComponentCount; ++bit)
     if (auto cause = shared_cause(standing_ruling(board), static_cast<Component>(bit));
         cause.hosts.size() > 1)
@@ -212,8 +221,7 @@ std::string ruling_news(HostId host, const HealthRecord& record, const HealthRul
            (record.reporting ? "" : ": its wardom-health is not heard");
   }
   auto text = measure_text(is.first, now.in_force) + ": " + why_text(*ruled, record);
-  if (const auto brake = brake_text(*ruled, record, now); !brake.empty())
-    text += (text.ends_with('.') ? " But " : "; but ") + brake;
+  if (const auto brake = brake_text(*ruled, record, now); !brake.empty()) text += "; " + brake;
   return text;
 }
 

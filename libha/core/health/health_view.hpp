@@ -1,6 +1,7 @@
 // The health of a domain in words, from the records on the volume. Any host can tell.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -14,7 +15,8 @@ const HealthRuling& standing_ruling(const Board& board);
 
 // `mode` and `own`: of the host `self`, which knows its record before the volume shows it.
 DomainHealth view_health(const Board& board, HostId self, HealthMode mode,
-                         const std::optional<HealthRecord>& own);
+                         const std::optional<HealthRecord>& own,
+                         const std::function<bool(HostId)>& is_heard);
 
 // What is done about the host from now on, or would be, as the rest of a sentence that begins with
 // its name; empty: nothing has changed that is worth telling.

@@ -608,8 +608,9 @@ std::vector<HostView> Member::hosts(Instant now) const {
   return view_hosts(settings_, evidence_, board_, *lease_, volume_->reads_ok(now), now);
 }
 
-DomainHealth Member::health(Instant) const {
-  return view_health(board_, settings_.self, settings_.guests.health.mode, target_->health());
+DomainHealth Member::health(Instant now) const {
+  return view_health(board_, settings_.self, settings_.guests.health.mode, target_->health(),
+                     [&](HostId host) { return evidence_.of(host).heard(now, settings_.timing); });
 }
 
 std::vector<Incarnation> Member::boots(HostId host) const { return desk_->boots(host); }

@@ -138,10 +138,14 @@ TEST_CASE_METHOD(HealthRig, "a_host_sheds_a_few_guests_and_no_visitor", "[health
 TEST_CASE_METHOD(HealthRig, "only_pacemaker_may_send_a_guest_to_a_host_that_is_being_emptied",
                  "[health_response]") {
   start({held_entry()});
+  const bool queued_before = GENERATE(false, true);
+  if (queued_before) queue.on_request({kRequest, kWeb, kPeer, seconds{60}}, turn);
   rule(kPeer, HealthState::evacuating);
-  queue.on_request({kRequest, kWeb, kPeer, seconds{60}}, turn);
+  if (!queued_before) queue.on_request({kRequest, kWeb, kPeer, seconds{60}}, turn);
+  queue.tick(turn);
   CHECK(mentions(take_reply().text, "host 2 is being evacuated"));
   queue.on_request({kRequest, kWeb, kPeer, seconds{60}, {MigrationCause::pacemaker}}, turn);
+  queue.tick(turn);
   CHECK(queue.contains(kWeb));
 }
 
