@@ -57,6 +57,13 @@ void add_view(Parts& parts, Parts view) {
   }
 }
 
+void add_own_fault(Parts& parts, const char* name, const Json& subsystem,
+                   const Resources& resources, core::Sample& sample) {
+  auto own = rollup_part(Component::host, name, subsystem, sample);
+  if (is_faulty(own) && resources.is_complete() && std::ranges::none_of(parts, is_faulty))
+    parts.push_back(std::move(own));
+}
+
 }  // namespace
 
 std::vector<OwnChassis> chassis_of_system(Resources& resources, const std::string& system_path,
@@ -104,6 +111,7 @@ Parts power_subsystem_parts(Resources& resources, const Json& subsystem, Pace pa
       redundancy_parts("Power redundancy", value_at(subsystem, {"PowerSupplyRedundancy"}), sample);
   for (const auto& supply : resources.members(value_at(subsystem, {"PowerSupplies"}), pace))
     parts.push_back(supply_part(supply, sample));
+  add_own_fault(parts, "Power subsystem", subsystem, resources, sample);
   return parts;
 }
 
@@ -112,6 +120,7 @@ Parts thermal_subsystem_parts(Resources& resources, const Json& subsystem, Pace 
   auto parts = redundancy_parts("Fan redundancy", value_at(subsystem, {"FanRedundancy"}), sample);
   for (const auto& fan : resources.members(value_at(subsystem, {"Fans"}), pace))
     parts.push_back(fan_part(fan, sample));
+  add_own_fault(parts, "Thermal subsystem", subsystem, resources, sample);
   return parts;
 }
 

@@ -120,6 +120,8 @@ void RedfishWalk::read_storage(const Json& storage) {
     }
     if (is_faulty(part) && !blamed) parts.push_back(std::move(part));
   }
+  const auto need =
+      entries_of(value_at(storage, {"Drives"})).empty() ? core::Need::none : core::Need::unknown;
   // A controller is as ill as its drives.
   if (std::ranges::none_of(parts, is_faulty)) {
     auto controllers = resources_.members(value_at(storage, {"Controllers"}), Pace::inventory);
@@ -128,13 +130,17 @@ void RedfishWalk::read_storage(const Json& storage) {
     for (const auto& controller : controllers)
       if (auto part = status_part(Component::disk, controller, sample_);
           is_faulty(part) && resources_.is_complete()) {
+        part.name = name_by_id("Controller", storage);
+        part.need = need;
         parts.push_back(std::move(part));
         break;
       }
   }
-  if (std::ranges::none_of(parts, is_faulty))
+  if (std::ranges::none_of(parts, is_faulty)) {
     rollups_.push_back(
         rollup_part(Component::disk, name_by_id("Storage", storage), storage, sample_));
+    rollups_.back().need = need;
+  }
   add(std::move(parts));
 }
 

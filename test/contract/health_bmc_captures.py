@@ -96,6 +96,13 @@ class Captures(DriverCase):
         self.system["MemorySummary"] = {"Status": {"HealthRollup": "Critical"}}
         self.assertEqual(faults(self.capture()), {"Memory": "failed"})
 
+    def test_a_subsystem_or_an_idle_controller_that_fails_is_watched(self):
+        self.child(self.chassis, "PowerSubsystem", Status=status("Critical"))
+        self.drives()["StorageControllers"] = [{"Status": status("Critical")}]
+        sample = self.capture()
+        self.assertEqual((faults(sample), sample["state"]),
+                         ({"Power subsystem": "failed", "Controller 0": "failed"}, "watch"))
+
     def test_absent_disabled_and_null_are_no_faults(self):
         self.child(self.chassis, "Thermal", Temperatures=[
             {"Name": "CPU 2", "ReadingCelsius": 0, "Status": status(state="Absent")},
