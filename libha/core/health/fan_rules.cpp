@@ -41,9 +41,11 @@ void FanRules::judge(const Part& fan, Cooling& cooling, Round& round) {
       speed == nullptr ? "" : number(speed->value) + " " + std::string{speed->metric.unit};
   // Boards report a connector without a fan as a failed fan.
   const bool exists = worked_at_ || turns;
-  round.say(fan, "fan-failed", exists ? HealthState::quarantined : HealthState::watch,
-            subject(fan) + " has failed" + evidence(fan.says.empty() ? reading : fan.says) +
-                (exists ? ", so the host may overheat under load" : ", or was never fitted"));
+  round
+      .say(fan, "fan-failed", exists ? HealthState::quarantined : HealthState::watch,
+           subject(fan) + " has failed" + evidence(fan.says.empty() ? reading : fan.says) +
+               (exists ? ", so the host may overheat under load" : ", or was never fitted"))
+      .after(round.grave_readings());
 }
 
 }  // namespace wardom::core::judging

@@ -94,6 +94,7 @@ void HeatRules::judge(const Part& sensor, const Cooling& cooling, Round& round) 
     round
         .say(sensor, "warning", HealthState::watch,
              subject(sensor) + " is reported out of its range" + evidence(sensor.says))
+        .after(round.grave_readings())
         .shared();
 }
 
@@ -133,8 +134,8 @@ bool HeatRules::judge_with_failed_fan(const Part& sensor, const Cooling& cooling
         .latched();
   };
   const bool followed = recently && cool_at_ >= cooling.fan_worked_at();
-  if (own_ >= *critical_ && (followed || thermometer_.climbed_above(*hot_))) {
-    say(" has reached it: the host may switch off at any time").after(round.grave_readings());
+  if (own_ >= *critical_ - kNearCritical && (followed || thermometer_.moves())) {
+    say(" may switch the host off at any time").after(round.grave_readings());
     return true;
   }
   if (own_ < *hot_ && !(recently && unusual())) return false;

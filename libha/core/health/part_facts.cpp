@@ -7,6 +7,7 @@ namespace wardom::core::judging {
 namespace {
 
 constexpr unsigned kNoFeedReadings = 10;  // a cable is replugged, a generator starts
+constexpr unsigned kLinkDownReadings = 15;
 constexpr unsigned kServiceWatchReadings = 3;
 constexpr unsigned kServiceQuarantineReadings = 30;
 constexpr double kNearlyFull = 98;
@@ -57,12 +58,13 @@ void judge_link_down(const Part& part, bool worked, Round& round) {
   const std::string what = subject(part) + " is down" + evidence(part.says);
   if (part.need == Need::essential)
     round.say(part, "link-down", HealthState::quarantined, what + ", and the host depends on it")
+        .after(kLinkDownReadings)
         .shared();
-  else
-    round
-        .say(part, "link-down", HealthState::watch,
-             what + (part.need == Need::redundant ? "; another link carries its traffic" : ""))
-        .shared();
+
+  round
+      .say(part, "link-down", HealthState::watch,
+           what + (part.need == Need::redundant ? "; another link carries its traffic" : ""))
+      .shared();
 }
 
 void judge_silent_service(const Part& part, Round& round) {

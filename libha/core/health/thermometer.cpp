@@ -10,6 +10,7 @@ namespace {
 constexpr double kJump = 8;  // degrees from one reading to the next
 constexpr double kWildJump = 20;
 constexpr double kRiseAfterJump = 4;
+constexpr unsigned kRisesAfterJump = 3;
 constexpr unsigned kWildReadings = 16;
 constexpr int kErraticAt = 4;
 constexpr double kLeastBlockRise = 0.5;
@@ -28,10 +29,12 @@ bool Thermometer::add(double celsius) {
   const double step = std::abs(celsius - last_.value_or(celsius));
   wild_.add(step > kWildJump, kWildReadings);
   if (!last_ || step > kJump) {
-    lowest_since_jump_ = celsius;
+    jumped_to_ = lowest_since_jump_ = celsius;
+    rises_since_jump_ = 0;
     moves_ = false;
   } else {
     lowest_since_jump_ = std::min(lowest_since_jump_, celsius);
+    if (celsius > *last_ && rises_since_jump_ < kRisesAfterJump) ++rises_since_jump_;
     moves_ = moves_ || step > 0;
   }
   last_ = celsius;
@@ -42,7 +45,8 @@ bool Thermometer::erratic() const { return wild_.count(kWildReadings) >= kErrati
 
 bool Thermometer::climbed_above(double line) const {
   return last_ && *last_ >= line && !erratic() &&
-         (lowest_since_jump_ < line || *last_ - lowest_since_jump_ >= kRiseAfterJump);
+         (lowest_since_jump_ < line ||
+          (*last_ - jumped_to_ >= kRiseAfterJump && rises_since_jump_ >= kRisesAfterJump));
 }
 
 void Climb::add(double celsius, Instant at) {

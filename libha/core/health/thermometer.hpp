@@ -20,14 +20,17 @@ class Thermometer {
 
   // It has often jumped or been impossible of late.
   bool erratic() const;
-  // It came above `line` in steps that a real temperature makes, or has risen further since.
+  // It came above `line` in steps that a real temperature makes, or has gone on rising since a
+  // jump.
   bool climbed_above(double line) const;
   // It has changed since it last jumped.
   bool moves() const { return moves_; }
 
  private:
   std::optional<double> last_{};
+  double jumped_to_{0};
   double lowest_since_jump_{0};
+  unsigned rises_since_jump_{0};
   bool moves_{false};
   Recent wild_{};
 };

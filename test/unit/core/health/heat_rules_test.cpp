@@ -64,6 +64,12 @@ TEST_CASE("a_sensor_that_sticks_at_any_value_is_only_watched", "[heat]") {
     host.restart();
     CHECK(host.run(200) == watch);
   }
+  SECTION("nor does a glitch on top of it make it a climb") {
+    for (const double value : {stuck - 6, stuck, 50.0, stuck - 6, stuck}) {
+      host.value("CPU1") = value;
+      CHECK(host.run(value == stuck ? 20 : 1) < evacuating);
+    }
+  }
   SECTION("nor does a fan that fails much later confirm it") {
     host.value("Fan 1") = 0;
     CHECK(host.run(100) == quarantined);
@@ -99,6 +105,14 @@ TEST_CASE("a_jump_to_a_critical_temperature_counts_if_something_agrees", "[heat]
   }
   host.value("CPU1") = 99;
   CHECK(host.until(evacuating) < 10);
+}
+
+TEST_CASE("a_failed_fan_near_the_limit_evacuates_although_the_climb_was_not_seen", "[heat]") {
+  JudgedHost host;
+  host.value("Fan 1") = 0;
+  host.part("Fan 1").condition = Condition::failed;
+  int reading = 0;
+  CHECK(host.until(evacuating, [&] { host.value("CPU1") = 93 + ++reading / 3 % 2; }) < 10);
 }
 
 TEST_CASE("a_hot_host_with_working_fans_sheds_load_first", "[heat]") {
