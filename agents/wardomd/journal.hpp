@@ -6,21 +6,14 @@
 #include <string>
 
 #include "libha/api/views.hpp"
-#include "libha/proc/line_sink.hpp"
+#include "libha/proc/severity_log.hpp"
 
 namespace wardom::daemon {
 
-class Journal {
+class Journal : public proc::SeverityLog {
  public:
-  Journal();
-  void write(core::Severity severity, const std::string& text);
+  using SeverityLog::write;
   void write(const core::Note& note, const Names& names);
-  // What the log's reader has not taken yet is offered again.
-  void flush() { lines_.flush(); }
-
- private:
-  bool to_journal_{false};
-  proc::LineSink lines_;
 };
 
 }  // namespace wardom::daemon
