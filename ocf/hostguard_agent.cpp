@@ -54,6 +54,8 @@ struct Settings {
   bool bmc{true};
 };
 
+enum class Colour : std::uint8_t { green, yellow, red };
+
 // That it is started here, and what the last calls have seen. Gone with the boot.
 struct Note {
   std::string published;             // "STATE COLOUR"
@@ -61,6 +63,7 @@ struct Note {
   bool leased{false};                // the host held a lease when the keeper was last there
   std::int64_t away_since_ms{0};     // 0: the keeper is there
   bool bmc_silent{false};
+  Colour health{Colour::green};      // it stands while wardomd is away
   friend bool operator==(const Note&, const Note&) = default;
 };
 
@@ -75,13 +78,16 @@ std::optional<Note> recall(const Call& call) {
   std::getline(lines, note.published);
   Note read = note;
   if (lines >> read.window_ms >> read.leased >> read.away_since_ms >> read.bmc_silent) note = read;
+  if (unsigned health = 0; lines >> health && health <= static_cast<unsigned>(Colour::red))
+    note.health = static_cast<Colour>(health);
   return note;
 }
 
 bool keep(const Call& call, const Note& note) {
   std::ostringstream text;
   text << kNoteLine << '\n' << note.published << '\n' << note.window_ms << ' ' << note.leased
-       << ' ' << note.away_since_ms << ' ' << note.bmc_silent << '\n';
+       << ' ' << note.away_since_ms << ' ' << note.bmc_silent << ' '
+       << static_cast<unsigned>(note.health) << '\n';
   return proc::replace_file(note_path(call, kAgent), text.str()).has_value();
 }
 
@@ -149,13 +155,14 @@ std::string first_of(const json::object& shown, const char* key) {
 }
 
 // What a look at the host has found.
-enum class Colour : std::uint8_t { green, yellow, red };
 struct Seen {
   Colour colour{Colour::green};
   bool always{false};     // told by every monitor, not only by deep ones
   std::string state;      // wardomd's word for this host
   std::string what;       // the worst of it
   bool guard_told{true};  // wardomd knows that HostGuard runs here
+  std::optional<bool> health_wanted;  // nullopt: wardomd has not said
+  std::string collector_missing;      // how; empty: it runs, or need not
   void add(Colour found, bool at_once, const std::string& text) {
     always = always || at_once;
     if (found <= colour) return;
@@ -197,6 +204,28 @@ void look_at_lease(const json::object& shown, Note& note, Seen& seen) {
                                     "wardom-keeper's log");
 }
 
+// Health reaches the node attribute alone, and wardom-health's absence the exit code alone, as
+// `degraded`: so no monitor fails by the one, and no resource moves by the other.
+void look_at_health(const json::object& shown, Note& note, Seen& seen) {
+  note.health = Colour::green;
+  const auto* given = shown.if_contains("health");
+  if (given == nullptr || !given->is_object()) return;
+  const auto& health = given->get_object();
+  if (is_true(health, "in_force")) {
+    const auto state = text_in(health, "state");
+    if (state == "quarantined") note.health = Colour::yellow;
+    if (state == "evacuating") note.health = Colour::red;
+  }
+  seen.health_wanted = is_true(health, "wanted");
+  const auto collector = text_in(health, "collector");
+  if (!*seen.health_wanted || collector == "running") return;
+  // A wardomd that has just started has had no report yet.
+  if (!process_called("wardom-health"))
+    seen.collector_missing = "wardom-health does not run: no failure is foreseen here";
+  else if (collector == "silent")
+    seen.collector_missing = "wardom-health has stopped reporting: no failure is foreseen here";
+}
+
 Seen look(const Settings& settings, const Call& call, Note& note) {
   Seen seen;
   const auto answer = ask(settings, {{"do", "host-here"}}, std::min(kPatience, call.left()));
@@ -216,6 +245,7 @@ Seen look(const Settings& settings, const Call& call, Note& note) {
   }
   seen.guard_told = is_true(*shown, "guard");
   seen.state = text_in(*shown, "state");
+  look_at_health(*shown, note, seen);
   if (!is_true(*shown, "keeper")) {
     look_without_keeper(note, seen, first_of(*shown, "problems"));
     return seen;
@@ -269,11 +299,12 @@ const char* word_of(Colour colour) {
 // depends on it.
 void publish(const Settings& settings, const Call& call, const Seen& seen, bool anew, Note& note) {
   const auto state = seen.state.empty() ? "unknown" : seen.state;
-  const auto wanted = state + " " + word_of(seen.colour);
+  const char* colour = word_of(std::max(seen.colour, note.health));
+  const auto wanted = state + " " + colour;
   if (!settings.attributes || (!anew && note.published == wanted)) return;
   bool told = true;
   for (const auto& [name, value] : {std::pair{kStateAttribute, state.c_str()},
-                                    std::pair{kHealthAttribute, word_of(seen.colour)}}) {
+                                    std::pair{kHealthAttribute, colour}}) {
     const auto ran = run_child({"attrd_updater", "--name", name, "--update", value},
                                std::min(kPublishPatience, call.left() / 2));
     told = told && ran.code == 0;
@@ -299,6 +330,11 @@ void supervised(const Settings& settings) {
     std::fprintf(stderr, "no supervisor: %s\n", why.c_str());
 }
 
+void tell_supervisor(const Settings& settings, const Seen& seen) {
+  if (settings.supervises && seen.health_wanted)
+    supervise_health(note_directory(), *seen.health_wanted);
+}
+
 int check_level() {
   const char* text = std::getenv("OCF_CHECK_LEVEL");
   return text == nullptr ? 0 : std::atoi(text);
@@ -308,6 +344,7 @@ int monitor(const Settings& settings, const Call& call, Note note) {
   const Note before = note;
   if (settings.supervises && !call.probe) supervised(settings);
   auto seen = look(settings, call, note);
+  if (!call.probe) tell_supervisor(settings, seen);
   const int level = check_level();
   std::string bmc = "its BMC did not answer when it was asked last";
   if (settings.bmc && level >= kDeeper) look_at_bmc(settings, call, note, bmc);
@@ -319,7 +356,9 @@ int monitor(const Settings& settings, const Call& call, Note note) {
     ask(settings, {{"do", "guard"}, {"runs", true}}, std::min(kPatience, call.left()));
   if (seen.colour == Colour::red) return fail(failed, seen.what);
   const bool told = seen.colour == Colour::yellow && (seen.always || level >= kDeep);
-  return told ? fail(degraded, seen.what) : static_cast<int>(success);
+  if (told) return fail(degraded, seen.what);
+  return seen.collector_missing.empty() ? static_cast<int>(success)
+                                        : fail(degraded, seen.collector_missing);
 }
 
 int start(const Settings& settings, const Call& call) {
@@ -339,6 +378,10 @@ int start(const Settings& settings, const Call& call) {
       ask(settings, {{"do", "guard"}, {"runs", true}}, std::min(kPatience, call.left()));
       publish(settings, call, seen, true, note);
       keep(call, note);
+      tell_supervisor(settings, seen);
+      if (settings.systemd && !settings.supervises && !seen.collector_missing.empty())
+        run_child({"systemctl", "--no-block", "start", "wardom-health.service"},
+                  std::min(kSystemctlPatience, call.left() / 2));
       return success;
     }
     why = seen.what;

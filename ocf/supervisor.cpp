@@ -39,16 +39,20 @@ constexpr std::chrono::seconds kSettled{10};
 constexpr off_t kMaxLogBytes = 16 * 1024 * 1024;  // then it is moved to .old
 constexpr std::size_t kMaxKept = 4;               // descriptors; the keeper has one
 constexpr int kNice = -10;                        // as their units have it
+constexpr int kHealthNice = 5;
 constexpr int kFirstKept = 3;                     // SD_LISTEN_FDS_START
 
 std::string lock_path(const std::string& directory) { return directory + "/wardom-supervisor"; }
 std::string socket_path(const std::string& directory) { return lock_path(directory) + ".notify"; }
+// It exists while wardom-health is to run.
+std::string health_mark(const std::string& directory) { return lock_path(directory) + ".health"; }
 
 // One program that is to run.
 struct Ward {
   const char* name;
   milliseconds delay;  // from its end to its next start
   const char* oom_score_adj;
+  int nice{kNice};
   milliseconds wait{delay};  // as it is now: longer for one that ends at once each time
   Clock::time_point due{};
   Clock::time_point began{};
@@ -70,8 +74,9 @@ class Supervisor {
   void say(const std::string& text) const;
 
   SupervisorOptions options_;
-  std::array<Ward, 2> wards_{Ward{"wardom-keeper", milliseconds{100}, "-1000"},
-                             Ward{"wardomd", milliseconds{300}, "-900"}};
+  std::array<Ward, 3> wards_{Ward{"wardom-keeper", milliseconds{100}, "-1000"},
+                             Ward{"wardomd", milliseconds{300}, "-900"},
+                             Ward{"wardom-health", milliseconds{2000}, "0", kHealthNice}};
   std::unique_ptr<Descriptor> notify_{std::make_unique<Descriptor>(-1)};
   std::map<std::string, std::unique_ptr<Descriptor>> kept_;  // by FDNAME
 };
@@ -138,6 +143,10 @@ void Supervisor::take_notice() {
 // One that somebody else started, or an earlier supervisor, is watched; else it is due.
 void Supervisor::look(Ward& ward) {
   if (ward.process || Clock::now() < ward.due) return;
+  if (&ward == &wards_.back() && ::access(health_mark(options_.directory).c_str(), F_OK) != 0) {
+    ward.due = Clock::now() + ward.delay;
+    return;
+  }
   if (const auto pid = proc::process_called(ward.name)) {
     auto fd = std::make_unique<Descriptor>(static_cast<int>(::syscall(SYS_pidfd_open, *pid, 0)));
     if (fd->get() >= 0) {
@@ -171,7 +180,7 @@ void Supervisor::become(const Ward& ward) {
   ::setrlimit(RLIMIT_MEMLOCK, &memory);
   if (const Descriptor file(::open("/proc/self/oom_score_adj", O_WRONLY)); file.get() >= 0)
     static_cast<void>(::write(file.get(), ward.oom_score_adj, std::strlen(ward.oom_score_adj)) > 0);
-  ::setpriority(PRIO_PROCESS, 0, kNice);
+  ::setpriority(PRIO_PROCESS, 0, ward.nice);
   const bool keeper = &ward == &wards_[0];
   std::string names;
   if (keeper) {
@@ -236,8 +245,8 @@ int Supervisor::run() {
       look(ward);
       if (!ward.process) due = std::min(due, ward.due);
     }
-    std::array<pollfd, 4> all{pollfd{signals.get(), POLLIN, 0}, pollfd{notify_->get(), POLLIN, 0},
-                              pollfd{-1, POLLIN, 0}, pollfd{-1, POLLIN, 0}};
+    std::array<pollfd, 5> all{pollfd{signals.get(), POLLIN, 0}, pollfd{notify_->get(), POLLIN, 0},
+                              pollfd{-1, POLLIN, 0}, pollfd{-1, POLLIN, 0}, pollfd{-1, POLLIN, 0}};
     for (std::size_t i = 0; i < wards_.size(); ++i)
       if (wards_[i].process) all[2 + i].fd = wards_[i].process->get();
     const auto left = due == Clock::time_point::max()
@@ -293,6 +302,14 @@ std::string start_supervisor(const SupervisorOptions& options) {
           options.config.c_str(), options.socket.c_str(), options.directory.c_str(),
           static_cast<char*>(nullptr));
   ::_exit(127);
+}
+
+void supervise_health(const std::string& directory, bool wanted) {
+  const auto mark = health_mark(directory);
+  if (wanted)
+    const Descriptor made(::open(mark.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
+  else
+    ::unlink(mark.c_str());
 }
 
 int supervise(int argc, char** argv) {

@@ -23,6 +23,8 @@ struct SupervisorOptions {
 bool supervisor_runs(const std::string& directory);
 // Starts one unless one runs, in a session of its own. Error: why not; empty: done.
 std::string start_supervisor(const SupervisorOptions& options);
+// Whether wardom-health is started too, from now on. One that runs is not stopped.
+void supervise_health(const std::string& directory, bool wanted);
 // The supervisor itself: until SIGTERM. `argv` as start_supervisor() gives it.
 int supervise(int argc, char** argv);
 

@@ -24,6 +24,7 @@ address = "127.0.0.1"
 user = "u"
 password_file = "/nowhere"
 """
+HEALTH = {"state": "healthy", "in_force": False, "why": "", "collector": "running", "wanted": True}
 
 
 def until(what, probe, limit_s=15):
@@ -255,6 +256,32 @@ class HostGuard(Base, MetadataTests):
         self.assertEqual(self.run_agent("monitor", attributes="no", level=10), SUCCESS)
         self.assertEqual(len(self.published()), 8)
 
+    def test_health_in_force_colours_the_attribute_and_fails_no_monitor(self):
+        self.started()
+        for state, in_force, colour in (("watch", True, "green"), ("quarantined", True, "yellow"),
+                                        ("evacuating", True, "red"), ("evacuating", False, "green"),
+                                        ("of a later release", True, "green")):
+            self.well["health"] = {**HEALTH, "state": state, "in_force": in_force}
+            self.assertEqual(self.run_agent("monitor", level=10), SUCCESS, state)
+            self.assertEqual(self.published()[-1], f"--name #health-wardom --update {colour}")
+        self.well["health"] = {**HEALTH, "state": "evacuating", "in_force": True}
+        self.assertEqual(self.run_agent("monitor"), SUCCESS)
+        self.assertEqual(self.published()[-1], "--name #health-wardom --update red")
+        self.assertEqual(self.run_agent("start"), SUCCESS, self.said)
+        # A restart of wardomd does not let the guests back.
+        self.daemon.answer = lambda request: {"ok": False, "exit": 1, "error": "not now"}
+        self.assertEqual(self.run_agent("monitor", level=10), DEGRADED)
+        self.assertEqual(self.published()[-1], "--name #health-wardom --update red")
+
+    def test_a_silent_collector_shows_and_moves_nothing(self):
+        self.started()
+        self.well["health"] = {**HEALTH, "collector": "silent"}
+        self.assertEqual(self.run_agent("monitor", level=10), DEGRADED)
+        self.assertIn("wardom-health", self.said)
+        self.assertEqual(self.published()[-1], "--name #health-wardom --update green")
+        self.well["health"]["wanted"] = False
+        self.assertEqual(self.run_agent("monitor", level=10), SUCCESS)
+
     def test_attributes_that_cannot_be_set_harm_nothing(self):
         self.started()
         self.well["libvirt"] = False
@@ -444,6 +471,21 @@ class Supervised(Base):
         self.assertEqual(self.agent("stop"), SUCCESS)
         self.assertEqual(len(self.running("wardom-ocf-host")), 1)
         self.kill("wardomd")
+
+    def test_the_collector_is_started_once_it_is_wanted(self):
+        self.program("wardom-health", LIVES.format(folder=self.folder.name, more=""))
+        self.well["health"] = {**HEALTH, "collector": "absent", "wanted": False}
+        self.serve()
+        self.assertEqual(self.agent("start"), SUCCESS, self.said)
+        self.up()
+        self.assertEqual(self.agent("monitor"), SUCCESS, self.said)
+        self.assertEqual(self.starts("wardom-health"), [])
+        self.well["health"]["wanted"] = True
+        self.assertEqual(self.agent("monitor"), DEGRADED)
+        self.assertIn("wardom-health does not run", self.said)
+        until("it runs", lambda: self.starts("wardom-health"))
+        self.assertEqual(self.agent("monitor"), SUCCESS, self.said)
+        self.kill("wardom-health")
 
     def test_what_runs_already_is_left_alone(self):
         self.serve()
