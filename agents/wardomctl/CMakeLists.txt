@@ -31,7 +31,7 @@ add_library(wardom_checks STATIC cib.cpp cib_limits.cpp import_checks.cpp doctor
             doctor/config.cpp doctor/daemon_view.cpp doctor/libvirt.cpp doctor/links.cpp
             doctor/pacemaker.cpp doctor/paths.cpp doctor/report.cpp doctor/result.cpp
             doctor/ring.cpp doctor/services.cpp doctor/status_problems.cpp doctor/volume.cpp
-            doctor/watchdog.cpp doctor/migration.cpp)
+            doctor/watchdog.cpp doctor/migration.cpp doctor/health.cpp)
 target_include_directories(wardom_checks PUBLIC ${root})
 target_link_libraries(wardom_checks PUBLIC wardom_config wardom_control_client wardom_guestxml
                       wardom_json wardom_needs wardom_nodes wardom_pacemaker wardom_text

@@ -107,6 +107,20 @@ TEST_CASE_METHOD(Healthy, "services_tell_a_stopped_keeper_from_one_without_a_vol
   CHECK(judge_domain(daemon).outcome() == Outcome::skipped);
 }
 
+TEST_CASE_METHOD(Healthy, "the_collector_is_missed_only_where_it_is_wanted") {
+  CHECK(judge_health(setup, daemon, {}).outcome() == Outcome::skipped);
+  config.health.given = true;
+  CHECK(judge_health(setup, daemon, {true, true}).outcome() == Outcome::ok);
+  CHECK_THAT(told(judge_health(setup, daemon, {true, false})), is("warning", "smartmontools"));
+  CHECK_THAT(told(judge_health(setup, daemon, {false, true})), is("failed", "does not run"));
+  daemon.problems = {{"health: wardom-health does not run", daemon.self, "start it"}};
+  auto result = judge_health(setup, daemon, {false, true});
+  add_status_problems("health", daemon, result);
+  CHECK(result.findings.size() == 1);
+  config.health.mode = decltype(config.health.mode)::off;
+  CHECK(judge_health(setup, daemon, {}).outcome() == Outcome::skipped);
+}
+
 TEST_CASE_METHOD(Healthy, "links_are_ok_only_where_every_host_is_heard") {
   OwnLinks own{{Link::mgmt, {"eth0", true}}, {Link::storage, {"eth1", true}}};
   CHECK(judge_links(setup, own, daemon).outcome() == Outcome::ok);

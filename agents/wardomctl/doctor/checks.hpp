@@ -56,6 +56,9 @@ CheckResult judge_hook(const HookFacts& facts);
 // migration.cpp
 CheckResult judge_migration(const Setup& setup, const DaemonView& daemon);
 
+// health.cpp
+CheckResult judge_health(const Setup& setup, const DaemonView& daemon, const HealthFacts& facts);
+
 // paths.cpp
 CheckResult judge_paths(const std::vector<SharedPath>& paths);
 

@@ -59,6 +59,8 @@ class Examination {
     check("hook", [] { return judge_hook(probe_hook()); });
     check_with_setup("migration",
                      [&](const Setup& setup) { return judge_migration(setup, daemon_); });
+    check_with_setup(
+        "health", [&](const Setup& setup) { return judge_health(setup, daemon_, probe_health()); });
     check_with_setup("paths", [&](const Setup& setup) {
       return judge_paths(probe_paths(setup.config, timeout));
     });

@@ -112,6 +112,11 @@ struct HookFacts {
   std::string error;  // why it, or the program that it calls, cannot be run
 };
 
+struct HealthFacts {
+  bool collector_runs{false};
+  bool has_smartctl{false};
+};
+
 struct SharedPath {
   std::string path;
   needs::PathFacts facts;

@@ -95,6 +95,12 @@ bool is_running(const std::string& program) {
   });
 }
 
+HealthFacts probe_health() {
+  return {.collector_runs = is_running("wardom-health"),
+          .has_smartctl = ::access("/usr/sbin/smartctl", X_OK) == 0 ||
+                          ::access("/usr/local/sbin/smartctl", X_OK) == 0};
+}
+
 OwnLinks probe_links(const HostConfig& self) {
   OwnLinks links{{Link::mgmt, {}}, {Link::storage, {}}};
   ifaddrs* all = nullptr;

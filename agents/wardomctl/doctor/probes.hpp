@@ -16,6 +16,7 @@ using Timeout = std::chrono::milliseconds;
 DaemonView probe_daemon(const std::string& socket, Timeout timeout);
 // A process of that name, whoever owns it.
 bool is_running(const std::string& program);
+HealthFacts probe_health();
 OwnLinks probe_links(const HostConfig& self);
 // `with_health`: also its links and its quorum.
 RingFacts probe_ring(Timeout timeout, bool with_health);

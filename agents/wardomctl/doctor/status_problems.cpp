@@ -15,7 +15,7 @@ struct FilingRule {
 
 // The first that matches counts. A host's state comes with evidence of all kinds, so states lead.
 constexpr auto kFilingRules = std::to_array<FilingRule>({
-    {"health: ", "domain"},
+    {"health: ", "health"},
     {"could not leave ", "domain"},
     {"dead: ", "domain"},
     {"suspect: ", "domain"},
