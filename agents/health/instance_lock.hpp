@@ -1,0 +1,14 @@
+// One wardom-health on a host.
+#pragma once
+
+#include <filesystem>
+
+#include "libha/core/base/result.hpp"
+#include "libha/proc/descriptor.hpp"
+
+namespace wardom::collector {
+
+// Held until the descriptor is closed. `folder` is made if it is missing.
+Result<proc::Descriptor> lock_instance(const std::filesystem::path& folder);
+
+}  // namespace wardom::collector

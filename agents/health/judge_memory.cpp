@@ -1,0 +1,99 @@
+#include "agents/health/judge_memory.hpp"
+
+#include <unistd.h>
+
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+#include <chrono>
+#include <system_error>
+#include <utility>
+
+#include "libha/health_store/drives.hpp"
+#include "libha/proc/process.hpp"
+#include "libha/proc/replace_file.hpp"
+
+namespace wardom::collector {
+namespace {
+
+constexpr Duration kDiskHungAfter = std::chrono::seconds{30};
+
+// The file holds a report, in the form in which wardomd gets it.
+Result<core::HostHealth> read_findings(const std::filesystem::path& file) {
+  if (::access(file.c_str(), F_OK) != 0) return core::HostHealth{};
+  boost::system::error_code error;
+  const auto value = boost::json::parse(proc::read_file(file.string()).value_or(""), error);
+  if (!error && value.is_object())
+    if (auto report = health::report_from(value.get_object())) return report.value().health;
+  return failure(file.string() + " is damaged: findings from before this start are lost");
+}
+
+Result<void> write_findings(const std::filesystem::path& file, const core::HostHealth& health) {
+  std::error_code told_by_the_write;
+  std::filesystem::create_directories(file.parent_path(), told_by_the_write);
+  return proc::replace_file(
+      file.string(), boost::json::serialize(health::report_request({.health = health})) + "\n",
+      proc::Flush::all);
+}
+
+// A history that cannot be read is the recorder's to report.
+void recall_drives(const std::filesystem::path& history, core::HostJudge& judge) {
+  auto drives = health_store::read_drives(history);
+  if (!drives) return;
+  for (auto& drive : drives.value())
+    for (auto& reading : drive.readings)
+      judge.recall({.component = core::Component::disk,
+                    .name = drive.name,
+                    .serial = drive.serial,
+                    .model = drive.model,
+                    .condition = reading.condition,
+                    .measures = std::move(reading.measures)},
+                   reading.at);
+}
+
+}  // namespace
+
+JudgeMemory::JudgeMemory(const Options& options, std::shared_ptr<Mailbox> main,
+                         std::function<void(Recalled)> take)
+    : file_(options.state_dir / "findings.json"), worker_("findings", std::move(main)) {
+  worker_.run(
+      [file = file_, history = options.history_file(), policy = options.config.health] {
+        Recalled recalled{core::HostJudge(policy, policy.ignore)};
+        if (auto earlier = read_findings(file))
+          recalled.earlier = std::move(earlier).value();
+        else
+          recalled.lost = earlier.error().message;
+        recall_drives(history, recalled.judge);
+        return recalled;
+      },
+      [this, take = std::move(take)](Recalled recalled) {
+        written_ = recalled.earlier;
+        take(std::move(recalled));
+      });
+}
+
+void JudgeMemory::keep(const core::HostHealth& health) {
+  newest_ = {.state = health.state, .findings = health.findings, .cleared = health.cleared};
+  write_newest();
+}
+
+// After an error the next keep() tries again.
+void JudgeMemory::write_newest() {
+  if (worker_.busy() || (write_error_.empty() && same_verdict(newest_, written_))) return;
+  worker_.run([file = file_, health = newest_] { return write_findings(file, health); },
+              [this, health = newest_](const Result<void>& result) {
+                write_error_ = result ? "" : result.error().message;
+                if (!result) return;
+                written_ = health;
+                write_newest();
+              });
+}
+
+std::optional<health::Trouble> JudgeMemory::trouble(Clock::time_point now) const {
+  const bool hangs = worker_.busy() && now - worker_.began() > kDiskHungAfter;
+  if (!hangs && write_error_.empty()) return std::nullopt;
+  return health::Trouble{"findings would not survive a restart of wardom-health: " +
+                             (hangs ? file_.string() + " does not answer" : write_error_),
+                         "mend that file system, or make room in it"};
+}
+
+}  // namespace wardom::collector
