@@ -12,6 +12,7 @@ endfunction()
 foreach(program wardomd wardom-keeper wardomctl wardom-split fence_wardom wardom-qemu-hook)
   install_program(${program} /usr/sbin ${program})
 endforeach()
+install_program(wardom-health /usr/sbin wardom-health)
 install_program(wardom-ocf-guest /usr/lib/ocf/resource.d/wardom Guest)
 install_program(wardom-ocf-hostguard /usr/lib/ocf/resource.d/wardom HostGuard)
 install_program(wardom-alert /usr/libexec/wardom wardom-alert)
@@ -27,13 +28,14 @@ install(FILES ../README.md ../CHANGELOG.md ../HACKING.md DESTINATION /usr/share/
 install(DIRECTORY ../docs DESTINATION /usr/share/doc/wardom)
 install(FILES monitoring/wardom.rules.yml monitoring/wardom-dashboard.json
         DESTINATION /usr/share/wardom/monitoring)
-install(FILES systemd/wardom-keeper.service systemd/wardomd.service
+install(FILES systemd/wardom-keeper.service systemd/wardomd.service systemd/wardom-health.service
         DESTINATION /usr/lib/systemd/system)
 install(FILES systemd/wardom-qdevice-unit.service systemd/wardom-qdevice-unit.path
         DESTINATION /usr/lib/systemd/system)
 install(PROGRAMS systemd/wardom-qdevice-unit DESTINATION /usr/libexec/wardom)
 install(FILES man/wardomd.8 man/wardom-keeper.8 man/wardomctl.8 man/fence_wardom.8
         man/wardom-qemu-hook.8 man/wardom-alert.8 man/wardom-split.8 DESTINATION /usr/share/man/man8)
+install(FILES man/wardom-health.8 DESTINATION /usr/share/man/man8)
 install(FILES man/ocf_wardom_Guest.7 man/ocf_wardom_HostGuard.7 DESTINATION /usr/share/man/man7)
 install(FILES man/wardom.toml.5 DESTINATION /usr/share/man/man5)
 install(FILES completion/wardomctl DESTINATION /usr/share/bash-completion/completions)

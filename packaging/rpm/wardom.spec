@@ -30,6 +30,7 @@ BuildRequires:  xxhash-devel
 BuildRequires:  xz-devel
 Requires:       corosync >= 3.1
 Requires:       libvirt-daemon-driver-qemu >= 7
+Recommends:     smartmontools
 Suggests:       pacemaker >= 2.1
 Suggests:       pcs
 Suggests:       fence-agents-all
@@ -91,7 +92,8 @@ if [ "$1" -eq 0 ]; then
       echo "wardom: not removed: this host could not leave its domain, and its watchdog is armed" >&2
       exit 1
     fi
-    systemctl --no-reload disable wardomd.service wardom-keeper.service || :
+    systemctl stop wardom-health.service || :
+    systemctl --no-reload disable wardomd.service wardom-keeper.service wardom-health.service || :
   fi
   %{_prefix}/libexec/wardom/wardom-qdevice-unit remove || :
 fi
@@ -100,7 +102,7 @@ fi
 # One restart each, the keeper first, of what runs and has changed; none where the new release would
 # not start, which means a reset of the host, nor while the host lives on what others grant it.
 if [ -d /run/systemd/system ]; then
-  for unit in wardom-keeper wardomd; do
+  for unit in wardom-keeper wardomd wardom-health; do
     systemctl --quiet is-active $unit.service || continue
     pid=$(systemctl show --property=MainPID --value $unit.service)
     cmp --quiet /proc/$pid/exe /usr/sbin/$unit && continue
@@ -118,6 +120,7 @@ fi
 %license LICENSE
 %{_sbindir}/wardomd
 %{_sbindir}/wardom-keeper
+%{_sbindir}/wardom-health
 %{_sbindir}/wardomctl
 %{_sbindir}/fence_wardom
 %{_sbindir}/wardom-qemu-hook
@@ -132,6 +135,7 @@ fi
 %dir %attr(0700,root,root) %{_sharedstatedir}/wardom
 %{_unitdir}/wardom-keeper.service
 %{_unitdir}/wardomd.service
+%{_unitdir}/wardom-health.service
 %{_unitdir}/wardom-qdevice-unit.*
 %{_unitdir}/wardom-retrain.*
 %{_mandir}/man5/wardom.toml.5*

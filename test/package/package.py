@@ -27,6 +27,7 @@ OLDER = "0.0.9"
 PROGRAMS = ("wardomd", "wardom-keeper", "wardomctl", "fence_wardom", "wardom-qemu-hook",
             "wardom-split")
 UNITS = ("wardom-keeper.service", "wardomd.service")
+HEALTH_UNIT = "usr/lib/systemd/system/wardom-health.service"
 CANNOT = 77   # as ctest is told
 
 INSTALLED = {
@@ -37,6 +38,9 @@ INSTALLED = {
     "usr/libexec/wardom/wardom-qdevice-unit": 0o755,
     "usr/lib/systemd/system/wardom-qdevice-unit.path": 0o644,
     "usr/lib/systemd/system/wardom-qdevice-unit.service": 0o644,
+    "usr/sbin/wardom-health": 0o755,
+    HEALTH_UNIT: 0o644,
+    "usr/share/man/man8/wardom-health.8.gz": 0o644,
     "etc/libvirt/hooks/qemu.d/wardom": 0o755,
     "etc/needrestart/conf.d/wardom.conf": 0o644,
     "etc/wardom": 0o700,
@@ -161,6 +165,30 @@ class Package(unittest.TestCase):
             # A tenth of a point each; 0 is a service that can do nothing, 100 one that can do all.
             machine.run("systemd-analyze", "security", "--no-pager", "--offline=true",
                         "--threshold=30", *paths)
+
+    def test_health_has_a_sound_unit_and_follows_upgrade_and_removal(self) -> None:
+        with scratch.Machine() as machine:
+            machine.install(self.package)
+            said = machine.run("systemd-analyze", "verify", "--recursive-errors=no", "--man=no",
+                               f"/{HEALTH_UNIT}", code=None)
+            self.assertEqual([line for line in said.splitlines() if "wardom-health" in line], [])
+            # Above the daemons' 30: smartctl needs CAP_SYS_RAWIO, CAP_SYS_ADMIN and the drives'
+            # devices, and the kernel's log needs CAP_SYSLOG.
+            machine.run("systemd-analyze", "security", "--no-pager", "--offline=true",
+                        "--threshold=40", f"/{HEALTH_UNIT}")
+            for unit in UNITS:
+                self.assertNotIn("wardom-health",
+                                 (machine.root / "usr/lib/systemd/system" / unit).read_text())
+            machine.start("wardom-health")
+            self.assertIn("systemctl restart wardom-health", machine.configured(before=OLDER))
+            self.assertEqual(machine.told(), [])
+            configure(machine)
+            machine.configured(before=OLDER)
+            self.assertEqual(machine.told(), ["restart wardom-health"])
+            machine.put("var/lib/wardom/health/history.db", "a year")
+            machine.dpkg("--purge", "wardom")
+            self.assertEqual(machine.told()[-1], "stop wardom-health")
+            self.assertEqual(machine.left(), ["etc/wardom"])
 
     def test_libvirt_is_shown_the_hook_by_a_first_installation(self) -> None:
         with scratch.Machine() as machine:
