@@ -17,7 +17,7 @@ from . import (bmc, errors, fabric, flight, hardware, host as hosts, layout, mem
                run, services, state, storage, traffic, views, watchdog)
 from .layout import Lab
 
-SERVICES = ("corosync", "libvirtd", "keeper", "wardomd", "pacemaker", "volume")
+SERVICES = ("corosync", "libvirtd", "keeper", "wardomd", "pacemaker", "volume", "health")
 
 
 class Parser(argparse.ArgumentParser):
@@ -92,6 +92,10 @@ def parser() -> Parser:
                            help=f"limit of every host's {name} cable, in each direction")
     start.add_argument("--migration", action="append", default=[], metavar="KEY=VALUE",
                        help="a line for [migration] of wardom.toml; may be repeated")
+    start.add_argument("--health", choices=("off", "advise", "act"), default="",
+                       help="wardom-health runs on every host, in this mode")
+    start.add_argument("--health-key", action="append", default=[], metavar="KEY=VALUE",
+                       help="a line for [health] of wardom.toml; may be repeated")
     execute = commands.add_parser("exec", help="run a command on a host, as on its console",
                                   description="run a command on a host, as on its console")
     execute.add_argument("host")
@@ -189,6 +193,12 @@ def do_up(arguments: argparse.Namespace) -> int:
     lab.link_rates = {link: traffic.parse_rate(getattr(arguments, f"{link}_rate"), f"--{link}-rate")
                       for link in layout.LINKS}
     lab.migration_keys = arguments.migration
+    if arguments.health and lab.stack != "wardom":
+        raise errors.usage(f"stack {lab.stack} has no wardom-health", "--health",
+                           "it goes with --stack wardom")
+    if arguments.health_key and not arguments.health:
+        raise errors.usage("there is no [health]", "--health-key", "give --health too")
+    lab.health, lab.health_keys = arguments.health, arguments.health_key
     lab.one_home = arguments.one_home
     lab.watchdog = lab.stack == "wardom" and not arguments.no_watchdog
     began = time.monotonic()

@@ -191,7 +191,8 @@ def write_wardom(lab: Lab, disk: Path, upper: Path) -> None:
         return
     sbin = upper / "usr/sbin"
     sbin.mkdir(parents=True)
-    for program in ("wardomd", "wardom-keeper", "wardomctl", "fence_wardom"):
+    for program in ("wardomd", "wardom-keeper", "wardomctl", "fence_wardom", "wardom-health",
+                    "wardom-predict"):
         (sbin / program).symlink_to(HOST_BIN_DIR / program)
     agents = upper / "usr/lib/ocf/resource.d/wardom"
     agents.mkdir(parents=True)
@@ -235,6 +236,8 @@ port = 9177
 uri = "qemu+tcp://{address}/system"
 """
     text += "".join(f"{line}\n" for line in lab.migration_keys)
+    if lab.health:
+        text += health_table(lab)
     if lab.watchdog:
         text += f"""
 [watchdog]
@@ -264,6 +267,19 @@ workarounds = ["opensesspriv"]
         if lab.guarded:
             text += f'guardian = "{names[(at + 1) % len(names)]}"\n'
     return text + "".join(host_table(lab, host) for host in lab.hosts)
+
+
+def health_table(lab: Lab) -> str:
+    """Short times, unless the lab was asked for others."""
+    keys = {"mode": lab.health, "interval": "500ms", "bmc_interval": "500ms",
+            "disk_interval": "500ms", "recover_after": "5s"}
+    for line in lab.health_keys:
+        key, _, value = (part.strip() for part in line.partition("="))
+        keys[key] = value
+    # A duration or a mode may come without its quotes.
+    return "\n[health]\n" + "".join(
+        f'{key} = {value}\n' if value.startswith(('"', "'", "[")) or value in ("true", "false")
+        else f'{key} = "{value}"\n' for key, value in keys.items())
 
 
 def host_table(lab: Lab, host: Host) -> str:

@@ -7,7 +7,8 @@ import socket
 from collections.abc import Sequence
 
 from . import errors, host as hosts, run
-from .layout import STORAGE_SERVER, VOLUME_PATH, VOLUME_PORT, Host, Lab
+from .layout import (HOST_HEALTH_ROOT, HOST_SMARTCTL, STORAGE_SERVER, VOLUME_PATH, VOLUME_PORT,
+                     Host, Lab)
 
 REQUEST_LIMIT_S = 25.0
 VERBS = ("start", "stop", "kill", "hang", "resume", "status")
@@ -18,7 +19,8 @@ OF_STACK = {"none": (), "wardom": ("keeper", "wardomd"), "stock": ("pacemaker",)
 
 def of_stack(lab: Lab) -> tuple[str, ...]:
     """Those above the base, in the order in which they start."""
-    return (*OF_STACK[lab.stack], *(("pacemaker",) if lab.pacemaker else ()))
+    return (*OF_STACK[lab.stack], *(("health",) if lab.health else ()),
+            *(("pacemaker",) if lab.pacemaker else ()))
 
 
 def specification(lab: Lab) -> dict[str, dict]:
@@ -45,6 +47,10 @@ def specification(lab: Lab) -> dict[str, dict]:
             "corosync", "libvirtd", *(("wardomd",) if lab.pacemaker else ())], env={
             "PCMK_logfile": "/var/log/lab/pacemaker-detail.log", "PCMK_logpriority": "notice"}),
     }
+    if lab.health:
+        known["health"] = service([*unit_command(lab, "wardom-health"),
+                                   "--root", str(HOST_HEALTH_ROOT),
+                                   "--smartctl", str(HOST_SMARTCTL)], ["wardomd"], restart=True)
     return {name: known[name] for name in (*BASE, *of_stack(lab))}
 
 

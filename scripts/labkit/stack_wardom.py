@@ -21,7 +21,7 @@ CTL_LIMIT_S = 20.0
 
 
 def check_programs(lab: Lab) -> None:
-    missing = [name for name in PROGRAMS
+    missing = [name for name in (*PROGRAMS, *(("wardom-health",) if lab.health else ()))
                if not os.access(Path(lab.wardom_bin) / name, os.X_OK)]
     if missing:
         raise errors.LabError(f"programs are missing: {', '.join(missing)}", lab.wardom_bin,
@@ -44,6 +44,10 @@ def start(lab: Lab, progress: Callable[[str], None]) -> None:
         for host in lab.hosts:
             services.request(lab, host, "enable", name)
     up.each(lab.hosts, lambda host: wait_alive(lab, host))
+    if lab.health:
+        progress("wardom-health")
+        for host in lab.hosts:
+            services.request(lab, host, "enable", "health")
     if lab.pacemaker:
         progress("pacemaker")
         for host in lab.hosts:

@@ -44,6 +44,7 @@ PROBES = {
     "libvirtd": lambda: listening("/run/libvirt/libvirt-sock"),
     "keeper": lambda: True,
     "wardomd": lambda: listening("/run/wardom/wardomd.sock"),
+    "health": lambda: True,
     "pacemaker": lambda: listening("@cib_rw"),
 }
 
