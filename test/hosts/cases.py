@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
 import guest
+import health
 import install
 from cluster import Cluster, status
 from machine import Machine
@@ -213,10 +214,24 @@ def hold(cluster: Cluster) -> Times:
     return {"stopped": stop_s, "start -> all alive": alive - started}
 
 
+def collector(cluster: Cluster) -> Times:
+    """wardom-health reads its sources from within its unit's sandbox, and harms nothing."""
+    host = owner(cluster)
+    with undisturbed(cluster):
+        began = time.monotonic()
+        health.start(host)
+        health.require_sources(host)
+        read = time.monotonic()
+        health.require_return(host)
+        host.run("systemctl disable --now wardom-health")
+    return {"start -> all sources read": read - began}
+
+
 CASES: dict[str, Callable[[Cluster], Times]] = {
     "power-cut": power_cut,
     "daemons": daemons,
     "storage-pause": storage_pause,
     "hold": hold,
+    "health": collector,
     "reboot": reboot,
 }

@@ -26,9 +26,10 @@ class Image:
 
 
 def prepare(package: Path) -> Image:
-    """Builds what the cache lacks. Only the names that `package` depends on go into the image."""
-    depends = subprocess.check_output(["dpkg-deb", "--field", package, "Depends"], text=True)
-    depends = re.sub(r" \(.*?\)", "", depends.strip())
+    """Builds what the cache lacks. Of `package`, only what it depends on or recommends goes in."""
+    fields = [subprocess.check_output(["dpkg-deb", "--field", package, name], text=True).strip()
+              for name in ("Depends", "Recommends")]
+    depends = re.sub(r" \(.*?\)", "", ", ".join(filter(None, fields)))
     mirror = debian_mirror()
     CACHE.mkdir(parents=True, exist_ok=True)
     with (CACHE / "lock").open("w") as lock:
