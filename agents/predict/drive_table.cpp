@@ -60,8 +60,10 @@ class DriveTable {
       return;
     }
     reader_ = input::CsvReader(table.text, *separator);
-    while (auto row = reader_.next())
-      if (is_table_header(row_ = std::move(*row))) break;
+    while (auto row = reader_.next()) {
+      row_ = std::move(*row);
+      if (is_table_header(row_)) break;
+    }
     header_ = row_;
     const auto needed = [&](const std::string& name) {
       const auto found = find(name);
@@ -89,6 +91,8 @@ class DriveTable {
                std::to_string(header_.cells.size()) + "; give one for each column, empty or not");
       else if (serial().empty())
         refuse("serial_number is empty; give it in every row");
+      else if (input::lower_case(serial()) == "total")
+        refuse("this row holds totals and no drive; remove it");
       else
         return true;
     }

@@ -98,6 +98,7 @@ class Score(Case):
                 (READINGS.replace("9500", "9,500"), "line 3: the row has 8 cells"),
                 (READINGS[:-5], "line 5: the row has 5 cells"),
                 (READINGS.replace("B", ""), "line 5: serial_number is empty"),
+                (READINGS.replace("B", "Total"), "line 5: this row holds totals"),
                 (READINGS.replace("B", '"B'), "line 5: this quote is never closed"),
                 (lzma.compress(READINGS.encode())[:-9], "damaged or cut short")):
             said, told = self.run_it("score-disks", given=given, code=2)
