@@ -3,4 +3,4 @@ wardom_layer(health_linux
           fields.cpp filesystems.cpp interfaces.cpp kernel_log.cpp kernel_messages.cpp
           kernel_source.cpp kernel_tables.cpp load.cpp network.cpp nvme.cpp pcie.cpp saved.cpp scsi.cpp
           throttle.cpp tree.cpp
-  DEPENDS core input json port proc)
+  DEPENDS core health_protocol input json port proc)

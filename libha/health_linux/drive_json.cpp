@@ -73,6 +73,9 @@ std::optional<double> Node::number() const {
 }
 
 std::string Node::shown() const {
+  if (const auto value = number();
+      value && std::abs(*value) <= kAnyCount.most && *value == std::floor(*value))
+    return std::to_string(std::llround(*value));  // Boost would write 5.0 as 5E0
   return value_ != nullptr ? clean(boost::json::serialize(*value_)) : "missing";
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/json/parser.hpp>
 #include <boost/json/value.hpp>
+#include <optional>
 #include <utility>
 
 #include "libha/health_linux/drive_json.hpp"
@@ -68,8 +69,10 @@ Documents parse_documents(std::string_view bytes) {
 std::string version_error(Node output) {
   const auto version = output["json_format_version"];
   const auto numbers = version.elements();
-  if (!version || (!numbers.empty() && numbers[0].number() == 1)) return "";
-  return "has json_format_version " + version.shown() + ", and only version 1 is known";
+  const auto major = numbers.empty() ? std::nullopt : numbers[0].number();
+  // Previews of smartmontools 7.0 call the same format 0.1.
+  if (!version || major == 0 || major == 1) return "";
+  return "has json_format_version " + version.shown() + ", and only versions up to 1 are known";
 }
 
 std::string first_message(Node output) {

@@ -42,14 +42,13 @@ class Drives final : public port::HealthSource {
       if (auto part = read_drive(drive, share(), sample))
         parts.emplace(drive.name, std::move(*part));
     const BlockDevices devices(tree_);
-    std::set<std::string> serials;
+    std::set<std::pair<std::string, core::Condition>> seen;
     // A controller may show a drive twice; "sda" comes before "bus/0 megaraid,0".
     for (const bool behind_controller : {false, true})
       for (auto& [own, part] : parts) {
         if (contains(own, " ") != behind_controller) continue;
-        if (!part.serial.empty() && !serials.insert(part.model + part.serial).second &&
-            part.condition == core::Condition::ok)
-          continue;
+        const bool first = seen.emplace(part.model + part.serial, part.condition).second;
+        if (!first && !part.serial.empty()) continue;
         part.need = devices.need(own);
         sample.parts.push_back(part);
       }

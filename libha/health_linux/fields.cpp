@@ -4,6 +4,7 @@
 #include <charconv>
 #include <utility>
 
+#include "libha/health_protocol/fields.hpp"
 #include "libha/input/text.hpp"
 
 namespace wardom::health_linux {
@@ -46,16 +47,11 @@ std::string_view after(std::string_view text, std::string_view before, std::stri
 }
 
 std::string clean(std::string_view text, std::size_t most) {
-  std::string out = input::is_utf8(text) ? std::string(text) : input::latin1_to_utf8(text);
-  const auto byte = [&out](std::size_t at) { return static_cast<unsigned char>(out[at]); };
-  for (std::size_t at = 0; at < out.size(); ++at) {
-    if (byte(at) < 0x20 || byte(at) == 0x7f) out[at] = ' ';
-    if (byte(at) == 0xc2 && byte(at + 1) < 0xa0) out[at] = out[at + 1] = ' ';  // U+0080 to U+009F
-  }
-  out = std::string(input::trim(out));
-  if (out.size() <= most) return out;
-  while (most > 0 && (byte(most) & 0xc0) == 0x80) --most;
-  return out.substr(0, most);
+  auto out = health::plain_text(text, std::string::npos);
+  for (std::size_t at = 0; at + 1 < out.size(); ++at)  // U+0080 to U+009F
+    if (out[at] == '\xc2' && static_cast<unsigned char>(out[at + 1]) < 0xa0)
+      out[at] = out[at + 1] = ' ';
+  return health::plain_text(input::trim(out), most);
 }
 
 void reject(core::Sample& sample, std::string_view what) {

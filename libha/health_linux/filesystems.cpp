@@ -103,7 +103,8 @@ class Filesystems final : public KernelSource {
         part.condition = core::Condition::failed;
         part.says = "it has turned read-only";
       }
-      if (tree().live() && is_safe_to_touch(mounts, *mount)) add_usage(mount->point, part);
+      if (tree().live() && is_safe_to_touch(mounts, *mount))
+        add_usage(tree().path("." + mount->point), part);
       sample.parts.push_back(std::move(part));
     }
     writable_ = std::move(writable);

@@ -70,7 +70,10 @@ std::map<std::string, Interface> find_interfaces(const Tree& tree,
     const auto directory = top + name + "/";
     if (name == "ovs-system") continue;  // the ports of all Open vSwitch bridges: none is a spare
     for (const auto& entry : tree.names(directory)) {
-      if (entry == "device") own.is_port = !tree.has(directory + "device/physfn");
+      if (entry == "device") {
+        own.is_virtual_function = tree.has(directory + "device/physfn");
+        own.is_port = !own.is_virtual_function;
+      }
       if (entry == "bonding") own.is_bond = true;
       if (entry.starts_with("lower_")) stack(name, entry.substr(std::strlen("lower_")));
       if (entry.starts_with("upper_macvtap")) own.in_use = true;

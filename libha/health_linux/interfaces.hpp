@@ -13,6 +13,7 @@ namespace wardom::health_linux {
 
 struct Interface {
   bool is_port{false};  // of a network card
+  bool is_virtual_function{false};
   bool is_bond{false};
   bool in_use{false};             // it has a link address, or guests are attached to it
   std::set<std::string> lower{};  // a bond's legs, a bridge's ports, a VLAN's parent

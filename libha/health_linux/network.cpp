@@ -20,6 +20,8 @@ class Network final : public KernelSource {
       : KernelSource("network", files), link_addresses_(std::move(link_addresses)) {}
 
  private:
+  static constexpr const char* kSwitchedOff = "it is switched off";
+
   static std::string file(const std::string& name, const std::string& entry) {
     return "sys/class/net/" + name + "/" + entry;
   }
@@ -32,6 +34,7 @@ class Network final : public KernelSource {
 
   // Not a VLAN or a bridge, which would repeat the faults of what is under it.
   bool is_part(const std::string& name, const Interface& own) const {
+    if (own.is_virtual_function) return own.in_use || !own.upper.empty();
     return own.is_port || own.is_bond || (addressed_.contains(name) && own.lower.empty());
   }
 
@@ -41,7 +44,7 @@ class Network final : public KernelSource {
     if (!carrier) {  // it cannot be read while the interface is switched off
       const auto state = tree().line(file(name, "operstate"));
       if (state == "up") return "";
-      return state == "down" ? std::optional<std::string>("it is switched off") : std::nullopt;
+      return state == "down" ? std::optional<std::string>(kSwitchedOff) : std::nullopt;
     }
     if (*carrier == 0) return "it has no carrier";
     const bool dropped = tree().line(file(name, "bonding_slave/mii_status")) == "down";
@@ -84,7 +87,8 @@ class Network final : public KernelSource {
                       .need = need_of_interface(interfaces_, working, name)};
       if (fault) part.condition = fault->empty() ? core::Condition::ok : core::Condition::failed;
       part.says = fault.value_or("");
-      const bool unused = part.need == core::Need::unknown && !had_carrier_.contains(name);
+      const bool unused = part.need == core::Need::unknown &&
+                          (!had_carrier_.contains(name) || fault == kSwitchedOff);
       if (unused && part.condition == core::Condition::failed) {  // a port without a cable
         part.condition = core::Condition::absent;
         part.need = core::Need::none;

@@ -10,8 +10,8 @@
 namespace wardom::health_linux {
 
 struct Options {
-  // sys/, proc/ and dev/kmsg are looked for below it. Anything but "/" is a tree of plain files,
-  // whose dev/kmsg is a file that is appended to.
+  // sys/, proc/ and dev/kmsg are looked for below it. It may be a tree of plain files, whose
+  // dev/kmsg is a file that is appended to.
   std::string root{"/"};
   std::string smartctl{"smartctl"};  // a path, or a name in /usr/sbin and the like
   // This host's addresses on the two links, numeric and without a port. The interfaces under them

@@ -1,5 +1,7 @@
 #include "libha/health_linux/tree.hpp"
 
+#include <linux/magic.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -16,6 +18,8 @@ namespace wardom::health_linux {
 Tree::Tree(std::string root) : root_(std::move(root)) {
   while (root_.ends_with('/')) root_.pop_back();
   sys_ = root_ + "/sys";
+  struct statfs kind {};
+  live_ = root_.empty() || (::statfs(sys_.c_str(), &kind) == 0 && kind.f_type == SYSFS_MAGIC);
 }
 
 Tree Tree::of_sys(std::string sys) {

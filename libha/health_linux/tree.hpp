@@ -18,7 +18,7 @@ class Tree {
   static Tree of_sys(std::string sys);
 
   // The files are the running kernel's, so system calls tell of the same machine.
-  bool live() const { return root_.empty(); }
+  bool live() const { return live_; }
   std::string path(const std::string& file) const;
 
   bool has(const std::string& file) const;
@@ -36,6 +36,7 @@ class Tree {
  private:
   std::string root_;  // without a slash at its end
   std::string sys_;
+  bool live_{false};
 };
 
 }  // namespace wardom::health_linux

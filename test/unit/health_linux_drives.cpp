@@ -203,6 +203,7 @@ TEST_CASE("bad_output_is_named_and_unknown") {
   const auto failure_of = [](const std::string& text) {
     return parse_smartctl(text).sample.failure;
   };
+  CHECK(failure_of(R"({"json_format_version":[0,1],"smart_status":{"passed":true}})").empty());
   CHECK_THAT(failure_of(""), Contains("is empty"));
   CHECK_THAT(failure_of("smartctl 6.6\n=======> UNRECOGNIZED OPTION: json\n"), Contains("no JSON"));
   CHECK_THAT(failure_of(R"({"json_format_version":[2,0]})"), Contains("version [2,0]"));
@@ -246,6 +247,14 @@ TEST_CASE("drives_with_smart_are_read_and_others_are_no_fault") {
   host.write("scan.json", "UNRECOGNIZED OPTION");
   CHECK_THAT(host.source()->read(kAmple).failure, Contains("smartmontools 7"));
   CHECK(drive_source({.smartctl = host.place("none")})->read(kAmple).absent);
+}
+
+TEST_CASE("drive_that_a_controller_shows_twice_is_one_part") {
+  const Smartctl host;
+  host.lists(R"({"name":"/dev/bus/0","type":"megaraid,3"},{"name":"/dev/sda"})");
+  for (const auto* file : {"0.json", "sda.json"})
+    host.write(file, output("ATA", R"("serial_number":"Z1","smart_status":{"passed":false})"));
+  CHECK(names_in(host.source()->read(kAmple)) == std::vector<std::string>{"sda"});
 }
 
 TEST_CASE("drive_that_sleeps_or_is_silent_keeps_its_bad_verdict") {

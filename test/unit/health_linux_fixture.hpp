@@ -27,7 +27,7 @@ class Files {
 
   const std::string& root() const { return root_; }
   std::filesystem::path place(const std::string& file) const {
-    const auto path = std::filesystem::path(root_) / file;
+    auto path = std::filesystem::path(root_) / file;
     std::filesystem::create_directories(path.parent_path());
     return path;
   }
