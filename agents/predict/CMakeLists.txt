@@ -23,3 +23,6 @@ target_link_libraries(wardom_disk_learning
 target_sources(wardom-predict PRIVATE command_inputs.cpp evaluate_command.cpp score_command.cpp
                train_command.cpp)
 target_link_libraries(wardom-predict PRIVATE wardom_config wardom_disk_learning wardom_proc)
+
+target_sources(wardom-predict PRIVATE read_command.cpp)
+target_link_libraries(wardom-predict PRIVATE wardom_health_bmc wardom_health_linux)

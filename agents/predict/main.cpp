@@ -5,6 +5,7 @@
 
 #include "agents/predict/command.hpp"
 #include "agents/predict/disk_commands.hpp"
+#include "agents/predict/read_command.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/text/help.hpp"
 
@@ -15,8 +16,7 @@ int main(int argc, char** argv) {
   app.set_version_flag("--version", "wardom-predict " WARDOM_VERSION);
   app.require_subcommand(1);
   std::vector<Command> commands{add_score_disks_command(app), add_train_command(app),
-                                add_evaluate_command(app)};
-  // One line a command: commands.push_back(add_NAME_command(app));
+                                add_evaluate_command(app), add_read_command(app)};
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {
