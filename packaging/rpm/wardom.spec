@@ -92,7 +92,7 @@ if [ "$1" -eq 0 ]; then
       echo "wardom: not removed: this host could not leave its domain, and its watchdog is armed" >&2
       exit 1
     fi
-    systemctl stop wardom-health.service || :
+    systemctl stop wardom-retrain.timer wardom-health.service || :
     systemctl --no-reload disable wardomd.service wardom-keeper.service wardom-health.service || :
   fi
   %{_prefix}/libexec/wardom/wardom-qdevice-unit remove || :
