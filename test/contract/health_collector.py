@@ -10,6 +10,7 @@ import socket
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
@@ -49,6 +50,20 @@ class Collector(unittest.TestCase):
         for _ in range(count):
             self.host.report("a report")
 
+    def stop_once_kept(self, words):
+        kept = self.host.path / "lib/health/findings.json"
+        self.host.until("it is written", lambda: kept.exists() and words in kept.read_text())
+        self.assertEqual(self.host.stop(), 0)
+
+    def history(self, show):
+        request = {"do": "history", "version": 1, "show": show, "since_ms": 0}
+        request["until_ms"] = int(time.time() + 3600) * 1000
+        with socket.socket(socket.AF_UNIX) as query:
+            query.connect(str(self.host.path / "run/wardom-health/query.sock"))
+            query.sendall(json.dumps(request).encode() + b"\n")
+            with query.makefile() as answer:
+                return answer.read()
+
     def run_program(self, *words):
         return subprocess.run(
             self.host.command(*words), capture_output=True, text=True, timeout=120, check=False
@@ -65,12 +80,13 @@ class Collector(unittest.TestCase):
             "all is read", lambda r: all(one["state"] != "pending" for one in r["sources"])
         )
         self.assertEqual(report["do"], "health-report")
-        self.assertEqual(sorted(one["name"] for one in report["guests"]), ["g1", "g2"])
         self.assertEqual(source(report, "ipmi")["state"], "absent")
-        self.assertEqual((report["state"], report["troubles"]), ("healthy", []))
+        report = self.host.report("guests", lambda r: r["guests"] and r["state"] == "healthy")
+        self.assertEqual(sorted(one["name"] for one in report["guests"]), ["g1", "g2"])
+        self.assertEqual(report["troubles"], [])
         self.rounds(5)
         self.assertEqual(self.host.stop(), 0)
-        for line in ("source libvirt: ok", "wardomd takes the reports", "this host: healthy"):
+        for line in ("source libvirt: ok", "source ipmi: absent", "disk model: shipped"):
             self.assertEqual(self.host.log().count(line), 1, self.host.log())
 
     def test_a_source_that_fails_is_named_and_comes_back(self):
@@ -103,21 +119,21 @@ class Collector(unittest.TestCase):
         self.memory_errors(1)
         (finding,) = latched(self.host.report("the error", latched))
         self.assertEqual(finding["component"], "memory")
-        self.assertEqual(self.host.stop(), 0)
+        self.stop_once_kept(finding["rule"])
         self.memory_errors(0)  # as after a reboot
         self.host.start()
         self.rounds(3)
-        self.assertEqual(latched(self.host.report("a report"))[0]["rule"], finding["rule"])
+        self.assertEqual(latched(self.host.report("it is back", latched))[0]["rule"], finding["rule"])
 
         cleared = finding["since_ms"] + 1
         self.host.guidance = {"cleared_ms": cleared}
-        self.host.report("the clear", lambda r: r["cleared_ms"] == cleared and not r["findings"])
-        self.assertEqual(self.host.stop(), 0)
+        self.host.report("the clear", lambda r: r["cleared_ms"] == cleared and not latched(r))
+        self.stop_once_kept(f'"cleared_ms":{cleared}')
         self.host.guidance = {}
         self.host.start()
         self.rounds(3)
-        report = self.host.report("a report")
-        self.assertEqual((report["cleared_ms"], report["findings"]), (cleared, []))
+        report = self.host.report("the clear is back", lambda r: r["cleared_ms"])
+        self.assertEqual((report["cleared_ms"], latched(report)), (cleared, []))
 
     def test_a_state_directory_that_is_no_use_costs_no_finding(self):
         self.host.put("lib/health", "a file")
@@ -128,6 +144,29 @@ class Collector(unittest.TestCase):
             "the error and the trouble",
             lambda r: latched(r) and any("survive" in one["what"] for one in r["troubles"]),
         )
+
+    def test_a_state_directory_that_hangs_is_read_when_it_answers(self):
+        kept = self.host.path / "lib/health/findings.json"
+        kept.parent.mkdir(parents=True)
+        os.mkfifo(kept)
+        self.start()
+        self.rounds(2)
+        self.memory_errors(1)
+        self.host.report("the error", latched)
+        earlier = {"component": "cpu", "rule": "r", "calls_for": "evacuating", "latched": True}
+        kept.write_text(json.dumps({"findings": [earlier]}))
+        self.host.report(
+            "both", lambda r: {one["component"] for one in latched(r)} == {"cpu", "memory"}
+        )
+
+    def test_samples_of_wardomd_and_findings_reach_the_history(self):
+        link = {"component": "network", "name": "some link", "measures": {"loss": 0}}
+        self.host.guidance = {"parts": [link]}
+        self.start()
+        self.rounds(2)
+        self.memory_errors(1)
+        self.host.until("the link", lambda: "some link" in self.history("series"))
+        self.host.until("the finding", lambda: "mc0" in self.history("events"))
 
     def test_damaged_files_are_named(self):
         self.host.put("lib/health/findings.json", '{"findings": [{"component"')
