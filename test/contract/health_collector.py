@@ -123,7 +123,8 @@ class Collector(unittest.TestCase):
         self.memory_errors(0)  # as after a reboot
         self.host.start()
         self.rounds(3)
-        self.assertEqual(latched(self.host.report("it is back", latched))[0]["rule"], finding["rule"])
+        (restored,) = latched(self.host.report("it is back", latched))
+        self.assertEqual(restored["rule"], finding["rule"])
 
         cleared = finding["since_ms"] + 1
         self.host.guidance = {"cleared_ms": cleared}
