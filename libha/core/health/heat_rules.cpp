@@ -138,7 +138,7 @@ bool HeatRules::judge_with_failed_fan(const Part& sensor, const Cooling& cooling
     say(" may switch the host off at any time").after(round.grave_readings());
     return true;
   }
-  if (own_ < *hot_ && !(recently && unusual())) return false;
+  if (!recently || !unusual()) return false;
   const auto left = time_left();
   if (!left || *left > kFanHorizon) return false;
   say(forecast(*left)).by(Basis::trend).finding.within = left;

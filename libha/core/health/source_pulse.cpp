@@ -1,12 +1,14 @@
 #include "libha/core/health/source_pulse.hpp"
 
 #include <algorithm>
+#include <chrono>
 
 #include "libha/core/health/thermometer.hpp"
 
 namespace wardom::core::judging {
 namespace {
 
+constexpr Duration kSlowestReading = std::chrono::minutes{1};
 constexpr int kGapsToTell = 20;  // a BMC takes some minutes to restart
 
 struct Sensors {
@@ -38,7 +40,8 @@ bool SourcePulse::add(const Sample& sample, const Round& round) {
   if (!last_) {
     gap_ = longest;
   } else {
-    const Duration gap = std::clamp(now - *last_, policy.interval, longest);
+    const Duration gap =
+        std::clamp(now - *last_, policy.interval, std::max(longest, kSlowestReading));
     gap_ = gap_measured_ ? (3 * gap_ + gap) / 4 : gap;
     gap_measured_ = true;
   }

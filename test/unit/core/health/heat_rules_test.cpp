@@ -41,6 +41,15 @@ TEST_CASE("a_fan_at_zero_alone_only_quarantines_also_when_the_load_steps_up", "[
         quarantined);
 }
 
+TEST_CASE("a_fan_that_has_read_zero_for_hours_is_not_blamed_for_a_peak_of_load", "[heat]") {
+  JudgedHost host{HealthPolicy{}};
+  host.run(20);
+  host.value("Fan 1") = 0;
+  host.run(300);
+  CHECK(host.run(44, [&] { ++host.value("CPU1"); }) == quarantined);
+  CHECK(host.run(8, [&] { ++host.value("CPU1"); }) == evacuating);
+}
+
 TEST_CASE("a_fan_that_rests_by_design_or_was_never_fitted_does_not_quarantine", "[heat]") {
   JudgedHost host;
   host.part("Fan 1").measures[0].limits = {};

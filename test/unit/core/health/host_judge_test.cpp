@@ -76,6 +76,15 @@ TEST_CASE("what_a_silent_source_showed_ends", "[judge]") {
   CHECK(host.gravest().rule == "source-silent");
 }
 
+TEST_CASE("a_source_that_is_slower_than_its_interval_is_judged_all_the_same", "[judge]") {
+  JudgedHost host;
+  host.part("PSU 2").condition = Condition::failed;
+  CHECK(host.until(evacuating, [&] {
+    host.pass(15s);
+    host.judge.judge(host.now);
+  }) < 10);
+}
+
 TEST_CASE("ignored_parts_are_not_judged", "[judge]") {
   JudgedHost host{quick_policy(), {"PSU 2", "DIMM A"}};
   host.part("PSU 2").condition = Condition::failed;
