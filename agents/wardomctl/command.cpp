@@ -19,13 +19,9 @@ int fail(int code, const std::string& message) {
 }
 
 // Hours are minutes to the parser of wardom.toml.
-std::optional<Duration> parse_up_to_a_day(std::string time) {
-  const bool hours = time.ends_with('h');
-  if (hours) time.back() = 'm';
+std::optional<Duration> parse_up_to_a_day(const std::string& time) {
   const auto parsed = parse_duration(time);
-  if (!parsed || *parsed <= Duration::zero() || (hours && *parsed > std::chrono::minutes{24}))
-    return std::nullopt;
-  return hours ? *parsed * 60 : *parsed;
+  return parsed == Duration::zero() ? std::nullopt : parsed;
 }
 
 std::string field_text(const boost::json::value& of, const char* key, const char* none) {

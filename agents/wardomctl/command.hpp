@@ -23,7 +23,7 @@ void add_json_flag(CLI::App& command, bool& as_json);
 int fail(int code, const std::string& message);
 
 // "90s", "30m" or "2h". nullopt: anything else, also zero or more than a day.
-std::optional<Duration> parse_up_to_a_day(std::string time);
+std::optional<Duration> parse_up_to_a_day(const std::string& time);
 
 // A field of a result of wardomd, fit for a terminal. `none`: where it is missing or null.
 std::string field_text(const boost::json::value& of, const char* key, const char* none = "");

@@ -1,7 +1,7 @@
 find_package(Catch2 2.13 REQUIRED)
 
 add_executable(config_test config_file.cpp config_values.cpp config_secrets.cpp
-                           config_timing.cpp)
+                           config_timing.cpp config_health_test.cpp)
 target_link_libraries(config_test PRIVATE wardom_config wardom_catch_main)
 add_test(NAME unit.config COMMAND config_test)
 set_tests_properties(unit.config PROPERTIES LABELS "unit;fast" TIMEOUT 60)

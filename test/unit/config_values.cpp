@@ -12,6 +12,7 @@ TEST_CASE("parse_duration_accepts_whole_numbers_with_unit") {
   CHECK(parse_duration("3 s") == 3s);
   CHECK(parse_duration("0s") == 0s);
   CHECK(parse_duration("1440m") == 24h);
+  CHECK(parse_duration("8h") == 8h);
   for (const auto* bad : {"", "5", "ms", "1.5s", "-1s", "25h", "1sec", "1s ", " 1s", "1441m",
                           "99999999999999999999s", "18446744073709551615ms", "0x1s"})
     CHECK_FALSE(parse_duration(bad));

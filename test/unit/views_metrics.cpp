@@ -5,6 +5,7 @@
 #include <regex>
 #include <set>
 
+#include "libha/api/health_views.hpp"
 #include "libha/api/metrics.hpp"
 #include "test/unit/views_fixture.hpp"
 
@@ -43,7 +44,8 @@ std::string told() {
                   first, HostId{1});
   metrics.on_step(step(core::Step::running, 4000, "g1 runs here"), first, HostId{1});
   metrics.on_step(step(core::Step::running, 4000, "told by another host"), first, HostId{2});
-  return metrics.text(daemon::status(sight));
+  return metrics.text(daemon::status(sight)) +
+         daemon::health_metrics(daemon::domain_health(sight), daemon::own_health(sight));
 }
 
 std::set<std::string> names_in(const std::string& text) {
