@@ -181,12 +181,8 @@ Result<core::Finding> finding_from(const json::value& value) {
 }
 
 json::object to_json(const SourceState& source) {
-  return {{"name", source.name},
-          {"state", to_text(source.is)},
-          {"why", sentence(source.why)},
-          {"parts", source.parts},
-          {"failures", source.failures},
-          {"rejected", source.rejected}};
+  return {{"name", source.name},   {"state", to_text(source.is)}, {"why", sentence(source.why)},
+          {"parts", source.parts}, {"failures", source.failures}, {"rejected", source.rejected}};
 }
 
 json::object report_request(const Report& report) {

@@ -150,7 +150,7 @@ class Harmless(Acting):
 
     def test_a_counter_that_wraps_and_a_bmc_that_is_reset(self):
         self.ail("n2", "wrap")
-        self.ail("n2", "bmc-reset")
+        self.cluster.lab("ail", "n2", "bmc-reset")
         self.assert_nobody_evacuates()
 
     def test_a_room_that_gets_warm(self):
@@ -159,9 +159,12 @@ class Harmless(Acting):
         self.await_problem("n3", "health: ", "room")
 
     def test_most_hosts_ill_at_once_are_only_told_of(self):
+        """The host that reports first may begin to be emptied."""
         self.ail("all", "psu")
-        self.assert_nobody_evacuates()
-        self.await_problem("n3", "health: ")
+        for host in self.cluster.host_names:
+            self.await_problem("n3", f"{host}: health: ", "over a third")
+        self.await_health(self.cluster.host_names, "watch")
+        self.assert_none_restarted()
 
 
 class Advising(HealthCase):

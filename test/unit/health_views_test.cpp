@@ -1,4 +1,6 @@
 // wardomd's side of health: the exchange with wardom-health, and what people are shown.
+#include "libha/api/health_views.hpp"
+
 #include <boost/json.hpp>
 #include <catch2/catch.hpp>
 #include <string>
@@ -6,7 +8,6 @@
 #include <vector>
 
 #include "libha/api/health_intake.hpp"
-#include "libha/api/health_views.hpp"
 #include "libha/api/metrics.hpp"
 #include "libha/api/why.hpp"
 #include "libha/core/base/exit_codes.hpp"
@@ -78,8 +79,8 @@ TEST_CASE_METHOD(Examined, "finding_is_shown_in_status_why_and_metrics") {
   const auto guidance = send(memory_fault());
   CHECK_FALSE(guidance.in_force);
   CHECK(guidance.sample.parts.size() == 3);
-  CHECK_THAT(shown("problems"), Contains("DIMM A1 had an uncorrected error") &&
-                                    Contains("`wardomctl host clear n1`"));
+  CHECK_THAT(shown("problems"),
+             Contains("DIMM A1 had an uncorrected error") && Contains("`wardomctl host clear n1`"));
   CHECK_THAT(boost::json::serialize(why(sight(), "n1").value()), Contains("now: DIMM A1 had"));
   CHECK_THAT(health_metrics(domain_health(sight()), own_health(sight())),
              Contains("wardom_health_findings{component=\"memory\",calls_for=\"evacuating\"} 1") &&
