@@ -100,7 +100,8 @@ std::string subject(Component component, std::string_view part) {
   const std::string_view noun = noun_of(component);
   if (part.empty()) return std::string{noun};
   const std::string name = cut_to(part, kMaxPartNameBytes);
-  const bool names_itself = !std::ranges::search(name, noun, same_letter).empty();
+  const bool names_itself =
+      component == Component::host || !std::ranges::search(name, noun, same_letter).empty();
   return names_itself ? name : std::string{noun} + " " + name;
 }
 
