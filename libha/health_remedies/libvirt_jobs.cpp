@@ -16,7 +16,7 @@ std::string async_job_of(pugi::xml_node status) {
   const std::string_view job = status.child("job").attribute("async").value();
   if (job.empty() || job == "none" || job == "start") return {};
   if (job == "migration out") return "migrates away";
-  if (job == "migration in") return "migrates here";
+  if (job == "migration in") return "arrives by migration";
   return "has the job \"" + input::printable(job) + "\"";
 }
 

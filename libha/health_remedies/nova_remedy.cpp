@@ -53,6 +53,13 @@ std::string count_of_instances(std::size_t count) {
   return std::to_string(count) + (count == 1 ? " instance" : " instances");
 }
 
+Trouble failure_of(const Error& error, const std::string& host, bool ill) {
+  const auto what = ill ? "Nova cannot be made to empty " + host
+                        : "Nova could not empty " + host + " if that were needed";
+  return {what + ": " + error.message,
+          "check [nova] in wardom.toml, its user's rights, and OpenStack"};
+}
+
 Trouble advice_for(const EvacuationPlan& plan, const std::string& host) {
   auto what = "Wardom would disable nova-compute on " + host + " and live-migrate " +
               count_of_instances(plan.start.size() + plan.waiting.size());
@@ -116,7 +123,7 @@ void NovaRemedy::step(RemedyContext& context) {
   const auto aim = aim_now(context);
   if (std::exchange(aim_, aim) == aim && context.now() < next_round_) return store();
 
-  auto done = round(context, heard->guidance);
+  const auto done = round(context, heard->guidance);
   store();
   if (context.stopping()) return;
   failures_ = done ? 0 : failures_ + 1;
@@ -128,11 +135,9 @@ void NovaRemedy::step(RemedyContext& context) {
     pause = std::min(interval_, kLongestMigrationPoll);
   next_round_ = context.now() + pause;
 
-  auto troubles = done ? std::move(done).value() : Troubles{};
+  auto troubles = done ? done.value() : Troubles{};
   if (failures_ >= (ill ? 1 : kFailuresWorthTelling))
-    troubles.push_back({(ill ? "Nova cannot be made to empty " : "Nova could not empty ") + host_ +
-                            (ill ? ": " : " if that were needed: ") + done.error().message,
-                        "check [nova] in wardom.toml, its user's rights, and OpenStack"});
+    troubles.push_back(failure_of(done.error(), host_, ill));
   if (not_stored_) troubles.push_back(*not_stored_);
   context.set_troubles(std::move(troubles));
 }

@@ -114,7 +114,8 @@ TEST_CASE_METHOD(Site, "nova_empties_an_ill_host") {
   // With nowhere to go.
   set_service("n2", {{"status", "disabled"}});
   config.health.mode = core::HealthMode::act;
-  config.migration.emplace().retries = 1;
+  config.migration = Config::Migration{};
+  config.migration->retries = 1;
   restart();
   guide_until(HealthState::evacuating, "4 instances of Nova cannot leave n1 live");
   CHECK_THAT(actions,

@@ -45,7 +45,7 @@ inline Guidance guidance_of(core::HealthState state) {
 inline Config nova_config(const std::string& keystone, const std::filesystem::path& folder) {
   Config config;
   config.health.mode = core::HealthMode::act;
-  config.nova.emplace();
+  config.nova = Config::Nova{};
   config.nova->keystone = keystone;
   config.nova->user = "wardom";
   config.nova->password_file = folder / "password";

@@ -107,7 +107,7 @@ TEST_CASE("a_status_file_tells_the_job") {
   CHECK(job(status_xml("<blockjobs active='no'/>")).empty());
   CHECK(job(status_xml("<job type='none' async='start'/>")).empty());
   CHECK(job(status_xml("<job type='none' async='migration out'/>")) == "migrates away");
-  CHECK(job(status_xml("<job type='none' async='migration in'/>")) == "migrates here");
+  CHECK(job(status_xml("<job type='none' async='migration in'/>")) == "arrives by migration");
   for (const std::string name : {"save", "dump", "snapshot", "backup", "of a later libvirt"})
     CHECK(job(status_xml("<job async='" + name + "'/>")) == "has the job \"" + name + "\"");
   CHECK(job(status_xml("<blockjobs active='yes'/>")) == "has a block job");
@@ -181,7 +181,7 @@ TEST_CASE_METHOD(HungHost, "libvirtd_is_not_restarted_and_the_reason_is_told") {
   }
   SECTION("a foreign migration") {
     put_file(folder.path / "qemu/g1.xml", status_xml("<job async='migration in'/>"));
-    refused("g1 migrates here");
+    refused("g1 arrives by migration");
   }
   SECTION("a damaged status") {
     put_file(folder.path / "qemu/g2.xml", "<domstatus");

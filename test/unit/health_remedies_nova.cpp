@@ -120,7 +120,8 @@ TEST_CASE_METHOD(Cloud, "no_migration_begins_once_the_state_has_ended_or_wardomd
 }
 
 TEST_CASE_METHOD(Cloud, "foreign_migrations_count_against_the_budget") {
-  config.migration.emplace().max = 3;
+  config.migration = Config::Migration{};
+  config.migration->max = 3;
   set(kThree);
   set(R"({"add": [{"name": "theirs", "OS-EXT-STS:task_state": "migrating"},
                   {"name": "A", "OS-EXT-STS:task_state": "image_snapshot"}]})");
