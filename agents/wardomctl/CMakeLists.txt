@@ -20,6 +20,9 @@ file(CREATE_LINK ${CMAKE_CURRENT_SOURCE_DIR} ${root}/agents/wardomctl SYMBOLIC)
 target_sources(wardomctl PRIVATE fencer_facts.cpp print_dry_run.cpp)
 target_sources(wardomctl PRIVATE tls_command.cpp)
 target_link_libraries(wardomctl PRIVATE wardom_tls)
+target_sources(wardomctl PRIVATE history/chart.cpp history/command.cpp history/output.cpp
+               history/source.cpp history/times.cpp)
+target_link_libraries(wardomctl PRIVATE wardom_health_store)
 target_include_directories(wardomctl PRIVATE ${root})
 target_compile_definitions(wardomctl PRIVATE WARDOM_VERSION="${PROJECT_VERSION}")
 target_link_libraries(wardomctl PRIVATE wardom_config wardom_control_client wardom_corosync_conf wardom_disk

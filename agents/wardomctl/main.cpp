@@ -11,6 +11,7 @@
 #include "agents/wardomctl/fencer_facts.hpp"
 #include "agents/wardomctl/guest_commands.hpp"
 #include "agents/wardomctl/health_command.hpp"
+#include "agents/wardomctl/history/command.hpp"
 #include "agents/wardomctl/host_watchdog_command.hpp"
 #include "agents/wardomctl/import_command.hpp"
 #include "agents/wardomctl/key_command.hpp"
@@ -121,6 +122,7 @@ int main(int argc, char** argv) {
   app.add_option("--socket", options.socket, "Where wardomd listens")->capture_default_str();
   add_views(app, options, exit_code);
   add_health_command(app, options.socket, exit_code);
+  add_history_command(app, options.socket, exit_code);
   add_guest_commands(app, options.socket, exit_code);
   auto* migration = app.add_subcommand("migration", "Live migrations, on whichever host they are");
   migration->require_subcommand(1);

@@ -21,6 +21,7 @@
 #include "libha/api/guest_router.hpp"
 #include "libha/api/health_intake.hpp"
 #include "libha/api/health_views.hpp"
+#include "libha/api/history_client.hpp"
 #include "libha/api/image_check.hpp"
 #include "libha/api/loop_link.hpp"
 #include "libha/api/metrics.hpp"
@@ -265,6 +266,7 @@ class Daemon::Impl {
   std::optional<history::Recorder> recorder_;
   std::unique_ptr<Requests> requests_;
   std::unique_ptr<OtherHosts> others_;
+  HistoryClient history_{io_};
   std::unique_ptr<Migrations> migrations_;
   std::unique_ptr<control::ControlServer> control_;
   std::unique_ptr<control::ControlServer> alerts_;
@@ -530,7 +532,8 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
 control::Handler Daemon::Impl::serve(Socket socket) {
   return [this, socket](const boost::json::object& request, const control::Answer& answer) {
     dispatch({[this] { return sight(); }, *requests_, pacemaker_, *reports_, &others_->router,
-              migrations_.get(), &tls_, &needs_.disk_copies(), &health_, &others_->relay},
+              migrations_.get(), &tls_, &needs_.disk_copies(), &health_, &others_->relay,
+              &history_},
              socket, request, answer);
   };
 }

@@ -6,6 +6,7 @@ wardom_layer(api
           image_check.cpp migration_settings.cpp pacemaker_desk.cpp report_desk.cpp views.cpp
           timeline.cpp why.cpp
           beat_loss.cpp health_intake.cpp health_views.cpp
+          history_client.cpp history_requests.cpp
           migration_tls.cpp tls_views.cpp
           flap_watch.cpp host_problems.cpp host_reports.cpp link_problems.cpp overview.cpp
           problems.cpp wording.cpp
@@ -14,5 +15,5 @@ wardom_layer(api
           guest_names.cpp guest_router.cpp loop_link.cpp relay.cpp
           migration_desk.cpp migration_finder.cpp migration_request.cpp migration_tracker.cpp
           migration_verifier.cpp
-  DEPENDS config control corosync_conf disk_copy guestxml health_protocol history host_files input json libvirt needs nodes preflight probe report resource_migration runtime text tls
+  DEPENDS config control corosync_conf disk_copy guestxml health_protocol health_query history host_files input json libvirt needs nodes preflight probe report resource_migration runtime text tls
   LIBRARIES Threads::Threads)

@@ -12,6 +12,7 @@
 #include "libha/api/guest_router.hpp"
 #include "libha/api/health_intake.hpp"
 #include "libha/api/health_views.hpp"
+#include "libha/api/history_requests.hpp"
 #include "libha/api/image_check.hpp"
 #include "libha/api/migration_tls.hpp"
 #include "libha/api/migrations.hpp"
@@ -162,6 +163,19 @@ void health_report(const CommandHandlers& handlers, const json::object& request,
   handlers.health->take_report(handlers.sight(), request, answer);
 }
 
+void history_of_hosts(const CommandHandlers& handlers, const json::object& request,
+                      const control::Answer& answer) {
+  if (handlers.other_hosts == nullptr)
+    return answer(control::reply_error(kFailed, "not served here"));
+  gather_history(handlers.sight, *handlers.other_hosts, request, answer);
+}
+
+void own_history(const CommandHandlers& handlers, const json::object& request,
+                 const control::Answer& answer) {
+  if (handlers.history == nullptr) return answer(control::reply_error(kFailed, "not served here"));
+  history_here(*handlers.history, request, answer);
+}
+
 constexpr Command routed(std::string_view name, Command::Handler handler,
                          decltype(Command::route) route) {
   return {.name = name, .handler = handler, .relayed = true, .route = route};
@@ -190,6 +204,8 @@ constexpr auto kCommands = std::to_array<Command>({
     {"health", health_of_hosts},
     between_hosts("health-here", view<own_health>),
     {"health-report", health_report},
+    {"history", history_of_hosts},
+    between_hosts("history-here", own_history),
     {"host-clear", for_hosts<&HostRequests::clear_health>},
 
     // Guests.

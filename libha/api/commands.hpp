@@ -17,6 +17,7 @@ namespace wardom::daemon {
 class DiskCopies;
 class GuestRouter;
 class HealthIntake;
+class HistoryClient;
 class MigrationTls;
 class PacemakerDesk;
 class Relay;
@@ -43,6 +44,7 @@ struct CommandHandlers {
   DiskCopies* disk_copies{nullptr};  // nullptr: this host takes no copied disks
   HealthIntake* health{nullptr};
   Relay* other_hosts{nullptr};
+  HistoryClient* history{nullptr};
 };
 
 struct Command {

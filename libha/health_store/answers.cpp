@@ -162,7 +162,7 @@ void answer_points(Database& database, const Subject& subject, const Query& quer
     for (const auto& one : fitting)
       if (names.size() < kMaxCandidates) names.emplace_back(one.name);
     answer["candidates"] = std::move(names);
-    answer["fitting"] = fitting.size();
+    answer["fitting"] = std::ssize(fitting);
     return;
   }
   const auto& series = fitting.front();

@@ -24,6 +24,7 @@ BuildRequires:  libvirt-devel
 BuildRequires:  libzstd-devel
 BuildRequires:  pacemaker-libs-devel
 BuildRequires:  pugixml-devel
+BuildRequires:  sqlite-devel
 BuildRequires:  tomlplusplus-devel
 BuildRequires:  xgboost-devel
 BuildRequires:  xxhash-devel

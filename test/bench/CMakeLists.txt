@@ -9,3 +9,7 @@ target_include_directories(bench-health-noise PRIVATE ${CMAKE_SOURCE_DIR})
 target_link_libraries(bench-health-noise PRIVATE wardom_core)
 add_test(NAME unit.health_noise COMMAND bench-health-noise 3 2 10 1)
 set_tests_properties(unit.health_noise PROPERTIES LABELS "unit;fast" TIMEOUT 120)
+
+# What `scripts/bench health` builds a generated history with.
+add_executable(bench-health-history health_history.cpp)
+target_link_libraries(bench-health-history PRIVATE wardom_health_store)

@@ -14,6 +14,7 @@ add_custom_target(fuzz_corpus ALL DEPENDS ${corpus}/done)
 add_library(fuzz_replay OBJECT replay_main.cpp)
 pkg_check_modules(FUZZ_ZSTD REQUIRED IMPORTED_TARGET libzstd)
 foreach(target ballot beat cell config decision envelope guest_list guest_xml hook_reply keeper_protocol
+               health_history
                health_drives health_kernel
                corosync_conf inventory redfish ring_message slot superblock table time_window
                health_model health_tables
@@ -36,6 +37,7 @@ target_link_libraries(fuzz_inventory PRIVATE wardom_split)
 target_link_libraries(fuzz_guest_xml PRIVATE wardom_guestxml)
 target_link_libraries(fuzz_health_drives PRIVATE wardom_health_linux)
 target_link_libraries(fuzz_health_kernel PRIVATE wardom_health_linux)
+target_link_libraries(fuzz_health_history PRIVATE wardom_health_store)
 target_link_libraries(fuzz_hook_reply PRIVATE wardom_qemu_hook)
 target_link_libraries(fuzz_migration_record PRIVATE wardom_history)
 target_link_libraries(fuzz_health_model PRIVATE wardom_health_model)
@@ -53,6 +55,7 @@ target_link_libraries(fuzz_volume_dump PRIVATE wardom_disk wardom_json)
 if(WARDOM_FUZZ)
   foreach(library wardom_core wardom_wire wardom_config wardom_disk wardom_guestxml wardom_health_linux
                   wardom_health_model wardom_disk_learning
+                  wardom_health_query wardom_health_store
                   wardom_corosync_conf wardom_history wardom_input wardom_redfish wardom_split
                   wardom_health_bmc wardom_resource_migration wardom_tls)
     target_compile_options(${library} PRIVATE -fsanitize=fuzzer-no-link,address,undefined)

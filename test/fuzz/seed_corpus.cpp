@@ -182,6 +182,13 @@ void seed_texts(const char* example) {
   seed("hook_reply", "no", "{\"ok\":false,\"exit\":3,\"error\":\"g1 belongs to n2\"}\n");
   seed("hook_reply", "list", "5e2f0a8c-7c1d-4a35-9d0e-0f4b8f7a1c22\n");
   seed("hook_reply", "guest", kGuest);
+  seed("health_history", "frame", "\001\002AAAA\201\001\005BBBBAAAACCCC");
+  seed("health_history", "step",
+       R"({"recovery":"a7f60b6cb4a15e9a074dc967541d26ea","at_ms":5,"host":1,"text":"dead"})");
+  seed("health_history", "request", R"({"show":"points","about":"g1","since_ms":1,"until_ms":9})");
+  seed("health_history", "answer",
+       R"({"known":true,"more":true,"step_ms":2000,"points":[[4,1,2,3,5]],)"
+       R"("series":[{"name":"a","mean":1,"readings":2}],"events":[{"at_ms":1,"id":2}]})");
   seed("migration_record", "done",
        R"({"format":1,"id":"0123456789ab","revision":4,"guest":"g1","by":"root on n3",)"
        R"("uuid":"5e2f0a8c-7c1d-4a35-9d0e-0f4b8f7a1c22","cause":"command","state":"done",)"

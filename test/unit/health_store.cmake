@@ -7,3 +7,8 @@ target_compile_definitions(unit-health-store PRIVATE
                            WARDOM_RELEASED_DIR="${CMAKE_SOURCE_DIR}/test/released/212e04c")
 add_test(NAME unit.health_store COMMAND unit-health-store)
 set_tests_properties(unit.health_store PROPERTIES LABELS "unit;fast" TIMEOUT 300)
+
+add_test(NAME unit.health_history_command COMMAND Python3::Interpreter
+         ${CMAKE_CURRENT_SOURCE_DIR}/health_history_command.py $<TARGET_FILE:wardomctl>
+         $<TARGET_FILE:bench-health-history>)
+set_tests_properties(unit.health_history_command PROPERTIES LABELS "unit;fast" TIMEOUT 300)
