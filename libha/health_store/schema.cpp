@@ -139,7 +139,8 @@ health::Trouble trouble_of(const std::filesystem::path& file, const StoreFailure
     case Cause::other:
       break;
   }
-  return {name + " cannot be used: " + why, "check the path, its permissions and its disk"};
+  return {name + " cannot be used: " + why,
+          "check the path, its permissions and its disk, or move the file away"};
 }
 
 std::string error_of(const std::filesystem::path& file, const StoreFailure& failed) {
