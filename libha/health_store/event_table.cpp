@@ -20,11 +20,9 @@ using health_query::whole_at;
 constexpr std::size_t kMaxRecordDepth = 16;
 
 Event own_event(const char* kind, const json::object& record, WallTime at) {
-  auto body = json::serialize(record);
-  return {.id = digest_of(kind + std::to_string(at.ms) + body),
-          .kind = kind,
-          .at_ms = at.ms,
-          .body = std::move(body)};
+  Event event{.kind = kind, .at_ms = at.ms, .body = json::serialize(record)};
+  event.id = digest_of(kind + std::to_string(at.ms) + event.body);
+  return event;
 }
 
 std::string uuid_at(const json::value& record, const char* key) {
