@@ -211,11 +211,9 @@ void look_at_health(const json::object& shown, Note& note, Seen& seen) {
   const auto* given = shown.if_contains("health");
   if (given == nullptr || !given->is_object()) return;
   const auto& health = given->get_object();
-  if (is_true(health, "in_force")) {
-    const auto state = text_in(health, "state");
-    if (state == "quarantined") note.health = Colour::yellow;
-    if (state == "evacuating") note.health = Colour::red;
-  }
+  const auto state = text_in(health, "for_pacemaker");
+  if (state == "quarantined") note.health = Colour::yellow;
+  if (state == "evacuating") note.health = Colour::red;
   seen.health_wanted = is_true(health, "wanted");
   const auto collector = text_in(health, "collector");
   if (!*seen.health_wanted || collector == "running") return;

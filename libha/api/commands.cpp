@@ -54,6 +54,10 @@ View host_show_view(const Sight& sight, const json::object& request) {
   return host_show(sight, text_of(request, "host"));
 }
 
+View own_health_view(const Sight& sight, const json::object& /*request*/) {
+  return own_health(sight, true);
+}
+
 View guest_list_view(const Sight& sight, const json::object& /*request*/) {
   return guest_list(sight);
 }
@@ -202,7 +206,7 @@ constexpr auto kCommands = std::to_array<Command>({
 
     // Health.
     {"health", health_of_hosts},
-    between_hosts("health-here", view<own_health>),
+    between_hosts("health-here", view<own_health_view>),
     {"health-report", health_report},
     {"history", history_of_hosts},
     between_hosts("history-here", own_history),

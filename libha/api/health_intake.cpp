@@ -94,7 +94,8 @@ health::Guidance HealthIntake::guidance(const Sight& sight) {
   health::Guidance guidance;
   for (const auto& view : member.health(sight.loop.now().at).hosts) {
     if (view.host != sight.self.id) continue;
-    guidance.state = view.state;
+    // A brake that only reports an ill host must not bring Nova's instances back to it.
+    guidance.state = std::max(view.state, std::min(view.reported, core::HealthState::quarantined));
     guidance.in_force = view.in_force;
     guidance.why = Names(sight.config, member).in_text(view.why);
     guidance.cleared = view.cleared;

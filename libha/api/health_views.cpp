@@ -59,13 +59,19 @@ json::array findings_list(const std::vector<core::Finding>& findings) {
   return list;
 }
 
-// Where the guests of a host that is to be emptied go.
-json::array plan_of(const Sight& sight, const Names& names, const core::HealthView& view) {
-  json::array plan;
-  if (view.state != HealthState::evacuating) return plan;
-  for (const auto& one : sight.loop.member().foresee({view.host}, sight.loop.now().at))
-    plan.push_back(json::object{{"guest", one.seeker.name}, {"to", names.host(one.place.target)}});
-  return plan;
+// Where the guests of the hosts that are to be emptied go. One placement for all of them, and none
+// unless somebody asks: it takes the loop's time.
+std::map<HostId, json::array> plans_of(const Sight& sight, const core::DomainHealth& judged) {
+  const Names names(sight.config, sight.loop.member());
+  std::vector<HostId> emptied;
+  for (const auto& view : judged.hosts)
+    if (view.state == HealthState::evacuating) emptied.push_back(view.host);
+  std::map<HostId, json::array> plans;
+  if (emptied.empty()) return plans;
+  for (const auto& one : sight.loop.member().foresee(emptied, sight.loop.now().at))
+    plans[one.from].push_back(
+        json::object{{"guest", one.seeker.name}, {"to", names.host(one.place.target)}});
+  return plans;
 }
 
 json::object health_object(const Sight& sight, const core::HealthView& view) {
@@ -82,17 +88,20 @@ json::object health_object(const Sight& sight, const core::HealthView& view) {
           {"brake", text_or_null(names.in_text(view.brake))},
           {"collector", summary ? json::value(collector_word(summary->collector)) : nullptr},
           {"findings", findings_list(summary.value_or(wire::HealthSummary{}).findings)},
-          {"findings_omitted", summary ? summary->omitted : 0},
-          {"plan", plan_of(sight, names, view)}};
+          {"findings_omitted", summary ? summary->omitted : 0}};
 }
 
 // `only`: kNoHost for all hosts.
-json::object health_result(const Sight& sight, HostId only) {
+json::object health_result(const Sight& sight, HostId only, bool with_plans = true) {
   const Names names(sight.config, sight.loop.member());
   const auto judged = judged_health(sight);
   json::array hosts;
-  for (const auto& view : judged.hosts)
-    if (only == kNoHost || view.host == only) hosts.push_back(health_object(sight, view));
+  auto plans = with_plans ? plans_of(sight, judged) : std::map<HostId, json::array>{};
+  for (const auto& view : judged.hosts) {
+    if (only != kNoHost && view.host != only) continue;
+    hosts.push_back(health_object(sight, view));
+    hosts.back().get_object()["plan"] = std::move(plans[view.host]);
+  }
   json::array shared;
   for (const auto& cause : judged.shared) {
     if (only != kNoHost && std::ranges::find(cause.hosts, only) == cause.hosts.end()) continue;
@@ -146,12 +155,29 @@ std::string state_text(const core::HealthView& view) {
   return verdict_text(view) + ": " + view.why + (view.brake.empty() ? "" : "; " + view.brake);
 }
 
+// Pacemaker stops a guest that no host of the right colour can take. So probation, which a power
+// cut gives to all hosts, does not count; nor does a state that a brake has lowered; and a host is
+// red only while two others could take its guests.
+HealthState state_for_pacemaker(const Sight& sight, const core::HealthView& own) {
+  if (!own.in_force || own.reported < HealthState::quarantined) return HealthState::unknown;
+  if (own.state != HealthState::evacuating)
+    return own.state < own.reported ? HealthState::unknown : own.state;
+  const auto judged = judged_health(sight).hosts;
+  const auto others =
+      std::ranges::count_if(sight.loop.member().hosts(sight.loop.now().at), [&](const auto& host) {
+        const auto view = std::ranges::find(judged, host.host, &core::HealthView::host);
+        return host.judged.state == core::HostState::alive && view != judged.end() &&
+               view->state != HealthState::evacuating;
+      });
+  return others >= 2 ? HealthState::evacuating : HealthState::quarantined;
+}
+
 }  // namespace
 
-json::value domain_health(const Sight& sight) { return health_result(sight, kNoHost); }
+json::value domain_health(const Sight& sight) { return health_result(sight, kNoHost, false); }
 
-json::value own_health(const Sight& sight) {
-  auto result = health_result(sight, sight.self.id);
+json::value own_health(const Sight& sight, bool with_plan) {
+  auto result = health_result(sight, sight.self.id, with_plan);
   if (sight.health == nullptr) return result;
   auto& host = result.at("hosts").at(0).get_object();
   host["findings"] = findings_list(sight.health->report().health.findings);
@@ -166,10 +192,10 @@ json::value own_health(const Sight& sight) {
 void show_health(const Sight& sight, Relay* relay, const json::object& request,
                  const control::Answer& answer) {
   const auto name = text_of(request, "host");
-  if (name.empty()) return answer(control::reply_with(domain_health(sight)));
+  if (name.empty()) return answer(control::reply_with(health_result(sight, kNoHost)));
   const auto* host = member_called(sight, name);
   if (host == nullptr) return answer(no_host(name));
-  if (host->id == sight.self.id) return answer(control::reply_with(own_health(sight)));
+  if (host->id == sight.self.id) return answer(control::reply_with(own_health(sight, true)));
   auto known = control::reply_with(health_result(sight, host->id));
   if (relay == nullptr || !relay->why_unreachable(host->id).empty()) return answer(known);
   relay->ask(host->id, {{"do", "health-here"}}, kHealthAskTimeout,
@@ -195,6 +221,7 @@ json::object health_here(const Sight& sight) {
   const auto& wanted = sight.config.health;
   return {{"state", to_text(view.state)},
           {"in_force", view.in_force},
+          {"for_pacemaker", to_text(state_for_pacemaker(sight, view))},
           {"why", Names(sight.config, sight.loop.member()).in_text(view.why)},
           {"collector", collector_word(sight.health == nullptr ? wire::Collector::absent
                                                                : sight.health->collector())},
@@ -204,13 +231,14 @@ json::object health_here(const Sight& sight) {
 void add_health_problems(const Sight& sight, std::vector<core::Problem>& list) {
   const Names names(sight.config, sight.loop.member());
   const auto judged = judged_health(sight);
+  auto plans = plans_of(sight, judged);
   std::vector<HostId> explained;
   for (const auto& cause : judged.shared) {
     std::vector<std::string> hosts;
     hosts.reserve(cause.hosts.size());
     for (const HostId host : cause.hosts) hosts.push_back(names.host_text(host));
     explained.insert(explained.end(), cause.hosts.begin(), cause.hosts.end());
-    list.push_back({"health: " + cause.what, some_names(hosts),
+    list.push_back({"health: " + names.in_text(cause.what), some_names(hosts),
                     "check what these hosts share; `wardomctl health` has the readings", false,
                     core::Scope::domain});
   }
@@ -222,8 +250,8 @@ void add_health_problems(const Sight& sight, std::vector<core::Problem>& list) {
     // Probation as mere advice would follow every recovery.
     if (!ill && view.probation && !view.in_force && view.reported < HealthState::watch) continue;
     const auto name = names.host_text(view.host);
-    list.push_back({"health: " + state_text(view) +
-                        (view.in_force ? "" : plan_text(plan_of(sight, names, view))),
+    list.push_back({"health: " + names.in_text(state_text(view)) +
+                        (view.in_force ? "" : plan_text(plans[view.host])),
                     name, remedy_text(sight, view, name), !ill, core::Scope::domain});
   }
 }

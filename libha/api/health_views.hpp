@@ -13,10 +13,10 @@
 
 namespace wardom::daemon {
 
-// `wardomctl health`, of all hosts.
+// As `wardomctl health` has it of all hosts, without the plans for their guests.
 boost::json::value domain_health(const Sight& sight);
 // The same of this host alone, with all its findings and its sources.
-boost::json::value own_health(const Sight& sight);
+boost::json::value own_health(const Sight& sight, bool with_plan = false);
 // The command "health". One host is asked itself; if it is silent, what is known here is shown.
 void show_health(const Sight& sight, Relay* relay, const boost::json::object& request,
                  const control::Answer& answer);

@@ -148,7 +148,6 @@ std::vector<core::Problem> own_problems(const Sight& sight) {
   add_key_problems(sight, names, list);
   add_tls_problems(sight, list);
   add_unplaced(sight, names, list);
-  add_health_problems(sight, list);
   if (sight.overview != nullptr) sight.overview->add_own_problems(sight, list);
   for (auto& problem : list)
     for (auto* text : {&problem.what, &problem.where, &problem.remedy})
@@ -173,6 +172,7 @@ std::vector<core::Problem> domain_problems(const Sight& sight) {
   const Names names(sight.config, member);
   auto own = own_problems(sight);
   add_link_problems(sight, own);
+  add_health_problems(sight, own);
   if (sight.overview != nullptr) sight.overview->add_observed_problems(sight, own);
   Merge merge(sight.config);
   for (const auto& problem : own)

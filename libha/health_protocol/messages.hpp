@@ -50,7 +50,7 @@ struct Report {
 };
 
 struct Guidance {
-  core::HealthState state{core::HealthState::unknown};  // of this host: HealthView
+  core::HealthState state{core::HealthState::unknown};  // of this host; never well while ill
   bool in_force{false};
   std::string why{};
   bool armed{true};

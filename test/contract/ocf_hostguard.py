@@ -24,7 +24,7 @@ address = "127.0.0.1"
 user = "u"
 password_file = "/nowhere"
 """
-HEALTH = {"state": "healthy", "in_force": False, "why": "", "collector": "running", "wanted": True}
+HEALTH = {"state": "healthy", "for_pacemaker": "unknown", "collector": "running", "wanted": True}
 
 
 def until(what, probe, limit_s=15):
@@ -258,13 +258,12 @@ class HostGuard(Base, MetadataTests):
 
     def test_health_in_force_colours_the_attribute_and_fails_no_monitor(self):
         self.started()
-        for state, in_force, colour in (("watch", True, "green"), ("quarantined", True, "yellow"),
-                                        ("evacuating", True, "red"), ("evacuating", False, "green"),
-                                        ("of a later release", True, "green")):
-            self.well["health"] = {**HEALTH, "state": state, "in_force": in_force}
+        for state, colour in (("watch", "green"), ("quarantined", "yellow"), ("evacuating", "red"),
+                              ("unknown", "green"), ("of a later release", "green")):
+            self.well["health"] = {**HEALTH, "state": "evacuating", "for_pacemaker": state}
             self.assertEqual(self.run_agent("monitor", level=10), SUCCESS, state)
             self.assertEqual(self.published()[-1], f"--name #health-wardom --update {colour}")
-        self.well["health"] = {**HEALTH, "state": "evacuating", "in_force": True}
+        self.well["health"] = {**HEALTH, "for_pacemaker": "evacuating"}
         self.assertEqual(self.run_agent("monitor"), SUCCESS)
         self.assertEqual(self.published()[-1], "--name #health-wardom --update red")
         self.assertEqual(self.run_agent("start"), SUCCESS, self.said)

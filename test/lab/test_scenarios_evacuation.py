@@ -6,6 +6,7 @@ Run as root: /usr/bin/python3 test/lab/test_scenarios_evacuation.py
 
 from __future__ import annotations
 
+import json
 import unittest
 
 from scenario_support import ScenarioCase, eventually, slow
@@ -14,6 +15,13 @@ LIMIT_S = 120.0
 # Longer than any real fault of the lab takes to start an evacuation.
 HARMLESS_S = 30.0
 COMPONENTS = {"psu": "power", "fan": "fan", "memory": "memory", "disk": "disk", "nic": "network"}
+ASK = """
+import socket, sys
+with socket.socket(socket.AF_UNIX) as daemon:
+    daemon.connect("/run/wardom/wardomd.sock")
+    daemon.sendall(sys.stdin.buffer.read())
+    print(daemon.makefile().read())
+"""
 
 
 class HealthCase(ScenarioCase):
@@ -61,6 +69,11 @@ class HealthCase(ScenarioCase):
             finding["component"] == COMPONENTS[what] or what in finding["what"].lower()
             for finding in self.health(host)["findings"]), LIMIT_S, self.picture)
 
+    def for_pacemaker(self, host):
+        """As HostGuard is told."""
+        reply = self.cluster.must(host, "python3", "-c", ASK, stdin='{"do": "host-here"}\n')
+        return json.loads(reply)["result"]["health"]["for_pacemaker"]
+
     def running_on(self, host):
         return [g for g, entry in self.cluster.truth().items() if host in entry["running_on"]]
 
@@ -84,6 +97,7 @@ class Acting(HealthCase):
             self.cluster.guest_view("n1", guest)["state"] == "running" for guest in guests))
         self.await_finding("n2", what)
         self.await_problem("n3", "n2: health: is evacuated")
+        self.assertEqual(self.for_pacemaker("n2"), "evacuating")
         self.cluster.lab("cut", "n2")
         self.await_state("n2", "dead", "n1", "n3")
         self.assert_none_restarted()
@@ -164,6 +178,7 @@ class Harmless(Acting):
         for host in self.cluster.host_names:
             self.await_problem("n3", f"{host}: health: ", "over a third")
         self.await_health(self.cluster.host_names, "watch")
+        self.assertEqual(self.for_pacemaker("n2"), "unknown")
         self.assert_none_restarted()
 
 
@@ -176,6 +191,7 @@ class Advising(HealthCase):
         self.await_health(["n2"], "evacuating")
         self.await_finding("n2", what)
         self.assertFalse(self.health("n2")["in_force"])
+        self.assertEqual(self.for_pacemaker("n2"), "unknown")
         self.await_problem("n3", "n2: health: would be evacuated", *guests, "would migrate to")
         self.quiet_watch(3)
         self.assertEqual(self.cluster.ctl("n2", "migration", "list")["migrations"], [])
