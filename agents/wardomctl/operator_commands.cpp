@@ -276,7 +276,7 @@ void add_hosts(CLI::App& host, const std::shared_ptr<WordOptions>& options) {
       ->callback([options] {
         options->exit_code = say(*options, {{"do", "host-clear"}, {"host", options->host}},
                                  "the findings and the probation of " + options->host +
-                                     " are cleared; a fault that is still there is found again");
+                                     " are cleared; a part that still fails is only watched");
       });
   add("trust-bmc", "Say that the BMC of a host, which was seen to lie, is mended", true)
       ->callback([options] {
