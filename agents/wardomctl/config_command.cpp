@@ -52,6 +52,9 @@ void note_what_is_allowed(Findings& findings) {
     if (!host.bmc && host.outlets.empty())
       findings.notes.push_back("host " + host.name +
                                " has no BMC, so power-off can never prove it dead");
+  if (config.health.mode == core::HealthMode::act && !config.migration && !config.nova)
+    findings.notes.emplace_back(
+        "[health] mode is \"act\", but without [migration] no guest can leave a host that is ill");
   for (const auto& domain : config.domains)
     if (config.members(domain.id).size() < 2)
       findings.notes.push_back("domain " + domain.name +

@@ -17,9 +17,12 @@ bool is_set(const json::value& of, const char* key) {
   return value != nullptr && *value == true;
 }
 
-std::string mode_line(const std::string& mode) {
+std::string mode_line(const json::value& health) {
+  const auto mode = field_text(health, "mode");
+  if (mode == "act" && !is_set(health, "armed"))
+    return "mode act, but the domain is disarmed: nothing is done before `wardomctl arm`\n";
   if (mode == "act") return "mode act: Wardom quarantines and evacuates hosts that are ill\n";
-  if (mode == "off") return "mode off: nothing is collected\n";
+  if (mode == "off") return "mode off: nothing is collected on this host\n";
   return "mode " + mode + ": Wardom says what it would do, and migrates nothing\n";
 }
 
@@ -28,7 +31,7 @@ std::string remark_on(const json::value& host) {
   const auto collector = field_text(host, "collector");
   std::vector<std::string> remarks;
   if (collector.empty()) remarks.emplace_back("no report from this host");
-  if (collector == "absent") remarks.emplace_back("wardom-health does not run");
+  if (collector == "absent") remarks.emplace_back("wardom-health does not run, or its mode is off");
   if (collector == "silent") remarks.emplace_back("wardom-health has stopped reporting");
   if (is_set(host, "probation")) remarks.emplace_back("on probation after a failure");
   if (is_set(host, "sheds")) remarks.emplace_back("sheds its busiest guest");
@@ -52,10 +55,10 @@ std::string finding_lines(const json::value& host, std::int64_t now_ms, const Pa
   if (const auto more = whole(host, "findings_omitted").value_or(0); more > 0)
     out += "and " + std::to_string(more) + " more: `wardomctl health " + field_text(host, "name") +
            "`\n";
-  const std::string verb = is_set(host, "in_force") ? " is to migrate to " : " would migrate to ";
   for (const auto& move : field_list(host, "plan"))
     out += field_text(move, "guest") +
-           (find(move, {"to"}) == nullptr ? " finds no place" : verb + field_text(move, "to")) +
+           (find(move, {"to"}) == nullptr ? " would find no place"
+                                          : " would migrate to " + field_text(move, "to")) +
            "\n";
   return out;
 }
@@ -89,7 +92,7 @@ std::string print_health(const json::value& health, const Paint& paint) {
     if (!lines.empty()) details += "\n" + paint(Colour::strong, name) + "\n" + lines;
     details += source_lines(host, paint);
   }
-  std::string out = mode_line(field_text(health, "mode")) + "\n" + table.print(paint);
+  std::string out = mode_line(health) + "\n" + table.print(paint);
   for (const auto& cause : field_list(health, "shared"))
     out += "\n" + paint(Colour::warning, "shared") + "  " + field_text(cause, "what") + "\n";
   return out + details;

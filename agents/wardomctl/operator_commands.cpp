@@ -100,6 +100,15 @@ int disarm(const WordOptions& options) {
                  "Before such work run `wardomctl volume hold --for 1h`");
 }
 
+int clear_health(const WordOptions& options) {
+  const auto print = [&](const json::value& done, const Paint&) {
+    return field_text(done, "how", (options.host + " is cleared").c_str()) + "\n";
+  };
+  return show(options.socket, options.as_json,
+              {{"do", "host-clear"}, {"host", options.host}, {"by", who()}}, print,
+              kOperatorPatience);
+}
+
 // What is left on a host in maintenance, as `host show` has it.
 struct Leaving {
   bool known{false};    // that host's own word on it was read
@@ -274,9 +283,7 @@ void add_hosts(CLI::App& host, const std::shared_ptr<WordOptions>& options) {
   dead->callback([options] { options->exit_code = confirm_dead(*options); });
   add("clear", "Say that a host is repaired: its lasting findings and its probation end", true)
       ->callback([options] {
-        options->exit_code = say(*options, {{"do", "host-clear"}, {"host", options->host}},
-                                 "the findings and the probation of " + options->host +
-                                     " are cleared; a part that still fails is only watched");
+        options->exit_code = clear_health(*options);
       });
   add("trust-bmc", "Say that the BMC of a host, which was seen to lie, is mended", true)
       ->callback([options] {

@@ -59,13 +59,13 @@ json::array findings_list(const std::vector<core::Finding>& findings) {
   return list;
 }
 
-// Where the guests of the hosts that are to be emptied go. One placement for all of them, and none
-// unless somebody asks: it takes the loop's time.
+// Where the guests would go of hosts whose evacuation is only advice. One placement for all of
+// them, and none unless somebody asks: it takes the loop's time.
 std::map<HostId, json::array> plans_of(const Sight& sight, const core::DomainHealth& judged) {
   const Names names(sight.config, sight.loop.member());
   std::vector<HostId> emptied;
   for (const auto& view : judged.hosts)
-    if (view.state == HealthState::evacuating) emptied.push_back(view.host);
+    if (view.state == HealthState::evacuating && !view.in_force) emptied.push_back(view.host);
   std::map<HostId, json::array> plans;
   if (emptied.empty()) return plans;
   for (const auto& one : sight.loop.member().foresee(emptied, sight.loop.now().at))
@@ -112,6 +112,7 @@ json::object health_result(const Sight& sight, HostId only, bool with_plans = tr
                                   {"what", names.in_text(cause.what)}});
   }
   return {{"mode", to_text(sight.config.health.mode)},
+          {"armed", !sight.loop.member().disarmed()},
           {"now_ms", sight.loop.now().wall.ms},
           {"hosts", std::move(hosts)},
           {"shared", std::move(shared)}};
@@ -132,7 +133,7 @@ std::string plan_text(const json::array& plan) {
 
 std::string verdict_text(const core::HealthView& view) {
   if (view.state == HealthState::evacuating)
-    return view.in_force ? "is evacuated" : "would be evacuated";
+    return view.in_force ? "is being evacuated" : "would be evacuated";
   if (view.state == HealthState::quarantined)
     return view.in_force ? "is quarantined" : "would be quarantined";
   return view.reported > view.state ? "looks ill" : "is worth a look";
@@ -143,10 +144,13 @@ std::string remedy_text(const Sight& sight, const core::HealthView& view, const 
   if (view.probation && view.reported < HealthState::quarantined)
     return "find out why it failed: `wardomctl why " + name + "`; " + clear + " ends the probation";
   std::string remedy = "see `wardomctl health " + name + "`";
-  if (view.state == HealthState::evacuating && !view.in_force) {
-    remedy += "; empty it with `wardomctl host maintenance on " + name + "`";
-    if (sight.config.health.mode == core::HealthMode::advise)
-      remedy += ", or let Wardom do that with [health] mode = \"act\"";
+  const auto& maintenance = sight.loop.member().maintenance(view.host);
+  const bool emptied =
+      (view.state == HealthState::evacuating && view.in_force) || (maintenance && maintenance->on);
+  if (view.reported == HealthState::evacuating && !emptied) {
+    remedy += "; `wardomctl host maintenance on " + name + "` empties it";
+    if (sight.config.health.mode == core::HealthMode::advise && view.state == view.reported)
+      remedy += ", as Wardom would with [health] mode = \"act\"";
   }
   return view.latched ? remedy + "; after the repair run " + clear : remedy;
 }
@@ -242,7 +246,11 @@ void add_health_problems(const Sight& sight, std::vector<core::Problem>& list) {
                     "check what these hosts share; `wardomctl health` has the readings", false,
                     core::Scope::domain});
   }
-  for (const auto& view : judged.hosts) {
+  for (auto view : judged.hosts) {
+    // The recorded reason keeps its first wording, and the host's report has the present figures.
+    if (const auto summary = summary_of(sight, view.host);
+        summary && !summary->findings.empty() && summary->state == view.reported && !view.probation)
+      view.why = summary->findings.front().what;
     const bool ill = view.reported >= HealthState::quarantined;
     const bool acted_on = view.state >= HealthState::quarantined;
     const bool shares = std::ranges::find(explained, view.host) != explained.end();
@@ -250,8 +258,7 @@ void add_health_problems(const Sight& sight, std::vector<core::Problem>& list) {
     // Probation as mere advice would follow every recovery.
     if (!ill && view.probation && !view.in_force && view.reported < HealthState::watch) continue;
     const auto name = names.host_text(view.host);
-    list.push_back({"health: " + names.in_text(state_text(view)) +
-                        (view.in_force ? "" : plan_text(plans[view.host])),
+    list.push_back({"health: " + names.in_text(state_text(view)) + plan_text(plans[view.host]),
                     name, remedy_text(sight, view, name), !ill, core::Scope::domain});
   }
 }

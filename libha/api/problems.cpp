@@ -106,7 +106,7 @@ class Merge {
   void add(const core::Problem& problem, HostId source) {
     auto key = without_durations(problem.what);
     // Two observers of a host agree on what is wrong, and seldom on the details after it.
-    if (config_.find_host(problem.where) != nullptr)
+    if (config_.find_host(problem.where) != nullptr && !key.starts_with("health: "))
       key.resize(std::min({key.find(": "), key.find("; "), key.size()}));
     if (sources_.try_emplace({problem.where, std::move(key)}, source).first->second == source)
       list_.push_back(problem);

@@ -96,7 +96,7 @@ class Acting(HealthCase):
             self.cluster.guest_view("n1", guest)["owner"] in ("n1", "n3") and
             self.cluster.guest_view("n1", guest)["state"] == "running" for guest in guests))
         self.await_finding("n2", what)
-        self.await_problem("n3", "n2: health: is evacuated")
+        self.await_problem("n3", "n2: health: is being evacuated")
         self.assertEqual(self.for_pacemaker("n2"), "evacuating")
         self.cluster.lab("cut", "n2")
         self.await_state("n2", "dead", "n1", "n3")

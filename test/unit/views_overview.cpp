@@ -104,6 +104,14 @@ TEST_CASE("both_hosts_tell_the_same_problems_once_and_by_name") {
   CHECK_THAT(r.shown(1), !Contains("is odd"));
 }
 
+TEST_CASE("each_health_problem_of_a_host_is_shown_on_the_others") {
+  Reporting r;
+  r.local[0] = {{"health: the room is warm", "n2", "look", true, core::Scope::domain}};
+  r.local[1] = {{"health: the history is damaged", "n2", "remove it", true}};
+  r.run(2);
+  CHECK_THAT(r.shown(0, "notes"), Contains("room is warm") && Contains("history is damaged"));
+}
+
 TEST_CASE("migration_in_clear_is_a_note_and_no_obstacle") {
   Reporting r;
   CHECK(r.shown(0, "migration_tls") == "null");
