@@ -9,7 +9,7 @@ endif()
 wardom_layer(libvirt SOURCES call_pool.cpp definition_watch.cpp guest_answers.cpp guest_calls.cpp
                      host_offers.cpp hypervisor.cpp job_lane.cpp migration_calls.cpp migrations.cpp session.cpp
                      states.cpp
-                     definition_reader.cpp departure_watch.cpp disk_copy_cutter.cpp dump_watch.cpp guest_state_files.cpp overlay_check.cpp
+                     definition_reader.cpp departure_watch.cpp cut_disk_copies.cpp dump_watch.cpp guest_state_files.cpp overlay_check.cpp
                      running_disks.cpp silence_watch.cpp storage_pools.cpp xml_facts.cpp
                      migration_job.cpp migration_overrides.cpp migration_plan.cpp post_copy.cpp pre_copy.cpp versions.cpp
              DEPENDS port guestxml proc LIBRARIES PkgConfig::LIBVIRT PkgConfig::LIBVIRT_QEMU ${pugixml} Threads::Threads)

@@ -54,8 +54,6 @@ inline constexpr std::size_t kMaxWaitingMigrations = 256;
 inline constexpr std::size_t kMigrationEnds = 8;  // under way at a time
 // A migration that is told to stop may have to wait for TCP to give its target up (127 s).
 inline constexpr std::chrono::seconds kMigrationEndsWithin{180};
-// A target that lives has answered a disk copy's last writes by then.
-inline constexpr std::chrono::seconds kDiskCopyAbortsWithin{5};
 inline constexpr std::chrono::seconds kLastReadingWithin{5};
 inline constexpr std::chrono::milliseconds kMigrationEndAsked{100};  // how often
 inline constexpr std::chrono::milliseconds kMigrationReadingInterval{250};

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include "libha/libvirt/cut_disk_copies.hpp"
 #include "libha/libvirt/guest_answers.hpp"
 #include "libha/libvirt/limits.hpp"
 #include "libha/libvirt/migration_overrides.hpp"
@@ -182,6 +183,9 @@ void Migrations::abort(Ticket ticket, const GuestId& guest) {
   lock.unlock();
   submit(ends_, answer_once(Act::abort_migration, ticket), guest,
          [self = shared_from_this(), guest, end](virConnectPtr conn) {
+           if (const auto job = self->job_of(guest); job && !job->spec().copy_images.empty())
+             if (const Found found = find(conn, guest); found.guest)
+               cut_disk_copies(found.guest.get(), job->spec());
            const auto latest = Clock::now() + kMigrationEndsWithin;
            return end(
                conn, guest, [&] { return self->busy(guest); },

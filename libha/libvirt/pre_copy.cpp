@@ -4,11 +4,10 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "libha/core/migration/steering.hpp"
+#include "libha/libvirt/cut_disk_copies.hpp"
 #include "libha/libvirt/departure_watch.hpp"
-#include "libha/libvirt/disk_copy_cutter.hpp"
 
 namespace wardom::libvirt {
 namespace {
@@ -18,20 +17,10 @@ bool set_max_downtime(virDomainPtr guest, Duration downtime) {
   return virDomainMigrateSetMaxDowntime(guest, ms, 0) == 0;
 }
 
-std::vector<std::string> copied_disks_of(const core::MigrationSpec& spec) {
-  std::vector<std::string> disks;
-  disks.reserve(spec.copy_images.size());
-  for (const auto& image : spec.copy_images) disks.push_back(image.target);
-  return disks;
-}
-
 class PreCopyPilot {
  public:
-  // The job's watching thread keeps the job alive.
   explicit PreCopyPilot(const MigrationJob& job)
-      : job_(job),
-        steering_(core::steering_limits(job.spec(), job.policy())),
-        cutter_(copied_disks_of(job.spec())) {}
+      : spec_(job.spec()), steering_(core::steering_limits(spec_, job.policy())) {}
 
   // Also after libvirt has refused it once.
   bool apply_downtime(virDomainPtr guest) {
@@ -41,20 +30,19 @@ class PreCopyPilot {
   }
 
   void on_reading(virDomainPtr guest, core::MigrationProgress& reading, std::uint64_t rate_mib) {
-    if (job_.aborted() || !given_up_.empty()) cutter_.on_abort_pending(guest);
     const auto order = steering_.steer(reading, rate_mib);
     apply_downtime(guest);
     if (order.kind != core::SteeringOrder::Kind::give_up) return;
     given_up_ = order.why;
+    cut_disk_copies(guest, spec_);
     virDomainAbortJob(guest);  // refused: the job is about to end, or the order comes again
   }
 
   const std::string& given_up() const { return given_up_; }
 
  private:
-  const MigrationJob& job_;
+  core::MigrationSpec spec_;
   core::Steering steering_;
-  DiskCopyCutter cutter_;
   Duration applied_{0};
   std::string given_up_;
 };
@@ -95,8 +83,9 @@ std::optional<PreCopyFailure> run_pre_copy(virDomainPtr guest, MigrationJob& job
   if (!fault) return std::nullopt;
   // QEMU ends its throttle with the job, but keeps this.
   if (downtime_before > 0) virDomainMigrateSetMaxDowntime(guest, downtime_before, 0);
-  if (fault->code == VIR_ERR_OPERATION_ABORTED && !pilot->given_up().empty())
-    return PreCopyFailure{pilot->given_up(), true};
+  // A disk copy that is cut may fail before the abort has arrived.
+  const bool aborted = fault->code == VIR_ERR_OPERATION_ABORTED || !job.spec().copy_images.empty();
+  if (aborted && !pilot->given_up().empty()) return PreCopyFailure{pilot->given_up(), true};
   return PreCopyFailure{"migrate: " + fault->text, false, is_lasting_refusal(fault->code)};
 }
 

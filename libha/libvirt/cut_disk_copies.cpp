@@ -1,12 +1,10 @@
-#include "libha/libvirt/disk_copy_cutter.hpp"
+#include "libha/libvirt/cut_disk_copies.hpp"
 
 #include <libvirt/libvirt-qemu.h>
 
 #include <algorithm>
 #include <cctype>
-#include <utility>
-
-#include "libha/libvirt/limits.hpp"
+#include <string>
 
 namespace wardom::libvirt {
 namespace {
@@ -25,13 +23,8 @@ void yank_copy_of(virDomainPtr guest, const std::string& disk) {
 
 }  // namespace
 
-DiskCopyCutter::DiskCopyCutter(std::vector<std::string> disks) : disks_(std::move(disks)) {}
-
-void DiskCopyCutter::on_abort_pending(virDomainPtr guest) {
-  const auto now = std::chrono::steady_clock::now();
-  if (cut_at_ && now < *cut_at_) return;
-  if (!std::exchange(cut_at_, now + kDiskCopyAbortsWithin)) return;
-  for (const auto& disk : disks_) yank_copy_of(guest, disk);
+void cut_disk_copies(virDomainPtr guest, const core::MigrationSpec& spec) {
+  for (const auto& image : spec.copy_images) yank_copy_of(guest, image.target);
 }
 
 }  // namespace wardom::libvirt
