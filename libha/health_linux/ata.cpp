@@ -2,6 +2,7 @@
 // fitted to hard disks, and an SSD's attributes of the same numbers mean something else.
 #include <algorithm>
 #include <cstdint>
+#include <initializer_list>
 #include <map>
 #include <optional>
 #include <string>
@@ -136,8 +137,15 @@ std::optional<double> life_used(Node output, const Attributes& all) {
 
 void measure_ssd(Drive& drive, Node output, const Attributes& all) {
   drive.measure(core::metric::kLifeUsed, life_used(output, all));
-  if (starts_with_any(attribute_of(all, 187).name, {"Reported_U", "Uncorrectable_"}))
-    add_count(drive.part(), core::metric::kMediaErrors, count_of(all, 187));
+  const auto named = [&all](int id, std::initializer_list<std::string_view> names) {
+    return starts_with_any(attribute_of(all, id).name, names) ? count_of(all, id) : std::nullopt;
+  };
+  add_count(drive.part(), core::metric::kGrownDefects, named(5, {"Realloc", "Retired_Block"}));
+  auto unread = named(187, {"Reported_U", "Uncorrectable_"});
+  // Not Current_Pending_ECC_Cnt, which comes and goes on sound drives.
+  if (const auto pending = named(197, {"Current_Pending_Sector", "Pending_Sector"}))
+    unread = unread.value_or(0) + *pending;
+  add_count(drive.part(), core::metric::kMediaErrors, unread);
   const auto spare = attribute_of(all, 232);
   if (spare.name == "Available_Reservd_Space" && spare.value > 0 && spare.value <= 100 &&
       output["in_smartctl_database"].flag() != false)
@@ -149,6 +157,9 @@ void read_ata_self_tests(Drive& drive, Node output) {
     const auto passed = status["passed"].flag();
     SelfTest test{.extended = extended, .words = clean(status["string"].text())};
     if (passed) test.result = *passed ? SelfTest::Result::passed : SelfTest::Result::failed;
+    // smartctl gives no verdict on 0x3_, "fatal or unknown error".
+    if (const auto value = status["value"].number(); !passed && value >= 0x30 && value < 0x90)
+      test.result = SelfTest::Result::failed;
     // An aborted test "passes" too.
     if (passed == true && status["value"].number() >= 0x10)
       test.result = SelfTest::Result::unfinished;

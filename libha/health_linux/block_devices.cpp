@@ -220,6 +220,15 @@ std::set<std::string> BlockDevices::under(const Tree& tree, const std::string& p
   return bottom(device_at(tree, path));
 }
 
+bool BlockDevices::lacks_essential_drive(const Tree& tree) const {
+  return std::ranges::any_of(mounts_, [&](const Mount& mount) {
+    return mount.source.starts_with("/dev/") && need_of_mount(mounts_, mount) == Need::essential &&
+           std::ranges::all_of(bottom(device_of(tree, mount)), [&tree](const auto& device) {
+             return attachment_of(tree, device) == Attachment::stacked;
+           });
+  });
+}
+
 bool BlockDevices::is_local(const Tree& tree, const Mount& mount) const {
   const auto name = device_of(tree, mount);
   if (name.starts_with("drbd") || starts_with_any(mount.source, {"/dev/loop", "/dev/nbd"}))

@@ -46,6 +46,8 @@ class BlockDevices {
   std::set<std::string> under(const Tree& tree, const std::string& path) const;
   // Whether all that is under the mount is in this host, and is no loop device.
   bool is_local(const Tree& tree, const Mount& mount) const;
+  // Whether an essential file system is mounted from a device that has no drive under it.
+  bool lacks_essential_drive(const Tree& tree) const;
 
  private:
   struct Device {

@@ -1,5 +1,6 @@
 // File systems on the host's own drives that have turned read-only or are filling up. No other is
 // touched, as a call on a network mount may never return.
+#include <sys/stat.h>
 #include <sys/statvfs.h>
 
 #include <algorithm>
@@ -37,7 +38,9 @@ bool is_safe_to_touch(const std::vector<Mount>& mounts, const Mount& mount) {
 // As df(1) counts: what is reserved for root is not free.
 void add_usage(const std::string& point, core::Part& part) {
   struct statvfs usage {};
-  if (::statvfs(point.c_str(), &usage) != 0) {
+  struct stat top {};
+  // An XFS that has shut down still answers statvfs(), and is listed as writable.
+  if (::stat(point.c_str(), &top) != 0 || ::statvfs(point.c_str(), &usage) != 0) {
     if (errno != EIO) return;
     part.condition = core::Condition::failed;
     part.says = "it answers with I/O errors";

@@ -90,6 +90,9 @@ void read_nvme_cli(Drive& drive, Node log) {
   constexpr double kZeroCelsius = 273;  // as the standard rounds it
   judge_critical_warning(drive, log["critical_warning"]);
   read_health_log(drive, log, {"avail_spare", "spare_thresh", "percent_used"});
+  if (const auto groups = log["endurance_grp_critical_warning_summary"]; groups.number() > 0)
+    drive.says(core::Condition::warning,
+               "an endurance group has the critical warning " + groups.shown());
   if (log["temperature"].number() == 0) return;  // it has no sensor
   const auto kelvin = drive.number("the temperature in kelvin", log["temperature"],
                                    {kCelsius.least + kZeroCelsius, kCelsius.most + kZeroCelsius});

@@ -30,7 +30,7 @@ void read_scsi_self_tests(Drive& drive, Node output) {
     SelfTest test{.extended = code == 2 || code == 6,
                   .words = clean(row["result"]["string"].text())};
     if (result == 0) test.result = SelfTest::Result::passed;
-    if (result >= 4 && result <= 7) test.result = SelfTest::Result::failed;
+    if (result >= 3 && result <= 7) test.result = SelfTest::Result::failed;
     tests.push_back(test);
   }
   judge_self_tests(drive, tests);

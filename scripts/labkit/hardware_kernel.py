@@ -48,7 +48,8 @@ def drive(now: hw.Readings, serial: str) -> dict[str, Any]:
             "power_cycle_count": 20, "temperature": {"current": now.inlet_c + 8},
             "ata_smart_attributes": {"table": [
                 attribute(5, "Reallocated_Sector_Ct", bad, 10),
-                attribute(9, "Power_On_Hours", hours), attribute(12, "Power_Cycle_Count", 20),
+                attribute(9, "Power_On_Hours", hours), attribute(10, "Spin_Retry_Count", 0),
+                attribute(12, "Power_Cycle_Count", 20),
                 attribute(187, "Reported_Uncorrect", bad // 8),
                 attribute(197, "Current_Pending_Sector", bad // 4),
                 attribute(198, "Offline_Uncorrectable", bad // 4),

@@ -109,6 +109,43 @@ TEST_CASE("only_a_hard_disk_gets_the_measures_of_the_disk_model") {
                  kLifeUsed) == kNone);
 }
 
+TEST_CASE("ssd_tells_its_damage_where_the_attribute_has_the_right_name") {
+  const auto ssd = [](const std::string& fifth, const std::string& pending) {
+    return drive_in(ata({attribute(5, fifth, 3000), attribute(187, "Reported_Uncorrect", 2),
+                         attribute(197, pending, 500)},
+                        R"("rotation_rate":0,"power_on_time":{"hours":9})"));
+  };
+  const auto damaged = ssd("Reallocated_Sector_Ct", "Current_Pending_Sector");
+  CHECK(value_of(damaged, kGrownDefects) == 3000);
+  CHECK(value_of(damaged, kMediaErrors) == 502);
+  CHECK_FALSE(core::disk_reading_of(damaged));
+  const auto other = ssd("Unknown_Attribute", "Current_Pending_ECC_Cnt");
+  CHECK(value_of(other, kGrownDefects) == kNone);
+  CHECK(value_of(other, kMediaErrors) == 2);
+}
+
+TEST_CASE("self_test_that_ends_in_an_unknown_error_warns") {
+  const auto with = [](const std::string& value) {
+    return drive_in(ata({}, R"("ata_smart_data":{"self_test":{"status":{"value":)" + value + "}}}"))
+        .condition;
+  };
+  CHECK(with("48") == Condition::warning);
+  CHECK(with("249") == Condition::ok);  // in progress
+  CHECK(drive_in(output("SCSI", R"("scsi_self_test_0":{"result":{"value":3}})")).condition ==
+        Condition::warning);
+}
+
+TEST_CASE("warning_of_an_endurance_group") {
+  const auto with = [](const std::string& bits) {
+    return parse_nvme_cli(R"({"critical_warning":0,"endurance_grp_critical_warning_summary":)" +
+                          bits + "}")
+        .sample.parts.at(0)
+        .condition;
+  };
+  CHECK(with("0") == Condition::ok);
+  CHECK(with("8") == Condition::warning);
+}
+
 TEST_CASE("ata_verdicts") {
   const auto with = [](int id, const std::string& when, bool prefailure) {
     return drive_in(ata({attribute(id, "Some_Count", 0, 4,

@@ -1,6 +1,12 @@
 // The sources that read the kernel's files, on trees of files that are made up.
+#include <fcntl.h>
+#include <sys/stat.h>
+
 #include <catch2/catch.hpp>
+#include <cerrno>
+#include <filesystem>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "health_linux_fixture.hpp"
@@ -29,6 +35,18 @@ void add_port(const Files& host, const std::string& name, const std::string& car
 }
 
 }  // namespace
+
+// The linker puts these in the place of stat(), which fails as on an XFS that has shut down.
+// NOLINTBEGIN(bugprone-reserved-identifier,readability-identifier-naming,cert-dcl37-c,cert-dcl51-cpp)
+extern "C" int __wrap_stat(const char* path, struct stat* status) {
+  if (!std::string_view(path).ends_with("/shut-down")) return ::fstatat(AT_FDCWD, path, status, 0);
+  errno = EIO;
+  return -1;
+}
+extern "C" int __wrap_stat64(const char* path, struct stat* status) {
+  return __wrap_stat(path, status);
+}
+// NOLINTEND(bugprone-reserved-identifier,readability-identifier-naming,cert-dcl37-c,cert-dcl51-cpp)
 
 TEST_CASE("empty_tree_has_no_source_and_no_fault") {
   const Files host;
@@ -178,6 +196,47 @@ TEST_CASE("diskstats_of_own_drives_arrays_and_the_shared_volume") {
   CHECK(part_of(sample, "sdx").component == Component::storage);
   CHECK(part_of(sample, "md0").condition == Condition::warning);
   CHECK(sample.rejected.size() == 1);
+}
+
+TEST_CASE("drive_that_the_kernel_gives_up_has_failed") {
+  const Files host;
+  host.write("sys/block/sda/dev", "8:0");
+  host.write("sys/block/sdb/dev", "8:16");
+  host.write("sys/block/nvme0n1/dev", "259:0");
+  host.write("proc/diskstats",
+             " 8 0 sda 1 0 0 1 1 0 0 1 0 0 0\n 8 16 sdb 1 0 0 1 1 0 0 1 0 0 0\n"
+             " 259 0 nvme0n1 1 0 0 1 1 0 0 1 0 0 0");
+  const std::string root = "1 0 259:0 / / rw - xfs /dev/nvme0n1 rw\n";
+  host.write("proc/1/mountinfo", root + "2 1 8:0 / /var rw - xfs /dev/sda rw");
+  const auto source = source_called("diskstats", {.root = host.root()});
+  const auto condition = [&](const char* name) {
+    return part_of(source->read(kAmple), name).condition;
+  };
+  host.write("sys/class/nvme/nvme0/state", "resetting");
+  CHECK(condition("nvme0n1") == Condition::ok);
+  host.write("sys/class/nvme/nvme0/state", "dead");
+  CHECK(condition("nvme0n1") == Condition::failed);
+  for (const std::string name : {"sda", "sdb"})
+    host.write("sys/block/" + name + "/device/state", "offline");
+  CHECK(condition("sda") == Condition::failed);
+  CHECK(condition("sdb") == Condition::ok);  // nothing uses it
+
+  std::filesystem::remove_all(host.place("sys/block/sda"));
+  for (int round = 0; round < 2; ++round) CHECK(condition("sda") == Condition::failed);
+  host.write("proc/1/mountinfo", root + "2 1 8:16 / /var rw - xfs /dev/sdb rw");
+  CHECK(names_in(source->read(kAmple)) == Names{"sdb", "nvme0n1"});
+}
+
+TEST_CASE("file_system_that_has_shut_down_has_failed") {
+  const Files host;
+  host.link("sys", "/sys");  // so the mount points are touched
+  host.write("shut-down/file");
+  host.write(
+      "proc/1/mountinfo",
+      "1 0 0:9001 / / rw - xfs /dev/none1 rw\n2 1 0:9002 / /shut-down rw - xfs /dev/none2 rw");
+  const auto sample = read_once(host, "filesystem");
+  CHECK(part_of(sample, "/").condition == Condition::ok);
+  CHECK(part_of(sample, "/shut-down").condition == Condition::failed);
 }
 
 TEST_CASE("file_system_that_turns_read_only_has_failed") {
