@@ -1,6 +1,7 @@
 // The source "redfish".
 #pragma once
 
+#include <filesystem>
 #include <memory>
 #include <stop_token>
 #include <string>
@@ -21,10 +22,15 @@ class RedfishSource final : public port::HealthSource {
 
  private:
   Result<void> log_in(Duration timeout);
+  void store_ticket() const;
+  bool is_crowded(Clock::time_point deadline);
   Result<void> walk(Clock::time_point began, Duration timeout, core::Sample& sample);
 
   OwnBmc bmc_;
   const std::stop_token stop_;
+  // Holds the open session, for the next process to close if this one is killed.
+  const std::filesystem::path ticket_file_;
+  std::string abandoned_;  // the ticket that the last process has left
   redfish::Shutdown shutdown_;
   // Between reads only if it could not be closed: then it is used again, and no second is opened.
   std::unique_ptr<redfish::Session> session_;

@@ -238,6 +238,24 @@ void Session::log_out() {
   if (is_success(status) || status == kUnauthorized || status == kNotFound) forget();
 }
 
+std::string Session::ticket() const {
+  return is_open() && !session_path_.empty() ? session_path_ + '\n' + token_ : "";
+}
+
+bool Session::close_abandoned(const std::string& ticket) {
+  const auto line_end = ticket.find('\n');
+  if (line_end == std::string::npos) return true;
+  const auto path = local_path(access_.origin, ticket.substr(0, line_end));
+  const auto token = ticket.substr(line_end + 1);
+  if (!path || !is_token(token)) return true;
+  const auto until = Clock::now() + kLateFactor * timeout_;
+  return static_cast<bool>(client_.send({.method = Method::remove,
+                                         .path = *path,
+                                         .token = token,
+                                         .connect_by = until,
+                                         .finish_by = until}));
+}
+
 void Session::forget() {
   token_.clear();
   session_path_.clear();

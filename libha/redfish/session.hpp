@@ -48,6 +48,12 @@ class Session {
   // After a read() with success.
   const std::string& system_path() const { return system_path_; }
   Refusal refusal() const { return refusal_; }
+  const std::string& sessions_path() const { return root_.sessions; }
+
+  // What another process needs to close this session. Secret; empty: there is nothing to close.
+  std::string ticket() const;
+  // With that session's own token, so it can close no other. false: there is no response.
+  bool close_abandoned(const std::string& ticket);
 
  private:
   Result<System> read_in_session();

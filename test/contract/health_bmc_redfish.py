@@ -104,6 +104,27 @@ class Redfish(RedfishCase):
         self.check_sound_host()
         self.assertEqual(self.logins(), 1)
 
+    def test_the_session_of_a_killed_process_is_closed_before_the_next_opens(self):
+        self.fault = lambda request: self.driver.kill() if request.path == THERMAL else None
+        self.driver.communicate("read 30000\n", timeout=LIMIT_S)
+        self.driver, self.fault = None, lambda request: None
+        ticket = self.folder / "state/bmc-session"
+        self.assertEqual((len(self.service.sessions), ticket.stat().st_mode & 0o77), (1, 0))
+        self.start_source()
+        self.check_sound_host()
+        self.assertEqual((self.most_sessions, self.service.sessions, ticket.exists()),
+                         (1, {}, False))
+
+    def test_what_may_be_the_last_session_is_held_briefly(self):
+        self.service.sessions = {f"t{n}": (f"/other/{n}", time.monotonic() + 600) for n in range(3)}
+        paths = [f"{SYSTEM}/Memory/{number}" for number in range(8)]
+        self.more = {path: {"Status": {"Health": "OK"}} for path in paths}
+        self.more[f"{SYSTEM}/Memory"] = {"Members": [redfish.link(path) for path in paths]}
+        self.fault = lambda request: time.sleep(0.3) if request.path in paths else None
+        self.assertIn("CPU Temp", self.read()["parts"])
+        self.assertLessEqual(sum(path in paths for _, path in self.requests), 4)
+        self.assertEqual(len(self.service.sessions), 3)
+
     def test_sigterm_ends_a_read_that_hangs_and_closes_the_session(self):
         released = threading.Event()
         self.addCleanup(released.set)
