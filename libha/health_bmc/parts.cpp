@@ -121,8 +121,8 @@ void add_measure(core::Sample& sample, core::Part& part, core::Measure measure) 
     reject(sample, text.str());
     if (part.component == core::Component::disk || part.component == core::Component::memory)
       return;  // their condition does not come from the reading
-    part.condition = core::Condition::unknown;
-    part.says.clear();
+    // The BMC's complaint may come from that reading, so it is not believed in full.
+    part.condition = is_faulty(part) ? core::Condition::warning : core::Condition::unknown;
     return;
   }
   drop_absurd_limits(measure);

@@ -29,7 +29,8 @@ void worsen(core::Part& part, core::Condition condition, std::string_view says);
 void make_minor(core::Part& part);
 
 void reject(core::Sample& sample, std::string_view what);
-// Drops limits that cannot be meant. An absurd value is rejected, and makes the part unknown.
+// Drops limits that cannot be meant. An absurd value is rejected, and makes the part unknown, or a
+// warning if it has a fault.
 void add_measure(core::Sample& sample, core::Part& part, core::Measure measure);
 // What a temperature, fan or voltage sensor's name and place say of its meaning. After its measure.
 void place_sensor(core::Part& part, bool at_intake, bool in_supply);

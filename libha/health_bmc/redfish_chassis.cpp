@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <boost/json.hpp>
+#include <iterator>
 #include <set>
 #include <utility>
 
@@ -107,10 +108,17 @@ std::vector<OwnChassis> chassis_of_system(Resources& resources, const std::strin
 
 Parts power_subsystem_parts(Resources& resources, const Json& subsystem, Pace pace,
                             core::Sample& sample) {
-  auto parts =
-      redundancy_parts("Power redundancy", value_at(subsystem, {"PowerSupplyRedundancy"}), sample);
-  for (const auto& supply : resources.members(value_at(subsystem, {"PowerSupplies"}), pace))
+  const auto& groups = value_at(subsystem, {"PowerSupplyRedundancy"});
+  const auto members = resources.members(value_at(subsystem, {"PowerSupplies"}), pace);
+  Parts parts;
+  std::vector<const Json*> supplies;
+  for (const auto& supply : members) {
+    supplies.push_back(&supply);
     parts.push_back(supply_part(supply, sample));
+  }
+  mark_spare_supplies(parts, supplies, groups);
+  std::ranges::move(redundancy_parts("Power redundancy", groups, sample),
+                    std::back_inserter(parts));
   add_own_fault(parts, "Power subsystem", subsystem, resources, sample);
   return parts;
 }
@@ -121,6 +129,20 @@ Parts thermal_subsystem_parts(Resources& resources, const Json& subsystem, Pace 
   for (const auto& fan : resources.members(value_at(subsystem, {"Fans"}), pace))
     parts.push_back(fan_part(fan, sample));
   add_own_fault(parts, "Thermal subsystem", subsystem, resources, sample);
+  return parts;
+}
+
+Parts leak_parts(Resources& resources, const Json& owner, core::Sample& sample) {
+  const auto detection =
+      type_of(owner) == "LeakDetection"
+          ? owner
+          : resources.follow(value_at(owner, {"LeakDetection"}), Pace::inventory);
+  const auto listed = resources.follow(
+      value_at(detection.is_null() ? owner : detection, {"LeakDetectors"}), Pace::inventory);
+  Parts parts;
+  for (const auto& detector : resources.follow_all(value_at(listed, {"Members"}), Pace::sensor))
+    parts.push_back(leak_part(detector, sample));
+  add_own_fault(parts, "Leak detection", detection, resources, sample);
   return parts;
 }
 
@@ -142,10 +164,13 @@ Parts chassis_parts(Resources& resources, const OwnChassis& chassis, core::Sampl
   pace = pace_of(Component::fan);
   const auto thermal = resources.follow(link("ThermalSubsystem"), pace);
   add_view(parts, thermal_subsystem_parts(resources, thermal, pace, sample));
+  auto leaks = leak_parts(resources, thermal, sample);
+  if (leaks.empty()) leaks = leak_parts(resources, chassis.resource, sample);
   if (chassis.shared) {
     std::erase_if(parts, [](const core::Part& part) {
       return part.component == Component::temperature || part.component == Component::voltage;
     });
+    std::ranges::move(leaks, std::back_inserter(parts));
     return parts;
   }
 
@@ -157,6 +182,7 @@ Parts chassis_parts(Resources& resources, const OwnChassis& chassis, core::Sampl
     add_view(parts,
              thermal_metrics_parts(
                  resources.follow(value_at(thermal, {"ThermalMetrics"}), Pace::sensor), sample));
+  std::ranges::move(leaks, std::back_inserter(parts));
   return parts;
 }
 

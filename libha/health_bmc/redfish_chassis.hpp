@@ -19,6 +19,8 @@ std::vector<OwnChassis> chassis_of_system(Resources& resources, const std::strin
                                           const Json& system);
 
 // Of a shared chassis only supplies and fans: its other sensors may be another system's.
+// `owner`: a LeakDetection, or what links to one or to LeakDetectors.
+Parts leak_parts(Resources& resources, const Json& owner, core::Sample& sample);
 Parts chassis_parts(Resources& resources, const OwnChassis& chassis, core::Sample& sample);
 Parts power_subsystem_parts(Resources& resources, const Json& subsystem, Pace pace,
                             core::Sample& sample);

@@ -96,11 +96,13 @@ std::optional<Component> component_in(std::string_view text) {
 // There is no registry of these messages that vendors share, so their words must tell.
 FaultKind fault_in(Component component, std::string_view text, bool critical) {
   if (component == Component::bmc) return FaultKind::log_full;
-  if (critical && mentions(text, {"thermal trip"})) return FaultKind::thermal_trip;
+  if (mentions(text, {"thermal trip"})) return FaultKind::thermal_trip;
   if (component != Component::memory && component != Component::cpu && component != Component::pcie)
     return FaultKind::other;
+  // Some BMCs call every entry a warning. On PCIe such an error is often harmless.
   if (mentions(text, {"uncorrect", "multi-bit", "multibit"}))
-    return critical ? FaultKind::uncorrected_error : FaultKind::other;
+    return critical || component != Component::pcie ? FaultKind::uncorrected_error
+                                                    : FaultKind::other;
   if (mentions(text, {"correctable", "corrected"}))
     return mentions(text, {"limit", "threshold", "rate exceeded", "logging"})
                ? FaultKind::error_limit

@@ -1,8 +1,10 @@
 #include "libha/health_bmc/redfish_parts.hpp"
 
+#include <algorithm>
 #include <boost/json.hpp>
 #include <charconv>
 #include <initializer_list>
+#include <set>
 #include <utility>
 
 #include "libha/health_bmc/parts.hpp"
@@ -89,6 +91,25 @@ std::string label_of(const Json& resource) {
                      text_at(resource, {"Location", "PartLocation", "ServiceLabel"})});
 }
 
+// What a Status may say beside its Health. Vendors differ on how grave these are.
+void read_other_faults(core::Part& part, const Json& status) {
+  const auto state = text_at(status, {"State"});
+  // Sensors and ports are offline for harmless reasons, and other roll-ups cover other parts.
+  const bool unit = part.component == Component::disk || part.component == Component::power;
+  if (mentions(state, {"degraded"}) || (unit && mentions(state, {"unavailable"})))
+    worsen(part, Condition::warning, "State is " + state);
+  if (const auto rollup = text_at(status, {"HealthRollup"});
+      unit && mentions(rollup, {"warning", "critical"}))
+    worsen(part, Condition::warning, "HealthRollup is " + rollup);
+  for (const Json* condition : entries_of(value_at(status, {"Conditions"})))
+    if (mentions(text_at(*condition, {"Severity"}), {"warning", "critical"}))
+      worsen(part, Condition::warning,
+             "it has the condition " +
+                 first_text(
+                     {clean_text(string_of(value_at(*condition, {"Message"})), kMaxEvidenceBytes),
+                      text_at(*condition, {"MessageId"}), "of no name"}));
+}
+
 core::Part named_part(Component component, const std::string& name, const Json& resource,
                       core::Sample& sample) {
   core::Part part{
@@ -114,6 +135,7 @@ core::Part named_part(Component component, const std::string& name, const Json& 
     part.condition = is_faulty(part) ? Condition::warning : Condition::unknown;
   if (mentions(state, {"disabled", "unavailable"}) && !is_faulty(part))
     part.condition = Condition::unknown;
+  read_other_faults(part, status);
   return part;
 }
 
@@ -154,6 +176,7 @@ core::Part rollup_part(Component component, std::string name, const Json& resour
     worsen(part, condition,
            "Health is " + clean_text(string_of(health)) + ", and no component says why");
   }
+  read_other_faults(part, value_at(resource, {"Status"}));
   return part;
 }
 
@@ -195,8 +218,53 @@ core::Part supply_part(const Json& supply, core::Sample& sample) {
   if (input == "LossOfInput" ||
       ((is_faulty(part) || offline) && number_of(value_at(supply, {"LineInputVoltage"})) == 0.0))
     worsen(part, Condition::no_feed, "it has no input");
-  if (offline && is_faulty(part)) worsen(part, Condition::failed, part.says);
+  if (offline && mentions(text_at(supply, {"Status", "Health"}), {"warning", "critical"}))
+    worsen(part, Condition::failed, part.says);
   if (input == "OutOfRange") worsen(part, Condition::warning, "its input is out of range");
+  return part;
+}
+
+void mark_spare_supplies(std::span<core::Part> parts, std::span<const Json* const> supplies,
+                         const Json& groups) {
+  for (const Json* group : entries_of(groups)) {
+    const auto least =
+        first_number(value_at(*group, {"MinNumNeeded"}), value_at(*group, {"MinNeededInGroup"}));
+    if (least.value_or(0) < 1 || is_at_rest(*group)) continue;
+    std::set<std::string_view> links;
+    for (const char* key : {"RedundancySet", "RedundancyGroup"})
+      for (const Json* link : entries_of(value_at(*group, {key})))
+        links.insert(string_of(value_at(*link, {"@odata.id"})));
+    std::vector<core::Part*> members;
+    for (std::size_t i = 0; i < parts.size(); ++i)
+      if (links.contains(string_of(value_at(*supplies[i], {"@odata.id"}))))
+        members.push_back(&parts[i]);
+    if (members.empty() && entries_of(groups).size() == 1)
+      for (auto& part : parts) members.push_back(&part);
+    const auto working = static_cast<double>(std::ranges::count_if(members, [](const auto* part) {
+      return part->condition != Condition::absent &&
+             gravity(part->condition) < gravity(Condition::failed);
+    }));
+    // Some count the spare among those needed: at that number, the group's health tells.
+    const bool lost = mentions(text_at(*group, {"Status", "Health"}), {"warning", "critical"});
+    for (auto* part : members)
+      if (working > *least && !lost)
+        part->need = core::Need::redundant;
+      else if (working < *least || (working == *least && lost))
+        part->need = core::Need::essential;
+  }
+}
+
+core::Part leak_part(const Json& detector, core::Sample& sample) {
+  // A leak threatens the boards as a bad voltage does, and is weighed like one.
+  auto part = named_part(Component::voltage, "", detector, sample);
+  part.name = clean_text("leak detector " + part.name);  // its sensor may have the same name
+  if (is_at_rest(detector)) return part;
+  const auto state = text_at(detector, {"DetectorState"});
+  if (state == "OK") make_minor(part);  // the detector is ill, and sees no leak
+  if (state == "Warning" || state == "Critical") {
+    part.condition = state == "Warning" ? Condition::warning : Condition::failed;
+    part.says = "coolant leaks: DetectorState is " + state;
+  }
   return part;
 }
 
@@ -213,8 +281,9 @@ Parts thermal_parts(const Json& thermal, core::Sample& sample) {
 
 Parts power_parts(const Json& power, core::Sample& sample) {
   Parts parts;
-  for (const Json* supply : entries_of(value_at(power, {"PowerSupplies"})))
-    parts.push_back(supply_part(*supply, sample));
+  const auto supplies = entries_of(value_at(power, {"PowerSupplies"}));
+  for (const Json* supply : supplies) parts.push_back(supply_part(*supply, sample));
+  mark_spare_supplies(parts, supplies, value_at(power, {"Redundancy"}));
   for (const Json* sensor : entries_of(value_at(power, {"Voltages"})))
     parts.push_back(measuring_part(Component::voltage, *sensor, core::metric::kVolts,
                                    value_at(*sensor, {"ReadingVolts"}), sample));
@@ -290,14 +359,19 @@ core::Part drive_part(const Json& drive, core::Sample& sample) {
       indicator == "PredictiveFailureAnalysis") {
     // It is Critical because of the prediction, and still works.
     const bool works = !mentions(text_at(drive, {"Status", "State"}), {"offline"});
-    if (works || !is_faulty(part)) part.condition = Condition::predicts_failure;
+    if (works || part.condition != Condition::failed) part.condition = Condition::predicts_failure;
     part.says = "FailurePredicted is true" + (part.says.empty() ? "" : ", " + part.says);
   }
   if (indicator == "Fail" || indicator == "InAFailedArray")
     worsen(part, Condition::failed, "StatusIndicator is " + indicator);
+  if (indicator == "InACriticalArray")
+    worsen(part, Condition::warning, "StatusIndicator is " + indicator);
   // Drives that cannot tell, hard disks among them, show 0 or 255.
-  const auto left = number_of(value_at(drive, {"PredictedMediaLifeLeftPercent"})).value_or(0);
-  if (left > 0 && left <= 100) add_measure(sample, part, {core::metric::kLifeUsed, 100 - left});
+  const auto left = number_of(value_at(drive, {"PredictedMediaLifeLeftPercent"}));
+  const bool worn_out = left == 0.0 && text_at(drive, {"MediaType"}) == "SSD";
+  if (worn_out || (left > 0 && left <= 100))
+    add_measure(sample, part, {core::metric::kLifeUsed, 100 - left.value_or(0)});
+  if (worn_out) worsen(part, Condition::warning, "PredictedMediaLifeLeftPercent is 0");
   const auto spare = text_at(drive, {"HotspareType"});
   if (!spare.empty() && spare != "None") part.need = core::Need::none;
   return part;
@@ -309,6 +383,7 @@ std::optional<core::Part> single_part(const Json& resource, core::Sample& sample
     return drive_part(resource, sample);
   if (type == "Fan") return fan_part(resource, sample);
   if (type == "PowerSupply") return supply_part(resource, sample);
+  if (type == "LeakDetector") return leak_part(resource, sample);
   if (type == "Processor") return processor_part(resource, sample);
   if (type == "MemoryMetrics") return memory_part(resource, resource, sample);
   if (type == "Sensor")

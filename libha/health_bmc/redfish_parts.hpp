@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -31,6 +32,10 @@ Parts redundancy_parts(const std::string& unnamed, const Json& groups, core::Sam
 
 core::Part fan_part(const Json& fan, core::Sample& sample);
 core::Part supply_part(const Json& supply, core::Sample& sample);
+// Gives each supply its need, by how many its group needs. `parts` are those of `supplies`.
+void mark_spare_supplies(std::span<core::Part> parts, std::span<const Json* const> supplies,
+                         const Json& groups);
+core::Part leak_part(const Json& detector, core::Sample& sample);
 // nullopt: it measures something else, and has no fault.
 std::optional<core::Part> sensor_part(const Json& sensor, core::Sample& sample);
 core::Part processor_part(const Json& processor, core::Sample& sample);

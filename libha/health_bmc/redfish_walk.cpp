@@ -28,6 +28,37 @@ bool is_redundant_volume(const Json& volume) {
   return mentions(string_of(value_at(volume, {"VolumeType"})), {"mirror", "parity"});
 }
 
+// How many drives a redundant volume can lose, whichever they are.
+std::ptrdiff_t tolerated_losses(const Json& volume) {
+  return mentions(string_of(value_at(volume, {"RAIDType"})), {"raid6", "triple"}) ? 2 : 1;
+}
+
+// Vendors call a volume Critical both when it has lost its redundancy and when it has failed.
+void mark_mirrored(const Json& volume, core::Part& own, const std::vector<core::Part*>& drives) {
+  const auto state = string_of(value_at(volume, {"Status", "State"}));
+  if (!is_redundant_volume(volume) || mentions(state, {"offline", "disabled"})) return;
+  const auto is_lost = [](const core::Part* drive) {
+    return drive->condition == Condition::failed || drive->condition == Condition::absent;
+  };
+  const auto lost = std::ranges::count_if(drives, is_lost);
+  const auto tolerated = tolerated_losses(volume);
+  const bool critical = own.condition == Condition::failed;
+  const bool degraded = mentions(state, {"degraded"});
+  if (critical && !degraded && (lost == 0 || lost > tolerated)) return;
+  own.need = core::Need::redundant;
+  // While the volume is degraded, no other drive may fail.
+  for (auto* drive : drives)
+    if (is_lost(drive) || (lost > 0 && lost < tolerated) ||
+        (lost == 0 && (!is_faulty(own) || (!critical && !degraded && is_faulty(*drive)))))
+      drive->need = core::Need::redundant;
+}
+
+// A volume or a controller is as ill as its drives, and some call a prediction Critical.
+bool accounts_for(const core::Part& drive, const core::Part& above) {
+  return gravity(drive.condition) >=
+         std::min(gravity(above.condition), gravity(Condition::predicts_failure));
+}
+
 // Vendors grade a component and its roll-up differently, so any fault is taken for the cause. Some
 // BMCs give the system's health as their own.
 bool explains(const core::Part& part, const core::Part& rollup) {
@@ -107,35 +138,28 @@ void RedfishWalk::read_storage(const Json& storage) {
   }
   for (const auto& volume : resources_.members(value_at(storage, {"Volumes"}), Pace::inventory)) {
     auto part = status_part(Component::disk, volume, sample_);
-    bool blamed = false;
-    for (const Json* link : entries_of(value_at(volume, {"Links", "Drives"}))) {
-      const auto index = drives.find(resources_.path_of(*link));
-      if (index == drives.end()) continue;
-      auto& drive = parts[index->second];
-      // While the volume is degraded, no other drive may fail.
-      if (is_redundant_volume(volume) &&
-          (!is_faulty(part) || (part.condition == Condition::warning && is_faulty(drive))))
-        drive.need = core::Need::redundant;
-      blamed = blamed || is_faulty(drive);
-    }
-    if (is_faulty(part) && !blamed) parts.push_back(std::move(part));
+    std::vector<core::Part*> members;
+    for (const Json* link : entries_of(value_at(volume, {"Links", "Drives"})))
+      if (const auto index = drives.find(resources_.path_of(*link)); index != drives.end())
+        members.push_back(&parts[index->second]);
+    mark_mirrored(volume, part, members);
+    if (is_faulty(part) &&
+        std::ranges::none_of(members, [&](auto* drive) { return accounts_for(*drive, part); }))
+      parts.push_back(std::move(part));
   }
   const auto need =
       entries_of(value_at(storage, {"Drives"})).empty() ? core::Need::none : core::Need::unknown;
-  // A controller is as ill as its drives.
-  if (std::ranges::none_of(parts, is_faulty)) {
-    auto controllers = resources_.members(value_at(storage, {"Controllers"}), Pace::inventory);
-    for (const Json* controller : entries_of(value_at(storage, {"StorageControllers"})))
-      controllers.push_back(*controller);
-    for (const auto& controller : controllers)
-      if (auto part = status_part(Component::disk, controller, sample_);
-          is_faulty(part) && resources_.is_complete()) {
-        part.name = name_by_id("Controller", storage);
-        part.need = need;
-        parts.push_back(std::move(part));
-        break;
-      }
-  }
+  auto controllers = resources_.members(value_at(storage, {"Controllers"}), Pace::inventory);
+  for (const Json* controller : entries_of(value_at(storage, {"StorageControllers"})))
+    controllers.push_back(*controller);
+  for (const auto& controller : controllers)
+    if (auto part = status_part(Component::disk, controller, sample_);
+        is_faulty(part) && resources_.is_complete() &&
+        std::ranges::none_of(parts, [&](const auto& other) { return accounts_for(other, part); })) {
+      part.name = name_by_id("Controller", storage);
+      part.need = need;
+      parts.push_back(std::move(part));
+    }
   if (std::ranges::none_of(parts, is_faulty)) {
     rollups_.push_back(
         rollup_part(Component::disk, name_by_id("Storage", storage), storage, sample_));
@@ -192,6 +216,9 @@ void RedfishWalk::read_member(const std::string& path, const Json& resource) {
         rollup_part(Component::host, name_by_id("Chassis", resource), resource, sample_));
   } else if (type == "ThermalSubsystem") {
     add(thermal_subsystem_parts(resources_, resource, Pace::sensor, sample_));
+    add(leak_parts(resources_, resource, sample_));
+  } else if (type == "LeakDetection") {
+    add(leak_parts(resources_, resource, sample_));
   } else if (type == "PowerSubsystem") {
     add(power_subsystem_parts(resources_, resource, Pace::sensor, sample_));
   } else if (type == "Storage") {

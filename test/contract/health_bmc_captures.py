@@ -89,6 +89,72 @@ class Captures(DriverCase):
                          ["redundant", "unknown", "none"])
         self.assertEqual((faults(sample), sample["state"]), ({"a": "failed"}, "quarantined"))
 
+    def test_the_other_ways_to_tell_of_a_fault(self):
+        ill = {"offline": {"Status": status(None, "UnavailableOffline")},
+               "degraded": {"Status": status(state="Degraded")},
+               "rollup": {"Status": status(HealthRollup="Critical")},
+               "condition": {"Status": status(Conditions=[{"Severity": "Critical"}])},
+               "array": {"StatusIndicator": "InACriticalArray"},
+               "worn": {"MediaType": "SSD", "PredictedMediaLifeLeftPercent": 0}}
+        self.drives(*({"Name": name, **fields} for name, fields in ill.items()),
+                    {"Name": "lost", "StatusIndicator": "InAFailedArray"},
+                    {"Name": "sound", "MediaType": "HDD", "PredictedMediaLifeLeftPercent": 0,
+                     "Status": status(Conditions=[{"Severity": "OK"}])})
+        self.child(self.chassis, "Power", PowerSupplies=[
+            {"Name": "PS", "Status": status(None, "UnavailableOffline")}])
+        self.assertEqual(faults(self.capture()),
+                         {**dict.fromkeys([*ill, "PS"], "warning"), "lost": "failed"})
+
+    def test_a_coolant_leak(self):
+        detection = self.child(self.child(self.chassis, "ThermalSubsystem"), "LeakDetection")
+        detector, = self.members(detection, "LeakDetectors", "LeakDetector",
+                                 {"Name": "Cold plate", "Status": status()})
+        for said, state in (("OK", "healthy"), ("Warning", "watch"), ("Critical", "quarantined")):
+            detector["DetectorState"] = said
+            for below in ("", detection["@odata.id"], detector["@odata.id"]):
+                self.assertEqual(self.capture(below)["state"], state, below)
+
+    def test_a_drive_that_warns_hides_nothing_graver(self):
+        storage = self.drives({"Name": "a", "Status": status("Warning")})
+        storage["StorageControllers"] = [{"Status": status("Critical")}]
+        self.assertEqual(faults(self.capture()), {"a": "warning", "Controller 0": "failed"})
+        storage["StorageControllers"] = [{"Status": status("Warning")}]
+        self.members(storage, "Volumes", "Volume", {
+            "Name": "v", "Status": status("Critical"), "Links": {"Drives": storage["Drives"]}})
+        self.assertEqual(faults(self.capture()), {"a": "warning", "v": "failed"})
+
+    def test_a_critical_volume_works_while_it_can_bear_its_losses(self):
+        dead, sound = status("Critical"), status()
+        for raid, volume, drives, state in (
+                ("RAID1", dead, (dead, sound), "quarantined"),
+                ("RAID1", status("Critical", "Degraded"), (dead, sound), "quarantined"),
+                ("RAID1", dead, (status(state="Absent"), sound), "quarantined"),
+                ("RAID6", dead, (dead, dead, sound, sound), "quarantined"),
+                ("RAID5", dead, (dead, dead, sound), "evacuating"),
+                ("RAID1", status("Critical", "UnavailableOffline"), (dead, sound), "evacuating"),
+                ("RAID0", dead, (dead, sound), "evacuating")):
+            storage = self.drives(*({"Status": one} for one in drives))
+            self.members(storage, "Volumes", "Volume", {
+                "Name": "v", "RAIDType": raid, "Status": volume,
+                "Links": {"Drives": storage["Drives"]}})
+            self.assertEqual(self.capture()["state"], state, (raid, volume, drives))
+
+    def test_supplies_have_a_spare_only_above_the_number_needed(self):
+        for dead, health, need in ((1, "OK", "redundant"), (4, "OK", "unknown"),
+                                   (4, "Critical", "essential"), (6, "Critical", "essential")):
+            self.child(self.chassis, "Power", PowerSupplies=[
+                {"Name": f"PS{number}", "Status": status("Critical" if number < dead else "OK")}
+                for number in range(8)], Redundancy=[{"MinNumNeeded": 4, "Status": status(health)}])
+            self.assertEqual({part["need"] for part in self.capture()["parts"].values()
+                              if part["component"] == "power"}, {need})
+
+    def test_an_uncorrectable_error_that_is_logged_as_a_warning(self):
+        log, = self.members(self.system, "LogServices", "LogService", {})
+        self.members(log, "Entries", "LogEntry",
+                     {"Severity": "Warning", "Message": "Uncorrectable ECC at DIMM 1"},
+                     {"Severity": "Warning", "Message": "Uncorrectable PCIe error in slot 2"})
+        self.assertEqual(events(self.capture()), [("memory", "uncorrected", True)])
+
     def test_a_rollup_without_a_cause_is_one_part(self):
         self.system["Status"] = self.chassis["Status"] = status(HealthRollup="Critical")
         sample = self.capture()
@@ -197,7 +263,7 @@ class Captures(DriverCase):
         self.child(self.chassis, "Power")
         self.resources[f"{CHASSIS}/Power"] = '{"PowerSupplies": [{"Na'
         sample = self.capture()
-        self.assertEqual(faults(sample), {})
+        self.assertEqual((faults(sample), sample["state"]), ({"CPU 1": "warning"}, "watch"))
         self.assertEqual(sample["rejected"], [
             "CPU 1: the reading 65535 C is absurd", "CPU 2: its Health is none that Redfish knows",
             "CPU 2: the reading is not a number",
