@@ -37,7 +37,7 @@ void add_port(const Files& host, const std::string& name, const std::string& car
 }  // namespace
 
 // The linker puts these in the place of stat(), which fails as on an XFS that has shut down.
-// NOLINTBEGIN(bugprone-reserved-identifier,readability-identifier-naming,cert-dcl37-c,cert-dcl51-cpp)
+// NOLINTBEGIN(*-reserved-identifier,*-identifier-naming,cert-dcl*)
 extern "C" int __wrap_stat(const char* path, struct stat* status) {
   if (!std::string_view(path).ends_with("/shut-down")) return ::fstatat(AT_FDCWD, path, status, 0);
   errno = EIO;
@@ -46,7 +46,7 @@ extern "C" int __wrap_stat(const char* path, struct stat* status) {
 extern "C" int __wrap_stat64(const char* path, struct stat* status) {
   return __wrap_stat(path, status);
 }
-// NOLINTEND(bugprone-reserved-identifier,readability-identifier-naming,cert-dcl37-c,cert-dcl51-cpp)
+// NOLINTEND(*-reserved-identifier,*-identifier-naming,cert-dcl*)
 
 TEST_CASE("empty_tree_has_no_source_and_no_fault") {
   const Files host;
