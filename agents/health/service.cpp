@@ -50,20 +50,22 @@ class SystemdWatchdog {
   SystemdWatchdog() {
     const char* text = std::getenv("WATCHDOG_USEC");
     const std::chrono::microseconds timeout{text == nullptr ? 0 : std::strtoll(text, nullptr, 10)};
-    if (timeout.count() > 0) interval_ = timeout / 4;
+    wanted_ = timeout.count() > 0;
+    if (wanted_) interval_ = timeout / 4;
   }
 
   // Returns when to call it next.
   Clock::time_point feed() {
     if (const auto now = Clock::now(); now >= due_) {
-      due_ = now + interval_.value_or(std::chrono::hours{1});
-      if (interval_) static_cast<void>(proc::notify("WATCHDOG=1"));
+      due_ = now + interval_;
+      if (wanted_) static_cast<void>(proc::notify("WATCHDOG=1"));
     }
     return due_;
   }
 
  private:
-  std::optional<Duration> interval_;
+  bool wanted_{false};
+  Duration interval_{std::chrono::hours{1}};
   Clock::time_point due_{};
 };
 

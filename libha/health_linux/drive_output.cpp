@@ -69,7 +69,7 @@ Documents parse_documents(std::string_view bytes) {
 std::string version_error(Node output) {
   const auto version = output["json_format_version"];
   const auto numbers = version.elements();
-  const auto major = numbers.empty() ? std::nullopt : numbers[0].number();
+  const double major = numbers.empty() ? -1 : numbers[0].number().value_or(-1);
   // Previews of smartmontools 7.0 call the same format 0.1.
   if (!version || major == 0 || major == 1) return "";
   return "has json_format_version " + version.shown() + ", and only versions up to 1 are known";
