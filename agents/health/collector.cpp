@@ -123,7 +123,7 @@ void Collector::conclude(bool round_ends) {
   const auto before = std::exchange(health_, judge_.judge(read_clocks()));
   if (!round_ends && same_verdict(before, health_)) return;
   round_.wants_daemons_sample = round_.wants_daemons_sample || round_ends;
-  memory_.keep(health_);
+  memory_.keep(health_, judge_.worked());
   history_.recorder().set_findings(health_.findings);
   auto made = report();
   changes_.show(made);

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <boost/json/array.hpp>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <chrono>
@@ -17,22 +18,34 @@ namespace {
 
 constexpr Duration kDiskHungAfter = std::chrono::seconds{30};
 
-// The file holds a report, in the form in which wardomd gets it.
-Result<core::HostHealth> read_findings(const std::filesystem::path& file) {
+std::set<std::string> worked_in(const boost::json::object& kept) {
+  std::set<std::string> names;
+  if (const auto* list = kept.if_contains("worked"); list != nullptr && list->is_array())
+    for (const auto& name : list->get_array())
+      if (name.is_string()) names.emplace(name.get_string());
+  return names;
+}
+
+// The file holds a report, in the form in which wardomd gets it, and the list "worked".
+Result<core::HostHealth> read_findings(const std::filesystem::path& file, core::HostJudge& judge) {
   if (::access(file.c_str(), F_OK) != 0) return core::HostHealth{};
   boost::system::error_code error;
   const auto value = boost::json::parse(proc::read_file(file.string()).value_or(""), error);
   if (!error && value.is_object())
-    if (auto report = health::report_from(value.get_object())) return report.value().health;
+    if (auto report = health::report_from(value.get_object())) {
+      judge.restore_worked(worked_in(value.get_object()));
+      return report.value().health;
+    }
   return failure(file.string() + " is damaged: findings from before this start are lost");
 }
 
-Result<void> write_findings(const std::filesystem::path& file, const core::HostHealth& health) {
+Result<void> write_findings(const std::filesystem::path& file, const core::HostHealth& health,
+                            const std::set<std::string>& worked) {
   std::error_code told_by_the_write;
   std::filesystem::create_directories(file.parent_path(), told_by_the_write);
-  return proc::replace_file(
-      file.string(), boost::json::serialize(health::report_request({.health = health})) + "\n",
-      proc::Flush::all);
+  auto kept = health::report_request({.health = health});
+  kept["worked"] = boost::json::array(worked.begin(), worked.end());
+  return proc::replace_file(file.string(), boost::json::serialize(kept) + "\n", proc::Flush::all);
 }
 
 // A history that cannot be read is the recorder's to report.
@@ -58,7 +71,7 @@ JudgeMemory::JudgeMemory(const Options& options, std::shared_ptr<Mailbox> main,
   worker_.run(
       [file = file_, history = options.history_file(), policy = options.config.health] {
         Recalled recalled{core::HostJudge(policy, policy.ignore)};
-        if (auto earlier = read_findings(file))
+        if (auto earlier = read_findings(file, recalled.judge))
           recalled.earlier = std::move(earlier).value();
         else
           recalled.lost = earlier.error().message;
@@ -67,23 +80,29 @@ JudgeMemory::JudgeMemory(const Options& options, std::shared_ptr<Mailbox> main,
       },
       [this, take = std::move(take)](Recalled recalled) {
         written_ = recalled.earlier;
+        worked_written_ = recalled.judge.worked();
         take(std::move(recalled));
       });
 }
 
-void JudgeMemory::keep(const core::HostHealth& health) {
+void JudgeMemory::keep(const core::HostHealth& health, const std::set<std::string>& worked) {
+  worked_ = worked;
   newest_ = {.state = health.state, .findings = health.findings, .cleared = health.cleared};
   write_newest();
 }
 
 // After an error the next keep() tries again.
 void JudgeMemory::write_newest() {
-  if (worker_.busy() || (write_error_.empty() && same_verdict(newest_, written_))) return;
-  worker_.run([file = file_, health = newest_] { return write_findings(file, health); },
-              [this, health = newest_](const Result<void>& result) {
+  const bool is_written =
+      write_error_.empty() && same_verdict(newest_, written_) && worked_ == worked_written_;
+  if (worker_.busy() || is_written) return;
+  worker_.run([file = file_, health = newest_,
+               worked = worked_] { return write_findings(file, health, worked); },
+              [this, health = newest_, worked = worked_](const Result<void>& result) {
                 write_error_ = result ? "" : result.error().message;
                 if (!result) return;
                 written_ = health;
+                worked_written_ = worked;
                 write_newest();
               });
 }

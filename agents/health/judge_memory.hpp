@@ -1,11 +1,13 @@
-// What the judge must know after a restart: its findings and the last `host clear`, which are kept
-// in a file of their own since history may be lost, and its drives' earlier readings.
+// What the judge must know after a restart: its findings, the last `host clear` and which supplies
+// and fans have worked, which are kept in a file of their own since history may be lost, and its
+// drives' earlier readings.
 #pragma once
 
 #include <filesystem>
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "agents/health/change_log.hpp"
@@ -28,8 +30,8 @@ class JudgeMemory {
   JudgeMemory(const Options& options, std::shared_ptr<Mailbox> main,
               std::function<void(Recalled)> take);
 
-  // Writes the file if the verdict differs from what is in it.
-  void keep(const core::HostHealth& health);
+  // Writes the file if this differs from what is in it.
+  void keep(const core::HostHealth& health, const std::set<std::string>& worked);
   [[nodiscard]] bool busy() const { return worker_.busy(); }
   [[nodiscard]] std::optional<health::Trouble> trouble(Clock::time_point now) const;
 
@@ -39,6 +41,8 @@ class JudgeMemory {
   std::filesystem::path file_;
   core::HostHealth newest_;
   core::HostHealth written_;
+  std::set<std::string> worked_;
+  std::set<std::string> worked_written_;
   std::string write_error_;
   Worker worker_;
 };

@@ -136,6 +136,11 @@ class Collector(unittest.TestCase):
         report = self.host.report("the clear is back", lambda r: r["cleared_ms"])
         self.assertEqual((report["cleared_ms"], latched(report)), (cleared, []))
 
+    def test_which_supplies_have_worked_is_kept(self):
+        self.host.put("lib/health/findings.json", '{"worked": ["power/PSU 2", 7]}')
+        self.start()
+        self.stop_once_kept('"worked":["power/PSU 2"]')  # written anew, with the state
+
     def test_a_state_directory_that_is_no_use_costs_no_finding(self):
         self.host.put("lib/health", "a file")
         self.start()

@@ -15,6 +15,7 @@ constexpr double kWatchRisk = 0.02;
 constexpr double kQuarantineRisk = 0.15;
 constexpr double kEvacuationRisk = 0.5;
 constexpr double kWornOut = 100;  // percent
+constexpr double kManyReplacedSectors = 100;
 
 struct Damage {
   Metric metric;
@@ -46,6 +47,17 @@ std::string damage_text(const Part& part, bool only_unread) {
       text += (text.empty() ? "" : ", ") + counted(measure->value, damage.thing);
   }
   return text;
+}
+
+// However long ago it grew.
+bool has_bad_sectors(const Part& part) {
+  const auto above = [&](const Metric& metric, double most) {
+    const Measure* measure = measure_of(part, metric);
+    return measure != nullptr && measure->value > most;
+  };
+  return above(metric::kSmart197, 0) || above(metric::kSmart198, 0) ||
+         above(metric::kSmart5, kManyReplacedSectors) ||
+         above(metric::kGrownDefects, kManyReplacedSectors);
 }
 
 void judge_wear(const Part& part, Round& round) {
@@ -90,8 +102,16 @@ void DriveRules::judge(const Part& part, Round& round) {
   const bool grew = drive.damage.add(*damage) > 0;
   const auto reading = disk_reading_of(part);
   if (reading) drive.track.add(*reading);
-  if (reading && model_) return judge_risk(part, drive.track, round);
-  if (!grew && !first) return;
+  const bool modelled = reading && model_;
+  if (modelled && judge_risk(part, drive.track, round)) return;
+  if (has_bad_sectors(part)) {
+    round
+        .say(part, "damage", HealthState::watch,
+             subject(part) + " counts " + damage_text(part, false))
+        .after(1);
+    return;
+  }
+  if (modelled || (!grew && !first)) return;
   if (const std::string text = damage_text(part, first); !text.empty())
     round
         .say(part, "damage", HealthState::watch,
@@ -100,8 +120,8 @@ void DriveRules::judge(const Part& part, Round& round) {
         .by(grew ? Basis::trend : Basis::fact);
 }
 
-void DriveRules::judge_risk(const Part& part, const DiskTrack& track, Round& round) const {
-  if (disk_risk(*model_, track.features()) < kWatchRisk) return;
+bool DriveRules::judge_risk(const Part& part, const DiskTrack& track, Round& round) const {
+  if (disk_risk(*model_, track.features()) < kWatchRisk) return false;
   const DiskRisk risk = assess_disk(*model_, track);
   std::string what = subject(part) + " has a risk of " + number(std::round(100 * risk.risk)) +
                      " % to fail within " + span_text(risk.within);
@@ -113,6 +133,7 @@ void DriveRules::judge_risk(const Part& part, const DiskTrack& track, Round& rou
       round.say(part, "drive-risk", weighed(risk.risk, part.need), what).by(Basis::model).finding;
   finding.risk = std::round(1000 * risk.risk) / 1000;
   finding.within = risk.within;
+  return true;
 }
 
 DriveRules::Drive& DriveRules::drive_of(const Part& part) {

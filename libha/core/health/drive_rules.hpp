@@ -31,7 +31,8 @@ class DriveRules {
   };
 
   Drive& drive_of(const Part& part);
-  void judge_risk(const Part& part, const DiskTrack& track, Round& round) const;
+  // Whether the risk is worth a finding.
+  bool judge_risk(const Part& part, const DiskTrack& track, Round& round) const;
 
   std::shared_ptr<const DiskModel> model_{};
   std::map<std::string, Drive> drives_{};

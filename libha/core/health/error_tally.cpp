@@ -19,6 +19,9 @@ constexpr double kLinkErrorsInAnHour = 1000;  // PCIe corrects by sending again,
 // A fading sum of three, and of two.
 constexpr double kAgainAndAgain = 2.2;
 constexpr double kAgain = 1.2;
+// Readings with I/O errors in an hour. One bad sector, with its retries, fills a few.
+constexpr double kLastingIoErrors = 6;
+constexpr double kEndlessIoErrors = 30;
 
 }  // namespace
 
@@ -109,7 +112,15 @@ void ErrorTally::add_uncorrected(const NewErrors& errors, Round& round) {
     else
       say("fatal-error", HealthState::quarantined, "").latched();
   } else {
-    const bool again = grave_.add(1, round.now.at, hour) >= kAgainAndAgain;
+    const double readings = grave_.add(1, round.now.at, hour);
+    if (errors.component == Component::disk && errors.need == Need::essential &&
+        readings >= kLastingIoErrors) {
+      say("errors",
+          readings >= kEndlessIoErrors ? HealthState::evacuating : HealthState::quarantined,
+          ", and many before, and the host depends on it");
+      return;
+    }
+    const bool again = readings >= kAgainAndAgain;
     // The kernel logs I/O errors of any block device, also of one that only a guest uses.
     const bool weighs = again && errors.need != Need::none && errors.component != Component::disk;
     // A path to a shared store fails on all hosts at once.

@@ -23,7 +23,8 @@ void tell_old(const FaultEvent& event, Round& round) {
 
 }  // namespace
 
-void EventRules::judge(const Sample& sample, std::span<const std::string> ignored, Round& round) {
+void EventRules::judge(const Sample& sample, std::span<const std::string> ignored,
+                       const std::function<Need(std::string_view)>& drive_need, Round& round) {
   std::vector<NewErrors> fresh;
   const std::size_t count = std::min(sample.events.size(), kMaxSampleEvents);
   for (const FaultEvent& event : std::span{sample.events}.first(count)) {
@@ -43,7 +44,9 @@ void EventRules::judge(const Sample& sample, std::span<const std::string> ignore
     else
       fresh.push_back({event.component, event.part, Need::unknown, event.kind, 1, event.text});
   }
-  for (const NewErrors& errors : fresh) {
+  for (NewErrors& errors : fresh) {
+    if (errors.component == Component::disk && errors.kind == FaultKind::io_error)
+      errors.need = drive_need(errors.part);
     std::pair key{errors.component, cut_to(errors.part, kMaxPartNameBytes)};
     if (tallies_.size() >= kMaxEventParts && !tallies_.contains(key)) key.second.clear();
     tallies_[key].add(errors, round);

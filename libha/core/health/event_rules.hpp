@@ -4,10 +4,12 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <set>
 #include <span>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "libha/core/health/error_tally.hpp"
@@ -20,7 +22,8 @@ inline constexpr std::size_t kMaxEventParts = 256;
 
 class EventRules {
  public:
-  void judge(const Sample& sample, std::span<const std::string> ignored, Round& round);
+  void judge(const Sample& sample, std::span<const std::string> ignored,
+             const std::function<Need(std::string_view)>& drive_need, Round& round);
   // The entries so far no longer count.
   void clear() { tallies_.clear(); }
 

@@ -25,7 +25,8 @@ void FanRules::judge(const Part& fan, Cooling& cooling, Round& round) {
                      (!turns && fan.condition == Condition::unknown));
   if (!slow && fan.condition != Condition::failed) {
     failed_readings_ = 0;
-    if (turns || fan.condition == Condition::ok) worked_at_ = round.now.at;
+    if (turns || (fan.condition == Condition::ok && (has_turned_ || speed == nullptr)))
+      worked_at_ = round.now.at;
     if (fan.condition != Condition::ok && fan.condition != Condition::unknown)
       round.say(fan, "warning", HealthState::watch, subject(fan) + " warns" + evidence(fan.says));
     return;
@@ -33,18 +34,16 @@ void FanRules::judge(const Part& fan, Cooling& cooling, Round& round) {
   const Instant now = round.now.at;
   if (round.only) worked_at_ = now;
   failed_readings_ = std::min(failed_readings_ + 1, kReadingsToBlame);
-  if (failed_readings_ == kReadingsToBlame || round.only)
+  if (exists() && (failed_readings_ == kReadingsToBlame || round.only))
     cooling.note_failed_fan(
         fan.name,
         worked_at_ && now - *worked_at_ <= kFanFailureIsRecent ? worked_at_ : std::nullopt, now);
   const std::string reading =
       speed == nullptr ? "" : number(speed->value) + " " + std::string{speed->metric.unit};
-  // Boards report a connector without a fan as a failed fan.
-  const bool exists = worked_at_ || turns;
   round
-      .say(fan, "fan-failed", exists ? HealthState::quarantined : HealthState::watch,
+      .say(fan, kFanFailed, exists() ? HealthState::quarantined : HealthState::watch,
            subject(fan) + " has failed" + evidence(fan.says.empty() ? reading : fan.says) +
-               (exists ? ", so the host may overheat under load" : ", or was never fitted"))
+               (exists() ? ", so the host may overheat under load" : ", or was never fitted"))
       .after(round.grave_readings());
 }
 

@@ -11,6 +11,10 @@ namespace wardom::core::judging {
 class FanRules {
  public:
   void judge(const Part& fan, Cooling& cooling, Round& round);
+  // Boards report a connector without a fan as a failed fan, or as one that rests.
+  bool exists() const { return has_turned_ || worked_at_; }
+  // It has turned before wardom-health was restarted.
+  void recall_turning() { has_turned_ = true; }
 
  private:
   std::optional<Instant> worked_at_{};

@@ -1,6 +1,7 @@
 #include "libha/core/health/finding_book.hpp"
 
 #include <algorithm>
+#include <array>
 #include <iterator>
 #include <utility>
 
@@ -8,18 +9,26 @@ namespace wardom::core::judging {
 namespace {
 
 constexpr int kRewordIntervals = 60;
+constexpr int kRelapseIntervals = 8640;  // a day by default
 constexpr unsigned kMissesAfterClear = 2;
 constexpr std::string_view kClearedRule = "-cleared";
 constexpr std::string_view kClearedWords = "; an operator has cleared this";
+constexpr std::string_view kRelapseWords = "; this has come back soon after it ended";
 
 bool is_standing(const Finding& finding) {
-  return finding.rule == kDriveFails || finding.rule == kReadOnly || finding.rule == kPartFails;
+  constexpr std::array kRules{kDriveFails, kReadOnly,      kPartFails,  kLinkDown,    kServiceDown,
+                              kFanFailed,  kSupplyFailing, kSupplyLost, kSupplyUnused};
+  return std::ranges::find(kRules, finding.rule) != kRules.end();
 }
 
 }  // namespace
 
 FindingBook::Key FindingBook::key_of(const Finding& finding) {
   return {finding.component, finding.part, finding.rule, finding.calls_for};
+}
+
+FindingBook::Key FindingBook::lowered_key_of(const Finding& finding) {
+  return {finding.component, finding.part, finding.rule, HealthState::watch};
 }
 
 void FindingBook::enter(std::string_view source, const Round& round) {
@@ -31,19 +40,22 @@ void FindingBook::enter(std::string_view source, const Round& round) {
       entry.streak = 0;
       ++entry.misses;
     }
+    const bool ends_at_once = entry.cleared || (entry.restored && !entry.finding.latched);
     const bool ends =
-        missed && (!entry.entered || (entry.cleared && entry.misses >= kMissesAfterClear));
+        missed && (!entry.entered || (ends_at_once && entry.misses >= kMissesAfterClear));
     it = ends ? entries_.erase(it) : std::next(it);
   }
 }
 
 void FindingBook::note(std::string_view source, const Symptom& symptom, const Round& round) {
-  const Key key = key_of(symptom.finding);
+  const auto lightest = entries_.find(lowered_key_of(symptom.finding));
+  const bool lowered = lightest != entries_.end() && lightest->second.lowered;
+  const Key key = lowered ? lightest->first : key_of(symptom.finding);
   if (!entries_.contains(key) && !make_room(symptom.finding.calls_for)) return;
   Entry& entry = entries_[key];
   if (std::exchange(entry.shown, true)) return;
   entry.source = source;
-
+  entry.restored = false;
   entry.misses = 0;
   entry.streak = std::min(entry.streak + 1, symptom.readings);
   if (entry.streak < symptom.readings && !round.only) {
@@ -54,8 +66,15 @@ void FindingBook::note(std::string_view source, const Symptom& symptom, const Ro
   if (entry.entered && round.now.at - entry.worded < kRewordIntervals * round.policy.interval)
     return;
   const WallTime since = entry.entered ? entry.finding.since : round.now.wall;
+  // Its cause may be the load that the evacuation takes away, and would bring back again and again.
+  const bool relapse = !symptom.finding.latched &&
+                       (entry.entered ? entry.finding.latched : evacuations_ended_.contains(key));
   entry.finding = symptom.finding;
-  entry.finding.what = cut_to(symptom.finding.what, kMaxFindingTextBytes - kClearedWords.size());
+  entry.finding.what = cut_to(symptom.finding.what,
+                              kMaxFindingTextBytes - kClearedWords.size() - kRelapseWords.size());
+  if (relapse) entry.finding.what += kRelapseWords;
+  entry.finding.calls_for = std::get<HealthState>(key);
+  entry.finding.latched = !lowered && (relapse || symptom.finding.latched);
   entry.finding.since = since;
   entry.worded = round.now.at;
   entry.entered = true;
@@ -82,56 +101,88 @@ void FindingBook::forget(Component component, std::string_view part) {
   std::erase_if(entries_, [&](const auto& pair) {
     const auto& [key, entry] = pair;
     return std::get<Component>(key) == component && std::get<1>(key) == part &&
-           (!entry.finding.latched || entry.cleared);
+           !entry.finding.latched;
   });
 }
 
 void FindingBook::clear(WallTime up_to) {
+  evacuations_ended_.clear();
+  std::vector<Entry> failing;
   for (auto it = entries_.begin(); it != entries_.end();) {
     Entry& entry = it->second;
     bool ends = false;
     if (entry.entered && entry.finding.since <= up_to) {
       // Of a restored finding it is not known yet whether its part goes on saying it.
-      const bool goes_on = entry.source.empty() || entry.streak > 0 || entry.cleared;
-      ends = !goes_on || (entry.finding.latched && !is_standing(entry.finding));
+      const bool goes_on = entry.restored || entry.streak > 0 || entry.cleared;
+      const bool falls = is_standing(entry.finding) && entry.misses == 0 &&
+                         entry.finding.calls_for > HealthState::watch;
+      if (falls) failing.push_back(entry);
+      ends = falls || !goes_on || entry.finding.latched;
       entry.cleared = true;
     }
     it = ends ? entries_.erase(it) : std::next(it);
   }
+  for (Entry& entry : failing) lower(std::move(entry));
+}
+
+void FindingBook::lower(Entry entry) {
+  entry.cleared = entry.lowered = true;
+  entry.finding.calls_for = HealthState::watch;
+  entry.finding.latched = false;
+  const Key key = key_of(entry.finding);
+  entries_.insert_or_assign(key, std::move(entry));
 }
 
 void FindingBook::restore(const Finding& finding) {
-  Entry entry{.finding = finding, .entered = true};
+  Entry entry{.finding = finding, .entered = true, .restored = true};
   if (finding.rule.ends_with(kClearedRule) && finding.what.ends_with(kClearedWords)) {
     entry.finding.rule.resize(finding.rule.size() - kClearedRule.size());
     entry.finding.what.resize(finding.what.size() - kClearedWords.size());
-    entry.finding.calls_for = HealthState::evacuating;
-    entry.finding.latched = entry.cleared = true;
+    if (make_room(HealthState::evacuating)) lower(std::move(entry));
+  } else if (finding.latched || (is_supply_or_fan(finding.component) && is_standing(finding))) {
+    if (make_room(finding.calls_for)) entries_.emplace(key_of(finding), entry);
   }
-  if (entry.finding.latched && make_room(entry.finding.calls_for))
-    entries_.emplace(key_of(entry.finding), entry);
+}
+
+bool FindingBook::adopt(std::string_view source, const Part& part) {
+  if (!is_supply_or_fan(part.component)) return false;
+  const std::string name = cut_to(part.name, kMaxPartNameBytes);
+  bool worked = false;
+  for (auto& [key, entry] : entries_) {
+    const Finding& finding = entry.finding;
+    if (!entry.restored || finding.component != part.component || finding.part != name) continue;
+    entry.source = source;
+    const bool was_grave = entry.lowered || finding.calls_for > HealthState::watch;
+    worked = worked || finding.rule == kSupplyLost || finding.rule == kSupplyFailing ||
+             (finding.rule == kFanFailed && was_grave);
+  }
+  return worked;
 }
 
 Finding FindingBook::told(const Entry& entry) {
   Finding finding = entry.finding;
-  if (entry.cleared && finding.latched) {
+  if (entry.lowered) {
     finding.rule += kClearedRule;
     finding.what += kClearedWords;
-    finding.calls_for = HealthState::watch;
-    finding.latched = false;
   }
   return finding;
 }
 
 std::vector<Finding> FindingBook::findings(const HealthPolicy& policy, Instant now) {
+  std::erase_if(evacuations_ended_, [&](const auto& pair) {
+    return now - pair.second > kRelapseIntervals * policy.interval;
+  });
   std::vector<Finding> found;
   for (auto it = entries_.begin(); it != entries_.end();) {
     Entry& entry = it->second;
-    if (entry.source.empty() && entry.seen == Instant{}) entry.seen = now;
-    const bool stays = entry.streak > 0 || (entry.finding.latched && !entry.cleared);
+    if (entry.entered && entry.seen == Instant{}) entry.seen = now;
+    const bool stays = entry.streak > 0 || entry.finding.latched;
     const Duration lasts =
         policy.recover_after + (entry.source.empty() ? 2 * policy.disk_interval : Duration{});
     if (!stays && now - entry.seen >= lasts) {
+      if (entry.entered && entry.finding.calls_for == HealthState::evacuating &&
+          evacuations_ended_.size() < kMaxBookEntries)
+        evacuations_ended_[it->first] = now;
       it = entries_.erase(it);
       continue;
     }

@@ -10,7 +10,7 @@ namespace {
 constexpr double kUnusualRise = 8;
 constexpr double kRoomRise = 5;
 constexpr double kHotBelowCritical = 10;  // without a warning limit
-constexpr double kLeastHotMargin = 5;
+constexpr double kInletBelowCritical = 5;
 constexpr double kWarmBelowHot = 10;
 constexpr double kNearCritical = 3;
 constexpr double kCoolRoom = 25;
@@ -46,9 +46,10 @@ void HeatRules::read(const Part& sensor, Cooling& cooling, const Round& round) {
   const auto warning = real_limit(measure->limits.upper_warning);
   critical_ = real_limit(measure->limits.upper_critical);
   hot_ = warning;
+  has_warning_limit_ = warning.has_value();
   if (critical_)
-    hot_ = std::min(warning.value_or(*critical_ - (sensor.inlet ? 0 : kHotBelowCritical)),
-                    *critical_ - kLeastHotMargin);
+    hot_ = warning ? std::min(*warning, *critical_)
+                   : *critical_ - (sensor.inlet ? kInletBelowCritical : kHotBelowCritical);
   if (sensor.inlet) return read_inlet(cooling, round);
 
   own_ = *celsius_ - cooling.inlet_rise(round.now.at).value_or(0);
@@ -87,10 +88,7 @@ void HeatRules::judge(const Part& sensor, const Cooling& cooling, Round& round) 
         !judge_hot(sensor, cooling, round))
       judge_rise(sensor, cooling, round);
   }
-  const bool complains = sensor.condition != Condition::ok &&
-                         sensor.condition != Condition::unknown &&
-                         sensor.condition != Condition::absent;
-  if (complains && round.symptoms.size() == before)
+  if (complains(sensor) && round.symptoms.size() == before)
     round
         .say(sensor, "warning", HealthState::watch,
              subject(sensor) + " is reported out of its range" + evidence(sensor.says))
@@ -163,6 +161,12 @@ bool HeatRules::judge_hot(const Part& sensor, const Cooling& cooling, Round& rou
     return round.say(sensor, "hot", state, level_text(sensor) + outlook)
         .shared(may_be_room && !cooling.fan_failed_recently(now));
   };
+  // Many parts are built to run this close to their limit.
+  if (!has_warning_limit_ && sensor.condition == Condition::ok && fans_work && critical_ &&
+      own_ < *critical_ - kNearCritical) {
+    say(HealthState::watch, ", which its sensor finds in order");
+    return true;
+  }
   say(HealthState::quarantined, fans_work ? ", and no fan has failed" : ", and a fan has failed")
       .load_related();
   if (!believed || !critical_ || own_ < *critical_ - kNearCritical) return true;

@@ -39,6 +39,7 @@ class HeatRules {
   std::optional<double> hot_{};  // from its limits
   std::optional<double> critical_{};
   Instant cool_at_{};  // when it was last below `hot_`
+  bool has_warning_limit_{false};
   unsigned hot_readings_{0};
   bool agreed_{false};  // other signs of heat came soon after it got hot, and last
 };

@@ -68,6 +68,12 @@ void HostJudge::restore(const HostHealth& earlier) {
       host.book.restore(finding);
 }
 
+const std::set<std::string>& HostJudge::worked() const { return state_->host.worked; }
+
+void HostJudge::restore_worked(std::set<std::string> earlier) {
+  state_->host.worked = std::move(earlier);
+}
+
 void HostJudge::add(const Sample& sample, Now now) {
   State& s = *state_;
   auto source = std::ranges::find(s.sources, sample.source, &judging::Source::name);
@@ -77,15 +83,22 @@ void HostJudge::add(const Sample& sample, Now now) {
     source = s.sources.insert(source, judging::Source{sample.source});
   }
   judging::Round round{s.policy, now, s.only_look};
-  s.events.judge(sample, s.host.ignored, round);
+  const auto drive_need = [&s](std::string_view name) {
+    Need need = Need::unknown;
+    for (const judging::Source& each : s.sources)
+      need = std::max(need, each.parts.drive_need(name));
+    return need;
+  };
+  s.events.judge(sample, s.host.ignored, drive_need, round);
   if (sample.absent || !source->pulse.add(sample, round)) {
     s.host.book.interrupt(sample.source, round);
     return;
   }
   round.from_bmc = source->pulse.is_bmc();
+  round.from_drives = sample.source == "smartctl";
   std::size_t room = kMaxJudgedParts + source->parts.size();
   for (const judging::Source& each : s.sources) room -= each.parts.size();
-  source->readable = source->parts.judge(sample.parts, room, s.host, round);
+  source->readable = source->parts.judge(sample, room, s.host, round);
   source->guest_rules.judge(sample.guests, round);
   source->guests = sample.guests;
   s.host.book.enter(sample.source, round);

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <memory>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -34,9 +35,14 @@ class HostJudge {
   // A reading of a drive from history, for the model: oldest first, and before the first add().
   // The drive is known by its serial number, or by its name if it has none.
   void recall(const Part& drive, WallTime read_at);
-  // What judge() returned last before wardom-health was restarted: latched findings stay, and
-  // cleared ones stay cleared. Before the first add().
+  // What judge() returned last before wardom-health was restarted: latched findings stay, cleared
+  // ones stay cleared, and a supply or a fan that had failed is known to have worked. Before the
+  // first add().
   void restore(const HostHealth& earlier);
+  // The supplies and fans that have been seen to work, to be kept over a restart: any other that
+  // is said to have failed may never have been fitted or cabled.
+  [[nodiscard]] const std::set<std::string>& worked() const;
+  void restore_worked(std::set<std::string> earlier);
 
   // Each reading once, also one that has failed.
   void add(const Sample& sample, Now now);

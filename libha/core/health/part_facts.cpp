@@ -1,7 +1,9 @@
 #include "libha/core/health/part_facts.hpp"
 
 #include <algorithm>
+#include <initializer_list>
 #include <string>
+#include <string_view>
 
 namespace wardom::core::judging {
 namespace {
@@ -21,27 +23,26 @@ std::string complaint(const Part& part) {
   return subject(part) + words + evidence(part.says);
 }
 
-bool complains(const Part& part) {
-  return part.condition != Condition::unknown && part.condition != Condition::ok &&
-         part.condition != Condition::absent;
-}
-
 void evacuate_for(const Part& part, std::string_view rule, const std::string& what, Round& round) {
   round.say(part, rule, HealthState::evacuating, what).after(round.grave_readings()).latched();
 }
 
 void judge_failing_drive(const Part& part, Round& round) {
-  const std::string what = complaint(part);
+  const auto say = [&](HealthState state, const char* consequence) {
+    const bool grave = state == HealthState::evacuating;
+    Symptom& symptom = round.say(part, kDriveFails, state, complaint(part) + consequence);
+    if (grave) symptom.after(round.grave_readings()).latched();
+    if (round.from_drives) symptom.after(1);
+  };
   if (part.need == Need::none)
-    round.say(part, kDriveFails, HealthState::watch, what + ", but nothing uses it");
+    say(HealthState::watch, ", but nothing uses it");
   else if (part.need == Need::redundant)
-    round.say(part, kDriveFails, HealthState::quarantined,
-              what + "; it is mirrored, so the host would survive its loss");
-  else
-    evacuate_for(part, kDriveFails,
-                 what + (part.need == Need::essential ? ", and the host depends on it"
-                                                      : ", and the host may depend on it"),
-                 round);
+    say(HealthState::quarantined, "; it is mirrored, so the host would survive its loss");
+  else if (part.need == Need::essential)
+    say(HealthState::evacuating, ", and the host depends on it");
+  else  // in a running host it is mostly one of an array
+    say(round.only ? HealthState::evacuating : HealthState::quarantined,
+        ", and the host may depend on it");
 }
 
 void judge_read_only(const Part& part, Round& round) {
@@ -57,21 +58,21 @@ void judge_link_down(const Part& part, bool worked, Round& round) {
   if (part.need == Need::none && !worked && !round.only) return;  // a port without a cable
   const std::string what = subject(part) + " is down" + evidence(part.says);
   if (part.need == Need::essential)
-    round.say(part, "link-down", HealthState::quarantined, what + ", and the host depends on it")
+    round.say(part, kLinkDown, HealthState::quarantined, what + ", and the host depends on it")
         .after(kLinkDownReadings)
         .shared();
 
   round
-      .say(part, "link-down", HealthState::watch,
+      .say(part, kLinkDown, HealthState::watch,
            what + (part.need == Need::redundant ? "; another link carries its traffic" : ""))
       .shared();
 }
 
 void judge_silent_service(const Part& part, Round& round) {
   const std::string what = subject(part) + " does not work" + evidence(part.says);
-  round.say(part, "service-down", HealthState::watch, what).after(kServiceWatchReadings);
+  round.say(part, kServiceDown, HealthState::watch, what).after(kServiceWatchReadings);
   if (!round.only)
-    round.say(part, "service-down", HealthState::quarantined, what + ", and that lasts")
+    round.say(part, kServiceDown, HealthState::quarantined, what + ", and that lasts")
         .after(kServiceQuarantineReadings);
 }
 
@@ -110,14 +111,66 @@ void judge_voltage_limits(const Part& part, Round& round) {
 int count_delivering(std::span<const Supply> supplies) {
   int sure = 0;
   bool maybe = false;
-  for (const auto& [part, worked] : supplies) {
+  for (const Supply& supply : supplies) {
+    const Part* part = supply.part;
     const bool warns = part->condition == Condition::warning;
     maybe = maybe || warns;
     if (part->condition == Condition::ok || part->condition == Condition::predicts_failure ||
-        (warns && worked))
+        (warns && supply.worked))
       ++sure;
   }
   return std::max(sure, maybe ? 1 : 0);
+}
+
+bool mentions(std::string_view text, std::initializer_list<std::string_view> words) {
+  return std::ranges::any_of(words, [&](std::string_view word) {
+    return !std::ranges::search(text, word, [](char a, char b) { return (a | 0x20) == b; }).empty();
+  });
+}
+
+void judge_failing_supply(const Part& supply, int delivering, Round& round) {
+  const std::string what = complaint(supply);
+  if (delivering > 1)
+    round.say(supply, kSupplyFailing,
+              delivering > 2 ? HealthState::watch : HealthState::quarantined,
+              what + "; another supply would take over");
+  else
+    round
+        .say(supply, kSupplyFailing, HealthState::evacuating,
+             what + ", and no other would take over")
+        .after(round.grave_readings());
+}
+
+void judge_lost_supply(const Supply& supply, int delivering, bool redundancy_lost, Round& round) {
+  const Part& part = *supply.part;
+  const bool worked = supply.worked || round.only;
+  const bool no_feed = part.condition == Condition::no_feed;
+  const std::string what =
+      supply.removed ? subject(part) + " has worked, and is now absent" : complaint(part);
+  const auto say = [&](HealthState state, const char* consequence) -> Symptom& {
+    return round.say(part, worked ? kSupplyLost : kSupplyUnused, state, what + consequence)
+        .shared(no_feed && worked);
+  };
+  if (delivering == 0) {
+    say(HealthState::watch, ", and no supply says that it works, yet the host runs");
+    return;
+  }
+  if (delivering > 1 && !redundancy_lost && part.need != Need::essential) {
+    say(HealthState::watch, "; there is still a supply to spare");
+    return;
+  }
+  say(HealthState::watch, "");
+  const unsigned readings = no_feed ? kNoFeedReadings : round.grave_readings();
+  if (!worked)
+    say(HealthState::quarantined,
+        ", and was never seen to work: connect or replace it, or accept that with `wardomctl host "
+        "clear`")
+        .after(readings);
+  else if (supply.removed && !redundancy_lost)
+    say(HealthState::quarantined, ", so none may be left to spare");
+  else
+    say(HealthState::evacuating, ", and none is left to spare: one more loss stops the host")
+        .after(readings);
 }
 
 }  // namespace
@@ -167,36 +220,24 @@ void judge_condition(const Part& part, bool worked, Round& round) {
   }
 }
 
-void judge_supplies(std::span<const Supply> supplies, Round& round) {
+// BMCs report a redundancy group as a part of the host, such as "PS Redundancy".
+bool is_lost_power_redundancy(const Part& part) {
+  return part.component == Component::host && complains(part) &&
+         (mentions(part.name, {"redund"}) || mentions(part.says, {"redund"})) &&
+         mentions(part.name, {"power", "pwr", "ps", "suppl"}) &&
+         !mentions(part.name, {"fan", "cool"});
+}
+
+void judge_supplies(std::span<const Supply> supplies, bool redundancy_lost, Round& round) {
   const int delivering = count_delivering(supplies);
-  for (const Supply& each : supplies) {
-    const Part* supply = each.part;
-    if (!complains(*supply)) continue;
-    const std::string what = complaint(*supply);
-    if (supply->condition == Condition::warning) {
-      round.say(*supply, "warning", HealthState::watch, what);
-      continue;
-    }
-    const bool no_feed = supply->condition == Condition::no_feed;
-    const auto say = [&](HealthState state, const char* consequence) -> Symptom& {
-      return round.say(*supply, "supply-lost", state, what + consequence).shared(no_feed);
-    };
-    if (supply->condition == Condition::predicts_failure) {
-      if (delivering > 1)
-        say(delivering > 2 ? HealthState::watch : HealthState::quarantined,
-            "; another supply would take over");
-      else
-        say(HealthState::evacuating, ", and no other would take over")
-            .after(round.grave_readings());
-    } else if (delivering == 0) {
-      say(HealthState::watch, ", and no supply says that it works, yet the host runs");
-    } else if (delivering > 1) {
-      say(HealthState::watch, "; there is still a supply to spare");
-    } else {
-      say(HealthState::watch, "");
-      say(HealthState::evacuating, ", and none is left to spare: one more loss stops the host")
-          .after(no_feed ? kNoFeedReadings : round.grave_readings());
-    }
+  for (const Supply& supply : supplies) {
+    const Part& part = *supply.part;
+    if (part.condition == Condition::warning)
+      round.say(part, "warning", HealthState::watch, complaint(part));
+    else if (part.condition == Condition::predicts_failure)
+      judge_failing_supply(part, delivering, round);
+    else if (complains(part) || supply.removed)
+      judge_lost_supply(supply, delivering, redundancy_lost, round);
   }
 }
 

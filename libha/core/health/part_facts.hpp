@@ -13,8 +13,11 @@ void judge_condition(const Part& part, bool worked, Round& round);
 struct Supply {
   const Part* part{nullptr};
   bool worked{false};
+  bool removed{false};  // it has worked, and has been absent for a while
 };
+// It is the supplies' redundancy group, and reports a fault.
+bool is_lost_power_redundancy(const Part& part);
 // All parts of Component::power of one sample.
-void judge_supplies(std::span<const Supply> supplies, Round& round);
+void judge_supplies(std::span<const Supply> supplies, bool redundancy_lost, Round& round);
 
 }  // namespace wardom::core::judging

@@ -66,8 +66,52 @@ bool PartWatch::replaced_by(const Part& part) const {
   return !serial_.empty() && !part.serial.empty() && serial_ != part.serial;
 }
 
+bool PartWatch::known() const { return readings_ >= kReadingsToBeKnown; }
+
+bool PartWatch::worked() const {
+  const auto* fan = std::get_if<FanRules>(&rules_);
+  return fan != nullptr ? fan->exists() : worked_;
+}
+
+bool PartWatch::removed() const {
+  return absences_ > kMissesToVanish && !vanished_with_most_ && is_supply_or_fan(component_) &&
+         worked();
+}
+
+void PartWatch::recall_working() {
+  worked_ = true;
+  if (auto* fan = std::get_if<FanRules>(&rules_)) fan->recall_turning();
+}
+
+void PartWatch::recall_failure() {
+  recall_working();
+  absences_ = kMissesToVanish;
+}
+
+void PartWatch::note_presence(const Part& part, bool most_vanished) {
+  if (part.condition == Condition::absent) {
+    absences_ = std::min(absences_, kMissesToVanish) + 1;
+    vanished_with_most_ = vanished_with_most_ || most_vanished;
+    return;
+  }
+  // One that is pulled after its failure has not recovered in between.
+  const bool failed = part.condition == Condition::failed || part.condition == Condition::no_feed;
+  absences_ = failed ? kMissesToVanish : 0;
+  vanished_with_most_ = false;
+}
+
 void PartWatch::judge(const Part& part, Cooling& cooling, DriveRules& drives, Round& round) {
   if (serial_.empty() && !part.serial.empty()) serial_ = part.serial;
+  need_ = part.need;
+  if (removed()) {
+    if (auto* fan = std::get_if<FanRules>(&rules_))
+      fan->judge({.component = component_,
+                  .name = name_,
+                  .condition = Condition::failed,
+                  .says = "it is now absent"},
+                 cooling, round);
+    return;
+  }
   if (is_readable(part)) {
     misses_ = 0;
     readings_ = std::min(readings_ + 1, kReadingsToBeKnown);
@@ -82,7 +126,8 @@ void PartWatch::judge(const Part& part, Cooling& cooling, DriveRules& drives, Ro
     fan->judge(part, cooling, round);
   else if (component_ != Component::power && component_ != Component::temperature)
     judge_condition(part, worked_, round);
-  worked_ = worked_ || part.condition == Condition::ok;
+  worked_ = worked_ || part.condition == Condition::ok ||
+            (component_ == Component::power && part.condition == Condition::predicts_failure);
   if (part.measures.empty()) return;
   if (auto* errors = std::get_if<ErrorRules>(&rules_))
     errors->judge(part, cooling, round);
@@ -102,7 +147,7 @@ HeatRules* PartWatch::heat() {
 
 bool PartWatch::miss(Round& round) {
   if (misses_ >= kMissesToForget) return false;
-  if (++misses_ >= kMissesToVanish && fixed_ && readings_ >= kReadingsToBeKnown)
+  if (++misses_ >= kMissesToVanish && fixed_ && known())
     round
         .say(component_, name_, "vanished", HealthState::watch,
              subject(component_, name_) + " is no longer reported, so its state is unknown")
@@ -111,6 +156,11 @@ bool PartWatch::miss(Round& round) {
 }
 
 void PartWatch::clear() {
+  if (removed()) {  // its slot is meant to be empty
+    worked_ = false;
+    readings_ = 0;
+    if (auto* fan = std::get_if<FanRules>(&rules_)) *fan = {};
+  }
   if (auto* errors = std::get_if<ErrorRules>(&rules_)) errors->clear();
   if (auto* link = std::get_if<LinkRules>(&rules_)) link->clear();
   if (auto* service = std::get_if<ServiceRules>(&rules_)) service->clear();

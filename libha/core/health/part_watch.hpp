@@ -3,6 +3,7 @@
 
 #include <memory>
 #include <string>
+#include <string_view>
 #include <variant>
 
 #include "libha/core/health/change_rules.hpp"
@@ -26,9 +27,21 @@ class PartWatch {
 
   bool is(const Part& part) const { return component_ == part.component && name_ == part.name; }
   bool ignored() const { return ignored_; }
-  bool worked() const { return worked_; }
+  bool worked() const;
+  Need drive_need(std::string_view name) const {
+    return component_ == Component::disk && name_ == name ? need_ : Need::unknown;
+  }
+  // It could be read for some time.
+  bool known() const;
+  // A supply or a fan that has worked, and whose slot has been empty for a while.
+  bool removed() const;
   bool replaced_by(const Part& part) const;
 
+  // Before wardom-health was restarted, it had worked; had worked and then failed.
+  void recall_working();
+  void recall_failure();
+  // Before judge(). `most_vanished`: of the source's parts, as in a reset of the BMC.
+  void note_presence(const Part& part, bool most_vanished);
   // All but supplies and temperatures, which are judged once the whole sample is known.
   void judge(const Part& part, Cooling& cooling, DriveRules& drives, Round& round);
   // nullptr: it is no temperature sensor.
@@ -44,6 +57,9 @@ class PartWatch {
   bool ignored_;
   bool fixed_{false};   // it is hardware that does not come and go
   bool worked_{false};  // it has said that it is in order
+  bool vanished_with_most_{false};
+  Need need_{Need::unknown};
+  unsigned absences_{0};
   unsigned readings_{0};
   unsigned misses_{0};
   std::variant<std::monostate, FanRules, std::unique_ptr<HeatRules>, ErrorRules, LinkRules,

@@ -2,8 +2,10 @@
 #pragma once
 
 #include <cstddef>
+#include <set>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "libha/core/health/cooling.hpp"
@@ -20,17 +22,20 @@ struct HostWide {
   Cooling cooling;
   DriveRules drives{};
   FindingBook book{};
+  std::set<std::string> worked{};  // supplies and fans, as "fan/Fan 1"
 };
 
 class SourceParts {
  public:
   // It keeps at most `room` parts. Whether any could be read.
-  bool judge(std::span<const Part> parts, std::size_t room, HostWide& host, Round& round);
+  bool judge(const Sample& sample, std::size_t room, HostWide& host, Round& round);
   void clear();
+  Need drive_need(std::string_view name) const;
   std::size_t size() const { return watches_.size(); }
 
  private:
-  void line_up(std::span<const Part> parts, HostWide& host);
+  void line_up(std::string_view source, std::span<const Part> parts, HostWide& host);
+  bool most_have_vanished(std::span<const Part> parts) const;
   void judge_temperatures(std::span<const Part> parts, Cooling& cooling, Round& round);
 
   // Those of the last sample in its order, then those that it lacked.

@@ -90,6 +90,11 @@ Symptom& Round::say(const Part& part, std::string_view rule, HealthState state, 
   return say(part.component, part.name, rule, state, std::move(what));
 }
 
+bool complains(const Part& part) {
+  return part.condition != Condition::unknown && part.condition != Condition::ok &&
+         part.condition != Condition::absent;
+}
+
 const Measure* measure_of(const Part& part, const Metric& metric) {
   for (const Measure& measure : part.measures)
     if (measure.metric == metric) return std::isfinite(measure.value) ? &measure : nullptr;

@@ -28,13 +28,20 @@ struct Symptom {
 inline constexpr std::string_view kDriveFails = "drive-fails";
 inline constexpr std::string_view kReadOnly = "read-only";
 inline constexpr std::string_view kPartFails = "part-fails";
+inline constexpr std::string_view kLinkDown = "link-down";
+inline constexpr std::string_view kServiceDown = "service-down";
+inline constexpr std::string_view kFanFailed = "fan-failed";  // above `watch`, it has worked
+inline constexpr std::string_view kSupplyFailing = "supply-failing";
+inline constexpr std::string_view kSupplyLost = "supply-lost";  // it has worked
+inline constexpr std::string_view kSupplyUnused = "supply-unused";
 
 // One sample under judgement.
 struct Round {
   const HealthPolicy& policy;
   Now now;
-  bool only{false};      // there is no earlier reading, and no later one
-  bool from_bmc{false};  // BMCs glitch more than the kernel and the drives do
+  bool only{false};         // there is no earlier reading, and no later one
+  bool from_bmc{false};     // BMCs glitch more than the kernel and the drives do
+  bool from_drives{false};  // their own verdicts, which are read seldom
   std::vector<Symptom> symptoms{};
 
   // The result is valid until the next call.
@@ -45,6 +52,11 @@ struct Round {
   unsigned grave_readings() const { return from_bmc ? 4 : 2; }
 };
 
+inline bool is_supply_or_fan(Component component) {
+  return component == Component::power || component == Component::fan;
+}
+// It warns, or worse.
+bool complains(const Part& part);
 // nullptr: it was not reported.
 const Measure* measure_of(const Part& part, const Metric& metric);
 

@@ -1,6 +1,7 @@
 #include <catch2/catch.hpp>
 #include <cmath>
 #include <memory>
+#include <string>
 #include <tuple>
 
 #include "core/health/judged_host.hpp"
@@ -42,7 +43,7 @@ std::size_t telling_feature(double before) {
 
 TEST_CASE("the_risk_of_a_hard_disk_is_weighed_by_its_consequence", "[drive]") {
   const auto [need, risk, state] = GENERATE(table<Need, double, HealthState>({
-      {Need::essential, 0.01, healthy},
+      {Need::essential, 0.01, watch},
       {Need::essential, 0.05, watch},
       {Need::essential, 0.3, quarantined},
       {Need::essential, 0.6, evacuating},
@@ -56,7 +57,8 @@ TEST_CASE("the_risk_of_a_hard_disk_is_weighed_by_its_consequence", "[drive]") {
   CHECK(host.run(3) == healthy);
   host.kernel.parts.back() = hard_disk(1000, 8, need);
   CHECK(host.run(3) == state);
-  if (state == healthy) return;
+  REQUIRE(host.gravest().risk.has_value() == (risk > 0.02));
+  if (!host.gravest().risk) return;  // its pending sectors are watched
   CHECK(host.gravest().risk == Approx(risk));
   CHECK(host.gravest().within == kDiskHorizon);
   CHECK_THAT(host.gravest().what,
@@ -72,7 +74,7 @@ TEST_CASE("readings_from_history_count_for_the_drive_of_that_serial_number", "[d
   if (!same) earlier.serial = "Z2";
   host.judge.recall(earlier, {});
   host.kernel.parts.push_back(hard_disk(1000, 8));
-  CHECK(host.run(3) == (same ? quarantined : healthy));
+  CHECK(host.run(3) == (same ? quarantined : watch));
 }
 
 TEST_CASE("new_damage_and_wear_of_other_drives_are_watched", "[drive]") {
@@ -85,6 +87,38 @@ TEST_CASE("new_damage_and_wear_of_other_drives_are_watched", "[drive]") {
   CHECK(host.until(healthy) < 50);
   host.value("sda", 1) = 101;
   CHECK(host.run(3) == watch);
+}
+
+TEST_CASE("bad_sectors_are_watched_although_they_do_not_grow", "[drive]") {
+  const auto [kind, count, state] = GENERATE(table<Metric, double, HealthState>({
+      {metric::kSmart197, 1, watch},
+      {metric::kSmart198, 1, watch},
+      {metric::kSmart5, 100, healthy},
+      {metric::kSmart5, 3000, watch},
+      {metric::kGrownDefects, 100, healthy},
+      {metric::kGrownDefects, 101, watch},
+  }));
+  JudgedHost host;
+  if (GENERATE(true, false)) host.judge.set_disk_model(stump_model(0, 0.001));
+  Part drive = hard_disk(1000, 0);
+  std::erase_if(drive.measures, [of = kind](const Measure& each) { return each.metric == of; });
+  drive.measures.push_back({kind, count});
+  host.kernel.parts.push_back(drive);
+  host.run(200);
+  CHECK(host.health.state == state);
+}
+
+TEST_CASE("lasting_io_errors_are_grave_on_an_essential_drive", "[drive]") {
+  const Need need = GENERATE(Need::essential, Need::redundant, Need::unknown);
+  JudgedHost host;
+  host.part("sda").need = need;
+  int entry = 0;
+  const auto log = [&] {
+    host.bmc.events = {{Component::disk, "sda", FaultKind::io_error, std::to_string(++entry)}};
+  };
+  CHECK(host.run(5, log) == watch);
+  CHECK(host.run(20, log) == (need == Need::essential ? quarantined : watch));
+  CHECK(host.run(20, log) == (need == Need::essential ? evacuating : watch));
 }
 
 }  // namespace wardom::core::judged

@@ -1,4 +1,5 @@
 #include <catch2/catch.hpp>
+#include <string>
 
 #include "core/health/judged_host.hpp"
 
@@ -63,14 +64,67 @@ TEST_CASE("a_clear_while_the_collector_was_down_counts", "[book]") {
   CHECK(host.run(100) <= watch);
 }
 
-TEST_CASE("a_clear_does_not_hide_a_cause_that_does_not_latch", "[book]") {
+TEST_CASE("a_clear_does_not_hide_heat", "[book]") {
   JudgedHost host;
-  host.part("PSU 2").condition = Condition::failed;
-  host.run(10);
+  REQUIRE(host.run(42, [&] { ++host.value("CPU1"); }) == quarantined);
   host.judge.clear(host.now.wall);
-  CHECK(host.run(1) == evacuating);
-  host.part("PSU 2").condition = Condition::ok;
+  CHECK(host.run(1) == quarantined);
+  host.value("CPU1") = 45;
   CHECK(host.until(healthy) == 2);
+}
+
+TEST_CASE("a_clear_lowers_any_part_that_still_fails_also_over_restarts", "[book]") {
+  const std::string name = GENERATE("PSU 2", "Fan 1", "DIMM A", "eth0", "sda");
+  CAPTURE(name);
+  JudgedHost host;
+  host.run(5);
+  host.part(name).condition = Condition::failed;
+  const HealthState grave = host.run(20);
+  REQUIRE(grave >= quarantined);
+  if (GENERATE(true, false)) {
+    host.restart();
+    host.run(100);
+    CHECK(host.health.state == grave);
+  }
+  host.judge.clear(host.now.wall);
+  for (const int readings : {100, 1, 100}) {
+    CHECK(host.run(readings) == watch);
+    host.restart();
+  }
+  host.part(name).condition = Condition::ok;
+  CHECK(host.until(healthy) < 50);
+  host.part(name).condition = Condition::failed;
+  CHECK(host.run(20) == grave);
+}
+
+TEST_CASE("a_supply_or_fan_that_was_repaired_during_a_restart_is_healthy_at_once", "[book]") {
+  const std::string name = GENERATE("PSU 2", "Fan 1");
+  JudgedHost host;
+  host.run(5);
+  host.part(name).condition = Condition::failed;
+  host.run(10);
+  host.restart();
+  host.part(name).condition = Condition::ok;
+  CHECK(host.until(healthy) == 2);
+}
+
+TEST_CASE("a_cause_for_evacuation_that_returns_within_a_day_latches", "[book]") {
+  const bool soon = GENERATE(true, false);
+  JudgedHost host;
+  const auto traffic = [&] {
+    host.value("eth0", 0) += 10000;
+    host.value("eth0", 1) += 1000;
+  };
+  REQUIRE(host.run(20, traffic) == evacuating);
+  REQUIRE(host.until(healthy) < 100);
+  if (!soon) host.pass(8640 * host.policy.interval);
+  REQUIRE(host.run(20, traffic) == evacuating);
+  host.run(100);
+  CHECK(host.health.state == (soon ? evacuating : healthy));
+  host.judge.clear(host.now.wall);
+  CHECK(host.run(1) == healthy);
+  REQUIRE(host.run(20, traffic) == evacuating);
+  CHECK_FALSE(host.gravest().latched);
 }
 
 }  // namespace wardom::core::judged

@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <catch2/catch.hpp>
 
 #include "core/health/judged_host.hpp"
@@ -118,8 +119,11 @@ TEST_CASE("a_jump_to_a_critical_temperature_counts_if_something_agrees", "[heat]
 
 TEST_CASE("a_failed_fan_near_the_limit_evacuates_although_the_climb_was_not_seen", "[heat]") {
   JudgedHost host;
+  host.run(5);
   host.value("Fan 1") = 0;
   host.part("Fan 1").condition = Condition::failed;
+  host.run(5);
+  host.restart();
   int reading = 0;
   CHECK(host.until(evacuating, [&] { host.value("CPU1") = 93 + ++reading / 3 % 2; }) < 10);
 }
@@ -182,6 +186,37 @@ TEST_CASE("without_an_inlet_sensor_heat_is_told_early_and_may_be_shared", "[heat
     CHECK(host.gravest().calls_for == state);
     CHECK(host.gravest().may_be_shared);
   }
+}
+
+TEST_CASE("an_empty_fan_header_is_not_blamed_for_heat", "[heat]") {
+  JudgedHost host;
+  host.value("Fan 1") = 0;
+  host.part("Fan 1").condition = Condition::failed;
+  int reading = 0;
+  CHECK(host.run(100, [&] { host.value("CPU1") = 93 + ++reading / 3 % 2; }) == quarantined);
+  CHECK_THAT(host.gravest().what, Catch::EndsWith("no fan has failed"));
+}
+
+TEST_CASE("a_sensor_below_its_own_warning_limit_is_not_hot", "[heat]") {
+  Sample sample{.parts = {sensor("CPU", 41, 42, 45)}};
+  CHECK(judge_once({&sample, 1}).state == healthy);
+  sample.parts[0].measures[0].value = 42;
+  CHECK(judge_once({&sample, 1}).state == quarantined);
+}
+
+TEST_CASE("a_sensor_without_a_warning_limit_that_says_ok_is_only_watched", "[heat]") {
+  JudgedHost host;
+  host.part("CPU1").condition = Condition::ok;
+  host.part("CPU1").measures[0].limits.upper_warning.reset();
+  host.run(46, [&] { ++host.value("CPU1"); });
+  CHECK(host.run(100) == watch);
+  CHECK_FALSE(host.gravest().load_related);
+  SECTION("until it nears its limit") { host.value("CPU1") = 92; }
+  SECTION("or a fan fails") { host.value("Fan 1") = 0; }
+  host.run(10);
+  CHECK(std::ranges::any_of(host.health.findings, [](const Finding& finding) {
+    return finding.part == "CPU1" && finding.calls_for == quarantined;
+  }));
 }
 
 }  // namespace wardom::core::judged

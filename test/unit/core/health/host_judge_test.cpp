@@ -67,6 +67,7 @@ TEST_CASE("a_bmc_that_is_reset_moves_nothing", "[judge]") {
 TEST_CASE("what_a_silent_source_showed_ends", "[judge]") {
   JudgedHost host;
   host.kernel.guests.resize(1);
+  host.run(1);
   host.part("PSU 2").condition = Condition::failed;
   REQUIRE(host.run(10) == evacuating);
   host.pass(1min);
@@ -78,6 +79,7 @@ TEST_CASE("what_a_silent_source_showed_ends", "[judge]") {
 
 TEST_CASE("a_source_that_is_slower_than_its_interval_is_judged_all_the_same", "[judge]") {
   JudgedHost host;
+  host.run(1);
   host.part("PSU 2").condition = Condition::failed;
   CHECK(host.until(evacuating, [&] {
     host.pass(15s);

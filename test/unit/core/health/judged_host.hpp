@@ -91,7 +91,9 @@ class JudgedHost {
   }
   void pass(Duration span) { now = {now.at + span, {now.wall.ms + whole_ms(span)}}; }
   void restart() {
+    auto worked = judge.worked();
     judge = HostJudge{policy};
+    judge.restore_worked(std::move(worked));
     judge.restore(health);
   }
   const Finding& gravest() const { return health.findings.at(0); }
