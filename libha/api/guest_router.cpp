@@ -83,7 +83,8 @@ std::vector<FoundGuest> current_copies(std::vector<FoundGuest> found, HostId las
   return found;
 }
 
-// A guest stays at `home` unless that is in maintenance. `wanted`: kNoHost for any host.
+// A guest stays at `home` unless that is in maintenance, or is being evacuated and not asked for.
+// `wanted`: kNoHost for any host.
 Result<HostId> host_to_start_on(const Sight& sight, const core::GuestView& view, HostId home,
                                 HostId wanted) {
   const auto& member = sight.loop.member();
@@ -94,11 +95,19 @@ Result<HostId> host_to_start_on(const Sight& sight, const core::GuestView& view,
     const auto& maintenance = member.maintenance(host);
     return maintenance && maintenance->on;
   };
-  if (home != kNoHost && (wanted == kNoHost || wanted == home) &&
-      (view.entry.wanted == Wanted::running || !in_maintenance(home)))
+  const auto now = sight.loop.now().at;
+  const bool runs = view.entry.wanted == Wanted::running;
+  const bool may_stay =
+      home != kNoHost && (wanted == kNoHost || wanted == home) && (runs || !in_maintenance(home));
+  const auto evacuates_home = [&](const core::HealthView& host) {
+    return host.host == home && host.in_force && host.state == core::HealthState::evacuating;
+  };
+  if (may_stay &&
+      (runs || wanted == home || std::ranges::none_of(member.health(now).hosts, evacuates_home)))
     return home;
-  const auto place = member.place_for(view.entry, wanted, sight.loop.now().at);
+  const auto place = member.place_for(view.entry, wanted, now);
   if (place.target != kNoHost) return place.target;
+  if (may_stay) return home;
   const auto why = Names(sight.config, member).in_text(place.why);
   if (wanted == kNoHost) return failure("no host can take " + view.entry.name + ": " + why);
   return failure(name_of_host(sight, wanted) + " cannot take " + view.entry.name + ": " +

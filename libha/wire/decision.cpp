@@ -367,7 +367,12 @@ Result<Bytes> encode_decision(const Decision& decision, std::size_t capacity) {
   write(out, decision.seeks);
   write(out, decision.bids);
   if (decision.level >= kSecondLevel) write_links(out, decision.assignments);
-  if (decision.level >= kSecondLevel) write_health_ruling(out, decision.health);
+  if (decision.level >= kSecondLevel) {
+    Writer ruling;
+    write_health_ruling(ruling, decision.health);
+    const bool fits = out.size() + ruling.size() <= capacity;
+    write_health_ruling(out, fits ? decision.health : core::HealthRuling{});
+  }
   if (out.size() > capacity)
     return failure("decision: " + std::to_string(out.size()) + " bytes; the volume has room for " +
                    std::to_string(capacity));

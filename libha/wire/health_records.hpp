@@ -9,6 +9,7 @@
 namespace wardom::wire {
 
 // What exceeds a limit is cut: health must never keep a table or a decision from being written.
+// For the same reason their encoders leave it out where it does not fit the extent.
 void write_health_record(Writer& out, const std::optional<core::HealthRecord>& record);
 std::optional<core::HealthRecord> read_health_record(Reader& in);
 

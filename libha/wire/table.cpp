@@ -4,6 +4,7 @@
 
 #include <memory>
 #include <new>
+#include <optional>
 #include <string_view>
 
 #include "libha/core/base/second_level.hpp"
@@ -161,7 +162,11 @@ struct TablePacker::Contexts {
 TablePacker::TablePacker() : contexts_(std::make_unique<Contexts>()) {}
 TablePacker::~TablePacker() = default;
 
-Result<Bytes> TablePacker::encode(const HostTable& table, std::size_t capacity, Level level) {
+namespace {
+
+Result<Bytes> pack_table(ZSTD_CCtx* packer, const HostTable& table,
+                         const std::optional<core::HealthRecord>& health, std::size_t capacity,
+                         Level level) {
   if (!spoken_levels().has(level)) return failure("host table: of a level that is not spoken here");
   if (table.guests.size() > kMaxGuestsPerHost)
     return failure("host table: " + std::to_string(table.guests.size()) + " guests; the limit is " +
@@ -188,14 +193,14 @@ Result<Bytes> TablePacker::encode(const HostTable& table, std::size_t capacity, 
   write(plain, table.maintenance);
   if (level >= kSecondLevel)
     for (const auto rate : table.link_mib) plain.u32(rate);
-  if (level >= kSecondLevel) write_health_record(plain, table.health);
+  if (level >= kSecondLevel) write_health_record(plain, health);
   if (plain.size() > kMaxTableBytes)
     return failure("host table: " + text_of(plain.size()) + " unpacked; the limit is " +
                    text_of(kMaxTableBytes));
   Bytes packed(ZSTD_compressBound(plain.size()));
   const int effort = plain.size() <= kSmallTableBytes ? kSmallTableLevel : kLevel;
-  const auto size = ZSTD_compressCCtx(contexts_->packer(), packed.data(), packed.size(),
-                                      plain.view().data(), plain.size(), effort);
+  const auto size = ZSTD_compressCCtx(packer, packed.data(), packed.size(), plain.view().data(),
+                                      plain.size(), effort);
   if (ZSTD_isError(size) != 0)
     return failure(std::string("host table: zstd: ") + ZSTD_getErrorName(size));
   if (size > capacity)
@@ -203,6 +208,19 @@ Result<Bytes> TablePacker::encode(const HostTable& table, std::size_t capacity, 
                    text_of(capacity) + " (volume format --table-size)");
   packed.resize(size);
   return packed;
+}
+
+}  // namespace
+
+// Where the table does not fit, its health record loses its sentences, and then is left out.
+Result<Bytes> TablePacker::encode(const HostTable& table, std::size_t capacity, Level level) {
+  auto packed = pack_table(contexts_->packer(), table, table.health, capacity, level);
+  if (packed || !table.health) return packed;
+  auto wordless = *table.health;
+  for (auto& cause : wordless.causes) cause.what.clear();
+  if (auto lighter = pack_table(contexts_->packer(), table, wordless, capacity, level))
+    return lighter;
+  return pack_table(contexts_->packer(), table, std::nullopt, capacity, level);
 }
 
 Result<HostTable> TablePacker::decode(View payload, Level level) {

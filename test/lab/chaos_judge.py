@@ -166,7 +166,8 @@ def why_stopped(stop: Stop, history: History) -> Cause:
             history.said(*window, "killed, ", "protected guests: ", host=stop.host,
                          service="keeper"):
         return Cause(permitted, f"the lease of {stop.host} ended")
-    for words in (" is ended here: ", " is given up here, after a kill: "):
+    for words in (" is ended here: ", " is given up here, after a kill: ",
+                  " does not arrive here, and its QEMU on this host is ended: "):
         word = history.said(stop.t_ms - ENDING_MS, stop.t_ms + NOTICED_MS,
                             f" {stop.guest}{words}", host=stop.host)
         if word:

@@ -121,6 +121,17 @@ class FanFails(Acting):
 
 
 @slow
+class StoppedGuest(Acting):
+    def test_it_starts_on_another_host_than_its_evacuated_one(self):
+        guest = self.guests_of("n2")[0]
+        self.cluster.must("n1", "wardomctl", "guest", "stop", guest, "--force")
+        self.ail("n2", "psu")
+        self.await_health(["n2"], "evacuating")
+        started = self.cluster.must("n1", "wardomctl", "guest", "start", guest)
+        self.assertRegex(started, "runs on n[13]")
+
+
+@slow
 class OtherFaults(Acting):
     def go_home(self):
         eventually("the guests are home", self.cluster.all_at_home, LIMIT_S, self.picture)

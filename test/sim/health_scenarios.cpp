@@ -218,6 +218,20 @@ TEST_CASE("with_over_a_third_ill_it_only_tells") {
   CHECK(ward.comes_to(0, 0));
 }
 
+TEST_CASE("an_emptied_host_does_not_keep_the_next_from_being_emptied") {
+  Ward ward(ward_options(1, 4));
+  ward.fail_supply(0);
+  REQUIRE(ward.comes_to(0, 0));
+  ward.run_for(ms(3000));
+  ward.fail_supply(1);
+  CHECK(ward.comes_to(1, 0));
+  CHECK(ward.view(0).state == HealthState::evacuating);
+  for (const std::size_t host : {0U, 1U}) ward.collector(host).findings.clear();
+  CHECK(ward.comes_to(0, kGuestsEach));
+  CHECK(ward.comes_to(1, kGuestsEach));
+  ward.check_all_live();
+}
+
 TEST_CASE("without_room_for_one_more_death_a_host_is_only_quarantined") {
   auto options = ward_options(1);
   options.guest_gib = 8;  // two hosts have room for all, and one has not

@@ -190,6 +190,17 @@ TEST_CASE("place_on_an_impaired_host_last", "[placement]") {
   CHECK(place({fond}, hosts, reserve(0))[0].target == HostId{1});
 }
 
+TEST_CASE("place_on_an_ill_host_rather_than_where_it_failed", "[placement]") {
+  std::vector hosts{candidate(1, 0, 9000), candidate(2, 0, 9000), candidate(3, 1000, 9000)};
+  hosts[1].quarantined = hosts[1].being_emptied = hosts[2].quarantined = true;
+  auto failed = seeker(1, 100);
+  CHECK(place({failed}, hosts, reserve(0))[0].target == HostId{1});
+  failed.failed_on = HostId{1};
+  CHECK(place({failed}, hosts, reserve(0))[0].target == HostId{3});
+  hosts.pop_back();
+  CHECK(place({failed}, hosts, reserve(0))[0].target == HostId{2});
+}
+
 // The small ones go to the idle host first; then the large one fits only if one of them moves.
 TEST_CASE("place_moves_others_aside", "[placement]") {
   const auto places = place({seeker(1, 400, 2), seeker(2, 400, 1), seeker(3, 900)},

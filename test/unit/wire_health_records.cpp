@@ -41,6 +41,28 @@ TEST_CASE("a_health_record_beyond_its_limits_is_cut_and_still_stored") {
   CHECK(read.probation.left == core::kMaxProbation);
 }
 
+TEST_CASE("health_gives_way_in_an_extent_that_is_nearly_full") {
+  HostTable table;
+  const auto size = [&] { return encode_table(table, 4096, kSecondLevel).value().size(); };
+  const auto bare = size();
+  table.health = samples::health_record();
+  for (auto& cause : table.health->causes) cause.what.clear();
+  const auto wordless = table;
+  const auto wordless_size = size();
+  table.health->causes.at(0).what = "the second supply has lost its input, and the first is warm";
+  const auto stored = [&](std::size_t capacity) {
+    return decode_table(encode_table(table, capacity, kSecondLevel).value(), kSecondLevel).value();
+  };
+  CHECK(stored(wordless_size) == wordless);
+  CHECK(stored(bare) == HostTable{});
+
+  Decision decision;
+  decision.level = kSecondLevel;
+  const auto without = encode_decision(decision, 4096).value();
+  decision.health = samples::health_ruling();
+  CHECK(encode_decision(decision, without.size()).value() == without);
+}
+
 TEST_CASE("a_ruling_that_names_an_unknown_component_is_malformed") {
   Writer out;
   write_health_ruling(out, samples::health_ruling());

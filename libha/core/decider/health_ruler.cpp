@@ -8,6 +8,7 @@
 #include "libha/core/base/second_level.hpp"
 #include "libha/core/health/health_brakes.hpp"
 #include "libha/core/health/health_view.hpp"
+#include "libha/core/model/guest_life.hpp"
 
 namespace wardom::core {
 namespace {
@@ -21,7 +22,7 @@ constexpr Duration kRulingDeferredAtMost = std::chrono::seconds{30};
 void HealthRuler::on_takeover() {
   correlator_.forget();
   deferred_since_.reset();
-  room_checked_.reset();
+  lacked_room_.clear();
 }
 
 void HealthRuler::tick(bool written_anyway, bool inquires, Turn& turn) {
@@ -35,11 +36,13 @@ void HealthRuler::tick(bool written_anyway, bool inquires, Turn& turn) {
       });
   if (!concerned || cell_.wanted().level < kSecondLevel) return;
   const bool recovering = cell_.wanted().looks_back || scheduler_.recovering();
-  auto ruling = policy_.mode == HealthMode::off ? HealthRuling{} : rule(recovering, now);
-  if (ruling == before) return deferred_since_.reset();
+  const bool overdue = deferred_since_ && now - *deferred_since_ >= kRulingDeferredAtMost;
+  RoomCheck check{!inquires || overdue};
+  auto ruling = policy_.mode == HealthMode::off ? HealthRuling{} : rule(recovering, check, now);
+  if (ruling == before && !check.put_off) return deferred_since_.reset();
   deferred_since_ = deferred_since_.value_or(now);
-  const bool defers = (recovering || inquires) && now - *deferred_since_ < kRulingDeferredAtMost;
-  if (defers && !written_anyway) return;
+  const bool defers = (recovering || inquires) && !overdue;
+  if (ruling == before || (defers && !written_anyway)) return;
   deferred_since_.reset();
   tell(ruling, turn);
   cell_.change().health = std::move(ruling);
@@ -51,7 +54,20 @@ bool HealthRuler::lives(HostId host, Instant now) const {
          board_.table(host).known();
 }
 
-HealthRuling HealthRuler::rule(bool recovering, Instant now) {
+// It runs no guest, and is in maintenance or has been acted upon. Hosts that fall ill together are
+// held back together, empty or not.
+bool HealthRuler::awaits_repair(HostId host) const {
+  const auto& table = board_.table(host).record;
+  const auto* was = cell_.wanted().health.find(host);
+  const bool was_ill = was != nullptr && was->called >= HealthState::quarantined &&
+                       was->brake != HealthBrake::too_many;
+  return (was_ill || (table.maintenance && table.maintenance->on)) &&
+         std::ranges::none_of(table.guests, [](const GuestEntry& entry) {
+           return is_active(entry.phase) && entry.wanted == Wanted::running;
+         });
+}
+
+HealthRuling HealthRuler::rule(bool recovering, RoomCheck& check, Instant now) {
   const auto& decision = cell_.wanted();
   const bool acts = policy_.mode == HealthMode::act;
   HealthRuling ruling;
@@ -73,26 +89,37 @@ HealthRuling HealthRuler::rule(bool recovering, Instant now) {
     if (recovering) ruling.pause = HealthPause::recovery;
     if (!decision.groups.empty()) ruling.pause = HealthPause::split;
   }
-  apply_brakes(ruling, decision.health, board_.members().size(),
-               [&](const std::vector<HostId>& emptied) { return has_spare_room(emptied, now); });
+  std::vector<HostId> awaiting_repair;
+  for (const auto& host : ruling.hosts)
+    if (awaits_repair(host.host)) awaiting_repair.push_back(host.host);
+  apply_brakes(
+      ruling, decision.health, board_.members().size(),
+      [&](const std::vector<HostId>& emptied) { return has_spare_room(emptied, check, now); },
+      awaiting_repair);
   ruling.hosts.insert(ruling.hosts.end(), absent.begin(), absent.end());
   std::ranges::sort(ruling.hosts, {}, &HostRuling::host);
   return ruling;
 }
 
-// The trial placements are costly, so a lack of room is looked at again only once in an interval.
-bool HealthRuler::has_spare_room(const std::vector<HostId>& emptied, Instant now) {
-  if (room_checked_ && now != *room_checked_ && now - *room_checked_ < policy_.interval)
-    return false;
+// The trial placements are costly: one host has them in a tick, none while the ruling is deferred,
+// and a lack of room is looked at again only once in an interval.
+std::optional<bool> HealthRuler::has_spare_room(const std::vector<HostId>& emptied,
+                                                RoomCheck& check, Instant now) {
+  const auto lacked = lacked_room_.find(emptied.back());
+  if (lacked != lacked_room_.end() && now - lacked->second < policy_.interval) return false;
+  if (!std::exchange(check.allowed, false)) {
+    check.put_off = true;
+    return std::nullopt;
+  }
   const bool room = capacity_.has_spare_room(emptied, now);
-  if (!room) room_checked_ = now;
+  if (!room) lacked_room_[emptied.back()] = now;
   return room;
 }
 
 void HealthRuler::tell(const HealthRuling& ruling, Turn& turn) const {
   for (const HostId host : board_.members()) {
     const auto record = board_.table(host).record.health.value_or(HealthRecord{});
-    auto news = ruling_news(host, record, cell_.wanted().health, ruling);
+    auto news = ruling_news(board_, host, record, cell_.wanted().health, ruling);
     if (news.empty() || !lives(host, turn.now.at)) continue;
     const auto* ruled = ruling.find(host);
     const bool ill = ruled != nullptr && ruled->called >= HealthState::quarantined;

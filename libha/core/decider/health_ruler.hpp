@@ -2,6 +2,7 @@
 // 0053). The rules are in core/health. One thread, pure.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -32,9 +33,17 @@ class HealthRuler {
   void tick(bool written_anyway, bool inquires, Turn& turn);
 
  private:
+  // The one check of the room that a tick may make.
+  struct RoomCheck {
+    bool allowed{false};
+    bool put_off{false};  // a host waits for it
+  };
+
   bool lives(HostId host, Instant now) const;
-  HealthRuling rule(bool recovering, Instant now);
-  bool has_spare_room(const std::vector<HostId>& emptied, Instant now);
+  bool awaits_repair(HostId host) const;
+  HealthRuling rule(bool recovering, RoomCheck& check, Instant now);
+  std::optional<bool> has_spare_room(const std::vector<HostId>& emptied, RoomCheck& check,
+                                     Instant now);
   void tell(const HealthRuling& ruling, Turn& turn) const;
 
   const Board& board_;
@@ -45,7 +54,7 @@ class HealthRuler {
   const HealthPolicy policy_;
   CauseCorrelator correlator_;
   std::optional<Instant> deferred_since_;
-  std::optional<Instant> room_checked_;
+  std::map<HostId, Instant> lacked_room_;
 };
 
 }  // namespace wardom::core

@@ -14,7 +14,9 @@ const HealthEvacuation* find_health_evacuation(const Board& board, const OwnTabl
   if (home.host == kNoHost) return nullptr;
   const auto& record =
       home.host == table.self() ? table.content().health : board.table(home.host).record.health;
-  if (!record || record->evacuation.phase == EvacuationPhase::none) return nullptr;
+  if (!record || record->mode == HealthMode::off ||
+      record->evacuation.phase == EvacuationPhase::none)
+    return nullptr;
   return record->evacuation.since == home.since ? &record->evacuation : nullptr;
 }
 
@@ -72,10 +74,15 @@ bool any_guest_away(const OwnTable& table, const Home& home) {
 }
 
 void record_home(const Board& board, const OwnTable& table, GuestEntry& own) {
-  if (own.home.host != table.self() && stays_away(board, table, own.home)) return;
+  const bool visits = own.home.host != table.self();
+  if (visits && (stays_away(board, table, own.home) ||
+                 find_health_evacuation(board, table, own.home) != nullptr))
+    return;
   if (const auto& maintenance = table.content().maintenance; maintenance && maintenance->on)
     own.home = {table.self(), maintenance->since};
-  else if (const auto* evacuation = leaves_for_health(table, own))
+  else if (const auto* evacuation = leaves_for_health(table, own);
+           evacuation != nullptr &&
+           !(visits && find_maintenance(board, table, own.home) != nullptr))
     own.home = {table.self(), evacuation->since};
 }
 

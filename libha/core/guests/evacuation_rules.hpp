@@ -10,10 +10,13 @@
 
 namespace wardom::core {
 
+inline constexpr const char* kNoHostCanTakeIt = "no host can take it: ";
+
 struct EvacuationMove {
   MigrationCause cause{MigrationCause::maintenance};
   HostId to{};          // kNoHost: wherever there is room
   bool restart{false};  // it may be shut down and started there; never for health
+  friend bool operator==(const EvacuationMove&, const EvacuationMove&) = default;
 };
 
 // nullopt: the guest stays.
@@ -29,7 +32,8 @@ bool stays_away(const Board& board, const OwnTable& table, const Home& home);
 bool any_guest_away(const OwnTable& table, const Home& home);
 
 // Makes this host the home of a guest that leaves it during its maintenance or for its health. A
-// guest that came here from a host that it has to stay away from keeps that home.
+// guest that came here from a host that it has to stay away from keeps that home; so does one
+// that is yet to go home, unless both moves are for a maintenance.
 void record_home(const Board& board, const OwnTable& table, GuestEntry& own);
 
 }  // namespace wardom::core

@@ -1,6 +1,7 @@
 #include "libha/core/guests/evacuator.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <iterator>
 #include <limits>
 #include <utility>
@@ -17,6 +18,8 @@ namespace {
 constexpr Duration kEvacuationRetryPause = std::chrono::seconds{30};
 // The same on a host that may not have long.
 constexpr Duration kIllHostRetryPause = std::chrono::seconds{10};
+// For health it doubles with each failed migration, which may have throttled the guest.
+constexpr Duration kLongestHealthRetryPause = std::chrono::hours{1};
 // A guest whose migration was cancelled stays so long, or until the maintenance is begun anew.
 constexpr Duration kPauseAfterCancel = std::chrono::minutes{10};
 // Where a restart is allowed: so many migrations have to fail before it, with this pause between.
@@ -31,26 +34,49 @@ std::string by_copy(const GuestEntry& own) {
          " --copy-storage`";
 }
 
-Duration retry_pause(const EvacuationMove& move) {
-  const bool flees = move.cause == MigrationCause::health && move.to == kNoHost;
-  return flees ? kIllHostRetryPause : kEvacuationRetryPause;
+Duration retry_pause(const EvacuationMove& move, unsigned failed_migrations = 0) {
+  if (move.cause != MigrationCause::health) return kEvacuationRetryPause;
+  auto pause = move.to == kNoHost ? kIllHostRetryPause : kEvacuationRetryPause;
+  for (unsigned i = 1; i < failed_migrations && pause < kLongestHealthRetryPause; ++i) pause *= 2;
+  return std::min(pause, kLongestHealthRetryPause);
+}
+
+std::string obstacle_remedy(const GuestEntry& own, const EvacuationMove& move,
+                            EvacuationObstacle kind) {
+  const auto migrate = "`wardomctl guest migrate " + own.name +
+                       (move.to == kNoHost ? "" : " " + host_text(move.to)) + "`";
+  switch (kind) {
+    case EvacuationObstacle::unconfigured:
+      return "add [migration] to wardom.toml on every host";
+    case EvacuationObstacle::not_running:
+      return "resume or start it";
+    case EvacuationObstacle::cancelled:
+      return "it is tried again " + std::to_string(kPauseAfterCancel / std::chrono::minutes{1}) +
+             " min after the cancel, or at once by " + migrate;
+    case EvacuationObstacle::failed:
+      return "mend that, and wait for the next attempt or run " + migrate;
+    case EvacuationObstacle::room:
+      break;
+  }
+  return move.to == kNoHost ? "make room for it" : "make room for it there";
 }
 
 Problem stays_problem(const GuestEntry& own, const EvacuationMove& move, HostId self,
-                      const std::string& obstacle) {
+                      const std::string& obstacle, EvacuationObstacle kind) {
   const bool for_health = move.cause == MigrationCause::health;
+  const auto remedy = obstacle_remedy(own, move, kind);
   if (move.to == kNoHost)
     return {(for_health ? "is to leave " + host_text(self) + ", which is ill"
                         : std::string("is to leave for maintenance")) +
                 ", and stays: " + obstacle,
             own.name,
-            "make room for it; or let it be shut down, to start elsewhere: `wardomctl host "
-            "maintenance on " +
+            remedy +
+                "; or let it be shut down, to start elsewhere: `wardomctl host maintenance on " +
                 host_text(self) + " --restart`" + by_copy(own)};
   const auto what = "is to go home to " + host_text(move.to) + ", and stays: " + obstacle;
-  if (for_health) return {what, own.name, "make room for it there, or leave it here", true};
+  if (for_health) return {what, own.name, remedy + "; or leave it here", true};
   return {what, own.name,
-          "make room for it there; or `wardomctl host maintenance off " + host_text(move.to) +
+          remedy + "; or `wardomctl host maintenance off " + host_text(move.to) +
               "`, without --return, and it stays"};
 }
 
@@ -82,6 +108,7 @@ bool Evacuator::set_maintenance(const OperatorAsk& command, Turn& turn) {
 
 void Evacuator::tick(Turn& turn) {
   if (!guests_.connected() || !table_.settled()) return;
+  forget_other_moves();
   std::vector<GuestId> due;
   for (const auto& own : table_.entries()) {
     const auto attempt = attempts_.find(own.guest);
@@ -91,6 +118,17 @@ void Evacuator::tick(Turn& turn) {
   drop_finished_attempts();
   drop_finished_maintenance();
   for (const auto& guest : due) send_away(guest, turn);
+}
+
+// The pause of a guest that failed to go home must not keep it on a host that has fallen ill.
+void Evacuator::forget_other_moves() {
+  for (auto& [guest, attempt] : attempts_) {
+    const auto* own = table_.find(guest);
+    const auto move = own == nullptr ? std::nullopt : evacuation_move(table_, *own);
+    if (move && *move != attempt.move &&
+        (move->cause == MigrationCause::health || attempt.move.cause == MigrationCause::health))
+      attempt = {.move = *move};
+  }
 }
 
 bool Evacuator::has_to_go(const GuestEntry& own) const {
@@ -121,9 +159,11 @@ void Evacuator::send_away(GuestId guest, Turn& turn) {
   const auto move = *evacuation_move(table_, own);
   const auto place = capacity_.way_out(own, table_.self(), move.to, now);
   auto& attempt = attempts_[guest];
+  attempt.move = move;
   attempt.retry_at = now + retry_pause(move);
   if (place.target == kNoHost) {
-    attempt.obstacle = "no host can take it: " + place.why;
+    attempt.kind = EvacuationObstacle::room;
+    attempt.obstacle = kNoHostCanTakeIt + place.why;
     return publish_obstacle(guest, attempt.obstacle);
   }
   const auto* seen = guests_.find(guest);
@@ -134,8 +174,13 @@ void Evacuator::send_away(GuestId guest, Turn& turn) {
     if (attempt.obstacle.empty()) publish_obstacle(guest, "");  // clears an earlier daemon's
     return queue_migration(*table_.find(guest), move, turn);
   }
-  if (!can_migrate_) attempt.obstacle = "wardom.toml has no [migration], so it cannot go live";
-  if (attempt.obstacle.empty()) attempt.obstacle = "it does not run, so it cannot go live";
+  if (!can_migrate_) {
+    attempt.kind = EvacuationObstacle::unconfigured;
+    attempt.obstacle = "wardom.toml has no [migration], so it cannot go live";
+  } else if (attempt.obstacle.empty()) {
+    attempt.kind = EvacuationObstacle::not_running;
+    attempt.obstacle = "it does not run, so it cannot go live";
+  }
   // An evacuation must not start a guest that is off or has crashed.
   const bool stoppable = goes_on(seen) || (seen != nullptr && seen->running == Running::io_error);
   if (!stoppable || !move.restart || disarmed_or_undecided(board_))
@@ -200,18 +245,24 @@ void Evacuator::on_migration_failed(const FailedEvacuation& failed, Instant now)
   if (own == nullptr || own->parting) return;
   const auto move = evacuation_move(table_, *own);
   if (!move) return;
+  forget_other_moves();
+  auto& attempt = attempts_[failed.guest];
+  attempt.move = *move;
   if (failed.withdrawn) {  // it may have to go for another cause
-    attempts_[failed.guest].retry_at = now;
+    attempt.retry_at = now;
     return;
   }
-  auto& attempt = attempts_[failed.guest];
   attempt.obstacle = failed.why;
+  attempt.kind = failed.why.starts_with(kNoHostCanTakeIt) ? EvacuationObstacle::room
+                                                          : EvacuationObstacle::failed;
   if (failed.cancelled) {
+    attempt.kind = EvacuationObstacle::cancelled;
     attempt.retry_at = now + kPauseAfterCancel;
     return publish_obstacle(failed.guest, failed.why);
   }
   attempt.failed_migrations += failed.sent;
-  attempt.retry_at = now + (move->restart ? kPauseBeforeRestart : retry_pause(*move));
+  const auto pause = retry_pause(*move, failed.sent == 0 ? 0 : attempt.failed_migrations);
+  attempt.retry_at = now + (move->restart ? kPauseBeforeRestart : pause);
   // Otherwise the guest soon leaves by a restart.
   if (!move->restart || failed.sent == 0) publish_obstacle(failed.guest, failed.why);
 }
@@ -230,8 +281,8 @@ void Evacuator::add_problems(std::vector<Problem>& list) const {
   for (const auto& [guest, attempt] : attempts_) {
     const auto* own = table_.find(guest);
     if (own == nullptr || attempt.obstacle.empty() || !has_to_go(*own)) continue;
-    list.push_back(
-        stays_problem(*own, *evacuation_move(table_, *own), table_.self(), attempt.obstacle));
+    list.push_back(stays_problem(*own, *evacuation_move(table_, *own), table_.self(),
+                                 attempt.obstacle, attempt.kind));
   }
 }
 

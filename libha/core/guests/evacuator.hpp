@@ -5,6 +5,7 @@
 // starts elsewhere. The tables hold all that there is to know, so any daemon can carry on.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <string>
 #include <vector>
@@ -22,6 +23,9 @@
 #include "libha/core/placement/capacity.hpp"
 
 namespace wardom::core {
+
+// Why a guest that has to go stays.
+enum class EvacuationObstacle : std::uint8_t { room, unconfigured, not_running, cancelled, failed };
 
 class Evacuator {
  public:
@@ -54,8 +58,11 @@ class Evacuator {
     std::string obstacle{};
     Instant retry_at{};
     unsigned failed_migrations{0};
+    EvacuationObstacle kind{EvacuationObstacle::room};
+    EvacuationMove move{};
   };
 
+  void forget_other_moves();
   bool has_to_go(const GuestEntry& own) const;
   void drop_finished_attempts();
   void drop_finished_maintenance();

@@ -91,7 +91,7 @@ void FailureHandler::respond(const GuestEntry& own, Watched& watched, Turn& turn
   auto response = response_to(failure, own, policy_);
   // If no other host can take the guest, it goes on here as soon as its disk does.
   if (failure == Failure::io_error && response == FailureResponse::elsewhere &&
-      capacity_.way_out(own, table_.self(), kNoHost, turn.now.at).target == kNoHost)
+      !capacity_.can_restart_elsewhere(own, table_.self(), turn.now.at))
     response = FailureResponse::resume;
   if (response == FailureResponse::resume) {
     // One at a time: where storage hangs, so does the call.

@@ -41,8 +41,9 @@ void HealthResponse::tick(Turn& turn) {
     });
   };
   const auto& maintenance = table_.content().maintenance;
-  const bool well = heard && record->causes.empty() && record->probation.left.count() == 0 &&
-                    acts && ruled == nullptr && !(maintenance && maintenance->on);
+  const bool well = heard && record->reporting && record->causes.empty() &&
+                    record->probation.left.count() == 0 && acts && ruled == nullptr &&
+                    !(maintenance && maintenance->on);
   well_since_ = well ? well_since_.value_or(turn.now.at) : std::optional<Instant>{};
 
   auto evacuation = record->evacuation;

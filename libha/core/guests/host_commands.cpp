@@ -13,6 +13,7 @@ void HostCommands::on_command(const OperatorAsk& command, Turn& turn) {
   const auto self = host_text(table_.self());
   if (!table_.loaded()) return reject("the state volume is not read yet on " + self);
   if (table_.declared_dead()) return reject(self + "'s incarnation was declared dead; reboot it");
+  std::string done;
   if (command.wish == Wish::set_guest) {
     const auto* own = table_.find(command.guest);
     if (own == nullptr || !table_.owns(*own)) return reject(self + " has it no more; try again");
@@ -20,20 +21,21 @@ void HostCommands::on_command(const OperatorAsk& command, Turn& turn) {
     if (own->hand_over) return reject("it is being handed over by " + self + "; try again");
     command.change.make(*table_.change(command.guest));
   } else if (command.wish == Wish::clear_health) {
-    if (!health_.clear(command.by, turn))
+    done = health_.clear(command.by, turn).value_or("");
+    if (done.empty())
       return reject("health.mode is \"off\" on " + self + ", so there is nothing to clear");
     if (table_.settled())  // below format level 2 nothing is stored
-      return turn.orders.operator_answers.push_back({command.from, command.request, 0, ""});
+      return turn.orders.operator_answers.push_back({command.from, command.request, 0, done});
   } else if (!evacuator_.set_maintenance(command, turn)) {
     return reject(self + " is not in maintenance");
   }
-  unwritten_.push_back({command.from, command.request, table_.revision()});
+  unwritten_.push_back({command.from, command.request, table_.revision(), done});
 }
 
 void HostCommands::on_table_written(Turn& turn) {
   std::erase_if(unwritten_, [&](const Unwritten& one) {
     if (table_.acknowledged() < one.revision) return false;
-    turn.orders.operator_answers.push_back({one.from, one.request, 0, ""});
+    turn.orders.operator_answers.push_back({one.from, one.request, 0, one.done});
     return true;
   });
 }

@@ -30,6 +30,7 @@ class HostCommands {
     HostId from;
     Ticket request;
     std::uint64_t revision;  // of the own table that carries the change
+    std::string done;        // for the answer
   };
 
   OwnTable& table_;

@@ -312,7 +312,7 @@ bool MigrationQueue::plan_route(Entry& entry, const Plan& plan, Turn& turn) {
     const auto place = routes_.choose_target(*table_.find(request.guest), entry.history.failed_on,
                                              plan.load, plan.asked, now);
     if (place.target == kNoHost) {
-      fail(entry, "no host can take it: " + place.why, turn);
+      fail(entry, kNoHostCanTakeIt + place.why, turn);
       return false;
     }
     request.to = place.target;

@@ -70,7 +70,7 @@ Place MigrationRoutes::choose_target(const GuestEntry& own, const std::vector<Ho
   // A guest waits for a host that it prefers, and takes no host that is not quite well instead.
   if (std::ranges::count(own.rules.prefer, chosen.target) == 0)
     prefer_others_to([&](const Candidate& one) {
-      return one.last_choice ||
+      return one.last_choice || one.quarantined ||
              load.exhausted({own.guest, kNoHost, one.host}, policy_) == Budget::target;
     });
   return chosen;

@@ -2,7 +2,10 @@
 
 #include <algorithm>
 #include <chrono>
+#include <set>
+#include <string>
 
+#include "libha/core/base/host_text.hpp"
 #include "libha/core/base/second_level.hpp"
 #include "libha/core/health/health_summary.hpp"
 #include "libha/core/model/guest_life.hpp"
@@ -17,6 +20,20 @@ constexpr Duration kFirstReportSlack = std::chrono::seconds{5};
 constexpr int kProbationRecords = 24;
 constexpr Duration kLeastProbationStep = std::chrono::minutes{1};
 constexpr Duration kRecordDeferredAtMost = std::chrono::seconds{30};
+
+std::string cleared_text(HostId host, const HealthRecord& record) {
+  std::set<Component> latched;
+  for (const auto& cause : record.causes)
+    if (cause.latched) latched.insert(cause.component);
+  std::string ended;
+  for (const Component component : latched)
+    ended += (ended.empty() ? "its latched findings (" : ", ") + std::string(to_text(component));
+  if (!ended.empty()) ended += ")";
+  if (record.probation.left.count() > 0)
+    ended += ended.empty() ? "its probation" : " and its probation";
+  return host_text(host) + (ended.empty() ? " had no latched finding and was not on probation"
+                                          : " is cleared of " + ended);
+}
 
 }  // namespace
 
@@ -38,7 +55,8 @@ void OwnHealth::apply_report(Turn& turn) {
   const bool reporting = report_.state != HealthState::unknown;
   if (!record_ && !reporting) return;
   auto& record = open_record();
-  record.reporting = reporting;
+  // A report from before the last `host clear` does not say that the host is well.
+  record.reporting = reporting && report_.cleared >= record.cleared;
   record.causes = causes_after(record, report_);
   if (table_.loaded()) tell_state(turn);
 }
@@ -63,15 +81,23 @@ void OwnHealth::tell_state(Turn& turn) {
 
 void OwnHealth::on_table_loaded(Turn& turn) {
   loaded_at_ = probation_counted_ = turn.now.at;
-  if (policy_.mode == HealthMode::off) return;
+  if (policy_.mode == HealthMode::off) return keep_only_evacuation();
   if (table_.content().health) record_ = table_.content().health;
   if (!record_ && policy_.mode != HealthMode::act) return;
   auto& record = open_record();
+  if (record.mode == HealthMode::off) record.probation.judged = table_.me().incarnation.number - 1;
   record.mode = policy_.mode;
   record.probation.left = std::min(record.probation.left,
                                    std::chrono::ceil<std::chrono::milliseconds>(policy_.probation));
   // What an earlier boot has reported is over, unless it is latched.
   if (heard_ || board_.table(table_.self()).writer != table_.me().incarnation) apply_report(turn);
+}
+
+// So that the guests that have left come home once the mode is `act` again.
+void OwnHealth::keep_only_evacuation() {
+  const auto& stored = table_.content().health;
+  if (stored && stored->evacuation.phase != EvacuationPhase::none)
+    open_record().evacuation = {EvacuationPhase::away, stored->evacuation.since};
 }
 
 void OwnHealth::on_machine_stops() {
@@ -80,9 +106,11 @@ void OwnHealth::on_machine_stops() {
   store_now();
 }
 
-bool OwnHealth::clear(const std::string& by, Turn& turn) {
-  if (policy_.mode == HealthMode::off) return false;
+std::optional<std::string> OwnHealth::clear(const std::string& by, Turn& turn) {
+  if (policy_.mode == HealthMode::off) return std::nullopt;
   auto& record = open_record();
+  auto ended = cleared_text(table_.self(), record);
+  record.reporting = false;
   record.cleared = WallTime{std::max(turn.now.wall.ms, record.cleared.ms + 1)};
   record.probation.left = {};
   record.probation.judged = table_.me().incarnation.number - 1;
@@ -91,7 +119,7 @@ bool OwnHealth::clear(const std::string& by, Turn& turn) {
              "its latched findings and its probation are cleared, says " + by});
   tell_state(turn);
   store_now();
-  return true;
+  return ended;
 }
 
 void OwnHealth::set_evacuation(const HealthEvacuation& evacuation) {
@@ -100,7 +128,7 @@ void OwnHealth::set_evacuation(const HealthEvacuation& evacuation) {
 
 void OwnHealth::tick(Turn& turn) {
   const auto now = turn.now.at;
-  if (!record_) return;
+  if (!record_ || policy_.mode == HealthMode::off) return;
   if (!heard_ && now - loaded_at_ >= kFirstReportIntervals * policy_.interval + kFirstReportSlack) {
     heard_ = true;
     apply_report(turn);

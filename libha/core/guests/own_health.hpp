@@ -21,8 +21,9 @@ class OwnHealth {
   void on_table_loaded(Turn& turn);
   // This boot ends in good order, so no probation follows.
   void on_machine_stops();
-  // Ends the latched causes and the probation. false: the mode is `off`.
-  bool clear(const std::string& by, Turn& turn);
+  // Ends the latched causes and the probation, and says what it has ended. nullopt: the mode is
+  // `off`.
+  std::optional<std::string> clear(const std::string& by, Turn& turn);
   void set_evacuation(const HealthEvacuation& evacuation);
   void tick(Turn& turn);
   // Copies the record into the table. During a recovery that waits: the decider assigns nothing
@@ -36,6 +37,7 @@ class OwnHealth {
 
  private:
   HealthRecord& open_record();
+  void keep_only_evacuation();
   void apply_report(Turn& turn);
   void tell_state(Turn& turn);
   void begin_probation(Instant now);

@@ -645,8 +645,11 @@ bool Starter::advance_cancelling(GuestId guest, Cancelling& cancelling, Turn& tu
   }
   if (!guests_.connected() || cancelling.killing || now < cancelling.kill_at) return false;
   cancelling.killing = order_act(Act::kill, *own, turn).ticket;
+  const char* what = own->phase == GuestPhase::claimed_incoming
+                         ? " does not arrive here, and its QEMU on this host is ended: "
+                         : " is given up here, after a kill: ";
   turn.note({Severity::warning, "target", table_.self(), guest, own->recovery, Step::none,
-             own->name + " is given up here, after a kill: " + cancelling.reason});
+             own->name + what + cancelling.reason});
   return false;
 }
 

@@ -20,22 +20,25 @@ void limit_evacuations(HealthRuling& ruling, const HealthRuling& before,
       waiting.push_back(&host);
   }
   for (auto* host : waiting) {
-    const bool paused = ruling.pause != HealthPause::none;
     emptied.push_back(host->host);
-    if (!paused && has_spare_room(emptied)) continue;
+    const auto room = ruling.pause == HealthPause::none ? has_spare_room(emptied) : std::nullopt;
+    if (room.value_or(false)) continue;
     emptied.pop_back();
     host->state = HealthState::quarantined;
     const auto* was = before.find(host->host);
     const bool had_no_room = was != nullptr && was->brake == HealthBrake::no_room;
-    host->brake = paused && !had_no_room ? HealthBrake::paused : HealthBrake::no_room;
+    host->brake = !room.has_value() && !had_no_room ? HealthBrake::paused : HealthBrake::no_room;
   }
 }
 
 }  // namespace
 
 void apply_brakes(HealthRuling& ruling, const HealthRuling& before, std::size_t members,
-                  const HasSpareRoom& has_spare_room) {
-  const auto ill = static_cast<std::size_t>(std::ranges::count_if(ruling.hosts, is_called_ill));
+                  const HasSpareRoom& has_spare_room, const std::vector<HostId>& awaiting_repair) {
+  const auto counts = [&](const HostRuling& host) {
+    return is_called_ill(host) && std::ranges::count(awaiting_repair, host.host) == 0;
+  };
+  const auto ill = static_cast<std::size_t>(std::ranges::count_if(ruling.hosts, counts));
   for (auto& host : ruling.hosts) {
     if (3 * ill > members && is_called_ill(host)) {
       host.state = HealthState::watch;

@@ -61,7 +61,27 @@ std::string pause_text(HealthPause pause) {
                                      : "no migration begins during a recovery";
 }
 
-std::string brake_text(const HostRuling& host, const HealthRecord& record,
+std::string lack_of_room_text(const Board& board, HostId ill, const HealthRuling& ruling) {
+  std::vector<HostId> unfit;
+  std::size_t fit = 0;
+  for (const HostId host : board.members()) {
+    if (host == ill) continue;
+    const auto& table = board.table(host);
+    const auto* ruled = ruling.find(host);
+    if ((table.record.maintenance && table.record.maintenance->on) ||
+        (ruled != nullptr && ruled->state == HealthState::evacuating) ||
+        board.verdict_on(host, table.writer) != nullptr)
+      unfit.push_back(host);
+    else
+      ++fit;
+  }
+  if (fit >= 2) return "the other hosts that are fit would have no room for one more failure";
+  return "fewer than two other hosts are fit" +
+         (unfit.empty() ? ""
+                        : " (in maintenance, being evacuated or dead: " + hosts_text(unfit) + ")");
+}
+
+std::string brake_text(const Board& board, const HostRuling& host, const HealthRecord& record,
                        const HealthRuling& ruling) {
   switch (host.brake) {
     case HealthBrake::settling:
@@ -74,11 +94,13 @@ std::string brake_text(const HostRuling& host, const HealthRecord& record,
     case HealthBrake::too_many:
       return "over a third of the domain's hosts are ill, so Wardom only reports them";
     case HealthBrake::no_room:
-      return "it keeps its guests, since the others would have no room for one more host's "
-             "failure; `wardomctl host maintenance on " +
-             host_text(host.host) + "` empties it all the same";
+      return "it keeps its guests, since " + lack_of_room_text(board, host.host, ruling) +
+             "; `wardomctl host maintenance on " + host_text(host.host) +
+             "` empties it all the same";
     case HealthBrake::paused:
-      return pause_text(ruling.pause);
+      return ruling.pause == HealthPause::none
+                 ? "it waits for the decider to see whether the others have room"
+                 : pause_text(ruling.pause);
     case HealthBrake::none:
       break;
   }
@@ -109,7 +131,8 @@ std::string why_not_in_force(const Board& board, HealthMode mode) {
   return "health.mode is not \"act\" on the host that decides";
 }
 
-void show_ruling(HealthView& view, const HealthRecord& record, const HealthRuling& ruling) {
+void show_ruling(HealthView& view, const HealthRecord& record, const Board& board) {
+  const auto& ruling = standing_ruling(board);
   const auto* host = ruling.find(view.host);
   if (host == nullptr) {
     view.state = std::min(view.reported, HealthState::watch);
@@ -120,7 +143,7 @@ void show_ruling(HealthView& view, const HealthRecord& record, const HealthRulin
   view.probation = host->probation;
   view.sheds = host->sheds;
   view.why = why_text(*host, record);
-  view.brake = brake_text(*host, record, ruling);
+  view.brake = brake_text(board, *host, record, ruling);
 }
 
 // Of what a silent host has reported, only the latched causes are known to last.
@@ -141,7 +164,7 @@ HealthView view_host_health(HostId host, const HealthRecord& record, bool heard,
     return view;
   }
   view.in_force = ruling.in_force && mode == HealthMode::act;
-  show_ruling(view, record, ruling);
+  show_ruling(view, record, board);
   const bool matters = view.state >= HealthState::quarantined || mode == HealthMode::act;
   if (!view.in_force && matters)
     view.brake += (view.brake.empty() ? "" : "; ") + why_not_in_force(board, mode);
@@ -164,7 +187,7 @@ std::pair<HealthMeasure, HealthBrake> measure_of(const HostRuling* host) {
 std::string measure_text(HealthMeasure measure, bool in_force) {
   switch (measure) {
     case HealthMeasure::evacuation:
-      return in_force ? "is evacuated, and its guests leave it live"
+      return in_force ? "is being evacuated, and its guests leave it live"
                       : "would be evacuated, and its guests would leave it live";
     case HealthMeasure::shedding:
       return in_force ? "is quarantined, and sheds its busiest guest"
@@ -207,8 +230,8 @@ DomainHealth view_health(const Board& board, HostId self, HealthMode mode,
   return health;
 }
 
-std::string ruling_news(HostId host, const HealthRecord& record, const HealthRuling& before,
-                        const HealthRuling& now) {
+std::string ruling_news(const Board& board, HostId host, const HealthRecord& record,
+                        const HealthRuling& before, const HealthRuling& now) {
   const auto* ruled = now.find(host);
   const auto was = measure_of(before.find(host));
   const auto is = measure_of(ruled);
@@ -216,12 +239,13 @@ std::string ruling_news(HostId host, const HealthRecord& record, const HealthRul
     return {};
   if (is.first == HealthMeasure::none) {
     if (was.first == HealthMeasure::withheld || !before.in_force) return {};
-    return std::string(was.first == HealthMeasure::evacuation ? "is no longer evacuated"
+    return std::string(was.first == HealthMeasure::evacuation ? "is no longer being evacuated"
                                                               : "is no longer quarantined") +
-           (record.reporting ? "" : ": its wardom-health is not heard");
+           (record.reporting ? "" : ": its health is unknown until wardom-health reports");
   }
   auto text = measure_text(is.first, now.in_force) + ": " + why_text(*ruled, record);
-  if (const auto brake = brake_text(*ruled, record, now); !brake.empty()) text += "; " + brake;
+  if (const auto brake = brake_text(board, *ruled, record, now); !brake.empty())
+    text += "; " + brake;
   return text;
 }
 

@@ -20,7 +20,7 @@ DomainHealth view_health(const Board& board, HostId self, HealthMode mode,
 
 // What is done about the host from now on, or would be, as the rest of a sentence that begins with
 // its name; empty: nothing has changed that is worth telling.
-std::string ruling_news(HostId host, const HealthRecord& record, const HealthRuling& before,
-                        const HealthRuling& now);
+std::string ruling_news(const Board& board, HostId host, const HealthRecord& record,
+                        const HealthRuling& before, const HealthRuling& now);
 
 }  // namespace wardom::core

@@ -67,7 +67,8 @@ std::string OperatorDesk::why_not_told(HostId host, Instant now) const {
   if (host == evidence_.self()) return {};
   if (!evidence_.has(host)) return host_text(host) + " is no member of this domain";
   if (evidence_.of(host).heard(now, evidence_.timing())) return {};
-  return host_text(host) + " is not heard now, so it cannot be told";
+  return host_text(host) + " is not heard now, so it cannot be told; start it and its wardomd, " +
+         "and run this again once `wardomctl status` shows it alive";
 }
 
 // While the lock's owner is silent nobody can arm the domain, so about it the word is always taken:

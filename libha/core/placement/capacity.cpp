@@ -48,7 +48,7 @@ std::vector<Candidate> Capacity::fit_hosts(Instant now, bool include_maintenance
       candidate.last_choice = impaired;
     }
     const auto health = ruling.state_in_force(host);
-    candidate.last_choice = candidate.last_choice || health >= HealthState::quarantined;
+    candidate.quarantined = health >= HealthState::quarantined;
     candidate.being_emptied = health == HealthState::evacuating;
     fit.push_back(std::move(candidate));
   }
@@ -132,6 +132,12 @@ Place Capacity::way_out(const GuestEntry& entry, HostId from, HostId only, Insta
            (host.being_emptied && from != kNoHost);
   });
   return place({seeker_of(entry, entry)}, fit, placing_.policy).front();
+}
+
+bool Capacity::can_restart_elsewhere(const GuestEntry& entry, HostId from, Instant now) const {
+  auto fit = candidates(now);
+  std::erase_if(fit, [&](const Candidate& host) { return host.host == from; });
+  return place({seeker_of(entry, entry)}, fit, placing_.policy).front().target != kNoHost;
 }
 
 // The decider asks, and must not be held up: only the deaths that take most memory are tried.

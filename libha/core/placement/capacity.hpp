@@ -40,6 +40,8 @@ class Capacity {
   // Where a guest of the live host `from` could go now: to `only`, or with kNoHost to any other.
   // It flees to no host that is being emptied. `from` is kNoHost for a guest that is off.
   Place way_out(const GuestEntry& entry, HostId from, HostId only, Instant now) const;
+  // A host other than `from` could start the guest, be it one that is being emptied.
+  bool can_restart_elsewhere(const GuestEntry& entry, HostId from, Instant now) const;
   // With these hosts empty, and those in maintenance, the others have the memory for the guests of
   // one more that dies.
   bool has_spare_room(std::vector<HostId> emptied, Instant now) const;

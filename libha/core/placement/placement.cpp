@@ -107,9 +107,10 @@ struct Spot {
 
 // The lowest is the best.
 struct Rank {
-  bool being_emptied{false};
   bool last_choice{false};
   bool failed_there{false};
+  bool being_emptied{false};
+  bool quarantined{false};
   bool not_preferred{false};
   bool kept_free{false};
   std::uint64_t cost{0};
@@ -209,7 +210,7 @@ void Planner::set_up_hosts(const std::vector<Candidate>& candidates) {
 void Planner::keep_free() {
   std::vector<Spot*> emptiest;
   for (auto& spot : spots_)
-    if (!spot.host->last_choice) emptiest.push_back(&spot);
+    if (!spot.host->last_choice && !spot.host->quarantined) emptiest.push_back(&spot);
   std::stable_sort(emptiest.begin(), emptiest.end(), [](const Spot* a, const Spot* b) {
     return a->before.room > b->before.room;
   });
@@ -262,8 +263,8 @@ Rank Planner::rank(const Turn& turn, const Spot& spot) const {
   cost += policy_.memory * (kWhole - left) + policy_.pack * left;
   cost += policy_.spread * ((spot.guests + 1) * kWhole / all_guests_);
   if (!has(seeker.previous, spot.host->host)) cost += policy_.previous * kWhole;
-  return {spot.host->being_emptied, spot.host->last_choice, spot.host->host == seeker.failed_on,
-          !has(seeker.rules.prefer, spot.host->host), spot.kept_free, cost};
+  return {spot.host->last_choice, spot.host->host == seeker.failed_on, spot.host->being_emptied,
+          spot.host->quarantined, !has(seeker.rules.prefer, spot.host->host), spot.kept_free, cost};
 }
 
 Place Planner::choose(Turn& turn) {

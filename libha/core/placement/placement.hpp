@@ -44,7 +44,8 @@ struct Candidate {
   std::vector<std::string> missing{};  // HostTable
   bool last_choice{false};            // not quite well: only where nothing else will do
   need::HugePages promised_huge{};    // of those that are assigned to it and do not run yet
-  bool being_emptied{false};          // for its health: only where no last choice will do either
+  bool being_emptied{false};          // for its health: only where no quarantined host will do
+  bool quarantined{false};            // for its health, or being emptied: after the healthy ones
 };
 
 // Counts a guest that is assigned to the host, and does not run yet, against its memory.

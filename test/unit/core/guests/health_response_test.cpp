@@ -149,4 +149,42 @@ TEST_CASE_METHOD(HealthRig, "only_pacemaker_may_send_a_guest_to_a_host_that_is_b
   CHECK(queue.contains(kWeb));
 }
 
+TEST_CASE_METHOD(EvacuatingRig, "the_pause_doubles_with_each_failed_migration",
+                 "[health_response]") {
+  for (const int pause : {10, 20, 40, 80, 160, 320, 640, 1280, 2560, 3600, 3600}) {
+    const auto failed_at = now();
+    evacuator.on_migration_failed({kWeb, "it does not converge", 1}, now());
+    if (!table.settled()) write();
+    CHECK(evacuator.next_deadline() == failed_at + seconds{pause});
+  }
+}
+
+TEST_CASE_METHOD(EvacuatingRig, "the_remedy_fits_the_obstacle", "[health_response]") {
+  const auto remedy = [&](const FailedEvacuation& failed) {
+    evacuator.on_migration_failed(failed, now());
+    write();
+    return problems_of(evacuator).at(0).remedy;
+  };
+  CHECK(remedy({kWeb, "no host can take it: memory", 0}).starts_with("make room"));
+  CHECK(remedy({kWeb, "libvirt: no", 1}).starts_with("mend that"));
+  CHECK(mentions(remedy({kWeb, "it was cancelled", 1, true}),
+                 "10 min after the cancel, or at once by `wardomctl guest migrate"));
+}
+
+TEST_CASE_METHOD(HealthRig, "a_guest_that_failed_to_go_home_flees_at_once_and_keeps_its_home",
+                 "[health_response]") {
+  auto away = held_entry();
+  away.home = {kPeer, WallTime{1}};
+  stored[kPeer].health.emplace().evacuation = {EvacuationPhase::returning, WallTime{1}};
+  start({away});
+  evacuator.on_migration_failed({kWeb, "it does not converge", 9}, now());
+  report({failure()});
+  rule(kSelf, HealthState::evacuating);
+  hear_peer();
+  evacuator.tick(turn);
+  CHECK(queue.contains(kWeb));
+  record_home(board, table, away);
+  CHECK(away.home.host == kPeer);
+}
+
 }  // namespace wardom::core::sample

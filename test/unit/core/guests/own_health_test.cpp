@@ -95,4 +95,35 @@ TEST_CASE_METHOD(HealthRig, "the_table_is_not_written_for_health_in_a_recovery",
   CHECK(recorded().causes.size() == 1);
 }
 
+TEST_CASE_METHOD(HealthRig, "after_a_clear_the_host_is_unknown_until_a_newer_report",
+                 "[own_health]") {
+  start();
+  auto severe = failure();
+  severe.latched = true;
+  report({severe});
+  CHECK(mentions(health.clear("root", turn).value(), "is cleared of its latched findings (power)"));
+  CHECK(mentions(health.clear("root", turn).value(), "had no latched finding"));
+  report({});
+  CHECK_FALSE(recorded().reporting);
+  HostHealth newer{HealthState::healthy};
+  newer.cleared = recorded().cleared;
+  health.on_report(newer, turn);
+  follow();
+  CHECK(recorded().reporting);
+}
+
+TEST_CASE("an_evacuation_outlasts_mode_off", "[own_health]") {
+  HealthRig off(HealthMode::off);
+  off.stored[kSelf].health.emplace().evacuation = {EvacuationPhase::leaving, WallTime{1}};
+  off.start();
+  CHECK(off.recorded().mode == HealthMode::off);
+
+  HealthRig acting;
+  acting.stored[kSelf].health = off.recorded();
+  acting.start();
+  acting.report({});
+  acting.follow_after(seconds{90});
+  CHECK(acting.recorded().evacuation == HealthEvacuation{EvacuationPhase::returning, WallTime{1}});
+}
+
 }  // namespace wardom::core::sample
