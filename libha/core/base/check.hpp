@@ -3,8 +3,9 @@
 #pragma once
 
 // glibc's own failure path: prints the expression and its place, then aborts.
-extern "C" [[noreturn]] void __assert_fail(const char* expression, const char* file,
-                                           unsigned int line, const char* function) noexcept;
+// Declared as <assert.h> does, since clang takes no [[noreturn]] after that.
+extern "C" void __assert_fail(const char* expression, const char* file, unsigned int line,
+                              const char* function) noexcept __attribute__((__noreturn__));
 
 #define WARDOM_CHECK(condition) \
   ((condition) ? void(0) : __assert_fail(#condition, __FILE__, __LINE__, __func__))
