@@ -73,6 +73,7 @@ core::MemberSettings settings_of(const Config& config, const HostConfig& self) {
                      config.placement.parallel_starts, config.migration.has_value()};
   if (config.migration) settings.guests.migration = *config.migration;
   settings.guests.health = config.health;
+  settings.guests.balance = config.balance;
   settings.stay_up = config.watchdog.stay_up;
   settings.hurry_ring = config.corosync.hurry;
   settings.ride_out = config.volume.ride_out;

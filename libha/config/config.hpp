@@ -19,6 +19,7 @@
 #include "libha/core/base/ids.hpp"
 #include "libha/core/base/result.hpp"
 #include "libha/core/base/timing.hpp"
+#include "libha/core/model/balance.hpp"
 #include "libha/core/model/health.hpp"
 #include "libha/core/model/migration.hpp"
 #include "libha/core/model/records.hpp"
@@ -208,6 +209,7 @@ struct Config {
   Isolation isolation;
   std::optional<Migration> migration;
   Health health;
+  core::BalancePolicy balance;
   std::optional<Nova> nova;
   std::optional<Metrics> metrics;
   std::vector<ReportSink> reports;    // as they stand in the file

@@ -40,11 +40,6 @@ void read_migration_uri(toml_text::Section& s, std::string& target) {
                  "\"qemu+tls://{name}/system\"");
 }
 
-void read_count(toml_text::Section& s, const char* key, unsigned least, unsigned most,
-                unsigned& target) {
-  if (const auto n = s.number(s.get(key), key, least, most)) target = static_cast<unsigned>(*n);
-}
-
 // A `bandwidth` of zero has always meant no limit, and still does.
 void read_link_rate(toml_text::Section& s, std::uint64_t& target) {
   constexpr auto kUnset = std::numeric_limits<std::uint64_t>::max();
@@ -82,14 +77,14 @@ void read_budgets(toml_text::Section& s, core::MigrationPolicy& policy) {
   if (const auto link = s.word("link", {"mgmt", "storage"}))
     policy.link = *link == 0 ? Link::mgmt : Link::storage;
   policy.link_fallback = s.flag("link_fallback").value_or(policy.link_fallback);
-  read_count(s, "max", 1, kMaxMigrations, policy.max);
+  s.count("max", 1, kMaxMigrations, policy.max);
   policy.max_incoming = policy.max;
-  read_count(s, "max_incoming", 1, kMaxMigrations, policy.max_incoming);
-  read_count(s, "max_per_link", 1, kMaxMigrationsPerLink, policy.max_per_link);
+  s.count("max_incoming", 1, kMaxMigrations, policy.max_incoming);
+  s.count("max_per_link", 1, kMaxMigrationsPerLink, policy.max_per_link);
   s.mebibytes("bandwidth", policy.bandwidth_mib);
   read_link_rate(s, policy.link_rate_mib);
-  read_count(s, "reserve_percent", 0, kMaxReservePercent, policy.reserve_percent);
-  read_count(s, "retries", 0, kMaxMigrationRetries, policy.retries);
+  s.count("reserve_percent", 0, kMaxReservePercent, policy.reserve_percent);
+  s.count("retries", 0, kMaxMigrationRetries, policy.retries);
   read_windows(s, policy.windows);
 }
 

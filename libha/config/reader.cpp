@@ -9,6 +9,7 @@
 #include <set>
 #include <utility>
 
+#include "libha/config/balance_keys.hpp"
 #include "libha/config/health_keys.hpp"
 #include "libha/config/migration_keys.hpp"
 #include "libha/config/nova_keys.hpp"
@@ -64,6 +65,7 @@ class Reader {
     read_migration(section(top, root, "migration", false));
     read_health(section(top, root, "health", false));
     read_nova(section(top, root, "nova", false));
+    read_balance(section(top, root, "balance", false));
     read_metrics(section(top, root, "metrics", false));
     each_table(top, "report", [this](Section& s) { read_report(s); }, false);
     outlets_.read_tables(top, problems_);
@@ -219,6 +221,8 @@ class Reader {
     };
     number(s, "memory_overcommit", 1000, policy.overcommit);
     number(s, "keep_free", kMaxDomainHosts, policy.keep_free);
+    number(s, "tolerate", kMaxDomainHosts - 1, policy.tolerate);
+    if (const auto word = s.word("admission", {"warn", "refuse"})) policy.refuses = *word == 1;
     if (const auto* node = s.get("weights")) {
       if (const auto* table = node->as_table()) {
         policy.cpu = 0;  // what is not named does not count
@@ -311,6 +315,7 @@ class Reader {
     if (!s.absent()) config_.migration = read_migration_keys(s);
   }
 
+  void read_balance(Section s) { config_.balance = read_balance_keys(s); }
   void read_health(Section s) { config_.health = read_health_keys(s); }
   void read_nova(Section s) { config_.nova = read_nova_keys(s); }
 

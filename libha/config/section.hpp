@@ -147,6 +147,10 @@ class Section {
     return std::nullopt;
   }
 
+  void count(const char* key, unsigned least, unsigned most, unsigned& target) {
+    if (const auto n = number(get(key), key, least, most)) target = static_cast<unsigned>(*n);
+  }
+
   void duration(const char* key, Duration& target) { target = duration(key).value_or(target); }
 
   void duration(const char* key, Duration least, Duration most, Duration& target) {

@@ -330,6 +330,7 @@ struct GuestWishes {
   std::vector<GuestId> after;                  // it starts once these are up (waves.hpp)
   UpWhen up_when;
   MigrationSettings migration{};
+  bool pinned{false};  // balancing leaves it where it is; level 2
   friend bool operator==(const GuestWishes&, const GuestWishes&) = default;
 };
 

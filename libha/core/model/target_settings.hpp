@@ -1,6 +1,7 @@
 // What a host's wardom.toml says of the guests on it, as far as the target goes by it. Values only.
 #pragma once
 
+#include "libha/core/model/balance.hpp"
 #include "libha/core/model/failures.hpp"
 #include "libha/core/model/health.hpp"
 #include "libha/core/model/migration.hpp"
@@ -19,6 +20,7 @@ struct TargetSettings {
   bool migrates{false};  // wardom.toml says how hosts reach each other's libvirt
   MigrationPolicy migration{};
   HealthPolicy health{};
+  BalancePolicy balance{};
 };
 
 }  // namespace wardom::core

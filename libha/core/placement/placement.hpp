@@ -6,6 +6,7 @@
 // So a guest is left out only where it fits beside those before it in no arrangement (packing.hpp).
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -29,6 +30,8 @@ struct PlacementPolicy {
   std::uint32_t pack{0};           // the share of its memory that would be left: fills host by host
   std::uint32_t previous{0};       // it has not had the guest before
   std::uint32_t keep_free{0};      // so many hosts, the emptiest, are taken only for want of others
+  std::uint32_t tolerate{0};       // room is kept for the guests of so many hosts that die
+  bool refuses{false};             // what would take that room; otherwise it is warned of
 };
 
 struct Candidate {
@@ -46,6 +49,8 @@ struct Candidate {
   need::HugePages promised_huge{};    // of those that are assigned to it and do not run yet
   bool being_emptied{false};          // for its health: only where no quarantined host will do
   bool quarantined{false};            // for its health, or being emptied: after the healthy ones
+  // Demand::cpu of all that runs on it and is assigned to it; nullopt: not known.
+  std::optional<std::uint32_t> cpu_demand{};
 };
 
 // Counts a guest that is assigned to the host, and does not run yet, against its memory.
@@ -63,6 +68,7 @@ struct Seeker {
   std::vector<std::string> needs{};  // GuestEntry
   HostId failed_on{};  // this host has it only for want of others
   HostId disks_on{};   // no other host can start it (local_disks.hpp)
+  std::optional<std::uint32_t> cpu{};  // Demand::cpu; nullopt: not known
 };
 
 // `wishes`: the newest word on it, which may be newer than its record.
