@@ -9,73 +9,19 @@
 
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/model/local_disks.hpp"
+#include "libha/core/placement/filters.hpp"
 #include "libha/core/placement/packing.hpp"
 
 namespace wardom::core {
 namespace {
 
 constexpr std::uint64_t kKibPerMib = 1024;
-constexpr std::uint64_t kGuestOverheadMib = 64;
 constexpr std::uint64_t kWhole = 1000;  // of a cost
 // What one plan may spend on moving guests aside, and what one guest may of it. A step is some
 // 50 ns. The search for 12 guests on 6 hosts has never needed a tenth of it to find what there is.
 constexpr std::uint64_t kSteps = 3'000'000;
 constexpr std::uint64_t kStepsForOne = 300'000;
 constexpr std::size_t kMostNamed = 8;  // hosts, in a sentence
-
-template <class List, class Value>
-bool has(const List& list, const Value& value) {
-  return std::find(list.begin(), list.end(), value) != list.end();
-}
-
-// A need is "KIND:NAME". Of a kind that it has looked for a host also offers "KIND:"; where it does
-// not, what it has of that kind is unknown, which speaks against nothing. What it has looked for
-// by name, and not found, it says as well.
-bool lacks(const Candidate& host, const std::string& need) {
-  return has(host.missing, need) ||
-         (!has(host.offers, need) && has(host.offers, need.substr(0, need.find(':') + 1)));
-}
-
-// What the rules of a guest, and what it needs, say about a host, whoever else is there.
-std::optional<Rejection> barred(const Seeker& seeker, const Candidate& host) {
-  if (seeker.disks_on != kNoHost && seeker.disks_on != host.host)
-    return Rejection{host.host, Obstacle::disks};
-  if (has(seeker.tried, host.host)) return Rejection{host.host, Obstacle::tried};
-  if (has(seeker.rules.avoid, host.host)) return Rejection{host.host, Obstacle::avoided};
-  for (std::size_t i = 0; i < seeker.rules.labels.size(); ++i)
-    if (!has(host.labels, seeker.rules.labels[i])) return Rejection{host.host, Obstacle::label, i};
-  if (need::suspended_on(seeker.needs, host.host)) return Rejection{host.host, Obstacle::suspended};
-  for (std::size_t i = 0; i < seeker.needs.size(); ++i) {
-    const auto& wanted = seeker.needs[i];
-    if (wanted == need::kSuspendedForOld || !lacks(host, wanted)) continue;
-    const bool down = wanted.starts_with(need::kInterface) && has(host.offers, wanted);
-    return Rejection{host.host, down ? Obstacle::link_down : Obstacle::need, i};
-  }
-  return std::nullopt;
-}
-
-// What a guest takes of a host. On one that does not tell its huge pages, all is ordinary memory.
-struct Demand {
-  std::uint64_t mib{0};
-  need::HugePages huge{};
-};
-
-Demand demand_on(const Candidate& host, std::uint64_t memory_kib, const need::Needs& needs) {
-  Demand demand{need_mib(memory_kib)};
-  if (!need::has_kind(needs, need::kHugePages) || !need::free_huge_pages(host.offers))
-    return demand;
-  demand.huge = need::huge_pages(needs, host.offers);
-  for (const auto& [size, mib] : demand.huge)
-    demand.mib -= std::min(mib, demand.mib - kGuestOverheadMib);
-  return demand;
-}
-
-// A guest touches its memory little by little: what is free now is partly spoken for.
-std::uint64_t room_mib(const Candidate& host, const PlacementPolicy& policy) {
-  const auto most = host.load.memory_total_mib * (100 + policy.overcommit) / 100;
-  const auto free = std::min(host.load.memory_free_mib, most - std::min(most, host.held_mib));
-  return free - std::min(free, host.promised_mib + policy.reserve_mib);
-}
 
 // Guests that the same hosts are barred for, and that are of the same groups.
 struct Kind {
@@ -84,15 +30,6 @@ struct Kind {
   std::vector<std::uint32_t> apart;
   // No arrangement was found for one that needs so much: nor will there be, as others are added.
   std::uint64_t too_much{std::numeric_limits<std::uint64_t>::max()};
-};
-
-struct SameKind {
-  bool operator()(const Seeker* a, const Seeker* b) const {
-    const auto fields = [](const Seeker& s) {
-      return std::tie(s.rules.avoid, s.rules.apart, s.rules.labels, s.tried, s.needs, s.disks_on);
-    };
-    return fields(*a) < fields(*b);
-  }
 };
 
 struct Spot {
@@ -132,8 +69,9 @@ class Planner {
     bool huge{false};  // it has huge pages, which packing does not know: once placed it stays
 
     bool movable() const { return placed && !huge; }
-    Demand on(const Spot& spot) const {
-      return huge ? demand_on(*spot.host, seeker->memory_kib, seeker->needs) : Demand{item.size};
+    Footprint on(const Spot& spot) const {
+      return huge ? footprint_on(*spot.host, seeker->memory_kib, seeker->needs)
+                  : Footprint{item.size};
     }
   };
 
@@ -196,9 +134,7 @@ void Planner::set_up_hosts(const std::vector<Candidate>& candidates) {
       if (const auto found = groups_.find(group); found != groups_.end())
         spot.before.apart[found->second] = true;
     spot.now = spot.before;
-    spot.huge = need::free_huge_pages(host.offers).value_or(need::HugePages{});
-    for (const auto& [size, mib] : host.promised_huge)
-      spot.huge[size] -= std::min(spot.huge[size], mib);
+    spot.huge = huge_page_room(host);
     all_guests_ += host.guests;
     spots_.push_back(std::move(spot));
   }
@@ -397,7 +333,7 @@ std::uint64_t need_mib(std::uint64_t memory_kib) {
 }
 
 void promise_memory(Candidate& host, const GuestEntry& entry) {
-  const auto demand = demand_on(host, entry.memory_kib, entry.needs);
+  const auto demand = footprint_on(host, entry.memory_kib, entry.needs);
   host.promised_mib += demand.mib;
   for (const auto& [size, mib] : demand.huge) host.promised_huge[size] += mib;
 }

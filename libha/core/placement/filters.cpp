@@ -1,0 +1,60 @@
+#include "libha/core/placement/filters.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <string>
+
+namespace wardom::core {
+namespace {
+
+// A need is "KIND:NAME". Of a kind that it has looked for a host also offers "KIND:"; where it does
+// not, what it has of that kind is unknown, which speaks against nothing. What it has looked for
+// by name, and not found, it says as well.
+bool lacks(const Candidate& host, const std::string& need) {
+  return has(host.missing, need) ||
+         (!has(host.offers, need) && has(host.offers, need.substr(0, need.find(':') + 1)));
+}
+
+}  // namespace
+
+std::optional<Rejection> barred(const Seeker& seeker, const Candidate& host) {
+  if (seeker.disks_on != kNoHost && seeker.disks_on != host.host)
+    return Rejection{host.host, Obstacle::disks};
+  if (has(seeker.tried, host.host)) return Rejection{host.host, Obstacle::tried};
+  if (has(seeker.rules.avoid, host.host)) return Rejection{host.host, Obstacle::avoided};
+  for (std::size_t i = 0; i < seeker.rules.labels.size(); ++i)
+    if (!has(host.labels, seeker.rules.labels[i])) return Rejection{host.host, Obstacle::label, i};
+  if (need::suspended_on(seeker.needs, host.host)) return Rejection{host.host, Obstacle::suspended};
+  for (std::size_t i = 0; i < seeker.needs.size(); ++i) {
+    const auto& wanted = seeker.needs[i];
+    if (wanted == need::kSuspendedForOld || !lacks(host, wanted)) continue;
+    const bool down = wanted.starts_with(need::kInterface) && has(host.offers, wanted);
+    return Rejection{host.host, down ? Obstacle::link_down : Obstacle::need, i};
+  }
+  return std::nullopt;
+}
+
+Footprint footprint_on(const Candidate& host, std::uint64_t memory_kib, const need::Needs& needs) {
+  Footprint taken{need_mib(memory_kib)};
+  if (!need::has_kind(needs, need::kHugePages) || !need::free_huge_pages(host.offers))
+    return taken;
+  taken.huge = need::huge_pages(needs, host.offers);
+  for (const auto& [size, mib] : taken.huge)
+    taken.mib -= std::min(mib, taken.mib - kGuestOverheadMib);
+  return taken;
+}
+
+// A guest touches its memory little by little: what is free now is partly spoken for.
+std::uint64_t room_mib(const Candidate& host, const PlacementPolicy& policy) {
+  const auto most = host.load.memory_total_mib * (100 + policy.overcommit) / 100;
+  const auto free = std::min(host.load.memory_free_mib, most - std::min(most, host.held_mib));
+  return free - std::min(free, host.promised_mib + policy.reserve_mib);
+}
+
+need::HugePages huge_page_room(const Candidate& host) {
+  auto huge = need::free_huge_pages(host.offers).value_or(need::HugePages{});
+  for (const auto& [size, mib] : host.promised_huge) huge[size] -= std::min(huge[size], mib);
+  return huge;
+}
+
+}  // namespace wardom::core
