@@ -43,6 +43,7 @@ class Decider {
     investigator_.on_power_off(taken, turn);
   }
   void on_please(const PleaseAssign& request, Turn& turn);
+  void on_demand(const HostDemand& demand, Instant now) { capacity_.on_demand(demand, now); }
   // The command has been validated. Fence requests are kept even while another host decides.
   void on_operator(const OperatorAsk& command, Turn& turn) {
     commands_.on_command(command, deciding(), turn);

@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "libha/core/balance/planner.hpp"
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/base/second_level.hpp"
 #include "libha/core/decider/decider.hpp"
@@ -500,6 +501,11 @@ void Member::take(const PostCopyAdvanced& advanced, Turn& turn) {
   target_->on_post_copy_advanced(advanced.guest, turn.now.at);
 }
 void Member::take(const HostHealth& health, Turn& turn) { target_->on_health(health, turn); }
+void Member::take(const HostDemand& demand, Turn& turn) {
+  if (evidence_.has(demand.host)) decider_->on_demand(demand, turn.now.at);
+}
+void Member::take(const BalanceAdvice&, Turn&) {}
+void Member::take(const BalancePlanned&, Turn&) {}
 void Member::take(const MigrationConditions& conditions, Turn&) {
   target_->on_conditions(conditions);
 }
@@ -631,6 +637,14 @@ std::vector<Foreseen> Member::foresee(const std::vector<HostId>& lost, Instant n
 Place Member::place_for(const GuestEntry& guest, HostId only, Instant now) const {
   return decider_->capacity().way_out(guest, kNoHost, only, now);
 }
+
+const Capacity& Member::capacity() const { return decider_->capacity(); }
+
+BalanceScene Member::balance_scene(Instant) const {
+  return {settings_.guests.balance, settings_.placing.policy, settings_.guests.migration};
+}
+
+BalanceView Member::balance(Instant) const { return {settings_.guests.balance}; }
 
 std::vector<GuestView> Member::guests() const {
   return view_guests(board_, *target_, settings_.self);

@@ -30,6 +30,7 @@ namespace wardom::core {
 
 class BeatSender;
 class BmcPoller;
+class Capacity;
 class ChangeReporter;
 class Decider;
 class Election;
@@ -123,6 +124,11 @@ class Member {
   std::vector<Foreseen> foresee(const std::vector<HostId>& lost, Instant now) const;
   // Where the same planner would start a guest that is off. `only`: kNoHost for any host.
   Place place_for(const GuestEntry& guest, HostId only, Instant now) const;
+  // The hosts' room and demands, for trial placements (core/placement/capacity.hpp).
+  const Capacity& capacity() const;
+  // What plan_balance() goes by (core/balance/planner.hpp), as far as this host knows.
+  BalanceScene balance_scene(Instant now) const;
+  BalanceView balance(Instant now) const;
 
   // Its guests.
 
@@ -194,6 +200,9 @@ class Member {
   void take(const MigrationConditions& conditions, Turn& turn);
   void take(const PostCopyAdvanced& advanced, Turn& turn);
   void take(const HostHealth& health, Turn& turn);
+  void take(const HostDemand& demand, Turn& turn);
+  void take(const BalanceAdvice& advice, Turn& turn);
+  void take(const BalancePlanned& planned, Turn& turn);
   void take(const StartGuest& start, Turn& turn);
   void take(const StopGuest& stop, Turn& turn);
   void take(const GuestCommand& command, Turn& turn);

@@ -53,6 +53,8 @@ struct HostDemand {
   std::uint32_t other_cpu{0};        // of guests that are not protected, and of the host itself
   std::uint32_t memory_pressure{0};  // permille of the time in which tasks waited for memory
   std::vector<GuestDemand> guests{};
+  BalanceMode mode{BalanceMode::advise};       // of its wardom.toml
+  Duration interval{std::chrono::minutes{1}};  // likewise
   friend bool operator==(const HostDemand&, const HostDemand&) = default;
 };
 

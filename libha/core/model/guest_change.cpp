@@ -18,6 +18,7 @@ void GuestChange::make(GuestWishes& wishes) const {
   take(kUpWhen, wishes.up_when, to.up_when);
   take(kMaxPause, wishes.migration.max_pause, to.migration.max_pause);
   take(kPostCopy, wishes.migration.post_copy, to.migration.post_copy);
+  take(kPinned, wishes.pinned, to.pinned);
 }
 
 }  // namespace wardom::core

@@ -23,6 +23,7 @@ struct GuestChange {
     kUpWhen,
     kMaxPause,  // this and the next ones need format level 2
     kPostCopy,
+    kPinned,
     kParts,
   };
   GuestWishes to;

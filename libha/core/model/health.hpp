@@ -96,6 +96,7 @@ struct HostHealth {
   std::vector<GuestLoad> guests{};
   // The newest `host clear` that the findings take into account; WallTime{}: none.
   WallTime cleared{};
+  std::uint32_t memory_pressure{0};  // permille of the time in which tasks waited for memory
   friend bool operator==(const HostHealth&, const HostHealth&) = default;
 };
 

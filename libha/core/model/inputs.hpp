@@ -5,6 +5,7 @@
 // only after the input that confirms the first.
 #pragma once
 
+#include <memory>
 #include <string>
 #include <variant>
 #include <vector>
@@ -13,6 +14,8 @@
 #include "libha/core/base/ids.hpp"
 #include "libha/core/base/step.hpp"
 #include "libha/core/base/time.hpp"
+#include "libha/core/model/balance.hpp"
+#include "libha/core/model/balance_records.hpp"
 #include "libha/core/model/guest_change.hpp"
 #include "libha/core/model/health.hpp"
 #include "libha/core/model/migration.hpp"
@@ -357,6 +360,12 @@ struct OperatorAnswer {
   std::string text;  // why not, or how
 };
 
+// The answer to a PlanBalance.
+struct BalancePlanned {
+  Ticket ticket;
+  BalancePlan plan;
+};
+
 // This host has begun to shut down, for which there is no way back: whatever guest it ends on the
 // way is to run elsewhere.
 struct MachineStops {};
@@ -375,7 +384,8 @@ using Input =
                  HookAllowed, PleaseAssign, Load, OperatorAsk,
                  OperatorAnswer, DeviceSet, DeviceLost, RingFormed, VoteTaken, MachineStops,
                  BmcIdentified, OutletAnswer, ImagesCreated,
-                 HypervisorSilent, PostCopyAdvanced, HostHealth, Leaving>;
+                 HypervisorSilent, PostCopyAdvanced, HostHealth, HostDemand, BalanceAdvice,
+                 BalancePlanned, Leaving>;
 
 // ---- orders -------------------------------------------------------------------------------------
 
@@ -454,6 +464,13 @@ struct FormRing {
   Duration silent{0};
 };
 
+// plan_balance() is to run off the loop's thread (core/balance/planner.hpp).
+struct BalanceScene;
+struct PlanBalance {
+  Ticket ticket;
+  std::shared_ptr<const BalanceScene> scene;
+};
+
 enum class Severity : std::uint8_t { debug, info, notice, warning, error };
 
 // One fact for people: into the log, into `why` of the host or guest, and, with a recovery, into
@@ -502,6 +519,9 @@ struct Orders {
   std::vector<PleaseAssign> asks;
   std::vector<OperatorAsk> operator_asks;
   std::vector<OperatorAnswer> operator_answers;
+  std::vector<HostDemand> demands;    // to the ring
+  std::vector<BalanceAdvice> advice;  // likewise
+  std::vector<PlanBalance> plans;
   std::vector<Note> notes;
   std::vector<MigrationEvent> migration_events;
   std::vector<Reply> replies;
@@ -532,6 +552,9 @@ struct Orders {
     visit(asks);
     visit(operator_asks);
     visit(operator_answers);
+    visit(demands);
+    visit(advice);
+    visit(plans);
     visit(notes);
     visit(migration_events);
     visit(replies);

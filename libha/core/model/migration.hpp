@@ -110,6 +110,7 @@ struct MigrationSpec {
   // Of post-copy: no job is begun. One that has switched is resumed, any other is aborted.
   bool continues{false};
   MigrationOverrides overrides{};
+  std::string why{};  // of balancing: the planner's sentence
 };
 
 // A request makes one `queued`, then `began` for each attempt and `retrying` between two, and one

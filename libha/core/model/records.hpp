@@ -12,6 +12,7 @@
 #include "libha/core/base/ids.hpp"
 #include "libha/core/base/level.hpp"
 #include "libha/core/base/time.hpp"
+#include "libha/core/model/balance_records.hpp"
 #include "libha/core/model/health_records.hpp"
 
 namespace wardom {
@@ -409,6 +410,8 @@ struct Decision {
   // That it is written in. The highest one of a domain's decisions is the domain's level.
   Level level{kFirstLevel};
   core::HealthRuling health{};  // from format level 2 on
+  // Likewise: the round under way and the moves before it, the oldest first.
+  std::vector<core::RecordedMove> balance{};
   friend bool operator==(const Decision&, const Decision&) = default;
 };
 
@@ -481,6 +484,7 @@ struct HandOver {
   Generation generation;
   bool done{false};
   PostCopy post_copy{PostCopy::no};
+  bool evacuates{false};  // for a maintenance or for health, so `recovered_from` stays; level 2
   friend bool operator==(const HandOver&, const HandOver&) = default;
 };
 
@@ -559,6 +563,7 @@ struct GuestEntry : GuestWishes {
   std::string reason;             // why refused or yielded, for people, at most 500 bytes
   std::vector<std::string> waived;  // host-local things that the operator accepted by name
   LocalDisks local_disks{};
+  HostId recovered_from{};        // the dead host that balancing takes it back to; level 2
   std::string xml;                // full libvirt XML, inactive, secrets included
   friend bool operator==(const GuestEntry&, const GuestEntry&) = default;
 };
@@ -602,6 +607,7 @@ struct HostTable {
   LinkRates link_mib{};  // from format level 2 on
   // Likewise. None: its mode is `off`, or it is `advise` and its wardom-health has never reported.
   std::optional<core::HealthRecord> health{};
+  std::vector<core::AbandonedMove> abandoned_moves{};  // likewise; of one round of balancing
   friend bool operator==(const HostTable&, const HostTable&) = default;
 };
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "libha/core/detect/liveness.hpp"
+#include "libha/core/placement/demand_book.hpp"
 #include "libha/core/placement/placing.hpp"
 
 namespace wardom::core {
@@ -27,8 +28,10 @@ class Capacity {
   // While this host decides, its own assignments count against their targets, written or not.
   // Otherwise those of the leading decision on the volume do.
   void set_deciding(bool deciding) { deciding_ = deciding; }
+  void on_demand(const HostDemand& demand, Instant now) { demands_.on_demand(demand, now); }
 
   const Placing& settings() const { return placing_; }
+  const DemandBook& demands() const { return demands_; }
   // The hosts that can take a guest, with their load only.
   std::vector<Candidate> fit_hosts(Instant now, bool include_maintenance = false) const;
   // The same hosts with everything that placement considers.
@@ -52,6 +55,7 @@ class Capacity {
   const OwnCell<Decision>& cell_;
   const Liveness& liveness_;
   Placing placing_;
+  DemandBook demands_;
   bool hypervisor_ok_{false};
   bool deciding_{false};
 };
