@@ -36,8 +36,7 @@ std::optional<Rejection> barred(const Seeker& seeker, const Candidate& host) {
 
 Footprint footprint_on(const Candidate& host, std::uint64_t memory_kib, const need::Needs& needs) {
   Footprint taken{need_mib(memory_kib)};
-  if (!need::has_kind(needs, need::kHugePages) || !need::free_huge_pages(host.offers))
-    return taken;
+  if (!need::has_kind(needs, need::kHugePages) || !need::free_huge_pages(host.offers)) return taken;
   taken.huge = need::huge_pages(needs, host.offers);
   for (const auto& [size, mib] : taken.huge)
     taken.mib -= std::min(mib, taken.mib - kGuestOverheadMib);
