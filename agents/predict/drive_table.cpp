@@ -12,20 +12,18 @@
 #include <utility>
 
 #include "libha/input/csv.hpp"
+#include "libha/input/table_header.hpp"
 #include "libha/input/text.hpp"
 #include "libha/text/join.hpp"
 
 namespace wardom::predict {
 namespace {
 
-constexpr std::size_t kMaxRowsAboveHeader = 50;
-constexpr std::size_t kHeaderSearchBytes = 1 << 18;
 constexpr double kMaxRawValue = 0x1p64;
 
 // "Serial number" is serial_number, and Backblaze's smart_5_raw is smart_5.
 std::string column_key(std::string_view heading) {
-  auto key = input::lower_case(heading);
-  std::erase_if(key, [](char c) { return (c < 'a' || c > 'z') && (c < '0' || c > '9'); });
+  auto key = input::heading_key(heading);
   if (key.starts_with("smart") && key.ends_with("raw")) key.resize(key.size() - 3);
   return key;
 }
@@ -36,15 +34,6 @@ bool is_table_header(const input::Row& row) {
          });
 }
 
-std::optional<char> separator_of(std::string_view text) {
-  for (const char separator : {',', ';', '\t', '|'}) {
-    input::CsvReader reader(text.substr(0, kHeaderSearchBytes), separator);
-    for (std::size_t rows = 0; rows <= kMaxRowsAboveHeader; ++rows)
-      if (const auto row = reader.next(); row && is_table_header(*row)) return separator;
-  }
-  return std::nullopt;
-}
-
 // Goes through the rows. After the first fault, values are empty and there is no further row.
 class DriveTable {
  public:
@@ -53,18 +42,14 @@ class DriveTable {
   DriveTable(const TableText& table, const std::vector<std::string>& own)
       : name_(table.name), reader_(table.text, ',') {
     const std::string expected = "serial_number," + joined(own, ",") + ",smart_5,...";
-    const auto separator = separator_of(table.text);
-    if (!separator) {
+    const auto headed = input::find_header(table.text, is_table_header);
+    if (!headed) {
       fault_ = name_ + (table.text.empty() ? " is empty" : " has no header with serial_number") +
                "; begin it with the line " + expected;
       return;
     }
-    reader_ = input::CsvReader(table.text, *separator);
-    while (auto row = reader_.next()) {
-      row_ = std::move(*row);
-      if (is_table_header(row_)) break;
-    }
-    header_ = row_;
+    reader_ = headed->rows;
+    header_ = row_ = headed->header;
     const auto needed = [&](const std::string& name) {
       const auto found = find(name);
       if (!found) refuse("the header has no column " + name + "; it needs " + expected);

@@ -32,7 +32,7 @@ Result<std::string> unpacked_xz(const std::string& packed) {
     status = lzma_code(&stream, LZMA_FINISH);
     if (stream.total_out > kMaxTableBytes)
       return failure("unpacks to more than " + std::to_string(kMaxTableBytes) +
-                     " bytes, which is the limit; give fewer drives");
+                     " bytes, which is the limit; give fewer rows");
     text.append(block.data(), block.size() - stream.avail_out);
   }
   if (status != LZMA_STREAM_END)

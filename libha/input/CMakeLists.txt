@@ -1,1 +1,1 @@
-wardom_layer(input SOURCES csv.cpp text.cpp toml_source.cpp DEPENDS core)
+wardom_layer(input SOURCES csv.cpp table_header.cpp text.cpp toml_source.cpp DEPENDS core)
