@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 import argparse
-import sys
 
+from .figures import new_plot, save_plot, write_between
 from .lab import ROOT, printed_by, tell
 
 DOC = ROOT / "docs/performance.md"
 PLOT = ROOT / "docs/scale.svg"
-BEGIN, END = "<!-- figures: `scripts/bench scale --write` -->\n", "<!-- end of the figures -->\n"
 # Domains, and how many sites of so many: small ones have few hosts to lose in each.
 SITES = ((1, 40), (5, 8), (25, 2), (100, 1), (250, 1))
 
@@ -47,17 +46,8 @@ def table(sites: list[dict]) -> str:
 
 
 def plot(sites: list[dict]) -> None:
-    try:
-        import matplotlib
-    except ImportError:
-        tell("the plot needs matplotlib: apt-get install python3-matplotlib")
-        sys.exit(1)
-    matplotlib.use("svg")
-    matplotlib.rcParams.update({"svg.fonttype": "none", "svg.hashsalt": "wardom"})
-    from matplotlib import pyplot
-
     hosts = [site["hosts"] for site in sites]
-    figure, (times, load) = pyplot.subplots(1, 2, figsize=(9, 3.4))
+    figure, (times, load) = new_plot()
     for loss, name in (("one_host_after_another", "power cut, BMC alive"),
                        ("rack", "rack without power"), ("row", "row without power"),
                        ("whole_domain", "whole domain without power")):
@@ -75,15 +65,11 @@ def plot(sites: list[dict]) -> None:
         axes.set_xticks([], minor=True)
         axes.grid(True, which="major", alpha=0.3)
         axes.legend(fontsize="small", frameon=False)
-    figure.tight_layout()
-    figure.savefig(PLOT, metadata={"Date": None, "Creator": None})
+    save_plot(figure, PLOT)
 
 
 def write(sites: list[dict]) -> None:
-    text = DOC.read_text()
-    before, rest = text.split(BEGIN)
-    _, after = rest.split(END)
-    DOC.write_text(before + BEGIN + "\n" + table(sites) + "\n" + END + after)
+    write_between(DOC, "scale", table(sites))
     plot(sites)
 
 

@@ -13,3 +13,14 @@ set_tests_properties(unit.health_noise PROPERTIES LABELS "unit;fast" TIMEOUT 120
 # What `scripts/bench health` builds a generated history with.
 add_executable(bench-health-history health_history.cpp)
 target_link_libraries(bench-health-history PRIVATE wardom_health_store)
+
+# What `scripts/bench balance` runs.
+pkg_check_modules(LZMA REQUIRED IMPORTED_TARGET liblzma)
+add_executable(bench-balance balance/domain.cpp balance/large_round.cpp balance/main.cpp
+               balance/peers.cpp balance/replay.cpp balance/rule.cpp balance/trace.cpp
+               balance/wardom_rule.cpp ${CMAKE_SOURCE_DIR}/agents/predict/table_input.cpp)
+target_include_directories(bench-balance PRIVATE ${CMAKE_SOURCE_DIR})
+target_link_libraries(bench-balance PRIVATE wardom_core wardom_input wardom_json PkgConfig::LZMA)
+add_test(NAME unit.balance_replay COMMAND Python3::Interpreter
+         ${CMAKE_SOURCE_DIR}/test/unit/balance_replay.py $<TARGET_FILE:bench-balance>)
+set_tests_properties(unit.balance_replay PROPERTIES LABELS "unit;fast" TIMEOUT 300)
