@@ -14,7 +14,7 @@ add_custom_target(fuzz_corpus ALL DEPENDS ${corpus}/done)
 add_library(fuzz_replay OBJECT replay_main.cpp)
 pkg_check_modules(FUZZ_ZSTD REQUIRED IMPORTED_TARGET libzstd)
 foreach(target ballot beat cell config decision envelope guest_list guest_xml hook_reply keeper_protocol
-               health_history
+               balance_trace health_history
                health_drives health_kernel
                corosync_conf inventory redfish ring_message slot superblock table time_window
                health_model health_tables
@@ -42,6 +42,9 @@ target_link_libraries(fuzz_hook_reply PRIVATE wardom_qemu_hook)
 target_link_libraries(fuzz_migration_record PRIVATE wardom_history)
 target_link_libraries(fuzz_health_model PRIVATE wardom_health_model)
 target_link_libraries(fuzz_health_tables PRIVATE wardom_disk_learning)
+target_sources(fuzz_balance_trace PRIVATE ${CMAKE_SOURCE_DIR}/test/bench/balance/trace.cpp)
+target_include_directories(fuzz_balance_trace PRIVATE ${CMAKE_SOURCE_DIR})
+target_link_libraries(fuzz_balance_trace PRIVATE wardom_input)
 target_link_libraries(fuzz_qemu_conf PRIVATE wardom_tls)
 target_link_libraries(fuzz_resource_migration PRIVATE wardom_resource_migration)
 target_link_libraries(fuzz_redfish PRIVATE wardom_redfish)

@@ -168,6 +168,10 @@ void seed_texts(const char* example) {
   seed("health_tables", "drives",
        "serial_number,hours,hours_from,hours_to,fails,smart_5,smart_188\n"
        "a,9,9,4000,0,0,\nb,1,1,1,0,NA,65537\n\"a\",4000,4000,4024,1,8,1e+05\n");
+  seed("balance_trace", "guests",
+       "vm,seconds,cores,cpu_capacity_mhz,cpu_used_mhz,memory_mib,memory_used_mib,disk_read_kbs,"
+       "disk_write_kbs,net_in_kbs,net_out_kbs\na,297,2,5852,404.5,8192,639,0,1,10,23\n"
+       "b,300,0,0,0,0,0,0,0,0,0\n\"a\",897,2,5852,4e3,8192,541,0,1,9,23\n");
   seed("qemu_conf", "tls",
        "#user = \"root\"\nuser = '+7' # QEMU\nmigrate_tls_x509_cert_dir = \"/etc/pki/a\"\n"
        "default_tls_x509_verify = 0\n");

@@ -166,6 +166,7 @@ class Files(unittest.TestCase):
                 (self.GOOD + row[:10], "line 14: the row has 4 cells"),
                 (self.GOOD + row[1:], "line 14: vm is empty"),
                 (self.GOOD + row.replace("297", "9000000000"), "line 14: this is 104166 days"),
+                (HEADER + row + row.replace("297", "3897"), "over 15 minutes apart"),
                 (HEADER + "z,297,0,0,0,0,0,0,0,0,0\n", "no VM runs"),
                 (lzma.compress(self.GOOD.encode())[:-9], "damaged or cut short")):
             with self.subTest(message):

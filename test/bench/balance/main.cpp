@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "agents/predict/table_input.hpp"
 #include "libha/input/text.hpp"
 #include "test/bench/balance/domain.hpp"
 #include "test/bench/balance/large_round.hpp"
@@ -75,6 +76,12 @@ Result<json::object> replay_dealing(const std::vector<Domain>& domains, const Ar
                                  {"host_mhz", std::llround(domain.host_cpus * domain.cpu_mhz)},
                                  {"host_mib", domain.host_mib}});
   return json::object{{"domains", sizes}, {"rules", rules}};
+}
+
+Result<Trace> read_trace(const std::string& path, std::size_t most_steps) {
+  const auto table = predict::read_table_text(path);
+  if (!table) return failure(table.error().message);
+  return parse_trace(table.value(), most_steps);
 }
 
 Result<json::object> replay_trace(const Arguments& arguments, const core::BalancePolicy& policy) {

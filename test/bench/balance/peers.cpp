@@ -208,8 +208,8 @@ class Neat final : public Peer {
   void balance(Loads& loads) override {
     for (std::size_t host = 0; host < loads.hosts().size(); ++host) {
       if (loads.hosts()[host] <= kOverload) continue;
-      if (const auto move = by_best_move_ ? loads.best_move(host) : fastest_move(loads, host))
-        loads.make(*move);
+      const auto move = by_best_move_ ? loads.best_move(host) : fastest_move(loads, host);
+      if (move && loads.of(move->guest) >= kIdle) loads.make(*move);
     }
   }
 

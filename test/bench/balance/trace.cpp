@@ -10,7 +10,6 @@
 #include <system_error>
 #include <utility>
 
-#include "agents/predict/table_input.hpp"
 #include "libha/input/csv.hpp"
 #include "libha/input/table_header.hpp"
 #include "libha/input/text.hpp"
@@ -221,7 +220,28 @@ std::vector<Sample> samples_of(const std::vector<Reading>& readings, double firs
   return samples;
 }
 
+// Guests would seem to stop after most of their samples.
+bool too_coarse(const TraceRows& rows) {
+  std::size_t bridged = 0;
+  std::size_t open = 0;
+  for (const auto& [name, each] : rows.guests) {
+    std::vector<std::size_t> steps;
+    steps.reserve(each.readings.size());
+    for (const auto& reading : each.readings)
+      steps.push_back(step_of(reading.seconds, rows.first.seconds));
+    std::ranges::sort(steps);
+    for (std::size_t i = 1; i < steps.size(); ++i)
+      if (const auto gap = steps[i] - steps[i - 1]; gap > 0)
+        ++(gap <= kMostBridgedSteps + 1 ? bridged : open);
+  }
+  return open > bridged;
+}
+
 Result<Trace> trace_of(TraceRows rows, std::size_t most_steps) {
+  if (too_coarse(rows))
+    return failure(
+        ": most samples are over 15 minutes apart; give one for each VM about every "
+        "five minutes, with the time in seconds");
   Trace trace;
   trace.core_mhz = rows.core_mhz;
   trace.steps = std::min(most_steps, step_of(rows.last.seconds, rows.first.seconds) + 1);
@@ -244,13 +264,11 @@ Result<Trace> trace_of(TraceRows rows, std::size_t most_steps) {
 
 }  // namespace
 
-Result<Trace> read_trace(const std::string& path, std::size_t most_steps) {
-  const auto table = predict::read_table_text(path);
-  if (!table) return failure(table.error().message);
-  auto rows = rows_of(table.value().text);
-  if (!rows) return failure(table.value().name + rows.error().message);
+Result<Trace> parse_trace(const predict::TableText& table, std::size_t most_steps) {
+  auto rows = rows_of(table.text);
+  if (!rows) return failure(table.name + rows.error().message);
   auto trace = trace_of(std::move(rows).value(), most_steps);
-  if (!trace) return failure(table.value().name + trace.error().message);
+  if (!trace) return failure(table.name + trace.error().message);
   return trace;
 }
 

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "agents/predict/table_input.hpp"
 #include "libha/core/base/result.hpp"
 
 namespace wardom::replay {
@@ -38,6 +39,6 @@ struct Trace {
 // Rows may come in any order. Those of one guest and step are averaged; a sample stands in for up
 // to two missing ones. A guest does not run in a longer gap, or without cores, capacity or memory.
 // Only the first `most_steps` are kept. The error names the file and the line.
-Result<Trace> read_trace(const std::string& path, std::size_t most_steps);
+Result<Trace> parse_trace(const predict::TableText& table, std::size_t most_steps);
 
 }  // namespace wardom::replay
