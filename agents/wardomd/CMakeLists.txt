@@ -1,6 +1,6 @@
 find_package(CLI11 REQUIRED)
 
-add_executable(wardomd main.cpp daemon.cpp journal.cpp settings.cpp)
+add_executable(wardomd main.cpp balance_worker.cpp daemon.cpp journal.cpp settings.cpp)
 set(root ${CMAKE_BINARY_DIR}/layers/wardomd)
 file(MAKE_DIRECTORY ${root}/agents)
 file(CREATE_LINK ${CMAKE_CURRENT_SOURCE_DIR} ${root}/agents/wardomd SYMBOLIC)

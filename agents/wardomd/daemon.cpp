@@ -14,6 +14,7 @@
 #include <ctime>
 #include <filesystem>
 
+#include "agents/wardomd/balance_worker.hpp"
 #include "agents/wardomd/journal.hpp"
 #include "agents/wardomd/settings.hpp"
 #include "libha/api/commands.hpp"
@@ -262,6 +263,7 @@ class Daemon::Impl {
   SystemStop system_stop_;  // its adapter's alone
   std::unique_ptr<libvirt::LibvirtHypervisor> hypervisor_;
   StartAborter aborter_{is_input<core::ActDone>()};
+  BalanceWorker balance_worker_{is_input<core::BalancePlanned>()};
   std::unique_ptr<runtime::Loop> loop_;
   std::optional<history::Recorder> recorder_;
   std::unique_ptr<Requests> requests_;
@@ -494,7 +496,7 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
                            overview_.run()},
       runtime::Clock{read_clocks},
       runtime::Ports{*volume_, *beats_, *power_, *ring_, *hypervisor_, *quorum_, aborter_,
-                     outlets_.get()},
+                     outlets_.get(), &balance_worker_},
       std::move(events));
   for (const auto& step : archive_.load()) {
     loop_->remember(step);

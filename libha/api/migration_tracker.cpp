@@ -40,10 +40,17 @@ std::string route_text(const history::MigrationRecord& record) {
   return record.name + " from " + record.from + (record.to.empty() ? "" : " to " + record.to);
 }
 
+// Wardom has chosen it by itself.
+bool nobody_asked(const history::MigrationRecord& record) {
+  return core::is_evacuation(record.cause) ||
+         (record.cause == core::MigrationCause::balance && record.by.empty());
+}
+
 std::string asker_text(const history::MigrationRecord& record) {
   if (record.cause == core::MigrationCause::pacemaker) return "for Pacemaker";
   if (record.cause == core::MigrationCause::maintenance) return "for maintenance";
   if (record.cause == core::MigrationCause::health) return "for a host's health";
+  if (nobody_asked(record)) return "for balance";
   return "asked by " + record.by;
 }
 
@@ -296,7 +303,7 @@ void MigrationTracker::conclude(Record& record) {
         record, core::Event::migration_done, core::Severity::notice,
         "is done: " + figures_text(record.figures) + (record.why.empty() ? "" : "; " + record.why));
   const bool told = !record.attempts.empty() ||
-                    (record.state == MigrationState::failed && !core::is_evacuation(record.cause));
+                    (record.state == MigrationState::failed && !nobody_asked(record));
   const auto severity = record.state == MigrationState::cancelled    ? core::Severity::notice
                         : record.state == MigrationState::unverified ? core::Severity::error
                                                                      : core::Severity::warning;
@@ -343,7 +350,7 @@ const MigrationTracker::Record* MigrationTracker::find(const std::string& id) co
 
 const MigrationTracker::Record* MigrationTracker::requested_for(GuestId guest) const {
   for (const auto& [id, live] : live_)
-    if (live.record.guest == guest && !core::is_evacuation(live.record.cause) &&
+    if (live.record.guest == guest && !nobody_asked(live.record) &&
         live.record.state != MigrationState::verifying)
       return &live.record;
   return nullptr;

@@ -191,6 +191,7 @@ json::object report_request(const Report& report) {
           {"state", to_text(report.health.state)},
           {"findings", first_of(report.health.findings, core::kMaxFindings, as_json)},
           {"guests", first_of(report.health.guests, kMaxGuestLoads, load_object)},
+          {"memory_pressure_permille", report.health.memory_pressure},
           {"cleared_ms", std::max<std::int64_t>(report.health.cleared.ms, 0)},
           {"sources", first_of(report.sources, kMaxSources, as_json)},
           {"troubles", first_of(report.troubles, kMaxTroubles, trouble_object)},
@@ -208,6 +209,8 @@ Result<Report> report_from(const json::object& request) {
   for (const auto& item : fields.list("guests", kMaxGuestLoads))
     report.health.guests.push_back(read_load(item, wrong));
   report.health.cleared = wall_time(fields, "cleared_ms");
+  report.health.memory_pressure =
+      static_cast<std::uint32_t>(fields.number("memory_pressure_permille", 0, 1000).value_or(0));
   for (const auto& item : fields.list("sources", kMaxSources))
     report.sources.push_back(read_source(item, wrong));
   for (const auto& item : fields.list("troubles", kMaxTroubles))

@@ -360,6 +360,12 @@ void Loop::take_ring(const port::RingMessage& message, core::Now now, core::Orde
                         if (report.from == message.from && events_.host_report)
                           events_.host_report(report);
                       },
+                      [&](const core::HostDemand& demand) {
+                        if (!echo && demand.host == message.from) member_.step(demand, now, orders);
+                      },
+                      [&](const core::BalanceAdvice& advice) {
+                        if (!echo && advice.from == message.from) member_.step(advice, now, orders);
+                      },
                       [&](const wire::KeyWord& word) {
                         if (word.from == message.from) keys_.on_word(word, now.at);
                       },
@@ -586,6 +592,10 @@ void Loop::carry_out(core::Orders& orders, core::Now now) {
   for (const auto& please : orders.asks) send_to_ring(please);
   for (const auto& ask : orders.operator_asks) send_to_ring(ask);
   for (const auto& answer : orders.operator_answers) send_to_ring(answer);
+  for (const auto& demand : orders.demands) send_to_ring(demand);
+  for (const auto& advice : orders.advice) send_to_ring(advice);
+  if (ports_.planner != nullptr)
+    for (auto& order : orders.plans) ports_.planner->plan(std::move(order));
   for (auto& note : orders.notes) {
     if (events_.amend && !note.recovery.is_zero()) events_.amend(note);
     tell(note, now);

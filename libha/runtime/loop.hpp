@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "libha/core/member/member.hpp"
+#include "libha/port/balance_planner.hpp"
 #include "libha/port/outlets.hpp"
 #include "libha/port/start_aborter.hpp"
 #include "libha/runtime/device_rounds.hpp"
@@ -42,7 +43,8 @@ struct Ports {
   port::Hypervisor& hypervisor;
   port::QuorumDevice& quorum;
   port::StartAborter& aborter;
-  port::Outlets* outlets{nullptr};  // needed if a member has any
+  port::Outlets* outlets{nullptr};         // needed if a member has any
+  port::BalancePlanner* planner{nullptr};  // without one, nothing is balanced
 };
 
 struct LoopEvents {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "libha/core/base/second_level.hpp"
+#include "libha/wire/balance_records.hpp"
 #include "libha/wire/health_records.hpp"
 #include "libha/wire/wishes.hpp"
 
@@ -370,6 +371,12 @@ Result<Bytes> encode_decision(const Decision& decision, std::size_t capacity) {
   if (decision.level >= kSecondLevel) {
     Writer ruling;
     write_health_ruling(ruling, decision.health);
+    Writer moves;
+    write_recorded_moves(moves, decision.balance);
+    if (out.size() + moves.size() + ruling.size() <= capacity)
+      out.bytes(moves.view());
+    else
+      write_recorded_moves(out, {});
     const bool fits = out.size() + ruling.size() <= capacity;
     write_health_ruling(out, fits ? decision.health : core::HealthRuling{});
   }
@@ -406,6 +413,7 @@ Result<Decision> decode_decision(View payload, Level level) {
   decision.seeks = read_sought(in);
   decision.bids = read_bids(in);
   if (level >= kSecondLevel) read_links(in, decision.assignments);
+  if (level >= kSecondLevel) decision.balance = read_recorded_moves(in);
   if (level >= kSecondLevel) decision.health = read_health_ruling(in);
   if (!in.complete()) return failure("decision: malformed");
   return decision;

@@ -5,6 +5,7 @@
 
 #include "libha/core/base/check.hpp"
 #include "libha/core/base/second_level.hpp"
+#include "libha/wire/balance_records.hpp"
 #include "libha/wire/wishes.hpp"
 
 namespace wardom::wire {
@@ -134,6 +135,20 @@ Bytes body(const ReportAnswer& answer) {
 
 Bytes body(const HostReport& report) { return encode_host_report(report); }
 
+Bytes body(const core::HostDemand& demand) {
+  Writer out;
+  write_host_demand(out, demand);
+  return out.take();
+}
+
+Bytes body(const core::BalanceAdvice& advice) {
+  Writer out;
+  write_balance_advice(out, advice);
+  return out.take();
+}
+
+MessageKind kind_of(const core::HostDemand&) { return kHostDemandKind; }
+MessageKind kind_of(const core::BalanceAdvice&) { return kBalanceAdviceKind; }
 MessageKind kind_of(const HostReport&) { return kHostReportKind; }
 MessageKind kind_of(const core::PleaseAssign& please) {
   return please.link ? kPleaseMigrateKind : kPleaseAssignKind;
@@ -315,6 +330,10 @@ Result<RingMessage> decode_ring_message(const Key& key, View sealed) {
     message = read_please_migrate(in);
   else if (opened.value().kind == kHostReportKind)
     message = read_host_report(in);
+  else if (opened.value().kind == kHostDemandKind)
+    message = read_host_demand(in);
+  else if (opened.value().kind == kBalanceAdviceKind)
+    message = read_balance_advice(in);
   else if (opened.value().kind == kStepKind)
     message = read_step(in);
   else if (opened.value().kind == kOperatorAskKind || opened.value().kind == kSecondOperatorAskKind)

@@ -33,6 +33,8 @@ inline constexpr MessageKind kHostReportKind{16};
 // An OperatorAsk that changes a guest's migration settings, or clears a host's health.
 inline constexpr MessageKind kSecondOperatorAskKind{24};
 inline constexpr MessageKind kPleaseMigrateKind{17};  // a PleaseAssign with its link
+inline constexpr MessageKind kHostDemandKind{32};
+inline constexpr MessageKind kBalanceAdviceKind{33};
 inline constexpr std::size_t kMaxStepNameBytes = 32;
 inline constexpr std::size_t kMaxStepTextBytes = 500;
 inline constexpr std::size_t kMaxAnswerBytes = 500;
@@ -132,7 +134,8 @@ struct ReportAnswer {
 
 using RingMessage = std::variant<core::PleaseAssign, StepMessage, core::OperatorAsk,
                                  core::OperatorAnswer, KeyWord, DeviceAsk, DeviceAnswer,
-                                 ReportAsk, ReportAnswer, RelayRequest, RelayReply, HostReport>;
+                                 ReportAsk, ReportAnswer, RelayRequest, RelayReply, HostReport,
+                                 core::HostDemand, core::BalanceAdvice>;
 
 // The lowest format level that has this kind of message.
 Level first_level_of(const RingMessage& message);

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "libha/core/base/second_level.hpp"
+#include "libha/wire/balance_records.hpp"
 #include "libha/wire/health_records.hpp"
 #include "libha/wire/local_disks.hpp"
 #include "libha/wire/wishes.hpp"
@@ -44,6 +45,7 @@ void write(Writer& out, const GuestEntry& g, Level level) {
   out.u64(hand_over.generation.value);
   out.u8(hand_over.done ? 1 : 0);
   if (level >= kSecondLevel) out.u8(static_cast<std::uint8_t>(hand_over.post_copy));
+  if (level >= kSecondLevel) out.flag(hand_over.evacuates);
   out.flag(g.up);
   out.u16(g.home.host.value);
   out.i64(g.home.since.ms);
@@ -57,6 +59,7 @@ void write(Writer& out, const GuestEntry& g, Level level) {
   for (const auto& w : g.waived) out.text16(w);
   write(out, static_cast<const GuestWishes&>(g), level);
   if (level >= kSecondLevel) write_local_disks(out, g.local_disks);
+  if (level >= kSecondLevel) out.u16(g.recovered_from.value);
   write_words(out, g.needs);
   out.text32(g.xml);
 }
@@ -81,6 +84,7 @@ GuestEntry read_guest(Reader& in, Level level) {
   hand_over.generation = Generation{in.u64()};
   hand_over.done = in.flag();
   if (level >= kSecondLevel) hand_over.post_copy = in.enumeration(PostCopy::switched);
+  if (level >= kSecondLevel) hand_over.evacuates = in.flag();
   if (hand_over.other != kNoHost) g.hand_over = hand_over;
   g.up = in.flag();
   g.home.host = HostId{in.u16()};
@@ -95,6 +99,7 @@ GuestEntry read_guest(Reader& in, Level level) {
   for (auto& w : g.waived) w = in.text16(kMaxWaivedBytes);
   static_cast<GuestWishes&>(g) = read_wishes(in, level);
   if (level >= kSecondLevel) g.local_disks = read_local_disks(in);
+  if (level >= kSecondLevel) g.recovered_from = HostId{in.u16()};
   g.needs = read_words(in, kMaxNeeds, kMaxOfferBytes);
   g.xml = in.text32(kMaxGuestXmlBytes);
   if (g.guest.is_zero()) in.fail();
@@ -165,7 +170,8 @@ TablePacker::~TablePacker() = default;
 namespace {
 
 Result<Bytes> pack_table(ZSTD_CCtx* packer, const HostTable& table,
-                         const std::optional<core::HealthRecord>& health, std::size_t capacity,
+                         const std::optional<core::HealthRecord>& health,
+                         const std::vector<core::AbandonedMove>& abandoned, std::size_t capacity,
                          Level level) {
   if (!spoken_levels().has(level)) return failure("host table: of a level that is not spoken here");
   if (table.guests.size() > kMaxGuestsPerHost)
@@ -193,6 +199,7 @@ Result<Bytes> pack_table(ZSTD_CCtx* packer, const HostTable& table,
   write(plain, table.maintenance);
   if (level >= kSecondLevel)
     for (const auto rate : table.link_mib) plain.u32(rate);
+  if (level >= kSecondLevel) write_abandoned_moves(plain, abandoned);
   if (level >= kSecondLevel) write_health_record(plain, health);
   if (plain.size() > kMaxTableBytes)
     return failure("host table: " + text_of(plain.size()) + " unpacked; the limit is " +
@@ -212,15 +219,19 @@ Result<Bytes> pack_table(ZSTD_CCtx* packer, const HostTable& table,
 
 }  // namespace
 
-// Where the table does not fit, its health record loses its sentences, and then is left out.
+// Where the table does not fit, its abandoned moves are left out. Then its health record loses its
+// sentences, and then is left out too.
 Result<Bytes> TablePacker::encode(const HostTable& table, std::size_t capacity, Level level) {
-  auto packed = pack_table(contexts_->packer(), table, table.health, capacity, level);
+  auto packed =
+      pack_table(contexts_->packer(), table, table.health, table.abandoned_moves, capacity, level);
+  if (!packed && !table.abandoned_moves.empty())
+    packed = pack_table(contexts_->packer(), table, table.health, {}, capacity, level);
   if (packed || !table.health) return packed;
   auto wordless = *table.health;
   for (auto& cause : wordless.causes) cause.what.clear();
-  if (auto lighter = pack_table(contexts_->packer(), table, wordless, capacity, level))
+  if (auto lighter = pack_table(contexts_->packer(), table, wordless, {}, capacity, level))
     return lighter;
-  return pack_table(contexts_->packer(), table, std::nullopt, capacity, level);
+  return pack_table(contexts_->packer(), table, std::nullopt, {}, capacity, level);
 }
 
 Result<HostTable> TablePacker::decode(View payload, Level level) {
@@ -244,6 +255,7 @@ Result<HostTable> TablePacker::decode(View payload, Level level) {
   table.maintenance = read_maintenance(in);
   if (level >= kSecondLevel)
     for (auto& rate : table.link_mib) rate = in.u32();
+  if (level >= kSecondLevel) table.abandoned_moves = read_abandoned_moves(in);
   if (level >= kSecondLevel) table.health = read_health_record(in);
   if (!in.complete()) return failure("host table: malformed");
   return table;

@@ -79,6 +79,7 @@ void write(Writer& out, const GuestWishes& wishes, Level level) {
   out.u16(wishes.up_when.number);
   out.text8(wishes.up_when.address);
   if (level >= kSecondLevel) write_migration(out, wishes.migration);
+  if (level >= kSecondLevel) out.flag(wishes.pinned);
 }
 
 GuestWishes read_wishes(Reader& in, Level level) {
@@ -98,6 +99,7 @@ GuestWishes read_wishes(Reader& in, Level level) {
   wishes.up_when.number = in.u16();
   wishes.up_when.address = in.text8(kMaxAddressBytes);
   if (level >= kSecondLevel) wishes.migration = read_migration(in);
+  if (level >= kSecondLevel) wishes.pinned = in.flag();
   return wishes;
 }
 

@@ -117,6 +117,12 @@ void seed_ring_messages() {
   };
   message("relay-request", RelayRequest{HostId{1}, 2, 3, {{HostId{2}, 4, Sequence{5}}}, "{}"});
   message("relay-reply", RelayReply{HostId{2}, HostId{1}, 2, 3, "{}"});
+  message("demand", core::HostDemand{HostId{1}, 2, 3, {{GuestId{}, {4, 5, 6, 7, 8, 9}}}});
+  message("advice", core::BalanceAdvice{HostId{1},
+                                        WallTime{2},
+                                        {{{GuestId{}, "web", HostId{1}, HostId{2}}},
+                                         {{HostId{1}, true, {3, 4}, {5, 6}}},
+                                         {{{"a", "b"}, "what"}}}});
   message("please", core::PleaseAssign{HostId{1}, {}, {}, {}, 5, true, HostId{2}});
   message("step", StepMessage{HostId{1}, {}, {}, HostId{2}, {}, "judge",
                               core::Step::suspect, "silent"});

@@ -1,5 +1,5 @@
 add_library(wardom_sim STATIC
-  ailments.cpp outlets.cpp post_copy.cpp
+  ailments.cpp balancing.cpp outlets.cpp post_copy.cpp
   bmc_sessions.cpp idle.cpp planned_hold.cpp
   check.cpp faults.cpp hold.cpp lease.cpp maintenance.cpp migration.cpp pacemaker.cpp planted.cpp
   hung_libvirt.cpp ports.cpp quorum.cpp rollback.cpp run.cpp shutdown.cpp storage.cpp wiring.cpp world.cpp)
@@ -54,6 +54,7 @@ sim_scenarios(disk_copy disk_copy_scenarios.cpp 300)
 sim_scenarios(commands command_scenarios.cpp 300)
 sim_scenarios(budgets budget_scenarios.cpp 120)
 sim_scenarios(health health_scenarios.cpp 300)
+sim_scenarios(balance balance_scenarios.cpp 300)
 sim_scenarios(shutdown shutdown_scenarios.cpp 60)
 
 # Where no product could do better, and the checks once said that it must.

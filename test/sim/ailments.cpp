@@ -61,6 +61,7 @@ void Ailments::report(Host& host) {
       health.state = std::max(health.state, finding.calls_for);
     for (const auto& [guest, cpus] : collector.cpus)
       if (host.qemus.contains(guest)) health.guests.push_back({guest, {}, 1, cpus});
+    if (collector.other_cpus > 0) health.guests.push_back({{}, {}, 16, collector.other_cpus});
     if (const auto& record = host.loop->member().own_table().health)
       health.cleared = record->cleared;
   }

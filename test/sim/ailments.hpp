@@ -21,6 +21,7 @@ class Ailments {
   struct Collector {
     std::vector<core::Finding> findings{};
     std::map<GuestId, double> cpus{};  // of the guests that are not idle
+    double other_cpus{0};              // of a guest that is not protected
     bool alive{true};
   };
 

@@ -45,6 +45,7 @@ void Domain::check_submitted(Host& host, Cell cell,
     if (const auto stored = wire::decode_decision(payload, level)) {
       check_budgets(stored.value());
       ailments.check_decision(host, stored.value());
+      balancing.check_decision(host, stored.value());
     }
   if (cell.region == Region::table) host.tables_ordered.emplace_back(payload, level);
   if (cell.region != Region::ballot) return;

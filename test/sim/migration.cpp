@@ -95,6 +95,7 @@ void Hands::migrate(Ticket ticket, GuestId guest, HostId to, const core::Migrati
   auto& h = host;
   auto& peer = *d.hosts[to.value - 1u];
   d.ailments.check_migration(h, spec);
+  d.balancing.check_migration(h, spec);
   if (spec.continues) return d.post_copies.go_on(h, ticket, guest);
   if (spec.method == core::MigrationMethod::post_copy)
     return d.post_copies.begin(h, peer, ticket, guest);

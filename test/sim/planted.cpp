@@ -258,7 +258,7 @@ Options planted_options(Planted planted, std::uint64_t seed) {
   Options options = options_of(seed);
   options.hosts = 3;
   options.planted = planted;
-  options.idles = options.holds = options.ails = false;
+  options.idles = options.holds = options.ails = options.balances = false;
   options.lease = planted >= Planted::window_ignored;
   options.stays_up = planted >= Planted::released_early;
   const auto removed = removed_for(planted);

@@ -148,6 +148,7 @@ Options options_of(std::uint64_t seed) {
   options.holds = newest && Stream(seed, 138).chance(250);
   options.hurry = !newest || Stream(seed, 145).chance(500);
   options.ails = newest && Stream(seed, 150).chance(400);
+  options.balances = newest && Stream(seed, 160).chance(300);
   // A schedule has little more time than the default delay.
   Stream isolation(seed, 51);
   options.timing.isolation_delay = isolation.chance(800) ? ms(3000) : ms(9000);
@@ -202,14 +203,16 @@ void draw_domains(Options& options) {
   options.quorum = options.moves = options.fences = options.pacemaker = options.migrates =
       options.tends = options.shutdowns = options.upgrades = options.ride_out =
           options.grants_always = false;
-  options.holds = options.ails = false;
+  options.holds = options.ails = options.balances = false;
   options.fenced.clear();
 }
 
 Outcome run(const Options& options) {
   removed_barriers.reset();
   Domain d(options);
-  if (options.ails) d.options.health = acting_health();
+  if (options.ails || options.balances) d.options.health = acting_health();
+  if (options.balances) d.options.balance = acting_balance();
+  if (options.balances && !options.ails) d.options.health.mode = core::HealthMode::advise;
   build_up(d);
   if (options.upgrades) plan_upgrades(d);
   if (options.next_file) plan_rollout(d);
@@ -225,6 +228,8 @@ Outcome run(const Options& options) {
   if (options.migrates) d.begin_moving();
   if (options.tends) d.begin_tending();
   if (options.ails) d.ailments.begin_drawing();
+  if (options.balances && !options.ails) d.ailments.begin_reporting();
+  if (options.balances) d.balancing.begin_drawing();
   for (Barrier barrier : options.without) removed_barriers.set(static_cast<std::size_t>(barrier));
   Outcome outcome;
   for (std::size_t round = 0; !d.violation; ++round) {

@@ -281,7 +281,11 @@ void Domain::start_daemon(Host& host) {
   member.grants_always = options.grants_always;
   member.guests.failures.steady = ms(1000);  // guests that move all the time run nowhere for long
   if (options.crashes) member.guests.parallel_starts = static_cast<unsigned>(1 + options.seed % 3);
-  member.guests.migrates = options.tends || options.health.mode == core::HealthMode::act;
+  member.guests.migrates =
+      options.tends || options.balances || options.health.mode == core::HealthMode::act;
+  member.guests.balance = options.balance;
+  if (options.balance_advising.contains(host.index))
+    member.guests.balance.mode = core::BalanceMode::advise;
   member.guests.health = options.health;
   if (options.advising.contains(host.index)) member.guests.health.mode = core::HealthMode::advise;
   member.guests.migration = options.migration;
@@ -334,7 +338,7 @@ void Domain::start_daemon(Host& host) {
                           host.wall_off_ms}};
       }},
       runtime::Ports{*host.hands, *host.hands, *host.hands, *host.hands, *host.hands,
-                     *host.hands, *host.hands, host.hands.get()},
+                     *host.hands, *host.hands, host.hands.get(), host.hands.get()},
       std::move(events));
   host.last_now = Duration{0};
   if (hooks) hooks->started(host);

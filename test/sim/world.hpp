@@ -19,6 +19,7 @@
 #include "libha/runtime/loop.hpp"
 #include "libha/wire/level.hpp"
 #include "test/sim/ailments.hpp"
+#include "test/sim/balancing.hpp"
 #include "test/sim/barriers.hpp"
 #include "test/sim/clockwork.hpp"
 #include "test/sim/no_lease.hpp"
@@ -230,6 +231,7 @@ struct Host;
 
 // The hands of one host's loop.
 struct Hands final : port::Volume,
+                     port::BalancePlanner,
                      port::Beats,
                      port::Power,
                      port::Outlets,
@@ -239,6 +241,7 @@ struct Hands final : port::Volume,
                      port::QuorumDevice {
   Hands(Domain& d, Host& h) : domain(d), host(h) {}
   virtual ~Hands() = default;
+  void plan(core::PlanBalance order) override;
   void read(Ticket ticket, std::vector<Cell> cells) override;
   void write(Ticket ticket, Cell cell, std::vector<std::uint8_t> payload, Level level) override;
   void publish(const port::SelfView& view) override;
@@ -542,6 +545,9 @@ struct Options {
   core::HealthPolicy health{};
   std::set<std::size_t> advising;  // hosts whose health.mode is `advise` all the same
   bool ails{false};            // hosts report random findings
+  core::BalancePolicy balance{};
+  std::set<std::size_t> balance_advising;  // hosts whose balance.mode is `advise` all the same
+  bool balances{false};        // hosts can migrate; a drawn schedule overloads them at times
   bool idles{false};           // a host that holds nothing publishes no lease
   bool idles_into_stall{false};  // and its storage stalls as it begins to say so
   bool holds{false};           // the volume is held for planned work, and keepers are stopped
@@ -805,6 +811,7 @@ struct Domain {
   Rollbacks rollbacks{*this};
   PostCopies post_copies{*this};
   Ailments ailments{*this};
+  Balancing balancing{*this};
   VolumeState use;             // as the superblocks of the present volume say
   std::uint64_t changes{0};
   std::uint64_t volumes{0};    // so many times it was moved

@@ -21,6 +21,7 @@ Report full_report() {
                                     std::chrono::seconds{90}, true, true, true, WallTime{17}});
   report.health.guests.push_back({GuestId{{{1, 2}}}, "g1", 4, 1.5, 0.25, 512, 1e6, 2.5, {}});
   report.health.cleared = WallTime{1'800'000'000'123};
+  report.health.memory_pressure = 125;
   report.sources.push_back({"ipmi", SourceState::Is::failed, "no answer", 3, 2, 1});
   report.troubles.push_back({"the disk is full", "make room", true});
   report.actions.emplace_back("libvirtd was restarted");

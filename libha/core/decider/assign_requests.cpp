@@ -20,7 +20,8 @@ bool AssignRequests::enqueue(const PleaseAssign& request) {
   return true;
 }
 
-void AssignRequests::answer_all(Turn& turn) {
+void AssignRequests::answer_all(Turn& turn,
+                                const std::function<bool(const PleaseAssign&)>& allows) {
   const auto& guests = board_.guests();
   const auto now = turn.now.at;
   std::vector<std::pair<PleaseAssign, const GuestFacts*>> migrations;
@@ -41,7 +42,7 @@ void AssignRequests::answer_all(Turn& turn) {
   // Each of them has its rank by now.
   for (const auto& [request, facts] : migrations)
     if (!assignments_.is_open(request.guest) && !assignments_.full() &&
-        admission_.admits(request, now))
+        admission_.admits(request, now) && (!allows || allows(request)))
       answer_migration(request, facts, turn);
 }
 

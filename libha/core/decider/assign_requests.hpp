@@ -2,6 +2,7 @@
 // it live. A request that cannot be granted is dropped; the host asks again. One thread, pure.
 #pragma once
 
+#include <functional>
 #include <utility>
 #include <vector>
 
@@ -37,7 +38,8 @@ class AssignRequests {
     admission_.clear();
   }
   // Empties the queue. Call only in a placement round, when every cell has just been read.
-  void answer_all(Turn& turn);
+  // `allows`: has the last word on each migration.
+  void answer_all(Turn& turn, const std::function<bool(const PleaseAssign&)>& allows = {});
 
  private:
   bool admissible(const PleaseAssign& request, Instant now) const;

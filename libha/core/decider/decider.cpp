@@ -6,8 +6,7 @@
 namespace wardom::core {
 
 Decider::Decider(const Evidence& evidence, Board& board, Placing placing, Levels supported_levels,
-                 bool stay_up, GuardSettings guard, MigrationPolicy migration,
-                 const HealthPolicy& health)
+                 bool stay_up, GuardSettings guard, const TargetSettings& guests)
     : evidence_(evidence),
       board_(board),
       liveness_(evidence, board, cell_),
@@ -18,12 +17,13 @@ Decider::Decider(const Evidence& evidence, Board& board, Placing placing, Levels
       assignments_(evidence, board, cell_, liveness_),
       delays_(evidence, board, liveness_),
       requests_(evidence, board, cell_, liveness_, capacity_, assignments_, delays_,
-                std::move(migration)),
+                guests.migration),
       scheduler_(evidence, board, cell_, liveness_, capacity_, assignments_, delays_),
       commands_(evidence, board, cell_, liveness_, fencing_, investigator_, assignments_,
                 scheduler_),
       guard_(std::move(guard), evidence, board, assignments_.issued()),
-      health_(board, cell_, liveness_, capacity_, scheduler_, health) {}
+      health_(board, cell_, liveness_, capacity_, scheduler_, guests.health),
+      balance_(evidence, board, cell_, capacity_, investigator_, scheduler_, guests) {}
 
 void Decider::on_ready(const VolumeReady& ready, DomainId domain) {
   domain_ = domain;
@@ -65,6 +65,7 @@ void Decider::tick(const LockView& lock, bool volume_ok, bool hypervisor_ok, Tur
 
   const bool holds_lock = follow_lock(lock, turn);
   capacity_.set_deciding(deciding());
+  balance_.observe(deciding(), turn.now);
   const Authority authority{deciding(), armed(), lock.owner_awaited ? lock.owner : kNoHost};
   if (!holds_lock) {
     guard_.wait_to_resume(turn.now.at);
@@ -90,6 +91,7 @@ void Decider::tick(const LockView& lock, bool volume_ok, bool hypervisor_ok, Tur
     if (!cell_.wanted().looks_back) reconcile(turn);
     // After all the above, which it must not hold back.
     health_.tick(cell_.revision() != revision, investigator_.urgent(turn.now.at), turn);
+    balance_.tick(cell_.revision() != revision, turn);
   }
   // Last, so that one write carries every change of this tick.
   if (const auto ticket = cell_.due(turn))
@@ -108,7 +110,7 @@ void Decider::reconcile(Turn& turn) {
   if (!scheduler_.advance_round(armed(), guard_.has_bid(cell_.wanted()), now)) return;
 
   // Hosts' requests are granted in a disarmed domain too, and count against capacity below.
-  requests_.answer_all(turn);
+  requests_.answer_all(turn, [&](const PleaseAssign& one) { return balance_.admits(one, turn); });
   commands_.drop_adopted_policies();
   if (!armed()) return guard_.offer(cell_, {}, false, turn);
   scheduler_.place_guests(turn);
@@ -195,6 +197,7 @@ void Decider::start_deciding(LockVersion version, Turn& turn) {
   scheduler_.on_takeover();
   commands_.on_takeover(turn.now.at);
   health_.on_takeover();
+  balance_.on_takeover(turn.now.at);
   turn.note({Severity::notice, "decider", kNoHost, GuestId{}, RecoveryId{}, Step::none,
              "this host decides, version " + std::to_string(cell_.wanted().version.value)});
 }
@@ -217,6 +220,7 @@ Decision Decider::inherited_decision(LockVersion version, const Lead& last) cons
     mine.seeks = before.seeks;
     mine.bids = before.bids;
     mine.health = before.health;
+    mine.balance = before.balance;
     // A takeover that was only requested is requested again, on this host's own evidence.
     for (const auto& one : before.takeovers)
       if (one.stands) mine.takeovers.push_back(one);

@@ -15,6 +15,7 @@
 
 #include "libha/core/decider/admin_commands.hpp"
 #include "libha/core/decider/assign_requests.hpp"
+#include "libha/core/decider/balance_rounds.hpp"
 #include "libha/core/decider/format_upgrade.hpp"
 #include "libha/core/decider/health_ruler.hpp"
 #include "libha/core/decider/investigator.hpp"
@@ -27,8 +28,7 @@ class Decider {
  public:
   // supported_levels: by this daemon. stay_up: see fencing.hpp.
   Decider(const Evidence& evidence, Board& board, Placing placing, Levels supported_levels = {},
-          bool stay_up = false, GuardSettings guard = {}, MigrationPolicy migration = {},
-          const HealthPolicy& health = {});
+          bool stay_up = false, GuardSettings guard = {}, const TargetSettings& guests = {});
   // The parts refer to one another.
   Decider(const Decider&) = delete;
   Decider& operator=(const Decider&) = delete;
@@ -80,6 +80,7 @@ class Decider {
     return investigator_.boots_that_hold_guests();
   }
 
+  BalanceRounds& balance() { return balance_; }
   const Capacity& capacity() const { return capacity_; }
   std::vector<Foreseen> foresee(const std::vector<HostId>& lost, Instant now) const {
     return capacity_.foresee(lost, now);
@@ -127,6 +128,7 @@ class Decider {
   AdminCommands commands_;
   Guard guard_;
   HealthRuler health_;
+  BalanceRounds balance_;
 };
 
 }  // namespace wardom::core

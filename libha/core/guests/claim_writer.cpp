@@ -17,6 +17,11 @@ std::optional<GuestEntry> ClaimWriter::draft_recovery(GuestId guest) const {
   claim.wanted = Wanted::running;
   claim.manager = Manager::wardom;
   claim.reason.clear();
+  // After a second failover its home is still the first host.
+  const Claim& last = *find_guest_facts(board_, guest)->record();
+  if (claim.recovered_from == kNoHost && is_active(last.entry->phase) &&
+      holder_is_dead(board_, last))
+    claim.recovered_from = last.host;
   return claim;
 }
 
@@ -37,6 +42,7 @@ GuestEntry ClaimWriter::draft_start(GuestId guest, const ClaimRequest* request) 
   if (record != nullptr) claim = newest_record(*record->entry);
   claim.guest = guest;
   claim.reason.clear();
+  claim.recovered_from = kNoHost;
   if (request == nullptr || !request->start) {
     if (record == nullptr) claim.wanted = Wanted::stopped;  // nobody is to start it
     claim.reason = "its start is no longer asked for";
@@ -60,6 +66,7 @@ GuestEntry ClaimWriter::draft_start(GuestId guest, const ClaimRequest* request) 
 GuestEntry ClaimWriter::draft_migration(const Claim& source) {
   GuestEntry claim = *source.entry;
   claim.reason.clear();
+  if (!claim.hand_over || !claim.hand_over->evacuates) claim.recovered_from = kNoHost;
   claim.hand_over = HandOver{source.host, source.entry->generation};
   return claim;
 }
@@ -98,6 +105,7 @@ bool ClaimWriter::write(const Assignment& assignment, GuestEntry claim, Turn& tu
   // It has no home to return to if it is at home, or if this start was to bring it there.
   const bool away = stays_away(board_, table_, claim.home);
   if (claim.home.host == table_.self() || (!incoming && !away)) claim.home = {};
+  if (claim.recovered_from == table_.self()) claim.recovered_from = kNoHost;
   claim.phase = incoming               ? GuestPhase::claimed_incoming
                 : claim.reason.empty() ? GuestPhase::claimed
                                        : GuestPhase::refused;

@@ -20,6 +20,8 @@ namespace {
 
 // Of each attempt of an evacuation. Its wait has no limit.
 constexpr Duration kEvacuationTimeout = std::chrono::minutes{30};
+// The next round of balancing knows better than further attempts.
+constexpr unsigned kMostBalancingRetries = 1;
 // The decider assigns a guest within this time, unless a budget is used up.
 constexpr Duration kMigrationAssignTimeout = std::chrono::seconds{10};
 // The same, while the target of an earlier attempt has neither refused the guest nor been judged.
@@ -73,7 +75,7 @@ std::string MigrationQueue::why_refused(const MigrateGuest& request, Now now) co
   if (migrator_.contains(request.guest))
     return own->name + " is being handed over already; wait for the answer";
   if (const auto found = entries_.find(request.guest);
-      found != entries_.end() && !found->second.is_evacuation())
+      found != entries_.end() && !found->second.is_unasked())
     return own->name + " is queued for a migration already; wait for the answer, or run " +
            "`wardomctl migration cancel " + own->name + "`";
   if (request.spec.method == MigrationMethod::post_copy && level_ < kSecondLevel)
@@ -101,6 +103,16 @@ void MigrationQueue::add_evacuation(const GuestEntry& own, MigrationSpec spec,
   const auto move = evacuation_move(table_, own);
   add(own, {Ticket{}, own.guest, move ? move->to : kNoHost, kEvacuationTimeout, std::move(spec)},
       Instant::never(), std::min(most_retries, routes_.policy().retries), turn);
+}
+
+void MigrationQueue::add_balancing(const GuestEntry& own, const BalanceMove& move, Turn& turn) {
+  MigrationSpec spec;
+  spec.cause = MigrationCause::balance;
+  spec.allow_post_copy = false;
+  spec.in_window = true;
+  spec.why = move.why;
+  add(own, {Ticket{}, own.guest, move.to, kEvacuationTimeout, std::move(spec)}, Instant::never(),
+      std::min(kMostBalancingRetries, routes_.policy().retries), turn);
 }
 
 void MigrationQueue::add(const GuestEntry& own, MigrateGuest request, Instant deadline,
@@ -433,16 +445,18 @@ void MigrationQueue::fail(const Entry& entry, std::string why, Turn& turn) {
   emit(MigrationEvent::Kind::failed, entry, why, turn);
   const GuestId guest = entry.request.guest;
   if (entry.request.request != Ticket{}) reject_request(entry.request.request, 1, why, turn);
-  if (entry.is_evacuation())
-    failed_evacuations_.push_back({guest, std::move(why), history.sent, history.cancelled});
+  if (entry.is_unasked())
+    failed_evacuations_.push_back(
+        {guest, std::move(why), history.sent, history.cancelled, false, entry.is_balancing()});
   remove(guest);
 }
 
-// Only an evacuation's request, which nobody waits for.
+// Only a request that nobody waits for.
 void MigrationQueue::withdraw(const Entry& entry, const std::string& why, Turn& turn) {
   emit(MigrationEvent::Kind::failed, entry, why, turn);
   turn.orders.migration_events.back().withdrawn = why;
-  failed_evacuations_.push_back({entry.request.guest, why, entry.history.sent, false, true});
+  failed_evacuations_.push_back(
+      {entry.request.guest, why, entry.history.sent, false, true, entry.is_balancing()});
   remove(entry.request.guest);
 }
 
@@ -459,6 +473,11 @@ void MigrationQueue::emit(MigrationEvent::Kind kind, const Entry& entry, std::st
 }
 
 // ---- queries ------------------------------------------------------------------------------------
+
+bool MigrationQueue::waits_for_balance(GuestId guest) const {
+  const auto found = entries_.find(guest);
+  return found != entries_.end() && found->second.is_balancing() && !found->second.in_progress();
+}
 
 // false: the guest is still here, and the cause of its evacuation's request is over.
 bool MigrationQueue::is_needed(const Entry& entry) const {

@@ -25,13 +25,14 @@
 
 namespace wardom::core {
 
-// A migration of an evacuation that the queue has given up.
+// A migration of an evacuation, or of a round of balancing, that the queue has given up.
 struct FailedEvacuation {
   GuestId guest;
   std::string why;
   unsigned sent{0};  // how often libvirt was told to send the guest
   bool cancelled{false};
   bool withdrawn{false};  // it was needed no more
+  bool for_balance{false};
 };
 
 class MigrationQueue {
@@ -40,11 +41,17 @@ class MigrationQueue {
                  Migrator& migrator)
       : table_(table), guests_(guests), routes_(std::move(routes)), migrator_(migrator) {}
 
-  // Takes the place of an evacuation's request for the same guest, unless that has begun.
+  // Takes the place of a request that nobody has asked for, unless that has begun.
   void on_request(const MigrateGuest& request, Turn& turn);
   // The target is chosen when the guest's turn has come. `spec`: `cause`, `by` and `in_window`.
   // The policy's retries hold, up to `most_retries`.
   void add_evacuation(const GuestEntry& own, MigrationSpec spec, unsigned most_retries, Turn& turn);
+  // By pre-copy, within a time window, and to the move's target only.
+  void add_balancing(const GuestEntry& own, const BalanceMove& move, Turn& turn);
+  // Of a guest that waits_for_balance().
+  void withdraw_balancing(GuestId guest, const std::string& why, Turn& turn) {
+    withdraw(entries_.at(guest), why, turn);
+  }
   void on_cancel(const CancelMigration& cancel, Turn& turn);
   void on_outcome(const MigrationOutcome& outcome, Turn& turn);
   void on_lease_ended(Turn& turn);
@@ -61,6 +68,8 @@ class MigrationQueue {
   }
 
   bool contains(GuestId guest) const { return entries_.contains(guest); }
+  // Its request is of add_balancing(), and no attempt is in progress.
+  bool waits_for_balance(GuestId guest) const;
   // Those in progress first, then the others in their order.
   std::vector<QueuedMigration> view(Instant now) const;
   Instant next_deadline() const;
@@ -105,6 +114,11 @@ class MigrationQueue {
 
     bool in_progress() const { return wait == Wait::nothing; }
     bool is_evacuation() const { return core::is_evacuation(request.spec.cause); }
+    // An operator may apply a plan too, and then waits for the reply.
+    bool is_balancing() const {
+      return request.spec.cause == MigrationCause::balance && request.request == Ticket{};
+    }
+    bool is_unasked() const { return is_evacuation() || is_balancing(); }
     MigrationRank rank(Instant now) const { return {priority, now - since, arrival}; }
   };
   struct Plan;

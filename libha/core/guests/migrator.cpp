@@ -46,6 +46,7 @@ void Migrator::begin(const Assignment& assignment, const MigrationSpec& spec, In
   auto* own = table_.change(assignment.guest);
   own->hand_over = HandOver{assignment.target, assignment.generation};
   if (spec.method == MigrationMethod::post_copy) own->hand_over->post_copy = PostCopy::committed;
+  own->hand_over->evacuates = is_evacuation(spec.cause);
   offer_disks(*own, spec.copy_images, table_.self());
   record_home(board_, table_, *own);
   migrations_[assignment.guest] = {assignment.target, spec, deadline, {}, Offering{}};

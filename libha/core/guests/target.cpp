@@ -26,14 +26,17 @@ Target::Target(const Evidence& evidence, Board& board, const Capacity& capacity,
       reaper_(board, table_, guests_, recorder_, starter_),
       failures_(board, capacity, table_, guests_, late_writes_, stopper_, idle(),
                 settings.failures),
-      health_{{board, table_, settings.health}, {table_, health_.own, queue_, idle()}},
-      evacuator_(evidence.timing(), board, capacity, table_, guests_, stopper_, queue_, idle(),
-                 settings.migrates),
+      health_{{board, table_, settings.health},
+              {table_, health_.own, queue_, idle()},
+              {table_, guests_, capacity.demands(), settings}},
+      moves_{{evidence.timing(), board, capacity, table_, guests_, stopper_, queue_, idle(),
+              settings.migrates},
+             {{evidence, board, capacity, settings}, table_, queue_, idle()}},
       relinquisher_(evidence.timing(), board, table_, guests_, starter_, stopper_, idle()),
       reclaimer_(board, table_, guests_, requests_, starter_),
       operator_(board, table_, guests_, requests_, starter_, stopper_, idle(), reclaimer_),
       protection_(board, table_, guests_, requests_, starter_),
-      commands_(table_, evacuator_, health_.own) {}
+      commands_(table_, moves_.evacuator, health_.own) {}
 
 // ---- the tick -----------------------------------------------------------------------------------
 
@@ -90,6 +93,7 @@ void Target::manage_guests(std::optional<Duration> isolated, Turn& turn) {
   for (const auto& [guest, by] : operator_.waiting_stops())
     migrator_.cancel(guest, "it is being stopped by " + by);
   for (const GuestId guest : migrator_.guests()) handle(migrator_.advance(guest, turn), turn);
+  moves_.balance.tick(turn);
   queue_.tick(turn);
   pass_on_failed_evacuations(turn.now.at);
 
@@ -97,7 +101,7 @@ void Target::manage_guests(std::optional<Duration> isolated, Turn& turn) {
   // only idle guests, so the first one wins: a guest that has to leave is not restarted here.
   if (!recorder_.suspended()) {
     relinquisher_.tick(turn);
-    evacuator_.tick(turn);
+    moves_.evacuator.tick(turn);
     failures_.tick(turn);
   }
 
@@ -115,7 +119,7 @@ void Target::give_all_up(bool volume_ok, Turn& turn) {
   operator_.on_lease_ended(turn);
   migrator_.on_lease_ended();
   queue_.on_lease_ended(turn);
-  evacuator_.on_lease_ended();
+  moves_.evacuator.on_lease_ended();
   commands_.on_lease_ended(turn);
   if (!volume_ok || !table_.begin_release(turn.now.at) || !ensure_loaded(turn)) return;
   relinquisher_.relinquish_all(turn);
@@ -145,8 +149,12 @@ void Target::handle(const Migrator::Outcome& outcome, Turn& turn) {
 }
 
 void Target::pass_on_failed_evacuations(Instant now) {
-  for (const auto& failed : queue_.take_failed_evacuations())
-    evacuator_.on_migration_failed(failed, now);
+  for (const auto& failed : queue_.take_failed_evacuations()) {
+    if (failed.for_balance)
+      moves_.balance.on_migration_failed(failed);
+    else
+      moves_.evacuator.on_migration_failed(failed, now);
+  }
 }
 
 // Only what tick() can act on: a deadline that has passed and stays would spin the loop.
@@ -158,8 +166,8 @@ Instant Target::next_deadline() const {
   if (table_.declared_dead()) return std::min(next, reaper_.next_deadline());
   next = std::min({next, starter_.listing_deadline(), stopper_.next_deadline(),
                    pacemaker_.next_deadline(), migrator_.next_deadline(), failures_.next_deadline(),
-                   evacuator_.next_deadline(), reclaimer_.next_deadline(), starter_.next_deadline(),
-                   queue_.next_deadline()});
+                   moves_.evacuator.next_deadline(), reclaimer_.next_deadline(),
+                   starter_.next_deadline(), queue_.next_deadline()});
   // libvirt's return is an input.
   return guests_.connected() ? std::min(next, reaper_.next_deadline()) : next;
 }
@@ -272,7 +280,7 @@ std::vector<Problem> Target::problems() const {
   failures_.add_problems(list);
   stopper_.add_problems(list);
   reaper_.add_problems(list);
-  evacuator_.add_problems(list);
+  moves_.evacuator.add_problems(list);
   return list;
 }
 

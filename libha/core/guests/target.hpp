@@ -9,7 +9,9 @@
 #include <vector>
 
 #include "libha/core/detect/evidence.hpp"
+#include "libha/core/guests/balance_mover.hpp"
 #include "libha/core/guests/claim_requests.hpp"
+#include "libha/core/guests/demand_reporter.hpp"
 #include "libha/core/guests/evacuator.hpp"
 #include "libha/core/guests/failure_handler.hpp"
 #include "libha/core/guests/guest_recorder.hpp"
@@ -76,6 +78,10 @@ class Target {
 
   // From wardom-health.
   void on_health(const HostHealth& report, Turn& turn) { health_.own.on_report(report, turn); }
+  // What is to be told of the guests' demands with this report, if anything.
+  std::optional<HostDemand> demand_after(const HostHealth& report, Instant now) {
+    return health_.demands.on_report(report, now);
+  }
 
   // From operators, Pacemaker and other hosts.
   void on_operator(const OperatorAsk& ask, Turn& turn) { commands_.on_command(ask, turn); }
@@ -100,6 +106,7 @@ class Target {
   void on_conditions(const MigrationConditions& conditions) {
     table_.on_link_rates(conditions.link_mib);
     queue_.set_clock(conditions.clock);
+    moves_.balance.set_clock(conditions.clock);
   }
 
   // This host shuts down: guests that are off are given up, and with `ends_guests` the others are
@@ -155,6 +162,12 @@ class Target {
   struct Health {
     OwnHealth own;
     HealthResponse response;
+    DemandReporter demands;
+  };
+  // The migrations that nobody has asked for.
+  struct Moves {
+    Evacuator evacuator;
+    BalanceMover balance;
   };
 
   IdleGuests idle() const { return {table_, requests_, starter_, migrator_}; }
@@ -179,7 +192,7 @@ class Target {
   OrphanReaper reaper_;
   FailureHandler failures_;
   Health health_;
-  Evacuator evacuator_;
+  Moves moves_;
   Relinquisher relinquisher_;
   Reclaimer reclaimer_;
   OperatorGuests operator_;

@@ -9,6 +9,7 @@
 
 #include "libha/core/health/event_rules.hpp"
 #include "libha/core/health/guest_rules.hpp"
+#include "libha/core/health/metric.hpp"
 #include "libha/core/health/source_parts.hpp"
 #include "libha/core/health/source_pulse.hpp"
 
@@ -29,8 +30,23 @@ struct Source {
   SourceParts parts{};
   GuestRules guest_rules{};
   std::vector<GuestLoad> guests{};
+  std::uint32_t memory_pressure{0};
   bool readable{false};
 };
+
+namespace {
+
+// In permille; 0 where the sample has none.
+std::uint32_t memory_pressure_in(const Sample& sample) {
+  for (const Part& part : sample.parts)
+    for (const Measure& measure : part.measures)
+      if (part.component == Component::load && part.name == "memory" &&
+          measure.metric.name == metric::kPressure.name && measure.value > 0)
+        return static_cast<std::uint32_t>(10 * std::min(measure.value, 100.0));
+  return 0;
+}
+
+}  // namespace
 
 }  // namespace judging
 
@@ -101,6 +117,7 @@ void HostJudge::add(const Sample& sample, Now now) {
   source->readable = source->parts.judge(sample, room, s.host, round);
   source->guest_rules.judge(sample.guests, round);
   source->guests = sample.guests;
+  source->memory_pressure = judging::memory_pressure_in(sample);
   s.host.book.enter(sample.source, round);
 }
 
@@ -110,8 +127,10 @@ HostHealth HostJudge::judge(Now now) {
   health.cleared = s.cleared;
   judging::Round round{s.policy, now};
   for (const judging::Source& source : s.sources) {
-    if (!source.pulse.silent_for(judging::kGapsToForgetGuests, now.at))
+    if (!source.pulse.silent_for(judging::kGapsToForgetGuests, now.at)) {
       health.guests.insert(health.guests.end(), source.guests.begin(), source.guests.end());
+      health.memory_pressure = std::max(health.memory_pressure, source.memory_pressure);
+    }
     if (!source.pulse.silent_for(judging::kGapsToBeUnknown, now.at)) {
       if (source.readable) health.state = HealthState::healthy;
       continue;

@@ -40,8 +40,7 @@ Member::Member(MemberSettings settings)
       domain_lock_(settings_.self, settings_.members, settings_.timing, board_),
       quorum_(settings_.self, settings_.members, settings_.timing, board_),
       decider_(std::make_unique<Decider>(evidence_, board_, settings_.placing, settings_.speaks,
-                                         settings_.stay_up, settings_.guard,
-                                         settings_.guests.migration, settings_.guests.health)),
+                                         settings_.stay_up, settings_.guard, settings_.guests)),
       target_(std::make_unique<Target>(evidence_, board_, decider_->capacity(), settings_.guests)),
       desk_(std::make_unique<OperatorDesk>(evidence_, board_, *decider_, *target_)),
       scheduler_(std::make_unique<TickScheduler>(settings_.timing)),
@@ -299,6 +298,7 @@ bool Member::needs_full_tick(const Input& input, Instant now) const {
   if (const auto* own = std::get_if<OwnHeartbeat>(&input)) return quorum_.is_news(own->votes_under);
   if (const auto* taken = std::get_if<VoteTaken>(&input)) return quorum_.is_news(*taken);
   if (std::holds_alternative<CellsRead>(input)) return false;  // take() goes by what was read
+  if (std::holds_alternative<HostDemand>(input)) return false;
   if (const auto* power = std::get_if<PowerSeen>(&input)) return !bmcs_->is_routine(*power);
   if (const auto* rights = std::get_if<Rights>(&input))
     return !scheduler_->was_acting() || !lease_->only_prolongs(*rights, now);
@@ -500,14 +500,23 @@ void Member::take(const CancelMigration& cancel, Turn& turn) {
 void Member::take(const PostCopyAdvanced& advanced, Turn& turn) {
   target_->on_post_copy_advanced(advanced.guest, turn.now.at);
 }
-void Member::take(const HostHealth& health, Turn& turn) { target_->on_health(health, turn); }
+void Member::take(const HostHealth& health, Turn& turn) {
+  target_->on_health(health, turn);
+  auto demand = target_->demand_after(health, turn.now.at);
+  if (!demand) return;
+  take(*demand, turn);
+  if (level() >= kSecondLevel) turn.orders.demands.push_back(std::move(*demand));
+}
 void Member::take(const HostDemand& demand, Turn& turn) {
   if (evidence_.has(demand.host)) decider_->on_demand(demand, turn.now.at);
 }
-void Member::take(const BalanceAdvice&, Turn&) {}
-void Member::take(const BalancePlanned&, Turn&) {}
+void Member::take(const BalanceAdvice& advice, Turn& turn) {
+  decider_->balance().on_advice(advice, turn.now.at);
+}
+void Member::take(const BalancePlanned& planned, Turn&) { decider_->balance().on_planned(planned); }
 void Member::take(const MigrationConditions& conditions, Turn&) {
   target_->on_conditions(conditions);
+  decider_->balance().set_clock(conditions.clock);
 }
 void Member::take(const GuestCommand& command, Turn& turn) {
   if (accept_change(command.request, turn)) target_->on_guest_command(command, turn);
@@ -640,11 +649,8 @@ Place Member::place_for(const GuestEntry& guest, HostId only, Instant now) const
 
 const Capacity& Member::capacity() const { return decider_->capacity(); }
 
-BalanceScene Member::balance_scene(Instant) const {
-  return {settings_.guests.balance, settings_.placing.policy, settings_.guests.migration};
-}
-
-BalanceView Member::balance(Instant) const { return {settings_.guests.balance}; }
+BalanceScene Member::balance_scene(Instant now) const { return decider_->balance().scene(now); }
+BalanceView Member::balance(Instant now) const { return decider_->balance().view(now); }
 
 std::vector<GuestView> Member::guests() const {
   return view_guests(board_, *target_, settings_.self);

@@ -501,6 +501,7 @@ void Board::add_taken(const Decision& leading, std::map<GuestId, GuestFacts>& al
         given_up.anew = Anew::no;
         given_up.hand_over.reset();
         given_up.home = {};
+        given_up.recovered_from = kNoHost;
         given_up.recovery = {};
         given_up.reason = taken.bid == BidNumber{} ? "its whole domain is dead"
                                                    : "its domain has no place for it";

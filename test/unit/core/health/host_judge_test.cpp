@@ -16,6 +16,16 @@ TEST_CASE("nothing_readable_is_unknown", "[judge]") {
   CHECK(judge_once(samples) == HostHealth{});
 }
 
+TEST_CASE("memory_pressure_is_passed_on", "[judge]") {
+  HostJudge judge{HealthPolicy{}};
+  judge.add({.source = "load",
+             .parts = {{.component = Component::load,
+                        .name = "memory",
+                        .measures = {{metric::kPressure, 12.5}}}}},
+            {});
+  CHECK(judge.judge({}).memory_pressure == 125);
+}
+
 TEST_CASE("a_single_look_needs_no_second_reading", "[judge]") {
   JudgedHost host;
   CHECK(judge_once(std::vector{host.bmc, host.kernel}).state == healthy);
