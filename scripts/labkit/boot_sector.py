@@ -10,11 +10,12 @@ The counter says that the guest lives; a new boot number is a restart; two boot 
 are two running copies of one guest. The sector drives the ATA ports itself: the BIOS would spin while
 the storage stalls, here the processor halts between ticks and while it waits for a write.
 
-A slow guest counts at one tick of SLOW_TICKS, and sleeps again at the others.
+A slow guest counts at one tick of SLOW_TICKS, and sleeps again at the others. A busy one spins
+between ticks.
 
 The code stands here already assembled, one instruction a line, so that nobody needs an assembler.
 `@name` defines a label; `>name` is an 8-bit jump distance to it; `=name` is its 16-bit address; `*mask`
-is a byte.
+and `*wait` are bytes.
 """
 
 from __future__ import annotations
@@ -60,7 +61,7 @@ CODE = """
                 39 e8                       ; cmp ax, bp
                 75 >count                   ; jne count
                 fb                          ; sti
-                f4                          ; hlt
+                *wait                       ; hlt, or nop
                 eb >tick                    ; jmp tick
 @count          fb                          ; sti
                 89 c5                       ; mov bp, ax
@@ -96,7 +97,7 @@ CODE = """
 """
 
 
-def assemble(slow: bool = False) -> bytes:
+def assemble(slow: bool = False, busy: bool = False) -> bytes:
     """The 512 bytes of the boot sector."""
     labels: dict[str, int] = {}
     fixups: list[tuple[int, str]] = []
@@ -113,6 +114,8 @@ def assemble(slow: bool = False) -> bytes:
                 out += b"\0\0"
             elif token == "*mask":
                 out.append(SLOW_TICKS - 1 if slow else 0)
+            elif token == "*wait":
+                out.append(0x90 if busy else 0xF4)
             else:
                 out += bytes.fromhex(token)
     for at, token in fixups:

@@ -96,6 +96,12 @@ def parser() -> Parser:
                        help="wardom-health runs on every host, in this mode")
     start.add_argument("--health-key", action="append", default=[], metavar="KEY=VALUE",
                        help="a line for [health] of wardom.toml; may be repeated")
+    start.add_argument("--balance", choices=("off", "advise", "act"), default="",
+                       help="balancing in this mode; it implies --health advise")
+    start.add_argument("--balance-key", action="append", default=[], metavar="KEY=VALUE",
+                       help="a line for [balance] of wardom.toml; may be repeated")
+    start.add_argument("--busy-guests", type=int, default=0, metavar="N",
+                       help="with --balance: the first N guests ask for a whole processor each")
     execute = commands.add_parser("exec", help="run a command on a host, as on its console",
                                   description="run a command on a host, as on its console")
     execute.add_argument("host")
@@ -142,6 +148,7 @@ def parser() -> Parser:
         commands.add_parser(name).add_argument("host")
     for name in ("_record", "_supervise", "_watchdogs", "_pdu", "_hardware"):
         commands.add_parser(name)
+    commands.add_parser("_load").add_argument("busy_guests", nargs="*")
     return top
 
 
@@ -155,6 +162,23 @@ def say(arguments: argparse.Namespace, value: object, text: str) -> int:
     elif text:
         print(text)
     return errors.DONE
+
+
+def take_balance_options(lab: Lab, arguments: argparse.Namespace) -> None:
+    if arguments.balance and lab.stack != "wardom":
+        raise errors.usage(f"stack {lab.stack} does not balance", "--balance",
+                           "it goes with --stack wardom")
+    if not arguments.balance and (arguments.balance_key or arguments.busy_guests):
+        raise errors.usage("there is no [balance]",
+                           "--balance-key" if arguments.balance_key else "--busy-guests",
+                           "give --balance too")
+    if not 0 <= arguments.busy_guests <= len(lab.guests):
+        raise errors.usage(f"{arguments.busy_guests} is out of range", "--busy-guests",
+                           f"use 0 to {len(lab.guests)}, or give more --guests")
+    lab.balance, lab.balance_keys = arguments.balance, arguments.balance_key
+    lab.busy_guests = lab.guests[:arguments.busy_guests]
+    if lab.balance and not arguments.health:
+        arguments.health = "advise"
 
 
 def do_up(arguments: argparse.Namespace) -> int:
@@ -193,6 +217,7 @@ def do_up(arguments: argparse.Namespace) -> int:
     lab.link_rates = {link: traffic.parse_rate(getattr(arguments, f"{link}_rate"), f"--{link}-rate")
                       for link in layout.LINKS}
     lab.migration_keys = arguments.migration
+    take_balance_options(lab, arguments)
     if arguments.health and lab.stack != "wardom":
         raise errors.usage(f"stack {lab.stack} has no wardom-health", "--health",
                            "it goes with --stack wardom")
@@ -449,6 +474,9 @@ def dispatch(arguments: argparse.Namespace) -> int:
     if arguments.command == "_supervise":
         from . import supervisor
         supervisor.main()
+    if arguments.command == "_load":
+        from . import host_load
+        host_load.main(arguments.busy_guests)
     if os.geteuid() != 0:
         raise errors.refused("the lab makes namespaces and mounts", "this user", "run it as root")
     if arguments.command == "up":

@@ -65,6 +65,11 @@ keepalive_interval = 1
 keepalive_count = 3
 """
 
+# Short, unless the lab was asked for others.
+HEALTH_TIMES = {"interval": "500ms", "bmc_interval": "500ms", "disk_interval": "500ms",
+                "recover_after": "5s"}
+BALANCE_TIMES = {"interval": "2s", "rest": "3s"}
+
 NSSWITCH = """\
 passwd: files
 group: files
@@ -237,7 +242,9 @@ uri = "qemu+tcp://{address}/system"
 """
     text += "".join(f"{line}\n" for line in lab.migration_keys)
     if lab.health:
-        text += health_table(lab)
+        text += keys_table("health", {"mode": lab.health, **HEALTH_TIMES}, lab.health_keys)
+    if lab.balance:
+        text += keys_table("balance", {"mode": lab.balance, **BALANCE_TIMES}, lab.balance_keys)
     if lab.watchdog:
         text += f"""
 [watchdog]
@@ -269,17 +276,15 @@ workarounds = ["opensesspriv"]
     return text + "".join(host_table(lab, host) for host in lab.hosts)
 
 
-def health_table(lab: Lab) -> str:
-    """Short times, unless the lab was asked for others."""
-    keys = {"mode": lab.health, "interval": "500ms", "bmc_interval": "500ms",
-            "disk_interval": "500ms", "recover_after": "5s"}
-    for line in lab.health_keys:
+def keys_table(name: str, defaults: dict[str, str], lines: list[str]) -> str:
+    keys = dict(defaults)
+    for line in lines:
         key, _, value = (part.strip() for part in line.partition("="))
         keys[key] = value
     # A duration or a mode may come without its quotes.
-    return "\n[health]\n" + "".join(
+    return f"\n[{name}]\n" + "".join(
         f'{key} = {value}\n' if value.startswith(('"', "'", "[")) or value in ("true", "false")
-        else f'{key} = "{value}"\n' for key, value in keys.items())
+        or value.isdigit() else f'{key} = "{value}"\n' for key, value in keys.items())
 
 
 def host_table(lab: Lab, host: Host) -> str:

@@ -57,7 +57,8 @@ def write_disks(lab: Lab) -> None:
                else boot_sector.assemble(lab.slow_guests))
     for name in lab.guests:
         with open(lab.guest_disk(name), "wb") as disk:
-            disk.write(program)
+            disk.write(boot_sector.assemble(lab.slow_guests, busy=True)
+                       if name in lab.busy_guests else program)
             disk.truncate(GUEST_DISK_BYTES)
         if lab.dirty_mib_s:
             memory_guest.set_dirty_rate(lab.guest_disk(name), lab.dirty_mib_s)

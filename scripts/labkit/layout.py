@@ -112,6 +112,9 @@ class Lab:
     migration_keys: list[str] = dataclasses.field(default_factory=list)  # lines of [migration]
     health: str = ""  # health.mode; empty: there is no [health], and wardom-health does not run
     health_keys: list[str] = dataclasses.field(default_factory=list)  # lines of [health]
+    balance: str = ""  # balance.mode; empty: there is no [balance]
+    balance_keys: list[str] = dataclasses.field(default_factory=list)  # lines of [balance]
+    busy_guests: list[str] = dataclasses.field(default_factory=list)  # they never halt
     bmc_protocol: str = "ipmi"  # or "redfish", or "mixed": Redfish for hosts with odd numbers
     pdu: str = ""  # "confirmed" or "unconfirmed": every host has an outlet on each of two PDUs
     bmc_sessions: int = 0  # that each BMC takes; 0: plenty

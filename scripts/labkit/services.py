@@ -7,8 +7,8 @@ import socket
 from collections.abc import Sequence
 
 from . import errors, host as hosts, run
-from .layout import (HOST_HEALTH_ROOT, HOST_SMARTCTL, STORAGE_SERVER, VOLUME_PATH, VOLUME_PORT,
-                     Host, Lab)
+from .layout import (HOST_CODE_DIR, HOST_HEALTH_ROOT, HOST_SMARTCTL, STORAGE_SERVER, VOLUME_PATH,
+                     VOLUME_PORT, Host, Lab)
 
 REQUEST_LIMIT_S = 25.0
 VERBS = ("start", "stop", "kill", "hang", "resume", "status")
@@ -20,6 +20,7 @@ OF_STACK = {"none": (), "wardom": ("keeper", "wardomd"), "stock": ("pacemaker",)
 def of_stack(lab: Lab) -> tuple[str, ...]:
     """Those above the base, in the order in which they start."""
     return (*OF_STACK[lab.stack], *(("health",) if lab.health else ()),
+            *(("load",) if lab.balance else ()),
             *(("pacemaker",) if lab.pacemaker else ()))
 
 
@@ -51,6 +52,9 @@ def specification(lab: Lab) -> dict[str, dict]:
         known["health"] = service([*unit_command(lab, "wardom-health"),
                                    "--root", str(HOST_HEALTH_ROOT),
                                    "--smartctl", str(HOST_SMARTCTL)], ["wardomd"], restart=True)
+    if lab.balance:
+        known["load"] = service(["/usr/bin/python3", "-I", str(HOST_CODE_DIR / "lab"), "_load",
+                                 *lab.busy_guests], nice=run.AHEAD)
     return {name: known[name] for name in (*BASE, *of_stack(lab))}
 
 

@@ -40,7 +40,7 @@ def start(lab: Lab, progress: Callable[[str], None]) -> None:
         "--l-late", str(L_LATE_S)],
         limit_s=CTL_LIMIT_S)
     progress("wardom-keeper and wardomd")
-    for name in services.OF_STACK["wardom"]:
+    for name in (*(("load",) if lab.balance else ()), *services.OF_STACK["wardom"]):
         for host in lab.hosts:
             services.request(lab, host, "enable", name)
     up.each(lab.hosts, lambda host: wait_alive(lab, host))

@@ -45,6 +45,7 @@ PROBES = {
     "keeper": lambda: True,
     "wardomd": lambda: listening("/run/wardom/wardomd.sock"),
     "health": lambda: True,
+    "load": lambda: mounted("/proc/stat"),
     "pacemaker": lambda: listening("@cib_rw"),
 }
 
