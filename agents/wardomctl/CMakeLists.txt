@@ -18,7 +18,7 @@ set(root ${CMAKE_BINARY_DIR}/layers/wardomctl)
 file(MAKE_DIRECTORY ${root}/agents)
 file(CREATE_LINK ${CMAKE_CURRENT_SOURCE_DIR} ${root}/agents/wardomctl SYMBOLIC)
 target_sources(wardomctl PRIVATE fencer_facts.cpp print_dry_run.cpp)
-target_sources(wardomctl PRIVATE tls_command.cpp)
+target_sources(wardomctl PRIVATE balance_command.cpp balance_text.cpp tls_command.cpp)
 target_link_libraries(wardomctl PRIVATE wardom_tls)
 target_sources(wardomctl PRIVATE history/chart.cpp history/command.cpp history/output.cpp
                history/source.cpp history/times.cpp)

@@ -1,8 +1,11 @@
 #include "agents/wardomctl/command.hpp"
 
+#include <langinfo.h>
 #include <unistd.h>
 
+#include <clocale>
 #include <iostream>
+#include <string_view>
 
 #include "agents/wardomctl/json_text.hpp"
 #include "libha/config/values.hpp"
@@ -11,6 +14,14 @@ namespace wardom::ctl {
 
 void add_json_flag(CLI::App& command, bool& as_json) {
   command.add_flag("--json", as_json, "One JSON value on standard output, nothing else");
+}
+
+bool locale_is_utf8() {
+  locale_t locale = ::newlocale(LC_CTYPE_MASK, "", nullptr);
+  if (locale == nullptr) return false;
+  const bool utf8 = std::string_view(::nl_langinfo_l(CODESET, locale)) == "UTF-8";
+  ::freelocale(locale);
+  return utf8;
 }
 
 int fail(int code, const std::string& message) {

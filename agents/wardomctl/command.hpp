@@ -19,6 +19,9 @@ namespace wardom::ctl {
 
 void add_json_flag(CLI::App& command, bool& as_json);
 
+// Whether output for people may go beyond ASCII.
+bool locale_is_utf8();
+
 // Prints the message on standard error. Returns the code.
 int fail(int code, const std::string& message);
 

@@ -23,12 +23,6 @@ constexpr std::chrono::seconds kListWait{5};
 // Well below the connections that wardomd takes.
 constexpr std::size_t kStopsAtOnce = 16;
 
-struct ChosenGuest {
-  std::string name;  // for people
-  std::string id;    // for wardomd
-  std::int64_t priority{0};
-};
-
 struct ChosenGuests {
   std::vector<ChosenGuest> guests;
   int exit_code{kDone};  // not 0: the list may be incomplete
@@ -112,8 +106,8 @@ control::Answer ask_about(const std::string& socket, const ChosenGuest& guest,
 // Prints the answers as they come, and sums them up.
 class BatchReport {
  public:
-  BatchReport(const GuestChoice& choice, const GuestAction& action, bool alone, int exit_code)
-      : action_(action), as_json_(choice.as_json), alone_(alone), exit_code_(exit_code) {}
+  BatchReport(bool as_json, const GuestAction& action, bool alone, int exit_code)
+      : action_(action), as_json_(as_json), alone_(alone), exit_code_(exit_code) {}
 
   void add(const ChosenGuest& guest, const control::Answer& answer) {
     const bool answered = answer.exit_code == kDone;
@@ -150,24 +144,9 @@ class BatchReport {
   json::array list_;
 };
 
-}  // namespace
-
-CLI::Option* add_guest_choice(CLI::App& command, GuestChoice& choice, const std::string& all_help) {
-  add_json_flag(command, choice.as_json);
-  command.add_flag("--all", choice.all, all_help);
-  return command.add_option("GUEST", choice.names, "Guests, by their names in libvirt or by UUID");
-}
-
-int for_each_guest(const std::string& socket, const GuestChoice& choice,
-                   const GuestAction& action) {
-  if (choice.all == !choice.names.empty())
-    return fail(kUsage,
-                choice.all ? "name guests or give --all, not both" : "name a guest, or give --all");
-  const auto chosen = choose_guests(socket, choice, action);
-  if (chosen.guests.empty() && chosen.exit_code == kDone && !choice.as_json)
-    std::cout << "--all finds no guest for this command\n";
-  const bool alone = choice.names.size() == 1;
-  BatchReport report(choice, action, alone, chosen.exit_code);
+int run_batch(const std::string& socket, const ChosenGuests& chosen, bool as_json, bool alone,
+              const GuestAction& action) {
+  BatchReport report(as_json, action, alone, chosen.exit_code);
   std::deque<std::pair<const ChosenGuest*, std::future<control::Answer>>> open;
   const auto await_oldest = [&] {
     report.add(*open.front().first, open.front().second.get());
@@ -184,6 +163,30 @@ int for_each_guest(const std::string& socket, const GuestChoice& choice,
   }
   while (!open.empty()) await_oldest();
   return report.finish();
+}
+
+}  // namespace
+
+CLI::Option* add_guest_choice(CLI::App& command, GuestChoice& choice, const std::string& all_help) {
+  add_json_flag(command, choice.as_json);
+  command.add_flag("--all", choice.all, all_help);
+  return command.add_option("GUEST", choice.names, "Guests, by their names in libvirt or by UUID");
+}
+
+int for_each_guest(const std::string& socket, const GuestChoice& choice,
+                   const GuestAction& action) {
+  if (choice.all == !choice.names.empty())
+    return fail(kUsage,
+                choice.all ? "name guests or give --all, not both" : "name a guest, or give --all");
+  const auto chosen = choose_guests(socket, choice, action);
+  if (chosen.guests.empty() && chosen.exit_code == kDone && !choice.as_json)
+    std::cout << "--all finds no guest for this command\n";
+  return run_batch(socket, chosen, choice.as_json, choice.names.size() == 1, action);
+}
+
+int for_each_of(const std::string& socket, const std::vector<ChosenGuest>& guests, bool as_json,
+                const GuestAction& action) {
+  return run_batch(socket, {guests}, as_json, false, action);
 }
 
 }  // namespace wardom::ctl

@@ -21,6 +21,12 @@ struct GuestChoice {
   bool as_json{false};
 };
 
+struct ChosenGuest {
+  std::string name;  // for people
+  std::string id;    // for wardomd
+  std::int64_t priority{0};
+};
+
 // What --all stands for.
 enum class AllGuests : std::uint8_t {
   protected_ones,
@@ -53,5 +59,8 @@ CLI::Option* add_guest_choice(CLI::App& command, GuestChoice& choice, const std:
 // Prints each result, and returns the exit code: that of the guests that have failed, or 1 if
 // theirs differ. With --json one named guest's result stands alone; otherwise there is a list.
 int for_each_guest(const std::string& socket, const GuestChoice& choice, const GuestAction& action);
+// The same for guests that the caller has chosen, in their order. With `as_json` there is a list.
+int for_each_of(const std::string& socket, const std::vector<ChosenGuest>& guests, bool as_json,
+                const GuestAction& action);
 
 }  // namespace wardom::ctl

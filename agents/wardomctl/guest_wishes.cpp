@@ -65,6 +65,8 @@ void add_migration_settings(CLI::App& command, WishOptions& options) {
                   "Whether it may migrate by post-copy; default: migration.post_copy of "
                   "wardom.toml")
       ->check(CLI::IsMember({"on", "off", "default"}));
+  command.add_option("--pinned", options.pinned, "Whether balancing leaves it where it is")
+      ->check(CLI::IsMember({"yes", "no"}));
 }
 
 }  // namespace
@@ -85,6 +87,7 @@ void put_wishes(const CLI::App& command, const WishOptions& options, json::objec
   put_rules(command, options, request);
   if (!options.max_pause.empty()) request["max_pause"] = options.max_pause;
   if (!options.post_copy.empty()) request["post_copy"] = options.post_copy;
+  if (!options.pinned.empty()) request["pinned"] = options.pinned == "yes";
 }
 
 }  // namespace wardom::ctl

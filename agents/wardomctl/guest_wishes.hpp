@@ -21,6 +21,7 @@ struct WishOptions {
   std::string up_when;                                    // empty: not given
   std::string max_pause;                                  // empty: not given
   std::string post_copy;                                  // empty: not given
+  std::string pinned;                                     // empty: not given
 };
 
 // All but --isolation, whose words differ.

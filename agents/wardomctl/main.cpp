@@ -4,6 +4,7 @@
 #include <csignal>
 #include <iostream>
 
+#include "agents/wardomctl/balance_command.hpp"
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/config_command.hpp"
 #include "agents/wardomctl/doctor_command.hpp"
@@ -122,6 +123,7 @@ int main(int argc, char** argv) {
   app.add_option("--socket", options.socket, "Where wardomd listens")->capture_default_str();
   add_views(app, options, exit_code);
   add_health_command(app, options.socket, exit_code);
+  add_balance_commands(app, options.socket, exit_code);
   add_history_command(app, options.socket, exit_code);
   add_guest_commands(app, options.socket, exit_code);
   auto* migration = app.add_subcommand("migration", "Live migrations, on whichever host they are");

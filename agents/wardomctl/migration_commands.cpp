@@ -89,22 +89,6 @@ Result<json::object> migration_request(const CLI::App& command, const MigrateOpt
   return request;
 }
 
-// The figures are for a person at a terminal: scripts get them from --json.
-std::string print_migrated(const std::string& guest, const std::string& to,
-                           const json::value& result) {
-  const auto warning = field_text(result, "warning");
-  const auto rest = warning.empty() ? "" : "warning: " + warning + "\n";
-  if (field_text(result, "done") == "false") {
-    const auto id = field_text(result, "id");
-    return "guest " + guest + ": migration " + id + " is " + field_text(result, "state") +
-           "; see `wardomctl migration show " + id + "`\n" + rest;
-  }
-  const auto how = field_text(result, "how");
-  const auto summary = ::isatty(STDOUT_FILENO) == 1 ? migration_summary(result) : "";
-  return "guest " + guest + " runs on " + field_text(result, "to", to.c_str()) +
-         (how.empty() ? "" : ": " + how) + (summary.empty() ? "" : ": " + summary) + "\n" + rest;
-}
-
 int migrate_guests(const std::string& socket, const CLI::App& command, MigrateOptions& options) {
   auto request = migration_request(command, options);
   if (!request) return fail(kUsage, "guest migrate " + request.error().message);
@@ -156,6 +140,22 @@ CLI::App* add_about_one(CLI::App& migration, MigrationChoice& choice, const char
 }
 
 }  // namespace
+
+// The figures are for a person at a terminal: scripts get them from --json.
+std::string print_migrated(const std::string& guest, const std::string& to,
+                           const json::value& result) {
+  const auto warning = field_text(result, "warning");
+  const auto rest = warning.empty() ? "" : "warning: " + warning + "\n";
+  if (field_text(result, "done") == "false") {
+    const auto id = field_text(result, "id");
+    return "guest " + guest + ": migration " + id + " is " + field_text(result, "state") +
+           "; see `wardomctl migration show " + id + "`\n" + rest;
+  }
+  const auto how = field_text(result, "how");
+  const auto summary = ::isatty(STDOUT_FILENO) == 1 ? migration_summary(result) : "";
+  return "guest " + guest + " runs on " + field_text(result, "to", to.c_str()) +
+         (how.empty() ? "" : ": " + how) + (summary.empty() ? "" : ": " + summary) + "\n" + rest;
+}
 
 void add_guest_migrate(CLI::App& guest, const std::string& socket, int& exit_code) {
   const auto options = std::make_shared<MigrateOptions>();

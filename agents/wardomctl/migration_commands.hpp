@@ -2,6 +2,7 @@
 #pragma once
 
 #include <CLI/CLI.hpp>
+#include <boost/json/value.hpp>
 #include <string>
 
 namespace wardom::ctl {
@@ -9,5 +10,9 @@ namespace wardom::ctl {
 void add_guest_migrate(CLI::App& guest, const std::string& socket, int& exit_code);
 // `migration`: the command below which they stand.
 void add_migration_commands(CLI::App& migration, const std::string& socket, int& exit_code);
+
+// What has become of a guest's migration. `to`: where the result names no host.
+std::string print_migrated(const std::string& guest, const std::string& to,
+                           const boost::json::value& result);
 
 }  // namespace wardom::ctl

@@ -75,18 +75,20 @@ std::string cut_to(std::string line, std::size_t bytes) {
   return line;
 }
 
+std::string second_text(const json::value& of, const char* key) {
+  const auto ms = whole(of, key);
+  const auto text = ms ? clock_text(*ms, true) : "-";
+  return text.substr(0, text.find('.'));
+}
+
+}  // namespace
+
 TextCell migration_state_cell(const std::string& state) {
   if (state == "done") return {state, Colour::good};
   if (state == "cancelled") return {state, Colour::faint};
   if (state == "failed" || state == "unverified" || state == "interrupted")
     return {state, Colour::bad};
   return {state, Colour::warning};
-}
-
-std::string second_text(const json::value& of, const char* key) {
-  const auto ms = whole(of, key);
-  const auto text = ms ? clock_text(*ms, true) : "-";
-  return text.substr(0, text.find('.'));
 }
 
 std::string silent_hosts_text(const json::value& result, const Paint& paint) {
@@ -96,8 +98,6 @@ std::string silent_hosts_text(const json::value& result, const Paint& paint) {
              field_text(one, "why") + "\n";
   return lines;
 }
-
-}  // namespace
 
 std::string progress_text(const json::value& migration) {
   return joined(progress_parts(migration));
@@ -150,6 +150,7 @@ std::string print_migration(const json::value& migration, const Paint& paint) {
   line("why", field_text(migration, "why"));
   if (percent_there(migration)) line("progress", progress_text(migration));
   line("cause", field_text(migration, "cause"));
+  line("reason", field_text(migration, "reason"));
   line("by", field_text(migration, "by"));
   line("asked", second_text(migration, "asked_at_ms"));
   line("ended", second_text(migration, "ended_at_ms"));

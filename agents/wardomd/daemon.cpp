@@ -17,6 +17,8 @@
 #include "agents/wardomd/balance_worker.hpp"
 #include "agents/wardomd/journal.hpp"
 #include "agents/wardomd/settings.hpp"
+#include "libha/api/balance_desk.hpp"
+#include "libha/api/balance_views.hpp"
 #include "libha/api/commands.hpp"
 #include "libha/api/foresight.hpp"
 #include "libha/api/guest_router.hpp"
@@ -270,6 +272,7 @@ class Daemon::Impl {
   std::unique_ptr<OtherHosts> others_;
   HistoryClient history_{io_};
   std::unique_ptr<Migrations> migrations_;
+  std::unique_ptr<BalanceDesk> balance_;
   std::unique_ptr<control::ControlServer> control_;
   std::unique_ptr<control::ControlServer> alerts_;
   Metrics metrics_;
@@ -372,6 +375,7 @@ Sight Daemon::Impl::sight() {
     for (auto& problem : fence_agent::unconfirmed_outlets(*host))
       sight.problems.push_back(std::move(problem));
   for (const auto& note : migration_audit_.notes()) sight.problems.push_back(note);
+  if (balance_) balance_->add_notes(sight.problems);
   needs_.disk_copies().add_problems(loop_->member(), loop_->now().at, sight.problems);
   sight.unplaced = foresight_.unplaced();
   sight.report_troubles = reports_->troubles();
@@ -535,7 +539,7 @@ control::Handler Daemon::Impl::serve(Socket socket) {
   return [this, socket](const boost::json::object& request, const control::Answer& answer) {
     dispatch({[this] { return sight(); }, *requests_, pacemaker_, *reports_, &others_->router,
               migrations_.get(), &tls_, &needs_.disk_copies(), &health_, &others_->relay,
-              &history_},
+              &history_, balance_.get()},
              socket, request, answer);
   };
 }
@@ -585,6 +589,8 @@ void Daemon::Impl::open_migrations() {
   migrations_ = std::make_unique<Migrations>(
       requests_->to_core, others_->relay, std::move(hands),
       std::filesystem::path(options_.archive).parent_path() / "migrations.jsonl");
+  balance_ = std::make_unique<BalanceDesk>(io_, migrations_->sight, migrations_->finder,
+                                           migrations_->tracker);
 }
 
 // No guest is to suffer for a port that somebody else has.
@@ -594,7 +600,8 @@ void Daemon::Impl::open_metrics() {
   auto server = MetricsServer::create(io_, wanted->address, wanted->port, [this] {
     const auto now = sight();
     return metrics_.text(status(now)) + migrations_->tracker.metrics() +
-           health_metrics(domain_health(now), own_health(now));
+           health_metrics(domain_health(now), own_health(now)) +
+           balance_metrics(balance_state(now));
   });
   if (server)
     metrics_server_ = std::move(server).value();
@@ -689,6 +696,7 @@ void Daemon::Impl::sample_load() {
   restore_marks(*hypervisor_, loop_->member(), self_.id);
   overview_.every_second(loop_->member(), read_clocks().at);
   health_.every_second(read_clocks().at);
+  balance_->every_second();
   look_at_watchdog();
   look_for_shutdown();
   if (options_.config.migration && conditions_.due(read_clocks().at))

@@ -5,6 +5,7 @@ wardom_layer(api
           migration_targets.cpp migration_terms.cpp
           image_check.cpp migration_settings.cpp pacemaker_desk.cpp report_desk.cpp views.cpp
           timeline.cpp why.cpp
+          balance_desk.cpp balance_views.cpp
           beat_loss.cpp health_intake.cpp health_views.cpp
           history_client.cpp history_requests.cpp
           migration_tls.cpp tls_views.cpp

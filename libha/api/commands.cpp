@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "libha/api/balance_desk.hpp"
 #include "libha/api/guest_names.hpp"
 #include "libha/api/guest_router.hpp"
 #include "libha/api/health_intake.hpp"
@@ -129,6 +130,13 @@ void for_tls(const CommandHandlers& handlers, const json::object& request,
 }
 
 template <auto method>
+void for_balance(const CommandHandlers& handlers, const json::object& request,
+                 const control::Answer& answer) {
+  if (handlers.balance == nullptr) return answer(control::reply_error(kFailed, "not served here"));
+  (handlers.balance->*method)(request, answer);
+}
+
+template <auto method>
 void for_reports(const CommandHandlers& handlers, const json::object& request,
                  const control::Answer& answer) {
   (handlers.reports.*method)(request, answer);
@@ -211,6 +219,11 @@ constexpr auto kCommands = std::to_array<Command>({
     {"history", history_of_hosts},
     between_hosts("history-here", own_history),
     {"host-clear", for_hosts<&HostRequests::clear_health>},
+
+    // Balancing. Its migrations are asked for as any other.
+    {"balance-plan", for_balance<&BalanceDesk::plan>},
+    {"balance-may-apply", for_balance<&BalanceDesk::may_apply>},
+    {"balance-status", for_balance<&BalanceDesk::status>},
 
     // Guests.
     {"guest-list", view<guest_list_view>},

@@ -14,6 +14,7 @@
 
 namespace wardom::daemon {
 
+class BalanceDesk;
 class DiskCopies;
 class GuestRouter;
 class HealthIntake;
@@ -45,6 +46,7 @@ struct CommandHandlers {
   HealthIntake* health{nullptr};
   Relay* other_hosts{nullptr};
   HistoryClient* history{nullptr};
+  BalanceDesk* balance{nullptr};
 };
 
 struct Command {

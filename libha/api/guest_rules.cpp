@@ -8,6 +8,7 @@
 #include "libha/api/migration_settings.hpp"
 #include "libha/api/request_fields.hpp"
 #include "libha/config/values.hpp"
+#include "libha/core/base/second_level.hpp"
 #include "libha/core/model/failures.hpp"
 #include "libha/core/model/guest_life.hpp"
 #include "libha/text/join.hpp"
@@ -130,6 +131,18 @@ Result<void> change_standing(const json::object& request, GuestWishes& wishes) {
   return success();
 }
 
+Result<void> change_pinned(const json::object& request, Level level, GuestWishes& wishes) {
+  const auto* pinned = request.if_contains("pinned");
+  if (pinned == nullptr || pinned->is_null()) return success();
+  if (!pinned->is_bool()) return failure("pinned is true or false");
+  if (level < kSecondLevel)
+    return failure(
+        "pinning needs format level 2, to which the domain rises once all hosts run this release; "
+        "until then nothing is balanced");
+  wishes.pinned = pinned->get_bool();
+  return success();
+}
+
 // The guests that would wait for each other, in that order, were `first` to start after `next`;
 // empty: none.
 std::vector<std::string> circle(const core::Member& member, GuestId first, GuestId next) {
@@ -226,6 +239,7 @@ Result<GuestWishes> changed_wishes(const Sight& sight, const std::string& guest,
   wishes.rules = std::move(rules);
   BOOST_OUTCOME_TRY(change_order(sight, guest, wishes, request));
   BOOST_OUTCOME_TRY(change_migration(request, sight.loop.member().level(), wishes.migration));
+  BOOST_OUTCOME_TRY(change_pinned(request, sight.loop.member().level(), wishes));
   return wishes;
 }
 
@@ -262,6 +276,7 @@ std::bitset<core::GuestChange::kParts> named_parts(const json::object& request) 
   look(GuestChange::kUpWhen, "up_when");
   look(GuestChange::kMaxPause, "max_pause");
   look(GuestChange::kPostCopy, "post_copy");
+  look(GuestChange::kPinned, "pinned");
   return named;
 }
 

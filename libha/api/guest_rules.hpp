@@ -16,8 +16,8 @@ Result<GuestRules> changed_rules(const Sight& sight, const std::string& guest, G
                                  const boost::json::object& request);
 
 // The same of all that may be said of a guest; beside the rules: priority, isolation, the responses
-// to failures by their keys in wardom.toml, after (names of guests), up_when, max_pause and
-// post_copy.
+// to failures by their keys in wardom.toml, after (names of guests), up_when, max_pause,
+// post_copy and pinned.
 Result<GuestWishes> changed_wishes(const Sight& sight, const std::string& guest, GuestWishes wishes,
                                    const boost::json::object& request);
 

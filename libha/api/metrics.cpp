@@ -243,7 +243,30 @@ std::string health_metrics(const json::value& health, const json::value& own) {
   return text;
 }
 
+std::string balance_metrics(const json::object& state) {
+  std::string text = head("wardom_balance_mode", "gauge", "1 for this host's [balance] mode.");
+  text += "wardom_balance_mode{" + label("mode", word(state, "mode")) + "} 1\n";
+  text += one("wardom_balance_in_force", "0 where plans are only advice.",
+              state.at("in_force").get_bool() ? 1 : 0);
+  text += head("wardom_balance_held", "gauge", "1 for what holds balancing back.");
+  if (const auto* held = state.at("held").if_object())
+    text += "wardom_balance_held{" + label("by", word(*held, "by")) + "} 1\n";
+  const auto advised = [&](const char* key) {
+    const auto* advice = state.at("advice").if_object();
+    return advice == nullptr ? 0 : static_cast<double>(advice->at(key).get_array().size());
+  };
+  text += one("wardom_balance_planned_migrations", "In the decider's newest plan.",
+              advised("moves"));
+  text += one("wardom_balance_rule_conflicts", "Broken rules that no migration can mend.",
+              advised("conflicts"));
+  return text + one("wardom_balance_round_migrations", "Of the round under way.",
+                    static_cast<double>(state.at("round").get_array().size()));
+}
+
 void MigrationMetrics::on_ended(const history::MigrationRecord& record) {
+  if (record.cause == core::MigrationCause::balance &&
+      record.state == history::MigrationState::done)
+    ++balanced_;
   ++results_[record.state];
   const auto& figures = record.figures;
   if (figures.pause_ms) pause_.add(static_cast<double>(*figures.pause_ms) / 1000);
@@ -262,6 +285,9 @@ std::string MigrationMetrics::text(std::size_t running, std::size_t queued) cons
        {State::done, State::failed, State::cancelled, State::unverified, State::interrupted})
     text += "wardom_migrations_total{" + label("result", history::to_text(result)) + "} " +
             std::to_string(results_.contains(result) ? results_.at(result) : 0) + "\n";
+  text += head("wardom_balance_migrations_total", "counter",
+               "Guests that have left this host for balance.");
+  text += "wardom_balance_migrations_total " + std::to_string(balanced_) + "\n";
   text += head("wardom_migration_sent_bytes_total", "counter",
                "Bytes that migrations from this host have sent.");
   text += "wardom_migration_sent_bytes_total " + std::to_string(bytes_) + "\n";

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <array>
+#include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
 #include <cstdint>
 #include <map>
@@ -52,6 +53,9 @@ class Metrics {
 // health: what domain_health() of health_views.hpp returns; own: what own_health() does.
 std::string health_metrics(const boost::json::value& health, const boost::json::value& own);
 
+// state: what balance_state() of balance_views.hpp returns.
+std::string balance_metrics(const boost::json::object& state);
+
 // Migrations are counted at their source, so that sums over hosts are true.
 class MigrationMetrics {
  public:
@@ -61,6 +65,7 @@ class MigrationMetrics {
 
  private:
   std::map<history::MigrationState, std::uint64_t> results_;
+  std::uint64_t balanced_{0};
   std::uint64_t bytes_{0};
   Histogram pause_{{0.025, 0.05, 0.1, 0.2, 0.3, 0.5, 1, 2, 5, 10}};
   Histogram duration_{{1, 2, 5, 10, 30, 60, 120, 300, 900, 3600}};

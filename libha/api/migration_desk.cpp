@@ -65,6 +65,21 @@ std::optional<json::value> early_reply(const Sight& sight, const core::GuestView
   return refusal_unless_alive(sight, name, *target);
 }
 
+// Empty: the plan of `balance apply` still holds for the guest, or this is not its request.
+std::string why_plan_is_stale(const Sight& sight, const GuestEntry& guest,
+                              const MigrationRequest& request) {
+  if (!request.balance) return {};
+  if (guest.pinned) return guest.name + " is pinned";
+  if (request.balance->from != sight.self.name)
+    return guest.name + " has come to " + sight.self.name + " since the plan was made";
+  return {};
+}
+
+core::MigrationCause cause_of(const MigrationRequest& request) {
+  if (request.balance) return core::MigrationCause::balance;
+  return request.by_pacemaker ? core::MigrationCause::pacemaker : core::MigrationCause::command;
+}
+
 std::string wait_or_cancel(const history::MigrationRecord& record) {
   return "wait for that, or end it with `wardomctl migration cancel " + record.id + "`";
 }
@@ -101,15 +116,12 @@ void MigrationDesk::migrate(const json::object& request, const control::Answer& 
   if (!target) return answer(reply_error(kUsage, target.error().message));
   if (auto reply = early_reply(sight, *view, target.value(), asked.dry_run))
     return answer(std::move(*reply));
-  MigrationAsk ask{
-      view->entry.guest,
-      target.value() == nullptr ? kNoHost : target.value()->id,
-      asked.mode,
-      asked.copy_storage,
-      asked.max_pause,
-      asked.bandwidth_mib,
-      asked.dry_run,
-      asked.by_pacemaker ? core::MigrationCause::pacemaker : core::MigrationCause::command};
+  if (const auto stale = why_plan_is_stale(sight, view->entry, asked); !stale.empty())
+    return answer(reply_error(kFailed, stale + "; see `wardomctl balance plan`"));
+  MigrationAsk ask{view->entry.guest, target.value() == nullptr ? kNoHost : target.value()->id,
+                   asked.mode,        asked.copy_storage,
+                   asked.max_pause,   asked.bandwidth_mib,
+                   asked.dry_run,     cause_of(asked)};
   ask.overrides = asked.overrides;
   if (asked.dry_run)
     return plan_(ask, [this, answer, guest = ask.guest](MigrationPlan plan) {
@@ -164,6 +176,7 @@ void MigrationDesk::begin(const MigrationRequest& request, const MigrationPlan& 
   core::MigrateGuest order{core_.ticket(), record->guest, plan.targets.front().host,
                            timeout,        plan.spec,     plan.other_targets()};
   order.spec.by = record->by;
+  if (request.balance) order.spec.why = request.balance->why;
   order.spec.in_window = request.in_window;
   for (auto& waiter : waiters_)
     if (waiter.id == request.id) waiter.remarks = remark_text(plan);

@@ -60,6 +60,7 @@ std::string unasked_text(const json::array& silent) {
 void MigrationFinder::records(const json::object& request, const control::Answer& answer) {
   tracker_.look_at_queue();
   const auto about = text_of(request, "about");
+  const auto cause = text_of(request, "cause");
   const auto skip = count_of(request, "skip").value_or(0);
   auto ended_left = count_of(request, "last").value_or(kUsualListedMigrations);
   json::array page;
@@ -67,6 +68,7 @@ void MigrationFinder::records(const json::object& request, const control::Answer
   std::int64_t index = 0;
   std::size_t bytes = 0;
   for (const auto* record : tracker_.all()) {
+    if (!cause.empty() && cause != history::to_text(record->cause)) continue;
     if (!is_about(*record, about) || (has_ended(record->state) && ended_left-- <= 0)) continue;
     if (index++ < skip) continue;
     auto shown = tracker_.shown(*record);
@@ -83,9 +85,11 @@ void MigrationFinder::records(const json::object& request, const control::Answer
 // ---- gathering ----------------------------------------------------------------------------------
 
 void MigrationFinder::search(const json::object& request, std::int64_t last, Then then) {
-  const auto search = std::make_shared<Search>(
-      Search{{{"do", "migration-records"}, {"about", text_of(request, "about")}, {"last", last}},
-             std::move(then)});
+  const auto search = std::make_shared<Search>(Search{{{"do", "migration-records"},
+                                                       {"about", text_of(request, "about")},
+                                                       {"cause", text_of(request, "cause")},
+                                                       {"last", last}},
+                                                      std::move(then)});
   if (const auto guest = text_of(request, "owner_of"); !guest.empty()) {
     const auto view = sight_().loop.member().guest_called(guest);
     search->asks_all = false;

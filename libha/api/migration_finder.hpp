@@ -22,7 +22,8 @@ namespace wardom::daemon {
 inline constexpr std::int64_t kUsualListedMigrations = 20;
 
 // In a request, `about` is a guest's name or UUID, or the beginning of a migration's id. With
-// `owner_of`, a guest, only that guest's host is asked.
+// `owner_of`, a guest, only that guest's host is asked. `cause` leaves out the migrations of
+// others.
 class MigrationFinder {
  public:
   MigrationFinder(SightSource sight, Relay& relay, MigrationTracker& tracker)

@@ -8,6 +8,7 @@
 #include "libha/api/request_fields.hpp"
 #include "libha/api/request_parts.hpp"
 #include "libha/core/base/migration_id.hpp"
+#include "libha/history/migration_record.hpp"
 #include "libha/resource_migration/overrides_json.hpp"
 
 namespace wardom::daemon {
@@ -63,6 +64,17 @@ Result<void> read_migration_options(const json::object& request, MigrationReques
   return success();
 }
 
+Result<void> read_planned_move(const json::object& request, MigrationRequest& read) {
+  const auto* move = given_field(request, "balance");
+  if (move == nullptr) return success();
+  if (!move->is_object() || read.to.empty() || read.by_pacemaker ||
+      read.mode != core::MigrationMode::pre_copy)
+    return failure("balance is an object, and needs `to` and the mode \"pre-copy\"");
+  read.balance = {text_of(move->get_object(), "from"),
+                  history::recorded_text(text_of(move->get_object(), "why"))};
+  return success();
+}
+
 }  // namespace
 
 Result<MigrationRequest> read_migration_request(const json::object& request) {
@@ -74,6 +86,7 @@ Result<MigrationRequest> read_migration_request(const json::object& request) {
     return failure("id is 12 lower-case hex digits");
   if (const auto times = read_migration_times(request, read); !times) return times.error();
   if (const auto options = read_migration_options(request, read); !options) return options.error();
+  if (const auto move = read_planned_move(request, read); !move) return move.error();
   auto overrides = resource::read_overrides(request);
   if (!overrides) return overrides.error();
   if (read.to.empty() && request.contains("overrides")) return failure("overrides need `to`");

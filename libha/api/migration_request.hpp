@@ -19,6 +19,12 @@ namespace wardom::daemon {
 inline constexpr Duration kMostMigrationTimeout = std::chrono::hours{24};
 inline constexpr std::int64_t kMostMigrationBandwidthMib = std::int64_t{1024} * 1024;
 
+// Of `wardomctl balance apply`.
+struct PlannedMove {
+  std::string from;  // where the plan has the guest
+  std::string why;
+};
+
 struct MigrationRequest {
   std::string guest;
   std::string to;  // empty: any host
@@ -36,6 +42,7 @@ struct MigrationRequest {
   // Of the migration: "timeout_ms", and without that `wait`. None: "auto", by the guest's size.
   std::optional<Duration> timeout{};
   core::MigrationOverrides overrides{};
+  std::optional<PlannedMove> balance{};
 };
 
 // Error: which field is wrong, and what it takes.

@@ -123,7 +123,8 @@ bool is_placement_rule(Obstacle obstacle) {
 
 // A suspension is about the next boot, and a missing carrier does not stop libvirt.
 bool only_warns(Obstacle obstacle, core::MigrationCause cause) {
-  return cause == core::MigrationCause::pacemaker || is_placement_rule(obstacle) ||
+  return cause == core::MigrationCause::pacemaker ||
+         (is_placement_rule(obstacle) && cause != core::MigrationCause::balance) ||
          obstacle == Obstacle::suspended || obstacle == Obstacle::link_down;
 }
 

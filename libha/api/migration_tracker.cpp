@@ -50,7 +50,9 @@ std::string asker_text(const history::MigrationRecord& record) {
   if (record.cause == core::MigrationCause::pacemaker) return "for Pacemaker";
   if (record.cause == core::MigrationCause::maintenance) return "for maintenance";
   if (record.cause == core::MigrationCause::health) return "for a host's health";
-  if (nobody_asked(record)) return "for balance";
+  if (record.cause == core::MigrationCause::balance)
+    return "for balance" + (record.by.empty() ? "" : ", asked by " + record.by) + ": " +
+           record.reason;
   return "asked by " + record.by;
 }
 
@@ -137,6 +139,7 @@ void MigrationTracker::on_event(const core::MigrationEvent& event) {
   const Names names(sight.config, sight.loop.member());
   const auto why = recorded_text(names.in_text(event.why));
   auto& record = live->record;
+  if (!event.spec.why.empty()) record.reason = recorded_text(names.in_text(event.spec.why));
   if (event.to != kNoHost) {
     live->to = event.to;
     record.to = names.host_text(event.to);

@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "libha/api/balance_views.hpp"
 #include "libha/api/health_intake.hpp"
 #include "libha/api/health_views.hpp"
 #include "libha/api/host_problems.hpp"
@@ -173,6 +174,7 @@ std::vector<core::Problem> domain_problems(const Sight& sight) {
   auto own = own_problems(sight);
   add_link_problems(sight, own);
   add_health_problems(sight, own);
+  add_balance_problems(sight, own);
   if (sight.overview != nullptr) sight.overview->add_observed_problems(sight, own);
   Merge merge(sight.config);
   for (const auto& problem : own)

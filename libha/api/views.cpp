@@ -542,6 +542,7 @@ Result<json::value> guest_show(const Sight& sight, const std::string& guest) {
     shown["up_when"] = to_text(entry.up_when);
     shown["up"] = entry.up;
     show_migration(entry.migration, shown);
+    shown["pinned"] = entry.pinned;
     shown["disks_on"] = names.host(core::disk_host(entry));
     shown["home"] = names.host(entry.home.host);
     shown["needs"] = json::value_from(entry.needs);

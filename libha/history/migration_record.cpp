@@ -18,8 +18,7 @@ constexpr std::array kMigrationStates{"checking",    "queued", "running",   "ver
                                       "done",        "failed", "cancelled", "unverified",
                                       "interrupted", "unknown"};
 constexpr std::array kMigrationMethods{"pre-copy", "post-copy"};
-constexpr std::array kMigrationCauses{"command", "pacemaker", "maintenance", "health",
-                                      "balance"};
+constexpr std::array kMigrationCauses{"command", "pacemaker", "maintenance", "health", "balance"};
 
 constexpr auto kCountedFigures =
     std::to_array<std::pair<const char*, std::optional<std::int64_t> MigrationFigures::*>>(
@@ -94,6 +93,10 @@ const char* to_text(core::MigrationMethod method) {
   return kMigrationMethods.at(static_cast<std::size_t>(method));
 }
 
+const char* to_text(core::MigrationCause cause) {
+  return kMigrationCauses.at(static_cast<std::size_t>(cause));
+}
+
 std::string recorded_text(std::string_view text) {
   auto kept = input::is_utf8(text) ? std::string(text) : input::latin1_to_utf8(text);
   if (kept.size() > kMaxRecordedTextBytes) kept.resize(kMaxRecordedTextBytes);
@@ -116,7 +119,8 @@ json::object to_json(const MigrationRecord& record) {
       {"guest", record.name},
       {"uuid", to_uuid(record.guest)},
       {"by", text_or_null(record.by)},
-      {"cause", kMigrationCauses.at(static_cast<std::size_t>(record.cause))},
+      {"cause", to_text(record.cause)},
+      {"reason", text_or_null(record.reason)},
       {"state", to_text(record.state)},
       {"done", record.state == MigrationState::done},
       {"why", text_or_null(record.why)},
@@ -151,7 +155,8 @@ std::optional<MigrationRecord> read_migration_record(const json::value& value) {
       .state = fields.word("state", kMigrationStates, MigrationState::unknown),
       .why = fields.text("why"),
       .asked_at = WallTime{*asked_at},
-      .attempts = read_attempts(fields.at("attempts"))};
+      .attempts = read_attempts(fields.at("attempts")),
+      .reason = fields.text("reason")};
   if (const auto ended_at = fields.count("ended_at_ms")) record.ended_at = WallTime{*ended_at};
   for (const auto& [key, figure] : kCountedFigures) record.figures.*figure = fields.count(key);
   record.figures.encrypted = fields.flag("encrypted");

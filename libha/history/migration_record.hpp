@@ -36,6 +36,7 @@ enum class MigrationState : std::uint8_t {
 constexpr bool has_ended(MigrationState state) { return state > MigrationState::verifying; }
 const char* to_text(MigrationState state);
 const char* to_text(core::MigrationMethod method);
+const char* to_text(core::MigrationCause cause);
 
 struct MigrationAttempt {
   std::string to;
@@ -75,6 +76,7 @@ struct MigrationRecord {
   std::optional<WallTime> ended_at{};
   std::vector<MigrationAttempt> attempts{};
   MigrationFigures figures{};
+  std::string reason{};  // of balancing: why its planner has chosen this migration
   friend bool operator==(const MigrationRecord&, const MigrationRecord&) = default;
 };
 

@@ -12,11 +12,9 @@ import unittest
 
 from scenario_support import ScenarioCase, eventually, slow
 
-from labkit.host_load import PROCESSORS
-
 LIMIT_S = 120.0
-BUSY = PROCESSORS + 1  # guests, of which each asks for one
-CROWD = ("--hosts", "3", "--guests", str(BUSY), "--busy-guests", str(BUSY), "--one-home")
+# Three guests that ask for a processor each, on a host that has two.
+CROWD = ("--hosts", "3", "--guests", "3", "--busy-guests", "3", "--one-home")
 
 
 class BalanceCase(ScenarioCase):
@@ -37,12 +35,14 @@ class BalanceCase(ScenarioCase):
     def migrations(self):
         return self.cluster.ctl("n1", "migration", "list", "--last", "1000")["migrations"]
 
+    def moves(self):
+        return self.cluster.ctl("n3", "balance", "plan")["moves"]
+
     def notes(self, host):
         return " ".join(note["what"] for note in self.cluster.status(host)["notes"])
 
     def is_spread(self):
-        hosts = [host for running_on in self.places().values() for host in running_on]
-        return len(hosts) == BUSY and max(map(hosts.count, hosts)) <= PROCESSORS
+        return sorted(self.places().values()) == [["n1"], ["n2"], ["n3"]]
 
     def is_at_rest(self):
         plan = self.cluster.ctl("n1", "balance", "plan")
@@ -59,7 +59,7 @@ class BalanceCase(ScenarioCase):
         self.assertEqual([start for start in self.cluster.starts(0) if start["before"]], [])
 
     def assert_spread_and_still(self, seconds):
-        self.await_that("no host has more busy guests than processors", self.is_spread)
+        self.await_that("each host has one guest", self.is_spread)
         # A guest that has just arrived stays anyway.
         self.await_that("nothing is planned, and no guest rests", lambda: self.is_at_rest() and all(
             time.time() - one["ended_at_ms"] / 1000 > 5 for one in self.migrations()))
@@ -85,7 +85,7 @@ class Acts(BalanceCase):
 
     def test_busy_guests_are_spread_live_and_then_stay(self):
         self.assert_spread_and_still(3)
-        self.assertIn("balanced", self.notes("n2"))
+        self.await_that("status tells", lambda: "balanced in the last hour" in self.notes("n2"))
 
 
 @slow
@@ -104,13 +104,14 @@ class Advises(BalanceCase):
         self.await_that("status has the advice", lambda: "would migrate" in self.notes("n3"))
         first = self.await_that("there is a plan", self.moves)[0]["guest"]
         self.cluster.must("n2", "wardomctl", "guest", "set", first, "--pinned", "yes")
-        self.await_that("n3 knows", lambda: self.cluster.ctl("n3", "guest", "show", first)["pinned"])
+        self.await_that("n3 knows",
+                        lambda: self.cluster.ctl("n3", "guest", "show", first)["pinned"])
         self.await_that("another guest would go", lambda: (
             moves := self.moves()) and first not in [move["guest"] for move in moves])
         self.quiet_watch(4)
         self.assertEqual(self.migrations(), [])
 
-        applied = self.cluster.ctl("n3", "balance", "apply")["moves"]
+        applied = [one["result"] for one in self.cluster.ctl("n3", "balance", "apply")]
         self.assertTrue(applied)
         for move in applied:
             self.assertEqual(self.places()[move["guest"]], [move["to"]])
@@ -118,16 +119,15 @@ class Advises(BalanceCase):
         self.assertEqual(
             {(one["guest"], one["reason"], one["by"])
              for one in self.cluster.ctl("n1", "balance", "status")["moved"]},
-            {(move["guest"], move["why"], "root on n3") for move in applied})
-        self.assertIn("balanced", self.notes("n2"))
+            {(move["guest"], move["reason"], "root on n3") for move in applied})
+        self.assertTrue(all(move["reason"] and move["cause"] == "balance" for move in applied))
+        self.await_that("status tells", lambda: "balanced by hand" in self.notes("n2"))
         self.assert_none_restarted()
 
         self.cluster.lab("service", "n2", "health", "stop")
-        self.await_that("the plan says what n2 lacks", lambda: "systemctl enable --now wardom-health"
-                        in self.cluster.must("n1", "wardomctl", "balance", "plan"))
-
-    def moves(self):
-        return self.cluster.ctl("n3", "balance", "plan")["moves"]
+        self.await_that("the plan says what n2 lacks", lambda: (
+            "systemctl enable --now wardom-health"
+            in self.cluster.must("n1", "wardomctl", "balance", "plan")))
 
 
 @slow
@@ -136,7 +136,7 @@ class OutsideTheWindows(BalanceCase):
     up_words = (*CROWD, "--balance", "off", "--migration", f"windows={json.dumps([day])}")
 
     def test_apply_needs_now_and_works_with_the_mode_off(self):
-        self.await_that("there is a plan", lambda: self.cluster.ctl("n2", "balance", "plan")["moves"])
+        self.await_that("there is a plan", self.moves)
         refused = self.cluster.run("n2", "wardomctl", "balance", "apply")
         self.assertEqual(refused.returncode, 3, refused)
         self.assertIn("--now", refused.stderr)

@@ -1,7 +1,7 @@
 find_package(Catch2 2.13 REQUIRED)
 
 add_executable(config_test config_file.cpp config_values.cpp config_secrets.cpp
-                           config_timing.cpp config_health_test.cpp)
+                           config_timing.cpp config_health_test.cpp config_balance_test.cpp)
 target_link_libraries(config_test PRIVATE wardom_config wardom_catch_main)
 add_test(NAME unit.config COMMAND config_test)
 set_tests_properties(unit.config PROPERTIES LABELS "unit;fast" TIMEOUT 60)
@@ -20,6 +20,9 @@ set_tests_properties(unit.wardomctl.volume unit.wardomctl.quorum unit.wardomctl.
 add_test(NAME unit.wardomctl.import_checks COMMAND Python3::Interpreter
          ${CMAKE_CURRENT_SOURCE_DIR}/tree_import_checks.py $<TARGET_FILE:wardomctl>)
 set_tests_properties(unit.wardomctl.import_checks PROPERTIES LABELS "unit;fast" TIMEOUT 120)
+add_test(NAME unit.wardomctl.balance COMMAND Python3::Interpreter
+         ${CMAKE_CURRENT_SOURCE_DIR}/balance_command.py $<TARGET_FILE:wardomctl>)
+set_tests_properties(unit.wardomctl.balance PROPERTIES LABELS "unit;fast" TIMEOUT 120)
 set_tests_properties(unit.wardomctl.volume PROPERTIES COST 50 TIMEOUT 400)
 
 # The rules of the tree, and the proof that each of them can fail.

@@ -3,30 +3,16 @@
 #include <chrono>
 #include <string>
 
-#include "libha/config/config.hpp"
+#include "config_tables.hpp"
 
 namespace wardom {
-namespace {
-
-Result<Config> with_health(const std::string& table) {
-  return parse_config(R"(
-domain = [{name = "d1", id = 1}]
-host = [{name = "n1", id = 1, domain = "d1", mgmt = "10.0.0.1", storage = "10.1.0.1"},
-        {name = "n2", id = 2, domain = "d1", mgmt = "10.0.0.2", storage = "10.1.0.2"}]
-cluster = {name = "test"}
-volume = {path = "/dev/null"}
-)" + table,
-                      "test");
-}
-
-}  // namespace
 
 TEST_CASE("health_only_advises_unless_it_is_told_to_act") {
-  const auto unset = with_health("").value().health;
+  const auto unset = with_table("").value().health;
   CHECK(unset.mode == core::HealthMode::advise);
   CHECK_FALSE(unset.given);
   const auto set =
-      with_health("[health]\nmode = 'act'\nprobation = '2h'\nignore = ['Fan 7']").value().health;
+      with_table("[health]\nmode = 'act'\nprobation = '2h'\nignore = ['Fan 7']").value().health;
   CHECK(set.mode == core::HealthMode::act);
   CHECK(set.given);
   CHECK(set.probation == std::chrono::hours{2});
@@ -42,7 +28,7 @@ TEST_CASE("wrong_health_key_is_named_with_what_to_give") {
       {"ignore = ['']", "a part's name"},
       {"intervall = '1s'", "did you mean `health.interval`"},
   }));
-  CHECK_THAT(with_health("[health]\n" + line).error().message, Catch::Contains(advice));
+  CHECK_THAT(with_table("[health]\n" + line).error().message, Catch::Contains(advice));
 }
 
 }  // namespace wardom

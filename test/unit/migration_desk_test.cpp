@@ -1,6 +1,8 @@
 // Requests about migrations on n1 of a simulated domain. The test plays the core's queue, and n2's
 // side of the relay.
 #include <algorithm>
+#include <boost/asio/executor_work_guard.hpp>
+#include <boost/asio/io_context.hpp>
 #include <boost/json.hpp>
 #include <catch2/catch.hpp>
 #include <chrono>
@@ -11,6 +13,8 @@
 #include <variant>
 #include <vector>
 
+#include "libha/api/balance_desk.hpp"
+#include "libha/api/balance_views.hpp"
 #include "libha/api/migration_targets.hpp"
 #include "libha/api/migration_terms.hpp"
 #include "libha/api/migrations.hpp"
@@ -185,6 +189,65 @@ struct MigrationRig final : RelayLink {
 };
 
 }  // namespace
+
+TEST_CASE("applied_move_is_recorded_with_its_reason_and_told_for_an_hour") {
+  MigrationRig rig;
+  rig.begin();
+  rig.happens(Kind::failed, "no luck");
+  rig.begin({{"mode", "pre-copy"}, {"balance", {{"from", "n1"}, {"why", "n1 is crowded"}}}});
+  CHECK(rig.order.spec.cause == core::MigrationCause::balance);
+  CHECK(rig.order.spec.allow_post_copy == false);
+  rig.happens(Kind::done);
+  rig.restart();
+  boost::asio::io_context io;
+  BalanceDesk balance(io, rig.parts->sight, rig.parts->finder, rig.parts->tracker);
+  balance.status({}, MigrationRig::into(rig.reply));
+  rig.settle();
+  REQUIRE(rig.result("moved").as_array().size() == 1);
+  CHECK(rig.result("moved").at(0).at("reason") == "n1 is crowded");
+  const auto ended = rig.host.loop->now().wall.ms;
+  const auto note = [&](Duration after) {
+    return applied_note(rig.parts->tracker.all(), "n1", WallTime{ended + whole_ms(after)});
+  };
+  CHECK_THAT(note({}).value_or(core::Problem{}).what, Contains(rig.guest.name + " to n2"));
+  CHECK_FALSE(note(kBalancedLately + std::chrono::minutes{1}));
+}
+
+TEST_CASE("applied_move_is_refused_once_its_plan_is_stale") {
+  MigrationRig rig;
+  const auto apply = [&](const char* from, const char* mode) {
+    rig.migrate({{"mode", mode}, {"balance", json::object{{"from", from}}}});
+    return rig.error();
+  };
+  CHECK_THAT(apply("n1", "post-copy"), Contains("pre-copy"));
+  CHECK_THAT(apply("n3", "pre-copy"), Contains("since the plan was made"));
+  GuestWishes wishes;
+  wishes.pinned = true;
+  rig.set(wishes);
+  CHECK_THAT(apply("n1", "pre-copy"), Contains("is pinned"));
+}
+
+TEST_CASE("plans_are_made_off_the_loop_and_few_at_a_time") {
+  MigrationRig rig;
+  boost::asio::io_context io;
+  const auto busy = boost::asio::make_work_guard(io);
+  BalanceDesk balance(io, rig.parts->sight, rig.parts->finder, rig.parts->tracker);
+  std::vector<json::value> replies;
+  const auto keep = [&](json::value reply) { replies.push_back(std::move(reply)); };
+  balance.plan({{"eagerness", 6}}, keep);
+  balance.plan({{"goal", "even"}}, keep);
+  for (std::size_t i = 0; i <= kMaxPendingPlans; ++i) balance.plan({{"goal", "pack"}}, keep);
+  REQUIRE(replies.size() == 3);
+  CHECK(replies[0].at("exit") == kUsage);
+  CHECK(replies[1].at("exit") == kUsage);
+  CHECK(replies[2] == too_many());
+  while (replies.size() < 3 + kMaxPendingPlans)
+    REQUIRE(io.run_one_for(std::chrono::seconds{60}) == 1);
+  CHECK(replies.back().at("result").at("goal") == "pack");
+  balance.plan({}, keep);
+  REQUIRE(io.run_one_for(std::chrono::seconds{60}) == 1);
+  CHECK(replies.back().at("result").at("goal") == "spread");
+}
 
 TEST_CASE("migration_fields_become_the_spec") {
   MigrationRig rig;

@@ -134,6 +134,21 @@ TEST_CASE("migration_settings_are_recorded_shown_and_reset") {
   CHECK(set({{"post_copy", "default"}}) == json::array{nullptr, nullptr});
 }
 
+TEST_CASE("pin_is_recorded_shown_and_kept_by_other_changes") {
+  Guests g;
+  const auto pinned_after = [&](const json::object& request) {
+    const auto wishes = daemon::changed_wishes(g.sight(), g.name(0), {}, request);
+    g.change(0, {wishes.value(), daemon::named_parts(request)});
+    g.two.run(sim::ms(1000));
+    return daemon::guest_show(g.sight(), g.name(0)).value().at("pinned") == true;
+  };
+  CHECK(pinned_after({{"pinned", true}}));
+  CHECK(pinned_after({{"priority", 5}}));
+  CHECK_FALSE(pinned_after({{"pinned", false}}));
+  CHECK(daemon::changed_wishes(g.sight(), g.name(0), {}, {{"pinned", "yes"}}).error().message ==
+        "pinned is true or false");
+}
+
 TEST_CASE("bad_migration_settings_are_refused_with_the_reason") {
   const auto refusal = [](const json::object& request, Level level = Level{2}) {
     MigrationSettings settings;

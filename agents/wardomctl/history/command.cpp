@@ -1,12 +1,10 @@
 #include "agents/wardomctl/history/command.hpp"
 
-#include <langinfo.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <chrono>
-#include <clocale>
 #include <cstdlib>
 #include <iostream>
 #include <memory>
@@ -46,10 +44,7 @@ Screen this_screen() {
     screen.columns = static_cast<int>(std::min<long>(given, health_query::kMaxPoints));
   else if (::ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0)
     screen.columns = std::min<int>(size.ws_col, health_query::kMaxPoints);
-  if (locale_t locale = ::newlocale(LC_CTYPE_MASK, "", nullptr)) {
-    screen.unicode = std::string_view(::nl_langinfo_l(CODESET, locale)) == "UTF-8";
-    ::freelocale(locale);
-  }
+  screen.unicode = locale_is_utf8();
   return screen;
 }
 

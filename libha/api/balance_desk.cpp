@@ -1,0 +1,92 @@
+#include "libha/api/balance_desk.hpp"
+
+#include <sched.h>
+
+#include <boost/asio/post.hpp>
+#include <boost/json.hpp>
+#include <utility>
+
+#include "libha/api/balance_views.hpp"
+#include "libha/api/request_fields.hpp"
+#include "libha/core/balance/planner.hpp"
+#include "libha/core/base/exit_codes.hpp"
+
+namespace wardom::daemon {
+namespace {
+
+namespace json = boost::json;
+
+Result<core::BalancePolicy> asked_policy(core::BalancePolicy policy, const json::object& request) {
+  if (request.contains("goal")) {
+    const auto goal = text_of(request, "goal");
+    if (goal != "spread" && goal != "pack") return failure("goal is spread or pack");
+    policy.goal = goal == "pack" ? core::BalanceGoal::pack : core::BalanceGoal::spread;
+  }
+  if (request.contains("eagerness")) {
+    const auto eagerness = count_of(request, "eagerness").value_or(0);
+    if (eagerness < core::kLeastEagerness || eagerness > core::kMostEagerness)
+      return failure("eagerness is a number from 1 to 5");
+    policy.eagerness = static_cast<unsigned>(eagerness);
+  }
+  return policy;
+}
+
+}  // namespace
+
+BalanceDesk::BalanceDesk(boost::asio::io_context& loop, SightSource sight, MigrationFinder& finder,
+                         const MigrationTracker& tracker)
+    : loop_(loop), sight_(std::move(sight)), finder_(finder), tracker_(tracker) {}
+
+void BalanceDesk::plan(const json::object& request, const control::Answer& answer) {
+  const auto sight = sight_();
+  const auto& member = sight.loop.member();
+  const auto policy = asked_policy(sight.config.balance, request);
+  if (!policy)
+    return answer(control::reply_error(kUsage, "balance plan: " + policy.error().message));
+  if (!member.ready()) return answer(not_yet());
+  if (pending_ >= kMaxPendingPlans) return answer(too_many());
+  auto scene = member.balance_scene(sight.loop.now().at);
+  scene.policy = policy.value();
+  ++pending_;
+  if (!worker_) worker_.emplace(1);
+  // The answer belongs to the loop's thread, and is only carried here.
+  boost::asio::post(*worker_, [this, scene = std::move(scene), reply = answer]() mutable {
+    const sched_param none{};
+    ::sched_setscheduler(0, SCHED_BATCH, &none);  // so that it does not preempt the loop
+    boost::asio::post(loop_, [this, used = scene.policy, made = core::plan_balance(scene),
+                              reply = std::move(reply)] {
+      --pending_;
+      reply(control::reply_with(shown_plan(sight_(), used, made)));
+    });
+  });
+}
+
+void BalanceDesk::may_apply(const json::object& request, const control::Answer& answer) {
+  const auto sight = sight_();
+  const auto& member = sight.loop.member();
+  const auto* now = request.if_contains("now");
+  const auto why =
+      apply_refusal(member.balance(sight.loop.now().at), now != nullptr && *now == true);
+  answer(why.empty() ? control::reply_with(json::object{})
+                     : control::reply_error(kRefused, Names(sight.config, member).in_text(why)));
+}
+
+void BalanceDesk::status(const json::object& /*request*/, const control::Answer& answer) {
+  finder_.list({{"cause", "balance"}}, [this, answer](const json::value& listed) {
+    auto state = balance_state(sight_());
+    state["moved"] = listed.at("result").at("migrations");
+    state["silent"] = listed.at("result").at("silent");
+    answer(control::reply_with(std::move(state)));
+  });
+}
+
+void BalanceDesk::every_second() {
+  const auto sight = sight_();
+  applied_ = applied_note(tracker_.all(), sight.self.name, sight.loop.now().wall);
+}
+
+void BalanceDesk::add_notes(std::vector<core::Problem>& list) const {
+  if (applied_) list.push_back(*applied_);
+}
+
+}  // namespace wardom::daemon

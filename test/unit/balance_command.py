@@ -1,0 +1,127 @@
+"""`wardomctl balance` against a scripted wardomd: balance_command.py PROGRAM"""
+
+import json
+import os
+import socketserver
+import subprocess
+import sys
+import tempfile
+import threading
+import unittest
+
+PROGRAM = sys.argv[1] if len(sys.argv) > 1 else "wardomctl"
+
+
+def move(guest, to):
+    return {"guest": guest, "uuid": f"id-{guest}", "from": "n1", "to": to, "reason": "contention",
+            "why": "n1 is crowded", "gain_cpu_s": 120.5, "cost_cpu_s": 2.0, "time_ms": 1500}
+
+
+def host(name, before, after):
+    return {"name": name, "known": True, "why": None,
+            "before": {"cpu_percent": before, "memory_percent": 40},
+            "after": {"cpu_percent": after, "memory_percent": 40}}
+
+
+PLAN = {"mode": "advise", "goal": "spread", "eagerness": 3, "in_force": False, "round": [],
+        "held": {"by": "window", "why": "no window is open"},
+        "moves": [move("g1", "n2"), move("g2", "n3"), move("g3", "n2")],
+        "conflicts": [{"guests": ["db1", "db2"], "what": "they are to be apart"}],
+        "hosts": [host("n1", 210, 120), host("n2", 4, 60),
+                  {"name": "n4", "known": False, "why": "no fresh figures", "before": None}]}
+
+
+def ok(result):
+    return {"ok": True, "result": result}
+
+
+def error(code, text):
+    return {"ok": False, "exit": code, "error": text}
+
+
+def converse(words, permissions=(), failing=(), locale="C"):
+    """`permissions`: the replies to the first questions whether it may go on."""
+    permissions, asked = list(permissions), []
+
+    def reply_to(request):
+        if request["do"] == "balance-may-apply":
+            return permissions.pop(0) if permissions else ok({})
+        if request["do"] == "balance-plan":
+            return ok(PLAN)
+        if request.get("guest") in failing:
+            return error(3, "its check has failed")
+        return ok({"done": True, "to": request.get("to")})
+
+    class Daemon(socketserver.StreamRequestHandler):
+        def handle(self):
+            asked.append(json.loads(self.rfile.readline()))
+            self.wfile.write(json.dumps(reply_to(asked[-1])).encode() + b"\n")
+
+    with tempfile.TemporaryDirectory() as folder:
+        path = os.path.join(folder, "sock")
+        with socketserver.UnixStreamServer(path, Daemon) as server:
+            threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+            done = subprocess.run([PROGRAM, "--socket", path, "balance", *words.split()],
+                                  env={"LC_ALL": locale}, capture_output=True, encoding="utf-8",
+                                  timeout=60, check=False)
+            server.shutdown()
+    return done, asked
+
+
+def migrated(asked):
+    return [one["guest"] for one in asked if one["do"] == "migration-request"]
+
+
+class Plan(unittest.TestCase):
+    def test_everything_is_told_in_plain_text(self):
+        done, asked = converse("plan --goal pack --eagerness 5")
+        self.assertEqual((asked[0]["goal"], asked[0]["eagerness"]), ("pack", 5))
+        self.assertTrue(done.stdout.isascii())
+        lines = [" ".join(line.split()) for line in done.stdout.splitlines()]
+        for line in ("held back: no window is open",
+                     "n1 210% ##########|####> 120% ##########|## 40%",
+                     "n2 4% ..........| 60% ######....| 40%",
+                     "g1 n1 n2 contention 120.5 s 2 s 1.50 s",
+                     "g1: n1 is crowded",
+                     "conflict db1, db2: they are to be apart",
+                     "left out n4: no fresh figures"):
+            self.assertIn(line, lines)
+
+    def test_bars_are_blocks_in_a_utf8_locale(self):
+        self.assertIn("██████░░░░|", converse("plan", locale="C.UTF-8")[0].stdout)
+
+    def test_wrong_options_ask_nothing(self):
+        for words in ("plan --goal even", "plan --eagerness 0", "apply --eagerness 6", ""):
+            done, asked = converse(words)
+            self.assertEqual((done.returncode, asked), (2, []), words)
+
+
+class Apply(unittest.TestCase):
+    def test_each_guest_goes_by_pre_copy_with_its_reason(self):
+        done, asked = converse("apply --now --json")
+        self.assertEqual(done.returncode, 0)
+        self.assertEqual([(one["guest"], one["result"]["to"]) for one in json.loads(done.stdout)],
+                         [("g1", "n2"), ("g2", "n3"), ("g3", "n2")])
+        self.assertTrue(asked[0]["now"])
+        first = next(one for one in asked if one["do"] == "migration-request")
+        self.assertEqual((first["mode"], first["balance"]),
+                         ("pre-copy", {"from": "n1", "why": "n1 is crowded"}))
+
+    def test_refusal_migrates_nothing(self):
+        done, asked = converse("apply", [error(3, "a recovery is under way")])
+        self.assertEqual((done.returncode, migrated(asked)), (3, []))
+        self.assertIn("a recovery is under way", done.stderr)
+
+    def test_it_stops_for_good_when_a_recovery_begins(self):
+        done, asked = converse("apply", [ok({}), ok({}), error(3, "a recovery is under way")])
+        self.assertEqual((done.returncode, migrated(asked)), (3, ["id-g1"]))
+        self.assertIn("guest g3: not migrated: a recovery is under way", done.stderr)
+
+    def test_one_failure_is_exit_code_1_and_stops_no_other(self):
+        done, asked = converse("apply", failing=["id-g2"])
+        self.assertEqual((done.returncode, migrated(asked)), (1, ["id-g1", "id-g2", "id-g3"]))
+        self.assertIn("guest g3 runs on n2", done.stdout)
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1])
