@@ -79,7 +79,10 @@ std::string hold_text(BalanceHold hold) {
 // ---- holds --------------------------------------------------------------------------------------
 
 BalanceHold BalanceSurvey::hold(Now now) const {
-  if (policy_.mode == BalanceMode::off) return BalanceHold::off;
+  return policy_.mode == BalanceMode::off ? BalanceHold::off : hold_in_any_mode(now);
+}
+
+BalanceHold BalanceSurvey::hold_in_any_mode(Now now) const {
   const auto* leading = board_.leading_decision();
   if (leading == nullptr) return BalanceHold::no_decider;
   if (board_.level() < kSecondLevel) return BalanceHold::first_level;

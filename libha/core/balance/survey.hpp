@@ -34,6 +34,8 @@ class BalanceSurvey {
 
   // What disturbs the domain goes before what only keeps a plan from being carried out.
   BalanceHold hold(Now now) const;
+  // The same without `off`, which does not keep a person from balancing.
+  BalanceHold hold_in_any_mode(Now now) const;
   // A host with fresh figures whose mode is not `act`; kNoHost: there is none.
   HostId cautious(Instant now) const;
   bool in_force(Instant now) const;

@@ -97,6 +97,9 @@ BalanceView BalanceRounds::view(Instant now) const {
   BalanceView view{survey_.policy(), survey_.in_force(now)};
   if (view.policy.mode == BalanceMode::act) view.cautious = survey_.cautious(now);
   view.hold = hold({now, wall});
+  if (view.hold == BalanceHold::off)
+    if (const auto other = survey_.hold_in_any_mode({now, wall}); other != BalanceHold::none)
+      view.hold = other;
   view.why = hold_text(view.hold);
   for (const auto& recorded : moves()) {
     auto one = survey_.with_result(recorded, recorded.at);
