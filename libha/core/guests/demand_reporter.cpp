@@ -34,6 +34,8 @@ std::optional<HostDemand> DemandReporter::on_report(const HostHealth& report, In
       track->second.estimator.observe(load, now);
       track->second.read_at = now;
     } else if (const auto* own = table_.find(load.guest); own == nullptr || !table_.owns(*own)) {
+      // The last reading of a guest that has just left would count it on two hosts.
+      if (book_.last_known(load.guest) && !runs_here(load.guest)) continue;
       sums_.other_cpus += *load.cpus + load.steal.value_or(0);
     }
   }

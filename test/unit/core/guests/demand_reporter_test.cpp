@@ -53,6 +53,11 @@ TEST_CASE_METHOD(DemandRig, "a_guest_brings_its_last_known_demand_along", "[bala
   CHECK(told.guests.at(0).here_for == Duration::zero());
 }
 
+TEST_CASE_METHOD(DemandRig, "a_guest_that_has_just_left_is_not_taken_for_other_load", "[balance]") {
+  book.on_demand({kPeer, 0, 0, {{guest_id(9), {750}, {}}}}, now());
+  CHECK(read_load().value().other_cpu == 0);
+}
+
 TEST_CASE_METHOD(DemandRig, "a_host_whose_guests_are_not_measured_tells_nothing", "[balance]") {
   report = {GENERATE(HealthState::unknown, HealthState::healthy)};
   CHECK_FALSE(read_load());
