@@ -82,12 +82,8 @@ std::string move_table(const json::array& moves, const Paint& paint) {
 
 std::string conflict_lines(const json::value& plan, const Paint& paint) {
   std::string out;
-  for (const auto& conflict : field_list(plan, "conflicts")) {
-    std::vector<std::string> guests;
-    for (const auto& guest : field_list(conflict, "guests")) guests.push_back(scalar(guest));
-    out += paint(Colour::bad, "conflict") + "  " + joined(guests) + ": " +
-           field_text(conflict, "what") + "\n";
-  }
+  for (const auto& conflict : field_list(plan, "conflicts"))
+    out += paint(Colour::bad, "conflict") + "  " + field_text(conflict, "what") + "\n";
   return out;
 }
 
@@ -125,7 +121,7 @@ std::string nothing_to_move(const json::value& plan) {
     return find(host, {"before"}) != nullptr;
   });
   return known < 2 ? "nothing to migrate: that takes two hosts with fresh figures\n"
-                   : "nothing to migrate: no migration of a guest that may go would gain enough\n";
+                   : "nothing to migrate: no guest that is free to go would gain enough\n";
 }
 
 std::string moved_table(const json::value& status, const Paint& paint) {

@@ -122,6 +122,15 @@ std::string move_text(const Names& names, const core::BalanceMove& move) {
   return move.name + " from " + names.host_text(move.from) + " to " + names.host_text(move.to);
 }
 
+core::Problem conflict_problem(const Names& names, const core::RuleConflict& conflict) {
+  const auto where = some_names(conflict.guests);
+  auto what = conflict.what;
+  if (what.starts_with(where + ": ")) what.erase(0, where.size() + 2);
+  return {"rules conflict: " + names.in_text(what), where,
+          "`wardomctl guest show GUEST` has the rules, and `wardomctl guest set` changes them",
+          false, core::Scope::domain};
+}
+
 core::Problem lately_note(const std::string& how, const std::vector<std::string>& moves,
                           const std::string& where, core::Scope scope) {
   return {"balanced " + how + "in the last hour: " + some_names(moves, kMovesInNote), where,
@@ -179,9 +188,7 @@ void add_balance_problems(const Sight& sight, std::vector<core::Problem>& list) 
                     core::Scope::domain});
   if (!view.advice || view.policy.mode == core::BalanceMode::off) return;
   for (const auto& conflict : view.advice->plan.conflicts)
-    list.push_back({"rules conflict: " + names.in_text(conflict.what), some_names(conflict.guests),
-                    "`wardomctl guest show GUEST` has the rules, and `guest set` changes them",
-                    false, core::Scope::domain});
+    list.push_back(conflict_problem(names, conflict));
   std::vector<std::string> advised;
   advised.reserve(view.advice->plan.moves.size());
   for (const auto& move : view.advice->plan.moves) advised.push_back(move_text(names, move));

@@ -305,8 +305,8 @@ void MigrationTracker::conclude(Record& record) {
     return report(
         record, core::Event::migration_done, core::Severity::notice,
         "is done: " + figures_text(record.figures) + (record.why.empty() ? "" : "; " + record.why));
-  const bool told = !record.attempts.empty() ||
-                    (record.state == MigrationState::failed && !nobody_asked(record));
+  const bool told =
+      !record.attempts.empty() || (record.state == MigrationState::failed && !nobody_asked(record));
   const auto severity = record.state == MigrationState::cancelled    ? core::Severity::notice
                         : record.state == MigrationState::unverified ? core::Severity::error
                                                                      : core::Severity::warning;

@@ -242,7 +242,9 @@ uri = "qemu+tcp://{address}/system"
 """
     text += "".join(f"{line}\n" for line in lab.migration_keys)
     if lab.health:
-        text += keys_table("health", {"mode": lab.health, **HEALTH_TIMES}, lab.health_keys)
+        # The kernel counts a vCPU's wait when it ends, which blurs shorter readings of busy guests.
+        times = {**HEALTH_TIMES, "interval": "1s"} if lab.busy_guests else HEALTH_TIMES
+        text += keys_table("health", {"mode": lab.health, **times}, lab.health_keys)
     if lab.balance:
         text += keys_table("balance", {"mode": lab.balance, **BALANCE_TIMES}, lab.balance_keys)
     if lab.watchdog:

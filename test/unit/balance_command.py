@@ -26,7 +26,7 @@ def host(name, before, after):
 PLAN = {"mode": "advise", "goal": "spread", "eagerness": 3, "in_force": False, "round": [],
         "held": {"by": "window", "why": "no window is open"},
         "moves": [move("g1", "n2"), move("g2", "n3"), move("g3", "n2")],
-        "conflicts": [{"guests": ["db1", "db2"], "what": "they are to be apart"}],
+        "conflicts": [{"guests": ["db1", "db2"], "what": "db1, db2: they are to be apart"}],
         "hosts": [host("n1", 210, 120), host("n2", 4, 60),
                   {"name": "n4", "known": False, "why": "no fresh figures", "before": None}]}
 
