@@ -23,7 +23,7 @@ namespace wardom::core {
 namespace {
 
 // A dead host's guest that has no new host by then fits nowhere, and holds balancing back no more.
-constexpr std::int64_t kRecoveryExpectedWithinMs = whole_ms(std::chrono::minutes{10});
+constexpr Duration kRecoveryExpectedWithin = std::chrono::minutes{10};
 constexpr std::uint64_t kUnknownLinkMib = 112;  // 1 Gbit/s
 constexpr Duration kUsualMigrationOverhead = std::chrono::seconds{1};
 
@@ -78,6 +78,13 @@ std::string hold_text(BalanceHold hold) {
 
 // ---- holds --------------------------------------------------------------------------------------
 
+void BalanceSurvey::observe(Instant now) {
+  if (std::exchange(observed_revision_, board_.revision()) == board_.revision()) return;
+  for (const auto& [host, verdict] : board_.verdicts())
+    if (auto& death = deaths_[host]; death.boot != verdict.incarnation)
+      death = {verdict.incarnation, now};
+}
+
 BalanceHold BalanceSurvey::hold(Now now) const {
   return policy_.mode == BalanceMode::off ? BalanceHold::off : hold_in_any_mode(now);
 }
@@ -87,7 +94,7 @@ BalanceHold BalanceSurvey::hold_in_any_mode(Now now) const {
   if (leading == nullptr) return BalanceHold::no_decider;
   if (board_.level() < kSecondLevel) return BalanceHold::first_level;
   if (!leading->groups.empty()) return BalanceHold::split;
-  if (recovers(*leading, now.wall)) return BalanceHold::recovery;
+  if (recovers(*leading, now.at)) return BalanceHold::recovery;
   if (inquires(now.at)) return BalanceHold::inquiry;
   if (evacuates()) return BalanceHold::evacuation;
   const auto reports = [&](HostId host) {
@@ -100,7 +107,7 @@ BalanceHold BalanceSurvey::hold_in_any_mode(Now now) const {
   return open ? BalanceHold::none : BalanceHold::window;
 }
 
-bool BalanceSurvey::recovers(const Decision& leading, WallTime now) const {
+bool BalanceSurvey::recovers(const Decision& leading, Instant now) const {
   const auto restarts = [](const Assignment& one) { return is_recovery(one.cause); };
   if (leading.looks_back || std::ranges::any_of(leading.assignments, restarts)) return true;
   const auto awaits_host = [&](const GuestEntry& entry) {
@@ -108,9 +115,9 @@ bool BalanceSurvey::recovers(const Decision& leading, WallTime now) const {
     return is_kept_running_there(entry) && newest != nullptr && is_dead(*newest) &&
            is_active(newest->entry->phase);
   };
-  return !leading.disarmed && std::ranges::any_of(leading.verdicts, [&](const Verdict& verdict) {
-    return verdict.judged.ms > now.ms - kRecoveryExpectedWithinMs && board_.has(verdict.host) &&
-           std::ranges::any_of(board_.table(verdict.host).record.guests, awaits_host);
+  return !leading.disarmed && std::ranges::any_of(deaths_, [&](const auto& death) {
+    return now - death.second.known_since < kRecoveryExpectedWithin &&
+           std::ranges::any_of(board_.table(death.first).record.guests, awaits_host);
   });
 }
 

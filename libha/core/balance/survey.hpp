@@ -2,7 +2,8 @@
 // and where to, and what has become of a recorded move. Any host can tell. One thread, pure.
 #pragma once
 
-#include <optional>
+#include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -30,6 +31,8 @@ class BalanceSurvey {
         migrates_(settings.migrates) {}
 
   void set_clock(const LocalClock& clock) { clock_ = clock; }
+  // In every tick: notes when this host has learnt of each verdict.
+  void observe(Instant now);
   const BalancePolicy& policy() const { return policy_; }
 
   // What disturbs the domain goes before what only keeps a plan from being carried out.
@@ -51,10 +54,15 @@ class BalanceSurvey {
   RecordedMove with_result(RecordedMove recorded, WallTime now) const;
 
  private:
+  struct Death {
+    Incarnation boot;
+    Instant known_since;
+  };
+
   bool is_dead(const Claim& claim) const;
   const Claim* newest_claim(GuestId guest) const;
   const GuestEntry* held_on(GuestId guest, HostId host) const;
-  bool recovers(const Decision& leading, WallTime now) const;
+  bool recovers(const Decision& leading, Instant now) const;
   bool inquires(Instant now) const;
   bool evacuates() const;
   bool is_ill(HostId host) const;
@@ -68,6 +76,8 @@ class BalanceSurvey {
   const MigrationPolicy migration_;
   const bool migrates_;
   LocalClock clock_;
+  std::uint64_t observed_revision_{0};  // of the board
+  std::map<HostId, Death> deaths_;
 };
 
 }  // namespace wardom::core

@@ -60,6 +60,7 @@ void BalanceRounds::on_advice(const BalanceAdvice& advice, Instant now) {
 void BalanceRounds::observe(bool deciding, Now now) {
   deciding_ = deciding;
   observed_ = now;
+  survey_.observe(now.at);
   if (!deciding) planned_.reset();
   if (std::exchange(observed_revision_, board_.revision()) != board_.revision())
     rests_.follow(moves(), now.at);

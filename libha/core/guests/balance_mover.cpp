@@ -10,6 +10,7 @@
 namespace wardom::core {
 
 void BalanceMover::tick(Turn& turn) {
+  survey_.observe(turn.now.at);
   for (auto at = taken_.begin(); at != taken_.end();) {
     const auto [guest, round] = *at;
     const auto* recorded = find_move(guest, round);
