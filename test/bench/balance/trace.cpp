@@ -237,7 +237,7 @@ bool too_coarse(const TraceRows& rows) {
   return open > bridged;
 }
 
-Result<Trace> trace_of(TraceRows rows, std::size_t most_steps) {
+Result<Trace> trace_of(const TraceRows& rows, std::size_t most_steps) {
   if (too_coarse(rows))
     return failure(
         ": most samples are over 15 minutes apart; give one for each VM about every "
@@ -251,11 +251,11 @@ Result<Trace> trace_of(TraceRows rows, std::size_t most_steps) {
                    " days after line " + std::to_string(rows.first.line) + ", and at most " +
                    std::to_string(kMostSamples) +
                    " samples of five minutes are replayed; check `seconds`, or give --days");
-  for (auto& [name, each] : rows.guests) {
-    each.guest.name = name;
-    each.guest.samples = samples_of(each.readings, rows.first.seconds, trace.steps);
-    if (std::ranges::any_of(each.guest.samples, &Sample::runs))
-      trace.guests.push_back(std::move(each.guest));
+  for (const auto& [name, each] : rows.guests) {
+    auto guest = each.guest;
+    guest.name = name;
+    guest.samples = samples_of(each.readings, rows.first.seconds, trace.steps);
+    if (std::ranges::any_of(guest.samples, &Sample::runs)) trace.guests.push_back(std::move(guest));
   }
   if (trace.guests.empty())
     return failure(": no VM runs; give rows with cores, cpu_capacity_mhz and memory_mib above 0");
@@ -265,9 +265,9 @@ Result<Trace> trace_of(TraceRows rows, std::size_t most_steps) {
 }  // namespace
 
 Result<Trace> parse_trace(const predict::TableText& table, std::size_t most_steps) {
-  auto rows = rows_of(table.text);
+  const auto rows = rows_of(table.text);
   if (!rows) return failure(table.name + rows.error().message);
-  auto trace = trace_of(std::move(rows).value(), most_steps);
+  auto trace = trace_of(rows.value(), most_steps);
   if (!trace) return failure(table.name + trace.error().message);
   return trace;
 }
