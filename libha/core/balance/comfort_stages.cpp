@@ -52,8 +52,7 @@ std::vector<std::pair<Index, Index>> emptying(Draft& draft, Index host) {
     layout.move(guest, *to);
     moves.emplace_back(guest, *to);
   }
-  const bool empties =
-      moves.size() == guests.size() && draft.deaths().no_worse_than(draft.outcomes(), true);
+  const bool empties = moves.size() == guests.size() && draft.trial_keeps_room();
   for (const auto& [guest, to] : moves) layout.move_back(guest);
   if (!empties) moves.clear();
   return moves;

@@ -9,15 +9,17 @@ namespace {
 // Demand is taken to reach so many spreads to either side of its mean.
 constexpr double kSpreads = 3;
 // And at least this share of the supply: queues form before a host is full.
-constexpr double kLeastReach = 0.25;
-constexpr double kComfortableShare = 0.9;  // of the supply
+constexpr double kLeastReach = 0.1;
+// An overload that may come counts for so much of one that is there.
+constexpr double kRiskWeight = 0.1;
+constexpr double kComfortableShare = 0.8;  // of the supply
 constexpr double kComfortableSteal = 0.1;  // of the supply
 // A link that is short by a tenth counts as processors that are short by a twentieth.
 constexpr double kLinkWeight = 0.5;
 
-// The expected excess over the supply of a demand with a triangular distribution, as a share of
-// the supply. Overload counts once more by its square, so that it is shared out where it cannot be
-// avoided.
+// As a share of the supply: the overload, and what a triangular distribution about the mean is
+// expected to add to it. Overload counts once more by its square, so that it is shared out where
+// it cannot be avoided.
 double shortfall(double mean, double variance, double supply) {
   if (supply <= 0) return 0;
   const double least = kLeastReach * supply;
@@ -26,7 +28,8 @@ double shortfall(double mean, double variance, double supply) {
   if (excess < 0 && excess * excess >= reach_squared) return 0;
   const double tail = std::max(std::sqrt(reach_squared) - std::abs(excess), 0.0);
   const double overload = std::max(excess, 0.0) / supply;
-  return tail * tail * tail / (6 * reach_squared * supply) + overload * (1 + overload);
+  return kRiskWeight * tail * tail * tail / (6 * reach_squared * supply) +
+         overload * (1 + overload);
 }
 
 }  // namespace
@@ -54,9 +57,8 @@ Contention contention(const Usage& usage, const Supply& supply) {
 }
 
 bool comfortable(const Usage& usage, const Supply& supply) {
-  const Supply less{supply.cpus * kComfortableShare, supply.network * kComfortableShare,
-                    supply.disk * kComfortableShare};
-  return usage.steal <= kComfortableSteal * supply.cpus && contention(usage, less).total() <= 0;
+  return usage.steal <= kComfortableSteal * supply.cpus &&
+         contention(usage, supply.times(kComfortableShare)).total() <= 0;
 }
 
 }  // namespace wardom::core::balancing

@@ -30,6 +30,7 @@ struct Supply {
   double cpus{1};
   double network{0};
   double disk{0};
+  Supply times(double factor) const { return {cpus * factor, network * factor, disk * factor}; }
 };
 Supply supply_of(const SceneHost& host);
 

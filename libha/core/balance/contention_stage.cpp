@@ -17,7 +17,9 @@ namespace {
 // The target may suffer this share of what the source is spared. Without such a gap the least noise
 // would send a guest to and fro between hosts that are equally full.
 constexpr double kMostHarm = 0.7;
-constexpr std::size_t kMostRefusals = 16;  // for want of room for deaths, of one host's guests
+constexpr int kNewForRests = 8;            // a guest is new on its host for so many times its rest
+constexpr double kCaution = 1.5;           // for a relief that is foreseen from figures that waver
+constexpr std::size_t kMostRefusals = 16;  // of migrations from one host
 constexpr std::uint64_t kStepsForHarm = 6;
 
 struct Option {
@@ -35,6 +37,27 @@ double target_load(const Draft& draft, Index guest, Index to) {
   if (draft.policy().goal == BalanceGoal::pack) return -static_cast<double>(host.guest_mib);
   const auto usage = host.usage + draft.layout().guest(guest).usage;
   return (usage.cpu + std::sqrt(std::max(usage.variance, 0.0))) / host.supply.cpus;
+}
+
+bool pays(const Draft& draft, Index guest, double relief, double harm) {
+  return harm <= kMostHarm * relief && (relief - harm) * draft.horizon() > draft.cost(guest);
+}
+
+// After this migration it would pay to send a guest the other way that has come to the target
+// lately, perhaps from this very source.
+bool drives_one_back(Draft& draft, const Option& option) {
+  auto& layout = draft.layout();
+  const Index from = layout.guest(option.guest).host;
+  layout.move(option.guest, option.to);
+  const bool drives = std::ranges::any_of(layout.host(option.to).guests, [&](Index other) {
+    const auto& one = layout.guest(other);
+    const bool is_new =
+        one.origin == from || one.scene->here_for < kNewForRests * draft.policy().rest;
+    return other != option.guest && is_new && one.scene->movable &&
+           pays(draft, other, kCaution * draft.relief(other), draft.harm(other, from));
+  });
+  layout.move_back(option.guest);
+  return drives;
 }
 
 std::optional<Option> best_option(const Draft& draft, Index from, const Refused& refused) {
@@ -84,7 +107,7 @@ std::string contention_text(const Draft& draft, const Option& option) {
   const double cpu = with.cpu - without.cpu;
   const double network = with.network - without.network;
   const double disk = with.disk - without.disk;
-  const double memory = draft.relief(option.guest) - cpu - network - disk;
+  const double memory = draft.memory_relief(option.guest);
   const double most = std::max({cpu, network, disk, memory});
   if (cpu >= most)
     return cpu_text(from) + "; with this guest's " + cpus_text(guest.usage.cpu) + ", " +
@@ -107,7 +130,8 @@ bool relieve(Draft& draft, Index host) {
   for (Refused refused; refused.size() < kMostRefusals && !draft.done();) {
     const auto option = best_option(draft, host, refused);
     if (!option) break;
-    if (draft.add(option->guest, option->to, BalanceReason::contention,
+    if (!drives_one_back(draft, *option) &&
+        draft.add(option->guest, option->to, BalanceReason::contention,
                   contention_text(draft, *option)))
       return true;
     refused.emplace_back(option->guest, option->to);

@@ -14,7 +14,6 @@ namespace wardom::core::balancing {
 namespace {
 
 constexpr std::size_t kMostCombinations = 128;
-constexpr std::uint64_t kMarginsInMemory = 100;
 // Among more hosts the best fit seldom fails where another arrangement would do.
 constexpr std::size_t kMostHostsRearranged = 16;
 constexpr std::uint64_t kRearrangingSteps = 2000;
@@ -163,11 +162,9 @@ Deaths::Deaths(const Layout& layout) : layout_(layout) {
   cases_.insert(cases_.end(), several.begin(), several.end());
 }
 
-std::vector<std::uint64_t> Deaths::rooms(bool with_margin) const {
+std::vector<std::uint64_t> Deaths::rooms(Margin margin) const {
   std::vector<std::uint64_t> rooms(layout_.hosts().size());
-  for (Index host = 0; host < rooms.size(); ++host)
-    rooms[host] =
-        layout_.room(host, with_margin ? layout_.host(host).total_mib() / kMarginsInMemory : 0);
+  for (Index host = 0; host < rooms.size(); ++host) rooms[host] = layout_.room(host, margin);
   return rooms;
 }
 
@@ -175,7 +172,9 @@ Outcome Deaths::outcome(const std::vector<Index>& dead, std::vector<std::uint64_
   std::vector<Index> guests;
   for (const Index host : dead) {
     rooms[host] = 0;
-    guests.insert(guests.end(), layout_.host(host).guests.begin(), layout_.host(host).guests.end());
+    // One that is counted at both ends of a migration has its place at the target.
+    for (const Index guest : layout_.host(host).guests)
+      if (layout_.guest(guest).host == host) guests.push_back(guest);
   }
   if (dead.size() > 1) std::ranges::sort(guests);
   Restarts quick(layout_, dead, rooms);
@@ -195,16 +194,20 @@ Outcome Deaths::outcome(const std::vector<Index>& dead, std::vector<std::uint64_
   return worst;
 }
 
-std::vector<Outcome> Deaths::survey() const {
-  const auto left = rooms(false);
+std::vector<Outcome> Deaths::survey(Margin margin) const {
+  const auto left = rooms(margin);
   std::vector<Outcome> outcomes;
   outcomes.reserve(cases_.size());
   for (const auto& dead : cases_) outcomes.push_back(outcome(dead, left));
   return outcomes;
 }
 
-bool Deaths::no_worse_than(const std::vector<Outcome>& before, bool with_margin) const {
-  const auto left = rooms(with_margin);
+Outcome Deaths::outcome(std::size_t which, Margin margin) const {
+  return outcome(cases_[which], rooms(margin));
+}
+
+bool Deaths::no_worse_than(const std::vector<Outcome>& before, Margin margin) const {
+  const auto left = rooms(margin);
   for (std::size_t i = 0; i < cases_.size(); ++i)
     if (before[i].lack != Lack::memory && outcome(cases_[i], left).lack > before[i].lack)
       return false;

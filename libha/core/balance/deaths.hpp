@@ -2,6 +2,7 @@
 // enough to be asked for each migration, which place() is not. Pure.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <vector>
 
@@ -25,13 +26,12 @@ class Deaths {
   // The hosts that die together: each alone, and as many as are to be tolerated.
   const std::vector<std::vector<Index>>& cases() const { return cases_; }
   // By case.
-  std::vector<Outcome> survey() const;
-  // No case is worse than it was. `with_margin`: also if a little less memory were free, since
-  // that figure wavers.
-  bool no_worse_than(const std::vector<Outcome>& before, bool with_margin) const;
+  std::vector<Outcome> survey(Margin margin) const;
+  Outcome outcome(std::size_t which, Margin margin) const;
+  bool no_worse_than(const std::vector<Outcome>& before, Margin margin) const;
 
  private:
-  std::vector<std::uint64_t> rooms(bool with_margin) const;
+  std::vector<std::uint64_t> rooms(Margin margin) const;
   Outcome outcome(const std::vector<Index>& dead, std::vector<std::uint64_t> rooms) const;
 
   const Layout& layout_;

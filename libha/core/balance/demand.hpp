@@ -34,7 +34,8 @@ class DemandEstimator {
   std::optional<Instant> last_;
   double seen_{0};  // intervals
   double vcpus_{0};
-  Average cpu_, variance_, steal_, memory_, disk_, network_;
+  double peak_{0};  // of cpu_; it decays
+  Average cpu_, steal_, memory_, disk_, network_;
 };
 
 }  // namespace wardom::core

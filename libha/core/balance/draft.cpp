@@ -5,7 +5,6 @@
 #include <chrono>
 #include <cmath>
 #include <cstdint>
-#include <functional>
 #include <tuple>
 #include <utility>
 
@@ -23,12 +22,15 @@ constexpr std::array<double, kMostEagerness> kHorizons{225, 450, 900, 1800, 3600
 constexpr double kMigrationCpus = 1;
 constexpr double kMigrationSlowdown = 0.1;
 // Processor seconds for the pause, the cold caches and the risk.
-constexpr double kLeastCost = 10;
+constexpr double kLeastCost = 20;
 constexpr std::uint64_t kAssumedBytesPerSecond = 100U << 20U;
 // A host is short of memory with less than this share free, and suffers from that with this
 // pressure, in permille.
 constexpr double kShortMemory = 0.05;
 constexpr std::uint32_t kHarmfulPressure = 50;
+
+// By so much the load of a host may be off without a migration being made in vain.
+constexpr double kDoubt = 0.02;
 
 double missing_mib(const Layout::Host& host) {
   return kShortMemory * static_cast<double>(host.total_mib()) - static_cast<double>(host.free_mib);
@@ -54,8 +56,7 @@ HostUse use_of(const Layout::Host& host) {
 
 }  // namespace
 
-Draft::Draft(const BalanceScene& scene)
-    : layout_(scene), deaths_(layout_), outcomes_{deaths_.survey()} {
+Draft::Draft(const BalanceScene& scene) : layout_(scene), deaths_(layout_), surveys_{survey()} {
   for (const auto& host : layout_.hosts())
     plan_.hosts.push_back({host.id(), host.scene->known, use_of(host)});
 }
@@ -118,15 +119,17 @@ double Draft::memory_relief(Index guest) const {
 double Draft::relief(Index guest) const {
   const auto& one = layout_.guest(guest);
   const auto& host = layout_.host(one.host);
-  return contention(host.usage, host.supply).total() -
-         contention(host.usage - one.usage, host.supply).total() + memory_relief(guest);
+  const auto supply = host.supply.times(1 + kDoubt);
+  return contention(host.usage, supply).total() -
+         contention(host.usage - one.usage, supply).total() + memory_relief(guest);
 }
 
 double Draft::harm(Index guest, Index to) const {
   const auto& host = layout_.host(to);
   const auto usage = feared_usage(host);
-  const double with = contention(usage + layout_.guest(guest).usage, host.supply).total();
-  return with > 0 ? with - contention(usage, host.supply).total() : 0;
+  const auto supply = host.supply.times(1 - kDoubt);
+  const double with = contention(usage + layout_.guest(guest).usage, supply).total();
+  return with > 0 ? with - contention(usage, supply).total() : 0;
 }
 
 bool Draft::has_memory_to_spare(Index guest, Index to) const {
@@ -165,20 +168,24 @@ double Draft::cost(Index guest) const {
                           (kMigrationCpus + kMigrationSlowdown * layout_.guest(guest).usage.cpu);
 }
 
+Draft::Survey Draft::survey() const {
+  return {deaths_.survey(Margin::none), deaths_.survey(Margin::narrow)};
+}
+
+bool Draft::trial_keeps_room() const {
+  return deaths_.no_worse_than(surveys_.back().narrow, Margin::narrow) &&
+         deaths_.no_worse_than(surveys_.back().exact, Margin::none);
+}
+
 // Whichever migrations fail, the hosts have no less room than with each guest at both its ends.
 bool Draft::keeps_room(BalanceReason reason) {
-  if (!deaths_.no_worse_than(outcomes(), reason != BalanceReason::rule)) return false;
-  if (!moved_.empty()) {
-    layout_.count_departed(true);
-    const bool kept = deaths_.no_worse_than(outcomes_.front(), false);
-    layout_.count_departed(false);
-    if (!kept) return false;
-  }
-  auto now = deaths_.survey();
-  if (!std::ranges::equal(now, outcomes(), std::less_equal{}, &Outcome::lack, &Outcome::lack))
-    return false;
-  outcomes_.push_back(std::move(now));
-  return true;
+  const bool kept = reason == BalanceReason::rule ? deaths_.no_worse_than(outcomes(), Margin::none)
+                                                  : trial_keeps_room();
+  if (!kept || moved_.empty()) return kept;
+  layout_.count_departed(true);
+  const bool kept_anyway = deaths_.no_worse_than(surveys_.front().exact, Margin::none);
+  layout_.count_departed(false);
+  return kept_anyway;
 }
 
 bool Draft::add(Index guest, Index to, BalanceReason reason, std::string why) {
@@ -190,6 +197,7 @@ bool Draft::add(Index guest, Index to, BalanceReason reason, std::string why) {
     return false;
   }
   moved_.push_back(guest);
+  surveys_.push_back(survey());
   plan_.moves.push_back({one.seeker().guest, one.seeker().name, one.scene->host,
                          layout_.host(to).id(), reason, std::move(why), gain, cost(guest),
                          migration_time(guest)});
@@ -201,7 +209,7 @@ void Draft::shrink(std::size_t size) {
     layout_.move_back(moved_.back());
     moved_.pop_back();
     plan_.moves.pop_back();
-    outcomes_.pop_back();
+    surveys_.pop_back();
   }
 }
 

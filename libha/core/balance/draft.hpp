@@ -23,7 +23,9 @@ class Draft {
   Layout& layout() { return layout_; }
   const Layout& layout() const { return layout_; }
   const Deaths& deaths() const { return deaths_; }
-  const std::vector<Outcome>& outcomes() const { return outcomes_.back(); }
+  const std::vector<Outcome>& outcomes() const { return surveys_.back().exact; }
+  // Guests that are moved for a trial have taken no room for deaths, even with a narrow margin.
+  bool trial_keeps_room() const;
   const BalancePolicy& policy() const { return layout_.scene().policy; }
 
   // Each stage has its own share of work, so that none starves those after it.
@@ -45,8 +47,10 @@ class Draft {
   // The hosts where it fits: preferred ones first, then those where it adds least contention.
   std::vector<Index> targets(Index guest) const;
 
-  // Contention that its host would be rid of, and that it would add to another.
+  // Contention that its host would be rid of, and that it would add to another; both with the
+  // figures taken as a little less in its favour.
   double relief(Index guest) const;
+  double memory_relief(Index guest) const;  // a part of it
   double harm(Index guest, Index to) const;
   // With it the host would not be short of memory.
   bool has_memory_to_spare(Index guest, Index to) const;
@@ -67,16 +71,21 @@ class Draft {
   BalancePlan finish();
 
  private:
+  struct Survey {
+    std::vector<Outcome> exact;
+    std::vector<Outcome> narrow;
+  };
+
+  Survey survey() const;
   Duration migration_time(Index guest) const;
-  double memory_relief(Index guest) const;
   bool keeps_room(BalanceReason reason);
 
   Layout layout_;
   Deaths deaths_;
   BalancePlan plan_;
-  std::vector<Index> moved_;                    // by migration
-  std::vector<std::vector<Outcome>> outcomes_;  // at first, and after each migration
-  std::uint64_t stage_began_{0};                // Layout::steps
+  std::vector<Index> moved_;      // by migration
+  std::vector<Survey> surveys_;   // at first, and after each migration
+  std::uint64_t stage_began_{0};  // Layout::steps
   bool closed_{false};
 };
 

@@ -126,8 +126,9 @@ bool Layout::meets_group(Index guest, Index host) const {
                              [&](std::uint32_t group) { return members(group, host) > 0; });
 }
 
-std::uint64_t Layout::room(Index host, std::uint64_t less_free_mib) const {
+std::uint64_t Layout::room(Index host, Margin margin) const {
   const auto& one = hosts_[host];
+  const auto less_free_mib = one.total_mib() * static_cast<unsigned>(margin) / 100;
   Candidate now{one.id(), one.scene->candidate.load, at_least_zero(one.held_mib),
                 one.scene->candidate.promised_mib};
   now.load.memory_free_mib = at_least_zero(one.free_mib - static_cast<std::int64_t>(less_free_mib));

@@ -15,6 +15,10 @@ namespace wardom::core::balancing {
 
 using Index = std::size_t;
 
+// Free memory wavers, so room may be judged with so many percent of each host's memory less free.
+// What is mended with the wide margin cannot be undone by a migration that keeps the narrow one.
+enum class Margin : std::uint8_t { none = 0, narrow = 1, wide = 2 };
+
 class Layout {
  public:
   struct Guest {
@@ -61,8 +65,8 @@ class Layout {
   bool allowed(Index guest, Index host) const;
   // A host other than its own has a guest of one of its groups.
   bool meets_group(Index guest, Index host) const;
-  // The memory that is left for guests, if so much less were free.
-  std::uint64_t room(Index host, std::uint64_t less_free_mib = 0) const;
+  // The memory that is left for guests.
+  std::uint64_t room(Index host, Margin margin = Margin::none) const;
   // The host can take the guest whether or not those that are to leave it do.
   bool fits(Index guest, Index host) const;
 

@@ -56,13 +56,16 @@ class Clearing {
     return room >= needed;
   }
 
-  bool mended() const { return draft_.outcomes()[which_].lack < was_.lack; }
+  bool mended() const {
+    return draft_.outcomes()[which_].lack < was_.lack &&
+           draft_.deaths().outcome(which_, Margin::wide).lack < was_.lack;
+  }
 
   // The guests whose leaving helps, the most fitting first: one of its group; otherwise the
   // smallest that frees enough, and then the largest that does not.
   std::vector<Index> in_the_way(Index host) const {
     const bool by_group = layout_.meets_group(was_.guest, host);
-    const auto missing = stranded_.mib - std::min(stranded_.mib, layout_.room(host));
+    const auto missing = stranded_.mib - std::min(stranded_.mib, layout_.room(host, Margin::wide));
     std::vector<Index> guests;
     for (const Index guest : layout_.host(host).guests) {
       const auto& groups = layout_.guest(guest).groups;
@@ -86,10 +89,17 @@ class Clearing {
            "; this clears a place on " + name_of(layout_.host(host));
   }
 
+  // No host is overloaded for room that `tolerate` does not ask for.
+  bool too_dear(Index guest, Index to) const {
+    const auto& host = layout_.host(to);
+    return layout_.scene().placement.tolerate == 0 &&
+           host.usage.cpu + layout_.guest(guest).usage.cpu > host.supply.cpus;
+  }
+
   bool move_off(Index guest, Index host) {
     std::size_t tried = 0;
     for (const Index to : draft_.targets(guest)) {
-      if (has(dead_, to) || !draft_.may_go(guest, to)) continue;
+      if (has(dead_, to) || !draft_.may_go(guest, to) || too_dear(guest, to)) continue;
       if (draft_.done() || ++tried > kMostTargetsTried) break;
       if (draft_.add(guest, to, BalanceReason::room, why(host))) return true;
     }

@@ -64,11 +64,12 @@ std::vector<Index> offenders(const Draft& draft) {
 }
 
 // The guest could go to that host, which its rules allow, after the migrations of the plan.
-bool follows(Draft& draft, Index guest, Index host) {
+bool follows(Draft& draft, Index guest, Index host, Margin margin) {
   auto& layout = draft.layout();
-  if (layout.meets_group(guest, host) || layout.room(host) < layout.guest(guest).mib) return false;
+  if (layout.meets_group(guest, host) || layout.room(host, margin) < layout.guest(guest).mib)
+    return false;
   layout.move(guest, host);
-  const bool keeps_room = draft.deaths().no_worse_than(draft.outcomes(), false);
+  const bool keeps_room = draft.deaths().no_worse_than(draft.outcomes(), margin);
   layout.move_back(guest);
   return keeps_room;
 }
@@ -88,10 +89,11 @@ bool make_way(Draft& draft, Index guest, Index host) {
       continue;
     for (const Index to : draft.targets(*other)) {
       if (draft.done()) return false;
-      if (!draft.add(*other, to, BalanceReason::rule,
+      if (!draft.may_go(*other, to) ||
+          !draft.add(*other, to, BalanceReason::rule,
                      "it makes way for " + one.seeker().name + ": " + breach(layout, guest)))
         continue;
-      if (follows(draft, guest, host)) return true;
+      if (follows(draft, guest, host, Margin::narrow)) return true;
       draft.shrink(0);
     }
   }
@@ -145,7 +147,7 @@ Hindrance hindrance(Draft& draft, Index guest) {
     else if (layout.room(to) < one.mib)
       here = Hindrance::memory;
     else if (!draft.done() && draft.size() == 0 && one.host == one.origin &&
-             !follows(draft, guest, to))
+             !follows(draft, guest, to, Margin::none))
       here = Hindrance::room_for_deaths;
     least = std::min(least, here);
   }
