@@ -8,10 +8,13 @@ namespace {
 
 // Demand is taken to reach so many spreads to either side of its mean.
 constexpr double kSpreads = 3;
-// And at least this share of the supply: queues form before a host is full.
+// And at least this share of the supply.
 constexpr double kLeastReach = 0.1;
 // An overload that may come counts for so much of one that is there.
 constexpr double kRiskWeight = 0.1;
+// Tasks queue once less than so many processors are idle, or this share of a small host.
+constexpr double kQueueingCpus = 0.75;
+constexpr double kQueueingShare = 0.375;
 constexpr double kComfortableShare = 0.8;  // of the supply
 constexpr double kComfortableSteal = 0.1;  // of the supply
 // A link that is short by a tenth counts as processors that are short by a twentieth.
@@ -30,6 +33,13 @@ double shortfall(double mean, double variance, double supply) {
   const double overload = std::max(excess, 0.0) / supply;
   return kRiskWeight * tail * tail * tail / (6 * reach_squared * supply) +
          overload * (1 + overload);
+}
+
+// In processors. It matters on hosts that have few.
+double queueing(double mean, double cpus) {
+  const double reach = std::min(kQueueingCpus, kQueueingShare * cpus);
+  const double tail = std::max(reach - std::abs(mean - cpus), 0.0);
+  return (1 - kRiskWeight) * tail * tail * tail / (6 * reach * reach);
 }
 
 }  // namespace
@@ -51,7 +61,8 @@ Supply supply_of(const SceneHost& host) {
 }
 
 Contention contention(const Usage& usage, const Supply& supply) {
-  return {supply.cpus * shortfall(usage.cpu, usage.variance, supply.cpus),
+  return {supply.cpus * shortfall(usage.cpu, usage.variance, supply.cpus) +
+              queueing(usage.cpu, supply.cpus),
           supply.cpus * kLinkWeight * shortfall(usage.network, 0, supply.network),
           supply.cpus * kLinkWeight * shortfall(usage.disk, 0, supply.disk)};
 }

@@ -35,6 +35,13 @@ TEST_CASE_METHOD(Staged, "busy_guests_on_one_host_are_spread_with_the_fewest_mig
   CHECK(counts().front() == 2);
 }
 
+TEST_CASE_METHOD(Staged, "a_small_host_that_is_just_full_is_relieved_by_an_idle_one") {
+  hosts(3, 2);
+  guests(3, 1, 1000);
+  CHECK(settle().size() == 2);
+  CHECK(counts() == Counts{1, 1, 1});
+}
+
 TEST_CASE_METHOD(Staged, "a_migration_has_its_figures_and_hosts_their_loads_before_and_after") {
   hosts(2, 2, 10240);
   guests(3, 1, 900);
