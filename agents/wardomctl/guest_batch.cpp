@@ -111,6 +111,7 @@ class BatchReport {
 
   void add(const ChosenGuest& guest, const control::Answer& answer) {
     const bool answered = answer.exit_code == kDone;
+    warn_of_admission(answer.result);
     const int code =
         answered && action_.exit_code ? action_.exit_code(answer.result) : answer.exit_code;
     if (code != kDone) exit_code_ = exit_code_ == kDone || exit_code_ == code ? code : kFailed;
@@ -166,6 +167,13 @@ int run_batch(const std::string& socket, const ChosenGuests& chosen, bool as_jso
 }
 
 }  // namespace
+
+void warn_of_admission(const json::value& result) {
+  const auto* warning = result.is_object() ? result.get_object().if_contains("admission") : nullptr;
+  if (warning != nullptr)
+    std::cerr << "wardomctl: warning: " + field_text(*warning, "why") + "; " +
+                     field_text(*warning, "fix") + "\n";
+}
 
 CLI::Option* add_guest_choice(CLI::App& command, GuestChoice& choice, const std::string& all_help) {
   add_json_flag(command, choice.as_json);

@@ -63,4 +63,7 @@ int for_each_guest(const std::string& socket, const GuestChoice& choice, const G
 int for_each_of(const std::string& socket, const std::vector<ChosenGuest>& guests, bool as_json,
                 const GuestAction& action);
 
+// On standard error, if the result says that placement.tolerate no longer holds.
+void warn_of_admission(const boost::json::value& result);
+
 }  // namespace wardom::ctl

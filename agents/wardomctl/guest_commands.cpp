@@ -95,6 +95,7 @@ GuestAction change_of_guest(json::object request, const char* done) {
             if (auto* fields = plain.if_object()) {
               fields->erase("remarks");
               fields->erase("done");
+              fields->erase("admission");
             }
             return "guest " + guest + " is " + done + "\n" + print_plain(plain, paint) +
                    print_remarks(result, paint);

@@ -122,6 +122,8 @@ class MigrationFollower {
     if (answer.exit_code != kDone || field_text(answer.result, "done") != "false" ||
         field_text(answer.result, "id") != id_ || (detaches_ && ctrl_c_count == 0))
       return false;
+    if (const auto* warning = answer.result.get_object().if_contains("admission"))
+      admission_ = *warning;
     end_.ask(socket_,
              {{"do", "migration-wait"},
               {"id", id_},
@@ -132,6 +134,8 @@ class MigrationFollower {
   }
 
   control::Answer concluded(control::Answer answer) {
+    if (!admission_.is_null() && answer.result.is_object())
+      answer.result.get_object()["admission"] = admission_;
     if (answer.heard == control::Heard::silence || answer.host_silent)
       answer.error += "; `wardomctl migration show " + id_ + "` tells what became of the migration";
     if (answer.exit_code == kDone && ctrl_c_count > 0)
@@ -175,6 +179,7 @@ class MigrationFollower {
   FollowClock::time_point progress_at_{
       FollowClock::now() + (display_.on_terminal() ? kBarInterval : kFirstProgressLine)};
   std::optional<FollowClock::time_point> cancel_at_;
+  json::value admission_;  // the warning of the first answer
 };
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "agents/wardomctl/command.hpp"
+#include "agents/wardomctl/guest_batch.hpp"
 #include "agents/wardomctl/print.hpp"
 #include "agents/wardomctl/print_details.hpp"
 #include "libha/config/values.hpp"
@@ -169,7 +170,8 @@ struct LeftBehind {
 };
 
 // Tells on standard error who is still there, until nobody is, or nobody goes any more.
-int wait_until_left(const WordOptions& options, const std::string& host) {
+// `begun`: the result of the command.
+int wait_until_left(const WordOptions& options, const std::string& host, const json::value& begun) {
   constexpr std::chrono::milliseconds kPause{500};
   const auto known_by = std::chrono::steady_clock::now() + kOperatorPatience;
   std::string told;
@@ -196,8 +198,11 @@ int wait_until_left(const WordOptions& options, const std::string& host) {
                                LeftBehind(options.socket, host).text());
     if (left.go.empty()) {
       const LeftBehind behind(options.socket, host);
+      auto shown = behind.added_to(answer.result);
+      if (begun.is_object() && begun.get_object().contains("admission"))
+        shown.as_object()["admission"] = begun.at("admission");
       if (options.as_json)
-        std::cout << behind.added_to(answer.result) << "\n";
+        std::cout << shown << "\n";
       else
         std::cout << "host " << host << " is in maintenance, and no guest of Wardom's runs on it"
                   << managed << behind.text() << "\n";
@@ -227,7 +232,8 @@ int maintain(const WordOptions& options) {
                              {"by", who()}};
   const auto answer = ask(options.socket, request, kOperatorPatience);
   if (answer.exit_code != kDone) return fail(answer.exit_code, answer.error);
-  if (on && !options.no_wait) return wait_until_left(options, host);
+  warn_of_admission(answer.result);
+  if (on && !options.no_wait) return wait_until_left(options, host, answer.result);
   const auto behind = on ? std::optional(LeftBehind(options.socket, host)) : std::nullopt;
   if (options.as_json)
     std::cout << (behind ? behind->added_to(answer.result) : answer.result) << "\n";

@@ -378,6 +378,7 @@ Sight Daemon::Impl::sight() {
   if (balance_) balance_->add_notes(sight.problems);
   needs_.disk_copies().add_problems(loop_->member(), loop_->now().at, sight.problems);
   sight.unplaced = foresight_.unplaced();
+  sight.tolerated = foresight_.tolerated();
   sight.report_troubles = reports_->troubles();
   for (auto& problem : reports_->ignored()) sight.problems.push_back(std::move(problem));
   for (const auto& sink : reports_->reporter().views())

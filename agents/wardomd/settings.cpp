@@ -65,6 +65,7 @@ core::MemberSettings settings_of(const Config& config, const HostConfig& self) {
   settings.placing.policy = config.placement.policy;
   settings.placing.waves.store_starts = config.placement.store_starts;
   settings.placing.waves.after_patience = config.placement.after_patience;
+  settings.placing.cold_start = config.placement.cold_start;
   for (const auto& path : config.guests.shared_paths)
     settings.placing.waves.stores.push_back(path.string());
   for (const auto* host : config.members(self.domain))

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,8 +16,15 @@ class Foresight {
   void look(const core::Member& member, Instant now);
   // Their names, by host; a host of which all guests have a place is not in it.
   const std::map<HostId, std::vector<std::string>>& unplaced() const { return unplaced_; }
+  // Of so many hosts that die the guests would find room, up to placement.tolerate; nullopt: that
+  // is 0, or it is not known yet.
+  std::optional<unsigned> tolerated() const { return tolerated_; }
 
  private:
+  void look_at_tolerance(const core::Member& member, Instant now);
+
+  std::optional<unsigned> tolerated_;
+  unsigned failed_at_{0};  // so many deaths were too many at the last look; 0: none
   HostId last_;
   std::map<HostId, std::vector<std::string>> unplaced_;
 };

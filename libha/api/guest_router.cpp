@@ -5,6 +5,7 @@
 #include <chrono>
 #include <map>
 
+#include "libha/api/admission.hpp"
 #include "libha/api/guest_requests.hpp"
 #include "libha/api/migration_request.hpp"
 #include "libha/api/request_fields.hpp"
@@ -426,7 +427,11 @@ void GuestRouter::bring_up(const core::GuestView& view, const json::object& requ
   const HostId host = chosen.value();
   const GuestId guest = view.entry.guest;
   const auto name = name_of_host(sight, host);
-  const auto done = with_field(once_shown(guest, runs_on(host), again_after_silence(answer)),
+  auto admitted = answer;
+  if (view.entry.wanted == Wanted::stopped &&
+      !admit_guest(sight, view.entry, kNoHost, host, admitted))
+    return;
+  const auto done = with_field(once_shown(guest, runs_on(host), again_after_silence(admitted)),
                                "host", json::value(name));
   auto timed = request;
   timed.emplace("patience_ms", whole_ms(kUsualGuestCommand));

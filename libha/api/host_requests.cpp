@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "libha/api/admission.hpp"
 #include "libha/api/request_fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
 
@@ -102,7 +103,12 @@ void HostRequests::maintain(const json::object& request, const control::Answer& 
   core::OperatorAsk ask;
   ask.wish = wish->second;
   ask.host = found->id;
-  core_.submit_for_domain(std::move(ask), request, answer);
+  const bool begins =
+      ask.wish == core::Wish::maintain || ask.wish == core::Wish::maintain_by_restart;
+  const auto finding = begins ? Admission(sight).of_maintenance(found->id) : std::nullopt;
+  core_.submit_for_domain(
+      std::move(ask), request,
+      finding ? with_field(answer, "admission", admission_warning(*finding)) : answer);
 }
 
 void HostRequests::arm(const json::object& request, const control::Answer& answer) {

@@ -134,6 +134,16 @@ std::string unprotected_text(const json::object& status) {
              known ? static_cast<double>(list->get_array().size()) : 0);
 }
 
+std::string tolerance_text(const json::object& status) {
+  const auto* tolerated = status.if_contains("tolerated");
+  if (tolerated == nullptr || !tolerated->is_number()) return {};
+  return one("wardom_host_failures_to_tolerate", "placement.tolerate of wardom.toml.",
+             status.at("tolerate").to_number<double>()) +
+         one("wardom_host_failures_tolerated",
+             "Hosts that may die with room for all guests, up to placement.tolerate.",
+             tolerated->to_number<double>());
+}
+
 }  // namespace
 
 void Histogram::add(double seconds) {
@@ -189,7 +199,7 @@ std::string Metrics::text(const json::value& status) const {
     text += "wardom_reports_waiting{" + label("sink", std::string(sink.key())) + "} " +
             number(sink.value().to_number<double>()) + "\n";
   text += hosts_text(all.at("hosts").get_array());
-  text += tls_text(all);
+  text += tls_text(all) + tolerance_text(all);
   text += guests_text(all.at("guests").get_array()) + unprotected_text(all);
   text += head("wardom_recoveries_total", "counter",
                "Deaths that this host has decided, by proof.");

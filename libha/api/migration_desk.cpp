@@ -5,6 +5,7 @@
 #include <random>
 #include <utility>
 
+#include "libha/api/admission.hpp"
 #include "libha/api/guest_requests.hpp"
 #include "libha/api/request_fields.hpp"
 #include "libha/core/base/migration_id.hpp"
@@ -178,8 +179,13 @@ void MigrationDesk::begin(const MigrationRequest& request, const MigrationPlan& 
   order.spec.by = record->by;
   if (request.balance) order.spec.why = request.balance->why;
   order.spec.in_window = request.in_window;
-  for (auto& waiter : waiters_)
-    if (waiter.id == request.id) waiter.remarks = remark_text(plan);
+  for (auto& waiter : waiters_) {
+    if (waiter.id != request.id) continue;
+    waiter.remarks = remark_text(plan);
+    for (const auto& remark : plan.findings.remarks)
+      if (remark.id == kToleranceFinding)
+        waiter.answer = with_field(waiter.answer, "admission", admission_warning(remark));
+  }
   submitted_[order.request] = {request.id};
   core_.tell(std::move(order));
 }

@@ -90,6 +90,8 @@ json::object to_json(const MigrationPlan& plan) {
   shown["excluded"] = std::move(excluded);
   shown["refusals"] = finding_list(plan.findings.refusals);
   shown["remarks"] = finding_list(plan.findings.remarks);
+  for (const auto& remark : plan.findings.remarks)
+    if (remark.id == kToleranceFinding) shown["admission"] = finding_object(remark);
   return shown;
 }
 
@@ -106,8 +108,10 @@ std::string refusal_text(const MigrationPlan& plan) {
 
 std::string remark_text(const MigrationPlan& plan) {
   std::string text;
-  for (const auto& remark : plan.findings.remarks)
+  for (const auto& remark : plan.findings.remarks) {
+    if (remark.id == kToleranceFinding) continue;
     text += (text.empty() ? "" : ". ") + remark.why + (remark.fix.empty() ? "" : "; " + remark.fix);
+  }
   return as_utf8(text);
 }
 

@@ -13,6 +13,9 @@
 
 namespace wardom::daemon {
 
+// The id of the finding that placement.tolerate would no longer hold.
+inline constexpr const char* kToleranceFinding = "tolerate";
+
 struct MigrationAsk {
   GuestId guest;
   HostId to{kNoHost};  // kNoHost: the planner chooses
@@ -68,7 +71,7 @@ struct MigrationPlan {
 boost::json::object to_json(const MigrationPlan& plan);
 // The refusals with their remedies, for an error.
 std::string refusal_text(const MigrationPlan& plan);
-// The remarks with their remedies, for a warning; empty: there are none.
+// The remarks with their remedies, for a warning, but for kToleranceFinding; empty: there are none.
 std::string remark_text(const MigrationPlan& plan);
 
 }  // namespace wardom::daemon

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "libha/api/admission.hpp"
 #include "libha/api/image_check.hpp"
 #include "libha/api/migration_targets.hpp"
 #include "libha/api/migration_terms.hpp"
@@ -149,7 +150,7 @@ void MigrationPlanner::choose_targets(const Running& check) {
     plan.targets = std::move(ranked.targets);
     plan.why_target = std::move(ranked.why_first);
     plan.excluded = std::move(ranked.excluded);
-    return ask_targets(check);
+    return judge_room(check);
   }
   const auto findings = judge_target(sight, check->guest, check->facts, check->ask);
   if (!findings.refusals.empty() && findings.refusals.front().id == kTargetUnready &&
@@ -160,11 +161,22 @@ void MigrationPlanner::choose_targets(const Running& check) {
   take_findings(findings, plan);
   if (!plan.possible()) return finish(check);
   plan.targets = {{to, sight.config.find_host(to)->name}};
-  ask_targets(check);
+  judge_room(check);
+}
+
+void MigrationPlanner::judge_room(const Running& check) {
+  const auto sight = sight_();
+  if (sight.config.placement.policy.tolerate == 0 ||
+      check->ask.cause != core::MigrationCause::command)
+    return ask_targets(check);
+  const auto work = [admission = std::make_shared<const Admission>(sight), from = sight.self.id](
+                        Check& own) { admission->judge_migration(own.guest, from, own.plan); };
+  beside_loop(check, work, &MigrationPlanner::ask_targets);
 }
 
 // One after the other, until one would take it; a dry run asks the others too.
 void MigrationPlanner::ask_targets(const Running& check) {
+  if (!check->plan.possible()) return finish(check);
   const auto sight = sight_();
   std::vector<preflight::Target> libvirts;
   for (const auto& target : check->plan.targets)

@@ -43,6 +43,7 @@ class MigrationPlanner {
   void beside_loop(const Running& check, std::function<void(Check&)> work, Step then);
   void judge_disks(const Running& check);
   void choose_targets(const Running& check);
+  void judge_room(const Running& check);
   void ask_targets(const Running& check);
   void ask_for_images(const Running& check);
   void verify_way(const Running& check, const std::string& host_uuid);

@@ -70,6 +70,19 @@ void add_unplaced(const Sight& sight, const Names& names, Problems& list) {
   }
 }
 
+void add_lost_tolerance(const Sight& sight, Problems& list) {
+  const auto wanted = sight.config.placement.policy.tolerate;
+  const auto present = sight.tolerated.value_or(wanted);
+  if (present >= wanted) return;
+  list.push_back({"tolerates the death of " + std::to_string(present) +
+                      (present == 1 ? " host" : " hosts") + ", and placement.tolerate is " +
+                      std::to_string(wanted),
+                  "the whole domain",
+                  "bring up another host, stop or shrink a guest, or lower `tolerate`; `wardomctl "
+                  "whatif --fail HOST` says what is missing",
+                  false, Scope::domain});
+}
+
 // Of wardomd's own parts, and of the keeper.
 void add_daemon_problems(const Sight& sight, Problems& list) {
   const auto add = [&](const std::string& what, const std::string& remedy) {
@@ -149,6 +162,7 @@ std::vector<core::Problem> own_problems(const Sight& sight) {
   add_key_problems(sight, names, list);
   add_tls_problems(sight, list);
   add_unplaced(sight, names, list);
+  add_lost_tolerance(sight, list);
   if (sight.overview != nullptr) sight.overview->add_own_problems(sight, list);
   for (auto& problem : list)
     for (auto* text : {&problem.what, &problem.where, &problem.remedy})

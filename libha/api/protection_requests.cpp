@@ -3,6 +3,7 @@
 #include <boost/json.hpp>
 #include <utility>
 
+#include "libha/api/admission.hpp"
 #include "libha/api/guest_names.hpp"
 #include "libha/api/guest_rules.hpp"
 #include "libha/api/request_fields.hpp"
@@ -140,6 +141,12 @@ void ProtectionRequests::submit_protection(const port::ActDone& done, Protecting
   auto answer = std::move(protecting.answer);
   if (!report.remarks.empty())
     answer = with_field(answer, "remarks", needs::findings_json(report.remarks));
+  const auto sight = core_.sight();
+  const auto view = sight.loop.member().guest_called(to_uuid(done.guest));
+  const bool counted = view && view->entry.wanted == Wanted::running;
+  if (entry.wanted == Wanted::running && !counted &&
+      !admit_guest(sight, entry, sight.self.id, sight.self.id, answer))
+    return;
   conflict_(done.xml, [this, protect, answer](std::optional<std::string> why) {
     if (why) return answer(reply_error(kRefused, std::move(*why)));
     core_.submit(protect, answer);

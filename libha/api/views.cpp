@@ -350,6 +350,8 @@ json::value status(const Sight& sight) {
       {"hosts", hosts_of(sight, names, now.at)},
       {"guests", guests},
       {"unprotected", unprotected(sight)},
+      {"tolerate", sight.config.placement.policy.tolerate},
+      {"tolerated", sight.tolerated ? json::value(*sight.tolerated) : json::value(nullptr)},
       {"problems", problem_list(found, false)},
       {"notes", problem_list(found, true)},
       {"unreported", unreported},

@@ -53,6 +53,7 @@ struct Sight {
   const TlsState* tls{nullptr};           // of migrations; nullptr: nothing is known of it
   const Overview* overview{nullptr};      // nullptr: only this host's own knowledge is shown
   const HealthIntake* health{nullptr};    // nullptr: nothing is known of wardom-health
+  std::optional<unsigned> tolerated{};    // Foresight
 };
 
 // One word for people, with what the guest's host reports of it.

@@ -25,6 +25,7 @@
 #include "libha/core/model/records.hpp"
 #include "libha/core/model/target_settings.hpp"
 #include "libha/core/placement/placement.hpp"
+#include "libha/core/placement/placing.hpp"
 #include "libha/core/placement/waves.hpp"
 
 namespace wardom {
@@ -134,6 +135,7 @@ struct Config {
     unsigned parallel_starts{core::kMaxParallelStarts};  // on one host
     unsigned store_starts{core::WaveSettings{}.store_starts};  // of one store; 0: any number
     Duration after_patience{core::WaveSettings{}.after_patience};  // with which a guest waits
+    core::ColdStartSettings cold_start{};
   };
   struct Guests {
     std::vector<std::filesystem::path> shared_paths;  // directories that every host has, the same

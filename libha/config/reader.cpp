@@ -222,6 +222,12 @@ class Reader {
     number(s, "memory_overcommit", 1000, policy.overcommit);
     number(s, "keep_free", kMaxDomainHosts, policy.keep_free);
     number(s, "tolerate", kMaxDomainHosts - 1, policy.tolerate);
+    if (const auto* node = s.get("tolerate"))
+      places_["placement.tolerate"] = place_of(node->source());
+    auto& cold_start = config_.placement.cold_start;
+    s.duration("cold_start_wait", Duration::zero(), core::kColdStartWaitMax, cold_start.wait);
+    if (const auto word = s.word("cold_start_awaits", {"booting", "all"}))
+      cold_start.awaits_all = *word == 1;
     if (const auto word = s.word("admission", {"warn", "refuse"})) policy.refuses = *word == 1;
     if (const auto* node = s.get("weights")) {
       if (const auto* table = node->as_table()) {
@@ -541,6 +547,13 @@ class Reader {
       if (count == 0)
         problems_.push_back(
             {place.line, place.column, key, "has no hosts; remove it or add a [[host]] with it"});
+      if (const auto tolerate = config_.placement.policy.tolerate; count > 0 && tolerate >= count) {
+        const auto at = places_["placement.tolerate"];
+        problems_.push_back({at.line, at.column, "placement.tolerate",
+                             "is " + std::to_string(tolerate) + ", and would leave domain " +
+                                 domain.name + " no host; give at most " +
+                                 std::to_string(count - 1)});
+      }
       if (count > kMaxDomainHosts)
         problems_.push_back({place.line, place.column, key,
                              "has " + std::to_string(count) + " hosts; split it, a domain holds " +

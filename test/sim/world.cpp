@@ -290,6 +290,7 @@ void Domain::start_daemon(Host& host) {
   if (options.advising.contains(host.index)) member.guests.health.mode = core::HealthMode::advise;
   member.guests.migration = options.migration;
   member.placing.waves.after_patience = ms(15000);
+  member.placing.cold_start = options.cold_start;
   member.seed = ids.next();
   member.speaks = host.speaks;
   runtime::LoopEvents events;

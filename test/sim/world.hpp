@@ -534,6 +534,7 @@ struct Options {
   bool pacemaker{false};       // Pacemaker manages some of the guests
   bool migrates{false};        // guests are sent from host to host, live
   core::MigrationPolicy migration{};
+  core::ColdStartSettings cold_start{std::chrono::seconds{5}};
   bool post_copies{false};     // by any method
   bool answers_lost{true};     // of a migration, at times, while nothing is wrong
   bool shutdowns{false};       // hosts are rebooted in good order

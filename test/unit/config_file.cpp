@@ -226,6 +226,22 @@ auto_converge = true
   CHECK(config.migration->auto_converge);
 }
 
+TEST_CASE("read_the_room_for_failures_and_the_cold_start") {
+  const auto section = [](const std::string& keys) {
+    return with("[bmc]", "[placement]\n" + keys + "\n[bmc]");
+  };
+  const auto keys = "tolerate = 2\nadmission = 'refuse'\ncold_start_wait = '0s'\n"
+                    "cold_start_awaits = 'all'";
+  const auto placement = parse_config(section(keys), "f").value().placement;
+  CHECK(placement.policy.tolerate == 2);
+  CHECK(placement.policy.refuses);
+  CHECK(placement.cold_start.wait == 0s);
+  CHECK(placement.cold_start.awaits_all);
+  expect_one(section("tolerate = 3"),
+             "placement.tolerate is 3, and would leave domain d1 no host; give at most 2");
+  expect_one(section("cold_start_wait = '1h'"), "placement.cold_start_wait is ");
+}
+
 TEST_CASE("name_a_host_to_libvirt") {
   const auto migration = [](const std::string& keys) {
     return parse_config(with("[bmc]", "[migration]\n" + keys + "[bmc]"), "f").value();

@@ -4,6 +4,7 @@
 
 #include "libha/api/foresight.hpp"
 #include "libha/api/guest_rules.hpp"
+#include "libha/api/metrics.hpp"
 #include "libha/api/migration_settings.hpp"
 #include "libha/probe/load.hpp"
 #include "test/unit/views_fixture.hpp"
@@ -255,6 +256,23 @@ TEST_CASE("status_names_guests_that_would_find_no_place") {
                       R"(","where":"n1","do":"`wardomctl whatif --fail n1` says why"})");
   g.set(1, {});
   CHECK(look().empty());
+}
+
+TEST_CASE("status_and_metrics_tell_how_many_deaths_are_tolerated") {
+  Guests g;
+  CHECK(daemon::status(g.sight()).at("tolerated").is_null());
+  g.config.placement.policy.tolerate = 1;
+  for (const unsigned tolerated : {0U, 1U}) {
+    auto sight = g.sight();
+    sight.tolerated = tolerated;
+    const auto status = daemon::status(sight);
+    CHECK(status.at("tolerated").to_number<unsigned>() == tolerated);
+    const auto problems = json::serialize(status.at("problems"));
+    const bool named = problems.find("tolerates the death of 0 hosts") != std::string::npos;
+    CHECK(named == (tolerated == 0));
+    CHECK_THAT(daemon::Metrics{}.text(status),
+               Catch::Contains("\nwardom_host_failures_tolerated " + std::to_string(tolerated)));
+  }
 }
 
 TEST_CASE("load_is_that_of_the_last_while") {

@@ -57,6 +57,8 @@ void Decider::on_please(const PleaseAssign& request, Turn& turn) {
 void Decider::tick(const LockView& lock, bool volume_ok, bool hypervisor_ok, Turn& turn) {
   liveness_.set_volume_ok(volume_ok);
   capacity_.set_hypervisor_ok(hypervisor_ok);
+  capacity_.observe(turn.now.at);
+  scheduler_.observe(turn.now.at);
   guard_.begin_turn();
   guard_.note_company(volume_ok, turn.now.at);
   // On every host, so that the next decider can go on with a fence request. Before the inquiries,

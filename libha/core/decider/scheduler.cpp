@@ -97,9 +97,11 @@ bool Scheduler::new_host_is_fit(Instant now) {
 
 void Scheduler::place_guests(Turn& turn) {
   settle_starts();
-  const auto fit = capacity_.candidates(turn.now.at);
+  auto fit = capacity_.candidates(turn.now.at);
   const auto requests = placement_requests(fit, turn);
-  if (!requests.empty()) assign(requests, fit, turn);
+  if (requests.empty()) return;
+  cold_start_.begin_round(requests, fit, turn.now.at);
+  assign(requests, fit, turn);
 }
 
 // Takes guests out of their start wave that are up, or whose start has ended otherwise.
@@ -166,7 +168,7 @@ std::optional<Seeker> Scheduler::placement_request(GuestId guest, const GuestFac
     waves_.waits_no_more(guest);  // it waits for the retry, not for its wave
     return std::nullopt;
   }
-  auto request = seeker_of(entry, board_.wishes_of(entry));
+  auto request = capacity_.seeker(entry, board_.wishes_of(entry));
   if (const auto& home = entry.home; home.host != kNoHost) {
     const auto& maintenance = board_.table(home.host).record.maintenance;
     if (maintenance && !maintenance->on && maintenance->since == home.since)
@@ -222,7 +224,7 @@ void Scheduler::assign(const std::vector<Seeker>& requests, const std::vector<Ca
       continue;
     }
     if (assignments_.full()) break;  // the rest next round
-    if (held_back(*old.entry, recovery, turn)) continue;
+    if (held_back(*old.entry, chosen.target, recovery, turn)) continue;
     auto assignment = assignments_.draft(chosen.guest, &facts, cause_of(*old.entry));
     assignments_.set_target(assignment, chosen.target);
     const auto& record = *facts.record();
@@ -263,8 +265,10 @@ void Scheduler::back_off(GuestId guest, const std::string& name, const std::stri
 }
 
 // The guest has a place, but its start wave has not come.
-bool Scheduler::held_back(const GuestEntry& entry, const RecoveryId& recovery, Turn& turn) {
-  const auto wait = waves_.wait(entry, unmet_dependency(entry), turn.now.at);
+bool Scheduler::held_back(const GuestEntry& entry, HostId target, const RecoveryId& recovery,
+                          Turn& turn) {
+  const auto wait = waves_.wait(entry, unmet_dependency(entry), turn.now.at,
+                                cold_start_.hold(entry, target, turn.now.at));
   if (wait && wait->fresh)
     turn.note({Severity::notice, "decider", kNoHost, entry.guest, recovery, Step::waits,
                entry.name + " " + wait->why});

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "libha/core/decider/assignments.hpp"
+#include "libha/core/decider/cold_start.hpp"
 #include "libha/core/decider/start_delays.hpp"
 #include "libha/core/model/problem.hpp"
 #include "libha/core/placement/capacity.hpp"
@@ -38,8 +39,11 @@ class Scheduler {
         capacity_(capacity),
         assignments_(assignments),
         delays_(delays),
-        waves_(capacity.settings().waves) {}
+        waves_(capacity.settings().waves),
+        cold_start_(evidence, board, liveness, capacity.settings()) {}
 
+  // On every host, deciding or not.
+  void observe(Instant now) { cold_start_.observe(now); }
   // Something has changed that may need assignments.
   void request_round() { round_requested_ = true; }
   // The reads of the pending round no longer count.
@@ -91,7 +95,7 @@ class Scheduler {
   void assign(const std::vector<Seeker>& requests, const std::vector<Candidate>& fit, Turn& turn);
   void back_off(GuestId guest, const std::string& name, const std::string& why,
                 const RecoveryId& recovery, Turn& turn);
-  bool held_back(const GuestEntry& entry, const RecoveryId& recovery, Turn& turn);
+  bool held_back(const GuestEntry& entry, HostId target, const RecoveryId& recovery, Turn& turn);
   const GuestEntry* unmet_dependency(const GuestEntry& entry) const;
   const Claim* dead_migration_source(const GuestFacts& facts) const;
   bool failed_in_this_boot(const Claim& newest) const;
@@ -106,6 +110,7 @@ class Scheduler {
   Assignments& assignments_;
   StartDelays& delays_;
   Waves waves_;
+  ColdStart cold_start_;
   bool round_requested_{false};
   std::optional<Instant> reading_since_;  // the round waits for cells read since then
   std::uint64_t seen_revision_{0};        // of the board, when it was last searched for lost guests

@@ -10,14 +10,6 @@
 #include "libha/core/health/health_view.hpp"
 
 namespace wardom::core {
-namespace {
-
-void take_room(Candidate& host, const GuestEntry& guest) {
-  promise_memory(host, guest);
-  host.apart.insert(host.apart.end(), guest.rules.apart.begin(), guest.rules.apart.end());
-}
-
-}  // namespace
 
 MigrationRoutes::MigrationRoutes(const Evidence& evidence, const Board& board,
                                  const Capacity& capacity, const OwnTable& table,
@@ -50,11 +42,11 @@ Place MigrationRoutes::choose_target(const GuestEntry& own, const std::vector<Ho
     for (const auto& job : asked) {
       const auto* other = table_.find(job.guest);
       if (job.to == candidate.host && job.guest != own.guest && other != nullptr)
-        take_room(candidate, *other);
+        capacity_.promise(candidate, *other);
     }
   if (only == kNoHost) keep_room_for_restarts(own, hosts);
   const auto choose = [&] {
-    return place({seeker_of(own, own)}, hosts, capacity_.settings().policy).front();
+    return place({capacity_.seeker(own, own)}, hosts, capacity_.settings().policy).front();
   };
   auto chosen = choose();
   const auto prefer_others_to = [&](const auto& unwanted) {
@@ -97,7 +89,7 @@ void MigrationRoutes::keep_room_for_restarts(const GuestEntry& own,
   const auto unplaced_with_guest_on = [&](HostId host) {
     auto left = all;
     for (auto& one : left)
-      if (one.host == host) take_room(one, own);
+      if (one.host == host) capacity_.promise(one, own);
     return std::ranges::count(place(restarts, left, capacity_.settings().policy), kNoHost,
                               &Place::target);
   };

@@ -1,9 +1,8 @@
 #include "libha/core/placement/capacity.hpp"
 
 #include <algorithm>
-#include <cstddef>
-#include <functional>
 #include <map>
+#include <set>
 
 namespace wardom::core {
 namespace {
@@ -13,12 +12,9 @@ void count_guest(Candidate& host, const GuestEntry& entry) {
   host.apart.insert(host.apart.end(), entry.rules.apart.begin(), entry.rules.apart.end());
 }
 
-// Rules and needs are no matter of room.
-bool lacks_memory(const Foreseen& guest) {
-  return guest.place.target == kNoHost &&
-         std::ranges::any_of(guest.place.rejected, [](const Rejection& no) {
-           return no.obstacle == Obstacle::memory || no.obstacle == Obstacle::huge_pages;
-         });
+void add_cpu(Candidate& host, std::uint32_t cpu) {
+  host.promised_cpu += cpu;
+  if (host.cpu_demand) *host.cpu_demand += cpu;
 }
 
 }  // namespace
@@ -67,30 +63,87 @@ std::vector<Candidate> Capacity::candidates(Instant now) const {
       candidate.labels = labels->second;
     candidate.offers = board_.table(candidate.host).record.offers;
     candidate.missing = board_.table(candidate.host).record.missing;
+    if (const auto* figures = demands_.fresh(candidate.host, now))
+      candidate.cpu_demand = figures->other_cpu;
   }
   const auto& guests = board_.guests();
-  const auto promise = [&](const Assignment& assignment) {
+  std::set<std::pair<GuestId, HostId>> assigned;
+  for (const auto& assignment : open_assignments()) {
     auto* target = find(assignment.target);
     const auto facts = guests.find(assignment.guest);
-    if (target == nullptr || facts == guests.end() || facts->second.newest() == nullptr) return;
-    const auto& entry = *facts->second.newest()->entry;
-    promise_memory(*target, entry);
-    target->promised_vcpus += entry.vcpus;
-    count_guest(*target, entry);
-  };
-  const auto* leading = deciding_ ? &cell_.wanted() : board_.leading_decision();
-  if (leading != nullptr)
-    std::for_each(leading->assignments.begin(), leading->assignments.end(), promise);
+    if (target == nullptr || facts == guests.end() || facts->second.newest() == nullptr) continue;
+    promise(*target, *facts->second.newest()->entry);
+    assigned.emplace(assignment.guest, assignment.target);
+  }
   for (const auto& [guest, facts] : guests) {
     const auto* newest = facts.newest();
     auto* owner = newest == nullptr ? nullptr : find(newest->host);
     if (owner == nullptr || newest->entry->phase != GuestPhase::holding || liveness_.ended(*newest))
       continue;
     count_guest(*owner, *newest->entry);
-    if (newest->entry->wanted == Wanted::running)
-      owner->held_mib += need_mib(newest->entry->memory_kib);
+    if (newest->entry->wanted != Wanted::running) continue;
+    owner->held_mib += need_mib(newest->entry->memory_kib);
+    if (!assigned.contains({guest, owner->host})) count_cpu(*owner, *newest->entry, now);
   }
   return fit;
+}
+
+const std::vector<Assignment>& Capacity::open_assignments() const {
+  static const std::vector<Assignment> kNone;
+  const auto* leading = deciding_ ? &cell_.wanted() : board_.leading_decision();
+  return leading == nullptr ? kNone : leading->assignments;
+}
+
+std::optional<std::uint32_t> Capacity::measured_cpu(GuestId guest) const {
+  const auto demand = demands_.last_known(guest);
+  return demand ? std::optional{demand->cpu} : std::nullopt;
+}
+
+// Of a guest that runs on the host.
+void Capacity::count_cpu(Candidate& host, const GuestEntry& entry, Instant now) const {
+  host.vcpus += entry.vcpus;
+  const auto measured = measured_cpu(entry.guest);
+  if (arrivals_.is_recent(entry.guest, now))
+    add_cpu(host, expected_cpu(entry.vcpus, measured));
+  else if (host.cpu_demand)
+    *host.cpu_demand += measured.value_or(expected_cpu(entry.vcpus, std::nullopt));
+}
+
+void Capacity::promise(Candidate& host, const GuestEntry& entry) const {
+  promise_memory(host, entry);
+  count_guest(host, entry);
+  host.promised_vcpus += entry.vcpus;
+  host.vcpus += entry.vcpus;
+  add_cpu(host, expected_cpu(entry.vcpus, measured_cpu(entry.guest)));
+}
+
+Seeker Capacity::seeker(const GuestEntry& entry, const GuestWishes& wishes) const {
+  auto seeker = seeker_of(entry, wishes);
+  seeker.cpu = measured_cpu(entry.guest);
+  return seeker;
+}
+
+Occupancy Capacity::occupancy(const std::vector<HostId>& emptied, Instant now) const {
+  Occupancy occupancy{candidates(now)};
+  std::set<HostId> hosts(emptied.begin(), emptied.end());
+  std::erase_if(occupancy.hosts, [&](const Candidate& one) { return hosts.contains(one.host); });
+  for (const auto& one : occupancy.hosts) hosts.insert(one.host);
+  for (const HostId host : evidence_.members())
+    if (const auto& maintenance = board_.table(host).record.maintenance;
+        maintenance && maintenance->on)
+      hosts.insert(host);
+  std::map<GuestId, HostId> targets;
+  for (const auto& assignment : open_assignments()) targets[assignment.guest] = assignment.target;
+  occupancy.guests.reserve(board_.guests().size());
+  for (const auto& [guest, facts] : board_.guests()) {
+    if (!kept_running_by_wardom(facts)) continue;
+    const auto& newest = *facts.newest();
+    const auto target = targets.find(guest);
+    const HostId host = target == targets.end() ? newest.host : target->second;
+    if (hosts.contains(host) && (target != targets.end() || !liveness_.ended(newest)))
+      occupancy.guests.push_back({seeker_of(*newest.entry, *newest.entry), host});
+  }
+  return occupancy;
 }
 
 std::vector<GuestId> Capacity::with_room(const std::vector<Seeker>& guests, Instant now) const {
@@ -113,7 +166,7 @@ std::vector<Foreseen> Capacity::foresee(const std::vector<HostId>& lost, Instant
     if (newest == nullptr || !gone(newest->host) || liveness_.ended(*newest) ||
         newest->entry->wanted != Wanted::running || newest->entry->manager != Manager::wardom)
       continue;
-    requests.push_back(seeker_of(*newest->entry, *newest->entry));
+    requests.push_back(seeker(*newest->entry, *newest->entry));
     from[guest].second = newest->host;
   }
   for (const auto& request : requests) from[request.guest].first = &request;
@@ -131,35 +184,20 @@ Place Capacity::way_out(const GuestEntry& entry, HostId from, HostId only, Insta
     return host.host == from || (only != kNoHost && host.host != only) ||
            (host.being_emptied && from != kNoHost);
   });
-  return place({seeker_of(entry, entry)}, fit, placing_.policy).front();
+  return place({seeker(entry, entry)}, fit, placing_.policy).front();
 }
 
 bool Capacity::can_restart_elsewhere(const GuestEntry& entry, HostId from, Instant now) const {
   auto fit = candidates(now);
   std::erase_if(fit, [&](const Candidate& host) { return host.host == from; });
-  return place({seeker_of(entry, entry)}, fit, placing_.policy).front().target != kNoHost;
+  return place({seeker(entry, entry)}, fit, placing_.policy).front().target != kNoHost;
 }
 
-// The decider asks, and must not be held up: only the deaths that take most memory are tried.
-bool Capacity::has_spare_room(std::vector<HostId> emptied, Instant now) const {
-  constexpr std::size_t kDeathsTried = 4;
-  auto others = candidates(now);
-  std::erase_if(others,
-                [&](const Candidate& one) { return std::ranges::count(emptied, one.host) != 0; });
-  if (others.size() < 2) return false;
-  std::ranges::stable_sort(others, std::greater{}, [](const Candidate& one) {
-    return one.held_mib + one.load.memory_free_mib;
-  });
-  others.resize(std::min(others.size(), kDeathsTried));
-  for (const HostId host : evidence_.members())
-    if (const auto& maintenance = board_.table(host).record.maintenance;
-        maintenance && maintenance->on)
-      emptied.push_back(host);
-  return std::ranges::none_of(others, [&](const Candidate& dies) {
-    auto lost = emptied;
-    lost.push_back(dies.host);
-    return std::ranges::any_of(foresee(lost, now), lacks_memory);
-  });
+bool Capacity::has_spare_room(const std::vector<HostId>& emptied, Instant now) const {
+  const auto deaths = std::max<std::uint32_t>(placing_.policy.tolerate, 1);
+  const auto others = occupancy(emptied, now);
+  return others.hosts.size() > deaths &&
+         shortfall(others, placing_.policy, deaths, Counted::lacking_memory).mib == 0;
 }
 
 }  // namespace wardom::core

@@ -3,12 +3,16 @@
 // One thread, pure.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <utility>
 #include <vector>
 
 #include "libha/core/detect/liveness.hpp"
+#include "libha/core/placement/arrivals.hpp"
 #include "libha/core/placement/demand_book.hpp"
 #include "libha/core/placement/placing.hpp"
+#include "libha/core/placement/tolerance.hpp"
 
 namespace wardom::core {
 
@@ -29,6 +33,7 @@ class Capacity {
   // Otherwise those of the leading decision on the volume do.
   void set_deciding(bool deciding) { deciding_ = deciding; }
   void on_demand(const HostDemand& demand, Instant now) { demands_.on_demand(demand, now); }
+  void observe(Instant now) { arrivals_.observe(board_, now); }
 
   const Placing& settings() const { return placing_; }
   const DemandBook& demands() const { return demands_; }
@@ -36,6 +41,13 @@ class Capacity {
   std::vector<Candidate> fit_hosts(Instant now, bool include_maintenance = false) const;
   // The same hosts with everything that placement considers.
   std::vector<Candidate> candidates(Instant now) const;
+  // A guest with what it has used lately. `wishes`: as for seeker_of().
+  Seeker seeker(const GuestEntry& entry, const GuestWishes& wishes) const;
+  // Counts a guest that is about to come to the host.
+  void promise(Candidate& host, const GuestEntry& entry) const;
+  // The candidates but for `emptied`, and the guests that run on them, on `emptied` and on hosts in
+  // maintenance. A guest that is assigned counts where it goes.
+  Occupancy occupancy(const std::vector<HostId>& emptied, Instant now) const;
   // Those of these guests that fit now, all together.
   std::vector<GuestId> with_room(const std::vector<Seeker>& guests, Instant now) const;
   // Where the guests of these hosts would go if the hosts died. Leaves out Pacemaker's guests.
@@ -46,16 +58,21 @@ class Capacity {
   // A host other than `from` could start the guest, be it one that is being emptied.
   bool can_restart_elsewhere(const GuestEntry& entry, HostId from, Instant now) const;
   // With these hosts empty, and those in maintenance, the others have the memory for the guests of
-  // one more that dies.
-  bool has_spare_room(std::vector<HostId> emptied, Instant now) const;
+  // one more that dies, or of placement.tolerate more.
+  bool has_spare_room(const std::vector<HostId>& emptied, Instant now) const;
 
  private:
+  const std::vector<Assignment>& open_assignments() const;
+  std::optional<std::uint32_t> measured_cpu(GuestId guest) const;
+  void count_cpu(Candidate& host, const GuestEntry& entry, Instant now) const;
+
   const Evidence& evidence_;
   const Board& board_;
   const OwnCell<Decision>& cell_;
   const Liveness& liveness_;
   Placing placing_;
   DemandBook demands_;
+  Arrivals arrivals_;
   bool hypervisor_ok_{false};
   bool deciding_{false};
 };

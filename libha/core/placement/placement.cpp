@@ -17,10 +17,10 @@ namespace {
 
 constexpr std::uint64_t kKibPerMib = 1024;
 constexpr std::uint64_t kWhole = 1000;  // of a cost
-// What one plan may spend on moving guests aside, and what one guest may of it. A step is some
-// 50 ns. The search for 12 guests on 6 hosts has never needed a tenth of it to find what there is.
-constexpr std::uint64_t kSteps = 3'000'000;
+// What one guest may spend of kPlanSteps. The search for 12 guests on 6 hosts has never needed a
+// tenth of it to find what there is.
 constexpr std::uint64_t kStepsForOne = 300'000;
+constexpr std::uint32_t kLeastExpectedCpu = kWholeCpu / 4;
 constexpr std::size_t kMostNamed = 8;  // hosts, in a sentence
 
 // Guests that the same hosts are barred for, and that are of the same groups.
@@ -36,7 +36,7 @@ struct Spot {
   const Candidate* host;
   PackBin before;  // any guest of this plan
   PackBin now;
-  std::uint32_t vcpus{0};  // promised
+  std::uint64_t cpu{0};  // expected of the guests of this plan
   std::uint32_t guests{0};
   bool kept_free{false};
   need::HugePages huge{};  // free, and not promised
@@ -57,7 +57,7 @@ struct Rank {
 class Planner {
  public:
   Planner(const std::vector<Seeker>& seekers, const std::vector<Candidate>& candidates,
-          const PlacementPolicy& policy);
+          const PlacementPolicy& policy, std::uint64_t steps);
   std::vector<Place> run();
 
  private:
@@ -96,12 +96,12 @@ class Planner {
   std::map<std::string, std::uint32_t> groups_;
   std::map<const Seeker*, Kind, SameKind> kinds_;
   std::uint64_t all_guests_{0};
-  std::uint64_t steps_{kSteps};
+  std::uint64_t steps_;
 };
 
 Planner::Planner(const std::vector<Seeker>& seekers, const std::vector<Candidate>& candidates,
-                 const PlacementPolicy& policy)
-    : policy_(policy) {
+                 const PlacementPolicy& policy, std::uint64_t steps)
+    : policy_(policy), steps_(steps) {
   for (const auto& seeker : seekers)
     turns_.push_back({&seeker, nullptr, {need_mib(seeker.memory_kib), nullptr, nullptr, 0}});
   std::stable_sort(turns_.begin(), turns_.end(), [](const Turn& a, const Turn& b) {
@@ -127,7 +127,7 @@ void Planner::number_groups() {
 void Planner::set_up_hosts(const std::vector<Candidate>& candidates) {
   all_guests_ = turns_.size();
   for (const auto& host : candidates) {
-    Spot spot{&host, {}, {}, host.promised_vcpus, host.guests};
+    Spot spot{&host, {}, {}, 0, host.guests};
     spot.before.room = room_mib(host, policy_);
     spot.before.apart.resize(groups_.size());
     for (const auto& group : host.apart)
@@ -183,11 +183,16 @@ std::optional<Rejection> Planner::obstacle(const Turn& turn, std::size_t at) con
   return std::nullopt;
 }
 
-// Expected, in permille of the host, were every guest that comes to it busy on all its vCPUs.
+// Expected, in permille of the host, with every guest that comes to it.
 std::uint64_t Planner::cpu_load(const Spot& spot, const Seeker& seeker) const {
-  const std::uint64_t vcpus = spot.vcpus + std::max<std::uint32_t>(seeker.vcpus, 1);
-  return spot.host->load.cpu_permille +
-         vcpus * kWhole / std::max<std::uint32_t>(spot.host->load.cpus, 1);
+  const auto& host = *spot.host;
+  const std::uint64_t cpus = std::max<std::uint32_t>(host.load.cpus, 1);
+  const auto coming = spot.cpu + expected_cpu(seeker.vcpus, seeker.cpu);
+  const auto by_load = host.load.cpu_permille + (host.promised_cpu + coming) / cpus;
+  if (!host.cpu_demand) return by_load;
+  // Load that the guests' figures do not explain is a peak, or the host's own work: half counts.
+  const auto by_demand = (*host.cpu_demand + coming) / cpus;
+  return std::max(by_demand, (by_demand + by_load) / 2);
 }
 
 Rank Planner::rank(const Turn& turn, const Spot& spot) const {
@@ -217,6 +222,9 @@ Place Planner::choose(Turn& turn) {
   if (!best) return place;
   place.target = spots_[best->second].host->host;
   place.why = why(best->first, spots_.size() - place.rejected.size());
+  if (turn.seeker->cpu && spots_[best->second].host->cpu_demand && policy_.cpu > 0 &&
+      place.why.starts_with("lowest"))
+    place.why += ", by measured use";
   put(turn, best->second);
   return place;
 }
@@ -263,7 +271,7 @@ void Planner::put(Turn& turn, std::size_t at) {
     for (const auto group : turn.kind->apart) spot.before.apart[group] = true;
     for (const auto& [size, mib] : demand.huge) spot.huge[size] -= mib;
   }
-  spot.vcpus += std::max<std::uint32_t>(turn.seeker->vcpus, 1);
+  spot.cpu += expected_cpu(turn.seeker->vcpus, turn.seeker->cpu);
   ++spot.guests;
 }
 
@@ -272,7 +280,7 @@ void Planner::take(Turn& turn) {
   turn.placed = false;
   spot.now.room += turn.item.size;
   for (const auto group : turn.kind->apart) spot.now.apart[group] = false;
-  spot.vcpus -= std::max<std::uint32_t>(turn.seeker->vcpus, 1);
+  spot.cpu -= expected_cpu(turn.seeker->vcpus, turn.seeker->cpu);
   --spot.guests;
 }
 
@@ -332,6 +340,11 @@ std::uint64_t need_mib(std::uint64_t memory_kib) {
   return (memory_kib + kKibPerMib - 1) / kKibPerMib + kGuestOverheadMib;
 }
 
+std::uint32_t expected_cpu(std::uint32_t vcpus, std::optional<std::uint32_t> measured) {
+  const auto most = std::max<std::uint32_t>(vcpus, 1) * kWholeCpu;
+  return std::clamp(measured.value_or(most), kLeastExpectedCpu, std::max(most, kWholeCpu));
+}
+
 void promise_memory(Candidate& host, const GuestEntry& entry) {
   const auto demand = footprint_on(host, entry.memory_kib, entry.needs);
   host.promised_mib += demand.mib;
@@ -362,8 +375,9 @@ std::string to_text(const Rejection& rejection, const Seeker& seeker) {
 }
 
 std::vector<Place> place(const std::vector<Seeker>& seekers,
-                         const std::vector<Candidate>& candidates, const PlacementPolicy& policy) {
-  return Planner(seekers, candidates, policy).run();
+                         const std::vector<Candidate>& candidates, const PlacementPolicy& policy,
+                         std::uint64_t steps) {
+  return Planner(seekers, candidates, policy, steps).run();
 }
 
 }  // namespace wardom::core

@@ -24,7 +24,7 @@ std::uint64_t need_mib(std::uint64_t memory_kib);
 struct PlacementPolicy {
   std::uint64_t reserve_mib{512};  // of memory, left free on every host
   std::uint32_t overcommit{0};     // percent of its memory that its guests may have beyond it
-  std::uint32_t cpu{1};            // the host's CPU load, were all guests busy that come to it
+  std::uint32_t cpu{1};            // the host's CPU load, with the guests that come to it
   std::uint32_t memory{0};         // the share of its memory that would be in use
   std::uint32_t spread{0};         // the share of all guests that it would have
   std::uint32_t pack{0};           // the share of its memory that would be left: fills host by host
@@ -51,7 +51,14 @@ struct Candidate {
   bool quarantined{false};            // for its health, or being emptied: after the healthy ones
   // Demand::cpu of all that runs on it and is assigned to it; nullopt: not known.
   std::optional<std::uint32_t> cpu_demand{};
+  std::uint32_t promised_cpu{0};  // expected_cpu() of the guests that `load` does not show yet
+  std::uint32_t vcpus{0};         // of the guests that it runs, and that are assigned to it
 };
+
+inline constexpr std::uint32_t kWholeCpu = 1000;  // in Demand::cpu
+// What a guest that comes to a host is expected to use there: what was `measured`, but something
+// for its start; without that, all its vCPUs.
+std::uint32_t expected_cpu(std::uint32_t vcpus, std::optional<std::uint32_t> measured);
 
 // Counts a guest that is assigned to the host, and does not run yet, against its memory.
 void promise_memory(Candidate& host, const GuestEntry& entry);
@@ -93,8 +100,12 @@ struct Place {
   std::vector<Rejection> rejected{};  // by host id
 };
 
+// What one plan may spend on moving guests aside. A step is some 50 ns.
+inline constexpr std::uint64_t kPlanSteps = 3'000'000;
+
 // One for each seeker, in the order of their turns.
 std::vector<Place> place(const std::vector<Seeker>& seekers,
-                         const std::vector<Candidate>& candidates, const PlacementPolicy& policy);
+                         const std::vector<Candidate>& candidates, const PlacementPolicy& policy,
+                         std::uint64_t steps = kPlanSteps);
 
 }  // namespace wardom::core

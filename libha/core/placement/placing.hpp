@@ -1,6 +1,7 @@
 // The settings of placement, and the result of a trial placement.
 #pragma once
 
+#include <chrono>
 #include <map>
 #include <string>
 #include <vector>
@@ -10,11 +11,19 @@
 
 namespace wardom::core {
 
+inline constexpr Duration kColdStartWaitMax = std::chrono::minutes{30};
+
+struct ColdStartSettings {
+  Duration wait{std::chrono::minutes{1}};  // for more hosts; 0: not at all
+  bool awaits_all{false};                  // also hosts that show no sign of coming up
+};
+
 // What wardom.toml says about where guests go, and when.
 struct Placing {
   PlacementPolicy policy;
   WaveSettings waves{};
   std::map<HostId, std::vector<std::string>> labels{};
+  ColdStartSettings cold_start{};
 };
 
 // A guest whose host would be dead, and its place then.

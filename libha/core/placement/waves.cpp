@@ -59,10 +59,13 @@ std::optional<std::string> Waves::full_store(const GuestEntry& entry, Instant no
 }
 
 std::optional<Waves::Wait> Waves::wait(const GuestEntry& entry, const GuestEntry* awaited,
-                                       Instant now) {
+                                       Instant now, const std::optional<StartHold>& hold) {
   auto& waiting = waiting_.try_emplace(entry.guest, Waiting{now, entry.name, {}}).first->second;
   std::string why;
-  if (awaited != nullptr && now - waiting.since < settings_.after_patience) {
+  if (hold) {
+    next_ = std::min(next_, hold->check_at);
+    why = hold->why;
+  } else if (awaited != nullptr && now - waiting.since < settings_.after_patience) {
     next_ = std::min(next_, waiting.since + settings_.after_patience);
     why = "waits for " + awaited->name + " to be up, for " +
           wardom::to_text(settings_.after_patience) + " at most";

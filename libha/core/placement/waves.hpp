@@ -24,6 +24,12 @@ struct WaveSettings {
   Duration after_patience{std::chrono::minutes{5}};
 };
 
+// Another reason for a guest to wait.
+struct StartHold {
+  std::string why;
+  Instant check_at;
+};
+
 class Waves {
  public:
   explicit Waves(WaveSettings settings) : settings_(std::move(settings)) {}
@@ -34,7 +40,8 @@ class Waves {
   };
   // Why a guest that has a place does not start yet; nullopt: it does. `awaited`: one that is to be
   // up before it, and is not.
-  std::optional<Wait> wait(const GuestEntry& entry, const GuestEntry* awaited, Instant now);
+  std::optional<Wait> wait(const GuestEntry& entry, const GuestEntry* awaited, Instant now,
+                           const std::optional<StartHold>& hold = {});
   // It has found no place, and is tried again at its own time. Its patience goes on.
   void waits_no_more(GuestId guest);
   // It is on its way to a host.
