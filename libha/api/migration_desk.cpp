@@ -68,11 +68,15 @@ std::optional<json::value> early_reply(const Sight& sight, const core::GuestView
 
 // Empty: the plan of `balance apply` still holds for the guest, or this is not its request.
 std::string why_plan_is_stale(const Sight& sight, const GuestEntry& guest,
-                              const MigrationRequest& request) {
+                              const HostConfig* target, const MigrationRequest& request) {
   if (!request.balance) return {};
   if (guest.pinned) return guest.name + " is pinned";
   if (request.balance->from != sight.self.name)
     return guest.name + " has come to " + sight.self.name + " since the plan was made";
+  for (const auto& view : sight.loop.member().health(sight.loop.now().at).hosts)
+    if (target != nullptr && view.host == target->id &&
+        std::max(view.state, view.reported) >= core::HealthState::quarantined)
+      return target->name + " is ill";
   return {};
 }
 
@@ -117,7 +121,8 @@ void MigrationDesk::migrate(const json::object& request, const control::Answer& 
   if (!target) return answer(reply_error(kUsage, target.error().message));
   if (auto reply = early_reply(sight, *view, target.value(), asked.dry_run))
     return answer(std::move(*reply));
-  if (const auto stale = why_plan_is_stale(sight, view->entry, asked); !stale.empty())
+  const auto stale = why_plan_is_stale(sight, view->entry, target.value(), asked);
+  if (!stale.empty())
     return answer(reply_error(kFailed, stale + "; see `wardomctl balance plan`"));
   MigrationAsk ask{view->entry.guest, target.value() == nullptr ? kNoHost : target.value()->id,
                    asked.mode,        asked.copy_storage,

@@ -221,6 +221,13 @@ TEST_CASE("applied_move_is_refused_once_its_plan_is_stale") {
   };
   CHECK_THAT(apply("n1", "post-copy"), Contains("pre-copy"));
   CHECK_THAT(apply("n3", "pre-copy"), Contains("since the plan was made"));
+  const core::HostHealth ill{core::HealthState::quarantined,
+                             {{.component = core::Component::fan,
+                               .calls_for = core::HealthState::quarantined,
+                               .what = "a fan has failed"}}};
+  rig.two.domain.to_daemon(*rig.two.domain.hosts[1], sim::us(10), core::Input{ill});
+  rig.two.run(sim::ms(5000));
+  CHECK_THAT(apply("n1", "pre-copy"), Contains("n2 is ill"));
   GuestWishes wishes;
   wishes.pinned = true;
   rig.set(wishes);

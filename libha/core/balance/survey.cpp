@@ -169,8 +169,12 @@ bool BalanceSurvey::is_ill(HostId host) const {
   if (ruled != nullptr && std::max(ruled->called, ruled->state) >= HealthState::quarantined)
     return true;
   const auto& record = board_.table(host).record.health;
-  return record && (reported_state(*record) >= HealthState::quarantined ||
-                    record->probation.left.count() > 0);
+  if (!record) return false;
+  // A host that has relapsed keeps its own guests away for longer, and is to get no others.
+  const bool convalesces =
+      standing_ruling(board_).in_force && record->evacuation.phase == EvacuationPhase::away;
+  return convalesces || reported_state(*record) >= HealthState::quarantined ||
+         record->probation.left.count() > 0;
 }
 
 // Load is no illness: it is what balancing is for.
