@@ -52,10 +52,11 @@ json::object request_for_move(const json::value& move) {
 
 // One migration after the other. After a refusal the rest of the plan is out of date.
 int apply_plan(const std::string& socket, const BalanceOptions& options) {
-  const auto may_apply = [&] {
-    return ask(socket, {{"do", "balance-may-apply"}, {"now", options.now}}, kAskPatience);
+  const auto may_apply = [&](bool begins) {
+    return ask(socket, {{"do", "balance-may-apply"}, {"now", options.now}, {"begins", begins}},
+               kAskPatience);
   };
-  if (const auto allowed = may_apply(); allowed.exit_code != kDone)
+  if (const auto allowed = may_apply(true); allowed.exit_code != kDone)
     return fail(allowed.exit_code, "nothing is migrated: " + allowed.error);
   const auto plan = ask(socket, options.plan_request(), kBalanceAnswerTimeout);
   if (plan.exit_code != kDone) return fail(plan.exit_code, plan.error);
@@ -74,7 +75,7 @@ int apply_plan(const std::string& socket, const BalanceOptions& options) {
   std::optional<control::Answer> refusal;
   action.send = [&](const json::object& about) {
     if (!refusal)
-      if (auto allowed = may_apply(); allowed.exit_code != kDone) {
+      if (auto allowed = may_apply(false); allowed.exit_code != kDone) {
         allowed.error = "not migrated: " + allowed.error;
         refusal = std::move(allowed);
       }

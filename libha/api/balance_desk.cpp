@@ -65,8 +65,14 @@ void BalanceDesk::may_apply(const json::object& request, const control::Answer& 
   const auto sight = sight_();
   const auto& member = sight.loop.member();
   const auto* now = request.if_contains("now");
-  const auto why =
-      apply_refusal(member.balance(sight.loop.now().at), now != nullptr && *now == true);
+  auto why = apply_refusal(member.balance(sight.loop.now().at), now != nullptr && *now == true);
+  // A plan knows a guest in flight only at its source, and would fill its target again.
+  if (const auto* begins = request.if_contains("begins");
+      why.empty() && begins != nullptr && *begins == true)
+    for (const auto& view : member.guests())
+      if (view.entry.phase == GuestPhase::claimed_incoming ||
+          (view.entry.phase == GuestPhase::holding && view.entry.hand_over))
+        why = view.entry.name + " is migrating; run this again once it has arrived";
   answer(why.empty() ? control::reply_with(json::object{})
                      : control::reply_error(kRefused, Names(sight.config, member).in_text(why)));
 }

@@ -97,6 +97,20 @@ class StaysStill(BalanceCase):
 
 
 @slow
+class BesideAMigration(BalanceCase):
+    up_words = (*CROWD, "--balance", "advise", "--storage-rate", "1")
+
+    def test_apply_waits_for_a_guest_in_flight(self):
+        self.await_that("there is a plan", self.moves)
+        self.cluster.must("n1", "wardomctl", "guest", "migrate", "g1", "n2", "--detach")
+        self.await_that("g1 is on its way", lambda: len(self.places()["g1"]) == 2)
+        done = self.cluster.run("n3", "wardomctl", "balance", "apply")
+        self.assertEqual(done.returncode, 3, done.stdout + done.stderr)
+        self.assertIn("g1 is migrating", done.stderr)
+        self.await_that("g1 has arrived", lambda: self.places()["g1"] == ["n2"])
+
+
+@slow
 class Advises(BalanceCase):
     up_words = (*CROWD, "--balance", "advise")
 
