@@ -49,7 +49,8 @@ std::string Admission::shortfall_text(const std::vector<HostId>& lost) const {
 std::optional<preflight::Finding> Admission::of_guest(const GuestEntry& guest, HostId from,
                                                       HostId to) const {
   const auto stays_in_service = [&](HostId host) {
-    return std::ranges::count(occupancy_.hosts, host, &core::Candidate::host) != 0;
+    const auto found = std::ranges::find(occupancy_.hosts, host, &core::Candidate::host);
+    return found != occupancy_.hosts.end() && !found->quarantined;
   };
   // A guest that leaves a host in maintenance, or an ill one, is being evacuated.
   if (occupancy_.hosts.empty() || (from != kNoHost && from != to && !stays_in_service(from)))
@@ -58,7 +59,9 @@ std::optional<preflight::Finding> Admission::of_guest(const GuestEntry& guest, H
   core::relocate(after, core::seeker_of(guest, guest), from, to, guest.manager == Manager::wardom);
   const auto added = core::added_shortfall(occupancy_, after, config_.placement.policy);
   if (added.mib == 0) return std::nullopt;
-  const std::string other_host = from == kNoHost || from == to ? "" : "choose another host, ";
+  const std::string other_host = from == to        ? ""
+                                 : from == kNoHost ? "choose another host with --on, "
+                                                   : "choose another host, ";
   return preflight::Finding{
       kToleranceFinding,
       "with " + guest.name + " on " + name_of(to) + ", " + shortfall_text(added.lost),

@@ -1,6 +1,7 @@
 #include "libha/api/foresight.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 
 #include "libha/api/admission.hpp"
@@ -8,6 +9,12 @@
 #include "libha/core/placement/tolerance.hpp"
 
 namespace wardom::daemon {
+namespace {
+
+// A large domain's tolerance takes longer to work out, so it is looked at less often.
+constexpr std::size_t kHostsPerSecond = 8;
+
+}  // namespace
 
 void Foresight::look(const core::Member& member, Instant now) {
   const auto& hosts = member.evidence().members();
@@ -30,8 +37,9 @@ void Foresight::look(const core::Member& member, Instant now) {
 // One number of deaths at a look, from the wanted one down.
 void Foresight::look_at_tolerance(const core::Member& member, Instant now) {
   const auto& policy = member.capacity().settings().policy;
-  if (policy.tolerate == 0 || !member.reads_all()) return;
+  if (policy.tolerate == 0 || !member.reads_all() || now < next_tolerance_look_) return;
   const auto occupancy = occupancy_of(member, now);
+  next_tolerance_look_ = now + std::chrono::seconds{occupancy.hosts.size() / kHostsPerSecond};
   const auto spare_hosts = std::max<std::size_t>(occupancy.hosts.size(), 1) - 1;
   const auto deaths = static_cast<unsigned>(
       std::min<std::size_t>(failed_at_ == 0 ? policy.tolerate : failed_at_ - 1, spare_hosts));

@@ -25,6 +25,7 @@ class Foresight {
 
   std::optional<unsigned> tolerated_;
   unsigned failed_at_{0};  // so many deaths were too many at the last look; 0: none
+  Instant next_tolerance_look_;
   HostId last_;
   std::map<HostId, std::vector<std::string>> unplaced_;
 };

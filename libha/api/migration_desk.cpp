@@ -67,8 +67,8 @@ std::optional<json::value> early_reply(const Sight& sight, const core::GuestView
 }
 
 // Empty: the plan of `balance apply` still holds for the guest, or this is not its request.
-std::string why_plan_is_stale(const Sight& sight, const GuestEntry& guest,
-                              const HostConfig* target, const MigrationRequest& request) {
+std::string why_plan_is_stale(const Sight& sight, const GuestEntry& guest, const HostConfig* target,
+                              const MigrationRequest& request) {
   if (!request.balance) return {};
   if (guest.pinned) return guest.name + " is pinned";
   if (request.balance->from != sight.self.name)
@@ -122,8 +122,7 @@ void MigrationDesk::migrate(const json::object& request, const control::Answer& 
   if (auto reply = early_reply(sight, *view, target.value(), asked.dry_run))
     return answer(std::move(*reply));
   const auto stale = why_plan_is_stale(sight, view->entry, target.value(), asked);
-  if (!stale.empty())
-    return answer(reply_error(kFailed, stale + "; see `wardomctl balance plan`"));
+  if (!stale.empty()) return answer(reply_error(kFailed, stale + "; see `wardomctl balance plan`"));
   MigrationAsk ask{view->entry.guest, target.value() == nullptr ? kNoHost : target.value()->id,
                    asked.mode,        asked.copy_storage,
                    asked.max_pause,   asked.bandwidth_mib,

@@ -108,6 +108,10 @@ void ColdStart::begin_round(const std::vector<Seeker>& seekers, std::vector<Cand
     deadline_ = now + placing_.cold_start.wait;
     queue_guests();
   }
+  if (stage_ == Stage::begun && now >= deadline_ + kRecentBoot) {
+    stage_ = Stage::over;
+    queue_.clear();
+  }
   if (stage_ != Stage::begun) return;
   for (const auto& host : fit) has_been_fit_.set(evidence_.index_of(host.host));
   std::vector<HostId> awaited;

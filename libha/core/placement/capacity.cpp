@@ -194,7 +194,9 @@ bool Capacity::can_restart_elsewhere(const GuestEntry& entry, HostId from, Insta
 }
 
 bool Capacity::has_spare_room(const std::vector<HostId>& emptied, Instant now) const {
-  const auto deaths = std::max<std::uint32_t>(placing_.policy.tolerate, 1);
+  // A host that is emptied is one of the failures that the room was kept for.
+  const auto failing = static_cast<std::uint32_t>(emptied.size());
+  const auto deaths = std::max(placing_.policy.tolerate, failing + 1) - failing;
   const auto others = occupancy(emptied, now);
   return others.hosts.size() > deaths &&
          shortfall(others, placing_.policy, deaths, Counted::lacking_memory).mib == 0;

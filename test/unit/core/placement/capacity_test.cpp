@@ -118,7 +118,9 @@ TEST_CASE("spare_room_is_that_for_the_deaths_to_tolerate", "[capacity]") {
   CapacityCluster c;
   CHECK(c.capacity.has_spare_room({kSelf}, at(0)));
   const Capacity stricter{c.evidence, c.board, c.cell, c.liveness, {{.tolerate = 2}}};
-  CHECK_FALSE(stricter.has_spare_room({kSelf}, at(0)));
+  CHECK(stricter.has_spare_room({kSelf}, at(0)));
+  const Capacity strictest{c.evidence, c.board, c.cell, c.liveness, {{.tolerate = 3}}};
+  CHECK_FALSE(strictest.has_spare_room({kSelf}, at(0)));
   c.hear(kThird, 10, 1000);
   CHECK_FALSE(c.capacity.has_spare_room({kSelf}, at(10)));
 }
