@@ -102,19 +102,34 @@ bool BmcRoster::stands_in(const LockView& lock, const MemberSet& ahead,
   return !others.polled_ahead.test(owner) && (ahead & ~others.heard).reset(owner).none();
 }
 
+// A host ahead polls the owner's BMC, and the owner has lived since, so that host has read it on.
+bool BmcRoster::has_handed_owner_over(const LockView& lock, const Others& others, Instant now) {
+  if (!evidence_.has(lock.owner) || !others.polled_ahead.test(evidence_.index_of(lock.owner))) {
+    owner_polled_ahead_since_.reset();
+    return false;
+  }
+  const Instant since = owner_polled_ahead_since_.value_or(now);
+  owner_polled_ahead_since_ = since;
+  const auto& owner = evidence_.of(lock.owner);
+  const auto last = owner.last_activity();
+  return !owner.heard(now, evidence_.timing()) || (last && *last > since);
+}
+
 void BmcRoster::follow_line(const LockView& lock, const MemberSet& ahead, const Others& others,
                             Level level, Instant now) {
   const auto& members = evidence_.members();
   const bool stand_in = stands_in(lock, ahead, others);
   const auto rank = ahead.count();
+  const bool owner_handed_over = has_handed_owner_over(lock, others, now);
   for (std::size_t i = 0; i < members.size(); ++i) {
     const auto before = rank - (ahead.test(i) ? 1 : 0);
     const bool first = before == 0 || (stand_in && members[i] == lock.owner);
     // The second session would be the fourth beside two lost ones, and lock the operator out.
     const bool room = !crowded_.test(i) && !others.crowded.test(i);
     // A poller that has become the second goes on until the first has a session.
-    const bool second =
-        before < kPollersPerBmc && (room || (polled_.test(i) && !others.polled_ahead.test(i)));
+    const bool relieved =
+        members[i] == lock.owner ? owner_handed_over : others.polled_ahead.test(i);
+    const bool second = before < kPollersPerBmc && (room || (polled_.test(i) && !relieved));
     const bool witness = polled_.test(i) && members[i] == lock.owner &&
                          has_just_fallen_silent(evidence_, lock.owner, now);
     const bool wanted = members[i] != evidence_.self() && (first || second || witness);

@@ -61,6 +61,7 @@ class BmcRoster {
   void track_lost_sessions(const MemberSet& heard, Instant now);
   bool keeps_polling(const Others& others, Instant now);
   bool stands_in(const LockView& lock, const MemberSet& ahead, const Others& others) const;
+  bool has_handed_owner_over(const LockView& lock, const Others& others, Instant now);
   void follow_line(const LockView& lock, const MemberSet& ahead, const Others& others, Level level,
                    Instant now);
   Instant may_open_at(std::size_t bmc, bool first, const Others& others, Level level, Instant now);
@@ -72,6 +73,7 @@ class BmcRoster {
   std::vector<Sessions> open_;  // by member, as its last beat said
   std::vector<Sessions> lost_;
   std::optional<Instant> replaceable_since_;
+  std::optional<Instant> owner_polled_ahead_since_;
   Instant next_{Instant::never()};
 };
 
