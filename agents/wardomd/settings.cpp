@@ -72,8 +72,9 @@ core::MemberSettings settings_of(const Config& config, const HostConfig& self) {
     settings.placing.labels[host->id] = host->labels;
   settings.guests = {config.isolation.response, config.guests.failures,
                      config.placement.parallel_starts, config.migration.has_value()};
-  if (config.migration) settings.guests.migration = *config.migration;
-  settings.guests.health = config.health;
+  if (config.migration)
+    settings.guests.migration = static_cast<const core::MigrationPolicy&>(*config.migration);
+  settings.guests.health = static_cast<const core::HealthPolicy&>(config.health);
   settings.guests.balance = config.balance;
   settings.stay_up = config.watchdog.stay_up;
   settings.hurry_ring = config.corosync.hurry;

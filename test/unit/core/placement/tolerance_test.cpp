@@ -41,7 +41,7 @@ struct Rack : Occupancy {
     return shortfall(*this, policy, deaths, counted).mib == 0;
   }
   bool is_worse_with(const Seeker& seeker, HostId from, HostId to) const {
-    Occupancy after = *this;
+    Occupancy after = static_cast<const Occupancy&>(*this);
     relocate(after, seeker, from, to);
     return added_shortfall(*this, after, policy).mib > 0;
   }
