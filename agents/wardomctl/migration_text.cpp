@@ -10,6 +10,7 @@
 
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/result_fields.hpp"
+#include "libha/core/base/utf8.hpp"
 
 namespace wardom::ctl {
 namespace {
@@ -68,13 +69,6 @@ std::vector<std::string> progress_parts(const json::value& migration) {
 }
 
 // A character beyond ASCII takes no more columns than it has bytes.
-std::string cut_to(std::string line, std::size_t bytes) {
-  if (line.size() <= bytes) return line;
-  while (bytes > 0 && (static_cast<unsigned char>(line[bytes]) & 0xc0U) == 0x80U) --bytes;
-  line.resize(bytes);
-  return line;
-}
-
 std::string second_text(const json::value& of, const char* key) {
   const auto ms = whole(of, key);
   const auto text = ms ? clock_text(*ms, true) : "-";
@@ -112,7 +106,7 @@ std::string progress_line(const json::value& migration, std::size_t columns) {
   const auto tail = joined(parts);
   const auto percent = percent_there(migration);
   const auto used = head.size() + tail.size() + 3;
-  if (!percent || used + kNarrowestBar > room) return cut_to(head + tail, room);
+  if (!percent || used + kNarrowestBar > room) return std::string(first_bytes(head + tail, room));
   // In steps, so that the bar keeps its width while the figures change theirs.
   const auto width = std::min(kWidestBar, (room - used) / kNarrowestBar * kNarrowestBar);
   const auto full = width * *percent / 100;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/json/object.hpp>
 
+#include "libha/core/base/utf8.hpp"
 #include "libha/input/text.hpp"
 
 namespace wardom::health {
@@ -11,9 +12,7 @@ std::string plain_text(std::string_view text, std::size_t most) {
   std::string plain = input::is_utf8(text) ? std::string(text) : input::latin1_to_utf8(text);
   std::ranges::replace_if(
       plain, [](unsigned char c) { return c < ' ' || c == 0x7f; }, ' ');
-  if (plain.size() <= most) return plain;
-  while (most > 0 && (static_cast<unsigned char>(plain[most]) & 0xc0U) == 0x80U) --most;
-  plain.resize(most);
+  plain.resize(first_bytes(plain, most).size());
   return plain;
 }
 

@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <ctime>
 
+#include "libha/core/base/utf8.hpp"
 #include "libha/wire/ring_messages.hpp"
 
 namespace wardom::report {
@@ -36,11 +37,7 @@ std::string serialized(const Report& report, const std::string& text) {
 }
 
 // Half of it, and no half of a character of UTF-8.
-void halve(std::string& text) {
-  auto size = text.size() / 2;
-  while (size > 0 && (static_cast<unsigned char>(text[size]) & 0xc0U) == 0x80U) --size;
-  text.resize(size);
-}
+void halve(std::string& text) { text.resize(first_bytes(text, text.size() / 2).size()); }
 
 std::string text_of(const json::object& fields, const char* key) {
   const auto* value = fields.if_contains(key);

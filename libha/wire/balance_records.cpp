@@ -10,6 +10,8 @@
 #include <string>
 #include <string_view>
 
+#include "libha/core/base/utf8.hpp"
+
 namespace wardom::wire {
 namespace {
 
@@ -18,11 +20,8 @@ constexpr std::size_t kConflictNameBytes = 64;
 constexpr std::int64_t kLongestDemandIntervalMs = whole_ms(std::chrono::hours{24});
 constexpr std::uint32_t kWholePressure = 1000;
 
-// Not within a UTF-8 sequence.
-std::string_view first_bytes(std::string_view text, std::size_t most = core::kMaxBalanceTextBytes) {
-  if (text.size() <= most) return text;
-  while (most > 0 && (static_cast<unsigned char>(text[most]) & 0xc0U) == 0x80U) --most;
-  return text.substr(0, most);
+std::string_view short_text(std::string_view text) {
+  return first_bytes(text, core::kMaxBalanceTextBytes);
 }
 
 void write_short_time(Writer& out, Duration time) {
@@ -71,11 +70,11 @@ core::GuestDemand read_guest_demand(Reader& in) {
 
 void write_move(Writer& out, const core::BalanceMove& move) {
   out.bits(move.guest);
-  out.text8(first_bytes(move.name));
+  out.text8(short_text(move.name));
   out.u16(move.from.value);
   out.u16(move.to.value);
   out.u8(static_cast<std::uint8_t>(move.reason));
-  out.text8(first_bytes(move.why));
+  out.text8(short_text(move.why));
   write_real(out, move.gain);
   write_real(out, move.cost);
   write_short_time(out, move.time);
@@ -120,7 +119,7 @@ void write_recorded_move(Writer& out, const core::RecordedMove& one) {
   out.u64(one.round);
   out.i64(one.at.ms);
   out.u8(static_cast<std::uint8_t>(one.result));
-  out.text8(first_bytes(one.detail));
+  out.text8(short_text(one.detail));
 }
 core::RecordedMove read_recorded_move(Reader& in) {
   return {read_move(in), in.u64(), WallTime{in.i64()}, in.enumeration(core::MoveResult::withdrawn),
@@ -131,7 +130,7 @@ void write_abandoned_move(Writer& out, const core::AbandonedMove& one) {
   out.bits(one.guest);
   out.u64(one.round);
   out.flag(one.withdrawn);
-  out.text8(first_bytes(one.why));
+  out.text8(short_text(one.why));
 }
 core::AbandonedMove read_abandoned_move(Reader& in) {
   return {GuestId{in.bits()}, in.u64(), in.flag(), in.text8(core::kMaxBalanceTextBytes)};

@@ -3,15 +3,13 @@
 #include <algorithm>
 #include <string>
 
+#include "libha/core/base/utf8.hpp"
+
 namespace wardom::wire {
 namespace {
 
-// Never inside a UTF-8 character.
 void shorten(std::string& text, std::size_t limit = kMaxProblemTextBytes) {
-  if (text.size() <= limit) return;
-  auto end = limit;
-  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xc0U) == 0x80U) --end;
-  text.resize(end);
+  text.resize(first_bytes(text, limit).size());
 }
 
 std::size_t text_bytes(const core::Problem& problem) {

@@ -5,6 +5,8 @@
 #include <cmath>
 #include <utility>
 
+#include "libha/core/base/utf8.hpp"
+
 namespace wardom::core::judging {
 namespace {
 
@@ -139,9 +141,7 @@ std::string span_text(Duration span) {
 }
 
 std::string cut_to(std::string_view text, std::size_t bytes) {
-  if (text.size() <= bytes) return std::string{text};
-  while (bytes > 0 && (static_cast<unsigned char>(text[bytes]) & 0xc0U) == 0x80U) --bytes;
-  return std::string{text.substr(0, bytes)};
+  return std::string{first_bytes(text, bytes)};
 }
 
 }  // namespace wardom::core::judging
