@@ -169,6 +169,17 @@ struct Config {
     bool retrain{true};                 // the disk model, from this site's history
   };
 
+  // The Unix groups whose members have each role on the control socket.
+  struct Access {
+    std::vector<std::string> viewers{"wardom-viewer"};
+    std::vector<std::string> operators{"wardom-operator"};
+    std::vector<std::string> admins{"wardom-admin"};
+  };
+
+  struct Audit {
+    unsigned keep_days{400};
+  };
+
   // OpenStack's compute service, where it owns the guests.
   struct Nova {
     std::string url;       // of its API v2.1; empty: as Keystone's catalog says
@@ -212,6 +223,8 @@ struct Config {
   std::optional<Migration> migration;
   Health health;
   core::BalancePolicy balance;
+  Access access;
+  Audit audit;
   std::optional<Nova> nova;
   std::optional<Metrics> metrics;
   std::vector<ReportSink> reports;    // as they stand in the file

@@ -9,6 +9,7 @@
 #include <set>
 #include <utility>
 
+#include "libha/config/access_keys.hpp"
 #include "libha/config/balance_keys.hpp"
 #include "libha/config/health_keys.hpp"
 #include "libha/config/migration_keys.hpp"
@@ -66,6 +67,8 @@ class Reader {
     read_health(section(top, root, "health", false));
     read_nova(section(top, root, "nova", false));
     read_balance(section(top, root, "balance", false));
+    read_access(section(top, root, "access", false));
+    read_audit(section(top, root, "audit", false));
     read_metrics(section(top, root, "metrics", false));
     each_table(top, "report", [this](Section& s) { read_report(s); }, false);
     outlets_.read_tables(top, problems_);
@@ -322,6 +325,8 @@ class Reader {
   }
 
   void read_balance(Section s) { config_.balance = read_balance_keys(s); }
+  void read_access(Section s) { config_.access = read_access_keys(s); }
+  void read_audit(Section s) { config_.audit = read_audit_keys(s); }
   void read_health(Section s) { config_.health = read_health_keys(s); }
   void read_nova(Section s) { config_.nova = read_nova_keys(s); }
 
