@@ -31,22 +31,29 @@ int left_until(Clock::time_point until) {
 }
 
 // What it says until it closes the pipe, or has ended: a child of its own may hold the pipe open.
-void listen(int pipe, int process, Clock::time_point until, const ChildStreams& streams,
-            std::string& said) {
-  const auto limit = streams.max_output;
+// error_pipe: negative if there is none.
+void listen(int pipe, int error_pipe, int process, Clock::time_point until,
+            const ChildStreams& streams, Ran& ran) {
   std::array<char, 1024> buffer;
-  for (;;) {
-    std::array<pollfd, 3> both{pollfd{pipe, POLLIN, 0}, pollfd{process, POLLIN, 0},
-                               pollfd{streams.cancel, POLLIN, 0}};
+  // false: it may never stop writing, and the time is over.
+  const auto take = [&](int& from, std::string& text, std::size_t limit) {
+    const auto got = ::read(from, buffer.data(), buffer.size());
+    if (got <= 0)
+      from = -1;
+    else
+      text.append(buffer.data(), std::min(static_cast<std::size_t>(got), limit - text.size()));
+    return text.size() < limit || left_until(until) > 0;
+  };
+  while (pipe >= 0 || error_pipe >= 0) {
+    std::array<pollfd, 4> both{pollfd{pipe, POLLIN, 0}, pollfd{process, POLLIN, 0},
+                               pollfd{streams.cancel, POLLIN, 0}, pollfd{error_pipe, POLLIN, 0}};
     const int ready = ::poll(both.data(), both.size(), left_until(until));
     if (ready < 0 && errno == EINTR) continue;
     if (ready <= 0 || both[2].revents != 0) return;
     if (both[0].revents != 0) {
-      const auto got = ::read(pipe, buffer.data(), buffer.size());
-      if (got <= 0) return;
-      const auto size = static_cast<std::size_t>(got);
-      said.append(buffer.data(), std::min(size, limit - said.size()));
-      if (said.size() == limit && left_until(until) == 0) return;  // it may never stop writing
+      if (!take(pipe, ran.said, streams.max_output)) return;
+    } else if (both[3].revents != 0) {
+      if (!take(error_pipe, ran.errors, kMaxChildOutput)) return;
     } else if (both[1].revents != 0) {
       return;
     }
@@ -119,12 +126,12 @@ char* const* minimal_environment() {
 }
 
 // input: negative to share the caller's standard input and error.
-int spawn_plain(pid_t& pid, char* const* words, int input, int output) {
+int spawn_plain(pid_t& pid, char* const* words, int input, int output, int errors) {
   posix_spawn_file_actions_t actions;
   ::posix_spawn_file_actions_init(&actions);
   if (input >= 0) ::posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO);
   ::posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO);
-  if (input >= 0) ::posix_spawn_file_actions_adddup2(&actions, output, STDERR_FILENO);
+  if (input >= 0) ::posix_spawn_file_actions_adddup2(&actions, errors, STDERR_FILENO);
   const int error = ::posix_spawnp(&pid, words[0], &actions, nullptr, words, environ);
   ::posix_spawn_file_actions_destroy(&actions);
   return error;
@@ -154,18 +161,26 @@ Ran run_child(const std::vector<std::string>& argv, milliseconds patience,
   std::array<int, 2> ends{};
   if (::pipe2(ends.data(), O_CLOEXEC) != 0) return not_started(errno);
   const Descriptor reader(ends[0]);
+  std::array<int, 2> error_ends{-1, -1};
+  if (streams.separate_errors && ::pipe2(error_ends.data(), O_CLOEXEC) != 0) {
+    const Descriptor writer(ends[1]);
+    return not_started(errno);
+  }
+  const Descriptor error_reader(error_ends[0]);
   std::vector<char*> words;
   for (const auto& word : argv) words.push_back(const_cast<char*>(word.c_str()));
   words.push_back(nullptr);
   reap_killed();
   pid_t pid = 0;
-  const int failed =
-      streams.isolated ? spawn_isolated(pid, words.data(), text.get(), ends[1])
-                       : spawn_plain(pid, words.data(), streams.inherit ? -1 : text.get(), ends[1]);
+  const int failed = streams.isolated
+                         ? spawn_isolated(pid, words.data(), text.get(), ends[1])
+                         : spawn_plain(pid, words.data(), streams.inherit ? -1 : text.get(),
+                                       ends[1], streams.separate_errors ? error_ends[1] : ends[1]);
   ::close(ends[1]);
+  if (streams.separate_errors) ::close(error_ends[1]);
   if (failed != 0) return not_started(failed);
   const Descriptor process(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0)));
-  listen(reader.get(), process.get(), until, streams, ran.said);
+  listen(reader.get(), error_reader.get(), process.get(), until, streams, ran);
   pollfd one{process.get(), POLLIN, 0};
   std::array<pollfd, 2> end{one, pollfd{streams.cancel, POLLIN, 0}};
   while (::poll(end.data(), end.size(), left_until(until)) < 0 && errno == EINTR) {

@@ -15,6 +15,7 @@ struct Ran {
   std::string said;         // on standard output and standard error
   int start_error{0};       // errno, where it was not started
   bool timed_out{false};
+  std::string errors{};  // with ChildStreams::separate_errors
 };
 
 struct ChildStreams {
@@ -26,6 +27,8 @@ struct ChildStreams {
   // It is killed with the caller, and argv[0] is its path.
   bool isolated{false};
   int cancel{-1};  // a descriptor: once it is readable, the time is over
+  // Its standard error goes to `errors`, up to kMaxChildOutput. Not with `inherit` or `isolated`.
+  bool separate_errors{false};
 };
 
 // argv[0] is looked for in PATH. What the child has started itself is not waited for. `input` is

@@ -1,0 +1,1 @@
+wardom_layer(remote SOURCES failure.cpp shell.cpp transport.cpp DEPENDS core proc text)
