@@ -139,6 +139,19 @@ def parser() -> Parser:
     service.add_argument("action", choices=services.VERBS)
     log = add("log", "what a service of a host has said", "host", "service")
     log.add_argument("--lines", type=int, default=0, help="only the last ones")
+    add("console", "Cockpit with Wardom's console on a host", "host").add_argument(
+        "action", choices=("start", "stop"))
+    shot = add("screenshot", "pictures of the console's pages, by Chromium")
+    shot.add_argument("pages", nargs="+", metavar="PAGE", help="what follows #, such as /domain/d1")
+    shot.add_argument("--into", default=".", metavar="DIR")
+    shot.add_argument("--host", help="whose Cockpit (default: the first host's)")
+    shot.add_argument("--user", default="operator1")
+    shot.add_argument("--dark", action="store_true")
+    shot.add_argument("--width", type=int, default=1400, metavar="PIXELS")
+    shot.add_argument("--click", action="append", default=[], metavar="NAME",
+                      help="first press the button whose name contains this; may be repeated")
+    shot.add_argument("--wait", type=float, default=2.0, metavar="S",
+                      help="for a page's data (default: 2)")
     add("guests", "every guest, judged by its disk and the hosts' processes")
     add("recorder", "the flight recorder's events").add_argument(
         "--since", type=int, default=0, metavar="EPOCH_MS")
@@ -486,6 +499,9 @@ def dispatch(arguments: argparse.Namespace) -> int:
     lab = layout.load(arguments.name)
     if arguments.command in READING:
         return READING[arguments.command](lab, arguments)
+    if arguments.command in ("console", "screenshot"):
+        from . import console_cli
+        return console_cli.COMMANDS[arguments.command](lab, arguments)
     if arguments.command in CHANGING_ONE_HOST:
         return CHANGING_ONE_HOST[arguments.command](lab, arguments)
     if arguments.command in CHANGING_FABRIC:

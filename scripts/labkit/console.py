@@ -1,0 +1,95 @@
+"""Debian's Cockpit on a lab host: its login page, PAM, its shell, and Wardom's plug-in.
+
+cockpit-ws runs in the host's namespaces, so it dies with the host. It speaks plain HTTP, because
+cockpit-tls needs systemd, and only the lab's networks reach it.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import secrets
+import shutil
+from pathlib import Path
+
+from . import errors, host as hosts, run
+from .layout import Host, Lab
+
+PORT = 9090
+SERVER = Path("/usr/lib/cockpit/cockpit-ws")
+SERVER_USER = "cockpit-wsinstance"  # the only one who may run cockpit-session
+PID_FILE = "/run/lab/cockpit.pid"
+PLUGIN = "usr/share/cockpit/wardom"
+BUILT = Path(__file__).resolve().parents[2] / "build" / "console"
+BROWSER_ADDRESS = "10.77.0.250"
+START_LIMIT_S = 30.0
+ACCOUNTS = {"viewer1": "wardom-viewer", "operator1": "wardom-operator", "admin1": "wardom-admin",
+            "nobody1": ""}
+
+
+def address(host: Host) -> str:
+    """As the fabric reaches it."""
+    return f"http://{host.address('mgmt')}:{PORT}"
+
+
+def passwords(lab: Lab) -> dict[str, str]:
+    """By account; made at the first call, and the same on all hosts of the lab."""
+    path = lab.dir / "passwords.json"
+    if not path.exists():
+        path.touch(mode=0o600)
+        path.write_text(json.dumps({name: secrets.token_hex(6) for name in ACCOUNTS}))
+    known: dict[str, str] = json.loads(path.read_text())
+    return known
+
+
+def add_accounts(lab: Lab, host: Host) -> None:
+    script = ""
+    for name, group in ACCOUNTS.items():
+        script += f"id {name} || useradd --create-home {name}\n"
+        if group:
+            script += f"groupadd --force --system {group}; usermod -aG {group} {name}\n"
+    hosts.execute(lab, host, ["sh", "-ec", script])
+    hosts.execute(lab, host, ["chpasswd"], stdin="".join(
+        f"{name}:{password}\n" for name, password in passwords(lab).items()))
+
+
+def install_plugin(lab: Lab, host: Host) -> None:
+    """$WARDOM_CONSOLE if it is set, else the package's plug-in, else that of build/console."""
+    chosen = os.environ.get("WARDOM_CONSOLE")
+    if not chosen and lab.package and (lab.installed / PLUGIN).is_dir():
+        return
+    source = Path(chosen) if chosen else BUILT
+    if not (source / "manifest.json").exists():
+        raise errors.LabError("the console is not built", str(source),
+                              "run scripts/build-console, or set WARDOM_CONSOLE to its directory")
+    pid, _ = hosts.identity(lab, host)
+    target = Path(f"/proc/{pid}/root") / PLUGIN
+    shutil.rmtree(target, ignore_errors=True)
+    shutil.copytree(source, target)
+
+
+def listens(lab: Lab, host: Host) -> bool:
+    return bool(hosts.execute(lab, host, ["ss", "-Hltn", f"sport = {PORT}"]).stdout)
+
+
+def start(lab: Lab, host: Host) -> None:
+    """Also when it runs already: later logins then get the plug-in as it is now."""
+    if not SERVER.exists():
+        raise errors.LabError("Cockpit is missing", "this machine",
+                              "run `scripts/install-deps console`")
+    install_plugin(lab, host)
+    if listens(lab, host):
+        return
+    add_accounts(lab, host)
+    run.ip_batch(lab.fabric, [f"address replace {BROWSER_ADDRESS}/24 dev mgmt"])
+    hosts.execute(lab, host, [
+        "start-stop-daemon", "--start", "--background", "--make-pidfile", "--pidfile", PID_FILE,
+        "--chuid", SERVER_USER, "--output", "/var/log/lab/cockpit.log", "--exec", str(SERVER),
+        "--", "--no-tls", "--address", host.address("mgmt"), "--port", str(PORT)])
+    run.wait_for("Cockpit", lambda: listens(lab, host), START_LIMIT_S, where=f"host {host.name}",
+                 todo=f"see `lab log {host.name} cockpit`")
+
+
+def stop(lab: Lab, host: Host) -> None:
+    hosts.execute(lab, host, ["start-stop-daemon", "--stop", "--oknodo", "--retry", "5",
+                              "--pidfile", PID_FILE, "--remove-pidfile"])
