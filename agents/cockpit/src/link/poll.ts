@@ -1,0 +1,92 @@
+import { useCallback, useEffect, useRef, useState } from "react";
+import { Store } from "../store";
+import { ask, asFailure, TIMEOUT_MS, type Failure, type Request } from "./daemon";
+import { checkLink, useSession } from "./session";
+
+export interface Poll<T> {
+  /** The current answer. Undefined while there is none, also when the last one has grown old. */
+  data?: T;
+  error?: Failure;
+  /** The last answer, however old. Never to be shown: it lets <View> keep its children's state. */
+  held?: T;
+  refresh: () => void;
+}
+
+const changes = new Store(0);
+
+/** Makes every repeating poll ask at once. */
+export function refreshAll(): void {
+  changes.set(changes.get() + 1);
+}
+
+/**
+ * Asks `request`, and again `everyMs` after each answer; with `everyMs` 0 only once and on
+ * refresh(). Pauses while the page is hidden or wardomd is gone. A null request asks nothing.
+ */
+export function usePoll<T>(request: Request | null, everyMs: number, timeoutMs = TIMEOUT_MS): Poll<T> {
+  const key = request && JSON.stringify(request);
+  const { lost, identity } = useSession();
+  const gone = lost !== undefined;
+  const role = identity?.role;
+  const [state, setState] = useState<{ key: string; held?: T; old?: boolean; error?: Failure }>();
+  const askNow = useRef<() => void>(undefined);
+
+  useEffect(() => {
+    if (key === null || gone) return;
+    let ended = false;
+    let asking = false;
+    let again = false;
+    let answeredMs = Date.now();
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const markOld = () => setState((last) => (last && !last.old ? { ...last, old: true } : last));
+    // By the wall clock, since timers stand still while a laptop sleeps.
+    const checkAge = () => {
+      if (everyMs > 0 && Date.now() - answeredMs > everyMs + timeoutMs) markOld();
+    };
+
+    const run = async () => {
+      clearTimeout(timer);
+      again = asking;
+      if (asking || (cockpit.hidden && everyMs > 0)) return;
+      asking = true;
+      let waitMs = everyMs;
+      try {
+        const held = await ask<T>(JSON.parse(key) as Request, timeoutMs);
+        answeredMs = Date.now();
+        if (!ended) setState({ key, held });
+      } catch (thrown) {
+        const error = asFailure(thrown);
+        if (error.kind !== "answer") void checkLink();
+        if (error.refused === "rate") waitMs = Math.max(everyMs, 1000);
+        else if (!ended) setState({ key, error });
+        if (error.kind !== "answer" && everyMs > 0) waitMs = Math.min(everyMs, 2000);
+      }
+      asking = false;
+      if (!ended && (again || waitMs > 0)) timer = setTimeout(() => void run(), again ? 0 : waitMs);
+    };
+    const wake = () => {
+      checkAge();
+      if (everyMs > 0) void run();
+    };
+
+    askNow.current = () => void run();
+    const ageing = setInterval(checkAge, 500);
+    const unsubscribe = changes.subscribe(wake);
+    cockpit.addEventListener("visibilitychange", wake);
+    void run();
+    return () => {
+      ended = true;
+      askNow.current = undefined;
+      clearTimeout(timer);
+      clearInterval(ageing);
+      unsubscribe();
+      cockpit.removeEventListener("visibilitychange", wake);
+      markOld();
+    };
+  }, [key, everyMs, timeoutMs, gone, role]);
+
+  const refresh = useCallback(() => askNow.current?.(), []);
+  if (state?.key !== key) return { refresh };
+  if (gone || state.old) return { held: state.held, refresh };
+  return { data: state.held, held: state.held, error: state.error, refresh };
+}

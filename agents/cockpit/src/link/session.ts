@@ -1,0 +1,63 @@
+// Whether wardomd answers, and who it takes the user for. Asked again and again, since a host
+// that loses power closes no connection, and administrative access can be turned on at any time.
+import { Store, useStore } from "../store";
+import { ask, asFailure, type Failure } from "./daemon";
+
+const EVERY_MS = 2000;
+
+export interface Identity {
+  user: string;
+  uid: number;
+  role: "none" | "viewer" | "operator" | "admin" | "root";
+  host: string;
+  domain: string;
+  /** The commands that the role allows. */
+  may: string[];
+}
+
+export interface Session {
+  /** The last that was known; undefined before the first answer. */
+  identity?: Identity;
+  /** Set while wardomd does not answer. */
+  lost?: { failure: Failure; lastAnswerMs?: number };
+}
+
+export const session = new Store<Session>({});
+let lastAnswerMs: number | undefined;
+let asking = false;
+
+/** Asks at once, unless a question is under way. */
+export async function checkLink(): Promise<void> {
+  if (asking) return;
+  asking = true;
+  try {
+    const next = { identity: await ask<Identity>({ do: "whoami" }) };
+    lastAnswerMs = Date.now();
+    if (JSON.stringify(next) !== JSON.stringify(session.get())) session.set(next);
+  } catch (thrown) {
+    const failure = asFailure(thrown);
+    if (failure.refused !== "rate") session.set({ identity: session.get().identity, lost: { failure, lastAnswerMs } });
+  } finally {
+    asking = false;
+  }
+}
+
+export function watchLink(): void {
+  const check = () => {
+    if (!cockpit.hidden) void checkLink();
+  };
+  setInterval(check, EVERY_MS);
+  cockpit.addEventListener("visibilitychange", check);
+  void checkLink();
+}
+
+export function useSession(): Session {
+  return useStore(session);
+}
+
+/** Why the user cannot ask for `command` now; undefined if they can. wardomd checks it again. */
+export function obstacle({ identity, lost }: Session, command: string): string | undefined {
+  if (lost || !identity) return "wardomd does not answer.";
+  if (identity.may.includes(command)) return undefined;
+  return `${identity.user} has the role ${identity.role}, which does not allow this. Ask for a higher role, or turn on administrative access.`;
+}

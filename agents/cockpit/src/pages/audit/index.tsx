@@ -1,0 +1,5 @@
+import { Page } from "../../parts/layout";
+
+export function AuditPage() {
+  return <Page title="Audit" />;
+}

@@ -1,0 +1,5 @@
+import { Page } from "../../parts/layout";
+
+export function BalancePage() {
+  return <Page title="Balance" />;
+}

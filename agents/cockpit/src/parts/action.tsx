@@ -1,0 +1,138 @@
+// Buttons that change something, and their confirmations. The open dialog belongs to the console,
+// not to its button, so that it stays while the page behind it changes.
+import {
+  Alert, Button, Form, FormGroup, Modal, ModalBody, ModalFooter, ModalHeader, TextInput, Tooltip, type ButtonProps,
+} from "@patternfly/react-core";
+import { useEffect, useRef, useState, type ReactNode } from "react";
+import { ask, asFailure, Failure, type Request } from "../link/daemon";
+import { refreshAll } from "../link/poll";
+import { obstacle, useSession } from "../link/session";
+import { Store, useStore } from "../store";
+import { notify } from "./notices";
+import { ErrorNote } from "./view";
+
+const ACTION_TIMEOUT_MS = 60_000;
+const openDialog = new Store<ReactNode>(null);
+
+export function Dialogs() {
+  return useStore(openDialog);
+}
+
+interface ButtonFacts {
+  /** The button's text. */
+  label: string;
+  /** Its accessible name, where the text does not say what it acts on: "Stop g1". */
+  name?: string;
+  /** The command whose role it needs. */
+  command: string;
+  /** A <Confirm>, or a component that renders one. */
+  dialog: ReactNode;
+  /** Another reason why it cannot be used now. */
+  disabled?: string;
+  variant?: ButtonProps["variant"];
+  isDanger?: boolean;
+  small?: boolean;
+}
+
+/** A disabled one can still be focused, and says why it is disabled. */
+export function ActionButton({ label, name, command, dialog, disabled, variant = "secondary", isDanger, small }: ButtonFacts) {
+  const why = obstacle(useSession(), command) ?? disabled;
+  const ref = useRef<HTMLButtonElement>(null);
+  return (
+    <>
+      <Button ref={ref} variant={variant} isDanger={isDanger} size={small ? "sm" : undefined} aria-label={name}
+        aria-haspopup="dialog" aria-description={why} isAriaDisabled={why !== undefined} onClick={() => openDialog.set(dialog)}>
+        {label}
+      </Button>
+      {why !== undefined && <Tooltip triggerRef={ref} content={why} aria="none" />}
+    </>
+  );
+}
+
+interface ConfirmFacts<T> {
+  /** The dialog's heading and accessible name: "Stop g1?" */
+  title: string;
+  /** The text of the button that confirms. */
+  confirm: string;
+  /** What is asked on confirmation; or a function that asks, for several requests. */
+  action: Request | (() => Promise<T>);
+  /** The notice of success. */
+  done: string | ((result: T) => string);
+  /** What will happen, and any fields. */
+  children: ReactNode;
+  onDone?: (result: T) => void;
+  /** False while the fields are incomplete or the dry run is under way. */
+  ready?: boolean;
+  /** Must be typed before the button works. */
+  typed?: string;
+  isDanger?: boolean;
+  timeoutMs?: number;
+}
+
+function inDoubt(failure: Failure): Failure {
+  if (failure.kind === "answer" || failure.kind === "access") return failure;
+  return new Failure(failure.kind, `${failure.message} It is not known whether this was carried out; check before you repeat it.`);
+}
+
+export function Confirm<T = unknown>(props: ConfirmFacts<T>) {
+  const { title, confirm, action, done, children, onDone, ready = true, typed, isDanger, timeoutMs = ACTION_TIMEOUT_MS } = props;
+  const { lost } = useSession();
+  const [text, setText] = useState("");
+  const [busy, setBusy] = useState(false);
+  const [error, setError] = useState<Failure>();
+  const shown = useRef(true);
+  useEffect(() => {
+    shown.current = true;
+    return () => {
+      shown.current = false;
+    };
+  }, []);
+  const close = () => openDialog.set(null);
+  const possible = ready && !busy && !lost && (typed === undefined || text === typed);
+
+  const run = async () => {
+    setBusy(true);
+    setError(undefined);
+    try {
+      const result = await (typeof action === "function" ? action() : ask<T>(action, timeoutMs));
+      notify("success", typeof done === "string" ? done : done(result));
+      if (shown.current) {
+        close();
+        onDone?.(result);
+      }
+    } catch (thrown) {
+      const failure = inDoubt(asFailure(thrown));
+      if (shown.current) setError(failure);
+      else notify("danger", `Failed: ${title.replace(/\?$/, "")}`, failure.message);
+    }
+    setBusy(false);
+    refreshAll();
+  };
+
+  return (
+    <Modal isOpen variant="medium" position="top" onClose={close} aria-labelledby="wd-dialog-title">
+      <ModalHeader title={title} labelId="wd-dialog-title" titleIconVariant={isDanger ? "warning" : undefined} />
+      <ModalBody>
+        <Form id="wd-dialog-form" className="wd-dialog" onSubmit={(event) => {
+          event.preventDefault();
+          if (possible) void run();
+        }}>
+          {children}
+          {typed !== undefined && (
+            <FormGroup label={`Type ${typed} to confirm`} fieldId="wd-typed">
+              <TextInput id="wd-typed" autoComplete="off" value={text} onChange={(_event, value) => setText(value)} />
+            </FormGroup>
+          )}
+          {lost && !error && <Alert isInline role="alert" variant="danger" component="p" title="wardomd does not answer, so nothing can be done now." />}
+          {error && <ErrorNote error={error} title={error.kind === "answer" ? "wardomd did not do it" : "No answer"} />}
+        </Form>
+      </ModalBody>
+      <ModalFooter>
+        <Button type="submit" form="wd-dialog-form" variant={isDanger ? "danger" : "primary"} isDisabled={!possible} isLoading={busy || undefined}>
+          {confirm}
+        </Button>
+        <Button variant="link" onClick={close}>{busy ? "Close and let it go on" : "Cancel"}</Button>
+      </ModalFooter>
+    </Modal>
+  );
+}
