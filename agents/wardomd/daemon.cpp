@@ -273,6 +273,7 @@ class Daemon::Impl {
   HistoryClient history_{io_};
   std::unique_ptr<Migrations> migrations_;
   std::unique_ptr<BalanceDesk> balance_;
+  CommandWatch watch_;
   std::unique_ptr<control::ControlServer> control_;
   std::unique_ptr<control::ControlServer> alerts_;
   Metrics metrics_;
@@ -540,7 +541,7 @@ control::Handler Daemon::Impl::serve(Socket socket) {
   return [this, socket](const boost::json::object& request, const control::Answer& answer) {
     dispatch({[this] { return sight(); }, *requests_, pacemaker_, *reports_, &others_->router,
               migrations_.get(), &tls_, &needs_.disk_copies(), &health_, &others_->relay,
-              &history_, balance_.get()},
+              &history_, balance_.get(), &watch_},
              socket, request, answer);
   };
 }

@@ -4,7 +4,7 @@ wardom_layer(api
           link_paces.cpp migration_audit.cpp migration_plan.cpp migration_planner.cpp
           migration_targets.cpp migration_terms.cpp
           image_check.cpp migration_settings.cpp pacemaker_desk.cpp report_desk.cpp views.cpp
-          timeline.cpp why.cpp admission.cpp
+          timeline.cpp why.cpp admission.cpp roles.cpp
           balance_desk.cpp balance_views.cpp
           beat_loss.cpp health_intake.cpp health_views.cpp
           history_client.cpp history_requests.cpp

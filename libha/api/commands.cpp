@@ -18,9 +18,11 @@
 #include "libha/api/migration_tls.hpp"
 #include "libha/api/migrations.hpp"
 #include "libha/api/pacemaker_desk.hpp"
+#include "libha/api/relay.hpp"
 #include "libha/api/report_desk.hpp"
 #include "libha/api/request_fields.hpp"
 #include "libha/api/requests.hpp"
+#include "libha/api/roles.hpp"
 #include "libha/api/timeline.hpp"
 #include "libha/api/views.hpp"
 #include "libha/api/why.hpp"
@@ -153,10 +155,6 @@ constexpr Command::Handler for_desk = for_migrations<&Migrations::desk, method>;
 template <auto method>
 constexpr Command::Handler for_finder = for_migrations<&Migrations::finder, method>;
 
-constexpr Command between_hosts(std::string_view name, Command::Handler handler) {
-  return {.name = name, .handler = handler, .relayed = true};
-}
-
 void images_check(const CommandHandlers& handlers, const json::object& request,
                   const control::Answer& answer) {
   if (handlers.disk_copies == nullptr)
@@ -188,124 +186,200 @@ void own_history(const CommandHandlers& handlers, const json::object& request,
   history_here(*handlers.history, request, answer);
 }
 
-constexpr Command routed(std::string_view name, Command::Handler handler,
-                         decltype(Command::route) route) {
-  return {.name = name, .handler = handler, .relayed = true, .route = route};
+void whoami(const CommandHandlers& handlers, const json::object& request,
+            const control::Answer& answer) {
+  const auto sight = handlers.sight();
+  const auto caller = control::caller_of(request);
+  auto result = control::to_json(caller);
+  result["host"] = sight.self.name;
+  result["domain"] = sight.config.find_domain(sight.self.domain)->name;
+  json::array may;
+  for (const auto& command : commands())
+    if (command.role <= caller.role) may.emplace_back(command.name);
+  result["may"] = std::move(may);
+  answer(control::reply_with(std::move(result)));
 }
 
+void roles(const CommandHandlers& handlers, const json::object& /*request*/,
+           const control::Answer& answer) {
+  answer(control::reply_with(role_table(handlers.sight().config.access)));
+}
+
+// --- The kinds of row.
+
+constexpr Command between_hosts(Command command) {
+  command.relayed = true;
+  return command;
+}
+
+constexpr Command routed(Command command, decltype(Command::route) route) {
+  command.relayed = command.handler != nullptr;
+  command.route = route;
+  return command;
+}
+
+constexpr Command for_alerts(Command command) {
+  command.on_alert_socket = true;
+  return command;
+}
+
+constexpr auto kAnybody = control::Role::none;
+constexpr auto kViewer = control::Role::viewer;
+constexpr auto kOperator = control::Role::operator_;
+constexpr auto kAdmin = control::Role::admin;
+constexpr auto kRoot = control::Role::root;
+constexpr auto kReads = Effect::reads;
+constexpr auto kInforms = Effect::informs;
+constexpr auto kChanges = Effect::changes;
+
 constexpr auto kCommands = std::to_array<Command>({
+    // The caller.
+    {"whoami", kAnybody, kReads, whoami},
+    {"roles", kAnybody, kReads, roles},
+
     // The domain.
-    {"status", view<status>},
-    {"why", view_of_guest<why_view>},
-    {"timeline", view<timeline_view>},
-    {"timeline-list", view<timeline_list>},
-    {"whatif", view<what_if_view>},
-    {"arm", for_hosts<&HostRequests::arm>},
-    {"disarm", for_hosts<&HostRequests::disarm>},
+    {"status", kViewer, kReads, view<status>},
+    {"why", kViewer, kReads, view_of_guest<why_view>},
+    {"timeline", kViewer, kReads, view<timeline_view>},
+    {"timeline-list", kViewer, kReads, view<timeline_list>},
+    {"whatif", kViewer, kReads, view<what_if_view>},
+    {"arm", kAdmin, kChanges, for_hosts<&HostRequests::arm>},
+    {"disarm", kAdmin, kChanges, for_hosts<&HostRequests::disarm>},
 
     // Hosts.
-    {"host-list", view<host_list>},
-    {"host-show", view<host_show_view>},
-    {"host-here", view<host_here>},
-    {"host-confirm-dead", for_hosts<&HostRequests::confirm_dead>},
-    {"host-trust-bmc", for_hosts<&HostRequests::trust_bmc>},
-    {"host-fence", for_hosts<&HostRequests::fence>},
-    {"host-maintenance", for_hosts<&HostRequests::maintain>},
+    {"host-list", kViewer, kReads, view<host_list>},
+    {"host-show", kViewer, kReads, view<host_show_view>},
+    {"host-here", kViewer, kReads, view<host_here>},
+    {"host-confirm-dead", kAdmin, kChanges, for_hosts<&HostRequests::confirm_dead>},
+    {"host-trust-bmc", kAdmin, kChanges, for_hosts<&HostRequests::trust_bmc>},
+    {"host-fence", kRoot, kChanges, for_hosts<&HostRequests::fence>},
+    {"host-maintenance", kOperator, kChanges, for_hosts<&HostRequests::maintain>},
 
     // Health.
-    {"health", health_of_hosts},
-    between_hosts("health-here", view<own_health_view>),
-    {"health-report", health_report},
-    {"history", history_of_hosts},
-    between_hosts("history-here", own_history),
-    {"host-clear", for_hosts<&HostRequests::clear_health>},
+    {"health", kViewer, kReads, health_of_hosts},
+    between_hosts({"health-here", kViewer, kReads, view<own_health_view>}),
+    {"health-report", kRoot, kInforms, health_report},
+    {"history", kViewer, kReads, history_of_hosts},
+    between_hosts({"history-here", kRoot, kReads, own_history}),
+    {"host-clear", kOperator, kChanges, for_hosts<&HostRequests::clear_health>},
 
     // Balancing. Its migrations are asked for as any other.
-    {"balance-plan", for_balance<&BalanceDesk::plan>},
-    {"balance-may-apply", for_balance<&BalanceDesk::may_apply>},
-    {"balance-status", for_balance<&BalanceDesk::status>},
+    {"balance-plan", kViewer, kReads, for_balance<&BalanceDesk::plan>},
+    {"balance-may-apply", kViewer, kReads, for_balance<&BalanceDesk::may_apply>},
+    {"balance-status", kViewer, kReads, for_balance<&BalanceDesk::status>},
 
     // Guests.
-    {"guest-list", view<guest_list_view>},
-    {"guest-show", view_of_guest<guest_show_view>},
-    {"guest-here", view<guest_here_view>},
-    {.name = "guest-find", .handler = view<find_guests>, .relayed = true},
-    {.name = "guest-list-unprotected", .handler = nullptr, .route = &GuestRouter::list_unprotected},
-    routed("guest-check", for_protection<&ProtectionRequests::check>, &GuestRouter::check),
-    routed("guest-protect", for_protection<&ProtectionRequests::protect>, &GuestRouter::protect),
-    {"guest-set", for_protection<&ProtectionRequests::set>},  // the core carries it to its host
-    routed("guest-unprotect", for_protection<&ProtectionRequests::unprotect>,
+    {"guest-list", kViewer, kReads, view<guest_list_view>},
+    {"guest-show", kViewer, kReads, view_of_guest<guest_show_view>},
+    {"guest-here", kViewer, kReads, view<guest_here_view>},
+    between_hosts({"guest-find", kRoot, kReads, view<find_guests>}),
+    routed({"guest-list-unprotected", kViewer, kReads, nullptr}, &GuestRouter::list_unprotected),
+    routed({"guest-check", kOperator, kReads, for_protection<&ProtectionRequests::check>},
+           &GuestRouter::check),
+    routed({"guest-protect", kOperator, kChanges, for_protection<&ProtectionRequests::protect>},
+           &GuestRouter::protect),
+    // The core carries it to its host.
+    {"guest-set", kOperator, kChanges, for_protection<&ProtectionRequests::set>},
+    routed({"guest-unprotect", kOperator, kChanges, for_protection<&ProtectionRequests::unprotect>},
            &GuestRouter::unprotect),
-    routed("guest-power-on", guest_verb<core::GuestVerb::start>, &GuestRouter::start),
-    routed("guest-power-off", guest_verb<core::GuestVerb::stop>, &GuestRouter::stop),
-    routed("guest-retry", guest_verb<core::GuestVerb::retry>, &GuestRouter::retry),
-    {.name = "guest-release", .handler = guest_verb<core::GuestVerb::release>, .relayed = true},
-    {.name = "guest-adopt", .handler = guest_verb<core::GuestVerb::adopt>, .relayed = true},
-    {.name = "images-check", .handler = images_check, .relayed = true},
-    {"may-start", action<&Requests::hook, &HookRequests::may_start>},
+    routed({"guest-power-on", kOperator, kChanges, guest_verb<core::GuestVerb::start>},
+           &GuestRouter::start),
+    routed({"guest-power-off", kOperator, kChanges, guest_verb<core::GuestVerb::stop>},
+           &GuestRouter::stop),
+    routed({"guest-retry", kOperator, kChanges, guest_verb<core::GuestVerb::retry>},
+           &GuestRouter::retry),
+    between_hosts({"guest-release", kRoot, kChanges, guest_verb<core::GuestVerb::release>}),
+    between_hosts({"guest-adopt", kRoot, kChanges, guest_verb<core::GuestVerb::adopt>}),
+    between_hosts({"images-check", kRoot, kInforms, images_check}),
+    {"may-start", kRoot, kInforms, action<&Requests::hook, &HookRequests::may_start>},
 
     // Migrations. An older wardomd refuses the second name, where it would ignore new fields.
-    routed("guest-migrate", for_desk<&MigrationDesk::migrate>, &GuestRouter::migrate),
-    routed("migration-request", for_desk<&MigrationDesk::migrate>, &GuestRouter::migrate),
-    {"migration-list", for_finder<&MigrationFinder::list>},
-    {"migration-show", for_finder<&MigrationFinder::show>},
-    {"migration-cancel", for_finder<&MigrationFinder::cancel>},
-    {"migration-wait", for_finder<&MigrationFinder::wait>},
-    between_hosts("migration-records", for_finder<&MigrationFinder::records>),
-    between_hosts("migration-cancel-here", for_desk<&MigrationDesk::cancel>),
-    between_hosts("migration-wait-here", for_desk<&MigrationDesk::wait>),
-    between_hosts("migration-copy",
-                  for_migrations<&Migrations::tracker, &MigrationTracker::take_copy>),
-    between_hosts("migration-probe",
-                  for_migrations<&Migrations::verifier, &MigrationVerifier::probe>),
+    routed({"guest-migrate", kOperator, kChanges, for_desk<&MigrationDesk::migrate>},
+           &GuestRouter::migrate),
+    routed({"migration-request", kOperator, kChanges, for_desk<&MigrationDesk::migrate>},
+           &GuestRouter::migrate),
+    {"migration-list", kViewer, kReads, for_finder<&MigrationFinder::list>},
+    {"migration-show", kViewer, kReads, for_finder<&MigrationFinder::show>},
+    {"migration-cancel", kOperator, kChanges, for_finder<&MigrationFinder::cancel>},
+    {"migration-wait", kOperator, kReads, for_finder<&MigrationFinder::wait>},
+    between_hosts({"migration-records", kRoot, kReads, for_finder<&MigrationFinder::records>}),
+    between_hosts({"migration-cancel-here", kRoot, kChanges, for_desk<&MigrationDesk::cancel>}),
+    between_hosts({"migration-wait-here", kRoot, kReads, for_desk<&MigrationDesk::wait>}),
+    between_hosts({"migration-copy", kRoot, kInforms,
+                   for_migrations<&Migrations::tracker, &MigrationTracker::take_copy>}),
+    between_hosts({"migration-probe", kRoot, kReads,
+                   for_migrations<&Migrations::verifier, &MigrationVerifier::probe>}),
 
     // The cluster key.
-    {"key-status", view<key_status>},
-    {"key-rotate", action<&Requests::keys, &KeyRequests::change_key>},
-    {"key-give-up", action<&Requests::keys, &KeyRequests::give_up_key>},
+    {"key-status", kViewer, kReads, view<key_status>},
+    {"key-rotate", kAdmin, kChanges, action<&Requests::keys, &KeyRequests::change_key>},
+    {"key-give-up", kAdmin, kChanges, action<&Requests::keys, &KeyRequests::give_up_key>},
 
     // The certificates for migrations.
-    {"migration-tls-hosts", for_tls<&MigrationTls::list_hosts>},
-    {"migration-tls-forward", for_tls<&MigrationTls::forward>},
-    {.name = "migration-tls-step", .handler = for_tls<&MigrationTls::step>, .relayed = true},
+    {"migration-tls-hosts", kRoot, kReads, for_tls<&MigrationTls::list_hosts>},
+    {"migration-tls-forward", kRoot, kChanges, for_tls<&MigrationTls::forward>},
+    between_hosts({"migration-tls-step", kRoot, kChanges, for_tls<&MigrationTls::step>}),
 
     // The quorum device.
-    {"quorum-look", for_quorum<wire::DeviceStep::look>},
-    {"quorum-try", for_quorum<wire::DeviceStep::trial>},
-    {"quorum-write", for_quorum<wire::DeviceStep::write>},
+    {"quorum-look", kRoot, kReads, for_quorum<wire::DeviceStep::look>},
+    {"quorum-try", kRoot, kReads, for_quorum<wire::DeviceStep::trial>},
+    {"quorum-write", kRoot, kChanges, for_quorum<wire::DeviceStep::write>},
 
     // Reports.
-    {"report-list", for_reports<&ReportDesk::list>},
-    {"report-test", for_reports<&ReportDesk::test>},
+    {"report-list", kViewer, kReads, for_reports<&ReportDesk::list>},
+    {"report-test", kAdmin, kChanges, for_reports<&ReportDesk::test>},
 
     // Pacemaker's agents.
-    {"guest-start", action<&Requests::pacemaker, &PacemakerRequests::start>},
-    {"guest-stop", action<&Requests::pacemaker, &PacemakerRequests::stop>},
-    {"guard", for_pacemaker<&PacemakerDesk::take_guard>},
-    {.name = "pacemaker-alert",
-     .handler = for_pacemaker<&PacemakerDesk::take_alert>,
-     .on_alert_socket = true},
+    {"guest-start", kRoot, kChanges, action<&Requests::pacemaker, &PacemakerRequests::start>},
+    {"guest-stop", kRoot, kChanges, action<&Requests::pacemaker, &PacemakerRequests::stop>},
+    {"guard", kRoot, kInforms, for_pacemaker<&PacemakerDesk::take_guard>},
+    for_alerts({"pacemaker-alert", kRoot, kInforms, for_pacemaker<&PacemakerDesk::take_alert>}),
 });
+
+control::Answer watched(const CommandHandlers& handlers, const Command& command, Socket socket,
+                        const json::object& request, const control::Answer& answer) {
+  if (command.effect != kChanges || handlers.watch == nullptr || !handlers.watch->on_change)
+    return answer;
+  const auto origin = socket == Socket::relay ? text_of(request, kFromHost) : std::string();
+  auto on_answer = handlers.watch->on_change({control::caller_of(request), origin, request});
+  if (!on_answer) return answer;
+  return [on_answer = std::move(on_answer), answer](json::value reply) {
+    on_answer(reply);
+    answer(std::move(reply));
+  };
+}
 
 }  // namespace
 
 std::span<const Command> commands() { return kCommands; }
 
+const Command* find_command(std::string_view name) {
+  const auto command = std::ranges::find(kCommands, name, &Command::name);
+  return command == kCommands.end() ? nullptr : &*command;
+}
+
 void dispatch(const CommandHandlers& handlers, Socket socket, const json::object& request,
               const control::Answer& answer) {
   const auto name = text_of(request, "do");
-  const auto command = std::ranges::find(kCommands, name, &Command::name);
-  const bool known = command != kCommands.end();
+  const auto* command = find_command(name);
+  const bool known = command != nullptr;
   if (socket == Socket::alerts && !(known && command->on_alert_socket))
     return answer(control::reply_error(kUsage, "only alerts of Pacemaker are taken here"));
   if (socket == Socket::relay && !(known && command->relayed))
     return answer(control::reply_error(kUsage, "\"" + name + "\" is not taken from other hosts"));
-  if (known && socket == Socket::control && command->route != nullptr && handlers.router != nullptr)
-    return (handlers.router->*command->route)(request, answer);
-  if (!known || command->handler == nullptr)
+  const bool routes =
+      known && socket == Socket::control && command->route != nullptr && handlers.router != nullptr;
+  if (!known || (!routes && command->handler == nullptr))
     return answer(control::reply_error(
         kUsage, "unknown request \"" + name + "\"; is wardomctl of another release?"));
-  command->handler(handlers, request, answer);
+  // Only where a request enters: the steps that a host asks of others for it are root's.
+  if (const auto caller = control::caller_of(request);
+      socket == Socket::control && caller.role != kRoot)
+    if (auto refusal = role_refusal(handlers.sight().config.access, caller, request))
+      return answer(std::move(*refusal));
+  const auto reply = watched(handlers, *command, socket, request, answer);
+  if (routes) return (handlers.router->*command->route)(request, reply);
+  command->handler(handlers, request, reply);
 }
 
 }  // namespace wardom::daemon

@@ -1,15 +1,17 @@
 // The table of all commands that wardomd serves, and the dispatch of a request by that table.
 //
-// To add a command, write its handler and add one row in commands.cpp. Names are a released
-// interface: none is ever removed or changed.
+// To add a command, write its handler and add one row in commands.cpp, with the least role that may
+// give it and its effect. Names are a released interface: none is ever removed or changed.
 #pragma once
 
 #include <boost/json/object.hpp>
 #include <cstdint>
 #include <functional>
 #include <span>
+#include <string>
 #include <string_view>
 
+#include "libha/control/caller.hpp"
 #include "libha/control/control_server.hpp"
 
 namespace wardom::daemon {
@@ -28,9 +30,27 @@ struct Requests;
 struct Sight;
 
 enum class Socket : std::uint8_t {
-  control,  // only for root and the daemon's own user; accepts every command
+  control,  // accepts every command that the caller's role allows
   relay,    // from a daemon of the domain, this one too (relay.hpp); is never passed on
   alerts,   // also for Pacemaker's unprivileged alert agent
+};
+
+// A changing command that is about to be carried out.
+struct CommandCall {
+  control::Caller caller;  // root, if an older wardomd has passed it on
+  // Empty: it has come in on this host's control socket. Else the host that has passed it on, which
+  // may be this one: a routed command is seen twice, where it enters and where it is carried out.
+  std::string origin;
+  const boost::json::object& request;
+};
+
+// What the audit trail is told, on the loop's thread. Either may be empty.
+struct CommandWatch {
+  // What it returns, unless empty, is called with the final answer, even if the client has gone.
+  std::function<std::function<void(const boost::json::value& answer)>(const CommandCall&)>
+      on_change;
+  // For every refusal on the control socket; its server calls it.
+  std::function<void(const control::Refusal&)> on_refusal;
 };
 
 // The objects that carry commands out. They are used on the loop's thread only.
@@ -47,14 +67,27 @@ struct CommandHandlers {
   Relay* other_hosts{nullptr};
   HistoryClient* history{nullptr};
   BalanceDesk* balance{nullptr};
+  const CommandWatch* watch{nullptr};
+};
+
+enum class Effect : std::uint8_t {
+  reads,
+  informs,  // routine traffic between Wardom's own parts, which is not audited
+  changes,
 };
 
 struct Command {
   using Handler = void (*)(const CommandHandlers& handlers, const boost::json::object& request,
                            const control::Answer& answer);
 
+  constexpr Command(std::string_view its_name, control::Role least_role, Effect its_effect,
+                    Handler its_handler)
+      : name(its_name), role(least_role), effect(its_effect), handler(its_handler) {}
+
   std::string_view name;  // the request's field "do"
-  Handler handler;        // answers exactly once, at once or later; nullptr: only `route` does
+  control::Role role;     // the least that may give it on the control socket
+  Effect effect;
+  Handler handler;  // answers exactly once, at once or later; nullptr: only `route` does
   bool on_alert_socket{false};
   bool relayed{false};  // another host may ask it of this one
   // On the control socket, this takes the handler's place: it finds the host, and asks that.
@@ -62,9 +95,11 @@ struct Command {
 };
 
 std::span<const Command> commands();
+// nullptr: there is none.
+const Command* find_command(std::string_view name);
 
 // Runs the command that `request` names. A usage error is the answer if there is no such command,
-// or if `socket` does not accept it.
+// or if `socket` does not accept it; a refusal, if the caller's role does not allow it.
 void dispatch(const CommandHandlers& handlers, Socket socket, const boost::json::object& request,
               const control::Answer& answer);
 

@@ -8,6 +8,7 @@
 #include "libha/api/guest_requests.hpp"
 #include "libha/api/migration_desk.hpp"
 #include "libha/api/request_fields.hpp"
+#include "libha/control/caller.hpp"
 #include "libha/core/base/exit_codes.hpp"
 
 namespace wardom::daemon {
@@ -215,7 +216,10 @@ void MigrationFinder::cancel(const json::object& request, const control::Answer&
     if (source == nullptr || has_ended(record.state))
       return answer(reply_error(kFailed, cannot_cancel(record) + unasked_text(silent)));
     relay_.ask(source->id,
-               {{"do", "migration-cancel-here"}, {"id", record.id}, {"by", text_of(request, "by")}},
+               {{"do", "migration-cancel-here"},
+                {"id", record.id},
+                {"by", text_of(request, "by")},
+                {control::kCallerField, control::to_json(control::caller_of(request))}},
                kCancelTimeout + kSourceAnswerMargin, answer);
   });
 }

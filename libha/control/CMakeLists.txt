@@ -1,1 +1,1 @@
-wardom_layer(control SOURCES control_server.cpp DEPENDS core json)
+wardom_layer(control SOURCES caller.cpp control_server.cpp DEPENDS core json)

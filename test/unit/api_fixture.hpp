@@ -25,7 +25,9 @@ struct ApiFixture {
   // The answer, or null if it does not come at once.
   boost::json::value ask(const boost::json::object& request, Socket socket = Socket::control) {
     last_answer = nullptr;
-    dispatch({[this] { return sight(); }, requests, desk, reports}, socket, request,
+    CommandHandlers handlers{[this] { return sight(); }, requests, desk, reports};
+    handlers.watch = &watch;
+    dispatch(handlers, socket, request,
              [this](boost::json::value answer) { last_answer = std::move(answer); });
     return last_answer;
   }
@@ -75,6 +77,8 @@ struct ApiFixture {
   Config config = two_hosts();
   const HostConfig& self = *config.find_host(HostId{1});
   std::optional<TwoHosts> hosts;
+
+  CommandWatch watch;
 
   // What the handlers put out.
   boost::json::value last_answer;
