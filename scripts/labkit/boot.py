@@ -15,7 +15,7 @@ import uuid
 from pathlib import Path
 
 from .bmc import machine_uuid
-from .configs import OWN_DIRECTORIES
+from .configs import own_directories
 from .layout import HOST_BIN_DIR, HOST_CODE_DIR, HOST_LAB_DIR, Host, Lab
 from .run import CLEAN_ENV
 
@@ -92,7 +92,7 @@ def build_root(lab: Lab, host: Host) -> Path:
     bind(boot_id, root / "proc/sys/kernel/random/boot_id")
     add_dmi(root, str(machine_uuid(lab, host)))
     disk = directory / "disk"
-    for name in OWN_DIRECTORIES:
+    for name in own_directories(lab):
         bind(disk / name, root / name)
     bind(directory / "log", root / "var/log/lab")
     # Not with MS_REC: the host's own root is mounted in there.

@@ -17,7 +17,7 @@ from . import (bmc, errors, fabric, flight, hardware, host as hosts, layout, mem
                run, services, state, storage, traffic, views, watchdog)
 from .layout import Lab
 
-SERVICES = ("corosync", "libvirtd", "keeper", "wardomd", "pacemaker", "volume", "health")
+SERVICES = ("corosync", "libvirtd", "keeper", "wardomd", "pacemaker", "volume", "health", "sshd")
 
 
 class Parser(argparse.ArgumentParser):
@@ -49,6 +49,10 @@ def parser() -> Parser:
     start.add_argument("--guests", type=int, default=4)
     start.add_argument("--stack", choices=("wardom", "stock", "none"), default="wardom")
     start.add_argument("--profile", choices=("fast", "default"), default="fast")
+    start.add_argument("--ssh", action="store_true",
+                       help="root may ssh between the hosts, and systemctl controls their services")
+    start.add_argument("--bare", action="store_true",
+                       help="as --ssh, with Wardom installed but neither configured nor running")
     start.add_argument("--no-bmc", action="store_true")
     start.add_argument("--bmc", choices=("ipmi", "redfish", "mixed"), default="ipmi",
                        help="the BMCs' protocol; mixed: Redfish for hosts with odd numbers")
@@ -194,6 +198,16 @@ def take_balance_options(lab: Lab, arguments: argparse.Namespace) -> None:
         arguments.health = "advise"
 
 
+def take_ssh_options(lab: Lab, arguments: argparse.Namespace) -> None:
+    lab.bare, lab.ssh = arguments.bare, arguments.ssh or arguments.bare
+    if lab.ssh and lab.stack != "wardom":
+        raise errors.usage(f"stack {lab.stack} has no Wardom to administer",
+                           "--bare" if lab.bare else "--ssh", "it goes with --stack wardom")
+    if lab.bare and (lab.health or lab.pacemaker or lab.pdu):
+        raise errors.usage("bare hosts have no wardom.toml", "--bare",
+                           "leave out --health, --balance, --pacemaker and --pdu")
+
+
 def do_up(arguments: argparse.Namespace) -> int:
     from . import up
     lab = up.plan(arguments.name, arguments.stack, arguments.profile, not arguments.no_bmc,
@@ -237,6 +251,7 @@ def do_up(arguments: argparse.Namespace) -> int:
     if arguments.health_key and not arguments.health:
         raise errors.usage("there is no [health]", "--health-key", "give --health too")
     lab.health, lab.health_keys = arguments.health, arguments.health_key
+    take_ssh_options(lab, arguments)
     lab.one_home = arguments.one_home
     lab.watchdog = lab.stack == "wardom" and not arguments.no_watchdog
     began = time.monotonic()

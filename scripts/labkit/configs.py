@@ -25,6 +25,7 @@ OWN_DIRECTORIES = (
     "var/lib/libvirt", "var/lib/wardom", "var/lib/pacemaker", "var/log/libvirt",
     "var/log/corosync", "var/log/pacemaker", "var/cache/libvirt",
 )
+SSH_DIRECTORIES = ("etc/ssh", "root/.ssh")
 
 KNET_PING_INTERVAL_MS = 100
 KNET_PING_TIMEOUT_MS = 300
@@ -81,10 +82,14 @@ services: files
 """
 
 
+def own_directories(lab: Lab) -> tuple[str, ...]:
+    return (*OWN_DIRECTORIES, *(SSH_DIRECTORIES if lab.ssh else ()))
+
+
 def write_host(lab: Lab, host: Host) -> None:
     directory = lab.host_dir(host)
     disk, upper = directory / "disk", directory / "upper"
-    for name in OWN_DIRECTORIES:
+    for name in own_directories(lab):
         (disk / name).mkdir(parents=True)
     (disk / "etc/libvirt/qemu").mkdir()  # as packages do; libvirtd makes it at the first define
     etc = upper / "etc"
@@ -182,13 +187,15 @@ def corosync_node(host: Host) -> str:
 def write_wardom(lab: Lab, disk: Path, upper: Path) -> None:
     """Wardom's own files. The package lies under the host's root (boot.py), but for what lies in
     directories of the host's own; without one the programs stand where it would put them."""
-    put(disk / "etc/wardom/wardom.toml", wardom_toml(lab))
-    put(disk / "etc/wardom/key", (lab.dir / "wardom.key").read_text(), 0o600)
-    put(disk / "etc/wardom/bmc-password", f"{BMC_PASSWORD}\n", 0o600)
+    given = disk / ("etc/wardom-lab" if lab.bare else "etc/wardom")
+    if not lab.bare:
+        put(disk / "etc/wardom/wardom.toml", wardom_toml(lab))
+        put(disk / "etc/wardom/key", (lab.dir / "wardom.key").read_text(), 0o600)
+    put(given / "bmc-password", f"{BMC_PASSWORD}\n", 0o600)
     if lab.pdu:
         put(disk / pdu_config.PASSWORD_FILE[1:], f"{PDU_PASSWORD}\n", 0o600)
     if lab.bmc_protocol != "ipmi":
-        put(disk / "etc/wardom/bmc-ca.pem", lab.bmc_certificate.read_text())
+        put(given / "bmc-ca.pem", lab.bmc_certificate.read_text())
     if lab.package:
         for name in ("etc/wardom", "var/lib/wardom"):
             shutil.copystat(lab.installed / name, disk / name)

@@ -118,6 +118,8 @@ class Lab:
     bmc_protocol: str = "ipmi"  # or "redfish", or "mixed": Redfish for hosts with odd numbers
     pdu: str = ""  # "confirmed" or "unconfirmed": every host has an outlet on each of two PDUs
     bmc_sessions: int = 0  # that each BMC takes; 0: plenty
+    ssh: bool = False  # hosts run sshd, and have a systemctl that reaches their supervisor
+    bare: bool = False  # Wardom is installed, and neither configured nor running
     started_ms: int = 0
     complete: bool = False
 

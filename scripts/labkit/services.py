@@ -17,6 +17,10 @@ BASE = ("volume", "corosync", "libvirtd")
 OF_STACK = {"none": (), "wardom": ("keeper", "wardomd"), "stock": ("pacemaker",)}
 
 
+def base(lab: Lab) -> tuple[str, ...]:
+    return (*BASE, *(("sshd",) if lab.ssh else ()))
+
+
 def of_stack(lab: Lab) -> tuple[str, ...]:
     """Those above the base, in the order in which they start."""
     return (*OF_STACK[lab.stack], *(("health",) if lab.health else ()),
@@ -47,15 +51,17 @@ def specification(lab: Lab) -> dict[str, dict]:
         "pacemaker": service(["pacemakerd"], [
             "corosync", "libvirtd", *(("wardomd",) if lab.pacemaker else ())], env={
             "PCMK_logfile": "/var/log/lab/pacemaker-detail.log", "PCMK_logpriority": "notice"}),
+        "sshd": service(["sh", "-c", "mkdir -p /run/sshd && exec /usr/sbin/sshd -D -e"]),
     }
-    if lab.health:
+    if lab.health or lab.ssh:
         known["health"] = service([*unit_command(lab, "wardom-health"),
                                    "--root", str(HOST_HEALTH_ROOT),
                                    "--smartctl", str(HOST_SMARTCTL)], ["wardomd"], restart=True)
     if lab.balance:
         known["load"] = service(["/usr/bin/python3", "-I", str(HOST_CODE_DIR / "lab"), "_load",
                                  *lab.busy_guests], nice=run.AHEAD)
-    return {name: known[name] for name in (*BASE, *of_stack(lab))}
+    return {name: known[name] for name in (*base(lab), *of_stack(lab),
+                                           *(("health",) if lab.ssh else ()))}
 
 
 def unit_command(lab: Lab, program: str) -> list[str]:
@@ -81,7 +87,7 @@ def write(lab: Lab, host: Host) -> None:
     """At its first boot a host starts only the base; `up` enables the stack when all is ready."""
     directory = lab.host_dir(host)
     (directory / "services.json").write_text(json.dumps(specification(lab)))
-    (directory / "enabled.json").write_text(json.dumps(BASE))
+    (directory / "enabled.json").write_text(json.dumps(base(lab)))
 
 
 def request(lab: Lab, host: Host, verb: str, service: str | None = None) -> dict:

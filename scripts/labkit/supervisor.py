@@ -38,7 +38,14 @@ def listening(name: str) -> bool:
         return any(line.split()[-1].startswith(name) for line in table)
 
 
+def listening_on_port(port: int) -> bool:
+    with open("/proc/net/tcp", encoding="ascii") as table:
+        return any(line.split()[1].endswith(f":{port:04X}") and line.split()[3] == "0A"
+                   for line in table)
+
+
 PROBES = {
+    "sshd": lambda: listening_on_port(22),
     "volume": lambda: mounted(VOLUME_PATH),
     "corosync": lambda: listening("@cmap"),
     "libvirtd": lambda: listening("/run/libvirt/libvirt-sock"),
@@ -159,6 +166,8 @@ class Supervisor:
         self.services = {name: Service(name, **spec) for name, spec in specification.items()}
         for name in json.loads(self.enabled_file.read_text()):
             self.services[name].start()
+            if name == "wardomd":  # its unit's Wants=
+                self.services["keeper"].start()
 
     def request(self, asked: dict) -> dict:
         """Carry out one request; errors become {"error": text}."""
@@ -175,6 +184,8 @@ class Supervisor:
         elif verb == "enable":
             self.enable(service.name)
             service.start()
+        elif verb in ("at-boot", "not-at-boot"):
+            self.enable(service.name, verb == "at-boot")
         elif verb == "stop":
             note = service.stop()
         elif verb in SIGNALS:
@@ -183,12 +194,13 @@ class Supervisor:
             raise ValueError(f"unknown verb {verb!r}")
         return {"service": service.name, "note": note, **service.describe()}
 
-    def enable(self, name: str) -> None:
-        """From now on the service starts at every boot."""
+    def enable(self, name: str, at_boot: bool = True) -> None:
+        """From now on the service starts at every boot, or at none."""
         enabled = json.loads(self.enabled_file.read_text())
-        if name not in enabled:
+        if (name in enabled) != at_boot:
             temporary = self.enabled_file.with_suffix(".new")
-            temporary.write_text(json.dumps([*enabled, name]))
+            temporary.write_text(json.dumps([*enabled, name] if at_boot
+                                            else [one for one in enabled if one != name]))
             os.replace(temporary, self.enabled_file)
 
 

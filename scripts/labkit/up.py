@@ -10,8 +10,8 @@ from collections.abc import Callable, Iterable
 from pathlib import Path
 
 from . import (ail, bmc, capabilities, down, errors, fabric, flight, host as hosts, layout,
-               pacemaker, pdu, pdu_config, recorder, run, services, stack_stock, stack_wardom,
-               storage, watchdog)
+               pacemaker, pdu, pdu_config, recorder, run, services, ssh, stack_stock,
+               stack_wardom, storage, watchdog)
 from .configs import GUEST_XML_DIR, wardom_toml
 from .layout import Host, Lab
 
@@ -43,6 +43,7 @@ def check_machine(lab: Lab) -> None:
     needed = [*PROGRAMS, *PROGRAMS_OF_STACK[lab.stack], *(PROGRAMS_OF_BMC if lab.bmc else ()),
               *(("openssl", "fence_redfish") if lab.bmc_protocol != "ipmi" else ()),
               *((pdu_config.AGENT, "telnet") if lab.pdu else ()),
+              *(ssh.PROGRAMS if lab.ssh else ()),
               *(("as", "ld") if lab.guest_memory_mib else ()),
               *(("pacemakerd", "crm_mon") if lab.pacemaker else ())]
     missing = [name for name in needed if not shutil.which(name, path=run.CLEAN_ENV["PATH"])]
@@ -87,7 +88,9 @@ def up(lab: Lab, progress: Progress) -> None:
         if lab.bmc:
             bmc.configure(lab, host)
             bmc.start(lab, host)
-    if lab.health:
+    if lab.ssh:
+        ssh.write(lab)
+    if lab.health or lab.bare:
         ail.start(lab)
     if lab.pdu:
         pdu.start(lab)
@@ -101,7 +104,7 @@ def up(lab: Lab, progress: Progress) -> None:
     each(lab.hosts, lambda host: hosts.power_on(lab, host))
     progress("corosync, libvirtd and the state volume on every host")
     each(lab.hosts, lambda host: base_ready(lab, host))
-    STACKS[lab.stack](lab, progress)
+    STACKS["none" if lab.bare else lab.stack](lab, progress)
     progress("guests count")
     wait_guests(lab)
     capabilities.keep(lab)
@@ -111,7 +114,7 @@ def up(lab: Lab, progress: Progress) -> None:
 
 
 def base_ready(lab: Lab, host: Host) -> None:
-    services.wait_ready(lab, host, services.BASE, BASE_LIMIT_S)
+    services.wait_ready(lab, host, services.base(lab), BASE_LIMIT_S)
     if lab.bmc:
         bmc.wait_ready(lab, host)
 
