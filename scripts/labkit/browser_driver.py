@@ -15,7 +15,7 @@ try:
     from selenium.webdriver.chrome.service import Service
 except ImportError as missing:
     raise errors.LabError("Selenium is missing", "this Python",
-                          "run `scripts/install-deps console`, and use /usr/bin/python3"
+                          "run `scripts/install-deps browser`, and use /usr/bin/python3"
                           ) from missing
 
 FLAGS = ("--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-sync",
@@ -27,7 +27,7 @@ def program(name: str) -> str:
     found = shutil.which(name)
     if not found:
         raise errors.LabError(f"program '{name}' is missing", "this machine",
-                              "run `scripts/install-deps console`")
+                              "run `scripts/install-deps browser`")
     return found
 
 
