@@ -1,6 +1,10 @@
 # Builds from a source archive with `rpmbuild -ta wardom-VERSION.tar.gz`. What the scripts do at an
 # upgrade and a removal, and why: decision 0020. The Debian package is the tested one.
 
+# `--with console` also makes cockpit-wardom. npm then fetches the console's libraries, so that build
+# needs the network.
+%bcond_with console
+
 Name:           wardom
 Version:        0.1.0
 Release:        1%{?dist}
@@ -29,6 +33,10 @@ BuildRequires:  tomlplusplus-devel
 BuildRequires:  xgboost-devel
 BuildRequires:  xxhash-devel
 BuildRequires:  xz-devel
+%if %{with console}
+BuildRequires:  nodejs >= 18.18
+BuildRequires:  npm
+%endif
 Requires:       corosync >= 3.1
 Requires:       libvirt-daemon-driver-qemu >= 7
 Recommends:     smartmontools
@@ -44,17 +52,38 @@ once, only on proof that the old host cannot run them.
 It works by itself or under Pacemaker, for which it brings resource agents
 (ocf:wardom) and a fence agent (fence_wardom).
 
+%if %{with console}
+%package -n cockpit-wardom
+Summary:        Web console for Wardom, as a page of Cockpit
+License:        GPL-3.0-or-later AND MIT AND 0BSD
+BuildArch:      noarch
+Requires:       cockpit-bridge >= 287
+Requires:       cockpit-system
+Requires:       cockpit-ws
+Requires:       wardom >= %{version}
+
+%description -n cockpit-wardom
+Shows a Wardom site's hosts, guests, recoveries, migrations, health and audit
+trail, and lets operators act on them, each within their role.
+%endif
+
 %prep
 %autosetup
 
 %build
 %cmake -G Ninja -DWARDOM_TESTS=OFF
 %cmake_build
+%if %{with console}
+scripts/build-console
+%endif
 
 %install
 %cmake_install
 # needrestart is Debian's.
 rm -r %{buildroot}%{_sysconfdir}/needrestart
+%if %{with console}
+install -D -m 0644 -t %{buildroot}%{_datadir}/cockpit/wardom build/console/*
+%endif
 
 %post
 # For a cluster whose quorum device an earlier release has set up.
@@ -147,6 +176,12 @@ fi
 %{_datadir}/wardom
 %doc %{_docdir}/wardom/*
 %dir %{_docdir}/wardom
+
+%if %{with console}
+%files -n cockpit-wardom
+%license LICENSE build/console/LICENSES.txt
+%{_datadir}/cockpit/wardom
+%endif
 
 %changelog
 * Sun Nov 22 2026 Wardom maintainers <maintainers@users.noreply.github.com> - 0.1.0-1

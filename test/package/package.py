@@ -130,6 +130,36 @@ class Package(unittest.TestCase):
             self.assertTrue(any(fnmatch.fnmatch("/" + path.removesuffix(".gz"), line.split()[-1])
                                 for line in files.splitlines() if "/" in line), path)
 
+    def test_console_is_a_package_of_its_own(self) -> None:
+        if not (ROOT / "build/console/manifest.json").exists():
+            self.skipTest("the console is not built")
+        console = made("cockpit-wardom_*_all.deb")
+        if shutil.which("lintian"):
+            done = subprocess.run(["lintian", "--allow-root", "--fail-on", "error,warning",
+                                   str(console)], text=True, check=False,
+                                  stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+            self.assertEqual((done.returncode, done.stdout), (0, ""))
+        with scratch.Machine() as machine:
+            machine.install(self.package)
+            self.assertNotIn("wardom", machine.run("cockpit-bridge", "--packages"))
+            machine.install(console)
+            self.assertIn("/usr/share/cockpit/wardom", machine.run("cockpit-bridge", "--packages"))
+            self.assertEqual(machine.told(), [])
+            credits = (machine.root / "usr/share/doc/cockpit-wardom/copyright").read_text()
+            for library in ("react-dom", "@patternfly/react-core", "uplot"):
+                self.assertIn(f"\n{library} ", credits)
+            machine.dpkg("--purge", "cockpit-wardom")
+            self.assertFalse((machine.root / "usr/share/cockpit/wardom").exists())
+
+    def test_rpm_spec_has_the_console_on_request(self) -> None:
+        if not shutil.which("rpmspec"):
+            self.skipTest("rpm is not installed")
+        for words, wanted in (((), []), (("--with", "console"), ["cockpit-wardom"])):
+            names = subprocess.run(["rpmspec", "--query", "--queryformat", "%{name} ", *words,
+                                    str(ROOT / "packaging/rpm/wardom.spec")], text=True, check=True,
+                                   stdout=subprocess.PIPE).stdout
+            self.assertEqual(names.split(), ["wardom", *wanted])
+
     def test_installs_files_and_starts_nothing(self) -> None:
         with scratch.Machine() as machine:
             machine.install(self.package)
