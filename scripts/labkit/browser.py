@@ -13,7 +13,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any, TypeVar
 
-from . import console, errors, run
+from . import console, errors, run, users
 from .browser_driver import Driver
 from .layout import Host, Lab
 
@@ -62,16 +62,15 @@ class Browser:
 
     def log_in(self, host: Host, user: str, page: str = "/") -> None:
         """Through Cockpit's login page; whoever was logged in is forgotten."""
-        known = console.passwords(self.lab)
-        if user not in known:
+        if user not in users.USERS:
             raise errors.usage(f"no such account '{user}'", f"lab '{self.lab.name}'",
-                               f"accounts are {', '.join(known)}")
+                               f"accounts are {', '.join(users.USERS)}")
         self.driver.get("about:blank")
         self.cdp("Network.clearBrowserCookies")
         self.origin = console.address(host)
         self.driver.get(f"{self.origin}/wardom#{page}")
         self.wait("login page", lambda: self.css("#login-user-input").is_displayed())
-        for field, text in (("user", user), ("password", known[user])):
+        for field, text in (("user", user), ("password", console.password(self.lab))):
             self.css(f"#login-{field}-input").clear()
             self.css(f"#login-{field}-input").send_keys(text)
         self.css("#login-button").click()
@@ -80,7 +79,7 @@ class Browser:
         self.wait("text in the console", self.text)
 
     def go(self, page: str) -> None:
-        """`page` is what follows the # in the address, such as /domain/d1."""
+        """`page` is what follows the # in the address, such as /guest?name=g1."""
         self.script("location.hash = arguments[0]", page)
 
     def set_dark(self, dark: bool) -> None:

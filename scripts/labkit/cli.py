@@ -146,7 +146,7 @@ def parser() -> Parser:
     add("console", "Cockpit with Wardom's console on a host", "host").add_argument(
         "action", choices=("start", "stop"))
     shot = add("screenshot", "pictures of the console's pages, by Chromium")
-    shot.add_argument("pages", nargs="+", metavar="PAGE", help="what follows #, such as /domain/d1")
+    shot.add_argument("pages", nargs="+", metavar="PAGE", help="such as /site or /guest?name=g1")
     shot.add_argument("--into", default=".", metavar="DIR")
     shot.add_argument("--host", help="whose Cockpit (default: the first host's)")
     shot.add_argument("--user", default="operator1")

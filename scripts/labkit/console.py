@@ -6,13 +6,12 @@ cockpit-tls needs systemd, and only the lab's networks reach it.
 
 from __future__ import annotations
 
-import json
 import os
 import secrets
 import shutil
 from pathlib import Path
 
-from . import errors, host as hosts, run
+from . import errors, host as hosts, run, users
 from .layout import Host, Lab
 
 PORT = 9090
@@ -23,8 +22,6 @@ PLUGIN = "usr/share/cockpit/wardom"
 BUILT = Path(__file__).resolve().parents[2] / "build" / "console"
 BROWSER_ADDRESS = "10.77.0.250"
 START_LIMIT_S = 30.0
-ACCOUNTS = {"viewer1": "wardom-viewer", "operator1": "wardom-operator", "admin1": "wardom-admin",
-            "nobody1": ""}
 
 
 def address(host: Host) -> str:
@@ -32,25 +29,13 @@ def address(host: Host) -> str:
     return f"http://{host.address('mgmt')}:{PORT}"
 
 
-def passwords(lab: Lab) -> dict[str, str]:
-    """By account; made at the first call, and the same on all hosts of the lab."""
-    path = lab.dir / "passwords.json"
+def password(lab: Lab) -> str:
+    """Of all accounts on all hosts of the lab; made at the first call."""
+    path = lab.dir / "password"
     if not path.exists():
         path.touch(mode=0o600)
-        path.write_text(json.dumps({name: secrets.token_hex(6) for name in ACCOUNTS}))
-    known: dict[str, str] = json.loads(path.read_text())
-    return known
-
-
-def add_accounts(lab: Lab, host: Host) -> None:
-    script = ""
-    for name, group in ACCOUNTS.items():
-        script += f"id {name} || useradd --create-home {name}\n"
-        if group:
-            script += f"groupadd --force --system {group}; usermod -aG {group} {name}\n"
-    hosts.execute(lab, host, ["sh", "-ec", script])
-    hosts.execute(lab, host, ["chpasswd"], stdin="".join(
-        f"{name}:{password}\n" for name, password in passwords(lab).items()))
+        path.write_text(secrets.token_hex(8))
+    return path.read_text()
 
 
 def install_plugin(lab: Lab, host: Host) -> None:
@@ -76,11 +61,11 @@ def start(lab: Lab, host: Host) -> None:
     """Also when it runs already: later logins then get the plug-in as it is now."""
     if not SERVER.exists():
         raise errors.LabError("Cockpit is missing", "this machine",
-                              "run `scripts/install-deps console`")
+                              "run `scripts/install-deps cockpit`")
     install_plugin(lab, host)
     if listens(lab, host):
         return
-    add_accounts(lab, host)
+    users.create(lab, host, password(lab))
     run.ip_batch(lab.fabric, [f"address replace {BROWSER_ADDRESS}/24 dev mgmt"])
     hosts.execute(lab, host, [
         "start-stop-daemon", "--start", "--background", "--make-pidfile", "--pidfile", PID_FILE,

@@ -9,7 +9,7 @@ import sys
 import time
 from pathlib import Path
 
-from . import console, errors
+from . import console, errors, users
 from .layout import Lab
 
 
@@ -21,12 +21,13 @@ def do_console(lab: Lab, arguments: argparse.Namespace) -> int:
             print(json.dumps({"host": host.name, "address": None}))
         return errors.DONE
     console.start(lab, host)
-    address, passwords = f"{console.address(host)}/wardom", console.passwords(lab)
+    address, password = f"{console.address(host)}/wardom", console.password(lab)
     if arguments.json:
-        print(json.dumps({"host": host.name, "address": address, "passwords": passwords}))
+        print(json.dumps({"host": host.name, "address": address, "users": list(users.USERS),
+                          "password": password}))
     else:
         print(f"{address}, in the network namespace {lab.fabric}")
-        print("\n".join(f"  {name:10} {password}" for name, password in passwords.items()))
+        print(f"users {', '.join(users.USERS)}; password {password}")
     return errors.DONE
 
 
