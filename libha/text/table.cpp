@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/locale/utf.hpp>
 #include <cstdio>
 #include <cstdlib>
 #include <ctime>
@@ -34,6 +35,12 @@ const char* escape(Colour colour) {
       return "\033[1m";
   }
   return "";
+}
+
+// C0 and C1 controls, and the overrides and isolates that reverse the direction of a line.
+bool steers_a_terminal(char32_t point) {
+  return point < 0x20 || (point >= 0x7f && point < 0xa0) || (point >= 0x202a && point <= 0x202e) ||
+         (point >= 0x2066 && point <= 0x2069);
 }
 
 std::string two_units(std::int64_t whole, const char* big, std::int64_t rest, const char* small) {
@@ -89,9 +96,20 @@ std::string TextTable::print(const Paint& paint) const {
 }
 
 std::string printable(std::string_view text) {
-  std::string safe(text);
-  for (auto& c : safe)
-    if (static_cast<unsigned char>(c) < 0x20 || c == 0x7f) c = c == '\n' || c == '\t' ? ' ' : '?';
+  namespace utf = boost::locale::utf;
+  std::string safe;
+  for (auto at = text.begin(); at != text.end();) {
+    auto next = at;
+    const auto point = utf::utf_traits<char>::decode(next, text.end());
+    if (!utf::is_valid_codepoint(point)) next = at + 1;
+    if (point == '\n' || point == '\t')
+      safe += ' ';
+    else if (!utf::is_valid_codepoint(point) || steers_a_terminal(point))
+      safe += '?';
+    else
+      safe.append(at, next);
+    at = next;
+  }
   return safe;
 }
 

@@ -45,7 +45,7 @@ class TextTable {
   std::vector<std::vector<TextCell>> rows_;
 };
 
-// Text from elsewhere, safe for a terminal: control characters become "?".
+// Text from elsewhere, safe for a terminal: control characters and broken UTF-8 become "?".
 std::string printable(std::string_view text);
 
 // "240 ms", "1.24 s", "2 min 5 s", "3 h 10 min", "4 d 2 h".
