@@ -173,8 +173,11 @@ struct LeftBehind {
 // `begun`: the result of the command.
 int wait_until_left(const WordOptions& options, const std::string& host, const json::value& begun) {
   constexpr std::chrono::milliseconds kPause{500};
+  // An obstacle can pass by itself: a wardomd that has just started knows no other host yet.
+  constexpr int kLooksAtObstacles = 8;
   const auto known_by = std::chrono::steady_clock::now() + kOperatorPatience;
   std::string told;
+  int looks_stuck = 0;
   for (;;) {
     const auto answer = ask(options.socket, {{"do", "host-show"}, {"host", host}}, kAskPatience);
     if (answer.exit_code != kDone) return fail(answer.exit_code, answer.error);
@@ -190,7 +193,13 @@ int wait_until_left(const WordOptions& options, const std::string& host, const j
         left.others.empty() ? std::string()
                             : "; Pacemaker's to move (`pcs node standby " + host + "`): " +
                                   joined(left.others, ", ");
-    if (left.go.empty() && !left.stay.empty())
+    const bool stuck = left.go.empty() && !left.stay.empty();
+    looks_stuck = stuck ? looks_stuck + 1 : 0;
+    if (stuck && looks_stuck < kLooksAtObstacles) {
+      std::this_thread::sleep_for(kPause);
+      continue;
+    }
+    if (stuck)
       return fail(kFailed, "host " + host + " is in maintenance, and these guests stay on it:\n  " +
                                joined(left.stay, "\n  ") + managed +
                                (left.restart ? "" : "\n--restart lets them be shut down, to start "

@@ -106,9 +106,6 @@ class Maintenance(ScenarioCase):
         self.cluster.lab("service", "n2", "wardomd", "start")
         eventually("n2 has read its table", lambda: self.cluster.status("n2") and self.cluster.ctl(
             "n2", "host", "show", "n2")["maintenance"])
-        eventually("n2 has heard libvirt and the others", lambda: (
-            self.cluster.guest_view("n2", guest).get("state") == "running" and
-            all(one["to"] for one in self.cluster.ctl("n2", "whatif", "--fail", "n2")["guests"])))
         self.cluster.must("n2", "wardomctl", "host", "maintenance", "on", "--restart")
         eventually(f"{guest} counts elsewhere", lambda: self.on(guest) not in ([], ["n2"]) and
                    self.cluster.truth()[guest]["counting"], LIMIT_S, self.cluster.picture)
