@@ -1,5 +1,7 @@
 find_package(CLI11 REQUIRED)
 find_package(pugixml REQUIRED)
+find_package(PkgConfig REQUIRED)
+pkg_check_modules(ncursesw REQUIRED ncursesw)
 
 add_executable(wardomctl main.cpp client.cpp command.cpp config_command.cpp domain_command.cpp
                guest_check_command.cpp host_watchdog_command.cpp import_command.cpp key_command.cpp operator_commands.cpp
@@ -23,6 +25,10 @@ target_link_libraries(wardomctl PRIVATE wardom_tls)
 target_sources(wardomctl PRIVATE history/chart.cpp history/command.cpp history/output.cpp
                history/source.cpp history/times.cpp)
 target_link_libraries(wardomctl PRIVATE wardom_health_store)
+target_sources(wardomctl PRIVATE top/command.cpp top/picture.cpp top/screen.cpp)
+# curses.h has macros with common names.
+set_source_files_properties(top/screen.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+target_link_libraries(wardomctl PRIVATE ${ncursesw_LIBRARIES})
 target_include_directories(wardomctl PRIVATE ${root})
 target_compile_definitions(wardomctl PRIVATE WARDOM_VERSION="${PROJECT_VERSION}")
 target_link_libraries(wardomctl PRIVATE wardom_config wardom_control_client wardom_corosync_conf wardom_disk

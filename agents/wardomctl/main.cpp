@@ -24,6 +24,7 @@
 #include "agents/wardomctl/quorum_command.hpp"
 #include "agents/wardomctl/report_command.hpp"
 #include "agents/wardomctl/tls_command.hpp"
+#include "agents/wardomctl/top/command.hpp"
 #include "agents/wardomctl/volume_command.hpp"
 #include "libha/text/help.hpp"
 
@@ -122,6 +123,7 @@ int main(int argc, char** argv) {
   int exit_code = kDone;
   app.add_option("--socket", options.socket, "Where wardomd listens")->capture_default_str();
   add_views(app, options, exit_code);
+  add_top_command(app, options.socket, exit_code);
   add_health_command(app, options.socket, exit_code);
   add_balance_commands(app, options.socket, exit_code);
   add_history_command(app, options.socket, exit_code);

@@ -11,16 +11,6 @@ namespace {
 
 namespace json = boost::json;
 
-// A link, a disk or a power state, whether it comes as a word or as true and false.
-TextCell signal(const json::value& from, std::initializer_list<const char*> path) {
-  const auto* value = find(from, path);
-  if (value == nullptr) return {"-", Colour::faint};
-  const auto word = value->is_bool() ? (value->get_bool() ? "up" : "down") : scalar(*value);
-  if (word == "up" || word == "on" || word == "ok" || word == "alive") return {word, Colour::good};
-  if (word == "down" || word == "off" || word == "silent") return {word, Colour::bad};
-  return {word, Colour::warning};
-}
-
 std::string findings(const json::array& list, const std::string& label, const Paint& paint) {
   std::string out;
   for (const auto& one : list) {
@@ -105,10 +95,10 @@ TextTable host_table(const json::array& hosts, const json::value* self) {
     const auto name = text(host, {"name"});
     std::vector<TextCell> row{{self != nullptr && name == scalar(*self) ? name + " (here)" : name},
                               state_cell(text(host, {"state"})),
-                              signal(host, {"links", "mgmt"}),
-                              signal(host, {"links", "storage"}),
-                              signal(host, {"disk"}),
-                              signal(host, {"power"}),
+                              signal_cell(host, {"links", "mgmt"}),
+                              signal_cell(host, {"links", "storage"}),
+                              signal_cell(host, {"disk"}),
+                              signal_cell(host, {"power"}),
                               {span(host, "last_seen_ms"), Colour::none, true},
                               {text(host, {"incarnation"}), Colour::faint}};
     if (with_health)
@@ -117,13 +107,6 @@ TextTable host_table(const json::array& hosts, const json::value* self) {
     table.add(std::move(row));
   }
   return table;
-}
-
-std::string memory_text(const json::value& guest) {
-  const auto mib = whole(guest, "memory_mib");
-  if (!mib) return "-";
-  if (*mib >= 1024 && *mib % 1024 == 0) return std::to_string(*mib / 1024) + " GiB";
-  return std::to_string(*mib) + " MiB";
 }
 
 // With `all`, also the columns that only `guest list` has.

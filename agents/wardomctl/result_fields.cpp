@@ -59,6 +59,22 @@ std::string span(const json::value& from, const char* key) {
   return ms ? span_text(*ms) : "-";
 }
 
+std::string memory_text(const json::value& guest) {
+  const auto mib = whole(guest, "memory_mib");
+  if (!mib) return "-";
+  if (*mib >= 1024 && *mib % 1024 == 0) return std::to_string(*mib / 1024) + " GiB";
+  return std::to_string(*mib) + " MiB";
+}
+
+TextCell signal_cell(const json::value& from, std::initializer_list<const char*> path) {
+  const auto* value = find(from, path);
+  if (value == nullptr) return {"-", Colour::faint};
+  const auto word = value->is_bool() ? (value->get_bool() ? "up" : "down") : scalar(*value);
+  if (word == "up" || word == "on" || word == "ok" || word == "alive") return {word, Colour::good};
+  if (word == "down" || word == "off" || word == "silent") return {word, Colour::bad};
+  return {word, Colour::warning};
+}
+
 TextCell state_cell(const std::string& state) {
   if (state == "alive" || state == "running" || state == "holding") return {state, Colour::good};
   if (state == "dead" || state == "refused" || state == "failed" || state == "hung")

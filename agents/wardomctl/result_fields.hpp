@@ -19,6 +19,10 @@ std::string text(const boost::json::value& from, std::initializer_list<const cha
 std::optional<std::int64_t> whole(const boost::json::value& from, const char* key);
 // Milliseconds, as "1.24 s".
 std::string span(const boost::json::value& from, const char* key);
+// A guest's memory, as "2 GiB".
+std::string memory_text(const boost::json::value& guest);
+// A link, a disk or a power state, whether it comes as a word or as true and false.
+TextCell signal_cell(const boost::json::value& from, std::initializer_list<const char*> path);
 // The state of a host or guest, in its colour.
 TextCell state_cell(const std::string& state);
 // The same of a host's health. One that is not in force is marked as advice.

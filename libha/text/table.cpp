@@ -72,25 +72,33 @@ void TextTable::add(std::vector<TextCell> row) {
   rows_.push_back(std::move(row));
 }
 
-std::string TextTable::print(const Paint& paint) const {
+std::string painted(const std::vector<TextLine>& lines, const Paint& paint) {
+  std::string out;
+  for (const auto& line : lines) {
+    for (const auto& cell : line) out += paint(cell.colour, cell.text);
+    out += "\n";
+  }
+  return out;
+}
+
+std::vector<TextLine> TextTable::lines() const {
   std::vector<std::size_t> widths;
   for (const auto& row : rows_) {
     widths.resize(std::max(widths.size(), row.size()));
     for (std::size_t i = 0; i < row.size(); ++i)
       widths[i] = std::max(widths[i], width(row[i].text));
   }
-  std::string out;
+  std::vector<TextLine> out;
   for (const auto& row : rows_) {
-    std::string line;
+    auto& line = out.emplace_back();
     std::string gap;  // written only before a cell that has text: no blanks at a line's end
     for (std::size_t i = 0; i < row.size(); ++i) {
       const std::string pad(widths[i] - width(row[i].text), ' ');
       if (row[i].to_the_right) gap += pad;
-      if (!row[i].text.empty()) line += std::exchange(gap, {}) + paint(row[i].colour, row[i].text);
+      if (!row[i].text.empty()) line.insert(line.end(), {{std::exchange(gap, {})}, row[i]});
       if (!row[i].to_the_right) gap += pad;
       gap += "  ";
     }
-    out += line + "\n";
   }
   return out;
 }

@@ -29,6 +29,10 @@ struct TextCell {
   bool to_the_right{false};  // numbers
 };
 
+// The pieces of one line, with the blanks between them.
+using TextLine = std::vector<TextCell>;
+std::string painted(const std::vector<TextLine>& lines, const Paint& paint);
+
 // The text in lines of at most so many characters, where its words allow that.
 std::string wrapped(std::string_view text, std::size_t columns);
 inline constexpr std::size_t kHelpColumns = 100;
@@ -39,7 +43,8 @@ class TextTable {
   explicit TextTable(std::vector<std::string> titles);
   void add(std::vector<TextCell> row);
   bool empty() const { return rows_.size() == 1; }
-  std::string print(const Paint& paint) const;
+  std::vector<TextLine> lines() const;
+  std::string print(const Paint& paint) const { return painted(lines(), paint); }
 
  private:
   std::vector<std::vector<TextCell>> rows_;

@@ -22,6 +22,7 @@ BuildRequires:  corosynclib-devel
 BuildRequires:  freeipmi-devel
 BuildRequires:  libblkid-devel
 BuildRequires:  libcurl-devel
+BuildRequires:  ncurses-devel
 BuildRequires:  openssl-devel
 BuildRequires:  libsodium-devel
 BuildRequires:  libvirt-devel

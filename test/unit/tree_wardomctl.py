@@ -28,6 +28,7 @@ VIEWS = {
     "status_no_volume": (["status"], {"do": "status"}),
     "status_unreported": (["status"], {"do": "status"}),
     "status_unknown": (["status"], {"do": "status"}),
+    "top": (["top"], {"do": "domain"}),
     "why_host": (["why", "n2"], {"do": "why", "about": "n2"}),
     "why_guest": (["why", "g1"], {"do": "why", "about": "g1"}),
     "timeline_finished": (["timeline"], {"do": "timeline", "id": None}),
@@ -220,6 +221,11 @@ class Views(unittest.TestCase):
         self.assertIn("g?[2J", result.stdout)
         self.assertIn("a b?", result.stdout)
         self.assertNotIn("\x1b", result.stdout)
+
+    def test_nor_do_c1_controls_and_direction_overrides(self):
+        reply = json.dumps({"ok": True, "result": [{"name": "g\u009b2J\u202e\u00e9"}]})
+        result, _ = converse(["guest", "list"], reply.encode(), encoding="utf-8")
+        self.assertIn("g?2J?\u00e9", result.stdout)
 
     def test_missing_problems_are_not_called_none(self):
         result, _ = converse(["status"], b'{"ok":true,"result":{"domain":"d1"}}')
