@@ -26,7 +26,7 @@ function explain(failure: Failure, host: string): [title: string, remedy: string
 export function Lost({ lost, self }: { lost: NonNullable<Session["lost"]>; self?: string }) {
   const { failure, lastAnswerMs } = lost;
   const [title, remedy] = explain(failure, self ?? "this host");
-  const others = rememberedHosts().filter((host) => host !== self);
+  const others = rememberedHosts().filter((host) => host.name !== self);
   return (
     <Page title="Not connected">
       <Alert isInline role="alert" variant="danger" component="h2" title={title}>
@@ -38,7 +38,7 @@ export function Lost({ lost, self }: { lost: NonNullable<Session["lost"]>; self?
       {others.length > 0 && (
         <Section title="Consoles on other hosts">
           <ul className="wd-row">
-            {others.map((host) => <li key={host}><a href={consoleUrl(host, self, window.location.hash)} target="_blank" rel="noreferrer">{host}</a></li>)}
+            {others.map((host) => <li key={host.name}><a href={consoleUrl(host, self, window.location.hash)} target="_blank" rel="noreferrer">{host.name}</a></li>)}
           </ul>
         </Section>
       )}

@@ -24,7 +24,7 @@ export class Failure extends Error {
   constructor(
     readonly kind: Cause,
     message: string,
-    /** "role", "rate" or "size", if wardomd refused to look at the request. */
+    /** "role", "rate", "size" or "malformed", if wardomd refused to look at the request. */
     readonly refused?: string,
     /** wardomd's whole answer. */
     readonly answer?: Record<string, unknown>,
@@ -65,6 +65,19 @@ function resultOf(line: string): unknown {
   throw new Failure("answer", fields.error ?? "wardomd gave no reason.", fields.refused, fields);
 }
 
+let clockOffsetMs = 0;
+let asker: string | undefined;
+
+/** The host's wall clock, by the last answer that told it. The browser's may be wrong. */
+export function hostNow(): number {
+  return Date.now() + clockOffsetMs;
+}
+
+/** Names the person behind root's requests, as wardomctl does under sudo. */
+export function askAs(name: string): void {
+  asker = name;
+}
+
 /** Resolves to the answer's `result`, or rejects with a Failure. */
 export async function ask<T>(request: Request, timeoutMs = TIMEOUT_MS): Promise<T> {
   const line = await new Promise<string>((resolve, reject) => {
@@ -89,7 +102,10 @@ export async function ask<T>(request: Request, timeoutMs = TIMEOUT_MS): Promise<
       clearTimeout(timer);
       reject(closedBy(problem));
     });
-    channel.send(new TextEncoder().encode(`${JSON.stringify(request)}\n`));
+    channel.send(new TextEncoder().encode(`${JSON.stringify({ by: asker, ...request })}\n`));
   });
-  return resultOf(line) as T;
+  const result = resultOf(line);
+  const now = (result as { now_ms?: unknown } | null)?.now_ms;
+  if (typeof now === "number") clockOffsetMs = now - Date.now();
+  return result as T;
 }

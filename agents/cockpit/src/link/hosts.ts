@@ -1,29 +1,39 @@
-// The consoles on other hosts. Their names are remembered, for when this host no longer answers.
+// The consoles on other hosts. They are remembered, for when this host no longer answers.
 
 const KEY = "wardom:hosts";
-const MAX_REMEMBERED = 128;
 
-export function rememberHosts(names: string[]): void {
-  const text = JSON.stringify(names.slice(0, MAX_REMEMBERED));
-  if (localStorage.getItem(KEY) !== text) localStorage.setItem(KEY, text);
+export interface Peer {
+  name: string;
+  /** On the management network. */
+  address?: string | null;
 }
 
-export function rememberedHosts(): string[] {
+export function rememberedHosts(): Peer[] {
   try {
-    const names: unknown = JSON.parse(localStorage.getItem(KEY) ?? "[]");
-    return Array.isArray(names) ? names.filter((name) => typeof name === "string") : [];
+    return (JSON.parse(localStorage.getItem(KEY) ?? "[]") as Peer[]).filter((peer) => typeof peer.name === "string");
   } catch {
     return [];
   }
 }
 
+/** The hosts of this domain. One without an address keeps the one that it had. */
+export function rememberHosts(peers: Peer[]): void {
+  const known = new Map(rememberedHosts().map(({ name, address }) => [name, address]));
+  const text = JSON.stringify(peers.map(({ name, address }) => ({ name, address: address ?? known.get(name) })));
+  if (localStorage.getItem(KEY) !== text) localStorage.setItem(KEY, text);
+}
+
 type Origin = Pick<Location, "protocol" | "hostname" | "port">;
 
 /**
- * Where Cockpit on `host` presumably is: with the scheme and port of this one, and in its DNS
- * domain if this one was opened as `self` in a domain. `hash` is from href().
+ * Where Cockpit on `peer` presumably is: reached as this one on the host `self` was, by address,
+ * by name or by name in a DNS domain, with the same scheme and port. `hash` is from href().
  */
-export function consoleUrl(host: string, self: string | undefined, hash = "", here: Origin = window.location): string {
-  const suffix = self && !host.includes(".") && here.hostname.startsWith(`${self}.`) ? here.hostname.slice(self.length) : "";
-  return `${here.protocol}//${encodeURIComponent(host)}${suffix}${here.port && `:${here.port}`}/wardom${hash}`;
+export function consoleUrl(peer: Peer, self: string | undefined, hash = "", here: Origin = window.location): string {
+  let host = encodeURIComponent(peer.name);
+  if (/^[\d.]+$|^\[/.test(here.hostname) && peer.address && /^[\da-f.:]+$/i.test(peer.address))
+    host = peer.address.includes(":") ? `[${peer.address}]` : peer.address;
+  else if (self && !host.includes(".") && here.hostname.startsWith(`${self}.`))
+    host += here.hostname.slice(self.length);
+  return `${here.protocol}//${host}${here.port && `:${here.port}`}/wardom${hash}`;
 }

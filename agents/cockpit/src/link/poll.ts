@@ -2,6 +2,7 @@ import { useCallback, useEffect, useRef, useState } from "react";
 import { Store } from "../store";
 import { ask, asFailure, TIMEOUT_MS, type Failure, type Request } from "./daemon";
 import { checkLink, useSession } from "./session";
+import { renewed, stampOf } from "./stamps";
 
 export interface Poll<T> {
   /** The current answer. Undefined while there is none, also when the last one has grown old. */
@@ -19,26 +20,38 @@ export function refreshAll(): void {
   changes.set(changes.get() + 1);
 }
 
+interface Pace<T> {
+  /** The wait after an answer, where it depends on that answer. */
+  waitMs?: (answer: T) => number;
+  /** Fields that differ each time, such as the end of a period. */
+  fields?: () => Record<string, unknown>;
+}
+
 /**
  * Asks `request`, and again `everyMs` after each answer; with `everyMs` 0 only once and on
  * refresh(). Pauses while the page is hidden or wardomd is gone. A null request asks nothing.
  */
-export function usePoll<T>(request: Request | null, everyMs: number, timeoutMs = TIMEOUT_MS): Poll<T> {
+export function usePoll<T>(request: Request | null, everyMs: number, timeoutMs = TIMEOUT_MS, pace: Pace<T> = {}): Poll<T> {
   const key = request && JSON.stringify(request);
   const { lost, identity } = useSession();
   const gone = lost !== undefined;
   const role = identity?.role;
   const [state, setState] = useState<{ key: string; held?: T; old?: boolean; error?: Failure }>();
   const askNow = useRef<() => void>(undefined);
+  const latestPace = useRef(pace);
+  useEffect(() => {
+    latestPace.current = pace;
+  });
 
   useEffect(() => {
     if (key === null || gone) return;
     let ended = false;
     let asking = false;
     let again = false;
+    let last: T | undefined;
     let answeredMs = Date.now();
     let timer: ReturnType<typeof setTimeout> | undefined;
-    const markOld = () => setState((last) => (last && !last.old ? { ...last, old: true } : last));
+    const markOld = () => setState((shown) => (shown && !shown.old ? { ...shown, old: true } : shown));
     // By the wall clock, since timers stand still while a laptop sleeps.
     const checkAge = () => {
       if (everyMs > 0 && Date.now() - answeredMs > everyMs + timeoutMs) markOld();
@@ -51,9 +64,11 @@ export function usePoll<T>(request: Request | null, everyMs: number, timeoutMs =
       asking = true;
       let waitMs = everyMs;
       try {
-        const held = await ask<T>(JSON.parse(key) as Request, timeoutMs);
+        const asked = { ...(JSON.parse(key) as Request), ...latestPace.current.fields?.(), ...stampOf(last) };
+        const held = (last = renewed(last, await ask<T>(asked, timeoutMs)));
         answeredMs = Date.now();
-        if (!ended) setState({ key, held });
+        waitMs = latestPace.current.waitMs?.(held) ?? everyMs;
+        if (!ended) setState((shown) => (shown?.key === key && shown.held === held && !shown.old ? shown : { key, held }));
       } catch (thrown) {
         const error = asFailure(thrown);
         if (error.kind !== "answer") void checkLink();

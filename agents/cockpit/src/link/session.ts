@@ -1,7 +1,7 @@
 // Whether wardomd answers, and who it takes the user for. Asked again and again, since a host
 // that loses power closes no connection, and administrative access can be turned on at any time.
 import { Store, useStore } from "../store";
-import { ask, asFailure, type Failure } from "./daemon";
+import { ask, askAs, asFailure, type Failure } from "./daemon";
 
 const EVERY_MS = 2000;
 
@@ -25,6 +25,7 @@ export interface Session {
 export const session = new Store<Session>({});
 let lastAnswerMs: number | undefined;
 let asking = false;
+let login: string | undefined;
 
 /** Asks at once, unless a question is under way. */
 export async function checkLink(): Promise<void> {
@@ -33,6 +34,8 @@ export async function checkLink(): Promise<void> {
   try {
     const next = { identity: await ask<Identity>({ do: "whoami" }) };
     lastAnswerMs = Date.now();
+    const { user } = next.identity;
+    askAs(login === undefined || login === user ? user : `${login} as ${user}`);
     if (JSON.stringify(next) !== JSON.stringify(session.get())) session.set(next);
   } catch (thrown) {
     const failure = asFailure(thrown);
@@ -46,6 +49,7 @@ export function watchLink(): void {
   const check = () => {
     if (!cockpit.hidden) void checkLink();
   };
+  void cockpit.user().then(({ name }) => (login = name));
   setInterval(check, EVERY_MS);
   cockpit.addEventListener("visibilitychange", check);
   void checkLink();

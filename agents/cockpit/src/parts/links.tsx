@@ -3,13 +3,15 @@ import { NONE } from "../text/format";
 
 interface Named {
   name: string | null | undefined;
+  /** Needed only for one of another domain. */
+  domain?: string;
 }
 
-export function HostLink({ name }: Named) {
-  return name ? <a href={href("host", { name })}><bdi>{name}</bdi></a> : NONE;
+export function HostLink({ name, domain }: Named) {
+  return name ? <a href={href("host", { name, domain })}><bdi>{name}</bdi></a> : NONE;
 }
 
 /** `uuid` tells guests of one name apart. */
-export function GuestLink({ name, uuid }: Named & { uuid?: string }) {
-  return name ? <a href={href("guest", { name, uuid })}><bdi>{name}</bdi></a> : NONE;
+export function GuestLink({ name, uuid, domain }: Named & { uuid?: string }) {
+  return name ? <a href={href("guest", { name, uuid, domain })}><bdi>{name}</bdi></a> : NONE;
 }

@@ -33,6 +33,8 @@ interface Props<Row> {
   csv?: string;
   /** More controls, beside the filter. */
   toolbar?: ReactNode;
+  /** For rows that are the result of a search already. */
+  withoutFilter?: boolean;
 }
 
 // A shorter table is read faster than filtered.
@@ -53,7 +55,7 @@ export function DataTable<Row>(props: Props<Row>) {
   if (order) found.sort((a, b) => compare(order(a), order(b)) * (sort.descending ? -1 : 1));
   const page = Math.max(1, Math.min(wantedPage, Math.ceil(found.length / perPage)));
 
-  const filtered = rows.length >= FILTER_FROM_ROWS || filter !== "";
+  const filtered = (rows.length >= FILTER_FROM_ROWS && !props.withoutFilter) || filter !== "";
   const paged = rows.length > Math.min(perPage, props.perPage ?? 20);
   const downloadable = csv !== undefined && rows.length > 0;
   const changeFilter = (text: string) => {

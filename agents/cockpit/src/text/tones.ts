@@ -1,13 +1,14 @@
 // How grave each of wardomd's words for a state is.
 
 /** Worst first. */
-export const TONES = ["bad", "warning", "busy", "unknown", "off", "good"] as const;
+export const TONES = ["bad", "warning", "busy", "unknown", "info", "off", "good"] as const;
 export type Tone = (typeof TONES)[number];
 
 const WORDS: Record<Exclude<Tone, "unknown">, string> = {
-  bad: "dead isolated split storage-cut down silent lost crashed hung refused failed failing critical paused-ioerror",
-  warning: "suspect daemon-down mgmt-lost storage-lost degraded warning paused yielded disarmed",
-  busy: "starting stopping claiming claimed assigned migrating yielding queued waiting",
+  bad: "dead isolated split storage-cut down silent lost crashed hung refused failed failing critical paused-ioerror given-up evacuating",
+  warning: "suspect daemon-down mgmt-lost storage-lost degraded warning watch quarantined paused yielded disarmed",
+  busy: "starting stopping claiming claimed assigned migrating yielding queued waiting checking",
+  info: "note",
   off: "maintenance left stopped off cancelled",
   good: "alive up ok on running healthy armed done finished completed",
 };

@@ -1,5 +1,86 @@
-import { Page } from "../../parts/layout";
+import { Alert } from "@patternfly/react-core";
+import { ArmButton } from "../../actions/domain";
+import { ProtectButton } from "../../actions/protect";
+import { StateCounts, Tile } from "../../parts/counts";
+import { Page, Section } from "../../parts/layout";
+import { HostLink } from "../../parts/links";
+import { Problems } from "../../parts/problems";
+import { StateLabel } from "../../parts/state";
+import { View } from "../../parts/view";
+import { href } from "../../router";
+import { count, formatDuration, formatNumber, formatTime } from "../../text/format";
+import { useDomain, type Domain } from "../../views/domain";
+import { tally } from "../../views/site";
+import { HereOrElsewhere } from "../site/elsewhere";
+import { GuestTable } from "./guests";
+import { HostTable } from "./hosts";
+
+function Conditions({ domain: { disarmed, hold, split_groups: groups, recovery } }: { domain: Domain }) {
+  return (
+    <div className="wd-stack wd-live" aria-live="polite">
+      {disarmed && (
+        <Alert isInline variant="warning" component="p" title="Disarmed: failures are reported, and nothing is done about them">
+          By {disarmed.by} at {formatTime(disarmed.since_ms)}; {disarmed.left_ms === null ? "until someone arms it" : `for about ${formatDuration(disarmed.left_ms)} more`}.
+        </Alert>
+      )}
+      {hold && <Alert isInline variant="info" component="p" title="The state volume is held for planned work" />}
+      {groups.length > 0 && (
+        <Alert isInline variant="danger" component="p" title="The domain is split">
+          {groups.map((group, index) => <p key={index}>{group.join(", ")}{index === 0 && " (this group decides)"}</p>)}
+        </Alert>
+      )}
+      {recovery && !recovery.finished && (
+        <Alert isInline variant="warning" component="p" title={`The recovery of ${recovery.host} is under way`}>
+          <a href={href("recovery", { id: recovery.id })}>Follow its timeline</a>
+        </Alert>
+      )}
+    </div>
+  );
+}
+
+function Summary({ domain }: { domain: Domain }) {
+  const { hosts, guests, decider, tolerate, tolerated, recovery } = domain;
+  return (
+    <div className="wd-tiles">
+      <Tile title="Hosts" figure={hosts.length}>
+        <div role="status"><StateCounts counts={tally(hosts.map(({ state }) => state))} /></div>
+      </Tile>
+      <Tile title="Protected guests" figure={domain.volume_read ? formatNumber(guests.length) : "not known"}>
+        <div role="status"><StateCounts counts={tally(guests.map(({ state }) => state))} none="" /></div>
+      </Tile>
+      <Tile title="Decider" figure={decider ? <HostLink name={decider} /> : <StateLabel state="none" tone="bad" />}>
+        {recovery?.finished && <a href={href("recovery", { id: recovery.id })}>Last recovery: {recovery.host}</a>}
+      </Tile>
+      {tolerated !== null && (
+        <Tile title="Room for" figure={count(tolerated, "host failure")}>
+          <StateLabel state={`${tolerate} wanted`} tone={tolerated < tolerate ? "warning" : "good"} />
+        </Tile>
+      )}
+    </div>
+  );
+}
+
+function OwnDomain({ name }: { name: string }) {
+  const poll = useDomain();
+  const live = poll.data;
+  return (
+    <Page title={`Domain ${name}`} beside={live && <StateLabel state={live.armed ? "armed" : "disarmed"} />}
+      actions={live && <><ProtectButton domain={live} /><ArmButton domain={live} /></>}>
+      <View poll={poll}>
+        {(domain) => (
+          <>
+            <Conditions domain={domain} />
+            <Summary domain={domain} />
+            <Problems problems={domain.problems} own={domain.domain} />
+            <Section title="Hosts"><HostTable domain={domain} /></Section>
+            <Section title="Guests"><GuestTable domain={domain} /></Section>
+          </>
+        )}
+      </View>
+    </Page>
+  );
+}
 
 export function DomainPage() {
-  return <Page title="Domain" />;
+  return <HereOrElsewhere kind="domain" Own={OwnDomain} />;
 }

@@ -1,0 +1,34 @@
+import { useState } from "react";
+import { ActionButton, Confirm } from "../parts/action";
+import { SelectField } from "../parts/fields";
+import { Words } from "../parts/layout";
+import { formatDuration } from "../text/format";
+import type { Domain } from "../views/domain";
+
+const MINUTES = [15, 60, 240, 1440];
+
+function DisarmDialog({ name }: { name: string }) {
+  const [ms, setMs] = useState("3600000");
+  const choices = MINUTES.map((minutes): [string, string] => [String(minutes * 60_000), `After ${formatDuration(minutes * 60_000)}`]);
+  return (
+    <Confirm title={`Disarm ${name}?`} confirm="Disarm" isDanger action={{ do: "disarm", for_ms: ms ? Number(ms) : null }} done={`${name} is disarmed`}>
+      <p>Wardom will only observe and report in this domain: no verdicts, no power-offs, and no guest of a failed host is restarted.</p>
+      <p><Words text="Leases keep running, so a host that loses the state volume can still be reset with its guests. For work on the storage, use `wardomctl volume hold`." /></p>
+      <SelectField label="Arm again" value={ms} onChange={setMs} choices={[...choices, ["", "Only when someone arms it"]]} />
+    </Confirm>
+  );
+}
+
+export function ArmButton({ domain }: { domain: Domain }) {
+  const name = domain.domain;
+  if (domain.armed) return <ActionButton label="Disarm" command="disarm" isDanger dialog={<DisarmDialog name={name} />} />;
+  const troubled = domain.hosts.filter(({ state }) => !["alive", "maintenance", "left"].includes(state));
+  return (
+    <ActionButton label="Arm" command="arm" variant="primary" dialog={
+      <Confirm title={`Arm ${name}?`} confirm="Arm" action={{ do: "arm" }} done={`${name} is armed`}>
+        <p>Wardom acts again on what it sees: it may power off hosts that have failed, and restarts their guests elsewhere.</p>
+        {troubled.length > 0 && <p>That may apply at once to {troubled.map((host) => `${host.name} (${host.state})`).join(", ")}.</p>}
+      </Confirm>
+    } />
+  );
+}

@@ -1,0 +1,85 @@
+import { Alert } from "@patternfly/react-core";
+import { useState } from "react";
+import { usePoll } from "../link/poll";
+import { ActionButton, Confirm } from "../parts/action";
+import { CheckField } from "../parts/fields";
+import { Facts, Words } from "../parts/layout";
+import { StateLabel } from "../parts/state";
+import { View } from "../parts/view";
+import { formatDuration } from "../text/format";
+import type { Host } from "../views/domain";
+import type { HostDetails } from "../views/details";
+import { Placement, told } from "./outcome";
+import { useUnprotected } from "./protect";
+
+function BeginMaintenance({ name }: { name: string }) {
+  const [restart, setRestart] = useState(false);
+  const staying = useUnprotected().data?.running.filter(({ host }) => host === name) ?? [];
+  return (
+    <Confirm title={`Start maintenance of ${name}?`} confirm="Start maintenance" done={told(`${name} is in maintenance`)}
+      action={{ do: "host-maintenance", host: name, change: restart ? "restart" : "on" }}>
+      <p>Its guests migrate away live, and it gets no new ones. As things stand, they would be placed like this:</p>
+      <Placement host={name} />
+      {staying.length > 0 && (
+        <Alert isInline isPlain variant="warning" component="p" title={`Not protected, so left running on it: ${staying.map((guest) => guest.name).join(", ")}`} />
+      )}
+      <CheckField label="Restart guests that cannot migrate" help="They are shut down, and started on another host." value={restart} onChange={setRestart} />
+    </Confirm>
+  );
+}
+
+function EndMaintenance({ name }: { name: string }) {
+  const [back, setBack] = useState(false);
+  return (
+    <Confirm title={`End maintenance of ${name}?`} confirm="End maintenance" done={told(`${name} is in service again`)}
+      action={{ do: "host-maintenance", host: name, change: back ? "return" : "off" }}>
+      <p>It takes guests again.</p>
+      <CheckField label="Bring its guests back" help="Those that left for the maintenance migrate back live." value={back} onChange={setBack} />
+    </Confirm>
+  );
+}
+
+// Asked once, so that the boot that is confirmed is the one that was shown.
+function ConfirmDead({ name }: { name: string }) {
+  const poll = usePoll<HostDetails>({ do: "host-show", host: name }, 0);
+  const incarnation = poll.data?.incarnation;
+  return (
+    <Confirm title={`Confirm that ${name} is dead?`} confirm="Confirm dead" isDanger typed={name} ready={Boolean(incarnation)}
+      action={{ do: "host-confirm-dead", host: name, incarnation }} done={`${name} is recorded as dead`}>
+      <Alert isInline variant="warning" component="p" title={`Go and see that ${name} is off`}>
+        Its guests are then started on other hosts. If it still runs, two machines write to the same disks.
+      </Alert>
+      <View poll={poll}>
+        {(host) => (
+          <Facts facts={[
+            ["State", <><StateLabel state={host.state} /> <Words text={host.because} /></>],
+            ["Power", host.power ?? "unknown"],
+            ["Last seen", host.last_seen_ms === null ? "never" : `${formatDuration(host.last_seen_ms)} ago`],
+            ["Proof", host.proof],
+            ["Incarnation", host.incarnation ?? "none is known, so there is nothing to confirm"],
+          ]} />
+        )}
+      </View>
+      <Placement host={name} />
+    </Confirm>
+  );
+}
+
+export function HostActions({ host }: { host: Host }) {
+  const { name, state } = host;
+  const settled = ["alive", "maintenance", "dead"].includes(state);
+  return (
+    <>
+      {host.maintenance?.on
+        ? <ActionButton label="End maintenance" command="host-maintenance" variant="primary" dialog={<EndMaintenance name={name} />} />
+        : <ActionButton label="Start maintenance" command="host-maintenance" dialog={<BeginMaintenance name={name} />} />}
+      <ActionButton label="Clear health" command="host-clear" dialog={
+        <Confirm title={`Clear the health of ${name}?`} confirm="Clear" action={{ do: "host-clear", host: name }} done={told(`${name} is cleared`)}>
+          <p>This says that it is repaired: its lasting findings and its probation end. A fault that is still there is found again.</p>
+        </Confirm>
+      } />
+      <ActionButton label="Confirm dead" command="host-confirm-dead" isDanger dialog={<ConfirmDead name={name} />}
+        disabled={settled ? `${name} is known to be ${state === "dead" ? "dead" : "alive"}.` : undefined} />
+    </>
+  );
+}

@@ -1,0 +1,71 @@
+import { useState } from "react";
+import { usePoll } from "../link/poll";
+import { Confirm } from "../parts/action";
+import { CheckField, SelectField } from "../parts/fields";
+import { Facts } from "../parts/layout";
+import { StateLabel } from "../parts/state";
+import { View } from "../parts/view";
+import { formatBytes, formatDuration } from "../text/format";
+import type { Guest } from "../views/domain";
+import type { Finding } from "../views/problems";
+import { Findings, told } from "./outcome";
+
+// A dry run measures the guest's dirty rate and the link.
+const DRY_RUN_TIMEOUT_MS = 60_000;
+
+interface Plan {
+  from: string;
+  to: string | null;
+  why_to: string | null;
+  mode: string | null;
+  estimate_s: number | null;
+  throttle_percent: number | null;
+  max_pause_ms: number | null;
+  link: string | null;
+  encrypted: boolean | null;
+  bytes_per_second: number | null;
+  used_bytes: number | null;
+  disk_bytes: number | null;
+  copy_disks: string[];
+  refusals: Finding[];
+  excluded: Finding[];
+  remarks: Finding[];
+}
+
+function DryRun({ plan }: { plan: Plan }) {
+  return (
+    <>
+      {plan.to === null ? <StateLabel state="It cannot migrate" tone="bad" /> : (
+        <Facts facts={[
+          ["Way", `from ${plan.from} to ${plan.to}${plan.why_to ? `: ${plan.why_to}` : ""}`],
+          ["Time", plan.estimate_s === null ? "unknown: it would not converge" : `about ${formatDuration(plan.estimate_s * 1000)}`],
+          ["Method", `${plan.mode}${plan.throttle_percent ? `, slowing the guest by up to ${plan.throttle_percent} %` : ""}`],
+          ["Pause", plan.max_pause_ms !== null && `at most ${formatDuration(plan.max_pause_ms)}`],
+          ["Memory to copy", formatBytes(plan.used_bytes)],
+          ["Disks to copy", plan.copy_disks.length > 0 && `${plan.copy_disks.join(", ")}: ${formatBytes(plan.disk_bytes)}`],
+          ["Link", `${plan.link}, ${formatBytes(plan.bytes_per_second)}/s, ${plan.encrypted ? "encrypted" : "not encrypted"}`],
+        ]} />
+      )}
+      <Findings findings={plan.refusals} variant="danger" />
+      {plan.to === null && <Findings findings={plan.excluded} variant="warning" />}
+      <Findings findings={plan.remarks} variant="info" />
+    </>
+  );
+}
+
+export function MigrateDialog({ guest, hosts }: { guest: Guest; hosts: string[] }) {
+  const [to, setTo] = useState("");
+  const [copy, setCopy] = useState(false);
+  const request = { do: "migration-request", guest: guest.uuid, copy_storage: copy, timeout_ms: "auto" };
+  const plan = usePoll<Plan>({ ...request, to: to || null, dry_run: true }, 0, DRY_RUN_TIMEOUT_MS);
+  const target = plan.data?.to;
+  return (
+    <Confirm title={`Migrate ${guest.name}?`} confirm="Migrate" ready={Boolean(target)} action={{ ...request, to: target, detach: true }}
+      done={told(`The migration of ${guest.name} to ${target} is accepted`)}>
+      <p>It keeps running while its memory is copied, and pauses briefly at the switch.</p>
+      <SelectField label="Target host" value={to} onChange={setTo} choices={[["", "The best host"], ...hosts.filter((host) => host !== guest.owner)]} />
+      <CheckField label="Copy disks that are not shared" value={copy} onChange={setCopy} />
+      <div role="status" aria-label="Dry run"><View poll={plan}>{(answer) => <DryRun plan={answer} />}</View></div>
+    </Confirm>
+  );
+}

@@ -1,0 +1,76 @@
+import { useState } from "react";
+import { usePoll, type Poll } from "../link/poll";
+import { ActionButton, Confirm } from "../parts/action";
+import { CheckField, SelectField } from "../parts/fields";
+import { Empty, View } from "../parts/view";
+import { compare } from "../text/rows";
+import type { Domain } from "../views/domain";
+import type { Finding } from "../views/problems";
+import { Findings, told } from "./outcome";
+
+// Other hosts are asked, and their libvirt.
+const SEARCH_TIMEOUT_MS = 30_000;
+
+interface Unprotected {
+  guests: { uuid: string; name: string }[];
+  running: { name: string; host: string }[];
+  silent: string[];
+}
+
+export function useUnprotected(): Poll<Unprotected> {
+  return usePoll({ do: "guest-list-unprotected" }, 0, SEARCH_TIMEOUT_MS);
+}
+
+function ProtectDialog({ hosts, preset }: { hosts: string[]; preset?: string }) {
+  const list = useUnprotected();
+  const [chosen, setChosen] = useState<string>();
+  const [on, setOn] = useState("");
+  const [waive, setWaive] = useState<string[]>([]);
+  const guests = [...(list.data?.guests ?? [])].sort((a, b) => compare(a.name, b.name));
+  const guest = guests.find(({ uuid, name }) => (chosen ? uuid === chosen : name === preset)) ?? guests[0];
+  const check = usePoll<{ refusals: Finding[]; remarks: Finding[] }>(guest ? { do: "guest-check", guest: guest.uuid, on } : null, 0, SEARCH_TIMEOUT_MS);
+  const anew = (set: (value: string) => void) => (value: string) => {
+    set(value);
+    setWaive([]);
+  };
+  return (
+    <Confirm title="Protect a guest?" confirm="Protect" ready={check.data?.refusals.every(({ id }) => waive.includes(id)) ?? false}
+      action={{ do: "guest-protect", guest: guest?.uuid, on, waive }} done={told(`${guest?.name} is protected`)}>
+      <p>Wardom records its definition, and restarts it on another host when its own host dies.</p>
+      <View poll={list}>
+        {({ silent }) => (
+          <>
+            {guest ? (
+              <div className="wd-fields">
+                <SelectField label="Guest" value={guest.uuid} onChange={anew(setChosen)} choices={guests.map(({ uuid, name }) => [uuid, name])} />
+                <SelectField label="By its definition on" value={on} onChange={anew(setOn)} choices={[["", "The host that has it"], ...hosts]} />
+              </div>
+            ) : <Empty>No unprotected guest was found.</Empty>}
+            {silent.length > 0 && <p className="wd-quiet">Not asked: {silent.join(", ")}</p>}
+          </>
+        )}
+      </View>
+      {guest && (
+        <View poll={check}>
+          {({ refusals, remarks }) => (
+            <>
+              {refusals.length === 0 && <p>Nothing ties {guest.name} to its host.</p>}
+              {refusals.map((refusal, index) => (
+                <div key={index}>
+                  <Findings findings={[refusal]} variant="danger" />
+                  <CheckField label={`Waive ${refusal.id}`} value={waive.includes(refusal.id)}
+                    onChange={(checked) => setWaive(checked ? [...waive, refusal.id] : waive.filter((id) => id !== refusal.id))} />
+                </div>
+              ))}
+              <Findings findings={remarks} variant="info" />
+            </>
+          )}
+        </View>
+      )}
+    </Confirm>
+  );
+}
+
+export function ProtectButton({ domain, preset }: { domain: Domain; preset?: string }) {
+  return <ActionButton label="Protect a guest" command="guest-protect" dialog={<ProtectDialog hosts={domain.hosts.map(({ name }) => name)} preset={preset} />} />;
+}

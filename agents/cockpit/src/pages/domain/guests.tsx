@@ -1,0 +1,38 @@
+import { GuestActions } from "../../actions/guest";
+import { GuestLink, HostLink } from "../../parts/links";
+import { StateLabel } from "../../parts/state";
+import { DataTable, type Column } from "../../parts/table";
+import { href } from "../../router";
+import { formatMib } from "../../text/format";
+import { gravity } from "../../text/tones";
+import type { Domain, Guest } from "../../views/domain";
+
+/** Its host, and where it is migrating to. */
+export function Whereabouts({ guest, domain }: { guest: Guest; domain: Domain }) {
+  const migration = domain.migrations.find(({ uuid }) => uuid === guest.uuid);
+  return (
+    <span className="wd-inline">
+      {guest.owner ? <HostLink name={guest.owner} /> : "none"}
+      {migration && <a href={href("migrations")}><StateLabel state={`migrating to ${migration.to}`} tone="busy" /></a>}
+    </span>
+  );
+}
+
+/** The domain's guests, or only those of `host`. */
+export function GuestTable({ domain, host }: { domain: Domain; host?: string }) {
+  const rows = host === undefined ? domain.guests : domain.guests.filter(({ owner }) => owner === host);
+  const columns: Column<Guest>[] = [
+    { title: "Guest", value: (guest) => guest.name, render: (guest) => <GuestLink name={guest.name} uuid={guest.uuid} /> },
+    { title: "State", value: (guest) => guest.state, order: (guest) => gravity(guest.state), render: (guest) => <StateLabel state={guest.state} /> },
+    { title: "Host", value: (guest) => guest.owner, render: (guest) => <Whereabouts guest={guest} domain={domain} /> },
+    { title: "vCPUs", value: (guest) => guest.vcpus },
+    { title: "Memory", value: (guest) => formatMib(guest.memory_mib), order: (guest) => guest.memory_mib },
+    ...(rows.some(({ manager }) => manager === "pacemaker") ? [{ title: "Manager", value: (guest: Guest) => guest.manager }] : []),
+    { title: "Actions", isActions: true, render: (guest) => <GuestActions guest={guest} domain={domain} inRow /> },
+  ];
+  return (
+    <DataTable label="Guests" columns={columns} rows={rows} rowKey={(guest) => guest.uuid} sortBy={rows.length > 20 ? "State" : "Guest"}
+      csv={host === undefined ? "guests.csv" : undefined}
+      empty={domain.volume_read ? "No protected guests." : `${domain.self} has not read the state volume, so the guests are not known.`} />
+  );
+}

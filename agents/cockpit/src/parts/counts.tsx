@@ -1,0 +1,40 @@
+import { Card, CardBody } from "@patternfly/react-core";
+import type { ReactNode } from "react";
+import { formatNumber } from "../text/format";
+import { gravity, toneOf } from "../text/tones";
+import type { Counts } from "../views/site";
+import { StateLabel } from "./state";
+
+/** "1 dead, 2 alive", the worst first. */
+export function StateCounts({ counts, none = "none" }: { counts: Counts; none?: string }) {
+  const states = Object.keys(counts).filter((state) => state !== "total" && counts[state]).sort((a, b) => gravity(a) - gravity(b));
+  if (states.length === 0) return <span className="wd-quiet">{none}</span>;
+  return (
+    <span className="wd-inline">
+      {states.map((state) => <StateLabel key={state} state={`${formatNumber(counts[state])} ${state}`} tone={toneOf(state)} />)}
+    </span>
+  );
+}
+
+/** A headline figure; several stand in a `wd-tiles`. */
+export function Tile({ title, figure, children }: { title: string; figure: ReactNode; children?: ReactNode }) {
+  return (
+    <Card isCompact role="group" aria-label={title}>
+      <CardBody>
+        <div className="wd-quiet">{title}</div>
+        <div className="wd-figure">{figure}</div>
+        {children}
+      </CardBody>
+    </Card>
+  );
+}
+
+/** How full something is, as a bar and a number. */
+export function Meter({ percent, of }: { percent: number; of?: string }) {
+  return (
+    <span className="wd-meter">
+      <span className="wd-meter-bar" aria-hidden><span style={{ width: `${Math.min(percent, 100)}%` }} /></span>
+      {Math.round(percent)} %{of && <span className="wd-quiet"> of {of}</span>}
+    </span>
+  );
+}

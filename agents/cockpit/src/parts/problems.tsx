@@ -1,0 +1,51 @@
+import { href } from "../router";
+import { count } from "../text/format";
+import { SEVERITIES, type Problem } from "../views/problems";
+import { Section, Words } from "./layout";
+import { GuestLink, HostLink } from "./links";
+import { StateLabel } from "./state";
+import { DataTable, type Column } from "./table";
+
+const MAX_LINKS = 4;
+
+function About({ problem, own }: { problem: Problem; own: string }) {
+  const domain = problem.domain === own ? undefined : (problem.domain ?? undefined);
+  const links = [
+    ...problem.hosts.map((name, index) => <HostLink key={`h${index}`} name={name} domain={domain} />),
+    ...problem.guests.map((name, index) => <GuestLink key={`g${index}`} name={name} domain={domain} />),
+  ];
+  if (links.length === 0) return problem.where;
+  return <span className="wd-inline">{links.slice(0, MAX_LINKS)}{links.length > MAX_LINKS && `and ${links.length - MAX_LINKS} more`}</span>;
+}
+
+interface Props {
+  /** Worst first, as wardomd sends them. */
+  problems: Problem[];
+  /** This host's domain. */
+  own: string;
+  withDomains?: boolean;
+  omitted?: number;
+}
+
+/** Nothing, if there is no problem. */
+export function Problems({ problems, own, withDomains, omitted = 0 }: Props) {
+  if (problems.length === 0) return null;
+  const domain: Column<Problem> = {
+    title: "Domain",
+    value: (row) => row.domain ?? "all",
+    render: (row) => (row.domain ? <a href={href("domain", { name: row.domain })}>{row.domain}</a> : "all"),
+  };
+  const columns: Column<Problem>[] = [
+    { title: "Severity", value: (row) => row.severity, order: (row) => SEVERITIES.indexOf(row.severity), render: (row) => <StateLabel state={row.severity} /> },
+    ...(withDomains ? [domain] : []),
+    { title: "About", value: (row) => row.where, render: (row) => <About problem={row} own={own} /> },
+    { title: "Problem", value: (row) => row.what, render: (row) => <Words text={row.what} /> },
+    { title: "Remedy", value: (row) => row.do, render: (row) => <Words text={row.do} /> },
+  ];
+  return (
+    <Section title="Problems">
+      <DataTable label="Problems" columns={columns} rows={problems} rowKey={(row) => String(problems.indexOf(row))} perPage={10} empty="" />
+      {omitted > 0 && <p className="wd-quiet">{count(omitted, "lesser problem")} left out. Each domain&apos;s own console lists all of its problems.</p>}
+    </Section>
+  );
+}

@@ -1,0 +1,37 @@
+import { useEffect } from "react";
+import { usePoll } from "../link/poll";
+import { formatTime } from "../text/format";
+import { Section, Words } from "./layout";
+import { DataTable, type Column } from "./table";
+import { View } from "./view";
+
+interface Fact {
+  at_ms: number;
+  on: string | null;
+  source: string;
+  what: string;
+}
+type Row = Fact & { index: number };
+
+const COLUMNS: Column<Row>[] = [
+  { title: "Time", value: (row) => formatTime(row.at_ms), order: (row) => row.index, render: (row) => <span className="wd-nowrap">{formatTime(row.at_ms)}</span> },
+  { title: "Seen on", value: (row) => row.on },
+  { title: "Source", value: (row) => row.source },
+  { title: "What", value: (row) => row.what, render: (row) => <Words text={row.what} /> },
+];
+
+/** The facts that led to a host's or guest's state. Asked again at once when `state` changes. */
+export function Why({ about, state }: { about: string; state: string }) {
+  const poll = usePoll<{ chain: Fact[] }>({ do: "why", about }, 3000);
+  useEffect(poll.refresh, [poll.refresh, state]);
+  return (
+    <Section title="Why">
+      <View poll={poll}>
+        {({ chain }) => (
+          <DataTable label="Facts" columns={COLUMNS} rows={chain.map((fact, index) => ({ ...fact, index }))} rowKey={(row) => String(row.index)}
+            sortBy="Time" descending perPage={10} empty="Nothing is on record." />
+        )}
+      </View>
+    </Section>
+  );
+}
