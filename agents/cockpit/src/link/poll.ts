@@ -25,6 +25,8 @@ interface Pace<T> {
   waitMs?: (answer: T) => number;
   /** Fields that differ each time, such as the end of a period. */
   fields?: () => Record<string, unknown>;
+  /** It asks at once when this changes. */
+  cue?: string;
 }
 
 /**
@@ -40,7 +42,9 @@ export function usePoll<T>(request: Request | null, everyMs: number, timeoutMs =
   const askNow = useRef<() => void>(undefined);
   const latestPace = useRef(pace);
   useEffect(() => {
+    const cued = latestPace.current.cue !== pace.cue;
     latestPace.current = pace;
+    if (cued) askNow.current?.();
   });
 
   useEffect(() => {

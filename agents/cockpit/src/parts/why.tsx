@@ -1,4 +1,4 @@
-import { useEffect } from "react";
+import { TIMEOUT_MS } from "../link/daemon";
 import { usePoll } from "../link/poll";
 import { formatTime } from "../text/format";
 import { Section, Words } from "./layout";
@@ -22,8 +22,7 @@ const COLUMNS: Column<Row>[] = [
 
 /** The facts that led to a host's or guest's state. Asked again at once when `state` changes. */
 export function Why({ about, state }: { about: string; state: string }) {
-  const poll = usePoll<{ chain: Fact[] }>({ do: "why", about }, 3000);
-  useEffect(poll.refresh, [poll.refresh, state]);
+  const poll = usePoll<{ chain: Fact[] }>({ do: "why", about }, 3000, TIMEOUT_MS, { cue: state });
   return (
     <Section title="Why">
       <View poll={poll}>

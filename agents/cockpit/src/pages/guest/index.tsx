@@ -1,7 +1,7 @@
-import { useEffect } from "react";
 import { GuestActions } from "../../actions/guest";
 import { ProtectButton } from "../../actions/protect";
 import { History } from "../../history/history";
+import { TIMEOUT_MS } from "../../link/daemon";
 import { usePoll } from "../../link/poll";
 import { Facts, Page, Section, Words } from "../../parts/layout";
 import { GuestLink, HostLink } from "../../parts/links";
@@ -20,9 +20,8 @@ import { EditRulesButton, RuleFacts } from "./rules";
 const SERIES: [string, string][] = [["cpu", "CPU used"], ["memory", "Memory used"], ["disk", "Disk traffic"], ["network", "Network traffic"]];
 
 function Details({ guest, domain }: { guest: Guest; domain: Domain }) {
-  const poll = usePoll<GuestDetails>({ do: "guest-show", guest: guest.uuid }, 3000);
-  const { data: details, refresh } = poll;
-  useEffect(refresh, [refresh, guest.state, guest.owner]);
+  const poll = usePoll<GuestDetails>({ do: "guest-show", guest: guest.uuid }, 3000, TIMEOUT_MS, { cue: `${guest.state} ${guest.owner}` });
+  const details = poll.data;
   return (
     <div className="wd-columns">
       <Section title="Overview">

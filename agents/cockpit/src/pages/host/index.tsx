@@ -1,6 +1,6 @@
-import { useEffect } from "react";
 import { HostActions } from "../../actions/host";
 import { History } from "../../history/history";
+import { TIMEOUT_MS } from "../../link/daemon";
 import { usePoll } from "../../link/poll";
 import { Meter } from "../../parts/counts";
 import { Facts, Page, Section, Words } from "../../parts/layout";
@@ -16,12 +16,13 @@ import { GuestTable } from "../domain/guests";
 import { Health } from "../domain/hosts";
 import { HereOrElsewhere } from "../site/elsewhere";
 
-const SERIES: [string, string][] = [["cpu/used", "CPU used"], ["memory/used", "Memory used"], ["cpu/pressure", "CPU pressure"], ["memory/pressure", "Memory pressure"]];
+const SERIES: [string, string][] = [
+  ["load/cpu/used", "CPU used"], ["load/memory/used", "Memory used"], ["load/cpu/pressure", "CPU pressure"], ["load/io/pressure", "I/O pressure"],
+];
 
 function Overview({ host, domain }: { host: Host; domain: Domain }) {
   const { name, state, load, maintenance } = host;
-  const { data: details, refresh } = usePoll<HostDetails>({ do: "host-show", host: name }, 3000);
-  useEffect(refresh, [refresh, state, host.guests]);
+  const { data: details } = usePoll<HostDetails>({ do: "host-show", host: name }, 3000, TIMEOUT_MS, { cue: `${state} ${host.guests}` });
   const leaving = details?.maintenance?.leaving ?? [];
   const heard = state === "alive" || state === "maintenance";
   return (
