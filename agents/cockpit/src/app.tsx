@@ -54,7 +54,7 @@ export function App() {
   const { identity, lost } = useSession();
   const route = useRoute();
   const page = PAGES.find(({ name }) => name === route.page);
-  const place = `${route.page}/${route.option("name") ?? ""}/${route.option("uuid") ?? ""}`;
+  const place = `${route.page}/${route.option("name") ?? ""}/${route.option("uuid") ?? route.option("id") ?? ""}`;
 
   // As after loading a new document: start at the top, where a screen reader finds the heading.
   const main = useRef<HTMLElement>(null);

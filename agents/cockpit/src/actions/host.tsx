@@ -65,6 +65,15 @@ function ConfirmDead({ name }: { name: string }) {
   );
 }
 
+export function ClearHealth({ name }: { name: string }) {
+  return (
+    <Confirm title={`Clear the health of ${name}?`} confirm="Clear" action={{ do: "host-clear", host: name }} done={told(`${name} is cleared`)}>
+      <p>This says that it is repaired: its lasting findings and its probation end. A fault that is still there is found again.</p>
+      <p>Once it is healthy, it is given guests again, and those that were evacuated come back.</p>
+    </Confirm>
+  );
+}
+
 export function HostActions({ host }: { host: Host }) {
   const { name, state } = host;
   const settled = ["alive", "maintenance", "dead"].includes(state);
@@ -73,11 +82,7 @@ export function HostActions({ host }: { host: Host }) {
       {host.maintenance?.on
         ? <ActionButton label="End maintenance" command="host-maintenance" variant="primary" dialog={<EndMaintenance name={name} />} />
         : <ActionButton label="Start maintenance" command="host-maintenance" dialog={<BeginMaintenance name={name} />} />}
-      <ActionButton label="Clear health" command="host-clear" dialog={
-        <Confirm title={`Clear the health of ${name}?`} confirm="Clear" action={{ do: "host-clear", host: name }} done={told(`${name} is cleared`)}>
-          <p>This says that it is repaired: its lasting findings and its probation end. A fault that is still there is found again.</p>
-        </Confirm>
-      } />
+      <ActionButton label="Clear health" command="host-clear" dialog={<ClearHealth name={name} />} />
       <ActionButton label="Confirm dead" command="host-confirm-dead" isDanger dialog={<ConfirmDead name={name} />}
         disabled={settled ? `${name} is known to be ${state === "dead" ? "dead" : "alive"}.` : undefined} />
     </>

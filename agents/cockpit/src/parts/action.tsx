@@ -54,6 +54,8 @@ interface ConfirmFacts<T> {
   title: string;
   /** The text of the button that confirms. */
   confirm: string;
+  /** The text of the button that declines, where "Cancel" would be ambiguous. */
+  dismiss?: string;
   /** What is asked on confirmation; or a function that asks, for several requests. */
   action: Request | (() => Promise<T>);
   /** The notice of success. */
@@ -131,7 +133,7 @@ export function Confirm<T = unknown>(props: ConfirmFacts<T>) {
         <Button type="submit" form="wd-dialog-form" variant={isDanger ? "danger" : "primary"} isDisabled={!possible} isLoading={busy || undefined}>
           {confirm}
         </Button>
-        <Button variant="link" onClick={close}>{busy ? "Close and let it go on" : "Cancel"}</Button>
+        <Button variant="link" onClick={close}>{busy ? "Close and let it go on" : (props.dismiss ?? "Cancel")}</Button>
       </ModalFooter>
     </Modal>
   );

@@ -1,5 +1,64 @@
-import { Page } from "../../parts/layout";
+import { Button } from "@patternfly/react-core";
+import { useState } from "react";
+import { ask, asFailure } from "../../link/daemon";
+import { Page, Section } from "../../parts/layout";
+import { notify } from "../../parts/notices";
+import { go, useRoute } from "../../router";
+import { downloadCsv } from "../../text/csv";
+import { count } from "../../text/format";
+import { argumentsOf, CSV_KEYS, FILTERS, readEntries, type EntryPage, type Filters, type Verification } from "./entries";
+import { READ_TIMEOUT_MS, Trail } from "./trail";
+import { Verified } from "./verify";
+
+const MOST_DOWNLOADED = 50_000;
+const VERIFY_TIMEOUT_MS = 600_000;
+
+/** A button for a lengthy request that changes nothing. */
+function TaskButton({ label, failure, task }: { label: string; failure: string; task: () => Promise<void> }) {
+  const [busy, setBusy] = useState(false);
+  const run = async () => {
+    setBusy(true);
+    try {
+      await task();
+    } catch (thrown) {
+      notify("danger", failure, asFailure(thrown).message);
+    }
+    setBusy(false);
+  };
+  return <Button variant="secondary" isLoading={busy || undefined} isAriaDisabled={busy} onClick={() => void run()}>{label}</Button>;
+}
+
+async function download(filters: Filters): Promise<void> {
+  const askPage = (limit: number, cursor: string | null) =>
+    ask<EntryPage>({ do: "audit", ...argumentsOf(filters), limit, cursor: cursor ?? undefined }, READ_TIMEOUT_MS);
+  const { entries, next } = await readEntries(askPage, MOST_DOWNLOADED);
+  downloadCsv("audit.csv", [[...CSV_KEYS], ...entries.map((entry) => CSV_KEYS.map((key) => entry[key]))]);
+  const number = count(entries.length, "entry", "entries");
+  if (next === null) notify("success", `audit.csv has ${number}`);
+  else notify("danger", `audit.csv has only the newest ${number}`, "Set Until to the time of its last entry to download older ones.");
+}
 
 export function AuditPage() {
-  return <Page title="Audit" />;
+  const route = useRoute();
+  const filters: Filters = Object.fromEntries(FILTERS.map((key) => [key, route.option(key) || undefined]));
+  const [verified, setVerified] = useState<{ result: Verification; atMs: number }>();
+  const verify = async () => {
+    setVerified(undefined);
+    const result = await ask<Verification>({ do: "audit-verify" }, VERIFY_TIMEOUT_MS);
+    setVerified({ result, atMs: Date.now() });
+  };
+  const actions = (
+    <>
+      <TaskButton label="Verify" failure="The trail was not verified" task={verify} />
+      <TaskButton label="Download CSV" failure="Nothing was downloaded" task={() => download(filters)} />
+    </>
+  );
+  return (
+    <Page title="Audit" actions={actions}>
+      {verified && <Verified {...verified} />}
+      <Section title="Changes and refusals on all hosts">
+        <Trail filters={filters} onApply={(chosen) => go("audit", chosen, true)} />
+      </Section>
+    </Page>
+  );
 }

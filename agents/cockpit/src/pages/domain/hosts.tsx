@@ -10,7 +10,7 @@ import type { Domain, Host } from "../../views/domain";
 
 const MAX_GUEST_LINKS = 4;
 
-export function Health({ host }: { host: Host }) {
+export function Health({ host }: { host: Pick<Host, "health" | "health_in_force"> }) {
   const advice = !host.health_in_force && !["healthy", "unknown"].includes(host.health);
   return <><StateLabel state={host.health} />{advice && <span className="wd-quiet"> (advice)</span>}</>;
 }

@@ -47,7 +47,7 @@ function Overview({ host, domain }: { host: Host; domain: Domain }) {
           ["Storage link", <StateLabel key="" state={host.links.storage} />],
           ["Disk", <StateLabel key="" state={host.disk} />],
           ["Power", <StateLabel key="" state={host.power} />],
-          ["Health", <><Health host={host} /> <a className="wd-after" href={href("health")}>Findings</a></>],
+          ["Health", <><Health host={host} /> <a className="wd-after" href={href("health", { name })}>Findings</a></>],
         ]} />
       </Section>
     </div>

@@ -1,5 +1,63 @@
-import { Page } from "../../parts/layout";
+import { usePoll } from "../../link/poll";
+import { Page, Section } from "../../parts/layout";
+import { DataTable } from "../../parts/table";
+import { View } from "../../parts/view";
+import { href, useRoute } from "../../router";
+import { MigrationDetail } from "./detail";
+import { phaseOf, type Migration, type MigrationList } from "./migration";
+import { COLUMNS, GATHER_TIMEOUT_MS, SilentHosts } from "./parts";
+
+const RECENT = 50;
+const ALL_KEPT = 1000;
+
+const { asked, guest, from, to, by, progress, waiting, result, mode, total, pause, bytes, cancel } = COLUMNS;
+const idOf = (one: Migration) => one.id;
+const inPhase = (list: MigrationList, phase: ReturnType<typeof phaseOf>) => list.migrations.filter((one) => phaseOf(one) === phase);
+
+function Current({ list }: { list: MigrationList }) {
+  const queued = inPhase(list, "queued").reverse();
+  return (
+    <>
+      <SilentHosts silent={list.silent} />
+      <Section title="Under way">
+        <DataTable label="Migrations under way" columns={[asked, guest, from, to, by, progress, cancel]} rows={inPhase(list, "active")} rowKey={idOf}
+          empty={<>No guest is migrating. To migrate one, open it from the <a href={href("domain")}>domain&apos;s page</a>.</>} />
+      </Section>
+      {queued.length > 0 && (
+        <Section title="Queued">
+          <DataTable label="Queued migrations" columns={[asked, guest, from, to, by, waiting, cancel]} rows={queued} rowKey={idOf} perPage={10} empty="" />
+        </Section>
+      )}
+    </>
+  );
+}
+
+// Every host of the domain answers these requests, so the long list is asked for seldom.
+function Lists({ all }: { all: boolean }) {
+  const current = usePoll<MigrationList>({ do: "migration-list", last: 1 }, 1000, GATHER_TIMEOUT_MS);
+  const recent = usePoll<MigrationList>({ do: "migration-list", last: all ? ALL_KEPT : RECENT }, 60_000, 3 * GATHER_TIMEOUT_MS,
+    { cue: current.data?.migrations.map(({ id, ended_at_ms }) => `${id} ${ended_at_ms}`).join() });
+  return (
+    <Page title="Migrations">
+      <View poll={current}>{(list) => <Current list={list} />}</View>
+      <Section title="Recent">
+        <View poll={recent}>
+          {(list) => {
+            const ended = inPhase(list, "ended");
+            return (
+              <DataTable label="Recent migrations" columns={[asked, guest, from, to, result, mode, total, pause, bytes, by]} rows={ended} rowKey={idOf}
+                csv="migrations.csv" empty="No finished migration is on record."
+                toolbar={!all && ended.length >= RECENT && <a href={href("migrations", { show: "all" })}>Load older ones</a>} />
+            );
+          }}
+        </View>
+      </Section>
+    </Page>
+  );
+}
 
 export function MigrationsPage() {
-  return <Page title="Migrations" />;
+  const route = useRoute();
+  const id = route.option("id");
+  return id ? <MigrationDetail id={id} /> : <Lists all={route.option("show") === "all"} />;
 }
