@@ -8,6 +8,7 @@
 #include "agents/keeper/lease.hpp"
 #include "agents/keeper/run_versions.hpp"
 #include "libha/config/config.hpp"
+#include "libha/config/running_copy.hpp"
 #include "libha/proc/process.hpp"
 #include "libha/proc/replace_file.hpp"
 #include "libha/watchdog/measurement.hpp"
@@ -46,7 +47,7 @@ struct Arguments {
   std::string replaces;
 };
 
-std::string kept_config(const std::string& run_dir) { return run_dir + "/wardom.toml"; }
+std::string kept_config(const std::string& run_dir) { return run_dir + "/" + kKeeperConfigCopy; }
 
 // `known`: this host's id, where its name and its addresses do not tell.
 Result<Options> configured(const Arguments& arguments, const std::string& file,

@@ -48,3 +48,4 @@ target_link_libraries(wardom_checks PUBLIC wardom_config wardom_control_client w
 target_sources(wardomctl PRIVATE doctor_command.cpp doctor/examination.cpp doctor/probes.cpp
                doctor/volume_probe.cpp)
 target_link_libraries(wardomctl PRIVATE wardom_checks)
+include(push/push.cmake)

@@ -21,6 +21,7 @@
 #include "agents/wardomctl/outlets_command.hpp"
 #include "agents/wardomctl/print.hpp"
 #include "agents/wardomctl/print_history.hpp"
+#include "agents/wardomctl/push/command.hpp"
 #include "agents/wardomctl/quorum_command.hpp"
 #include "agents/wardomctl/report_command.hpp"
 #include "agents/wardomctl/tls_command.hpp"
@@ -102,6 +103,7 @@ void add_config_commands(CLI::App& app, Options& options, int& exit_code) {
   check->add_option("FILE", options.subject,
                     "Default: /etc/wardom/wardom.toml with the key and password files it names");
   check->callback([&] { exit_code = check_config_file(options.subject, options.as_json); });
+  add_push_commands(*config, exit_code);
 }
 
 void add_host_commands(CLI::App& app, const std::string& socket, int& exit_code) {

@@ -4,11 +4,14 @@
 #include <CLI/CLI.hpp>
 #include <csignal>
 #include <cstdio>
+#include <filesystem>
 #include <string>
 
 #include "agents/wardomd/daemon.hpp"
+#include "libha/config/running_copy.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/corosync_conf/device_file.hpp"
+#include "libha/proc/replace_file.hpp"
 #include "libha/text/help.hpp"
 
 namespace {
@@ -54,7 +57,9 @@ int main(int argc, char** argv) {
   } catch (const CLI::ParseError& error) {
     return app.exit(error) == 0 ? 0 : kUsage;
   }
-  auto config = wardom::load_config(config_file);
+  const auto text = wardom::read_config_file(config_file);
+  if (!text) return fail(kUsage, text.error().message);
+  auto config = wardom::parse_config(text.value(), config_file);
   if (!config) return fail(kUsage, config.error().message);
   options.config = std::move(config).value();
   if (named->count() == 0)
@@ -65,8 +70,12 @@ int main(int argc, char** argv) {
                    options.host.c_str(), self->name.c_str());
       options.host = self->name;
     }
+  const auto copy =
+      std::filesystem::path(options.control_socket).replace_filename(wardom::kDaemonConfigCopy);
   auto daemon = wardom::daemon::Daemon::create(std::move(options));
   if (!daemon) return fail(kUsage, daemon.error().message);
+  // For `wardomctl config push`, to which no copy is better than an earlier daemon's.
+  if (!wardom::proc::replace_file(copy, text.value())) ::unlink(copy.c_str());
   daemon.value()->run();
   // Adapters' threads may sit in calls that outlast the daemon (libvirt): nothing that is left
   // needs an orderly end, and a stop must not hang.

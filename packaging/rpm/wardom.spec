@@ -40,6 +40,7 @@ BuildRequires:  npm
 %endif
 Requires:       corosync >= 3.1
 Requires:       libvirt-daemon-driver-qemu >= 7
+Recommends:     openssh-clients
 Recommends:     smartmontools
 Suggests:       pacemaker >= 2.1
 Suggests:       pcs

@@ -246,7 +246,7 @@ class Cluster:
             for service, state in self.services(host).items():
                 if state["running"]:
                     self.ask_manager(host, "resume", service)
-                elif not state["wanted"]:
+                elif not state["wanted"] and (service != "health" or record.health):
                     self.ask_manager(host, "start", service)
         eventually("all hosts alive in all eyes",
                    lambda: self.managers_answer() and self.all_alive(), explain=self.picture)

@@ -1,0 +1,41 @@
+// Judges by a host's own wardomd whether that host may restart now, and whether it is back. Pure.
+#pragma once
+
+#include <boost/json/value.hpp>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "agents/wardomctl/push/messages.hpp"
+#include "libha/config/config.hpp"
+
+namespace wardom::push {
+
+// Results of the control socket's commands.
+struct DomainState {
+  boost::json::value status;
+  boost::json::value here{};        // host-here
+  boost::json::value recoveries{};  // timeline-list
+  boost::json::value migrations{};  // migration-list
+};
+
+// Left, proved dead, or never heard.
+std::set<HostId> down_hosts(const boost::json::value& status);
+// 0: there is none.
+unsigned decider_id(const boost::json::value& status);
+
+// Hosts that `after` drops or the push leaves out although they are still needed. ring_nodes: the
+// node ids of corosync.conf.
+std::vector<std::string> membership_refusals(const boost::json::value& status, const Config& after,
+                                             const Exceptions& exceptions,
+                                             const std::vector<std::uint32_t>& ring_nodes);
+
+// Each returns the reason, or nothing if all is well.
+std::string why_wait(const DomainState& state, const Config& after, const Exceptions& exceptions);
+std::string why_not_back(const DomainState& before, const DomainState& now,
+                         const Exceptions& exceptions);
+
+// Its guests' isolation responses are about to begin.
+bool is_cut_off(const boost::json::value& status);
+
+}  // namespace wardom::push

@@ -1,0 +1,108 @@
+#include "agents/wardomctl/push/local_host.hpp"
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <filesystem>
+#include <sstream>
+#include <system_error>
+#include <tuple>
+#include <utility>
+
+#include "libha/config/running_copy.hpp"
+#include "libha/control_client/control_client.hpp"
+#include "libha/core/base/exit_codes.hpp"
+#include "libha/proc/child.hpp"
+#include "libha/proc/replace_file.hpp"
+#include "libha/remote/failure.hpp"
+
+namespace wardom::push {
+namespace {
+
+constexpr std::chrono::seconds kAnswerTimeout{15};
+
+control::Answer answer_to(const char* command) {
+  return control::ask(control::kDefaultSocket, {{"do", command}}, kAnswerTimeout);
+}
+
+}  // namespace
+
+std::optional<std::string> content_of(const std::string& path) {
+  auto text = read_config_file(path);
+  if (!text) return std::nullopt;
+  return std::move(text).value();
+}
+
+Result<void> install_file(const std::string& path, const std::string& content, bool secret) {
+  std::error_code error;
+  const auto resolved = std::filesystem::weakly_canonical(path, error);
+  const std::string target = error ? path : resolved.string();
+  std::filesystem::create_directories(std::filesystem::path(target).parent_path(), error);
+  // replace_file() on the target itself would consume a draft called wardom.toml.new.
+  const auto staged = target + ".pushed";
+  if (auto written = proc::replace_file(staged, content, proc::Flush::content); !written)
+    return written;
+  struct stat old {};
+  if (::stat(target.c_str(), &old) != 0) old.st_mode = secret ? 0600 : 0644;
+  if (::chown(staged.c_str(), old.st_uid, old.st_gid) == 0 &&
+      ::chmod(staged.c_str(), old.st_mode & ACCESSPERMS) == 0 &&
+      ::rename(staged.c_str(), target.c_str()) == 0)
+    return proc::flush_folder_of(target);
+  const auto why = std::generic_category().message(errno);
+  ::unlink(staged.c_str());
+  return failure(target + ": cannot be replaced: " + why);
+}
+
+std::string running_copy(const std::string& unit) {
+  return std::filesystem::path(control::kDefaultSocket)
+      .replace_filename(unit == kKeeperUnit ? kKeeperConfigCopy : kDaemonConfigCopy);
+}
+
+Result<std::set<std::string>> active_units() {
+  const auto ran =
+      proc::run_child({"systemctl", "is-active", kKeeperUnit, kHealthUnit, kDaemonUnit},
+                      kAnswerTimeout, {}, {.separate_errors = true});
+  std::istringstream states(ran.said);
+  std::set<std::string> active;
+  for (const char* unit : {kKeeperUnit, kHealthUnit, kDaemonUnit}) {
+    std::string state;
+    if (!(states >> state))
+      return failure("systemctl does not tell which units run (" + remote::last_words(ran.errors) +
+                     "); without systemd, copy the file and restart the daemons by hand");
+    if (state == "active") active.insert(unit);
+  }
+  return active;
+}
+
+Result<void> restart_unit(const std::string& unit, std::chrono::seconds timeout) {
+  const auto ran = proc::run_child({"systemctl", "restart", unit + ".service"}, timeout);
+  if (ran.code == 0) return success();
+  return failure(unit + " does not start (" +
+                 (ran.timed_out ? "timeout" : remote::last_words(ran.said)) + ")");
+}
+
+Result<boost::json::value> ask_daemon(const char* command) {
+  auto answer = answer_to(command);
+  if (answer.exit_code != kDone) return failure(answer.error);
+  return std::move(answer.result);
+}
+
+bool daemon_listens() { return answer_to("host-here").heard != control::Heard::nobody; }
+
+Result<DomainState> read_domain_state(bool with_activity) {
+  DomainState state;
+  // The status last: it is the newest when a restart is decided by it.
+  for (const auto& [command, result, wanted] :
+       {std::tuple{"migration-list", &state.migrations, with_activity},
+        std::tuple{"timeline-list", &state.recoveries, with_activity},
+        std::tuple{"host-here", &state.here, true}, std::tuple{"status", &state.status, true}}) {
+    if (!wanted) continue;
+    auto answer = ask_daemon(command);
+    if (!answer) return failure(answer.error().message);
+    *result = std::move(answer).value();
+  }
+  return state;
+}
+
+}  // namespace wardom::push

@@ -1,0 +1,35 @@
+// The files, units and daemons of the host on which a step of a push runs.
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "agents/wardomctl/push/domain_state.hpp"
+#include "libha/core/base/result.hpp"
+
+namespace wardom::push {
+
+inline constexpr const char* kKeeperUnit = "wardom-keeper";
+inline constexpr const char* kHealthUnit = "wardom-health";
+inline constexpr const char* kDaemonUnit = "wardomd";
+
+// nullopt: it cannot be read, or is larger than a wardom.toml may be.
+std::optional<std::string> content_of(const std::string& path);
+// Atomic and durable. A file that exists keeps its mode and owner, and a link to it stays one.
+Result<void> install_file(const std::string& path, const std::string& content, bool secret);
+
+// Where that unit's daemon has left the wardom.toml that it runs with.
+std::string running_copy(const std::string& unit);
+
+Result<std::set<std::string>> active_units();
+Result<void> restart_unit(const std::string& unit, std::chrono::seconds timeout);
+
+// Error: wardomd does not answer.
+Result<boost::json::value> ask_daemon(const char* command);
+bool daemon_listens();
+// with_activity: also the recoveries and migrations.
+Result<DomainState> read_domain_state(bool with_activity);
+
+}  // namespace wardom::push

@@ -1,0 +1,86 @@
+// What `config push` sends to `wardomctl config push-step` on each host, and what comes back: one
+// JSON value each way. Both ends must be of one release.
+#pragma once
+
+#include <boost/describe/class.hpp>
+#include <boost/describe/enum.hpp>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "libha/core/base/result.hpp"
+
+namespace wardom::push {
+
+inline constexpr std::size_t kMaxRequestBytes = 64 * 1024 * 1024;
+
+// A key, password or certificate file that wardom.toml names.
+struct NamedFile {
+  std::string path;
+  bool secret{true};
+  std::string content{};
+};
+BOOST_DESCRIBE_STRUCT(NamedFile, (), (path, secret, content))
+
+// What a push is about; the same for every host.
+struct Payload {
+  std::string text;  // of wardom.toml
+  std::vector<NamedFile> files{};
+  bool replace_files{false};  // those that a host has with other content; never the key
+  std::string by{};           // the person and their host
+  std::string stamp{};        // ends the names of the old files that are kept
+  unsigned timeout_s{0};      // for a host to be healthy again
+};
+BOOST_DESCRIBE_STRUCT(Payload, (), (text, files, replace_files, by, stamp, timeout_s))
+
+// What is known to be out of the ordinary in the host's domain.
+struct Exceptions {
+  std::vector<unsigned> skipped{};  // ids of hosts that are left out
+  std::vector<unsigned> stopped{};  // of those on which wardomd does not run
+  std::string changing_link{};      // "mgmt" or "storage", if an address changes on it
+};
+BOOST_DESCRIBE_STRUCT(Exceptions, (), (skipped, stopped, changing_link))
+
+struct Request {
+  Payload payload;
+  std::string host{};  // which one the sender believes it has reached
+  bool origin{false};  // the push runs on this host, and holds its lock
+  bool apply{false};   // otherwise nothing is changed
+  Exceptions exceptions{};
+};
+BOOST_DESCRIBE_STRUCT(Request, (), (payload, host, origin, apply, exceptions))
+
+// What the push means for one host.
+struct HostPlan {
+  std::vector<std::string> faults{};  // of the file, on this host
+  std::vector<std::string> refusals{};
+  std::vector<std::string> notes{};
+  std::string difference{};  // from what it runs with, as `diff -u` without the two file names
+  std::vector<std::string> writes{};    // paths
+  std::vector<std::string> restarts{};  // units, in order
+  bool running{false};                  // wardomd
+  unsigned decider{0};                  // host id; 0: none
+  std::string changing_link{};
+  bool readdressed{false};  // it is this host's address that changes
+};
+BOOST_DESCRIBE_STRUCT(HostPlan, (),
+                      (faults, refusals, notes, difference, writes, restarts, running, decider,
+                       changing_link, readdressed))
+
+// waiting, refused: nothing was changed. failed: not even the old file has brought it back.
+BOOST_DEFINE_ENUM_CLASS(Outcome, examined, waiting, refused, done, rolled_back, failed)
+
+struct Reply {
+  HostPlan plan{};
+  Outcome outcome{Outcome::examined};
+  std::string why{};
+};
+BOOST_DESCRIBE_STRUCT(Reply, (), (plan, outcome, why))
+
+std::string encode(const Request& request);
+std::string encode(const Reply& reply);
+Result<Request> decode_request(std::string_view text);
+Result<Reply> decode_reply(std::string_view text);
+
+}  // namespace wardom::push

@@ -1,0 +1,236 @@
+#include "agents/wardomctl/push/session.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <boost/json.hpp>
+#include <csignal>
+#include <ctime>
+#include <iostream>
+#include <utility>
+
+#include "agents/wardomctl/push/changes.hpp"
+#include "agents/wardomctl/push/lock.hpp"
+#include "agents/wardomctl/push/report.hpp"
+#include "agents/wardomctl/push/rollout.hpp"
+#include "libha/core/base/exit_codes.hpp"
+#include "libha/input/text.hpp"
+#include "libha/remote/failure.hpp"
+
+namespace wardom::push {
+namespace {
+
+using Errors = std::vector<std::string>;
+
+constexpr std::size_t kMaxPrintedErrors = 40;
+constexpr std::size_t kMaxReplyBytes = 4 * 1024 * 1024;
+constexpr std::chrono::seconds kExamineTimeout{120};
+// Three restarts and two waits, and the same again for the way back.
+constexpr unsigned kTimeoutsPerStep = 10;
+
+std::string utc_stamp() {
+  const auto now = std::time(nullptr);
+  std::tm parts{};
+  std::array<char, 32> text{};
+  std::strftime(text.data(), text.size(), "%Y%m%dT%H%M%SZ", ::gmtime_r(&now, &parts));
+  return text.data();
+}
+
+// From here on Ctrl-C only ends the push between two hosts. ssh inherits the mask.
+void defer_interrupts() {
+  sigset_t signals;
+  ::sigemptyset(&signals);
+  ::sigaddset(&signals, SIGINT);
+  ::pthread_sigmask(SIG_BLOCK, &signals, nullptr);
+}
+
+bool interrupt_is_pending() {
+  sigset_t signals;
+  return ::sigpending(&signals) == 0 && ::sigismember(&signals, SIGINT) == 1;
+}
+
+bool person_agrees() {
+  std::cout.flush();
+  std::cerr << "Guests keep running. Go ahead? [y/N] " << std::flush;
+  std::string typed;
+  std::getline(std::cin, typed);
+  const auto answer = input::lower_case(input::trim(typed));
+  return answer == "y" || answer == "yes";
+}
+
+class Session {
+ public:
+  explicit Session(const PushOptions& options) : options_(options), transport_(options.ssh) {}
+
+  int run(FileCheck check_files) {
+    if (::geteuid() != 0) return end(kRefused, "refused", {"only root can push; run it with sudo"});
+    if (const auto faults = read_input(check_files); !faults.empty())
+      return end(kUsage, "invalid", faults);
+    if (!options_.dry_run && !options_.yes && !remote::at_terminal())
+      return end(kUsage, "invalid", {"there is no terminal to ask at; add --yes, or --dry-run"});
+    proc::Descriptor lock;
+    if (!options_.dry_run) {
+      auto taken = take_lock(Lock::push, payload_.by);
+      if (!taken) return end(kRefused, "refused", {taken.error().message});
+      lock = std::move(taken).value();
+    }
+    Rollout rollout(payload_, connect(), surroundings());
+    rollout.examine();
+    hosts_ = rollout.hosts();
+    const Paint paint(stdout_takes_colours());
+    say(differences_text(hosts_, options_.file, paint));
+    if (const auto obstacles = obstacles_of(hosts_); !obstacles.empty())
+      return any_host([](const PushedHost& host) { return !host.plan.faults.empty(); })
+                 ? end(kUsage, "invalid", obstacles)
+                 : end(kRefused, "refused", obstacles);
+    say(plan_text(hosts_, paint));
+    for (const auto& note : notes_of(hosts_)) say("note: " + note + "\n");
+    if (!any_host([](const PushedHost& host) { return host.state == HostState::pending; })) {
+      say(states_text(hosts_));
+      return end(kDone, "unchanged", {});
+    }
+    if (options_.dry_run) return end(kDone, "planned", {});
+    if (!options_.yes && !person_agrees()) return end(kRefused, "refused", {"not confirmed"});
+    return carry_out(rollout);
+  }
+
+ private:
+  void say(const std::string& text) const {
+    if (!options_.as_json) std::cout << text << std::flush;
+  }
+
+  bool any_host(bool (*test)(const PushedHost&)) const { return std::ranges::any_of(hosts_, test); }
+
+  Errors read_input(FileCheck check_files) {
+    auto text = read_config_file(options_.file);
+    if (!text) return {text.error().message};
+    auto [config, problems] = check_config(text.value());
+    if (problems.empty()) problems = check_files(config);
+    Errors faults;
+    for (const auto& problem : problems) faults.push_back(to_text(problem, options_.file));
+    if (!faults.empty()) return faults;
+    config_ = std::move(config);
+    self_ = own_host(config_, own_name());
+    if (self_ == nullptr)
+      return {options_.file + ": has no [[host]] for this machine, " + own_name() +
+              "; push from one of its hosts"};
+    for (const auto& name : options_.skip)
+      if (const auto* host = config_.find_host(name); host == nullptr || host == self_)
+        faults.push_back("--skip " + printable(name) + ": name another host of " + options_.file);
+    payload_ = {.text = std::move(text).value(),
+                .files = named_files(config_),
+                .replace_files = options_.replace_files,
+                .by = options_.user + " on " + self_->name,
+                .stamp = utc_stamp(),
+                .timeout_s = static_cast<unsigned>(
+                    std::chrono::ceil<std::chrono::seconds>(options_.timeout).count())};
+    for (auto& file : payload_.files) {
+      auto content = read_config_file(file.path);
+      if (content)
+        file.content = std::move(content).value();
+      else
+        faults.push_back(content.error().message);
+    }
+    return faults;
+  }
+
+  remote::Host remote_host(const HostConfig& host) const {
+    return {host.name, host.mgmt, &host == self_};
+  }
+
+  std::vector<PushedHost> connect() {
+    std::vector<PushedHost> hosts;
+    std::vector<remote::Host> asked;
+    for (const auto& host : config_.hosts) {
+      const bool skipped = std::ranges::find(options_.skip, host.name) != options_.skip.end();
+      hosts.push_back({&host, skipped ? HostState::skipped : HostState::pending});
+      if (!skipped) asked.push_back(remote_host(host));
+    }
+    std::cerr << "checking the file on " << asked.size() << (asked.size() == 1 ? " host" : " hosts")
+              << "\n";
+    const auto results = transport_.connect(asked);
+    auto result = results.begin();
+    for (auto& host : hosts) {
+      if (host.state == HostState::skipped) continue;
+      if (const auto& connected = *result++; !connected) {
+        host.state = HostState::unreachable;
+        host.error = connected.error().message;
+      }
+    }
+    return hosts;
+  }
+
+  Result<Reply> step(const HostConfig& host, Request request) {
+    request.host = host.name;
+    request.origin = &host == self_ && !options_.dry_run;
+    const std::chrono::seconds more{request.apply ? kTimeoutsPerStep * payload_.timeout_s : 0};
+    const auto ran = transport_.run(remote_host(host), {{"wardomctl", "config", "push-step"},
+                                                        encode(request),
+                                                        kExamineTimeout + more,
+                                                        kMaxReplyBytes});
+    if (!ran) return failure(ran.error().message);
+    auto reply = decode_reply(ran.value().out);
+    if (reply) return reply;
+    return failure("host " + host.name + ": " + reply.error().message + " (" +
+                   remote::last_words(ran.value().err) + ")");
+  }
+
+  Surroundings surroundings() {
+    return {
+        [this](const HostConfig& host, Request request) { return step(host, std::move(request)); },
+        [this](std::size_t count, const auto& work) { transport_.for_each(count, work); },
+        [](const std::string& line) { std::cerr << printable(line) << "\n"; },
+        interrupt_is_pending};
+  }
+
+  int carry_out(Rollout& rollout) {
+    defer_interrupts();
+    const bool complete = rollout.carry_out(options_.wait);
+    hosts_ = rollout.hosts();
+    say(states_text(hosts_));
+    if (complete) return end(kDone, "done", {});
+    Errors errors;
+    for (const auto& host : hosts_)
+      if (!host.error.empty()) errors.push_back(printable(host.error));
+    if (errors.empty()) errors.emplace_back("interrupted");
+    return end(kFailed, "stopped", errors);
+  }
+
+  int end(int code, const char* result, const Errors& errors) const {
+    if (options_.as_json) {
+      auto all = hosts_json(hosts_, config_);
+      all["file"] = options_.file;
+      all["result"] = result;
+      all["errors"] = boost::json::value_from(errors);
+      std::cout << all << "\n";
+      return code;
+    }
+    for (std::size_t at = 0; at < std::min(errors.size(), kMaxPrintedErrors); ++at)
+      std::cerr << "wardomctl: " << errors[at] << "\n";
+    if (errors.size() > kMaxPrintedErrors)
+      std::cerr << "wardomctl: --json shows " << errors.size() - kMaxPrintedErrors << " more\n";
+    if (code == kFailed)
+      std::cerr << "wardomctl: the push has stopped; run it again to go on, or push the old file, "
+                   "which each changed host keeps as "
+                << kDefaultConfigFile << "." << payload_.stamp << "\n";
+    else if (code != kDone)
+      std::cerr << "wardomctl: nothing was changed\n";
+    return code;
+  }
+
+  const PushOptions& options_;
+  remote::Transport transport_;
+  Config config_;
+  const HostConfig* self_{nullptr};
+  Payload payload_;
+  std::vector<PushedHost> hosts_;
+};
+
+}  // namespace
+
+int run_push(const PushOptions& options, FileCheck check_files) {
+  return Session(options).run(check_files);
+}
+
+}  // namespace wardom::push

@@ -1,0 +1,29 @@
+// `wardomctl config push` on the host where it is typed: checks, asks, rolls out and reports.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "agents/wardomctl/push/examination.hpp"
+#include "libha/core/base/time.hpp"
+#include "libha/remote/transport.hpp"
+
+namespace wardom::push {
+
+struct PushOptions {
+  std::string file{kDefaultConfigFile};
+  std::string user{};  // who pushes
+  bool dry_run{false};
+  bool yes{false};
+  bool as_json{false};
+  bool replace_files{false};
+  std::vector<std::string> skip{};
+  Duration wait{std::chrono::minutes{10}};
+  Duration timeout{std::chrono::minutes{2}};
+  remote::Options ssh{};
+};
+
+// Returns the exit code.
+int run_push(const PushOptions& options, FileCheck check_files);
+
+}  // namespace wardom::push

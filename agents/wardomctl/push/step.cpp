@@ -1,0 +1,214 @@
+#include "agents/wardomctl/push/step.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <filesystem>
+#include <optional>
+#include <system_error>
+#include <thread>
+#include <tuple>
+#include <utility>
+
+#include "agents/wardomctl/push/domain_state.hpp"
+#include "agents/wardomctl/push/local_host.hpp"
+#include "agents/wardomctl/push/lock.hpp"
+#include "libha/text/join.hpp"
+
+namespace wardom::push {
+namespace {
+
+using StepClock = std::chrono::steady_clock;
+
+constexpr std::chrono::milliseconds kLookInterval{200};
+// After so long the pushing host is told why, and asks again.
+constexpr std::chrono::seconds kWaitInOneStep{3};
+// For so long a restarted host must stay healthy, or cut off, before that is believed.
+constexpr std::chrono::seconds kSettleTime{1};
+
+// Error: why the domain does not bear a restart now.
+Result<DomainState> await_calm(const Config& config, const Exceptions& exceptions) {
+  const auto deadline = StepClock::now() + kWaitInOneStep;
+  for (;; std::this_thread::sleep_for(kLookInterval)) {
+    auto state = read_domain_state(true);
+    const auto why = state ? why_wait(state.value(), config, exceptions) : state.error().message;
+    if (why.empty()) return state;
+    if (StepClock::now() >= deadline) return failure(why);
+  }
+}
+
+// Carries out a host's plan, and takes it back if the host does not return.
+class Update {
+ public:
+  Update(const Request& request, const Config& config, const HostPlan& plan,
+         std::optional<DomainState> before)
+      : request_(request), config_(config), plan_(plan), before_(std::move(before)) {}
+
+  std::pair<Outcome, std::string> run() {
+    remember_old_files();
+    if (const auto kept = keep_old_files(); !kept) return {Outcome::refused, kept.error().message};
+    auto done = write_new_files();
+    if (done) done = restart(plan_.restarts, request_.payload.text);
+    if (done) return {Outcome::done, {}};
+    const auto undone = undo();
+    if (undone) return {Outcome::rolled_back, done.error().message + rejected_note_};
+    return {Outcome::failed, done.error().message +
+                                 "; with the old file: " + undone.error().message + rejected_note_};
+  }
+
+ private:
+  std::chrono::seconds timeout() const { return std::chrono::seconds{request_.payload.timeout_s}; }
+  std::string kept_name(const std::string& path) const {
+    return path + "." + request_.payload.stamp;
+  }
+  bool writes(const std::string& path) const {
+    return std::ranges::find(plan_.writes, path) != plan_.writes.end();
+  }
+
+  // If wardom.toml was edited in place, only the daemons still have the old one.
+  void remember_old_files() {
+    for (const auto& file : request_.payload.files)
+      if (auto old = writes(file.path) ? content_of(file.path) : std::nullopt)
+        old_files_.push_back({file.path, file.secret, std::move(*old)});
+    const auto on_disk = content_of(kDefaultConfigFile);
+    if (plan_.running) old_text_ = content_of(running_copy(kDaemonUnit));
+    if (!old_text_ && writes(kDefaultConfigFile)) old_text_ = on_disk;
+    if (!old_text_ && plan_.running) old_text_ = content_of(running_copy(kKeeperUnit));
+    kept_text_ = writes(kDefaultConfigFile) ? on_disk : old_text_;
+  }
+
+  Result<void> keep_old_files() const {
+    for (const auto& file : old_files_)
+      if (auto kept = install_file(kept_name(file.path), file.content, true); !kept) return kept;
+    if (!kept_text_ || *kept_text_ == request_.payload.text) return success();
+    return install_file(kept_name(kDefaultConfigFile), *kept_text_, true);
+  }
+
+  // wardom.toml last: it never names a file that is not there yet.
+  Result<void> write_new_files() const {
+    for (const auto& file : request_.payload.files)
+      if (writes(file.path))
+        if (auto written = install_file(file.path, file.content, file.secret); !written)
+          return written;
+    if (!writes(kDefaultConfigFile)) return success();
+    return install_file(kDefaultConfigFile, request_.payload.text, false);
+  }
+
+  Result<void> restart(const std::vector<std::string>& units, const std::string& text) {
+    for (const auto& unit : units) {
+      restarted_.push_back(unit);
+      if (auto started = restart_unit(unit, timeout()); !started) return started;
+      if (unit == kKeeperUnit)
+        if (auto joined = await_keeper(text); !joined) return joined;
+    }
+    return units.empty() || !before_ ? success() : await_health(text);
+  }
+
+  // With a volume that it cannot open, the old file must be back before guests are killed at
+  // 3/4 T_F.
+  Result<void> await_keeper(const std::string& text) const {
+    const auto old = parse_config(old_text_.value_or(""), "");
+    const bool other_volume =
+        old && old.value().volume.path != config_.volume.path && text == request_.payload.text;
+    const Duration limit = other_volume ? config_.timing.feed_window / 3 : Duration{timeout()};
+    for (const auto deadline = StepClock::now() + limit;
+         content_of(running_copy(kKeeperUnit)) != text; std::this_thread::sleep_for(kLookInterval))
+      if (StepClock::now() >= deadline)
+        return failure("wardom-keeper has not joined the state volume within " + to_text(limit));
+    return success();
+  }
+
+  Result<void> await_health(const std::string& text) const {
+    const auto copy = running_copy(kDaemonUnit);
+    const auto deadline = StepClock::now() + timeout();
+    auto last_unhealthy = StepClock::now();
+    auto last_connected = last_unhealthy;
+    std::filesystem::file_time_type started;
+    std::string why = "wardomd keeps restarting";
+    for (;; std::this_thread::sleep_for(kLookInterval)) {
+      const auto state = read_domain_state(false);
+      const auto now = StepClock::now();
+      auto trouble = state ? why_not_back(*before_, state.value(), request_.exceptions)
+                           : state.error().message;
+      if (trouble.empty() && content_of(copy) != text)
+        trouble = "wardomd has not left a copy of the file in " + copy;
+      std::error_code ignored;
+      const auto start = std::filesystem::last_write_time(copy, ignored);
+      if (std::exchange(started, start) != start || !trouble.empty()) last_unhealthy = now;
+      if (!trouble.empty()) why = std::move(trouble);
+      if (!state || !is_cut_off(state.value().status)) last_connected = now;
+      if (now - last_unhealthy >= kSettleTime) return success();
+      if (now - last_connected >= kSettleTime) return failure("it is cut off from the other hosts");
+      if (now >= deadline)
+        return failure("it is not healthy after " + to_text(Duration{timeout()}) + ": " + why);
+    }
+  }
+
+  Result<void> undo() {
+    for (const auto& file : old_files_)
+      if (auto back = install_file(file.path, file.content, file.secret); !back) return back;
+    if (!old_text_) return restarted_.empty() ? success() : Result<void>(failure("there is none"));
+    if (!writes(kDefaultConfigFile) && *old_text_ != request_.payload.text) {
+      const auto draft = kept_name(kDefaultConfigFile) + ".rejected";
+      if (install_file(draft, request_.payload.text, true))
+        rejected_note_ = "; the edited file is now " + draft;
+    }
+    if (content_of(kDefaultConfigFile) != old_text_)
+      if (auto back = install_file(kDefaultConfigFile, *old_text_, false); !back) return back;
+    auto units = std::exchange(restarted_, {});
+    // It may have crashed and read the new file meanwhile.
+    if (before_ && !units.empty() && units.back() != kDaemonUnit) units.emplace_back(kDaemonUnit);
+    return restart(units, *old_text_);
+  }
+
+  const Request& request_;
+  const Config& config_;
+  const HostPlan& plan_;
+  std::optional<DomainState> before_;     // nullopt: wardomd does not restart
+  std::vector<NamedFile> old_files_;      // that are replaced
+  std::optional<std::string> old_text_;   // of wardom.toml, to go back to
+  std::optional<std::string> kept_text_;  // that is kept beside the new one
+  std::vector<std::string> restarted_;
+  std::string rejected_note_;
+};
+
+Reply refused_for(const std::string& why) {
+  return {.plan = {.refusals = {why}}, .outcome = Outcome::refused, .why = why};
+}
+
+}  // namespace
+
+Reply run_step(const Request& request, FileCheck check_files) {
+  proc::Descriptor lock;
+  if (request.apply) {
+    auto taken = take_lock(Lock::step, request.payload.by);
+    if (!taken) return refused_for(taken.error().message);
+    lock = std::move(taken).value();
+  } else {
+    // A push that comes later gives way by itself, so one that is changing hosts does not look.
+    auto free = request.origin ? success() : check_free(Lock::push);
+    if (free) free = check_free(Lock::step);
+    if (!free) return refused_for(free.error().message);
+  }
+  const auto config = parse_config(request.payload.text, "wardom.toml");
+  Reply reply;
+  reply.plan = config ? examine(request, config.value(), check_files)
+                      : HostPlan{.faults = {config.error().message}};
+  const auto& plan = reply.plan;
+  if (!plan.faults.empty() || !plan.refusals.empty()) {
+    reply.outcome = Outcome::refused;
+    reply.why = joined(plan.faults.empty() ? plan.refusals : plan.faults, "; ");
+    return reply;
+  }
+  if (!request.apply) return reply;
+  std::optional<DomainState> before;
+  if (plan.running && !plan.restarts.empty()) {
+    auto calm = await_calm(config.value(), request.exceptions);
+    if (!calm) return {plan, Outcome::waiting, calm.error().message};
+    before = std::move(calm).value();
+  }
+  std::tie(reply.outcome, reply.why) = Update(request, config.value(), plan, before).run();
+  if (const auto status = ask_daemon("status")) reply.plan.decider = decider_id(status.value());
+  return reply;
+}
+
+}  // namespace wardom::push

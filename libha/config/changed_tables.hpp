@@ -1,0 +1,15 @@
+// Which parts of wardom.toml differ between two versions of it. Pure.
+#pragma once
+
+#include <set>
+#include <string>
+#include <string_view>
+
+namespace wardom {
+
+// The names of the top-level tables whose keys or values differ; comments and layout do not count.
+// "host" is among them only if the [[host]] of that id differs. A text that is not TOML has none.
+std::set<std::string> changed_tables(std::string_view before, std::string_view after,
+                                     unsigned host_id);
+
+}  // namespace wardom
