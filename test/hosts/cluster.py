@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
+import os
 import subprocess
 from pathlib import Path
 from typing import Any
@@ -69,6 +71,19 @@ class Cluster:
         for host in self.hosts:
             self.start_bmc(host)
 
+    def start_over(self) -> None:
+        """All machines boot from fresh disks. The BMCs stay."""
+        self.save_logs("journal-before.log")
+        for machine in self.machines:
+            pid = machine.pid()
+            machine.cut_power()
+            # Until then it holds its disk and its cables. subprocess may have reaped it.
+            with contextlib.suppress(ChildProcessError):
+                os.waitpid(pid, 0)
+        for machine in self.machines:
+            machine.create()
+            machine.power_on()
+
     @staticmethod
     def start_bmc(host: Machine) -> None:
         ip(f"address add {bmc_address(host)}/24 dev mgmt")
@@ -92,7 +107,7 @@ class Cluster:
 
         wait_for("all hosts are alive", lambda: all(map(healthy, self.hosts)), 300)
 
-    def save_logs(self) -> None:
+    def save_logs(self, name: str = "journal.log") -> None:
         """Copies the journal of each machine that answers into its directory."""
         for machine in self.machines:
             try:
@@ -100,4 +115,4 @@ class Cluster:
                                           timeout_s=60)
             except Failure:
                 continue
-            (machine.directory / "journal.log").write_text(journal.stdout)
+            (machine.directory / name).write_text(journal.stdout)

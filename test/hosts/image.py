@@ -25,11 +25,12 @@ class Image:
     boot: Path  # disk, kernel, initrd and ssh-key
 
 
-def prepare(package: Path) -> Image:
-    """Builds what the cache lacks. Of `package`, only what it depends on or recommends goes in."""
+def prepare(packages: list[Path]) -> Image:
+    """Builds what the cache lacks. Only what the packages depend on or recommend goes in."""
     fields = [subprocess.check_output(["dpkg-deb", "--field", package, name], text=True).strip()
-              for name in ("Depends", "Recommends")]
-    depends = re.sub(r" \(.*?\)", "", ", ".join(filter(None, fields)))
+              for package in packages for name in ("Depends", "Recommends")]
+    names = re.sub(r" \(.*?\)", "", ", ".join(filter(None, fields))).split(", ")
+    depends = ", ".join(name for name in names if name != "wardom")
     mirror = debian_mirror()
     CACHE.mkdir(parents=True, exist_ok=True)
     with (CACHE / "lock").open("w") as lock:

@@ -113,7 +113,6 @@ def install_package(host: Machine, package: Path) -> None:
     command = guide.commands("install")[1]  # the first one has made the image
     progress(f"{host}# {command}")
     host.run(command)
-    follow(host, "no-pacemaker")
 
 
 def attach_storage(host: Machine, storage: Machine) -> None:
@@ -170,11 +169,17 @@ def create_guest(host: Machine) -> None:
     guest.require_ordinary(host)
 
 
-def install(cluster: Cluster, package: Path) -> None:
-    first = cluster.hosts[0]
+def prepare_machines(cluster: Cluster, package: Path) -> None:
+    """The hosts have the package and the shared storage."""
     in_parallel(lambda machine: prepare_storage(machine) if machine is cluster.storage
                 else install_package(machine, package), cluster.machines)
     in_parallel(lambda host: attach_storage(host, cluster.storage), cluster.hosts)
+
+
+def install(cluster: Cluster, package: Path) -> None:
+    first = cluster.hosts[0]
+    prepare_machines(cluster, package)
+    in_parallel(lambda host: follow(host, "no-pacemaker"), cluster.hosts)
     configure(cluster)
     in_parallel(measure_watchdog, cluster.hosts)
     create_guest(first)

@@ -47,7 +47,7 @@ class Machine:
         return f"{network}{self.number}"
 
     def create(self) -> None:
-        self.directory.mkdir()
+        self.directory.mkdir(exist_ok=True)
         subprocess.run(["qemu-img", "create", "-q", "-f", "qcow2", "-F", "raw", "-b",
                         self.image.boot / "disk", self.directory / "disk"], check=True)
 

@@ -1,0 +1,135 @@
+"""The case `setup`: the install guide's short way, then what operators do on such a cluster."""
+
+from __future__ import annotations
+
+import json
+import shlex
+import time
+from pathlib import Path
+
+import cases
+import guide
+import install
+from cluster import BMC_PASSWORD, Cluster, bmc_address
+from machine import Machine
+from support import in_parallel, progress, require, wait_for
+
+TOML = "/etc/wardom/wardom.toml"
+PASSWORD_FILE = "/root/bmc-password"
+# What install.WARDOM_TOML has for the emulated machines.
+SETTINGS = ("timing.beat_interval=1s", "timing.suspect_after=10s", "timing.disk_interval=1s",
+            "timing.power_poll=5s", "timing.power_off_after=35s", "isolation.delay=30s",
+            "watchdog.timeout=12s", 'bmc.workarounds=["opensesspriv"]', "bmc.session_timeout=10s")
+VIEWER = "viewer1"
+AS_VIEWER = f"setpriv --reuid={VIEWER} --regid={VIEWER} --init-groups"
+ASK_SITE = """\
+import socket
+with socket.socket(socket.AF_UNIX) as connection:
+    connection.connect("/run/wardom/wardomd.sock")
+    connection.sendall(b'{"do":"site"}\\n')
+    print(connection.makefile().readline())
+"""
+
+
+def console_beside(package: Path) -> Path | None:
+    return next(package.parent.glob("cockpit-wardom_*.deb"), None)
+
+
+def prepare_host(cluster: Cluster, host: Machine) -> None:
+    """What the guide takes for granted: Corosync's ring, and ssh between the hosts."""
+    host.run("cat > /etc/corosync/corosync.conf", install.COROSYNC_CONF.format(
+        nodes=install.for_each_host(cluster, install.COROSYNC_NODE)))
+    host.run("systemctl enable corosync && systemctl restart corosync")
+    host.run("install -m 600 /dev/stdin /root/.ssh/id_ed25519",
+             (host.image.boot / "ssh-key").read_text())
+    other = cluster.other(host)
+    host.run("cat > /root/.ssh/known_hosts",
+             f"{other} {other.run('cat /etc/ssh/ssh_host_ed25519_key.pub')}")
+    host.run("cat > /root/.ssh/config", "KexAlgorithms curve25519-sha256\n")
+
+
+def set_up(cluster: Cluster) -> None:
+    first = cluster.hosts[0]
+    first.run(f"install -m 600 /dev/stdin {PASSWORD_FILE}", f"{BMC_PASSWORD}\n")
+    setup, protect = guide.commands("setup")
+    answers = shlex.join([
+        "--yes", "--volume", install.VOLUME, "--profile", "tolerant", "--ssh-timeout", "60",
+        "--bmc", ",".join(f"{host}={bmc_address(host)}" for host in cluster.hosts),
+        "--bmc-user", "wardom", "--bmc-password-file", PASSWORD_FILE,
+        *(f"--set={setting}" for setting in SETTINGS)])
+    boots = [host.boots() for host in cluster.hosts]
+    for command in (f"{setup} {answers}", protect):
+        progress(f"{first}# {command}")
+        print(first.run(command), flush=True)
+    require([host.boots() for host in cluster.hosts] == boots, "a host was reset")
+    cases.wait_until_settled(cluster)
+
+
+def push(cluster: Cluster) -> None:
+    first = cluster.hosts[0]
+    old = first.run(f"cat {TOML}")
+    new = old.replace('disk_interval = "1s"', 'disk_interval = "1200ms"')
+    require(new != old, f"setup has not written disk_interval:\n{old}")
+    first.run("cat > new.toml", new)
+    main_pids = "systemctl show --value --property=MainPID wardom-keeper wardomd wardom-health"
+    before = [host.run(main_pids).split() for host in cluster.hosts]
+    with cases.undisturbed(cluster):
+        print(first.run("wardomctl config push --yes --ssh-timeout 60 --timeout 5m new.toml"),
+              flush=True)
+    for host, pids in zip(cluster.hosts, before, strict=True):
+        require(host.run(f"cat {TOML}") == new, f"{host} does not have the new file")
+        restarted = [a != b for a, b in zip(pids, host.run(main_pids).split(), strict=True)]
+        require(restarted == [True, True, False], f"{host}: `{main_pids}` changed: {restarted}")
+
+
+def require_viewer(host: Machine) -> None:
+    host.run(f"useradd --groups wardom-viewer {VIEWER}")
+    guests = json.loads(host.run(f"{AS_VIEWER} wardomctl status --json"))["guests"]
+    require([one["name"] for one in guests] == ["g1"], f"a viewer sees the guests {guests}")
+    site = host.run(f"{AS_VIEWER} python3 -", ASK_SITE)
+    require(json.loads(site)["ok"] and json.loads(site)["result"]["domains"],
+            f"`site` answers {site}")
+    refused = host.attempt(f"{AS_VIEWER} wardomctl guest stop g1")
+    require(refused.returncode == 3 and "operator" in refused.stderr,
+            f"a viewer's `guest stop` ends with {refused.returncode}: {refused.stderr}")
+
+
+def require_audit(host: Machine) -> None:
+    def has(**wanted: str) -> bool:
+        entries = json.loads(host.run("wardomctl audit --limit 1000 --json"))["entries"]
+        return any(wanted.items() <= entry.items() for entry in entries)
+
+    for wanted in ({"action": "guest-protect", "subject": "g1", "result": "ok"},
+                   {"action": "config-push", "result": "ok"}, {"kind": "wardom"},
+                   {"user": VIEWER, "result": "refused"}):
+        wait_for(f"the audit trail has {wanted}", lambda: has(**wanted), 300)
+    host.run("wardomctl audit verify")
+    wait_for("the journal has the refusal", lambda: host.attempt(
+        f"journalctl --output=cat WARDOM_USER={VIEWER} | grep -q refused").returncode == 0, 300)
+
+
+def require_console(host: Machine, console: Path) -> None:
+    host.upload(console)
+    host.run("apt install ./cockpit-wardom_*.deb")
+    listed = host.run("cockpit-bridge --packages")
+    require("/usr/share/cockpit/wardom" in listed, f"Cockpit does not list the console:\n{listed}")
+
+
+def run(cluster: Cluster, package: Path) -> cases.Times:
+    first = cluster.hosts[0]
+    install.prepare_machines(cluster, package)
+    in_parallel(lambda host: prepare_host(cluster, host), cluster.hosts)
+    install.create_guest(first)
+    began = time.monotonic()
+    set_up(cluster)
+    times = {"setup -> guest protected": time.monotonic() - began, **cases.power_cut(cluster)}
+    began = time.monotonic()
+    push(cluster)
+    times["config push -> all alive"] = time.monotonic() - began
+    with cases.undisturbed(cluster):
+        require_viewer(first)
+    require_audit(first)
+    console = console_beside(package)
+    assert console
+    require_console(first, console)
+    return times
