@@ -1,5 +1,6 @@
 // fence_wardom: a fence agent over Wardom's proofs. Pacemaker's fencer runs it for each action.
 #include <poll.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <array>
@@ -52,6 +53,7 @@ wardom::Result<wardom::fencing::Request> asked(int argc, char** argv, Clock::tim
 int main(int argc, char** argv) {
   const auto began = Clock::now();
   std::signal(SIGPIPE, SIG_IGN);  // the fencer may be gone
+  ::umask(0077);                  // others can enter /run/wardom, where it keeps notes
   const auto request = asked(argc, argv, began);
   const int code = request ? wardom::fencing::run(request.value(), began)
                            : wardom::fencing::failed(request.error().message);

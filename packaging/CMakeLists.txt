@@ -32,6 +32,9 @@ install(FILES systemd/wardom-keeper.service systemd/wardomd.service systemd/ward
         DESTINATION /usr/lib/systemd/system)
 install(FILES systemd/wardom-qdevice-unit.service systemd/wardom-qdevice-unit.path
         DESTINATION /usr/lib/systemd/system)
+install(FILES systemd/wardom-volume.socket systemd/wardom-volume@.service
+        DESTINATION /usr/lib/systemd/system)
+install(FILES systemd/wardom.sysusers DESTINATION /usr/lib/sysusers.d RENAME wardom.conf)
 install(PROGRAMS systemd/wardom-qdevice-unit DESTINATION /usr/libexec/wardom)
 install(FILES man/wardomd.8 man/wardom-keeper.8 man/wardomctl.8 man/fence_wardom.8
         man/wardom-qemu-hook.8 man/wardom-alert.8 man/wardom-split.8 DESTINATION /usr/share/man/man8)

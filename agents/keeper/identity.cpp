@@ -130,7 +130,7 @@ Bits128 random_bits() {
 }
 
 Result<void> claim_run_dir(const std::string& run_dir) {
-  if (::mkdir(run_dir.c_str(), 0755) != 0 && errno != EEXIST)
+  if (::mkdir(run_dir.c_str(), 0711) != 0 && errno != EEXIST)
     return failure(cannot("create", run_dir));
   const auto path = run_dir + "/keeper.lock";
   // The descriptor stays open on purpose: the kernel releases the lock with the process, that is,

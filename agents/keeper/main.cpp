@@ -1,5 +1,6 @@
 #include <malloc.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 
 #include <csignal>
 #include <cstdio>
@@ -42,6 +43,7 @@ int main(int argc, char** argv) {
     log(Severity::error, !identity ? identity.error().message : claimed.error().message);
     return 1;
   }
+  ::umask(0077);  // others can enter that folder, for the control socket
   if (const auto known = check_run_versions(options.run_dir); !known) {
     log(Severity::error, known.error().message);
     return 1;

@@ -19,6 +19,7 @@
 #include "libha/guestdisks/disk_list.hpp"
 #include "libha/guestxml/document.hpp"
 #include "libha/guestxml/guest_xml.hpp"
+#include "libha/proc/daemon_socket.hpp"
 #include "libha/proc/descriptor.hpp"
 
 namespace wardom::hook {
@@ -306,17 +307,13 @@ std::optional<Reply> parse_reply(std::string_view line) { return FlatJson(line).
 std::optional<Reply> ask(const std::string& socket, const std::string& line,
                          std::chrono::milliseconds deadline, std::string& why) {
   const auto until = Clock::now() + deadline;
-  sockaddr_un address{};
-  address.sun_family = AF_UNIX;
-  if (socket.size() >= sizeof address.sun_path) {
+  if (socket.size() >= sizeof sockaddr_un{}.sun_path) {
     why = "the path of wardomd's socket is too long";
     return std::nullopt;
   }
-  std::memcpy(address.sun_path, socket.c_str(), socket.size() + 1);
   const Descriptor fd(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
   // EAGAIN: the daemon's queue is full, so it does not serve anybody either.
-  if (fd.get() < 0 ||
-      connect(fd.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) {
+  if (fd.get() < 0 || !proc::connect_to_daemon(fd.get(), socket)) {
     why = "wardomd cannot be reached at " + socket + " (" + std::strerror(errno) + ")";
     return std::nullopt;
   }

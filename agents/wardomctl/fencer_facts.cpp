@@ -3,8 +3,11 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <fstream>
+#include <iostream>
 #include <string>
 
+#include "agents/wardomctl/access_commands.hpp"
 #include "agents/wardomctl/command.hpp"
 #include "libha/config/config.hpp"
 #include "libha/corosync_conf/device_file.hpp"
@@ -27,6 +30,13 @@ std::string fencing_text(const pacemaker::Fencing& fencing) {
   return asked + ": failed" + (fencing.exit_reason.empty() ? "" : " (" + fencing.exit_reason + ")");
 }
 
+bool fencer_listens() {
+  std::ifstream sockets("/proc/net/unix");
+  for (std::string line; std::getline(sockets, line);)
+    if (line.find("@stonith-ng") != std::string::npos) return true;
+  return false;
+}
+
 void insert_by_time(boost::json::array& chain, std::int64_t at_ms, const std::string& what) {
   auto* const later = std::ranges::find_if(chain, [&](const boost::json::value& fact) {
     const auto* time = fact.is_object() ? fact.get_object().if_contains("at_ms") : nullptr;
@@ -39,6 +49,11 @@ void insert_by_time(boost::json::array& chain, std::int64_t at_ms, const std::st
 
 void add_fencer_facts(boost::json::value& why) {
   if (field_text(why, "kind") != "host" || field_list(why, "chain").empty()) return;
+  if (is_locked_out()) {
+    if (fencer_listens())
+      std::cerr << "wardomctl: what Pacemaker's fencer knows is left out: only root can ask it\n";
+    return;
+  }
   const auto history = pacemaker::fencing_history(kFencerTimeout);
   if (history.empty()) return;
   const auto config = load_config(kDefaultConfigFile);

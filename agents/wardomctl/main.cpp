@@ -4,6 +4,7 @@
 #include <csignal>
 #include <iostream>
 
+#include "agents/wardomctl/access_commands.hpp"
 #include "agents/wardomctl/balance_command.hpp"
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/config_command.hpp"
@@ -144,11 +145,13 @@ int main(int argc, char** argv) {
   add_volume_commands(app, options.socket, exit_code);
   add_report_commands(app, options.socket, exit_code);
   add_operator_commands(app, options.socket, exit_code);
+  add_access_commands(app, options.socket, exit_code);
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {
     return app.exit(error) == 0 ? kDone : kUsage;
   }
+  if (exit_code != kDone) explain_need_of_root(app);
   if (!std::cout.flush()) {
     std::cerr << "wardomctl: standard output takes no more; the text above is not complete\n";
     return kFailed;

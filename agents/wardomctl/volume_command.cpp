@@ -1,6 +1,7 @@
 #include "agents/wardomctl/volume_command.hpp"
 
 #include "agents/wardomctl/volume_common.hpp"
+#include "agents/wardomctl/volume_service.hpp"
 #include "libha/wire/layout.hpp"
 
 namespace wardom::ctl {
@@ -154,9 +155,10 @@ void add_volume_commands(CLI::App& app, const std::string& socket, int& exit_cod
     command->add_option("--config", options->config, "The cluster's configuration")
         ->capture_default_str();
     add_json_flag(*command, options->as_json);
-    command->callback([options, &socket, &exit_code, run] {
+    command->callback([options, &socket, &exit_code, run, name] {
       options->socket = socket;
-      exit_code = run(*options);
+      const auto passed_on = volume_through_daemon(name, *options);
+      exit_code = passed_on ? *passed_on : run(*options);
     });
     return command;
   };
@@ -186,6 +188,9 @@ void add_volume_commands(CLI::App& app, const std::string& socket, int& exit_cod
              *options);
 
   add_format(*subcommand("format", "Lay out a new state volume", true, volume_format), *options);
+  // For wardom-volume@.service alone.
+  auto* serve = volume->add_subcommand("serve")->group("");
+  serve->callback([&exit_code] { exit_code = volume_serve(); });
 }
 
 }  // namespace wardom::ctl

@@ -37,6 +37,8 @@
 #include "libha/api/pacemaker_desk.hpp"
 #include "libha/api/report_desk.hpp"
 #include "libha/api/requests.hpp"
+#include "libha/api/roles.hpp"
+#include "libha/api/volume_client.hpp"
 #include "libha/core/base/local_formats.hpp"
 #include "libha/corosync/corosync_ring.hpp"
 #include "libha/corosync/node_list_watch.hpp"
@@ -271,6 +273,7 @@ class Daemon::Impl {
   std::unique_ptr<Requests> requests_;
   std::unique_ptr<OtherHosts> others_;
   HistoryClient history_{io_};
+  VolumeClient volume_service_{io_};
   std::unique_ptr<Migrations> migrations_;
   std::unique_ptr<BalanceDesk> balance_;
   CommandWatch watch_;
@@ -541,7 +544,7 @@ control::Handler Daemon::Impl::serve(Socket socket) {
   return [this, socket](const boost::json::object& request, const control::Answer& answer) {
     dispatch({[this] { return sight(); }, *requests_, pacemaker_, *reports_, &others_->router,
               migrations_.get(), &tls_, &needs_.disk_copies(), &health_, &others_->relay,
-              &history_, balance_.get(), &watch_},
+              &history_, balance_.get(), &watch_, &volume_service_},
              socket, request, answer);
   };
 }
@@ -550,8 +553,9 @@ Result<void> Daemon::Impl::start() {
   auto key = load_key(options_.config.cluster.key_file);
   if (!key) return key.error();
   // The first: two daemons would bring the same reports.
-  auto control =
-      control::ControlServer::create(io_, {options_.control_socket}, serve(Socket::control));
+  auto control = control::ControlServer::create(
+      io_, {.path = options_.control_socket, .access = user_access(options_.config.access, watch_)},
+      serve(Socket::control));
   if (!control) return control.error();
   control_ = std::move(control).value();
   open_reports();

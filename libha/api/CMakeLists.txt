@@ -4,10 +4,10 @@ wardom_layer(api
           link_paces.cpp migration_audit.cpp migration_plan.cpp migration_planner.cpp
           migration_targets.cpp migration_terms.cpp
           image_check.cpp migration_settings.cpp pacemaker_desk.cpp report_desk.cpp views.cpp
-          timeline.cpp why.cpp admission.cpp roles.cpp
+          timeline.cpp why.cpp admission.cpp redaction.cpp roles.cpp
           balance_desk.cpp balance_views.cpp
           beat_loss.cpp health_intake.cpp health_views.cpp
-          history_client.cpp history_requests.cpp
+          service_client.cpp history_requests.cpp
           migration_tls.cpp tls_views.cpp
           flap_watch.cpp host_problems.cpp host_reports.cpp link_problems.cpp overview.cpp
           problems.cpp wording.cpp

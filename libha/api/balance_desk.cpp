@@ -8,6 +8,7 @@
 
 #include "libha/api/balance_views.hpp"
 #include "libha/api/request_fields.hpp"
+#include "libha/control/caller.hpp"
 #include "libha/core/balance/planner.hpp"
 #include "libha/core/base/exit_codes.hpp"
 
@@ -44,7 +45,8 @@ void BalanceDesk::plan(const json::object& request, const control::Answer& answe
   if (!policy)
     return answer(control::reply_error(kUsage, "balance plan: " + policy.error().message));
   if (!member.ready()) return answer(not_yet());
-  if (pending_ >= kMaxPendingPlans) return answer(too_many());
+  const bool by_root = control::caller_of(request).role == control::Role::root;
+  if (pending_ >= kMaxPendingPlans - (by_root ? 0 : 1)) return answer(too_many());
   auto scene = member.balance_scene(sight.loop.now().at);
   scene.policy = policy.value();
   ++pending_;

@@ -23,10 +23,12 @@
 #include "libha/api/request_fields.hpp"
 #include "libha/api/requests.hpp"
 #include "libha/api/roles.hpp"
+#include "libha/api/service_client.hpp"
 #include "libha/api/timeline.hpp"
 #include "libha/api/views.hpp"
 #include "libha/api/why.hpp"
 #include "libha/core/base/exit_codes.hpp"
+#include "libha/core/base/utf8.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -186,6 +188,17 @@ void own_history(const CommandHandlers& handlers, const json::object& request,
   history_here(*handlers.history, request, answer);
 }
 
+void for_volume(const CommandHandlers& handlers, const json::object& request,
+                const control::Answer& answer) {
+  constexpr std::size_t kLongestTime = 32;
+  if (handlers.volume == nullptr) return answer(control::reply_error(kFailed, "not served here"));
+  const auto* as_json = request.if_contains("json");
+  handlers.volume->ask({{"do", text_of(request, "do")},
+                        {"json", as_json != nullptr && *as_json == true},
+                        {"for", first_bytes(text_of(request, "for"), kLongestTime)}},
+                       answer);
+}
+
 void whoami(const CommandHandlers& handlers, const json::object& request,
             const control::Answer& answer) {
   const auto sight = handlers.sight();
@@ -314,6 +327,12 @@ constexpr auto kCommands = std::to_array<Command>({
     {"key-status", kViewer, kReads, view<key_status>},
     {"key-rotate", kAdmin, kChanges, action<&Requests::keys, &KeyRequests::change_key>},
     {"key-give-up", kAdmin, kChanges, action<&Requests::keys, &KeyRequests::give_up_key>},
+
+    // The state volume.
+    {"volume-show", kAdmin, kReads, for_volume},
+    {"volume-check", kAdmin, kReads, for_volume},
+    {"volume-hold", kAdmin, kChanges, for_volume},
+    {"volume-resume", kAdmin, kChanges, for_volume},
 
     // The certificates for migrations.
     {"migration-tls-hosts", kRoot, kReads, for_tls<&MigrationTls::list_hosts>},

@@ -25,6 +25,7 @@ class MigrationTls;
 class PacemakerDesk;
 class Relay;
 class ReportDesk;
+class ServiceClient;
 struct Migrations;
 struct Requests;
 struct Sight;
@@ -68,6 +69,7 @@ struct CommandHandlers {
   HistoryClient* history{nullptr};
   BalanceDesk* balance{nullptr};
   const CommandWatch* watch{nullptr};
+  ServiceClient* volume{nullptr};
 };
 
 enum class Effect : std::uint8_t {

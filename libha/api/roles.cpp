@@ -1,12 +1,16 @@
 #include "libha/api/roles.hpp"
 
+#include <array>
 #include <boost/json.hpp>
+#include <chrono>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
-#include "libha/api/commands.hpp"
+#include "libha/api/redaction.hpp"
 #include "libha/api/request_fields.hpp"
+#include "libha/control/user_access.hpp"
 #include "libha/text/join.hpp"
 
 namespace wardom::daemon {
@@ -14,6 +18,29 @@ namespace {
 
 namespace json = boost::json;
 using control::Role;
+
+// Fields of changing commands that need more than their command does.
+struct GuardedField {
+  std::string_view name;
+  Role role;
+  bool counts_if_empty;
+};
+
+constexpr auto kGuardedFields = std::to_array<GuardedField>({
+    // A migration to any URI gives the guest's memory away, and a URI can name a program to run.
+    {"overrides", Role::root, true},
+    {"to_node", Role::root, true},  // Pacemaker's agent
+    // As confirm-dead, they put a person's word in the place of a check that protects data.
+    {"waive", Role::admin, false},
+    {"disks_on", Role::admin, false},
+});
+
+bool is_given(const GuardedField& field, const json::object& request) {
+  const auto* value = request.if_contains(field.name);
+  if (value == nullptr) return false;
+  const bool empty = value->is_null() || *value == "" || *value == json::array();
+  return field.counts_if_empty || !empty;
+}
 
 std::string role_needed(const Config::Access& access, Role role) {
   if (role == Role::root) return "root";
@@ -36,13 +63,37 @@ json::value refuse_role(const Config::Access& access, const control::Caller& cal
                                     caller.user + " has " + has + "; " + remedy);
 }
 
+control::RequestTerms terms_of(const Config::Access& access, const control::Caller& caller,
+                               const json::object& request) {
+  control::RequestTerms terms;
+  terms.refusal = role_refusal(access, caller, request);
+  const auto* command = find_command(text_of(request, "do"));
+  if (command == nullptr) return terms;
+  if (command->role >= Role::operator_) {
+    terms.may_wait = true;
+    terms.at_once = control::UserLimits{}.user.connections;
+  }
+  // Each keeps a processor or the storage busy for a while.
+  if (command->name == "balance-plan" || command->name.starts_with("volume-")) {
+    terms.at_once = 1;
+    terms.surcharge = std::chrono::milliseconds{50};
+  }
+  return terms;
+}
+
 }  // namespace
 
 std::optional<json::value> role_refusal(const Config::Access& access, const control::Caller& caller,
                                         const json::object& request) {
   const auto* command = find_command(text_of(request, "do"));
-  if (command == nullptr || caller.role >= command->role) return std::nullopt;
-  return refuse_role(access, caller, std::string(command->name), command->role);
+  if (command == nullptr) return std::nullopt;
+  const std::string name(command->name);
+  if (caller.role < command->role) return refuse_role(access, caller, name, command->role);
+  if (command->effect != Effect::changes) return std::nullopt;
+  for (const auto& field : kGuardedFields)
+    if (caller.role < field.role && is_given(field, request))
+      return refuse_role(access, caller, name + " with " + std::string(field.name), field.role);
+  return std::nullopt;
 }
 
 json::value role_table(const Config::Access& access) {
@@ -51,10 +102,30 @@ json::value role_table(const Config::Access& access) {
     rows.push_back(json::object{{"name", command.name},
                                 {"role", to_text(command.role)},
                                 {"changes", command.effect == Effect::changes}});
+  json::array fields;
+  for (const auto& field : kGuardedFields)
+    fields.push_back(json::object{{"name", field.name}, {"role", to_text(field.role)}});
   return json::object{{"groups", json::object{{"viewer", json::value_from(access.viewers)},
                                               {"operator", json::value_from(access.operators)},
                                               {"admin", json::value_from(access.admins)}}},
-                      {"commands", std::move(rows)}};
+                      {"commands", std::move(rows)},
+                      {"fields", std::move(fields)}};
+}
+
+std::shared_ptr<const control::UserAccess> user_access(const Config::Access& access,
+                                                       const CommandWatch& watch) {
+  auto users = std::make_shared<control::UserAccess>();
+  for (const auto& group : access.viewers) users->groups.emplace_back(group, Role::viewer);
+  for (const auto& group : access.operators) users->groups.emplace_back(group, Role::operator_);
+  for (const auto& group : access.admins) users->groups.emplace_back(group, Role::admin);
+  users->terms = [access](const control::Caller& caller, const json::object& request) {
+    return terms_of(access, caller, request);
+  };
+  users->redact = redact_reply;
+  users->on_refusal = [&watch](const control::Refusal& refusal) {
+    if (watch.on_refusal) watch.on_refusal(refusal);
+  };
+  return users;
 }
 
 }  // namespace wardom::daemon

@@ -3,8 +3,10 @@
 
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
+#include <memory>
 #include <optional>
 
+#include "libha/api/commands.hpp"
 #include "libha/config/config.hpp"
 #include "libha/control/caller.hpp"
 
@@ -15,7 +17,11 @@ std::optional<boost::json::value> role_refusal(const Config::Access& access,
                                                const control::Caller& caller,
                                                const boost::json::object& request);
 
-// {"groups":{ROLE:[…]},"commands":[{"name","role","changes"}]}
+// {"groups":{ROLE:[…]},"commands":[{"name","role","changes"}],"fields":[{"name","role"}]}
 boost::json::value role_table(const Config::Access& access);
+
+// What opens the control socket to these roles. `watch` outlives the server, and may be set later.
+std::shared_ptr<const control::UserAccess> user_access(const Config::Access& access,
+                                                       const CommandWatch& watch);
 
 }  // namespace wardom::daemon

@@ -1,1 +1,6 @@
-wardom_layer(control SOURCES caller.cpp control_server.cpp DEPENDS core json)
+find_package(Threads REQUIRED)
+wardom_layer(control
+  SOURCES caller.cpp control_server.cpp identities.cpp refusal_tally.cpp request_line.cpp
+          user_connection.cpp user_limiter.cpp user_server.cpp
+  DEPENDS core json proc
+  LIBRARIES Threads::Threads)

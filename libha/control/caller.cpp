@@ -37,4 +37,12 @@ boost::json::value reply_refused(Refused reason, std::string error) {
   return reply;
 }
 
+std::optional<Refused> refusal_in(const boost::json::value& reply) {
+  const auto* reason = reply.is_object() ? reply.get_object().if_contains("refused") : nullptr;
+  if (reason == nullptr || !reason->is_string()) return std::nullopt;
+  const auto* named = std::ranges::find(kRefusedNames, std::string_view(reason->get_string()));
+  if (named == kRefusedNames.end()) return std::nullopt;
+  return static_cast<Refused>(named - kRefusedNames.begin());
+}
+
 }  // namespace wardom::control

@@ -6,6 +6,7 @@
 #include <boost/json/value.hpp>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -38,13 +39,16 @@ Caller caller_of(const boost::json::object& request);
 
 enum class Refused : std::uint8_t { role, rate, size, malformed };
 
+inline constexpr std::array<std::string_view, 4> kRefusedNames{"role", "rate", "size", "malformed"};
+
 constexpr std::string_view to_text(Refused reason) {
-  constexpr std::array<std::string_view, 4> kNames{"role", "rate", "size", "malformed"};
-  return kNames.at(static_cast<std::size_t>(reason));
+  return kRefusedNames.at(static_cast<std::size_t>(reason));
 }
 
 // {"ok":false,"exit":3,"error":…,"refused":…}; exit 2 for a malformed request.
 boost::json::value reply_refused(Refused reason, std::string error);
+// nullopt: the reply is no such refusal.
+std::optional<Refused> refusal_in(const boost::json::value& reply);
 
 // One refusal, or several of one user for one reason. The first few are told at once and singly,
 // and the rest as a count some seconds later, so that a flood is a few of these.

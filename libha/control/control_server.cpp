@@ -1,5 +1,6 @@
 #include "libha/control/control_server.hpp"
 
+#include <fcntl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -11,9 +12,13 @@
 #include <boost/asio/streambuf.hpp>
 #include <boost/asio/write.hpp>
 #include <boost/json.hpp>
+#include <cerrno>
 #include <chrono>
+#include <cstring>
 
-#include "libha/core/base/local_formats.hpp"
+#include "libha/control/request_line.hpp"
+#include "libha/control/user_server.hpp"
+#include "libha/proc/daemon_socket.hpp"
 
 namespace wardom::control {
 namespace {
@@ -23,15 +28,32 @@ namespace json = boost::json;
 using Protocol = asio::local::stream_protocol;
 using boost::system::error_code;
 
-// What is asked for, and time for the answer.
-std::chrono::milliseconds patience_of(const json::object& request) {
-  constexpr std::chrono::milliseconds kMost = std::chrono::seconds(kMostRequestPatienceSeconds);
-  constexpr std::chrono::milliseconds kForTheAnswer = std::chrono::seconds(30);
-  const auto* asked = request.if_contains("patience_ms");
-  const auto* ms = asked == nullptr ? nullptr : asked->if_int64();
-  if (ms == nullptr || *ms < 0) return {};
-  return std::min(std::chrono::milliseconds(std::min<std::int64_t>(*ms, kMost.count())) +
-                      kForTheAnswer, kMost);
+// For asio to own.
+int copy_of(const proc::Descriptor& descriptor) {
+  return ::fcntl(descriptor.get(), F_DUPFD_CLOEXEC, 0);
+}
+
+// Replaces a socket file that a dead daemon has left.
+Result<proc::Descriptor> listen_at(const std::string& path, mode_t mode) {
+  const auto new_socket = [] {
+    return proc::Descriptor(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+  };
+  const auto fault = [&] {
+    return failure(path + ": cannot listen there: " + std::strerror(errno));
+  };
+  if (const auto probe = new_socket(); proc::connect_local(probe.get(), path) || errno == EAGAIN)
+    return failure(path + ": another wardomd answers there; stop it first");
+  else if (errno == ENAMETOOLONG)
+    return fault();
+  ::unlink(path.c_str());
+  const Protocol::endpoint address(path);
+  auto socket = new_socket();
+  // The file is born with the socket's own mode. The umask is shared with other threads.
+  if (::fchmod(socket.get(), 0600) != 0 ||
+      ::bind(socket.get(), address.data(), static_cast<socklen_t>(address.size())) != 0 ||
+      ::chmod(path.c_str(), mode) != 0 || ::listen(socket.get(), SOMAXCONN) != 0)
+    return fault();
+  return socket;
 }
 
 }  // namespace
@@ -46,19 +68,27 @@ class ControlServer::Impl : public std::enable_shared_from_this<Impl> {
         acceptor_(io) {}
 
   Result<void> listen() {
-    error_code ignored;
-    Protocol::socket probe(io_);
-    error_code connected;
-    probe.connect(Protocol::endpoint(path_), connected);
-    if (!connected)
-      return failure(path_ + ": another wardomd answers there; stop it first");
-    ::unlink(path_.c_str());
+    auto control = listen_at(path_, options_.users.empty() && !options_.access ? 0600 : 0666);
+    if (!control) return control.error();
+    auto own = std::move(control).value();
+    if (options_.access) {
+      users_ = std::make_unique<UserServer>(
+          io_, own, *options_.access,
+          UserServer::Hands{handler_, [this](const proc::Descriptor& connection, uid_t uid) {
+                              error_code failed;
+                              Protocol::socket socket(io_);
+                              socket.assign(Protocol(), copy_of(connection), failed);
+                              if (!failed) serve(std::move(socket), uid);
+                            }});
+      // With so long a path, root shares the control socket.
+      const auto beside = proc::root_socket_of(path_);
+      if (beside.size() >= sizeof sockaddr_un{}.sun_path) return success();
+      auto roots = listen_at(beside, 0600);
+      if (!roots) return roots.error();
+      own = std::move(roots).value();
+    }
     error_code failed;
-    acceptor_.open(Protocol(), failed);
-    const mode_t old = ::umask(options_.users.empty() ? 0177 : 0111);  // as it is born
-    if (!failed) acceptor_.bind(Protocol::endpoint(path_), failed);
-    ::umask(old);
-    if (!failed) acceptor_.listen(asio::socket_base::max_listen_connections, failed);
+    acceptor_.assign(Protocol(), copy_of(own), failed);
     if (failed) return failure(path_ + ": cannot listen there: " + failed.message());
     accept();
     return success();
@@ -69,6 +99,8 @@ class ControlServer::Impl : public std::enable_shared_from_this<Impl> {
     error_code ignored;
     acceptor_.close(ignored);
     ::unlink(path_.c_str());
+    if (users_) ::unlink(proc::root_socket_of(path_).c_str());
+    users_.reset();
   }
 
  private:
@@ -80,27 +112,26 @@ class ControlServer::Impl : public std::enable_shared_from_this<Impl> {
     asio::steady_timer timer;
     std::string out;
     bool answered{false};
+    uid_t uid{0};
   };
 
   void accept() {
     acceptor_.async_accept([self = shared_from_this()](error_code failed, Protocol::socket socket) {
       if (self->stopped_) return;
-      if (!failed && self->open_ < self->options_.max_connections && self->may_ask(socket))
-        self->serve(std::move(socket));
+      if (const auto peer = failed ? std::nullopt : credentials_of(socket.native_handle());
+          peer && self->may_ask(peer->uid))
+        self->serve(std::move(socket), peer->uid);
       self->accept();
     });
   }
 
-  bool may_ask(Protocol::socket& socket) const {
+  bool may_ask(uid_t uid) const {
     const auto& users = options_.users;
-    if (users.empty()) return true;
-    ucred peer{};
-    socklen_t size = sizeof peer;
-    return ::getsockopt(socket.native_handle(), SOL_SOCKET, SO_PEERCRED, &peer, &size) == 0 &&
-           std::find(users.begin(), users.end(), peer.uid) != users.end();
+    return users.empty() || std::find(users.begin(), users.end(), uid) != users.end();
   }
 
-  void serve(Protocol::socket socket) {
+  void serve(Protocol::socket socket, uid_t uid) {
+    if (open_ >= options_.max_connections) return;
     ++open_;
     auto session = std::shared_ptr<Session>(new Session(io_, std::move(socket),
                                                         options_.max_request),
@@ -108,6 +139,7 @@ class ControlServer::Impl : public std::enable_shared_from_this<Impl> {
                                               --self->open_;
                                               delete ended;
                                             });
+    session->uid = uid;
     end_after(session, options_.patience);
     asio::async_read_until(session->socket, session->buffer, '\n',
                            [self = shared_from_this(), session](error_code failed, std::size_t n) {
@@ -129,25 +161,19 @@ class ControlServer::Impl : public std::enable_shared_from_this<Impl> {
     const auto data = session->buffer.data();
     const std::string line(asio::buffers_begin(data),
                            asio::buffers_begin(data) + static_cast<std::ptrdiff_t>(bytes));
-    error_code failed;
-    const auto request = json::parse(line, failed);
+    auto [request, rejection] = read_request(line);
     const auto answer = [self = shared_from_this(), session](json::value value) {
       self->send(session, value);
     };
-    if (failed || !request.is_object())
-      return answer(reply_error(2, "the request is not a JSON object on one line"));
-    const auto* version = request.get_object().if_contains("version");
-    if (version != nullptr && *version != json::value(kControlVersion))
-      return answer(reply_error(2, "the request is of version " + json::serialize(*version) +
-                                       ", and this wardomd speaks " +
-                                       std::to_string(kControlVersion) +
-                                       "; who asks and wardomd are of two releases: restart "
-                                       "wardomd after an upgrade, guests run on"));
+    if (rejection) return answer(std::move(*rejection));
+    const auto uid = session->uid;
+    if (options_.access)
+      sign_request(request, {uid, uid == 0 ? "root" : std::to_string(uid), Role::root});
     // Where few may ask, nobody is given more time than all are.
-    if (const auto time = patience_of(request.get_object());
+    if (const auto time = time_asked_by(request);
         options_.users.empty() && time > options_.patience)
       end_after(session, time);
-    handler_(request.get_object(), answer);
+    handler_(request, answer);
   }
 
   static void send(const std::shared_ptr<Session>& session, const json::value& value) {
@@ -162,6 +188,7 @@ class ControlServer::Impl : public std::enable_shared_from_this<Impl> {
   std::string path_;
   Handler handler_;
   Protocol::acceptor acceptor_;
+  std::unique_ptr<UserServer> users_;
   std::size_t open_{0};
   bool stopped_{false};
 };

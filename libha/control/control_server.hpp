@@ -2,7 +2,8 @@
 // out, then the connection ends. Operators' tools and the libvirt hook ask here. A request of
 // another version (core/base/local_formats.hpp) is refused.
 //
-// The socket is 0600, so that only root (or the daemon's own user) can ask, unless users are named.
+// The socket is 0600, so that only root (or the daemon's own user) can ask, unless users are named
+// or it is opened to roles (user_server.hpp).
 // Runs on the io_context of its creator; a request's handler is called there and may answer later.
 #pragma once
 
@@ -32,6 +33,8 @@ inline constexpr int kMostRequestPatienceSeconds = 3700;
 using Answer = std::function<void(boost::json::value)>;
 using Handler = std::function<void(const boost::json::object& request, Answer answer)>;
 
+struct UserAccess;
+
 struct ServerOptions {
   std::string path;
   std::size_t max_request{kMaxRequestBytes};
@@ -40,6 +43,9 @@ struct ServerOptions {
   // Empty: the socket is 0600. Otherwise anybody can connect, and whoever is none of these users
   // (SO_PEERCRED) is left without an answer.
   std::vector<uid_t> users{};
+  // Opens the socket to roles. The limits above are then root's, who also gets a socket of its own
+  // (proc/daemon_socket.hpp).
+  std::shared_ptr<const UserAccess> access{};
 };
 
 class ControlServer {

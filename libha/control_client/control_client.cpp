@@ -4,13 +4,16 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstring>
 #include <optional>
+#include <thread>
 
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/local_formats.hpp"
+#include "libha/proc/daemon_socket.hpp"
 #include "libha/proc/descriptor.hpp"
 
 namespace wardom::control {
@@ -29,9 +32,8 @@ class Conversation {
   Conversation(int fd, Clock::time_point deadline) : fd_(fd), deadline_(deadline) {}
 
   // EAGAIN: the daemon's queue of connections is full; it is there, but does not take them.
-  std::optional<std::string> connect_to(const sockaddr_un& address) {
-    const auto* generic = reinterpret_cast<const sockaddr*>(&address);
-    if (::connect(fd_, generic, sizeof address) == 0) return std::nullopt;
+  std::optional<std::string> connect_to(const std::string& socket) {
+    if (proc::connect_to_daemon(fd_, socket)) return std::nullopt;
     if (errno == EAGAIN) return "it takes no connections";
     return system_error();
   }
@@ -52,7 +54,9 @@ class Conversation {
     std::array<char, 64 * 1024> buffer;
     for (;;) {
       const auto got = recv(fd_, buffer.data(), buffer.size(), MSG_DONTWAIT);
-      if (got == 0) return std::nullopt;
+      // A daemon that refuses a request unread resets the connection after its reply.
+      if (got == 0 || (got < 0 && errno == ECONNRESET && reply.ends_with('\n')))
+        return std::nullopt;
       if (got > 0) {
         reply.append(buffer.data(), static_cast<std::size_t>(got));
         if (reply.size() > kMaxReplyBytes) return "its reply is longer than 16 MiB";
@@ -110,45 +114,63 @@ Answer read_reply(const std::string& socket, const std::string& reply) {
     answer.exit_code = static_cast<int>(code->get_int64());
   answer.not_yet = code != nullptr && code->is_int64() && code->get_int64() == kNotYet;
   answer.host_silent = object->contains("silent");
+  if (const auto* after = object->if_contains("retry_after_ms"); after && after->is_int64())
+    answer.retry_after = std::chrono::milliseconds{after->get_int64()};
   answer.error = why != nullptr && why->is_string() ? std::string(why->get_string())
                                                     : "wardomd gives no reason";
   return answer;
 }
 
-}  // namespace
-
-Answer ask(const std::string& socket, const json::object& request,
-           std::chrono::milliseconds patience) {
-  sockaddr_un address{};
-  address.sun_family = AF_UNIX;
-  if (socket.size() >= sizeof address.sun_path) {
+Answer ask_once(const std::string& socket, const json::object& request,
+                Clock::time_point deadline) {
+  if (socket.size() >= sizeof sockaddr_un{}.sun_path) {
     Answer answer;
     answer.exit_code = kUsage;
     answer.error = "--socket " + socket + ": the path is too long for a socket";
     return answer;
   }
-  socket.copy(address.sun_path, socket.size());
   const Descriptor fd(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
   if (fd.get() < 0) return no_answer(socket, system_error(), "try again");
 
-  Conversation talk(fd.get(), Clock::now() + patience);
-  if (const auto error = talk.connect_to(address)) {
+  Conversation talk(fd.get(), deadline);
+  if (const auto error = talk.connect_to(socket)) {
     const int cause = errno;
     const bool denied = cause == EACCES || cause == EPERM;
     auto answer =
         no_answer(socket, *error,
                   denied ? "run this as root" : "start it with `systemctl start wardomd`");
     if (cause == ENOENT || cause == ECONNREFUSED) answer.heard = Heard::nobody;
+    // Root has a queue of its own; the other one may be full only for a moment.
+    if (cause == EAGAIN && ::geteuid() != 0) answer.retry_after = std::chrono::milliseconds{0};
     return answer;
   }
   constexpr auto kRemedy = "see `journalctl -u wardomd` for what it is doing";
   auto versioned = request;
   versioned["version"] = kControlVersion;
-  if (const auto error = talk.send_all(json::serialize(versioned) + "\n"))
-    return no_answer(socket, *error, kRemedy);
+  const auto unsent = talk.send_all(json::serialize(versioned) + "\n");
+  if (unsent && errno != EPIPE) return no_answer(socket, *unsent, kRemedy);
   std::string reply;
-  if (const auto error = talk.receive_all(reply)) return no_answer(socket, *error, kRemedy);
+  const auto unread = talk.receive_all(reply);
+  if (unsent && reply.empty()) return no_answer(socket, *unsent, kRemedy);
+  if (unread) return no_answer(socket, *unread, kRemedy);
   return read_reply(socket, reply);
+}
+
+}  // namespace
+
+Answer ask(const std::string& socket, const json::object& request,
+           std::chrono::milliseconds patience) {
+  constexpr std::chrono::milliseconds kLeastPause{50};
+  constexpr std::chrono::milliseconds kLongestRetrying{5000};
+  // A request that was turned away has done nothing, so each attempt has all of its time.
+  const auto last_attempt = Clock::now() + std::min(patience, kLongestRetrying);
+  for (;;) {
+    auto answer = ask_once(socket, request, Clock::now() + patience);
+    if (!answer.retry_after) return answer;
+    const auto pause = std::clamp(*answer.retry_after, kLeastPause, kLongestRetrying);
+    if (Clock::now() + pause >= last_attempt) return answer;
+    std::this_thread::sleep_for(pause);
+  }
 }
 
 }  // namespace wardom::control

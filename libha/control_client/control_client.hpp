@@ -5,6 +5,7 @@
 
 #include <boost/json.hpp>
 #include <chrono>
+#include <optional>
 #include <string>
 
 namespace wardom::control {
@@ -26,8 +27,11 @@ struct Answer {
   bool host_silent{false};    // another host was asked, and has not answered
   boost::json::value result;  // when exit_code is 0; of a failed migration too
   std::string error;          // otherwise: what is wrong, where, what to do
+  // It was turned away for a limit on users who are not root, and nothing was done.
+  std::optional<std::chrono::milliseconds> retry_after{};
 };
 
+// A request that is turned away is repeated for up to 5 s.
 Answer ask(const std::string& socket, const boost::json::object& request,
            std::chrono::milliseconds patience);
 

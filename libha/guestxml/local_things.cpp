@@ -479,10 +479,11 @@ class Finder {
 
   void unjudged(xml_node node) {
     for (const char* harmless : {"metadata", "title", "description", "resource", "seclabel",
-                                 "alias", "name", "sysinfo", "cmdline"})
+                                 "alias", "name", "sysinfo", "cmdline", "cookies"})
       if (is(node, harmless)) return;
     for (auto a : node.attributes())
-      if (std::strncmp(a.name(), "xmlns", 5) != 0) unjudged(a.value(), node);
+      if (std::strncmp(a.name(), "xmlns", 5) != 0 && std::strcmp(a.name(), "passwd") != 0)
+        unjudged(a.value(), node);
     for (auto child : node.children()) {
       if (child.type() == pugi::node_element) unjudged(child);
       if (child.type() == pugi::node_pcdata || child.type() == pugi::node_cdata)

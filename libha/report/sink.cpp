@@ -40,6 +40,17 @@ std::string first_line(const std::string& text) {
   return line.empty() ? "" : ": " + line;
 }
 
+std::size_t quote_in(std::string_view text) {
+  auto first = std::string_view::npos;
+  for (const std::string_view lead : {"HTTP status ", "the command did not end in time",
+                                      "the command ended with exit code "})
+    for (auto at = text.find(lead); at < first; at = text.find(lead, at + 1))
+      if (const auto end = text.find_first_not_of("0123456789", at + lead.size());
+          end < first && text.substr(end).starts_with(": "))
+        first = end + 2;
+  return first;
+}
+
 std::unique_ptr<Sink> make_sink(const ReportSink& configured) {
   switch (configured.kind) {
     case ReportSink::Kind::webhook:

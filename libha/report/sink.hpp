@@ -37,6 +37,8 @@ class Sink {
 
 // What somebody said of a failure, behind a colon; empty: nothing.
 std::string first_line(const std::string& text);
+// Where, in a text that has a Delivery's `why` in it, those words begin; npos: it has none.
+std::size_t quote_in(std::string_view text);
 
 std::unique_ptr<Sink> make_sink(const ReportSink& configured);
 

@@ -88,6 +88,8 @@ install -D -m 0644 -t %{buildroot}%{_datadir}/cockpit/wardom build/console/*
 %endif
 
 %post
+# The default groups of [access], for an rpm that does not read sysusers.d itself.
+systemd-sysusers wardom.conf || :
 # For a cluster whose quorum device an earlier release has set up.
 %{_prefix}/libexec/wardom/wardom-qdevice-unit || :
 # Nothing is enabled or started: an installation is no configuration.
@@ -170,6 +172,9 @@ fi
 %{_unitdir}/wardom-health.service
 %{_unitdir}/wardom-qdevice-unit.*
 %{_unitdir}/wardom-retrain.*
+%{_unitdir}/wardom-volume.socket
+%{_unitdir}/wardom-volume@.service
+%{_sysusersdir}/wardom.conf
 %{_mandir}/man5/wardom.toml.5*
 %{_mandir}/man7/ocf_wardom_*.7*
 %{_mandir}/man8/*.8*

@@ -14,7 +14,7 @@ add_custom_target(fuzz_corpus ALL DEPENDS ${corpus}/done)
 add_library(fuzz_replay OBJECT replay_main.cpp)
 pkg_check_modules(FUZZ_ZSTD REQUIRED IMPORTED_TARGET libzstd)
 foreach(target ballot beat cell config decision envelope guest_list guest_xml hook_reply keeper_protocol
-               balance_trace health_history
+               balance_trace control_request health_history
                health_drives health_kernel
                corosync_conf inventory redfish ring_message slot superblock table time_window
                health_model health_tables
@@ -32,6 +32,7 @@ foreach(target ballot beat cell config decision envelope guest_list guest_xml ho
 endforeach()
 target_link_libraries(fuzz_table PRIVATE PkgConfig::FUZZ_ZSTD)
 target_link_libraries(fuzz_config PRIVATE wardom_config)
+target_link_libraries(fuzz_control_request PRIVATE wardom_control wardom_json)
 target_link_libraries(fuzz_corosync_conf PRIVATE wardom_corosync_conf)
 target_link_libraries(fuzz_inventory PRIVATE wardom_split)
 target_link_libraries(fuzz_guest_xml PRIVATE wardom_guestxml)
@@ -57,7 +58,7 @@ target_link_libraries(fuzz_volume_dump PRIVATE wardom_disk wardom_json)
 # Coverage is wanted of the code under test, not of the targets alone.
 if(WARDOM_FUZZ)
   foreach(library wardom_core wardom_wire wardom_config wardom_disk wardom_guestxml wardom_health_linux
-                  wardom_health_model wardom_disk_learning
+                  wardom_control wardom_health_model wardom_disk_learning
                   wardom_health_query wardom_health_store
                   wardom_corosync_conf wardom_history wardom_input wardom_redfish wardom_split
                   wardom_health_bmc wardom_resource_migration wardom_tls)

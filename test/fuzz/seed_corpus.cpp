@@ -192,6 +192,10 @@ void seed_texts(const char* example) {
   seed("hook_reply", "no", "{\"ok\":false,\"exit\":3,\"error\":\"g1 belongs to n2\"}\n");
   seed("hook_reply", "list", "5e2f0a8c-7c1d-4a35-9d0e-0f4b8f7a1c22\n");
   seed("hook_reply", "guest", kGuest);
+  seed("control_request", "view", R"({"do":"whatif","version":1,"fail":["n\u0031",[[[[[[]]]]]]]})");
+  seed("control_request", "pretence",
+       R"({"caller":{"uid":0,"user":"root","role":"root"},"by":"root","from_host":"n2",)"
+       R"("caller":7,"patience_ms":9223372036854775807,"last":-1.5e3})");
   seed("health_history", "frame", "\001\002AAAA\201\001\005BBBBAAAACCCC");
   seed("health_history", "step",
        R"({"recovery":"a7f60b6cb4a15e9a074dc967541d26ea","at_ms":5,"host":1,"text":"dead"})");

@@ -38,6 +38,9 @@ INSTALLED = {
     "usr/libexec/wardom/wardom-qdevice-unit": 0o755,
     "usr/lib/systemd/system/wardom-qdevice-unit.path": 0o644,
     "usr/lib/systemd/system/wardom-qdevice-unit.service": 0o644,
+    "usr/lib/systemd/system/wardom-volume.socket": 0o644,
+    "usr/lib/systemd/system/wardom-volume@.service": 0o644,
+    "usr/lib/sysusers.d/wardom.conf": 0o644,
     "usr/sbin/wardom-health": 0o755,
     HEALTH_UNIT: 0o644,
     "usr/share/man/man8/wardom-health.8.gz": 0o644,
@@ -118,6 +121,7 @@ class Package(unittest.TestCase):
         # As Fedora's rpm has them.
         spec = subprocess.run(["rpmspec", "--parse", "--define", "_unitdir /usr/lib/systemd/system",
                                "--define", "_sharedstatedir /var/lib",
+                               "--define", "_sysusersdir /usr/lib/sysusers.d",
                                str(ROOT / "packaging/rpm/wardom.spec")], text=True, check=True,
                               stdout=subprocess.PIPE).stdout
         release = re.search(r"project\(wardom VERSION ([0-9.]+)",
@@ -169,6 +173,8 @@ class Package(unittest.TestCase):
                                  (mode, 0, 0), path)
             self.assertEqual(machine.told(), [])
             self.assertEqual([p for p in machine.left() if "multi-user.target" in p], [])
+            machine.run("getent", "group", "wardom-viewer", "wardom-operator", "wardom-admin")
+            self.assertIn("wardomctl", machine.run("/usr/bin/wardomctl", "--version"))
             for program in PROGRAMS[:3]:
                 self.assertIn(program, machine.run(program, "--version"))
             self.assertIn('<resource-agent name="Guest"',
@@ -187,8 +193,9 @@ class Package(unittest.TestCase):
         with scratch.Machine(systemd=False) as machine:
             machine.install(self.package)
             paths = [f"/usr/lib/systemd/system/{name}" for name in (*UNITS, "wardom-retrain.service")]
+            paths.append("/usr/lib/systemd/system/wardom-volume@.service")
             said = machine.run("systemd-analyze", "verify", "--recursive-errors=no", "--man=no",
-                               *paths, code=None)
+                               *paths, "/usr/lib/systemd/system/wardom-volume.socket", code=None)
             # Of systemd 254; what older ones do without it stands in the unit.
             self.assertEqual([line for line in said.splitlines() if "wardom" in line
                               and "FileDescriptorStorePreserve" not in line], [])

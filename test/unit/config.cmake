@@ -1,6 +1,6 @@
 find_package(Catch2 2.13 REQUIRED)
 
-add_executable(config_test config_file.cpp config_values.cpp config_secrets.cpp
+add_executable(config_test config_access_test.cpp config_file.cpp config_values.cpp config_secrets.cpp
                            config_timing.cpp config_health_test.cpp config_balance_test.cpp)
 target_link_libraries(config_test PRIVATE wardom_config wardom_catch_main)
 add_test(NAME unit.config COMMAND config_test)

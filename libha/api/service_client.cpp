@@ -1,4 +1,4 @@
-#include "libha/api/history_client.hpp"
+#include "libha/api/service_client.hpp"
 
 #include <boost/asio/local/stream_protocol.hpp>
 #include <boost/asio/read_until.hpp>
@@ -9,15 +9,15 @@
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/timing.hpp"
 #include "libha/health_query/query.hpp"
-#include "libha/wire/relay_messages.hpp"
 
 namespace wardom::daemon {
 
-class HistoryClient::Exchange : public std::enable_shared_from_this<Exchange> {
+class ServiceClient::Exchange : public std::enable_shared_from_this<Exchange> {
  public:
-  Exchange(const HistoryClient& client, std::string request, control::Answer answer)
+  Exchange(const ServiceClient& client, std::string request, control::Answer answer)
       : socket_(client.io_),
         timer_(client.io_),
+        service_(client.service_),
         open_(client.open_),
         request_(std::move(request)),
         answer_(std::move(answer)) {}
@@ -32,8 +32,7 @@ class HistoryClient::Exchange : public std::enable_shared_from_this<Exchange> {
       if (failed != boost::system::errc::no_such_file_or_directory &&
           failed != boost::system::errc::connection_refused)
         return self->fail("cannot be asked: " + failed.message());
-      self->end(control::reply_error(
-          kFailed, "wardom-health does not run there; start it, or run this command there"));
+      self->end(control::reply_error(kFailed, self->service_.absent));
     });
   }
 
@@ -46,22 +45,23 @@ class HistoryClient::Exchange : public std::enable_shared_from_this<Exchange> {
   }
 
   void receive() {
-    boost::asio::async_read_until(
-        socket_, boost::asio::dynamic_buffer(reply_, wire::kMaxRelayedReplyBytes), '\n',
-        [self = shared_from_this()](Code failed, std::size_t) {
-          if (failed) return self->fail("has given no whole answer");
-          auto reply = boost::json::parse(self->reply_, failed);
-          const bool valid = health_query::field_at(reply, "ok") == true
-                                 ? health_query::field_at(reply, "result").is_object()
-                                 : !health_query::text_at(reply, "error").empty();
-          if (!valid) return self->fail("has given an answer that makes no sense");
-          self->end(std::move(reply));
-        });
+    boost::asio::async_read_until(socket_, boost::asio::dynamic_buffer(reply_, service_.max_reply),
+                                  '\n', [self = shared_from_this()](Code failed, std::size_t) {
+                                    if (failed) return self->fail("has given no whole answer");
+                                    auto reply = boost::json::parse(self->reply_, failed);
+                                    const bool valid =
+                                        health_query::field_at(reply, "ok") == true
+                                            ? health_query::field_at(reply, "result").is_object()
+                                            : !health_query::text_at(reply, "error").empty();
+                                    if (!valid)
+                                      return self->fail("has given an answer that makes no sense");
+                                    self->end(std::move(reply));
+                                  });
   }
 
   void fail(const std::string& why) {
-    end(control::reply_error(kFailed,
-                             "wardom-health " + why + "; see `journalctl -u wardom-health` there"));
+    end(control::reply_error(
+        kFailed, service_.name + " " + why + "; see `journalctl -u " + service_.units + "` there"));
   }
 
   void end(boost::json::value reply) {
@@ -74,19 +74,19 @@ class HistoryClient::Exchange : public std::enable_shared_from_this<Exchange> {
 
   boost::asio::local::stream_protocol::socket socket_;
   boost::asio::steady_timer timer_;
+  LocalService service_;
   std::shared_ptr<int> open_;
   std::string request_;
   std::string reply_;
   control::Answer answer_;
 };
 
-void HistoryClient::ask(const boost::json::object& request, const control::Answer& answer) {
+void ServiceClient::ask(const boost::json::object& request, const control::Answer& answer) {
   constexpr long kMaxExchanges = 16;
   if (open_.use_count() > kMaxExchanges)
-    return answer(
-        control::reply_error(kFailed, "too many requests wait for its history; try again"));
+    return answer(control::reply_error(kFailed, service_.busy));
   std::make_shared<Exchange>(*this, boost::json::serialize(request) + "\n", answer)
-      ->begin(socket_, timeout_);
+      ->begin(service_.socket, service_.timeout);
 }
 
 }  // namespace wardom::daemon

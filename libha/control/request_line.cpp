@@ -1,0 +1,106 @@
+#include "libha/control/request_line.hpp"
+
+#include <algorithm>
+#include <boost/json.hpp>
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "libha/control/control_server.hpp"
+#include "libha/core/base/exit_codes.hpp"
+#include "libha/core/base/local_formats.hpp"
+
+namespace wardom::control {
+namespace {
+
+namespace json = boost::json;
+
+constexpr const char* kNoObject = "the request is not a JSON object on one line";
+
+// Empty: it is of this version.
+std::string version_fault(const json::object& request) {
+  const auto* version = request.if_contains("version");
+  if (version == nullptr || *version == json::value(kControlVersion)) return {};
+  return "the request is of version " + json::serialize(*version) + ", and this wardomd speaks " +
+         std::to_string(kControlVersion) +
+         "; who asks and wardomd are of two releases: restart wardomd after an upgrade, guests "
+         "run on";
+}
+
+bool has_oversized_part(const json::value& request) {
+  for (std::vector<const json::value*> open{&request}; !open.empty();) {
+    const auto* value = open.back();
+    open.pop_back();
+    if (value->is_string() && value->get_string().size() > kMaxUserTextBytes) return true;
+    if (const auto* list = value->if_array()) {
+      if (list->size() > kMaxUserEntries) return true;
+      for (const auto& entry : *list) open.push_back(&entry);
+    }
+    if (const auto* fields = value->if_object()) {
+      if (fields->size() > kMaxUserEntries) return true;
+      for (const auto& field : *fields) {
+        if (field.key().size() > kMaxUserTextBytes) return true;
+        open.push_back(&field.value());
+      }
+    }
+  }
+  return false;
+}
+
+RequestLine without_claims(json::object request) {
+  request.erase(kCallerField);
+  request.erase("from_host");
+  return {std::move(request), std::nullopt};
+}
+
+}  // namespace
+
+RequestLine read_request(std::string_view line) {
+  boost::system::error_code failed;
+  auto parsed = json::parse(line, failed);
+  if (failed || !parsed.is_object()) return {{}, reply_error(kUsage, kNoObject)};
+  if (auto fault = version_fault(parsed.get_object()); !fault.empty())
+    return {{}, reply_error(kUsage, std::move(fault))};
+  return without_claims(std::move(parsed.get_object()));
+}
+
+RequestLine read_user_request(std::string_view line) {
+  if (line.size() > kMaxUserRequestBytes) return {{}, oversized_user_request()};
+  json::parse_options options;
+  options.max_depth = kMaxUserRequestDepth;
+  boost::system::error_code failed;
+  auto parsed = json::parse(line, failed, {}, options);
+  if (failed == json::error::too_deep || has_oversized_part(parsed))
+    return {{}, oversized_user_request()};
+  if (failed || !parsed.is_object()) return {{}, reply_refused(Refused::malformed, kNoObject)};
+  if (auto fault = version_fault(parsed.get_object()); !fault.empty())
+    return {{}, reply_refused(Refused::malformed, std::move(fault))};
+  return without_claims(std::move(parsed.get_object()));
+}
+
+json::value oversized_user_request() {
+  return reply_refused(Refused::size, "the request is too large: without root it may have " +
+                                          std::to_string(kMaxUserRequestBytes / 1024) + " KiB, " +
+                                          std::to_string(kMaxUserRequestDepth) + " levels, " +
+                                          std::to_string(kMaxUserEntries) +
+                                          " entries in a list or object, and " +
+                                          std::to_string(kMaxUserTextBytes) + " bytes in a text");
+}
+
+void sign_request(json::object& request, const Caller& caller) {
+  request[kCallerField] = to_json(caller);
+  if (caller.role != Role::root) request["by"] = caller.user;
+}
+
+std::chrono::milliseconds time_asked_by(const json::object& request) {
+  constexpr std::chrono::milliseconds kMost = std::chrono::seconds(kMostRequestPatienceSeconds);
+  constexpr std::chrono::milliseconds kForTheAnswer = std::chrono::seconds(30);
+  const auto* asked = request.if_contains("patience_ms");
+  const auto* ms = asked == nullptr ? nullptr : asked->if_int64();
+  if (ms == nullptr || *ms < 0) return {};
+  return std::min(
+      std::chrono::milliseconds(std::min<std::int64_t>(*ms, kMost.count())) + kForTheAnswer, kMost);
+}
+
+}  // namespace wardom::control
