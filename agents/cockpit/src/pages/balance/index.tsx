@@ -69,11 +69,11 @@ function Proposal({ plan }: { plan: Plan }) {
 }
 
 function History({ status }: { status: BalanceStatus }) {
-  const { asked, guest, from, to, result, by, reason } = COLUMNS;
+  const { asked, guest, route, result, by, reason } = COLUMNS;
   return (
     <Section title="Recent migrations for balance">
       <SilentHosts silent={status.silent} />
-      <DataTable label="Migrations for balance" columns={[asked, guest, from, to, result, by, reason]} perPage={10} rowKey={({ id }) => id}
+      <DataTable label="Migrations for balance" columns={[asked, guest, route, result, by, reason]} perPage={10} rowKey={({ id }) => id}
         rows={status.moved.filter((one) => phaseOf(one) === "ended")} empty="No guest has migrated for balance." />
     </Section>
   );

@@ -74,7 +74,7 @@ const REMEDIES = new Map(Object.entries({
   fan: "Check the fan, and replace it if it does not turn freely.",
   temperature: "Check the fans, the airflow and the room's cooling.",
   voltage: "Check the supplies and the board; the BMC's event log has details.",
-  memory: "Replace the module at the next chance.",
+  memory: "Replace the module.",
   pcie: "Reseat or replace the card.",
   cpu: "Check the kernel's log and the BMC's event log for the processor's errors.",
   disk: "Check the drive with smartctl, and replace it if it is damaged.",

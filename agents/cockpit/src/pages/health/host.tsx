@@ -23,6 +23,11 @@ const FINDING_COLUMNS: Column<Finding>[] = [
   { title: "Remedy", value: remedyFor },
 ];
 
+/** Only trends and the disk model give a risk or a horizon. */
+function findingColumns(findings: Finding[]): Column<Finding>[] {
+  return FINDING_COLUMNS.filter(({ order }) => !order || findings.some((one) => order(one) !== null));
+}
+
 const PLAN_COLUMNS: Column<HostHealth["plan"][number]>[] = [
   { title: "Guest", value: (one) => one.guest, render: (one) => <GuestLink name={one.guest} /> },
   { title: "Would migrate to", value: (one) => one.to, render: ({ to }) => (to === null ? <StateLabel state="no host has room" tone="bad" /> : <HostLink name={to} />) },
@@ -42,7 +47,7 @@ export function HealthState({ host }: { host: HostHealth }) {
 
 function Consequence({ host }: { host: HostHealth }) {
   if (host.state === "evacuating" && host.in_force) return <>Wardom migrates its guests away. See <a href={href("migrations")}>Migrations</a>.</>;
-  if (host.reported === "evacuating") return <>Wardom does not empty it. To do that yourself, start a maintenance of <HostLink name={host.name} />.</>;
+  if (host.reported === "evacuating") return <>Wardom is not emptying it. To do that yourself, start a maintenance of <HostLink name={host.name} />.</>;
   if (host.state !== "quarantined") return "Nothing is done; the host is worth a look.";
   if (!host.in_force) return "Nothing is done. If Wardom acted, this host would get guests last.";
   return `It keeps its guests, and gets others only if no other host can take them.${host.sheds ? " Its busiest guest migrates away." : ""}`;
@@ -67,7 +72,7 @@ export function HostFindings({ host }: { host: HostHealth }) {
           ["Ends", host.latched ? "only when the host is cleared" : host.probation && "with its probation, or when the host is cleared"],
         ]} />
         {findings.length > 0 && (
-          <DataTable label={`Findings of ${name}`} columns={FINDING_COLUMNS} rows={findings} rowKey={(one) => String(findings.indexOf(one))} empty="" />
+          <DataTable label={`Findings of ${name}`} columns={findingColumns(findings)} rows={findings} rowKey={(one) => String(findings.indexOf(one))} empty="" />
         )}
         {findings_omitted > 0 && <a href={href("health", { name })}>{count(findings_omitted, "more finding")}</a>}
         {plan.length > 0 && (

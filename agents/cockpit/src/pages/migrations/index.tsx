@@ -10,7 +10,7 @@ import { COLUMNS, GATHER_TIMEOUT_MS, SilentHosts } from "./parts";
 const RECENT = 50;
 const ALL_KEPT = 1000;
 
-const { asked, guest, from, to, by, progress, waiting, result, mode, total, pause, bytes, cancel } = COLUMNS;
+const { asked, guest, route, by, progress, waiting, result, mode, total, pause, bytes, cancel } = COLUMNS;
 const idOf = (one: Migration) => one.id;
 const inPhase = (list: MigrationList, phase: ReturnType<typeof phaseOf>) => list.migrations.filter((one) => phaseOf(one) === phase);
 
@@ -20,12 +20,12 @@ function Current({ list }: { list: MigrationList }) {
     <>
       <SilentHosts silent={list.silent} />
       <Section title="Under way">
-        <DataTable label="Migrations under way" columns={[asked, guest, from, to, by, progress, cancel]} rows={inPhase(list, "active")} rowKey={idOf}
+        <DataTable label="Migrations under way" columns={[asked, guest, route, by, progress, cancel]} rows={inPhase(list, "active")} rowKey={idOf}
           empty={<>No guest is migrating. To migrate one, open it from the <a href={href("domain")}>domain&apos;s page</a>.</>} />
       </Section>
       {queued.length > 0 && (
         <Section title="Queued">
-          <DataTable label="Queued migrations" columns={[asked, guest, from, to, by, waiting, cancel]} rows={queued} rowKey={idOf} perPage={10} empty="" />
+          <DataTable label="Queued migrations" columns={[asked, guest, route, by, waiting, cancel]} rows={queued} rowKey={idOf} perPage={10} empty="" />
         </Section>
       )}
     </>
@@ -45,7 +45,7 @@ function Lists({ all }: { all: boolean }) {
           {(list) => {
             const ended = inPhase(list, "ended");
             return (
-              <DataTable label="Recent migrations" columns={[asked, guest, from, to, result, mode, total, pause, bytes, by]} rows={ended} rowKey={idOf}
+              <DataTable label="Recent migrations" columns={[asked, guest, route, result, mode, total, pause, bytes, by]} rows={ended} rowKey={idOf}
                 csv="migrations.csv" empty="No finished migration is on record."
                 toolbar={!all && ended.length >= RECENT && <a href={href("migrations", { show: "all" })}>Load older ones</a>} />
             );

@@ -45,7 +45,7 @@ export function CancelButton({ migration, small }: { migration: Migration; small
             the guest switches to its target first, the migration can no longer be cancelled.
           </p>
           {(cause === "health" || cause === "maintenance") && <p>{from} is being emptied for {cause}, so Wardom will try again later.</p>}
-          {cause === "pacemaker" && <p>Pacemaker asked for this migration. It takes a cancellation for a failure, and may restart the guest.</p>}
+          {cause === "pacemaker" && <p>Pacemaker asked for this migration. It takes a cancellation for a failure, and blocks or restarts the guest.</p>}
         </Confirm>
       } />
   );
@@ -65,11 +65,14 @@ export const COLUMNS = {
     title: "Requested",
     value: (one) => formatTime(one.asked_at_ms),
     order: (one) => one.asked_at_ms,
-    render: ({ id, asked_at_ms }) => <a className="wd-nowrap" href={href("migrations", { id })}>{formatTime(asked_at_ms)}</a>,
+    render: ({ id, asked_at_ms }) => <a href={href("migrations", { id })}>{formatTime(asked_at_ms)}</a>,
   },
   guest: { title: "Guest", value: (one) => one.guest, render: (one) => <GuestLink name={one.guest} uuid={one.uuid} /> },
-  from: { title: "From", value: (one) => one.from, render: (one) => <HostLink name={one.from} /> },
-  to: { title: "To", value: (one) => one.to, render: (one) => <HostLink name={one.to} /> },
+  route: {
+    title: "Route",
+    value: ({ from, to }) => `${from} to ${to ?? "any host"}`,
+    render: ({ from, to }) => <><HostLink name={from} /> to&nbsp;{to === null ? "any host" : <HostLink name={to} />}</>,
+  },
   by: { title: "By", value: initiator },
   progress: { title: "Progress", value: (one) => percentCopied(one.progress), render: (one) => <MigrationProgress migration={one} /> },
   waiting: { title: "Waits for", value: (one) => one.why ?? "its checks", render: (one) => <Words text={one.why ?? "its checks"} /> },

@@ -44,7 +44,7 @@ function Summary({ timeline }: { timeline: Timeline }) {
   const verdict = timeline.steps.find(({ what }) => what === "verdict");
   const guests = `${back.length} of ${count(stopped.length, "guest")} restarted`;
   return (
-    <div className="wd-columns">
+    <div className="wd-columns wd-recovery-facts">
       <Facts facts={[
         ["First sign", formatTime(timeline.first_sign)],
         ["Cause", timeline.cause_text],

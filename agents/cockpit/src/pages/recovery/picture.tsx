@@ -12,7 +12,7 @@ import type { Step, Timeline } from "./types";
 import { downtimeText, offsetText } from "./words";
 import "./picture.css";
 
-/** With more guests, each host's lane begins folded. */
+/** With more guests, the hosts' lanes begin folded. Those without a host are counted by themselves. */
 const MOST_UNFOLDED_GUESTS = 16;
 /** In percent of the axis: a mark's width in the narrowest picture, and that of a bar's label. */
 const MARK_DISTANCE = 2.2;
@@ -163,7 +163,7 @@ export function Picture({ timeline, elapsedMs }: { timeline: Timeline; elapsedMs
       result: "",
     },
     ...targets.flatMap((target) => {
-      const open = toggled.get(target.host) ?? timeline.guests.length <= MOST_UNFOLDED_GUESTS;
+      const open = toggled.get(target.host) ?? (target.host === null ? target : timeline).guests.length <= MOST_UNFOLDED_GUESTS;
       return targetRows(target, open, () => setToggled(new Map(toggled).set(target.host, !open)));
     }),
   ];

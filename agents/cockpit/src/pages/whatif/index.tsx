@@ -21,6 +21,8 @@ const RULED_OUT: Column<Placement> = {
 };
 const TO: Column<Placement> = { title: "To", value: (one) => one.to, render: (one) => <HostLink name={one.to} /> };
 
+const reasons = (guests: Placement[]) => (guests.some(({ rejected }) => rejected.length > 0) ? [WHY, RULED_OUT] : [WHY]);
+
 const ARRIVAL_COLUMNS: Column<{ host: string; guests: string[] }>[] = [
   { title: "Host", value: (one) => one.host, render: (one) => <HostLink name={one.host} /> },
   { title: "Takes", value: (one) => count(one.guests.length, "guest"), order: (one) => one.guests.length },
@@ -35,11 +37,15 @@ function RuledOut({ rejected }: Pick<Placement, "rejected">) {
   return <details><summary>{count(rejected.length, "host")}</summary>{lines}</details>;
 }
 
-function Verdict({ total, unplaced }: { total: number; unplaced: number }) {
+function Verdict({ failed, total, unplaced }: { failed: string[]; total: number; unplaced: number }) {
   const title = unplaced > 0 ? `${unplaced} of ${count(total, "guest")} would find no host`
     : total === 0 ? "No guest that Wardom recovers runs there"
     : total === 1 ? "The guest would find a host" : `All ${count(total, "guest")} would find a host`;
-  return <Alert isInline role="status" variant={unplaced > 0 ? "danger" : total > 0 ? "success" : "info"} component="p" title={title} />;
+  return (
+    <Alert isInline role="status" variant={unplaced > 0 ? "danger" : total > 0 ? "success" : "info"} component="p" title={title}>
+      If <HostLinks names={failed} /> failed now.
+    </Alert>
+  );
 }
 
 function Outcome({ outcome, unread }: { outcome: WhatIf; unread: string[] }) {
@@ -48,7 +54,7 @@ function Outcome({ outcome, unread }: { outcome: WhatIf; unread: string[] }) {
   const keyOf = (one: Placement) => String(outcome.guests.indexOf(one));
   return (
     <>
-      <Verdict total={outcome.guests.length} unplaced={unplaced.length} />
+      <Verdict failed={outcome.failed} total={outcome.guests.length} unplaced={unplaced.length} />
       {!outcome.armed && <Alert isInline variant="warning" component="p" title="The domain is disarmed: nothing is restarted until it is armed" />}
       {outcome.placed_by_pacemaker.length > 0 && (
         <Alert isInline variant="info" component="p" title="Pacemaker places these guests, so they are left out">
@@ -57,7 +63,7 @@ function Outcome({ outcome, unread }: { outcome: WhatIf; unread: string[] }) {
       )}
       {unplaced.length > 0 && (
         <Section title="Would stay down">
-          <DataTable label="Guests without a host" columns={[GUEST, FROM, WHY, RULED_OUT]} rows={unplaced} rowKey={keyOf} perPage={10} csv="whatif-unplaced.csv" empty="" />
+          <DataTable label="Guests without a host" columns={[GUEST, FROM, ...reasons(unplaced)]} rows={unplaced} rowKey={keyOf} perPage={10} csv="whatif-unplaced.csv" empty="" />
         </Section>
       )}
       {placed.length > 0 && (
@@ -69,7 +75,7 @@ function Outcome({ outcome, unread }: { outcome: WhatIf; unread: string[] }) {
             <Section title="Expected downtime"><ExpectedTimes unread={unread} /></Section>
           </div>
           <Section title="Would restart">
-            <DataTable label="Guests that would restart" columns={[GUEST, FROM, TO, WHY, RULED_OUT]} rows={placed} rowKey={keyOf} csv="whatif.csv" empty="" />
+            <DataTable label="Guests that would restart" columns={[GUEST, FROM, TO, ...reasons(placed)]} rows={placed} rowKey={keyOf} csv="whatif.csv" empty="" />
           </Section>
         </>
       )}

@@ -12,16 +12,23 @@ interface Status {
   profile: { d_s: number | null; l_late_s: number | null };
 }
 
-function experience(past: ListedRecovery[], cause: string, byDefault: string): string {
-  const usual = usualDowntime(past, cause);
-  if (usual === null) return `${byDefault} with the default settings, plus the guests' start. None is on record here.`;
-  return `About ${formatDuration(usual.ms)} for the last guest: the median of ${count(usual.of, "recovery", "recoveries")} here.`;
+function Time({ figure, basis }: { figure: string; basis: string }) {
+  return <><strong>{figure}</strong><div className="wd-quiet">{basis}</div></>;
 }
 
-function leaseText({ d_s, l_late_s }: Status["profile"]): string {
+/** `byDefault`: the proof's time with the default settings (docs/proofs.md). */
+function Experience({ past, cause, byDefault }: { past: ListedRecovery[]; cause: string; byDefault: string }) {
+  const usual = usualDowntime(past, cause);
+  if (usual === null) return <Time figure={`about ${byDefault} plus the guests' start`} basis="With the default settings; no such recovery is on record." />;
+  return <Time figure={`about ${formatDuration(usual.ms)}`} basis={`For the last guest; the median of ${count(usual.of, "such recovery", "such recoveries")} here.`} />;
+}
+
+function Lease({ d_s, l_late_s }: Status["profile"]) {
   if (d_s === null || l_late_s === null) return "Not known until the state volume has been read.";
-  return `${formatDuration((d_s + l_late_s) * 1000)} plus the guests' start: ${formatDuration(d_s * 1000)} for the lease to expire, and `
-    + `${formatDuration(l_late_s * 1000)} for late writes. A host without a watchdog has no lease; its guests wait until it reboots or is confirmed dead.`;
+  return (
+    <Time figure={`${formatDuration((d_s + l_late_s) * 1000)} plus the guests' start`}
+      basis={`${formatDuration(d_s * 1000)} for the lease, ${formatDuration(l_late_s * 1000)} for late writes. Without a watchdog: until the host reboots or is confirmed dead.`} />
+  );
 }
 
 /** `unread`: the chosen hosts whose power state is not known. */
@@ -35,11 +42,11 @@ export function ExpectedTimes({ unread }: { unread: string[] }) {
           {(recoveries) => (
             <>
               <Facts facts={[
-                ["Power cut", experience(recoveries, "power-loss", "About 0.5 s")],
-                ["Host hangs", experience(recoveries, "hang", "About 4 s")],
-                ["BMC is lost too", leaseText(profile)],
+                ["Power cut", <Experience past={recoveries} cause="power-loss" byDefault="0.5 s" />],
+                ["Host hangs", <Experience past={recoveries} cause="hang" byDefault="4 s" />],
+                ["BMC is lost too", <Lease {...profile} />],
               ]} />
-              {unread.length > 0 && <p>No BMC or outlet is read for <HostLinks names={unread} />, so expect the last case there.</p>}
+              {unread.length > 0 && <p>The power state of <HostLinks names={unread} /> is not known. If no BMC or outlet answers, the last case applies.</p>}
               <p className="wd-quiet">A guest&apos;s operating system needs its boot time on top.</p>
             </>
           )}
