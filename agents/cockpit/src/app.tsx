@@ -12,7 +12,7 @@ import { MigrationsPage } from "./pages/migrations";
 import { RecoveryPage } from "./pages/recovery";
 import { SitePage } from "./pages/site";
 import { WhatIfPage } from "./pages/whatif";
-import { Dialogs } from "./parts/action";
+import { closeDialog, Dialogs } from "./parts/action";
 import { Page } from "./parts/layout";
 import { Notices } from "./parts/notices";
 import { Loading } from "./parts/view";
@@ -62,6 +62,7 @@ export function App() {
   useEffect(() => {
     if (lastPlace.current === place) return;
     lastPlace.current = place;
+    closeDialog();
     window.scrollTo(0, 0);
     main.current?.querySelector("h1")?.focus({ preventScroll: true });
   }, [place]);

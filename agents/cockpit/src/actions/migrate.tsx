@@ -37,7 +37,7 @@ function DryRun({ plan }: { plan: Plan }) {
     <>
       {plan.to === null ? <StateLabel state="It cannot migrate" tone="bad" /> : (
         <Facts facts={[
-          ["Way", `from ${plan.from} to ${plan.to}${plan.why_to ? `: ${plan.why_to}` : ""}`],
+          ["Route", `from ${plan.from} to ${plan.to}${plan.why_to ? `: ${plan.why_to}` : ""}`],
           ["Time", plan.estimate_s === null ? "unknown: it would not converge" : `about ${formatDuration(plan.estimate_s * 1000)}`],
           ["Method", `${plan.mode}${plan.throttle_percent ? `, slowing the guest by up to ${plan.throttle_percent} %` : ""}`],
           ["Pause", plan.max_pause_ms !== null && `at most ${formatDuration(plan.max_pause_ms)}`],

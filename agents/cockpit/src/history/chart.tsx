@@ -7,6 +7,7 @@ import { formatValue, type Curve } from "./curve";
 
 const HEIGHT = 170;
 const DAY_S = 86_400;
+const BINARY_STEPS = Array.from({ length: 60 }, (_, power) => 2 ** (power - 4));
 
 function timeTick(seconds: number, stepS: number, spanS: number): string {
   const text = formatTime(seconds * 1000);
@@ -58,7 +59,7 @@ export function Chart({ description, curve, unit, sinceMs, untilMs }: Props) {
       },
       axes: [
         { ...axis, size: 30, space: 80, values: (_plot, ticks, _axis, _space, step) => ticks.map((tick) => timeTick(tick, step, (untilMs - sinceMs) / 1000)) },
-        { ...axis, size: 88, values: (_plot, ticks) => ticks.map((tick) => formatValue(tick, unit)) },
+        { ...axis, size: 88, ...(["B/s", "MiB"].includes(unit) && { incrs: BINARY_STEPS }), values: (_plot, ticks) => ticks.map((tick) => formatValue(tick, unit)) },
       ],
       series: [{}, edge, edge, { stroke: line, width: 2, points: { show: false, size: 5, fill: line, filter: lonePoints(curve) } }],
       bands: [{ series: [1, 2], fill: dark ? "rgb(146 197 249 / 25%)" : "rgb(0 102 204 / 18%)" }],

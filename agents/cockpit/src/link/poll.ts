@@ -69,10 +69,15 @@ export function usePoll<T>(request: Request | null, everyMs: number, timeoutMs =
       let waitMs = everyMs;
       try {
         const asked = { ...(JSON.parse(key) as Request), ...latestPace.current.fields?.(), ...stampOf(last) };
+        const askedMs = Date.now();
         const held = (last = renewed(last, await ask<T>(asked, timeoutMs)));
         answeredMs = Date.now();
+        // An answer that has lain in a buffer while the computer slept is asked for again.
+        const slept = answeredMs - askedMs > timeoutMs;
+        again ||= slept;
         waitMs = latestPace.current.waitMs?.(held) ?? everyMs;
-        if (!ended) setState((shown) => (shown?.key === key && shown.held === held && !shown.old ? shown : { key, held }));
+        if (slept) markOld();
+        else if (!ended) setState((shown) => (shown?.key === key && shown.held === held && !shown.old ? shown : { key, held }));
       } catch (thrown) {
         const error = asFailure(thrown);
         if (error.kind !== "answer") void checkLink();

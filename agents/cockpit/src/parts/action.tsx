@@ -14,6 +14,15 @@ import { ErrorNote } from "./view";
 const ACTION_TIMEOUT_MS = 60_000;
 const openDialog = new Store<ReactNode>(null);
 
+export function closeDialog(): void {
+  openDialog.set(null);
+}
+
+// The end of a long dialog may be out of sight.
+function reveal(element: HTMLElement | null): void {
+  element?.scrollIntoView({ block: "nearest" });
+}
+
 export function Dialogs() {
   return useStore(openDialog);
 }
@@ -89,7 +98,6 @@ export function Confirm<T = unknown>(props: ConfirmFacts<T>) {
       shown.current = false;
     };
   }, []);
-  const close = () => openDialog.set(null);
   const possible = ready && !busy && !lost && (typed === undefined || text === typed);
 
   const run = async () => {
@@ -99,7 +107,7 @@ export function Confirm<T = unknown>(props: ConfirmFacts<T>) {
       const result = await (typeof action === "function" ? action() : ask<T>(action, timeoutMs));
       notify("success", typeof done === "string" ? done : done(result));
       if (shown.current) {
-        close();
+        closeDialog();
         onDone?.(result);
       }
     } catch (thrown) {
@@ -112,7 +120,7 @@ export function Confirm<T = unknown>(props: ConfirmFacts<T>) {
   };
 
   return (
-    <Modal isOpen variant="medium" position="top" onClose={close} aria-labelledby="wd-dialog-title">
+    <Modal isOpen variant="medium" position="top" onClose={closeDialog} aria-labelledby="wd-dialog-title">
       <ModalHeader title={title} labelId="wd-dialog-title" titleIconVariant={isDanger ? "warning" : undefined} />
       <ModalBody>
         <Form id="wd-dialog-form" className="wd-dialog" onSubmit={(event) => {
@@ -126,14 +134,14 @@ export function Confirm<T = unknown>(props: ConfirmFacts<T>) {
             </FormGroup>
           )}
           {lost && !error && <Alert isInline role="alert" variant="danger" component="p" title="wardomd does not answer, so nothing can be done now." />}
-          {error && <ErrorNote error={error} title={error.kind === "answer" ? "wardomd did not do it" : "No answer"} />}
+          {error && <div ref={reveal}><ErrorNote error={error} title={error.kind === "answer" ? "wardomd reports a failure" : "No answer"} /></div>}
         </Form>
       </ModalBody>
       <ModalFooter>
         <Button type="submit" form="wd-dialog-form" variant={isDanger ? "danger" : "primary"} isDisabled={!possible} isLoading={busy || undefined}>
           {confirm}
         </Button>
-        <Button variant="link" onClick={close}>{busy ? "Close and let it go on" : (props.dismiss ?? "Cancel")}</Button>
+        <Button variant="link" onClick={closeDialog}>{busy ? "Close and let it go on" : (props.dismiss ?? "Cancel")}</Button>
       </ModalFooter>
     </Modal>
   );

@@ -1,17 +1,17 @@
 import { Card, CardBody } from "@patternfly/react-core";
 import type { ReactNode } from "react";
-import { formatNumber } from "../text/format";
+import { count } from "../text/format";
 import { gravity, toneOf } from "../text/tones";
 import type { Counts } from "../views/site";
 import { StateLabel } from "./state";
 
-/** "1 dead, 2 alive", the worst first. */
-export function StateCounts({ counts, none = "none" }: { counts: Counts; none?: string }) {
+/** "1 dead, 2 alive", the worst first. Of the states, only `nouns` have a plural. */
+export function StateCounts({ counts, none = "none", nouns = [] }: { counts: Counts; none?: string; nouns?: string[] }) {
   const states = Object.keys(counts).filter((state) => state !== "total" && counts[state]).sort((a, b) => gravity(a) - gravity(b));
-  if (states.length === 0) return <span className="wd-quiet">{none}</span>;
+  if (states.length === 0) return none && <span className="wd-quiet">{none}</span>;
   return (
     <span className="wd-inline">
-      {states.map((state) => <StateLabel key={state} state={`${formatNumber(counts[state])} ${state}`} tone={toneOf(state)} />)}
+      {states.map((state) => <StateLabel key={state} state={count(counts[state] ?? 0, state, nouns.includes(state) ? undefined : state)} tone={toneOf(state)} />)}
     </span>
   );
 }

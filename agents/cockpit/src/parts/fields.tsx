@@ -61,6 +61,7 @@ export function NamesField({ label, help, value, onChange, names }: Field<string
     <FormGroup label={label} role="group" fieldId={id}>
       {names.length > MAX_BOXES && (
         <SearchInput aria-label={`Filter ${label}`} placeholder={`Filter ${names.length} names`} value={filter}
+          onKeyDown={(event) => event.key === "Enter" && event.preventDefault()}
           onChange={(_event, text) => setFilter(text)} onClear={() => setFilter("")} />
       )}
       <div className="wd-row">

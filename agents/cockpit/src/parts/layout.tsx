@@ -40,7 +40,7 @@ export function Section({ title, actions, children }: Titled) {
 /** Terms and their values. One whose value is null, undefined, false or "" is left out. */
 export function Facts({ facts }: { facts: [term: string, value: ReactNode][] }) {
   return (
-    <DescriptionList isHorizontal isCompact horizontalTermWidthModifier={{ default: "16ch" }}>
+    <DescriptionList className="wd-facts" isHorizontal isCompact horizontalTermWidthModifier={{ default: "16ch" }}>
       {facts.filter(([, value]) => value != null && value !== false && value !== "").map(([term, value]) => (
         <DescriptionListGroup key={term}>
           <DescriptionListTerm>{term}</DescriptionListTerm>

@@ -11,8 +11,8 @@ const MAX_LINKS = 4;
 function About({ problem, own }: { problem: Problem; own: string }) {
   const domain = problem.domain === own ? undefined : (problem.domain ?? undefined);
   const links = [
-    ...problem.hosts.map((name, index) => <HostLink key={`h${index}`} name={name} domain={domain} />),
     ...problem.guests.map((name, index) => <GuestLink key={`g${index}`} name={name} domain={domain} />),
+    ...problem.hosts.map((name, index) => <HostLink key={`h${index}`} name={name} domain={domain} />),
   ];
   if (links.length === 0) return problem.where;
   return <span className="wd-inline">{links.slice(0, MAX_LINKS)}{links.length > MAX_LINKS && `and ${links.length - MAX_LINKS} more`}</span>;

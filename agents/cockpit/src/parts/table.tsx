@@ -57,7 +57,6 @@ export function DataTable<Row>(props: Props<Row>) {
 
   const filtered = (rows.length >= FILTER_FROM_ROWS && !props.withoutFilter) || filter !== "";
   const paged = rows.length > Math.min(perPage, props.perPage ?? 20);
-  const downloadable = csv !== undefined && rows.length > 0;
   const changeFilter = (text: string) => {
     setFilter(text);
     setPage(1);
@@ -70,18 +69,13 @@ export function DataTable<Row>(props: Props<Row>) {
 
   return (
     <div className="wd-table">
-      {(filtered || paged || downloadable || toolbar) && (
+      {(filtered || paged || toolbar) && (
         <div className="wd-row">
           {filtered && (
             <SearchInput className="wd-filter" aria-label={`Filter ${label}`} placeholder="Filter" value={filter}
               onChange={(_event, text) => changeFilter(text)} onClear={() => changeFilter("")} />
           )}
           {toolbar}
-          {downloadable && (
-            <Button variant="link" onClick={() => downloadCsv(csv, [valued.map((column) => column.title), ...found.map(cells)])}>
-              Download CSV
-            </Button>
-          )}
           {paged && (
             <Pagination className="wd-end" isCompact itemCount={found.length} page={page} perPage={perPage}
               titles={{ paginationAriaLabel: `Pages of ${label}` }} widgetId={label.replace(/\W/g, "-")}
@@ -110,6 +104,13 @@ export function DataTable<Row>(props: Props<Row>) {
             ))}
           </Tbody>
         </Table>
+      )}
+      {csv !== undefined && found.length > 0 && (
+        <div className="wd-row wd-download">
+          <Button variant="link" size="sm" onClick={() => downloadCsv(csv, [valued.map((column) => column.title), ...found.map(cells)])}>
+            Download CSV
+          </Button>
+        </div>
       )}
     </div>
   );

@@ -14,7 +14,7 @@ interface Fact {
 type Row = Fact & { index: number };
 
 const COLUMNS: Column<Row>[] = [
-  { title: "Time", value: (row) => formatTime(row.at_ms), order: (row) => row.index, render: (row) => <span className="wd-nowrap">{formatTime(row.at_ms)}</span> },
+  { title: "Time", value: (row) => formatTime(row.at_ms), order: (row) => row.index, render: (row) => <span className="wd-nowrap">{formatTime(row.at_ms)}<span className="wd-quiet">.{String(row.at_ms % 1000).padStart(3, "0")}</span></span> },
   { title: "Seen on", value: (row) => row.on },
   { title: "Source", value: (row) => row.source },
   { title: "What", value: (row) => row.what, render: (row) => <Words text={row.what} /> },

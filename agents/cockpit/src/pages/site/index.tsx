@@ -8,7 +8,6 @@ import { DataTable, type Column } from "../../parts/table";
 import { go, href, useRoute } from "../../router";
 import { count, formatNumber } from "../../text/format";
 import { gravity } from "../../text/tones";
-import { SEVERITIES } from "../../views/problems";
 import { conditionOf, entriesOf, search, sum, tally, type Site, type SiteDomain } from "../../views/site";
 import { SiteView } from "../../views/site-poll";
 import { ConsoleLink, EntryTable } from "./entries";
@@ -24,16 +23,18 @@ function Found({ site: { domains, hosts, guests }, text }: { site: Site; text: s
   );
 }
 
-function Summary({ site: { domains, problems, problems_omitted } }: { site: Site }) {
+function Summary({ site: { domains, problems } }: { site: Site }) {
   const hosts = sum(domains.map((domain) => domain.hosts));
   const guests = sum(domains.map((domain) => domain.guests));
   const severities = sum([...domains.map((domain) => domain.problems), ...problems.filter(({ domain }) => domain === null).map(({ severity }) => ({ [severity]: 1 }))]);
   const settled = !hosts.checking;
   return (
     <div className="wd-tiles">
-      <Tile title="Problems" figure={formatNumber(problems.length + problems_omitted)}>
-        {SEVERITIES.some((severity) => severities[severity]) ? <StateCounts counts={severities} />
-          : <StateLabel state={settled ? "nothing is wrong" : "checking"} tone={settled ? "good" : "busy"} />}
+      <Tile title="Problems" figure={formatNumber((severities.critical ?? 0) + (severities.warning ?? 0))}>
+        <span className="wd-inline" role="status">
+          {!severities.critical && !severities.warning && <StateLabel state={settled ? "nothing is wrong" : "checking"} tone={settled ? "good" : "busy"} />}
+          <StateCounts counts={severities} none="" nouns={["warning", "note"]} />
+        </span>
       </Tile>
       <Tile title="Domains" figure={formatNumber(domains.length)}><StateCounts counts={tally(domains.map(conditionOf))} /></Tile>
       <Tile title="Hosts" figure={formatNumber(hosts.total ?? 0)}><StateCounts counts={hosts} /></Tile>
