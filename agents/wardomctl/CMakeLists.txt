@@ -46,7 +46,13 @@ target_include_directories(wardom_checks PUBLIC ${root})
 target_link_libraries(wardom_checks PUBLIC wardom_config wardom_control_client wardom_guestxml
                       wardom_json wardom_needs wardom_nodes wardom_pacemaker wardom_text
                       wardom_watchdog pugixml::pugixml)
-target_sources(wardomctl PRIVATE doctor_command.cpp doctor/examination.cpp doctor/probes.cpp
-               doctor/volume_probe.cpp)
-target_link_libraries(wardomctl PRIVATE wardom_checks)
+target_sources(wardomctl PRIVATE doctor_command.cpp doctor/examination.cpp doctor/volume_probe.cpp)
+# How the doctor and setup look at a host.
+add_library(wardom_host_probes STATIC doctor/probes.cpp)
+target_link_libraries(wardom_host_probes PUBLIC wardom_checks wardom_corosync_conf wardom_proc)
+target_link_libraries(wardomctl PRIVATE wardom_checks wardom_host_probes)
+
+add_subdirectory(setup)
+target_sources(wardomctl PRIVATE setup/command.cpp)
+target_link_libraries(wardomctl PRIVATE wardom_setup)
 include(push/push.cmake)

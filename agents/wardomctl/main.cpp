@@ -25,6 +25,7 @@
 #include "agents/wardomctl/push/command.hpp"
 #include "agents/wardomctl/quorum_command.hpp"
 #include "agents/wardomctl/report_command.hpp"
+#include "agents/wardomctl/setup/command.hpp"
 #include "agents/wardomctl/tls_command.hpp"
 #include "agents/wardomctl/top/command.hpp"
 #include "agents/wardomctl/volume_command.hpp"
@@ -137,6 +138,7 @@ int main(int argc, char** argv) {
   add_tls_command(*migration, options.socket, exit_code);
   add_config_commands(app, options, exit_code);
   add_doctor_command(app, options.socket, exit_code);
+  add_setup_commands(app, exit_code);
   add_domain_commands(app, exit_code);
   add_host_commands(app, options.socket, exit_code);
   add_quorum_commands(app, options.socket, exit_code);

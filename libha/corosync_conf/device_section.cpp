@@ -212,6 +212,15 @@ Result<std::optional<DeviceSection>> device_section(const std::string& text) {
   return device_of(file.value());
 }
 
+Result<std::vector<KeyValue>> settings(const std::string& text) {
+  const auto file = parse(text);
+  if (!file) return file.error();
+  std::vector<KeyValue> all;
+  for (const auto& one : file.value().settings)
+    all.emplace_back(one.section + "." + one.key, one.value);
+  return all;
+}
+
 Result<std::vector<std::uint32_t>> node_ids(const std::string& text) {
   const auto file = parse(text);
   if (!file) return file.error();

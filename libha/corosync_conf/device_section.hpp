@@ -9,6 +9,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "libha/core/base/result.hpp"
@@ -33,6 +34,10 @@ struct DeviceSection {
 
 // none: the file names no quorum device. Error: the file cannot be followed.
 Result<std::optional<DeviceSection>> device_section(const std::string& text);
+
+// Every "KEY: VALUE" in order, the key with its sections: "totem.version". Error: as above.
+using KeyValue = std::pair<std::string, std::string>;
+Result<std::vector<KeyValue>> settings(const std::string& text);
 
 // The node ids of the nodelist, in its order. Error: the file cannot be followed.
 Result<std::vector<std::uint32_t>> node_ids(const std::string& text);

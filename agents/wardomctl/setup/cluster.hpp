@@ -1,0 +1,57 @@
+// The hosts that setup works on: as corosync.conf lists them, and as they describe themselves.
+// Pure.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "agents/wardomctl/setup/messages.hpp"
+#include "agents/wardomctl/setup/stop.hpp"
+#include "libha/corosync_conf/device_section.hpp"
+
+namespace wardom::setup {
+
+struct Ring {
+  std::string cluster;                         // as wardom.toml can spell it
+  std::vector<corosync_conf::RingNode> nodes;  // sorted by id; all have the same links, and a name
+  bool prefers_ipv4{false};                    // for links that are given as names
+  std::string text;
+};
+// Error: why Wardom cannot run with this corosync.conf, and what to do.
+Result<Ring> ring_of(const std::string& corosync_conf);
+
+struct Member {
+  std::uint16_t id{0};
+  std::map<unsigned, std::string> addresses{};  // by link
+  HostFacts facts{};
+
+  [[nodiscard]] const std::string& name() const { return facts.name; }
+};
+
+struct Cluster {
+  std::string name{};
+  std::vector<Member> members{};  // sorted by id
+
+  [[nodiscard]] std::vector<std::string> names_of(const auto& is_wanted) const {
+    std::vector<std::string> names;
+    for (const auto& member : members)
+      if (is_wanted(member.facts)) names.push_back(member.name());
+    return names;
+  }
+  [[nodiscard]] bool any(const auto& is_wanted) const { return !names_of(is_wanted).empty(); }
+  [[nodiscard]] bool all(const auto& is_wanted) const {
+    return names_of(is_wanted).size() == members.size();
+  }
+};
+// `facts`: of each node. Refuses with every host that is not reached, or does not match this one.
+Outcome<Cluster> cluster_of(const Ring& ring, const std::vector<Result<HostFacts>>& facts);
+
+// What a restart of corosync would endanger on that host; empty: nothing.
+std::string why_corosync_must_run(const HostFacts& host);
+
+// Whether that corosync.conf names Wardom as the quorum device.
+bool has_wardom_device(const std::string& corosync_conf);
+
+}  // namespace wardom::setup

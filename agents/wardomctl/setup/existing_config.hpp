@@ -1,0 +1,20 @@
+// A wardom.toml that hosts have already: from an earlier run of setup, or written by hand. Pure.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "agents/wardomctl/setup/config_text.hpp"
+#include "agents/wardomctl/setup/options.hpp"
+
+namespace wardom::setup {
+
+// Its text; empty: no host has one. Refuses files that differ, have faults or are another
+// cluster's.
+Outcome<std::string> existing_config(const Cluster& cluster);
+
+// Refuses flags that say something else than that file. `settings`: those of --set.
+Outcome<void> check_flags_agree(const Options& options, const std::vector<Setting>& settings,
+                                const Cluster& cluster, const std::string& config_text);
+
+}  // namespace wardom::setup

@@ -1,0 +1,100 @@
+#include "agents/wardomctl/setup/host/agent.hpp"
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <boost/json/serialize.hpp>
+#include <boost/json/value_from.hpp>
+#include <boost/json/value_to.hpp>
+#include <functional>
+#include <map>
+#include <ostream>
+#include <type_traits>
+
+#include "agents/wardomctl/setup/host/bmc.hpp"
+#include "agents/wardomctl/setup/host/facts.hpp"
+#include "agents/wardomctl/setup/host/files.hpp"
+#include "agents/wardomctl/setup/host/services.hpp"
+#include "agents/wardomctl/setup/host/volume.hpp"
+#include "libha/input/text.hpp"
+#include "libha/json/lookup.hpp"
+
+namespace wardom::setup {
+namespace {
+
+using Handler = std::function<Result<boost::json::value>(const boost::json::value&)>;
+
+constexpr std::size_t kMaxRequestBytes = 32 * 1024 * 1024;
+
+template <class Reply>
+Result<boost::json::value> as_json(const Result<Reply>& reply) {
+  if (!reply) return failure(reply.error().message);
+  if constexpr (std::is_void_v<Reply>)
+    return boost::outcome_v2::success(boost::json::value(true));
+  else
+    return boost::outcome_v2::success(boost::json::value_from(reply.value()));
+}
+
+template <class Reply>
+Handler handler_of(Result<Reply> (*work)()) {
+  return [work](const boost::json::value&) { return as_json(work()); };
+}
+
+template <class Reply, class Request>
+Handler handler_of(Result<Reply> (*work)(Request)) {
+  return [work](const boost::json::value& request) -> Result<boost::json::value> {
+    const auto typed = boost::json::try_value_to<std::remove_cvref_t<Request>>(request);
+    if (!typed) return failure("the request is of another build; install one on all hosts");
+    return as_json(work(*typed));
+  };
+}
+
+// One setup at a time changes a host.
+Handler in_turn(Handler handler) {
+  return [handler = std::move(handler)](const auto& request) -> Result<boost::json::value> {
+    const auto turn = take_turn();
+    if (!turn) return failure(turn.error().message);
+    return handler(request);
+  };
+}
+
+Result<boost::json::value> reply_to(const boost::json::value& message) {
+  const std::map<std::string, Handler> handlers{
+      {"facts", handler_of(host_facts)},
+      {"disks", handler_of(empty_disks)},
+      {"volume", handler_of(view_volume)},
+      {"watchdog", handler_of(check_watchdog)},
+      {"bmc", handler_of(read_bmc)},
+      {"files", handler_of(read_files)},
+      {"check-volume", handler_of(await_volume)},
+      {"wait", handler_of(await_domain)},
+      {"doctor", handler_of(run_doctor)},
+      {"format", in_turn(handler_of(format_empty_volume))},
+      {"pacemaker", in_turn(handler_of(disable_pacemaker))},
+      {"write", in_turn(handler_of(write_files))},
+      {"corosync", in_turn(handler_of(start_corosync))},
+      {"sleep", in_turn(handler_of(mask_sleep))},
+      {"start", in_turn(handler_of(start_wardom))},
+      {"quorum", in_turn(handler_of(set_up_quorum))},
+      {"certificates", in_turn(handler_of(make_certificates))}};
+  const auto found = handlers.find(json_lookup::text_at(message, "/action"));
+  if (found == handlers.end()) return failure("this command serves `wardomctl setup`; run that");
+  if (::geteuid() != 0) return failure("setup needs root");
+  return found->second(json_lookup::value_at(message, "/request"));
+}
+
+}  // namespace
+
+void serve_request(std::istream& in, std::ostream& out) {
+  ::umask(S_IWGRP | S_IWOTH);
+  const auto text = input::read_bytes(in, kMaxRequestBytes);
+  const auto reply = reply_to(parse_message(text ? text.value() : ""));
+  boost::json::object message{{"version", WARDOM_VERSION}};
+  if (reply)
+    message["reply"] = reply.value();
+  else
+    message["error"] = reply.error().message;
+  out << boost::json::serialize(message) << "\n";
+}
+
+}  // namespace wardom::setup

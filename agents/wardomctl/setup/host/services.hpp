@@ -1,0 +1,28 @@
+// Setup's steps on the services of the host that this runs on. Each looks again at what it depends
+// on, since the plan may be minutes old, and does nothing if it has been done.
+#pragma once
+
+#include <boost/json/value.hpp>
+#include <string>
+
+#include "agents/wardomctl/setup/messages.hpp"
+#include "libha/core/base/result.hpp"
+
+namespace wardom::setup {
+
+Result<void> disable_pacemaker();
+Result<void> start_corosync(bool may_restart);
+Result<void> mask_sleep();
+Result<void> start_wardom(const StartOrder& order);
+// Until wardomd calls all hosts alive, has them in its ring, and knows a decider.
+Result<void> await_domain();
+// For all hosts.
+Result<void> set_up_quorum();
+Result<void> make_certificates();
+// What `wardomctl doctor --json` prints.
+Result<boost::json::value> run_doctor();
+
+// The path of this program.
+std::string own_program();
+
+}  // namespace wardom::setup

@@ -1,0 +1,363 @@
+#include "agents/wardomctl/setup/interview.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+#include "agents/wardomctl/setup/bmc_interview.hpp"
+#include "agents/wardomctl/setup/config_text.hpp"
+#include "agents/wardomctl/setup/existing_config.hpp"
+#include "agents/wardomctl/setup/volume_rules.hpp"
+#include "libha/config/values.hpp"
+#include "libha/input/text.hpp"
+
+namespace wardom::setup {
+namespace {
+
+constexpr std::size_t kMaxDisksShown = 20;
+constexpr std::chrono::minutes kMaxLLate{60};
+
+std::string default_migration_uri(const Cluster& cluster) {
+  const auto all_listen_for = [&](const char* transport) {
+    return cluster.all([&](const HostFacts& host) {
+      return std::ranges::count(host.libvirt_transports, transport) > 0;
+    });
+  };
+  if (all_listen_for("tls")) return "qemu+tls://{name}/system";
+  return all_listen_for("tcp") ? "qemu+tcp://{address}/system" : "qemu+ssh://{address}/system";
+}
+
+class Interview {
+ public:
+  Interview(const Options& options, const Cluster& cluster, Hosts& hosts, const Dialogue& dialogue,
+            const std::string& fresh_uuid)
+      : options_(options), cluster_(cluster), hosts_(hosts), dialogue_(dialogue) {
+    goal_.volume_uuid = fresh_uuid;
+    goal_.overwrite = options.overwrite;
+    l_late_ =
+        cluster.any([](const HostFacts& host) { return host.has_network_mounts; }) ? "30s" : "10s";
+  }
+
+  Outcome<Goal> run() {
+    for (const auto& text : options_.settings) {
+      const auto setting = setting_of(text, cluster_);
+      if (!setting)
+        return stop(kUsage, "--set " + input::printable(text) + ": " + setting.error().message);
+      choices_.settings.push_back(setting.value());
+    }
+    const auto existing = options_.overwrite ? std::string() : existing_config(cluster_);
+    if (!existing) return existing.as_failure();
+    const auto done = existing.value().empty() ? ask_everything() : go_on_with(existing.value());
+    if (!done) return done.as_failure();
+    goal_.pacemaker = pacemaker_ == "yes";
+    return goal_;
+  }
+
+ private:
+  Outcome<void> go_on_with(const std::string& text) {
+    goal_.config_text = text;
+    if (auto agree = check_flags_agree(options_, choices_.settings, cluster_, text); !agree)
+      return agree;
+    const auto config = check_config(text).config;
+    if (const auto taken = take_volume(config); !taken)
+      return refusal({config.volume.path.string() + ": " + taken.error().message});
+    if (auto read = read_given_files(config); !read) return read;
+    // A run that is to do without Pacemaker disables it before it writes the file.
+    pacemaker_ = uses_pacemaker() || has_pacemaker() ? "yes" : "no";
+    if (auto asked = ask_l_late(false); !asked) return asked;
+    return ask_pacemaker(false);
+  }
+
+  Outcome<void> read_given_files(const Config& config) {
+    for (const auto& host : config.hosts) {
+      if (!host.bmc) continue;
+      if (options_.bmc_password_file) {
+        auto bmc = *host.bmc;
+        bmc.password_file = *options_.bmc_password_file;
+        const auto password = load_bmc_password(bmc);
+        if (!password) return stop(kUsage, "--bmc-password-file " + password.error().message);
+        goal_.given_files[host.bmc->password_file] = password.value() + "\n";
+      }
+      if (options_.bmc_ca_file && !host.bmc->ca_file.empty()) {
+        const auto ca = read_ca_file(*options_.bmc_ca_file);
+        if (!ca) return stop(kUsage, "--bmc-ca-file: " + ca.error().message);
+        goal_.given_files[host.bmc->ca_file] = ca.value();
+      }
+    }
+    return success();
+  }
+
+  Outcome<void> ask_everything() {
+    const auto& links = cluster_.members.front().addresses;
+    choices_.mgmt_link = links.begin()->first;
+    choices_.storage_link = std::next(links.begin())->first;
+    // Faults of --set show before the first question. Some keys depend on these two answers.
+    auto draft = choices_;
+    static_cast<void>(one_of(kProfiles, draft.profile)(options_.profile.value_or("default")));
+    draft.migration_uri = choices_.migration_uri = default_migration_uri(cluster_);
+    if (const auto config = config_of(cluster_, draft); !config)
+      return stop(kUsage, (options_.settings.empty() ? "corosync.conf: " : "--set: ") +
+                              config.error().message);
+    choices_.profile = draft.profile;
+    pacemaker_ = uses_pacemaker() ? "yes" : "no";
+
+    if (auto asked = ask_volume(); !asked) return asked;
+    if (auto asked = ask_the_rest(false); !asked) return asked;
+    if (auto asked = ask_for_bmcs(options_, cluster_, hosts_, dialogue_, choices_); !asked)
+      return asked;
+    while (dialogue_.has_person()) {
+      dialogue_.say(summary());
+      const auto keep = dialogue_.agrees("Keep these settings?", true);
+      if (!keep) return keep.as_failure();
+      if (keep.value()) break;
+      if (auto asked = ask_the_rest(true); !asked) return asked;
+    }
+    choices_.volume_uuid = goal_.volume_uuid;
+    goal_.config_text = config_text(cluster_, choices_);
+    if (!choices_.bmc_password.empty())
+      goal_.given_files[kBmcPasswordFile] = choices_.bmc_password + "\n";
+    if (!choices_.bmc_ca.empty()) goal_.given_files[kBmcCaFile] = choices_.bmc_ca;
+    return success();
+  }
+
+  // --- the volume
+
+  Result<void> take_volume(const Config& config) {
+    const auto views = hosts_.ask_all<VolumeView>("volume", config.volume.path.c_str());
+    if (!views) return views.error();
+    const auto view = judge_volume(cluster_, config, views.value());
+    if (!view) return view.error();
+    goal_.volume = view.value();
+    if (!is_formatted()) return success();
+    goal_.volume_uuid = goal_.volume.uuid;
+    l_late_ = std::to_string(goal_.volume.l_late_ms) + "ms";
+    if (l_late_.ends_with("000ms")) l_late_ = std::to_string(goal_.volume.l_late_ms / 1000) + "s";
+    return success();
+  }
+
+  [[nodiscard]] bool is_formatted() const { return !goal_.volume.uuid.empty(); }
+
+  std::vector<std::string> offer_disks() {
+    std::vector<std::string> paths;
+    if (!dialogue_.has_person() || options_.volume) return paths;
+    const auto of_hosts = hosts_.ask_all<Disks>("disks", nullptr);
+    const auto disks = of_hosts ? common_disks(of_hosts.value()) : Disks{};
+    dialogue_.say(disks.empty() ? "No empty disk was found that all hosts see."
+                                : "Empty disks that all hosts see:");
+    for (const auto& [path, bytes] : disks) {
+      paths.push_back(path);
+      dialogue_.say("  " + std::to_string(paths.size()) + "  " + input::printable(path) + "  " +
+                    mebibytes_text(bytes));
+      if (paths.size() == kMaxDisksShown) break;
+    }
+    return paths;
+  }
+
+  Outcome<void> ask_volume() {
+    const auto disks = offer_disks();
+    const auto accept = [&](const std::string& answer) -> Result<void> {
+      auto draft = choices_;
+      draft.volume = answer;
+      for (std::size_t at = 0; at < disks.size(); ++at)
+        if (answer == std::to_string(at + 1)) draft.volume = disks[at];
+      const auto config = config_of(cluster_, draft);
+      if (!config) return config.error();
+      if (auto taken = take_volume(config.value()); !taken) return taken;
+      choices_ = draft;
+      return success();
+    };
+    return dialogue_.settle({"--volume",
+                             disks.empty() ? "State volume, a shared block device or file"
+                                           : "State volume, by its number or as a path",
+                             options_.volume},
+                            accept);
+  }
+
+  // --- what has a default. `again`: the person wants to change it, so flags no longer count.
+
+  [[nodiscard]] static Question question(const char* flag, const std::string& prompt,
+                                         const Given& given, const std::string& fallback,
+                                         bool again) {
+    return {flag, prompt, again ? Given{} : given, fallback, again};
+  }
+
+  Outcome<void> ask_the_rest(bool again) {
+    for (const auto ask : {&Interview::ask_links, &Interview::ask_profile, &Interview::ask_watchdog,
+                           &Interview::ask_l_late, &Interview::ask_health,
+                           &Interview::ask_migration, &Interview::ask_pacemaker})
+      if (auto asked = (this->*ask)(again); !asked) return asked;
+    return success();
+  }
+
+  // Takes the changed choices if they make a good file.
+  Result<void> take(const Choices& draft) {
+    if (const auto config = config_of(cluster_, draft); !config) return config.error();
+    choices_ = draft;
+    return success();
+  }
+
+  [[nodiscard]] std::string link_text(unsigned link) const {
+    const auto& first = cluster_.members.front();
+    return std::to_string(link) + " (" + first.name() + " has " + first.addresses.at(link) + ")";
+  }
+
+  Outcome<void> ask_links(bool again) {
+    std::vector<std::string> numbers;
+    std::vector<std::string> described;
+    for (const auto& link : cluster_.members.front().addresses) {
+      numbers.push_back(std::to_string(link.first));
+      described.push_back(link_text(link.first));
+    }
+    auto mgmt = std::to_string(choices_.mgmt_link);
+    if (!again && options_.storage_link == mgmt) mgmt = numbers[1];
+    auto asked =
+        dialogue_.settle(question("--mgmt-link", "Management link, of " + joined(described),
+                                  options_.mgmt_link, mgmt, again),
+                         one_of(numbers, mgmt));
+    if (!asked) return asked;
+    std::erase(numbers, mgmt);
+    std::string storage;
+    auto for_storage =
+        question("--storage-link", "Storage link", options_.storage_link, numbers.front(), again);
+    for_storage.offer_fallback = again && numbers.size() > 1;
+    asked = dialogue_.settle(for_storage, one_of(numbers, storage));
+    if (!asked) return asked;
+    choices_.mgmt_link = static_cast<unsigned>(std::stoul(mgmt));
+    choices_.storage_link = static_cast<unsigned>(std::stoul(storage));
+    return success();
+  }
+
+  Outcome<void> ask_profile(bool again) {
+    std::string of_volume;
+    for (const auto profile : {Profile::fast, Profile::normal, Profile::tolerant})
+      if (whole_ms(timing_of(profile).feed_window) == goal_.volume.t_f_ms)
+        of_volume = to_text(profile);
+    return dialogue_.settle(
+        question("--profile", "Profile of the lease: fast, default or tolerant", options_.profile,
+                 of_volume.empty() ? choices_.profile : of_volume, again),
+        [&](const std::string& answer) -> Result<void> {
+          auto draft = choices_;
+          if (auto known = one_of(kProfiles, draft.profile)(answer); !known) return known;
+          if (!of_volume.empty() && draft.profile != of_volume)
+            return failure("the volume is formatted with the profile " + of_volume +
+                           "; `wardomctl volume profile` changes that after the setup");
+          return take(draft);
+        });
+  }
+
+  Outcome<void> ask_watchdog(bool again) {
+    const bool all_have = cluster_.all([](const HostFacts& host) { return host.has_watchdog; });
+    return dialogue_.settle(
+        question("--watchdog", "Watchdog device, or none", options_.watchdog,
+                 !again && all_have ? kDefaultWatchdog : choices_.watchdog, again),
+        [&](const std::string& answer) -> Result<void> {
+          auto draft = choices_;
+          draft.watchdog = answer;
+          if (const auto config = config_of(cluster_, draft); !config) return config.error();
+          if (answer != kNone) {
+            const auto there =
+                hosts_.ask_all<bool>("watchdog", config_text(cluster_, draft).c_str());
+            if (!there) return there.error();
+          }
+          return take(draft);
+        });
+  }
+
+  Outcome<void> ask_l_late(bool again) {
+    return dialogue_.settle(
+        question("--l-late", "L_late, 30s for guests on NFS and 10s on block devices",
+                 options_.l_late, l_late_, again),
+        [&](const std::string& answer) -> Result<void> {
+          const auto time = parse_duration(answer);
+          if (!time || *time > kMaxLLate)
+            return failure("give a time with its unit, such as 30s, of at most an hour");
+          if (is_formatted() && whole_ms(*time) != goal_.volume.l_late_ms)
+            return failure("the volume is formatted with " + l_late_ +
+                           "; `wardomctl volume profile --l-late` changes that after the setup");
+          l_late_ = answer;
+          goal_.l_late_ms = static_cast<std::uint32_t>(whole_ms(*time));
+          return success();
+        });
+  }
+
+  Outcome<void> ask_health(bool again) {
+    return dialogue_.settle(question("--health", "Health collector: advise, act or off",
+                                     options_.health, choices_.health, again),
+                            one_of({"advise", "act", "off"}, choices_.health));
+  }
+
+  Outcome<void> ask_migration(bool again) {
+    return dialogue_.settle(question("--migration-uri", "libvirt URI for migrations, or none",
+                                     options_.migration_uri, choices_.migration_uri, again),
+                            [&](const std::string& answer) {
+                              auto draft = choices_;
+                              draft.migration_uri = answer;
+                              return take(draft);
+                            });
+  }
+
+  [[nodiscard]] bool uses_pacemaker() const {
+    return cluster_.any([](const HostFacts& host) {
+      return host.has_resources || has_wardom_device(host.corosync_conf) ||
+             (!host.ring_user.empty() && host.state_of(unit::kPacemaker).active);
+    });
+  }
+
+  [[nodiscard]] bool has_pacemaker() const {
+    return cluster_.any([](const HostFacts& host) {
+      const auto state = host.state_of(unit::kPacemaker);
+      return state.active || state.enabled;
+    });
+  }
+
+  Outcome<void> ask_pacemaker(bool again) {
+    return dialogue_.settle(
+        question("--pacemaker", "Does Pacemaker manage the guests?", options_.pacemaker, pacemaker_,
+                 again),
+        [&](const std::string& answer) -> Result<void> {
+          std::string word;
+          if (auto known = one_of({"yes", "no"}, word)(answer); !known) return known;
+          const auto busy = cluster_.names_of([](const HostFacts& host) {
+            const auto state = host.state_of(unit::kPacemaker);
+            return (state.active || state.enabled) &&
+                   (host.has_resources || !host.ring_user.empty());
+          });
+          if (word == "no" && !busy.empty())
+            return failure("Pacemaker is in use on " + joined(busy) +
+                           ", so setup does not disable it; say yes, or disable it yourself");
+          pacemaker_ = word;
+          return success();
+        });
+  }
+
+  [[nodiscard]] std::string summary() const {
+    const bool disables = pacemaker_ == "no" && has_pacemaker();
+    return "The other settings:" +
+           indented({"management link   " + link_text(choices_.mgmt_link),
+                     "storage link      " + link_text(choices_.storage_link),
+                     "profile           " + choices_.profile,
+                     "watchdog          " + choices_.watchdog, "L_late            " + l_late_,
+                     "health collector  " + choices_.health,
+                     "migration         " + choices_.migration_uri,
+                     "Pacemaker         " + pacemaker_ + (disables ? "; it is disabled" : "")});
+  }
+
+  inline static const std::vector<std::string> kProfiles{"fast", "default", "tolerant"};
+
+  const Options& options_;
+  const Cluster& cluster_;
+  Hosts& hosts_;
+  const Dialogue& dialogue_;
+  Choices choices_;
+  std::string l_late_;
+  std::string pacemaker_;
+  Goal goal_;
+};
+
+}  // namespace
+
+Outcome<Goal> interview(const Options& options, const Cluster& cluster, Hosts& hosts,
+                        const Dialogue& dialogue, const std::string& fresh_uuid) {
+  return Interview(options, cluster, hosts, dialogue, fresh_uuid).run();
+}
+
+}  // namespace wardom::setup

@@ -1,0 +1,34 @@
+// What the command line of `wardomctl setup` says. Values are as typed; the interview checks them.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace wardom::setup {
+
+using Given = std::optional<std::string>;
+
+struct Options {
+  Given volume{};
+  std::vector<std::string> bmcs{};  // "HOST=ADDRESS" or "none"
+  Given bmc_protocol{};
+  Given bmc_user{};
+  Given bmc_password_file{};
+  Given bmc_ca_file{};
+  Given watchdog{};
+  Given l_late{};
+  Given profile{};
+  Given mgmt_link{};
+  Given storage_link{};
+  Given health{};
+  Given migration_uri{};
+  Given pacemaker{};
+  std::vector<std::string> settings{};  // "TABLE.KEY=VALUE"
+  bool overwrite{false};
+  bool dry_run{false};
+  bool yes{false};
+  bool as_json{false};
+};
+
+}  // namespace wardom::setup

@@ -1,0 +1,307 @@
+#include "agents/wardomctl/setup/plan.hpp"
+
+#include <algorithm>
+#include <boost/json/value_from.hpp>
+#include <functional>
+#include <set>
+
+#include "agents/wardomctl/setup/volume_rules.hpp"
+#include "libha/wire/layout.hpp"
+
+namespace wardom::setup {
+namespace {
+
+constexpr std::chrono::minutes kChangeTimeout{10};  // with the wait for another setup's turn
+constexpr std::chrono::minutes kFormatTimeout{60};
+constexpr unsigned kSecretMode = 0600;
+constexpr unsigned kPlainMode = 0644;
+
+class Planner {
+ public:
+  Planner(const Cluster& cluster, const Goal& goal, const std::vector<FileContents>& files,
+          const std::string& fresh_key)
+      : cluster_(cluster),
+        goal_(goal),
+        files_(files),
+        fresh_key_(fresh_key),
+        config_(check_config(goal.config_text).config),
+        changes_(cluster.members.size()) {}
+
+  Outcome<Plan> make() {
+    for (const auto& [path, kind] : named_files(config_)) plan_file(path, kind);
+    plan_config();  // last: a host that has it has all the files that it names
+
+    add_format();
+    const auto before_check = plan_.steps.size();
+    add_pacemaker();
+    add_writes();
+    add_corosync();
+    add_watchdog();
+    add_start();
+    if (!plan_.steps.empty()) add_volume_check(before_check);
+    const auto before_wait = plan_.steps.size();
+    add_quorum();
+    add_certificates();
+    if (!plan_.steps.empty())
+      insert(before_wait, {"wait", "Wait until all hosts are alive", on_all("wait", nullptr)});
+    if (!obstacles_.empty()) return refusal(obstacles_);
+    return plan_;
+  }
+
+ private:
+  [[nodiscard]] std::vector<Call> on_those(const auto& needs_it, const char* action,
+                                           const boost::json::value& request) const {
+    std::vector<Call> calls;
+    for (std::size_t at = 0; at < cluster_.members.size(); ++at)
+      if (needs_it(cluster_.members[at].facts))
+        calls.push_back({at, action, request, kChangeTimeout});
+    return calls;
+  }
+  [[nodiscard]] std::vector<Call> on_all(const char* action,
+                                         const boost::json::value& request) const {
+    return on_those([](const HostFacts&) { return true; }, action, request);
+  }
+  void insert(std::size_t at, Step step) {
+    if (!step.calls.empty())
+      plan_.steps.insert(plan_.steps.begin() + static_cast<std::ptrdiff_t>(at), std::move(step));
+  }
+  void add(Step step) { insert(plan_.steps.size(), std::move(step)); }
+
+  // --- files
+
+  // The one that all hosts get which lack it; empty: there is none.
+  std::string content_for(const std::string& path, FileKind kind) {
+    if (goal_.given_files.contains(path)) return goal_.given_files.at(path);
+    std::set<std::string> found;
+    for (const auto& of_host : files_) found.insert(of_host.at(path));
+    const bool some_lack_it = found.erase("") > 0;
+    if (found.size() == 1) return *found.begin();
+    if (found.size() > 1) {
+      if (some_lack_it || kind == FileKind::key)
+        obstacles_.push_back(path + " differs between the hosts; copy the right one to all");
+      return {};
+    }
+    // Hosts that setup does not see may have the key.
+    const bool is_new = goal_.volume.used_slots == 0 && config_.hosts.size() == files_.size();
+    if (kind == FileKind::key && is_new) {
+      makes_key_ = true;
+      return fresh_key_;
+    }
+    obstacles_.push_back(
+        "no host has " + path + ", which wardom.toml needs; put it on one host" +
+        (kind == FileKind::key ? ". This cluster has a key, so none is made" : ""));
+    return {};
+  }
+
+  void plan_change(std::size_t host, FileChange change) {
+    if (change.seen == change.content) return;
+    const auto what = cluster_.members[host].name() + ": " + change.path + " differs";
+    if (!change.seen.empty() && !goal_.overwrite)
+      obstacles_.push_back(what + " from what was given; --overwrite replaces it");
+    else if (!change.seen.empty() && cluster_.any(std::mem_fn(&HostFacts::runs_wardom)))
+      obstacles_.push_back(what + ", and Wardom runs; use `wardomctl config push`");
+    else if (!change.seen.empty())
+      plan_.notes.push_back(what + "; it is replaced, and kept as " + change.path +
+                            ".before-setup");
+    changes_[host].push_back(std::move(change));
+  }
+
+  void plan_file(const std::string& path, FileKind kind) {
+    const auto content = content_for(path, kind);
+    for (std::size_t at = 0; at < files_.size() && !content.empty(); ++at)
+      plan_change(at, {path, kind, kind == FileKind::plain ? kPlainMode : kSecretMode,
+                       files_[at].at(path), content});
+  }
+
+  void plan_config() {
+    auto mode = kPlainMode;  // unless somebody has hidden this very file
+    for (const auto& member : cluster_.members)
+      if (member.facts.config == goal_.config_text) mode &= member.facts.config_mode | kSecretMode;
+    for (std::size_t at = 0; at < changes_.size(); ++at)
+      plan_change(at, {kDefaultConfigFile, FileKind::plain, mode, cluster_.members[at].facts.config,
+                       goal_.config_text});
+  }
+
+  void add_write(const char* name, const std::string& verb, std::size_t from, std::size_t to) {
+    Step step{name, "", {}};
+    std::vector<std::string> paths;
+    for (auto at = from; at < to; ++at) {
+      if (changes_[at].empty()) continue;
+      step.calls.push_back({at, "write", boost::json::value_from(changes_[at]), kChangeTimeout});
+      for (const auto& change : changes_[at])
+        if (std::ranges::count(paths, change.path) == 0) paths.push_back(change.path);
+    }
+    step.what = verb + joined(paths);
+    add(std::move(step));
+  }
+
+  void add_writes() {
+    add_write("write", makes_key_ ? "Make the cluster's key, and write " : "Write ", 0, 1);
+    add_write("copy", "Copy ", 1, changes_.size());
+  }
+
+  // --- the volume
+
+  void add_format() {
+    if (!goal_.volume.uuid.empty()) return;
+    const auto path = config_.volume.path.string();
+    const auto running = cluster_.names_of(std::mem_fn(&HostFacts::runs_wardom));
+    if (!running.empty())
+      obstacles_.push_back(path + " is empty, but Wardom runs on " + joined(running) +
+                           "; attach its volume, or stop wardomd and wardom-keeper there");
+    auto order = volume_order(config_, goal_.volume, goal_.volume_uuid, goal_.l_late_ms);
+    if (!order) return obstacles_.push_back(path + ": " + order.error().message);
+    order.value().config_seen = cluster_.members.front().facts.config;
+    const auto size = wire::Layout(geometry_of(order.value())).size();
+    add({"format",
+         "Format " + path + ", which is empty: " + mebibytes_text(size) + " for host ids up to " +
+             std::to_string(order.value().hosts) + ", L_late " +
+             to_text(Duration{std::chrono::milliseconds{goal_.l_late_ms}}),
+         {{0, "format", boost::json::value_from(order.value()), kFormatTimeout}}});
+  }
+
+  // Only this proves that an empty volume was the same storage for all.
+  void add_volume_check(std::size_t at) {
+    const auto request = boost::json::value_from(
+        VolumeOrder{.path = config_.volume.path.string(), .uuid = goal_.volume_uuid});
+    insert(at, {"check-volume", "Check that all hosts read the state volume " + goal_.volume_uuid,
+                on_all("check-volume", request)});
+  }
+
+  // --- services
+
+  void add_pacemaker() {
+    if (goal_.pacemaker) return;
+    const auto has_it = [](const HostFacts& host) {
+      return host.state_of(unit::kPacemaker).active || host.state_of(unit::kPacemaker).enabled;
+    };
+    add({"pacemaker", "Stop and disable Pacemaker, which has no resources",
+         on_those(has_it, "pacemaker", nullptr)});
+  }
+
+  void add_corosync() {
+    const auto is_outdated = [](const HostFacts& host) {
+      return host.corosync == CorosyncState::outdated;
+    };
+    const auto outdated = cluster_.names_of(is_outdated);
+    for (const auto& member : cluster_.members) {
+      const auto why = why_corosync_must_run(member.facts);
+      if (outdated.empty() || why.empty()) continue;
+      obstacles_.push_back("corosync runs with an old nodelist on " + joined(outdated) +
+                           ", and setup does not restart it while " + why + " on " + member.name() +
+                           "; bring the file into force yourself");
+      break;
+    }
+    const auto needs_it = [](const HostFacts& host) {
+      return host.corosync != CorosyncState::current || !host.state_of(unit::kCorosync).enabled;
+    };
+    add({"corosync",
+         outdated.empty() ? "Enable and start corosync"
+                          : "Enable corosync, and restart it where its nodelist is old",
+         on_those(needs_it, "corosync", !outdated.empty())});
+  }
+
+  void add_watchdog() {
+    if (!config_.watchdog.device) {
+      plan_.notes.emplace_back("there is no watchdog, so silence never proves a host dead");
+      return;
+    }
+    if (config_.watchdog.lab) return;
+    add({"sleep", "Mask sleep.target, since sleep stops a watchdog",
+         on_those(std::mem_fn(&HostFacts::may_sleep), "sleep", nullptr)});
+    plan_.unmeasured =
+        cluster_.names_of([](const HostFacts& host) { return !host.watchdog_measured; });
+    if (!plan_.unmeasured.empty())
+      plan_.notes.push_back("the watchdog of " + joined(plan_.unmeasured) +
+                            " stays unused until you measure it; no host is reset");
+    const auto armed = cluster_.names_of([](const HostFacts& host) {
+      return host.watchdog_measured && !host.state_of(unit::kKeeper).active;
+    });
+    if (!armed.empty())
+      plan_.notes.push_back("the watchdog of " + joined(armed) + " is measured, so wardom-keeper " +
+                            "arms it; from then on it resets a host that loses the state volume");
+  }
+
+  void add_start() {
+    StartOrder order{goal_.config_text, {unit::kKeeper, unit::kDaemon}};
+    if (config_.health.given && config_.health.mode != core::HealthMode::off)
+      order.units.emplace_back(unit::kHealth);
+    const auto needs_it = [&](const HostFacts& host) {
+      return std::ranges::any_of(order.units, [&](const std::string& name) {
+        return !host.state_of(name).enabled || !host.state_of(name).active;
+      });
+    };
+    add({"start", "Enable and start " + joined(order.units),
+         on_those(needs_it, "start", boost::json::value_from(order))});
+  }
+
+  void add_quorum() {
+    const auto has_device = [](const HostFacts& host) {
+      return has_wardom_device(host.corosync_conf) && host.device_in_force;
+    };
+    if (!goal_.pacemaker || cluster_.all(has_device)) return;
+    const auto users =
+        cluster_.names_of([](const HostFacts& host) { return host.ring_user == "sbd"; });
+    const auto edited =
+        corosync_conf::with_device(cluster_.members.front().facts.corosync_conf, {});
+    if (edited && users.empty())
+      return add({"quorum",
+                  "Make Wardom the quorum device in every corosync.conf, and reload it",
+                  {{0, "quorum", nullptr, kChangeTimeout}}});
+    plan_.notes.push_back("Wardom does not become corosync's quorum device: " +
+                          (edited ? "sbd runs on " + joined(users) + ", and relies on the quorum"
+                                  : "corosync.conf: " + edited.error().message) +
+                          "; `wardomctl quorum setup` does that later");
+  }
+
+  void add_certificates() {
+    if (!config_.migration || config_.migration->tls ||
+        cluster_.any(std::mem_fn(&HostFacts::encryption_chosen)))
+      return;
+    if (config_.migration->uri.starts_with("qemu+ssh:"))
+      plan_.notes.emplace_back(
+          "migrations use ssh, so root on each host must log in to the others without a question");
+    add({"certificates",
+         "Make every host's certificate, and encrypt migrations",
+         {{0, "certificates", nullptr, kChangeTimeout}}});
+  }
+
+  const Cluster& cluster_;
+  const Goal& goal_;
+  const std::vector<FileContents>& files_;
+  const std::string& fresh_key_;
+  const Config config_;
+  std::vector<std::vector<FileChange>> changes_;  // by host
+  bool makes_key_{false};
+  std::vector<std::string> obstacles_;
+  Plan plan_;
+};
+
+}  // namespace
+
+FileKinds named_files(const Config& config) {
+  FileKinds files;
+  for (const auto& host : config.hosts) {
+    if (!host.bmc) continue;
+    files[host.bmc->password_file] = FileKind::secret;
+    if (host.bmc->protocol == BmcProtocol::redfish) files[host.bmc->ca_file] = FileKind::plain;
+  }
+  for (const auto& sink : config.reports) {
+    files[sink.secret_file.value_or("")] = FileKind::secret;
+    files[sink.password_file] = FileKind::secret;
+  }
+  if (config.nova) {
+    files[config.nova->password_file] = FileKind::secret;
+    files[config.nova->ca_file] = FileKind::plain;
+  }
+  files[config.cluster.key_file] = FileKind::key;
+  files.erase("");
+  return files;
+}
+
+Outcome<Plan> make_plan(const Cluster& cluster, const Goal& goal,
+                        const std::vector<FileContents>& files, const std::string& fresh_key) {
+  return Planner(cluster, goal, files, fresh_key).make();
+}
+
+}  // namespace wardom::setup

@@ -1,0 +1,332 @@
+#!/usr/bin/python3
+"""`wardomctl setup` on hosts that have corosync, libvirt and Wardom's programs, and nothing else.
+
+Run as root: /usr/bin/python3 test/lab/test_scenarios_setup.py
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import pty
+import select
+import signal
+import subprocess
+import termios
+import unittest
+
+from scenario_support import COMMAND_LIMIT_S, ROOT, Cluster, each, eventually, slow
+from labkit import host as lab_hosts, layout, run
+
+HOSTS = ("n1", "n2", "n3")
+VOLUME = "/var/lib/wardom/volume"
+PASSWORD_FILE = "/etc/wardom-lab/bmc-password"
+# What only the lab needs: its watchdog, its quick storage and its simulated BMCs.
+OF_THE_LAB = ("--profile", "fast", "--l-late", "2s", "--watchdog", "/opt/wardom-lab/host/watchdog",
+              "--set", "watchdog.lab=true", "--set", "watchdog.timeout=4s",
+              "--set", "bmc.cipher_suite=3", "--set", 'bmc.workarounds=["opensesspriv"]')
+ANSWERS = ("--volume", VOLUME, "--bmc", "n1=n1-bmc,n2=n2-bmc,n3=n3-bmc", "--bmc-user", "admin",
+           "--bmc-password-file", PASSWORD_FILE)
+SETUP = ("wardomctl", "setup", *OF_THE_LAB, *ANSWERS)
+FILES = "find /etc/wardom /etc/corosync /etc/pki/qemu -type f -printf '%p %m %i %T@\\n' | sort"
+
+# Stands in for wardomctl, and fails the request that /run/fault names, before or after its work.
+FAULTY_WARDOMCTL = r"""#!/bin/sh
+real=/usr/sbin/wardomctl.real
+[ "$1" = setup-host ] && [ -e /run/fault ] || exec $real "$@"
+read -r action when </run/fault
+request=$(cat)
+case $request in
+  "{\"action\":\"$action\""*)
+    [ "$when" = before ] || printf %s "$request" | $real setup-host >/dev/null
+    exit 1 ;;
+  *) printf %s "$request" | $real setup-host ;;
+esac
+"""
+
+
+class Terminal:
+    """A command on a host, with a terminal of its own."""
+
+    def __init__(self, cluster: Cluster, host: str, *argv: str) -> None:
+        self.keyboard, self.device = pty.openpty()
+        self.screen = ""
+        self.read_up_to = 0
+        record = cluster.record
+        command = lab_hosts.enter_command(record, record.host(host), [
+            "env", "--default-signal", "setsid", "--ctty", *argv])
+        self.process = subprocess.Popen(command, stdin=self.device, stdout=self.device,
+                                        stderr=self.device, env=run.CLEAN_ENV)
+
+    def shows(self, text: str) -> None:
+        """Waits for the text, after what was waited for last."""
+        def is_there() -> bool:
+            while select.select([self.keyboard], [], [], 0)[0]:
+                self.screen += os.read(self.keyboard, 65536).decode()
+            return text in self.screen[self.read_up_to:]
+
+        eventually(f"the terminal shows {text!r}", is_there, COMMAND_LIMIT_S, lambda: self.screen)
+        self.read_up_to = self.screen.index(text, self.read_up_to) + len(text)
+
+    def answer(self, prompt: str, keys: str) -> None:
+        self.shows(prompt)
+        self.shows(": ")
+        os.write(self.keyboard, keys.encode())
+
+    def echoes(self) -> bool:
+        return bool(termios.tcgetattr(self.device)[3] & termios.ECHO)
+
+    def close(self) -> None:
+        os.close(self.keyboard)  # hangs the command up
+        os.close(self.device)
+        self.process.wait(COMMAND_LIMIT_S)
+
+
+class BareCase(unittest.TestCase):
+    up_words: tuple[str, ...] = ()
+    cluster: Cluster
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        if not ROOT:
+            raise unittest.SkipTest("needs root")
+        cls.cluster = Cluster(f"s{os.getpid()}-{cls.__name__.lower()[:18]}")
+        cls.addClassCleanup(cls.cluster.down)
+        cls.cluster.up("--bare", "--hosts", "3", "--guests", "1", *cls.up_words)
+
+    def sh(self, host: str, line: str, stdin: str | None = None) -> str:
+        return self.cluster.must(host, "sh", "-c", line, stdin=stdin)
+
+    def terminal(self, host: str, *argv: str) -> Terminal:
+        terminal = Terminal(self.cluster, host, *argv)
+        self.addCleanup(terminal.close)
+        return terminal
+
+    def snapshot(self) -> dict[str, object]:
+        """Each host's files and processes, and the volume's superblock."""
+        seen: dict[str, object] = {
+            "volume": self.sh("n1", f"dd if={VOLUME} iflag=direct bs=4k count=1 status=none|cksum")}
+        for host in HOSTS:
+            seen[host] = (self.sh(host, FILES), {
+                name: state["starts"] for name, state in self.cluster.services(host).items()})
+        return seen
+
+    def stops(self, code: int, *words: str, host: str = "n1") -> str:
+        done = self.cluster.run(host, *words)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stderr
+
+    def assert_set_up(self) -> None:
+        """One key, one file and one volume; all hosts alive; migrations encrypted."""
+        self.assertEqual(len({self.sh(host, "cd /etc/wardom && cat key bmc-password wardom.toml")
+                              for host in HOSTS}), 1)
+        for host in HOSTS:
+            self.assertEqual(self.sh(host, "cd /etc/wardom && stat -c %a key bmc-password").split(),
+                             ["600", "600"])
+            self.assertTrue(self.cluster.status(host)["migration_tls"]["required"])
+        eventually("all hosts are alive", self.cluster.all_alive, explain=self.cluster.picture)
+
+
+class TwoCommands(BareCase):
+    def test_a_guest_survives_a_cut(self) -> None:
+        cluster = self.cluster
+        printed = cluster.must("n1", *SETUP, "--yes")
+        cluster.must("n1", "wardomctl", "guest", "protect", "g1")
+
+        self.assertIn("wardomctl guest protect GUEST", printed)
+        for secret in (layout.BMC_PASSWORD, self.sh("n1", "cat /etc/wardom/key").strip()):
+            self.assertNotIn(secret, printed)
+        self.assert_set_up()
+        before = self.snapshot()
+        self.assertEqual(cluster.ctl("n3", "setup")["steps"], [])
+        self.assertIn("--health: the file has advise",
+                      self.stops(3, *SETUP, "--yes", "--health", "act", host="n2"))
+        self.assertEqual(self.snapshot(), before)
+
+        boot = cluster.truth()["g1"]["boot"]
+        cluster.lab("cut", "n1")
+
+        def runs_elsewhere() -> bool:
+            guest = cluster.truth()["g1"]
+            return (guest["counting"] and guest["boot"] != boot
+                    and guest["running_on"] in (["n2"], ["n3"]))
+
+        eventually("g1 runs on another host", runs_elsewhere, 60.0, cluster.picture)
+        self.assertEqual(cluster.events(0, "two writers"), [])
+
+
+class NothingChanges(BareCase):
+    def setUp(self) -> None:
+        before = self.snapshot()
+        self.addCleanup(lambda: self.assertEqual(self.snapshot(), before))
+
+    def test_a_dry_run_shows_the_plan_and_the_file(self) -> None:
+        shown = self.cluster.ctl("n2", *SETUP[1:], "--dry-run")
+        self.assertEqual([(step["step"], step["hosts"]) for step in shown["steps"]], [
+            ("format", ["n1"]), ("check-volume", [*HOSTS]), ("write", ["n1"]),
+            ("copy", ["n2", "n3"]), ("start", [*HOSTS]), ("wait", [*HOSTS]),
+            ("certificates", ["n1"])])
+        self.assertIn('storage = "10.78.0.3"', shown["config"])
+        self.assertIn('uri = "qemu+tcp://{address}/system"', shown["config"])
+
+    def test_a_host_that_cannot_be_reached(self) -> None:
+        self.sh("n3", "mv /root/.ssh/authorized_keys /root/.ssh/away")
+        self.addCleanup(self.sh, "n3", "mv /root/.ssh/away /root/.ssh/authorized_keys")
+        self.assertRegex(self.stops(3, *SETUP, "--yes"), "host n3: .*\nNothing was changed")
+
+    def test_wrong_answers_are_asked_again(self) -> None:
+        terminal = self.terminal("n1", "wardomctl", "setup", *OF_THE_LAB)
+        terminal.answer("State volume", "/dev/disk/by-id/none\n")
+        terminal.answer("State volume", "/etc/volume\n")
+        terminal.shows("local file system")
+        terminal.answer("State volume", f"{VOLUME}\n")
+        for host, address in (("n1", "n2-bmc"), ("n2", "none"), ("n3", "n3-bmc")):
+            terminal.answer(f"BMC of {host}", f"{address}\n")
+        for password in ("not-the-secret", layout.BMC_PASSWORD):
+            terminal.answer("BMC protocol", "\n")
+            terminal.answer("BMC user", "admin\n")
+            terminal.answer("BMC password", f"{password}\n")
+            if password != layout.BMC_PASSWORD:
+                terminal.shows("n2 cannot read it")
+                terminal.answer("BMC of n1", "\n")
+                terminal.answer("BMC of n3", "\n")
+        terminal.shows("n1=n2-bmc: that is the BMC of n2")
+        terminal.answer("BMC of n1", "n1-bmc\n")
+        terminal.answer("Keep these settings?", "\n")
+        terminal.shows('bmc = "n1-bmc"')
+        terminal.answer("Carry this out?", "\n")
+        terminal.shows("Nothing was changed")
+        self.assertEqual(terminal.process.wait(COMMAND_LIMIT_S), 1)
+        self.assertNotIn("secret", terminal.screen)
+
+    def test_ctrl_c_and_ctrl_d_at_the_password(self) -> None:
+        for key, code in (("\x03", -signal.SIGINT), ("\x04", 1)):
+            terminal = self.terminal("n1", *SETUP[:-2])
+            terminal.answer("BMC password", key)
+            self.assertEqual(terminal.process.wait(COMMAND_LIMIT_S), code, terminal.screen)
+            self.assertTrue(terminal.echoes())
+
+
+@slow
+class Refusals(BareCase):
+    def replace(self, host: str, path: str, text: str) -> None:
+        self.sh(host, f"mv {path} {path}.real && cat >{path} && chmod +x {path}", text)
+
+    def test_without_a_terminal_the_flag_is_named(self) -> None:
+        self.assertIn("--volume is missing", self.stops(2, "wardomctl", "setup"))
+        self.assertIn("--yes is missing", self.stops(2, *SETUP))
+        self.assertIn("--bmc n2=10.77.0.150: n3 cannot read it", self.stops(
+            2, *(word.replace("n2-bmc", "10.77.0.150") for word in SETUP), "--yes"))
+
+    def test_a_host_without_its_network(self) -> None:
+        self.cluster.lab("link", "n2", "mgmt", "down")
+        self.addCleanup(self.cluster.lab, "heal")
+        self.assertRegex(self.stops(3, *SETUP, "--yes", "--ssh-timeout", "5"),
+                         "host n2: .*\nNothing was changed")
+
+    def test_hosts_with_another_release_or_ring(self) -> None:
+        for host, path, text, reason in (
+                ("n2", "/usr/sbin/wardomctl", "#!/bin/sh\nexit 2\n", "its wardomctl has no setup"),
+                ("n2", "/usr/sbin/wardomctl", """#!/bin/sh\necho '{"version":"9"}'""", "Wardom 9"),
+                ("n3", "/etc/corosync/corosync.conf", "totem {\n}\n", "corosync.conf differs")):
+            self.replace(host, path, text)
+            try:
+                self.assertRegex(self.stops(3, *SETUP, "--yes"), f"host {host}: .*{reason}")
+            finally:
+                self.sh(host, f"mv {path}.real {path}")
+
+    def test_a_volume_with_data_is_not_formatted(self) -> None:
+        # The second place is one that `volume format` does not look at.
+        for block, code in ((3, 2), (1000, 1)):
+            write = f"dd of={VOLUME} bs=4k seek={block} count=1 oflag=direct conv=notrunc,sync"
+            self.sh("n2", f"echo data | {write}")
+            try:
+                self.assertRegex(self.stops(code, *SETUP, "--yes"), "holds (unknown )?data")
+                self.assertIn("data", self.sh(
+                    "n3", f"dd if={VOLUME} bs=4k skip={block} count=1 iflag=direct"))
+            finally:
+                self.sh("n2", f"{write} </dev/zero")
+
+
+@slow
+class FailureAtEachStep(BareCase):
+    """Each step fails before its work and after it. The runs take turns on n2 and n3."""
+
+    def test_every_run_goes_on_and_the_first_key_stays(self) -> None:
+        each(lambda host: self.sh(host, "cd /usr/sbin && mv wardomctl wardomctl.real && "
+                                  "cat >wardomctl && chmod +x wardomctl", FAULTY_WARDOMCTL), HOSTS)
+        self.sh("n1", "systemctl disable corosync")
+        faults = [("format", "format", "before"), ("format", "format", "after"),
+                  ("check-volume", "check-volume", "before"), ("write", "write", "before"),
+                  ("write", "write", "after"), ("copy", "write", "before"),
+                  ("corosync", "corosync", "before"), ("corosync", "corosync", "after"),
+                  ("start", "start", "before"), ("start", "start", "after"),
+                  ("wait", "wait", "before"), ("quorum", "quorum", "before"),
+                  ("quorum", "quorum", "after"), ("certificates", "certificates", "before")]
+        keys, volumes = set(), set()
+        for turn, (step, action, when) in enumerate(faults):
+            runner, other = ("n2", "n3") if turn % 2 else ("n3", "n2")
+            victim = other if step == "copy" else "n1"
+            self.sh(victim, f"echo {action} {when} >/run/fault")
+            done = self.cluster.run(runner, *SETUP, "--pacemaker", "yes", "--yes", "--json")
+            self.sh(victim, "rm /run/fault")
+            self.assertEqual(done.returncode, 1, f"{step} {when}: {done.stderr}")
+            result = json.loads(done.stdout)
+            failed, = [one for one in result["steps"] if one["state"] == "failed"]
+            self.assertEqual((failed["step"], [one["host"] for one in failed["errors"]]),
+                             (step, [victim]), done.stderr)
+            self.assertRegex(done.stderr, rf"Left:\n  \d+\. .*\(on {victim}\)")
+            keys.add(self.sh("n1", "cat /etc/wardom/key || true"))
+            if turn > 0:
+                volumes.add(result["config"])
+        self.cluster.must("n1", "wardomctl", "setup", "--yes")
+        self.assert_set_up()
+        self.assertEqual(keys - {""}, {self.sh("n3", "cat /etc/wardom/key")})
+        self.assertEqual(volumes, {self.sh("n3", "cat /etc/wardom/wardom.toml")})
+        self.assertEqual(self.cluster.ctl("n2", "setup")["steps"], [])
+        self.assertTrue(all(host["in_force"]
+                            for host in self.cluster.ctl("n1", "quorum", "status")["hosts"]))
+
+
+@slow
+class TwoAtOnce(BareCase):
+    def test_the_second_stops_and_an_interrupted_one_is_continued(self) -> None:
+        first, second = (self.terminal(host, *SETUP) for host in ("n2", "n3"))
+        for terminal in (first, second):
+            terminal.answer("Keep these settings?", "\n")
+            terminal.shows("Carry this out?")
+        os.write(first.keyboard, b"yes\n")
+        first.shows("[5/")
+        os.write(first.keyboard, b"\x03")
+        first.shows("Left:")
+        self.assertEqual(first.process.wait(COMMAND_LIMIT_S), 1)
+        key = self.sh("n1", "cat /etc/wardom/key")
+        os.write(second.keyboard, b"yes\n")
+        second.shows("does another setup run?")
+        second.shows("Done: nothing")
+
+        each(lambda host: self.cluster.must(host, "wardomctl", "setup", "--yes"), HOSTS)
+        self.assert_set_up()
+        self.assertEqual(self.sh("n3", "cat /etc/wardom/key"), key)
+
+
+@slow
+class RedfishAndAnOldRing(BareCase):
+    up_words = ("--bmc", "redfish")
+
+    def test_corosync_is_restarted_where_it_runs_alone(self) -> None:
+        """As after Debian's installation, when the cluster's file came later."""
+        self.sh("n3", """cd /etc/corosync && cp corosync.conf whole &&
+            python3 -c 'import re; print(re.sub(r"node {\\s+name: n[12][^}]*}", "",
+                                                open("whole").read()))' >corosync.conf &&
+            systemctl restart corosync && mv whole corosync.conf""")
+        result = self.cluster.ctl("n1", *SETUP[1:], "--yes", "--bmc-protocol", "redfish",
+                                  "--bmc-ca-file", "/etc/wardom-lab/bmc-ca.pem")
+        self.assertEqual([step["hosts"] for step in result["steps"] if step["step"] == "corosync"],
+                         [["n3"]])
+        self.assert_set_up()
+        self.assertIn("CERTIFICATE", self.sh("n2", "cat /etc/wardom/bmc-ca.pem"))
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)

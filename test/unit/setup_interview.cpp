@@ -1,0 +1,210 @@
+// Setup's questions: flags, defaults, wrong answers, and a wardom.toml that is there already.
+#include <deque>
+#include <sstream>
+
+#include "agents/wardomctl/setup/config_text.hpp"
+#include "agents/wardomctl/setup/interview.hpp"
+#include "setup_support.hpp"
+
+namespace wardom::setup::test {
+namespace {
+
+// The BMC at "bmcN" is that of host N, and its password is "secret".
+struct Session {
+  Options options;
+  Cluster cluster{bare_cluster()};
+  VolumeView volume{empty_disk()};
+  std::ostringstream screen;
+  ScriptedHosts hosts;
+
+  Session() {
+    hosts.answer = [this](const Call& call) -> Result<boost::json::value> {
+      if (call.action == "disks")
+        return reply_of(Disks{{kDisk, 1}, {"/only/" + std::to_string(call.host), 1}});
+      if (call.action == "bmc")
+        return reply_of(read(boost::json::value_to<BmcQuery>(call.request)));
+      if (call.action == "watchdog") return reply_of(true);
+      REQUIRE(call.action == "volume");
+      return reply_of(call.request == kDisk || call.host != 1 ? volume : VolumeView{});
+    };
+  }
+
+  static BmcReading read(const BmcQuery& query) {
+    const auto address = check_config(query.config).config.find_host(query.host)->bmc->address;
+    if (!address.starts_with("bmc")) return {.error = "no answer"};
+    if (query.password != "secret") return {.error = "wrong password"};
+    return {"", address != "bmc0", dmi_uuid_of(address.back() - '0')};
+  }
+
+  Outcome<Goal> unattended() {
+    return interview(options, cluster, hosts, {{}, screen}, kFreshUuid);
+  }
+
+  // Every line must be asked for.
+  Outcome<Goal> typing(std::deque<std::string> lines) {
+    const auto next = [&](const std::string& prompt, bool secret) -> std::optional<std::string> {
+      if (lines.empty()) return std::nullopt;
+      auto line = lines.front();
+      lines.pop_front();
+      screen << prompt << (secret ? "" : line) << "\n";
+      return line;
+    };
+    auto goal = interview(options, cluster, hosts, {next, screen}, kFreshUuid);
+    INFO(screen.str());
+    CHECK(lines.empty());
+    return goal;
+  }
+
+  void give_the_least() {
+    options.volume = kDisk;
+    options.bmcs = {"none"};
+  }
+};
+
+Config config_in(const Outcome<Goal>& goal) {
+  INFO(why_not(goal));
+  REQUIRE(goal);
+  return parse_config(goal.value().config_text, "wardom.toml").value();
+}
+
+}  // namespace
+
+TEST_CASE_METHOD(Session, "eight_answers_make_a_cluster") {
+  const auto goal = typing({"1", "bmc1", "bmc2:624", "none", "", "admin", "secret", ""});
+  const auto config = config_in(goal);
+  CHECK(config.volume.path == kDisk);
+  CHECK(to_uuid(*config.volume.uuid) == kFreshUuid);
+  CHECK(config.find_host("n2")->bmc->port == 624);
+  CHECK(config.find_host("n2")->storage == "198.51.100.2");
+  CHECK_FALSE(config.find_host("n3")->bmc);
+  CHECK(goal.value().given_files == FileContents{{kBmcPasswordFile, "secret\n"}});
+  CHECK_THAT(screen.str() + goal.value().config_text, !Contains("secret") && !Contains("/only/"));
+}
+
+TEST_CASE_METHOD(Session, "a_wrong_answer_is_asked_again_with_the_reason") {
+  const auto goal = typing({"",         "sdb",   "/dev/sdb", kDisk,             // the volume
+                            "http://a", "bmc2",  "bmc0",     "gone",            // the addresses
+                            "snmp",     "",      "admin",    "secret",          // the account
+                            "bmc1",     "bmc1",  "bmc3",     "",       "", "",  // one address twice
+                            "bmc2",     "maybe", "yes"});
+  CHECK(config_in(goal).find_host("n2")->bmc->address == "bmc2");
+  CHECK_THAT(screen.str(),
+             Contains("/dev/sdb: it does not exist on n2") && Contains("give a host name") &&
+                 Contains("n1=bmc2: that is the BMC of n2") && Contains("n2=bmc0: it reads off") &&
+                 Contains("n3=gone: n1 cannot read it: no answer") &&
+                 Contains("snmp: give one of ipmi, redfish") && Contains("already"));
+}
+
+TEST_CASE_METHOD(Session, "a_wrong_password_is_asked_again") {
+  options.volume = kDisk;
+  options.bmcs = {"n1=bmc1", "n2=none", "n3=none"};
+  options.bmc_user = "admin";
+  const auto goal = typing({std::string(21, 'x'), "wrong", "", "", "", "secret", ""});
+  REQUIRE(goal);
+  CHECK(goal.value().given_files.at(kBmcPasswordFile) == "secret\n");
+  CHECK_THAT(screen.str(), Contains("1 to 20 bytes") && !Contains("xxx") && !Contains("[wrong]"));
+}
+
+TEST_CASE_METHOD(Session, "the_defaults_can_be_changed") {
+  give_the_least();
+  const auto goal =
+      typing({"no", "1", "fast", "/dev/watchdog1", "5", "5s", "off", "tcp", "none", "yes", "yes"});
+  const auto config = config_in(goal);
+  CHECK(config.hosts.front().mgmt == "198.51.100.1");
+  CHECK(config.timing.profile == Profile::fast);
+  CHECK(config.watchdog.device == "/dev/watchdog1");
+  CHECK(config.health.mode == core::HealthMode::off);
+  CHECK_FALSE(config.migration);
+  CHECK(goal.value().l_late_ms == 5000);
+  CHECK(goal.value().pacemaker);
+}
+
+TEST_CASE_METHOD(Session, "the_defaults_follow_the_hosts") {
+  give_the_least();
+  CHECK_FALSE(config_in(unattended()).watchdog.device);
+  CHECK(unattended().value().l_late_ms == 10'000);
+  on_each(cluster, [](HostFacts& host) {
+    host.has_watchdog = true;
+    host.libvirt_transports = {"tcp", "tls"};
+    host.units[unit::kPacemaker] = {true, true};
+  });
+  cluster.members.back().facts.has_network_mounts = true;
+  CHECK(config_in(unattended()).watchdog.device == kDefaultWatchdog);
+  CHECK(config_in(unattended()).migration->uri == "qemu+tls://{name}/system");
+  CHECK(unattended().value().l_late_ms == 30'000);
+  CHECK_FALSE(unattended().value().pacemaker);
+  cluster.members.back().facts.has_resources = true;
+  CHECK(unattended().value().pacemaker);
+  options.pacemaker = "no";
+  CHECK_THAT(why_not(unattended()), Contains("--pacemaker no: Pacemaker is in use on n3"));
+}
+
+TEST_CASE_METHOD(Session, "without_a_terminal_a_missing_or_wrong_value_names_its_flag") {
+  const auto usage_error = [&] {
+    const auto goal = unattended();
+    return !goal && goal.error().code == kUsage ? goal.error().message : "(no usage error)";
+  };
+  CHECK_THAT(usage_error(), Contains("--volume is missing"));
+  options.volume = kDisk;
+  options.bmcs = {"n1=bmc1", "n2=none"};
+  CHECK_THAT(usage_error(), Contains("--bmc n3= is missing"));
+  options.bmcs.emplace_back("n3=none");
+  CHECK_THAT(usage_error(), Contains("--bmc-user is missing"));
+  options.bmc_user = "admin";
+  CHECK_THAT(usage_error(), Contains("--bmc-password-file is missing"));
+  options.bmcs = {"n4=a"};
+  CHECK_THAT(usage_error(), Contains("--bmc n4=a: give HOST=ADDRESS"));
+  options.l_late = "soon";
+  CHECK_THAT(usage_error(), Contains("--l-late soon"));
+  options.mgmt_link = options.storage_link = "1";
+  CHECK_THAT(usage_error(), Contains("--storage-link 1: give one of 0"));
+  options.settings = {"timing.suspect_aftre=1s"};
+  CHECK_THAT(usage_error(), Contains("--set") && Contains("suspect_after"));
+}
+
+TEST_CASE_METHOD(Session, "the_end_of_the_input_ends_the_interview") {
+  CHECK(why_not(typing({"1", "bmc1"})) == "the input has ended");
+}
+
+TEST_CASE_METHOD(Session, "a_volume_that_an_earlier_run_has_formatted_keeps_its_times") {
+  give_the_least();
+  volume = formatted_disk(kOtherUuid, 0);
+  volume.t_f_ms = 6000;
+  CHECK(config_in(unattended()).timing.profile == Profile::fast);
+  CHECK(unattended().value().volume_uuid == kOtherUuid);
+  options.l_late = "30s";
+  CHECK_THAT(why_not(unattended()), Contains("formatted with 10s"));
+}
+
+TEST_CASE_METHOD(Session, "a_file_on_one_host_answers_every_question") {
+  give_the_least();
+  const auto text = unattended().value().config_text;
+  cluster.members.back().facts.config = text;
+  volume = formatted_disk(kFreshUuid, 0);
+  CHECK(unattended().value().config_text == text);
+  options = {};
+  CHECK(typing({}).value().config_text == text);
+  CHECK(screen.str().empty());
+
+  options.health = "act";
+  CHECK_THAT(why_not(unattended()), Contains("--health: the file has advise"));
+  give_the_least();
+  options.overwrite = true;
+  CHECK(config_in(unattended()).health.mode == core::HealthMode::act);
+}
+
+TEST_CASE_METHOD(Session, "a_foreign_or_differing_file_stops_it") {
+  give_the_least();
+  const auto text = unattended().value().config_text;
+  auto& first = cluster.members.front().facts.config;
+  first = std::string(text).replace(text.find("\"n3\""), 4, "\"n4\"");
+  CHECK_THAT(why_not(unattended()), Contains("it lacks the host n3"));
+  first = "[cluster";
+  CHECK_THAT(why_not(unattended()), Contains("n1: /etc/wardom/wardom.toml:1"));
+  first = text;
+  cluster.members.back().facts.config = text + "\n";
+  CHECK_THAT(why_not(unattended()), Contains("n3: /etc/wardom/wardom.toml differs"));
+  CHECK(unattended().error().code == kRefused);
+}
+
+}  // namespace wardom::setup::test
