@@ -8,7 +8,7 @@ add_library(keeper_parts STATIC
   idle_check.cpp idle_lease.cpp
   identity.cpp join.cpp keeper.cpp keeper_hold.cpp keeper_stop.cpp keeper_troubles.cpp lease.cpp
   options.cpp peer_process.cpp run_versions.cpp cell_reads.cpp rollback_guard.cpp
-  suspect_slots.cpp)
+  survey_server.cpp suspect_slots.cpp)
 target_include_directories(keeper_parts PUBLIC ${root})
 target_compile_definitions(keeper_parts PRIVATE WARDOM_VERSION="${PROJECT_VERSION}")
 target_link_libraries(keeper_parts PUBLIC wardom_core wardom_wire wardom_disk wardom_config

@@ -6,17 +6,12 @@
 #include "libha/disk/cell_reader.hpp"
 
 namespace wardom::keeper {
-namespace {
 
-// How many of the cells to read and answer in one step: as many single blocks as follow one
-// another, or one large cell, so that an answer always fits a frame.
-std::size_t step_of(std::span<const Cell> cells, const wire::Layout& layout) {
+std::size_t cells_per_answer(std::span<const Cell> cells, const wire::Layout& layout) {
   std::size_t count = 0;
   while (count < cells.size() && layout.blocks(cells[count].region) == 1) ++count;
   return std::max<std::size_t>(count, 1);
 }
-
-}  // namespace
 
 void CellReads::start(std::optional<Session> session, wire::ReadRequest request,
                       const disk::VolumeFile& volume, Instant deadline) {
@@ -28,7 +23,7 @@ void CellReads::start(std::optional<Session> session, wire::ReadRequest request,
                uuid = volume.geometry().volume_uuid, layout = volume.layout()] {
     std::span<const Cell> left(cells);
     while (!left.empty()) {
-      const auto step = step_of(left, layout);
+      const auto step = cells_per_answer(left, layout);
       auto views = disk::read_cells(*io, uuid, layout, left.first(step));
       completions_.post(
           [this, number, views = std::move(views)]() mutable { take(number, std::move(views)); });

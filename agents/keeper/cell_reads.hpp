@@ -16,6 +16,10 @@ namespace wardom::keeper {
 
 inline constexpr std::size_t kMaxReads = 64;  // at a time
 
+// How many of the cells to read and answer in one step: as many single blocks as follow one
+// another, or one large cell, so that an answer always fits a frame.
+std::size_t cells_per_answer(std::span<const Cell> cells, const wire::Layout& layout);
+
 class CellReads {
  public:
   CellReads(disk::Lane& lane, disk::Completions& completions, DaemonServer& server,

@@ -17,15 +17,6 @@ namespace {
 
 constexpr std::size_t kReceiveBytes = 64 * 1024;
 
-// 0 where the peer is not allowed to talk to us: neither root nor our own user.
-bool allowed(int fd, std::int32_t& pid) {
-  ucred peer{};
-  socklen_t size = sizeof peer;
-  if (::getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0) return false;
-  pid = peer.pid;
-  return peer.uid == 0 || peer.uid == ::geteuid();
-}
-
 bool process_lives(std::int32_t pid) {
   return pid <= 0 || ::kill(pid, 0) == 0 || errno != ESRCH;
 }
@@ -44,7 +35,15 @@ void DaemonServer::stop() {
   ::unlink(path_.c_str());
 }
 
-Result<void> DaemonServer::listen(const std::string& path) {
+bool peer_is_allowed(int fd, std::int32_t& pid) {
+  ucred peer{};
+  socklen_t size = sizeof peer;
+  if (::getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0) return false;
+  pid = peer.pid;
+  return peer.uid == 0 || peer.uid == ::geteuid();
+}
+
+Result<int> listen_privately(const std::string& path) {
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
   if (path.size() >= sizeof address.sun_path)
@@ -62,7 +61,13 @@ Result<void> DaemonServer::listen(const std::string& path) {
     if (fd >= 0) ::close(fd);
     return failure("cannot listen on " + path + ": " + why);
   }
-  listener_ = fd;
+  return fd;
+}
+
+Result<void> DaemonServer::listen(const std::string& path) {
+  const auto fd = listen_privately(path);
+  if (!fd) return fd.error();
+  listener_ = fd.value();
   path_ = path;
   return success();
 }
@@ -97,7 +102,8 @@ void DaemonServer::accept_all(Instant now) {
     auto c = std::make_unique<Connection>();
     c->fd = fd;
     c->since = now;
-    if (connections_.size() >= kMaxConnections || !allowed(fd, c->pid)) continue;  // closes it
+    if (connections_.size() >= kMaxConnections || !peer_is_allowed(fd, c->pid))
+      continue;  // closes it
     connections_.push_back(std::move(c));
   }
 }

@@ -17,6 +17,11 @@ inline constexpr std::size_t kMaxConnections = 8;  // one daemon's, and others t
 inline constexpr Duration kHelloPatience = std::chrono::seconds{5};
 inline constexpr std::size_t kMaxOutboxBytes = 16 * 1024 * 1024;  // a daemon that never reads
 
+// Whether the peer of a socket is root or our own user.
+bool peer_is_allowed(int fd, std::int32_t& pid);
+// A listening socket of mode 0600 that does not block. Replaces a file that a dead keeper left.
+Result<int> listen_privately(const std::string& path);
+
 // Names one accepted Hello. Answers to a session that has ended are dropped.
 using Session = Number<struct SessionTag, std::uint64_t>;
 

@@ -100,6 +100,7 @@ int Keeper::run() {
     log(Severity::error, ok.error().message);
     return 1;
   }
+  if (auto ok = surveys_.listen(options_.socket); !ok) log(Severity::warning, ok.error().message);
   // Before the volume is touched: libvirtd's start waits for this, and the volume may be away.
   if (proc::has_supervisor())
     if (const auto told = proc::notify("READY=1"); !told)
@@ -122,7 +123,8 @@ void Keeper::open_signals() {
 }
 
 void Keeper::wait(Instant until) {
-  std::vector<pollfd> fds{{signals_, POLLIN, 0}, {completions_.fd(), POLLIN, 0}};
+  std::vector<pollfd> fds{{signals_, POLLIN, 0}, {completions_.fd(), POLLIN, 0},
+                          surveys_.watched()};
   server_.add_to(fds);
   const auto left =
       std::clamp(until - raw_now(), Duration::zero(), Duration{std::chrono::hours{1}});
@@ -132,6 +134,7 @@ void Keeper::wait(Instant until) {
   if (fds[0].revents != 0) take_signal();
   if (fds[1].revents != 0) completions_.run();
   server_.handle(fds, raw_now());
+  if (fds[2].revents != 0) accept_survey();
 }
 
 Instant Keeper::next_deadline() const {

@@ -17,6 +17,7 @@
 #include "agents/keeper/lease.hpp"
 #include "agents/keeper/log.hpp"
 #include "agents/keeper/peer_process.hpp"
+#include "agents/keeper/survey_server.hpp"
 #include "libha/core/lease/daemon_life.hpp"
 #include "libha/core/lease/pulse.hpp"
 #include "libha/disk/cell_store.hpp"
@@ -152,6 +153,7 @@ class Keeper {
   bool keep_daemon(const DaemonLife::Record& record);
   bool own_writes_settled() const;
   void take(Session session, wire::DaemonMessage message);
+  void accept_survey();
   void start_read(Session session, wire::ReadRequest request);
   void write_own(disk::Lane& lane, const Cell& cell, wire::Bytes payload, Level level,
                  disk::CellStore::Done done);
@@ -179,6 +181,7 @@ class Keeper {
   HoldExpiry expiry_{options_.run_dir, identity_.boot_id, completions_};
   IdleLease idle_{lease_, completions_, idle_actions()};
   DaemonServer server_;
+  SurveyServer surveys_;
   int signals_{-1};
   std::optional<int> exit_code_;
   std::optional<Instant> stops_by_;       // as soon as no I/O is under way, and by then

@@ -184,6 +184,15 @@ void Keeper::idle_acknowledged(IdleGate::Stamp stamp) {
       raw_now());
 }
 
+// Under a hold the storage may vanish, and no read for people is to hang in it then.
+void Keeper::accept_survey() {
+  if (!running_) return surveys_.refuse(why_no_volume());
+  if (held()) return surveys_.refuse("the volume is held; `wardomctl status` says for what");
+  if (!running_->may_serve || running_->reopen || stops_by_)
+    return surveys_.refuse("it is starting, stopping, or opening the volume anew");
+  surveys_.serve(running_->store.volume());
+}
+
 std::string Keeper::why_no_volume() const {
   const auto hold = expiry_.hold();
   if (!hold) return "no volume yet: " + not_running_why_;

@@ -22,7 +22,7 @@ file(CREATE_LINK ${CMAKE_CURRENT_SOURCE_DIR} ${root}/agents/wardomctl SYMBOLIC)
 target_sources(wardomctl PRIVATE access_commands.cpp volume_service.cpp)
 target_sources(wardomctl PRIVATE fencer_facts.cpp print_dry_run.cpp)
 target_sources(wardomctl PRIVATE balance_command.cpp balance_text.cpp tls_command.cpp)
-target_link_libraries(wardomctl PRIVATE wardom_tls)
+target_link_libraries(wardomctl PRIVATE wardom_site wardom_tls)
 target_sources(wardomctl PRIVATE history/chart.cpp history/command.cpp history/output.cpp
                history/source.cpp history/times.cpp)
 target_link_libraries(wardomctl PRIVATE wardom_health_store)

@@ -14,6 +14,7 @@
 #include "agents/wardomctl/guest_batch.hpp"
 #include "agents/wardomctl/migration_commands.hpp"
 #include "agents/wardomctl/migration_follower.hpp"
+#include "libha/control_client/balance_requests.hpp"
 #include "libha/core/model/balance.hpp"
 
 namespace wardom::ctl {
@@ -38,23 +39,10 @@ struct BalanceOptions {
   }
 };
 
-json::object request_for_move(const json::value& move) {
-  return {{"do", "migration-request"},
-          {"guest", field_text(move, "uuid")},
-          {"to", field_text(move, "to")},
-          {"mode", "pre-copy"},
-          {"balance",
-           json::object{{"from", field_text(move, "from")}, {"why", field_text(move, "why")}}},
-          {"by", who()},
-          {"patience_ms", kLongestMigrationWait.count()},
-          {"timeout_ms", "auto"}};
-}
-
 // One migration after the other. After a refusal the rest of the plan is out of date.
 int apply_plan(const std::string& socket, const BalanceOptions& options) {
   const auto may_apply = [&](bool begins) {
-    return ask(socket, {{"do", "balance-may-apply"}, {"now", options.now}, {"begins", begins}},
-               kAskPatience);
+    return ask(socket, control::may_apply_request(options.now, begins), kAskPatience);
   };
   if (const auto allowed = may_apply(true); allowed.exit_code != kDone)
     return fail(allowed.exit_code, "nothing is migrated: " + allowed.error);
@@ -64,7 +52,7 @@ int apply_plan(const std::string& socket, const BalanceOptions& options) {
   std::map<std::string, json::object> requests;
   for (const auto& move : field_list(plan.result, "moves")) {
     guests.push_back({field_text(move, "guest"), field_text(move, "uuid")});
-    requests[guests.back().id] = request_for_move(move);
+    requests[guests.back().id] = control::request_for_move(move, who());
   }
   if (!options.as_json)
     std::cout << print_balance_moves(plan.result, Paint(stdout_takes_colours()))

@@ -1,13 +1,14 @@
-// `wardomctl domain list` and `status --all`: every domain of the cluster, by the state volume
-// alone, since a host's wardomd knows its own domain. Both read it, and need root's rights.
+// `wardomctl domain list` and `status --all`: every domain of the cluster, by the state volume.
+// Who may read the volume does so, also while wardomd is down; anybody else asks wardomd.
 #pragma once
 
 #include <CLI/CLI.hpp>
+#include <string>
 
 namespace wardom::ctl {
 
-void add_domain_commands(CLI::App& app, int& exit_code);
+void add_domain_commands(CLI::App& app, const std::string& socket, int& exit_code);
 // All domains with their hosts and guests. Returns the exit code.
-int show_all_domains(bool as_json);
+int show_all_domains(const std::string& socket, bool as_json);
 
 }  // namespace wardom::ctl

@@ -58,7 +58,7 @@ void add_views(CLI::App& app, Options& options, int& exit_code) {
   status->add_flag("--all", options.all_domains,
                    "All domains of the cluster, with their hosts and guests, by the state volume");
   status->callback([&] {
-    exit_code = options.all_domains ? show_all_domains(options.as_json)
+    exit_code = options.all_domains ? show_all_domains(options.socket, options.as_json)
                                     : view(options, {{"do", "status"}}, print_status);
   });
 
@@ -139,7 +139,7 @@ int main(int argc, char** argv) {
   add_config_commands(app, options, exit_code);
   add_doctor_command(app, options.socket, exit_code);
   add_setup_commands(app, exit_code);
-  add_domain_commands(app, exit_code);
+  add_domain_commands(app, options.socket, exit_code);
   add_host_commands(app, options.socket, exit_code);
   add_quorum_commands(app, options.socket, exit_code);
   add_import_command(app, options.socket, exit_code);

@@ -124,11 +124,7 @@ class MigrationFollower {
       return false;
     if (const auto* warning = answer.result.get_object().if_contains("admission"))
       admission_ = *warning;
-    end_.ask(socket_,
-             {{"do", "migration-wait"},
-              {"id", id_},
-              {"host", field_text(answer.result, "from")},
-              {"patience_ms", kLongestMigrationWait.count()}},
+    end_.ask(socket_, control::wait_request(answer.result),
              kLongestMigrationWait + kMigrationAnswerMargin);
     return true;
   }

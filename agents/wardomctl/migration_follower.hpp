@@ -7,11 +7,12 @@
 #include <string>
 
 #include "agents/wardomctl/client.hpp"
+#include "libha/control_client/balance_requests.hpp"
 
 namespace wardom::ctl {
 
 // wardomd answers within this time, with how things stand if the migration goes on.
-inline constexpr std::chrono::milliseconds kLongestMigrationWait = std::chrono::hours{1};
+using control::kLongestMigrationWait;
 // What is under way when the time is over has to be called off first.
 inline constexpr std::chrono::seconds kMigrationAnswerMargin{20};
 inline constexpr std::chrono::seconds kCancelAnswerTimeout{55};

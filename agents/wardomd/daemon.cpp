@@ -17,6 +17,7 @@
 #include "agents/wardomd/balance_worker.hpp"
 #include "agents/wardomd/journal.hpp"
 #include "agents/wardomd/settings.hpp"
+#include "libha/api/balance_applier.hpp"
 #include "libha/api/balance_desk.hpp"
 #include "libha/api/balance_views.hpp"
 #include "libha/api/commands.hpp"
@@ -26,6 +27,7 @@
 #include "libha/api/health_views.hpp"
 #include "libha/api/history_client.hpp"
 #include "libha/api/image_check.hpp"
+#include "libha/api/live_views.hpp"
 #include "libha/api/loop_link.hpp"
 #include "libha/api/metrics.hpp"
 #include "libha/api/metrics_server.hpp"
@@ -71,6 +73,7 @@
 #include "libha/proc/child.hpp"
 #include "libha/proc/notify.hpp"
 #include "libha/proc/process.hpp"
+#include "libha/site/keeper_source.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -276,6 +279,9 @@ class Daemon::Impl {
   VolumeClient volume_service_{io_};
   std::unique_ptr<Migrations> migrations_;
   std::unique_ptr<BalanceDesk> balance_;
+  BalanceApplier applier_{[this] { return sight(); }, io_, serve(Socket::control)};
+  LiveViews live_{options_.config, self_, [this] { return sight(); }, read_clocks,
+                  site::through_keeper(options_.keeper_socket)};
   CommandWatch watch_;
   std::unique_ptr<control::ControlServer> control_;
   std::unique_ptr<control::ControlServer> alerts_;
@@ -544,7 +550,7 @@ control::Handler Daemon::Impl::serve(Socket socket) {
   return [this, socket](const boost::json::object& request, const control::Answer& answer) {
     dispatch({[this] { return sight(); }, *requests_, pacemaker_, *reports_, &others_->router,
               migrations_.get(), &tls_, &needs_.disk_copies(), &health_, &others_->relay,
-              &history_, balance_.get(), &watch_, &volume_service_},
+              &history_, balance_.get(), &applier_, &live_, &watch_, &volume_service_},
              socket, request, answer);
   };
 }

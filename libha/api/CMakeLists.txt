@@ -5,7 +5,8 @@ wardom_layer(api
           migration_targets.cpp migration_terms.cpp
           image_check.cpp migration_settings.cpp pacemaker_desk.cpp report_desk.cpp views.cpp
           timeline.cpp why.cpp admission.cpp redaction.cpp roles.cpp
-          balance_desk.cpp balance_views.cpp
+          balance_applier.cpp balance_desk.cpp balance_views.cpp
+          domain_view.cpp live_views.cpp site_watch.cpp
           beat_loss.cpp health_intake.cpp health_views.cpp
           service_client.cpp history_requests.cpp
           migration_tls.cpp tls_views.cpp
@@ -17,4 +18,5 @@ wardom_layer(api
           migration_desk.cpp migration_finder.cpp migration_request.cpp migration_tracker.cpp
           migration_verifier.cpp
   DEPENDS config control corosync_conf disk_copy guestxml health_protocol health_query history host_files input json libvirt needs nodes preflight probe report resource_migration runtime text tls
+          control_client site
   LIBRARIES Threads::Threads)

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "libha/api/balance_applier.hpp"
 #include "libha/api/balance_desk.hpp"
 #include "libha/api/guest_names.hpp"
 #include "libha/api/guest_router.hpp"
@@ -15,6 +16,7 @@
 #include "libha/api/health_views.hpp"
 #include "libha/api/history_requests.hpp"
 #include "libha/api/image_check.hpp"
+#include "libha/api/live_views.hpp"
 #include "libha/api/migration_tls.hpp"
 #include "libha/api/migrations.hpp"
 #include "libha/api/pacemaker_desk.hpp"
@@ -133,11 +135,24 @@ void for_tls(const CommandHandlers& handlers, const json::object& request,
   (handlers.tls->*method)(handlers.sight(), request, answer);
 }
 
+// For a part that may be missing.
+template <auto part, auto method>
+void if_served(const CommandHandlers& handlers, const json::object& request,
+               const control::Answer& answer) {
+  if (handlers.*part == nullptr) return answer(control::reply_error(kFailed, "not served here"));
+  ((handlers.*part)->*method)(request, answer);
+}
+
 template <auto method>
-void for_balance(const CommandHandlers& handlers, const json::object& request,
-                 const control::Answer& answer) {
-  if (handlers.balance == nullptr) return answer(control::reply_error(kFailed, "not served here"));
-  (handlers.balance->*method)(request, answer);
+constexpr Command::Handler for_balance = if_served<&CommandHandlers::balance, method>;
+template <auto method>
+constexpr Command::Handler live_view = if_served<&CommandHandlers::live, method>;
+
+void balance_status(const CommandHandlers& handlers, const json::object& request,
+                    const control::Answer& answer) {
+  auto applying = handlers.applier == nullptr ? json::value() : handlers.applier->shown();
+  for_balance<&BalanceDesk::status>(handlers, request,
+                                    with_field(answer, "applying", std::move(applying)));
 }
 
 template <auto method>
@@ -259,6 +274,11 @@ constexpr auto kCommands = std::to_array<Command>({
     {"arm", kAdmin, kChanges, for_hosts<&HostRequests::arm>},
     {"disarm", kAdmin, kChanges, for_hosts<&HostRequests::disarm>},
 
+    // Views that are polled.
+    {"domain", kViewer, kReads, live_view<&LiveViews::domain>},
+    {"site", kViewer, kReads, live_view<&LiveViews::whole_site>},
+    {"domain-list", kViewer, kReads, live_view<&LiveViews::domain_list>},
+
     // Hosts.
     {"host-list", kViewer, kReads, view<host_list>},
     {"host-show", kViewer, kReads, view<host_show_view>},
@@ -279,7 +299,9 @@ constexpr auto kCommands = std::to_array<Command>({
     // Balancing. Its migrations are asked for as any other.
     {"balance-plan", kViewer, kReads, for_balance<&BalanceDesk::plan>},
     {"balance-may-apply", kViewer, kReads, for_balance<&BalanceDesk::may_apply>},
-    {"balance-status", kViewer, kReads, for_balance<&BalanceDesk::status>},
+    {"balance-status", kViewer, kReads, balance_status},
+    {"balance-apply", kOperator, kChanges,
+     if_served<&CommandHandlers::applier, &BalanceApplier::apply>},
 
     // Guests.
     {"guest-list", kViewer, kReads, view<guest_list_view>},

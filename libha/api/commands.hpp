@@ -16,11 +16,13 @@
 
 namespace wardom::daemon {
 
+class BalanceApplier;
 class BalanceDesk;
 class DiskCopies;
 class GuestRouter;
 class HealthIntake;
 class HistoryClient;
+class LiveViews;
 class MigrationTls;
 class PacemakerDesk;
 class Relay;
@@ -68,6 +70,8 @@ struct CommandHandlers {
   Relay* other_hosts{nullptr};
   HistoryClient* history{nullptr};
   BalanceDesk* balance{nullptr};
+  BalanceApplier* applier{nullptr};
+  LiveViews* live{nullptr};
   const CommandWatch* watch{nullptr};
   ServiceClient* volume{nullptr};
 };

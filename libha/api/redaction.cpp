@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "libha/control/serialized_reply.hpp"
 #include "libha/guestxml/redact.hpp"
 #include "libha/report/sink.hpp"
 
@@ -53,6 +54,12 @@ void redact_text(boost::json::string& text) {
 
 }  // namespace
 
+std::string without_secrets(std::string_view text) {
+  boost::json::string shown(text);
+  redact_text(shown);
+  return std::string(shown);
+}
+
 void redact_reply(boost::json::value& reply) {
   for (std::vector open{&reply}; !open.empty();) {
     auto* value = open.back();
@@ -64,7 +71,7 @@ void redact_reply(boost::json::value& reply) {
       for (auto& field : *fields) {
         if (field.key() == "xml" && field.value().is_string())
           field.value() = guestxml::redacted(field.value().get_string());
-        open.push_back(&field.value());
+        if (field.key() != control::kSerializedResult) open.push_back(&field.value());
       }
   }
 }

@@ -27,11 +27,6 @@ namespace json = boost::json;
 
 double seconds(std::uint32_t ms) { return ms / 1000.0; }
 
-json::value power_word(core::Power power) {
-  if (power == core::Power::unknown) return nullptr;
-  return power == core::Power::on ? "on" : "off";
-}
-
 // Of the problems, or of the notes; of all, or of those about one host or guest.
 json::array problem_list(const std::vector<core::Problem>& all, bool notes,
                          const std::string& about = {}) {
@@ -101,15 +96,6 @@ json::value alert_object(const Alert* alert) {
   return json::object{{"at_ms", alert->at.ms}, {"what", alert->text}};
 }
 
-// In the order of their names: ids mean nothing to people.
-std::vector<core::GuestView> guests_by_name(const Sight& sight) {
-  auto views = sight.loop.member().guests();
-  std::sort(views.begin(), views.end(), [](const auto& a, const auto& b) {
-    return std::tie(a.entry.name, a.entry.guest) < std::tie(b.entry.name, b.entry.guest);
-  });
-  return views;
-}
-
 json::value ms_or_null(const std::optional<Duration>& time) {
   return time ? json::value(whole_ms(*time)) : json::value(nullptr);
 }
@@ -151,17 +137,6 @@ json::array hosts_of(const Sight& sight, const Names& names, Instant now) {
   return hosts;
 }
 
-// Host names, the deciding group first; none: the domain is whole.
-json::array split_groups(const Names& names, const core::Member& member) {
-  json::array groups;
-  for (const auto& group : member.split_groups()) {
-    json::array hosts;
-    for (HostId host : group) hosts.push_back(names.host(host));
-    groups.push_back(std::move(hosts));
-  }
-  return groups;
-}
-
 // null: corosync.conf does not make Wardom its quorum device, or corosync cannot be reached.
 json::value quorum_object(const Names& names, const core::Member& member) {
   const auto view = member.quorum_vote();
@@ -171,15 +146,6 @@ json::value quorum_object(const Names& names, const core::Member& member) {
                       {"ring", std::to_string(view.ring.node) + "." +
                                    std::to_string(view.ring.sequence)},
                       {"why", names.in_text(view.why)}};
-}
-
-// null: armed. What is left is as the decider last recorded it, at most a minute ago.
-json::value disarmed_object(const core::Member& member) {
-  const auto off = member.disarmed();
-  if (!off) return nullptr;
-  json::value left = nullptr;
-  if (off->left != off->left.zero()) left = off->left.count();
-  return json::object{{"by", off->by}, {"since_ms", off->since.ms}, {"left_ms", left}};
 }
 
 json::object refusals_of(const runtime::Refusals& refusals) {
@@ -235,6 +201,40 @@ json::value on_grants_ms(const core::Member& member, Instant now) {
 }
 
 }  // namespace
+
+json::value power_word(core::Power power) {
+  if (power == core::Power::unknown) return nullptr;
+  return power == core::Power::on ? "on" : "off";
+}
+
+// In the order of their names: ids mean nothing to people.
+std::vector<core::GuestView> guests_by_name(const Sight& sight) {
+  auto views = sight.loop.member().guests();
+  std::sort(views.begin(), views.end(), [](const auto& a, const auto& b) {
+    return std::tie(a.entry.name, a.entry.guest) < std::tie(b.entry.name, b.entry.guest);
+  });
+  return views;
+}
+
+// Host names, the deciding group first; none: the domain is whole.
+json::array split_groups(const Names& names, const core::Member& member) {
+  json::array groups;
+  for (const auto& group : member.split_groups()) {
+    json::array hosts;
+    for (HostId host : group) hosts.push_back(names.host(host));
+    groups.push_back(std::move(hosts));
+  }
+  return groups;
+}
+
+// null: armed. What is left is as the decider last recorded it, at most a minute ago.
+json::value disarmed_object(const core::Member& member) {
+  const auto off = member.disarmed();
+  if (!off) return nullptr;
+  json::value left = nullptr;
+  if (off->left != off->left.zero()) left = off->left.count();
+  return json::object{{"by", off->by}, {"since_ms", off->since.ms}, {"left_ms", left}};
+}
 
 std::string guest_state(const Sight& sight, const core::GuestView& view) {
   const auto& entry = view.entry;

@@ -56,6 +56,10 @@ struct Sight {
   std::optional<unsigned> tolerated{};    // Foresight
 };
 
+boost::json::value power_word(core::Power power);
+std::vector<core::GuestView> guests_by_name(const Sight& sight);
+boost::json::array split_groups(const Names& names, const core::Member& member);
+boost::json::value disarmed_object(const core::Member& member);
 // One word for people, with what the guest's host reports of it.
 std::string guest_state(const Sight& sight, const core::GuestView& view);
 // For whoever acts on it: as libvirt says for own guests, as the tables say for others'.

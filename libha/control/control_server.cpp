@@ -17,6 +17,7 @@
 #include <cstring>
 
 #include "libha/control/request_line.hpp"
+#include "libha/control/serialized_reply.hpp"
 #include "libha/control/user_server.hpp"
 #include "libha/proc/daemon_socket.hpp"
 
@@ -178,7 +179,7 @@ class ControlServer::Impl : public std::enable_shared_from_this<Impl> {
 
   static void send(const std::shared_ptr<Session>& session, const json::value& value) {
     if (std::exchange(session->answered, true)) return;
-    session->out = json::serialize(value) + "\n";
+    session->out = reply_line(value);
     asio::async_write(session->socket, asio::buffer(session->out),
                       [session](error_code, std::size_t) { session->timer.cancel(); });
   }

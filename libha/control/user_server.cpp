@@ -18,6 +18,7 @@
 
 #include "libha/control/refusal_tally.hpp"
 #include "libha/control/request_line.hpp"
+#include "libha/control/serialized_reply.hpp"
 #include "libha/control/user_connection.hpp"
 #include "libha/core/base/exit_codes.hpp"
 
@@ -202,7 +203,7 @@ class UserServer::Impl {
   }
 
   std::size_t send(const Client& client, const json::value& reply) const {
-    auto text = json::serialize(reply) + "\n";
+    auto text = reply_line(reply);
     const auto bytes = text.size();
     client.connection->reply(std::move(text), access_.timeouts.write);
     return bytes;

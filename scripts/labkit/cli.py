@@ -46,6 +46,11 @@ def parser() -> Parser:
     start.add_argument("--domains", type=int, default=1, help="hosts are split evenly")
     start.add_argument("--guarded", action="store_true",
                        help="each domain takes over the guests of the one before it, should that die")
+    start.add_argument("--ghost-hosts", type=int, default=0, metavar="N",
+                       help="fill the site up to N hosts, with domains that exist only on the "
+                       "state volume")
+    start.add_argument("--ghost-guests", type=int, default=0, metavar="N",
+                       help="the guests of those domains")
     start.add_argument("--guests", type=int, default=4)
     start.add_argument("--stack", choices=("wardom", "stock", "none"), default="wardom")
     start.add_argument("--profile", choices=("fast", "default"), default="fast")
@@ -209,7 +214,7 @@ def take_ssh_options(lab: Lab, arguments: argparse.Namespace) -> None:
 
 
 def do_up(arguments: argparse.Namespace) -> int:
-    from . import up
+    from . import ghosts, up
     lab = up.plan(arguments.name, arguments.stack, arguments.profile, not arguments.no_bmc,
                   arguments.hosts, arguments.domains, arguments.guests, arguments.post_s,
                   arguments.spares)
@@ -252,6 +257,7 @@ def do_up(arguments: argparse.Namespace) -> int:
         raise errors.usage("there is no [health]", "--health-key", "give --health too")
     lab.health, lab.health_keys = arguments.health, arguments.health_key
     take_ssh_options(lab, arguments)
+    ghosts.take_options(lab, arguments.ghost_hosts, arguments.ghost_guests)
     lab.one_home = arguments.one_home
     lab.watchdog = lab.stack == "wardom" and not arguments.no_watchdog
     began = time.monotonic()

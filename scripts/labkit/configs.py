@@ -12,7 +12,7 @@ import shutil
 import uuid
 from pathlib import Path
 
-from . import guest, pdu_config
+from . import ghosts, guest, pdu_config
 from .layout import (BMC_CIPHER_SUITE, BMC_PASSWORD, BMC_PORT, BMC_USER, HOST_BIN_DIR,
                      HOST_LAB_DIR, LINKS, PDU_PASSWORD, VOLUME_PATH, WATCHDOG_SOCKET, Host, Lab)
 
@@ -282,7 +282,7 @@ workarounds = ["opensesspriv"]
         text += f'\n[[domain]]\nname = "{domain}"\nid = {members[0].domain_id}\n'
         if lab.guarded:
             text += f'guardian = "{names[(at + 1) % len(names)]}"\n'
-    return text + "".join(host_table(lab, host) for host in lab.hosts)
+    return text + "".join(host_table(lab, host) for host in lab.hosts) + ghosts.tables(lab)
 
 
 def keys_table(name: str, defaults: dict[str, str], lines: list[str]) -> str:

@@ -120,6 +120,8 @@ class Lab:
     bmc_sessions: int = 0  # that each BMC takes; 0: plenty
     ssh: bool = False  # hosts run sshd, and have a systemctl that reaches their supervisor
     bare: bool = False  # Wardom is installed, and neither configured nor running
+    ghost_hosts: int = 0  # that exist only in wardom.toml and on the state volume (ghosts.py)
+    ghost_guests: int = 0
     started_ms: int = 0
     complete: bool = False
 

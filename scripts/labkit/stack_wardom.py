@@ -33,12 +33,13 @@ def check_programs(lab: Lab) -> None:
 
 def start(lab: Lab, progress: Callable[[str], None]) -> None:
     progress("state volume")
-    hosts.execute(lab, lab.hosts[0], [
-        "wardomctl", "volume", "format", VOLUME_PATH,
-        "--hosts", str(max(VOLUME_HOSTS, len(lab.hosts))),
-        "--domains", str(max(VOLUME_DOMAINS, len(lab.domains()))), "--profile", lab.profile,
-        "--l-late", str(L_LATE_S)],
-        limit_s=CTL_LIMIT_S)
+    if not lab.ghost_hosts:
+        hosts.execute(lab, lab.hosts[0], [
+            "wardomctl", "volume", "format", VOLUME_PATH,
+            "--hosts", str(max(VOLUME_HOSTS, len(lab.hosts))),
+            "--domains", str(max(VOLUME_DOMAINS, len(lab.domains()))), "--profile", lab.profile,
+            "--l-late", str(L_LATE_S)],
+            limit_s=CTL_LIMIT_S)
     progress("wardom-keeper and wardomd")
     for name in (*(("load",) if lab.balance else ()), *services.OF_STACK["wardom"]):
         for host in lab.hosts:
@@ -91,6 +92,10 @@ def wait_alive(lab: Lab, host: Host) -> None:
 
 
 def protect_guests(lab: Lab, host: Host) -> None:
+    # The first election may take longer than the start of the guests.
+    run.wait_for("decider", lambda: json.loads(hosts.execute(
+        lab, host, ["wardomctl", "status", "--json"], limit_s=CTL_LIMIT_S).stdout)["decider"],
+        ALIVE_LIMIT_S, where=f"host {host.name}", poll_s=0.1)
     for name in lab.guests:
         if lab.home_of(name) == host:
             hosts.execute(lab, host, ["wardomctl", "guest", "protect", name], limit_s=CTL_LIMIT_S)

@@ -9,8 +9,8 @@ import shutil
 from collections.abc import Callable, Iterable
 from pathlib import Path
 
-from . import (ail, bmc, capabilities, down, errors, fabric, flight, host as hosts, layout,
-               pacemaker, pdu, pdu_config, recorder, run, services, ssh, stack_stock,
+from . import (ail, bmc, capabilities, down, errors, fabric, flight, ghosts, host as hosts,
+               layout, pacemaker, pdu, pdu_config, recorder, run, services, ssh, stack_stock,
                stack_wardom, storage, watchdog)
 from .configs import GUEST_XML_DIR, wardom_toml
 from .layout import Host, Lab
@@ -76,6 +76,8 @@ def up(lab: Lab, progress: Progress) -> None:
         shutil.copytree(lab.package, lab.installed, symlinks=True)
     storage.create_disks(lab)
     fabric.create(lab)
+    if lab.ghost_hosts:
+        ghosts.start(lab, wardom_toml(lab))
     storage.start(lab)
     flight.note(lab, "up", stack=lab.stack, hosts=[host.name for host in lab.hosts])
     if lab.pdu == "confirmed" and lab.stack == "wardom":

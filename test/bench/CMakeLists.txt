@@ -24,3 +24,15 @@ target_link_libraries(bench-balance PRIVATE wardom_core wardom_input wardom_json
 add_test(NAME unit.balance_replay COMMAND Python3::Interpreter
          ${CMAKE_SOURCE_DIR}/test/unit/balance_replay.py $<TARGET_FILE:bench-balance>)
 set_tests_properties(unit.balance_replay PROPERTIES LABELS "unit;fast" TIMEOUT 300)
+
+# The large site of `scripts/lab up --ghost-hosts`. Labs look for it beside the installed programs.
+add_library(wardom_ghosts STATIC ghost_site.cpp)
+target_include_directories(wardom_ghosts PUBLIC ${CMAKE_SOURCE_DIR})
+target_link_libraries(wardom_ghosts PUBLIC wardom_config wardom_wire)
+add_executable(wardom-ghosts ghosts_main.cpp)
+target_link_libraries(wardom-ghosts PRIVATE wardom_ghosts)
+add_dependencies(installed wardom-ghosts)
+
+# What `scripts/bench console` runs for a domain of 128 hosts.
+add_executable(bench-domain-view domain_view.cpp)
+target_link_libraries(bench-domain-view PRIVATE wardom_api wardom_ghosts wardom_sim)

@@ -1,0 +1,46 @@
+// The request `balance-apply`: carries out a plan that a person has approved, by the requests that
+// `wardomctl balance apply` makes, in that person's name. On the loop's thread.
+#pragma once
+
+#include <boost/asio/io_context.hpp>
+#include <boost/json/array.hpp>
+#include <boost/json/object.hpp>
+#include <cstddef>
+#include <functional>
+#include <string>
+#include <utility>
+
+#include "libha/api/request_parts.hpp"
+
+namespace wardom::daemon {
+
+class BalanceApplier {
+ public:
+  // `serve`: the control socket's handler.
+  BalanceApplier(SightSource sight, boost::asio::io_context& loop, control::Handler serve)
+      : sight_(std::move(sight)), loop_(loop), serve_(std::move(serve)) {}
+
+  void apply(const boost::json::object& request, const control::Answer& answer);
+  // The plan under way, or the last one; null: there was none.
+  [[nodiscard]] boost::json::value shown() const;
+
+ private:
+  using Then = std::function<void(const boost::json::value& reply)>;
+  void ask(boost::json::object request, const Then& then);
+  void take_plan(const boost::json::value& plan, const control::Answer& answer);
+  void next_move();
+  void take_outcome(const boost::json::value& reply);
+  void set_state(std::size_t move, const char* state, const std::string& why = {});
+  [[nodiscard]] boost::json::object may_apply(bool first) const;
+
+  SightSource sight_;
+  boost::asio::io_context& loop_;
+  control::Handler serve_;
+  bool busy_{false};             // from the request to the end of its last migration
+  boost::json::object request_;  // that is being served
+  boost::json::array moves_;     // as the new plan has them
+  std::size_t current_{0};
+  boost::json::object shown_;
+};
+
+}  // namespace wardom::daemon
