@@ -74,7 +74,8 @@ control::RequestTerms terms_of(const Config::Access& access, const control::Call
     terms.at_once = control::UserLimits{}.user.connections;
   }
   // Each keeps a processor or the storage busy for a while.
-  if (command->name == "balance-plan" || command->name.starts_with("volume-")) {
+  if (command->name == "balance-plan" || command->name == "audit-verify" ||
+      command->name.starts_with("volume-")) {
     terms.at_once = 1;
     terms.surcharge = std::chrono::milliseconds{50};
   }

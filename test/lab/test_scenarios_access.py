@@ -151,6 +151,8 @@ class Roles(AccessCase):
             self.assertNotIn(SECRET, json.dumps(shown))
         for words in (
             "status",
+            "status --all",
+            "domain list",
             "why g2",
             "why n2",
             "whatif --fail n2",
