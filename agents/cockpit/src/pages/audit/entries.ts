@@ -17,6 +17,8 @@ export interface Entry {
   error: string;
   request: number | null;
   count: number;
+  /** false: the line's hash is wrong. */
+  authentic: boolean;
 }
 
 export interface EntryPage {
@@ -29,7 +31,9 @@ export interface Verification {
   intact: boolean;
   entries: number;
   chains: { host: string; chain: string; copy: boolean; first_seq: number; last_seq: number; entries: number; intact: boolean }[];
-  findings: { tampering: boolean; what: string; host: string; file: string; line: number; text: string }[];
+  findings: { tampering: boolean; what: string; host: string; file: string; line: number | null; text: string }[];
+  /** The hosts whose chains were compared with these. */
+  witnesses: string[];
 }
 
 /**
@@ -63,5 +67,5 @@ export function argumentsOf({ since, until, ...texts }: Filters): Record<string,
 }
 
 export const CSV_KEYS = [
-  "time", "host", "chain", "seq", "kind", "user", "uid", "role", "action", "subject", "detail", "result", "error", "request", "count",
+  "time", "host", "chain", "seq", "kind", "user", "uid", "role", "action", "subject", "detail", "result", "error", "request", "count", "authentic",
 ] as const satisfies (keyof Entry)[];

@@ -56,7 +56,7 @@ export function AuditPage() {
   return (
     <Page title="Audit" actions={actions}>
       {verified && <Verified {...verified} />}
-      <Section title="Changes and refusals on all hosts">
+      <Section title="Changes and refusals in this domain">
         <Trail filters={filters} onApply={(chosen) => go("audit", chosen, true)} />
       </Section>
     </Page>

@@ -26,7 +26,15 @@ function columns(hosts: Set<string>, guests: Set<string>): Column<Entry>[] {
     { title: "User", render: (one) => <><bdi>{one.user}</bdi>{one.role && one.role !== one.user && <span className="wd-quiet"> ({one.role})</span>}</> },
     { title: "Action", render: (one) => <><span className="wd-nowrap">{one.action}</span>{one.count > 1 && <span className="wd-quiet"> {one.count} times</span>}</> },
     { title: "Subject", render: subject },
-    { title: "Result", render: ({ result }) => <StateLabel state={result} tone={result === "requested" ? "busy" : undefined} /> },
+    {
+      title: "Result",
+      render: ({ result, authentic }) => (
+        <>
+          <StateLabel state={result} tone={result === "requested" ? "info" : undefined} />
+          {!authentic && <div><StateLabel state="entry was altered" tone="bad" /></div>}
+        </>
+      ),
+    },
     { title: "Detail", render: ({ detail, error }) => <div className="wd-audit-detail">{detail}{error && <div>{error}</div>}</div> },
   ];
 }
@@ -61,7 +69,7 @@ export function Trail({ filters, onApply }: { filters: Filters; onApply: (filter
       <View poll={poll}>
         {({ entries }) => searchOn ? <Loading /> : (
           <DataTable label="Audit trail" columns={columns(hosts, names(domain?.guests))} rows={entries} perPage={PER_PAGE} withoutFilter
-            rowKey={(one) => `${one.host} ${one.chain} ${one.seq}`}
+            rowKey={(one) => String(entries.indexOf(one))}
             empty={cursors.length > 0 ? "There is no older entry."
               : FILTERS.some((key) => filters[key]) ? "No entry matches the filters. User and guest or host must match exactly."
               : "Nothing is recorded yet. Every change and every refusal will appear here."} />

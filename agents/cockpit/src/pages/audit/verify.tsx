@@ -1,6 +1,6 @@
 import { Alert } from "@patternfly/react-core";
 import { Section } from "../../parts/layout";
-import { HostLink } from "../../parts/links";
+import { HostLink, HostLinks } from "../../parts/links";
 import { StateLabel } from "../../parts/state";
 import { DataTable, type Column } from "../../parts/table";
 import { count, formatTime } from "../../text/format";
@@ -30,12 +30,13 @@ const CHAIN_COLUMNS: Column<Verification["chains"][number]>[] = [
 ];
 
 export function Verified({ result, atMs }: { result: Verification; atMs: number }) {
-  const { intact, entries, chains, findings } = result;
+  const { intact, entries, chains, findings, witnesses } = result;
   return (
     <Section title="Verification">
       <div className="wd-stack">
-        <Alert isInline role="alert" variant={intact ? "success" : "danger"} component="p" title={intact ? "The trail is intact" : "The trail has been tampered with"}>
-          {count(entries, "entry", "entries")} in {count(chains.length, "chain")} were checked on this host at {formatTime(atMs)}.
+        <Alert isInline role="alert" variant={intact ? "success" : "danger"} component="p" title={intact ? "The trail is intact" : "The trail has been altered"}>
+          {count(entries, "entry", "entries")} in {count(chains.length, "chain")} were checked on this host at {formatTime(atMs)}
+          {witnesses.length > 0 ? <>, and compared with <HostLinks names={witnesses} />.</> : ". No other host was compared."}
           {!intact && " Keep the files, and compare them with the copies on the other hosts and with the journal."}
         </Alert>
         {findings.length > 0 && (

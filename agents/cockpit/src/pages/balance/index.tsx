@@ -13,7 +13,7 @@ import { Loads } from "./loads";
 import { Applied, Approval, Moves } from "./moves";
 import { approvalObstacle, isMigrating, leftOut, modeText, type BalanceStatus, type Plan } from "./plan";
 
-const GOALS = [["spread", "Goal: spread"], ["pack", "Goal: pack"]] as const;
+const GOALS = [["spread", "Spread guests"], ["pack", "Pack onto few hosts"]] as const;
 const EAGERNESS = [["1", "Eagerness 1 (least)"], ["2", "Eagerness 2"], ["3", "Eagerness 3"], ["4", "Eagerness 4"], ["5", "Eagerness 5 (most)"]] as const;
 const PLAN_TIMEOUT_MS = 20_000;
 

@@ -9,12 +9,12 @@ function LoadBar({ when, percent, end }: { when: "now" | "after"; percent: numbe
   return (
     <div className={`wd-load wd-load-${when}`}>
       <span className="wd-quiet">{when} </span>
+      <span className="wd-load-percent">{percent} %</span>
       <span className="wd-load-track" aria-hidden>
         <span className="wd-load-capacity" style={{ width: share(100) }} />
         <span className={percent > 100 ? "wd-load-bar wd-bad" : "wd-load-bar wd-busy"} style={{ width: share(percent) }} />
         <span className="wd-load-limit" style={{ left: share(100) }} />
       </span>
-      <span>{percent} %</span>
     </div>
   );
 }

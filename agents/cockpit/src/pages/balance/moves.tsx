@@ -57,7 +57,7 @@ export function Applied({ applying, migrations }: { applying: Applying; migratio
     render: (move) => {
       const running = move.state === "migrating" && migrations.find((one) => one.uuid === move.uuid && phaseOf(one) !== "ended");
       if (running) return <MigrationProgress migration={running} />;
-      return <><StateLabel state={move.state} tone={move.state === "skipped" ? "off" : undefined} /> <Words text={move.why} /></>;
+      return <><StateLabel state={move.state} tone={move.state === "skipped" ? "off" : undefined} /><div className="wd-quiet"><Words text={move.why} /></div></>;
     },
   };
   const tone = !finished ? "busy" : done < moves.length ? "warning" : "good";

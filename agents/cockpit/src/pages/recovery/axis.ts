@@ -49,7 +49,7 @@ function gapsToCut(times: number[], total: number): { gaps: Gap[]; rest: number 
   for (const [index, gap] of longest.entries()) {
     rest -= lengthOf(gap);
     if (lengthOf(gap) < SHORTEST_CUT_MS || rest <= 0) break;
-    if (lengthOf(gap) > 1.5 * rest) chosen = { gaps: longest.slice(0, index + 1), rest };
+    if (lengthOf(gap) > rest) chosen = { gaps: longest.slice(0, index + 1), rest };
   }
   chosen.gaps.sort((a, b) => a.from - b.from);
   return chosen;

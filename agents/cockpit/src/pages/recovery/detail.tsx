@@ -42,6 +42,7 @@ function Summary({ timeline }: { timeline: Timeline }) {
   const back = stopped.filter(({ down_ms }) => down_ms !== null);
   const longest = [...back].sort((a, b) => (b.down_ms ?? 0) - (a.down_ms ?? 0))[0];
   const verdict = timeline.steps.find(({ what }) => what === "verdict");
+  const none = timeline.finished ? "none to restart" : "none is assigned to a host yet";
   const guests = `${back.length} of ${count(stopped.length, "guest")} restarted`;
   return (
     <div className="wd-columns wd-recovery-facts">
@@ -52,7 +53,7 @@ function Summary({ timeline }: { timeline: Timeline }) {
       ]} />
       <Facts facts={[
         ["Proved dead", verdict && `after ${formatDuration(verdict.t_ms)}`],
-        ["Guests", stopped.length === 0 ? "none to restart" : <StateLabel state={guests} tone={back.length < stopped.length ? "warning" : "good"} />],
+        ["Guests", stopped.length === 0 ? none : <StateLabel state={guests} tone={back.length < stopped.length ? "warning" : "good"} />],
         ["Longest downtime", longest && boundedText(longest.down_ms, longest.down_bound)],
       ]} />
     </div>

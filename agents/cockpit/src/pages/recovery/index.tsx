@@ -7,7 +7,7 @@ import { StateLabel } from "../../parts/state";
 import { DataTable, type Column } from "../../parts/table";
 import { View } from "../../parts/view";
 import { href, useRoute } from "../../router";
-import { formatTime } from "../../text/format";
+import { formatTime, NONE } from "../../text/format";
 import { useDomain } from "../../views/domain";
 import { RecoveryDetail, RecoveryState } from "./detail";
 import type { ListedRecovery } from "./types";
@@ -28,8 +28,8 @@ function columns(shown: string | undefined): Column<ListedRecovery>[] {
     {
       title: "Guests",
       value: (one) => one.guests.length,
-      render: ({ guests, not_restarted }) => (not_restarted.length === 0
-        ? guests.length
+      render: ({ guests, not_restarted, finished }) => (not_restarted.length === 0
+        ? (guests.length > 0 || finished ? guests.length : NONE)
         : <StateLabel state={`${not_restarted.length} of ${guests.length} not restarted`} tone="warning" />),
     },
     { title: "Longest downtime", value: (one) => boundedText(one.longest_down_ms, one.down_bound), order: (one) => one.longest_down_ms },

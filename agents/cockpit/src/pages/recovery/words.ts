@@ -3,7 +3,7 @@ import type { Bound, Outage } from "./types";
 
 const PROOFS = new Map([
   ["power-off", "its BMC or outlets read off"],
-  ["lease-expired", "its lease ran out, so its watchdog has reset it"],
+  ["lease-expired", "it wrote no disk heartbeat until its lease ran out"],
   ["rebooted", "it came back with a later boot"],
   ["released", "it reported that its guests are gone"],
   ["operator", "an operator saw it switched off"],
