@@ -1,1 +1,1 @@
-wardom_layer(text SOURCES table.cpp)
+wardom_layer(text SOURCES csv.cpp table.cpp)

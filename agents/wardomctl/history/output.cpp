@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "agents/wardomctl/history/times.hpp"
+#include "libha/text/csv.hpp"
 
 namespace wardom::ctl::past {
 namespace {
@@ -104,18 +105,6 @@ std::string event_table(const Listing& listing, const Paint& paint) {
 
 // ---- CSV ----------------------------------------------------------------------------------------
 
-// A spreadsheet would take a leading = + - or @ for a formula, also after blanks.
-std::string text_cell(std::string_view raw) {
-  auto text = printable(raw);
-  const auto first = text.find_first_not_of(' ');
-  if (first != std::string::npos && std::string_view("=+-@").find(text[first]) != std::string::npos)
-    text.insert(0, "'");
-  if (text.find_first_of("\",;") == std::string::npos) return text;
-  std::string cell = "\"";
-  for (const char c : text) cell += c == '"' ? "\"\"" : std::string(1, c);
-  return cell + '"';
-}
-
 std::string summary_cells(const Summary& summary) {
   std::string cells;
   for (const double value : {summary.min, summary.mean, summary.max}) {
@@ -169,7 +158,7 @@ std::string listing_text(const Query& query, const Listing& listing, const Paint
 
 std::string series_csv(const SeriesData& data) {
   std::string csv = "time,seconds,series,unit,min,mean,max,readings\n";
-  const auto names = "," + text_cell(data.name) + "," + text_cell(data.unit) + ",";
+  const auto names = "," + csv_cell(data.name) + "," + csv_cell(data.unit) + ",";
   for (std::size_t index = 0; index < data.curve.points.size(); ++index) {
     const auto& point = data.curve.points[index];
     csv += iso_time(point.at_s * 1000) + "," + std::to_string(data.steps_ms[index] / 1000) + names +
@@ -182,12 +171,12 @@ std::string listing_csv(const Query& query, const Listing& listing) {
   std::string csv = "kind,time,until,id,what,unit,min,mean,max,readings\n";
   for (const auto& one : listing.series)
     csv += "series," + iso_time(query.since_ms) + "," + iso_time(query.until_ms) + ",," +
-           text_cell(text_at(one, "name")) + "," + text_cell(text_at(one, "unit")) + "," +
+           csv_cell(text_at(one, "name")) + "," + csv_cell(text_at(one, "unit")) + "," +
            summary_cells(health_query::summary_of_entry(one)) + "\n";
   for (const auto& event : listing.events)
-    csv += text_cell(text_at(event, "kind")) + "," + iso_time(whole_at(event, "at_ms")) + "," +
+    csv += csv_cell(text_at(event, "kind")) + "," + iso_time(whole_at(event, "at_ms")) + "," +
            (field_at(event, "ended_ms").is_int64() ? iso_time(whole_at(event, "ended_ms")) : "") +
-           "," + text_cell(text_at(event, "ref")) + "," + text_cell(text_at(event, "what")) +
+           "," + csv_cell(text_at(event, "ref")) + "," + csv_cell(text_at(event, "what")) +
            ",,,,,\n";
   return csv;
 }
