@@ -12,6 +12,9 @@ namespace {
 
 namespace json = boost::json;
 
+// A field of an announcement.
+constexpr const char* kNoReply = "no_reply";
+
 // nullopt: it is no JSON object.
 std::optional<json::object> parse_relayed(const std::string& text) {
   boost::system::error_code error;
@@ -81,10 +84,22 @@ void Relay::ask_all(const json::object& request, Duration timeout,
   begin(link_.members(), request, timeout, std::move(then));
 }
 
+void Relay::announce(json::object request) {
+  request[kNoReply] = true;
+  const auto own = link_.own();
+  wire::RelayRequest message{own.host, own.run, ++last_number_, {}, json::serialize(request)};
+  for (const HostId host : link_.members())
+    if (host != own.host && why_not_sent(host, message.json.size()).empty())
+      message.to.push_back(*link_.peer(host));
+  if (!message.to.empty()) link_.send(message);
+}
+
 void Relay::begin(const std::vector<HostId>& hosts, const json::object& request, Duration timeout,
                   std::function<void(Replies)> then) {
   const auto own = link_.own();
-  wire::RelayRequest message{own.host, own.run, ++last_number_, {}, json::serialize(request)};
+  auto passed = request;
+  passed.erase(kNoReply);  // a client may have written it
+  wire::RelayRequest message{own.host, own.run, ++last_number_, {}, json::serialize(passed)};
   Round round{link_.now(), timeout, {}, {}, std::move(then)};
   for (const HostId host : hosts) {
     if (auto why = why_not_sent(host, message.json.size()); !why.empty()) {
@@ -214,6 +229,8 @@ void Relay::on_request(const wire::RelayRequest& request) {
   };
   auto parsed = parse_relayed(request.json);
   if (!parsed) return answer(control::reply_error(kUsage, "the request is not a JSON object"));
+  if (parsed->contains(kNoReply))
+    return serve(request.from, std::move(*parsed), [](const json::value& /*reply*/) {});
   if (busy)
     return answer(control::reply_error(
         kFailed, "too many requests are waiting on " + link_.name(self) + "; try again"));

@@ -74,6 +74,8 @@ class Relay {
   // Asks every member, this host too. Each is in one of the two lists.
   void ask_all(const boost::json::object& request, Duration timeout,
                std::function<void(Replies)> then);
+  // One message to all other hosts that can be asked now. They serve it and do not reply.
+  void announce(boost::json::object request);
 
   void on_request(const wire::RelayRequest& request);
   void on_reply(const wire::RelayReply& reply);

@@ -119,6 +119,18 @@ TEST_CASE_METHOD(RelayRig, "relayed_request_names_who_asked_and_where") {
   CHECK(answers[0].at("result") == "n2");
 }
 
+TEST_CASE_METHOD(RelayRig, "announcement_is_one_message_that_nobody_answers") {
+  n1.relay->announce({{"do", "it"}});
+  REQUIRE(ring.under_way.size() == 1);
+  const auto message = wire::decode_ring_message(ring.key, ring.under_way[0]).value();
+  ring.under_way.clear();
+  for (auto* host : {&n1, &n2, &n3}) host->relay->on_request(std::get<wire::RelayRequest>(message));
+  CHECK(n1.served.empty());
+  CHECK(n2.served.size() == 1);
+  CHECK(n3.served.size() == 1);
+  CHECK(ring.under_way.empty());
+}
+
 TEST_CASE_METHOD(RelayRig, "relayed_request_is_never_carried_out_twice") {
   ask_n2();
   const auto recorded = ring.under_way;
