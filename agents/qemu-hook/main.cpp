@@ -8,6 +8,7 @@
 #include <string>
 
 #include "hook.hpp"
+#include "libha/proc/hook_refusals.hpp"
 
 namespace {
 
@@ -54,5 +55,7 @@ int main(int argc, char** argv) {
     return 0;
   }
   tell(*no);
+  wardom::proc::leave_hook_refusal(places.socket.substr(0, places.socket.rfind('/')), *operation,
+                                   argv[1], *no);
   return 1;
 }

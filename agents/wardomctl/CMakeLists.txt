@@ -15,6 +15,8 @@ add_executable(wardomctl main.cpp client.cpp command.cpp config_command.cpp doma
                volume_restore.cpp volume_superblocks.cpp volume_text.cpp)
 target_sources(wardomctl PRIVATE off_test.cpp outlets_command.cpp)
 target_link_libraries(wardomctl PRIVATE wardom_fence_agent)
+target_sources(wardomctl PRIVATE audit_command.cpp audit_record.cpp audit_text.cpp)
+target_link_libraries(wardomctl PRIVATE wardom_audit)
 # Only this folder, as cmake/layers.cmake does: libha is seen through the layers that are linked.
 set(root ${CMAKE_BINARY_DIR}/layers/wardomctl)
 file(MAKE_DIRECTORY ${root}/agents)

@@ -11,6 +11,11 @@
 #include "libha/config/values.hpp"
 
 namespace wardom::ctl {
+namespace {
+
+thread_local std::string last_failure_message;
+
+}  // namespace
 
 void add_json_flag(CLI::App& command, bool& as_json) {
   command.add_flag("--json", as_json, "One JSON value on standard output, nothing else");
@@ -26,8 +31,11 @@ bool locale_is_utf8() {
 
 int fail(int code, const std::string& message) {
   std::cerr << "wardomctl: " << message << "\n";
+  last_failure_message = message;
   return code;
 }
+
+const std::string& last_failure() { return last_failure_message; }
 
 // Hours are minutes to the parser of wardom.toml.
 std::optional<Duration> parse_up_to_a_day(const std::string& time) {

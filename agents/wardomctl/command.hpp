@@ -24,6 +24,8 @@ bool locale_is_utf8();
 
 // Prints the message on standard error. Returns the code.
 int fail(int code, const std::string& message);
+// The message of this thread's last fail().
+const std::string& last_failure();
 
 // "90s", "30m" or "2h". nullopt: anything else, also zero or more than a day.
 std::optional<Duration> parse_up_to_a_day(const std::string& time);

@@ -13,6 +13,7 @@
 #include <memory>
 #include <sstream>
 
+#include "agents/wardomctl/audit_record.hpp"
 #include "agents/wardomctl/command.hpp"
 #include "libha/config/config.hpp"
 #include "libha/disk/block_io.hpp"
@@ -179,7 +180,9 @@ void add_measure_watchdog(CLI::App& host, int& exit_code) {
       ->capture_default_str();
   command->add_flag("--yes", options->yes, "Do not ask");
   add_json_flag(*command, options->as_json);
-  command->callback([options, &exit_code] { exit_code = run(*options); });
+  command->callback([options, command, &exit_code] {
+    exit_code = audited(*command, [&] { return run(*options); });
+  });
 }
 
 }  // namespace wardom::ctl

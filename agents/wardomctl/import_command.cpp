@@ -12,6 +12,7 @@
 #include <memory>
 #include <vector>
 
+#include "agents/wardomctl/audit_record.hpp"
 #include "agents/wardomctl/cib.hpp"
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/virtualdomain.hpp"
@@ -211,7 +212,10 @@ void add_import_command(CLI::App& app, const std::string& socket, int& exit_code
   command->add_flag("--restart-guests", options->restart_guests,
                     "With --apply, outside of maintenance mode: Pacemaker restarts the guests");
   add_json_flag(*command, options->as_json);
-  command->callback([options, &socket, &exit_code] { exit_code = import(*options, socket); });
+  command->callback([options, command, &socket, &exit_code] {
+    const auto run = [&] { return import(*options, socket); };
+    exit_code = options->apply ? audited(*command, run) : run();
+  });
 }
 
 }  // namespace wardom::ctl

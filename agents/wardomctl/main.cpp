@@ -5,6 +5,7 @@
 #include <iostream>
 
 #include "agents/wardomctl/access_commands.hpp"
+#include "agents/wardomctl/audit_command.hpp"
 #include "agents/wardomctl/balance_command.hpp"
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/config_command.hpp"
@@ -131,6 +132,7 @@ int main(int argc, char** argv) {
   add_health_command(app, options.socket, exit_code);
   add_balance_commands(app, options.socket, exit_code);
   add_history_command(app, options.socket, exit_code);
+  add_audit_commands(app, options.socket, exit_code);
   add_guest_commands(app, options.socket, exit_code);
   auto* migration = app.add_subcommand("migration", "Live migrations, on whichever host they are");
   migration->require_subcommand(1);

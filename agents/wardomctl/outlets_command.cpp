@@ -10,6 +10,7 @@
 #include <memory>
 #include <vector>
 
+#include "agents/wardomctl/audit_record.hpp"
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/off_test.hpp"
 #include "libha/config/config.hpp"
@@ -158,7 +159,9 @@ void add_outlet_commands(CLI::App& host, const std::string& socket, int& exit_co
     command->add_option("--config", options->file, "The file that is read and appended to")
         ->capture_default_str();
     command->add_flag(yes, options->yes, "Instead of the typed confirmation");
-    command->callback([options, &exit_code] { exit_code = confirm_outlets(*options); });
+    command->callback([options, command, &exit_code] {
+      exit_code = audited(*command, [&] { return confirm_outlets(*options); });
+    });
   };
   add(true, "test-outlets",
       "Confirm a host's outlets by switching them off and on: it must fall silent, and no other",

@@ -6,6 +6,7 @@
 #include <iostream>
 #include <memory>
 
+#include "agents/wardomctl/audit_record.hpp"
 #include "agents/wardomctl/command.hpp"
 #include "libha/proc/child.hpp"
 
@@ -154,9 +155,10 @@ void add_quorum_commands(CLI::App& app, const std::string& socket, int& exit_cod
     auto* file = made->add_option("--file", options->file, "The same for another file")
                      ->capture_default_str();
     add_json_flag(*made, options->as_json);
-    made->callback([options, file, run, &exit_code] {
+    made->callback([options, made, file, run, &exit_code] {
       options->one_file = file->count() > 0;
-      exit_code = run(*options);
+      const bool direct = made->get_name() != "status" && (options->one_file || options->this_host);
+      exit_code = direct ? audited(*made, [&] { return run(*options); }) : run(*options);
     });
     return std::pair(made, here);
   };

@@ -1,5 +1,6 @@
 #include "agents/wardomctl/volume_command.hpp"
 
+#include "agents/wardomctl/audit_record.hpp"
 #include "agents/wardomctl/volume_common.hpp"
 #include "agents/wardomctl/volume_service.hpp"
 #include "libha/wire/layout.hpp"
@@ -155,10 +156,13 @@ void add_volume_commands(CLI::App& app, const std::string& socket, int& exit_cod
     command->add_option("--config", options->config, "The cluster's configuration")
         ->capture_default_str();
     add_json_flag(*command, options->as_json);
-    command->callback([options, &socket, &exit_code, run, name] {
+    const bool only_reads = run == volume_show || run == volume_check || run == volume_dump;
+    command->callback([options, command, only_reads, &socket, &exit_code, run, name] {
       options->socket = socket;
-      const auto passed_on = volume_through_daemon(name, *options);
-      exit_code = passed_on ? *passed_on : run(*options);
+      if (const auto passed_on = volume_through_daemon(name, *options))
+        exit_code = *passed_on;
+      else
+        exit_code = only_reads ? run(*options) : audited(*command, [&] { return run(*options); });
     });
     return command;
   };

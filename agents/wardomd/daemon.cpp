@@ -17,6 +17,7 @@
 #include "agents/wardomd/balance_worker.hpp"
 #include "agents/wardomd/journal.hpp"
 #include "agents/wardomd/settings.hpp"
+#include "libha/api/audit_desk.hpp"
 #include "libha/api/balance_applier.hpp"
 #include "libha/api/balance_desk.hpp"
 #include "libha/api/balance_views.hpp"
@@ -202,6 +203,7 @@ class Daemon::Impl {
   control::Handler serve(Socket socket);
   Result<void> open_adapters();
   void make_loop(const ClusterKey& key);
+  void open_audit();
   void open_recorder();
   void open_migrations();
   void open_alerts();
@@ -279,6 +281,7 @@ class Daemon::Impl {
   VolumeClient volume_service_{io_};
   std::unique_ptr<Migrations> migrations_;
   std::unique_ptr<BalanceDesk> balance_;
+  std::unique_ptr<AuditDesk> audit_;
   BalanceApplier applier_{[this] { return sight(); }, io_, serve(Socket::control)};
   LiveViews live_{options_.config, self_, [this] { return sight(); }, read_clocks,
                   site::through_keeper(options_.keeper_socket)};
@@ -386,6 +389,7 @@ Sight Daemon::Impl::sight() {
       sight.problems.push_back(std::move(problem));
   for (const auto& note : migration_audit_.notes()) sight.problems.push_back(note);
   if (balance_) balance_->add_notes(sight.problems);
+  if (audit_) audit_->add_problems(sight.problems);
   needs_.disk_copies().add_problems(loop_->member(), loop_->now().at, sight.problems);
   sight.unplaced = foresight_.unplaced();
   sight.tolerated = foresight_.tolerated();
@@ -465,6 +469,7 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
     const Names names(options_.config, loop_->member());
     journal_.write(note, names);
     reports_->on_note(note, at, names);
+    if (audit_) audit_->on_note(note);
     history::record_health(*loop_, note, at);
   };
   events.step = [this](const wire::StepMessage& step) {
@@ -550,7 +555,8 @@ control::Handler Daemon::Impl::serve(Socket socket) {
   return [this, socket](const boost::json::object& request, const control::Answer& answer) {
     dispatch({[this] { return sight(); }, *requests_, pacemaker_, *reports_, &others_->router,
               migrations_.get(), &tls_, &needs_.disk_copies(), &health_, &others_->relay,
-              &history_, balance_.get(), &applier_, &live_, &watch_, &volume_service_},
+              &history_, balance_.get(), audit_.get(), &applier_, &live_, &watch_,
+              &volume_service_},
              socket, request, answer);
   };
 }
@@ -567,11 +573,21 @@ Result<void> Daemon::Impl::start() {
   open_reports();
   if (auto opened = open_adapters(); !opened) return opened.error();
   make_loop(key.value());
+  open_audit();
   open_recorder();
   open_migrations();
   open_alerts();
   open_metrics();
   return success();
+}
+
+void Daemon::Impl::open_audit() {
+  audit_ = std::make_unique<AuditDesk>(
+      io_, options_.config, self_, *loop_, others_->relay,
+      AuditDesk::Places{std::filesystem::path(options_.archive).parent_path() / "audit",
+                        std::filesystem::path(options_.control_socket).parent_path(),
+                        options_.config_file});
+  watch_ = audit_->watch();
 }
 
 void Daemon::Impl::open_recorder() {
@@ -709,6 +725,7 @@ void Daemon::Impl::sample_load() {
   overview_.every_second(loop_->member(), read_clocks().at);
   health_.every_second(read_clocks().at);
   balance_->every_second();
+  audit_->every_second();
   look_at_watchdog();
   look_for_shutdown();
   if (options_.config.migration && conditions_.due(read_clocks().at))
@@ -797,6 +814,7 @@ void Daemon::Impl::run() {
   power_.reset();
   outlets_.reset();
   reports_->reporter().flush(kReportPatience);
+  audit_->flush(kReportPatience);
   journal_.write(core::Severity::notice, "wardomd stops; guests and heartbeat go on");
 }
 

@@ -11,6 +11,7 @@ namespace wardom::daemon {
 
 struct DaemonOptions {
   Config config;
+  std::string config_file;    // that it was read from
   std::string host;           // own name in the configuration
   std::string keeper_socket;  // wardom-keeper's
   std::string control_socket;

@@ -62,6 +62,7 @@ int main(int argc, char** argv) {
   auto config = wardom::parse_config(text.value(), config_file);
   if (!config) return fail(kUsage, config.error().message);
   options.config = std::move(config).value();
+  options.config_file = config_file;
   if (named->count() == 0)
     if (const auto* self = wardom::own_host(options.config, options.host);
         self != nullptr && self->name != options.host) {

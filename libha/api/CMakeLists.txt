@@ -5,6 +5,7 @@ wardom_layer(api
           migration_targets.cpp migration_terms.cpp
           image_check.cpp migration_settings.cpp pacemaker_desk.cpp report_desk.cpp views.cpp
           timeline.cpp why.cpp admission.cpp redaction.cpp roles.cpp
+          audit_changes.cpp audit_desk.cpp audit_entries.cpp audit_recorder.cpp audit_replication.cpp
           balance_applier.cpp balance_desk.cpp balance_views.cpp
           domain_view.cpp live_views.cpp site_watch.cpp
           beat_loss.cpp health_intake.cpp health_views.cpp
@@ -18,5 +19,5 @@ wardom_layer(api
           migration_desk.cpp migration_finder.cpp migration_request.cpp migration_tracker.cpp
           migration_verifier.cpp
   DEPENDS config control corosync_conf disk_copy guestxml health_protocol health_query history host_files input json libvirt needs nodes preflight probe report resource_migration runtime text tls
-          control_client site
+          audit control_client proc site
   LIBRARIES Threads::Threads)

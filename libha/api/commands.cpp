@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "libha/api/audit_desk.hpp"
 #include "libha/api/balance_applier.hpp"
 #include "libha/api/balance_desk.hpp"
 #include "libha/api/guest_names.hpp"
@@ -154,6 +155,9 @@ void balance_status(const CommandHandlers& handlers, const json::object& request
   for_balance<&BalanceDesk::status>(handlers, request,
                                     with_field(answer, "applying", std::move(applying)));
 }
+
+template <auto method>
+constexpr Command::Handler for_audit = if_served<&CommandHandlers::audit, method>;
 
 template <auto method>
 void for_reports(const CommandHandlers& handlers, const json::object& request,
@@ -369,6 +373,13 @@ constexpr auto kCommands = std::to_array<Command>({
     // Reports.
     {"report-list", kViewer, kReads, for_reports<&ReportDesk::list>},
     {"report-test", kAdmin, kChanges, for_reports<&ReportDesk::test>},
+
+    // The audit trail.
+    {"audit", kViewer, kReads, for_audit<&AuditDesk::list>},
+    {"audit-verify", kViewer, kReads, for_audit<&AuditDesk::verify>},
+    between_hosts({"audit-offer", kRoot, kInforms, for_audit<&AuditDesk::offer>}),
+    between_hosts({"audit-heads", kRoot, kReads, for_audit<&AuditDesk::heads>}),
+    between_hosts({"audit-fetch", kRoot, kReads, for_audit<&AuditDesk::fetch>}),
 
     // Pacemaker's agents.
     {"guest-start", kRoot, kChanges, action<&Requests::pacemaker, &PacemakerRequests::start>},

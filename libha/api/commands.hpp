@@ -16,6 +16,7 @@
 
 namespace wardom::daemon {
 
+class AuditDesk;
 class BalanceApplier;
 class BalanceDesk;
 class DiskCopies;
@@ -70,6 +71,7 @@ struct CommandHandlers {
   Relay* other_hosts{nullptr};
   HistoryClient* history{nullptr};
   BalanceDesk* balance{nullptr};
+  AuditDesk* audit{nullptr};
   BalanceApplier* applier{nullptr};
   LiveViews* live{nullptr};
   const CommandWatch* watch{nullptr};

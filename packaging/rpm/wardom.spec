@@ -15,6 +15,7 @@ Source0:        %{name}-%{version}.tar.gz
 BuildRequires:  cmake >= 3.25
 BuildRequires:  gcc-c++
 BuildRequires:  ninja-build
+BuildRequires:  systemd-devel
 BuildRequires:  systemd-rpm-macros
 BuildRequires:  boost-devel >= 1.75
 BuildRequires:  cli11-devel

@@ -14,7 +14,7 @@ add_custom_target(fuzz_corpus ALL DEPENDS ${corpus}/done)
 add_library(fuzz_replay OBJECT replay_main.cpp)
 pkg_check_modules(FUZZ_ZSTD REQUIRED IMPORTED_TARGET libzstd)
 foreach(target ballot beat cell config decision envelope guest_list guest_xml hook_reply keeper_protocol
-               balance_trace control_request health_history
+               audit balance_trace control_request health_history
                health_drives health_kernel
                corosync_conf inventory redfish ring_message slot superblock table time_window
                health_model health_tables
@@ -31,6 +31,7 @@ foreach(target ballot beat cell config decision envelope guest_list guest_xml ho
   endif()
 endforeach()
 target_link_libraries(fuzz_table PRIVATE PkgConfig::FUZZ_ZSTD)
+target_link_libraries(fuzz_audit PRIVATE wardom_audit)
 target_link_libraries(fuzz_config PRIVATE wardom_config)
 target_link_libraries(fuzz_control_request PRIVATE wardom_control wardom_json)
 target_link_libraries(fuzz_corosync_conf PRIVATE wardom_corosync_conf)
@@ -59,7 +60,7 @@ target_link_libraries(fuzz_volume_dump PRIVATE wardom_disk wardom_json)
 if(WARDOM_FUZZ)
   foreach(library wardom_core wardom_wire wardom_config wardom_disk wardom_guestxml wardom_health_linux
                   wardom_control wardom_health_model wardom_disk_learning
-                  wardom_health_query wardom_health_store
+                  wardom_audit wardom_health_query wardom_health_store
                   wardom_corosync_conf wardom_history wardom_input wardom_redfish wardom_split
                   wardom_health_bmc wardom_resource_migration wardom_tls)
     target_compile_options(${library} PRIVATE -fsanitize=fuzzer-no-link,address,undefined)

@@ -203,6 +203,16 @@ void seed_texts(const char* example) {
   seed("health_history", "answer",
        R"({"known":true,"more":true,"step_ms":2000,"points":[[4,1,2,3,5]],)"
        R"("series":[{"name":"a","mean":1,"readings":2}],"events":[{"at_ms":1,"id":2}]})");
+  seed("audit", "line",
+       R"({"unix_ms":5,"host":"n1","chain":"0123456789abcdef","seq":2,"kind":"change","uid":7,)"
+       R"("user":"viewer1","subject":"=\u001b\"","result":"ok","request":1,"prev":"","hash":""})");
+  seed("audit", "batch",
+       R"({"head":{"chain":"n1.0123456789abcdef","first":1,"seq":1,"last":"","ms":5},"key":")" +
+           std::string(144, 'a') +
+           R"(","lines":["{\"unix_ms\":5,\"seq\":1,\"kind\":\"trail\",\"result\":\"ok\"}"]})");
+  seed("audit", "heads", R"([{"chain":"n1.0123456789abcdef","first":3,"seq":9,"last":"","ms":5}])");
+  seed("audit", "query",
+       R"({"since":1,"until":9,"kind":"direct","text":"G","limit":5,"cursor":"0123 1 20 "})");
   seed("migration_record", "done",
        R"({"format":1,"id":"0123456789ab","revision":4,"guest":"g1","by":"root on n3",)"
        R"("uuid":"5e2f0a8c-7c1d-4a35-9d0e-0f4b8f7a1c22","cause":"command","state":"done",)"

@@ -131,6 +131,8 @@ class Push(PushCase):
         self.assertEqual(self.cluster.must("n2", "sh", "-c", f"cat $(ls {TOML}.2* | tail -n 1)"),
                          self.toml)
         self.assertEqual(self.push(text)["result"], "unchanged")
+        last = self.cluster.ctl("n1", "audit", "--kind", "direct", "--host", "n1")["entries"][-1]
+        self.assertEqual((last["action"], last["result"]), ("config-push", "ok"))
         self.assert_harmless()
 
     def test_a_host_that_does_not_come_back_gets_its_old_file(self) -> None:

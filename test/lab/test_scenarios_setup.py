@@ -142,6 +142,8 @@ class TwoCommands(BareCase):
         self.assertIn("--health: the file has advise",
                       self.stops(3, *SETUP, "--yes", "--health", "act", host="n2"))
         self.assertEqual(self.snapshot(), before)
+        self.assertIn(("setup", "ok"), [(entry["action"], entry["result"]) for entry in
+                                        cluster.ctl("n1", "audit", "--kind", "direct")["entries"]])
 
         boot = cluster.truth()["g1"]["boot"]
         cluster.lab("cut", "n1")

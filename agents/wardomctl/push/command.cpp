@@ -6,6 +6,7 @@
 #include <memory>
 #include <string>
 
+#include "agents/wardomctl/audit_record.hpp"
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/config_command.hpp"
 #include "agents/wardomctl/push/session.hpp"
@@ -57,9 +58,9 @@ void add_push_commands(CLI::App& config, int& exit_code) {
   add_push_time(*command, "--timeout", options->timeout,
                 "For a restarted host to be healthy, before it gets its old file again");
   remote::add_ssh_flags(*command, options->ssh);
-  command->callback([options, &exit_code] {
+  command->callback([options, command, &exit_code] {
     options->user = who();
-    exit_code = push::run_push(*options, check_named_files);
+    exit_code = audited(*command, [&] { return push::run_push(*options, check_named_files); });
   });
   config.add_subcommand("push-step", "One host's part of a push")
       ->group("")

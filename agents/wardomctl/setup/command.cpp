@@ -4,6 +4,7 @@
 #include <memory>
 #include <string>
 
+#include "agents/wardomctl/audit_record.hpp"
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/setup/host/agent.hpp"
 #include "agents/wardomctl/setup/run.hpp"
@@ -55,8 +56,9 @@ void add_setup_commands(CLI::App& app, int& exit_code) {
   remote::add_ssh_flags(*command, *ssh);
   command->callback([options, ssh, &exit_code] {
     ssh->may_ask = ssh->may_ask && !options->yes;
-    exit_code =
-        setup::run_setup(*options, *ssh, [](const std::string&, const auto& change) { change(); });
+    exit_code = setup::run_setup(*options, *ssh, [](const std::string& steps, const auto& change) {
+      audited("setup", "", steps, change);
+    });
   });
 
   app.add_subcommand(setup::kHostCommand, "Serves one request of setup")->group("")->callback([] {

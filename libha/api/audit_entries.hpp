@@ -1,0 +1,23 @@
+// Which requests, refusals and notes go on the audit trail, and as what. Pure.
+#pragma once
+
+#include <boost/json/object.hpp>
+#include <boost/json/value.hpp>
+#include <optional>
+
+#include "libha/audit/entry.hpp"
+#include "libha/control/caller.hpp"
+#include "libha/core/model/inputs.hpp"
+
+namespace wardom::daemon {
+
+// nullopt: it changes nothing, as a dry run. Only the values of known fields are recorded.
+std::optional<audit::Entry> request_entry(const control::Caller& caller,
+                                          const boost::json::object& request);
+audit::Entry result_entry(audit::Entry request, const boost::json::value& answer);
+audit::Entry refusal_entry(const control::Refusal& refusal);
+
+// Without a subject, and with the note's text as it is. nullopt: it tells of no change.
+std::optional<audit::Entry> note_entry(const core::Note& note);
+
+}  // namespace wardom::daemon

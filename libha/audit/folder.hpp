@@ -1,0 +1,68 @@
+// Where a host keeps the trail:
+//
+//   audit/own                     the name of the chain that this host appends to
+//   audit/lock                    held by whoever changes that chain
+//   audit/HOST.ID/head            how far the chain reaches
+//   audit/HOST.ID/SEQ.jsonl       a segment, named by its first entry
+//   audit-keys/HOST.ID            the chain's key: apart, so that audit/ can be handed on
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "libha/audit/line.hpp"
+#include "libha/core/base/result.hpp"
+#include "libha/proc/descriptor.hpp"
+
+namespace wardom::audit {
+
+inline constexpr const char* kDefaultFolder = "/var/lib/wardom/audit";
+
+struct Segment {
+  std::uint64_t first_seq{0};
+  std::filesystem::path path;
+};
+
+class Folder {
+ public:
+  explicit Folder(const std::filesystem::path& root)
+      : root_(root.has_filename() ? root : root.parent_path()) {}
+
+  const std::filesystem::path& root() const { return root_; }
+  std::filesystem::path keys() const { return root_.native() + "-keys"; }
+  std::filesystem::path path_of(const ChainName& name) const { return root_ / name.text(); }
+  // The chain's folder while it is made or removed.
+  std::filesystem::path staged(const ChainName& name) const {
+    return root_ / (name.text() + ".tmp");
+  }
+  std::filesystem::path segment_path(const ChainName& name, std::uint64_t first_seq) const;
+
+  // These are sorted, and empty where nothing can be read.
+  std::vector<ChainName> chains() const;
+  std::vector<ChainName> chains_with_keys() const;
+  std::vector<Segment> segments(const ChainName& name) const;
+
+  std::optional<ChainName> own() const;
+  Result<void> set_own(const ChainName& name) const;
+  std::optional<ChainKey> key(const ChainName& name) const;
+
+  // Makes the two folders, but not their parent.
+  Result<void> make() const;
+  // Makes them too. Waits two seconds at most.
+  Result<proc::Descriptor> lock() const;
+
+ private:
+  std::filesystem::path root_;
+};
+
+// Without its last newline. Empty where it cannot be read, or has more than `most` bytes.
+std::string small_file(const std::filesystem::path& path, std::size_t most = kMaxLineBytes);
+// "cannot write PATH: " and errno's text.
+std::string write_error(const std::filesystem::path& path);
+
+}  // namespace wardom::audit

@@ -1,0 +1,95 @@
+// What wardomd makes of requests, refusals and notes.
+#include "libha/api/audit_entries.hpp"
+
+#include <boost/json.hpp>
+#include <catch2/catch.hpp>
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "libha/api/audit_changes.hpp"
+#include "libha/control/control_server.hpp"
+#include "libha/core/base/exit_codes.hpp"
+
+namespace wardom::daemon {
+
+TEST_CASE("audit_records_only_the_values_of_known_fields") {
+  const control::Caller caller{1001, "operator1", control::Role::operator_};
+  const auto entry = request_entry(caller, {{"do", "guest-start"},
+                                            {"guest", "g1"},
+                                            {"xml", "<graphics passwd='secret'/>"},
+                                            {"waive", boost::json::array{"a", "b"}},
+                                            {"patience_ms", 5},
+                                            {"by", "admin1 as operator1"}})
+                         .value();
+  CHECK(entry.user == "operator1");
+  CHECK(entry.subject == "g1");
+  CHECK(entry.detail == "xml waive=a,b");
+  CHECK(request_entry({}, {{"do", "arm"}, {"by", "admin1 as root"}})->user == "admin1");
+
+  CHECK(result_entry(entry, control::reply_with(1)).result == audit::Outcome::ok);
+  CHECK(result_entry(entry, control::reply_error(kFailed, "no")).result == audit::Outcome::failed);
+  const auto refused = result_entry(entry, control::reply_error(kRefused, "unsafe"));
+  CHECK(refused.kind == audit::Kind::refusal);
+  CHECK(refused.error == "unsafe");
+}
+
+TEST_CASE("audit_leaves_out_a_dry_run_but_no_change_that_calls_itself_one") {
+  CHECK_FALSE(request_entry({}, {{"do", "migration-request"}, {"dry_run", true}}));
+  CHECK(request_entry({}, {{"do", "migration-request"}, {"dry_run", false}}));
+  CHECK(request_entry({}, {{"do", "disarm"}, {"dry_run", true}}));
+}
+
+TEST_CASE("audit_counts_a_change_that_is_refused_again_and_again") {
+  std::vector<audit::Entry> entries;
+  AuditChanges changes(
+      [&](audit::Entry entry, const audit::RequestLink&) { entries.push_back(std::move(entry)); });
+  const auto request = request_entry({}, {{"do", "host-fence"}, {"host", "n2"}}).value();
+  for (int i = 0; i < 1000; ++i) changes.begin(request)(control::reply_error(kRefused, "unsafe"));
+  changes.flush();
+  std::uint64_t refused = 0;
+  for (const auto& entry : entries)
+    if (entry.result == audit::Outcome::refused) refused += entry.count;
+  CHECK(refused == 1000);
+  CHECK(entries.size() == 2 * audit::kRefusalBurst + 1);
+
+  entries.clear();
+  changes.begin(request)(control::reply_with(1));
+  CHECK(entries.size() == 2);
+  const auto unanswered = changes.begin(request);
+  changes.every_second();
+  changes.every_second();
+  CHECK(entries.size() == 3);
+  unanswered(control::reply_error(kRefused, "unsafe"));
+  CHECK(entries.size() == 4);
+}
+
+TEST_CASE("audit_gives_made_up_commands_one_name") {
+  control::Refusal refusal;
+  refusal.request["do"] = "disarm";
+  CHECK(refusal_entry(refusal).action == "disarm");
+  refusal.request["do"] = "made-up";
+  CHECK(refusal_entry(refusal).action == "request");
+}
+
+TEST_CASE("audit_takes_notes_of_changes_and_not_of_observations") {
+  const auto action = [](const char* source, core::Step step, core::Event event) {
+    core::Note note;
+    note.source = source;
+    note.step = step;
+    note.event = event;
+    const auto entry = note_entry(note);
+    return entry ? entry->action : "";
+  };
+  using core::Event;
+  using core::Step;
+  CHECK(action("decider", Step::verdict, Event::host_dead) == "verdict");
+  CHECK(action("power", Step::power_off, Event::none) == "power-off");
+  CHECK(action("health", Step::none, Event::health_action) == "health-action");
+  CHECK(action("key", Step::none, Event::none) == "key-change");
+  CHECK(action("power", Step::power, Event::none).empty());
+  CHECK(action("beats", Step::none, Event::link_lost).empty());
+}
+
+}  // namespace wardom::daemon
