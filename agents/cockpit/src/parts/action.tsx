@@ -120,8 +120,8 @@ export function Confirm<T = unknown>(props: ConfirmFacts<T>) {
   };
 
   return (
-    <Modal isOpen variant="medium" position="top" onClose={closeDialog} aria-labelledby="wd-dialog-title">
-      <ModalHeader title={title} labelId="wd-dialog-title" titleIconVariant={isDanger ? "warning" : undefined} />
+    <Modal isOpen variant="medium" position="top" onClose={closeDialog} aria-label={title}>
+      <ModalHeader title={title} titleIconVariant={isDanger ? "warning" : undefined} />
       <ModalBody>
         <Form id="wd-dialog-form" className="wd-dialog" onSubmit={(event) => {
           event.preventDefault();

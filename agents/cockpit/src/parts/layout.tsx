@@ -29,8 +29,11 @@ export function Section({ title, actions, children }: Titled) {
   const id = useId();
   return (
     <Card component="section" aria-labelledby={id} isCompact className="wd-section">
-      <CardHeader hasWrap actions={actions ? { actions, hasNoOffset: true } : undefined}>
-        <CardTitle component="h2"><span id={id}>{title}</span></CardTitle>
+      <CardHeader>
+        <div className="wd-row">
+          <CardTitle component="h2"><span id={id}>{title}</span></CardTitle>
+          {actions && <div className="wd-row wd-end">{actions}</div>}
+        </div>
       </CardHeader>
       <CardBody>{children}</CardBody>
     </Card>
