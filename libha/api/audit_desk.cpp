@@ -176,7 +176,7 @@ void AuditDesk::list(const boost::json::object& request, const control::Answer& 
   if (!query) return answer(control::reply_error(kUsage, query.error().message));
   if (pages_asked_ >= kMaxAuditReaders) return answer(too_many_readers());
   ++pages_asked_;
-  boost::asio::post(readers_, [this, query = std::move(query).value(), answer]() mutable {
+  boost::asio::post(readers_, [this, query = std::move(query).value(), answer = answer]() mutable {
     read_politely();
     auto reply = control::reply_with(audit::read_page(recorder_.folder(), query));
     boost::asio::post(io_, [this, reply = std::move(reply), answer = std::move(answer)]() mutable {

@@ -70,9 +70,12 @@ audit::Entry entry_of_call(const control::Caller& caller, const boost::json::obj
                      .result = audit::Outcome::requested};
   if (entry.action == "migration-request") entry.action = "guest-migrate";
   std::string_view subject_field;
-  for (const char* field : kSubjectFields)
-    if (entry.subject.empty() && !(entry.subject = text_of(request, field)).empty())
-      subject_field = field;
+  for (const char* field : kSubjectFields) {
+    entry.subject = text_of(request, field);
+    if (entry.subject.empty()) continue;
+    subject_field = field;
+    break;
+  }
   std::size_t fields = 0;
   for (const auto& field : request) {
     const std::string_view name = field.key();
@@ -81,6 +84,7 @@ audit::Entry entry_of_call(const control::Caller& caller, const boost::json::obj
       continue;
     const bool recorded = has_field_name(kRecordedFields, name);
     if (!recorded && field.value() == false) continue;
+    if (name == "waive" && audit_value(field.value()).empty()) continue;
     if (!entry.detail.empty()) entry.detail += ' ';
     entry.detail.append(first_bytes(name, kMaxAuditValueBytes));
     if (recorded) entry.detail.append("=").append(audit_value(field.value()));
