@@ -9,6 +9,7 @@ interface CockpitChannel {
 
 declare const cockpit: {
   channel(options: { payload: "stream"; unix: string; binary: true; superuser: "try" }): CockpitChannel;
+  readonly transport: { control(command: "hint", options: { hint: string; data: boolean }): void };
   user(): Promise<{ name: string }>;
   readonly location: { path: string[]; options: Record<string, string | string[] | undefined>; go(href: string): void; replace(href: string): void };
   /** The browser's tab is hidden, or Cockpit shows another page. */

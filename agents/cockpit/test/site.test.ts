@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { withDoubts } from "../src/views/domain";
 import { conditionOf, entriesOf, search, sum, tally, type SiteDomain } from "../src/views/site";
 
 function domain(name: string, more: Partial<SiteDomain> = {}): SiteDomain {
@@ -33,4 +34,12 @@ test("a domain is ok only if that is known", () => {
     { hosts: { total: 2, "never-seen": 2 } },
   ].map((more) => conditionOf(domain("d", more)));
   assert.deepEqual(conditions, ["ok", "ok", "critical", "disarmed", "checking", "unknown"]);
+});
+
+test("a guest of a silent host is not shown as running", () => {
+  const { guests } = withDoubts({
+    hosts: [{ name: "n1", state: "alive" }, { name: "n2", state: "suspect" }],
+    guests: [{ owner: "n1", state: "running" }, { owner: "n2", state: "running" }, { owner: "n2", state: "stopped" }, { owner: null, state: "lost" }],
+  });
+  assert.deepEqual(guests.map(({ state }) => state), ["running", "unconfirmed", "stopped", "lost"]);
 });

@@ -15,7 +15,7 @@ function StartDialog({ guest, hosts, retry }: { guest: Guest; hosts: string[]; r
   const [on, setOn] = useState("");
   const verb = retry ? "Retry" : "Start";
   return (
-    <Confirm<Outcome> title={`${verb} ${guest.name}?`} confirm={verb} timeoutMs={START_MS + FOR_THE_ANSWER_MS}
+    <Confirm<Outcome> title={`${verb} ${guest.name}?`} confirm={verb} guest={guest} timeoutMs={START_MS + FOR_THE_ANSWER_MS}
       action={{ do: retry ? "guest-retry" : "guest-power-on", guest: guest.uuid, on, patience_ms: START_MS }}
       done={(outcome) => told(outcome.host ? `${guest.name} runs on ${outcome.host}` : `${guest.name} stays off`)(outcome)}>
       {retry
@@ -31,7 +31,7 @@ function StopDialog({ guest }: { guest: Guest }) {
   const [force, setForce] = useState(false);
   const shutdownMs = force ? 0 : SHUTDOWN_MS;
   return (
-    <Confirm title={`Stop ${guest.name}?`} confirm="Stop" isDanger timeoutMs={shutdownMs + AFTER_SHUTDOWN_MS + FOR_THE_ANSWER_MS}
+    <Confirm title={`Stop ${guest.name}?`} confirm="Stop" guest={guest} isDanger timeoutMs={shutdownMs + AFTER_SHUTDOWN_MS + FOR_THE_ANSWER_MS}
       action={{ do: "guest-power-off", guest: guest.uuid, shutdown_ms: shutdownMs, patience_ms: shutdownMs + AFTER_SHUTDOWN_MS }}
       done={told(`${guest.name} is off`)}>
       <p>
@@ -66,7 +66,7 @@ export function GuestActions({ guest, domain, inRow }: { guest: Guest; domain: D
       {(!off || wanted === "running") && <ActionButton {...button("Stop")} command="guest-power-off" disabled={disabled} dialog={<StopDialog guest={guest} />} />}
       {!inRow && (
         <ActionButton label="Unprotect" command="guest-unprotect" isDanger dialog={
-          <Confirm title={`Unprotect ${name}?`} confirm="Unprotect" isDanger action={{ do: "guest-unprotect", guest: uuid }} done={told(`${name} is no longer protected`)}>
+          <Confirm title={`Unprotect ${name}?`} confirm="Unprotect" guest={guest} isDanger action={{ do: "guest-unprotect", guest: uuid }} done={told(`${name} is no longer protected`)}>
             <p>It is neither stopped nor started, but Wardom no longer restarts it when it or its host fails. Its rules are forgotten.</p>
           </Confirm>
         } />

@@ -55,7 +55,7 @@ function ConfirmDead({ name }: { name: string }) {
             ["State", <><StateLabel state={host.state} /> <Words text={host.because} /></>],
             ["Power", host.power ?? "unknown"],
             ["Last seen", host.last_seen_ms === null ? "never" : `${formatDuration(host.last_seen_ms)} ago`],
-            ["Proof", host.proof],
+            ["Waiting for", host.proof],
             ["Incarnation", host.incarnation ?? "none is known, so there is nothing to confirm"],
           ]} />
         )}

@@ -60,7 +60,7 @@ export function MigrateDialog({ guest, hosts }: { guest: Guest; hosts: string[] 
   const plan = usePoll<Plan>({ ...request, to: to || null, dry_run: true }, 0, DRY_RUN_TIMEOUT_MS);
   const target = plan.data?.to;
   return (
-    <Confirm title={`Migrate ${guest.name}?`} confirm="Migrate" ready={Boolean(target)} action={{ ...request, to: target, detach: true }}
+    <Confirm title={`Migrate ${guest.name}?`} confirm="Migrate" guest={guest} ready={Boolean(target)} action={{ ...request, to: target, detach: true }}
       done={told(`The migration of ${guest.name} to ${target} is accepted`)}>
       <p>It keeps running while its memory is copied, and pauses briefly at the switch.</p>
       <SelectField label="Target host" value={to} onChange={setTo} choices={[["", "The best host"], ...hosts.filter((host) => host !== guest.owner)]} />

@@ -78,6 +78,11 @@ export function askAs(name: string): void {
   asker = name;
 }
 
+/** Otherwise Cockpit gives a silent host up within a minute, and covers the page with its own notice. */
+export function outlastSilence(outlast: boolean): void {
+  cockpit.transport.control("hint", { hint: "ignore_transport_health_check", data: outlast });
+}
+
 /** Resolves to the answer's `result`, or rejects with a Failure. */
 export async function ask<T>(request: Request, timeoutMs = TIMEOUT_MS): Promise<T> {
   const line = await new Promise<string>((resolve, reject) => {

@@ -1,7 +1,7 @@
 // Whether wardomd answers, and who it takes the user for. Asked again and again, since a host
 // that loses power closes no connection, and administrative access can be turned on at any time.
 import { Store, useStore } from "../store";
-import { ask, askAs, asFailure, type Failure } from "./daemon";
+import { ask, askAs, asFailure, outlastSilence, type Failure } from "./daemon";
 
 const EVERY_MS = 2000;
 
@@ -50,6 +50,7 @@ export function watchLink(): void {
     if (!cockpit.hidden) void checkLink();
   };
   void cockpit.user().then(({ name }) => (login = name));
+  session.subscribe(() => outlastSilence(session.get().lost?.failure.kind === "silence"));
   setInterval(check, EVERY_MS);
   cockpit.addEventListener("visibilitychange", check);
   void checkLink();

@@ -63,6 +63,8 @@ interface ConfirmFacts<T> {
   title: string;
   /** The text of the button that confirms. */
   confirm: string;
+  /** The guest that the request names by its UUID; an error names it as people do. */
+  guest?: { uuid: string; name: string };
   /** The text of the button that declines, where "Cancel" would be ambiguous. */
   dismiss?: string;
   /** What is asked on confirmation; or a function that asks, for several requests. */
@@ -112,6 +114,8 @@ export function Confirm<T = unknown>(props: ConfirmFacts<T>) {
       }
     } catch (thrown) {
       const failure = inDoubt(asFailure(thrown));
+      const { guest } = props;
+      if (guest) failure.message = failure.message.replaceAll(guest.uuid, () => guest.name);
       if (shown.current) setError(failure);
       else notify("danger", `Failed: ${title.replace(/\?$/, "")}`, failure.message);
     }

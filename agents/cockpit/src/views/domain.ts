@@ -1,5 +1,5 @@
 // The request `domain` (docs/internals/console-views.md).
-import { useEffect } from "react";
+import { useEffect, useMemo } from "react";
 import { rememberHosts } from "../link/hosts";
 import { usePoll, type Poll } from "../link/poll";
 import type { Problem } from "./problems";
@@ -56,11 +56,19 @@ export interface Domain {
   problems: Problem[];
 }
 
+/** wardomd repeats what a silent host last said of its guests. That is not shown as current. */
+export function withDoubts<D extends { hosts: Pick<Host, "name" | "state">[]; guests: Pick<Guest, "owner" | "state">[] }>(domain: D): D {
+  const silent = new Set(domain.hosts.filter(({ state }) => ["suspect", "unknown", "dead"].includes(state)).map(({ name }) => name));
+  const doubtful = ({ owner, state }: D["guests"][number]) => state === "running" && owner !== null && silent.has(owner);
+  return { ...domain, guests: domain.guests.map((guest) => (doubtful(guest) ? { ...guest, state: "unconfirmed" } : guest)) };
+}
+
 export function useDomain(): Poll<Domain> {
   const poll = usePoll<Domain>({ do: "domain" }, EVERY_MS);
   const hosts = poll.data?.hosts;
   useEffect(() => {
     if (hosts) rememberHosts(hosts);
   }, [hosts]);
-  return poll;
+  const held = useMemo(() => poll.held && withDoubts(poll.held), [poll.held]);
+  return { ...poll, held, data: poll.data && held };
 }

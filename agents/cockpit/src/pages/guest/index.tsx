@@ -27,6 +27,7 @@ function Details({ guest, domain }: { guest: Guest; domain: Domain }) {
       <Section title="Overview">
         <Facts facts={[
           ["Host", <Whereabouts key="" guest={guest} domain={domain} />],
+          ["Doubt", guest.state === "unconfirmed" && "It ran when its host was last heard."],
           ["Since", details && formatTime(details.since_ms)],
           ["Reason", details?.reason && <Words text={details.reason} />],
           ["Should be", guest.wanted],

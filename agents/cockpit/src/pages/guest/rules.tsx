@@ -40,7 +40,7 @@ function RulesDialog({ guest, domain }: { guest: GuestDetails; domain: Domain })
   const others = domain.guests.filter(({ uuid }) => uuid !== guest.uuid).map(({ name }) => name);
   const usual: [string, string] = ["default", "as wardom.toml says"];
   return (
-    <Confirm title={`Rules of ${guest.name}`} confirm="Save" ready={changes.length > 0} done={told(`The rules of ${guest.name} are saved`)}
+    <Confirm title={`Rules of ${guest.name}`} confirm="Save" guest={guest} ready={changes.length > 0} done={told(`The rules of ${guest.name} are saved`)}
       action={{ do: "guest-set", guest: guest.uuid, ...Object.fromEntries(changes.map(({ rule, to }) => [rule, to])) }}>
       <div className="wd-fields">
         <TextField {...field("priority")} error={error} help="Higher starts first; -1000 to 1000." />

@@ -31,7 +31,7 @@ function Overview({ host, domain }: { host: Host; domain: Domain }) {
         <Facts facts={[
           ["Domain", <><a href={href("domain")}>{domain.domain}</a>{domain.decider === name && ", as its decider"}</>],
           ["Evidence", host.because && <Words text={host.because} />],
-          ["Proof of death", details?.state === state && details.proof && <Words text={details.proof} />],
+          ["Waiting for", details?.state === state && details.proof && <Words text={details.proof} />],
           ["Last seen", !heard && details?.last_seen_ms != null && `${formatDuration(details.last_seen_ms)} ago`],
           ["Maintenance", maintenance && `${maintenance.on ? "on" : "ended, guests return"}; by ${maintenance.by} at ${formatTime(maintenance.since_ms)}`],
           ["Still to leave", leaving.length > 0 && leaving.map((guest, index) => <p key={index}>{guest.name}{guest.stays && `: ${guest.stays}`}</p>)],
