@@ -10,7 +10,6 @@ import json
 import os
 import pty
 import select
-import signal
 import subprocess
 import termios
 import unittest
@@ -42,6 +41,10 @@ case $request in
     exit 1 ;;
   *) printf %s "$request" | $real setup-host ;;
 esac
+"""
+WAITING_SYSTEMCTL = """#!/bin/sh
+until [ "$1" != start ] || [ -e /run/go-on ]; do sleep 0.1; done
+exec /usr/bin/systemctl.real "$@"
 """
 
 
@@ -83,6 +86,7 @@ class Terminal:
 
 
 class BareCase(unittest.TestCase):
+    kind = "--bare"
     up_words: tuple[str, ...] = ()
     cluster: Cluster
 
@@ -92,7 +96,7 @@ class BareCase(unittest.TestCase):
             raise unittest.SkipTest("needs root")
         cls.cluster = Cluster(f"s{os.getpid()}-{cls.__name__.lower()[:18]}")
         cls.addClassCleanup(cls.cluster.down)
-        cls.cluster.up("--bare", "--hosts", "3", "--guests", "1", *cls.up_words)
+        cls.cluster.up(cls.kind, "--hosts", "3", "--guests", "1", *cls.up_words)
 
     def sh(self, host: str, line: str, stdin: str | None = None) -> str:
         return self.cluster.must(host, "sh", "-c", line, stdin=stdin)
@@ -202,10 +206,11 @@ class NothingChanges(BareCase):
         self.assertNotIn("secret", terminal.screen)
 
     def test_ctrl_c_and_ctrl_d_at_the_password(self) -> None:
-        for key, code in (("\x03", -signal.SIGINT), ("\x04", 1)):
+        for key in ("\x03", "\x04"):
             terminal = self.terminal("n1", *SETUP[:-2])
             terminal.answer("BMC password", key)
-            self.assertEqual(terminal.process.wait(COMMAND_LIMIT_S), code, terminal.screen)
+            terminal.shows("Nothing was changed")
+            self.assertEqual(terminal.process.wait(COMMAND_LIMIT_S), 1)
             self.assertTrue(terminal.echoes())
 
 
@@ -297,11 +302,17 @@ class TwoAtOnce(BareCase):
         for terminal in (first, second):
             terminal.answer("Keep these settings?", "\n")
             terminal.shows("Carry this out?")
+        # Step 5 cannot end on n3 before Ctrl-C comes.
+        self.sh("n3", "mv /usr/bin/systemctl /usr/bin/systemctl.real && cat >/usr/bin/systemctl && "
+                "chmod +x /usr/bin/systemctl", WAITING_SYSTEMCTL)
         os.write(first.keyboard, b"yes\n")
         first.shows("[5/")
+        eventually("n3 is in step 5", lambda: self.cluster.run(
+            "n3", "systemctl", "is-enabled", "wardomd").returncode == 0)
         os.write(first.keyboard, b"\x03")
         first.shows("Left:")
         self.assertEqual(first.process.wait(COMMAND_LIMIT_S), 1)
+        self.sh("n3", "touch /run/go-on")
         key = self.sh("n1", "cat /etc/wardom/key")
         os.write(second.keyboard, b"yes\n")
         second.shows("does another setup run?")
@@ -313,21 +324,66 @@ class TwoAtOnce(BareCase):
 
 
 @slow
-class RedfishAndAnOldRing(BareCase):
+class AsOnRealHosts(BareCase):
+    """Names in corosync.conf, an older ring, a stray file, Redfish, an unmeasured watchdog."""
+
     up_words = ("--bmc", "redfish")
 
-    def test_corosync_is_restarted_where_it_runs_alone(self) -> None:
-        """As after Debian's installation, when the cluster's file came later."""
-        self.sh("n3", """cd /etc/corosync && cp corosync.conf whole &&
-            python3 -c 'import re; print(re.sub(r"node {\\s+name: n[12][^}]*}", "",
-                                                open("whole").read()))' >corosync.conf &&
-            systemctl restart corosync && mv whole corosync.conf""")
-        result = self.cluster.ctl("n1", *SETUP[1:], "--yes", "--bmc-protocol", "redfish",
-                                  "--bmc-ca-file", "/etc/wardom-lab/bmc-ca.pem")
-        self.assertEqual([step["hosts"] for step in result["steps"] if step["step"] == "corosync"],
-                         [["n3"]])
+    def edit_corosync_conf(self, script: str) -> None:
+        for host in HOSTS:
+            self.sh(host, f"sed -E '{script}' /tmp/first >/etc/corosync/corosync.conf")
+
+    def test_corosync_is_restarted_and_no_host_is_reset(self) -> None:
+        # Any character device will do: one that is not measured is never opened.
+        setup = ("setup", "--yes", "--volume", VOLUME, "--watchdog", "/dev/null",
+                 "--bmc", "n1=10.77.0.101,n2=10.77.0.102,n3=10.77.0.103", *ANSWERS[-4:],
+                 "--bmc-protocol", "redfish", "--bmc-ca-file", "/etc/wardom-lab/bmc-ca.pem")
+        each(lambda host: self.sh(host, "cp /etc/corosync/corosync.conf /tmp/first"), HOSTS)
+        self.edit_corosync_conf("/ name: n/d; s/10.77.0./n/")
+        self.assertIn("corosync would not start", self.stops(3, "wardomctl", *setup))
+
+        self.edit_corosync_conf("s/10.77.0./n/")
+        self.sh("n3", "echo draft >/etc/wardom/wardom.toml")
+        self.assertIn("--overwrite replaces it", self.stops(3, "wardomctl", *setup))
+        result = self.cluster.ctl("n2", *setup, "--overwrite")
+        self.assertEqual(self.sh("n3", "cat /etc/wardom/wardom.toml.before-setup"), "draft\n")
+        self.assertIn("corosync", [step["step"] for step in result["steps"]])
+        self.assertIn('mgmt = "10.77.0.3"', result["config"])
+        self.assertEqual((result["passed"], result["unmeasured"]), (True, [*HOSTS]))
         self.assert_set_up()
-        self.assertIn("CERTIFICATE", self.sh("n2", "cat /etc/wardom/bmc-ca.pem"))
+        self.assertIn("CERTIFICATE", self.sh("n3", "cat /etc/wardom/bmc-ca.pem"))
+        self.assertIn("wardomctl host measure-watchdog",
+                      self.cluster.must("n3", "wardomctl", "setup"))
+
+        self.cluster.must("n1", "wardomctl", "guest", "protect", "g1")
+        self.edit_corosync_conf("")
+        self.assertIn("does not restart it while guests are protected",
+                      self.stops(3, "wardomctl", "setup", "--yes"))
+
+
+@slow
+class UnderPacemaker(BareCase):
+    """A cluster that was set up by hand, with a real Pacemaker that has a resource."""
+
+    kind = "--ssh"
+    up_words = ("--pacemaker",)
+
+    def test_pacemaker_stays_while_it_has_resources(self) -> None:
+        def planned(*words: str) -> list[str]:
+            return [step["step"]
+                    for step in self.cluster.ctl("n2", "setup", "--dry-run", *words)["steps"]]
+
+        self.assertEqual(planned(), ["wait", "certificates"])
+        self.assertIn("Pacemaker is in use", self.stops(2, "wardomctl", "setup", "--pacemaker=no"))
+        self.sh("n1", "cibadmin --replace --scope resources --xml-text '<resources/>'")
+        eventually("no host knows a resource", lambda: all(
+            "primitive" not in self.sh(host, "cibadmin --query --scope resources")
+            for host in HOSTS))
+        self.assertNotIn("pacemaker", planned())
+        self.cluster.must("n2", "wardomctl", "setup", "--yes", "--pacemaker=no")
+        for host in HOSTS:
+            self.assertFalse(self.cluster.services(host)["pacemaker"]["running"])
+        self.assertEqual(planned(), [])
 
 
 if __name__ == "__main__":

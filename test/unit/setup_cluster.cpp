@@ -59,6 +59,8 @@ TEST_CASE("every_host_that_stands_in_the_way_is_named") {
              Contains("n2: its /etc/corosync/corosync.conf differs"));
   CHECK_THAT(obstacle_with([](auto& host) { host.addresses.back().clear(); }),
              Contains("ring1_addr, 198.51.100.2, is not an address"));
+  CHECK_THAT(obstacle_with([](auto& host) { host.corosync_fault = "no authkey"; }),
+             Contains("would not start there: no authkey"));
   CHECK_THAT(obstacle_with([](auto& host) { host.name = "n1"; }), Contains("as on another host"));
   CHECK_THAT(obstacle_with([](auto& host) { host.units[unit::kDaemon].active = true; }),
              Contains("without a wardom.toml"));

@@ -99,10 +99,11 @@ TEST_CASE_METHOD(Session, "a_wrong_password_is_asked_again") {
   options.volume = kDisk;
   options.bmcs = {"n1=bmc1", "n2=none", "n3=none"};
   options.bmc_user = "admin";
-  const auto goal = typing({std::string(21, 'x'), "wrong", "", "", "", "secret", ""});
+  const auto goal = typing({std::string(21, 'x'), "secret ", "", "", "", "secret", ""});
   REQUIRE(goal);
   CHECK(goal.value().given_files.at(kBmcPasswordFile) == "secret\n");
-  CHECK_THAT(screen.str(), Contains("1 to 20 bytes") && !Contains("xxx") && !Contains("[wrong]"));
+  CHECK_THAT(screen.str(), Contains("1 to 20 bytes") && !Contains("xxx") && !Contains("secret") &&
+                               Contains("with a blank"));
 }
 
 TEST_CASE_METHOD(Session, "the_defaults_can_be_changed") {

@@ -90,6 +90,8 @@ class BmcInterview {
     for (const auto& [host, fault] : faults)
       lines.push_back((dialogue_.has_person() ? "" : "--bmc ") + host + "=" +
                       choices_.bmcs.at(host) + ": " + fault.reason);
+    if (input::trim(choices_.bmc_password) != choices_.bmc_password)
+      lines.emplace_back("the password begins or ends with a blank, which counts as part of it");
     if (!dialogue_.has_person())
       return stop(kUsage,
                   "with --bmc, --bmc-user and --bmc-password-file as given:" + indented(lines));

@@ -77,6 +77,8 @@ std::string obstacle_of(const Ring& ring, const RingNode& node, const HostFacts&
            "; give it a name of 1 to 64 letters, digits, dots and hyphens";
   if (facts.corosync == CorosyncState::silent)
     return "its corosync runs and does not answer; see `journalctl -u corosync` there";
+  if (!facts.corosync_fault.empty())
+    return "corosync would not start there: " + facts.corosync_fault + "; see `corosync -t -f`";
   if (facts.runs_wardom() && facts.config.empty())
     return "Wardom runs there without a wardom.toml; put that back, or stop wardomd and "
            "wardom-keeper";

@@ -1,5 +1,6 @@
 #include "agents/wardomctl/setup/command.hpp"
 
+#include <functional>
 #include <iostream>
 #include <memory>
 #include <string>
@@ -40,6 +41,13 @@ void add_setup_answers(CLI::App& command, setup::Options& options) {
       ->allow_extra_args(false);
 }
 
+void record_setup(const std::string& steps, const std::function<Result<void>()>& change) {
+  audited("setup", "", steps, [&] {
+    const auto changed = change();
+    return changed ? kDone : fail(kFailed, changed.error().message);
+  });
+}
+
 }  // namespace
 
 void add_setup_commands(CLI::App& app, int& exit_code) {
@@ -56,9 +64,7 @@ void add_setup_commands(CLI::App& app, int& exit_code) {
   remote::add_ssh_flags(*command, *ssh);
   command->callback([options, ssh, &exit_code] {
     ssh->may_ask = ssh->may_ask && !options->yes;
-    exit_code = setup::run_setup(*options, *ssh, [](const std::string& steps, const auto& change) {
-      audited("setup", "", steps, change);
-    });
+    exit_code = setup::run_setup(*options, *ssh, record_setup);
   });
 
   app.add_subcommand(setup::kHostCommand, "Serves one request of setup")->group("")->callback([] {

@@ -163,7 +163,7 @@ bool has_setting(const std::string& config_text, const Setting& setting) {
   for (std::string whole; std::getline(lines, whole);) {
     const std::string line(input::trim(whole));
     const auto says = [&](const std::string& key, const std::string& value) {
-      const auto wanted = key + " = " + value;
+      const auto wanted = joined({key, value}, " = ");
       return line == wanted || line.starts_with(wanted + " ");
     };
     if (line.starts_with('[')) table = line.substr(1, line.find(']') - 1);

@@ -1,53 +1,47 @@
 #include "agents/wardomctl/setup/dialogue.hpp"
 
+#include <poll.h>
 #include <termios.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
-#include <csignal>
 #include <iostream>
 
+#include "agents/wardomctl/setup/interruption.hpp"
 #include "libha/input/text.hpp"
 
 namespace wardom::setup {
 namespace {
 
-termios terminal_with_echo;  // for the signal handler
-
-void restore_echo_and_die(int signal) {
-  ::tcsetattr(STDIN_FILENO, TCSAFLUSH, &terminal_with_echo);
-  std::signal(signal, SIG_DFL);
-  std::raise(signal);
-}
-
-// Turns the terminal's echo off, and on again also when a signal ends the process.
 class NoEcho {
  public:
   NoEcho() {
-    ::tcgetattr(STDIN_FILENO, &terminal_with_echo);
-    for (std::size_t at = 0; at < kSignals.size(); ++at)
-      before_[at] = std::signal(kSignals[at], restore_echo_and_die);
-    auto quiet = terminal_with_echo;
+    ::tcgetattr(STDIN_FILENO, &before_);
+    auto quiet = before_;
     quiet.c_lflag = (quiet.c_lflag & ~tcflag_t{ECHO}) | ECHONL;
     ::tcsetattr(STDIN_FILENO, TCSANOW, &quiet);
   }
-  ~NoEcho() {
-    ::tcsetattr(STDIN_FILENO, TCSANOW, &terminal_with_echo);
-    for (std::size_t at = 0; at < kSignals.size(); ++at) std::signal(kSignals[at], before_[at]);
-  }
+  ~NoEcho() { ::tcsetattr(STDIN_FILENO, TCSANOW, &before_); }
   NoEcho(const NoEcho&) = delete;
   NoEcho& operator=(const NoEcho&) = delete;
 
  private:
-  static constexpr std::array kSignals{SIGINT, SIGQUIT, SIGTERM, SIGHUP};
-  std::array<void (*)(int), kSignals.size()> before_{};
+  termios before_{};
 };
 
 std::optional<std::string> prompted_line(const std::string& prompt) {
-  std::cerr << prompt << std::flush;
+  constexpr int kLookForSignalMs = 100;
+  constexpr std::size_t kMaxLineBytes = 4096;  // as a terminal's own limit
+  if (!is_interrupted()) std::cerr << prompt << std::flush;
   std::string line;
-  if (std::getline(std::cin, line) && !std::cin.eof()) return line;
+  while (!is_interrupted()) {
+    pollfd terminal{STDIN_FILENO, POLLIN, 0};
+    if (::poll(&terminal, 1, kLookForSignalMs) <= 0) continue;
+    char next = 0;
+    if (::read(STDIN_FILENO, &next, 1) != 1) break;
+    if (next == '\n') return line;
+    if (line.size() < kMaxLineBytes) line += next;
+  }
   std::cerr << "\n";
   return std::nullopt;
 }

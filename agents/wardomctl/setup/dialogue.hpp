@@ -47,7 +47,8 @@ class Dialogue {
   std::ostream* out_;
 };
 
-// Reads standard input, which must be a terminal, and prompts on standard error.
+// Reads standard input, which must be a terminal, and prompts on standard error. An interruption
+// ends the input.
 std::optional<std::string> read_from_terminal(const std::string& prompt, bool secret);
 
 }  // namespace wardom::setup

@@ -53,8 +53,9 @@ struct HostFacts {
   std::vector<std::string> addresses{};
   std::string corosync_conf{};  // empty: there is none
   CorosyncState corosync{CorosyncState::stopped};
-  bool device_in_force{false};  // the running corosync has Wardom as its quorum device
-  std::string config{};         // wardom.toml; empty: there is none
+  std::string corosync_fault{};  // why it would not start with its file; not for `current`
+  bool device_in_force{false};   // the running corosync has Wardom as its quorum device
+  std::string config{};          // wardom.toml; empty: there is none
   unsigned config_mode{0};
   std::map<std::string, UnitState> units{};
   bool has_resources{false};  // Pacemaker has some, or does not tell
@@ -76,10 +77,10 @@ struct HostFacts {
   }
 };
 BOOST_DESCRIBE_STRUCT(HostFacts, (),
-                      (name, dmi_uuid, addresses, corosync_conf, corosync, device_in_force, config,
-                       config_mode, units, has_resources, ring_user, protects_guests, has_watchdog,
-                       watchdog_measured, may_sleep, has_network_mounts, libvirt_transports,
-                       encryption_chosen))
+                      (name, dmi_uuid, addresses, corosync_conf, corosync, corosync_fault,
+                       device_in_force, config, config_mode, units, has_resources, ring_user,
+                       protects_guests, has_watchdog, watchdog_measured, may_sleep,
+                       has_network_mounts, libvirt_transports, encryption_chosen))
 
 // The reply to "volume": a path as one host sees it.
 struct VolumeView {

@@ -5,12 +5,12 @@
 
 #include <boost/json/serialize.hpp>
 #include <boost/json/value_from.hpp>
-#include <csignal>
 #include <iostream>
 #include <thread>
 
 #include "agents/wardomctl/setup/conclusion.hpp"
 #include "agents/wardomctl/setup/execution.hpp"
+#include "agents/wardomctl/setup/interruption.hpp"
 #include "agents/wardomctl/setup/ssh_hosts.hpp"
 #include "libha/core/base/check.hpp"
 #include "libha/corosync_conf/device_file.hpp"
@@ -22,14 +22,6 @@ namespace {
 constexpr int kDoctorAttempts = 3;
 constexpr std::chrono::seconds kDoctorPause{2};
 constexpr std::chrono::minutes kDoctorTimeout{5};
-
-volatile std::sig_atomic_t is_interrupted = 0;
-
-// A second signal ends the process.
-void note_interruption(int signal) {
-  is_interrupted = 1;
-  std::signal(signal, SIG_DFL);
-}
 
 Bits128 random_bits() {
   Bits128 bits;
@@ -47,9 +39,11 @@ Outcome<Ring> own_ring() {
   return stop(kUsage, std::string(corosync_conf::kCorosyncConf) + ": " + ring.error().message);
 }
 
+// An interruption also ends ssh, and what fails then says nothing about the hosts.
 int report_stop(const Stop& why) {
-  std::cerr << "wardomctl: " << printable_lines(why.message) << "\nNothing was changed.\n";
-  return why.code;
+  std::cerr << "wardomctl: " << (is_interrupted() ? "interrupted" : printable_lines(why.message))
+            << "\nNothing was changed.\n";
+  return is_interrupted() ? kFailed : why.code;
 }
 
 class SetupRun {
@@ -63,7 +57,9 @@ class SetupRun {
         out_(options.as_json ? std::cerr : std::cout) {}
 
   int run(const Record& record) {
+    catch_interruptions();
     if (const auto planned = prepare(); !planned) return report_stop(planned.error());
+    if (is_interrupted()) return report_stop({});
     Execution execution(cluster_, plan_);
     if (!plan_.steps.empty() && !(options_.as_json && options_.dry_run)) show_config_if_new();
     out_ << execution.plan_text() << std::flush;
@@ -75,10 +71,8 @@ class SetupRun {
       if (const auto agreed = confirm(); !agreed) return report_stop(agreed.error());
       carry_out(execution, record);
     }
-    if (!execution.is_complete()) {
-      std::cerr << "wardomctl: " << execution.failure_text() << "\n";
-      return finish(execution, nullptr, kFailed);
-    }
+    end_catching_interruptions();
+    if (!execution.is_complete()) return finish(execution, nullptr, kFailed);
     const auto conclusion = consult_doctor();
     out_ << conclusion.text();
     return finish(execution, &conclusion, conclusion.passed ? kDone : kFailed);
@@ -142,12 +136,11 @@ class SetupRun {
     std::vector<std::string> steps;
     steps.reserve(plan_.steps.size());
     for (const auto& step : plan_.steps) steps.push_back(step.name);
-    for (const int signal : {SIGINT, SIGTERM, SIGHUP}) std::signal(signal, note_interruption);
-    record(joined(steps), [&] {
-      execution.run(hosts_, out_, [] { return is_interrupted != 0; });
-      return execution.is_complete() ? kDone : kFailed;
+    record(joined(steps), [&]() -> Result<void> {
+      execution.run(hosts_, out_, is_interrupted);
+      if (execution.is_complete()) return success();
+      return failure(execution.failure_text());
     });
-    for (const int signal : {SIGINT, SIGTERM, SIGHUP}) std::signal(signal, SIG_DFL);
   }
 
   Conclusion consult_doctor() {

@@ -61,8 +61,10 @@ Result<BmcReading> read_bmc(const BmcQuery& query) {
     const auto reading = read_once(config.timing, host, guid);
     if (!reading) return BmcReading{.error = reading.error().message};
     if (attempt < kBmcAttempts && HostPower::is_worth_repeating(reading.value())) continue;
-    return BmcReading{reading.value().error, reading.value().state != port::PowerState::off,
-                      to_hex(guid)};
+    auto error = reading.value().error;
+    if (const auto at = error.find(path_of(ca.value())); at != std::string::npos)
+      error.replace(at, path_of(ca.value()).size(), "the CA file");
+    return BmcReading{error, reading.value().state != port::PowerState::off, to_hex(guid)};
   }
 }
 

@@ -20,6 +20,7 @@
 #include "libha/input/text.hpp"
 #include "libha/needs/mounts.hpp"
 #include "libha/proc/child.hpp"
+#include "libha/remote/failure.hpp"
 #include "libha/tls/epoch_files.hpp"
 #include "libha/watchdog/measurement.hpp"
 #include "libha/watchdog/suspend.hpp"
@@ -102,6 +103,13 @@ void read_corosync(HostFacts& facts) {
           .said.ends_with(std::string(" = ") + corosync_conf::kDeviceModel + "\n");
 }
 
+// Setup must not end a corosync that works for one that does not start.
+std::string corosync_fault() {
+  const auto ran = proc::run_child({"corosync", "-t", "-f"}, kProbeTimeout);
+  if (ran.code == 0) return {};
+  return ran.start_error != 0 ? "it is not installed" : remote::last_words(ran.said);
+}
+
 // A CIB that cannot be read may have some.
 bool has_resources(bool pacemaker_runs) {
   std::string text;
@@ -180,6 +188,7 @@ Result<HostFacts> host_facts(const FactsQuery& query) {
   if (!units) return units.error();
   facts.units = std::move(units).value();
   read_corosync(facts);
+  if (facts.corosync != CorosyncState::current) facts.corosync_fault = corosync_fault();
   auto config = read_as(kDefaultConfigFile, FileKind::plain);
   if (!config) return config.error();
   facts.config = std::move(config).value();

@@ -47,7 +47,8 @@ void describe_device(dev_t number, VolumeView& view) {
        {std::pair{"dm", "dm/uuid"}, std::pair{"wwid", "device/wwid"}, std::pair{"wwid", "wwid"}})
     if (const auto id = line_in(whole / file); !id.empty()) {
       view.identity_kind = kind;
-      view.identity = partition.empty() ? id : id + " partition " + partition;
+      view.identity = id;
+      if (!partition.empty()) view.identity.append(" partition ").append(partition);
     }
   std::error_code error;
   if (!fs::is_empty(sysfs / "holders", error) && !error)
