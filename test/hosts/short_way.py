@@ -86,9 +86,13 @@ def require_viewer(host: Machine) -> None:
     host.run(f"useradd --groups wardom-viewer {VIEWER}")
     guests = json.loads(host.run(f"{AS_VIEWER} wardomctl status --json"))["guests"]
     require([one["name"] for one in guests] == ["g1"], f"a viewer sees the guests {guests}")
-    site = host.run(f"{AS_VIEWER} python3 -", ASK_SITE)
-    require(json.loads(site)["ok"] and json.loads(site)["result"]["domains"],
-            f"`site` answers {site}")
+
+    def site_has_the_guest() -> bool:
+        reply = json.loads(host.run(f"{AS_VIEWER} python3 -", ASK_SITE))
+        require(reply["ok"] and reply["result"]["state"] != "unreadable", f"`site` answers {reply}")
+        return [guest[0] for guest in reply["result"]["guests"]] == ["g1"]
+
+    wait_for("`site` lists the guest", site_has_the_guest, 300)
     refused = host.attempt(f"{AS_VIEWER} wardomctl guest stop g1")
     require(refused.returncode == 3 and "operator" in refused.stderr,
             f"a viewer's `guest stop` ends with {refused.returncode}: {refused.stderr}")

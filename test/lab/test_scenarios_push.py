@@ -150,6 +150,11 @@ class Push(PushCase):
         self.assertEqual(self.restarted_since(starts),
                          {(host, "wardomd") for host in cluster.host_names})
 
+        for asked, action in (("n1", "config-push"), (victim, "config-apply")):
+            failed = cluster.ctl(asked, "audit", "--host", asked, "--text", "does not start")
+            self.assertIn((action, "failed"),
+                          [(entry["action"], entry["result"]) for entry in failed["entries"]])
+
         cluster.must(victim, "mv", "/usr/sbin/real/wardomd", "/usr/sbin/wardomd")
         self.assertEqual(self.push(text)["order"], [victim])
         self.assert_all_run_with(text)

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <functional>
 #include <iostream>
 #include <memory>
 #include <string>
@@ -28,13 +29,21 @@ void add_push_time(CLI::App& command, const std::string& name, Duration& target,
       ->type_name("TIME");
 }
 
+void record_push_step(const std::string& host, const std::string& detail,
+                      const std::function<Result<void>()>& change) {
+  audited("config-apply", host, detail, [&] {
+    const auto changed = change();
+    return changed ? kDone : fail(kFailed, changed.error().message);
+  });
+}
+
 int serve_push_step() {
   if (::geteuid() != 0) return fail(kRefused, "only root can push");
   const auto text = input::read_bytes(std::cin, push::kMaxRequestBytes);
   if (!text) return fail(kUsage, "standard input: " + text.error().message);
   const auto request = push::decode_request(text.value());
   if (!request) return fail(kUsage, "standard input is no request of this release's `config push`");
-  std::cout << encode(push::run_step(request.value(), check_named_files)) << "\n";
+  std::cout << encode(push::run_step(request.value(), check_named_files, record_push_step)) << "\n";
   return kDone;
 }
 
@@ -60,7 +69,8 @@ void add_push_commands(CLI::App& config, int& exit_code) {
   remote::add_ssh_flags(*command, options->ssh);
   command->callback([options, command, &exit_code] {
     options->user = who();
-    exit_code = audited(*command, [&] { return push::run_push(*options, check_named_files); });
+    exit_code =
+        audited(*command, [&] { return push::run_push(*options, check_named_files, fail); });
   });
   config.add_subcommand("push-step", "One host's part of a push")
       ->group("")

@@ -61,7 +61,8 @@ bool person_agrees() {
 
 class Session {
  public:
-  explicit Session(const PushOptions& options) : options_(options), transport_(options.ssh) {}
+  Session(const PushOptions& options, Fail fail)
+      : options_(options), fail_(fail), transport_(options.ssh) {}
 
   int run(FileCheck check_files) {
     if (::geteuid() != 0) return end(kRefused, "refused", {"only root can push; run it with sudo"});
@@ -204,10 +205,9 @@ class Session {
       all["result"] = result;
       all["errors"] = boost::json::value_from(errors);
       std::cout << all << "\n";
-      return code;
     }
     for (std::size_t at = 0; at < std::min(errors.size(), kMaxPrintedErrors); ++at)
-      std::cerr << "wardomctl: " << errors[at] << "\n";
+      fail_(code, errors[at]);
     if (errors.size() > kMaxPrintedErrors)
       std::cerr << "wardomctl: --json shows " << errors.size() - kMaxPrintedErrors << " more\n";
     if (code == kFailed)
@@ -220,6 +220,7 @@ class Session {
   }
 
   const PushOptions& options_;
+  Fail fail_;
   remote::Transport transport_;
   Config config_;
   const HostConfig* self_{nullptr};
@@ -229,8 +230,8 @@ class Session {
 
 }  // namespace
 
-int run_push(const PushOptions& options, FileCheck check_files) {
-  return Session(options).run(check_files);
+int run_push(const PushOptions& options, FileCheck check_files, Fail fail) {
+  return Session(options, fail).run(check_files);
 }
 
 }  // namespace wardom::push

@@ -23,7 +23,10 @@ struct PushOptions {
   remote::Options ssh{};
 };
 
+// Prints an error, and returns the code.
+using Fail = int (*)(int code, const std::string& message);
+
 // Returns the exit code.
-int run_push(const PushOptions& options, FileCheck check_files);
+int run_push(const PushOptions& options, FileCheck check_files, Fail fail);
 
 }  // namespace wardom::push

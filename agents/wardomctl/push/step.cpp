@@ -171,13 +171,19 @@ class Update {
   std::string rejected_note_;
 };
 
+// Not the difference: a webhook's address or an agent's parameter may be a secret.
+std::string audit_detail(const Payload& payload, const HostPlan& plan) {
+  return "by " + payload.by + "; push=" + payload.stamp + " writes=" + joined(plan.writes, ",") +
+         " restarts=" + joined(plan.restarts, ",");
+}
+
 Reply refused_for(const std::string& why) {
   return {.plan = {.refusals = {why}}, .outcome = Outcome::refused, .why = why};
 }
 
 }  // namespace
 
-Reply run_step(const Request& request, FileCheck check_files) {
+Reply run_step(const Request& request, FileCheck check_files, Recorder record) {
   proc::Descriptor lock;
   if (request.apply) {
     auto taken = take_lock(Lock::step, request.payload.by);
@@ -206,7 +212,11 @@ Reply run_step(const Request& request, FileCheck check_files) {
     if (!calm) return {plan, Outcome::waiting, calm.error().message};
     before = std::move(calm).value();
   }
-  std::tie(reply.outcome, reply.why) = Update(request, config.value(), plan, before).run();
+  record(request.host, audit_detail(request.payload, plan), [&]() -> Result<void> {
+    std::tie(reply.outcome, reply.why) = Update(request, config.value(), plan, before).run();
+    if (reply.outcome == Outcome::done) return success();
+    return failure((reply.outcome == Outcome::rolled_back ? "rolled back: " : "") + reply.why);
+  });
   if (const auto status = ask_daemon("status")) reply.plan.decider = decider_id(status.value());
   return reply;
 }

@@ -2,11 +2,18 @@
 // undone even if the connection or the pushing process ends.
 #pragma once
 
+#include <functional>
+#include <string>
+
 #include "agents/wardomctl/push/examination.hpp"
 #include "agents/wardomctl/push/messages.hpp"
 
 namespace wardom::push {
 
-Reply run_step(const Request& request, FileCheck check_files);
+// Calls `change`, and puts it on the audit trail.
+using Recorder = void (*)(const std::string& host, const std::string& detail,
+                          const std::function<Result<void>()>& change);
+
+Reply run_step(const Request& request, FileCheck check_files, Recorder record);
 
 }  // namespace wardom::push
