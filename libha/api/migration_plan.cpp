@@ -4,6 +4,7 @@
 #include <boost/json.hpp>
 #include <utility>
 
+#include "libha/history/plain_words.hpp"
 #include "libha/input/text.hpp"
 
 namespace wardom::daemon {
@@ -78,12 +79,13 @@ json::object to_json(const MigrationPlan& plan) {
     excluded.push_back(std::move(one));
   }
   const bool goes = plan.possible() && !targets.empty();
-  json::object shown{
-      {"guest", plan.name},
-      {"possible", plan.possible()},
-      {"from", plan.from},
-      {"to", goes ? targets.front() : json::value()},
-      {"why_to", goes && !plan.why_target.empty() ? json::value(plan.why_target) : json::value()}};
+  json::object shown{{"guest", plan.name},
+                     {"possible", plan.possible()},
+                     {"from", plan.from},
+                     {"to", goes ? targets.front() : json::value()},
+                     {"why_to", goes && !plan.why_target.empty()
+                                    ? json::value(history::in_plain_words(plan.why_target))
+                                    : json::value()}};
   add_estimate(plan, shown);
   shown["copy_disks"] = json::value_from(plan.spec.copy_disks);
   shown["targets"] = std::move(targets);

@@ -19,6 +19,7 @@
 #include "libha/core/base/host_names.hpp"
 #include "libha/core/model/local_disks.hpp"
 #include "libha/core/model/guest_life.hpp"
+#include "libha/history/plain_words.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -491,7 +492,7 @@ Result<json::value> what_if(const Sight& sight, const std::vector<std::string>& 
     guests.push_back(json::object{{"name", one.seeker.name},
                                   {"from", names.host(one.from)},
                                   {"to", names.host(one.place.target)},
-                                  {"why", names.in_text(one.place.why)},
+                                  {"why", history::in_plain_words(names.in_text(one.place.why))},
                                   {"rejected", std::move(rejected)}});
   }
   json::array managed;

@@ -231,6 +231,7 @@ TEST_CASE("what_if_tells_each_guests_place_and_why_not_elsewhere") {
         json::array{json::object{{"host", "n2"}, {"why", "is to be avoided"}}});
   CHECK(guests[1].at("from") == "n1");
   CHECK(guests[1].at("to") == "n2");
+  CHECK(json::serialize(guests[1].at("why")).find("permille") == std::string::npos);
   CHECK(daemon::what_if(g.sight(), {"n2"}).value().at("guests").as_array().empty());
   CHECK(daemon::what_if(g.sight(), {"n9"}).error().message.find("no host of this domain") == 0);
 }
