@@ -10,6 +10,7 @@
 #include "libha/api/host_problems.hpp"
 #include "libha/api/problems.hpp"
 #include "libha/api/redaction.hpp"
+#include "libha/core/model/guest_life.hpp"
 #include "libha/site/site_json.hpp"
 
 namespace wardom::daemon {

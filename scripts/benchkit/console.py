@@ -22,12 +22,9 @@ REST_S = 16.0
 RENDERINGS_PER_S = 2.5
 WHOLE_REPLIES_PER_S = 0.5
 PEOPLE = 5
-# In the page: milliseconds from the start of its frame's loading until the text is there.
-AWAIT_TEXT = """
-const [text, done] = arguments;
-const look = () => document.body?.textContent.includes(text)
-    ? requestAnimationFrame(() => done(performance.now())) : setTimeout(look, 20);
-look();
+# Milliseconds since the console's frame began to load, once the new page has the text.
+HAS_TEXT = """
+return !window.labOld && document.body?.textContent.includes(arguments[0]) && performance.now()
 """
 
 
@@ -48,11 +45,11 @@ def core_percent(pids: dict[str, int], seconds: int) -> dict[str, float]:
 
 
 def load_site(browser: Any, domains: int) -> float:
-    """Seconds from the loading of the console to a drawn table of all domains."""
-    browser.go("/site")
-    browser.script("window.labOld = true; location.reload()")
-    browser.wait("new page", lambda: browser.script("return !window.labOld"))
-    return float(browser.driver.execute_async_script(AWAIT_TEXT, f"Domains{domains}")) / 1000
+    """Seconds from the loading of the console to a page with all domains, within 0.1 s."""
+    browser.script("window.labOld = true; history.replaceState(null, '', '#/site'); "
+                   "location.reload()")
+    return float(browser.wait("site page",
+                              lambda: browser.script(HAS_TEXT, f"Domains{domains}"))) / 1000
 
 
 def large_domain(record: layout.Lab, hosts: int) -> dict[str, Any]:
@@ -92,7 +89,7 @@ def console(options: argparse.Namespace) -> dict[str, Any]:
                 time.sleep(REST_S)
                 cpu[f"{page}_page"] = core_percent(pids, options.seconds)
     return {"bench": "console", "hosts": options.hosts, "guests": options.guests,
-            "measures": "seconds from the loading of the console to the drawn site page; cold: "
+            "measures": "seconds from the loading of the console to the whole site page; cold: "
                         "wardomd has to read the whole state volume first",
             "site_page": {kind: summary(times) for kind, times in loads.items()},
             "core_percent": cpu,

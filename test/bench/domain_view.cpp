@@ -38,8 +38,13 @@ void build_up(sim::Domain& domain) {
   run(sim::ms(1500));
   for (std::size_t i = 0; i < domain.guests.size(); ++i) domain.begin(home(i), domain.guests[i]);
   run(sim::ms(3500));
-  for (std::size_t i = 0; i < domain.guests.size(); ++i) domain.protect(home(i), domain.guests[i]);
-  run(sim::ms(3000));
+  const auto& member = domain.hosts[0]->loop->member();
+  for (int round = 0; round < 10 && member.protected_guests().size() < domain.guests.size();
+       ++round) {
+    for (std::size_t i = 0; i < domain.guests.size(); ++i)
+      if (!domain.guests[i].is_protected) domain.protect(home(i), domain.guests[i]);
+    run(sim::ms(2000));
+  }
 }
 
 }  // namespace
