@@ -10,8 +10,8 @@ import type { Site } from "./site";
 
 const EVERY_MS = 2000;
 const WHILE_READING_MS = 250;
-// Several rounds of wardomd's readings: it is not keeping up.
-const OLD_AFTER_MS = 30_000;
+// wardomd needs up to 40 s for one round through the largest site: it is not keeping up.
+const OLD_AFTER_MS = 60_000;
 
 /** Polls the site, and says what limits the answer. */
 export function SiteView({ children }: { children: (site: Site) => ReactNode }) {
