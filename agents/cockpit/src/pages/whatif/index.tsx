@@ -85,8 +85,9 @@ function Outcome({ outcome, unread }: { outcome: WhatIf; unread: string[] }) {
 
 export function WhatIfPage() {
   const domain = useDomain();
-  const chosen = [...new Set(useRoute().options("fail"))];
-  const choose = (fail: string[]) => go("whatif", { fail }, true);
+  // One option with commas, because Cockpit 287 garbles an option that is given three times.
+  const chosen = [...new Set(useRoute().options("fail").join().split(",").filter(Boolean))];
+  const choose = (hosts: string[]) => go("whatif", { fail: hosts.join() || undefined }, true);
   const outcome = usePoll<WhatIf>(chosen.length > 0 ? { do: "whatif", fail: chosen } : null, 10_000, 15_000);
   const unread = domain.data?.hosts.filter(({ name, power }) => power === null && chosen.includes(name)).map(({ name }) => name) ?? [];
   return (
