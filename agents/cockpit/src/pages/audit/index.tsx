@@ -1,6 +1,6 @@
 import { Button } from "@patternfly/react-core";
 import { useState } from "react";
-import { ask, asFailure } from "../../link/daemon";
+import { ask, asFailure, type Request } from "../../link/daemon";
 import { Page, Section } from "../../parts/layout";
 import { notify } from "../../parts/notices";
 import { go, useRoute } from "../../router";
@@ -11,6 +11,7 @@ import { READ_TIMEOUT_MS, Trail } from "./trail";
 import { Verified } from "./verify";
 
 const MOST_DOWNLOADED = 50_000;
+const MOST_TRIES = 10;
 const VERIFY_TIMEOUT_MS = 600_000;
 
 /** A button for a lengthy request that changes nothing. */
@@ -28,9 +29,22 @@ function TaskButton({ label, failure, task }: { label: string; failure: string; 
   return <Button variant="secondary" isLoading={busy || undefined} isAriaDisabled={busy} onClick={() => void run()}>{label}</Button>;
 }
 
+/** A long download exceeds a user's rate, and then waits as wardomd asks. */
+async function askAtAllowedRate<T>(request: Request): Promise<T> {
+  for (let tries = 1; ; tries++) {
+    try {
+      return await ask<T>(request, READ_TIMEOUT_MS);
+    } catch (thrown) {
+      const { refused, answer } = asFailure(thrown);
+      if (refused !== "rate" || tries === MOST_TRIES) throw thrown;
+      await new Promise((resolve) => setTimeout(resolve, Number(answer?.retry_after_ms) || 1000));
+    }
+  }
+}
+
 async function download(filters: Filters): Promise<void> {
   const askPage = (limit: number, cursor: string | null) =>
-    ask<EntryPage>({ do: "audit", ...argumentsOf(filters), limit, cursor: cursor ?? undefined }, READ_TIMEOUT_MS);
+    askAtAllowedRate<EntryPage>({ do: "audit", ...argumentsOf(filters), limit, cursor: cursor ?? undefined });
   const { entries, next } = await readEntries(askPage, MOST_DOWNLOADED);
   downloadCsv("audit.csv", [[...CSV_KEYS], ...entries.map((entry) => CSV_KEYS.map((key) => entry[key]))]);
   const number = count(entries.length, "entry", "entries");
