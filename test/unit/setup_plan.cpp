@@ -175,6 +175,11 @@ TEST_CASE_METHOD(Situation, "an_unmeasured_watchdog_is_the_next_thing_to_do_and_
   const auto broken = conclusion_of("hook", "is missing");
   CHECK_FALSE(broken.passed);
   CHECK_THAT(broken.text(), Contains("failed (hook, on n1, n2, n3): is missing"));
+
+  on_each(cluster, [](HostFacts& host) { host.watchdog_measured = true; });
+  CHECK_FALSE(conclusion_of("watchdog", "holds no lease").passed);
+  goal.config_text = config_text(cluster, {.volume = kDisk});
+  CHECK(conclusion_of("watchdog", "holds no lease").passed);
 }
 
 }  // namespace wardom::setup::test

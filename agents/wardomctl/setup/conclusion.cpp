@@ -12,13 +12,17 @@ namespace {
 
 constexpr const char* kFailedCheck = "failed";
 
+// What follows from a watchdog that is left out, or not measured yet. The doctor's warning, or the
+// conclusion's last words, tell of that once.
+bool is_expected(const Finding& finding, bool has_watchdog, bool some_unmeasured) {
+  if (finding.check != "watchdog") return false;
+  if (finding.what.find("holds no lease") != std::string::npos)
+    return !has_watchdog || some_unmeasured;
+  return some_unmeasured && (finding.what.find("measure") != std::string::npos ||
+                             finding.remedy.find("measure-watchdog") != std::string::npos);
+}
+
 void add_finding(Finding finding, const std::string& host, Conclusion& conclusion) {
-  // The conclusion says how to measure; the doctor would say it once for each pair of hosts.
-  const bool awaits_measurement = finding.check == "watchdog" && !conclusion.unmeasured.empty() &&
-                                  (finding.what.find("holds no lease") != std::string::npos ||
-                                   finding.what.find("measure") != std::string::npos ||
-                                   finding.remedy.find("measure-watchdog") != std::string::npos);
-  if (awaits_measurement) return;
   if (finding.severity == kFailedCheck) conclusion.passed = false;
   auto& all = conclusion.findings;
   auto same = std::ranges::find_if(all, [&](const Finding& one) {
@@ -35,6 +39,7 @@ Conclusion conclude(const Cluster& cluster, const Goal& goal, const Plan& plan,
                     const std::vector<Result<boost::json::value>>& reports) {
   using json_lookup::list_at;
   using json_lookup::text_at;
+  const bool has_watchdog = check_config(goal.config_text).config.watchdog.device.has_value();
   Conclusion conclusion{{}, true, goal.pacemaker, plan.unmeasured};
   for (std::size_t at = 0; at < reports.size(); ++at) {
     const auto& host = cluster.members[at].name();
@@ -49,14 +54,12 @@ Conclusion conclude(const Cluster& cluster, const Goal& goal, const Plan& plan,
       continue;
     }
     for (const auto& check : list_at(reports[at].value(), "/checks"))
-      for (const auto& one : list_at(check, "/findings"))
-        add_finding({text_at(one, "/severity"),
-                     text_at(check, "/check"),
-                     {},
-                     text_at(one, "/where"),
-                     text_at(one, "/what"),
-                     text_at(one, "/do")},
-                    host, conclusion);
+      for (const auto& one : list_at(check, "/findings")) {
+        Finding finding{text_at(one, "/severity"), text_at(check, "/check"), {},
+                        text_at(one, "/where"),    text_at(one, "/what"),    text_at(one, "/do")};
+        if (!is_expected(finding, has_watchdog, !plan.unmeasured.empty()))
+          add_finding(std::move(finding), host, conclusion);
+      }
   }
   std::ranges::stable_partition(conclusion.findings,
                                 [](const Finding& one) { return one.severity == kFailedCheck; });

@@ -20,7 +20,7 @@ struct Finding {
 
 struct Conclusion {
   std::vector<Finding> findings;  // one for all hosts that say the same
-  bool passed{true};              // no check has failed, but for a watchdog that is not measured
+  bool passed{true};              // no check has failed, but for want of a measured watchdog
   bool pacemaker{false};
   std::vector<std::string> unmeasured;
 
