@@ -104,9 +104,14 @@ TEST_CASE("each_named_file_is_listed_once") {
   auto config = site();
   for (auto& host : config.hosts)
     host.bmc = BmcConfig{"bmc", 443, "user", "/etc/password", {}, {}, {}, {}, {}, "/etc/ca.pem"};
-  std::string listed;
-  for (const auto& file : named_files(config)) listed += file.path + (file.secret ? "! " : " ");
-  CHECK(listed == "/etc/ca.pem /etc/password! /etc/wardom/key! ");
+  const auto listed = [&config] {
+    std::string paths;
+    for (const auto& file : named_files(config)) paths += file.path + (file.secret ? "! " : " ");
+    return paths;
+  };
+  CHECK(listed() == "/etc/password! /etc/wardom/key! ");  // IPMI reads no certificate
+  for (auto& host : config.hosts) host.bmc->protocol = BmcProtocol::redfish;
+  CHECK(listed() == "/etc/ca.pem /etc/password! /etc/wardom/key! ");
 }
 
 TEST_CASE("requests_carry_any_bytes_and_nothing_else_is_taken_for_one") {

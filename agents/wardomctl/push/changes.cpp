@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <array>
-#include <filesystem>
-#include <map>
 #include <tuple>
+
+#include "libha/config/named_files.hpp"
 
 namespace wardom::push {
 namespace {
@@ -60,28 +60,8 @@ void judge_address(const HostConfig& before, const HostConfig& after, bool is_se
 }  // namespace
 
 std::vector<NamedFile> named_files(const Config& config) {
-  std::map<std::filesystem::path, bool> secret{{config.cluster.key_file, true}};
-  const auto add = [&secret](const std::filesystem::path& path, bool is_secret) {
-    if (!path.empty()) secret[path] |= is_secret;
-  };
-  for (const auto& host : config.hosts) {
-    if (!host.bmc) continue;
-    add(host.bmc->password_file, true);
-    add(host.bmc->ca_file, false);
-  }
-  for (const auto& sink : config.reports) {
-    add(sink.secret_file.value_or(""), true);
-    add(sink.password_file, true);
-  }
-  for (const auto& device : config.power_devices)
-    for (const auto& [name, path] : device.secret_files) add(path, true);
-  if (config.nova) {
-    add(config.nova->password_file, true);
-    add(config.nova->ca_file, false);
-  }
   std::vector<NamedFile> files;
-  files.reserve(secret.size());
-  for (const auto& [path, is_secret] : secret) files.push_back({path.string(), is_secret});
+  for (const auto& [path, secret] : files_named_by(config)) files.push_back({path, secret});
   return files;
 }
 

@@ -1,12 +1,7 @@
 #include "agents/wardomctl/push/local_host.hpp"
 
-#include <sys/stat.h>
-#include <unistd.h>
-
-#include <cerrno>
 #include <filesystem>
 #include <sstream>
-#include <system_error>
 #include <tuple>
 #include <utility>
 
@@ -14,7 +9,6 @@
 #include "libha/control_client/control_client.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/proc/child.hpp"
-#include "libha/proc/replace_file.hpp"
 #include "libha/remote/failure.hpp"
 
 namespace wardom::push {
@@ -32,26 +26,6 @@ std::optional<std::string> content_of(const std::string& path) {
   auto text = read_config_file(path);
   if (!text) return std::nullopt;
   return std::move(text).value();
-}
-
-Result<void> install_file(const std::string& path, const std::string& content, bool secret) {
-  std::error_code error;
-  const auto resolved = std::filesystem::weakly_canonical(path, error);
-  const std::string target = error ? path : resolved.string();
-  std::filesystem::create_directories(std::filesystem::path(target).parent_path(), error);
-  // replace_file() on the target itself would consume a draft called wardom.toml.new.
-  const auto staged = target + ".pushed";
-  if (auto written = proc::replace_file(staged, content, proc::Flush::content); !written)
-    return written;
-  struct stat old {};
-  if (::stat(target.c_str(), &old) != 0) old.st_mode = secret ? 0600 : 0644;
-  if (::chown(staged.c_str(), old.st_uid, old.st_gid) == 0 &&
-      ::chmod(staged.c_str(), old.st_mode & ACCESSPERMS) == 0 &&
-      ::rename(staged.c_str(), target.c_str()) == 0)
-    return proc::flush_folder_of(target);
-  const auto why = std::generic_category().message(errno);
-  ::unlink(staged.c_str());
-  return failure(target + ": cannot be replaced: " + why);
 }
 
 std::string running_copy(const std::string& unit) {

@@ -17,8 +17,6 @@ inline constexpr const char* kDaemonUnit = "wardomd";
 
 // nullopt: it cannot be read, or is larger than a wardom.toml may be.
 std::optional<std::string> content_of(const std::string& path);
-// Atomic and durable. A file that exists keeps its mode and owner, and a link to it stays one.
-Result<void> install_file(const std::string& path, const std::string& content, bool secret);
 
 // Where that unit's daemon has left the wardom.toml that it runs with.
 std::string running_copy(const std::string& unit);

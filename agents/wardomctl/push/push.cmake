@@ -1,6 +1,6 @@
 # `wardomctl config push`, apart from its command line; tests link it too.
 add_library(wardom_push STATIC push/changes.cpp push/domain_state.cpp push/examination.cpp
-            push/local_host.cpp push/lock.cpp push/messages.cpp push/report.cpp push/rollout.cpp
+            push/local_host.cpp push/messages.cpp push/report.cpp push/rollout.cpp
             push/session.cpp push/step.cpp)
 target_include_directories(wardom_push PUBLIC ${root})
 target_link_libraries(wardom_push PUBLIC wardom_config wardom_control_client wardom_corosync_conf

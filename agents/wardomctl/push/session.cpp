@@ -3,17 +3,16 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <boost/json.hpp>
 #include <csignal>
-#include <ctime>
 #include <iostream>
 #include <utility>
 
 #include "agents/wardomctl/push/changes.hpp"
-#include "agents/wardomctl/push/lock.hpp"
 #include "agents/wardomctl/push/report.hpp"
 #include "agents/wardomctl/push/rollout.hpp"
+#include "libha/config/install_file.hpp"
+#include "libha/config/rollout_lock.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/input/text.hpp"
 #include "libha/remote/failure.hpp"
@@ -28,14 +27,6 @@ constexpr std::size_t kMaxReplyBytes = 4 * 1024 * 1024;
 constexpr std::chrono::seconds kExamineTimeout{120};
 // Three restarts and two waits, and the same again for the way back.
 constexpr unsigned kTimeoutsPerStep = 10;
-
-std::string utc_stamp() {
-  const auto now = std::time(nullptr);
-  std::tm parts{};
-  std::array<char, 32> text{};
-  std::strftime(text.data(), text.size(), "%Y%m%dT%H%M%SZ", ::gmtime_r(&now, &parts));
-  return text.data();
-}
 
 // From here on Ctrl-C only ends the push between two hosts. ssh inherits the mask.
 void defer_interrupts() {
@@ -72,7 +63,7 @@ class Session {
       return end(kUsage, "invalid", {"there is no terminal to ask at; add --yes, or --dry-run"});
     proc::Descriptor lock;
     if (!options_.dry_run) {
-      auto taken = take_lock(Lock::push, payload_.by);
+      auto taken = take_rollout_lock(RolloutLock::run, "push", payload_.by);
       if (!taken) return end(kRefused, "refused", {taken.error().message});
       lock = std::move(taken).value();
     }
@@ -123,7 +114,7 @@ class Session {
                 .files = named_files(config_),
                 .replace_files = options_.replace_files,
                 .by = options_.user + " on " + self_->name,
-                .stamp = utc_stamp(),
+                .stamp = copy_stamp(),
                 .timeout_s = static_cast<unsigned>(
                     std::chrono::ceil<std::chrono::seconds>(options_.timeout).count())};
     for (auto& file : payload_.files) {

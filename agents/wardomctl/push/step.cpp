@@ -11,7 +11,8 @@
 
 #include "agents/wardomctl/push/domain_state.hpp"
 #include "agents/wardomctl/push/local_host.hpp"
-#include "agents/wardomctl/push/lock.hpp"
+#include "libha/config/install_file.hpp"
+#include "libha/config/rollout_lock.hpp"
 #include "libha/text/join.hpp"
 
 namespace wardom::push {
@@ -24,6 +25,13 @@ constexpr std::chrono::milliseconds kLookInterval{200};
 constexpr std::chrono::seconds kWaitInOneStep{3};
 // For so long a restarted host must stay healthy, or cut off, before that is believed.
 constexpr std::chrono::seconds kSettleTime{1};
+
+constexpr unsigned kPublicMode = 0644;
+
+Result<void> install_named(const NamedFile& file) {
+  return file.secret ? install_secret(file.path, file.content)
+                     : install_file(file.path, file.content, kPublicMode);
+}
 
 // Error: why the domain does not bear a restart now.
 Result<DomainState> await_calm(const Config& config, const Exceptions& exceptions) {
@@ -57,8 +65,10 @@ class Update {
 
  private:
   std::chrono::seconds timeout() const { return std::chrono::seconds{request_.payload.timeout_s}; }
-  std::string kept_name(const std::string& path) const {
-    return path + "." + request_.payload.stamp;
+  Result<void> keep(const std::string& path, const std::string& content) const {
+    if (const auto kept = keep_dated_copy(path, content, request_.payload.stamp); !kept)
+      return kept.error();
+    return success();
   }
   bool writes(const std::string& path) const {
     return std::ranges::find(plan_.writes, path) != plan_.writes.end();
@@ -78,19 +88,18 @@ class Update {
 
   Result<void> keep_old_files() const {
     for (const auto& file : old_files_)
-      if (auto kept = install_file(kept_name(file.path), file.content, true); !kept) return kept;
+      if (auto kept = keep(file.path, file.content); !kept) return kept;
     if (!kept_text_ || *kept_text_ == request_.payload.text) return success();
-    return install_file(kept_name(kDefaultConfigFile), *kept_text_, true);
+    return keep(kDefaultConfigFile, *kept_text_);
   }
 
   // wardom.toml last: it never names a file that is not there yet.
   Result<void> write_new_files() const {
     for (const auto& file : request_.payload.files)
       if (writes(file.path))
-        if (auto written = install_file(file.path, file.content, file.secret); !written)
-          return written;
+        if (auto written = install_named(file); !written) return written;
     if (!writes(kDefaultConfigFile)) return success();
-    return install_file(kDefaultConfigFile, request_.payload.text, false);
+    return install_file(kDefaultConfigFile, request_.payload.text, kPublicMode);
   }
 
   Result<void> restart(const std::vector<std::string>& units, const std::string& text) {
@@ -145,15 +154,16 @@ class Update {
 
   Result<void> undo() {
     for (const auto& file : old_files_)
-      if (auto back = install_file(file.path, file.content, file.secret); !back) return back;
+      if (auto back = install_named(file); !back) return back;
     if (!old_text_) return restarted_.empty() ? success() : Result<void>(failure("there is none"));
     if (!writes(kDefaultConfigFile) && *old_text_ != request_.payload.text) {
-      const auto draft = kept_name(kDefaultConfigFile) + ".rejected";
-      if (install_file(draft, request_.payload.text, true))
+      const auto draft =
+          std::string(kDefaultConfigFile) + "." + request_.payload.stamp + ".rejected";
+      if (install_secret(draft, request_.payload.text))
         rejected_note_ = "; the edited file is now " + draft;
     }
     if (content_of(kDefaultConfigFile) != old_text_)
-      if (auto back = install_file(kDefaultConfigFile, *old_text_, false); !back) return back;
+      if (auto back = install_file(kDefaultConfigFile, *old_text_, kPublicMode); !back) return back;
     auto units = std::exchange(restarted_, {});
     // It may have crashed and read the new file meanwhile.
     if (before_ && !units.empty() && units.back() != kDaemonUnit) units.emplace_back(kDaemonUnit);
@@ -186,13 +196,13 @@ Reply refused_for(const std::string& why) {
 Reply run_step(const Request& request, FileCheck check_files, Recorder record) {
   proc::Descriptor lock;
   if (request.apply) {
-    auto taken = take_lock(Lock::step, request.payload.by);
+    auto taken = take_rollout_lock(RolloutLock::step, "push", request.payload.by);
     if (!taken) return refused_for(taken.error().message);
     lock = std::move(taken).value();
   } else {
     // A push that comes later gives way by itself, so one that is changing hosts does not look.
-    auto free = request.origin ? success() : check_free(Lock::push);
-    if (free) free = check_free(Lock::step);
+    auto free = request.origin ? success() : check_rollout_lock_free(RolloutLock::run);
+    if (free) free = check_rollout_lock_free(RolloutLock::step);
     if (!free) return refused_for(free.error().message);
   }
   const auto config = parse_config(request.payload.text, "wardom.toml");

@@ -1,4 +1,4 @@
-#include "agents/wardomctl/push/lock.hpp"
+#include "libha/config/rollout_lock.hpp"
 
 #include <fcntl.h>
 #include <unistd.h>
@@ -8,12 +8,12 @@
 
 #include "libha/proc/process.hpp"
 
-namespace wardom::push {
+namespace wardom {
 namespace {
 
 // Not in /run/wardom, which a host without Wardom's units lacks.
-const char* lock_path(Lock lock) {
-  return lock == Lock::push ? "/run/wardom-push.lock" : "/run/wardom-push-step.lock";
+const char* lock_path(RolloutLock lock) {
+  return lock == RolloutLock::run ? "/run/wardom-rollout.lock" : "/run/wardom-rollout-step.lock";
 }
 
 // Unlike flock(2), such a lock can be tested without taking it.
@@ -23,14 +23,16 @@ struct flock whole_file() {
   return range;
 }
 
-auto held_by_another(Lock lock) {
-  return failure("another push is under way, by " + proc::read_file(lock_path(lock)).value_or("?") +
+auto held_by_another(RolloutLock lock) {
+  const auto holder = proc::read_file(lock_path(lock)).value_or("");
+  return failure("another " + (holder.empty() ? "push or setup is under way" : holder) +
                  "; wait for it to end, then run this one again");
 }
 
 }  // namespace
 
-Result<proc::Descriptor> take_lock(Lock lock, const std::string& by) {
+Result<proc::Descriptor> take_rollout_lock(RolloutLock lock, const std::string& command,
+                                           const std::string& by) {
   proc::Descriptor file(::open(lock_path(lock), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
   auto range = whole_file();
   if (file.get() < 0 || ::fcntl(file.get(), F_OFD_SETLK, &range) != 0) {
@@ -39,12 +41,13 @@ Result<proc::Descriptor> take_lock(Lock lock, const std::string& by) {
                    std::generic_category().message(errno) + "); check that /run is writable");
   }
   // The name only serves a message, so a full /run does not matter.
+  const auto holder = command + " is under way, by " + by;
   [[maybe_unused]] const bool named =
-      ::ftruncate(file.get(), 0) == 0 && ::write(file.get(), by.data(), by.size()) > 0;
+      ::ftruncate(file.get(), 0) == 0 && ::write(file.get(), holder.data(), holder.size()) > 0;
   return file;
 }
 
-Result<void> check_free(Lock lock) {
+Result<void> check_rollout_lock_free(RolloutLock lock) {
   const proc::Descriptor file(::open(lock_path(lock), O_RDONLY | O_CLOEXEC));
   auto range = whole_file();
   if (file.get() >= 0 && ::fcntl(file.get(), F_OFD_GETLK, &range) == 0 && range.l_type != F_UNLCK)
@@ -52,4 +55,4 @@ Result<void> check_free(Lock lock) {
   return success();
 }
 
-}  // namespace wardom::push
+}  // namespace wardom
