@@ -19,7 +19,8 @@ from .layout import LINKS, Host, Lab
 TICK_S = 0.2
 APPLY_LIMIT_S = 15.0
 RESET_S = 1.5
-NEED_BMC = ("psu", "fan", "temperature", "stuck", "glitch", "vanish", "bmc-reset", "room")
+NEED_BMC = ("psu", "fan", "temperature", "stuck", "glitch", "vanish", "bmc-reset", "room",
+            "markup")
 
 
 def files_of(lab: Lab, host: Host) -> HardwareFiles:

@@ -9,7 +9,7 @@ import dataclasses
 import math
 from collections.abc import Mapping
 
-FAULTS = ("psu", "fan", "temperature", "memory", "disk", "nic")
+FAULTS = ("psu", "fan", "temperature", "memory", "disk", "nic", "markup")
 HARMLESS = ("stuck", "glitch", "vanish", "wrap", "bmc-reset", "room")
 
 CPU_C, CPU_WARNING_C, CPU_CRITICAL_C = 45, 85, 95
@@ -30,6 +30,7 @@ DISK_FAILS_AFTER_S = 3.0
 PACKETS_PER_S = 2000
 NIC_ERROR_SHARE = 0.2
 WRAP = 1 << 32
+MARKUP_NAME = "=<b id=\"planted\">PSU</b>, 'two'"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -48,6 +49,7 @@ class Readings:
     disk_fails: bool
     packets: int
     packet_errors: int
+    supply_name: str = "PSU 2"  # of the second, on a Redfish BMC
 
 
 def readings(began: float, ailments: Mapping[str, float], now: float) -> Readings:
@@ -75,7 +77,9 @@ def readings(began: float, ailments: Mapping[str, float], now: float) -> Reading
     wrapped = "wrap" in age
     return Readings(
         now=now, uptime_s=uptime_s, cpu_c=round(cpu), inlet_c=round(INLET_C + room), fans_rpm=fans,
-        supply_failed="psu" in age, vanished="vanish" in age, memory_since=ailments.get("memory"),
+        supply_failed="psu" in age or "markup" in age,
+        supply_name=MARKUP_NAME if "markup" in age else Readings.supply_name,
+        vanished="vanish" in age, memory_since=ailments.get("memory"),
         corrected=(0 if wrapped else 2) + int(memory_s ** 3 / 4),
         uncorrected=int(memory_s >= UNCORRECTED_AFTER_S),
         bad_sectors=8 + int(8 * min(age["disk"], 600)) if "disk" in age else 0,

@@ -41,9 +41,9 @@ def thermal(now: hw.Readings) -> Resource:
 
 
 def power(now: hw.Readings) -> Resource:
-    supplies = [{"Name": f"PSU {number}", "LineInputVoltage": 230,
+    supplies = [{"Name": name, "LineInputVoltage": 230,
                  "Status": status(critical=failed)}
-                for number, failed in ((1, False), (2, now.supply_failed))]
+                for name, failed in (("PSU 1", False), (now.supply_name, now.supply_failed))]
     return {"PowerSupplies": supplies[:1 if now.vanished else 2],
             "Redundancy": [{"Name": "PSU Redundancy",
                             "Status": status(critical=now.supply_failed)}],
