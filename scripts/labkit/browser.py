@@ -5,6 +5,7 @@ Roles and names are those of Chromium's accessibility tree, which is what a scre
 
 from __future__ import annotations
 
+import base64
 import json
 import re
 import shutil
@@ -26,6 +27,7 @@ Element = Any  # Selenium's WebElement
 LIMIT_S = 60.0
 POLL_S = 0.1
 WIDTH, HEIGHT, MAX_HEIGHT = 1400, 900, 6000
+WEBP_QUALITY = 80
 FRAME = "iframe[name$='/wardom']"
 # What a page that redraws itself does to an element that was found a moment ago.
 REDRAWN = (exceptions.StaleElementReferenceException, exceptions.NoSuchElementException,
@@ -46,7 +48,10 @@ class Browser:
         self.downloads = self.directory / "downloads"
         self.downloads.mkdir()
         self.driver = Driver(lab, self.directory)
+        self.driver.set_script_timeout(LIMIT_S)
         self.resize(HEIGHT)
+        self.driver.get("about:blank")
+        self.requests()  # those of Chromium's own start page
 
     def __enter__(self) -> Browser:
         return self
@@ -136,12 +141,13 @@ class Browser:
         return found
 
     def screenshot(self, path: Path, whole: bool = True) -> None:
-        """With Cockpit's shell; `whole` includes what one would have to scroll to."""
+        """PNG or WebP, with Cockpit's shell; `whole` includes what one would have to scroll to."""
         self.resize(min(HEIGHT + (self.script(HIDDEN_BELOW) if whole else 0), MAX_HEIGHT))
         self.driver.execute_async_script(
             "document.fonts.ready.then(() => requestAnimationFrame("
             "() => requestAnimationFrame(arguments[0])))")
-        path.write_bytes(self.driver.get_screenshot_as_png())
+        form = {"format": "webp", "quality": WEBP_QUALITY} if path.suffix == ".webp" else {}
+        path.write_bytes(base64.b64decode(self.cdp("Page.captureScreenshot", **form)["data"]))
         self.resize(HEIGHT)
 
     # --- acting ----------------------------------------------------------------------------------

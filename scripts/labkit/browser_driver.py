@@ -47,6 +47,7 @@ class Driver(webdriver.Chrome):
         options.add_experimental_option("prefs", {
             "download.default_directory": str(directory / "downloads"),
             "profile.default_content_setting_values.automatic_downloads": 1,
+            "session.restore_on_startup": 4, "session.startup_urls": ["about:blank"],
             "credentials_enable_service": False})
         options.set_capability("goog:loggingPrefs", {"browser": "ALL", "performance": "ALL"})
         options.add_experimental_option("perfLoggingPrefs", {"enablePage": False})

@@ -66,6 +66,9 @@ def start(lab: Lab, host: Host) -> None:
     if listens(lab, host):
         return
     users.create(lab, host, password(lab))
+    # The shell would load systemd's pages in the background, which have no systemd to ask.
+    hosts.execute(lab, host, ["tee", "/usr/share/cockpit/systemd/override.json"],
+                  stdin='{"preload": []}')
     run.ip_batch(lab.fabric, [f"address replace {BROWSER_ADDRESS}/24 dev mgmt"])
     hosts.execute(lab, host, [
         "start-stop-daemon", "--start", "--background", "--make-pidfile", "--pidfile", PID_FILE,
