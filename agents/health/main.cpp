@@ -58,7 +58,10 @@ int main(int argc, char** argv) {
   } catch (const CLI::ParseError& error) {
     return app.exit(error) == 0 ? wardom::kDone : wardom::kUsage;
   }
-  auto config = wardom::load_config(config_file);
+  auto text = wardom::read_config_file(config_file);
+  if (!text) return refuse(text.error().message);
+  options.config_text = std::move(text).value();
+  auto config = wardom::parse_config(options.config_text, config_file);
   if (!config) return refuse(config.error().message);
   options.config = std::move(config).value();
   const auto* self =

@@ -13,6 +13,7 @@ inline constexpr const char* kSystemLibvirt = "qemu:///system";
 
 struct Options {
   Config config{};
+  std::string config_text{};
   HostConfig host{};  // this one
   std::string socket{};
   std::filesystem::path state_dir{};

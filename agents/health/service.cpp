@@ -17,8 +17,10 @@
 #include "agents/health/collector.hpp"
 #include "agents/health/instance_lock.hpp"
 #include "agents/health/sources.hpp"
+#include "libha/config/running_copy.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/proc/notify.hpp"
+#include "libha/proc/replace_file.hpp"
 #include "libha/proc/severity_log.hpp"
 
 namespace wardom::collector {
@@ -81,6 +83,9 @@ int run_service(const Options& options) {
     log(core::Severity::error, lock.error().message);
     return kFailed;
   }
+  // For `wardomctl config push`, to which no copy is better than an earlier instance's.
+  const auto copy = options.own_run_dir() / kHealthConfigCopy;
+  if (!proc::replace_file(copy, options.config_text)) ::unlink(copy.c_str());
   const auto main = std::make_shared<Mailbox>();
   const std::stop_source stop;
   stop_on_signal(stop, main);

@@ -5,5 +5,6 @@ namespace wardom {
 
 inline constexpr const char* kDaemonConfigCopy = "wardomd.toml";
 inline constexpr const char* kKeeperConfigCopy = "wardom.toml";  // once it has joined the volume
+inline constexpr const char* kHealthConfigCopy = "wardom.toml";
 
 }  // namespace wardom

@@ -26,6 +26,12 @@ SANDBOXED_WARDOMD = """\
 #!/bin/sh
 exec unshare --mount sh -c 'mount -t tmpfs none /srv && exec /usr/sbin/real/wardomd'
 """
+# Never gets ready with a file from commented().
+HANGING_WARDOMD = """\
+#!/bin/sh
+grep -q '^# .*test_' /etc/wardom/wardom.toml && exec sleep infinity
+exec /usr/sbin/real/wardomd
+"""
 
 
 class PushCase(ScenarioCase):
@@ -260,11 +266,21 @@ class Procedures(PushCase):
         self.assert_all_run_with(text)
         self.assert_harmless()
 
+    def test_health_follows_although_wardomd_has_the_file_already(self) -> None:
+        text = self.edited("[health]\n", '[health]\nretrain = false\n')
+        self.write("n1", TOML, text)
+        self.cluster.must("n1", "systemctl", "restart", "wardomd")
+        self.assertIn("wardom-health", self.push(text)["hosts"][0]["restarts"])
+        self.assertEqual(self.read("n1", "/run/wardom-health/wardom.toml"), text)
+        self.assertEqual(self.push(text)["result"], "unchanged")
+
     def test_a_changed_password_file_is_replaced_on_request(self) -> None:
         path, changed = "/etc/wardom/bmc-password", f"{layout.BMC_PASSWORD}\nsecond line\n"
         self.write("n1", path, changed)
         self.assertIn(f"on n2, n3: {path} differs", self.push(self.toml, "--dry-run")["notes"][0])
+        self.cluster.must("n3", "chmod", "644", path)
         self.assertEqual(len(self.push(self.toml, "--replace-files")["order"]), 3)
+        self.assertEqual(self.cluster.must("n3", "stat", "-c", "%a", path).strip(), "600")
         self.assertEqual(self.read("n3", path), changed)
         self.assertEqual(self.push(self.toml)["result"], "unchanged")
         self.assert_harmless()
@@ -287,6 +303,11 @@ class Procedures(PushCase):
         self.assertIn("volume hold", self.push(text, code=3)["said"])
         cluster.must("n1", "wardomctl", "volume", "hold", "--for", "10m")
         each(lambda host: cluster.must(host, "systemctl", "stop", "wardomd"), cluster.host_names)
+        third = configs.host_table(cluster.record, cluster.record.host("n3"))
+        for old, new, words in ((third, "", "n3 is removed, but by the state volume"),
+                                ("id = 3", "id = 7", "n3 gets another id"),
+                                (layout.VOLUME_PATH, "/srv/copy", "not the volume in use")):
+            self.assertIn(words, self.push(self.edited(old, new), code=3)["said"])
         self.push(text)
         each(lambda host: cluster.must(host, "systemctl", "start", "wardomd"), cluster.host_names)
         cluster.must("n1", "wardomctl", "volume", "resume")
@@ -310,7 +331,14 @@ class Procedures(PushCase):
         eventually("n4 takes logins",
                    lambda: cluster.run("n1", "ssh", "n4", "true").returncode == 0)
         text = self.toml + configs.host_table(record, spare)
+        self.write("n4", "/etc/wardom/key", "7" * 64)
+        self.assertIn("on n4: /etc/wardom/key is another key", self.push(text, code=3)["said"])
+        self.write("n4", "/etc/wardom/key.next", self.read("n1", "/etc/wardom/key"))
+        self.push(text, "--dry-run")
+        cluster.must("n4", "rm", "/etc/wardom/key", "/etc/wardom/key.next")
+        cluster.must("n1", "chmod", "600", TOML)
         self.assertEqual(self.push(text)["hosts"][3]["restarts"], [])
+        self.assertEqual(cluster.must("n4", "stat", "-c", "%a", TOML).strip(), "600")
         cluster.must("n4", "wardomctl", "config", "check")
         self.assertEqual(self.read("n4", "/etc/wardom/key"), self.read("n1", "/etc/wardom/key"))
         self.assertEqual(cluster.state("n2", "n4"), "unknown")
@@ -333,6 +361,37 @@ class Procedures(PushCase):
             self.assertIn(len(self.push(text)["order"]), (1, 2))
             self.assert_all_run_with(text)
         self.assert_harmless()
+
+
+@slow
+class Refusals(PushCase):
+    def test_changed_bmc_settings_are_tried(self) -> None:
+        cluster, path = self.cluster, "/etc/wardom/other-password"
+        second, third = (f'"{cluster.record.host(name).bmc}:' for name in ("n2", "n3"))
+        swapped = self.edited(second, "\0").replace(third, second).replace("\0", third)
+        self.assertIn("is that of n3", self.push(swapped, code=3)["said"])
+        self.write("n1", path, "stale\n")
+        stale = self.toml.replace("/etc/wardom/bmc-password", path)
+        self.assertIn("cannot be read", self.push(stale, code=3)["said"])
+        self.assertEqual(self.push(stale, "--dry-run", "--no-bmc-check")["result"], "planned")
+        self.assert_all_run_with(self.toml)
+
+    def test_the_pushing_hosts_key_must_be_its_daemons(self) -> None:
+        path = "/etc/wardom/key"
+        self.addCleanup(self.write, "n1", path, self.read("n1", path))
+        self.write("n1", path, "7" * 64)
+        self.assertIn("is not the key that wardomd uses", self.push(self.toml, code=3)["said"])
+
+    def test_a_host_with_an_older_file_does_not_push_it_unasked(self) -> None:
+        cluster, text = self.cluster, self.commented()
+        self.write("n2", TOML, text)
+        cluster.must("n2", "systemctl", "restart", "wardomd")
+        stale = cluster.run("n1", "wardomctl", "config", "push", "--yes")
+        self.assertEqual(stale.returncode, 3, stale.stderr)
+        self.assertIn("on n2: wardom.toml is newer", stale.stderr)
+        cluster.must("n1", "wardomctl", "config", "push", TOML, "--dry-run")
+        cluster.must("n2", "wardomctl", "config", "push", "--yes")
+        self.assert_all_run_with(text)
 
 
 @slow
@@ -362,6 +421,24 @@ class BesidePacemaker(PushCase):
                        lambda host=host: self.cluster.status(host)["quorum_device"]["casts"])
         self.assert_all_run_with(text)
         self.assert_harmless()
+
+
+@slow
+class QuorumByTheVote(PushCase):
+    up_words = ("--ssh", "--hosts", "2", "--guests", "2", "--pacemaker")
+
+    def test_a_restart_needs_consent_and_a_hanging_start_is_given_up_early(self) -> None:
+        cluster, text = self.cluster, self.commented()
+        cluster.lab("pull", "n2")
+        self.await_state("n2", "dead", "n1")
+        eventually("n1 votes", lambda: cluster.status("n1")["quorum_device"]["casts"])
+        self.assertIn("without n2, quorum depends on wardomd's vote",
+                      self.push(text, "--skip", "n2", code=3)["said"])
+        cluster.must("n1", "sh", "-ec", "cd /usr/sbin; mkdir real; mv wardomd real; "
+                     "install /dev/stdin wardomd", stdin=HANGING_WARDOMD)
+        stopped = self.push(text, "--skip", "n2", "--risk-quorum", "--timeout", "1h", code=1)
+        self.assertEqual(stopped["states"]["n1"], "rolled-back", stopped)
+        self.assertEqual(self.read("n1"), self.toml)
 
 
 @slow

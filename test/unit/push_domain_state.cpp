@@ -97,3 +97,16 @@ TEST_CASE("a_host_leaves_the_file_only_once_nothing_depends_on_it") {
   left.status.at_pointer("/guests/0/owner") = "n3";
   CHECK_THAT(refusal(left), Contains("owns guest g1"));
 }
+
+TEST_CASE("quorum_depends_on_the_vote_while_a_node_is_down") {
+  const auto missing = [](DomainState state, bool casts, const std::vector<std::uint32_t>& ring) {
+    state.status.at("quorum_device") = boost::json::object{{"casts", casts}};
+    return host_missing_for_quorum(state.status, ring);
+  };
+  const auto dead = status_with("/hosts/2/state", R"("dead")");
+  CHECK(missing(dead, true, {1, 2, 3}) == "n3");
+  CHECK(missing(dead, true, {1, 2}).empty());
+  CHECK(missing(dead, false, {1, 2, 3}).empty());
+  CHECK(missing(calm_domain(), true, {1, 2, 3}).empty());
+  CHECK(host_missing_for_quorum(dead.status, {1, 2, 3}).empty());
+}

@@ -62,6 +62,10 @@ void add_push_commands(CLI::App& config, int& exit_code) {
       ->allow_extra_args(false);
   command->add_flag("--replace-files", options->replace_files,
                     "Also replace password and certificate files that differ from this host's");
+  command->add_flag("--no-bmc-check", options->no_bmc_check,
+                    "Do not try the BMCs whose settings or password change");
+  command->add_flag("--risk-quorum", options->risk_quorum,
+                    "Restart hosts even if their quorum depends on Wardom's vote");
   add_push_time(*command, "--wait", options->wait,
                 "Before each host, for recoveries and migrations to end");
   add_push_time(*command, "--timeout", options->timeout,
@@ -69,6 +73,7 @@ void add_push_commands(CLI::App& config, int& exit_code) {
   remote::add_ssh_flags(*command, options->ssh);
   command->callback([options, command, &exit_code] {
     options->user = who();
+    options->file_is_named = command->count("FILE") > 0;
     exit_code =
         audited(*command, [&] { return push::run_push(*options, check_named_files, fail); });
   });

@@ -126,8 +126,7 @@ std::string what_is_lost(const DomainState& before, const DomainState& now) {
   if (text_at(before.here, "/lease") == "held" && text_at(now.here, "/lease") != "held" &&
       !first_guest_of(now.status, text_at(now.status, "/self")).empty())
     return "it holds no lease";
-  if (flag_at(before.status, "/quorum_device/casts") &&
-      !flag_at(now.status, "/quorum_device/casts"))
+  if (casts_vote(before.status) && !casts_vote(now.status))
     return "its quorum device casts no vote";
   return {};
 }
@@ -170,6 +169,18 @@ std::vector<std::string> membership_refusals(const Json& status, const Config& a
         .append("; first follow \"Remove a host\" in operations.md");
   }
   return refusals;
+}
+
+bool casts_vote(const Json& status) { return flag_at(status, "/quorum_device/casts"); }
+
+std::string host_missing_for_quorum(const Json& status,
+                                    const std::vector<std::uint32_t>& ring_nodes) {
+  if (!casts_vote(status)) return {};
+  const auto is_missing = [&](const Json& host) {
+    return (is_down(host) || state_is(host, {"suspect"})) &&
+           std::ranges::count(ring_nodes, id_of(host).value) > 0;
+  };
+  return text_at(host_where(status, is_missing), "/name");
 }
 
 std::string why_wait(const DomainState& state, const Config& after, const Exceptions& exceptions) {

@@ -30,6 +30,12 @@ std::vector<std::string> membership_refusals(const boost::json::value& status, c
                                              const Exceptions& exceptions,
                                              const std::vector<std::uint32_t>& ring_nodes);
 
+// With the device's votes, a ring that lacks a node has quorum only while this host's wardomd
+// votes. Returns such a host's name, or nothing. ring_nodes: as above.
+std::string host_missing_for_quorum(const boost::json::value& status,
+                                    const std::vector<std::uint32_t>& ring_nodes);
+bool casts_vote(const boost::json::value& status);
+
 // Each returns the reason, or nothing if all is well.
 std::string why_wait(const DomainState& state, const Config& after, const Exceptions& exceptions);
 std::string why_not_back(const DomainState& before, const DomainState& now,

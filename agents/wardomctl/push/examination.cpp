@@ -10,17 +10,18 @@
 #include <cstdlib>
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <string>
 #include <system_error>
 #include <utility>
 
+#include "agents/wardomctl/push/bmc_check.hpp"
 #include "agents/wardomctl/push/changes.hpp"
 #include "agents/wardomctl/push/domain_state.hpp"
 #include "agents/wardomctl/push/local_host.hpp"
+#include "agents/wardomctl/push/volume_check.hpp"
 #include "libha/config/changed_tables.hpp"
 #include "libha/core/base/utf8.hpp"
-#include "libha/corosync_conf/device_file.hpp"
-#include "libha/disk/volume_file.hpp"
 #include "libha/input/text.hpp"
 #include "libha/json/lookup.hpp"
 #include "libha/proc/child.hpp"
@@ -32,7 +33,6 @@ namespace {
 
 constexpr std::size_t kMaxDifferenceBytes = 32 * 1024;
 constexpr std::chrono::seconds kDiffTimeout{20};
-constexpr int kMaxVolumeMoves = 8;
 
 bool path_exists(const std::filesystem::path& path) {
   std::error_code ignored;
@@ -43,14 +43,6 @@ bool is_newer(const std::string& path, const std::string& than) {
   std::error_code ignored;
   return std::filesystem::last_write_time(path, ignored) >
          std::filesystem::last_write_time(than, ignored);
-}
-
-bool is_same_store(const std::string& one, const std::string& other) {
-  struct stat a {};
-  struct stat b {};
-  if (::stat(one.c_str(), &a) != 0 || ::stat(other.c_str(), &b) != 0) return false;
-  return S_ISBLK(a.st_mode) && S_ISBLK(b.st_mode) ? a.st_rdev == b.st_rdev
-                                                  : a.st_dev == b.st_dev && a.st_ino == b.st_ino;
 }
 
 bool is_own_address(const std::string& address) {
@@ -94,9 +86,12 @@ std::optional<Config> parsed(const std::optional<std::string>& text) {
   return std::move(config).value();
 }
 
-std::vector<std::uint32_t> corosync_node_ids() {
-  const auto ids = corosync_conf::node_ids(content_of(corosync_conf::kCorosyncConf).value_or(""));
-  return ids ? ids.value() : std::vector<std::uint32_t>{};
+// As load_key() reads a file with that content.
+Result<ClusterKey> key_in(const std::string& content) {
+  const proc::Descriptor file(::memfd_create("key", MFD_CLOEXEC));
+  if (::fchmod(file.get(), 0600) != 0 || ::write(file.get(), content.data(), content.size()) <= 0)
+    return failure("no file can be made in memory");
+  return load_key("/proc/self/fd/" + std::to_string(file.get()));
 }
 
 class Examination {
@@ -109,7 +104,10 @@ class Examination {
     const auto units = active_units();
     plan_.running = daemon_listens();
     const auto on_disk = content_of(kDefaultConfigFile);
-    if (on_disk != text()) plan_.writes.emplace_back(kDefaultConfigFile);
+    if (on_disk != text()) {
+      plan_.writes.emplace_back(kDefaultConfigFile);
+      look_at_age();
+    }
     if (!units) {
       plan_.refusals.push_back(units.error().message);
       return std::move(plan_);
@@ -124,15 +122,17 @@ class Examination {
     if (active.contains(kKeeperUnit)) look_at_keeper(parsed(keepers));
     look_at_health(active.contains(kHealthUnit), before.value_or(""));
     if (!plan_.running) {
-      look_at_stopped_host();
+      look_at_stopped_host(keepers_config_ ? keepers_config_ : parsed(on_disk));
+      look_at_bmcs(parsed(before));
       return std::move(plan_);
     }
-    if (daemons != text() || files_changed_ || !plan_.restarts.empty())
+    if (daemons != text() || !changed_files(kDaemonUnit).empty() || !plan_.restarts.empty())
       plan_.restarts.emplace_back(kDaemonUnit);
     if (!active.contains(kDaemonUnit))
       plan_.refusals.emplace_back(
           "wardomd runs, but its unit is not active; wait for it, or start it with systemctl");
     look_at_daemon(parsed(before));
+    look_at_bmcs(parsed(before));
     return std::move(plan_);
   }
 
@@ -148,9 +148,7 @@ class Examination {
       else if (differs && !is_key)
         plan_.notes.push_back(
             file.path + " differs from the pushing host's, and stays; --replace-files replaces it");
-      files_changed_ |= !is_key && changed_since_start(file.path);
     }
-    files_changed_ |= !plan_.writes.empty();
     // What is brought along was checked where it comes from.
     for (const auto& problem : check_files(config_))
       if (std::ranges::none_of(plan_.writes, [&](const std::string& path) {
@@ -163,9 +161,15 @@ class Examination {
                                "; add it first, or correct the host's entry");
   }
 
-  static bool changed_since_start(const std::string& path) {
-    const auto copy = running_copy(kDaemonUnit);
-    return path_exists(copy) && is_newer(path, copy);
+  // The named files that are to be written, or were edited since that unit has read them.
+  std::set<std::string> changed_files(const char* unit) const {
+    const auto copy = running_copy(unit);
+    std::set<std::string> changed;
+    for (const auto& file : request_.payload.files)
+      if (std::ranges::count(plan_.writes, file.path) > 0 ||
+          (file.path != config_.cluster.key_file && path_exists(copy) && is_newer(file.path, copy)))
+        changed.insert(file.path);
+    return changed;
   }
 
   void look_at_keeper(const std::optional<Config>& before) {
@@ -177,21 +181,26 @@ class Examination {
     keepers_config_ = before;
   }
 
-  void look_at_health(bool active, const std::string& before) {
-    if (active &&
-        (files_changed_ || health_is_affected(changed_tables(before, text(), self_.id.value))))
+  // One that has left no copy was most likely started with wardomd.
+  void look_at_health(bool active, const std::string& daemons) {
+    const auto own = content_of(running_copy(kHealthUnit));
+    const auto before = own.value_or(daemons);
+    if (active && (!changed_files(own ? kHealthUnit : kDaemonUnit).empty() ||
+                   health_is_affected(changed_tables(before, text(), self_.id.value))))
       plan_.restarts.emplace_back(kHealthUnit);
     if (!active && config_.health.given && config_.health.mode != core::HealthMode::off)
       plan_.notes.emplace_back(
           "wardom-health does not run; start it with `systemctl enable --now wardom-health`");
   }
 
-  void look_at_stopped_host() {
+  void look_at_stopped_host(const std::optional<Config>& before) {
     if (std::ranges::find(plan_.restarts, kKeeperUnit) != plan_.restarts.end())
       plan_.refusals.emplace_back(
           "wardom-keeper would have to restart, and without wardomd nothing tells whether that is "
           "safe; start wardomd first");
     plan_.notes.emplace_back("wardomd does not run, and the push does not start it");
+    look_at_stopped_hosts_key();
+    judge_by_volume(before ? *before : config_, config_, self_, plan_);
   }
 
   void look_at_daemon(const std::optional<Config>& before) {
@@ -202,12 +211,15 @@ class Examination {
          membership_refusals(status.value(), config_, request_.exceptions, corosync_node_ids()))
       plan_.refusals.push_back(std::move(refusal));
     if (before) judge_member_change(*before, config_, self_, down_hosts(status.value()), plan_);
-    if (plan_.restarts.empty()) return;
     look_at_key();
-    if (keepers_config_) look_at_volume(*keepers_config_);
+    if (plan_.restarts.empty()) return;
+    look_at_quorum(status.value());
+    if (!keepers_config_) return;
+    if (const auto fit = check_volume_in_use(*keepers_config_, config_); !fit)
+      plan_.refusals.push_back(fit.error().message);
   }
 
-  // A daemon that restarts with another key is isolated.
+  // A daemon that restarts with another key is isolated, and the pushing host's is copied.
   void look_at_key() {
     const auto status = ask_daemon("key-status");
     if (!status) return plan_.refusals.push_back(status.error().message);
@@ -217,13 +229,8 @@ class Examination {
           "the cluster key is being changed; wait for that, see `wardomctl key status`");
       return;
     }
-    auto path = config_.cluster.key_file;
-    const proc::Descriptor brought(::memfd_create("key", MFD_CLOEXEC));
-    for (const auto& file : request_.payload.files)
-      if (file.path == path && !path_exists(path) && ::fchmod(brought.get(), 0600) == 0 &&
-          ::write(brought.get(), file.content.data(), file.content.size()) > 0)
-        path = "/proc/self/fd/" + std::to_string(brought.get());
-    const auto key = load_key(path);
+    const auto& path = config_.cluster.key_file;
+    const auto key = path_exists(path) ? load_key(path) : brought_key();
     const auto present = json_lookup::text_at(status.value(), "/present");
     if (key && wire::Key(key.value()).id().value != std::strtoull(present.c_str(), nullptr, 16))
       plan_.refusals.push_back(config_.cluster.key_file.string() +
@@ -231,45 +238,58 @@ class Examination {
                                "with `wardomctl key rotate`");
   }
 
-  void look_at_volume(const Config& before) {
-    if (const auto fit = check_volume(before); !fit) plan_.refusals.push_back(fit.error().message);
+  Result<ClusterKey> brought_key() const {
+    for (const auto& file : request_.payload.files)
+      if (file.path == config_.cluster.key_file) return key_in(file.content);
+    return failure("the push has no key");
   }
 
-  // A copy of the volume has its UUID too, so a new path must be the very store that is in use.
-  Result<void> check_volume(const Config& before) const {
-    std::string path = before.volume.path;
-    for (int moves = 0; moves < kMaxVolumeMoves; ++moves) {
-      const auto opened = disk::VolumeFile::open(path, disk::Access::read_only, {});
-      if (!opened) return failure(opened.error().message);
-      const auto& state = opened.value().state();
-      if (state.use == VolumeUse::in_use) return check_geometry(before, path, opened.value());
-      if (state.use != VolumeUse::moved) break;
-      path = state.path;
-    }
-    return failure("the state volume is held; end that first, see `wardomctl volume show`");
+  // A host that has missed the end of a rotation holds the new key as its next one.
+  void look_at_stopped_hosts_key() {
+    const auto& path = config_.cluster.key_file;
+    const auto own = load_key(path);
+    const auto brought = brought_key();
+    if (!own || !brought || own.value() == brought.value()) return;
+    std::error_code ignored;
+    const auto next = load_key(std::filesystem::weakly_canonical(path, ignored).string() + ".next");
+    if (next && next.value() == brought.value()) return;
+    plan_.refusals.push_back(
+        path.string() +
+        " is another key than the pushing host's, which would cut this host "
+        "off; if the pushing host's is the right one, remove this one, and the "
+        "push brings it");
   }
 
-  Result<void> check_geometry(const Config& before, const std::string& path,
-                              const disk::VolumeFile& volume) const {
-    const auto& geometry = volume.geometry();
-    if (before.volume.path != config_.volume.path && !is_same_store(path, config_.volume.path))
-      return failure("volume.path is not the volume in use, " + path + "; first run `wardomctl " +
-                     "volume move " + config_.volume.path.string() + "`");
-    if (config_.volume.uuid && *config_.volume.uuid != geometry.volume_uuid)
-      return failure("volume.uuid is not that of the volume in use; give " +
-                     to_uuid(geometry.volume_uuid));
-    if (before.timing.profile != config_.timing.profile &&
-        config_.timing.feed_window != std::chrono::milliseconds{geometry.t_f_ms})
-      return failure(std::string("timing.profile is not the state volume's; first run `wardomctl "
-                                 "volume profile ") +
-                     to_text(config_.timing.profile) + "`");
-    if (config_.hosts.back().id.value > geometry.hosts ||
-        config_.domains.back().id.value > geometry.domains)
-      return failure("the state volume has room for host ids up to " +
-                     std::to_string(geometry.hosts) + " and domain ids up to " +
-                     std::to_string(geometry.domains) +
-                     "; choose lower ids, or enlarge it with `wardomctl volume move`");
-    return success();
+  void look_at_quorum(const boost::json::value& status) {
+    const auto missing = host_missing_for_quorum(status, corosync_node_ids());
+    if (missing.empty()) return;
+    const auto risk = "without " + missing +
+                      ", quorum depends on wardomd's vote: after a restart " + "of more than " +
+                      to_text(Duration{vote_timeout()}) + ", Pacemaker stops the host's guests";
+    if (request_.payload.risk_quorum) return plan_.notes.push_back(risk);
+    plan_.refusals.push_back(risk + "; start " + missing + " first, or put Pacemaker into " +
+                             "maintenance mode and add --risk-quorum");
+  }
+
+  // A host that was skipped or down must not bring its old file to all others unasked.
+  void look_at_age() {
+    const auto own = facts_of(kDefaultConfigFile);
+    const auto pushed_ns = request_.payload.written_ns;
+    if (pushed_ns != 0 && own && own->written_ns > pushed_ns)
+      plan_.refusals.push_back(
+          std::string("wardom.toml is newer than the pushing host's; push from a host that has "
+                      "the newer one, or name the file to replace it: `wardomctl config push ") +
+          kDefaultConfigFile + "`");
+  }
+
+  // Once, before any host changes, and not for a file that is refused anyway.
+  void look_at_bmcs(const std::optional<Config>& before) {
+    if (request_.apply || !request_.payload.check_bmcs || !plan_.faults.empty() ||
+        !plan_.refusals.empty())
+      return;
+    const auto hosts = bmcs_to_read(before ? &*before : nullptr, config_, self_,
+                                    request_.exceptions, changed_files(kDaemonUnit));
+    try_bmcs(request_, config_, hosts, plan_);
   }
 
   const Request& request_;
@@ -277,7 +297,6 @@ class Examination {
   const HostConfig& self_;
   HostPlan plan_;
   std::optional<Config> keepers_config_;
-  bool files_changed_{false};  // since wardomd has read them
 };
 
 }  // namespace

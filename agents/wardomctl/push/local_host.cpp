@@ -1,6 +1,9 @@
 #include "agents/wardomctl/push/local_host.hpp"
 
+#include <sys/stat.h>
+
 #include <filesystem>
+#include <ratio>
 #include <sstream>
 #include <tuple>
 #include <utility>
@@ -8,6 +11,8 @@
 #include "libha/config/running_copy.hpp"
 #include "libha/control_client/control_client.hpp"
 #include "libha/core/base/exit_codes.hpp"
+#include "libha/corosync_conf/device_file.hpp"
+#include "libha/corosync_conf/device_section.hpp"
 #include "libha/proc/child.hpp"
 #include "libha/remote/failure.hpp"
 
@@ -28,9 +33,31 @@ std::optional<std::string> content_of(const std::string& path) {
   return std::move(text).value();
 }
 
+std::optional<FileFacts> facts_of(const std::string& path) {
+  struct stat file {};
+  if (::stat(path.c_str(), &file) != 0) return std::nullopt;
+  return FileFacts{file.st_mode & ACCESSPERMS,
+                   file.st_mtim.tv_sec * std::int64_t{std::nano::den} + file.st_mtim.tv_nsec};
+}
+
+std::chrono::milliseconds vote_timeout() {
+  unsigned timeout_ms = corosync_conf::DeviceTimes{}.timeout_ms;
+  const auto read =
+      corosync_conf::device_section(content_of(corosync_conf::kCorosyncConf).value_or(""));
+  if (read)
+    if (const auto& device = read.value()) timeout_ms = device->timeout_ms.value_or(timeout_ms);
+  return std::chrono::milliseconds{timeout_ms};
+}
+
 std::string running_copy(const std::string& unit) {
+  if (unit == kHealthUnit) return std::string("/run/wardom-health/") + kHealthConfigCopy;
   return std::filesystem::path(control::kDefaultSocket)
       .replace_filename(unit == kKeeperUnit ? kKeeperConfigCopy : kDaemonConfigCopy);
+}
+
+std::vector<std::uint32_t> corosync_node_ids() {
+  const auto ids = corosync_conf::node_ids(content_of(corosync_conf::kCorosyncConf).value_or(""));
+  return ids ? ids.value() : std::vector<std::uint32_t>{};
 }
 
 Result<std::set<std::string>> active_units() {
@@ -49,8 +76,9 @@ Result<std::set<std::string>> active_units() {
   return active;
 }
 
-Result<void> restart_unit(const std::string& unit, std::chrono::seconds timeout) {
-  const auto ran = proc::run_child({"systemctl", "restart", unit + ".service"}, timeout);
+Result<void> restart_unit(const std::string& unit, Duration timeout) {
+  const auto ran = proc::run_child({"systemctl", "restart", unit + ".service"},
+                                   std::chrono::ceil<std::chrono::milliseconds>(timeout));
   if (ran.code == 0) return success();
   return failure(unit + " does not start (" +
                  (ran.timed_out ? "timeout" : remote::last_words(ran.said)) + ")");

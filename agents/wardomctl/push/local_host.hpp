@@ -2,12 +2,15 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "agents/wardomctl/push/domain_state.hpp"
 #include "libha/core/base/result.hpp"
+#include "libha/core/base/time.hpp"
 
 namespace wardom::push {
 
@@ -18,11 +21,22 @@ inline constexpr const char* kDaemonUnit = "wardomd";
 // nullopt: it cannot be read, or is larger than a wardom.toml may be.
 std::optional<std::string> content_of(const std::string& path);
 
+struct FileFacts {
+  unsigned mode{0};
+  std::int64_t written_ns{0};  // since 1970
+};
+std::optional<FileFacts> facts_of(const std::string& path);
+
+// Of the quorum device in corosync.conf: for so long a vote outlives its daemon.
+std::chrono::milliseconds vote_timeout();
+
 // Where that unit's daemon has left the wardom.toml that it runs with.
 std::string running_copy(const std::string& unit);
 
+std::vector<std::uint32_t> corosync_node_ids();
+
 Result<std::set<std::string>> active_units();
-Result<void> restart_unit(const std::string& unit, std::chrono::seconds timeout);
+Result<void> restart_unit(const std::string& unit, Duration timeout);
 
 // Error: wardomd does not answer.
 Result<boost::json::value> ask_daemon(const char* command);

@@ -31,8 +31,15 @@ struct Payload {
   std::string by{};           // the person and their host
   std::string stamp{};        // ends the names of the old files that are kept
   unsigned timeout_s{0};      // for a host to be healthy again
+  unsigned mode{0644};        // of wardom.toml, on a host that has none
+  // When the pushing host's own wardom.toml was written. 0: a file was named.
+  std::int64_t written_ns{0};
+  bool check_bmcs{true};
+  bool risk_quorum{false};
 };
-BOOST_DESCRIBE_STRUCT(Payload, (), (text, files, replace_files, by, stamp, timeout_s))
+BOOST_DESCRIBE_STRUCT(Payload, (),
+                      (text, files, replace_files, by, stamp, timeout_s, mode, written_ns,
+                       check_bmcs, risk_quorum))
 
 // What is known to be out of the ordinary in the host's domain.
 struct Exceptions {

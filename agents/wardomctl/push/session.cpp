@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "agents/wardomctl/push/changes.hpp"
+#include "agents/wardomctl/push/local_host.hpp"
 #include "agents/wardomctl/push/report.hpp"
 #include "agents/wardomctl/push/rollout.hpp"
 #include "libha/config/install_file.hpp"
@@ -41,9 +42,11 @@ bool interrupt_is_pending() {
   return ::sigpending(&signals) == 0 && ::sigismember(&signals, SIGINT) == 1;
 }
 
-bool person_agrees() {
+bool person_agrees(bool risk_quorum) {
   std::cout.flush();
-  std::cerr << "Guests keep running. Go ahead? [y/N] " << std::flush;
+  std::cerr << (risk_quorum ? "Pacemaker stops the guests of a host that loses quorum."
+                            : "Guests keep running.")
+            << " Go ahead? [y/N] " << std::flush;
   std::string typed;
   std::getline(std::cin, typed);
   const auto answer = input::lower_case(input::trim(typed));
@@ -83,7 +86,8 @@ class Session {
       return end(kDone, "unchanged", {});
     }
     if (options_.dry_run) return end(kDone, "planned", {});
-    if (!options_.yes && !person_agrees()) return end(kRefused, "refused", {"not confirmed"});
+    if (!options_.yes && !person_agrees(options_.risk_quorum))
+      return end(kRefused, "refused", {"not confirmed"});
     return carry_out(rollout);
   }
 
@@ -116,7 +120,13 @@ class Session {
                 .by = options_.user + " on " + self_->name,
                 .stamp = copy_stamp(),
                 .timeout_s = static_cast<unsigned>(
-                    std::chrono::ceil<std::chrono::seconds>(options_.timeout).count())};
+                    std::chrono::ceil<std::chrono::seconds>(options_.timeout).count()),
+                .check_bmcs = !options_.no_bmc_check,
+                .risk_quorum = options_.risk_quorum};
+    if (const auto own = facts_of(kDefaultConfigFile)) {
+      payload_.mode = own->mode;
+      if (!options_.file_is_named) payload_.written_ns = own->written_ns;
+    }
     for (auto& file : payload_.files) {
       auto content = read_config_file(file.path);
       if (content)
@@ -189,6 +199,15 @@ class Session {
     return end(kFailed, "stopped", errors);
   }
 
+  // Only a host whose wardom.toml was replaced has the copy; this one need not be among them.
+  std::string way_back() const {
+    for (const auto& host : hosts_)
+      if (host.state == HostState::done && !host.plan.difference.empty())
+        return ", or go back: on " + host.config->name + ", push " + kDefaultConfigFile + "." +
+               payload_.stamp;
+    return {};
+  }
+
   int end(int code, const char* result, const Errors& errors) const {
     if (options_.as_json) {
       auto all = hosts_json(hosts_, config_);
@@ -202,9 +221,7 @@ class Session {
     if (errors.size() > kMaxPrintedErrors)
       std::cerr << "wardomctl: --json shows " << errors.size() - kMaxPrintedErrors << " more\n";
     if (code == kFailed)
-      std::cerr << "wardomctl: the push has stopped; run it again to go on, or push the old file, "
-                   "which each changed host keeps as "
-                << kDefaultConfigFile << "." << payload_.stamp << "\n";
+      std::cerr << "wardomctl: the push has stopped; run it again to go on" << way_back() << "\n";
     else if (code != kDone)
       std::cerr << "wardomctl: nothing was changed\n";
     return code;

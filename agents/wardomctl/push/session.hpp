@@ -12,11 +12,14 @@ namespace wardom::push {
 
 struct PushOptions {
   std::string file{kDefaultConfigFile};
+  bool file_is_named{false};
   std::string user{};  // who pushes
   bool dry_run{false};
   bool yes{false};
   bool as_json{false};
   bool replace_files{false};
+  bool no_bmc_check{false};
+  bool risk_quorum{false};
   std::vector<std::string> skip{};
   Duration wait{std::chrono::minutes{10}};
   Duration timeout{std::chrono::minutes{2}};

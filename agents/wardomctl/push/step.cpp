@@ -27,6 +27,7 @@ constexpr std::chrono::seconds kWaitInOneStep{3};
 constexpr std::chrono::seconds kSettleTime{1};
 
 constexpr unsigned kPublicMode = 0644;
+constexpr unsigned kKeptMode = 0777;
 
 Result<void> install_named(const NamedFile& file) {
   return file.secret ? install_secret(file.path, file.content)
@@ -54,6 +55,8 @@ class Update {
   std::pair<Outcome, std::string> run() {
     remember_old_files();
     if (const auto kept = keep_old_files(); !kept) return {Outcome::refused, kept.error().message};
+    if (before_ && !host_missing_for_quorum(before_->status, corosync_node_ids()).empty())
+      vote_limit_ = vote_timeout() / 2;
     auto done = write_new_files();
     if (done) done = restart(plan_.restarts, request_.payload.text);
     if (done) return {Outcome::done, {}};
@@ -64,7 +67,10 @@ class Update {
   }
 
  private:
-  std::chrono::seconds timeout() const { return std::chrono::seconds{request_.payload.timeout_s}; }
+  Duration timeout() const { return std::chrono::seconds{request_.payload.timeout_s}; }
+  Duration within_vote_limit(Duration limit) const {
+    return std::min(limit, vote_limit_.value_or(limit));
+  }
   Result<void> keep(const std::string& path, const std::string& content) const {
     if (const auto kept = keep_dated_copy(path, content, request_.payload.stamp); !kept)
       return kept.error();
@@ -83,6 +89,9 @@ class Update {
     if (plan_.running) old_text_ = content_of(running_copy(kDaemonUnit));
     if (!old_text_ && writes(kDefaultConfigFile)) old_text_ = on_disk;
     if (!old_text_ && plan_.running) old_text_ = content_of(running_copy(kKeeperUnit));
+    std::error_code ignored;
+    old_time_ = std::filesystem::last_write_time(
+        writes(kDefaultConfigFile) ? kDefaultConfigFile : running_copy(kDaemonUnit), ignored);
     kept_text_ = writes(kDefaultConfigFile) ? on_disk : old_text_;
   }
 
@@ -99,13 +108,16 @@ class Update {
       if (writes(file.path))
         if (auto written = install_named(file); !written) return written;
     if (!writes(kDefaultConfigFile)) return success();
-    return install_file(kDefaultConfigFile, request_.payload.text, kPublicMode);
+    return install_file(kDefaultConfigFile, request_.payload.text,
+                        facts_of(kDefaultConfigFile) ? kKeptMode : request_.payload.mode);
   }
 
   Result<void> restart(const std::vector<std::string>& units, const std::string& text) {
     for (const auto& unit : units) {
       restarted_.push_back(unit);
-      if (auto started = restart_unit(unit, timeout()); !started) return started;
+      restarted_at_ = StepClock::now();
+      const auto limit = unit == kHealthUnit ? timeout() : within_vote_limit(timeout());
+      if (auto started = restart_unit(unit, limit); !started) return started;
       if (unit == kKeeperUnit)
         if (auto joined = await_keeper(text); !joined) return joined;
     }
@@ -118,7 +130,7 @@ class Update {
     const auto old = parse_config(old_text_.value_or(""), "");
     const bool other_volume =
         old && old.value().volume.path != config_.volume.path && text == request_.payload.text;
-    const Duration limit = other_volume ? config_.timing.feed_window / 3 : Duration{timeout()};
+    const auto limit = within_vote_limit(other_volume ? config_.timing.feed_window / 3 : timeout());
     for (const auto deadline = StepClock::now() + limit;
          content_of(running_copy(kKeeperUnit)) != text; std::this_thread::sleep_for(kLookInterval))
       if (StepClock::now() >= deadline)
@@ -147,12 +159,16 @@ class Update {
       if (!state || !is_cut_off(state.value().status)) last_connected = now;
       if (now - last_unhealthy >= kSettleTime) return success();
       if (now - last_connected >= kSettleTime) return failure("it is cut off from the other hosts");
+      if (vote_limit_ && now - restarted_at_ >= *vote_limit_ &&
+          !(state && casts_vote(state.value().status)))
+        return failure("it casts no vote after " + to_text(*vote_limit_) + ", and quorum needs it");
       if (now >= deadline)
-        return failure("it is not healthy after " + to_text(Duration{timeout()}) + ": " + why);
+        return failure("it is not healthy after " + to_text(timeout()) + ": " + why);
     }
   }
 
   Result<void> undo() {
+    vote_limit_.reset();
     for (const auto& file : old_files_)
       if (auto back = install_named(file); !back) return back;
     if (!old_text_) return restarted_.empty() ? success() : Result<void>(failure("there is none"));
@@ -162,8 +178,12 @@ class Update {
       if (install_secret(draft, request_.payload.text))
         rejected_note_ = "; the edited file is now " + draft;
     }
-    if (content_of(kDefaultConfigFile) != old_text_)
-      if (auto back = install_file(kDefaultConfigFile, *old_text_, kPublicMode); !back) return back;
+    if (content_of(kDefaultConfigFile) != old_text_) {
+      if (auto back = install_file(kDefaultConfigFile, *old_text_, kKeptMode); !back) return back;
+      // The next push must not take it for a newer file.
+      std::error_code ignored;
+      std::filesystem::last_write_time(kDefaultConfigFile, old_time_, ignored);
+    }
     auto units = std::exchange(restarted_, {});
     // It may have crashed and read the new file meanwhile.
     if (before_ && !units.empty() && units.back() != kDaemonUnit) units.emplace_back(kDaemonUnit);
@@ -177,6 +197,10 @@ class Update {
   std::vector<NamedFile> old_files_;      // that are replaced
   std::optional<std::string> old_text_;   // of wardom.toml, to go back to
   std::optional<std::string> kept_text_;  // that is kept beside the new one
+  std::filesystem::file_time_type old_time_;
+  // For a new file to bring the vote back, so that the old one still can before quorum ends.
+  std::optional<Duration> vote_limit_;
+  StepClock::time_point restarted_at_;  // the last unit
   std::vector<std::string> restarted_;
   std::string rejected_note_;
 };
