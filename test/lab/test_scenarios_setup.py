@@ -42,6 +42,10 @@ case $request in
   *) printf %s "$request" | $real setup-host ;;
 esac
 """
+WITH_DATA_DISK = """<domain type='qemu'><name>with-data</name><memory unit='MiB'>32</memory>
+<os><type>hvm</type></os><devices><disk type='file'><source file='/tmp/data.img'/>
+<target dev='vda'/></disk></devices></domain>
+"""
 WAITING_SYSTEMCTL = """#!/bin/sh
 until [ "$1" != start ] || [ -e /run/go-on ]; do sleep 0.1; done
 exec /usr/bin/systemctl.real "$@"
@@ -244,15 +248,25 @@ class Refusals(BareCase):
 
     def test_a_volume_with_data_is_not_formatted(self) -> None:
         # The second place is one that `volume format` does not look at.
-        for block, code in ((3, 2), (1000, 1)):
+        for block in (3, 1000):
             write = f"dd of={VOLUME} bs=4k seek={block} count=1 oflag=direct conv=notrunc,sync"
             self.sh("n2", f"echo data | {write}")
             try:
-                self.assertRegex(self.stops(code, *SETUP, "--yes"), "holds (unknown )?data")
+                self.assertRegex(self.stops(2, *SETUP, "--dry-run"), "holds (unknown )?data")
+                self.assertRegex(self.stops(2, *SETUP, "--yes"), "holds (unknown )?data")
                 self.assertIn("data", self.sh(
                     "n3", f"dd if={VOLUME} bs=4k skip={block} count=1 iflag=direct"))
             finally:
                 self.sh("n2", f"{write} </dev/zero")
+
+    def test_a_guests_unwritten_disk_is_not_formatted(self) -> None:
+        self.sh("n3", f"ln -s {VOLUME} /tmp/data.img && virsh define /dev/stdin", WITH_DATA_DISK)
+        self.addCleanup(self.sh, "n3", "virsh undefine with-data")
+        self.assertIn("on n3 it is in use by guest with-data", self.stops(2, *SETUP, "--yes"))
+
+    def test_a_volume_that_is_open_for_writing_is_not_formatted(self) -> None:
+        self.assertRegex(self.stops(2, "sh", "-c", f'exec 7<>{VOLUME}; "$@" 7>&-; exit $?', "sh",
+                                    *SETUP, "--yes"), r"on n1 it is in use by sh \(pid")
 
 
 @slow
@@ -310,6 +324,7 @@ class TwoAtOnce(BareCase):
         eventually("n3 is in step 5", lambda: self.cluster.run(
             "n3", "systemctl", "is-enabled", "wardomd").returncode == 0)
         os.write(first.keyboard, b"\x03")
+        first.shows("Not known")
         first.shows("Left:")
         self.assertEqual(first.process.wait(COMMAND_LIMIT_S), 1)
         self.sh("n3", "touch /run/go-on")
@@ -317,10 +332,48 @@ class TwoAtOnce(BareCase):
         os.write(second.keyboard, b"yes\n")
         second.shows("does another setup run?")
         second.shows("Done: nothing")
+        self.assertEqual(second.process.wait(COMMAND_LIMIT_S), 1)
 
         each(lambda host: self.cluster.must(host, "wardomctl", "setup", "--yes"), HOSTS)
         self.assert_set_up()
         self.assertEqual(self.sh("n3", "cat /etc/wardom/key"), key)
+
+
+@slow
+class OnAClusterThatRuns(BareCase):
+    @classmethod
+    def setUpClass(cls) -> None:
+        super().setUpClass()
+        cls.cluster.must("n1", *SETUP, "--yes")
+
+    def test_a_reinstalled_host_gets_its_files_and_a_certificate(self) -> None:
+        self.sh("n3", "systemctl stop wardom-health wardomd wardom-keeper && "
+                "rm -r /etc/wardom/* /etc/pki/qemu/* /var/lib/wardom/migration-tls")
+        steps = self.cluster.ctl("n2", "setup", "--yes")["steps"]
+        self.assertEqual(steps[-1]["step"], "certificates")
+        self.assertIn("CERTIFICATE", self.sh("n3", "cat /etc/pki/qemu/server-cert.pem"))
+        self.assert_set_up()
+
+    def test_overwrite_does_not_give_a_used_id_to_another_host(self) -> None:
+        swap = "s/nodeid: 2/nodeid: X/; s/nodeid: 3/nodeid: 2/; s/nodeid: X/nodeid: 3/"
+        for host in HOSTS:
+            self.sh(host, f"sed -i '{swap}' /etc/corosync/corosync.conf")
+            self.addCleanup(self.sh, host, f"sed -i '{swap}' /etc/corosync/corosync.conf")
+        self.assertIn("host 2 (n2) has used it, and corosync.conf gives that id to n3",
+                      self.stops(2, *SETUP, "--overwrite", "--dry-run"))
+
+    def test_setup_and_a_push_exclude_each_other(self) -> None:
+        self.sh("n2", "(cat /etc/wardom/wardom.toml; echo '# changed') >/tmp/next.toml")
+        push = ("wardomctl", "config", "push", "/tmp/next.toml")
+        pushing = self.terminal("n2", *push)
+        pushing.shows("[y/N]")
+        self.assertIn("another push is under way", self.stops(3, "wardomctl", "setup", "--yes"))
+        os.write(pushing.keyboard, b"n\n")
+        pushing.process.wait(COMMAND_LIMIT_S)
+
+        setting_up = self.terminal("n1", "wardomctl", "setup", "--overwrite")
+        setting_up.shows("State volume")
+        self.assertIn("another setup is under way", self.stops(3, *push, "--yes", host="n2"))
 
 
 @slow
@@ -343,10 +396,11 @@ class AsOnRealHosts(BareCase):
         self.assertIn("corosync would not start", self.stops(3, "wardomctl", *setup))
 
         self.edit_corosync_conf("s/10.77.0./n/")
-        self.sh("n3", "echo draft >/etc/wardom/wardom.toml")
+        self.sh("n3", "cd /etc/wardom && echo draft >wardom.toml && echo next >wardom.toml.new")
         self.assertIn("--overwrite replaces it", self.stops(3, "wardomctl", *setup))
         result = self.cluster.ctl("n2", *setup, "--overwrite")
-        self.assertEqual(self.sh("n3", "cat /etc/wardom/wardom.toml.before-setup"), "draft\n")
+        self.assertEqual(self.sh("n3", "cd /etc/wardom && cat wardom.toml.2*Z wardom.toml.new"),
+                         "draft\nnext\n")
         self.assertIn("corosync", [step["step"] for step in result["steps"]])
         self.assertIn('mgmt = "10.77.0.3"', result["config"])
         self.assertEqual((result["passed"], result["unmeasured"]), (True, [*HOSTS]))

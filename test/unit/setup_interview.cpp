@@ -1,9 +1,14 @@
 // Setup's questions: flags, defaults, wrong answers, and a wardom.toml that is there already.
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
 #include <deque>
 #include <sstream>
 
 #include "agents/wardomctl/setup/config_text.hpp"
 #include "agents/wardomctl/setup/interview.hpp"
+#include "libha/proc/descriptor.hpp"
 #include "setup_support.hpp"
 
 namespace wardom::setup::test {
@@ -14,6 +19,9 @@ struct Session {
   Options options;
   Cluster cluster{bare_cluster()};
   VolumeView volume{empty_disk()};
+  std::string data_in_volume;
+  std::map<std::string, std::string> guids;  // by BMC address, where it is not the host's DMI UUID
+  FileContents files;                        // of every host
   std::ostringstream screen;
   ScriptedHosts hosts;
 
@@ -24,15 +32,19 @@ struct Session {
       if (call.action == "bmc")
         return reply_of(read(boost::json::value_to<BmcQuery>(call.request)));
       if (call.action == "watchdog") return reply_of(true);
+      if (call.action == "files") return reply_of(files);
+      if (call.action == "zeros")
+        return data_in_volume.empty() ? reply_of(true) : failure(data_in_volume);
       REQUIRE(call.action == "volume");
       return reply_of(call.request == kDisk || call.host != 1 ? volume : VolumeView{});
     };
   }
 
-  static BmcReading read(const BmcQuery& query) {
+  [[nodiscard]] BmcReading read(const BmcQuery& query) const {
     const auto address = check_config(query.config).config.find_host(query.host)->bmc->address;
     if (!address.starts_with("bmc")) return {.error = "no answer"};
     if (query.password != "secret") return {.error = "wrong password"};
+    if (guids.contains(address)) return {"", true, guids.at(address)};
     return {"", address != "bmc0", dmi_uuid_of(address.back() - '0')};
   }
 
@@ -59,6 +71,22 @@ struct Session {
     options.volume = kDisk;
     options.bmcs = {"none"};
   }
+
+  void give_two_bmcs() {
+    options.volume = kDisk;
+    options.bmcs = {"n1=bmc1", "n2=bmc2", "n3=none"};
+    options.bmc_user = "admin";
+    give_password("secret");
+  }
+
+  void give_password(const std::string& password) {
+    REQUIRE(::ftruncate(password_file.get(), 0) == 0);
+    REQUIRE(::pwrite(password_file.get(), password.data(), password.size(), 0) > 0);
+    REQUIRE(::fchmod(password_file.get(), S_IRUSR) == 0);
+    options.bmc_password_file = "/proc/self/fd/" + std::to_string(password_file.get());
+  }
+
+  proc::Descriptor password_file{::memfd_create("password", MFD_CLOEXEC)};
 };
 
 Config config_in(const Outcome<Goal>& goal) {
@@ -108,8 +136,8 @@ TEST_CASE_METHOD(Session, "a_wrong_password_is_asked_again") {
 
 TEST_CASE_METHOD(Session, "the_defaults_can_be_changed") {
   give_the_least();
-  const auto goal =
-      typing({"no", "1", "fast", "/dev/watchdog1", "5", "5s", "off", "tcp", "none", "yes", "yes"});
+  const auto goal = typing(
+      {"no", "1", "fast", "/dev/watchdog1", "5", "5s", "5s", "off", "tcp", "none", "yes", "yes"});
   const auto config = config_in(goal);
   CHECK(config.hosts.front().mgmt == "198.51.100.1");
   CHECK(config.timing.profile == Profile::fast);
@@ -206,6 +234,101 @@ TEST_CASE_METHOD(Session, "a_foreign_or_differing_file_stops_it") {
   cluster.members.back().facts.config = text + "\n";
   CHECK_THAT(why_not(unattended()), Contains("n3: /etc/wardom/wardom.toml differs"));
   CHECK(unattended().error().code == kRefused);
+}
+
+TEST_CASE_METHOD(Session, "overwrite_does_not_drop_hosts_that_corosync_lacks") {
+  give_the_least();
+  cluster.members.front().facts.config = unattended().value().config_text;
+  cluster.members.pop_back();
+  CHECK_THAT(why_not(unattended()), Contains("does not describe") && !Contains("--overwrite"));
+  options.overwrite = true;
+  CHECK_THAT(why_not(unattended()), Contains("hosts that corosync.conf lacks, such as n3"));
+  CHECK(unattended().error().code == kRefused);
+}
+
+TEST_CASE_METHOD(Session, "overwrite_keeps_the_hosts_of_a_used_volume") {
+  give_the_least();
+  cluster.members.front().facts.config = unattended().value().config_text;
+  options.overwrite = true;
+  volume = formatted_disk(kFreshUuid, 2);
+  const auto with_slot = [&](const UsedSlot& slot) {
+    volume.slots = {{1, "n1", 1, false}, slot};
+    return why_not(unattended());
+  };
+  CHECK(with_slot({2, "n2", 1, false}) == "(it was accepted)");
+  CHECK(with_slot({4, "n4", 1, true}) == "(it was accepted)");
+  CHECK_THAT(with_slot({4, "n4", 1, false}), Contains("host 4 (n4) has not left it"));
+  CHECK_THAT(with_slot({4, "", 0, false}), Contains("host 4 has not left it"));
+  CHECK_THAT(with_slot({2, "n3", 1, true}), Contains("gives that id to n2"));
+  CHECK_THAT(with_slot({2, "n2", 2, true}), Contains("in domain 2"));
+}
+
+TEST_CASE_METHOD(Session, "a_volume_with_a_user_or_with_data_inside_is_a_wrong_answer") {
+  give_the_least();
+  data_in_volume = "holds data in its MiB 4";
+  CHECK_THAT(why_not(unattended()), Contains("--volume") && Contains(data_in_volume));
+  volume.user = "guest g1";
+  CHECK_THAT(why_not(unattended()), Contains("on n1 it is in use by guest g1"));
+}
+
+TEST_CASE_METHOD(Session, "a_device_name_that_may_change_gets_a_note") {
+  give_the_least();
+  CHECK(unattended().value().notes.empty());
+  hosts.answer = [&](const Call& call) {
+    return call.action == "volume" ? reply_of(volume) : reply_of(true);
+  };
+  options.volume = "/dev/sdb";
+  CHECK_THAT(joined(unattended().value().notes), Contains("another disk after a reboot"));
+  options.volume = "/dev/sdgroup/volume";
+  CHECK(unattended().value().notes.empty());
+}
+
+TEST_CASE_METHOD(Session, "a_short_l_late_must_be_insisted_on") {
+  give_the_least();
+  cluster.members.back().facts.has_network_mounts = true;
+  const auto goal = typing({"no", "", "", "", "30ms", "10s", "30s", "", "", "", ""});
+  CHECK(goal.value().l_late_ms == 30'000);
+  CHECK(goal.value().notes.empty());
+  CHECK_THAT(screen.str(),
+             Contains("30ms: give at least 1s") && Contains("10s: with less than 30s"));
+  options.l_late = "10s";
+  CHECK_THAT(joined(unattended().value().notes), Contains("L_late is 10s: with less than 30s"));
+  options.l_late = "30ms";
+  CHECK_THAT(why_not(unattended()), Contains("at least 1s"));
+}
+
+TEST_CASE_METHOD(Session, "a_bmc_that_cannot_be_verified_is_noted_and_asked_about") {
+  give_two_bmcs();
+  CHECK(unattended().value().notes.empty());
+  guids = {{"bmc2", ""}, {"bmc9", ""}};
+  CHECK_THAT(joined(unattended().value().notes),
+             Contains("n2: its BMC cannot be verified") && Contains("identify LED"));
+  const auto goal = typing({"", "bmc9", "yes", ""});
+  CHECK(config_in(goal).find_host("n2")->bmc->address == "bmc9");
+  CHECK_THAT(screen.str(), Contains("Does bmc2 reach n2?") && !Contains("reach n1"));
+}
+
+TEST_CASE_METHOD(Session, "an_unrelated_guid_is_settled_by_the_person") {
+  give_two_bmcs();
+  guids = {{"bmc2", kOtherUuid}};
+  CHECK_THAT(why_not(unattended()),
+             Contains("--set host.n2.bmc.guid=") && Contains("identify LED"));
+  const auto config = config_in(typing({"yes", ""}));
+  CHECK(config.find_host("n2")->bmc->guid);
+  CHECK_FALSE(config.find_host("n1")->bmc->guid);
+  guids["bmc1"] = kOtherUuid;
+  CHECK_THAT(why_not(unattended()), Contains("the BMC of n2 reports the same system GUID"));
+}
+
+TEST_CASE_METHOD(Session, "a_new_password_for_an_existing_file_is_tried_first") {
+  give_two_bmcs();
+  cluster.members.front().facts.config = unattended().value().config_text;
+  volume = formatted_disk(kFreshUuid, 0);
+  CHECK(unattended());
+  give_password("stale");
+  CHECK_THAT(why_not(unattended()), Contains("BMC of n1: n2 cannot read it: wrong password"));
+  files[kBmcPasswordFile] = "stale\n";
+  CHECK(unattended());
 }
 
 }  // namespace wardom::setup::test

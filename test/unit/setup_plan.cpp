@@ -51,7 +51,7 @@ struct Situation {
     files.assign(3, {{kDefaultKeyFile, "old\n"}, {kBmcPasswordFile, "secret\n"}});
     on_each(cluster, [&](HostFacts& host) {
       host.config = goal.config_text;
-      host.encryption_chosen = true;
+      host.encryption_chosen = host.encryption_required = true;
       for (const char* name : {unit::kKeeper, unit::kDaemon, unit::kHealth})
         host.units[name] = {true, true};
     });
@@ -116,7 +116,10 @@ TEST_CASE_METHOD(Situation, "corosync_is_not_restarted_under_anything_that_needs
   SECTION("resources") {
     goal.pacemaker = facts_of(2).has_resources = facts_of(2).units[unit::kPacemaker].active = true;
   }
-  SECTION("guests") { facts_of(2).protects_guests = true; }
+  SECTION("guests") {
+    finish();
+    facts_of(2).protects_guests = true;
+  }
   SECTION("sbd") { facts_of(2).ring_user = "sbd"; }
   CHECK_THAT(steps(), Contains("setup does not restart it while") && Contains("on n3"));
   facts_of(0).corosync = CorosyncState::stopped;
@@ -180,6 +183,86 @@ TEST_CASE_METHOD(Situation, "an_unmeasured_watchdog_is_the_next_thing_to_do_and_
   CHECK_FALSE(conclusion_of("watchdog", "holds no lease").passed);
   goal.config_text = config_text(cluster, {.volume = kDisk});
   CHECK(conclusion_of("watchdog", "holds no lease").passed);
+}
+
+TEST_CASE_METHOD(Situation, "only_an_unmeasured_host_is_excused_for_its_watchdog") {
+  facts_of(0).watchdog_measured = true;
+  const auto passes = [&](std::size_t reporter, const std::string& where, const std::string& what) {
+    std::vector reports(3, reply_of(boost::json::value()));
+    reports[reporter] = reply_of(boost::json::parse(
+        R"({"checks":[{"check":"watchdog","findings":[{"severity":"failed","where":")" + where +
+        R"(","what":")" + what + R"("}]}]})"));
+    return conclude(cluster, goal, plan().value(), reports).passed;
+  };
+  CHECK_FALSE(passes(0, kDefaultWatchdog, "was measured with a timeout of 9s"));
+  CHECK_FALSE(passes(2, "n1", "holds no lease"));
+  CHECK(passes(2, kDefaultWatchdog, "has no usable measurement"));
+  CHECK(passes(0, "n3", "holds no lease"));
+}
+
+TEST_CASE_METHOD(Situation, "a_cluster_that_exists_gets_no_second_volume") {
+  files.back()[kDefaultKeyFile] = "old\n";
+  SECTION("guests are protected") {
+    facts_of(1).protects_guests = true;
+    CHECK_THAT(steps(), Contains("never been used, but guests are protected on n2"));
+    goal.volume = formatted_disk(kFreshUuid, 0);
+  }
+  SECTION("hosts outside the ring") {
+    cluster.members.pop_back();
+    files.erase(files.begin());
+  }
+  CHECK_THAT(steps(), Contains("never been used") && Contains("wardomctl volume move"));
+  // As after `volume format` by hand.
+  goal.volume = formatted_disk(kFreshUuid, 0);
+  facts_of(0).config = goal.config_text;
+  CHECK_THAT(steps(), Catch::StartsWith("check-volume"));
+}
+
+TEST_CASE_METHOD(Situation, "sbd_is_not_started_and_nobody_gets_another_quorum_rule") {
+  facts_of(1).units[unit::kSbd].enabled = true;
+  CHECK_THAT(steps(), Contains("n2: sbd is enabled and would start"));
+  facts_of(1).units[unit::kSbd].enabled = false;
+  finish();
+  goal.pacemaker = true;
+  SECTION("sbd is enabled") { facts_of(1).units[unit::kSbd].enabled = true; }
+  SECTION("DLM is enabled") { facts_of(1).units[unit::kDlm].enabled = true; }
+  SECTION("DLM runs") { facts_of(1).ring_user = "dlm_controld"; }
+  CHECK(steps().empty());
+  CHECK_THAT(joined(plan().value().notes), Contains("sbd or DLM on n2"));
+}
+
+TEST_CASE_METHOD(Situation, "a_host_without_a_certificate_gets_one_while_encryption_is_required") {
+  finish();
+  SECTION("reinstalled") {
+    facts_of(2).encryption_chosen = facts_of(2).encryption_required = false;
+  }
+  SECTION("started since") { facts_of(2).certificate_fault = true; }
+  CHECK(steps() == "wait 012; certificates 0");
+  CHECK(plan().value().steps.back().calls.front().request == true);
+  facts_of(0).encryption_required = false;
+  CHECK(steps().empty());
+}
+
+TEST_CASE("the_secrets_of_power_devices_are_copied_too") {
+  Config config;
+  config.power_devices.emplace_back().secret_files["password"] = "/etc/wardom/pdu";
+  CHECK(named_files(config).at("/etc/wardom/pdu") == FileKind::secret);
+}
+
+TEST_CASE_METHOD(Situation, "an_interrupted_step_is_neither_failed_nor_left") {
+  const auto made = plan();
+  ScriptedHosts hosts;
+  bool interrupted = false;
+  hosts.answer = [&](const Call& call) -> Result<boost::json::value> {
+    interrupted = call.action == "write" && call.host == 2;
+    return interrupted ? failure("host n3: ssh has ended") : reply_of(true);
+  };
+  Execution execution(cluster, made.value());
+  std::ostringstream progress;
+  execution.run(hosts, progress, [&] { return interrupted; });
+  CHECK_THAT(execution.failure_text(), Contains("(on n2)\nNot known") &&
+                                           Contains("(on n3)\nLeft:\n  5.") && !Contains("failed"));
+  CHECK(execution.steps_json().at(3).at("state") == "unknown");
 }
 
 }  // namespace wardom::setup::test

@@ -7,8 +7,8 @@ target_link_libraries(wardom_setup_plan PUBLIC wardom_config wardom_corosync_con
                       wardom_json wardom_text wardom_wire)
 
 add_library(wardom_setup STATIC run.cpp ssh_hosts.cpp host/agent.cpp host/bmc.cpp host/facts.cpp
-            host/files.cpp host/services.cpp host/volume.cpp)
+            host/files.cpp host/services.cpp host/volume.cpp host/volume_users.cpp)
 target_compile_definitions(wardom_setup PRIVATE WARDOM_VERSION="${PROJECT_VERSION}")
 target_link_libraries(wardom_setup PUBLIC wardom_remote
-                      PRIVATE wardom_setup_plan wardom_host_probes wardom_disk wardom_power
+                      PRIVATE wardom_setup_plan wardom_host_probes wardom_disk wardom_guestdisks wardom_power
                               wardom_tls)

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <boost/json/value_from.hpp>
 #include <fstream>
+#include <set>
 
+#include "agents/wardomctl/setup/plan.hpp"
 #include "libha/config/values.hpp"
 #include "libha/core/base/machine_guid.hpp"
 #include "libha/core/detect/bmc_identities.hpp"
@@ -15,6 +17,7 @@ namespace {
 struct BmcFault {
   std::string reason;
   bool may_be_the_account{false};
+  std::string unrelated_guid{};  // it is no host's DMI UUID, so only a person can tell whose it is
 };
 using BmcFaults = std::map<std::string, BmcFault>;  // by host
 
@@ -35,6 +38,71 @@ std::string why_not_its_own(const Cluster& cluster, const Config& config, const 
   return "its system GUID is not that of " + host.name +
          "; if it does reach this very machine, add --set host." + host.name +
          ".bmc.guid=" + to_uuid(core::smbios_order(guid));
+}
+
+constexpr const char* kIdentifyHint = "turn on the identify LED through it";
+
+struct BmcFindings {
+  BmcFaults faults;
+  std::map<std::string, std::string> doubts;  // by host: why its BMC cannot be verified
+};
+
+// All together, as wardomd will: only that shows one BMC behind two addresses.
+void judge_readings(const Cluster& cluster, const Config& config,
+                    const std::map<std::string, BmcReading>& readings, BmcFindings& findings) {
+  const auto guid_of = [](const BmcReading& one) {
+    return parse_bits(one.guid).value_or(Bits128{});
+  };
+  core::BmcIdentities identities;
+  for (const auto& member : cluster.members)
+    identities.set_dmi(HostId{member.id}, parse_bits(member.facts.dmi_uuid).value_or(Bits128{}));
+  for (const auto& [name, reading] : readings) {
+    const auto& host = *config.find_host(name);
+    if (host.bmc->guid) identities.set_configured(host.id, *host.bmc->guid);
+    identities.set_reported(host.id, guid_of(reading));
+  }
+  const auto name_of = [&](HostId id) { return config.find_host(id)->name; };
+  for (const auto& [name, reading] : readings) {
+    const auto& host = *config.find_host(name);
+    const auto identity = identities.of(host.id);
+    if (auto why = why_not_its_own(cluster, config, host, reading); !why.empty()) {
+      auto& fault = findings.faults[name] = {std::move(why)};
+      if (!reading.on || identity.owner != kNoHost || host.bmc->guid) continue;
+      fault.reason += std::string(". To check, ") + kIdentifyHint;
+      if (identity.disabled())
+        fault.unrelated_guid = to_uuid(core::smbios_order(guid_of(reading)));
+      else  // two addresses report it
+        fault.reason = identities.describe(host.id, name_of).what + "; " + fault.reason;
+    } else if (identity.state == core::BmcIdentity::State::unknown) {
+      findings.doubts[name] = identities.describe(host.id, name_of).what;
+    }
+  }
+}
+
+// Each from its host's neighbour: a host cannot reach a BMC with which it shares a port.
+BmcFindings read_bmcs(const Cluster& cluster, Hosts& hosts, const Config& config,
+                      const std::vector<BmcQuery>& queries) {
+  std::vector<Call> calls;
+  for (const auto& query : queries) {
+    const auto own = std::ranges::find(cluster.members, query.host, &Member::name);
+    const auto next = static_cast<std::size_t>(own - cluster.members.begin()) + 1;
+    calls.push_back({next % cluster.members.size(), "bmc", boost::json::value_from(query)});
+  }
+  BmcFindings findings;
+  std::map<std::string, BmcReading> readings;
+  const auto replies = hosts.ask<BmcReading>(calls);
+  for (std::size_t at = 0; at < replies.size(); ++at) {
+    const auto& name = queries[at].host;
+    if (!replies[at])
+      findings.faults[name] = {replies[at].error().message, false};
+    else if (const auto& reading = replies[at].value(); !reading.error.empty())
+      findings.faults[name] = {
+          cluster.members[calls[at].host].name() + " cannot read it: " + reading.error, true};
+    else
+      readings[name] = reading;
+  }
+  judge_readings(cluster, config, readings, findings);
+  return findings;
 }
 
 class BmcInterview {
@@ -58,11 +126,15 @@ class BmcInterview {
       fallback = choices_.has_bmc(name) || !dialogue_.has_person() ? "" : kNone;
     }
     for (bool needs_account = true;;) {
+      doubts_.clear();
       if (!cluster_.any([&](const HostFacts& host) { return choices_.has_bmc(host.name); }))
         return success();
       if (needs_account)
         if (auto asked = ask_account(); !asked) return asked;
-      const auto faults = try_bmcs();
+      auto findings = try_bmcs();
+      if (auto asked = ask_who_can_tell(findings); !asked) return asked;
+      doubts_ = findings.doubts;
+      const auto& faults = findings.faults;
       if (faults.empty()) return success();
       if (auto asked = ask_again(faults); !asked) return asked;
       needs_account = std::ranges::any_of(faults, [&](const auto& fault) {
@@ -71,7 +143,52 @@ class BmcInterview {
     }
   }
 
+  [[nodiscard]] std::vector<std::string> notes() const {
+    std::vector<std::string> lines;
+    lines.reserve(doubts_.size());
+    for (const auto& [host, why] : doubts_)
+      lines.push_back(joined({host, why}, ": ") + ". To check " + choices_.bmcs.at(host) + ", " +
+                      kIdentifyHint);
+    return lines;
+  }
+
  private:
+  // Whether the person says that the address reaches that host; asked once for each pair.
+  Outcome<bool> is_vouched_for(const std::string& host, const std::string& why) {
+    const auto& address = choices_.bmcs.at(host);
+    if (vouched_.contains({host, address})) return boost::outcome_v2::success(true);
+    dialogue_.say("  " + host + "=" + address + ": " + why);
+    auto yes = dialogue_.agrees(
+        "Does " + address + " reach " + host + "? To check, " + kIdentifyHint, false);
+    if (yes && yes.value()) vouched_.emplace(host, address);
+    return yes;
+  }
+
+  // What no GUID settles is put to the person, once nothing else is wrong.
+  Outcome<void> ask_who_can_tell(BmcFindings& findings) {
+    auto& faults = findings.faults;
+    const auto is_certain = [](const auto& one) { return one.second.unrelated_guid.empty(); };
+    if (!dialogue_.has_person() || std::ranges::any_of(faults, is_certain)) return success();
+    auto questions = findings.doubts;
+    for (const auto& [host, fault] : faults)
+      questions[host] = "its system GUID, " + fault.unrelated_guid + ", is no host's DMI UUID";
+    std::vector<Setting> guids;
+    for (const auto& [host, why] : questions) {
+      const auto yes = is_vouched_for(host, why);
+      if (!yes) return yes.as_failure();
+      if (!yes.value()) {
+        faults[host] = {"it is not known to be that host's"};
+      } else if (faults.contains(host)) {
+        guids.push_back({"host." + host, "bmc.guid", '"' + faults[host].unrelated_guid + '"'});
+        faults.erase(host);
+      }
+    }
+    // Only after the last reading, since a configured GUID hides a duplicate.
+    if (faults.empty())
+      choices_.settings.insert(choices_.settings.end(), guids.begin(), guids.end());
+    return success();
+  }
+
   Outcome<void> ask_address(const std::string& host, const Given& given,
                             const std::string& fallback) {
     return dialogue_.settle(
@@ -186,35 +303,15 @@ class BmcInterview {
     return faults;
   }
 
-  BmcFaults try_bmcs() {
+  BmcFindings try_bmcs() {
     const auto text = config_text(cluster_, choices_);
     const auto [config, problems] = check_config(text);
-    if (!problems.empty()) return faults_in(problems);
+    if (!problems.empty()) return {faults_in(problems), {}};
     dialogue_.say("Reading the BMCs ...");
-    std::vector<Call> calls;
-    std::vector<const HostConfig*> owners;
-    for (std::size_t at = 0; at < config.hosts.size(); ++at) {
-      const auto& host = config.hosts[at];
-      if (!host.bmc) continue;
-      owners.push_back(&host);
-      // From its neighbour: a host cannot reach a BMC with which it shares a port.
-      calls.push_back({(at + 1) % config.hosts.size(), "bmc",
-                       boost::json::value_from(
-                           BmcQuery{text, host.name, choices_.bmc_password, choices_.bmc_ca})});
-    }
-    BmcFaults faults;
-    const auto readings = hosts_.ask<BmcReading>(calls);
-    for (std::size_t at = 0; at < readings.size(); ++at) {
-      const auto& host = *owners[at];
-      if (!readings[at])
-        faults[host.name] = {readings[at].error().message, false};
-      else if (const auto& reading = readings[at].value(); !reading.error.empty())
-        faults[host.name] = {
-            config.hosts[calls[at].host].name + " cannot read it: " + reading.error, true};
-      else if (auto why = why_not_its_own(cluster_, config, host, reading); !why.empty())
-        faults[host.name] = {std::move(why), false};
-    }
-    return faults;
+    std::vector<BmcQuery> queries;
+    for (const auto& host : config.hosts)
+      if (host.bmc) queries.push_back({text, host.name, choices_.bmc_password, choices_.bmc_ca});
+    return read_bmcs(cluster_, hosts_, config, queries);
   }
 
   const Options& options_;
@@ -223,6 +320,8 @@ class BmcInterview {
   const Dialogue& dialogue_;
   Choices& choices_;
   std::string ca_path_;
+  std::map<std::string, std::string> doubts_;
+  std::set<std::pair<std::string, std::string>> vouched_;  // host and address
 };
 
 }  // namespace
@@ -261,9 +360,42 @@ Result<std::string> read_ca_file(const std::string& path) {
   return text;
 }
 
-Outcome<void> ask_for_bmcs(const Options& options, const Cluster& cluster, Hosts& hosts,
-                           const Dialogue& dialogue, Choices& choices) {
-  return BmcInterview(options, cluster, hosts, dialogue, choices).run();
+Outcome<std::vector<std::string>> ask_for_bmcs(const Options& options, const Cluster& cluster,
+                                               Hosts& hosts, const Dialogue& dialogue,
+                                               Choices& choices) {
+  BmcInterview questions(options, cluster, hosts, dialogue, choices);
+  if (const auto asked = questions.run(); !asked) return asked.as_failure();
+  return questions.notes();
+}
+
+Outcome<void> try_given_files(const Cluster& cluster, Hosts& hosts, const std::string& config_text,
+                              const FileContents& given) {
+  if (given.empty()) return success();
+  const auto config = check_config(config_text).config;
+  const auto of_hosts =
+      hosts.ask_all<FileContents>("files", boost::json::value_from(named_files(config)));
+  if (!of_hosts) return refusal({of_hosts.error().message});
+  auto contents = given;
+  auto untried = given;
+  for (const auto& files : of_hosts.value())
+    for (const auto& [path, content] : files) {
+      if (!content.empty()) contents.emplace(path, content);
+      if (given.contains(path) && given.at(path) == content) untried.erase(path);
+    }
+  std::vector<BmcQuery> queries;
+  for (const auto& member : cluster.members) {
+    const auto& bmc = config.find_host(member.name())->bmc;
+    if (!bmc || !(untried.contains(bmc->password_file) || untried.contains(bmc->ca_file))) continue;
+    const auto line = contents[bmc->password_file];
+    if (line.empty()) continue;  // the plan names the missing file
+    queries.push_back(
+        {config_text, member.name(), line.substr(0, line.find('\n')), contents[bmc->ca_file]});
+  }
+  std::vector<std::string> lines;
+  for (const auto& [host, fault] : read_bmcs(cluster, hosts, config, queries).faults)
+    lines.push_back("BMC of " + host + ": " + fault.reason);
+  if (lines.empty()) return success();
+  return stop(kUsage, "with --bmc-password-file and --bmc-ca-file as given:" + indented(lines));
 }
 
 }  // namespace wardom::setup

@@ -152,6 +152,11 @@ std::string why_corosync_must_run(const HostFacts& host) {
   return host.ring_user.empty() ? "" : host.ring_user + " runs";
 }
 
+bool is_sbd_waiting(const HostFacts& host) {
+  const auto sbd = host.state_of(unit::kSbd);
+  return sbd.enabled && !sbd.active && host.ring_user != unit::kSbd;
+}
+
 bool has_wardom_device(const std::string& corosync_conf) {
   const auto device = corosync_conf::device_section(corosync_conf);
   return device && device.value() && device.value()->model == corosync_conf::kDeviceModel;

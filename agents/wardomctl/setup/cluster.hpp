@@ -51,6 +51,12 @@ Outcome<Cluster> cluster_of(const Ring& ring, const std::vector<Result<HostFacts
 // What a restart of corosync would endanger on that host; empty: nothing.
 std::string why_corosync_must_run(const HostFacts& host);
 
+// Then starting corosync, or a unit that wants it, starts sbd, which arms a watchdog.
+bool is_sbd_waiting(const HostFacts& host);
+inline constexpr const char* kSbdWouldStart =
+    "sbd is enabled and would start with corosync, and may then reset the host; start corosync "
+    "yourself, or run `systemctl disable sbd`";
+
 // Whether that corosync.conf names Wardom as the quorum device.
 bool has_wardom_device(const std::string& corosync_conf);
 

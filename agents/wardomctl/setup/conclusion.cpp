@@ -14,12 +14,20 @@ constexpr const char* kFailedCheck = "failed";
 
 // What follows from a watchdog that is left out, or not measured yet. The doctor's warning, or the
 // conclusion's last words, tell of that once.
-bool is_expected(const Finding& finding, bool has_watchdog, bool some_unmeasured) {
+bool is_expected(const Finding& finding, bool has_watchdog, bool is_unmeasured) {
   if (finding.check != "watchdog") return false;
   if (finding.what.find("holds no lease") != std::string::npos)
-    return !has_watchdog || some_unmeasured;
-  return some_unmeasured && (finding.what.find("measure") != std::string::npos ||
-                             finding.remedy.find("measure-watchdog") != std::string::npos);
+    return !has_watchdog || is_unmeasured;
+  return is_unmeasured && (finding.what.find("measure") != std::string::npos ||
+                           finding.remedy.find("measure-watchdog") != std::string::npos);
+}
+
+// A finding is about the host that it names, or else about the one that reports it.
+const std::string& subject_of(const Finding& finding, const std::string& reporter,
+                              const Cluster& cluster) {
+  const bool names_one =
+      cluster.any([&](const HostFacts& one) { return one.name == finding.where; });
+  return names_one ? finding.where : reporter;
 }
 
 void add_finding(Finding finding, const std::string& host, Conclusion& conclusion) {
@@ -57,7 +65,9 @@ Conclusion conclude(const Cluster& cluster, const Goal& goal, const Plan& plan,
       for (const auto& one : list_at(check, "/findings")) {
         Finding finding{text_at(one, "/severity"), text_at(check, "/check"), {},
                         text_at(one, "/where"),    text_at(one, "/what"),    text_at(one, "/do")};
-        if (!is_expected(finding, has_watchdog, !plan.unmeasured.empty()))
+        const bool is_unmeasured =
+            std::ranges::count(plan.unmeasured, subject_of(finding, host, cluster)) > 0;
+        if (!is_expected(finding, has_watchdog, is_unmeasured))
           add_finding(std::move(finding), host, conclusion);
       }
   }

@@ -17,7 +17,12 @@ void Execution::run(Hosts& hosts, std::ostream& progress,
     const auto replies = hosts.call(step.calls);
     for (std::size_t at = 0; at < replies.size(); ++at)
       if (!replies[at]) errors_[step.calls[at].host] = replies[at].error().message;
-    progress << (errors_.empty() ? "done" : "FAILED") << "\n" << std::flush;
+    was_cut_off_ = !errors_.empty() && is_interrupted();
+    progress << (errors_.empty() ? "done"
+                 : was_cut_off_  ? "interrupted"
+                                 : "FAILED")
+             << "\n"
+             << std::flush;
     if (!errors_.empty()) return;
   }
 }
@@ -51,18 +56,24 @@ std::string Execution::failure_text() const {
   std::vector<std::string> errors;
   std::vector<std::string> done;
   std::vector<std::string> left;
+  std::string unknown;
   errors.reserve(errors_.size());
   for (const auto& error : errors_) errors.push_back(printable_lines(error.second));
   for (std::size_t step = 0; step < plan_->steps.size(); ++step) {
     const bool has_failed = step == done_ && !errors_.empty();
     if (has_failed && !hosts_of(step, Part::succeeded).empty())
       done.push_back(step_text(step, Part::succeeded));
-    (step < done_ ? done : left).push_back(step_text(step, has_failed ? Part::failed : Part::all));
+    const auto text = step_text(step, has_failed ? Part::failed : Part::all);
+    if (has_failed && was_cut_off_)
+      unknown = "\nNot known, and perhaps still under way:" + indented({text});
+    else
+      (step < done_ ? done : left).push_back(text);
   }
-  return (errors.empty()
+  return (errors.empty() || was_cut_off_
               ? "interrupted"
               : "step " + std::to_string(done_ + 1) + " has failed:" + indented(errors)) +
-         "\nDone:" + (done.empty() ? " nothing" : indented(done)) + "\nLeft:" + indented(left) +
+         "\nDone:" + (done.empty() ? " nothing" : indented(done)) + unknown +
+         "\nLeft:" + (left.empty() ? " nothing" : indented(left)) +
          "\nRun setup again, on any of the hosts: it does what is left.";
 }
 
@@ -74,7 +85,8 @@ boost::json::array Execution::steps_json() const {
       for (const auto& [host, error] : errors_)
         errors.push_back(
             boost::json::object{{"host", cluster_->members[host].name()}, {"error", error}});
-    const char* state = step < done_ ? "done" : errors.empty() ? "left" : "failed";
+    const char* unfinished = was_cut_off_ ? "unknown" : "failed";
+    const char* state = step < done_ ? "done" : errors.empty() ? "left" : unfinished;
     steps.push_back(
         boost::json::object{{"step", plan_->steps[step].name},
                             {"what", plan_->steps[step].what},

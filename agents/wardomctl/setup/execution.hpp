@@ -23,7 +23,7 @@ class Execution {
   [[nodiscard]] bool is_complete() const { return done_ == plan_->steps.size(); }
   // The numbered steps, and the notes.
   [[nodiscard]] std::string plan_text() const;
-  // Why it has stopped, what is done, and what is left.
+  // Why it has stopped, what is done, what is not known, and what is left.
   [[nodiscard]] std::string failure_text() const;
   [[nodiscard]] boost::json::array steps_json() const;
 
@@ -36,6 +36,7 @@ class Execution {
   const Plan* plan_;
   std::size_t done_{0};                        // steps
   std::map<std::size_t, std::string> errors_;  // of the step after those, by host
+  bool was_cut_off_{false};  // those errors came with an interruption, which ends ssh but no step
 };
 
 // A host's message, which may have several lines, made safe for a terminal.

@@ -9,8 +9,6 @@
 namespace wardom::setup {
 namespace {
 
-constexpr const char* kOverwriteHint = "--overwrite replaces it where Wardom does not run";
-
 // Of the ring's member in the file; empty: it is not on any link.
 std::string link_of(const Member& member, const std::string& address) {
   for (const auto& [link, own] : member.addresses)
@@ -34,6 +32,25 @@ std::string why_foreign(const Cluster& cluster, const Config& config) {
   return {};
 }
 
+// Empty: that file is broken, is of other hosts altogether, or has only the ring's.
+std::string why_irreplaceable(const Cluster& cluster, const HostFacts& holder) {
+  const auto [config, problems] = check_config(holder.config);
+  if (!problems.empty()) return {};
+  std::vector<std::string> outside;
+  for (const auto& host : config.hosts)
+    if (!cluster.any([&](const HostFacts& member) { return member.name == host.name; }))
+      outside.push_back(host.name);
+  if (outside.empty() || outside.size() == config.hosts.size()) return {};
+  return "the file of " + holder.name + " has hosts that corosync.conf lacks, such as " +
+         outside.front() + ", so setup does not replace it. Correct corosync.conf, or edit the " +
+         "file and run `wardomctl config push`; remove the file only if no host has ever used it";
+}
+
+std::string overwrite_hint(const Cluster& cluster) {
+  const auto allowed = check_replaceable(cluster);
+  return allowed ? "--overwrite replaces it where Wardom does not run" : allowed.error().message;
+}
+
 bool has_bmc_at(const HostConfig& host, const std::string& address) {
   if (!host.bmc) return address == kNone;
   const auto target = parse_host_port(address);
@@ -43,6 +60,13 @@ bool has_bmc_at(const HostConfig& host, const std::string& address) {
 }
 
 }  // namespace
+
+Result<void> check_replaceable(const Cluster& cluster) {
+  for (const auto& member : cluster.members)
+    if (const auto why = why_irreplaceable(cluster, member.facts); !why.empty())
+      return failure(why);
+  return success();
+}
 
 Outcome<std::string> existing_config(const Cluster& cluster) {
   const auto holder = std::ranges::find_if(
@@ -54,13 +78,14 @@ Outcome<std::string> existing_config(const Cluster& cluster) {
   if (!others.empty())
     return refusal({joined(others) + ": " + kDefaultConfigFile + " differs from that of " +
                     holder->name() + "; `wardomctl config push` spreads the right one, and " +
-                    kOverwriteHint});
+                    overwrite_hint(cluster)});
   const auto file = holder->name() + ": " + kDefaultConfigFile;
   const auto checked = check_config(text);
   if (!checked.problems.empty())
-    return refusal({to_text(checked.problems.front(), file), kOverwriteHint});
+    return refusal({to_text(checked.problems.front(), file), overwrite_hint(cluster)});
   if (const auto why = why_foreign(cluster, checked.config); !why.empty())
-    return refusal({file + " does not describe these hosts: " + why + "; " + kOverwriteHint});
+    return refusal(
+        {file + " does not describe these hosts: " + why + "; " + overwrite_hint(cluster)});
   return text;
 }
 
@@ -101,7 +126,7 @@ Outcome<void> check_flags_agree(const Options& options, const std::vector<Settin
                             indented(differing) +
                             "\nLeave these options out to keep the file. To change it, edit it and "
                             "run `wardomctl config push`; " +
-                            kOverwriteHint);
+                            overwrite_hint(cluster));
 }
 
 }  // namespace wardom::setup

@@ -17,4 +17,7 @@ Outcome<std::string> existing_config(const Cluster& cluster);
 Outcome<void> check_flags_agree(const Options& options, const std::vector<Setting>& settings,
                                 const Cluster& cluster, const std::string& config_text);
 
+// For --overwrite. Error: a host's file also has hosts that setup does not see.
+Result<void> check_replaceable(const Cluster& cluster);
+
 }  // namespace wardom::setup

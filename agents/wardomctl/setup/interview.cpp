@@ -1,6 +1,8 @@
 #include "agents/wardomctl/setup/interview.hpp"
 
 #include <algorithm>
+#include <boost/json/value_from.hpp>
+#include <functional>
 #include <iterator>
 
 #include "agents/wardomctl/setup/bmc_interview.hpp"
@@ -15,6 +17,13 @@ namespace {
 
 constexpr std::size_t kMaxDisksShown = 20;
 constexpr std::chrono::minutes kMaxLLate{60};
+constexpr std::chrono::seconds kMinLLate{1};
+constexpr std::chrono::minutes kZerosTimeout{20};
+
+// The usual L_late for the hosts' storage.
+std::chrono::seconds usual_l_late(const Cluster& cluster) {
+  return std::chrono::seconds{cluster.any(std::mem_fn(&HostFacts::has_network_mounts)) ? 30 : 10};
+}
 
 std::string default_migration_uri(const Cluster& cluster) {
   const auto all_listen_for = [&](const char* transport) {
@@ -33,8 +42,7 @@ class Interview {
       : options_(options), cluster_(cluster), hosts_(hosts), dialogue_(dialogue) {
     goal_.volume_uuid = fresh_uuid;
     goal_.overwrite = options.overwrite;
-    l_late_ =
-        cluster.any([](const HostFacts& host) { return host.has_network_mounts; }) ? "30s" : "10s";
+    l_late_ = std::to_string(usual_l_late(cluster).count()) + "s";
   }
 
   Outcome<Goal> run() {
@@ -44,11 +52,16 @@ class Interview {
         return stop(kUsage, "--set " + input::printable(text) + ": " + setting.error().message);
       choices_.settings.push_back(setting.value());
     }
+    if (options_.overwrite)
+      if (const auto allowed = check_replaceable(cluster_); !allowed)
+        return refusal({"--overwrite: " + allowed.error().message});
     const auto existing = options_.overwrite ? std::string() : existing_config(cluster_);
     if (!existing) return existing.as_failure();
     const auto done = existing.value().empty() ? ask_everything() : go_on_with(existing.value());
     if (!done) return done.as_failure();
     goal_.pacemaker = pacemaker_ == "yes";
+    if (const auto why = why_too_short(std::chrono::milliseconds{goal_.l_late_ms}); !why.empty())
+      goal_.notes.push_back("L_late is " + l_late_ + ": " + why);
     return goal_;
   }
 
@@ -61,6 +74,8 @@ class Interview {
     if (const auto taken = take_volume(config); !taken)
       return refusal({config.volume.path.string() + ": " + taken.error().message});
     if (auto read = read_given_files(config); !read) return read;
+    if (auto tried = try_given_files(cluster_, hosts_, text, goal_.given_files); !tried)
+      return tried;
     // A run that is to do without Pacemaker disables it before it writes the file.
     pacemaker_ = uses_pacemaker() || has_pacemaker() ? "yes" : "no";
     if (auto asked = ask_l_late(false); !asked) return asked;
@@ -102,8 +117,12 @@ class Interview {
 
     if (auto asked = ask_volume(); !asked) return asked;
     if (auto asked = ask_the_rest(false); !asked) return asked;
-    if (auto asked = ask_for_bmcs(options_, cluster_, hosts_, dialogue_, choices_); !asked)
-      return asked;
+    const auto doubts = ask_for_bmcs(options_, cluster_, hosts_, dialogue_, choices_);
+    if (!doubts) return doubts.as_failure();
+    goal_.notes = doubts.value();
+    if (is_unstable_name(choices_.volume))
+      goal_.notes.push_back(choices_.volume + " may be another disk after a reboot; a name in " +
+                            "/dev/disk/by-id stays the same");
     while (dialogue_.has_person()) {
       dialogue_.say(summary());
       const auto keep = dialogue_.agrees("Keep these settings?", true);
@@ -126,11 +145,26 @@ class Interview {
     if (!views) return views.error();
     const auto view = judge_volume(cluster_, config, views.value());
     if (!view) return view.error();
+    // No text yet: setup is making the file.
+    if (goal_.config_text.empty())
+      if (auto kept = check_keeps_hosts(config, view.value()); !kept) return kept;
+    if (auto zeros = check_zeros(config, view.value()); !zeros) return zeros;
     goal_.volume = view.value();
     if (!is_formatted()) return success();
     goal_.volume_uuid = goal_.volume.uuid;
     l_late_ = std::to_string(goal_.volume.l_late_ms) + "ms";
     if (l_late_.ends_with("000ms")) l_late_ = std::to_string(goal_.volume.l_late_ms / 1000) + "s";
+    return success();
+  }
+
+  // A view is of a volume's ends only.
+  Result<void> check_zeros(const Config& config, const VolumeView& view) {
+    if (!view.uuid.empty() || view.bytes == 0) return success();
+    const auto order = volume_order(config, view, goal_.volume_uuid, 0);
+    if (!order) return order.error();
+    const auto replies =
+        hosts_.call({{0, "zeros", boost::json::value_from(order.value()), kZerosTimeout}});
+    if (!replies.front()) return failure(replies.front().error().message);
     return success();
   }
 
@@ -262,7 +296,15 @@ class Interview {
         });
   }
 
+  [[nodiscard]] std::string why_too_short(Duration l_late) const {
+    const auto usual = usual_l_late(cluster_);
+    if (is_formatted() || l_late >= usual) return {};
+    return "with less than " + std::to_string(usual.count()) +
+           "s, a guest may start while its dead host's writes can still arrive";
+  }
+
   Outcome<void> ask_l_late(bool again) {
+    auto insisted_on = again ? l_late_ : options_.l_late.value_or("");
     return dialogue_.settle(
         question("--l-late", "L_late, 30s for guests on NFS and 10s on block devices",
                  options_.l_late, l_late_, again),
@@ -273,6 +315,11 @@ class Interview {
           if (is_formatted() && whole_ms(*time) != goal_.volume.l_late_ms)
             return failure("the volume is formatted with " + l_late_ +
                            "; `wardomctl volume profile --l-late` changes that after the setup");
+          if (!is_formatted() && *time < kMinLLate) return failure("give at least 1s");
+          if (const auto why = why_too_short(*time); !why.empty() && answer != insisted_on) {
+            insisted_on = answer;
+            return failure(why + "; type it again to insist");
+          }
           l_late_ = answer;
           goal_.l_late_ms = static_cast<std::uint32_t>(whole_ms(*time));
           return success();

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "agents/wardomctl/setup/cluster.hpp"
 #include "agents/wardomctl/setup/dialogue.hpp"
@@ -19,6 +20,7 @@ struct Goal {
   std::uint32_t l_late_ms{0};
   bool pacemaker{false};
   bool overwrite{false};
+  std::vector<std::string> notes{};  // about answers that are taken, and may be wrong
 };
 
 // A wardom.toml that hosts have already is the answer to all but Pacemaker, unless --overwrite.

@@ -18,6 +18,8 @@ inline constexpr const char* kDefaultWatchdog = "/dev/watchdog0";
 namespace unit {
 inline constexpr const char* kCorosync = "corosync";
 inline constexpr const char* kPacemaker = "pacemaker";
+inline constexpr const char* kSbd = "sbd";
+inline constexpr const char* kDlm = "dlm";
 inline constexpr const char* kKeeper = "wardom-keeper";
 inline constexpr const char* kDaemon = "wardomd";
 inline constexpr const char* kHealth = "wardom-health";
@@ -67,6 +69,8 @@ struct HostFacts {
   bool has_network_mounts{false};
   std::vector<std::string> libvirt_transports{};  // "tls", "tcp": what libvirt listens for
   bool encryption_chosen{false};                  // `migration tls-setup` has run, either way
+  bool encryption_required{false};
+  bool certificate_fault{false};  // its wardomd runs, and has no usable certificate
 
   [[nodiscard]] UnitState state_of(const std::string& unit_name) const {
     const auto found = units.find(unit_name);
@@ -80,17 +84,28 @@ BOOST_DESCRIBE_STRUCT(HostFacts, (),
                       (name, dmi_uuid, addresses, corosync_conf, corosync, corosync_fault,
                        device_in_force, config, config_mode, units, has_resources, ring_user,
                        protects_guests, has_watchdog, watchdog_measured, may_sleep,
-                       has_network_mounts, libvirt_transports, encryption_chosen))
+                       has_network_mounts, libvirt_transports, encryption_chosen,
+                       encryption_required, certificate_fault))
+
+// What a host has last written to the state volume about itself.
+struct UsedSlot {
+  std::uint16_t id{0};
+  std::string name{};       // empty: not known
+  std::uint16_t domain{0};  // 0: not known
+  bool has_left{false};
+};
+BOOST_DESCRIBE_STRUCT(UsedSlot, (), (id, name, domain, has_left))
 
 // The reply to "volume": a path as one host sees it.
 struct VolumeView {
   bool exists{false};
   bool is_device{false};
   std::uint64_t bytes{0};
-  std::string identity_kind{};  // of a device: "wwid" or "dm"; empty: it tells none
+  std::string identity_kind{};  // of a device: "wwid", "dm" or "serial"; empty: it tells none
   std::string identity{};
   std::string local_file_system{};  // the type of one that no other host can have; else empty
   std::string foreign_data{};       // what it holds, unless it is empty or a good Wardom volume
+  std::string user{};  // of one without data: "guest g1", or a process that may write to it
   // Of a Wardom volume; else empty and 0.
   std::string uuid{};
   std::string cluster{};
@@ -98,15 +113,17 @@ struct VolumeView {
   std::uint32_t t_f_ms{0};
   std::uint32_t l_late_ms{0};
   std::uint32_t used_slots{0};
+  std::vector<UsedSlot> slots{};
 };
 BOOST_DESCRIBE_STRUCT(VolumeView, (),
                       (exists, is_device, bytes, identity_kind, identity, local_file_system,
-                       foreign_data, uuid, cluster, max_host_id, t_f_ms, l_late_ms, used_slots))
+                       foreign_data, user, uuid, cluster, max_host_id, t_f_ms, l_late_ms,
+                       used_slots, slots))
 
 // The reply to "disks": the size of each empty disk, by its stable path.
 using Disks = std::map<std::string, std::uint64_t>;
 
-// The request of "format", and of "check-volume".
+// The request of "zeros", "format" and "check-volume".
 struct VolumeOrder {
   std::string path{};
   std::string uuid{};

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "agents/wardomctl/setup/volume_rules.hpp"
+#include "libha/config/named_files.hpp"
 #include "libha/wire/layout.hpp"
 
 namespace wardom::setup {
@@ -28,9 +29,11 @@ class Planner {
         changes_(cluster.members.size()) {}
 
   Outcome<Plan> make() {
+    plan_.notes = goal_.notes;
     for (const auto& [path, kind] : named_files(config_)) plan_file(path, kind);
     plan_config();  // last: a host that has it has all the files that it names
 
+    check_nothing_is_left_behind();
     add_format();
     const auto before_check = plan_.steps.size();
     add_pacemaker();
@@ -38,6 +41,7 @@ class Planner {
     add_corosync();
     add_watchdog();
     add_start();
+    check_sbd_stays_stopped();
     if (!plan_.steps.empty()) add_volume_check(before_check);
     const auto before_wait = plan_.steps.size();
     add_quorum();
@@ -101,8 +105,7 @@ class Planner {
     else if (!change.seen.empty() && cluster_.any(std::mem_fn(&HostFacts::runs_wardom)))
       obstacles_.push_back(what + ", and Wardom runs; use `wardomctl config push`");
     else if (!change.seen.empty())
-      plan_.notes.push_back(what + "; it is replaced, and kept as " + change.path +
-                            ".before-setup");
+      plan_.notes.push_back(what + "; it is replaced, and kept with the date appended to its name");
     changes_[host].push_back(std::move(change));
   }
 
@@ -142,6 +145,21 @@ class Planner {
 
   // --- the volume
 
+  // A volume without records is for a new cluster, not for one whose volume is out of sight.
+  void check_nothing_is_left_behind() {
+    const bool is_agreed =
+        cluster_.any([&](const HostFacts& host) { return host.config == goal_.config_text; });
+    if (goal_.volume.used_slots > 0 || (is_agreed && !goal_.volume.uuid.empty())) return;
+    const auto owners = cluster_.names_of(std::mem_fn(&HostFacts::protects_guests));
+    if (owners.empty() && config_.hosts.size() == cluster_.members.size()) return;
+    obstacles_.push_back(
+        config_.volume.path.string() + " has never been used, but " +
+        (owners.empty() ? "wardom.toml has hosts outside this ring"
+                        : "guests are protected on " + joined(owners)) +
+        "; attach the cluster's volume, which `wardomctl volume move` can then move. If it has "
+        "none, make one with `wardomctl volume format`, and name it in wardom.toml");
+  }
+
   void add_format() {
     if (!goal_.volume.uuid.empty()) return;
     const auto path = config_.volume.path.string();
@@ -154,7 +172,7 @@ class Planner {
     order.value().config_seen = cluster_.members.front().facts.config;
     const auto size = wire::Layout(geometry_of(order.value())).size();
     add({"format",
-         "Format " + path + ", which is empty: " + mebibytes_text(size) + " for host ids up to " +
+         "Format " + path + ", over zeros only: " + mebibytes_text(size) + " for host ids up to " +
              std::to_string(order.value().hosts) + ", L_late " +
              to_text(Duration{std::chrono::milliseconds{goal_.l_late_ms}}),
          {{0, "format", boost::json::value_from(order.value()), kFormatTimeout}}});
@@ -201,6 +219,15 @@ class Planner {
          on_those(needs_it, "corosync", !outdated.empty())});
   }
 
+  void check_sbd_stays_stopped() {
+    const auto waiting = cluster_.names_of(is_sbd_waiting);
+    const auto starts = [](const Step& step) {
+      return step.name == "corosync" || step.name == "start";
+    };
+    if (!waiting.empty() && std::ranges::any_of(plan_.steps, starts))
+      obstacles_.push_back(joined(waiting) + ": " + kSbdWouldStart);
+  }
+
   void add_watchdog() {
     if (!config_.watchdog.device) {
       plan_.notes.emplace_back("there is no watchdog, so silence never proves a host dead");
@@ -218,8 +245,10 @@ class Planner {
       return host.watchdog_measured && !host.state_of(unit::kKeeper).active;
     });
     if (!armed.empty())
-      plan_.notes.push_back("the watchdog of " + joined(armed) + " is measured, so wardom-keeper " +
-                            "arms it; from then on it resets a host that loses the state volume");
+      plan_.notes.push_back(
+          "the watchdog of " + joined(armed) + " is measured, so wardom-keeper " +
+          "arms it if the measurement still fits; from then on it resets a host " +
+          "that loses the state volume");
   }
 
   void add_start() {
@@ -240,8 +269,10 @@ class Planner {
       return has_wardom_device(host.corosync_conf) && host.device_in_force;
     };
     if (!goal_.pacemaker || cluster_.all(has_device)) return;
-    const auto users =
-        cluster_.names_of([](const HostFacts& host) { return host.ring_user == "sbd"; });
+    const auto users = cluster_.names_of([](const HostFacts& host) {
+      return !host.ring_user.empty() || host.state_of(unit::kSbd).enabled ||
+             host.state_of(unit::kDlm).enabled;
+    });
     const auto edited =
         corosync_conf::with_device(cluster_.members.front().facts.corosync_conf, {});
     if (edited && users.empty())
@@ -249,21 +280,28 @@ class Planner {
                   "Make Wardom the quorum device in every corosync.conf, and reload it",
                   {{0, "quorum", nullptr, kChangeTimeout}}});
     plan_.notes.push_back("Wardom does not become corosync's quorum device: " +
-                          (edited ? "sbd runs on " + joined(users) + ", and relies on the quorum"
+                          (edited ? "sbd or DLM on " + joined(users) + " relies on the quorum"
                                   : "corosync.conf: " + edited.error().message) +
                           "; `wardomctl quorum setup` does that later");
   }
 
   void add_certificates() {
-    if (!config_.migration || config_.migration->tls ||
-        cluster_.any(std::mem_fn(&HostFacts::encryption_chosen)))
-      return;
+    if (!config_.migration || config_.migration->tls) return;
+    const bool renews = cluster_.any(std::mem_fn(&HostFacts::encryption_chosen));
+    const auto lacks_one = [](const HostFacts& host) {
+      return !host.encryption_chosen || host.certificate_fault;
+    };
+    // After `tls-setup --disable` a host that has missed it may still require encryption.
+    const auto has_declined = [](const HostFacts& host) {
+      return host.encryption_chosen && !host.encryption_required;
+    };
+    if (renews && (cluster_.any(has_declined) || !cluster_.any(lacks_one))) return;
     if (config_.migration->uri.starts_with("qemu+ssh:"))
       plan_.notes.emplace_back(
           "migrations use ssh, so root on each host must log in to the others without a question");
     add({"certificates",
          "Make every host's certificate, and encrypt migrations",
-         {{0, "certificates", nullptr, kChangeTimeout}}});
+         {{0, "certificates", renews, kChangeTimeout}}});
   }
 
   const Cluster& cluster_;
@@ -281,21 +319,9 @@ class Planner {
 
 FileKinds named_files(const Config& config) {
   FileKinds files;
-  for (const auto& host : config.hosts) {
-    if (!host.bmc) continue;
-    files[host.bmc->password_file] = FileKind::secret;
-    if (host.bmc->protocol == BmcProtocol::redfish) files[host.bmc->ca_file] = FileKind::plain;
-  }
-  for (const auto& sink : config.reports) {
-    files[sink.secret_file.value_or("")] = FileKind::secret;
-    files[sink.password_file] = FileKind::secret;
-  }
-  if (config.nova) {
-    files[config.nova->password_file] = FileKind::secret;
-    files[config.nova->ca_file] = FileKind::plain;
-  }
+  for (const auto& file : files_named_by(config))
+    files[file.path] = file.secret ? FileKind::secret : FileKind::plain;
   files[config.cluster.key_file] = FileKind::key;
-  files.erase("");
   return files;
 }
 

@@ -12,6 +12,7 @@
 #include "agents/wardomctl/setup/execution.hpp"
 #include "agents/wardomctl/setup/interruption.hpp"
 #include "agents/wardomctl/setup/ssh_hosts.hpp"
+#include "libha/config/rollout_lock.hpp"
 #include "libha/core/base/check.hpp"
 #include "libha/corosync_conf/device_file.hpp"
 
@@ -193,6 +194,12 @@ class SetupRun {
 int run_setup(const Options& options, const remote::Options& ssh, const Record& record) {
   const auto ring = own_ring();
   if (!ring) return report_stop(ring.error());
+  proc::Descriptor lock;
+  if (!options.dry_run) {
+    auto taken = take_rollout_lock(RolloutLock::run, "setup", "root on " + own_name());
+    if (!taken) return report_stop({kRefused, taken.error().message});
+    lock = std::move(taken).value();
+  }
   return SetupRun(options, ring.value(), ssh).run(record);
 }
 

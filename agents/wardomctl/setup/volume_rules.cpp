@@ -1,6 +1,7 @@
 #include "agents/wardomctl/setup/volume_rules.hpp"
 
 #include <algorithm>
+#include <string_view>
 
 #include "libha/input/text.hpp"
 #include "libha/wire/layout.hpp"
@@ -37,6 +38,9 @@ Result<void> check_shared(const Cluster& cluster, const std::vector<VolumeView>&
       return failure("on " + name + " it is on a local file system (" +
                      views[at].local_file_system + "), which no other host sees; give a shared " +
                      "disk, or a file on NFS or a cluster file system");
+    if (!views[at].user.empty())
+      return failure("on " + name + " it is in use by " + input::printable(views[at].user) +
+                     "; give a volume that nothing else uses");
     if (!views[at].exists) blind.push_back(name);
   }
   if (!blind.empty() && blind.size() < views.size())
@@ -84,6 +88,31 @@ Result<VolumeView> judge_volume(const Cluster& cluster, const Config& config,
     return failure("it is formatted for host ids up to " + std::to_string(view.max_host_id) +
                    ", and " + config.hosts.back().name + " has a higher one" + never);
   return view;
+}
+
+Result<void> check_keeps_hosts(const Config& config, const VolumeView& view) {
+  for (const auto& slot : view.slots) {
+    const auto* host = config.find_host(HostId{slot.id});
+    std::string why;
+    if (host == nullptr)
+      why = slot.has_left ? "" : "has not left it, and corosync.conf lacks that id";
+    else if (!slot.name.empty() && slot.name != host->name)
+      why = "has used it, and corosync.conf gives that id to " + host->name;
+    else if (slot.domain != 0 && slot.domain != host->domain.value)
+      why = "has used it in domain " + std::to_string(slot.domain) + ", and setup makes domain " +
+            std::to_string(host->domain.value);
+    if (!why.empty())
+      return failure("host " + std::to_string(slot.id) +
+                     (slot.name.empty() ? "" : " (" + input::printable(slot.name) + ")") + " " +
+                     why + "; change hosts by editing wardom.toml and `wardomctl config push`");
+  }
+  return success();
+}
+
+bool is_unstable_name(const std::string& path) {
+  const auto prefixes = {"/dev/sd", "/dev/vd", "/dev/xvd", "/dev/nvme", "/dev/dm-"};
+  return path.rfind('/') == std::string_view("/dev").size() &&
+         std::ranges::any_of(prefixes, [&](const char* one) { return path.starts_with(one); });
 }
 
 Geometry geometry_of(const VolumeOrder& order) {

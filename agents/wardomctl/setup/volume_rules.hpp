@@ -15,6 +15,12 @@ namespace wardom::setup {
 Result<VolumeView> judge_volume(const Cluster& cluster, const Config& config,
                                 const std::vector<VolumeView>& views);
 
+// Error: a file that no host has yet drops a host which uses the volume, or gives a used id to
+// another name or domain.
+Result<void> check_keeps_hosts(const Config& config, const VolumeView& view);
+// As /dev/sdb: the kernel gives such names out anew at each boot.
+bool is_unstable_name(const std::string& path);
+
 // With room to grow, where the volume has that. Error: the volume is too small.
 Result<VolumeOrder> volume_order(const Config& config, const VolumeView& view,
                                  const std::string& uuid, std::uint32_t l_late_ms);

@@ -58,11 +58,17 @@ Handler in_turn(Handler handler) {
   };
 }
 
+Result<HostFacts> facts_unless_pushing(const FactsQuery& query) {
+  if (const auto free = check_no_push(); !free) return free.error();
+  return host_facts(query);
+}
+
 Result<boost::json::value> reply_to(const boost::json::value& message) {
   const std::map<std::string, Handler> handlers{
-      {"facts", handler_of(host_facts)},
+      {"facts", handler_of(facts_unless_pushing)},
       {"disks", handler_of(empty_disks)},
       {"volume", handler_of(view_volume)},
+      {"zeros", handler_of(check_room_is_zeros)},
       {"watchdog", handler_of(check_watchdog)},
       {"bmc", handler_of(read_bmc)},
       {"files", handler_of(read_files)},

@@ -16,8 +16,10 @@
 #include "agents/wardomctl/doctor/probes.hpp"
 #include "agents/wardomctl/setup/host/files.hpp"
 #include "libha/config/values.hpp"
+#include "libha/control_client/control_client.hpp"
 #include "libha/corosync_conf/device_file.hpp"
 #include "libha/input/text.hpp"
+#include "libha/json/lookup.hpp"
 #include "libha/needs/mounts.hpp"
 #include "libha/proc/child.hpp"
 #include "libha/remote/failure.hpp"
@@ -58,7 +60,8 @@ std::vector<std::string> resolved(const std::string& name, int family) {
 
 Result<std::map<std::string, UnitState>> unit_states() {
   const std::vector<std::string> names{unit::kCorosync, unit::kPacemaker, unit::kKeeper,
-                                       unit::kDaemon, unit::kHealth};
+                                       unit::kDaemon,   unit::kHealth,    unit::kSbd,
+                                       unit::kDlm};
   std::vector<std::string> command{"systemctl", "show", "--property=Id,ActiveState,UnitFileState"};
   command.insert(command.end(), names.begin(), names.end());
   const auto ran = proc::run_child(command, kProbeTimeout);
@@ -164,6 +167,15 @@ std::vector<std::string> libvirt_transports() {
   return transports;
 }
 
+bool has_certificate_fault(const std::string& host) {
+  const auto status = control::ask(control::kDefaultSocket, {{"do", "status"}}, kProbeTimeout);
+  return std::ranges::any_of(json_lookup::list_at(status.result, "/migration_tls/hosts"),
+                             [&](const boost::json::value& one) {
+                               return json_lookup::text_at(one, "/name") == host &&
+                                      !json_lookup::text_at(one, "/fault").empty();
+                             });
+}
+
 }  // namespace
 
 std::string own_address(const std::string& link, bool prefers_ipv4) {
@@ -205,6 +217,9 @@ Result<HostFacts> host_facts(const FactsQuery& query) {
   facts.has_network_mounts = has_network_mounts();
   facts.libvirt_transports = libvirt_transports();
   facts.encryption_chosen = has_chosen_encryption();
+  facts.encryption_required = wire::requires_tls(tls::load_epoch({kEncryptionRecord}));
+  facts.certificate_fault = facts.encryption_required && facts.state_of(unit::kDaemon).active &&
+                            has_certificate_fault(facts.name);
   return facts;
 }
 

@@ -10,8 +10,9 @@
 
 #include "agents/wardomctl/doctor/probes.hpp"
 #include "libha/config/config.hpp"
+#include "libha/config/install_file.hpp"
+#include "libha/config/rollout_lock.hpp"
 #include "libha/input/text.hpp"
-#include "libha/proc/replace_file.hpp"
 
 namespace wardom::setup {
 namespace {
@@ -20,12 +21,15 @@ auto changed_meanwhile(const std::string& path) {
   return failure(path + " has changed since the plan was made; does another setup run?");
 }
 
-Result<void> put_file(const std::string& path, const std::string& content, unsigned mode) {
-  std::error_code error;
-  std::filesystem::create_directories(std::filesystem::path(path).parent_path(), error);
-  if (auto put = proc::replace_file(path, content, proc::Flush::all); !put) return put;
-  if (::chmod(path.c_str(), mode) != 0) return failure(path + ": " + std::strerror(errno));
-  return success();
+Result<void> put_file(const FileChange& change) {
+  if (!change.seen.empty()) {
+    const auto whole = read_config_file(change.path);  // `seen` is a secret's first line only
+    if (!whole) return whole.error();
+    if (const auto kept = keep_dated_copy(change.path, whole.value(), copy_stamp()); !kept)
+      return kept.error();
+  }
+  return change.kind == FileKind::plain ? install_file(change.path, change.content, change.mode)
+                                        : install_secret(change.path, change.content);
 }
 
 }  // namespace
@@ -63,13 +67,8 @@ Result<void> write_files(const std::vector<FileChange>& changes) {
       return failure(change.path + " is not replaced while Wardom runs");
     open.push_back(&change);
   }
-  for (const auto* change : open) {
-    if (!change->seen.empty())
-      if (auto kept = put_file(change->path + ".before-setup", change->seen, S_IRUSR | S_IWUSR);
-          !kept)
-        return kept;
-    if (auto put = put_file(change->path, change->content, change->mode); !put) return put;
-  }
+  for (const auto* change : open)
+    if (auto put = put_file(*change); !put) return put;
   return success();
 }
 
@@ -80,14 +79,24 @@ Result<void> check_config_is(const std::string& text) {
   return success();
 }
 
-Result<proc::Descriptor> take_turn() {
+Result<Turn> take_turn() {
   const auto path = std::filesystem::path(kDefaultConfigFile).parent_path();
   std::error_code error;
   std::filesystem::create_directories(path, error);
   proc::Descriptor folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (folder.get() < 0 || ::flock(folder.get(), LOCK_EX) != 0)
     return failure(path.string() + ": " + std::strerror(errno));
-  return folder;
+  auto step = take_rollout_lock(RolloutLock::step, "setup", "root");
+  if (!step) return step.error();
+  return Turn{std::move(folder), std::move(step).value()};
+}
+
+Result<void> check_no_push() {
+  for (const auto lock : {RolloutLock::run, RolloutLock::step})
+    if (auto free = check_rollout_lock_free(lock);
+        !free && free.error().message.starts_with("another push is"))
+      return free;
+  return success();
 }
 
 }  // namespace wardom::setup

@@ -19,7 +19,14 @@ Result<void> write_files(const std::vector<FileChange>& changes);
 // Error: this host's wardom.toml is another text.
 Result<void> check_config_is(const std::string& text);
 
-// A lock on /etc/wardom, which ends with the descriptor. Waits for another setup's step.
-Result<proc::Descriptor> take_turn();
+// The locks under which one step changes this host.
+struct Turn {
+  proc::Descriptor among_setups;  // on /etc/wardom; is released last
+  proc::Descriptor against_pushes;
+};
+// Waits for another setup's step. Error: a push is changing this host.
+Result<Turn> take_turn();
+// Error: a push was typed on this host, or is changing it. Setups may overlap: see plan.hpp.
+Result<void> check_no_push();
 
 }  // namespace wardom::setup

@@ -65,9 +65,14 @@ std::string why_not_whole() {
   const auto status = ask_daemon("status");
   if (status.exit_code != kDone) return status.error;
   std::vector<std::string> missing;
-  for (const auto& host : list_at(status.result, "/hosts"))
-    if (const auto state = text_at(host, "/state"); state != "alive" && state != "maintenance")
+  for (const auto& host : list_at(status.result, "/hosts")) {
+    const auto state = text_at(host, "/state");
+    if (state != "alive" && state != "maintenance")
       missing.push_back(text_at(host, "/name") + " is " + state);
+    else if (state == "alive" && text_at(host, "/disk") != "ok")
+      missing.push_back(text_at(host, "/name") + " is not seen on the state volume, of which it " +
+                        "may have a copy");
+  }
   if (!missing.empty()) return joined(missing);
   if (text_at(status.result, "/decider").empty()) return "no host decides";
   const auto ring = ask_daemon("key-status");
@@ -107,6 +112,7 @@ Result<void> start_corosync(bool may_restart) {
   if (const auto why = why_corosync_must_run(facts.value()); restarts && !why.empty())
     return failure("corosync runs with an old nodelist, and is not restarted while " + why);
   if (restarts && !may_restart) return failure("corosync.conf has changed since the plan was made");
+  if (is_sbd_waiting(facts.value())) return failure(kSbdWouldStart);
   if (auto enabled = systemctl("enable", {unit::kCorosync}); !enabled) return enabled;
   return systemctl(restarts ? "restart" : "start", {unit::kCorosync});
 }
@@ -124,8 +130,8 @@ Result<void> await_domain() { return await(why_not_whole); }
 
 Result<void> set_up_quorum() { return run_program({own_program(), "quorum", "setup"}); }
 
-Result<void> make_certificates() {
-  if (has_chosen_encryption()) return success();
+Result<void> make_certificates(bool renews) {
+  if (!renews && has_chosen_encryption()) return success();
   if (auto ready = await(why_no_certificates_yet); !ready) return ready;
   return run_program({own_program(), "migration", "tls-setup"});
 }

@@ -14,11 +14,12 @@ Result<void> disable_pacemaker();
 Result<void> start_corosync(bool may_restart);
 Result<void> mask_sleep();
 Result<void> start_wardom(const StartOrder& order);
-// Until wardomd calls all hosts alive, has them in its ring, and knows a decider.
+// Until wardomd calls all hosts alive, sees them on the volume and in its ring, and knows a
+// decider.
 Result<void> await_domain();
 // For all hosts.
 Result<void> set_up_quorum();
-Result<void> make_certificates();
+Result<void> make_certificates(bool renews);
 // What `wardomctl doctor --json` prints.
 Result<boost::json::value> run_doctor();
 

@@ -13,6 +13,7 @@
 #include <thread>
 
 #include "agents/wardomctl/setup/host/files.hpp"
+#include "agents/wardomctl/setup/host/volume_users.hpp"
 #include "agents/wardomctl/setup/volume_rules.hpp"
 #include "libha/disk/format.hpp"
 #include "libha/disk/survey.hpp"
@@ -43,8 +44,8 @@ void describe_device(dev_t number, VolumeView& view) {
       "/sys/dev/block/" + std::to_string(major(number)) + ":" + std::to_string(minor(number));
   const auto partition = line_in(sysfs / "partition");
   const auto whole = partition.empty() ? sysfs : sysfs / "..";
-  for (const auto& [kind, file] :
-       {std::pair{"dm", "dm/uuid"}, std::pair{"wwid", "device/wwid"}, std::pair{"wwid", "wwid"}})
+  for (const auto& [kind, file] : {std::pair{"serial", "serial"}, std::pair{"dm", "dm/uuid"},
+                                   std::pair{"wwid", "device/wwid"}, std::pair{"wwid", "wwid"}})
     if (const auto id = line_in(whole / file); !id.empty()) {
       view.identity_kind = kind;
       view.identity = id;
@@ -68,7 +69,12 @@ Result<void> describe_content(const std::string& path, VolumeView& view) {
     view.max_host_id = geometry.hosts;
     view.t_f_ms = geometry.t_f_ms;
     view.l_late_ms = geometry.l_late_ms;
-    view.used_slots = static_cast<std::uint32_t>(disk::survey_hosts(volume.value()).slots.size());
+    const auto survey = disk::survey_hosts(volume.value());
+    for (const auto& [cell, slot] : survey.slots)
+      view.slots.push_back({static_cast<std::uint16_t>(cell.cell.index),
+                            slot ? slot->host_name : "", cell.domain.value,
+                            slot && slot->state == SlotState::left});
+    view.used_slots = static_cast<std::uint32_t>(view.slots.size());
     return success();
   }
   const auto contents = disk::inspect(path);
@@ -90,7 +96,7 @@ Result<void> check_zeros(const std::string& path, wire::Offset size) {
     if (auto read = io.read(at, bytes); !read) return read;
     if (std::ranges::any_of(bytes, [](std::uint8_t byte) { return byte != 0; }))
       return failure(path + " holds data in its MiB " + std::to_string(at / kStep + 1) +
-                     ", and was not formatted; give another volume");
+                     "; setup formats only what is empty, so give another path");
   }
   return success();
 }
@@ -117,6 +123,7 @@ Result<VolumeView> view_volume(const std::string& path) {
   }
   if (view.exists && view.local_file_system.empty())
     if (auto described = describe_content(path, view); !described) return described.error();
+  if (view.foreign_data.empty() && view.used_slots == 0) view.user = user_of_volume(path);
   return view;
 }
 
@@ -135,10 +142,14 @@ Result<Disks> empty_disks() {
       devices.push_back(device);
       const auto view = view_volume(link);
       if (view && view.value().bytes > 0 && view.value().foreign_data.empty() &&
-          view.value().used_slots == 0)
+          view.value().user.empty() && view.value().used_slots == 0)
         disks[link] = view.value().bytes;
     }
   return disks;
+}
+
+Result<void> check_room_is_zeros(const VolumeOrder& order) {
+  return check_zeros(order.path, wire::Layout(geometry_of(order)).size());
 }
 
 Result<void> format_empty_volume(const VolumeOrder& order) {
@@ -151,6 +162,8 @@ Result<void> format_empty_volume(const VolumeOrder& order) {
   if (!view) return view.error();
   if (!view.value().uuid.empty() || !view.value().foreign_data.empty())
     return failure(order.path + " is no longer empty; does another setup run?");
+  if (!view.value().user.empty())
+    return failure(order.path + " is in use by " + view.value().user + " by now");
   if (view.value().bytes > 0)
     if (auto empty = check_zeros(order.path, size); !empty) return empty;
   if (auto room = disk::check_room(order.path, size); !room) return room;

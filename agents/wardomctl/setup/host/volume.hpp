@@ -8,11 +8,13 @@
 
 namespace wardom::setup {
 
-// These two change nothing.
+// These three change nothing.
 Result<VolumeView> view_volume(const std::string& path);
 Result<Disks> empty_disks();
-
 // Error: anything but zeros is where the volume is to be.
+Result<void> check_room_is_zeros(const VolumeOrder& order);
+
+// Looks again whether it is unused, and zeros.
 Result<void> format_empty_volume(const VolumeOrder& order);
 // Until this host reads the volume with `order.uuid` at `order.path`.
 Result<void> await_volume(const VolumeOrder& order);

@@ -1,0 +1,12 @@
+// Who has a claim on a volume that holds no data yet, on the host that this runs on.
+#pragma once
+
+#include <string>
+
+namespace wardom::setup {
+
+// "guest g1" if libvirt has it defined or running with that disk, or a process other than Wardom's
+// that has it open for writing. Empty: none was found.
+std::string user_of_volume(const std::string& path);
+
+}  // namespace wardom::setup
