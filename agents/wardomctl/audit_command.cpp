@@ -109,6 +109,7 @@ int list_audit(const std::string& socket, const AuditOptions& options) {
   AuditSource source(socket, options.dir);
   boost::json::array entries;
   boost::json::value hosts;
+  boost::json::array behind;
   // One more than is shown tells whether there are more.
   do {
     request["limit"] =
@@ -117,17 +118,24 @@ int list_audit(const std::string& socket, const AuditOptions& options) {
     if (page.exit_code != kDone) return fail(page.exit_code, page.error);
     for (const auto& entry : field_list(page.result, "entries")) entries.push_back(entry);
     hosts = field_list(page.result, "hosts");
+    behind = field_list(page.result, "behind");
     request["cursor"] = json_lookup::text_at(page.result, "/next");
   } while (entries.size() <= options.limit && request["cursor"] != "");
   const bool more = entries.size() > options.limit;
   if (more) entries.resize(options.limit);
   std::ranges::reverse(entries);
   if (options.as_json)
-    std::cout << json_text({{"entries", std::move(entries)}, {"more", more}, {"hosts", hosts}})
+    std::cout << json_text({{"entries", std::move(entries)},
+                            {"more", more},
+                            {"hosts", hosts},
+                            {"behind", behind}})
               << "\n";
   else
     std::cout << (options.as_csv ? audit_csv(entries)
                                  : audit_table(entries, Paint(stdout_takes_colours())));
+  if (!behind.empty() && !options.as_json)
+    std::cerr << "wardomctl: this host still lacks entries of " << serialize(behind)
+              << "; ask again later, or ask those hosts\n";
   if (more && !options.as_json)
     std::cerr << "wardomctl: older entries are left out; --limit or --until shows them\n";
   return kDone;

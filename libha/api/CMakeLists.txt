@@ -5,7 +5,8 @@ wardom_layer(api
           migration_targets.cpp migration_terms.cpp
           image_check.cpp migration_settings.cpp pacemaker_desk.cpp report_desk.cpp views.cpp
           timeline.cpp why.cpp admission.cpp redaction.cpp roles.cpp
-          audit_changes.cpp audit_desk.cpp audit_entries.cpp audit_recorder.cpp audit_replication.cpp
+          audit_arguments.cpp audit_changes.cpp audit_desk.cpp audit_entries.cpp audit_recorder.cpp
+          audit_replication.cpp
           balance_applier.cpp balance_desk.cpp balance_views.cpp
           domain_view.cpp live_views.cpp site_watch.cpp
           beat_loss.cpp health_intake.cpp health_views.cpp

@@ -13,17 +13,13 @@ struct AuditChanges::Change {
   audit::Entry request;
   audit::RequestLink link{std::make_shared<std::uint64_t>()};
   bool held{true};
-
-  std::string source() const {
-    return request.user + "\n" + request.action + "\n" + request.subject;
-  }
 };
 
 AuditChanges::AuditChanges(Record record) : record_(std::move(record)) {}
 
 std::function<void(const boost::json::value&)> AuditChanges::begin(audit::Entry request) {
   const auto change = std::make_shared<Change>(Change{audit::cleaned(std::move(request))});
-  if (throttle_.would_admit(change->source(), std::chrono::steady_clock::now()))
+  if (throttle_.would_admit(change->request, std::chrono::steady_clock::now()))
     record_request(*change);
   else
     held_.push_back(change);
@@ -38,9 +34,8 @@ void AuditChanges::end(Change& change, const boost::json::value& answer) {
   const auto now = std::chrono::steady_clock::now();
   auto result = result_entry(change.request, answer);
   // A request that is on record gets its result there too, and is not counted as well.
-  const bool may_count = change.held || throttle_.would_admit(change.source(), now);
-  if (result.result != audit::Outcome::ok && may_count &&
-      !throttle_.admits(change.source(), result, now)) {
+  const bool may_count = change.held || throttle_.would_admit(change.request, now);
+  if (result.result != audit::Outcome::ok && may_count && !throttle_.admits(result, now)) {
     change.held = false;
     return;
   }

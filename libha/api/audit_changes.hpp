@@ -31,7 +31,7 @@ class AuditChanges {
   void end(Change& change, const boost::json::value& answer);
 
   Record record_;
-  audit::Throttle throttle_;
+  audit::Throttle throttle_{audit::Throttle::By::subject};
   std::vector<std::shared_ptr<Change>> held_;
   std::vector<std::shared_ptr<Change>> held_longer_;
 };

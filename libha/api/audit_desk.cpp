@@ -19,6 +19,7 @@ namespace wardom::daemon {
 namespace {
 
 constexpr std::size_t kMaxAuditReaders = 16;
+constexpr std::chrono::seconds kAuditMeasureInterval{10};
 constexpr std::chrono::minutes kAgeingInterval{20};
 constexpr std::size_t kMaxHashedConfigBytes = std::size_t{64} * 1024 * 1024;
 
@@ -74,11 +75,15 @@ CommandWatch AuditDesk::watch() {
       entry->subject = Names(config_, loop_.member()).guest(GuestId{*uuid});
     return changes_.begin(std::move(*entry));
   };
+  watch.may_change = [this](const CommandCall& call) -> Result<void> {
+    if (!request_entry(call.caller, call.request)) return success();
+    return quota_.take(call.caller.user, Clock::now());
+  };
   return watch;
 }
 
 void AuditDesk::add_refusal(const audit::Entry& entry) {
-  if (throttle_.admits(entry.user + "\n" + entry.action, entry, Clock::now())) recorder_.add(entry);
+  if (throttle_.admits(entry, Clock::now())) recorder_.add(entry);
 }
 
 void AuditDesk::on_note(const core::Note& note) {
@@ -130,6 +135,16 @@ void AuditDesk::take_hook_refusals() {
   });
 }
 
+void AuditDesk::measure() {
+  if (Clock::now() < next_measurement_) return;
+  next_measurement_ = Clock::now() + kAuditMeasureInterval;
+  recorder_.work([this]() -> std::function<void()> {
+    const auto own = recorder_.folder().own();
+    if (!own) return {};
+    return [this, usage = audit::usage_of(recorder_.folder(), *own)] { quota_.set_usage(usage); };
+  });
+}
+
 void AuditDesk::expire() {
   const auto elapsed = std::chrono::floor<std::chrono::seconds>(Clock::now() - aged_at_);
   if (elapsed < kAgeingInterval) return;
@@ -149,6 +164,7 @@ void AuditDesk::every_second() {
   recorder_.every_second();
   collector_.every_second();
   take_hook_refusals();
+  measure();
   expire();
 }
 
@@ -163,6 +179,8 @@ void AuditDesk::add_problems(std::vector<core::Problem>& problems) const {
     if (!why.empty())
       problems.push_back({what + why, recorder_.host(), "make room on that disk, or repair it"});
   };
+  if (const auto trouble = quota_.trouble(Clock::now()); !trouble.empty())
+    problems.push_back({trouble, recorder_.host(), "see `wardomctl audit`, and end what repeats"});
   if (const auto trouble = recorder_.trouble(); !trouble.empty())
     return add("the audit trail is not written: ", trouble);
   add("other hosts' audit entries are not kept: ", collector_.trouble());
@@ -178,10 +196,11 @@ void AuditDesk::list(const boost::json::object& request, const control::Answer& 
   ++pages_asked_;
   boost::asio::post(readers_, [this, query = std::move(query).value(), answer = answer]() mutable {
     read_politely();
-    auto reply = control::reply_with(audit::read_page(recorder_.folder(), query));
-    boost::asio::post(io_, [this, reply = std::move(reply), answer = std::move(answer)]() mutable {
+    auto page = audit::read_page(recorder_.folder(), query);
+    boost::asio::post(io_, [this, page = std::move(page), answer = std::move(answer)]() mutable {
       --pages_asked_;
-      answer(std::move(reply));
+      page["behind"] = boost::json::value_from(collector_.behind());
+      answer(control::reply_with(std::move(page)));
     });
   });
 }

@@ -17,6 +17,7 @@
 #include "libha/api/audit_recorder.hpp"
 #include "libha/api/audit_replication.hpp"
 #include "libha/api/commands.hpp"
+#include "libha/audit/room.hpp"
 #include "libha/audit/throttle.hpp"
 #include "libha/config/config.hpp"
 #include "libha/core/model/inputs.hpp"
@@ -62,6 +63,7 @@ class AuditDesk {
   void add_refusal(const audit::Entry& entry);
   void look_at_config(const std::filesystem::path& file);
   void take_hook_refusals();
+  void measure();
   void expire();
   void begin_verify();
 
@@ -74,6 +76,8 @@ class AuditDesk {
   AuditChanges changes_{[this](audit::Entry entry, audit::RequestLink link) {
     recorder_.add(std::move(entry), std::move(link));
   }};
+  audit::ChangeQuota quota_;
+  Clock::time_point next_measurement_;
   Clock::time_point aged_at_{Clock::now()};
   std::string expiry_trouble_;
   std::size_t pages_asked_{0};

@@ -4,53 +4,15 @@
 #include <array>
 #include <boost/json.hpp>
 #include <string>
-#include <string_view>
 
+#include "libha/api/audit_arguments.hpp"
 #include "libha/api/commands.hpp"
 #include "libha/api/request_fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
-#include "libha/core/base/utf8.hpp"
 #include "libha/json/lookup.hpp"
 
 namespace wardom::daemon {
 namespace {
-
-constexpr std::size_t kMaxAuditValueBytes = 200;
-constexpr std::size_t kMaxAuditFields = 32;
-
-constexpr auto kSubjectFields = std::to_array<const char*>({"guest", "host", "about"});
-constexpr std::string_view kUnrecordedFields =
-    "by caller do from_host one_of_all one_of_several patience_ms version";
-// Of any other field only the name is recorded: it may hold a secret, as a guest's XML does.
-constexpr std::string_view kRecordedFields =
-    "after apart avoid balance bandwidth_mib change confirm copy_storage detach disks_on "
-    "eagerness epoch for for_ms goal gone host id in_window incarnation isolation labels "
-    "max_pause max_pause_ms mode now on on_crash on_io_error on_shutdown pinned post_copy "
-    "prefer prepared priority replace shutdown_ms split step sync_timeout_ms timeout_ms to "
-    "to_node up_when waive";
-
-bool has_field_name(std::string_view words, std::string_view name) {
-  while (!words.empty()) {
-    const auto word = words.substr(0, words.find(' '));
-    if (word == name) return true;
-    words.remove_prefix(std::min(words.size(), word.size() + 1));
-  }
-  return false;
-}
-
-// The cost does not grow with the value: a refused request may be large.
-std::string audit_value(const boost::json::value& value, bool in_list = false) {
-  if (value.is_string()) return std::string(first_bytes(value.get_string(), kMaxAuditValueBytes));
-  if (value.is_primitive()) return boost::json::serialize(value);
-  if (in_list || value.is_object()) return "...";
-  std::string text;
-  for (const auto& one : value.get_array()) {
-    if (text.size() > kMaxAuditValueBytes) return text + "...";
-    if (&one != value.get_array().begin()) text += ',';
-    text += audit_value(one, true);
-  }
-  return text;
-}
 
 // wardomctl tells who is behind sudo. That is believed only of root.
 std::string audit_user(const control::Caller& caller, const boost::json::object& request) {
@@ -69,26 +31,8 @@ audit::Entry entry_of_call(const control::Caller& caller, const boost::json::obj
                      .action = text_of(request, "do"),
                      .result = audit::Outcome::requested};
   if (entry.action == "migration-request") entry.action = "guest-migrate";
-  std::string_view subject_field;
-  for (const char* field : kSubjectFields) {
-    entry.subject = text_of(request, field);
-    if (entry.subject.empty()) continue;
-    subject_field = field;
-    break;
-  }
-  std::size_t fields = 0;
-  for (const auto& field : request) {
-    const std::string_view name = field.key();
-    if (++fields > kMaxAuditFields) break;
-    if (name == subject_field || has_field_name(kUnrecordedFields, name) || field.value().is_null())
-      continue;
-    const bool recorded = has_field_name(kRecordedFields, name);
-    if (!recorded && field.value() == false) continue;
-    if (name == "waive" && audit_value(field.value()).empty()) continue;
-    if (!entry.detail.empty()) entry.detail += ' ';
-    entry.detail.append(first_bytes(name, kMaxAuditValueBytes));
-    if (recorded) entry.detail.append("=").append(audit_value(field.value()));
-  }
+  entry.subject = audit_subject(entry.action, request);
+  entry.detail = audit_detail(entry.action, request);
   return entry;
 }
 

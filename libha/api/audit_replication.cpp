@@ -116,6 +116,8 @@ void AuditCollector::every_second() {
   if (!reachable_.empty() && Clock::now() >= next_survey_) {
     const auto next = reachable_.upper_bound(surveyed_in_turn_);
     surveyed_in_turn_ = next == reachable_.end() ? *reachable_.begin() : *next;
+    if (wanted_.empty() && to_survey_.empty())
+      for (const auto& [chain, lag] : behind_) wanted_[chain] = lag.peer;
     to_survey_.insert(surveyed_in_turn_);
     next_survey_ = Clock::now() + kSurveyInterval;
   }
@@ -184,8 +186,9 @@ void AuditCollector::fetch(const audit::ChainName& chain, HostId peer) {
     const boost::json::object request{
         {"do", "audit-fetch"}, {"chain", chain.text()}, {"after", after}};
     peers_.relay.ask(peer, request, kRelayAcceptTimeout,
-                     [this, peer](const boost::json::value& reply) {
+                     [this, chain, peer](const boost::json::value& reply) {
                        auto batch = audit::batch_from(json_lookup::value_at(reply, "/result"));
+                       if (!batch) behind_.erase(chain);
                        if (!batch || !store(std::move(*batch), peer, true)) pause();
                      });
   };
@@ -207,7 +210,10 @@ bool AuditCollector::store(audit::Batch batch, HostId peer, bool fetched) {
         const auto stored = audit::accept(folder, batch, keys, over_gaps);
         const bool grew = audit::last_seq_of(folder, batch.head.name) > before;
         return [this, head = batch.head, peer, fetched, stored, grew] {
-          trouble_ = stored ? "" : stored.error().message;
+          if (stored && stored.value() != audit::Standing::behind)
+            behind_.erase(head.name);
+          else if (behind_.size() < audit::kMaxChains || behind_.contains(head.name))
+            behind_[head.name] = {peer, stored ? "" : stored.error().message};
           const auto standing = stored ? stored.value() : audit::Standing::current;
           // After an offer that fitted, more offers follow; after a fetch that brought nothing,
           // nothing.
@@ -223,6 +229,19 @@ bool AuditCollector::store(audit::Batch batch, HostId peer, bool fetched) {
 
 void AuditCollector::want(const audit::ChainName& chain, HostId peer) {
   if (wanted_.size() < audit::kMaxChains) wanted_[chain] = peer;
+  if (behind_.size() < audit::kMaxChains) behind_.try_emplace(chain, Lag{peer});
+}
+
+std::string AuditCollector::trouble() const {
+  for (const auto& [chain, lag] : behind_)
+    if (!lag.trouble.empty()) return lag.trouble;
+  return {};
+}
+
+std::set<std::string> AuditCollector::behind() const {
+  std::set<std::string> hosts;
+  for (const auto& [chain, lag] : behind_) hosts.insert(chain.host);
+  return hosts;
 }
 
 // No peer takes more of a chain that differs from its copy, so its host begins another.

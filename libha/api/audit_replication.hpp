@@ -75,10 +75,16 @@ class AuditCollector {
   // The heads of up to kMaxWitnesses peers; those that do not answer are left out.
   void gather_witnesses(std::function<void(std::vector<audit::Witness>)> then);
   // Why copies cannot be stored; empty: they can.
-  const std::string& trouble() const { return trouble_; }
+  std::string trouble() const;
+  // The hosts of which a peer is known to hold entries that this one lacks.
+  std::set<std::string> behind() const;
 
  private:
   using Clock = std::chrono::steady_clock;
+  struct Lag {
+    HostId peer{};          // it has more of the chain
+    std::string trouble{};  // why that cannot be stored
+  };
 
   void proceed();
   void pause();
@@ -101,7 +107,7 @@ class AuditCollector {
   std::map<audit::ChainName, HostId> wanted_;
   std::set<audit::ChainName> differing_;
   bool has_abandoned_{false};
-  std::string trouble_;
+  std::map<audit::ChainName, Lag> behind_;
 };
 
 }  // namespace wardom::daemon

@@ -388,6 +388,16 @@ constexpr auto kCommands = std::to_array<Command>({
     for_alerts({"pacemaker-alert", kRoot, kInforms, for_pacemaker<&PacemakerDesk::take_alert>}),
 });
 
+std::optional<json::value> quota_refusal(const CommandWatch* watch, const Command& command,
+                                         const json::object& request) {
+  if (command.effect != kChanges || watch == nullptr || !watch->may_change) return std::nullopt;
+  const auto caller = control::caller_of(request);
+  if (caller.role == kRoot) return std::nullopt;
+  const auto allowed = watch->may_change({caller, {}, request});
+  if (allowed) return std::nullopt;
+  return control::reply_refused(control::Refused::rate, allowed.error().message);
+}
+
 control::Answer watched(const CommandHandlers& handlers, const Command& command, Socket socket,
                         const json::object& request, const control::Answer& answer) {
   if (command.effect != kChanges || handlers.watch == nullptr || !handlers.watch->on_change)
@@ -428,6 +438,9 @@ void dispatch(const CommandHandlers& handlers, Socket socket, const json::object
   if (const auto caller = control::caller_of(request);
       socket == Socket::control && caller.role != kRoot)
     if (auto refusal = role_refusal(handlers.sight().config.access, caller, request))
+      return answer(std::move(*refusal));
+  if (socket == Socket::control)
+    if (auto refusal = quota_refusal(handlers.watch, *command, request))
       return answer(std::move(*refusal));
   const auto reply = watched(handlers, *command, socket, request, answer);
   if (routes) return (handlers.router->*command->route)(request, reply);

@@ -13,6 +13,7 @@
 
 #include "libha/control/caller.hpp"
 #include "libha/control/control_server.hpp"
+#include "libha/core/base/result.hpp"
 
 namespace wardom::daemon {
 
@@ -48,13 +49,15 @@ struct CommandCall {
   const boost::json::object& request;
 };
 
-// What the audit trail is told, on the loop's thread. Either may be empty.
+// What the audit trail is told, on the loop's thread. Each may be empty.
 struct CommandWatch {
   // What it returns, unless empty, is called with the final answer, even if the client has gone.
   std::function<std::function<void(const boost::json::value& answer)>(const CommandCall&)>
       on_change;
   // For every refusal on the control socket; its server calls it.
   std::function<void(const control::Refusal&)> on_refusal;
+  // Before a change by anybody but root. Error: it is refused, by rate.
+  std::function<Result<void>(const CommandCall&)> may_change;
 };
 
 // The objects that carry commands out. They are used on the loop's thread only.

@@ -55,16 +55,19 @@ Result<void> store(const Addition& addition) {
   return success();
 }
 
-std::uint64_t size_of(const std::filesystem::path& path) {
-  std::error_code error;
-  const auto size = std::filesystem::file_size(path, error);
-  return error ? 0 : size;
-}
-
 void advance(Head& head, const Line& line) {
   head.seq = line.entry.seq;
   head.hash = line.hash;
   head.unix_ms = line.entry.unix_ms;
+}
+
+// A chain does not begin with entries that it has skipped.
+void begin_at(Head& head, std::uint64_t seq) {
+  head.first_seq = std::max(head.first_seq, seq);
+  for (const auto& range : head.skipped)
+    if (range.first <= head.first_seq) head.first_seq = std::max(head.first_seq, range.last + 1);
+  std::erase_if(head.skipped, [&](const Range& range) { return range.last < head.first_seq; });
+  head.seq = std::max(head.seq, head.first_seq - 1);
 }
 
 }  // namespace
@@ -79,13 +82,16 @@ std::optional<std::int64_t> first_time_of(const Segment& segment) {
 std::optional<Chain> Chain::open(const Folder& folder, const ChainName& name) {
   std::error_code error;
   const auto key = folder.key(name);
-  if (!key || !std::filesystem::is_directory(folder.path_of(name), error)) return std::nullopt;
+  const bool has_folder = std::filesystem::is_directory(folder.path_of(name), error);
+  folder.note_read(folder.path_of(name), error.value());
+  if (!key || !has_folder) return std::nullopt;
   return Chain(folder, name, *key);
 }
 
 // While the staged folder exists, a key without a chain is no sign of tampering.
 Result<Chain> Chain::create(const Folder& folder, const ChainName& name, const ChainKey& key,
                             std::uint64_t first_seq) {
+  if (auto read = folder.all_read(); !read) return read.error();
   if (auto made = folder.make(); !made) return made.error();
   const auto staged = folder.staged(name);
   const auto path = folder.path_of(name);
@@ -105,12 +111,13 @@ Result<Chain> Chain::create(const Folder& folder, const ChainName& name, const C
 }
 
 std::optional<Head> Chain::record() const {
-  auto head = read_head(key_, small_file(folder_.path_of(name_) / "head"));
+  auto head = read_head(key_, folder_.read(folder_.path_of(name_) / "head"));
   if (head && head->name != name_) return std::nullopt;
   return head;
 }
 
 Result<void> Chain::write_record(const Head& head) const {
+  if (auto read = folder_.all_read(); !read) return read;
   return proc::replace_file(folder_.path_of(name_) / "head", seal_head(key_, head) + "\n",
                             proc::Flush::content);
 }
@@ -141,6 +148,7 @@ Chain::End Chain::end() const {
       if (last_seq > end.head.seq) advance(end.head, *line);
       left = 0;
     }
+    folder_.note_read(segment.path, reader.error());
     if (left <= 0) break;
   }
   const bool torn = recorded && last_seq >= recorded->seq && unfinished <= kMaxLineBytes;
@@ -172,6 +180,7 @@ std::vector<Line> Chain::lines_after(std::uint64_t seq, std::uint64_t last,
       lines.push_back(std::move(*line));
       if (seq == last) break;
     }
+    folder_.note_read(segment->path, reader.error());
   }
   return lines;
 }
@@ -187,11 +196,11 @@ Result<void> Chain::append(const End& end, std::span<const Line> lines) const {
   if (lines.empty()) {
     const auto recorded = record();
     if (recorded && recorded->seq < end.head.seq) return write_record(end.head);
-    return success();
+    return folder_.all_read();
   }
   std::vector<Addition> additions;
   if (const auto files = segments(); !files.empty()) {
-    const auto size = size_of(files.back().path);
+    const auto size = folder_.size_of(files.back().path);
     additions.push_back({files.back().path, size - std::min(size, end.torn_bytes),
                          first_time_of(files.back()).value_or(lines.front().entry.unix_ms),
                          end.open_line ? "\n" : ""});
@@ -207,20 +216,44 @@ Result<void> Chain::append(const End& end, std::span<const Line> lines) const {
     if (additions.empty() || !fits(additions.back())) {
       const auto path = folder_.segment_path(name_, line.entry.seq);
       if (additions.empty() || additions.back().path != path)
-        additions.push_back({path, size_of(path), time});
+        additions.push_back({path, folder_.size_of(path), time});
     }
     additions.back().text.append(line.text).push_back('\n');
     advance(head, line);
   }
+  if (auto read = folder_.all_read(); !read) return read;
   for (const auto& addition : additions)
     if (auto stored = store(addition); !stored) return stored;
   return write_record(head);
 }
 
+Result<void> Chain::skip(End& end, Range range) const {
+  auto& skipped = end.head.skipped;
+  // These are of an attempt whose lines were not stored.
+  std::erase_if(skipped, [&](const Range& other) { return other.last >= range.first; });
+  if (skipped.size() >= kMaxSkippedRanges) return success();
+  skipped.push_back(range);
+  begin_at(end.head, 0);
+  return write_record(end.head);
+}
+
+std::uint64_t Chain::last_seq_in(const Segment& segment) const {
+  BackwardReader reader(segment.path);
+  std::uint64_t last = 0;
+  for (int left = kMaxEndLines; left > 0 && last == 0; --left) {
+    const auto raw = reader.next();
+    if (!raw) break;
+    if (const auto line = read_line(key_, name_, raw->text); line && line->authentic)
+      last = line->entry.seq;
+  }
+  folder_.note_read(segment.path, reader.error());
+  return last;
+}
+
 Result<void> Chain::expire_before(std::uint64_t seq) const {
   auto head = record();
   if (!head || seq > head->seq) return success();  // verify is to find it as it is
-  head->first_seq = std::max(head->first_seq, seq);
+  begin_at(*head, seq);
   if (auto written = write_record(*head); !written) return written;
   if (auto flushed = proc::flush_folder_of(folder_.path_of(name_) / "head"); !flushed)
     return flushed;
@@ -231,6 +264,7 @@ Result<void> Chain::expire_before(std::uint64_t seq) const {
 }
 
 Result<void> Chain::remove() const {
+  if (auto read = folder_.all_read(); !read) return read;
   const auto staged = folder_.staged(name_);
   std::error_code error;
   std::filesystem::remove_all(staged, error);

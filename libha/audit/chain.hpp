@@ -52,10 +52,14 @@ class Chain {
   std::vector<Line> lines_after(std::uint64_t seq, std::uint64_t last, std::size_t bytes) const;
   // nullopt: that entry is not here.
   std::optional<std::string> hash_at(std::uint64_t seq) const;
+  // Of its last authentic line; 0: it has none.
+  std::uint64_t last_seq_in(const Segment& segment) const;
 
   // Drops a torn line first. Without lines, it only brings the head record up to date.
   // After an error, end() tells how many of the lines are there.
   Result<void> append(const End& end, std::span<const Line> lines) const;
+  // For a copy, before the lines that follow them: these entries have expired at its source.
+  Result<void> skip(End& end, Range range) const;
   // Removes the segments that lie before that entry.
   Result<void> expire_before(std::uint64_t seq) const;
   Result<void> remove() const;

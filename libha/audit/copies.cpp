@@ -1,22 +1,12 @@
 #include "libha/audit/copies.hpp"
 
-#include <filesystem>
-#include <system_error>
 #include <utility>
 
 #include "libha/audit/chain.hpp"
+#include "libha/audit/room.hpp"
 
 namespace wardom::audit {
 namespace {
-
-// Copies leave this much of the disk to the host's own files.
-constexpr std::uintmax_t kReservedBytes = std::uintmax_t{16} * 1024 * 1024;
-
-bool has_room(const Folder& folder) {
-  std::error_code error;
-  const auto space = std::filesystem::space(folder.root(), error);
-  return error || space.available >= kReservedBytes;
-}
 
 std::optional<ChainKey> unboxed(const Batch& batch, std::span<const wire::Key> cluster_keys) {
   for (const auto& key : cluster_keys)
@@ -42,16 +32,18 @@ std::optional<std::vector<Line>> continuation(const Chain& chain, Head last, con
   return lines;
 }
 
-}  // namespace
-
-std::vector<Head> heads_of(const Folder& folder) {
-  std::vector<Head> heads;
-  for (const auto& name : folder.chains())
-    if (const auto chain = Chain::open(folder, name)) heads.push_back(chain->head());
-  return heads;
+Result<void> skip_expired(const Chain& chain, Chain::End& end, const Head& source,
+                          const std::vector<Line>& lines) {
+  auto next = end.head.seq + 1;
+  for (const auto& line : lines) {
+    if (const Range gap{next, line.entry.seq - 1}; gap.first <= gap.last && source.has_expired(gap))
+      if (auto skipped = chain.skip(end, gap); !skipped) return skipped;
+    next = line.entry.seq + 1;
+  }
+  return success();
 }
 
-Standing compare(const Folder& folder, const Head& theirs) {
+Standing standing_of(const Folder& folder, const Head& theirs) {
   const auto chain = Chain::open(folder, theirs.name);
   if (!chain) return Standing::absent;
   auto ours = chain->head();
@@ -63,28 +55,48 @@ Standing compare(const Folder& folder, const Head& theirs) {
   return same ? Standing::current : Standing::differs;
 }
 
+}  // namespace
+
+std::vector<Head> heads_of(const Folder& folder) {
+  std::vector<Head> heads;
+  for (const auto& name : folder.chains())
+    if (const auto chain = Chain::open(folder, name)) heads.push_back(chain->head());
+  return heads;
+}
+
+Standing compare(const Folder& trail, const Head& theirs) {
+  const auto folder = trail.guarded();
+  const auto standing = standing_of(folder, theirs);
+  return folder.all_read() ? standing : Standing::behind;
+}
+
 std::uint64_t last_seq_of(const Folder& folder, const ChainName& name) {
   const auto chain = Chain::open(folder, name);
   return chain ? chain->end().head.seq : 0;
 }
 
-std::optional<Batch> batch_after(const Folder& folder, const ChainName& name, std::uint64_t seq,
+std::optional<Batch> batch_after(const Folder& trail, const ChainName& name, std::uint64_t seq,
                                  std::size_t bytes, const wire::Key& cluster_key) {
+  const auto folder = trail.guarded();
   const auto chain = Chain::open(folder, name);
   if (!chain) return std::nullopt;
   Batch batch{chain->head(), cluster_key.box(chain->key())};
   for (auto& line : chain->lines_after(seq, batch.head.seq, bytes))
     batch.lines.push_back(std::move(line.text));
+  if (!folder.all_read()) return std::nullopt;  // the receiver would take it for a gap
   return batch;
 }
 
-Result<Standing> accept(const Folder& folder, const Batch& batch,
+Result<Standing> accept(const Folder& trail, const Batch& batch,
                         std::span<const wire::Key> cluster_keys, bool over_gaps) {
+  const auto folder = trail.guarded();
   const auto& name = batch.head.name;
   const auto before = compare(folder, batch.head);
   if (before == Standing::current || before == Standing::differs || folder.own() == name)
     return before;
-  if (!has_room(folder)) return failure("less than 16 MiB are free for " + folder.root().native());
+  if (auto read = folder.all_read(); !read) return read.error();
+  if (auto room = room_for_copy(usage_of(folder, name)); !room)
+    return failure(folder.path_of(name).native() + ": " + room.error().message);
   if (before == Standing::absent) {
     const auto key = unboxed(batch, cluster_keys);
     if (!key) return before;
@@ -95,9 +107,12 @@ Result<Standing> accept(const Folder& folder, const Batch& batch,
   }
   const auto chain = Chain::open(folder, name);
   if (!chain) return failure("cannot read " + folder.path_of(name).native());
-  const auto end = chain->end();
+  auto end = chain->end();
+  if (auto read = folder.all_read(); !read) return read.error();
   const auto lines = continuation(*chain, end.head, batch, over_gaps);
   if (!lines) return Standing::differs;
+  if (auto skipped = skip_expired(*chain, end, batch.head, *lines); !skipped)
+    return skipped.error();
   if (auto stored = chain->append(end, *lines); !stored) return stored.error();
   return compare(folder, batch.head);
 }

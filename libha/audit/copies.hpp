@@ -23,17 +23,19 @@ enum class Standing : std::uint8_t {
 };
 
 std::vector<Head> heads_of(const Folder& folder);
-Standing compare(const Folder& folder, const Head& theirs);
+// `behind` also while the files cannot be read.
+Standing compare(const Folder& trail, const Head& theirs);
 // The last entry that this host has of that chain; 0: none.
 std::uint64_t last_seq_of(const Folder& folder, const ChainName& name);
 
-// nullopt: there is no such chain.
-std::optional<Batch> batch_after(const Folder& folder, const ChainName& name, std::uint64_t seq,
+// nullopt: there is no such chain, or it cannot be read.
+std::optional<Batch> batch_after(const Folder& trail, const ChainName& name, std::uint64_t seq,
                                  std::size_t bytes, const wire::Key& cluster_key);
 
 // Appends the lines that continue this host's copy. `over_gaps`: also those that follow entries
-// which the sender lacks; verify then reports the gap. Error: they cannot be stored.
-Result<Standing> accept(const Folder& folder, const Batch& batch,
+// which the sender lacks; verify then reports the gap, unless they have expired there.
+// Error: they cannot be stored.
+Result<Standing> accept(const Folder& trail, const Batch& batch,
                         std::span<const wire::Key> cluster_keys, bool over_gaps);
 
 }  // namespace wardom::audit

@@ -16,7 +16,6 @@ namespace {
 
 constexpr std::size_t kMaxWordBytes = 64;
 constexpr std::size_t kMaxNameBytes = 256;
-constexpr std::size_t kMaxDetailBytes = 1024;
 constexpr std::size_t kMaxErrorBytes = 512;
 
 void clean_text(std::string& text, std::size_t most) {

@@ -4,6 +4,7 @@
 #include <array>
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -20,6 +21,7 @@ inline constexpr std::array<std::string_view, 4> kOutcomeNames{"requested", "ok"
                                                                "refused"};
 // No number in a line or message is larger, so sums of them cannot overflow.
 inline constexpr std::int64_t kMaxNumber = std::int64_t{1} << 53;
+inline constexpr std::size_t kMaxDetailBytes = 1024;
 
 std::string_view to_text(Kind kind);
 std::string_view to_text(Outcome outcome);

@@ -24,16 +24,19 @@ constexpr std::string_view kSegmentSuffix = ".jsonl";
 constexpr std::chrono::milliseconds kLockRetry{10};
 constexpr int kLockAttempts = 200;
 
-std::vector<std::string> names_in(const std::filesystem::path& folder) {
+}  // namespace
+
+std::vector<std::string> Folder::names_in(const std::filesystem::path& folder) const {
   std::vector<std::string> names;
   std::error_code error;
   for (std::filesystem::directory_iterator at(folder, error), end; !error && at != end;
        at.increment(error))
     names.push_back(at->path().filename());
+  note_read(folder, error.value());
   return names;
 }
 
-std::vector<ChainName> chains_in(const std::filesystem::path& folder) {
+std::vector<ChainName> Folder::chains_in(const std::filesystem::path& folder) const {
   std::vector<ChainName> chains;
   for (const auto& text : names_in(folder))
     if (auto name = ChainName::parse(text)) chains.push_back(std::move(*name));
@@ -41,15 +44,42 @@ std::vector<ChainName> chains_in(const std::filesystem::path& folder) {
   return chains;
 }
 
-}  // namespace
-
-std::string small_file(const std::filesystem::path& path, std::size_t most) {
+std::string Folder::read(const std::filesystem::path& path, std::size_t most) const {
   std::ifstream file(path, std::ios::binary);
-  auto read = input::read_bytes(file, most);
-  if (!read) return {};
-  auto text = std::move(read).value();
+  auto bytes = input::read_bytes(file, most);
+  if (!file.is_open() || file.bad()) note_read(path, errno);
+  if (!bytes) return {};
+  auto text = std::move(bytes).value();
   if (text.ends_with('\n')) text.pop_back();
   return text;
+}
+
+std::uint64_t Folder::size_of(const std::filesystem::path& path) const {
+  std::error_code error;
+  const auto size = std::filesystem::file_size(path, error);
+  note_read(path, error.value());
+  return error ? 0 : size;
+}
+
+Folder Folder::guarded() const {
+  auto copy = *this;
+  if (!read_error_) copy.read_error_ = std::make_shared<std::string>();
+  return copy;
+}
+
+void Folder::note_read(const std::filesystem::path& path, int error) const {
+  if (error == 0 || error == ENOENT || error == ENOTDIR || error == EISDIR) return;
+  if (read_error_ && read_error_->empty())
+    *read_error_ = "cannot read " + path.native() + ": " + std::generic_category().message(error);
+}
+
+Result<void> Folder::all_read() const {
+  if (read_error_ && !read_error_->empty()) return failure(*read_error_);
+  return success();
+}
+
+std::string small_file(const std::filesystem::path& path, std::size_t most) {
+  return Folder(path).read(path, most);
 }
 
 std::string write_error(const std::filesystem::path& path) {
@@ -72,14 +102,14 @@ std::vector<Segment> Folder::segments(const ChainName& name) const {
   const auto folder = path_of(name);
   for (const auto& file : names_in(folder)) {
     std::uint64_t first = 0;
-    const auto read = std::from_chars(file.data(), file.data() + file.size(), first);
-    if (first != 0 && read.ptr == kSegmentSuffix) found.push_back({first, folder / file});
+    const auto digits = std::from_chars(file.data(), file.data() + file.size(), first);
+    if (first != 0 && digits.ptr == kSegmentSuffix) found.push_back({first, folder / file});
   }
   std::ranges::sort(found, {}, &Segment::first_seq);
   return found;
 }
 
-std::optional<ChainName> Folder::own() const { return ChainName::parse(small_file(root_ / "own")); }
+std::optional<ChainName> Folder::own() const { return ChainName::parse(read(root_ / "own")); }
 
 Result<void> Folder::set_own(const ChainName& name) const {
   return proc::replace_file(root_ / "own", name.text() + "\n", proc::Flush::all);
@@ -87,7 +117,7 @@ Result<void> Folder::set_own(const ChainName& name) const {
 
 std::optional<ChainKey> Folder::key(const ChainName& name) const {
   ChainKey bytes{};
-  if (!read_hex(small_file(keys() / name.text()), bytes)) return std::nullopt;
+  if (!read_hex(read(keys() / name.text()), bytes)) return std::nullopt;
   return bytes;
 }
 

@@ -10,6 +10,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -51,13 +52,29 @@ class Folder {
   Result<void> set_own(const ChainName& name) const;
   std::optional<ChainKey> key(const ChainName& name) const;
 
+  // As small_file(), and 0 for the size of a file that is missing.
+  std::string read(const std::filesystem::path& path, std::size_t most = kMaxLineBytes) const;
+  std::uint64_t size_of(const std::filesystem::path& path) const;
+
+  // A file that cannot be read at the moment looks like one that was removed. Whoever acts on what
+  // it has read uses this copy, for one operation on one thread: it keeps the first read error,
+  // and after that its chains write nothing.
+  Folder guarded() const;
+  // `error`: an errno. Those that say that there is no such file are ignored, as is 0.
+  void note_read(const std::filesystem::path& path, int error) const;
+  Result<void> all_read() const;
+
   // Makes the two folders, but not their parent.
   Result<void> make() const;
   // Makes them too. Waits two seconds at most.
   Result<proc::Descriptor> lock() const;
 
  private:
+  std::vector<std::string> names_in(const std::filesystem::path& folder) const;
+  std::vector<ChainName> chains_in(const std::filesystem::path& folder) const;
+
   std::filesystem::path root_;
+  std::shared_ptr<std::string> read_error_;  // nullptr: not guarded
 };
 
 // Without its last newline. Empty where it cannot be read, or has more than `most` bytes.

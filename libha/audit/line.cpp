@@ -108,12 +108,24 @@ std::optional<Line> read_line(const ChainKey& key, const ChainName& name, std::s
               authentic ? seal_of(text) : std::string(), std::string(text), authentic};
 }
 
+bool Head::has_expired(Range range) const {
+  return range.last < first_seq || std::ranges::any_of(skipped, [&](const Range& one) {
+           return one.first <= range.first && range.last <= one.last;
+         });
+}
+
 boost::json::object to_json(const Head& head) {
-  return {{"chain", head.name.text()},
-          {"first", static_cast<std::int64_t>(head.first_seq)},
-          {"seq", static_cast<std::int64_t>(head.seq)},
-          {"last", head.hash},
-          {"ms", head.unix_ms}};
+  boost::json::object object{{"chain", head.name.text()},
+                             {"first", static_cast<std::int64_t>(head.first_seq)},
+                             {"seq", static_cast<std::int64_t>(head.seq)},
+                             {"last", head.hash},
+                             {"ms", head.unix_ms}};
+  boost::json::array skipped;
+  for (const auto& [first, last] : head.skipped)
+    skipped.push_back(
+        boost::json::array{static_cast<std::int64_t>(first), static_cast<std::int64_t>(last)});
+  if (!skipped.empty()) object["skipped"] = std::move(skipped);
+  return object;
 }
 
 std::optional<Head> head_from(const boost::json::value& value) {
@@ -124,7 +136,14 @@ std::optional<Head> head_from(const boost::json::value& value) {
   auto hash = json_lookup::text_at(value, "/last");
   if (!name || first == 0 || !seq || *seq + 1 < first || !time) return std::nullopt;
   if (!hash.empty() && !is_hex(hash, kHashDigits)) return std::nullopt;
-  return Head{std::move(*name), first, *seq, std::move(hash), static_cast<std::int64_t>(*time)};
+  Head head{std::move(*name), first, *seq, std::move(hash), static_cast<std::int64_t>(*time)};
+  for (const auto& one : json_lookup::list_at(value, "/skipped")) {
+    const Range range{number_at(one, "/0").value_or(0), number_at(one, "/1").value_or(0)};
+    if (range.first == 0 || range.last < range.first || head.skipped.size() >= kMaxSkippedRanges)
+      return std::nullopt;
+    head.skipped.push_back(range);
+  }
+  return head;
 }
 
 std::string seal_head(const ChainKey& key, const Head& head) { return sealed(key, to_json(head)); }

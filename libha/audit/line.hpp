@@ -11,6 +11,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "libha/audit/entry.hpp"
 #include "libha/wire/key.hpp"
@@ -34,6 +35,15 @@ struct ChainName {
   friend auto operator<=>(const ChainName&, const ChainName&) = default;
 };
 
+// Entries, both ends included.
+struct Range {
+  std::uint64_t first{0};
+  std::uint64_t last{0};
+  friend bool operator==(const Range&, const Range&) = default;
+};
+
+inline constexpr std::size_t kMaxSkippedRanges = 64;
+
 // How far a chain reaches.
 struct Head {
   ChainName name{};
@@ -41,6 +51,10 @@ struct Head {
   std::uint64_t seq{0};        // of the last entry; first_seq - 1 if there is none
   std::string hash{};          // of that entry, or empty
   std::int64_t unix_ms{0};     // its time
+  // Of a copy, in order: they had expired at its source before they could be fetched.
+  std::vector<Range> skipped{};
+
+  bool has_expired(Range range) const;
   friend bool operator==(const Head&, const Head&) = default;
 };
 

@@ -101,8 +101,9 @@ std::string this_installation() {
   return keyed_hash({}, "wardom audit installation " + id).substr(0, kUnknownInstallation.size());
 }
 
-Appended append_own(const Folder& folder, const Owner& owner, const std::vector<Pending>& entries,
+Appended append_own(const Folder& trail, const Owner& owner, const std::vector<Pending>& entries,
                     const std::string& abandon) {
+  const auto folder = trail.guarded();
   const auto lock = folder.lock();
   if (!lock) return {.error = lock.error().message};
   if (const auto own = folder.own(); own && own->host == owner.host && abandon.empty())

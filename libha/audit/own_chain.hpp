@@ -49,7 +49,7 @@ std::string this_installation();
 inline constexpr std::string_view kUnknownInstallation = "00000000";
 
 // Begins a chain if there is none that is usable and that host's, or if `abandon` gives a reason.
-Appended append_own(const Folder& folder, const Owner& owner, const std::vector<Pending>& entries,
+Appended append_own(const Folder& trail, const Owner& owner, const std::vector<Pending>& entries,
                     const std::string& abandon = {});
 
 }  // namespace wardom::audit

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <cstddef>
 #include <limits>
 #include <system_error>
@@ -11,10 +12,14 @@
 
 namespace wardom::audit {
 
+ForwardReader::ForwardReader(const std::filesystem::path& path)
+    : file_(path, std::ios::binary), error_(file_.is_open() ? 0 : errno) {}
+
 std::optional<RawLine> ForwardReader::next() {
   std::array<char, kMaxLineBytes + 2> buffer;
   file_.getline(buffer.data(), buffer.size());
   auto size = static_cast<std::size_t>(file_.gcount());
+  if (file_.bad() && error_ == 0) error_ = errno;
   if (size == 0 || file_.bad()) return std::nullopt;
   if (file_.fail()) {
     file_.clear();
@@ -29,6 +34,7 @@ BackwardReader::BackwardReader(std::filesystem::path path, std::optional<std::ui
     : path_(std::move(path)) {
   std::error_code error;
   const std::uint64_t size = std::filesystem::file_size(path_, error);
+  error_ = error.value();
   if (!error) start_ = std::min(size, end.value_or(size));
 }
 
@@ -38,7 +44,10 @@ bool BackwardReader::read_block() {
   std::string block(size, '\0');
   std::ifstream file(path_, std::ios::binary);
   file.seekg(static_cast<std::streamoff>(start_ - size));
-  if (!file.read(block.data(), static_cast<std::streamsize>(size))) return false;
+  if (!file.read(block.data(), static_cast<std::streamsize>(size))) {
+    if (!file.eof()) error_ = errno;
+    return false;
+  }
   buffer_.insert(0, block);
   start_ -= size;
   return true;

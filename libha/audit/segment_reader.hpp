@@ -17,12 +17,14 @@ struct RawLine {
 
 class ForwardReader {
  public:
-  explicit ForwardReader(const std::filesystem::path& path) : file_(path, std::ios::binary) {}
+  explicit ForwardReader(const std::filesystem::path& path);
   std::optional<RawLine> next();
-  bool failed() const { return !file_.is_open() || file_.bad(); }
+  // The errno that has ended the reading, or 0.
+  int error() const { return error_; }
 
  private:
   std::ifstream file_;
+  int error_;
 };
 
 // Holds no descriptor between calls: a query has one for each chain.
@@ -33,6 +35,8 @@ class BackwardReader {
   std::optional<RawLine> next();
   // Where the line that was returned last begins.
   std::uint64_t position() const { return start_ + buffer_.size(); }
+  // The errno of a read that has failed, or 0.
+  int error() const { return error_; }
 
  private:
   bool read_block();
@@ -40,6 +44,7 @@ class BackwardReader {
   std::filesystem::path path_;
   std::uint64_t start_{0};  // of buffer_ in the file
   std::string buffer_;
+  int error_{0};
 };
 
 }  // namespace wardom::audit

@@ -1,6 +1,7 @@
 #include "libha/audit/throttle.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 namespace wardom::audit {
@@ -10,19 +11,26 @@ constexpr std::chrono::seconds kRegrowth = std::chrono::hours{1};
 
 }  // namespace
 
-std::string Throttle::key_of(const std::string& source) const {
-  return sources_.size() < kMaxRefusalSources || sources_.contains(source) ? source : "";
+Throttle::Key Throttle::key_of(const Entry& entry) const {
+  Key own{entry.user, entry.action, false, by_ == By::subject ? entry.subject : ""};
+  if (sources_.contains(own)) return own;
+  if (entry.role == "none" && sources_.size() >= kMaxRefusalSources) return {"", "", true, ""};
+  Key shared{entry.user, entry.action, true, ""};
+  const auto subjects = std::distance(sources_.lower_bound({entry.user, entry.action, false, ""}),
+                                      sources_.lower_bound(shared));
+  return std::cmp_less(subjects, kMaxRefusalSubjects) ? own : shared;
 }
 
-bool Throttle::would_admit(const std::string& source, Time now) const {
-  const auto found = sources_.find(key_of(source));
+bool Throttle::would_admit(const Entry& entry, Time now) const {
+  const auto found = sources_.find(key_of(entry));
   return found == sources_.end() || found->second.rested - now <= (kRefusalBurst - 1) * kRegrowth;
 }
 
-bool Throttle::admits(const std::string& source, const Entry& entry, Time now) {
-  const auto key = key_of(source);
+bool Throttle::admits(const Entry& entry, Time now) {
+  const bool admitted = would_admit(entry, now);
+  const auto key = key_of(entry);
   auto& state = sources_[key];
-  if (would_admit(key, now)) {
+  if (admitted) {
     state.rested = std::max(state.rested, now) + kRegrowth;
     return true;
   }
@@ -30,7 +38,9 @@ bool Throttle::admits(const std::string& source, const Entry& entry, Time now) {
   state.count += entry.count;
   state.last = cleaned(entry);
   state.last.unix_ms = 0;
-  if (key.empty()) state.last.detail = "the last of these, which are of various users and actions";
+  if (const auto& [user, action, shared, subject] = key; shared)
+    state.last.detail = std::string("the last of these, which are of various ") +
+                        (user.empty() ? "users and actions" : "subjects");
   return false;
 }
 

@@ -117,7 +117,7 @@ class ChainCheck {
         if (bad_.size() <= kMaxFindings) bad_.push_back(spot);
       }
     }
-    if (reader.failed()) report("unreadable", {segment.path}, "the file cannot be read");
+    if (reader.error() != 0) report("unreadable", {segment.path}, "the file cannot be read");
     last_spot_ = {segment.path, spot.line + 1};
   }
 
@@ -138,7 +138,9 @@ class ChainCheck {
     ++entries_;
     if (seq < expected_) return take_late(seq, spot);
     settle_bad_lines(seq);
-    if (seq > expected_)
+    if (seq > expected_ && record_ && record_->has_expired({expected_, seq - 1}))
+      note("expired", spot, "expired before they were copied: " + entries_text(expected_, seq - 1));
+    else if (seq > expected_)
       gaps_.push_back({expected_, seq - 1, spot});
     else if (!last_hash_.empty() && line.prev != last_hash_)
       report("changed", spot,
@@ -147,7 +149,7 @@ class ChainCheck {
     expected_ = seq + 1;
     last_hash_ = line.hash;
     for (const auto& claim : claims_)
-      if (claim.head.seq == seq && claim.head.hash != line.hash)
+      if (claim.head.seq == seq && !claim.head.hash.empty() && claim.head.hash != line.hash)
         report("differs", spot,
                "entry " + std::to_string(seq) + ", or one before it, differs from " +
                    (claim.by.empty() ? "the head record" : "what " + claim.by + " holds"));

@@ -9,6 +9,7 @@ from __future__ import annotations
 import csv
 import io
 import json
+import pathlib
 import unittest
 
 from scenario_support import GUEST_XML, ScenarioCase, eventually, slow
@@ -16,6 +17,7 @@ from scenario_support import GUEST_XML, ScenarioCase, eventually, slow
 from labkit import users  # isort: skip
 
 TRAIL = "/var/lib/wardom/audit"
+FORMAT_PAGE = pathlib.Path(__file__).resolve().parents[2] / "docs/internals/audit-format.md"
 NASTY = '=1+"2"\n\x1b[31m<b>'
 NASTY_AS_RECORDED = '=1+"2" ?[31m<b>'
 # Stands in for journald: prints the first entry about a disarm.
@@ -113,6 +115,12 @@ class Audit(AuditCase):
             self.cluster.must("n3", "cp", "/tmp/kept", file)
             self.assertEqual(self.tampering("n3"), [])
 
+    def the_documented_check_agrees(self) -> None:
+        script = FORMAT_PAGE.read_text().split("```python\n")[1].split("```")[0]
+        folder = self.folder_of("n2")
+        key = folder.replace(TRAIL, f"{TRAIL}-keys")
+        self.assertIn("intact", self.cluster.must("n3", "python3", "-c", script, folder, key))
+
     def test_a_dead_hosts_entries_are_read_and_verified_on_a_survivor(self) -> None:
         cluster = self.cluster
         self.people_act()
@@ -134,6 +142,7 @@ class Audit(AuditCase):
         cluster.ask_manager("n3", "stop", "wardomd")
         self.await_entry("n3", host="n1", user="operator1", result="ok")
         self.edits_are_found()
+        self.the_documented_check_agrees()
 
 
 @slow
@@ -165,6 +174,31 @@ class AuditTroubles(AuditCase):
             self.cluster.must("n2", "umount", "--lazy", TRAIL)
         self.await_entry("n1", host="n2", action="guest-set", subject="g2", result="ok")
         eventually("the problem is gone", lambda: not told())
+
+
+@slow
+class AuditFlooded(AuditCase):
+    def test_a_large_trail_limits_a_user_but_not_root(self) -> None:
+        cluster = self.cluster
+        users.create(cluster.record, cluster.record.host("n1"))
+        self.mark("n1", "before")
+        file = f"{self.folder_of('n1')}/000000000001.jsonl"
+        cluster.ask_manager("n1", "stop", "wardomd")
+        size = cluster.must("n1", "stat", "--format=%s", file).strip()
+        cluster.must("n1", "truncate", "-s", "256M", file)
+        cluster.ask_manager("n1", "start", "wardomd")
+
+        def refused() -> bool:
+            loop = "for i in $(seq 10); do wardomctl host clear nowhere; done"
+            done = cluster.run("n1", *users.as_user("operator1", "sh", "-c", loop))
+            return "audit trail has room for" in done.stderr
+        eventually("the operator is refused", refused, limit_s=180)
+        self.assertTrue(any("operator1 makes more" in one for one in cluster.problems("n1")))
+        cluster.must("n1", "wardomctl", "arm")
+        cluster.must("n1", *users.as_user("admin1", "wardomctl", "arm"))
+        cluster.must("n1", "truncate", "-s", size, file)
+        self.await_entry("n1", user="operator1", kind="refusal")
+        eventually("the limit is gone", lambda: not refused())
 
 
 @slow

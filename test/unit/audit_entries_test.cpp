@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "libha/api/audit_changes.hpp"
+#include "libha/api/redaction.hpp"
 #include "libha/control/control_server.hpp"
 #include "libha/core/base/exit_codes.hpp"
 
@@ -33,6 +34,71 @@ TEST_CASE("audit_records_only_the_values_of_known_fields") {
   const auto refused = result_entry(entry, control::reply_error(kRefused, "unsafe"));
   CHECK(refused.kind == audit::Kind::refusal);
   CHECK(refused.error == "unsafe");
+}
+
+TEST_CASE("audit_takes_the_subject_from_the_field_that_the_command_uses") {
+  const auto subject = [](const char* command) {
+    return request_entry({}, {{"do", command}, {"guest", "g"}, {"host", "h"}, {"about", "a"}})
+        ->subject;
+  };
+  CHECK(subject("migration-cancel") == "a");
+  CHECK(subject("host-confirm-dead") == "h");
+  CHECK(subject("host-maintenance") == "h");
+  CHECK(subject("migration-request") == "g");
+  CHECK(subject("guest-set") == "g");
+  CHECK(subject("disarm").empty());
+}
+
+TEST_CASE("no_field_hides_an_argument_from_audit_or_poses_as_one") {
+  boost::json::object request{{"do", "guest-migrate"}, {"guest", "g1"}};
+  const auto detail = [&] {
+    request["to"] = "n2";
+    request["copy_storage"] = true;
+    return without_secrets(audit::cleaned(request_entry({}, request).value()).detail);
+  };
+  SECTION("many fields, and long names") {
+    for (std::size_t size = 200; size < 240; ++size) request[std::string(size, 'x')] = nullptr;
+    CHECK(detail() == "to=n2 copy_storage=true +40 others");
+  }
+  SECTION("names that read as arguments") {
+    request["to=n3"] = request["argument:x"] = request["labels"] = 1;
+    CHECK(detail() == "to=n2 copy_storage=true +3 others");
+  }
+  SECTION("values that do") {
+    request["mode"] = "argument:x\nto=n3";
+    request["waive"] = boost::json::array{"argument:secret"};
+    CHECK(detail().starts_with("to=n2 copy_storage=true mode=argument%3Ax%0Ato%3Dn3 waive="));
+    CHECK(detail().find("secret") == std::string::npos);
+  }
+  SECTION("long values") {
+    for (const char* name : {"mode", "bandwidth_mib", "timeout_ms", "detach", "balance", "id"})
+      request[name] = std::string(5000, ' ');
+    request["waive"] = "a";
+    CHECK(detail().starts_with("to=n2 copy_storage=true mode=%20"));
+    CHECK(detail().ends_with("... waive=a"));
+  }
+}
+
+TEST_CASE("audit_does_not_count_a_failure_with_those_of_another_user_or_action") {
+  std::vector<audit::Entry> entries;
+  AuditChanges changes(
+      [&](audit::Entry entry, const audit::RequestLink&) { entries.push_back(std::move(entry)); });
+  const auto fail = [&](const char* user, const char* action, std::string subject) {
+    changes.begin({.user = user, .action = action, .subject = std::move(subject)})(
+        control::reply_error(kFailed, "no"));
+  };
+  for (int guest = 0; guest < 1000; ++guest)
+    fail("operator1", "guest-power-on", std::to_string(guest));
+  CHECK(entries.size() == 2 * (audit::kMaxRefusalSubjects + audit::kRefusalBurst));
+  entries.clear();
+  fail("root", "host-confirm-dead", "n2");
+  fail("operator2", "guest-power-on", "g1");
+  fail("operator1", "guest-power-off", "g1");
+  CHECK(entries.size() == 6);
+  changes.flush();
+  REQUIRE(entries.size() == 7);
+  CHECK(entries.back().user == "operator1");
+  CHECK(entries.back().count == 1000 - audit::kMaxRefusalSubjects - audit::kRefusalBurst);
 }
 
 TEST_CASE("audit_leaves_out_a_dry_run_but_no_change_that_calls_itself_one") {

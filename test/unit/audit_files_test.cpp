@@ -173,7 +173,7 @@ TEST_CASE("a_day_of_refusals_is_a_few_entries_that_count_them_all") {
   };
   constexpr std::uint64_t kRefusals = 24 * 360;
   for (std::uint64_t i = 0; i < kRefusals; ++i, now += std::chrono::seconds{10}) {
-    if (throttle.admits("flood", {}, now)) {
+    if (throttle.admits({.user = "flood"}, now)) {
       ++entries;
       ++counted;
     }
@@ -182,12 +182,13 @@ TEST_CASE("a_day_of_refusals_is_a_few_entries_that_count_them_all") {
   take(true);
   CHECK(counted == kRefusals);
   CHECK(entries < 100);
-  CHECK(throttle.admits("another", {}, now));
+  CHECK(throttle.admits({.user = "another"}, now));
 
   std::size_t admitted = 0;
   for (int user = 0; user < 1000; ++user)
-    admitted += throttle.admits(std::to_string(user), {}, now) ? 1U : 0U;
+    admitted += throttle.admits({.user = std::to_string(user), .role = "none"}, now) ? 1U : 0U;
   CHECK(admitted <= kMaxRefusalSources + kRefusalBurst);
+  CHECK(throttle.admits({.user = "viewer1", .role = "viewer"}, now));
 }
 
 TEST_CASE("the_hooks_refusals_wait_in_a_bounded_file") {
