@@ -178,15 +178,38 @@ class AuditTroubles(AuditCase):
 
 @slow
 class AuditFlooded(AuditCase):
+    def inflate(self, host: str, file: str, size: str) -> str:
+        """Adds a hole to the file, and returns its former size."""
+        self.cluster.ask_manager(host, "stop", "wardomd")
+        before = self.cluster.must(host, "stat", "--format=%s", file).strip()
+        self.cluster.must(host, "truncate", "-s", size, file)
+        self.cluster.ask_manager(host, "start", "wardomd")
+        eventually("wardomd answers", lambda: self.cluster.status(host))
+        return before
+
+    def test_a_copy_at_its_limit_is_a_problem_and_is_named_as_behind(self) -> None:
+        def told() -> bool:
+            return any("has reached 1024 MiB" in one for one in self.cluster.problems("n2"))
+
+        def behind() -> list[str]:
+            return self.cluster.ctl("n2", "audit", "--host", "n2")["behind"]
+        self.mark("n3", "copied")
+        self.await_entry("n2", subject="copied", result="failed")
+        file = f"{self.folder_of('n3')}/000000000001.jsonl"
+        size = self.inflate("n2", file, "1G")
+        self.mark("n3", "not-copied")
+        eventually("status names the copy", told)
+        eventually("audit names the host", lambda: behind() == ["n3"])
+        self.cluster.must("n2", "truncate", "-s", size, file)
+        self.await_entry("n2", subject="not-copied", result="failed")
+        eventually("the copy has caught up", lambda: not told() and not behind())
+
     def test_a_large_trail_limits_a_user_but_not_root(self) -> None:
         cluster = self.cluster
         users.create(cluster.record, cluster.record.host("n1"))
         self.mark("n1", "before")
         file = f"{self.folder_of('n1')}/000000000001.jsonl"
-        cluster.ask_manager("n1", "stop", "wardomd")
-        size = cluster.must("n1", "stat", "--format=%s", file).strip()
-        cluster.must("n1", "truncate", "-s", "256M", file)
-        cluster.ask_manager("n1", "start", "wardomd")
+        size = self.inflate("n1", file, "256M")
 
         def refused() -> bool:
             loop = "for i in $(seq 10); do wardomctl host clear nowhere; done"
