@@ -598,6 +598,7 @@ bool Keeper::reopen_if_due(Instant now) {
   const bool dead = r.failing_since && now - *r.failing_since >= std::min(kReopenAfter, r.patience);
   if ((!dead && !r.reopen) || !at_rest()) return false;
   log(Severity::notice, "opens the volume anew");
+  surveys_.end_all();
   used_ = r.store.used();
   opened_ = now;
   running_.reset();

@@ -76,6 +76,7 @@ void Keeper::take(const disk::Superblocks& found, bool after_first_beat) {
 // is released, it goes there too: it holds nothing, and begins anew.
 void Keeper::take_moved(const VolumeState& moved) {
   Running& r = *running_;
+  surveys_.end_all();
   const bool held_for_it = held() && r.state.change == moved.change;
   if (held_for_it || !r.may_serve || over()) {
     log(Severity::notice, options_.volume_path + ": was moved to " + moved.path);
@@ -99,6 +100,7 @@ void Keeper::take(VolumeState state) {
     options_.held_for = {r.state.path, r.store.volume().geometry().volume_uuid};
   if (held()) {
     const auto why = options_.volume_path + ": " + held_text(r.state);
+    surveys_.end_all();
     log(Severity::notice, why);
     server_.drop_daemon(why);
   } else {

@@ -41,14 +41,14 @@ class SurveyConnection {
   }
 
   // Until the other side closes, is silent, or says anything but a ReadRequest.
-  void serve(const disk::VolumeFile& volume) {
+  void serve(const disk::VolumeFile& volume, const std::atomic<bool>& ended) {
     wire::CellView superblock;
     superblock.cell = wire::superblock_cell();
     superblock.state = wire::ExtentState::valid;
     superblock.payload = wire::encode_superblock({volume.geometry(), {}});
     if (!send(wire::ReadAnswer{{}, true, {std::move(superblock)}})) return;
     while (const auto request = next_request())
-      if (!answer(*request, volume)) return;
+      if (!answer(*request, volume, ended)) return;
   }
 
  private:
@@ -75,11 +75,15 @@ class SurveyConnection {
   }
 
   // Frames are sent together, since each send wakes wardomd.
-  [[nodiscard]] bool answer(const wire::ReadRequest& request,
-                            const disk::VolumeFile& volume) const {
+  [[nodiscard]] bool answer(const wire::ReadRequest& request, const disk::VolumeFile& volume,
+                            const std::atomic<bool>& ended) const {
     constexpr std::size_t kSendAtBytes = std::size_t{64} * 1024;
     wire::Bytes frames;
     for (std::span<const Cell> left(request.cells); !left.empty();) {
+      if (ended) {
+        refuse("the volume is held or being opened anew; `wardomctl status` says why");
+        return false;
+      }
       const auto step = left.first(cells_per_answer(left, volume.layout()));
       left = left.subspan(step.size());
       auto views =
@@ -117,8 +121,13 @@ Result<void> SurveyServer::listen(const std::string& keeper_socket) {
 void SurveyServer::serve(const disk::VolumeFile& volume) {
   const auto connection = std::make_shared<SurveyConnection>(listener_);
   if (connection->is_allowed() &&
-      !lane_.submit([connection, volume] { connection->serve(volume); }))
+      !lane_.submit([connection, volume, ended = ended_] { connection->serve(volume, *ended); }))
     connection->refuse("earlier reads of the state volume have not ended");
+}
+
+void SurveyServer::end_all() {
+  *ended_ = true;
+  ended_ = std::make_shared<std::atomic<bool>>(false);
 }
 
 void SurveyServer::refuse(const std::string& why) const {

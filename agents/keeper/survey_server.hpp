@@ -5,6 +5,8 @@
 
 #include <poll.h>
 
+#include <atomic>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -26,10 +28,13 @@ class SurveyServer {
   // For one connection that waits.
   void serve(const disk::VolumeFile& volume);
   void refuse(const std::string& why) const;
+  // The open connections begin no further read, and end.
+  void end_all();
 
  private:
   int listener_{-1};
   std::string path_;
+  std::shared_ptr<std::atomic<bool>> ended_{std::make_shared<std::atomic<bool>>(false)};
   disk::Lane lane_{"survey", wire::kSurveyConnections, wire::kSurveyConnections};
 };
 

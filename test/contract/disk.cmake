@@ -15,7 +15,7 @@ target_compile_definitions(contract_keeper PRIVATE
                            WARDOM_KEEPER="$<TARGET_FILE:wardom-keeper>"
                            WARDOMCTL="$<TARGET_FILE:wardomctl>"
                            WARDOM_VOLUME_FAULTS="$<TARGET_FILE:volume_faults>")
-target_link_libraries(contract_keeper PRIVATE wardom_disk wardom_keeper_client wardom_catch_main)
+target_link_libraries(contract_keeper PRIVATE wardom_disk wardom_keeper_client wardom_site wardom_catch_main)
 target_sources(contract_keeper PRIVATE disk_keeper_no_lease.cpp)
 add_dependencies(contract_keeper wardom-keeper wardomctl volume_faults)
 # In three parts, which wait side by side.

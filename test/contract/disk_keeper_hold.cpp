@@ -1,8 +1,11 @@
 // What wardom-keeper does while the volume is held, moved, or given other lease times.
+#include <atomic>
 #include <functional>
+#include <vector>
 
 #include "keeper_fixture.hpp"
 #include "libha/disk/hold.hpp"
+#include "libha/site/keeper_source.hpp"
 
 using namespace wardom;
 using namespace wardom::fixture;
@@ -100,6 +103,16 @@ TEST_CASE_METHOD(Serving, "keeper_holds_and_follows_a_volume_that_is_moved") {
   KeeperProcess again(site.config, "n1", site.run_dir("1"));
   again.wait_for("goes on as incarnation " + to_text(before.incarnation));
   again.wait_for("at " + tool.fresh);
+}
+
+TEST_CASE_METHOD(Serving, "keeper_reads_no_more_for_an_open_survey_once_it_holds") {
+  const std::atomic<bool> stop{false};
+  const std::vector<Cell> cells{{Region::decision, 1}};
+  auto survey = wardom::site::KeeperSource::open(keeper.socket(), stop);
+  REQUIRE(survey.has_value());
+  tool.say(site.volume, tool.held());
+  wait_for_slot(site, 1, holds);
+  CHECK_FALSE(survey.value()->read(cells).has_value());
 }
 
 TEST_CASE_METHOD(Serving, "keeper_serves_again_when_a_change_is_abandoned") {
