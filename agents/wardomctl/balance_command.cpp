@@ -65,6 +65,7 @@ int apply_plan(const std::string& socket, const BalanceOptions& options) {
     if (!refusal)
       if (auto allowed = may_apply(false); allowed.exit_code != kDone) {
         allowed.error = "not migrated: " + allowed.error;
+        allowed.retry_after.reset();
         refusal = std::move(allowed);
       }
     if (refusal) return *refusal;

@@ -20,6 +20,8 @@ constexpr std::chrono::milliseconds kAskAgainPause{300};
 // A wait is mentioned once it has lasted so long.
 constexpr std::chrono::seconds kQuietWait{2};
 constexpr std::chrono::seconds kListWait{5};
+// A user's changes are paced, and a batch waits so long for the turn of one guest.
+constexpr std::chrono::minutes kLongestPacing{5};
 // Well below the connections that wardomd takes.
 constexpr std::size_t kStopsAtOnce = 16;
 
@@ -96,7 +98,8 @@ control::Answer ask_about(const std::string& socket, const ChosenGuest& guest,
   for (bool mentioned = false;;) {
     auto answer = action.send ? action.send(request) : ask(socket, request, action.timeout);
     const auto waited = steady_clock::now() - began;
-    if (!answer.not_yet || waited >= action.waits) return answer;
+    const bool paced = answer.retry_after && !alone && waited < kLongestPacing;
+    if (!paced && (!answer.not_yet || waited >= action.waits)) return answer;
     if (waited >= kQuietWait && !std::exchange(mentioned, true))
       std::cerr << "wardomctl: waiting: " + answer.error + "\n";
     std::this_thread::sleep_for(kAskAgainPause);

@@ -170,6 +170,8 @@ std::string print_what_if(const json::value& foreseen, const Paint& paint) {
     std::string rejected;
     for (const auto& one : field_list(guest, "rejected"))
       rejected += (rejected.empty() ? "" : "; ") + text(one, {"host"}) + " " + text(one, {"why"});
+    if (find(guest, {"more_rejected"}) != nullptr)
+      rejected += "; and " + text(guest, {"more_rejected"}) + " more";
     table.add({{text(guest, {"name"})},
                {text(guest, {"from"})},
                {placed ? text(guest, {"to"}) : "nowhere", placed ? Colour::none : Colour::bad},

@@ -42,6 +42,7 @@
 #include "libha/api/requests.hpp"
 #include "libha/api/roles.hpp"
 #include "libha/api/volume_client.hpp"
+#include "libha/api/what_if.hpp"
 #include "libha/core/base/local_formats.hpp"
 #include "libha/corosync/corosync_ring.hpp"
 #include "libha/corosync/node_list_watch.hpp"
@@ -285,6 +286,7 @@ class Daemon::Impl {
   BalanceApplier applier_{[this] { return sight(); }, io_, serve(Socket::control)};
   LiveViews live_{options_.config, self_, [this] { return sight(); }, read_clocks,
                   site::through_keeper(options_.keeper_socket)};
+  WhatIfDesk what_if_{io_, [this] { return sight(); }};
   CommandWatch watch_;
   std::unique_ptr<control::ControlServer> control_;
   std::unique_ptr<control::ControlServer> alerts_;
@@ -556,7 +558,7 @@ control::Handler Daemon::Impl::serve(Socket socket) {
     dispatch({[this] { return sight(); }, *requests_, pacemaker_, *reports_, &others_->router,
               migrations_.get(), &tls_, &needs_.disk_copies(), &health_, &others_->relay,
               &history_, balance_.get(), audit_.get(), &applier_, &live_, &watch_,
-              &volume_service_},
+              &volume_service_, &what_if_},
              socket, request, answer);
   };
 }
@@ -814,6 +816,7 @@ void Daemon::Impl::run() {
   power_.reset();
   outlets_.reset();
   reports_->reporter().flush(kReportPatience);
+  control_->stop_serving_users();
   audit_->flush(kReportPatience);
   journal_.write(core::Severity::notice, "wardomd stops; guests and heartbeat go on");
 }

@@ -4,7 +4,7 @@ wardom_layer(api
           link_paces.cpp migration_audit.cpp migration_plan.cpp migration_planner.cpp
           migration_targets.cpp migration_terms.cpp
           image_check.cpp migration_settings.cpp pacemaker_desk.cpp report_desk.cpp views.cpp
-          timeline.cpp why.cpp admission.cpp redaction.cpp roles.cpp
+          timeline.cpp what_if.cpp why.cpp admission.cpp redaction.cpp roles.cpp
           audit_arguments.cpp audit_changes.cpp audit_desk.cpp audit_entries.cpp audit_recorder.cpp
           audit_replication.cpp
           balance_applier.cpp balance_desk.cpp balance_views.cpp

@@ -9,6 +9,7 @@
 
 #include "libha/api/request_fields.hpp"
 #include "libha/control/caller.hpp"
+#include "libha/control/single_answer.hpp"
 #include "libha/control_client/balance_requests.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/migration_id.hpp"
@@ -115,22 +116,49 @@ void BalanceApplier::next_move() {
     return;
   }
   ask(may_apply(false), [this](const json::value& allowed) {
-    if (!has_succeeded(allowed)) {
-      while (current_ < moves_.size()) set_state(current_++, "skipped", text_at(allowed, "/error"));
-      return next_move();
-    }
+    if (!has_succeeded(allowed)) return skip_rest(text_at(allowed, "/error"));
     set_state(current_, "migrating");
     auto request = control::request_for_move(moves_[current_], text_of(request_, "by"));
-    request["id"] = draw_migration_id(std::random_device{});
+    migration_id_ = draw_migration_id(std::random_device{});
+    asks_without_news_ = 0;
+    request["id"] = migration_id_;
     ask(std::move(request), [this](const json::value& reply) { take_outcome(reply); });
   });
 }
 
 void BalanceApplier::take_outcome(const json::value& reply) {
-  if (has_succeeded(reply) && value_at(reply, "/result/done") == false)
-    return ask(control::wait_request(value_at(reply, "/result")),
-               [this](const json::value& later) { take_outcome(later); });
+  if (value_at(reply, "/silent") == true) return ask_again(reply);
+  asks_without_news_ = 0;
+  if (has_succeeded(reply) && value_at(reply, "/result/done") == false) return wait_for_outcome();
   set_state(current_++, has_succeeded(reply) ? "done" : "failed", text_at(reply, "/error"));
+  next_move();
+}
+
+// An error without the migration's record says nothing of its end.
+void BalanceApplier::wait_for_outcome() {
+  const json::object migration{{"id", migration_id_}, {"from", text_at(moves_[current_], "/from")}};
+  ask(control::wait_request(migration), [this](const json::value& reply) {
+    if (!value_at(reply, "/result").is_object()) return ask_again(reply);
+    take_outcome(reply);
+  });
+}
+
+// The migration may be under way, so no other begins.
+void BalanceApplier::ask_again(const json::value& reply) {
+  if (asks_without_news_++ == kMostAsksForOutcome) {
+    const auto guest = text_at(moves_[current_], "/guest");
+    set_state(current_++, "unknown",
+              text_at(reply, "/error") + "; see `wardomctl migration show " + migration_id_ + "`");
+    return skip_rest("the migration of " + guest + " may still be under way");
+  }
+  timer_.expires_after(pause_);
+  timer_.async_wait([this](boost::system::error_code cancelled) {
+    if (!cancelled) wait_for_outcome();
+  });
+}
+
+void BalanceApplier::skip_rest(const std::string& why) {
+  while (current_ < moves_.size()) set_state(current_++, "skipped", why);
   next_move();
 }
 
@@ -149,7 +177,12 @@ void BalanceApplier::ask(json::object request, const Then& then) {
   if (const auto* caller = request_.if_contains(control::kCallerField))
     request[control::kCallerField] = *caller;
   // Not from within the answer to the request before.
-  boost::asio::post(loop_, [this, request = std::move(request), then] { serve_(request, then); });
+  boost::asio::post(loop_, [this, request = std::move(request), then] {
+    control::serve_guarded(serve_, request,
+                           [then, applier = std::weak_ptr(lifetime_)](const json::value& reply) {
+                             if (!applier.expired()) then(reply);
+                           });
+  });
 }
 
 json::value BalanceApplier::shown() const {

@@ -1,7 +1,5 @@
 #include "libha/api/balance_desk.hpp"
 
-#include <sched.h>
-
 #include <boost/asio/post.hpp>
 #include <boost/json.hpp>
 #include <utility>
@@ -11,6 +9,7 @@
 #include "libha/control/caller.hpp"
 #include "libha/core/balance/planner.hpp"
 #include "libha/core/base/exit_codes.hpp"
+#include "libha/proc/thread_priority.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -53,8 +52,7 @@ void BalanceDesk::plan(const json::object& request, const control::Answer& answe
   if (!worker_) worker_.emplace(1);
   // The answer belongs to the loop's thread, and is only carried here.
   boost::asio::post(*worker_, [this, scene = std::move(scene), reply = answer]() mutable {
-    const sched_param none{};
-    ::sched_setscheduler(0, SCHED_BATCH, &none);  // so that it does not preempt the loop
+    proc::run_in_background("balance-plan");
     boost::asio::post(loop_, [this, used = scene.policy, made = core::plan_balance(scene),
                               reply = std::move(reply)] {
       --pending_;

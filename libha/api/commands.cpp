@@ -3,10 +3,11 @@
 #include <algorithm>
 #include <array>
 #include <boost/json.hpp>
+#include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include "libha/api/audit_desk.hpp"
 #include "libha/api/balance_applier.hpp"
@@ -29,7 +30,10 @@
 #include "libha/api/service_client.hpp"
 #include "libha/api/timeline.hpp"
 #include "libha/api/views.hpp"
+#include "libha/api/what_if.hpp"
 #include "libha/api/why.hpp"
+#include "libha/control/single_answer.hpp"
+#include "libha/control/user_access.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/utf8.hpp"
 
@@ -48,14 +52,6 @@ View why_view(const Sight& sight, const json::object& request) {
 View timeline_view(const Sight& sight, const json::object& request) {
   const auto id = text_of(request, "id");
   return timeline(sight, id.empty() ? std::nullopt : std::optional(id));
-}
-
-View what_if_view(const Sight& sight, const json::object& request) {
-  std::vector<std::string> hosts;
-  if (const auto* fail = request.if_contains("fail"); fail != nullptr && fail->is_array())
-    for (const auto& host : fail->get_array())
-      if (host.is_string()) hosts.emplace_back(host.get_string());
-  return what_if(sight, hosts);
 }
 
 View host_show_view(const Sight& sight, const json::object& request) {
@@ -274,7 +270,7 @@ constexpr auto kCommands = std::to_array<Command>({
     {"why", kViewer, kReads, view_of_guest<why_view>},
     {"timeline", kViewer, kReads, view<timeline_view>},
     {"timeline-list", kViewer, kReads, view<timeline_list>},
-    {"whatif", kViewer, kReads, view<what_if_view>},
+    {"whatif", kViewer, kReads, if_served<&CommandHandlers::what_if, &WhatIfDesk::ask>},
     {"arm", kAdmin, kChanges, for_hosts<&HostRequests::arm>},
     {"disarm", kAdmin, kChanges, for_hosts<&HostRequests::disarm>},
 
@@ -405,8 +401,20 @@ control::Answer watched(const CommandHandlers& handlers, const Command& command,
   const auto origin = socket == Socket::relay ? text_of(request, kFromHost) : std::string();
   auto on_answer = handlers.watch->on_change({control::caller_of(request), origin, request});
   if (!on_answer) return answer;
-  return [on_answer = std::move(on_answer), answer](json::value reply) {
-    on_answer(reply);
+  auto tell = control::answered_once(
+      [on_answer = std::move(on_answer),
+       watch = std::weak_ptr(handlers.watch->lifetime)](const json::value& reply) {
+        if (!watch.expired()) on_answer(reply);
+      });
+  return [tell = std::move(tell), answer](json::value reply) {
+    tell(reply);
+    answer(std::move(reply));
+  };
+}
+
+control::Answer with_ring_bytes(control::Answer answer, Relay::Meter meter) {
+  return [answer = std::move(answer), meter = std::move(meter)](json::value reply) {
+    if (*meter > 0) reply.as_object()[control::kRingBytesField] = *meter;
     answer(std::move(reply));
   };
 }
@@ -435,16 +443,22 @@ void dispatch(const CommandHandlers& handlers, Socket socket, const json::object
     return answer(control::reply_error(
         kUsage, "unknown request \"" + name + "\"; is wardomctl of another release?"));
   // Only where a request enters: the steps that a host asks of others for it are root's.
-  if (const auto caller = control::caller_of(request);
-      socket == Socket::control && caller.role != kRoot)
+  const auto caller = control::caller_of(request);
+  const bool by_user = socket == Socket::control && caller.role != kRoot;
+  if (by_user)
     if (auto refusal = role_refusal(handlers.sight().config.access, caller, request))
       return answer(std::move(*refusal));
   if (socket == Socket::control)
     if (auto refusal = quota_refusal(handlers.watch, *command, request))
       return answer(std::move(*refusal));
-  const auto reply = watched(handlers, *command, socket, request, answer);
-  if (routes) return (handlers.router->*command->route)(request, reply);
-  command->handler(handlers, request, reply);
+  const auto run = [&](const control::Answer& to) {
+    const auto reply = watched(handlers, *command, socket, request, to);
+    if (routes) return (handlers.router->*command->route)(request, reply);
+    command->handler(handlers, request, reply);
+  };
+  if (!by_user || handlers.other_hosts == nullptr) return run(answer);
+  const auto meter = std::make_shared<std::uint64_t>(0);
+  handlers.other_hosts->metered(meter, [&] { run(with_ring_bytes(answer, meter)); });
 }
 
 }  // namespace wardom::daemon

@@ -7,6 +7,7 @@
 #include <boost/json/object.hpp>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -30,6 +31,7 @@ class PacemakerDesk;
 class Relay;
 class ReportDesk;
 class ServiceClient;
+class WhatIfDesk;
 struct Migrations;
 struct Requests;
 struct Sight;
@@ -58,6 +60,8 @@ struct CommandWatch {
   std::function<void(const control::Refusal&)> on_refusal;
   // Before a change by anybody but root. Error: it is refused, by rate.
   std::function<Result<void>(const CommandCall&)> may_change;
+  // Answers that are dropped after the watch has ended, as wardomd stops, are not told.
+  std::shared_ptr<bool> lifetime{std::make_shared<bool>()};
 };
 
 // The objects that carry commands out. They are used on the loop's thread only.
@@ -79,6 +83,7 @@ struct CommandHandlers {
   LiveViews* live{nullptr};
   const CommandWatch* watch{nullptr};
   ServiceClient* volume{nullptr};
+  WhatIfDesk* what_if{nullptr};
 };
 
 enum class Effect : std::uint8_t {

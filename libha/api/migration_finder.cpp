@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <boost/json.hpp>
 #include <chrono>
+#include <cstddef>
+#include <string_view>
 #include <tuple>
 
 #include "libha/api/guest_requests.hpp"
@@ -25,6 +27,7 @@ constexpr Duration kSourceAnswerMargin = std::chrono::seconds{15};
 constexpr std::size_t kRecordPageBytes = 48 * 1024;
 constexpr auto kMostListedMigrations = static_cast<std::int64_t>(history::kMaxLoggedMigrations);
 constexpr std::size_t kShortestIdPrefix = 4;
+constexpr std::int64_t kLeastFirstShare = 2;
 
 bool is_of_guest(const history::MigrationRecord& record, const std::string& about) {
   return record.name == about || parse_bits(about) == static_cast<const Bits128&>(record.guest);
@@ -64,6 +67,8 @@ void MigrationFinder::records(const json::object& request, const control::Answer
   const auto cause = text_of(request, "cause");
   const auto skip = count_of(request, "skip").value_or(0);
   auto ended_left = count_of(request, "last").value_or(kUsualListedMigrations);
+  const auto left_out = count_of(request, "older_than_newest");
+  std::int64_t ended = 0;
   json::array page;
   json::value next;
   std::int64_t index = 0;
@@ -71,6 +76,7 @@ void MigrationFinder::records(const json::object& request, const control::Answer
   for (const auto* record : tracker_.all()) {
     if (!cause.empty() && cause != history::to_text(record->cause)) continue;
     if (!is_about(*record, about) || (has_ended(record->state) && ended_left-- <= 0)) continue;
+    if (left_out && (!has_ended(record->state) || ended++ < *left_out)) continue;
     if (index++ < skip) continue;
     auto shown = tracker_.shown(*record);
     bytes += json::serialize(shown).size();
@@ -90,17 +96,22 @@ void MigrationFinder::search(const json::object& request, std::int64_t last, The
                                                        {"about", text_of(request, "about")},
                                                        {"cause", text_of(request, "cause")},
                                                        {"last", last}},
-                                                      std::move(then)});
+                                                      std::move(then),
+                                                      last});
   if (const auto guest = text_of(request, "owner_of"); !guest.empty()) {
     const auto view = sight_().loop.member().guest_called(guest);
     search->asks_all = false;
     if (view) ask_page(search, view->owner == kNoHost ? view->recorded_on : view->owner, 0);
-    return finish(*search);
+    return finish(search);
   }
+  // Two hosts have each record.
+  const auto hosts = static_cast<std::int64_t>(relay_.host_count());
+  const auto share = 2 * last / std::max<std::int64_t>(hosts, 1);
+  search->request["last"] = std::min(last, std::max(share, kLeastFirstShare));
   relay_.ask_all(search->request, kRecordsTimeout, [this, search](const Relay::Replies& replies) {
     search->silent = replies.silent;
     for (const auto& [host, reply] : replies.by_host) take_page(search, host, 0, reply);
-    finish(*search);
+    finish(search);
   });
 }
 
@@ -111,7 +122,7 @@ void MigrationFinder::ask_page(const std::shared_ptr<Search>& search, HostId hos
   ++search->awaited;
   relay_.ask(host, request, kRecordsTimeout, [this, search, host, skip](const json::value& reply) {
     take_page(search, host, skip, reply);
-    finish(*search);
+    finish(search);
   });
 }
 
@@ -128,6 +139,11 @@ void MigrationFinder::take_page(const std::shared_ptr<Search>& search, HostId ho
   for (const auto& one : page->get_array()) {
     const auto record = history::read_migration_record(one);
     if (!record) continue;
+    if (has_ended(record->state)) {
+      auto& progress = search->progress[host];
+      ++progress.received;
+      progress.oldest = {record->asked_at, record->id};
+    }
     const bool by_source = record->from == name;
     const auto known = search->found.find(record->id);
     if (known == search->found.end() ||
@@ -140,8 +156,38 @@ void MigrationFinder::take_page(const std::shared_ptr<Search>& search, HostId ho
     ask_page(search, host, *next);
 }
 
-void MigrationFinder::finish(Search& search) const {
-  if (--search.awaited > 0) return;
+// Those that have sent all that they were asked for, and nothing that is too old for the list.
+std::vector<HostId> MigrationFinder::hosts_with_more(const Search& search) {
+  const auto asked = search.request.at("last").as_int64();
+  if (asked >= search.last) return {};
+  std::vector<Age> ended;
+  for (const auto& [id, one] : search.found)
+    if (has_ended(one.record.state)) ended.emplace_back(one.record.asked_at, id);
+  const bool full = std::ssize(ended) >= search.last;
+  const auto oldest_listed = full ? ended.begin() + (search.last - 1) : ended.end();
+  std::ranges::nth_element(ended, oldest_listed, std::greater{});
+  std::vector<HostId> hosts;
+  for (const auto& [host, progress] : search.progress)
+    if (progress.received >= asked && !search.silent.contains(host) &&
+        (!full || progress.oldest > *oldest_listed))
+      hosts.push_back(host);
+  return hosts;
+}
+
+// NOLINTNEXTLINE(misc-no-recursion): each round asks for at least twice as many, up to `last`
+void MigrationFinder::finish(const std::shared_ptr<Search>& search) {
+  if (--search->awaited > 0) return;
+  const auto hosts = hosts_with_more(*search);
+  if (hosts.empty()) return conclude(*search);
+  const auto asked = search->request.at("last").as_int64();
+  search->request["older_than_newest"] = asked;
+  search->request["last"] = std::min(search->last, asked + std::max(asked, kUsualListedMigrations));
+  search->awaited = 1;
+  for (const HostId host : hosts) ask_page(search, host, 0);
+  finish(search);
+}
+
+void MigrationFinder::conclude(Search& search) const {
   const auto sight = sight_();
   std::vector<Found> found;
   for (auto& [id, one] : search.found) {
@@ -153,7 +199,8 @@ void MigrationFinder::finish(Search& search) const {
     found.push_back(std::move(one));
   }
   std::ranges::sort(found, std::greater{}, [](const Found& one) {
-    return std::tuple(!has_ended(one.record.state), one.record.asked_at, one.record.id);
+    return std::tuple(!has_ended(one.record.state), one.record.asked_at,
+                      std::string_view(one.record.id));
   });
   json::array silent;
   const Names names(sight.config, sight.loop.member());

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <boost/json.hpp>
+#include <exception>
 
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/second_level.hpp"
@@ -94,13 +95,24 @@ void Relay::announce(json::object request) {
   if (!message.to.empty()) link_.send(message);
 }
 
+void Relay::metered(Meter meter, const std::function<void()>& work) {
+  const auto outer = std::exchange(meter_, std::move(meter));
+  try {
+    work();
+  } catch (...) {
+    meter_ = outer;
+    throw;
+  }
+  meter_ = outer;
+}
+
 void Relay::begin(const std::vector<HostId>& hosts, const json::object& request, Duration timeout,
                   std::function<void(Replies)> then) {
   const auto own = link_.own();
   auto passed = request;
   passed.erase(kNoReply);  // a client may have written it
   wire::RelayRequest message{own.host, own.run, ++last_number_, {}, json::serialize(passed)};
-  Round round{link_.now(), timeout, {}, {}, std::move(then)};
+  Round round{link_.now(), timeout, {}, {}, std::move(then), meter_};
   for (const HostId host : hosts) {
     if (auto why = why_not_sent(host, message.json.size()); !why.empty()) {
       round.replies.silent[host] = std::move(why);
@@ -115,6 +127,7 @@ void Relay::begin(const std::vector<HostId>& hosts, const json::object& request,
   const auto number = message.number;
   rounds_.emplace(number, std::move(round));
   if (!message.to.empty()) link_.send(message);
+  if (!message.to.empty() && meter_) *meter_ += kRelayMessageBytes + message.json.size();
   if (here)
     serve(own.host, request, [this, number, host = own.host](json::value reply) {
       record(number, host, std::move(reply));
@@ -128,6 +141,7 @@ void Relay::on_reply(const wire::RelayReply& reply) {
   const auto awaited = round->second.awaited.find(reply.from);
   if (awaited == round->second.awaited.end()) return;
   awaited->second.accepted = true;
+  if (const auto& meter = round->second.meter) *meter += kRelayMessageBytes + reply.json.size();
   if (reply.json.empty()) return;
   auto parsed = parse_relayed(reply.json);
   record(reply.number, reply.from,
@@ -150,7 +164,11 @@ void Relay::finish(std::uint64_t number) {
   if (found == rounds_.end() || !found->second.awaited.empty()) return;
   auto round = std::move(found->second);
   rounds_.erase(found);
-  round.then(std::move(round.replies));
+  try {
+    metered(round.meter, [&] { round.then(std::move(round.replies)); });
+  } catch (const std::exception&) {
+    if (!round.meter) throw;
+  }
 }
 
 // Empty: it may still reply.

@@ -36,6 +36,9 @@ inline constexpr Duration kRelayAcceptTimeout = std::chrono::seconds{10};
 // For so long after a host's wardomd has left the ring, it may be restarting or about to be judged.
 inline constexpr Duration kRelayJustLeft = std::chrono::seconds{15};
 
+// What a message counts as beyond its text: every daemon of the domain receives and checks it.
+inline constexpr std::size_t kRelayMessageBytes = 500;
+
 // What a relay needs of its daemon.
 class RelayLink {
  public:
@@ -61,6 +64,9 @@ class Relay {
     std::map<HostId, std::string> silent;  // with the reason
   };
 
+  // Bytes on the ring.
+  using Meter = std::shared_ptr<std::uint64_t>;
+
   // `serve`: carries a request out on this host. It has the field kFromHost.
   Relay(RelayLink& link, control::Handler serve) : link_(link), serve_(std::move(serve)) {}
 
@@ -71,11 +77,16 @@ class Relay {
   // left the ring. The timeout holds only for other hosts.
   void ask(HostId host, const boost::json::object& request, Duration timeout,
            const control::Answer& answer);
+  std::size_t host_count() const { return link_.members().size(); }
   // Asks every member, this host too. Each is in one of the two lists.
   void ask_all(const boost::json::object& request, Duration timeout,
                std::function<void(Replies)> then);
   // One message to all other hosts that can be asked now. They serve it and do not reply.
   void announce(boost::json::object request);
+
+  // For a user's request: adds to `meter` the traffic of what `work` asks, and of what is asked in
+  // turn by those who get the replies. If one of those throws, the request is dropped.
+  void metered(Meter meter, const std::function<void()>& work);
 
   void on_request(const wire::RelayRequest& request);
   void on_reply(const wire::RelayReply& reply);
@@ -93,6 +104,7 @@ class Relay {
     std::map<HostId, Awaited> awaited;
     Replies replies;
     std::function<void(Replies)> then;
+    Meter meter;
   };
   struct Taken {
     std::uint64_t number{0};
@@ -112,6 +124,7 @@ class Relay {
 
   RelayLink& link_;
   control::Handler serve_;
+  Meter meter_;  // of the work that runs now
   std::uint64_t last_number_{0};
   std::map<std::uint64_t, Round> rounds_;
   // This host's beat sequence, once a second, for the last kRelayMaxAge.

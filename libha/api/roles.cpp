@@ -1,8 +1,11 @@
 #include "libha/api/roles.hpp"
 
+#include <algorithm>
 #include <array>
 #include <boost/json.hpp>
 #include <chrono>
+#include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -63,6 +66,25 @@ json::value refuse_role(const Config::Access& access, const control::Caller& cal
                                     caller.user + " has " + has + "; " + remedy);
 }
 
+// Commands that change nothing, and may ask every host of the domain.
+constexpr auto kGatheringCommands =
+    std::to_array<std::string_view>({"history", "balance-status", "guest-list-unprotected",
+                                     "guest-check", "migration-list", "migration-show"});
+
+control::JobNeeds needs_of(const Command& command, const json::object& request) {
+  constexpr std::int64_t kLongList = 100;
+  constexpr std::size_t kGatheringAtOnce = 16;
+  if (command.name == "whatif") return {.pool = "whatif", .pool_size = 1};
+  if (command.name == "migration-list" && count_of(request, "last").value_or(0) > kLongList)
+    return {.ring = true, .pool = "long list", .pool_size = 1};
+  if (std::ranges::count(kGatheringCommands, command.name) > 0)
+    return {.ring = true, .pool = "gathering", .pool_size = kGatheringAtOnce};
+  // Of the changes, only this one asks all hosts for each of many guests.
+  if (command.name == "guest-protect") return {.changes = true, .ring = true};
+  return {.changes = command.effect == Effect::changes,
+          .ring = command.name == "health" && !text_of(request, "host").empty()};
+}
+
 control::RequestTerms terms_of(const Config::Access& access, const control::Caller& caller,
                                const json::object& request) {
   control::RequestTerms terms;
@@ -73,9 +95,11 @@ control::RequestTerms terms_of(const Config::Access& access, const control::Call
     terms.may_wait = true;
     terms.at_once = control::UserLimits{}.user.connections;
   }
+  terms.needs = needs_of(*command, request);
+  if (terms.needs.ring && !terms.needs.changes) terms.at_once = 2;
   // Each keeps a processor or the storage busy for a while.
   if (command->name == "balance-plan" || command->name == "audit-verify" ||
-      command->name.starts_with("volume-")) {
+      command->name == "whatif" || command->name.starts_with("volume-")) {
     terms.at_once = 1;
     terms.surcharge = std::chrono::milliseconds{50};
   }

@@ -1,15 +1,11 @@
 #include "libha/api/site_watch.hpp"
 
-#include <pthread.h>
-#include <sched.h>
-#include <sys/resource.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <boost/json.hpp>
 #include <utility>
 
 #include "libha/api/redaction.hpp"
+#include "libha/proc/thread_priority.hpp"
 #include "libha/site/problems.hpp"
 #include "libha/site/reader.hpp"
 #include "libha/site/site_json.hpp"
@@ -23,14 +19,6 @@ constexpr Duration kLookIntervalPerHost = std::chrono::milliseconds{2};
 constexpr Duration kSlotCheckInterval = std::chrono::milliseconds{200};
 // A picture that no look has confirmed for so long is not shown.
 constexpr Duration kSiteOutdated = std::chrono::seconds{20};
-
-// wardomd runs ahead of the host's other work, and this thread is not to.
-void yield_to_the_loop() {
-  ::pthread_setname_np(::pthread_self(), "site");
-  const sched_param none{};
-  ::sched_setscheduler(0, SCHED_BATCH, &none);
-  ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), 0);
-}
 
 }  // namespace
 
@@ -67,7 +55,7 @@ Duration SiteWatch::interval() const {
 }
 
 void SiteWatch::run() {
-  yield_to_the_loop();
+  proc::run_in_background("site");
   site::Reader reader(config_, clock_);
   Instant looked{};
   bool whole = true;

@@ -19,7 +19,6 @@
 #include "libha/core/base/host_names.hpp"
 #include "libha/core/model/local_disks.hpp"
 #include "libha/core/model/guest_life.hpp"
-#include "libha/history/plain_words.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -305,9 +304,8 @@ std::string Names::host_text(HostId id) const {
 }
 
 std::string Names::guest(const GuestId& id) const {
-  for (const auto& view : member_.guests())
-    if (view.entry.guest == id) return view.entry.name;
-  return to_uuid(id);
+  const auto view = member_.guest_called(to_uuid(id));
+  return view && view->entry.guest == id ? view->entry.name : to_uuid(id);
 }
 
 std::string Names::in_text(const std::string& text) const {
@@ -470,40 +468,6 @@ Result<json::value> host_show(const Sight& sight, const std::string& host) {
     return with_health;
   }
   return failure("no host of this domain is called \"" + host + "\"; `wardomctl host list`");
-}
-
-Result<json::value> what_if(const Sight& sight, const std::vector<std::string>& hosts) {
-  const auto& member = sight.loop.member();
-  const Names names(sight.config, member);
-  std::vector<HostId> lost;
-  for (const auto& name : hosts) {
-    const auto* host = sight.config.find_host(name);
-    if (host == nullptr || host->domain != sight.self.domain)
-      return failure("no host of this domain is called \"" + name + "\"; `wardomctl host list`");
-    lost.push_back(host->id);
-  }
-  if (!member.ready()) return failure("the state volume is not read yet; see `wardomctl status`");
-  json::array guests;
-  for (const auto& one : member.foresee(lost, sight.loop.now().at)) {
-    json::array rejected;
-    for (const auto& no : one.place.rejected)
-      rejected.push_back(json::object{{"host", names.host(no.host)},
-                                      {"why", core::to_text(no, one.seeker)}});
-    guests.push_back(json::object{{"name", one.seeker.name},
-                                  {"from", names.host(one.from)},
-                                  {"to", names.host(one.place.target)},
-                                  {"why", history::in_plain_words(names.in_text(one.place.why))},
-                                  {"rejected", std::move(rejected)}});
-  }
-  json::array managed;
-  for (const auto& view : guests_by_name(sight))
-    if (view.entry.manager == Manager::pacemaker &&
-        std::find(lost.begin(), lost.end(), view.owner) != lost.end())
-      managed.emplace_back(view.entry.name);
-  return json::value(json::object{{"failed", json::value_from(hosts)},
-                                  {"armed", !member.disarmed().has_value()},
-                                  {"guests", std::move(guests)},
-                                  {"placed_by_pacemaker", std::move(managed)}});
 }
 
 Result<json::value> guest_list(const Sight& sight) {

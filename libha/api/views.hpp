@@ -75,8 +75,6 @@ boost::json::value key_status(const Sight& sight);
 boost::json::value device_round(const Sight& sight, const runtime::DeviceRounds::Ended& ended);
 boost::json::value host_list(const Sight& sight);
 Result<boost::json::value> host_show(const Sight& sight, const std::string& host);
-// Where the guests of these hosts, by name, would go if they died now, and why not elsewhere.
-Result<boost::json::value> what_if(const Sight& sight, const std::vector<std::string>& hosts);
 Result<boost::json::value> guest_list(const Sight& sight);
 // Why nothing is shown or done: none is called so.
 std::string no_guest(const std::string& name);

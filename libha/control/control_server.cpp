@@ -100,9 +100,11 @@ class ControlServer::Impl : public std::enable_shared_from_this<Impl> {
     error_code ignored;
     acceptor_.close(ignored);
     ::unlink(path_.c_str());
-    if (users_) ::unlink(proc::root_socket_of(path_).c_str());
-    users_.reset();
+    if (options_.access) ::unlink(proc::root_socket_of(path_).c_str());
+    stop_serving_users();
   }
+
+  void stop_serving_users() { users_.reset(); }
 
  private:
   struct Session : std::enable_shared_from_this<Session> {
@@ -195,6 +197,8 @@ class ControlServer::Impl : public std::enable_shared_from_this<Impl> {
 };
 
 ControlServer::ControlServer(std::shared_ptr<Impl> impl) : impl_(std::move(impl)) {}
+void ControlServer::stop_serving_users() { impl_->stop_serving_users(); }
+
 ControlServer::~ControlServer() { impl_->stop(); }
 
 Result<std::unique_ptr<ControlServer>> ControlServer::create(asio::io_context& io,

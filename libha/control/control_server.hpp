@@ -55,6 +55,8 @@ class ControlServer {
                                                        ServerOptions options, Handler handler);
   // Closes and removes the socket.
   ~ControlServer();
+  // Serves no user any more, and reports the refusals that are only counted so far.
+  void stop_serving_users();
 
  private:
   class Impl;

@@ -35,4 +35,11 @@ std::vector<Refusal> RefusalTally::due(Time now) {
   return counts;
 }
 
+std::vector<Refusal> RefusalTally::flush() {
+  std::vector<Refusal> counts;
+  for (auto& [key, tally] : std::exchange(tallies_, {}))
+    if (tally.counted) counts.push_back(std::move(*tally.counted));
+  return counts;
+}
+
 }  // namespace wardom::control

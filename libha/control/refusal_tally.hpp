@@ -30,6 +30,8 @@ class RefusalTally {
   std::optional<Refusal> add(Refusal refusal, Time now);
   // The counts whose time has come.
   std::vector<Refusal> due(Time now);
+  // All counts, at the end.
+  std::vector<Refusal> flush();
   [[nodiscard]] bool empty() const { return tallies_.empty(); }
 
  private:

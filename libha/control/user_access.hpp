@@ -18,12 +18,16 @@
 
 namespace wardom::control {
 
+// A field of a handler's reply, which the user does not get: what it has put on the ring.
+inline constexpr const char* kRingBytesField = "ring_bytes";
+
 // On what terms a request is served.
 struct RequestTerms {
   std::optional<boost::json::value> refusal;  // the reply; the handler then never sees the request
   std::size_t at_once{4};                     // of one user, for this command; more of them queue
   std::chrono::milliseconds surcharge{0};     // for work that it causes off the loop's thread
   bool may_wait{false};                       // its `patience_ms` counts, as root's does
+  JobNeeds needs;
 };
 
 struct UserTimeouts {

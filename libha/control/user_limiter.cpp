@@ -30,8 +30,9 @@ const AccountLimits& UserLimiter::limits_of(Account account) const {
 
 UserLimiter::Usage& UserLimiter::usage_of(Account account) {
   const auto& limits = limits_of(account);
-  return usage_.try_emplace(account, Usage{0, Bucket(limits.requests), Bucket(limits.loop_ms)})
-      .first->second;
+  const Usage unused{0, Bucket(limits.requests), Bucket(limits.loop_ms), Bucket(limits.changes),
+                     Bucket(limits.ring_kb)};
+  return usage_.try_emplace(account, unused).first->second;
 }
 
 void UserLimiter::forget_idle(SteadyTime now) {
@@ -40,7 +41,8 @@ void UserLimiter::forget_idle(SteadyTime now) {
   for (auto one = usage_.begin(); one != usage_.end();) {
     auto& usage = one->second;
     const bool idle = usage.connections == 0 && usage.requests.full(now) &&
-                      usage.loop_ms.full(now) && usage.recent_ms(now) < 1;
+                      usage.loop_ms.full(now) && usage.changes.full(now) &&
+                      usage.ring_kb.full(now) && usage.recent_ms(now) < 1;
     one = idle ? usage_.erase(one) : std::next(one);
   }
 }
@@ -71,14 +73,40 @@ void UserLimiter::disconnect(Account account) {
   --connections_;
 }
 
-void UserLimiter::withdraw(std::uint64_t id) {
-  queue_.remove_if([id](const Job& job) { return job.id == id; });
+UserLimiter::Excess UserLimiter::withdraw(std::uint64_t id, SteadyTime now) {
+  std::optional<Excess> excess;
+  if (const auto job = std::ranges::find(queue_, id, &Job::id); job != queue_.end()) {
+    excess = shortage(*job, now);
+    queue_.erase(job);
+  }
+  return excess.value_or(
+      Excess{"has waited too long behind other requests", std::chrono::seconds{1}});
 }
 
-bool UserLimiter::may_run(const Job& job) const {
+std::optional<UserLimiter::Excess> UserLimiter::shortage(const Job& job, SteadyTime now) {
+  auto& usage = usage_of(job.account);
+  if (job.needs.changes && usage.changes.level(now) < 1)
+    return Excess{"asks for more than " +
+                      std::to_string(std::lround(limits_of(job.account).changes.per_second)) +
+                      " changes a second",
+                  usage.changes.until(1, now)};
+  if (job.needs.changes && changes_.level(now) < 1)
+    return Excess{"finds too many changes of other users", changes_.until(1, now)};
+  if (job.needs.ring && usage.ring_kb.level(now) < 0)
+    return Excess{"has used up a user's share of the traffic between hosts",
+                  usage.ring_kb.until(1, now)};
+  if (job.needs.ring && ring_kb_.level(now) < 0)
+    return Excess{"finds the users' share of the traffic between hosts used up",
+                  ring_kb_.until(1, now)};
+  return std::nullopt;
+}
+
+bool UserLimiter::may_run(const Job& job, SteadyTime now) {
   const auto running = running_.find({job.account, job.command});
   return unanswered_ < limits_.unanswered &&
-         (running == running_.end() || running->second < job.at_once);
+         (running == running_.end() || running->second < job.at_once) &&
+         (job.needs.pool.empty() || in_pool_[job.needs.pool] < job.needs.pool_size) &&
+         !shortage(job, now);
 }
 
 std::optional<UserLimiter::Turn> UserLimiter::next(SteadyTime now) {
@@ -90,7 +118,7 @@ std::optional<UserLimiter::Turn> UserLimiter::next(SteadyTime now) {
     if (usage.loop_ms.level(now) < 0) {
       excess = Excess{"has used up a user's share of wardomd's time", usage.loop_ms.until(1, now)};
       chosen = job;
-    } else if (const auto used = usage.recent_ms(now); used < least_used && may_run(*job)) {
+    } else if (const auto used = usage.recent_ms(now); used < least_used && may_run(*job, now)) {
       least_used = used;
       chosen = job;
     }
@@ -98,17 +126,30 @@ std::optional<UserLimiter::Turn> UserLimiter::next(SteadyTime now) {
   if (chosen == queue_.end() || (!excess && loop_ms_.level(now) < 0)) return std::nullopt;
   Turn turn{std::move(*chosen), std::move(excess)};
   queue_.erase(chosen);
-  if (!turn.excess) {
-    ++running_[{turn.job.account, turn.job.command}];
-    ++unanswered_;
-  }
+  if (!turn.excess) begin(turn.job, now);
   return turn;
+}
+
+void UserLimiter::begin(const Job& job, SteadyTime now) {
+  ++running_[{job.account, job.command}];
+  ++in_pool_[job.needs.pool];
+  ++unanswered_;
+  if (!job.needs.changes) return;
+  usage_of(job.account).changes.take(1, now);
+  changes_.take(1, now);
 }
 
 void UserLimiter::finish(const Job& job) {
   const auto running = running_.find({job.account, job.command});
   if (--running->second == 0) running_.erase(running);
+  --in_pool_[job.needs.pool];
   --unanswered_;
+}
+
+void UserLimiter::charge_ring(Account account, std::size_t bytes, SteadyTime now) {
+  const auto kb = static_cast<double>(bytes) / 1000;
+  usage_of(account).ring_kb.take(kb, now);
+  ring_kb_.take(kb, now);
 }
 
 void UserLimiter::charge(Account account, std::chrono::nanoseconds cost, SteadyTime now) {

@@ -1,5 +1,5 @@
-// Shares connections, requests and the time of wardomd's loop among the users who are not root, and
-// says whose request is next. Pure: the caller brings the time.
+// Shares connections, requests, changes, the ring and the time of wardomd's loop among the users
+// who are not root, and says whose request is next. Pure: the caller brings the time.
 #pragma once
 
 #include <chrono>
@@ -9,6 +9,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 
 namespace wardom::control {
@@ -25,6 +26,17 @@ struct AccountLimits {
   std::size_t connections{0};
   Allowance requests;
   Allowance loop_ms;
+  Allowance changes{2, 300};  // each is written to the audit trail of every host
+  Allowance ring_kb{200, 4000};
+};
+
+// What a request needs besides its turn. It waits in the queue until that is there.
+struct JobNeeds {
+  bool changes{false};
+  bool ring{false};  // it asks other hosts, and is not urgent
+  // Of all users together, at most `pool_size` requests of this pool are unanswered. A literal.
+  std::string_view pool{};
+  std::size_t pool_size{0};
 };
 
 struct UserLimits {
@@ -37,6 +49,8 @@ struct UserLimits {
   // Half of what wardomd lets wait for other hosts or for its core: the rest is root's.
   std::size_t unanswered{128};
   Allowance loop_ms{250, 500};
+  Allowance changes{10, 1000};
+  Allowance ring_kb{500, 8000};
 };
 
 class UserLimiter {
@@ -54,13 +68,18 @@ class UserLimiter {
     Account account{0};
     std::string command;
     std::size_t at_once{1};  // unanswered requests of this account for this command
+    JobNeeds needs{};
   };
   struct Turn {
     Job job;
     std::optional<Excess> excess;  // it is to be refused; otherwise it runs until finish()
   };
 
-  explicit UserLimiter(const UserLimits& limits) : limits_(limits), loop_ms_(limits.loop_ms) {}
+  explicit UserLimiter(const UserLimits& limits)
+      : limits_(limits),
+        loop_ms_(limits.loop_ms),
+        changes_(limits.changes),
+        ring_kb_(limits.ring_kb) {}
 
   // nullopt: the connection counts, until disconnect().
   std::optional<Excess> connect(Account account, SteadyTime now);
@@ -68,11 +87,13 @@ class UserLimiter {
 
   void enqueue(Job job) { queue_.push_back(std::move(job)); }
   [[nodiscard]] bool has_queue() const { return !queue_.empty(); }
-  void withdraw(std::uint64_t id);
+  // Says what it has waited for.
+  Excess withdraw(std::uint64_t id, SteadyTime now);
   // Of the jobs that may run, the oldest of the account that has used the least time lately.
   std::optional<Turn> next(SteadyTime now);
   void finish(const Job& job);
   void charge(Account account, std::chrono::nanoseconds cost, SteadyTime now);
+  void charge_ring(Account account, std::size_t bytes, SteadyTime now);
   // How long the loop is to be left alone because all users together have had their share.
   std::chrono::milliseconds pause(SteadyTime now) { return loop_ms_.until(0, now); }
 
@@ -94,6 +115,8 @@ class UserLimiter {
     std::size_t connections{0};
     Bucket requests;
     Bucket loop_ms;
+    Bucket changes;
+    Bucket ring_kb;
     // The time that it has used, fading; a bucket forgets too soon to tell who is modest.
     double used_ms{0};
     SteadyTime used_at{};
@@ -103,15 +126,20 @@ class UserLimiter {
 
   const AccountLimits& limits_of(Account account) const;
   Usage& usage_of(Account account);
-  bool may_run(const Job& job) const;
+  std::optional<Excess> shortage(const Job& job, SteadyTime now);
+  bool may_run(const Job& job, SteadyTime now);
+  void begin(const Job& job, SteadyTime now);
   void forget_idle(SteadyTime now);
 
   UserLimits limits_;
   Bucket loop_ms_;
+  Bucket changes_;
+  Bucket ring_kb_;
   std::map<Account, Usage> usage_;
   std::size_t connections_{0};
   std::list<Job> queue_;
   std::map<std::pair<Account, std::string>, std::size_t> running_;
+  std::map<std::string_view, std::size_t> in_pool_;
   std::size_t unanswered_{0};
   SteadyTime next_sweep_;
 };

@@ -1,8 +1,6 @@
 #include "libha/control/user_server.hpp"
 
 #include <fcntl.h>
-#include <pthread.h>
-#include <sched.h>
 
 #include <algorithm>
 #include <boost/asio/local/stream_protocol.hpp>
@@ -10,17 +8,20 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/json.hpp>
 #include <ctime>
-#include <exception>
 #include <map>
+#include <mutex>
 #include <string>
 #include <thread>
 #include <utility>
+#include <vector>
 
 #include "libha/control/refusal_tally.hpp"
 #include "libha/control/request_line.hpp"
 #include "libha/control/serialized_reply.hpp"
+#include "libha/control/single_answer.hpp"
 #include "libha/control/user_connection.hpp"
 #include "libha/core/base/exit_codes.hpp"
+#include "libha/proc/thread_priority.hpp"
 
 namespace wardom::control {
 namespace {
@@ -33,6 +34,9 @@ using LocalStream = asio::local::stream_protocol;
 
 // Refused connections whose clients are given the time to finish writing.
 constexpr std::size_t kMaxLingering = 64;
+
+// Of parsing what other hosts reply.
+constexpr nanoseconds kRingByteCost{50};
 
 // What an answer costs beyond its handler's time. One that comes later has caused traffic on the
 // ring or work in other threads, and is put together on the loop's thread.
@@ -64,28 +68,14 @@ json::value rate_refusal(const Caller& caller, const UserLimiter::Excess& excess
   return reply;
 }
 
-// Passes the first answer on, or says that there is none if the handler lets go without one.
-class SingleAnswer {
- public:
-  using Deliver = std::function<void(json::value reply, bool came_later)>;
-
-  explicit SingleAnswer(Deliver deliver) : deliver_(std::move(deliver)) {}
-  SingleAnswer(const SingleAnswer&) = delete;
-  SingleAnswer& operator=(const SingleAnswer&) = delete;
-  // NOLINTNEXTLINE(bugprone-exception-escape): only without memory
-  ~SingleAnswer() {
-    if (deliver_) give(reply_error(kFailed, "wardomd has dropped the request; try again"));
-  }
-
-  void give(json::value reply) {
-    if (const auto deliver = std::exchange(deliver_, {})) deliver(std::move(reply), later_);
-  }
-  void handler_has_returned() { later_ = true; }
-
- private:
-  Deliver deliver_;
-  bool later_{false};
-};
+std::size_t take_ring_bytes(json::value& reply) {
+  auto* fields = reply.if_object();
+  const auto* field = fields == nullptr ? nullptr : fields->if_contains(kRingBytesField);
+  if (field == nullptr || !field->is_uint64()) return 0;
+  const auto bytes = field->get_uint64();
+  fields->erase(kRingBytesField);
+  return bytes;
+}
 
 }  // namespace
 
@@ -100,18 +90,19 @@ class UserServer::Impl {
         limiter_(access_.limits) {
     accept();
     thread_ = std::thread([this] {
-      const sched_param none{};
-      ::sched_setscheduler(0, SCHED_BATCH, &none);  // so that it does not preempt the loop
-      ::pthread_setname_np(::pthread_self(), "users");
+      proc::run_in_background("users");
       io_.run();
     });
   }
   Impl(const Impl&) = delete;
   Impl& operator=(const Impl&) = delete;
+  // NOLINTNEXTLINE(bugprone-exception-escape): only without memory
   ~Impl() {
     mailbox_->close();
     io_.stop();
     thread_.join();
+    for (auto& count : tally_.flush()) unreported_.push_back(std::move(count));
+    tell_unreported();
   }
 
  private:
@@ -228,7 +219,17 @@ class UserServer::Impl {
   }
 
   void report(Refusal refusal) {
-    on_loop([this, refusal = std::move(refusal)] { access_.on_refusal(refusal); });
+    const std::scoped_lock lock(unreported_mutex_);
+    unreported_.push_back(std::move(refusal));
+    on_loop([this] { tell_unreported(); });
+  }
+
+  // On the loop's thread.
+  void tell_unreported() {
+    std::unique_lock lock(unreported_mutex_);
+    const auto refusals = std::exchange(unreported_, {});
+    lock.unlock();
+    for (const auto& refusal : refusals) access_.on_refusal(refusal);
   }
 
   // NOLINTBEGIN(misc-no-recursion): each call only starts a wait
@@ -252,12 +253,11 @@ class UserServer::Impl {
           ". The name service (NSS) has not told wardomd all groups of [access] yet";
     if (terms.refusal) return refuse(client, *terms.refusal, std::move(read.request));
     const auto id = ++last_id_;
-    limiter_.enqueue({id, client.account(), text_in(read.request, "do"), terms.at_once});
+    limiter_.enqueue(
+        {id, client.account(), text_in(read.request, "do"), terms.at_once, terms.needs});
     pending_.emplace(id, Pending{client, std::move(read.request), line.size(), std::move(terms)});
-    client.connection->after(access_.timeouts.queue, [this, id] {
-      limiter_.withdraw(id);
-      turn_away(id, {"has waited too long behind other requests", std::chrono::seconds{1}});
-    });
+    client.connection->after(access_.timeouts.queue,
+                             [this, id] { turn_away(id, limiter_.withdraw(id, steady_now())); });
     run_next();
   }
 
@@ -278,7 +278,8 @@ class UserServer::Impl {
     }
     const auto pause = limiter_.pause(steady_now());
     if (loop_is_busy_ || !limiter_.has_queue()) return;
-    // Zero: those that are left wait for answers, unless the pause has ended just now.
+    // Zero: those that are left wait for answers or allowances, unless the pause has ended just
+    // now.
     pause_timer_.expires_after(pause.count() > 0 ? pause : std::chrono::milliseconds{250});
     pause_timer_.async_wait([this](error_code cancelled) {
       if (!cancelled) run_next();
@@ -303,20 +304,14 @@ class UserServer::Impl {
   // On the loop's thread.
   void handle(const UserLimiter::Job& job, const json::object& request) {
     const auto began = thread_time();
-    const auto answer = std::make_shared<SingleAnswer>(
-        [this, job, mailbox = mailbox_](json::value reply, bool came_later) {
-          mailbox->post([this, job, came_later, reply = std::move(reply)]() mutable {
-            take_answer(job, std::move(reply), came_later);
+    const auto returned = std::make_shared<bool>(false);
+    serve_guarded(
+        hands_.handle, request, [this, job, returned, mailbox = mailbox_](json::value reply) {
+          mailbox->post([this, job, later = *returned, reply = std::move(reply)]() mutable {
+            take_answer(job, std::move(reply), later);
           });
         });
-    try {
-      hands_.handle(request, [answer](json::value reply) { answer->give(std::move(reply)); });
-    } catch (const std::exception& fault) {
-      answer->give(reply_error(kFailed, std::string("wardomd has failed at this request, which is "
-                                                    "a bug: ") +
-                                            fault.what()));
-    }
-    answer->handler_has_returned();
+    *returned = true;
     mailbox_->post([this, account = job.account, cost = thread_time() - began] {
       limiter_.charge(account, cost, steady_now());
       loop_is_busy_ = false;
@@ -327,10 +322,16 @@ class UserServer::Impl {
   void take_answer(const UserLimiter::Job& job, json::value reply, bool came_later) {
     const auto pending = std::move(pending_.extract(job.id).mapped());
     tally(pending.client.caller, reply, {{"do", job.command}});
+    const auto ring_bytes = take_ring_bytes(reply);
+    const bool serialized = reply.is_object() && reply.get_object().contains(kSerializedResult);
     access_.redact(reply);
     const auto bytes = send(pending.client, reply) + pending.request_bytes;
     limiter_.finish(job);
-    limiter_.charge(job.account, cost_of_answer(bytes, came_later), steady_now());
+    limiter_.charge(job.account,
+                    cost_of_answer(bytes, came_later && !serialized) +
+                        static_cast<nanoseconds::rep>(ring_bytes) * kRingByteCost,
+                    steady_now());
+    limiter_.charge_ring(job.account, ring_bytes, steady_now());
     run_next();
   }
   // NOLINTEND(misc-no-recursion)
@@ -347,6 +348,8 @@ class UserServer::Impl {
   Identities identities_;
   UserLimiter limiter_;
   RefusalTally tally_;
+  std::mutex unreported_mutex_;
+  std::vector<Refusal> unreported_;  // on their way to the loop's thread
   std::map<std::uint64_t, Pending> pending_;
   std::uint64_t last_id_{0};
   std::size_t lingering_{0};

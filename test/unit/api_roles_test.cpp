@@ -1,19 +1,28 @@
 // Which role may give which command, and what the audit trail is told of it.
 #include <algorithm>
+#include <atomic>
+#include <memory>
 #include <random>
+#include <set>
+#include <stdexcept>
 #include <string>
 #include <vector>
 
+#include "libha/api/audit_desk.hpp"
 #include "libha/api/balance_desk.hpp"
 #include "libha/api/guest_router.hpp"
 #include "libha/api/history_client.hpp"
+#include "libha/api/live_views.hpp"
 #include "libha/api/migrations.hpp"
 #include "libha/api/redaction.hpp"
 #include "libha/api/roles.hpp"
+#include "libha/api/what_if.hpp"
 #include "libha/control/user_access.hpp"
 #include "libha/core/base/exit_codes.hpp"
+#include "libha/core/base/local_formats.hpp"
 #include "libha/core/base/second_level.hpp"
 #include "test/unit/api_fixture.hpp"
+#include "test/unit/site_fixture.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -48,13 +57,15 @@ struct LoneLink final : RelayLink {
 boost::json::object drawn_request(std::string_view command, const std::string& guest,
                                   std::mt19937& random) {
   static const std::vector<const char*> kKeys{
-      "about",  "id",    "fail",    "host",      "guest", "goal",       "eagerness", "now",
-      "begins", "last",  "cause",   "owner_of",  "show",  "series",     "since_ms",  "until_ms",
-      "points", "after", "step_ms", "before_ms", "stamp", "patience_ms"};
+      "about",  "id",      "fail",    "host",      "guest", "goal",        "eagerness", "now",
+      "begins", "last",    "cause",   "owner_of",  "show",  "series",      "since_ms",  "until_ms",
+      "points", "after",   "step_ms", "before_ms", "stamp", "patience_ms", "since",     "until",
+      "user",   "subject", "text",    "limit",     "kind",  "cursor",      "domain",    "list"};
   auto values = boost::json::parse(R"(
       [null, true, 0, -1, 3, 1001, 0.5, 1e308, 9223372036854775807, -9223372036854775808,
        18446744073709551615, "", "n1", "n2", "n2", "pack", "points", "events", "series", "0",
-       "host 2", "\u0000", "%s%n", "\ud83d\ude00", [], ["n1", "n2", "n1"], [7, null, ["n1"]], {}])")
+       "change", "d1", "host 2",
+       "\u0000", "%s%n", "\ud83d\ude00", [], ["n1", "n2", "n1"], [7, null, ["n1"]], {}])")
                     .as_array();
   for (const auto& text : {guest, guest, std::string(4096, 'f')}) values.emplace_back(text);
   boost::json::object request{{"do", command}};
@@ -101,6 +112,22 @@ TEST_CASE("only_commands_of_operators_may_ask_for_more_time") {
   for (const auto* name : {"migration-request", "migration-wait", "guest-power-off", "volume-hold"})
     CHECK(users->terms(admin, {{"do", name}}).may_wait);
   CHECK_FALSE(users->terms(admin, {{"do", "status"}}).may_wait);
+}
+
+TEST_CASE("changes_and_what_asks_all_hosts_are_limited") {
+  const CommandWatch watch;
+  const auto users = user_access({}, watch);
+  const auto needs = [&](const boost::json::object& request) {
+    return users->terms({1000, "admin1", Role::admin}, request).needs;
+  };
+  for (const auto& command : commands())
+    CHECK(needs({{"do", command.name}}).changes == (command.effect == Effect::changes));
+  for (const auto* name : {"history", "balance-status", "migration-list", "migration-show",
+                           "guest-list-unprotected", "guest-check"})
+    CHECK(needs({{"do", name}}).ring);
+  CHECK_FALSE(needs({{"do", "domain"}}).ring);
+  CHECK(needs({{"do", "migration-list"}, {"last", 1000}}).pool_size == 1);
+  CHECK(needs({{"do", "whatif"}}).pool_size == 1);
 }
 
 TEST_CASE("no_secret_of_a_guests_xml_is_shown") {
@@ -150,6 +177,21 @@ TEST_CASE_METHOD(ApiFixture, "every_view_answers_once_whatever_its_fields_are") 
   Migrations migrations(requests.to_core, relay, {}, storage.root + "/migrations");
   BalanceDesk balance(io, handlers.sight, migrations.finder, migrations.tracker);
   HistoryClient history(io, storage.root + "/no-socket");
+  WhatIfDesk what_ifs(io, handlers.sight);
+  AuditDesk audit(io, config, self, *host.loop, relay,
+                  {storage.root + "/audit", storage.root, storage.root + "/wardom.toml"});
+  std::atomic<std::int64_t> clock_ms{1000};
+  LiveViews live(
+      config, self, handlers.sight,
+      [&] {
+        return core::Now{{sim::ms(clock_ms)}, {clock_ms}};
+      },
+      [](const auto& /*stop*/) -> Result<std::unique_ptr<site::CellSource>> {
+        return std::unique_ptr<site::CellSource>(std::make_unique<site::GhostVolume>(2, 8));
+      });
+  handlers.what_if = &what_ifs;
+  handlers.audit = &audit;
+  handlers.live = &live;
   handlers.router = &router;
   handlers.migrations = &migrations;
   handlers.other_hosts = &relay;
@@ -158,7 +200,8 @@ TEST_CASE_METHOD(ApiFixture, "every_view_answers_once_whatever_its_fields_are") 
 
   const auto guest = host.loop->member().guests().at(0).entry.name;
   std::mt19937 random(1);  // NOLINT(cert-msc*): the same requests in every run
-  for (int round = 0; round < 150; ++round)
+  std::set<std::string_view> served;
+  for (int round = 0; round < 150; ++round, clock_ms += 100)
     for (const auto& command : commands()) {
       if (command.role > Role::viewer) continue;
       const auto request = given_by(Role::viewer, drawn_request(command.name, guest, random));
@@ -169,7 +212,13 @@ TEST_CASE_METHOD(ApiFixture, "every_view_answers_once_whatever_its_fields_are") 
       REQUIRE(answers.size() == 1);
       redact_reply(answers[0]);
       REQUIRE(answers[0].at("ok").is_bool());
+      if (answers[0].at("ok") == true || answers[0].at("exit") == kNotYet)
+        served.insert(command.name);
     }
+  for (const auto* name : {"site", "domain", "domain-list", "audit", "audit-verify", "whatif"}) {
+    CAPTURE(name);
+    CHECK(served.contains(name));
+  }
   CHECK(submitted.empty());
 }
 
@@ -203,6 +252,23 @@ TEST_CASE_METHOD(ApiFixture, "the_watch_sees_changes_with_their_final_answer") {
   ask(given_by(Role::operator_, {{"do", "guest-release"}, {"from_host", "n2"}}), Socket::relay);
   CHECK(seen == std::vector<std::string>{"admin1@", "true", "operator1@n2", "false"});
   CHECK_FALSE(last_answer.as_object().contains("refused"));
+}
+
+TEST_CASE_METHOD(ApiFixture, "the_watch_sees_an_end_of_a_change_whose_handler_throws") {
+  std::vector<boost::json::value> seen;
+  watch.on_change = [&](const CommandCall& /*call*/) {
+    return [&](const boost::json::value& answer) { seen.push_back(answer.at("exit")); };
+  };
+  CommandHandlers handlers{[]() -> Sight { throw std::runtime_error("planted"); }, requests, desk,
+                           reports};
+  LoneLink link;
+  Relay relay(link, {});
+  GuestRouter router(handlers.sight, relay);
+  handlers.router = &router;
+  handlers.watch = &watch;
+  CHECK_THROWS(dispatch(handlers, Socket::control, {{"do", "guest-retry"}, {"guest", "g1"}},
+                        [](const auto& /*reply*/) {}));
+  CHECK(seen == std::vector<boost::json::value>{boost::json::value(1)});
 }
 
 }  // namespace wardom::daemon

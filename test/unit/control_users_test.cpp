@@ -1,4 +1,5 @@
 // The control socket as a user without root finds it. The test's own account plays that user.
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -9,6 +10,7 @@
 #include <catch2/catch.hpp>
 #include <chrono>
 #include <filesystem>
+#include <fstream>
 #include <future>
 #include <memory>
 #include <stdexcept>
@@ -44,6 +46,7 @@ struct UserRig {
       RequestTerms terms;
       if (caller.role == Role::none || request.contains("forbidden"))
         terms.refusal = reply_refused(Refused::role, "no");
+      terms.needs = {.changes = request.contains("change"), .ring = request.contains("gather")};
       return terms;
     };
     access.redact = [](json::value& reply) { reply.as_object()["redacted"] = true; };
@@ -63,6 +66,8 @@ struct UserRig {
       if (request.contains("throw")) throw std::runtime_error("planted");
       if (request.contains("hold"))
         held.push_back(answer);
+      else if (request.contains("gather"))
+        answer(json::object{{"ok", true}, {kRingBytesField, std::uint64_t{200'000}}});
       else if (!request.contains("drop"))
         answer(reply_with(request));
     };
@@ -214,6 +219,81 @@ TEST_CASE_METHOD(UserRig, "a_name_service_that_hangs_gives_no_role_and_is_named"
   CHECK(served(send(path + ".root", "{}\n")).at("ok") == true);
   answers.set_value();
   run_until([&] { return ask("{}").at("ok") == true; });
+}
+
+TEST_CASE_METHOD(UserRig, "changes_and_ring_traffic_run_out_and_other_requests_go_on") {
+  access.timeouts.queue = 1s;
+  access.limits.user.changes = {0.001, 1};
+  access.limits.user.ring_kb = {0.001, 100};
+  open();
+  CHECK(ask(R"({"change":1})").at("ok") == true);
+  CHECK(ask(R"({"gather":1})") == json::object{{"ok", true}, {"redacted", true}});
+  const auto change = send(path, "{\"change\":1}\n");
+  const auto gathering = send(path, "{\"gather\":1}\n");
+  CHECK(ask("{}").at("ok") == true);
+  CHECK_THAT(serialize(served(change)), Catch::Contains("changes a second"));
+  CHECK_THAT(serialize(served(gathering)), Catch::Contains("traffic between hosts"));
+  CHECK(handled == 3);
+}
+
+TEST_CASE_METHOD(UserRig, "a_stop_reports_the_refusals_that_are_only_counted") {
+  open();
+  for (int i = 0; i < 10; ++i) receive(send(path, "[]\n"));
+  server->stop_serving_users();
+  std::uint64_t counted = 0;
+  for (const auto& refusal : refusals) counted += refusal.count;
+  CHECK(counted == 10);
+}
+
+TEST_CASE_METHOD(UserRig, "the_users_thread_does_not_inherit_a_raised_priority") {
+  const int before = ::getpriority(PRIO_PROCESS, 0);
+  ::setpriority(PRIO_PROCESS, 0, -10);  // as wardomd's unit does; without root it stays
+  open();
+  ::setpriority(PRIO_PROCESS, 0, before);
+  ask("{}");
+  std::vector<int> priorities;
+  for (const auto& task : std::filesystem::directory_iterator("/proc/self/task")) {
+    std::string name;
+    std::ifstream(task.path() / "comm") >> name;
+    const auto id = static_cast<id_t>(std::stoul(task.path().filename()));
+    if (name == "users") priorities.push_back(::getpriority(PRIO_PROCESS, id));
+  }
+  REQUIRE_FALSE(priorities.empty());
+  for (const int nice : priorities) CHECK(nice >= 0);
+}
+
+TEST_CASE("a_thousand_changes_are_paced_and_none_is_refused") {
+  UserLimiter limiter({});
+  const SteadyTime began{1h};
+  auto now = began;
+  for (std::uint64_t id = 0; id < 1000; ++id) {
+    REQUIRE_FALSE(limiter.connect(1, now));
+    limiter.enqueue({id, 1, "change", 1, {.changes = true}});
+    const auto asked = now;
+    auto turn = limiter.next(now);
+    while (!turn) turn = limiter.next(now += 250ms);
+    REQUIRE(now - asked < 1s);
+    REQUIRE_FALSE(turn->excess);
+    limiter.finish(turn->job);
+    limiter.disconnect(1);
+    now += 10ms;
+  }
+  CHECK(now - began > 349s);
+  CHECK(now - began < 352s);
+}
+
+TEST_CASE("a_pool_and_the_ring_are_shared_by_all_users") {
+  UserLimiter limiter({});
+  const SteadyTime now{1h};
+  const JobNeeds needs{.ring = true, .pool = "long", .pool_size = 1};
+  limiter.enqueue({1, 1, "list", 4, needs});
+  limiter.enqueue({2, 2, "list", 4, needs});
+  const auto first = limiter.next(now).value().job;
+  CHECK_FALSE(limiter.next(now));
+  limiter.finish(first);
+  limiter.charge_ring(first.account, 8'500'000, now);
+  CHECK_FALSE(limiter.next(now + 900ms));
+  CHECK(limiter.next(now + 1100ms).value().job.id == 2);
 }
 
 TEST_CASE("the_systems_name_service_knows_root") {

@@ -188,6 +188,52 @@ struct MigrationRig final : RelayLink {
   std::optional<Migrations> parts;
 };
 
+history::MigrationRecord ended_record(std::int64_t asked_at, const std::string& from) {
+  const auto digits = std::to_string(asked_at);
+  return {.id = std::string(12 - digits.size(), '0') + digits,
+          .from = from,
+          .state = history::MigrationState::done,
+          .asked_at = WallTime{asked_at}};
+}
+
+// n1 of 128 hosts. Each of the others has 1,000 ended migrations.
+struct LargeDomainLink final : RelayLink {
+  Instant now() const override { return {}; }
+  Level level() const override { return kSecondLevel; }
+  bool ring_up() const override { return true; }
+  std::vector<HostId> members() const override {
+    std::vector<HostId> all;
+    for (std::uint16_t id = 1; id <= 128; ++id) all.push_back(HostId{id});
+    return all;
+  }
+  std::string name(HostId id) const override { return "n" + std::to_string(id.value); }
+  wire::RelayAddress own() const override { return {HostId{1}, 1, {}}; }
+  std::optional<wire::RelayAddress> peer(HostId id) const override {
+    return wire::RelayAddress{id, 2, {}};
+  }
+  void send(const wire::RingMessage& message) override {
+    asked.push_back(std::get<wire::RelayRequest>(message));
+  }
+
+  // `asked_at`: of a host's migration, by how many newer ones it has.
+  void answer_all(Relay& relay, const std::function<std::int64_t(HostId, std::int64_t)>& asked_at) {
+    while (!asked.empty())
+      for (const auto& one : std::exchange(asked, {}))
+        for (const auto& to : one.to) {
+          const auto request = json::parse(one.json).as_object();
+          json::array page;
+          for (auto newer = count_of(request, "older_than_newest").value_or(0);
+               newer < request.at("last").as_int64(); ++newer, ++records_sent)
+            page.push_back(history::to_json(ended_record(asked_at(to.host, newer), name(to.host))));
+          relay.on_reply({to.host, HostId{1}, one.run, one.number,
+                          serialize(control::reply_with(json::object{{"migrations", page}}))});
+        }
+  }
+
+  std::vector<wire::RelayRequest> asked;
+  std::int64_t records_sent{0};
+};
+
 }  // namespace
 
 TEST_CASE("applied_move_is_recorded_with_its_reason_and_told_for_an_hour") {
@@ -558,6 +604,45 @@ TEST_CASE("long_list_of_migrations_comes_in_pages") {
   CHECK(rig.find(&MigrationFinder::list, {}).at("result").at("migrations").as_array().size() ==
         250);
   CHECK(rig.find(&MigrationFinder::cancel, {{"about", rig.guest.name}}).at("exit") == kUsage);
+}
+
+TEST_CASE("list_of_128_hosts_has_the_newest_and_fetches_few_more") {
+  constexpr std::int64_t kNewest = 1'000'000;
+  MigrationRig rig;
+  // How the newest migrations are spread: over all other hosts in turn, or on n2 alone.
+  for (const bool spread : {true, false})
+    for (const std::int64_t last : {0, 1, 20, 1000}) {
+      CAPTURE(spread, last);
+      LargeDomainLink link;
+      std::optional<MigrationFinder> finder;
+      Relay relay(link, [&](const auto& asked, const auto& to) { finder->records(asked, to); });
+      finder.emplace(rig.parts->sight, relay, rig.parts->tracker);
+      finder->list({{"last", last}}, MigrationRig::into(rig.reply));
+      link.answer_all(relay, [&](HostId host, std::int64_t newer) {
+        const std::int64_t nth = host.value - 2;
+        return kNewest - (spread ? newer * 127 + nth : nth * 1000 + newer);
+      });
+      const auto& listed = rig.result("migrations").as_array();
+      REQUIRE(std::ssize(listed) == last);
+      auto expected = kNewest;
+      for (const auto& one : listed) REQUIRE(one.at("asked_at_ms") == expected--);
+      // At worst about `last` in each round, and the rounds double what a host sends.
+      CHECK(link.records_sent <= (spread ? 2 : 8) * last + 256);
+    }
+}
+
+TEST_CASE("host_leaves_out_the_migrations_that_it_has_sent_already") {
+  MigrationRig rig;
+  rig.begin();
+  for (std::int64_t at = 1; at <= 9; ++at)
+    rig.parts->tracker.take_copy(
+        {{"record", history::to_json(ended_record(at, "n2"))}, {kFromHost, "n2"}},
+        MigrationRig::into(rig.found));
+  rig.find(&MigrationFinder::records, {{"last", 5}, {"older_than_newest", 3}});
+  const auto& page = rig.found.at("result").at("migrations").as_array();
+  REQUIRE(page.size() == 2);
+  CHECK(page[0].at("asked_at_ms") == 6);
+  CHECK(page[1].at("asked_at_ms") == 5);
 }
 
 }  // namespace wardom::daemon

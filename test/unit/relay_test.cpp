@@ -7,6 +7,7 @@
 #include <chrono>
 #include <map>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <utility>
 #include <vector>
@@ -233,6 +234,30 @@ TEST_CASE_METHOD(RelayRig, "relayed_reply_that_is_too_large_is_an_error") {
   n2.open[0](control::reply_with(json::string(wire::kMaxRelayedReplyBytes, 'x')));
   deliver();
   CHECK_THAT(only_error(), Catch::Contains("larger than 56 KiB"));
+}
+
+TEST_CASE_METHOD(RelayRig, "meter_counts_what_follows_from_a_request_and_nothing_else") {
+  const auto meter = std::make_shared<std::uint64_t>(0);
+  n1.relay->metered(meter, [&] {
+    n1.relay->ask_all({{"do", "it"}}, seconds{3}, [&](const auto& /*all*/) { ask_n2(); });
+  });
+  ask_n2();
+  deliver();
+  CHECK(answers.size() == 2);
+  CHECK(*meter / kRelayMessageBytes == 5);
+}
+
+TEST_CASE_METHOD(RelayRig, "users_request_that_throws_at_a_reply_is_dropped") {
+  const auto meter = std::make_shared<std::uint64_t>(0);
+  const auto ask = [&] {
+    n1.relay->ask(HostId{2}, {{"do", "it"}}, seconds{3},
+                  [](const json::value& /*reply*/) { throw std::runtime_error("planted"); });
+  };
+  n1.relay->metered(meter, ask);
+  CHECK_NOTHROW(deliver());
+  CHECK(meter.use_count() == 1);
+  ask();
+  CHECK_THROWS(deliver());
 }
 
 TEST_CASE_METHOD(RelayRig, "asking_all_hosts_names_the_silent_ones") {

@@ -3,6 +3,7 @@
 #include <boost/json.hpp>
 #include <catch2/catch.hpp>
 #include <memory>
+#include <stdexcept>
 #include <string>
 #include <thread>
 #include <vector>
@@ -92,6 +93,15 @@ struct ApplierFixture : LiveFixture {
       return answer(migrated.size() < allowed ? control::reply_with(json::object{})
                                               : control::reply_error(3, "a recovery"));
     if (name == "migration-request") migrated.push_back(text_of(request, "guest"));
+    if (migrated.back() == "a" && throws) throw std::runtime_error("planted");
+    if (migrated.back() == "b" && silences > 0) {
+      --silences;
+      // As the relay does: only at first it says that the source has just fallen silent.
+      auto error = control::reply_error(1, "n1 is not in the ring");
+      if (name == "migration-request") error.as_object()["silent"] = true;
+      ids.push_back(text_of(request, "id"));
+      return answer(error);
+    }
     answer(migrated.back() == "a"
                ? control::reply_error(1, "no room")
                : control::reply_with(json::object{{"done", name == "migration-wait"}}));
@@ -106,11 +116,15 @@ struct ApplierFixture : LiveFixture {
   }
 
   std::size_t allowed{9};
+  bool throws{false};
+  int silences{0};  // of the source of b
+  std::vector<std::string> ids;
   std::vector<std::string> migrated;
   boost::asio::io_context io;
   BalanceApplier applier{
       [this] { return sight(); }, io,
-      [this](const auto& request, const auto& answer) { serve(request, answer); }};
+      [this](const auto& request, const auto& answer) { serve(request, answer); },
+      std::chrono::milliseconds{0}};
 };
 
 }  // namespace
@@ -182,6 +196,32 @@ TEST_CASE_METHOD(ApplierFixture, "a_plan_goes_on_after_a_failure_and_ends_at_a_r
   CHECK(shown.at("moves").at(0).at("why") == "no room");
   CHECK(shown.at("moves").at(1).at("state") == "done");
   CHECK(shown.at("moves").at(2).at("state") == "skipped");
+}
+
+TEST_CASE_METHOD(ApplierFixture, "a_plan_waits_for_a_source_that_falls_silent") {
+  silences = 3;
+  apply({move_of("b", "n2"), move_of("c", "n2")});
+  CHECK(migrated == std::vector<std::string>{"b", "c"});
+  CHECK(ids == std::vector(3, ids.at(0)));
+  CHECK(applier.shown().at("moves").at(0).at("state") == "done");
+}
+
+TEST_CASE_METHOD(ApplierFixture, "a_plan_ends_at_a_migration_whose_end_stays_unknown") {
+  silences = 1000;
+  apply({move_of("b", "n2"), move_of("c", "n2")});
+  CHECK(migrated == std::vector<std::string>{"b"});
+  const auto shown = applier.shown();
+  CHECK(shown.at("finished") == true);
+  CHECK(shown.at("moves").at(0).at("state") == "unknown");
+  CHECK_THAT(serialize(shown.at("moves").at(0)), Catch::Contains("migration show " + ids.at(0)));
+  CHECK(shown.at("moves").at(1).at("state") == "skipped");
+}
+
+TEST_CASE_METHOD(ApplierFixture, "a_plan_outlasts_a_handler_that_throws") {
+  throws = true;
+  apply({move_of("a", "n2"), move_of("b", "n2")});
+  CHECK(applier.shown().at("moves").at(0).at("state") == "failed");
+  CHECK(applier.shown().at("finished") == true);
 }
 
 }  // namespace wardom::daemon

@@ -193,6 +193,19 @@ class Views(unittest.TestCase):
         _, sent = converse(["guest", "protect", "--waive", "nvram", "g1"], b'{"ok":true}')
         self.assertEqual((json.loads(sent)["guest"], json.loads(sent)["waive"]), ("g1", ["nvram"]))
 
+    def test_a_batch_waits_out_a_rate_limit(self):
+        class Pacing(FakeDaemon):
+            def serve(self):
+                refusal = b'{"ok":false,"exit":3,"refused":"rate","retry_after_ms":6000}'
+                for self.reply in (refusal, b'{"ok":true}') * 2:
+                    self.request = b""
+                    super().serve()
+
+        with Pacing(b"") as daemon:
+            daemon.listener.settimeout(30)
+            result = run(["guest", "start", "g1", "g2", "--json"], daemon.path)
+        self.assertEqual([one["ok"] for one in json.loads(result.stdout)], [True, True])
+
     def test_help_fits_a_terminal(self):
         for command, text in helps():
             long = [line for line in text.splitlines() if len(line) > 100]

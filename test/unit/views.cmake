@@ -1,9 +1,10 @@
 # What wardomd answers to wardomctl, about a loop of the simulator.
 add_executable(unit-views views_status.cpp views_pacemaker.cpp views_metrics.cpp views_placement.cpp
                views_overview.cpp migration_targets_test.cpp views_flapping.cpp history_test.cpp
-               api_commands_test.cpp api_roles_test.cpp balance_views_test.cpp health_views_test.cpp relay_test.cpp level1_texts_test.cpp protected_list_test.cpp)
+               api_commands_test.cpp api_roles_test.cpp balance_views_test.cpp health_views_test.cpp relay_test.cpp level1_texts_test.cpp protected_list_test.cpp
+               what_if_test.cpp)
 target_compile_definitions(unit-views PRIVATE MONITORING="${CMAKE_SOURCE_DIR}/packaging/monitoring/")
-target_link_libraries(unit-views PRIVATE wardom_api wardom_history wardom_probe wardom_sim wardom_catch_main)
+target_link_libraries(unit-views PRIVATE wardom_api wardom_history wardom_probe wardom_ghosts wardom_sim wardom_catch_main)
 add_test(NAME unit.views COMMAND unit-views)
 set_tests_properties(unit.views PROPERTIES LABELS "unit;fast" TIMEOUT 60)
 

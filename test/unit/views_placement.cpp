@@ -6,6 +6,7 @@
 #include "libha/api/guest_rules.hpp"
 #include "libha/api/metrics.hpp"
 #include "libha/api/migration_settings.hpp"
+#include "libha/api/what_if.hpp"
 #include "libha/probe/load.hpp"
 #include "test/unit/views_fixture.hpp"
 

@@ -18,7 +18,7 @@ export interface Move extends Route {
 }
 
 export interface AppliedMove extends Route {
-  state: "waiting" | "migrating" | "done" | "failed" | "skipped";
+  state: "waiting" | "migrating" | "done" | "failed" | "unknown" | "skipped";
   why: string | null;
 }
 

@@ -16,8 +16,9 @@ const FROM: Column<Placement> = { title: "From", value: (one) => one.from, rende
 const WHY: Column<Placement> = { title: "Why", value: (one) => one.why, render: (one) => <Words text={one.why} /> };
 const RULED_OUT: Column<Placement> = {
   title: "Ruled out",
-  value: ({ rejected }) => rejected.map(({ host, why }) => `${host} ${why}`).join("; "),
-  render: ({ rejected }) => <RuledOut rejected={rejected} />,
+  value: ({ rejected, more_rejected: more }) =>
+    rejected.map(({ host, why }) => `${host} ${why}`).join("; ") + (more ? `; and ${more} more` : ""),
+  render: ({ rejected, more_rejected: more = 0 }) => <RuledOut rejected={rejected} more={more} />,
 };
 const TO: Column<Placement> = { title: "To", value: (one) => one.to, render: (one) => <HostLink name={one.to} /> };
 
@@ -29,12 +30,13 @@ const ARRIVAL_COLUMNS: Column<{ host: string; guests: string[] }>[] = [
   { title: "Guests", value: (one) => one.guests.join(", "), render: (one) => <GuestLinks names={one.guests} /> },
 ];
 
-function RuledOut({ rejected }: Pick<Placement, "rejected">) {
+function RuledOut({ rejected, more }: Pick<Placement, "rejected"> & { more: number }) {
   const shownAtOnce = 3;
   const lines = obstacles(rejected).map(({ why, hosts }) => <div key={why}><HostLinks names={hosts} />: {why}</div>);
+  if (more > 0) lines.push(<div key="more">and {count(more, "other host")}</div>);
   if (lines.length === 0) return <span className="wd-quiet">no host</span>;
   if (lines.length <= shownAtOnce) return lines;
-  return <details><summary>{count(rejected.length, "host")}</summary>{lines}</details>;
+  return <details><summary>{count(rejected.length + more, "host")}</summary>{lines}</details>;
 }
 
 function Verdict({ failed, total, unplaced }: { failed: string[]; total: number; unplaced: number }) {

@@ -14,6 +14,8 @@ export interface Placement {
   to: string | null;
   why: string;
   rejected: Rejection[];
+  /** Hosts that a very large result leaves out of `rejected`. */
+  more_rejected?: number;
 }
 
 export interface WhatIf {
