@@ -59,7 +59,7 @@ class Advice(PagesCase):
             shown = re.findall(r"(g\d) from n1 to (n\d)", dialog.text)
             browser.click("button", "Migrate", dialog)
             browser.wait("wardomd's answer", lambda: (
-                not browser.all("dialog") or "wardomd did not do it" in browser.text()))
+                not browser.all("dialog") or "wardomd reports a failure" in browser.text()))
             if not browser.all("dialog"):
                 return shown
             browser.click("button", "Cancel", dialog)

@@ -1,5 +1,5 @@
-import { Alert, Nav, NavItem, NavList } from "@patternfly/react-core";
-import { Component, useEffect, useRef, type ComponentType, type ReactNode } from "react";
+import { Nav, NavItem, NavList } from "@patternfly/react-core";
+import { useEffect, useRef, type ComponentType } from "react";
 import { useSession } from "./link/session";
 import { Lost } from "./lost";
 import { AuditPage } from "./pages/audit";
@@ -13,6 +13,7 @@ import { RecoveryPage } from "./pages/recovery";
 import { SitePage } from "./pages/site";
 import { WhatIfPage } from "./pages/whatif";
 import { closeDialog, Dialogs } from "./parts/action";
+import { Boundary } from "./parts/boundary";
 import { Page } from "./parts/layout";
 import { Notices } from "./parts/notices";
 import { Loading } from "./parts/view";
@@ -32,29 +33,11 @@ const PAGES: { name: PageName; Content: ComponentType; label?: string; under?: P
   { name: "audit", Content: AuditPage, label: "Audit" },
 ];
 
-/** Keeps the navigation alive when a page cannot render an answer. */
-class Boundary extends Component<{ children: ReactNode }, { error?: string }> {
-  override state: { error?: string } = {};
-
-  static getDerivedStateFromError(error: unknown) {
-    return { error: String(error) };
-  }
-
-  override render() {
-    if (this.state.error === undefined) return this.props.children;
-    return (
-      <Alert isInline role="alert" variant="danger" component="p" title="This page failed">
-        {this.state.error}. Check that cockpit-wardom and wardomd are of the same release, then reload.
-      </Alert>
-    );
-  }
-}
-
 export function App() {
   const { identity, lost } = useSession();
   const route = useRoute();
   const page = PAGES.find(({ name }) => name === route.page);
-  const place = `${route.page}/${route.option("name") ?? ""}/${route.option("uuid") ?? route.option("id") ?? ""}`;
+  const place = JSON.stringify([route.page, ...["domain", "name", "uuid", "id"].map((key) => route.option(key))]);
 
   // As after loading a new document: start at the top, where a screen reader finds the heading.
   const main = useRef<HTMLElement>(null);
@@ -89,7 +72,7 @@ export function App() {
           </div>
         )}
       </main>
-      <Boundary><Dialogs /></Boundary>
+      <Dialogs />
       <Notices />
     </>
   );

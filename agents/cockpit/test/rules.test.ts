@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { changesOf, formOf, priorityError, type RuleForm } from "../src/pages/guest/rule-changes";
+import { changesOf, conflictsOf, formOf, priorityError, type RuleForm } from "../src/pages/guest/rule-changes";
 
 const before = formOf({
   name: "web", uuid: "", since_ms: 0, reason: "", failures: 0, home: null, disks_on: null, waived: [], priority: 5,
@@ -17,6 +17,13 @@ test("another spelling or order is no change", () => {
 test("only what was changed is sent, and an emptied rule is taken back", () => {
   assert.deepEqual(sent({ priority: "-7", apart: "", after: [], up_when: "" }), [["priority", -7], ["apart", []], ["after", []], ["up_when", "started"]]);
   assert.deepEqual(sent({ isolation: "kill", pinned: true }), [["isolation", "kill"], ["pinned", true]]);
+});
+
+test("a rule that someone else has changed meanwhile is not overwritten", () => {
+  const edited = { ...before, prefer: ["n1"], priority: "6" };
+  const conflicts = (now: Partial<RuleForm>) => conflictsOf(before, edited, { ...before, ...now }).map(({ rule }) => rule);
+  assert.deepEqual(conflicts({ prefer: ["n1", "n2", "n3"], avoid: ["n4"] }), ["prefer"]);
+  assert.deepEqual(conflicts({ priority: "6", pinned: true }), []);
 });
 
 test("a priority is a whole number within its limits", () => {

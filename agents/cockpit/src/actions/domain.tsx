@@ -3,7 +3,7 @@ import { ActionButton, Confirm } from "../parts/action";
 import { SelectField } from "../parts/fields";
 import { Words } from "../parts/layout";
 import { formatDuration } from "../text/format";
-import type { Domain } from "../views/domain";
+import { useDomain, type Domain } from "../views/domain";
 
 const MINUTES = [15, 60, 240, 1440];
 
@@ -19,16 +19,19 @@ function DisarmDialog({ name }: { name: string }) {
   );
 }
 
-export function ArmButton({ domain }: { domain: Domain }) {
-  const name = domain.domain;
-  if (domain.armed) return <ActionButton label="Disarm" command="disarm" isDanger dialog={<DisarmDialog name={name} />} />;
-  const troubled = domain.hosts.filter(({ state }) => !["alive", "maintenance", "left"].includes(state));
+function ArmDialog({ name }: { name: string }) {
+  const hosts = useDomain().data?.hosts;
+  const troubled = hosts?.filter(({ state }) => !["alive", "maintenance", "left"].includes(state)) ?? [];
   return (
-    <ActionButton label="Arm" command="arm" variant="primary" dialog={
-      <Confirm title={`Arm ${name}?`} confirm="Arm" action={{ do: "arm" }} done={`${name} is armed`}>
-        <p>Wardom acts again on what it sees: it may power off hosts that have failed, and restarts their guests elsewhere.</p>
-        {troubled.length > 0 && <p>That may apply at once to {troubled.map((host) => `${host.name} (${host.state})`).join(", ")}.</p>}
-      </Confirm>
-    } />
+    <Confirm title={`Arm ${name}?`} confirm="Arm" ready={hosts !== undefined} action={{ do: "arm" }} done={`${name} is armed`}>
+      <p>Wardom acts again on what it sees: it may power off hosts that have failed, and restarts their guests elsewhere.</p>
+      {troubled.length > 0 && <p role="alert">That may apply at once to {troubled.map((host) => `${host.name} (${host.state})`).join(", ")}.</p>}
+    </Confirm>
   );
+}
+
+export function ArmButton({ domain: { domain: name, armed } }: { domain: Domain }) {
+  return armed
+    ? <ActionButton label="Disarm" command="disarm" isDanger dialog={<DisarmDialog name={name} />} />
+    : <ActionButton label="Arm" command="arm" variant="primary" dialog={<ArmDialog name={name} />} />;
 }

@@ -1,7 +1,7 @@
 import { useState } from "react";
 import { ActionButton, Confirm } from "../parts/action";
 import { CheckField, SelectField } from "../parts/fields";
-import type { Domain, Guest } from "../views/domain";
+import { distinctName, type Domain, type Guest } from "../views/domain";
 import { MigrateDialog } from "./migrate";
 import { told, type Outcome } from "./outcome";
 
@@ -15,7 +15,7 @@ function StartDialog({ guest, hosts, retry }: { guest: Guest; hosts: string[]; r
   const [on, setOn] = useState("");
   const verb = retry ? "Retry" : "Start";
   return (
-    <Confirm<Outcome> title={`${verb} ${guest.name}?`} confirm={verb} guest={guest} timeoutMs={START_MS + FOR_THE_ANSWER_MS}
+    <Confirm<Outcome> title={`${verb} ${guest.name}?`} confirm={verb} guest={guest} waitMs={START_MS} timeoutMs={START_MS + FOR_THE_ANSWER_MS}
       action={{ do: retry ? "guest-retry" : "guest-power-on", guest: guest.uuid, on, patience_ms: START_MS }}
       done={(outcome) => told(outcome.host ? `${guest.name} runs on ${outcome.host}` : `${guest.name} stays off`)(outcome)}>
       {retry
@@ -31,7 +31,7 @@ function StopDialog({ guest }: { guest: Guest }) {
   const [force, setForce] = useState(false);
   const shutdownMs = force ? 0 : SHUTDOWN_MS;
   return (
-    <Confirm title={`Stop ${guest.name}?`} confirm="Stop" guest={guest} isDanger timeoutMs={shutdownMs + AFTER_SHUTDOWN_MS + FOR_THE_ANSWER_MS}
+    <Confirm title={`Stop ${guest.name}?`} confirm="Stop" guest={guest} isDanger waitMs={shutdownMs + AFTER_SHUTDOWN_MS} timeoutMs={shutdownMs + AFTER_SHUTDOWN_MS + FOR_THE_ANSWER_MS}
       action={{ do: "guest-power-off", guest: guest.uuid, shutdown_ms: shutdownMs, patience_ms: shutdownMs + AFTER_SHUTDOWN_MS }}
       done={told(`${guest.name} is off`)}>
       <p>
@@ -43,10 +43,11 @@ function StopDialog({ guest }: { guest: Guest }) {
   );
 }
 
-const RETRIABLE = ["refused", "crashed", "hung", "paused-ioerror", "lost", "yielded"];
+const RETRIABLE = ["down", "refused", "crashed", "hung", "paused-ioerror", "lost", "yielded"];
 
 /** The actions that fit the guest's state. `inRow`: for a table, so small and named after the guest. */
-export function GuestActions({ guest, domain, inRow }: { guest: Guest; domain: Domain; inRow?: boolean }) {
+export function GuestActions({ guest: recorded, domain, inRow }: { guest: Guest; domain: Domain; inRow?: boolean }) {
+  const guest = { ...recorded, name: distinctName(recorded, domain.guests) };
   const { name, uuid, state, wanted } = guest;
   const hosts = domain.hosts.filter((host) => host.state === "alive").map((host) => host.name);
   const button = (label: string) => ({ label, name: inRow ? `${label} ${name}` : undefined, small: inRow });

@@ -7,7 +7,7 @@ import { Facts, Words } from "../parts/layout";
 import { StateLabel } from "../parts/state";
 import { View } from "../parts/view";
 import { formatDuration } from "../text/format";
-import type { Host } from "../views/domain";
+import { useDomain, type Host } from "../views/domain";
 import type { HostDetails } from "../views/details";
 import { Placement, told } from "./outcome";
 import { useUnprotected } from "./protect";
@@ -34,18 +34,24 @@ function EndMaintenance({ name }: { name: string }) {
     <Confirm title={`End maintenance of ${name}?`} confirm="End maintenance" done={told(`${name} is in service again`)}
       action={{ do: "host-maintenance", host: name, change: back ? "return" : "off" }}>
       <p>It takes guests again.</p>
-      <CheckField label="Bring its guests back" help="Those that left for the maintenance migrate back live." value={back} onChange={setBack} />
+      <CheckField label="Bring its guests back" help="Those that left for the maintenance migrate back live, within the time windows for migrations." value={back} onChange={setBack} />
     </Confirm>
   );
+}
+
+/** Why a host in this state is not to be confirmed dead. */
+function certainty({ name, state }: Host): string | undefined {
+  return ["alive", "maintenance", "dead"].includes(state) ? `${name} is known to be ${state === "dead" ? "dead" : "alive"}.` : undefined;
 }
 
 // Asked once, so that the boot that is confirmed is the one that was shown.
 function ConfirmDead({ name }: { name: string }) {
   const poll = usePoll<HostDetails>({ do: "host-show", host: name }, 0);
   const incarnation = poll.data?.incarnation;
+  const live = useDomain().data?.hosts.find((host) => host.name === name);
   return (
     <Confirm title={`Confirm that ${name} is dead?`} confirm="Confirm dead" isDanger typed={name} ready={Boolean(incarnation)}
-      action={{ do: "host-confirm-dead", host: name, incarnation }} done={`${name} is recorded as dead`}>
+      outdated={live && certainty(live)} action={{ do: "host-confirm-dead", host: name, incarnation }} done={`${name} is recorded as dead`}>
       <Alert isInline variant="warning" component="p" title={`Go and see that ${name} is off`}>
         Its guests are then started on other hosts. If it still runs, two machines write to the same disks.
       </Alert>
@@ -75,16 +81,14 @@ export function ClearHealth({ name }: { name: string }) {
 }
 
 export function HostActions({ host }: { host: Host }) {
-  const { name, state } = host;
-  const settled = ["alive", "maintenance", "dead"].includes(state);
+  const { name } = host;
   return (
     <>
       {host.maintenance?.on
         ? <ActionButton label="End maintenance" command="host-maintenance" variant="primary" dialog={<EndMaintenance name={name} />} />
         : <ActionButton label="Start maintenance" command="host-maintenance" dialog={<BeginMaintenance name={name} />} />}
       <ActionButton label="Clear health" command="host-clear" dialog={<ClearHealth name={name} />} />
-      <ActionButton label="Confirm dead" command="host-confirm-dead" isDanger dialog={<ConfirmDead name={name} />}
-        disabled={settled ? `${name} is known to be ${state === "dead" ? "dead" : "alive"}.` : undefined} />
+      <ActionButton label="Confirm dead" command="host-confirm-dead" isDanger dialog={<ConfirmDead name={name} />} disabled={certainty(host)} />
     </>
   );
 }

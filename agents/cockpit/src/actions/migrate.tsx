@@ -6,7 +6,7 @@ import { Facts } from "../parts/layout";
 import { StateLabel } from "../parts/state";
 import { View } from "../parts/view";
 import { formatBytes, formatDuration } from "../text/format";
-import type { Guest } from "../views/domain";
+import { useDomain, type Guest } from "../views/domain";
 import type { Finding } from "../views/problems";
 import { Findings, told } from "./outcome";
 
@@ -32,7 +32,14 @@ interface Plan {
   remarks: Finding[];
 }
 
-function DryRun({ plan }: { plan: Plan }) {
+/** The answer for a guest that has reached the chosen host meanwhile. */
+interface Arrived {
+  done: true;
+  to: string;
+}
+
+function DryRun({ plan }: { plan: Plan | Arrived }) {
+  if (!("refusals" in plan)) return <p>It is on {plan.to} already.</p>;
   return (
     <>
       {plan.to === null ? <StateLabel state="It cannot migrate" tone="bad" /> : (
@@ -57,11 +64,13 @@ export function MigrateDialog({ guest, hosts }: { guest: Guest; hosts: string[] 
   const [to, setTo] = useState("");
   const [copy, setCopy] = useState(false);
   const request = { do: "migration-request", guest: guest.uuid, copy_storage: copy, timeout_ms: "auto" };
-  const plan = usePoll<Plan>({ ...request, to: to || null, dry_run: true }, 0, DRY_RUN_TIMEOUT_MS);
-  const target = plan.data?.to;
+  const plan = usePoll<Plan | Arrived>({ ...request, to: to || null, dry_run: true }, 0, DRY_RUN_TIMEOUT_MS);
+  const target = plan.data && "refusals" in plan.data ? plan.data.to : undefined;
+  const owner = useDomain().data?.guests.find(({ uuid }) => uuid === guest.uuid)?.owner;
+  const outdated = owner === undefined || owner === guest.owner ? undefined : `${guest.name} is no longer on ${guest.owner}.`;
   return (
     <Confirm title={`Migrate ${guest.name}?`} confirm="Migrate" guest={guest} ready={Boolean(target)} action={{ ...request, to: target, detach: true }}
-      done={told(`The migration of ${guest.name} to ${target} is accepted`)}>
+      outdated={outdated} done={told(`The migration of ${guest.name} to ${target} is accepted`)}>
       <p>It keeps running while its memory is copied, and pauses briefly at the switch.</p>
       <SelectField label="Target host" value={to} onChange={setTo} choices={[["", "The best host"], ...hosts.filter((host) => host !== guest.owner)]} />
       <CheckField label="Copy disks that are not shared" value={copy} onChange={setCopy} />

@@ -1,15 +1,18 @@
 import { useState } from "react";
 import { usePoll, type Poll } from "../link/poll";
+import { useSession } from "../link/session";
 import { ActionButton, Confirm } from "../parts/action";
-import { CheckField, SelectField } from "../parts/fields";
+import { CheckField, SelectField, type Choice } from "../parts/fields";
 import { Empty, View } from "../parts/view";
 import { compare } from "../text/rows";
-import type { Domain } from "../views/domain";
+import { distinctName, type Domain } from "../views/domain";
 import type { Finding } from "../views/problems";
 import { Findings, told } from "./outcome";
 
 // Other hosts are asked, and their libvirt.
 const SEARCH_TIMEOUT_MS = 30_000;
+
+const NOT_WAIVABLE = "disk-conflict";
 
 interface Unprotected {
   guests: { uuid: string; name: string }[];
@@ -27,7 +30,11 @@ function ProtectDialog({ hosts, preset }: { hosts: string[]; preset?: string }) 
   const [on, setOn] = useState("");
   const [waive, setWaive] = useState<string[]>([]);
   const guests = [...(list.data?.guests ?? [])].sort((a, b) => compare(a.name, b.name));
-  const guest = guests.find(({ uuid, name }) => (chosen ? uuid === chosen : name === preset)) ?? guests[0];
+  // Never another guest than the one that was asked for, nor one of several with its name.
+  const meant = guests.filter(({ uuid, name }) => (chosen === undefined ? preset === undefined || name === preset : uuid === chosen));
+  const guest = meant.length === 1 || preset === undefined ? meant[0] : undefined;
+  const choices = guests.map((one): Choice => [one.uuid, distinctName(one, guests)]);
+  const mayWaive = ["admin", "root"].includes(useSession().identity?.role ?? "");
   const check = usePoll<{ refusals: Finding[]; remarks: Finding[] }>(guest ? { do: "guest-check", guest: guest.uuid, on } : null, 0, SEARCH_TIMEOUT_MS);
   const anew = (set: (value: string) => void) => (value: string) => {
     set(value);
@@ -40,9 +47,10 @@ function ProtectDialog({ hosts, preset }: { hosts: string[]; preset?: string }) 
       <View poll={list}>
         {({ silent }) => (
           <>
-            {guest ? (
+            {preset !== undefined && chosen === undefined && meant.length === 0 && <p>No unprotected guest is called {preset}.</p>}
+            {guests.length > 0 ? (
               <div className="wd-fields">
-                <SelectField label="Guest" value={guest.uuid} onChange={anew(setChosen)} choices={guests.map(({ uuid, name }) => [uuid, name])} />
+                <SelectField label="Guest" value={guest?.uuid ?? ""} onChange={anew(setChosen)} choices={guest ? choices : [["", "Choose one"], ...choices]} />
                 <SelectField label="By its definition on" value={on} onChange={anew(setOn)} choices={[["", "The host that has it"], ...hosts]} />
               </div>
             ) : <Empty>No unprotected guest was found.</Empty>}
@@ -58,10 +66,14 @@ function ProtectDialog({ hosts, preset }: { hosts: string[]; preset?: string }) 
               {refusals.map((refusal, index) => (
                 <div key={index}>
                   <Findings findings={[refusal]} variant="danger" />
-                  <CheckField label={`Waive ${refusal.id}`} value={waive.includes(refusal.id)}
-                    onChange={(checked) => setWaive(checked ? [...waive, refusal.id] : waive.filter((id) => id !== refusal.id))} />
+                  {mayWaive && refusal.id !== NOT_WAIVABLE && (
+                    <CheckField label={`Waive ${refusal.id}`} value={waive.includes(refusal.id)}
+                      help="On another host the guest may then fail to start, or start with other data."
+                      onChange={(checked) => setWaive(checked ? [...waive, refusal.id] : waive.filter((id) => id !== refusal.id))} />
+                  )}
                 </div>
               ))}
+              {!mayWaive && refusals.some(({ id }) => id !== NOT_WAIVABLE) && <p>A waiver needs the role admin.</p>}
               <Findings findings={remarks} variant="info" />
             </>
           )}

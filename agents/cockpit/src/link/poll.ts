@@ -1,6 +1,7 @@
 import { useCallback, useEffect, useRef, useState } from "react";
 import { Store } from "../store";
 import { ask, asFailure, TIMEOUT_MS, type Failure, type Request } from "./daemon";
+import { isNotYet } from "./not-yet";
 import { checkLink, useSession } from "./session";
 import { renewed, stampOf } from "./stamps";
 
@@ -83,6 +84,7 @@ export function usePoll<T>(request: Request | null, everyMs: number, timeoutMs =
         if (error.kind !== "answer") void checkLink();
         if (error.refused === "rate") waitMs = Math.max(everyMs, 1000);
         else if (!ended) setState({ key, error });
+        if (isNotYet(error)) waitMs = 1000;
         if (error.kind !== "answer" && everyMs > 0) waitMs = Math.min(everyMs, 2000);
       }
       asking = false;

@@ -5,14 +5,23 @@ import {
 } from "@patternfly/react-core";
 import { useEffect, useRef, useState, type ReactNode } from "react";
 import { ask, asFailure, Failure, type Request } from "../link/daemon";
+import { untilReady, USUAL_WAIT_MS } from "../link/not-yet";
 import { refreshAll } from "../link/poll";
 import { obstacle, useSession } from "../link/session";
 import { Store, useStore } from "../store";
+import { Boundary } from "./boundary";
+import { Words } from "./layout";
 import { notify } from "./notices";
 import { ErrorNote } from "./view";
 
-const ACTION_TIMEOUT_MS = 60_000;
+export const ACTION_TIMEOUT_MS = 60_000;
 const openDialog = new Store<ReactNode>(null);
+let opened = 0;
+
+// By its key, a dialog inherits neither the fields nor the failure of the one before it.
+function showDialog(dialog: ReactNode): void {
+  openDialog.set(<Boundary key={++opened}>{dialog}</Boundary>);
+}
 
 export function closeDialog(): void {
   openDialog.set(null);
@@ -50,7 +59,7 @@ export function ActionButton({ label, name, command, dialog, disabled, variant =
   return (
     <>
       <Button ref={ref} variant={variant} isDanger={isDanger} size={small ? "sm" : undefined} aria-label={name}
-        aria-haspopup="dialog" aria-description={why} isAriaDisabled={why !== undefined} onClick={() => openDialog.set(dialog)}>
+        aria-haspopup="dialog" aria-description={why} isAriaDisabled={why !== undefined} onClick={() => showDialog(dialog)}>
         {label}
       </Button>
       {why !== undefined && <Tooltip triggerRef={ref} content={why} aria="none" />}
@@ -76,10 +85,14 @@ interface ConfirmFacts<T> {
   onDone?: (result: T) => void;
   /** False while the fields are incomplete or the dry run is under way. */
   ready?: boolean;
+  /** What has changed since the dialog opened, so that it no longer holds. */
+  outdated?: string;
   /** Must be typed before the button works. */
   typed?: string;
   isDanger?: boolean;
   timeoutMs?: number;
+  /** For how long it is repeated while wardomd answers "not yet". */
+  waitMs?: number;
 }
 
 function inDoubt(failure: Failure): Failure {
@@ -88,10 +101,11 @@ function inDoubt(failure: Failure): Failure {
 }
 
 export function Confirm<T = unknown>(props: ConfirmFacts<T>) {
-  const { title, confirm, action, done, children, onDone, ready = true, typed, isDanger, timeoutMs = ACTION_TIMEOUT_MS } = props;
+  const { title, confirm, action, done, children, onDone, ready = true, outdated, typed, isDanger, timeoutMs = ACTION_TIMEOUT_MS } = props;
   const { lost } = useSession();
   const [text, setText] = useState("");
   const [busy, setBusy] = useState(false);
+  const [waiting, setWaiting] = useState<string>();
   const [error, setError] = useState<Failure>();
   const shown = useRef(true);
   useEffect(() => {
@@ -100,13 +114,14 @@ export function Confirm<T = unknown>(props: ConfirmFacts<T>) {
       shown.current = false;
     };
   }, []);
-  const possible = ready && !busy && !lost && (typed === undefined || text === typed);
+  const possible = ready && !outdated && !busy && !lost && (typed === undefined || text === typed);
 
   const run = async () => {
     setBusy(true);
     setError(undefined);
+    setWaiting(undefined);
     try {
-      const result = await (typeof action === "function" ? action() : ask<T>(action, timeoutMs));
+      const result = await untilReady(typeof action === "function" ? action : () => ask<T>(action, timeoutMs), props.waitMs ?? USUAL_WAIT_MS, setWaiting);
       notify("success", typeof done === "string" ? done : done(result));
       if (shown.current) {
         closeDialog();
@@ -137,12 +152,16 @@ export function Confirm<T = unknown>(props: ConfirmFacts<T>) {
               <TextInput id="wd-typed" autoComplete="off" value={text} onChange={(_event, value) => setText(value)} />
             </FormGroup>
           )}
+          {busy && waiting && <Alert isInline role="status" variant="info" component="p" title="Waiting; keep the console open"><Words text={waiting} /></Alert>}
+          {outdated && !busy && <div ref={reveal}><Alert isInline role="alert" variant="warning" component="p" title={`${outdated} Close this and look again.`} /></div>}
           {lost && !error && <Alert isInline role="alert" variant="danger" component="p" title="wardomd does not answer, so nothing can be done now." />}
-          {error && <div ref={reveal}><ErrorNote error={error} title={error.kind === "answer" ? "wardomd reports a failure" : "No answer"} /></div>}
+          {error && <div ref={reveal}><ErrorNote error={error} title={error.answer ? "wardomd reports a failure" : error.kind === "answer" ? "Not done" : "No answer"} /></div>}
         </Form>
       </ModalBody>
       <ModalFooter>
-        <Button type="submit" form="wd-dialog-form" variant={isDanger ? "danger" : "primary"} isDisabled={!possible} isLoading={busy || undefined}>
+        {/* The second half of a double click may land here, on a dialog that nobody has read. */}
+        <Button type="submit" form="wd-dialog-form" variant={isDanger ? "danger" : "primary"} isDisabled={!possible} isLoading={busy || undefined}
+          onClick={(event) => event.detail > 1 && event.preventDefault()}>
           {confirm}
         </Button>
         <Button variant="link" onClick={closeDialog}>{busy ? "Close and let it go on" : (props.dismiss ?? "Cancel")}</Button>

@@ -52,10 +52,10 @@ export function CheckField({ label, help, value, onChange }: Field<boolean>) {
 const MAX_BOXES = 24;
 
 /** Some of many names. Those that are chosen are always shown. */
-export function NamesField({ label, help, value, onChange, names }: Field<string[]> & { names: string[] }) {
+export function NamesField({ label, help, value, onChange, names, labelOf = String }: Field<string[]> & { names: string[]; labelOf?: (name: string) => string }) {
   const id = useId();
   const [filter, setFilter] = useState("");
-  const found = filterRows(names, filter, String);
+  const found = filterRows(names, filter, labelOf);
   const shown = new Set([...found.slice(0, MAX_BOXES), ...value]);
   return (
     <FormGroup label={label} role="group" fieldId={id}>
@@ -66,7 +66,7 @@ export function NamesField({ label, help, value, onChange, names }: Field<string
       )}
       <div className="wd-row">
         {[...shown].map((name) => (
-          <CheckField key={name} label={name} value={value.includes(name)}
+          <CheckField key={name} label={labelOf(name)} value={value.includes(name)}
             onChange={(checked) => onChange(checked ? [...value, name] : value.filter((other) => other !== name))} />
         ))}
         {found.length > MAX_BOXES && <span className="wd-quiet">and {found.length - MAX_BOXES} more</span>}

@@ -1,6 +1,6 @@
 import { href } from "../router";
 import { count } from "../text/format";
-import { SEVERITIES, type Problem } from "../views/problems";
+import { SEVERITIES, unnamedGuests, type Problem } from "../views/problems";
 import { Section, Words } from "./layout";
 import { GuestLink, HostLink } from "./links";
 import { StateLabel } from "./state";
@@ -11,11 +11,12 @@ const MAX_LINKS = 4;
 function About({ problem, own }: { problem: Problem; own: string }) {
   const domain = problem.domain === own ? undefined : (problem.domain ?? undefined);
   const links = [
-    ...problem.guests.map((name, index) => <GuestLink key={`g${index}`} name={name} domain={domain} />),
     ...problem.hosts.map((name, index) => <HostLink key={`h${index}`} name={name} domain={domain} />),
+    ...problem.guests.map((name, index) => <GuestLink key={`g${index}`} name={name} domain={domain} />),
   ];
   if (links.length === 0) return problem.where;
-  return <span className="wd-inline">{links.slice(0, MAX_LINKS)}{links.length > MAX_LINKS && `and ${links.length - MAX_LINKS} more`}</span>;
+  const more = Math.max(links.length - MAX_LINKS, 0) + unnamedGuests(problem);
+  return <span className="wd-inline">{links.slice(0, MAX_LINKS)}{more > 0 && `and ${more} more`}</span>;
 }
 
 interface Props {

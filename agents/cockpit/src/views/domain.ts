@@ -58,9 +58,22 @@ export interface Domain {
 
 /** wardomd repeats what a silent host last said of its guests. That is not shown as current. */
 export function withDoubts<D extends { hosts: Pick<Host, "name" | "state">[]; guests: Pick<Guest, "owner" | "state">[] }>(domain: D): D {
-  const silent = new Set(domain.hosts.filter(({ state }) => ["suspect", "unknown", "dead"].includes(state)).map(({ name }) => name));
+  const silent = new Set(domain.hosts.filter(({ state }) => ["suspect", "unknown", "dead", "daemon-down"].includes(state)).map(({ name }) => name));
   const doubtful = ({ owner, state }: D["guests"][number]) => state === "running" && owner !== null && silent.has(owner);
   return { ...domain, guests: domain.guests.map((guest) => (doubtful(guest) ? { ...guest, state: "unconfirmed" } : guest)) };
+}
+
+/** wardomd also says "stopped" of a guest that has crashed and is left off. */
+export function withDown<G extends Pick<Guest, "state" | "wanted">>(guest: G): G {
+  return guest.state === "stopped" && guest.wanted === "running" ? { ...guest, state: "down" } : guest;
+}
+
+/** Its name; with the start of its UUID, if another of `all` has that name too. */
+export function distinctName({ name, uuid }: Pick<Guest, "name" | "uuid">, all: Pick<Guest, "name" | "uuid">[]): string {
+  const namesakes = all.filter((other) => other.name === name && other.uuid !== uuid);
+  if (namesakes.length === 0) return name;
+  const start = uuid.slice(0, 8);
+  return `${name} (${namesakes.some((other) => other.uuid.startsWith(start)) ? uuid : start})`;
 }
 
 export function useDomain(): Poll<Domain> {
@@ -69,6 +82,6 @@ export function useDomain(): Poll<Domain> {
   useEffect(() => {
     if (hosts) rememberHosts(hosts);
   }, [hosts]);
-  const held = useMemo(() => poll.held && withDoubts(poll.held), [poll.held]);
+  const held = useMemo(() => poll.held && withDoubts({ ...poll.held, guests: poll.held.guests.map(withDown) }), [poll.held]);
   return { ...poll, held, data: poll.data && held };
 }

@@ -17,3 +17,9 @@ export interface Finding {
   why: string;
   fix: string | null;
 }
+
+/** How many guests a problem is about beyond those in `guests`. Only the end of `where` tells. */
+export function unnamedGuests({ where, guests }: Pick<Problem, "where" | "guests">): number {
+  const named = guests.join(", ");
+  return where.startsWith(named) ? Number(/^ and (\d+) more$/.exec(where.slice(named.length))?.[1] ?? 0) : 0;
+}

@@ -1,5 +1,5 @@
 import { Alert, Button, FormSelect, FormSelectOption } from "@patternfly/react-core";
-import { usePoll } from "../../link/poll";
+import { refreshAll, usePoll } from "../../link/poll";
 import { ActionButton } from "../../parts/action";
 import { Facts, Page, Section, Words } from "../../parts/layout";
 import { GuestLinks, HostLinks } from "../../parts/links";
@@ -7,7 +7,9 @@ import { DataTable } from "../../parts/table";
 import { View } from "../../parts/view";
 import { go, useRoute } from "../../router";
 import { formatDuration } from "../../text/format";
+import { useDomain } from "../../views/domain";
 import { phaseOf } from "../migrations/migration";
+import { IDLE_MS, migrationCue } from "../migrations/pace";
 import { COLUMNS, GATHER_TIMEOUT_MS, SilentHosts } from "../migrations/parts";
 import { Loads } from "./loads";
 import { Applied, Approval, Moves } from "./moves";
@@ -83,7 +85,8 @@ export function BalancePage() {
   const route = useRoute();
   const asked = { goal: route.option("goal"), eagerness: route.option("eagerness") };
   const options = { goal: asked.goal, eagerness: asked.eagerness && Number(asked.eagerness) };
-  const status = usePoll<BalanceStatus>({ do: "balance-status" }, 3000, GATHER_TIMEOUT_MS, { waitMs: (now) => (isMigrating(now) ? 1000 : 3000) });
+  const status = usePoll<BalanceStatus>({ do: "balance-status" }, IDLE_MS, GATHER_TIMEOUT_MS,
+    { cue: migrationCue(useDomain().held), waitMs: (now) => (isMigrating(now) ? 1000 : IDLE_MS) });
   const state = status.data;
   // A plan counts a migrating guest at its source, and would propose it again.
   const busy = status.held !== undefined && isMigrating(status.held);
@@ -97,7 +100,7 @@ export function BalancePage() {
       <Choice label="Goal" choices={GOALS} value={asked.goal ?? status.held?.goal ?? ""} onChange={(goal) => go("balance", { ...asked, goal }, true)} />
       <Choice label="Eagerness" choices={EAGERNESS} value={asked.eagerness ?? String(status.held?.eagerness)}
         onChange={(eagerness) => go("balance", { ...asked, eagerness }, true)} />
-      <Button variant="secondary" onClick={plan.refresh}>Plan again</Button>
+      <Button variant="secondary" onClick={refreshAll}>Plan again</Button>
       <ActionButton label="Approve plan" command="balance-apply" variant="primary" disabled={obstacle} dialog={shown && <Approval plan={shown} options={options} />} />
     </div>
   );

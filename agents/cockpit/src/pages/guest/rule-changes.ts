@@ -65,3 +65,9 @@ export function changesOf(before: RuleForm, after: RuleForm): { rule: Rule; from
     .filter((rule) => plain(from[rule]) !== plain(to[rule]))
     .map((rule) => ({ rule, from: from[rule], to: to[rule] }));
 }
+
+/** What someone else has changed since `before`, and `edited` would overwrite. */
+export function conflictsOf(before: RuleForm, edited: RuleForm, now: RuleForm): ReturnType<typeof changesOf> {
+  const touches = (from: RuleForm, rule: Rule) => changesOf(from, edited).some((change) => change.rule === rule);
+  return changesOf(before, now).filter(({ rule }) => touches(before, rule) && touches(now, rule));
+}

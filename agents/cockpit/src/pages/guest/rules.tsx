@@ -1,12 +1,13 @@
 import { ExpandableSection } from "@patternfly/react-core";
-import { useState } from "react";
-import { told } from "../../actions/outcome";
-import { ActionButton, Confirm } from "../../parts/action";
+import { useMemo, useState } from "react";
+import { told, type Outcome } from "../../actions/outcome";
+import { ask } from "../../link/daemon";
+import { ACTION_TIMEOUT_MS, ActionButton, Confirm } from "../../parts/action";
 import { CheckField, NamesField, SelectField, TextField } from "../../parts/fields";
 import { Facts } from "../../parts/layout";
 import type { GuestDetails } from "../../views/details";
-import type { Domain } from "../../views/domain";
-import { changesOf, formOf, priorityError, ruleText, TITLES, type Rule, type RuleForm } from "./rule-changes";
+import { distinctName, type Domain } from "../../views/domain";
+import { changesOf, conflictsOf, formOf, priorityError, ruleText, TITLES, type Rule, type RuleForm } from "./rule-changes";
 
 export function RuleFacts({ guest }: { guest: GuestDetails }) {
   const form = formOf(guest);
@@ -37,18 +38,32 @@ function RulesDialog({ guest, domain }: { guest: GuestDetails; domain: Domain })
   const error = priorityError(form);
   const changes = error ? [] : changesOf(before, form);
   const hosts = domain.hosts.map(({ name }) => name);
-  const others = domain.guests.filter(({ uuid }) => uuid !== guest.uuid).map(({ name }) => name);
+  // wardomd refuses a name that several guests have.
+  const others = useMemo(() => domain.guests.filter(({ uuid }) => uuid !== guest.uuid)
+    .map((other) => (distinctName(other, domain.guests) === other.name ? other.name : other.uuid)), [domain, guest]);
+  const labelOf = (word: string) => {
+    const other = domain.guests.find(({ uuid }) => uuid === word);
+    return other ? distinctName(other, domain.guests) : word;
+  };
+  const name = distinctName(guest, domain.guests);
+  const save = async () => {
+    const conflicts = conflictsOf(before, form, formOf(await ask<GuestDetails>({ do: "guest-show", guest: guest.uuid })));
+    if (conflicts.length > 0) {
+      const news = conflicts.map(({ rule, to }) => `${TITLES[rule]} is now ${ruleText(to)}`).join("; ");
+      throw new Error(`Nothing is saved, because the rules have changed meanwhile: ${news}. Close this and edit them again.`);
+    }
+    return ask<Outcome>({ do: "guest-set", guest: guest.uuid, ...Object.fromEntries(changes.map(({ rule, to }) => [rule, to])) }, ACTION_TIMEOUT_MS);
+  };
   const usual: [string, string] = ["default", "as wardom.toml says"];
   return (
-    <Confirm title={`Rules of ${guest.name}`} confirm="Save" guest={guest} ready={changes.length > 0} done={told(`The rules of ${guest.name} are saved`)}
-      action={{ do: "guest-set", guest: guest.uuid, ...Object.fromEntries(changes.map(({ rule, to }) => [rule, to])) }}>
+    <Confirm title={`Rules of ${name}`} confirm="Save" guest={guest} ready={changes.length > 0} action={save} done={told(`The rules of ${name} are saved`)}>
       <div className="wd-fields">
         <TextField {...field("priority")} error={error} help="Higher starts first; -1000 to 1000." />
         <TextField {...field("apart")} help="Groups of guests of which no two share a host, with commas between." />
         <NamesField {...field("prefer")} names={hosts} help="It goes to these hosts before all others." />
         <NamesField {...field("avoid")} names={hosts} help="It never goes to these hosts." />
       </div>
-      <NamesField {...field("after")} names={others} help="When they start anew too, these guests are up before it starts." />
+      <NamesField {...field("after")} names={others} labelOf={labelOf} help="When they start anew too, these guests are up before it starts." />
       <ExpandableSection toggleText="More rules">
         <div className="wd-fields">
           <TextField {...field("labels")} help="Labels that its host must have, with commas between." />

@@ -33,7 +33,7 @@ function Overview({ host, domain }: { host: Host; domain: Domain }) {
           ["Evidence", host.because && <Words text={host.because} />],
           ["Waiting for", details?.state === state && details.proof && <Words text={details.proof} />],
           ["Last seen", !heard && details?.last_seen_ms != null && `${formatDuration(details.last_seen_ms)} ago`],
-          ["Maintenance", maintenance && `${maintenance.on ? "on" : "ended, guests return"}; by ${maintenance.by} at ${formatTime(maintenance.since_ms)}`],
+          ["Maintenance", maintenance && `${maintenance.on ? "on" : "ended, guests return"}; begun by ${maintenance.by} at ${formatTime(maintenance.since_ms)}`],
           ["Still to leave", leaving.length > 0 && leaving.map((guest, index) => <p key={index}>{guest.name}{guest.stays && `: ${guest.stays}`}</p>)],
           ["CPU", load && <Meter percent={load.cpu_percent} of={count(load.cpus, "CPU")} />],
           ["Memory", load && <Meter percent={load.memory_percent} of={formatMib(load.memory_total_mib)} />],

@@ -5,7 +5,9 @@ import { DataTable, type Column } from "../../parts/table";
 import { View } from "../../parts/view";
 import { href } from "../../router";
 import { formatBytes, formatDuration, formatTime } from "../../text/format";
+import { useDomain } from "../../views/domain";
 import { initiator, phaseOf, type Attempt, type Migration, type SilentHost } from "./migration";
+import { IDLE_MS, migrationCue, waitAfter } from "./pace";
 import { CancelButton, GATHER_TIMEOUT_MS, MigrationProgress, MigrationState, SilentHosts } from "./parts";
 
 const ATTEMPT_COLUMNS: Column<Attempt>[] = [
@@ -55,8 +57,8 @@ function Figures({ migration }: { migration: Migration }) {
 }
 
 export function MigrationDetail({ id }: { id: string }) {
-  const poll = usePoll<Migration & { silent: SilentHost[] }>({ do: "migration-show", about: id }, 10_000, GATHER_TIMEOUT_MS,
-    { waitMs: (one) => (phaseOf(one) === "ended" ? 10_000 : 1000) });
+  const poll = usePoll<Migration & { silent: SilentHost[] }>({ do: "migration-show", about: id }, IDLE_MS, GATHER_TIMEOUT_MS,
+    { cue: migrationCue(useDomain().held), waitMs: (one) => waitAfter([one]) });
   const shown = poll.data;
   const underWay = shown !== undefined && phaseOf(shown) !== "ended";
   return (

@@ -3,8 +3,10 @@ import { Page, Section } from "../../parts/layout";
 import { DataTable } from "../../parts/table";
 import { View } from "../../parts/view";
 import { href, useRoute } from "../../router";
+import { useDomain } from "../../views/domain";
 import { MigrationDetail } from "./detail";
 import { phaseOf, type Migration, type MigrationList } from "./migration";
+import { IDLE_MS, migrationCue, waitAfter } from "./pace";
 import { COLUMNS, GATHER_TIMEOUT_MS, SilentHosts } from "./parts";
 
 const RECENT = 50;
@@ -32,9 +34,10 @@ function Current({ list }: { list: MigrationList }) {
   );
 }
 
-// Every host of the domain answers these requests, so the long list is asked for seldom.
+// The long list is asked for when the short one has changed.
 function Lists({ all }: { all: boolean }) {
-  const current = usePoll<MigrationList>({ do: "migration-list", last: 1 }, 1000, GATHER_TIMEOUT_MS);
+  const current = usePoll<MigrationList>({ do: "migration-list", last: 1 }, IDLE_MS, GATHER_TIMEOUT_MS,
+    { cue: migrationCue(useDomain().held), waitMs: ({ migrations }) => waitAfter(migrations) });
   const recent = usePoll<MigrationList>({ do: "migration-list", last: all ? ALL_KEPT : RECENT }, 60_000, 3 * GATHER_TIMEOUT_MS,
     { cue: current.data?.migrations.map(({ id, ended_at_ms }) => `${id} ${ended_at_ms}`).join() });
   return (

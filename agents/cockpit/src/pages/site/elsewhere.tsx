@@ -19,7 +19,8 @@ type Kind = "domain" | "host" | "guest";
 function Known({ site, domain, kind, name }: { site: Site; domain: SiteDomain; kind: Kind; name: string }) {
   const { domains, hosts, guests } = site;
   const entries = useMemo(() => entriesOf({ domains, hosts, guests }).filter((entry) => entry.domain === domain), [domains, hosts, guests, domain]);
-  const entry = entries.find((one) => one.kind === kind && one.name === name);
+  const named = entries.filter((one) => one.kind === kind && one.name === name);
+  const entry = named[0];
   const problems = site.problems.filter((problem) =>
     problem.domain === domain.name && (kind === "domain" || problem[kind === "host" ? "hosts" : "guests"].includes(name)));
   if (kind !== "domain" && !entry) return <Empty>The domain {domain.name} has no {kind} called {name}.</Empty>;
@@ -29,7 +30,9 @@ function Known({ site, domain, kind, name }: { site: Site; domain: SiteDomain; k
         <p>This is what the state volume records. Links, power, health, history and actions are in that domain&apos;s own console.</p>
         <ConsoleLink domain={domain} hash={href(kind, kind === "domain" ? {} : { name })} />
       </Alert>
-      {entry ? (
+      {named.length > 1 ? (
+        <Section title="Several guests have this name"><EntryTable label="Guests of this name" entries={named} empty="" /></Section>
+      ) : entry ? (
         <Section title="Overview">
           <Facts facts={[
             ["State", <StateLabel key="" state={entry.state} />],
