@@ -22,6 +22,8 @@ SETTINGS = ("timing.beat_interval=1s", "timing.suspect_after=10s", "timing.disk_
             "watchdog.timeout=12s", 'bmc.workarounds=["opensesspriv"]', "bmc.session_timeout=10s")
 VIEWER = "viewer1"
 AS_VIEWER = f"setpriv --reuid={VIEWER} --regid={VIEWER} --init-groups"
+ADMIN = "admin1"
+AS_ADMIN = f"setpriv --reuid={ADMIN} --regid={ADMIN} --init-groups"
 ASK_SITE = """\
 import socket
 with socket.socket(socket.AF_UNIX) as connection:
@@ -98,6 +100,13 @@ def require_viewer(host: Machine) -> None:
             f"a viewer's `guest stop` ends with {refused.returncode}: {refused.stderr}")
 
 
+def require_admin(host: Machine) -> None:
+    """An admin's volume commands run in a unit of their own, which systemd starts on demand."""
+    host.run(f"useradd --groups wardom-admin {ADMIN}")
+    for command in ("volume show", "volume check", "volume hold --for 30m", "volume resume"):
+        host.run(f"{AS_ADMIN} wardomctl {command}")
+
+
 def require_audit(host: Machine) -> None:
     def has(**wanted: str) -> bool:
         entries = json.loads(host.run("wardomctl audit --limit 1000 --json"))["entries"]
@@ -105,7 +114,7 @@ def require_audit(host: Machine) -> None:
 
     for wanted in ({"action": "guest-protect", "subject": "g1", "result": "ok"},
                    {"action": "config-push", "result": "ok"}, {"kind": "wardom"},
-                   {"user": VIEWER, "result": "refused"}):
+                   {"user": VIEWER, "result": "refused"}, {"user": ADMIN, "result": "ok"}):
         wait_for(f"the audit trail has {wanted}", lambda: has(**wanted), 300)
     host.run("wardomctl audit verify")
     wait_for("the journal has the refusal", lambda: host.attempt(
@@ -132,6 +141,7 @@ def run(cluster: Cluster, package: Path) -> cases.Times:
     times["config push -> all alive"] = time.monotonic() - began
     with cases.undisturbed(cluster):
         require_viewer(first)
+        require_admin(first)
     require_audit(first)
     console = console_beside(package)
     assert console
