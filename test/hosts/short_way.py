@@ -107,6 +107,16 @@ def require_admin(host: Machine) -> None:
         host.run(f"{AS_ADMIN} wardomctl {command}")
 
 
+def migrate(cluster: Cluster) -> None:
+    """By the ssh URI and the certificates that setup has left, and without root."""
+    source = cases.owner(cluster)
+    target = cluster.other(source)
+    command = f"{AS_ADMIN} wardomctl guest migrate g1 {target} --json"
+    migration = json.loads(cluster.hosts[0].run(command))
+    require(migration["done"] and migration["encrypted"] and cases.owner(cluster) is target,
+            f"the migration has ended as {migration}")
+
+
 def require_audit(host: Machine) -> None:
     def has(**wanted: str) -> bool:
         entries = json.loads(host.run("wardomctl audit --limit 1000 --json"))["entries"]
@@ -142,6 +152,7 @@ def run(cluster: Cluster, package: Path) -> cases.Times:
     with cases.undisturbed(cluster):
         require_viewer(first)
         require_admin(first)
+    migrate(cluster)
     require_audit(first)
     console = console_beside(package)
     assert console

@@ -152,6 +152,9 @@ TEST_CASE_METHOD(Session, "the_defaults_follow_the_hosts") {
   give_the_least();
   CHECK_FALSE(config_in(unattended()).watchdog.device);
   CHECK(unattended().value().l_late_ms == 10'000);
+  CHECK(config_in(unattended()).migration->uri == "qemu+ssh://{address}/system");
+  on_each(cluster, [](HostFacts& host) { host.resolves_peer = true; });
+  CHECK(config_in(unattended()).migration->uri == "qemu+ssh://{name}/system");
   on_each(cluster, [](HostFacts& host) {
     host.has_watchdog = true;
     host.libvirt_transports = {"tcp", "tls"};

@@ -32,7 +32,10 @@ std::string default_migration_uri(const Cluster& cluster) {
     });
   };
   if (all_listen_for("tls")) return "qemu+tls://{name}/system";
-  return all_listen_for("tcp") ? "qemu+tcp://{address}/system" : "qemu+ssh://{address}/system";
+  if (all_listen_for("tcp")) return "qemu+tcp://{address}/system";
+  // Where names resolve, people use them, and known_hosts has the keys under them.
+  const bool by_name = cluster.all([](const HostFacts& host) { return host.resolves_peer; });
+  return by_name ? "qemu+ssh://{name}/system" : "qemu+ssh://{address}/system";
 }
 
 class Interview {

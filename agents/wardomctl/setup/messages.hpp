@@ -46,8 +46,9 @@ BOOST_DEFINE_ENUM_CLASS(CorosyncState, stopped, silent, outdated, current)
 struct FactsQuery {
   std::vector<std::string> links{};  // the node's, as addresses or names
   bool prefers_ipv4{false};
+  std::string peer{};  // the name of the ring's next node
 };
-BOOST_DESCRIBE_STRUCT(FactsQuery, (), (links, prefers_ipv4))
+BOOST_DESCRIBE_STRUCT(FactsQuery, (), (links, prefers_ipv4, peer))
 struct HostFacts {
   std::string name{};  // as `uname -n` says
   std::string dmi_uuid{};
@@ -68,7 +69,8 @@ struct HostFacts {
   bool may_sleep{false};
   bool has_network_mounts{false};
   std::vector<std::string> libvirt_transports{};  // "tls", "tcp": what libvirt listens for
-  bool encryption_chosen{false};                  // `migration tls-setup` has run, either way
+  bool resolves_peer{false};
+  bool encryption_chosen{false};  // `migration tls-setup` has run, either way
   bool encryption_required{false};
   bool certificate_fault{false};  // its wardomd runs, and has no usable certificate
 
@@ -84,7 +86,7 @@ BOOST_DESCRIBE_STRUCT(HostFacts, (),
                       (name, dmi_uuid, addresses, corosync_conf, corosync, corosync_fault,
                        device_in_force, config, config_mode, units, has_resources, ring_user,
                        protects_guests, has_watchdog, watchdog_measured, may_sleep,
-                       has_network_mounts, libvirt_transports, encryption_chosen,
+                       has_network_mounts, libvirt_transports, resolves_peer, encryption_chosen,
                        encryption_required, certificate_fault))
 
 // What a host has last written to the state volume about itself.

@@ -298,7 +298,8 @@ class Planner {
     if (renews && (cluster_.any(has_declined) || !cluster_.any(lacks_one))) return;
     if (config_.migration->uri.starts_with("qemu+ssh:"))
       plan_.notes.emplace_back(
-          "migrations use ssh, so root on each host must log in to the others without a question");
+          "migrations use " + config_.migration->uri +
+          ", so root on each host must log in to the others that way without a question");
     add({"certificates",
          "Make every host's certificate, and encrypt migrations",
          {{0, "certificates", renews, kChangeTimeout}}});

@@ -87,7 +87,8 @@ class SetupRun {
     std::vector<std::string> names;
     std::vector<Call> calls;
     for (const auto& node : ring_.nodes) {
-      FactsQuery query{{}, ring_.prefers_ipv4};
+      const auto& next = ring_.nodes[(names.size() + 1) % ring_.nodes.size()];
+      FactsQuery query{{}, ring_.prefers_ipv4, next.name};
       for (const auto& link : node.links) query.links.push_back(link.second);
       calls.push_back({names.size(), "facts", boost::json::value_from(query)});
       names.push_back(node.name);

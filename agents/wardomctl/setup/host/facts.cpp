@@ -216,6 +216,7 @@ Result<HostFacts> host_facts(const FactsQuery& query) {
   facts.may_sleep = !watchdog::suspend_is_excluded();
   facts.has_network_mounts = has_network_mounts();
   facts.libvirt_transports = libvirt_transports();
+  facts.resolves_peer = !resolved(query.peer, AF_UNSPEC).empty();
   facts.encryption_chosen = has_chosen_encryption();
   facts.encryption_required = wire::requires_tls(tls::load_epoch({kEncryptionRecord}));
   facts.certificate_fault = facts.encryption_required && facts.state_of(unit::kDaemon).active &&
