@@ -82,7 +82,7 @@ export function usePoll<T>(request: Request | null, everyMs: number, timeoutMs =
       } catch (thrown) {
         const error = asFailure(thrown);
         if (error.kind !== "answer") void checkLink();
-        if (error.refused === "rate") waitMs = Math.max(everyMs, 1000);
+        if (error.refused === "rate") waitMs = 1000;
         else if (!ended) setState({ key, error });
         if (isNotYet(error)) waitMs = 1000;
         if (error.kind !== "answer" && everyMs > 0) waitMs = Math.min(everyMs, 2000);
