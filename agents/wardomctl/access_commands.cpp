@@ -86,7 +86,9 @@ void add_access_commands(CLI::App& app, const std::string& socket, int& exit_cod
   add("roles", "Which Unix groups give which role, and which request needs it", print_roles);
 }
 
-bool is_locked_out() { return ::access(kDefaultConfigFile, R_OK) != 0 && errno == EACCES; }
+bool is_locked_out() {
+  return ::geteuid() != 0 && (::access(kDefaultConfigFile, R_OK) == 0 || errno == EACCES);
+}
 
 void explain_need_of_root(const CLI::App& app) {
   if (!is_locked_out()) return;

@@ -8,7 +8,7 @@ namespace wardom::ctl {
 
 void add_access_commands(CLI::App& app, const std::string& socket, int& exit_code);
 
-// This user may not read wardom.toml.
+// This is a configured host, and the user is not root: its secrets and devices are out of reach.
 bool is_locked_out();
 
 // After a command has failed: if it is one that needs root and this is not root, says why.
