@@ -72,8 +72,8 @@ class AccessCase(ScenarioCase):
         super().setUpClass()
         record = cls.cluster.record
         each(lambda host: users.create(record, host), record.hosts[:2])
-        # As the package has it.
-        each(lambda host: cls.cluster.must(host, "chmod", "0700", "/etc/wardom"), ("n1", "n2"))
+        cls.cluster.must("n1", "chmod", "a+rX", "/etc/wardom", TOML)  # as setup leaves them
+        cls.cluster.must("n2", "chmod", "0700", "/etc/wardom")
 
     def setUp(self) -> None:
         super().setUp()
