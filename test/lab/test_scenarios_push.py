@@ -351,7 +351,7 @@ class Procedures(PushCase):
             text = f"{self.commented()}# {signal}\n"
             push = self.start_push(text, "--yes")
             self.await_line(push, "[1/3]")
-            pid = self.cluster.must("n1", "pgrep", "-f", f"^wardomctl config push {DRAFT}").strip()
+            pid = self.cluster.must("n1", "pgrep", "-of", f"^wardomctl config push {DRAFT}").strip()
             self.cluster.must("n1", "kill", "-s", signal, "--", f"-{pid}")
             if signal == "INT":
                 self.await_line(push, "wardomctl: interrupted")
