@@ -47,7 +47,7 @@ add_library(wardom_checks STATIC cib.cpp cib_limits.cpp import_checks.cpp doctor
 target_include_directories(wardom_checks PUBLIC ${root})
 target_link_libraries(wardom_checks PUBLIC wardom_config wardom_control_client wardom_guestxml
                       wardom_json wardom_needs wardom_nodes wardom_pacemaker wardom_text
-                      wardom_watchdog pugixml::pugixml)
+                      wardom_resource_migration wardom_watchdog pugixml::pugixml)
 target_sources(wardomctl PRIVATE doctor_command.cpp doctor/examination.cpp doctor/volume_probe.cpp)
 # How the doctor and setup look at a host.
 add_library(wardom_host_probes STATIC doctor/probes.cpp)

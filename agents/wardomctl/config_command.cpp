@@ -7,6 +7,7 @@
 #include "agents/wardomctl/client.hpp"
 #include "libha/config/config.hpp"
 #include "libha/fence_agent/device_check.hpp"
+#include "libha/resource_migration/uris.hpp"
 
 namespace wardom::ctl {
 namespace {
@@ -55,6 +56,10 @@ void note_what_is_allowed(Findings& findings) {
   if (config.health.mode == core::HealthMode::act && !config.migration && !config.nova)
     findings.notes.emplace_back(
         "[health] mode is \"act\", but without [migration] no guest can leave a host that is ill");
+  // No problem: packages restart the daemons after an upgrade only if this check passes.
+  if (config.migration)
+    if (const auto fault = resource::configured_uri_fault(config.migration->uri); !fault.empty())
+      findings.notes.push_back(fault + "; correct it, and run `wardomctl config push`");
   for (const auto& domain : config.domains)
     if (config.members(domain.id).size() < 2)
       findings.notes.push_back("domain " + domain.name +

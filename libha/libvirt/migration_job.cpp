@@ -82,6 +82,13 @@ std::optional<core::MigrationProgress> read_outgoing_job(virDomainPtr guest, uns
   return reading;
 }
 
+// libvirt's words for a connection that fails, as by ssh, seldom say to where.
+bool is_of_the_way_there(const Fault& fault, virDomainPtr guest) {
+  const bool of_a_connection = fault.domain == VIR_FROM_REMOTE || fault.domain == VIR_FROM_RPC ||
+                               fault.domain == VIR_FROM_SSH || fault.domain == VIR_FROM_LIBSSH;
+  return of_a_connection && virConnectIsAlive(virDomainGetConnect(guest)) == 1;
+}
+
 }  // namespace
 
 MigrationJob::MigrationJob(GuestId guest, core::MigrationSpec spec, MigrationWay way,
@@ -139,6 +146,9 @@ std::optional<Fault> MigrationJob::run(virDomainPtr guest, const MigrationPlan& 
   else if (virDomainMigrateToURI3(guest, way_.uri.c_str(), parameters.list(), parameters.count(),
                                   plan.flags) != 0)
     fault = last_fault();
+  if (fault && is_of_the_way_there(*fault, guest))
+    fault->text += " (to " + way_.uri + ", by " +
+                   (spec().overrides.uri.empty() ? "`migration.uri`" : "its resource") + ")";
   {
     const std::lock_guard lock(mutex_);
     ended_ = true;

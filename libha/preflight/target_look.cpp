@@ -94,14 +94,15 @@ class TargetLook {
 // login.
 Findings unreachable(const Target& target, const libvirt::Fault& fault) {
   const bool direct = target.uri.starts_with("qemu+tcp:") || target.uri.starts_with("qemu+tls:");
+  const bool malformed = fault.code == VIR_ERR_INVALID_ARG;
   const bool certain =
-      direct && (fault.code != VIR_ERR_AUTH_FAILED || fault.domain == VIR_FROM_RPC);
+      malformed || (direct && (fault.code != VIR_ERR_AUTH_FAILED || fault.domain == VIR_FROM_RPC));
   Findings findings;
   (certain ? findings.refusals : findings.remarks)
       .push_back(
           {"unreachable",
            "libvirt on " + target.name + " cannot be reached at " + target.uri + ": " + fault.text,
-           "see that its libvirtd listens there, and that `uri` in [migration] is right: "
+           "see that its libvirtd listens there, and that `migration.uri` is right: "
            "`virsh -c " +
                target.uri + " list` must work on the guest's host"});
   return findings;

@@ -6,11 +6,16 @@
 #include <string>
 #include <string_view>
 
+#include "libha/input/text.hpp"
+
 namespace wardom::resource {
 namespace {
 
 constexpr auto kSchemes = std::to_array<std::string_view>(
     {"qemu", "qemu+tls", "qemu+tcp", "qemu+ssh", "qemu+libssh", "qemu+libssh2"});
+// Only root's own file may name these: one runs a program, the other opens any socket.
+constexpr auto kLocalSchemes = std::to_array<std::string_view>({"qemu+ext", "qemu+unix"});
+constexpr const char* kUnknownTransport = "its transport is none of tls, tcp, ssh, libssh and libssh2";
 // The others run a program, or turn the check of the other host off.
 constexpr auto kUriOptions = std::to_array<std::string_view>(
     {"keyfile", "known_hosts", "mode", "no_tty", "pkipath", "proxy", "socket", "sshauth"});
@@ -34,8 +39,7 @@ std::string remote_uri_fault(std::string_view uri) {
   constexpr const char* kForm = "give qemu+TRANSPORT://[USER@]%n[:PORT]/system";
   const auto scheme_end = uri.find(kSlashes);
   if (scheme_end == std::string_view::npos || !is_made_of(uri, "+:/@._-[]?=&,")) return kForm;
-  if (std::ranges::count(kSchemes, uri.substr(0, scheme_end)) == 0)
-    return "its transport is none of tls, tcp, ssh, libssh and libssh2";
+  if (std::ranges::count(kSchemes, uri.substr(0, scheme_end)) == 0) return kUnknownTransport;
   const auto rest = uri.substr(scheme_end + kSlashes.size());
   const auto place = rest.substr(0, rest.find('?'));
   const auto slash = std::min(place.find('/'), place.size());
@@ -49,6 +53,13 @@ std::string remote_uri_fault(std::string_view uri) {
     query.remove_prefix(option.size() + 1);
   }
   return {};
+}
+
+std::string configured_uri_fault(std::string_view uri) {
+  const auto scheme = input::lower_case(uri.substr(0, uri.find(':')));  // as libvirt reads it
+  if (std::ranges::count(kSchemes, scheme) + std::ranges::count(kLocalSchemes, scheme) > 0) return {};
+  return "`migration.uri` is \"" + std::string(uri) + "\": " + kUnknownTransport +
+         ", so no guest can migrate";
 }
 
 std::string data_uri_fault(std::string_view uri) {

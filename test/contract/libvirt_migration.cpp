@@ -275,7 +275,7 @@ TEST_CASE_METHOD(Fixture, "what_cannot_be_sent_is_refused") {
   done = answer(here_record, migrate(one, kNobody));
   CHECK_FALSE(done.ok);
   CHECK(done.state == RunState::running);
-  CHECK_THAT(done.error, Catch::Contains("127.0.0.1"));
+  CHECK_THAT(done.error, Catch::Contains("127.0.0.1") && Catch::Contains("by `migration.uri`"));
   done = answer(here_record, abort(one));
   CHECK(done.ok);
   CHECK(done.state == RunState::running);

@@ -182,6 +182,7 @@ class Push(PushCase):
                 (self.edited("host/watchdog", "host/other"), 3, "Change the watchdog"),
                 (other_key, 3, "key rotate"),
                 (self.edited("10.78.0.2", "10.78.0.99"), 2, "on n2: no interface has the address"),
+                (self.edited("qemu+tcp", "qemu+tpc"), 2, '`migration.uri` is "qemu+tpc://'),
                 (self.edited("port = 9177", "prot = 9177"), 2, "metrics.prot")):
             with self.subTest(words):
                 self.assertIn(words, self.push(text, code=code)["said"])

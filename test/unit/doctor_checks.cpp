@@ -231,6 +231,18 @@ TEST_CASE("libvirt_may_hang_or_be_gone") {
   CHECK_THAT(told(judge_hook({"hook", "hook cannot be run"})), is("failed", "a second time"));
 }
 
+TEST_CASE_METHOD(Healthy, "the_migration_uri_needs_a_transport_that_libvirt_has") {
+  const auto with = [&](const std::string& scheme) {
+    config.migration.emplace().uri = scheme + "://{name}/system";
+    return told(judge_migration(setup, daemon));
+  };
+  for (const char* scheme : {"qemu+tls", "qemu+SSH", "qemu+libssh2", "qemu+ext"})
+    CHECK_THAT(with(scheme), is("ok", "migrations"));
+  stop_daemon();
+  for (const std::string scheme : {"qemu+tpc", "qemu+", "qemu+tls+ssh"})
+    CHECK_THAT(with(scheme), is("failed", "`migration.uri` is \"" + scheme + "://"));
+}
+
 TEST_CASE("libvirt_may_be_too_old_for_the_migration_settings") {
   const core::MigrationPolicy zstd{.compression = core::MigrationCompression::zstd};
   CHECK_THAT(told(judge_libvirt({true, "", 2, 9'000'000, 7'002'000}, zstd)),

@@ -334,4 +334,14 @@ TEST_CASE_METHOD(Session, "a_new_password_for_an_existing_file_is_tried_first") 
   CHECK(unattended());
 }
 
+TEST_CASE_METHOD(Session, "a_mistyped_transport_is_refused") {
+  give_the_least();
+  auto text = unattended().value().config_text;
+  options.migration_uri = "qemu+tpc://{name}/system";
+  CHECK_THAT(why_not(unattended()), Contains("--migration-uri") && Contains("transport is none"));
+  options = {};
+  cluster.members.front().facts.config = text.replace(text.find("+ssh"), 4, "+shh");
+  CHECK_THAT(why_not(unattended()), Contains("`migration.uri` is \"qemu+shh://"));
+}
+
 }  // namespace wardom::setup::test

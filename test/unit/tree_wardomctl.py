@@ -447,6 +447,12 @@ storage = "10.1.0.{n}"
                          f"{name}: good; cluster lab, 1 domain, 2 hosts")
         self.assertIn("note: host n2 has no BMC", result.stdout)
 
+    def test_a_mistyped_transport_is_reported_and_the_file_still_loads(self):
+        _, result = self.check_text(self.good + '[migration]\nuri = "qemu+tpc://{name}/system"\n')
+        self.assertEqual(result.returncode, 0)
+        self.assertIn('note: `migration.uri` is "qemu+tpc://{name}/system": its transport is none',
+                      result.stdout)
+
     def test_bad_file(self):
         name, result = self.check_text(self.good.replace('"/v"', '"v"') + "x = 1\n")
         self.assertEqual(result.returncode, 2)

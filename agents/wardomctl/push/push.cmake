@@ -5,6 +5,6 @@ add_library(wardom_push STATIC push/bmc_check.cpp push/changes.cpp push/domain_s
 target_include_directories(wardom_push PUBLIC ${root})
 target_link_libraries(wardom_push PUBLIC wardom_config wardom_control_client wardom_corosync_conf
                       wardom_disk wardom_json wardom_remote wardom_text wardom_wire
-                      PRIVATE wardom_setup)
+                      PRIVATE wardom_host_probes wardom_resource_migration wardom_setup)
 target_sources(wardomctl PRIVATE push/command.cpp)
 target_link_libraries(wardomctl PRIVATE wardom_push)

@@ -17,6 +17,7 @@
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/input/text.hpp"
 #include "libha/remote/failure.hpp"
+#include "libha/resource_migration/uris.hpp"
 
 namespace wardom::push {
 namespace {
@@ -105,6 +106,9 @@ class Session {
     if (problems.empty()) problems = check_files(config);
     Errors faults;
     for (const auto& problem : problems) faults.push_back(to_text(problem, options_.file));
+    if (config.migration && faults.empty())
+      if (const auto fault = resource::configured_uri_fault(config.migration->uri); !fault.empty())
+        faults.push_back(options_.file + ": " + fault + "; correct it");
     if (!faults.empty()) return faults;
     config_ = std::move(config);
     self_ = own_host(config_, own_name());

@@ -4,7 +4,7 @@ add_library(wardom_setup_plan STATIC bmc_interview.cpp cluster.cpp conclusion.cp
             volume_rules.cpp)
 target_include_directories(wardom_setup_plan PUBLIC ${root})
 target_link_libraries(wardom_setup_plan PUBLIC wardom_config wardom_corosync_conf wardom_input
-                      wardom_json wardom_text wardom_wire)
+                      wardom_json wardom_resource_migration wardom_text wardom_wire)
 
 add_library(wardom_setup STATIC run.cpp ssh_hosts.cpp host/agent.cpp host/bmc.cpp host/facts.cpp
             host/files.cpp host/services.cpp host/volume.cpp host/volume_users.cpp)

@@ -8,6 +8,7 @@
 
 #include "libha/input/text.hpp"
 #include "libha/input/toml_source.hpp"
+#include "libha/resource_migration/uris.hpp"
 
 namespace wardom::setup {
 namespace {
@@ -196,9 +197,19 @@ std::string config_text(const Cluster& cluster, const Choices& choices) {
   return text;
 }
 
+Result<void> check_migration_uri(const Config& config) {
+  if (!config.migration) return success();
+  const auto fault = resource::configured_uri_fault(config.migration->uri);
+  if (fault.empty()) return success();
+  return failure(fault);
+}
+
 Result<Config> config_of(const Cluster& cluster, const Choices& choices) {
   auto checked = check_config(config_text(cluster, choices));
-  if (checked.problems.empty()) return std::move(checked.config);
+  if (checked.problems.empty()) {
+    if (const auto usable = check_migration_uri(checked.config); !usable) return usable.error();
+    return std::move(checked.config);
+  }
   std::vector<std::string> lines;
   lines.reserve(checked.problems.size());
   for (const auto& problem : checked.problems)

@@ -50,6 +50,8 @@ struct Choices {
 
 // The same choices give the same text, on whichever host.
 std::string config_text(const Cluster& cluster, const Choices& choices);
+// Error: libvirt has no such transport.
+Result<void> check_migration_uri(const Config& config);
 // Error: the problems of that text, each with its key.
 Result<Config> config_of(const Cluster& cluster, const Choices& choices);
 
