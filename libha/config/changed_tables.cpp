@@ -1,5 +1,8 @@
 #include "libha/config/changed_tables.hpp"
 
+#include <algorithm>
+#include <array>
+
 #include "libha/config/section.hpp"
 
 namespace wardom {
@@ -36,6 +39,11 @@ std::set<std::string> changed_tables(std::string_view before, std::string_view a
       if (only_key(old_root, key.str()) != only_key(new_root, key.str()))
         changed.emplace(key.str());
   return changed;
+}
+
+bool health_is_affected(const std::set<std::string>& tables) {
+  constexpr std::array kRead{"health", "nova", "migration", "guests", "volume", "bmc", "host"};
+  return std::ranges::any_of(kRead, [&](const char* table) { return tables.contains(table); });
 }
 
 }  // namespace wardom

@@ -12,4 +12,7 @@ namespace wardom {
 std::set<std::string> changed_tables(std::string_view before, std::string_view after,
                                      unsigned host_id);
 
+// Whether wardom-health reads one of those tables.
+bool health_is_affected(const std::set<std::string>& tables);
+
 }  // namespace wardom

@@ -354,6 +354,20 @@ class OnAClusterThatRuns(BareCase):
         self.assertIn("CERTIFICATE", self.sh("n3", "cat /etc/pki/qemu/server-cert.pem"))
         self.assert_set_up()
 
+    def test_overwrite_under_a_hold_restarts_the_collector_and_does_not_wait(self) -> None:
+        cluster = self.cluster
+        cluster.must("n1", "wardomctl", "volume", "hold", "--for", "10m")
+        each(lambda host: self.sh(host, "systemctl stop wardomd wardom-keeper"), HOSTS)
+        done = cluster.run("n1", *SETUP, "--yes", "--overwrite", "--health", "act")
+        self.assertEqual(done.returncode, 1, done.stdout + done.stderr)
+        self.assertIn("Note: the state volume is on hold", done.stdout)
+        self.assertRegex(done.stderr, "on hold; `wardomctl volume resume`(?s:.*)Left:\n.*Wait until")
+        for host in HOSTS:
+            self.assertIn('mode = "act"', self.sh(host, "cat /run/wardom-health/wardom.toml"))
+        cluster.must("n1", "wardomctl", "volume", "resume")
+        self.assert_set_up()
+        self.assertEqual(cluster.ctl("n2", "setup", "--dry-run")["steps"], [])
+
     def test_overwrite_does_not_give_a_used_id_to_another_host(self) -> None:
         swap = "s/nodeid: 2/nodeid: X/; s/nodeid: 3/nodeid: 2/; s/nodeid: X/nodeid: 3/"
         for host in HOSTS:

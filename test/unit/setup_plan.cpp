@@ -265,4 +265,32 @@ TEST_CASE_METHOD(Situation, "an_interrupted_step_is_neither_failed_nor_left") {
   CHECK(execution.steps_json().at(3).at("state") == "unknown");
 }
 
+TEST_CASE_METHOD(Situation, "a_collector_that_runs_with_older_files_is_restarted") {
+  finish();
+  const auto older = config_text(cluster, {.volume = kDisk, .health = "off"});
+  facts_of(0).units[unit::kHealth].other_config = goal.config_text + "# a comment\n";
+  CHECK(steps().empty());
+  facts_of(1).units[unit::kHealth].other_config = older;
+  facts_of(1).units[unit::kDaemon].other_config = older;
+  CHECK(steps() == "check-volume 012; restart 1; wait 012");
+  CHECK_THAT(joined(plan().value().notes), Contains("wardomd on n2 runs with an older"));
+
+  goal.overwrite = true;
+  on_each(cluster, [](HostFacts& host) {
+    host.units[unit::kKeeper] = host.units[unit::kDaemon] = {true, false};
+    host.units[unit::kHealth] = {true, true};
+  });
+  facts_of(0).config = older;
+  files.back()[kBmcPasswordFile] = "older\n";
+  CHECK(steps() == "check-volume 012; write 0; copy 2; start 012; restart 02; wait 012");
+}
+
+TEST_CASE_METHOD(Situation, "the_plan_tells_of_a_hold") {
+  finish();
+  goal.volume.is_held = true;
+  CHECK_THAT(joined(plan().value().notes), Contains("volume resume") && !Contains("stops"));
+  facts_of(0).units[unit::kDaemon].active = false;
+  CHECK_THAT(joined(plan().value().notes), Contains("on hold") && Contains("stops at the wait"));
+}
+
 }  // namespace wardom::setup::test

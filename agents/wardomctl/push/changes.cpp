@@ -1,7 +1,6 @@
 #include "agents/wardomctl/push/changes.hpp"
 
 #include <algorithm>
-#include <array>
 #include <tuple>
 
 #include "libha/config/named_files.hpp"
@@ -69,11 +68,6 @@ bool keeper_is_affected(const Config& before, const Config& after, const HostCon
   const auto* old = before.find_host(self.id);
   return old == nullptr || old->name != self.name || old->domain != self.domain ||
          keeper_settings(before) != keeper_settings(after);
-}
-
-bool health_is_affected(const std::set<std::string>& tables) {
-  constexpr std::array kRead{"health", "nova", "migration", "guests", "volume", "bmc", "host"};
-  return std::ranges::any_of(kRead, [&](const char* table) { return tables.contains(table); });
 }
 
 void judge_keeper_change(const Config& before, const Config& after, bool has_watchdog,

@@ -16,8 +16,6 @@ std::vector<NamedFile> named_files(const Config& config);
 
 // `self` is the host's entry in `after`.
 bool keeper_is_affected(const Config& before, const Config& after, const HostConfig& self);
-// tables: of changed_tables().
-bool health_is_affected(const std::set<std::string>& tables);
 
 // For a host whose keeper runs with `before`. has_watchdog: the old device exists there.
 void judge_keeper_change(const Config& before, const Config& after, bool has_watchdog,

@@ -2,13 +2,11 @@
 
 #include <sys/stat.h>
 
-#include <filesystem>
 #include <ratio>
 #include <sstream>
 #include <tuple>
 #include <utility>
 
-#include "libha/config/running_copy.hpp"
 #include "libha/control_client/control_client.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/corosync_conf/device_file.hpp"
@@ -47,12 +45,6 @@ std::chrono::milliseconds vote_timeout() {
   if (read)
     if (const auto& device = read.value()) timeout_ms = device->timeout_ms.value_or(timeout_ms);
   return std::chrono::milliseconds{timeout_ms};
-}
-
-std::string running_copy(const std::string& unit) {
-  if (unit == kHealthUnit) return std::string("/run/wardom-health/") + kHealthConfigCopy;
-  return std::filesystem::path(control::kDefaultSocket)
-      .replace_filename(unit == kKeeperUnit ? kKeeperConfigCopy : kDaemonConfigCopy);
 }
 
 std::vector<std::uint32_t> corosync_node_ids() {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "agents/wardomctl/push/domain_state.hpp"
+#include "agents/wardomctl/setup/host/files.hpp"
 #include "libha/core/base/result.hpp"
 #include "libha/core/base/time.hpp"
 
@@ -30,8 +31,7 @@ std::optional<FileFacts> facts_of(const std::string& path);
 // Of the quorum device in corosync.conf: for so long a vote outlives its daemon.
 std::chrono::milliseconds vote_timeout();
 
-// Where that unit's daemon has left the wardom.toml that it runs with.
-std::string running_copy(const std::string& unit);
+using setup::running_copy;
 
 std::vector<std::uint32_t> corosync_node_ids();
 

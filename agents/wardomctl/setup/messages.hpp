@@ -36,8 +36,10 @@ inline boost::json::value parse_message(const std::string& text) {
 struct UnitState {
   bool enabled{false};
   bool active{false};
+  // Of wardomd and wardom-health: the wardom.toml that it runs with, unless that is the host's file.
+  std::string other_config{};
 };
-BOOST_DESCRIBE_STRUCT(UnitState, (), (enabled, active))
+BOOST_DESCRIBE_STRUCT(UnitState, (), (enabled, active, other_config))
 
 // `outdated`: it runs with another nodelist than its file has.
 BOOST_DEFINE_ENUM_CLASS(CorosyncState, stopped, silent, outdated, current)
@@ -116,16 +118,17 @@ struct VolumeView {
   std::uint32_t l_late_ms{0};
   std::uint32_t used_slots{0};
   std::vector<UsedSlot> slots{};
+  bool is_held{false};
 };
 BOOST_DESCRIBE_STRUCT(VolumeView, (),
                       (exists, is_device, bytes, identity_kind, identity, local_file_system,
                        foreign_data, user, uuid, cluster, max_host_id, t_f_ms, l_late_ms,
-                       used_slots, slots))
+                       used_slots, slots, is_held))
 
 // The reply to "disks": the size of each empty disk, by its stable path.
 using Disks = std::map<std::string, std::uint64_t>;
 
-// The request of "zeros", "format" and "check-volume".
+// The request of "zeros", "format", "check-volume" and "wait".
 struct VolumeOrder {
   std::string path{};
   std::string uuid{};
@@ -171,7 +174,7 @@ struct FileChange {
 };
 BOOST_DESCRIBE_STRUCT(FileChange, (), (path, kind, mode, seen, content))
 
-// The request of "start".
+// The request of "start" and "restart".
 struct StartOrder {
   std::string config{};  // that the host must have
   std::vector<std::string> units{};

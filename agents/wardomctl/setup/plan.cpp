@@ -6,6 +6,7 @@
 #include <set>
 
 #include "agents/wardomctl/setup/volume_rules.hpp"
+#include "libha/config/changed_tables.hpp"
 #include "libha/config/named_files.hpp"
 #include "libha/wire/layout.hpp"
 
@@ -41,13 +42,13 @@ class Planner {
     add_corosync();
     add_watchdog();
     add_start();
+    add_restart();
     check_sbd_stays_stopped();
     if (!plan_.steps.empty()) add_volume_check(before_check);
     const auto before_wait = plan_.steps.size();
     add_quorum();
     add_certificates();
-    if (!plan_.steps.empty())
-      insert(before_wait, {"wait", "Wait until all hosts are alive", on_all("wait", nullptr)});
+    add_wait(before_wait);
     if (!obstacles_.empty()) return refusal(obstacles_);
     return plan_;
   }
@@ -145,6 +146,11 @@ class Planner {
 
   // --- the volume
 
+  [[nodiscard]] boost::json::value volume_request() const {
+    return boost::json::value_from(
+        VolumeOrder{.path = config_.volume.path.string(), .uuid = goal_.volume_uuid});
+  }
+
   // A volume without records is for a new cluster, not for one whose volume is out of sight.
   void check_nothing_is_left_behind() {
     const bool is_agreed =
@@ -180,10 +186,16 @@ class Planner {
 
   // Only this proves that an empty volume was the same storage for all.
   void add_volume_check(std::size_t at) {
-    const auto request = boost::json::value_from(
-        VolumeOrder{.path = config_.volume.path.string(), .uuid = goal_.volume_uuid});
     insert(at, {"check-volume", "Check that all hosts read the state volume " + goal_.volume_uuid,
-                on_all("check-volume", request)});
+                on_all("check-volume", volume_request())});
+  }
+
+  // A hold is no obstacle to the steps before: it is how Wardom is stopped under running guests.
+  void add_wait(std::size_t at) {
+    if (goal_.volume.is_held)
+      plan_.notes.push_back(kVolumeIsHeld + std::string(plan_.steps.empty() ? "" : ". Until then, setup stops at the wait for the hosts"));
+    if (!plan_.steps.empty())
+      insert(at, {"wait", "Wait until all hosts are alive", on_all("wait", volume_request())});
   }
 
   // --- services
@@ -262,6 +274,29 @@ class Planner {
     };
     add({"start", "Enable and start " + joined(order.units),
          on_those(needs_it, "start", boost::json::value_from(order))});
+  }
+
+  [[nodiscard]] bool health_is_outdated(std::size_t at) const {
+    const auto& member = cluster_.members[at];
+    const auto health = member.facts.state_of(unit::kHealth);
+    if (!health.active) return false;
+    const auto& before = health.other_config.empty() ? member.facts.config : health.other_config;
+    const auto is_named_file = [](const FileChange& one) { return one.path != kDefaultConfigFile; };
+    return std::ranges::any_of(changes_[at], is_named_file) ||
+           health_is_affected(changed_tables(before, goal_.config_text, member.id));
+  }
+
+  // No guest depends on the collector. wardomd is left to a push, which waits for a calm domain.
+  void add_restart() {
+    const auto request = boost::json::value_from(StartOrder{goal_.config_text, {unit::kHealth}});
+    Step step{"restart", "Restart wardom-health, which runs with older files", {}};
+    for (std::size_t at = 0; at < changes_.size(); ++at)
+      if (health_is_outdated(at)) step.calls.push_back({at, "restart", request, kChangeTimeout});
+    add(std::move(step));
+    const auto outdated = cluster_.names_of(
+        [](const HostFacts& host) { return !host.state_of(unit::kDaemon).other_config.empty(); });
+    if (!outdated.empty())
+      plan_.notes.push_back("wardomd on " + joined(outdated) + " runs with an older wardom.toml; `wardomctl config push` restarts it");
   }
 
   void add_quorum() {

@@ -10,6 +10,9 @@
 
 namespace wardom::setup {
 
+inline constexpr const char* kVolumeIsHeld =
+    "the state volume is on hold; `wardomctl volume resume` ends that";
+
 // `views`: of `config.volume.path`, by each host. Returns what all see: nothing yet, an empty
 // volume, or a Wardom volume that is this cluster's or was never used. Error: why it is none.
 Result<VolumeView> judge_volume(const Cluster& cluster, const Config& config,

@@ -81,6 +81,7 @@ Result<boost::json::value> reply_to(const boost::json::value& message) {
       {"corosync", in_turn(handler_of(start_corosync))},
       {"sleep", in_turn(handler_of(mask_sleep))},
       {"start", in_turn(handler_of(start_wardom))},
+      {"restart", in_turn(handler_of(restart_units))},
       {"quorum", in_turn(handler_of(set_up_quorum))},
       {"certificates", in_turn(handler_of(make_certificates))}};
   const auto found = handlers.find(json_lookup::text_at(message, "/action"));

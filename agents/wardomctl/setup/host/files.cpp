@@ -12,6 +12,8 @@
 #include "libha/config/config.hpp"
 #include "libha/config/install_file.hpp"
 #include "libha/config/rollout_lock.hpp"
+#include "libha/config/running_copy.hpp"
+#include "libha/control_client/control_client.hpp"
 #include "libha/input/text.hpp"
 
 namespace wardom::setup {
@@ -77,6 +79,12 @@ Result<void> check_config_is(const std::string& text) {
   if (!now) return now.error();
   if (now.value() != text) return changed_meanwhile(kDefaultConfigFile);
   return success();
+}
+
+std::string running_copy(const std::string& unit_name) {
+  if (unit_name == unit::kHealth) return std::string("/run/wardom-health/") + kHealthConfigCopy;
+  return std::filesystem::path(control::kDefaultSocket)
+      .replace_filename(unit_name == unit::kKeeper ? kKeeperConfigCopy : kDaemonConfigCopy);
 }
 
 Result<Turn> take_turn() {

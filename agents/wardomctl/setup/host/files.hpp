@@ -18,6 +18,8 @@ Result<FileContents> read_files(const FileKinds& files);
 Result<void> write_files(const std::vector<FileChange>& changes);
 // Error: this host's wardom.toml is another text.
 Result<void> check_config_is(const std::string& text);
+// Where that unit's daemon has left the wardom.toml that it runs with.
+std::string running_copy(const std::string& unit_name);
 
 // The locks under which one step changes this host.
 struct Turn {

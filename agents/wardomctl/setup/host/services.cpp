@@ -9,6 +9,8 @@
 #include "agents/wardomctl/setup/cluster.hpp"
 #include "agents/wardomctl/setup/host/facts.hpp"
 #include "agents/wardomctl/setup/host/files.hpp"
+#include "agents/wardomctl/setup/host/volume.hpp"
+#include "agents/wardomctl/setup/volume_rules.hpp"
 #include "libha/control_client/control_client.hpp"
 #include "libha/json/lookup.hpp"
 #include "libha/proc/child.hpp"
@@ -126,7 +128,16 @@ Result<void> start_wardom(const StartOrder& order) {
   return systemctl("start", order.units);
 }
 
-Result<void> await_domain() { return await(why_not_whole); }
+Result<void> restart_units(const StartOrder& order) {
+  if (auto same = check_config_is(order.config); !same) return same;
+  return systemctl("restart", order.units);
+}
+
+Result<void> await_domain(const VolumeOrder& volume) {
+  if (const auto view = view_volume(volume.path); view && view.value().is_held)
+    return failure(kVolumeIsHeld);
+  return await(why_not_whole);
+}
 
 Result<void> set_up_quorum() { return run_program({own_program(), "quorum", "setup"}); }
 

@@ -14,9 +14,10 @@ Result<void> disable_pacemaker();
 Result<void> start_corosync(bool may_restart);
 Result<void> mask_sleep();
 Result<void> start_wardom(const StartOrder& order);
+Result<void> restart_units(const StartOrder& order);
 // Until wardomd calls all hosts alive, sees them on the volume and in its ring, and knows a
-// decider.
-Result<void> await_domain();
+// decider. Fails at once while the volume is on hold.
+Result<void> await_domain(const VolumeOrder& volume);
 // For all hosts.
 Result<void> set_up_quorum();
 Result<void> make_certificates(bool renews);

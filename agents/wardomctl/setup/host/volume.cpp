@@ -69,6 +69,7 @@ Result<void> describe_content(const std::string& path, VolumeView& view) {
     view.max_host_id = geometry.hosts;
     view.t_f_ms = geometry.t_f_ms;
     view.l_late_ms = geometry.l_late_ms;
+    view.is_held = volume.value().state().use == VolumeUse::held;
     const auto survey = disk::survey_hosts(volume.value());
     for (const auto& [cell, slot] : survey.slots)
       view.slots.push_back({static_cast<std::uint16_t>(cell.cell.index),
