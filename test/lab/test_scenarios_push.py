@@ -137,6 +137,10 @@ class Push(PushCase):
         self.assertEqual(self.cluster.must("n2", "sh", "-c", f"cat $(ls {TOML}.2* | tail -n 1)"),
                          self.toml)
         self.assertEqual(self.push(text)["result"], "unchanged")
+        saved = self.cluster.run("n1", "sh", "-ec", f"sed 's/$/\\r/' {TOML} | iconv -t utf-16 >{DRAFT}; "
+                                 f"wardomctl config push --yes {DRAFT}")
+        self.assertIn("had it already: n1, n2, n3", saved.stdout, saved.stderr)
+        self.assertIn("the hosts get it as UTF-8", saved.stderr)
         last = self.cluster.ctl("n1", "audit", "--kind", "direct", "--host", "n1")["entries"][-1]
         self.assertEqual((last["action"], last["result"]), ("config-push", "ok"))
         self.assert_harmless()
@@ -259,9 +263,11 @@ class Procedures(PushCase):
     def test_an_edit_in_place_restarts_only_what_reads_it(self) -> None:
         starts = self.starts()
         text = self.edited("[health]\n", '[health]\nprobation = "1h"\n')
-        self.write("n1", TOML, text)
+        self.write("n1", TOML, "\ufeff" + text.replace("\n", "\r\n"))
         said = self.cluster.must("n1", "wardomctl", "config", "push", "--yes")
         self.assertIn("--- now on n1, n2, n3\n", said)
+        self.assertEqual(self.cluster.must("n1", "sh", "-c", f"cat $(ls {TOML}.2* | tail -n 1)"),
+                         self.toml)
         self.assertEqual(self.restarted_since(starts), {
             (host, name) for host in self.cluster.host_names for name in ("health", "wardomd")})
         self.assert_all_run_with(text)

@@ -344,4 +344,19 @@ TEST_CASE_METHOD(Session, "a_mistyped_transport_is_refused") {
   CHECK_THAT(why_not(unattended()), Contains("`migration.uri` is \"qemu+shh://"));
 }
 
+TEST_CASE_METHOD(Session, "a_file_from_another_editor_is_converted_unless_wardom_runs") {
+  give_the_least();
+  const auto text = unattended().value().config_text;
+  const auto saved = as_notepad_saves(text);
+  volume = formatted_disk(kFreshUuid, 0);
+  auto& first = cluster.members.front().facts;
+  auto& last = cluster.members.back().facts;
+  first.config = saved;
+  last.config = text;
+  CHECK(unattended().value().config_text == text);
+  last.config = saved;
+  last.units[unit::kDaemon].active = true;
+  CHECK(unattended().value().config_text == saved);
+}
+
 }  // namespace wardom::setup::test

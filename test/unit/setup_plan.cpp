@@ -293,4 +293,15 @@ TEST_CASE_METHOD(Situation, "the_plan_tells_of_a_hold") {
   CHECK_THAT(joined(plan().value().notes), Contains("on hold") && Contains("stops at the wait"));
 }
 
+TEST_CASE_METHOD(Situation, "another_encoding_is_converted_without_overwrite_or_is_noted") {
+  facts_of(1).config = as_notepad_saves(goal.config_text);
+  facts_of(1).config_mode = 0600;
+  CHECK_THAT(joined(plan().value().notes), Contains("n2: /etc/wardom/wardom.toml is converted"));
+  CHECK(std::pair(copied().back().content, copied().back().mode) == std::pair(goal.config_text, 0600U));
+  goal.config_text = facts_of(1).config;
+  finish();
+  CHECK(steps().empty());
+  CHECK_THAT(joined(plan().value().notes), Contains("`wardomctl config push` converts it"));
+}
+
 }  // namespace wardom::setup::test

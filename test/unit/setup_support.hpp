@@ -75,6 +75,16 @@ inline VolumeView formatted_disk(const std::string& uuid, std::uint32_t used_slo
   return view;
 }
 
+// ASCII as UTF-16 with a byte-order mark and CR LF.
+inline std::string as_notepad_saves(const std::string& text) {
+  std::string saved = "\xff\xfe";
+  for (const char c : text) {
+    if (c == '\n') saved += {'\r', '\0'};
+    saved += {c, '\0'};
+  }
+  return saved;
+}
+
 // Answers each call as the test says, and keeps them all.
 class ScriptedHosts final : public Hosts {
  public:

@@ -22,7 +22,7 @@
 #include "agents/wardomctl/push/volume_check.hpp"
 #include "libha/config/changed_tables.hpp"
 #include "libha/core/base/utf8.hpp"
-#include "libha/input/text.hpp"
+#include "libha/input/toml_source.hpp"
 #include "libha/json/lookup.hpp"
 #include "libha/proc/child.hpp"
 #include "libha/proc/descriptor.hpp"
@@ -56,21 +56,15 @@ bool is_own_address(const std::string& address) {
   return own;
 }
 
-std::string as_utf8_lines(const std::string& bytes) {
-  const auto decoded = input::decode_lines(bytes);
-  const auto& text = decoded ? decoded.value() : bytes;
-  return input::is_utf8(text) ? text : input::latin1_to_utf8(text);
-}
-
 std::string difference_of(const std::string& before, const std::string& after) {
   if (before == after) return {};
-  const auto old = as_utf8_lines(before);
+  const auto old = input::toml_source(before).text;
   const proc::Descriptor file(::memfd_create("before", 0));  // diff inherits it
   if (::write(file.get(), old.data(), old.size()) != static_cast<ssize_t>(old.size()))
     return "(not compared)\n";
   const auto ran = proc::run_child(
       {"diff", "-a", "-u", "/proc/self/fd/" + std::to_string(file.get()), "-"}, kDiffTimeout,
-      as_utf8_lines(after), {.max_output = 2 * kMaxDifferenceBytes, .separate_errors = true});
+      after, {.max_output = 2 * kMaxDifferenceBytes, .separate_errors = true});
   if (ran.code == 0) return "(only the encoding or the line ends differ)\n";
   const auto first = ran.said.find("\n@@");
   if (first == std::string::npos) return "(not compared: diff has failed)\n";
@@ -106,7 +100,7 @@ class Examination {
     const auto on_disk = content_of(kDefaultConfigFile);
     if (on_disk != text()) {
       plan_.writes.emplace_back(kDefaultConfigFile);
-      look_at_age();
+      if (input::toml_source(on_disk.value_or("")).text != text()) look_at_age();
     }
     if (!units) {
       plan_.refusals.push_back(units.error().message);

@@ -16,6 +16,7 @@
 #include "libha/config/rollout_lock.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/input/text.hpp"
+#include "libha/input/toml_source.hpp"
 #include "libha/remote/failure.hpp"
 #include "libha/resource_migration/uris.hpp"
 
@@ -100,7 +101,7 @@ class Session {
   bool any_host(bool (*test)(const PushedHost&)) const { return std::ranges::any_of(hosts_, test); }
 
   Errors read_input(FileCheck check_files) {
-    auto text = read_config_file(options_.file);
+    const auto text = read_config_file(options_.file);
     if (!text) return {text.error().message};
     auto [config, problems] = check_config(text.value());
     if (problems.empty()) problems = check_files(config);
@@ -118,7 +119,7 @@ class Session {
     for (const auto& name : options_.skip)
       if (const auto* host = config_.find_host(name); host == nullptr || host == self_)
         faults.push_back("--skip " + printable(name) + ": name another host of " + options_.file);
-    payload_ = {.text = std::move(text).value(),
+    payload_ = {.text = input::toml_source(text.value()).text,
                 .files = named_files(config_),
                 .replace_files = options_.replace_files,
                 .by = options_.user + " on " + self_->name,
@@ -127,6 +128,9 @@ class Session {
                     std::chrono::ceil<std::chrono::seconds>(options_.timeout).count()),
                 .check_bmcs = !options_.no_bmc_check,
                 .risk_quorum = options_.risk_quorum};
+    if (payload_.text != text.value())
+      std::cerr << "note: " << printable(options_.file)
+                << " has another encoding or other line ends; the hosts get it as UTF-8 with LF\n";
     if (const auto own = facts_of(kDefaultConfigFile)) {
       payload_.mode = own->mode;
       if (!options_.file_is_named) payload_.written_ns = own->written_ns;

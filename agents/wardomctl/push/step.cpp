@@ -13,6 +13,7 @@
 #include "agents/wardomctl/push/local_host.hpp"
 #include "libha/config/install_file.hpp"
 #include "libha/config/rollout_lock.hpp"
+#include "libha/input/toml_source.hpp"
 #include "libha/text/join.hpp"
 
 namespace wardom::push {
@@ -89,10 +90,11 @@ class Update {
     if (plan_.running) old_text_ = content_of(running_copy(kDaemonUnit));
     if (!old_text_ && writes(kDefaultConfigFile)) old_text_ = on_disk;
     if (!old_text_ && plan_.running) old_text_ = content_of(running_copy(kKeeperUnit));
+    edited_in_place_ = on_disk && input::toml_source(*on_disk).text == request_.payload.text;
     std::error_code ignored;
     old_time_ = std::filesystem::last_write_time(
-        writes(kDefaultConfigFile) ? kDefaultConfigFile : running_copy(kDaemonUnit), ignored);
-    kept_text_ = writes(kDefaultConfigFile) ? on_disk : old_text_;
+        edited_in_place_ ? running_copy(kDaemonUnit) : kDefaultConfigFile, ignored);
+    kept_text_ = edited_in_place_ ? old_text_ : on_disk;
   }
 
   Result<void> keep_old_files() const {
@@ -172,7 +174,7 @@ class Update {
     for (const auto& file : old_files_)
       if (auto back = install_named(file); !back) return back;
     if (!old_text_) return restarted_.empty() ? success() : Result<void>(failure("there is none"));
-    if (!writes(kDefaultConfigFile) && *old_text_ != request_.payload.text) {
+    if (edited_in_place_ && *old_text_ != request_.payload.text) {
       const auto draft =
           std::string(kDefaultConfigFile) + "." + request_.payload.stamp + ".rejected";
       if (install_secret(draft, request_.payload.text))
@@ -198,6 +200,7 @@ class Update {
   std::optional<std::string> old_text_;   // of wardom.toml, to go back to
   std::optional<std::string> kept_text_;  // that is kept beside the new one
   std::filesystem::file_time_type old_time_;
+  bool edited_in_place_{false};  // wardom.toml has the new text, in whatever encoding
   // For a new file to bring the vote back, so that the old one still can before quorum ends.
   std::optional<Duration> vote_limit_;
   StepClock::time_point restarted_at_;  // the last unit

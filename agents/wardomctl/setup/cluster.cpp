@@ -7,6 +7,7 @@
 #include "libha/config/config.hpp"
 #include "libha/config/values.hpp"
 #include "libha/input/text.hpp"
+#include "libha/input/toml_source.hpp"
 
 namespace wardom::setup {
 namespace {
@@ -143,6 +144,10 @@ Outcome<Cluster> cluster_of(const Ring& ring, const std::vector<Result<HostFacts
   }
   if (!obstacles.empty()) return refusal(obstacles);
   return cluster;
+}
+
+bool has_config(const HostFacts& host, const std::string& text) {
+  return input::toml_source(host.config).text == input::toml_source(text).text;
 }
 
 std::string why_corosync_must_run(const HostFacts& host) {

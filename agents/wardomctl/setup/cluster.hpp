@@ -48,6 +48,9 @@ struct Cluster {
 // `facts`: of each node. Refuses with every host that is not reached, or does not match this one.
 Outcome<Cluster> cluster_of(const Ring& ring, const std::vector<Result<HostFacts>>& facts);
 
+// Whether the host's wardom.toml is that text, apart from encoding and line ends.
+bool has_config(const HostFacts& host, const std::string& text);
+
 // What a restart of corosync would endanger on that host; empty: nothing.
 std::string why_corosync_must_run(const HostFacts& host);
 

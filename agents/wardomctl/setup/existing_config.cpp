@@ -1,10 +1,12 @@
 #include "agents/wardomctl/setup/existing_config.hpp"
 
 #include <algorithm>
+#include <functional>
 
 #include "agents/wardomctl/setup/bmc_interview.hpp"
 #include "libha/config/values.hpp"
 #include "libha/input/text.hpp"
+#include "libha/input/toml_source.hpp"
 
 namespace wardom::setup {
 namespace {
@@ -73,8 +75,10 @@ Outcome<std::string> existing_config(const Cluster& cluster) {
       cluster.members, [](const Member& member) { return !member.facts.config.empty(); });
   if (holder == cluster.members.end()) return std::string();
   const auto& text = holder->facts.config;
-  const auto others = cluster.names_of(
-      [&](const HostFacts& host) { return !host.config.empty() && host.config != text; });
+  const bool converts = !cluster.any(std::mem_fn(&HostFacts::runs_wardom));
+  const auto others = cluster.names_of([&](const HostFacts& host) {
+    return !host.config.empty() && !(converts ? has_config(host, text) : host.config == text);
+  });
   if (!others.empty())
     return refusal({joined(others) + ": " + kDefaultConfigFile + " differs from that of " +
                     holder->name() + "; `wardomctl config push` spreads the right one, and " +
@@ -89,7 +93,7 @@ Outcome<std::string> existing_config(const Cluster& cluster) {
   if (const auto why = why_foreign(cluster, checked.config); !why.empty())
     return refusal(
         {file + " does not describe these hosts: " + why + "; " + overwrite_hint(cluster)});
-  return text;
+  return converts ? input::toml_source(text).text : text;
 }
 
 Outcome<void> check_flags_agree(const Options& options, const std::vector<Setting>& settings,

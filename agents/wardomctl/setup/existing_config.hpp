@@ -9,8 +9,8 @@
 
 namespace wardom::setup {
 
-// Its text; empty: no host has one. Refuses files that differ, have faults or are another
-// cluster's.
+// Its text, as UTF-8 with LF unless Wardom runs; empty: no host has one. Refuses files that differ,
+// have faults or are another cluster's.
 Outcome<std::string> existing_config(const Cluster& cluster);
 
 // Refuses flags that say something else than that file. `settings`: those of --set.

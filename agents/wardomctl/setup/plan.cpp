@@ -8,6 +8,7 @@
 #include "agents/wardomctl/setup/volume_rules.hpp"
 #include "libha/config/changed_tables.hpp"
 #include "libha/config/named_files.hpp"
+#include "libha/input/toml_source.hpp"
 #include "libha/wire/layout.hpp"
 
 namespace wardom::setup {
@@ -101,7 +102,11 @@ class Planner {
   void plan_change(std::size_t host, FileChange change) {
     if (change.seen == change.content) return;
     const auto what = cluster_.members[host].name() + ": " + change.path + " differs";
-    if (!change.seen.empty() && !goal_.overwrite)
+    if (change.path == kDefaultConfigFile && has_config(cluster_.members[host].facts, change.content) &&
+        !cluster_.any(std::mem_fn(&HostFacts::runs_wardom)))
+      plan_.notes.push_back(cluster_.members[host].name() + ": " + change.path +
+                            " is converted to UTF-8 with LF line ends");
+    else if (!change.seen.empty() && !goal_.overwrite)
       obstacles_.push_back(what + " from what was given; --overwrite replaces it");
     else if (!change.seen.empty() && cluster_.any(std::mem_fn(&HostFacts::runs_wardom)))
       obstacles_.push_back(what + ", and Wardom runs; use `wardomctl config push`");
@@ -120,10 +125,12 @@ class Planner {
   void plan_config() {
     auto mode = kPlainMode;  // unless somebody has hidden this very file
     for (const auto& member : cluster_.members)
-      if (member.facts.config == goal_.config_text) mode &= member.facts.config_mode | kSecretMode;
+      if (has_config(member.facts, goal_.config_text)) mode &= member.facts.config_mode | kSecretMode;
     for (std::size_t at = 0; at < changes_.size(); ++at)
       plan_change(at, {kDefaultConfigFile, FileKind::plain, mode, cluster_.members[at].facts.config,
                        goal_.config_text});
+    if (input::toml_source(goal_.config_text).text != goal_.config_text)
+      plan_.notes.emplace_back("wardom.toml is not UTF-8 with LF line ends; `wardomctl config push` converts it");
   }
 
   void add_write(const char* name, const std::string& verb, std::size_t from, std::size_t to) {
@@ -154,7 +161,7 @@ class Planner {
   // A volume without records is for a new cluster, not for one whose volume is out of sight.
   void check_nothing_is_left_behind() {
     const bool is_agreed =
-        cluster_.any([&](const HostFacts& host) { return host.config == goal_.config_text; });
+        cluster_.any([&](const HostFacts& host) { return has_config(host, goal_.config_text); });
     if (goal_.volume.used_slots > 0 || (is_agreed && !goal_.volume.uuid.empty())) return;
     const auto owners = cluster_.names_of(std::mem_fn(&HostFacts::protects_guests));
     if (owners.empty() && config_.hosts.size() == cluster_.members.size()) return;

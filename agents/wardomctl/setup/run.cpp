@@ -119,7 +119,7 @@ class SetupRun {
 
   void show_config_if_new() const {
     if (!options_.dry_run &&
-        cluster_.any([&](const HostFacts& host) { return host.config == goal_.config_text; }))
+        cluster_.any([&](const HostFacts& host) { return has_config(host, goal_.config_text); }))
       return;
     out_ << "\n" << kDefaultConfigFile << ":\n\n" << printable_lines(goal_.config_text) << "\n\n";
   }
