@@ -184,11 +184,18 @@ class NothingChanges(BareCase):
         self.addCleanup(self.sh, "n3", "mv /root/.ssh/away /root/.ssh/authorized_keys")
         self.assertRegex(self.stops(3, *SETUP, "--yes"), "host n3: .*\nNothing was changed")
 
+    def test_the_remedy_for_a_bmc_is_an_option_of_setup(self) -> None:
+        said = self.stops(2, "wardomctl", "setup", *OF_THE_LAB[:-2], *ANSWERS, "--yes")
+        self.assertIn(f"--set '{OF_THE_LAB[-1]}'", said)
+        self.assertNotIn("wardom.toml", said)
+
     def test_wrong_answers_are_asked_again(self) -> None:
         terminal = self.terminal("n1", "wardomctl", "setup", *OF_THE_LAB)
         terminal.answer("State volume", "/dev/disk/by-id/none\n")
         terminal.answer("State volume", "/etc/volume\n")
-        terminal.shows("local file system")
+        terminal.shows("does not exist, and a new file would be on a local file system")
+        terminal.answer("State volume", "/var/lib/wardom\n")
+        terminal.shows("it is a directory")
         terminal.answer("State volume", f"{VOLUME}\n")
         for host, address in (("n1", "n2-bmc"), ("n2", "none"), ("n3", "n3-bmc")):
             terminal.answer(f"BMC of {host}", f"{address}\n")
@@ -369,12 +376,20 @@ class OnAClusterThatRuns(BareCase):
         self.assertEqual(cluster.ctl("n2", "setup", "--dry-run")["steps"], [])
 
     def test_overwrite_does_not_give_a_used_id_to_another_host(self) -> None:
+        each(lambda host: self.sh(host, "systemctl stop wardomd wardom-keeper"), HOSTS)
+        self.addCleanup(self.cluster.must, "n1", "wardomctl", "setup", "--yes")
         swap = "s/nodeid: 2/nodeid: X/; s/nodeid: 3/nodeid: 2/; s/nodeid: X/nodeid: 3/"
         for host in HOSTS:
             self.sh(host, f"sed -i '{swap}' /etc/corosync/corosync.conf")
             self.addCleanup(self.sh, host, f"sed -i '{swap}' /etc/corosync/corosync.conf")
         self.assertIn("host 2 (n2) has used it, and corosync.conf gives that id to n3",
                       self.stops(2, *SETUP, "--overwrite", "--dry-run"))
+
+    def test_pacemaker_no_takes_back_what_yes_has_done(self) -> None:
+        for answer in ("yes", "no"):
+            self.cluster.must("n2", "wardomctl", "setup", "--yes", "--pacemaker", answer)
+            hosts = self.cluster.ctl("n1", "quorum", "status")["hosts"]
+            self.assertEqual([host["in_force"] for host in hosts], [answer == "yes"] * 3)
 
     def test_setup_and_a_push_exclude_each_other(self) -> None:
         self.sh("n2", "(cat /etc/wardom/wardom.toml; echo '# changed') >/tmp/next.toml")
@@ -385,8 +400,8 @@ class OnAClusterThatRuns(BareCase):
         os.write(pushing.keyboard, b"n\n")
         pushing.process.wait(COMMAND_LIMIT_S)
 
-        setting_up = self.terminal("n1", "wardomctl", "setup", "--overwrite")
-        setting_up.shows("State volume")
+        setting_up = self.terminal("n1", "wardomctl", "setup", "--pacemaker", "yes")
+        setting_up.shows("Carry this out?")
         self.assertIn("another setup is under way", self.stops(3, *push, "--yes", host="n2"))
 
 

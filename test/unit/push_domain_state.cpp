@@ -110,3 +110,11 @@ TEST_CASE("quorum_depends_on_the_vote_while_a_node_is_down") {
   CHECK(missing(calm_domain(), true, {1, 2, 3}).empty());
   CHECK(host_missing_for_quorum(dead.status, {1, 2, 3}).empty());
 }
+
+TEST_CASE("the_risk_to_quorum_blames_pacemaker_only_where_it_runs") {
+  const std::chrono::seconds timeout{8};
+  CHECK_THAT(quorum_risk("n1", timeout, true).what, Contains("8s, Pacemaker stops"));
+  const auto without = quorum_risk("n1", timeout, false);
+  CHECK_THAT(without.what, Contains("without n1") && !Contains("Pacemaker"));
+  CHECK_THAT(without.remedy, Contains("--risk-quorum") && !Contains("maintenance"));
+}

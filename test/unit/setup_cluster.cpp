@@ -63,7 +63,7 @@ TEST_CASE("every_host_that_stands_in_the_way_is_named") {
              Contains("would not start there: no authkey"));
   CHECK_THAT(obstacle_with([](auto& host) { host.name = "n1"; }), Contains("as on another host"));
   CHECK_THAT(obstacle_with([](auto& host) { host.units[unit::kDaemon].active = true; }),
-             Contains("without a wardom.toml"));
+             Contains("without a wardom.toml") && Contains("`wardomctl config push` on a host"));
 }
 
 TEST_CASE("comments_and_wardoms_own_device_make_no_other_corosync_conf") {
@@ -112,6 +112,8 @@ TEST_CASE("a_volume_must_be_the_same_storage_on_all_hosts") {
              Contains("not the same"));
   CHECK_THAT(fault_if_n3_sees([](auto& view) { view.local_file_system = "xfs"; }),
              Contains("on n3 it is on a local file system"));
+  CHECK_THAT(fault_if_n3_sees([](auto& view) { view = {.local_file_system = "xfs"}; }),
+             Contains("on n3 it does not exist, and a new file would be on a local file system"));
 }
 
 TEST_CASE("only_an_empty_an_unused_or_the_clusters_own_volume_is_taken") {

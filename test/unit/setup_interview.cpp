@@ -114,7 +114,7 @@ TEST_CASE_METHOD(Session, "a_wrong_answer_is_asked_again_with_the_reason") {
                             "http://a", "bmc2",  "bmc0",     "gone",            // the addresses
                             "snmp",     "",      "admin",    "secret",          // the account
                             "bmc1",     "bmc1",  "bmc3",     "",       "", "",  // one address twice
-                            "bmc2",     "maybe", "yes"});
+                            "bmc1", "bmc2",     "maybe", "yes"});
   CHECK(config_in(goal).find_host("n2")->bmc->address == "bmc2");
   CHECK_THAT(screen.str(),
              Contains("/dev/sdb: it does not exist on n2") && Contains("give a host name") &&
@@ -357,6 +357,42 @@ TEST_CASE_METHOD(Session, "a_file_from_another_editor_is_converted_unless_wardom
   last.config = saved;
   last.units[unit::kDaemon].active = true;
   CHECK(unattended().value().config_text == saved);
+}
+
+TEST_CASE_METHOD(Session, "swapped_bmcs_are_put_right_by_the_defaults") {
+  give_two_bmcs();
+  options.bmcs = {"n1=bmc2", "n2=bmc1", "n3=none"};
+  SECTION("at once") {
+    CHECK(config_in(typing({"", "", ""})).find_host("n1")->bmc->address == "bmc1");
+  }
+  SECTION("after the first host has kept the second's") {
+    CHECK(config_in(typing({"bmc2", "bmc2", "", "", ""})).find_host("n1")->bmc->address == "bmc1");
+    CHECK_THAT(screen.str(), Contains("n1=bmc2: n2 has that address too"));
+  }
+  CHECK_THAT(screen.str(), Contains("n2, as ADDRESS[:PORT], or none [bmc2]"));
+}
+
+TEST_CASE_METHOD(Session, "an_address_of_another_machine_is_no_default") {
+  give_two_bmcs();
+  options.bmcs = {"n1=bmc0", "n2=bmc3", "n3=none"};
+  CHECK(typing({"", "bmc1", "", "bmc2", ""}));
+  CHECK_THAT(screen.str(), !Contains("[bmc"));
+}
+
+TEST_CASE_METHOD(Session, "overwrite_asks_nothing_and_replaces_nothing_while_wardom_runs") {
+  give_two_bmcs();
+  const auto text = unattended().value().config_text;
+  volume = formatted_disk(kFreshUuid, 3);
+  on_each(cluster, [&](HostFacts& host) { host.config = text; });
+  cluster.members.back().facts.units[unit::kKeeper].active = true;
+  options = {.bmcs = {"none"}, .overwrite = true};
+  CHECK_THAT(why_not(unattended()), Contains("no file while Wardom runs on n3") && !Contains("--volume"));
+  CHECK(unattended().error().code == kRefused);
+  // As when a script is run again.
+  give_two_bmcs();
+  const auto goal = typing({});
+  CHECK(goal.value().config_text == text);
+  CHECK_THAT(joined(goal.value().notes), Contains("--overwrite replaces no file"));
 }
 
 }  // namespace wardom::setup::test

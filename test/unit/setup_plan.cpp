@@ -304,4 +304,27 @@ TEST_CASE_METHOD(Situation, "another_encoding_is_converted_without_overwrite_or_
   CHECK_THAT(joined(plan().value().notes), Contains("`wardomctl config push` converts it"));
 }
 
+TEST_CASE_METHOD(Situation, "the_quorum_device_follows_the_answer_on_pacemaker_both_ways") {
+  finish();
+  goal.pacemaker = true;
+  CHECK_THAT(joined(plan().value().notes), Contains("Pacemaker neither runs"));
+  CHECK(plan().value().steps.back().calls.front().request == true);
+  facts_of(0).units[unit::kPacemaker].enabled = true;
+  CHECK_THAT(joined(plan().value().notes), !Contains("Pacemaker"));
+
+  goal.pacemaker = false;
+  facts_of(1).corosync_conf = corosync_conf::with_device(facts_of(1).corosync_conf, {}).value();
+  CHECK(steps() == "check-volume 012; pacemaker 0; wait 012; quorum 0");
+  CHECK(plan().value().steps.back().calls.front().request == false);
+  facts_of(2).units[unit::kDlm].enabled = true;
+  CHECK_THAT(steps(), !Contains("quorum"));
+  CHECK_THAT(joined(plan().value().notes), Contains("stays corosync's quorum device"));
+}
+
+TEST_CASE_METHOD(Situation, "the_plan_says_that_the_volume_is_a_new_file") {
+  CHECK_THAT(plan().value().steps.front().what, Catch::StartsWith("Format"));
+  goal.volume = {};
+  CHECK_THAT(plan().value().steps.front().what, Catch::StartsWith("Create and format"));
+}
+
 }  // namespace wardom::setup::test

@@ -8,6 +8,7 @@
 
 #include "agents/wardomctl/push/messages.hpp"
 #include "libha/config/config.hpp"
+#include "libha/core/base/time.hpp"
 
 namespace wardom::push {
 
@@ -35,6 +36,13 @@ std::vector<std::string> membership_refusals(const boost::json::value& status, c
 std::string host_missing_for_quorum(const boost::json::value& status,
                                     const std::vector<std::uint32_t>& ring_nodes);
 bool casts_vote(const boost::json::value& status);
+
+// Of a restart while that host is missing. For `timeout`, a vote outlives its daemon.
+struct QuorumRisk {
+  std::string what;
+  std::string remedy;
+};
+QuorumRisk quorum_risk(const std::string& missing, Duration timeout, bool pacemaker_runs);
 
 // Each returns the reason, or nothing if all is well.
 std::string why_wait(const DomainState& state, const Config& after, const Exceptions& exceptions);

@@ -15,6 +15,7 @@
 #include <system_error>
 #include <utility>
 
+#include "agents/wardomctl/doctor/probes.hpp"
 #include "agents/wardomctl/push/bmc_check.hpp"
 #include "agents/wardomctl/push/changes.hpp"
 #include "agents/wardomctl/push/domain_state.hpp"
@@ -257,12 +258,9 @@ class Examination {
   void look_at_quorum(const boost::json::value& status) {
     const auto missing = host_missing_for_quorum(status, corosync_node_ids());
     if (missing.empty()) return;
-    const auto risk = "without " + missing +
-                      ", quorum depends on wardomd's vote: after a restart " + "of more than " +
-                      to_text(Duration{vote_timeout()}) + ", Pacemaker stops the host's guests";
-    if (request_.payload.risk_quorum) return plan_.notes.push_back(risk);
-    plan_.refusals.push_back(risk + "; start " + missing + " first, or put Pacemaker into " +
-                             "maintenance mode and add --risk-quorum");
+    const auto [what, remedy] = quorum_risk(missing, vote_timeout(), doctor::is_running("pacemakerd"));
+    if (request_.payload.risk_quorum) return plan_.notes.push_back(what);
+    plan_.refusals.push_back(what + "; " + remedy);
   }
 
   // A host that was skipped or down must not bring its old file to all others unasked.

@@ -1,5 +1,5 @@
 # `wardomctl setup`. Questions and plan touch no host by themselves; tests link them too.
-add_library(wardom_setup_plan STATIC bmc_interview.cpp cluster.cpp conclusion.cpp config_text.cpp
+add_library(wardom_setup_plan STATIC bmc_interview.cpp bmc_remedies.cpp cluster.cpp conclusion.cpp config_text.cpp
             dialogue.cpp execution.cpp existing_config.cpp interruption.cpp interview.cpp plan.cpp
             volume_rules.cpp)
 target_include_directories(wardom_setup_plan PUBLIC ${root})

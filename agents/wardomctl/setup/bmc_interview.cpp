@@ -5,6 +5,7 @@
 #include <fstream>
 #include <set>
 
+#include "agents/wardomctl/setup/bmc_remedies.hpp"
 #include "agents/wardomctl/setup/plan.hpp"
 #include "libha/config/values.hpp"
 #include "libha/core/base/machine_guid.hpp"
@@ -18,6 +19,8 @@ struct BmcFault {
   std::string reason;
   bool may_be_the_account{false};
   std::string unrelated_guid{};  // it is no host's DMI UUID, so only a person can tell whose it is
+  bool is_anothers{false};       // the address reaches another machine
+  std::string owner{};           // that machine, if it is a host
 };
 using BmcFaults = std::map<std::string, BmcFault>;  // by host
 
@@ -67,7 +70,9 @@ void judge_readings(const Cluster& cluster, const Config& config,
     const auto identity = identities.of(host.id);
     if (auto why = why_not_its_own(cluster, config, host, reading); !why.empty()) {
       auto& fault = findings.faults[name] = {std::move(why)};
-      if (!reading.on || identity.owner != kNoHost || host.bmc->guid) continue;
+      if (identity.owner != kNoHost) fault.owner = name_of(identity.owner);
+      fault.is_anothers = !reading.on || identity.owner != kNoHost;
+      if (fault.is_anothers || host.bmc->guid) continue;
       fault.reason += std::string(". To check, ") + kIdentifyHint;
       if (identity.disabled())
         fault.unrelated_guid = to_uuid(core::smbios_order(guid_of(reading)));
@@ -177,7 +182,7 @@ class BmcInterview {
       const auto yes = is_vouched_for(host, why);
       if (!yes) return yes.as_failure();
       if (!yes.value()) {
-        faults[host] = {"it is not known to be that host's"};
+        faults[host] = {.reason = "it is not known to be that host's", .is_anothers = true};
       } else if (faults.contains(host)) {
         guids.push_back({"host." + host, "bmc.guid", '"' + faults[host].unrelated_guid + '"'});
         faults.erase(host);
@@ -213,11 +218,18 @@ class BmcInterview {
       return stop(kUsage,
                   "with --bmc, --bmc-user and --bmc-password-file as given:" + indented(lines));
     dialogue_.say("  " + joined(lines, "\n  "));
-    for (const auto& fault : faults) {
-      const auto before = choices_.bmcs.at(fault.first);
-      if (auto asked = ask_address(fault.first, {}, before); !asked) return asked;
-    }
+    for (const auto& [host, fault] : faults)
+      if (!fault.owner.empty()) proved_[fault.owner] = choices_.bmcs.at(host);
+    for (const auto& [host, fault] : faults)
+      if (auto asked = ask_address(host, {}, default_after(host, fault)); !asked) return asked;
     return success();
+  }
+
+  [[nodiscard]] std::string default_after(const std::string& host, const BmcFault& fault) const {
+    if (proved_.contains(host)) return proved_.at(host);
+    const auto& before = choices_.bmcs.at(host);
+    const auto is_it = [&](const auto& one) { return one.second == before; };
+    return fault.is_anothers || std::ranges::any_of(proved_, is_it) ? "" : before;
   }
 
   // Flags count the first time only; after that, the last answers are the defaults.
@@ -299,6 +311,11 @@ class BmcInterview {
             cluster_.names_of([&](const HostFacts& host) { return choices_.has_bmc(host.name); });
       for (const auto& host : hosts)
         faults[host] = {"`" + problem.key + "` " + problem.what, is_common};
+      // The file blames the second of two hosts, but the first may be the wrong one.
+      if (is_common) continue;
+      for (const auto& member : cluster_.members)
+        if (problem.what.find("that of host \"" + member.name() + '"') != std::string::npos)
+          faults.try_emplace(member.name(), BmcFault{hosts.front() + " has that address too"});
     }
     return faults;
   }
@@ -311,7 +328,9 @@ class BmcInterview {
     std::vector<BmcQuery> queries;
     for (const auto& host : config.hosts)
       if (host.bmc) queries.push_back({text, host.name, choices_.bmc_password, choices_.bmc_ca});
-    return read_bmcs(cluster_, hosts_, config, queries);
+    auto findings = read_bmcs(cluster_, hosts_, config, queries);
+    for (auto& [host, fault] : findings.faults) fault.reason = with_setups_remedy(fault.reason, host);
+    return findings;
   }
 
   const Options& options_;
@@ -321,6 +340,7 @@ class BmcInterview {
   Choices& choices_;
   std::string ca_path_;
   std::map<std::string, std::string> doubts_;
+  std::map<std::string, std::string> proved_;  // by host: an address that has shown its GUID
   std::set<std::pair<std::string, std::string>> vouched_;  // host and address
 };
 

@@ -81,8 +81,8 @@ std::string obstacle_of(const Ring& ring, const RingNode& node, const HostFacts&
   if (!facts.corosync_fault.empty())
     return "corosync would not start there: " + facts.corosync_fault + "; see `corosync -t -f`";
   if (facts.runs_wardom() && facts.config.empty())
-    return "Wardom runs there without a wardom.toml; put that back, or stop wardomd and "
-           "wardom-keeper";
+    return "Wardom runs there without a wardom.toml; run `wardomctl config push` on a host that "
+           "has the file, or stop wardomd and wardom-keeper";
   return {};
 }
 
@@ -148,6 +148,11 @@ Outcome<Cluster> cluster_of(const Ring& ring, const std::vector<Result<HostFacts
 
 bool has_config(const HostFacts& host, const std::string& text) {
   return input::toml_source(host.config).text == input::toml_source(text).text;
+}
+
+bool has_pacemaker(const HostFacts& host) {
+  const auto state = host.state_of(unit::kPacemaker);
+  return state.active || state.enabled;
 }
 
 std::string why_corosync_must_run(const HostFacts& host) {

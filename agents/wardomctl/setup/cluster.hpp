@@ -51,6 +51,9 @@ Outcome<Cluster> cluster_of(const Ring& ring, const std::vector<Result<HostFacts
 // Whether the host's wardom.toml is that text, apart from encoding and line ends.
 bool has_config(const HostFacts& host, const std::string& text);
 
+// It runs or is enabled.
+bool has_pacemaker(const HostFacts& host);
+
 // What a restart of corosync would endanger on that host; empty: nothing.
 std::string why_corosync_must_run(const HostFacts& host);
 

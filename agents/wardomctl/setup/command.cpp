@@ -23,6 +23,7 @@ void add_setup_answers(CLI::App& command, setup::Options& options) {
   };
   add("--volume", "PATH", options.volume, "The state volume: an empty shared block device or file");
   command.add_option("--bmc", options.bmcs, "Each host's BMC: HOST=ADDRESS[,...], or none")
+      ->type_name("BMCS")
       ->delimiter(',')
       ->allow_extra_args(false);
   add("--bmc-protocol", "ipmi|redfish", options.bmc_protocol, "Default: ipmi");
@@ -36,8 +37,9 @@ void add_setup_answers(CLI::App& command, setup::Options& options) {
   add("--storage-link", "N", options.storage_link, "Corosync's link on the storage network");
   add("--health", "advise|act|off", options.health, "The health collector; default: advise");
   add("--migration-uri", "URI|none", options.migration_uri, "How hosts reach each other's libvirt");
-  add("--pacemaker", "yes|no", options.pacemaker, "Default: yes if it has resources");
+  add("--pacemaker", "yes|no", options.pacemaker, "Whether Pacemaker manages the guests; default: yes if it is in use");
   command.add_option("--set", options.settings, "Another key of wardom.toml: TABLE.KEY=VALUE")
+      ->type_name("SETTING")
       ->allow_extra_args(false);
 }
 
@@ -60,7 +62,7 @@ void add_setup_commands(CLI::App& app, int& exit_code) {
   command->add_flag("--yes", options->yes, "Ask nothing, and carry the plan out");
   add_setup_answers(*command, *options);
   command->add_flag("--overwrite", options->overwrite,
-                    "Replace a wardom.toml that differs, where Wardom does not run");
+                    "Replace a wardom.toml that differs, if Wardom runs on no host");
   remote::add_ssh_flags(*command, *ssh);
   command->callback([options, ssh, &exit_code] {
     ssh->may_ask = ssh->may_ask && !options->yes;

@@ -48,11 +48,6 @@ std::string why_irreplaceable(const Cluster& cluster, const HostFacts& holder) {
          "file and run `wardomctl config push`; remove the file only if no host has ever used it";
 }
 
-std::string overwrite_hint(const Cluster& cluster) {
-  const auto allowed = check_replaceable(cluster);
-  return allowed ? "--overwrite replaces it where Wardom does not run" : allowed.error().message;
-}
-
 bool has_bmc_at(const HostConfig& host, const std::string& address) {
   if (!host.bmc) return address == kNone;
   const auto target = parse_host_port(address);
@@ -70,6 +65,13 @@ Result<void> check_replaceable(const Cluster& cluster) {
   return success();
 }
 
+std::string overwrite_hint(const Cluster& cluster) {
+  if (const auto allowed = check_replaceable(cluster); !allowed) return allowed.error().message;
+  const auto running = cluster.names_of(std::mem_fn(&HostFacts::runs_wardom));
+  if (running.empty()) return "--overwrite replaces it";
+  return "--overwrite replaces no file while Wardom runs on " + joined(running);
+}
+
 Outcome<std::string> existing_config(const Cluster& cluster) {
   const auto holder = std::ranges::find_if(
       cluster.members, [](const Member& member) { return !member.facts.config.empty(); });
@@ -81,7 +83,7 @@ Outcome<std::string> existing_config(const Cluster& cluster) {
   });
   if (!others.empty())
     return refusal({joined(others) + ": " + kDefaultConfigFile + " differs from that of " +
-                    holder->name() + "; `wardomctl config push` spreads the right one, and " +
+                    holder->name() + "; `wardomctl config push` spreads the right one; " +
                     overwrite_hint(cluster)});
   const auto file = holder->name() + ": " + kDefaultConfigFile;
   const auto checked = check_config(text);

@@ -20,4 +20,7 @@ Outcome<void> check_flags_agree(const Options& options, const std::vector<Settin
 // For --overwrite. Error: a host's file also has hosts that setup does not see.
 Result<void> check_replaceable(const Cluster& cluster);
 
+// That --overwrite replaces the file, or why it does not.
+std::string overwrite_hint(const Cluster& cluster);
+
 }  // namespace wardom::setup

@@ -44,7 +44,7 @@ class Interview {
             const std::string& fresh_uuid)
       : options_(options), cluster_(cluster), hosts_(hosts), dialogue_(dialogue) {
     goal_.volume_uuid = fresh_uuid;
-    goal_.overwrite = options.overwrite;
+    goal_.overwrite = options.overwrite && !cluster.any(std::mem_fn(&HostFacts::runs_wardom));
     l_late_ = std::to_string(usual_l_late(cluster).count()) + "s";
   }
 
@@ -55,10 +55,11 @@ class Interview {
         return stop(kUsage, "--set " + input::printable(text) + ": " + setting.error().message);
       choices_.settings.push_back(setting.value());
     }
-    if (options_.overwrite)
+    if (options_.overwrite && !goal_.overwrite) goal_.notes.push_back(overwrite_hint(cluster_));
+    if (goal_.overwrite)
       if (const auto allowed = check_replaceable(cluster_); !allowed)
         return refusal({"--overwrite: " + allowed.error().message});
-    const auto existing = options_.overwrite ? std::string() : existing_config(cluster_);
+    const auto existing = goal_.overwrite ? std::string() : existing_config(cluster_);
     if (!existing) return existing.as_failure();
     const auto done = existing.value().empty() ? ask_everything() : go_on_with(existing.value());
     if (!done) return done.as_failure();
@@ -80,7 +81,7 @@ class Interview {
     if (auto tried = try_given_files(cluster_, hosts_, text, goal_.given_files); !tried)
       return tried;
     // A run that is to do without Pacemaker disables it before it writes the file.
-    pacemaker_ = uses_pacemaker() || has_pacemaker() ? "yes" : "no";
+    pacemaker_ = uses_pacemaker() || cluster_.any(has_pacemaker) ? "yes" : "no";
     if (auto asked = ask_l_late(false); !asked) return asked;
     return ask_pacemaker(false);
   }
@@ -352,13 +353,6 @@ class Interview {
     });
   }
 
-  [[nodiscard]] bool has_pacemaker() const {
-    return cluster_.any([](const HostFacts& host) {
-      const auto state = host.state_of(unit::kPacemaker);
-      return state.active || state.enabled;
-    });
-  }
-
   Outcome<void> ask_pacemaker(bool again) {
     return dialogue_.settle(
         question("--pacemaker", "Does Pacemaker manage the guests?", options_.pacemaker, pacemaker_,
@@ -367,8 +361,7 @@ class Interview {
           std::string word;
           if (auto known = one_of({"yes", "no"}, word)(answer); !known) return known;
           const auto busy = cluster_.names_of([](const HostFacts& host) {
-            const auto state = host.state_of(unit::kPacemaker);
-            return (state.active || state.enabled) &&
+            return has_pacemaker(host) &&
                    (host.has_resources || !host.ring_user.empty());
           });
           if (word == "no" && !busy.empty())
@@ -380,7 +373,7 @@ class Interview {
   }
 
   [[nodiscard]] std::string summary() const {
-    const bool disables = pacemaker_ == "no" && has_pacemaker();
+    const bool disables = pacemaker_ == "no" && cluster_.any(has_pacemaker);
     return "The other settings:" +
            indented({"management link   " + link_text(choices_.mgmt_link),
                      "storage link      " + link_text(choices_.storage_link),

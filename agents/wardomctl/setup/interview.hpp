@@ -23,7 +23,8 @@ struct Goal {
   std::vector<std::string> notes{};  // about answers that are taken, and may be wrong
 };
 
-// A wardom.toml that hosts have already is the answer to all but Pacemaker, unless --overwrite.
+// A wardom.toml that hosts have already is the answer to all but Pacemaker, unless --overwrite
+// is given and Wardom runs nowhere.
 // `fresh_uuid`: for a volume that has none yet.
 Outcome<Goal> interview(const Options& options, const Cluster& cluster, Hosts& hosts,
                         const Dialogue& dialogue, const std::string& fresh_uuid);

@@ -102,14 +102,14 @@ class Planner {
   void plan_change(std::size_t host, FileChange change) {
     if (change.seen == change.content) return;
     const auto what = cluster_.members[host].name() + ": " + change.path + " differs";
-    if (change.path == kDefaultConfigFile && has_config(cluster_.members[host].facts, change.content) &&
-        !cluster_.any(std::mem_fn(&HostFacts::runs_wardom)))
+    const bool runs = cluster_.any(std::mem_fn(&HostFacts::runs_wardom));
+    if (change.path == kDefaultConfigFile && has_config(cluster_.members[host].facts, change.content) && !runs)
       plan_.notes.push_back(cluster_.members[host].name() + ": " + change.path +
                             " is converted to UTF-8 with LF line ends");
+    else if (!change.seen.empty() && runs)
+      obstacles_.push_back(what + ", and Wardom runs; use `wardomctl config push`");
     else if (!change.seen.empty() && !goal_.overwrite)
       obstacles_.push_back(what + " from what was given; --overwrite replaces it");
-    else if (!change.seen.empty() && cluster_.any(std::mem_fn(&HostFacts::runs_wardom)))
-      obstacles_.push_back(what + ", and Wardom runs; use `wardomctl config push`");
     else if (!change.seen.empty())
       plan_.notes.push_back(what + "; it is replaced, and kept with the date appended to its name");
     changes_[host].push_back(std::move(change));
@@ -185,7 +185,7 @@ class Planner {
     order.value().config_seen = cluster_.members.front().facts.config;
     const auto size = wire::Layout(geometry_of(order.value())).size();
     add({"format",
-         "Format " + path + ", over zeros only: " + mebibytes_text(size) + " for host ids up to " +
+         (goal_.volume.exists ? "Format " : "Create and format ") + path + ", over zeros only: " + mebibytes_text(size) + " for host ids up to " +
              std::to_string(order.value().hosts) + ", L_late " +
              to_text(Duration{std::chrono::milliseconds{goal_.l_late_ms}}),
          {{0, "format", boost::json::value_from(order.value()), kFormatTimeout}}});
@@ -209,11 +209,8 @@ class Planner {
 
   void add_pacemaker() {
     if (goal_.pacemaker) return;
-    const auto has_it = [](const HostFacts& host) {
-      return host.state_of(unit::kPacemaker).active || host.state_of(unit::kPacemaker).enabled;
-    };
     add({"pacemaker", "Stop and disable Pacemaker, which has no resources",
-         on_those(has_it, "pacemaker", nullptr)});
+         on_those(has_pacemaker, "pacemaker", nullptr)});
   }
 
   void add_corosync() {
@@ -306,21 +303,39 @@ class Planner {
       plan_.notes.push_back("wardomd on " + joined(outdated) + " runs with an older wardom.toml; `wardomctl config push` restarts it");
   }
 
+  static bool relies_on_quorum(const HostFacts& host) {
+    return !host.ring_user.empty() || host.state_of(unit::kSbd).enabled ||
+           host.state_of(unit::kDlm).enabled;
+  }
+
+  void add_quorum_removal() {
+    const auto has_device = [](const HostFacts& host) {
+      return has_wardom_device(host.corosync_conf) || host.device_in_force;
+    };
+    if (!cluster_.any(has_device)) return;
+    const auto users = cluster_.names_of(relies_on_quorum);
+    if (users.empty())
+      return add({"quorum", "Remove Wardom's quorum device from every corosync.conf, and reload it",
+                  {{0, "quorum", false, kChangeTimeout}}});
+    plan_.notes.push_back("Wardom stays corosync's quorum device: sbd or DLM on " + joined(users) +
+                          " relies on the quorum; `wardomctl quorum remove` removes it");
+  }
+
   void add_quorum() {
     const auto has_device = [](const HostFacts& host) {
       return has_wardom_device(host.corosync_conf) && host.device_in_force;
     };
-    if (!goal_.pacemaker || cluster_.all(has_device)) return;
-    const auto users = cluster_.names_of([](const HostFacts& host) {
-      return !host.ring_user.empty() || host.state_of(unit::kSbd).enabled ||
-             host.state_of(unit::kDlm).enabled;
-    });
+    if (!goal_.pacemaker) return add_quorum_removal();
+    if (cluster_.all(has_device)) return;
+    if (!cluster_.any(has_pacemaker))
+      plan_.notes.emplace_back("Pacemaker neither runs nor is enabled on any host. Guests that Wardom protects by itself need no quorum device; for those, give --pacemaker no");
+    const auto users = cluster_.names_of(relies_on_quorum);
     const auto edited =
         corosync_conf::with_device(cluster_.members.front().facts.corosync_conf, {});
     if (edited && users.empty())
       return add({"quorum",
                   "Make Wardom the quorum device in every corosync.conf, and reload it",
-                  {{0, "quorum", nullptr, kChangeTimeout}}});
+                  {{0, "quorum", true, kChangeTimeout}}});
     plan_.notes.push_back("Wardom does not become corosync's quorum device: " +
                           (edited ? "sbd or DLM on " + joined(users) + " relies on the quorum"
                                   : "corosync.conf: " + edited.error().message) +

@@ -139,7 +139,9 @@ Result<void> await_domain(const VolumeOrder& volume) {
   return await(why_not_whole);
 }
 
-Result<void> set_up_quorum() { return run_program({own_program(), "quorum", "setup"}); }
+Result<void> set_up_quorum(bool with_device) {
+  return run_program({own_program(), "quorum", with_device ? "setup" : "remove"});
+}
 
 Result<void> make_certificates(bool renews) {
   if (!renews && has_chosen_encryption()) return success();

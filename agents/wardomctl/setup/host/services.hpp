@@ -19,7 +19,7 @@ Result<void> restart_units(const StartOrder& order);
 // decider. Fails at once while the volume is on hold.
 Result<void> await_domain(const VolumeOrder& volume);
 // For all hosts.
-Result<void> set_up_quorum();
+Result<void> set_up_quorum(bool with_device);
 Result<void> make_certificates(bool renews);
 // What `wardomctl doctor --json` prints.
 Result<boost::json::value> run_doctor();
