@@ -369,6 +369,8 @@ class OnAClusterThatRuns(BareCase):
         self.assertEqual(done.returncode, 1, done.stdout + done.stderr)
         self.assertIn("Note: the state volume is on hold", done.stdout)
         self.assertRegex(done.stderr, "on hold; `wardomctl volume resume`(?s:.*)Left:\n.*Wait until")
+        entries = cluster.ctl("n1", "audit", "--kind", "direct", "--host", "n1")["entries"]
+        self.assertRegex(entries[-1]["error"], r"^step \d \(wait\) has failed on n1, n2, n3$")
         for host in HOSTS:
             self.assertIn('mode = "act"', self.sh(host, "cat /run/wardom-health/wardom.toml"))
         cluster.must("n1", "wardomctl", "volume", "resume")

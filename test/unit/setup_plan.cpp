@@ -153,6 +153,7 @@ TEST_CASE_METHOD(Situation, "a_failure_says_what_is_done_and_what_is_left") {
   execution.run(hosts, progress, [] { return false; });
   CHECK_FALSE(execution.is_complete());
   CHECK(hosts.calls.back().action == "write");
+  CHECK(execution.failure_line() == "step 4 (copy) has failed on n3");
   const auto text = execution.failure_text();
   const auto left = text.find("Left:");
   CHECK_THAT(text.substr(0, left), Contains("host n3: full?") && Contains("wardom.toml (on n2)"));
@@ -161,7 +162,8 @@ TEST_CASE_METHOD(Situation, "a_failure_says_what_is_done_and_what_is_left") {
 
   Execution interrupted(cluster, made.value());
   interrupted.run(hosts, progress, [] { return true; });
-  CHECK_THAT(interrupted.failure_text(), Contains("interrupted\nDone: nothing"));
+  CHECK(interrupted.failure_line() == "interrupted before step 1 (format)");
+  CHECK_THAT(interrupted.failure_text(), Catch::StartsWith("Done: nothing"));
 }
 
 TEST_CASE_METHOD(Situation, "an_unmeasured_watchdog_is_the_next_thing_to_do_and_no_failure") {
@@ -262,6 +264,7 @@ TEST_CASE_METHOD(Situation, "an_interrupted_step_is_neither_failed_nor_left") {
   execution.run(hosts, progress, [&] { return interrupted; });
   CHECK_THAT(execution.failure_text(), Contains("(on n2)\nNot known") &&
                                            Contains("(on n3)\nLeft:\n  5.") && !Contains("failed"));
+  CHECK(execution.failure_line() == "interrupted in step 4 (copy)");
   CHECK(execution.steps_json().at(3).at("state") == "unknown");
 }
 

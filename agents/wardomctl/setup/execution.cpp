@@ -52,6 +52,16 @@ std::string Execution::plan_text() const {
   return text;
 }
 
+std::string Execution::failure_line() const {
+  constexpr std::size_t kMostNamed = 3;
+  const auto step = "step " + std::to_string(done_ + 1) + " (" + plan_->steps[done_].name + ")";
+  if (errors_.empty()) return "interrupted before " + step;
+  if (was_cut_off_) return "interrupted in " + step;
+  const auto names = hosts_of(done_, Part::failed);
+  return step + " has failed on " +
+         (names.size() > kMostNamed ? std::to_string(names.size()) + " hosts" : joined(names));
+}
+
 std::string Execution::failure_text() const {
   std::vector<std::string> errors;
   std::vector<std::string> done;
@@ -69,10 +79,8 @@ std::string Execution::failure_text() const {
     else
       (step < done_ ? done : left).push_back(text);
   }
-  return (errors.empty() || was_cut_off_
-              ? "interrupted"
-              : "step " + std::to_string(done_ + 1) + " has failed:" + indented(errors)) +
-         "\nDone:" + (done.empty() ? " nothing" : indented(done)) + unknown +
+  return (errors.empty() || was_cut_off_ ? "" : "  " + joined(errors, "\n  ") + "\n") +
+         "Done:" + (done.empty() ? " nothing" : indented(done)) + unknown +
          "\nLeft:" + (left.empty() ? " nothing" : indented(left)) +
          "\nRun setup again, on any of the hosts: it does what is left.";
 }

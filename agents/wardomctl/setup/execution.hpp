@@ -23,7 +23,9 @@ class Execution {
   [[nodiscard]] bool is_complete() const { return done_ == plan_->steps.size(); }
   // The numbered steps, and the notes.
   [[nodiscard]] std::string plan_text() const;
-  // Why it has stopped, what is done, what is not known, and what is left.
+  // Where it has stopped, in one short line.
+  [[nodiscard]] std::string failure_line() const;
+  // The lines below that: the errors, what is done, what is not known, and what is left.
   [[nodiscard]] std::string failure_text() const;
   [[nodiscard]] boost::json::array steps_json() const;
 

@@ -141,8 +141,9 @@ class SetupRun {
     record(joined(steps), [&]() -> Result<void> {
       execution.run(hosts_, out_, is_interrupted);
       if (execution.is_complete()) return success();
-      return failure(execution.failure_text());
+      return failure(execution.failure_line());
     });
+    if (!execution.is_complete()) std::cerr << execution.failure_text() << "\n";
   }
 
   Conclusion consult_doctor() {
