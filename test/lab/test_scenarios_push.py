@@ -14,6 +14,7 @@ from typing import Any
 from migration_support import MemoryCase
 from scenario_support import COMMAND_LIMIT_S, ScenarioCase, each, eventually, lab_hosts, run, slow
 from test_scenarios_move import NEW, HeldVolume
+from test_scenarios_setup import Terminal
 
 # isort: split
 from labkit import configs, layout, users
@@ -230,6 +231,17 @@ class Push(PushCase):
         self.assertIn("host n3: admin1 cannot become root", refused["said"])
         self.assertEqual(refused["hosts"][1]["restarts"], ["wardomd"])
         self.assert_all_run_with(self.toml)
+
+    def test_a_push_goes_on_when_one_from_a_later_host_gives_up(self) -> None:
+        self.write("n2", DRAFT, self.commented())
+        other = Terminal(self.cluster, "n2", "wardomctl", "config", "push", DRAFT)
+        self.addCleanup(other.close)
+        other.shows("[y/N]")
+        push = self.start_push(self.toml, "--yes")
+        self.await_line(push, "for another push to give up")
+        os.write(other.keyboard, b"n\n")
+        self.await_line(push, "had it already: n1, n2, n3")
+        self.assertEqual(push.wait(COMMAND_LIMIT_S), 0)
 
     def test_a_question_at_the_terminal_holds_off_a_second_push(self) -> None:
         keyboard, terminal = pty.openpty()

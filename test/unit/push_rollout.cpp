@@ -117,3 +117,17 @@ TEST_CASE("a_host_is_asked_again_while_it_waits_and_not_beyond_the_limit") {
     CHECK(site.states == "left to do: n1, n2\n");
   }
 }
+
+TEST_CASE("of_two_pushes_that_see_each_other_only_one_waits") {
+  const auto config = samples::site("", 3, kPerDomain);
+  std::vector<PushedHost> hosts;
+  hosts.reserve(config.hosts.size());
+  for (const auto& host : config.hosts) hosts.push_back({&host});
+  CHECK_FALSE(may_outlast_other_pushes(hosts, HostId{1}));
+  hosts[1].plan = {.refusals = {"another push"}, .has_other_push = true};
+  CHECK(may_outlast_other_pushes(hosts, HostId{1}));
+  CHECK_FALSE(may_outlast_other_pushes(hosts, HostId{3}));
+  // A BMC that refuses a password must not be tried again and again.
+  hosts[2].plan.refusals = {"a BMC cannot be read"};
+  CHECK_FALSE(may_outlast_other_pushes(hosts, HostId{1}));
+}

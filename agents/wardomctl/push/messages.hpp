@@ -70,10 +70,11 @@ struct HostPlan {
   unsigned decider{0};                  // host id; 0: none
   std::string changing_link{};
   bool readdressed{false};  // it is this host's address that changes
+  bool has_other_push{false};  // it is refused because one was typed on this host
 };
 BOOST_DESCRIBE_STRUCT(HostPlan, (),
                       (faults, refusals, notes, difference, writes, restarts, running, decider,
-                       changing_link, readdressed))
+                       changing_link, readdressed, has_other_push))
 
 // waiting, refused: nothing was changed. failed: not even the old file has brought it back.
 BOOST_DEFINE_ENUM_CLASS(Outcome, examined, waiting, refused, done, rolled_back, failed)

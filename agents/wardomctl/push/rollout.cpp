@@ -16,6 +16,17 @@ bool is_pending(const PushedHost& host) { return host.state == HostState::pendin
 
 }  // namespace
 
+bool may_outlast_other_pushes(const std::vector<PushedHost>& hosts, HostId origin) {
+  const auto gives_up = [&](const PushedHost& host) {
+    return host.plan.has_other_push && host.config->id.value > origin.value;
+  };
+  return std::ranges::any_of(hosts, gives_up) &&
+         std::ranges::all_of(hosts, [&](const PushedHost& host) {
+           return gives_up(host) || (host.state != HostState::unreachable &&
+                                     host.plan.faults.empty() && host.plan.refusals.empty());
+         });
+}
+
 Rollout::Rollout(Payload payload, std::vector<PushedHost> hosts, Surroundings surroundings)
     : payload_(std::move(payload)),
       hosts_(std::move(hosts)),

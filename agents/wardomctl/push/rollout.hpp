@@ -33,6 +33,10 @@ struct PushedHost {
   std::string error{};
 };
 
+// Two pushes that begin together see each other, and that from the higher host id gives up. Whether
+// only such pushes stand in the way of the one from `origin`.
+bool may_outlast_other_pushes(const std::vector<PushedHost>& hosts, HostId origin);
+
 // How a rollout reaches the outside. Each is called from several threads.
 struct Surroundings {
   // Error: no reply came; names the host.

@@ -6,6 +6,8 @@
 #include <boost/json.hpp>
 #include <csignal>
 #include <iostream>
+#include <memory>
+#include <thread>
 #include <utility>
 
 #include "agents/wardomctl/push/changes.hpp"
@@ -30,6 +32,9 @@ constexpr std::size_t kMaxReplyBytes = 4 * 1024 * 1024;
 constexpr std::chrono::seconds kExamineTimeout{120};
 // Three restarts and two waits, and the same again for the way back.
 constexpr unsigned kTimeoutsPerStep = 10;
+// While another push may yet give up.
+constexpr int kMaxLooks = 15;
+constexpr std::chrono::seconds kPauseBetweenLooks{1};
 
 // From here on Ctrl-C only ends the push between two hosts. ssh inherits the mask.
 void defer_interrupts() {
@@ -72,9 +77,8 @@ class Session {
       if (!taken) return end(kRefused, "refused", {taken.error().message});
       lock = std::move(taken).value();
     }
-    Rollout rollout(payload_, connect(), surroundings());
-    rollout.examine();
-    hosts_ = rollout.hosts();
+    const auto rollout = examined(connect());
+    hosts_ = rollout->hosts();
     const Paint paint(stdout_takes_colours());
     say(differences_text(hosts_, options_.file, paint));
     if (const auto obstacles = obstacles_of(hosts_); !obstacles.empty())
@@ -90,7 +94,7 @@ class Session {
     if (options_.dry_run) return end(kDone, "planned", {});
     if (!options_.yes && !person_agrees(options_.risk_quorum))
       return end(kRefused, "refused", {"not confirmed"});
-    return carry_out(rollout);
+    return carry_out(*rollout);
   }
 
  private:
@@ -192,6 +196,17 @@ class Session {
         [this](std::size_t count, const auto& work) { transport_.for_each(count, work); },
         [](const std::string& line) { std::cerr << printable(line) << "\n"; },
         interrupt_is_pending};
+  }
+
+  std::unique_ptr<Rollout> examined(const std::vector<PushedHost>& hosts) {
+    for (int looks = 1;; ++looks) {
+      auto rollout = std::make_unique<Rollout>(payload_, hosts, surroundings());
+      rollout->examine();
+      if (options_.dry_run || looks == kMaxLooks || !may_outlast_other_pushes(rollout->hosts(), self_->id))
+        return rollout;
+      if (looks == 1) std::cerr << "waiting a moment for another push to give up\n";
+      std::this_thread::sleep_for(kPauseBetweenLooks);
+    }
   }
 
   int carry_out(Rollout& rollout) {

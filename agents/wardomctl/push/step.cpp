@@ -228,9 +228,13 @@ Reply run_step(const Request& request, FileCheck check_files, Recorder record) {
     lock = std::move(taken).value();
   } else {
     // A push that comes later gives way by itself, so one that is changing hosts does not look.
-    auto free = request.origin ? success() : check_rollout_lock_free(RolloutLock::run);
-    if (free) free = check_rollout_lock_free(RolloutLock::step);
-    if (!free) return refused_for(free.error().message);
+    if (const auto free = check_rollout_lock_free(RolloutLock::run); !free && !request.origin) {
+      auto reply = refused_for(free.error().message);
+      reply.plan.has_other_push = free.error().message.starts_with(kAnotherPush);
+      return reply;
+    }
+    if (const auto free = check_rollout_lock_free(RolloutLock::step); !free)
+      return refused_for(free.error().message);
   }
   const auto config = parse_config(request.payload.text, "wardom.toml");
   Reply reply;

@@ -102,7 +102,7 @@ Result<Turn> take_turn() {
 Result<void> check_no_push() {
   for (const auto lock : {RolloutLock::run, RolloutLock::step})
     if (auto free = check_rollout_lock_free(lock);
-        !free && free.error().message.starts_with("another push is"))
+        !free && free.error().message.starts_with(kAnotherPush))
       return free;
   return success();
 }
