@@ -15,7 +15,8 @@ constexpr auto kSchemes = std::to_array<std::string_view>(
     {"qemu", "qemu+tls", "qemu+tcp", "qemu+ssh", "qemu+libssh", "qemu+libssh2"});
 // Only root's own file may name these: one runs a program, the other opens any socket.
 constexpr auto kLocalSchemes = std::to_array<std::string_view>({"qemu+ext", "qemu+unix"});
-constexpr const char* kUnknownTransport = "its transport is none of tls, tcp, ssh, libssh and libssh2";
+constexpr const char* kUnknownTransport =
+    "its transport is none of tls, tcp, ssh, libssh and libssh2";
 // The others run a program, or turn the check of the other host off.
 constexpr auto kUriOptions = std::to_array<std::string_view>(
     {"keyfile", "known_hosts", "mode", "no_tty", "pkipath", "proxy", "socket", "sshauth"});
@@ -57,7 +58,8 @@ std::string remote_uri_fault(std::string_view uri) {
 
 std::string configured_uri_fault(std::string_view uri) {
   const auto scheme = input::lower_case(uri.substr(0, uri.find(':')));  // as libvirt reads it
-  if (std::ranges::count(kSchemes, scheme) + std::ranges::count(kLocalSchemes, scheme) > 0) return {};
+  if (std::ranges::count(kSchemes, scheme) + std::ranges::count(kLocalSchemes, scheme) > 0)
+    return {};
   return "`migration.uri` is \"" + std::string(uri) + "\": " + kUnknownTransport +
          ", so no guest can migrate";
 }

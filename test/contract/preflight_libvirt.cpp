@@ -182,7 +182,7 @@ TEST_CASE_METHOD(Guest, "a_libvirtd_that_does_not_answer") {
   const auto mistyped = at_target({}, "qemu+tpc://127.0.0.1/system").refusals;
   REQUIRE(ids(mistyped) == "unreachable");
   CHECK_THAT(mistyped.front().why, Contains("qemu+tpc://127.0.0.1/system"));
-  CHECK_THAT(mistyped.front().remedy, Contains("`migration.uri`"));
+  CHECK_THAT(mistyped.front().fix, Contains("`migration.uri`"));
 
   site.timeout = std::chrono::milliseconds{200};
   libvirtd.signal(SIGSTOP);

@@ -138,8 +138,8 @@ class Push(PushCase):
         self.assertEqual(self.cluster.must("n2", "sh", "-c", f"cat $(ls {TOML}.2* | tail -n 1)"),
                          self.toml)
         self.assertEqual(self.push(text)["result"], "unchanged")
-        saved = self.cluster.run("n1", "sh", "-ec", f"sed 's/$/\\r/' {TOML} | iconv -t utf-16 >{DRAFT}; "
-                                 f"wardomctl config push --yes {DRAFT}")
+        saved = self.cluster.run("n1", "sh", "-ec", f"sed 's/$/\\r/' {TOML} | iconv -t utf-16 "
+                                 f">{DRAFT}; wardomctl config push --yes {DRAFT}")
         self.assertIn("had it already: n1, n2, n3", saved.stdout, saved.stderr)
         self.assertIn("the hosts get it as UTF-8", saved.stderr)
         last = self.cluster.ctl("n1", "audit", "--kind", "direct", "--host", "n1")["entries"][-1]

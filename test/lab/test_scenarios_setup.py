@@ -368,7 +368,7 @@ class OnAClusterThatRuns(BareCase):
         done = cluster.run("n1", *SETUP, "--yes", "--overwrite", "--health", "act")
         self.assertEqual(done.returncode, 1, done.stdout + done.stderr)
         self.assertIn("Note: the state volume is on hold", done.stdout)
-        self.assertRegex(done.stderr, "on hold; `wardomctl volume resume`(?s:.*)Left:\n.*Wait until")
+        self.assertRegex(done.stderr, "`wardomctl volume resume`(?s:.*)Left:\n.*Wait until")
         entries = cluster.ctl("n1", "audit", "--kind", "direct", "--host", "n1")["entries"]
         self.assertRegex(entries[-1]["error"], r"^step \d \(wait\) has failed on n1, n2, n3$")
         for host in HOSTS:

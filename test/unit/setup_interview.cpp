@@ -110,11 +110,11 @@ TEST_CASE_METHOD(Session, "eight_answers_make_a_cluster") {
 }
 
 TEST_CASE_METHOD(Session, "a_wrong_answer_is_asked_again_with_the_reason") {
-  const auto goal = typing({"",         "sdb",   "/dev/sdb", kDisk,             // the volume
-                            "http://a", "bmc2",  "bmc0",     "gone",            // the addresses
-                            "snmp",     "",      "admin",    "secret",          // the account
-                            "bmc1",     "bmc1",  "bmc3",     "",       "", "",  // one address twice
-                            "bmc1", "bmc2",     "maybe", "yes"});
+  const auto goal = typing({"",         "sdb",  "/dev/sdb", kDisk,             // the volume
+                            "http://a", "bmc2", "bmc0",     "gone",            // the addresses
+                            "snmp",     "",     "admin",    "secret",          // the account
+                            "bmc1",     "bmc1", "bmc3",     "",       "", "",  // one address twice
+                            "bmc1",     "bmc2", "maybe",    "yes"});
   CHECK(config_in(goal).find_host("n2")->bmc->address == "bmc2");
   CHECK_THAT(screen.str(),
              Contains("/dev/sdb: it does not exist on n2") && Contains("give a host name") &&
@@ -386,7 +386,8 @@ TEST_CASE_METHOD(Session, "overwrite_asks_nothing_and_replaces_nothing_while_war
   on_each(cluster, [&](HostFacts& host) { host.config = text; });
   cluster.members.back().facts.units[unit::kKeeper].active = true;
   options = {.bmcs = {"none"}, .overwrite = true};
-  CHECK_THAT(why_not(unattended()), Contains("no file while Wardom runs on n3") && !Contains("--volume"));
+  CHECK_THAT(why_not(unattended()),
+             Contains("no file while Wardom runs on n3") && !Contains("--volume"));
   CHECK(unattended().error().code == kRefused);
   // As when a script is run again.
   give_two_bmcs();

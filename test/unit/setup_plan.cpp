@@ -300,7 +300,8 @@ TEST_CASE_METHOD(Situation, "another_encoding_is_converted_without_overwrite_or_
   facts_of(1).config = as_notepad_saves(goal.config_text);
   facts_of(1).config_mode = 0600;
   CHECK_THAT(joined(plan().value().notes), Contains("n2: /etc/wardom/wardom.toml is converted"));
-  CHECK(std::pair(copied().back().content, copied().back().mode) == std::pair(goal.config_text, 0600U));
+  CHECK(std::pair(copied().back().content, copied().back().mode) ==
+        std::pair(goal.config_text, 0600U));
   goal.config_text = facts_of(1).config;
   finish();
   CHECK(steps().empty());

@@ -184,13 +184,17 @@ std::string host_missing_for_quorum(const Json& status,
 }
 
 QuorumRisk quorum_risk(const std::string& missing, Duration timeout, bool pacemaker_runs) {
-  const auto what = "without " + missing + ", quorum depends on wardomd's vote: after a restart of more than " + to_text(timeout);
+  const auto what = "without " + missing +
+                    ", quorum depends on wardomd's vote: after a restart of more than " +
+                    to_text(timeout);
   const auto remedy = "start " + missing + " first, or ";
   if (pacemaker_runs)
     return {what + ", Pacemaker stops the host's guests",
             remedy + "put Pacemaker into maintenance mode and add --risk-quorum"};
   return {what + ", corosync has no quorum",
-          remedy + "add --risk-quorum if nothing there, such as sbd or DLM, relies on it. Pacemaker does not run there"};
+          remedy +
+              "add --risk-quorum if nothing there, such as sbd or DLM, relies on it. Pacemaker "
+              "does not run there"};
 }
 
 std::string why_wait(const DomainState& state, const Config& after, const Exceptions& exceptions) {

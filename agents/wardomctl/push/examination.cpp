@@ -64,8 +64,8 @@ std::string difference_of(const std::string& before, const std::string& after) {
   if (::write(file.get(), old.data(), old.size()) != static_cast<ssize_t>(old.size()))
     return "(not compared)\n";
   const auto ran = proc::run_child(
-      {"diff", "-a", "-u", "/proc/self/fd/" + std::to_string(file.get()), "-"}, kDiffTimeout,
-      after, {.max_output = 2 * kMaxDifferenceBytes, .separate_errors = true});
+      {"diff", "-a", "-u", "/proc/self/fd/" + std::to_string(file.get()), "-"}, kDiffTimeout, after,
+      {.max_output = 2 * kMaxDifferenceBytes, .separate_errors = true});
   if (ran.code == 0) return "(only the encoding or the line ends differ)\n";
   const auto first = ran.said.find("\n@@");
   if (first == std::string::npos) return "(not compared: diff has failed)\n";
@@ -258,7 +258,8 @@ class Examination {
   void look_at_quorum(const boost::json::value& status) {
     const auto missing = host_missing_for_quorum(status, corosync_node_ids());
     if (missing.empty()) return;
-    const auto [what, remedy] = quorum_risk(missing, vote_timeout(), doctor::is_running("pacemakerd"));
+    const auto [what, remedy] =
+        quorum_risk(missing, vote_timeout(), doctor::is_running("pacemakerd"));
     if (request_.payload.risk_quorum) return plan_.notes.push_back(what);
     plan_.refusals.push_back(what + "; " + remedy);
   }

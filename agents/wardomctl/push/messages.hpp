@@ -69,7 +69,7 @@ struct HostPlan {
   bool running{false};                  // wardomd
   unsigned decider{0};                  // host id; 0: none
   std::string changing_link{};
-  bool readdressed{false};  // it is this host's address that changes
+  bool readdressed{false};     // it is this host's address that changes
   bool has_other_push{false};  // it is refused because one was typed on this host
 };
 BOOST_DESCRIBE_STRUCT(HostPlan, (),

@@ -202,7 +202,8 @@ class Session {
     for (int looks = 1;; ++looks) {
       auto rollout = std::make_unique<Rollout>(payload_, hosts, surroundings());
       rollout->examine();
-      if (options_.dry_run || looks == kMaxLooks || !may_outlast_other_pushes(rollout->hosts(), self_->id))
+      if (options_.dry_run || looks == kMaxLooks ||
+          !may_outlast_other_pushes(rollout->hosts(), self_->id))
         return rollout;
       if (looks == 1) std::cerr << "waiting a moment for another push to give up\n";
       std::this_thread::sleep_for(kPauseBetweenLooks);

@@ -329,7 +329,8 @@ class BmcInterview {
     for (const auto& host : config.hosts)
       if (host.bmc) queries.push_back({text, host.name, choices_.bmc_password, choices_.bmc_ca});
     auto findings = read_bmcs(cluster_, hosts_, config, queries);
-    for (auto& [host, fault] : findings.faults) fault.reason = with_setups_remedy(fault.reason, host);
+    for (auto& [host, fault] : findings.faults)
+      fault.reason = with_setups_remedy(fault.reason, host);
     return findings;
   }
 

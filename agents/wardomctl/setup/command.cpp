@@ -37,7 +37,8 @@ void add_setup_answers(CLI::App& command, setup::Options& options) {
   add("--storage-link", "N", options.storage_link, "Corosync's link on the storage network");
   add("--health", "advise|act|off", options.health, "The health collector; default: advise");
   add("--migration-uri", "URI|none", options.migration_uri, "How hosts reach each other's libvirt");
-  add("--pacemaker", "yes|no", options.pacemaker, "Whether Pacemaker manages the guests; default: yes if it is in use");
+  add("--pacemaker", "yes|no", options.pacemaker,
+      "Whether Pacemaker manages the guests; default: yes if it is in use");
   command.add_option("--set", options.settings, "Another key of wardom.toml: TABLE.KEY=VALUE")
       ->type_name("SETTING")
       ->allow_extra_args(false);

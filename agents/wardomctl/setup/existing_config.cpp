@@ -90,8 +90,8 @@ Outcome<std::string> existing_config(const Cluster& cluster) {
   if (!checked.problems.empty())
     return refusal({to_text(checked.problems.front(), file), overwrite_hint(cluster)});
   if (const auto usable = check_migration_uri(checked.config); !usable)
-    return refusal({file + ": " + usable.error().message +
-                    "; correct it, and run `wardomctl config push`"});
+    return refusal(
+        {file + ": " + usable.error().message + "; correct it, and run `wardomctl config push`"});
   if (const auto why = why_foreign(cluster, checked.config); !why.empty())
     return refusal(
         {file + " does not describe these hosts: " + why + "; " + overwrite_hint(cluster)});

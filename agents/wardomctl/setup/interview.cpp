@@ -361,8 +361,7 @@ class Interview {
           std::string word;
           if (auto known = one_of({"yes", "no"}, word)(answer); !known) return known;
           const auto busy = cluster_.names_of([](const HostFacts& host) {
-            return has_pacemaker(host) &&
-                   (host.has_resources || !host.ring_user.empty());
+            return has_pacemaker(host) && (host.has_resources || !host.ring_user.empty());
           });
           if (word == "no" && !busy.empty())
             return failure("Pacemaker is in use on " + joined(busy) +

@@ -36,7 +36,8 @@ inline boost::json::value parse_message(const std::string& text) {
 struct UnitState {
   bool enabled{false};
   bool active{false};
-  // Of wardomd and wardom-health: the wardom.toml that it runs with, unless that is the host's file.
+  // Of wardomd and wardom-health: the wardom.toml that it runs with, unless that is the host's
+  // file.
   std::string other_config{};
 };
 BOOST_DESCRIBE_STRUCT(UnitState, (), (enabled, active, other_config))

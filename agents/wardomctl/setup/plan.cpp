@@ -103,7 +103,8 @@ class Planner {
     if (change.seen == change.content) return;
     const auto what = cluster_.members[host].name() + ": " + change.path + " differs";
     const bool runs = cluster_.any(std::mem_fn(&HostFacts::runs_wardom));
-    if (change.path == kDefaultConfigFile && has_config(cluster_.members[host].facts, change.content) && !runs)
+    if (change.path == kDefaultConfigFile &&
+        has_config(cluster_.members[host].facts, change.content) && !runs)
       plan_.notes.push_back(cluster_.members[host].name() + ": " + change.path +
                             " is converted to UTF-8 with LF line ends");
     else if (!change.seen.empty() && runs)
@@ -125,12 +126,14 @@ class Planner {
   void plan_config() {
     auto mode = kPlainMode;  // unless somebody has hidden this very file
     for (const auto& member : cluster_.members)
-      if (has_config(member.facts, goal_.config_text)) mode &= member.facts.config_mode | kSecretMode;
+      if (has_config(member.facts, goal_.config_text))
+        mode &= member.facts.config_mode | kSecretMode;
     for (std::size_t at = 0; at < changes_.size(); ++at)
       plan_change(at, {kDefaultConfigFile, FileKind::plain, mode, cluster_.members[at].facts.config,
                        goal_.config_text});
     if (input::toml_source(goal_.config_text).text != goal_.config_text)
-      plan_.notes.emplace_back("wardom.toml is not UTF-8 with LF line ends; `wardomctl config push` converts it");
+      plan_.notes.emplace_back(
+          "wardom.toml is not UTF-8 with LF line ends; `wardomctl config push` converts it");
   }
 
   void add_write(const char* name, const std::string& verb, std::size_t from, std::size_t to) {
@@ -185,9 +188,9 @@ class Planner {
     order.value().config_seen = cluster_.members.front().facts.config;
     const auto size = wire::Layout(geometry_of(order.value())).size();
     add({"format",
-         (goal_.volume.exists ? "Format " : "Create and format ") + path + ", over zeros only: " + mebibytes_text(size) + " for host ids up to " +
-             std::to_string(order.value().hosts) + ", L_late " +
-             to_text(Duration{std::chrono::milliseconds{goal_.l_late_ms}}),
+         (goal_.volume.exists ? "Format " : "Create and format ") + path + ", over zeros only: " +
+             mebibytes_text(size) + " for host ids up to " + std::to_string(order.value().hosts) +
+             ", L_late " + to_text(Duration{std::chrono::milliseconds{goal_.l_late_ms}}),
          {{0, "format", boost::json::value_from(order.value()), kFormatTimeout}}});
   }
 
@@ -200,7 +203,10 @@ class Planner {
   // A hold is no obstacle to the steps before: it is how Wardom is stopped under running guests.
   void add_wait(std::size_t at) {
     if (goal_.volume.is_held)
-      plan_.notes.push_back(kVolumeIsHeld + std::string(plan_.steps.empty() ? "" : ". Until then, setup stops at the wait for the hosts"));
+      plan_.notes.push_back(
+          kVolumeIsHeld + std::string(plan_.steps.empty()
+                                          ? ""
+                                          : ". Until then, setup stops at the wait for the hosts"));
     if (!plan_.steps.empty())
       insert(at, {"wait", "Wait until all hosts are alive", on_all("wait", volume_request())});
   }
@@ -300,7 +306,8 @@ class Planner {
     const auto outdated = cluster_.names_of(
         [](const HostFacts& host) { return !host.state_of(unit::kDaemon).other_config.empty(); });
     if (!outdated.empty())
-      plan_.notes.push_back("wardomd on " + joined(outdated) + " runs with an older wardom.toml; `wardomctl config push` restarts it");
+      plan_.notes.push_back("wardomd on " + joined(outdated) +
+                            " runs with an older wardom.toml; `wardomctl config push` restarts it");
   }
 
   static bool relies_on_quorum(const HostFacts& host) {
@@ -315,7 +322,8 @@ class Planner {
     if (!cluster_.any(has_device)) return;
     const auto users = cluster_.names_of(relies_on_quorum);
     if (users.empty())
-      return add({"quorum", "Remove Wardom's quorum device from every corosync.conf, and reload it",
+      return add({"quorum",
+                  "Remove Wardom's quorum device from every corosync.conf, and reload it",
                   {{0, "quorum", false, kChangeTimeout}}});
     plan_.notes.push_back("Wardom stays corosync's quorum device: sbd or DLM on " + joined(users) +
                           " relies on the quorum; `wardomctl quorum remove` removes it");
@@ -328,7 +336,9 @@ class Planner {
     if (!goal_.pacemaker) return add_quorum_removal();
     if (cluster_.all(has_device)) return;
     if (!cluster_.any(has_pacemaker))
-      plan_.notes.emplace_back("Pacemaker neither runs nor is enabled on any host. Guests that Wardom protects by itself need no quorum device; for those, give --pacemaker no");
+      plan_.notes.emplace_back(
+          "Pacemaker neither runs nor is enabled on any host. Guests that Wardom protects by "
+          "itself need no quorum device; for those, give --pacemaker no");
     const auto users = cluster_.names_of(relies_on_quorum);
     const auto edited =
         corosync_conf::with_device(cluster_.members.front().facts.corosync_conf, {});

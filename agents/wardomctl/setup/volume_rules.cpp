@@ -35,8 +35,10 @@ Result<void> check_shared(const Cluster& cluster, const std::vector<VolumeView>&
   for (std::size_t at = 0; at < views.size(); ++at) {
     const auto& name = cluster.members[at].name();
     if (!views[at].local_file_system.empty())
-      return failure("on " + name + (views[at].exists ? " it is" : " it does not exist, and a new file would be") + " on a local file system (" +
-                     views[at].local_file_system + "), which no other host sees; give a shared " +
+      return failure("on " + name +
+                     (views[at].exists ? " it is" : " it does not exist, and a new file would be") +
+                     " on a local file system (" + views[at].local_file_system +
+                     "), which no other host sees; give a shared " +
                      "disk, or a file on NFS or a cluster file system");
     if (!views[at].user.empty())
       return failure("on " + name + " it is in use by " + input::printable(views[at].user) +

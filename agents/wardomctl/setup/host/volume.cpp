@@ -116,8 +116,9 @@ Result<VolumeView> view_volume(const std::string& path) {
     return failure(std::string(std::strerror(errno)) + "; attach it there, or give another path");
   view.is_device = S_ISBLK(file.st_mode);
   if (view.exists && !view.is_device && !S_ISREG(file.st_mode))
-    return failure(std::string(S_ISDIR(file.st_mode) ? "it is a directory" : "it is a special file") +
-                   "; give a block device or a regular file");
+    return failure(
+        std::string(S_ISDIR(file.st_mode) ? "it is a directory" : "it is a special file") +
+        "; give a block device or a regular file");
   if (view.is_device) {
     describe_device(file.st_rdev, view);
   } else {
