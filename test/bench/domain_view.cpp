@@ -58,6 +58,10 @@ int main(int argc, char** argv) {
   options.lease = true;
   sim::Domain domain(options);
   build_up(domain);
+  if (domain.hosts[0]->loop->member().protected_guests().size() < options.guests) {
+    std::cerr << "bench-domain-view: the simulated domain has not protected all guests\n";
+    return 1;
+  }
 
   const auto config = ghosts::numbered_hosts(1, static_cast<unsigned>(options.hosts));
   const daemon::Overview overview(HostId{1}, 1, options.timing, {});

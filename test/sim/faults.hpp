@@ -19,7 +19,7 @@ std::vector<Fault> draw_faults(const Options& options, std::size_t round);
 void strike(Domain& domain, const Fault& fault);
 
 // That wardom-sim gives a run, in one domain.
-inline constexpr std::size_t kMostHosts = 40;
+inline constexpr std::size_t kMostHosts = kMaxDomainHosts;
 
 // "hang/2/3/0/1500000/4000000": kind, host, other host, round, at and how long in microseconds;
 // several with commas between. nullopt: not so.

@@ -40,6 +40,18 @@ TEST_CASE("a_domain_at_rest_reads_and_writes_no_more_than_it_needs") {
   CHECK_FALSE(d.violation.has_value());
 }
 
+TEST_CASE("a_domain_whose_ballots_alone_fill_a_read_protects_and_recovers_guests") {
+  Site site(fast_options(1, core::Board::kReadAtMost, 2));
+  site.bring_up_guests(1, ms(2000));
+  auto& d = site.d;
+  const auto* first = d.runner(d.guests[0].id);
+  site.strike_now(FaultKind::power_cut, first->index, ms(60000));
+  CHECK(site.within(ms(10000), [&] {
+    const auto* host = d.runner(d.guests[0].id);
+    return host != nullptr && host != first;
+  }));
+}
+
 // The source's daemon hangs before it has offered what it asked to be sent.
 TEST_CASE("a_target_that_waits_for_an_offer_does_not_read_without_pause") {
   for_seeds(5, [](std::uint64_t seed) {

@@ -594,7 +594,7 @@ std::vector<Problem> Member::problems(Instant now) const {
   add_as(Scope::domain, [&] { add_lease_problems(list, evidence_); });
   if (auto problem = isolation_->problem(now)) list.push_back(std::move(*problem));
   if (const auto cell = board_.unknown_cell();
-      uses_volume() && volume_->reads_ok(now) && !cell.empty())
+      uses_volume() && volume_->reads_ok(now) && !volume_->doubt_may_pass() && !cell.empty())
     list.push_back({"a cell of the state volume cannot be relied upon: " + cell, "state volume",
                     "run `wardomctl volume check`; nothing is assigned meanwhile"});
   add_as(Scope::domain, [&] { add_domain_problems(list, board_); });

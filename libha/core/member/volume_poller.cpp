@@ -68,6 +68,7 @@ void VolumePoller::store_records(const CellsRead& read, Instant issued) {
 
 void VolumePoller::on_records_read(Instant now) {
   record_read_.reset();
+  if (board_.in_round()) return;  // the rest of the round may end the doubt
   doubtful_reads_ = board_.unknown_cell().empty() ? 0 : doubtful_reads_ + 1;
   if (doubtful_reads_ >= kDoubtfulReads) next_record_read_ = now + timing_.disk_interval;
 }
@@ -151,6 +152,7 @@ void VolumePoller::read_records(Turn& turn) {
   const Instant now = turn.now.at;
   if (record_read_ && now - record_read_->issued > volume_patience(timing_)) {
     record_read_.reset();
+    ++doubtful_reads_;
     board_.want_all();
   }
   if (lease_.volume_may_be_old(now)) next_record_read_ = now + timing_.beat_interval;
@@ -165,6 +167,10 @@ bool VolumePoller::reads_ok(Instant now) const {
   const auto limit = watching_since_ ? disk_silent_after(timing_)
                                      : seldom_read_interval(timing_) + volume_patience(timing_);
   return lease_.ready() && slots_read_at_ && now - *slots_read_at_ <= limit;
+}
+
+bool VolumePoller::doubt_may_pass() const {
+  return (record_read_ || board_.wants()) && doubtful_reads_ < kDoubtfulReads;
 }
 
 bool VolumePoller::catching_up(Instant now) const {

@@ -49,6 +49,8 @@ class VolumePoller {
 
   // The slots were read as recently as the present pace requires.
   bool reads_ok(Instant now) const;
+  // A cell that is in doubt may only be waiting for its read, as after every write of its owner.
+  bool doubt_may_pass() const;
   // This host has just begun to watch the slots, and its first read may still be under way: its
   // view is old, but nothing is wrong with the volume.
   bool catching_up(Instant now) const;

@@ -66,6 +66,23 @@ TEST_CASE("records_that_stay_in_doubt_are_read_with_a_pause") {
   CHECK(rig.orders.reads.size() == 1);
 }
 
+TEST_CASE("a_write_that_is_announced_is_no_problem_until_reads_have_failed_to_find_it") {
+  const bool answered = GENERATE(false, true);
+  MemberRig rig;
+  rig.join();
+  rig.read_empty_records(0);
+  std::int64_t ms = 0;
+  for (int read = 0; read < 3; ++read, ms += 5001) {
+    rig.board.promise(kPeer, {}, {}, Sequence{1});
+    rig.volume.read_records(rig.turn(ms));
+    CHECK(rig.volume.doubt_may_pass());
+    if (answered) rig.volume.on_records_read(at(ms));
+  }
+  rig.board.promise(kPeer, {}, {}, Sequence{1});
+  rig.volume.read_records(rig.turn(ms));
+  CHECK_FALSE(rig.volume.doubt_may_pass());
+}
+
 TEST_CASE("the_decision_of_a_host_that_is_not_heard_is_reread_at_intervals") {
   MemberRig rig;
   rig.join();
