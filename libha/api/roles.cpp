@@ -96,6 +96,7 @@ control::RequestTerms terms_of(const Config::Access& access, const control::Call
     terms.at_once = control::UserLimits{}.user.connections;
   }
   terms.needs = needs_of(*command, request);
+  terms.needs.may_use_reserve = command->role >= Role::admin;
   if (terms.needs.ring && !terms.needs.changes) terms.at_once = 2;
   // Each keeps a processor or the storage busy for a while.
   if (command->name == "balance-plan" || command->name == "audit-verify" ||

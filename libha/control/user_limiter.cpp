@@ -103,7 +103,8 @@ std::optional<UserLimiter::Excess> UserLimiter::shortage(const Job& job, SteadyT
 
 bool UserLimiter::may_run(const Job& job, SteadyTime now) {
   const auto running = running_.find({job.account, job.command});
-  return unanswered_ < limits_.unanswered &&
+  const auto reserve = job.needs.may_use_reserve ? limits_.unanswered_reserve : 0;
+  return unanswered_ < limits_.unanswered + reserve &&
          (running == running_.end() || running->second < job.at_once) &&
          (job.needs.pool.empty() || in_pool_[job.needs.pool] < job.needs.pool_size) &&
          !shortage(job, now);

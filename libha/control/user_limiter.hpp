@@ -37,6 +37,7 @@ struct JobNeeds {
   // Of all users together, at most `pool_size` requests of this pool are unanswered. A literal.
   std::string_view pool{};
   std::size_t pool_size{0};
+  bool may_use_reserve{false};  // see UserLimits
 };
 
 struct UserLimits {
@@ -48,6 +49,8 @@ struct UserLimits {
   std::size_t connections{256};
   // Half of what wardomd lets wait for other hosts or for its core: the rest is root's.
   std::size_t unanswered{128};
+  // Beyond those, so that operators who wait for migrations keep no admin from `confirm-dead`.
+  std::size_t unanswered_reserve{8};
   Allowance loop_ms{250, 500};
   Allowance changes{10, 1000};
   Allowance ring_kb{500, 8000};

@@ -128,6 +128,8 @@ TEST_CASE("changes_and_what_asks_all_hosts_are_limited") {
   CHECK_FALSE(needs({{"do", "domain"}}).ring);
   CHECK(needs({{"do", "migration-list"}, {"last", 1000}}).pool_size == 1);
   CHECK(needs({{"do", "whatif"}}).pool_size == 1);
+  CHECK(needs({{"do", "host-confirm-dead"}}).may_use_reserve);
+  CHECK_FALSE(needs({{"do", "migration-wait"}}).may_use_reserve);
 }
 
 TEST_CASE("no_secret_of_a_guests_xml_is_shown") {

@@ -296,6 +296,22 @@ TEST_CASE("a_pool_and_the_ring_are_shared_by_all_users") {
   CHECK(limiter.next(now + 1100ms).value().job.id == 2);
 }
 
+TEST_CASE("an_admins_command_runs_while_operators_wait_for_all_that_they_may") {
+  const UserLimits limits;
+  UserLimiter limiter(limits);
+  const SteadyTime now{1h};
+  auto runs = [&, id = std::uint64_t{0}](const JobNeeds& needs) mutable {
+    ++id;
+    limiter.enqueue({id, static_cast<UserLimiter::Account>(id), "any", 1, needs});
+    return limiter.next(now).has_value();
+  };
+  for (std::size_t i = 0; i < limits.unanswered; ++i) REQUIRE(runs({}));
+  CHECK_FALSE(runs({}));
+  for (std::size_t i = 0; i < limits.unanswered_reserve; ++i)
+    CHECK(runs({.may_use_reserve = true}));
+  CHECK_FALSE(runs({.may_use_reserve = true}));
+}
+
 TEST_CASE("the_systems_name_service_knows_root") {
   const auto names = system_name_service();
   CHECK(names.user_name(0).value() == "root");
