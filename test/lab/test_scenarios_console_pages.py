@@ -198,6 +198,23 @@ class Incidents(PagesCase):
         browser.wait("the end of the probation", lambda: not self.cluster.ctl(
             "n3", "health", "n2")["hosts"][0]["probation"])
 
+    def test_audit_names_a_host_whose_entries_are_missing(self):
+        cluster, browser = self.cluster, self.browser
+        cluster.must("n3", "wardomctl", "arm")
+        eventually("n1 has a copy",
+                   lambda: cluster.ctl("n1", "audit", "--host", "n3")["entries"])
+        copy = cluster.must("n1", "sh", "-c", "ls -d /var/lib/wardom/audit/n3.*").strip()
+        cluster.must("n1", "sh", "-c", f"mount --bind {copy} {copy}; mount -o remount,ro,bind {copy}")
+        try:
+            cluster.must("n3", "wardomctl", "arm")
+            self.log_in("viewer1", "/audit")
+            browser.wait_text(re.compile(r"has not yet copied all entries of\s+n3"))
+            self.assertEqual(self.violations(), [])
+        finally:
+            cluster.must("n1", "umount", "--lazy", copy)
+        browser.wait("the copy has caught up",
+                     lambda: "Entries are missing" not in browser.text(), LIMIT_S)
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -53,7 +53,7 @@ test("audit: a download reads on through empty pages, and stops at its limit", a
   const askPage = (limit: number, cursor: string | null) => {
     const index = Number(cursor);
     const entries = Array<Entry>(Math.min(sizes[index] ?? 0, limit)).fill({} as Entry);
-    return Promise.resolve({ entries, next: index + 1 < sizes.length ? String(index + 1) : null, hosts: [] });
+    return Promise.resolve({ entries, next: index + 1 < sizes.length ? String(index + 1) : null, hosts: [], behind: [] });
   };
   const [all, some] = [await readEntries(askPage, 100), await readEntries(askPage, 4)];
   assert.deepEqual([all.entries.length, all.next], [9, null]);

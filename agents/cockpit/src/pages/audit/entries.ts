@@ -25,6 +25,8 @@ export interface EntryPage {
   entries: Entry[];
   next: string | null;
   hosts: string[];
+  /** Hosts with entries that this one has not copied yet. */
+  behind: string[];
 }
 
 export interface Verification {

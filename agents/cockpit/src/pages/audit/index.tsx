@@ -45,11 +45,12 @@ async function askAtAllowedRate<T>(request: Request): Promise<T> {
 async function download(filters: Filters): Promise<void> {
   const askPage = (limit: number, cursor: string | null) =>
     askAtAllowedRate<EntryPage>({ do: "audit", ...argumentsOf(filters), limit, cursor: cursor ?? undefined });
-  const { entries, next } = await readEntries(askPage, MOST_DOWNLOADED);
+  const { entries, next, behind } = await readEntries(askPage, MOST_DOWNLOADED);
   downloadCsv("audit.csv", [[...CSV_KEYS], ...entries.map((entry) => CSV_KEYS.map((key) => entry[key]))]);
   const number = count(entries.length, "entry", "entries");
-  if (next === null) notify("success", `audit.csv has ${number}`);
-  else notify("danger", `audit.csv has only the newest ${number}`, "Set Until to the time of its last entry to download older ones.");
+  if (next !== null) notify("danger", `audit.csv has only the newest ${number}`, "Set Until to the time of its last entry to download older ones.");
+  else if (behind.length > 0) notify("danger", `audit.csv lacks entries of ${behind.join(", ")}`, "This host has not copied them yet. Download it again later.");
+  else notify("success", `audit.csv has ${number}`);
 }
 
 export function AuditPage() {

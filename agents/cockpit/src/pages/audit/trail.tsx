@@ -1,8 +1,8 @@
 // The entries that match one set of filters, a page at a time.
-import { Button } from "@patternfly/react-core";
+import { Alert, Button } from "@patternfly/react-core";
 import { useEffect, useState } from "react";
 import { usePoll } from "../../link/poll";
-import { GuestLink, HostLink } from "../../parts/links";
+import { GuestLink, HostLink, HostLinks } from "../../parts/links";
 import { StateLabel } from "../../parts/state";
 import { DataTable, type Column } from "../../parts/table";
 import { Loading, View } from "../../parts/view";
@@ -46,7 +46,7 @@ export function Trail({ filters, onApply }: { filters: Filters; onApply: (filter
   const { cursors, skipTo } = paging.asked === asked ? paging : { cursors: [], skipTo: undefined };
   const cursor = skipTo ?? cursors.at(-1);
   const poll = usePoll<EntryPage>({ do: "audit", ...argumentsOf(filters), limit: PER_PAGE, cursor }, cursor ? 0 : 5000, READ_TIMEOUT_MS);
-  const next = poll.data?.next;
+  const { next, behind = [] } = poll.data ?? {};
 
   // One request scans a bounded part of the trail, which may hold no match.
   const searchOn = poll.data?.entries.length === 0 ? next : undefined;
@@ -61,6 +61,11 @@ export function Trail({ filters, onApply }: { filters: Filters; onApply: (filter
   return (
     <div className="wd-stack">
       <FilterForm filters={filters} hosts={[...new Set([...hosts, ...(poll.held?.hosts ?? [])])]} onApply={onApply} />
+      {behind.length > 0 && (
+        <Alert isInline variant="warning" component="p" title="Entries are missing here">
+          This host has not yet copied all entries of <HostLinks names={behind} />. Wait, or open the console there.
+        </Alert>
+      )}
       <nav className="wd-row wd-end" aria-label="Pages of the trail">
         <span className="wd-quiet" role="status">Page {cursors.length + 1}, newest first</span>
         <Button variant="secondary" size="sm" isAriaDisabled={cursors.length === 0} onClick={() => turnTo(cursors.slice(0, -1))}>Newer</Button>
