@@ -12,6 +12,7 @@
 #include "libha/needs/inspection.hpp"
 #include "libha/needs/path_probe.hpp"
 #include "libha/preflight/exchange.hpp"
+#include "libha/preflight/tpm_look.hpp"
 #include "libha/proc/process.hpp"
 
 namespace wardom::preflight {
@@ -157,6 +158,7 @@ std::vector<GuestFacts> look_at_guests(const needs::Site& site,
     for (const auto& question : questions) answers.push_back(ask_about(conn, qemu, question));
     return answers;
   });
+  TpmLook tpm(site);
   for (std::size_t i = 0; i < questions.size(); ++i) {
     if (fault) {
       all.push_back({questions[i].guest, questions[i].name});
@@ -166,6 +168,7 @@ std::vector<GuestFacts> look_at_guests(const needs::Site& site,
     } else if (!all[i].xml.empty()) {
       look_at_disks(site, questions[i], all[i]);
       look_at_memory(questions[i], all[i]);
+      if (auto refusal = tpm.refusal(all[i])) all[i].findings.refusals.push_back(*refusal);
     }
   }
   return all;

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import secrets
 import shlex
 import time
 from pathlib import Path
@@ -30,6 +31,22 @@ with socket.socket(socket.AF_UNIX) as connection:
     connection.connect("/run/wardom/wardomd.sock")
     connection.sendall(b'{"do":"site"}\\n')
     print(connection.makefile().readline())
+"""
+BARE_GUEST = """\
+<domain type="qemu">
+  <name>g2</name> <memory unit="MiB">64</memory> <os><type arch="x86_64">hvm</type></os>
+</domain>
+"""
+# Logs in to the host's own Cockpit, trusting only its certificate, and prints the console's page.
+FETCH_CONSOLE = """\
+import base64, ssl, sys, urllib.request as web
+tls = ssl.create_default_context(cafile="/etc/cockpit/ws-certs.d/0-self-signed.cert")
+tls.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
+cockpit = web.build_opener(web.HTTPSHandler(context=tls), web.HTTPCookieProcessor())
+address = "https://localhost:9090/cockpit"
+login = {"Authorization": "Basic " + base64.b64encode(sys.argv[1].encode()).decode()}
+cockpit.open(web.Request(address + "/login", headers=login))
+print(cockpit.open(address + "/@localhost/wardom/index.html").read().decode())
 """
 
 
@@ -111,10 +128,17 @@ def migrate(cluster: Cluster) -> None:
     """By the ssh URI and the certificates that setup has left, and without root."""
     source = cases.owner(cluster)
     target = cluster.other(source)
-    command = f"{AS_ADMIN} wardomctl guest migrate g1 {target} --json"
-    migration = json.loads(cluster.hosts[0].run(command))
-    require(migration["done"] and migration["encrypted"] and cases.owner(cluster) is target,
-            f"the migration has ended as {migration}")
+    refused = source.attempt(f"{AS_ADMIN} wardomctl guest migrate g1 {target} --dry-run")
+    require("swtpm 0.8" in refused.stdout + refused.stderr,
+            f"Debian 12's swtpm does not keep g1 from migrating: {refused}")
+    source.run("virsh define /dev/stdin && virsh start g2 && wardomctl guest protect g2", BARE_GUEST)
+    # Post-copy needs a connection of wardomd's own to the target, from within its sandbox.
+    for mode, host in (("pre-copy", target), ("post-copy", source)):
+        migration = json.loads(cluster.hosts[0].run(
+            f"{AS_ADMIN} wardomctl guest migrate g2 {host} --mode {mode} --json"))
+        require(migration["done"] and migration["encrypted"] and migration["mode"] == mode
+                and not migration["warning"] and host.run("virsh domstate g2").strip() == "running",
+                f"the migration has ended as {migration}")
 
 
 def require_audit(host: Machine) -> None:
@@ -136,6 +160,11 @@ def require_console(host: Machine, console: Path) -> None:
     host.run("apt install ./cockpit-wardom_*.deb")
     listed = host.run("cockpit-bridge --packages")
     require("/usr/share/cockpit/wardom" in listed, f"Cockpit does not list the console:\n{listed}")
+    account = f"{VIEWER}:{secrets.token_hex(8)}"
+    host.run("chpasswd", f"{account}\n")
+    host.run("systemctl start cockpit")  # makes the certificate
+    page = host.run(f"python3 - {account}", FETCH_CONSOLE)
+    require("<title>Wardom</title>" in page, f"Cockpit serves this as the console:\n{page}")
 
 
 def run(cluster: Cluster, package: Path) -> cases.Times:

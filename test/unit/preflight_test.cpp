@@ -5,6 +5,7 @@
 
 #include "libha/preflight/guest_look.hpp"
 #include "libha/preflight/hindrances.hpp"
+#include "libha/preflight/tpm_look.hpp"
 
 namespace wardom::preflight {
 namespace {
@@ -33,6 +34,15 @@ TEST_CASE("devices_that_cannot_migrate_are_refused") {
   CHECK(of_device("<filesystem><driver type='virtiofs'/></filesystem>") == "!virtiofs");
   CHECK(of_device("<disk><transient/></disk>") == "!transient-disk");
   CHECK(of_device("<shmem name='a' role='peer'/>") == "!shmem");
+}
+
+TEST_CASE("a_shared_tpm_is_refused_only_where_libvirt_is_known_to_refuse_it") {
+  constexpr std::uint64_t kLibvirt9 = 9'000'000;
+  const std::string old_swtpm = R"({ "type": "swtpm", "features": [ "tpm-2.0" ] })";
+  CHECK(refuses_shared_tpm(kLibvirt9, old_swtpm));
+  CHECK_FALSE(refuses_shared_tpm(8'000'000, old_swtpm));
+  CHECK_FALSE(refuses_shared_tpm(kLibvirt9, R"({ "features": [ "cmdarg-migration" ] })"));
+  CHECK_FALSE(refuses_shared_tpm(kLibvirt9, ""));
 }
 
 TEST_CASE("what_may_migrate_is_only_a_remark") {
