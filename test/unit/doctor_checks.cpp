@@ -233,7 +233,8 @@ TEST_CASE("libvirt_may_hang_or_be_gone") {
 
 TEST_CASE_METHOD(Healthy, "the_migration_uri_needs_a_transport_that_libvirt_has") {
   const auto with = [&](const std::string& scheme) {
-    config.migration.emplace().uri = scheme + "://{name}/system";
+    const auto table = "[migration]\nuri = \"" + scheme + "://{name}/system\"\n";
+    config.migration = parse_config(kTwoHosts + table, "wardom.toml").value().migration;
     return told(judge_migration(setup, daemon));
   };
   for (const char* scheme : {"qemu+tls", "qemu+SSH", "qemu+libssh2", "qemu+ext"})
