@@ -1,15 +1,16 @@
 #include "agents/wardomctl/access_commands.hpp"
 
+#include <fcntl.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <boost/json.hpp>
 #include <cerrno>
+#include <cstring>
 #include <iostream>
 #include <memory>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "agents/wardomctl/command.hpp"
@@ -20,25 +21,28 @@ namespace {
 
 namespace json = boost::json;
 
+struct RootCommand {
+  std::string_view words;  // its first ones
+  const char* why;
+  bool by_permissions{false};  // it works for whoever may open its files
+};
+
 constexpr const char* kWritesDevice = "it writes to a device or file that it is given";
-// Commands that do not go through wardomd alone, by their first words.
-constexpr auto kRootCommands = std::to_array<std::pair<std::string_view, const char*>>({
-    {"config check", "without a FILE of your own, it reads /etc/wardom and the secrets there"},
+// Commands that do not go through wardomd alone.
+constexpr auto kRootCommands = std::to_array<RootCommand>({
     {"config push", "it reads /etc/wardom and restarts services on all hosts"},
-    {"doctor", "it reads /etc/wardom, and probes the state volume, the BMCs and libvirt"},
-    {"host confirm-outlets", "it adds to wardom.toml"},
+    {"host confirm-outlets", "it adds to wardom.toml", true},
     {"host measure-watchdog", "it opens the watchdog, which resets this host"},
     {"host test-outlets", "it reads the secrets of the power devices, and switches them"},
-    {"import", "it reads and changes Pacemaker's configuration"},
     {"migration tls-setup", "it makes private keys and installs them on all hosts"},
     {"quorum", "it reads and changes corosync.conf"},
     {"setup", "it writes /etc/wardom and starts services on all hosts"},
-    {"volume dump", "it prints guests' XML with its secrets"},
-    {"volume format", kWritesDevice},
-    {"volume move", kWritesDevice},
-    {"volume profile", "it changes the times on which every proof rests"},
-    {"volume repair", kWritesDevice},
-    {"volume restore", kWritesDevice},
+    {"volume dump", "it prints guests' XML with its secrets", true},
+    {"volume format", kWritesDevice, true},
+    {"volume move", kWritesDevice, true},
+    {"volume profile", "it changes the times on which every proof rests", true},
+    {"volume repair", kWritesDevice, true},
+    {"volume restore", kWritesDevice, true},
 });
 
 std::string print_whoami(const json::value& caller, const Paint& /*paint*/) {
@@ -86,19 +90,30 @@ void add_access_commands(CLI::App& app, const std::string& socket, int& exit_cod
   add("roles", "Which Unix groups give which role, and which request needs it", print_roles);
 }
 
-bool is_locked_out() {
+bool is_user_of_host() {
   return ::geteuid() != 0 && (::access(kDefaultConfigFile, R_OK) == 0 || errno == EACCES);
 }
 
-void explain_need_of_root(const CLI::App& app) {
-  if (!is_locked_out()) return;
+bool is_denied(const std::filesystem::path& file) {
+  return ::geteuid() != 0 && ::faccessat(AT_FDCWD, file.c_str(), R_OK, AT_EACCESS) != 0 &&
+         (errno == EACCES || errno == EPERM);
+}
+
+std::string typed_command(const CLI::App& app) {
   std::string words;
   for (auto chosen = app.get_subcommands(); !chosen.empty();
        chosen = chosen.front()->get_subcommands())
     words += (words.empty() ? "" : " ") + chosen.front()->get_name();
-  for (const auto& [command, why] : kRootCommands)
-    if (words.starts_with(command))
-      std::cerr << "wardomctl: `" << words << "` needs root: " << why << "\n";
+  return words;
+}
+
+void explain_need_of_root(const CLI::App& app) {
+  if (!is_user_of_host()) return;
+  const auto words = typed_command(app);
+  const bool was_denied = last_failure().find(std::strerror(EACCES)) != std::string::npos;
+  for (const auto& command : kRootCommands)
+    if (words.starts_with(command.words) && (was_denied || !command.by_permissions))
+      std::cerr << "wardomctl: `" << words << "` needs root: " << command.why << "\n";
 }
 
 }  // namespace wardom::ctl

@@ -2,16 +2,22 @@
 #pragma once
 
 #include <CLI/CLI.hpp>
+#include <filesystem>
 #include <string>
 
 namespace wardom::ctl {
 
 void add_access_commands(CLI::App& app, const std::string& socket, int& exit_code);
 
-// This is a configured host, and the user is not root: its secrets and devices are out of reach.
-bool is_locked_out();
+// The user is not root, and this is a configured host, or may be one.
+bool is_user_of_host();
+// The user is not root, and the permissions of that file, or of a folder above it, keep them out.
+bool is_denied(const std::filesystem::path& file);
 
-// After a command has failed: if it is one that needs root and this is not root, says why.
+// The subcommands that were given: "volume show".
+std::string typed_command(const CLI::App& app);
+
+// After a command has failed: if it has failed because this is not root, says why it needs root.
 void explain_need_of_root(const CLI::App& app);
 
 }  // namespace wardom::ctl

@@ -3,7 +3,9 @@
 #include <boost/json.hpp>
 #include <iostream>
 #include <set>
+#include <utility>
 
+#include "agents/wardomctl/access_commands.hpp"
 #include "agents/wardomctl/client.hpp"
 #include "libha/config/config.hpp"
 #include "libha/fence_agent/device_check.hpp"
@@ -17,31 +19,38 @@ namespace json = boost::json;
 struct Findings {
   CheckedConfig checked;
   std::vector<std::string> notes;  // allowed, but worth knowing
+  std::set<std::string> skipped{};  // files that this user may not read
 };
 
-// The key and the password files, as wardomd would read them.
+// The key and the password files, as wardomd would read them, and the power devices.
 void check_secrets(Findings& findings) {
-  auto& [config, problems] = findings.checked;
-  const auto key = load_key(config.cluster.key_file);
-  if (!key) problems.push_back({0, 0, "cluster.key_file", key.error().message});
+  const auto& config = findings.checked.config;
+  auto& problems = findings.checked.problems;
+  const auto skips = [&](const std::filesystem::path& file) {
+    const bool denied = is_denied(file);
+    if (denied) findings.skipped.insert(file);
+    return denied;
+  };
+  const auto check = [&](const std::string& key, const auto& result) {
+    if (!result) problems.push_back({0, 0, key, result.error().message});
+  };
+  for (const auto& device : config.power_devices)
+    for (const auto& [name, file] : device.secret_files) skips(file);
+  problems = fence_agent::check_devices(config, findings.skipped.empty());
+  if (!skips(config.cluster.key_file)) check("cluster.key_file", load_key(config.cluster.key_file));
   std::set<std::pair<std::filesystem::path, BmcProtocol>> seen;
-  for (const auto& host : config.hosts) {
-    if (!host.bmc || !seen.emplace(host.bmc->password_file, host.bmc->protocol).second) continue;
-    const auto password = load_bmc_password(*host.bmc);
-    if (!password)
-      problems.push_back({0, 0, "host." + host.name + ".bmc", password.error().message});
-  }
+  for (const auto& host : config.hosts)
+    if (host.bmc && seen.emplace(host.bmc->password_file, host.bmc->protocol).second &&
+        !skips(host.bmc->password_file))
+      check("host." + host.name + ".bmc", load_bmc_password(*host.bmc));
   seen.clear();
   for (const auto& host : config.hosts)
-    if (host.bmc && seen.emplace(host.bmc->ca_file, host.bmc->protocol).second)
-      if (const auto usable = check_ca_file(*host.bmc); !usable)
-        problems.push_back({0, 0, "host." + host.name + ".bmc.ca_file", usable.error().message});
+    if (host.bmc && seen.emplace(host.bmc->ca_file, host.bmc->protocol).second &&
+        !skips(host.bmc->ca_file))
+      check("host." + host.name + ".bmc.ca_file", check_ca_file(*host.bmc));
   for (const auto& sink : config.reports)
-    for (const auto& file : {sink.secret_file.value_or(""), sink.password_file}) {
-      if (file.empty()) continue;
-      const auto secret = load_secret(file);
-      if (!secret) problems.push_back({0, 0, "report." + sink.name, secret.error().message});
-    }
+    for (const auto& file : {sink.secret_file.value_or(""), sink.password_file})
+      if (!file.empty() && !skips(file)) check("report." + sink.name, load_secret(file));
 }
 
 void note_what_is_allowed(Findings& findings) {
@@ -82,7 +91,8 @@ json::object to_json(const std::string& file, const Findings& findings) {
           {"domains", known(config.domains.size())},
           {"hosts", known(config.hosts.size())},
           {"problems", problems},
-          {"notes", json::value_from(findings.notes)}};
+          {"notes", json::value_from(findings.notes)},
+          {"skipped", json::value_from(findings.skipped)}};
 }
 
 std::string count(std::size_t n, const std::string& what) {
@@ -91,10 +101,14 @@ std::string count(std::size_t n, const std::string& what) {
 
 }  // namespace
 
-std::vector<ConfigProblem> check_named_files(const Config& config) {
-  Findings findings{{config, fence_agent::check_devices(config, true)}, {}};
+NamedFiles look_at_named_files(const Config& config) {
+  Findings findings{{config, {}}, {}};
   check_secrets(findings);
-  return findings.checked.problems;
+  return {std::move(findings.checked.problems), {findings.skipped.begin(), findings.skipped.end()}};
+}
+
+std::vector<ConfigProblem> check_named_files(const Config& config) {
+  return look_at_named_files(config).problems;
 }
 
 int check_config_file(const std::string& file, bool as_json) {
@@ -102,16 +116,21 @@ int check_config_file(const std::string& file, bool as_json) {
   Findings findings;
   const auto text = read_config_file(name);
   if (!text) {
-    findings.checked.problems.push_back({0, 0, "", text.error().message});
+    const auto why = is_denied(name)
+                         ? name + ": Permission denied; `config check` needs root: run it with sudo"
+                         : text.error().message;
+    findings.checked.problems.push_back({0, 0, "", why});
     if (!as_json) {
-      std::cerr << text.error().message << "\n";
+      std::cerr << why << "\n";
       return kUsage;
     }
   } else {
     findings.checked = check_config(text.value());
     if (findings.checked.problems.empty()) {
-      findings.checked.problems = fence_agent::check_devices(findings.checked.config, file.empty());
-      if (file.empty()) check_secrets(findings);
+      if (file.empty())
+        check_secrets(findings);
+      else
+        findings.checked.problems = fence_agent::check_devices(findings.checked.config, false);
     }
     if (findings.checked.problems.empty()) note_what_is_allowed(findings);
   }
@@ -122,6 +141,7 @@ int check_config_file(const std::string& file, bool as_json) {
     std::cout << to_json(name, findings) << "\n";
     return exit_code;
   }
+  for (const auto& one : findings.skipped) std::cerr << one << ": skipped: needs root\n";
   for (const auto& problem : problems) std::cerr << to_text(problem, name) << "\n";
   if (!problems.empty()) {
     std::cerr << name << ": " << count(problems.size(), "problem") << "\n";

@@ -1,7 +1,5 @@
 #include "agents/wardomctl/domain_command.hpp"
 
-#include <unistd.h>
-
 #include <iostream>
 #include <memory>
 
@@ -53,7 +51,7 @@ control::Answer all_domains(const std::string& socket) {
   if (read) {
     answer.exit_code = kDone;
     answer.result = std::move(read).value();
-  } else if (::geteuid() == 0) {
+  } else if (!is_own_volume_denied()) {
     answer.error = read.error().message;
   } else {
     const auto until = disk::raw_now() + kDomainListTimeout;

@@ -49,7 +49,7 @@ void insert_by_time(boost::json::array& chain, std::int64_t at_ms, const std::st
 
 void add_fencer_facts(boost::json::value& why) {
   if (field_text(why, "kind") != "host" || field_list(why, "chain").empty()) return;
-  if (is_locked_out()) {
+  if (is_user_of_host()) {
     if (fencer_listens())
       std::cerr << "wardomctl: what Pacemaker's fencer knows is left out: only root can ask it\n";
     return;

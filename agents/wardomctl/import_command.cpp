@@ -1,6 +1,7 @@
 #include "agents/wardomctl/import_command.hpp"
 
 #include <stdlib.h>
+#include <unistd.h>
 
 #include <boost/json.hpp>
 #include <cerrno>
@@ -99,7 +100,12 @@ std::string name_of(const ImportOptions& options) {
 }
 
 Result<std::string> read_cib(const ImportOptions& options) {
-  if (options.file.empty()) return said_by({"cibadmin", "--query"});
+  if (options.file.empty()) {
+    auto cib = said_by({"cibadmin", "--query"});
+    if (cib || ::geteuid() == 0) return cib;
+    return failure(cib.error().message +
+                   "; without a FILE, `import-virtualdomain` needs root, or the group haclient");
+  }
   std::ifstream opened;
   if (options.file != "-") opened.open(options.file, std::ios::binary);
   std::istream& in = options.file == "-" ? std::cin : opened;

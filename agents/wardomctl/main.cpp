@@ -150,6 +150,7 @@ int main(int argc, char** argv) {
   add_report_commands(app, options.socket, exit_code);
   add_operator_commands(app, options.socket, exit_code);
   add_access_commands(app, options.socket, exit_code);
+  app.parse_complete_callback([&app] { control::name_command(typed_command(app)); });
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {

@@ -5,6 +5,7 @@
 #include <iostream>
 #include <memory>
 
+#include "agents/wardomctl/access_commands.hpp"
 #include "libha/core/base/timing.hpp"
 #include "libha/wire/layout.hpp"
 
@@ -21,6 +22,13 @@ Result<OpenedVolume> open_volume(const VolumeOptions& options, disk::Access acce
   if (!volume) return failure(volume.error().message);
   opened.volume = std::make_unique<disk::VolumeFile>(std::move(volume).value());
   return opened;
+}
+
+bool is_own_volume_denied() {
+  if (!is_user_of_host()) return false;
+  if (is_denied(kDefaultConfigFile)) return true;
+  const auto config = load_config(kDefaultConfigFile);
+  return config && is_denied(config.value().volume.path);
 }
 
 std::optional<Cell> named_cell(const VolumeOptions& options, Region region, const Geometry& g) {

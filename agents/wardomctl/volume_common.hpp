@@ -58,6 +58,8 @@ struct OpenedVolume {
 };
 // The volume that the command line names, or the one of the configuration.
 Result<OpenedVolume> open_volume(const VolumeOptions& options, disk::Access access);
+// The user is not root, and may not read wardom.toml or the volume that it names.
+bool is_own_volume_denied();
 
 // The one cell that --region with --host and --domain name; nullopt: they name several. It may lie
 // outside the geometry.

@@ -73,13 +73,15 @@ std::optional<int> volume_through_daemon(const std::string& verb, const VolumeOp
   const auto command = "volume-" + verb;
   const bool plain = options.path.empty() && options.config == kDefaultConfigFile &&
                      options.audit_file == kDefaultAuditFile && options.gone.empty();
-  if (served_verb(command) == nullptr || !plain || !is_locked_out()) return std::nullopt;
-  const auto answer = ask(options.socket,
-                          {{"do", command},
-                           {"json", options.as_json},
-                           {"for", options.hold_for},
-                           {"patience_ms", kTimeout.count()}},
-                          kTimeout);
+  const auto* known = served_verb(command);
+  if (known == nullptr || !plain) return std::nullopt;
+  // Whoever may read the volume needs no role for that. A change also takes a lock that is root's.
+  const bool only_reads = known->run == volume_show || known->run == volume_check;
+  if (!(only_reads ? is_own_volume_denied() : is_user_of_host())) return std::nullopt;
+  json::object request{
+      {"do", command}, {"json", options.as_json}, {"patience_ms", kTimeout.count()}};
+  if (known->run == volume_hold) request["for"] = options.hold_for;
+  const auto answer = ask(options.socket, request, kTimeout);
   const auto* result = answer.result.if_object();
   if (result == nullptr) return fail(answer.exit_code, answer.error);
   for (const auto& [key, stream] :

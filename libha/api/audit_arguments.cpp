@@ -15,7 +15,7 @@ namespace {
 
 // They say nothing of the change.
 constexpr std::string_view kUnrecordedFields =
-    "by caller do dry_run from_host json one_of_all one_of_several patience_ms version";
+    "by caller do dry_run from_host json one_of_all one_of_several patience_ms typed version";
 // Only the name is recorded: the value is large, or may hold a secret.
 constexpr std::string_view kNamedFields = "moves overrides passes xml";
 constexpr std::string_view kMigrationFields =

@@ -66,6 +66,19 @@ json::value refuse_role(const Config::Access& access, const control::Caller& cal
                                     caller.user + " has " + has + "; " + remedy);
 }
 
+// With the command that wardomctl says it was given, where that has another name. Any client can
+// write that field, so only what looks like a command is repeated.
+std::string shown_name(std::string_view name, const json::object& request) {
+  constexpr std::size_t kLongestCommand = 40;
+  const auto typed = text_of(request, "typed");
+  const bool plain = !typed.empty() && typed.size() <= kLongestCommand &&
+                     typed.find_first_not_of("abcdefghijklmnopqrstuvwxyz- ") == std::string::npos;
+  const bool same = std::ranges::equal(
+      typed, name, [](char word, char named) { return (word == ' ' ? '-' : word) == named; });
+  if (!plain || same) return std::string(name);
+  return "`wardomctl " + typed + "` is refused: its request " + std::string(name);
+}
+
 // Commands that change nothing, and may ask every host of the domain.
 constexpr auto kGatheringCommands =
     std::to_array<std::string_view>({"history", "balance-status", "guest-list-unprotected",
@@ -113,12 +126,14 @@ std::optional<json::value> role_refusal(const Config::Access& access, const cont
                                         const json::object& request) {
   const auto* command = find_command(text_of(request, "do"));
   if (command == nullptr) return std::nullopt;
-  const std::string name(command->name);
-  if (caller.role < command->role) return refuse_role(access, caller, name, command->role);
+  if (caller.role < command->role)
+    return refuse_role(access, caller, shown_name(command->name, request), command->role);
   if (command->effect != Effect::changes) return std::nullopt;
   for (const auto& field : kGuardedFields)
     if (caller.role < field.role && is_given(field, request))
-      return refuse_role(access, caller, name + " with " + std::string(field.name), field.role);
+      return refuse_role(access, caller,
+                         shown_name(command->name, request) + " with " + std::string(field.name),
+                         field.role);
   return std::nullopt;
 }
 

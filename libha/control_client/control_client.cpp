@@ -3,6 +3,7 @@
 #include <poll.h>
 #include <sys/socket.h>
 #include <sys/un.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -10,6 +11,7 @@
 #include <cstring>
 #include <optional>
 #include <thread>
+#include <utility>
 
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/local_formats.hpp"
@@ -23,6 +25,11 @@ using proc::Descriptor;
 
 namespace json = boost::json;
 using Clock = std::chrono::steady_clock;
+
+std::string& named_command() {
+  static std::string words;
+  return words;
+}
 
 std::string system_error() { return std::strerror(errno); }
 
@@ -147,6 +154,7 @@ Answer ask_once(const std::string& socket, const json::object& request,
   constexpr auto kRemedy = "see `journalctl -u wardomd` for what it is doing";
   auto versioned = request;
   versioned["version"] = kControlVersion;
+  if (!named_command().empty()) versioned["typed"] = named_command();
   const auto unsent = talk.send_all(json::serialize(versioned) + "\n");
   if (unsent && errno != EPIPE) return no_answer(socket, *unsent, kRemedy);
   std::string reply;
@@ -157,6 +165,10 @@ Answer ask_once(const std::string& socket, const json::object& request,
 }
 
 }  // namespace
+
+void name_command(std::string words) {
+  if (::geteuid() != 0) named_command() = std::move(words);
+}
 
 Answer ask(const std::string& socket, const json::object& request,
            std::chrono::milliseconds patience) {

@@ -31,6 +31,10 @@ struct Answer {
   std::optional<std::chrono::milliseconds> retry_after{};
 };
 
+// The words of the command that a person has given, such as "quorum status". Unless this is root,
+// all later requests carry them, so that a refusal can name them. Before any thread asks.
+void name_command(std::string words);
+
 // A request that is turned away is repeated for up to 5 s.
 Answer ask(const std::string& socket, const boost::json::object& request,
            std::chrono::milliseconds patience);

@@ -93,6 +93,18 @@ TEST_CASE_METHOD(ApiFixture, "every_command_is_refused_below_its_role") {
   CHECK(ask({{"do", "status"}, {"caller", "root"}}).at("refused") == "role");
 }
 
+TEST_CASE("a_refusal_names_the_command_that_was_typed") {
+  const auto begins = [](const char* request, const std::string& typed, const char* words) {
+    const auto refusal =
+        role_refusal({}, {1000, "user1", Role::none}, {{"do", request}, {"typed", typed}});
+    return refusal.value().at("error").as_string().starts_with(words);
+  };
+  CHECK(begins("domain", "top", "`wardomctl top` is refused: its request domain needs the role"));
+  CHECK(begins("guest-set", "guest set", "guest-set needs the role"));
+  CHECK(begins("domain", "\x1b[31m", "domain needs"));
+  CHECK(begins("domain", std::string(41, 'a'), "domain needs"));
+}
+
 TEST_CASE("some_fields_need_more_than_their_command") {
   const auto refused = [](Role role, const boost::json::object& request) {
     return role_refusal({}, {1000, "user1", role}, request).has_value();

@@ -91,10 +91,22 @@ TEST_CASE_METHOD(Healthy, "config_faults_have_their_place") {
   CHECK_THAT(told(judge_config(facts)), is("ok", "n1 is one of 2 hosts in domain d1"));
   facts.root = false;
   CHECK_THAT(told(judge_config(facts)), is("warning", "as root"));
+  auto denied = facts;
+  denied.unreadable = "w.toml: Permission denied";
+  denied.denied = true;
+  CHECK_THAT(told(judge_config(denied)), is("warning", "as root"));
   facts.checked = check_config("\n[cluster\n");
   CHECK_THAT(told(judge_config(facts)), is("failed", "w.toml:2:"));
   CHECK_THAT(told(judge_secrets({{0, 0, "cluster.key_file", "others can read it; chmod"}})),
              is("failed", "[cluster.key_file|others can read it|chmod]"));
+}
+
+TEST_CASE("a_daemon_that_refuses_the_user_has_not_failed") {
+  DaemonView refusing;
+  refusing.error = "status needs the role viewer";
+  refusing.refuses = true;
+  CHECK_THAT(told(judge_services(refusing, false)), is("skipped", "needs root"));
+  CHECK_THAT(told(judge_domain(refusing)), is("skipped", "needs root"));
 }
 
 TEST_CASE_METHOD(Healthy, "services_tell_a_stopped_keeper_from_one_without_a_volume") {

@@ -136,6 +136,13 @@ def run(arguments, path, **more):
                           **({"capture_output": True} | more))
 
 
+def request_in(sent):
+    """Without the command's words, which all but root add."""
+    request = json.loads(sent)
+    assert (request.pop("typed", None) is None) == (os.geteuid() == 0), sent
+    return request
+
+
 def converse(arguments, reply, **more):
     with FakeDaemon(reply) as daemon:
         return run(arguments, daemon.path, **more), daemon.request
@@ -172,7 +179,7 @@ class Views(unittest.TestCase):
                 result, sent = converse(arguments, reply)
                 self.assertEqual(result.stderr, "")
                 self.assertEqual(result.returncode, 0)
-                asked = json.loads(sent)
+                asked = request_in(sent)
                 if name.startswith("guest_") and not name.startswith(("guest_list", "guest_show")):
                     self.assertTrue(asked.pop("by"))
                 if name.startswith("guest_migrate"):
@@ -269,7 +276,7 @@ class Operators(unittest.TestCase):
 
     def say(self, arguments, reply=b'{"ok":true,"result":{"done":true}}'):
         result, sent = converse(arguments, reply)
-        request = json.loads(sent)
+        request = request_in(sent)
         self.assertTrue(request.pop("by"))
         self.assertEqual(request.pop("version"), 1)
         return result, request
@@ -296,7 +303,7 @@ class Operators(unittest.TestCase):
                 result = subprocess.run(
                     [PROGRAM, "--socket", daemon.path, "host", "confirm-dead", "n3"],
                     stdin=slave, capture_output=True, text=True, timeout=60)
-            self.assertEqual(json.loads(daemon.request),
+            self.assertEqual(request_in(daemon.request),
                              {"do": "host-show", "host": "n3", "version": 1})
             self.assertEqual(result.returncode, 3)
             self.assertIn("5/1f0c52aa", result.stderr)

@@ -8,8 +8,10 @@ CheckResult judge_config(const ConfigFacts& facts) {
   const auto& [config, problems] = facts.checked;
   if (!facts.root)
     result.warn("", "only root can read all that is checked here", "run this command as root");
+  if (facts.denied) return result;
   if (!facts.unreadable.empty()) {
-    result.findings.push_back(failure_from(facts.unreadable, "copy it from another host"));
+    result.findings.push_back(
+        failure_from(facts.unreadable, "run `wardomctl config push` on another host"));
     return result;
   }
   for (const auto& problem : problems)

@@ -5,9 +5,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "agents/wardomctl/access_commands.hpp"
 #include "agents/wardomctl/config_command.hpp"
 #include "agents/wardomctl/doctor/checks.hpp"
 #include "agents/wardomctl/doctor/probes.hpp"
+#include "libha/corosync_conf/device_file.hpp"
 #include "libha/proc/forked.hpp"
 
 namespace wardom::doctor {
@@ -28,7 +30,9 @@ class Examination {
 
     check_here("config", [&] { return read_config(); });
     check_with_setup("secrets", [](const Setup& setup) {
-      return judge_secrets(ctl::check_named_files(setup.config));
+      const auto files = ctl::look_at_named_files(setup.config);
+      if (files.problems.empty() && !files.skipped.empty()) return needs_root();
+      return judge_secrets(files.problems);
     });
     check("services", [&] { return judge_services(daemon_, is_running("wardom-keeper")); });
     check_with_setup("links", [&](const Setup& setup) {
@@ -37,37 +41,56 @@ class Examination {
     check("ring", [&] {
       const auto hosts =
           config_.self == nullptr ? daemon_.hosts.size() : setup().peers().size() + 1;
-      return judge_ring(probe_ring(timeout, true), hosts);
+      const auto ring = probe_ring(timeout, true);
+      if (!config_.root && !ring.error.empty() && is_running("corosync")) return needs_root();
+      return judge_ring(ring, hosts);
     });
     check_with_setup("names", [&](const Setup& setup) {
+      if (ctl::is_denied(corosync_conf::kCorosyncConf)) return needs_root();
       return judge_names(setup, probe_ring(timeout, false), probe_corosync_conf());
     });
     check_here("volume", [&] { return read_state_volume(); });
     check_with_setup("watchdog", [&](const Setup& setup) {
       const auto& wanted = setup.config.watchdog;
+      if (wanted.device && !wanted.lab && ctl::is_denied(watchdog::kDefaultMeasurement))
+        return needs_root();
+      if (wanted.device && ctl::is_denied(*wanted.device)) return needs_root();
       return judge_watchdog(wanted, probe_watchdog(wanted), volume_.leased);
     });
     check_with_setup("bmc", [&](const Setup& setup) {
       if (daemon_.answers()) return judge_bmcs(setup, daemon_, {});
+      if (!config_.root) return needs_root();
       return judge_bmcs(setup, daemon_, probe_bmcs(setup, request_.config_file, timeout));
     });
     check("libvirt", [&] {
       const auto migration = config_.self == nullptr ? std::nullopt : setup().config.migration;
-      return judge_libvirt(needs::ask_state({.timeout = timeout}),
-                           migration.value_or(Config::Migration{}));
+      const auto state = needs::ask_state({.timeout = timeout});
+      if (!config_.root && (!state.answered || !state.error.empty())) return needs_root();
+      return judge_libvirt(state, migration.value_or(Config::Migration{}));
     });
-    check("hook", [] { return judge_hook(probe_hook()); });
+    check("hook", [] {
+      const auto hook = probe_hook();
+      return !hook.error.empty() && ctl::is_denied(hook.file) ? needs_root() : judge_hook(hook);
+    });
     check_with_setup("migration",
                      [&](const Setup& setup) { return judge_migration(setup, daemon_); });
     check_with_setup(
         "health", [&](const Setup& setup) { return judge_health(setup, daemon_, probe_health()); });
     check_with_setup("paths", [&](const Setup& setup) {
-      return judge_paths(probe_paths(setup.config, timeout));
+      auto paths = probe_paths(setup.config, timeout);
+      const auto unseen = std::erase_if(paths, [&](const SharedPath& one) {
+        return !config_.root && one.facts.presence == needs::Presence::unknown;
+      });
+      auto result = judge_paths(paths);
+      return unseen > 0 && result.findings.empty() ? needs_root() : result;
     });
     check("pacemaker", [&] {
       const auto proof =
           std::max(daemon_.slowest_proof, std::chrono::seconds{volume_.slowest_proof_s});
-      return judge_pacemaker(probe_cib(timeout), is_running("pacemakerd"), daemon_, proof);
+      const auto query = probe_cib(timeout);
+      const bool runs = is_running("pacemakerd");
+      if (!config_.root && runs && query.code != 0) return needs_root();
+      return judge_pacemaker(query, runs, daemon_, proof);
     });
     check_here("domain", [&] { return judge_domain(daemon_); });
     return {config_.self == nullptr ? daemon_.self : config_.self->name, std::move(results_)};
@@ -76,7 +99,9 @@ class Examination {
  private:
   using Work = std::function<CheckResult()>;
 
-  static CheckResult without_setup() { return skipped("needs a good wardom.toml"); }
+  [[nodiscard]] CheckResult without_setup() const {
+    return config_.denied ? needs_root() : skipped("needs a good wardom.toml");
+  }
   [[nodiscard]] Setup setup() const { return {config_.checked.config, *config_.self}; }
 
   // In this process: for work that cannot hang, and whose facts later checks need.
@@ -103,7 +128,7 @@ class Examination {
   void check_with_setup(const std::string& name,
                         const std::function<CheckResult(const Setup&)>& work) {
     if (config_.self == nullptr)
-      check_here(name, without_setup);
+      check_here(name, [this] { return without_setup(); });
     else
       check(name, [&] { return work(setup()); });
   }
@@ -123,6 +148,7 @@ class Examination {
     else
       config_.unreadable = text.substr(1);
     config_.root = ::geteuid() == 0;
+    config_.denied = !config_.unreadable.empty() && !text.empty() && ctl::is_denied(file);
     config_.own_name = own_name();
     if (config_.unreadable.empty() && config_.checked.problems.empty())
       config_.self = own_host(config_.checked.config, config_.own_name);
@@ -132,7 +158,7 @@ class Examination {
   CheckResult read_state_volume() {
     if (config_.self == nullptr) return without_setup();
     volume_ = probe_volume(setup(), !daemon_.has_keeper, request_.timeout);
-    return judge_volume(setup(), volume_);
+    return volume_.denied ? needs_root() : judge_volume(setup(), volume_);
   }
 
   const Request& request_;

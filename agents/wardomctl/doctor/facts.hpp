@@ -39,6 +39,7 @@ struct ConfigFacts {
   std::string own_name;
   const HostConfig* self{nullptr};  // in `checked`; nullptr also where that has problems
   bool root{true};                  // who asks
+  bool denied{false};               // it is unreadable because that is not root
 };
 
 // What the local wardomd tells.
@@ -61,6 +62,7 @@ struct DaemonView {
   std::chrono::seconds slowest_proof{0};  // D + L_late; 0: not known
   bool encrypts_migrations{false};
   std::size_t hosts_with_certificates{0};  // that can be used now
+  bool refuses{false};                     // it runs, and the error is its refusal of this user
 
   [[nodiscard]] bool answers() const { return error.empty(); }
 };
@@ -105,6 +107,7 @@ struct VolumeFacts {
   std::vector<std::string> damaged;  // hosts whose slot or decision is
   std::vector<std::string> still;    // hosts whose heartbeat was watched, and did not go on
   std::optional<bool> leased;        // this host's slot publishes a lease
+  bool denied{false};                // it cannot be opened because this is not root
 };
 
 struct HookFacts {

@@ -17,6 +17,7 @@
 #include "agents/wardomctl/doctor/checks.hpp"
 #include "agents/wardomctl/doctor/daemon_view.hpp"
 #include "libha/control_client/control_client.hpp"
+#include "libha/core/base/exit_codes.hpp"
 #include "libha/corosync_conf/device_file.hpp"
 #include "libha/needs/kernel_facts.hpp"
 #include "libha/needs/within.hpp"
@@ -84,6 +85,7 @@ DaemonView probe_daemon(const std::string& socket, Timeout timeout) {
   if (here.exit_code == 0) return daemon_view(status.result, here.result);
   DaemonView silent;
   silent.error = here.error;
+  silent.refuses = here.exit_code == kRefused;
   return silent;
 }
 

@@ -35,6 +35,8 @@ Outcome CheckResult::outcome() const {
 
 CheckResult skipped(std::string why) { return {std::move(why), true}; }
 
+CheckResult needs_root() { return skipped("needs root"); }
+
 CheckResult failed(std::string where, std::string what, std::string remedy) {
   CheckResult result;
   result.fail(std::move(where), std::move(what), std::move(remedy));

@@ -30,6 +30,8 @@ struct CheckResult {
 };
 
 CheckResult skipped(std::string why);
+// Skipped: the user lacks the rights to look.
+CheckResult needs_root();
 CheckResult failed(std::string where, std::string what, std::string remedy);
 // From one of Wardom's messages of the form "what is wrong; what to do".
 Finding failure_from(const std::string& message, const std::string& default_remedy);

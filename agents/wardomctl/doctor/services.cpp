@@ -4,8 +4,14 @@
 #include "agents/wardomctl/doctor/checks.hpp"
 
 namespace wardom::doctor {
+namespace {
+
+constexpr const char* kNeedsViewer = "needs root, or the role viewer";
+
+}  // namespace
 
 CheckResult judge_services(const DaemonView& daemon, bool keeper_runs) {
+  if (daemon.refuses) return skipped(kNeedsViewer);
   CheckResult result{"wardomd answers, and is connected to wardom-keeper"};
   if (!daemon.answers())
     result.findings.push_back(failure_from(daemon.error, "see `journalctl -u wardomd`"));
@@ -21,6 +27,7 @@ CheckResult judge_services(const DaemonView& daemon, bool keeper_runs) {
 }
 
 CheckResult judge_domain(const DaemonView& daemon) {
+  if (daemon.refuses) return skipped(kNeedsViewer);
   if (!daemon.answers()) return skipped("only wardomd can tell; try another host");
   const auto alive = std::ranges::count(daemon.hosts, "alive", &DaemonView::Host::state);
   CheckResult result{daemon.decider + " decides; " + std::to_string(alive) + " of " +

@@ -3,6 +3,7 @@
 #include <boost/json.hpp>
 #include <thread>
 
+#include "agents/wardomctl/access_commands.hpp"
 #include "agents/wardomctl/doctor/probes.hpp"
 #include "libha/disk/planned_hold.hpp"
 #include "libha/disk/survey.hpp"
@@ -23,6 +24,7 @@ void each_field(VolumeFacts& facts, const auto& visit) {
   visit(facts.damaged);
   visit(facts.still);
   visit(facts.leased);
+  visit(facts.denied);
 }
 
 std::string hold_of(const VolumeState& state) {
@@ -63,6 +65,7 @@ VolumeFacts read_volume(const Setup& setup, bool watch_heartbeats, Timeout watch
                                              {config.cluster.name, config.volume.uuid});
   if (!opened) {
     facts.error = opened.error().message;
+    facts.denied = ctl::is_denied(config.volume.path);
     return facts;
   }
   const auto& volume = opened.value();
