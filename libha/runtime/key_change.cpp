@@ -246,15 +246,19 @@ void KeyChange::on_stored(const Result<void>& result, Instant now) {
 void KeyChange::try_to_end(Instant now) {
   if (!sending() || storing() || now < store_again_) return;
   not_changed_.clear();
+  if (now - sending_since_ <= kOldKeyQuiet) return;
+  bool quiet = true;
   for (const auto& [host, peer] : peers_) {
     const auto within = [&](const std::optional<Instant>& at, Duration time) {
       return at && now - *at <= time;
     };
     // Heard under the old key last: it is silent since, or it has not changed yet.
     const bool old = peer.under_present && !(peer.under_next > peer.under_present);
-    if (within(peer.under_present, old ? kKeyPatience : kOldKeyQuiet)) not_changed_.push_back(host);
+    if (!within(peer.under_present, old ? kKeyPatience : kOldKeyQuiet)) continue;
+    quiet = false;
+    if (old) not_changed_.push_back(host);
   }
-  if (!not_changed_.empty() || now - sending_since_ <= kOldKeyQuiet) return;
+  if (!quiet) return;
   adopting_ = true;
   store_.adopt(stored_->secret);
 }

@@ -196,6 +196,32 @@ TEST_CASE("a_drawn_key_is_handed_out_and_becomes_the_key_of_all") {
   CHECK(cluster.host(count).deadline() == Instant::never());
 }
 
+TEST_CASE("a_healthy_change_waits_for_nobody_once_the_next_key_is_sent") {
+  Cluster cluster(3);
+  cluster.run(seconds{1});
+  REQUIRE(cluster.begin(1, secret(2)));
+  int steps_sending = 0;
+  for (int step = 0; step < 100; ++step) {
+    cluster.step();
+    for (const std::size_t number : {1U, 2U, 3U}) {
+      if (cluster.host(number).stage() != KeyChange::Stage::sending) continue;
+      ++steps_sending;
+      REQUIRE(cluster.host(number).waits_for().empty());
+    }
+  }
+  CHECK(steps_sending > 0);
+  CHECK(cluster.settled(kNew.id()));
+}
+
+TEST_CASE("a_host_that_falls_silent_under_the_old_key_is_waited_for_by_name") {
+  Cluster cluster(3);
+  REQUIRE(cluster.begin(1, secret(2)));
+  while (cluster.host(1).stage() != KeyChange::Stage::sending) cluster.step();
+  cluster.stop(2);
+  cluster.run(seconds{6});
+  CHECK(cluster.host(1).waits_for() == std::vector{HostId{3}});
+}
+
 TEST_CASE("it_waits_for_a_host_that_is_down_and_ends_once_it_is_back") {
   Cluster cluster(3);
   cluster.stop(2);
