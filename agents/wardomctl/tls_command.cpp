@@ -8,6 +8,7 @@
 #include <thread>
 #include <vector>
 
+#include "agents/wardomctl/audit_record.hpp"
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/json_text.hpp"
 #include "libha/tls/setup_run.hpp"
@@ -36,6 +37,7 @@ tls::SetupLink link_through(const std::string& socket) {
             request["do"] = "migration-tls-forward";
             request["host"] = host;
             request["by"] = who();
+            request["audited"] = true;
             auto answer = ask(socket, request, kTlsAskTimeout);
             if (answer.exit_code != kDone) return failure(printable(answer.error));
             if (!answer.result.is_object()) return failure("its reply makes no sense");
@@ -153,7 +155,9 @@ void add_tls_command(CLI::App& migration, const std::string& socket, int& exit_c
   setup->add_flag("--disable", options->disable, "Stop encrypting migrations, on all hosts")
       ->excludes(days)
       ->excludes(replace);
-  setup->callback([options, &socket, &exit_code] { exit_code = tls_setup(socket, *options); });
+  setup->callback([options, setup, &socket, &exit_code] {
+    exit_code = audited(*setup, [&] { return tls_setup(socket, *options); });
+  });
 }
 
 }  // namespace wardom::ctl

@@ -6,7 +6,7 @@ wardom_layer(api
           image_check.cpp migration_settings.cpp pacemaker_desk.cpp report_desk.cpp views.cpp
           timeline.cpp what_if.cpp why.cpp admission.cpp redaction.cpp roles.cpp
           audit_arguments.cpp audit_changes.cpp audit_desk.cpp audit_entries.cpp audit_recorder.cpp
-          audit_replication.cpp
+          audit_naming.cpp audit_replication.cpp problem_kinds.cpp
           balance_applier.cpp balance_desk.cpp balance_views.cpp
           domain_view.cpp live_views.cpp site_watch.cpp
           beat_loss.cpp health_intake.cpp health_views.cpp

@@ -91,11 +91,18 @@ void AuditDesk::on_note(const core::Note& note) {
   if (!entry) return;
   const Names names(config_, loop_.member());
   entry->detail = names.in_text(entry->detail);
-  if (!note.guest.is_zero())
-    entry->subject = names.guest(note.guest);
-  else if (note.host != kNoHost)
-    entry->subject = names.host_text(note.host);
+  if (!note.guest.is_zero()) return naming_.add(std::move(*entry), note.guest, Clock::now());
+  if (note.host != kNoHost) entry->subject = names.host_text(note.host);
   recorder_.add(std::move(*entry));
+}
+
+// As it is recorded, or else as this host's libvirt has it.
+std::optional<std::string> AuditDesk::name_of(const GuestId& guest) const {
+  const auto uuid = to_uuid(guest);
+  if (auto name = Names(config_, loop_.member()).guest(guest); name != uuid) return name;
+  const auto here = loop_.member().guest_here(uuid);
+  if (here && here->guest == guest && !here->name.empty()) return here->name;
+  return std::nullopt;
 }
 
 void AuditDesk::look_at_config(const std::filesystem::path& file) {
@@ -161,6 +168,7 @@ void AuditDesk::expire() {
 void AuditDesk::every_second() {
   for (auto& count : throttle_.take_counts(Clock::now())) recorder_.add(std::move(count));
   changes_.every_second();
+  naming_.release(Clock::now());
   recorder_.every_second();
   collector_.every_second();
   take_hook_refusals();
@@ -171,6 +179,7 @@ void AuditDesk::every_second() {
 void AuditDesk::flush(std::chrono::milliseconds timeout) {
   for (auto& count : throttle_.take_counts(Clock::now(), true)) recorder_.add(std::move(count));
   changes_.flush();
+  naming_.release(Clock::time_point::max());
   recorder_.flush(timeout);
 }
 

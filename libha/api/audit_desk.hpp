@@ -9,11 +9,13 @@
 #include <cstddef>
 #include <filesystem>
 #include <functional>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "libha/api/audit_changes.hpp"
+#include "libha/api/audit_naming.hpp"
 #include "libha/api/audit_recorder.hpp"
 #include "libha/api/audit_replication.hpp"
 #include "libha/api/commands.hpp"
@@ -60,6 +62,7 @@ class AuditDesk {
  private:
   using Clock = std::chrono::steady_clock;
 
+  [[nodiscard]] std::optional<std::string> name_of(const GuestId& guest) const;
   void add_refusal(const audit::Entry& entry);
   void look_at_config(const std::filesystem::path& file);
   void take_hook_refusals();
@@ -76,6 +79,8 @@ class AuditDesk {
   AuditChanges changes_{[this](audit::Entry entry, audit::RequestLink link) {
     recorder_.add(std::move(entry), std::move(link));
   }};
+  AuditNaming naming_{[this](const GuestId& guest) { return name_of(guest); },
+                      [this](audit::Entry entry) { recorder_.add(std::move(entry)); }};
   audit::ChangeQuota quota_;
   Clock::time_point next_measurement_;
   Clock::time_point aged_at_{Clock::now()};

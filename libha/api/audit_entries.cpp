@@ -82,7 +82,11 @@ std::optional<audit::Entry> request_entry(const control::Caller& caller,
   const auto* dry_run = request.if_contains("dry_run");
   if (entry.action == "guest-migrate" && dry_run != nullptr && *dry_run == true)
     return std::nullopt;
-  if (entry.action == "migration-tls-forward" && text_of(request, "step") == "look")
+  // `migration tls-setup` records itself once, with the error of a step that fails.
+  const auto* audited = request.if_contains("audited");
+  const bool in_setup =
+      caller.role == control::Role::root && audited != nullptr && *audited == true;
+  if (entry.action == "migration-tls-forward" && (in_setup || text_of(request, "step") == "look"))
     return std::nullopt;
   return entry;
 }
@@ -90,6 +94,9 @@ std::optional<audit::Entry> request_entry(const control::Caller& caller,
 audit::Entry result_entry(audit::Entry request, const boost::json::value& answer) {
   if (json_lookup::value_at(answer, "/ok") == true) {
     request.result = audit::Outcome::ok;
+    if (request.action == "key-rotate" || request.action == "key-give-up")
+      request.detail.append(request.detail.empty() ? "" : " ")
+          .append("(it has begun; key-change entries tell how it ends)");
     return request;
   }
   const bool refused = json_lookup::value_at(answer, "/exit") == kRefused;

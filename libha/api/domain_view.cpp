@@ -8,6 +8,7 @@
 
 #include "libha/api/health_views.hpp"
 #include "libha/api/host_problems.hpp"
+#include "libha/api/problem_kinds.hpp"
 #include "libha/api/problems.hpp"
 #include "libha/api/redaction.hpp"
 #include "libha/core/model/guest_life.hpp"
@@ -34,23 +35,6 @@ bool is_lost(core::HostState state) {
   using core::HostState;
   return state == HostState::dead || state == HostState::suspect || state == HostState::isolated ||
          state == HostState::split || state == HostState::storage_cut;
-}
-
-// While one of these lasts, no guest would be recovered here.
-bool stops_recovery(const core::Problem& problem) {
-  if (problem.where == "state volume" || problem.where == "domain lock") return true;
-  return std::ranges::any_of(
-      std::initializer_list<std::string_view>{
-          "disarmed by ", "the domain is split", "no use of the state volume",
-          "reads of the state volume", "the state volume is away", "heartbeats are not written",
-          "has not come back from a planned hold"},
-      [&](std::string_view words) { return problem.what.starts_with(words); });
-}
-
-// wardomd knows of a hold only by the words with which its keeper refuses it.
-bool tells_of_hold(const site::Problem& problem) {
-  return problem.what.starts_with("no use of the state volume") &&
-         problem.what.find("is held ") != std::string::npos;
 }
 
 json::value shown_load(const Load& load) {
@@ -93,7 +77,7 @@ RenderedDomain DomainView::render(const Sight& sight) {
   for (auto& problem : domain_problems(sight))
     rendered.problems.push_back(rated(sight, hosts, std::move(problem)));
   std::ranges::stable_sort(rendered.problems, {}, &site::Problem::severity);
-  rendered.hold = std::ranges::any_of(rendered.problems, tells_of_hold);
+  rendered.hold = std::ranges::any_of(rendered.problems, tells_of_hold, &site::Problem::what);
   json::array problems;
   for (const auto& problem : rendered.problems) problems.push_back(site::to_json(problem));
   json::object fields{{"cluster", sight.config.cluster.name},

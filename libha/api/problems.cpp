@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -101,8 +102,8 @@ void add_daemon_problems(const Sight& sight, Problems& list) {
         "see that it runs, and what [[report]] in wardom.toml says of it; `wardomctl report test`");
   for (const auto& address : sight.strangers)
     add("heartbeats come from " + address + ", which wardom.toml here has for no host",
-        "if one of the cluster's hosts is there: put the right wardom.toml on both hosts, and "
-        "restart wardomd where it was changed");
+        "if one of the cluster's hosts is there: run `wardomctl config push` on a host that has "
+        "the right wardom.toml");
   // A store that slows down is told before leases end by it.
   const auto& timing = sight.config.timing;
   if (const auto write = sight.loop.pace().volume_write(); write && *write > timing.disk_interval)
@@ -209,6 +210,32 @@ std::vector<core::Problem> domain_problems(const Sight& sight) {
                 host);
   }
   return std::move(merge).sorted();
+}
+
+void add_lost_guests(const Sight& sight, const std::map<HostId, std::vector<std::string>>& lost,
+                     std::vector<core::Problem>& problems) {
+  if (lost.empty()) return;
+  std::set<std::string> told;
+  for (const auto& problem : problems)
+    if (!problem.note) told.insert(problem.where);
+  const Names names(sight.config, sight.loop.member());
+  for (const auto& host : sight.loop.member().hosts(sight.loop.now().at)) {
+    const auto state = host.judged.state;
+    const bool well = state == core::HostState::alive || state == core::HostState::maintenance ||
+                      state == core::HostState::left;
+    if (!well || !lost.contains(host.host)) continue;
+    auto untold = lost.at(host.host);
+    std::erase_if(untold, [&](const std::string& name) { return told.contains(name); });
+    if (untold.empty()) continue;
+    problems.push_back(
+        {"lost: it ran in an earlier boot of " + names.host_text(host.host) +
+             ", and is not started again yet",
+         some_names(untold),
+         "an armed domain starts it once that boot is proved over; if this lasts, as for a boot "
+         "that published no lease, `wardomctl host show` lists the host's boots for `wardomctl "
+         "host confirm-dead`",
+         false, Scope::domain});
+  }
 }
 
 }  // namespace wardom::daemon

@@ -4,6 +4,7 @@
 #include <boost/json.hpp>
 #include <cinttypes>
 #include <cstdio>
+#include <map>
 #include <set>
 #include <tuple>
 
@@ -321,9 +322,15 @@ json::value status(const Sight& sight) {
   const Names names(sight.config, member);
   const auto lock = member.lock(now.at);
   json::array guests;
-  for (const auto& view : guests_by_name(sight))
+  auto found = domain_problems(sight);
+  std::map<HostId, std::vector<std::string>> lost;
+  for (const auto& view : guests_by_name(sight)) {
     guests.push_back(guest_object(sight, names, view));
-  const auto found = domain_problems(sight);
+    if (view.entry.wanted == Wanted::running && view.entry.manager == Manager::wardom &&
+        guests.back().at("state") == "lost")
+      lost[view.recorded_on].push_back(view.entry.name);
+  }
+  add_lost_guests(sight, lost, found);
   json::object reports_waiting;
   for (const auto& [sink, number] : sight.reports_waiting) reports_waiting[sink] = number;
   const auto* domain = sight.config.find_domain(sight.self.domain);

@@ -208,8 +208,8 @@ std::vector<core::Problem> unconfirmed_outlets(const HostConfig& host) {
                       host.name,
                       "run `wardomctl host test-outlets " + host.name +
                           "` on another host, or `wardomctl host confirm-outlets " + host.name +
-                          "` if you have traced the cables; then copy that wardom.toml to all "
-                          "hosts and restart wardomd",
+                          "` if you have traced the cables; then run `wardomctl config push` on "
+                          "that host",
                       false, core::Scope::domain});
   return list;
 }

@@ -219,7 +219,10 @@ class DomainProblems {
           "see `systemctl status wardom-keeper` there");
     else if (slot->state == SlotState::up && slot->w_ms == 0 && !says(*slot, NoLease::idle))
       add(host, Severity::warning, "holds no lease, so its silence proves nothing",
-          "if wardom.toml has no [watchdog], add one; else `wardomctl status` there says why");
+          slot->held != 0
+              ? "it holds for a change of the volume, which `wardomctl volume show` names"
+              : "if wardom.toml has no [watchdog], add one; else `wardomctl status` there says "
+                "why");
   }
 
   void add_rulings(const HostSeen& host) {

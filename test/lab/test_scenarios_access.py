@@ -17,11 +17,12 @@ from typing import Any
 from scenario_support import GUEST_XML, REPOSITORY, ScenarioCase, each, eventually, slow
 
 # isort: split
-from labkit import users
+from labkit import layout, users
 
 SOCKET = "/run/wardom/wardomd.sock"
 TOML = "/etc/wardom/wardom.toml"
 RANKS = {"nobody1": "none", "viewer1": "viewer", "operator1": "operator", "admin1": "admin"}
+OPEN_VOLUME = "/var/tmp/open-volume"
 SECRET = "s3cr3tpw"
 
 # One request on each line of standard input, one reply on each line of standard output.
@@ -104,6 +105,13 @@ class AccessCase(ScenarioCase):
             stdin="".join(json.dumps(request) + "\n" for request in requests),
         )
         return [json.loads(line) for line in said.splitlines()]
+
+    def audited(self, action: str, user: str, result: str = "ok") -> dict:
+        def found() -> list[dict]:
+            entries = self.cluster.ctl("n1", "audit", "--user", user, "--text", action)["entries"]
+            return [entry for entry in entries if entry["result"] == result]
+
+        return eventually(f"the trail has {action}", found)[-1]
 
     def restart_with(self, more: str) -> None:
         self.cluster.must("n1", "sh", "-c", f"cat >> {TOML}", stdin=more)
@@ -204,13 +212,50 @@ class Roles(AccessCase):
         self.assertEqual(self.does("admin1", "volume", "check")["damages"], [])
         self.assertEqual(self.ctl("admin1", "volume", "hold", "--for", "never").returncode, 2)
         self.assertEqual(self.does("admin1", "volume", "hold", "--for", "5m")["state"], "held")
+        eventually("the console knows of the hold by the keeper's words",
+                   lambda: self.ask("viewer1", {"do": "domain"})[0]["result"]["hold"])
+        eventually("no remedy names the watchdog",
+                   lambda: "[watchdog]" not in str(self.cluster.problems("n1")))
         self.assertEqual(self.does("admin1", "volume", "resume")["state"], "resumed")
+        self.assertEqual(self.audited("volume-resume", "admin1")["detail"], "")
+        self.assertIn("has begun", self.audited("key-rotate", "admin1")["detail"])
 
         for words in ("volume dump", "config check", "quorum status", "migration tls-setup"):
-            done = self.ctl("admin1", *words.split())
+            done = self.ctl("admin1", *words.split(), host="n2")
             self.assertNotEqual(done.returncode, 0, done)
             self.assertIn(f"`{words}` needs root: ", done.stderr)
+        self.assertIn("`wardomctl quorum status` is refused",
+                      self.audited("quorum-look", "admin1", "refused")["error"])
         self.assert_all_untouched()
+
+    def test_what_needs_root_is_skipped_and_no_failure(self) -> None:
+        checked = self.does("viewer1", "config", "check")
+        self.assertIn("/etc/wardom/key", checked["skipped"])
+        self.assertIn("needs root", self.ctl("viewer1", "import-virtualdomain").stderr)
+        for user, host in (("viewer1", "n1"), ("nobody1", "n1"), ("nobody1", "n2")):
+            report = json.loads(self.ctl(user, "doctor", "--json", host=host).stdout)
+            checks = {check["check"]: check for check in report["checks"]}
+            for name in ("secrets", "volume"):
+                self.assertIn(checks[name]["outcome"], ("skipped", "warning"), checks[name])
+            # wardomd tells a viewer of real faults, which other tests may have left.
+            if user == "nobody1":
+                self.assertTrue(report["passed"], report)
+                self.assertEqual(checks["volume"]["summary"], "needs root")
+            self.assertNotRegex(json.dumps(report), "Permission denied|CS_ERR|start libvirtd")
+
+    def test_who_may_read_the_volume_needs_no_role_for_that(self) -> None:
+        self.cluster.must("n1", "wardomctl", "volume", "format", OPEN_VOLUME, "--sparse",
+                          "--hosts", "3", "--domains", "1")
+        self.cluster.must("n1", "chmod", "a+r", OPEN_VOLUME)
+        self.cluster.must("n1", "sh", "-c",
+                          f"umask 022; sed s,{layout.VOLUME_PATH},{OPEN_VOLUME}, {TOML} >/tmp/open")
+        # Only this command sees that file as the host's.
+        swapped = ("unshare", "--mount", "sh", "-c", f'mount --bind /tmp/open {TOML} && "$@"', "-")
+        for words in ("volume show", "volume check", "volume dump", "domain list"):
+            command = users.as_user("nobody1", "wardomctl", *words.split())
+            self.cluster.must("n1", *swapped, *command)
+        self.assertIn("wardom-admin", self.refused("nobody1", "volume", "show"))
+        self.assertNotIn("needs root", self.ctl("nobody1", "volume", "dump", "/absent").stderr)
 
     def test_a_flood_holds_up_nobody(self) -> None:
         client = (REPOSITORY / "test/support/flood_client.py").read_text()

@@ -79,6 +79,9 @@ class Audit(AuditCase):
         self.assertEqual(self.run_as("viewer1", "n1", "disarm"), 3)
         self.assertNotEqual(self.run_as("admin1", "n1", "host", "clear", NASTY), 0)
         cluster.run("n1", "wardomctl", "volume", "resume")
+        eventually("n2 can ask all hosts",
+                   lambda: cluster.ctl("n2", "migration", "list")["silent"] == [])
+        cluster.must("n2", "wardomctl", "migration", "tls-setup", "--disable")
         cluster.run("n1", "wardomctl", "guest", "migrate", "g1", "n2", "--dry-run")
         self.assertIn("Wardom refuses",
                       cluster.run("n1", "virsh", "create", GUEST_XML.format("g2")).stderr)
@@ -96,6 +99,13 @@ class Audit(AuditCase):
         self.await_entry("n3", user="wardom", action="verdict", subject="n1")
         self.await_entry("n3", user="wardom", action="running", subject="g1")
         self.assertEqual(self.entries("n3", action="guest-migrate"), [])
+        self.await_entry("n3", action="migration-tls-setup", result="ok")
+        protections = {entry["subject"] for entry in self.entries("n3", action="assigned")
+                       if "for protection" in entry["detail"]}
+        self.assertEqual(protections, {"g1", "g2", "g3"})
+        self.assertEqual([(entry["action"], entry["result"]) for entry in self.entries("n3")
+                          if "migration-tls" in entry["action"]],
+                         [("migration-tls-setup", "requested"), ("migration-tls-setup", "ok")])
 
     def text_stays_text(self) -> None:
         self.await_entry("n3", subject=NASTY_AS_RECORDED, result="failed")

@@ -336,7 +336,7 @@ class ChangeName(Lifecycle):
         for service in ("keeper", "wardomd"):
             self.cluster.kill_service("n3", service)
         eventually("n3 knows its new name", lambda: self.names("n3") == ["n1", "n2", "web3"])
-        self.await_told("n1", "n3", "not the same file", "restart wardomd")
+        self.await_told("n1", "n3", "not the same file", "config push", "restart wardomd")
         for host in ("n1", "n2"):
             self.roll_out(host, toml)
         self.cluster.must("n3", "hostname", "web3")

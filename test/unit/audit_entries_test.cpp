@@ -3,12 +3,15 @@
 
 #include <boost/json.hpp>
 #include <catch2/catch.hpp>
+#include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "libha/api/audit_changes.hpp"
+#include "libha/api/audit_naming.hpp"
 #include "libha/api/redaction.hpp"
 #include "libha/control/control_server.hpp"
 #include "libha/core/base/exit_codes.hpp"
@@ -105,6 +108,50 @@ TEST_CASE("audit_leaves_out_a_dry_run_but_no_change_that_calls_itself_one") {
   CHECK_FALSE(request_entry({}, {{"do", "migration-request"}, {"dry_run", true}}));
   CHECK(request_entry({}, {{"do", "migration-request"}, {"dry_run", false}}));
   CHECK(request_entry({}, {{"do", "disarm"}, {"dry_run", true}}));
+}
+
+TEST_CASE("audit_leaves_out_only_the_steps_of_a_tls_setup_that_records_itself") {
+  boost::json::object step{{"do", "migration-tls-forward"}, {"step", "install"}};
+  CHECK(request_entry({}, step));
+  step["audited"] = true;
+  CHECK_FALSE(request_entry({}, step));
+  CHECK(request_entry({1003, "admin1", control::Role::admin}, step));
+  CHECK(request_entry({}, {{"do", "disarm"}, {"audited", true}}));
+}
+
+TEST_CASE("audit_says_that_a_key_rotation_has_only_begun") {
+  const auto request = request_entry({}, {{"do", "key-rotate"}, {"prepared", false}}).value();
+  CHECK(result_entry(request, control::reply_with(1))
+            .detail.starts_with("prepared=false (it has begun"));
+  CHECK(result_entry(request, control::reply_error(kFailed, "no")).detail == "prepared=false");
+}
+
+TEST_CASE("an_assignment_waits_a_while_for_its_guests_name") {
+  std::optional<std::string> name;
+  std::vector<std::string> recorded;
+  AuditNaming naming(
+      [&](const GuestId&) { return name; },
+      [&](const audit::Entry& entry) { recorded.push_back(entry.action + " " + entry.subject); });
+  const GuestId guest{};
+  const AuditNaming::Time start{};
+  naming.add({.action = "assigned"}, guest, start);
+  naming.release(start + std::chrono::seconds{1});
+  REQUIRE(recorded.empty());
+  SECTION("it comes") {
+    name = "g1";
+    naming.release(start + std::chrono::seconds{2});
+    naming.release(start + kGuestNameTimeout);
+    CHECK(recorded == std::vector<std::string>{"assigned g1"});
+  }
+  SECTION("it never comes") {
+    naming.release(start + kGuestNameTimeout);
+    CHECK(recorded == std::vector{"assigned " + to_uuid(guest)});
+  }
+  SECTION("a later entry does not overtake it") {
+    name = "g1";
+    naming.add({.action = "running"}, guest, start);
+    CHECK(recorded == std::vector<std::string>{"assigned g1", "running g1"});
+  }
 }
 
 TEST_CASE("audit_counts_a_change_that_is_refused_again_and_again") {

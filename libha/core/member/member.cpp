@@ -591,7 +591,8 @@ std::vector<Problem> Member::problems(Instant now) const {
                     "look at this host's storage network and at the volume's store"});
   grants_->add_problems(list, now);
   if (auto problem = lease_->release_problem()) list.push_back(std::move(*problem));
-  add_as(Scope::domain, [&] { add_lease_problems(list, evidence_); });
+  // Without the volume, as during a hold, the slots that were read last are out of date.
+  if (uses_volume()) add_as(Scope::domain, [&] { add_lease_problems(list, evidence_); });
   if (auto problem = isolation_->problem(now)) list.push_back(std::move(*problem));
   if (const auto cell = board_.unknown_cell();
       uses_volume() && volume_->reads_ok(now) && !volume_->doubt_may_pass() && !cell.empty())

@@ -178,14 +178,19 @@ void add_lease_problems(std::vector<Problem>& list, const Evidence& evidence) {
     const auto& slot = evidence.of(host).disk.slot;
     if (slot && in_planned_hold(*slot))
       list.push_back({"has not come back from a planned hold: its guests are unprotected",
-                      host_text(host), "see `systemctl status wardom-keeper` there"});
+                      host_text(host),
+                      "run `wardomctl volume resume` when the work is done; if the hold has ended, "
+                      "see `systemctl status wardom-keeper` there"});
     else if (slot && slot->state == SlotState::up && slot->w_ms == 0 && !says(*slot, NoLease::idle))
       list.push_back(
           {"holds no lease, so its silence proves nothing: only a power-off, a reboot "
            "or an operator's word does",
            host_text(host),
-           "if wardom.toml has no [watchdog], add one; else `wardomctl status` on that host says "
-           "why its watchdog is not used"});
+           slot->held != 0
+               ? "it holds for a change of the volume, which `wardomctl volume show` names; if "
+                 "that has ended, see `systemctl status wardom-keeper` there"
+               : "if wardom.toml has no [watchdog], add one; else `wardomctl status` on that host "
+                 "says why its watchdog is not used"});
   }
 }
 

@@ -88,7 +88,8 @@ void Membership::add_file_problems(std::vector<Problem>& list) const {
     if (has_other_file(host))
       list.push_back(
           {has_other_members(host) ? kOtherMembers : kOtherFile, host_text(host),
-           "put the right wardom.toml on both hosts, and restart wardomd where it was changed"});
+           "run `wardomctl config push`, which brings this host's file to all hosts, or names one "
+           "that has a newer file; after a change by hand, restart wardomd where it was made"});
 }
 
 void Membership::add_directory_problems(std::vector<Problem>& list, Instant now) const {
@@ -105,8 +106,8 @@ void Membership::add_directory_problems(std::vector<Problem>& list, Instant now)
     else if (!unconfirmed.empty())
       list.push_back({what + "silent, or with another wardom.toml: " + hosts_text(unconfirmed),
                       host_text(host),
-                      "put the same wardom.toml on all hosts and restart wardomd where it was "
-                      "changed; start the silent ones, or remove them"});
+                      "bring the same wardom.toml to all hosts with `wardomctl config push`; "
+                      "start the silent ones, or remove them"});
   }
   for (const auto& one : lock.value.directory) {
     if (evidence_.has(one.host)) continue;
