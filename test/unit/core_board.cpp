@@ -291,23 +291,6 @@ TEST_CASE("no_request_is_larger_than_the_keeper_answers_in_time", "[board]") {
   CHECK(read == 3 * members.size());
 }
 
-TEST_CASE("ballots_that_are_wanted_again_and_again_keep_no_table_unread", "[board]") {
-  std::vector<HostId> members;
-  for (std::uint16_t id = 1; id <= 128; ++id) members.push_back(HostId{id});
-  Board board(members);
-  board.want_all();
-  std::vector<Region> regions;
-  do {
-    for (const auto& cell : board.take_wanted()) regions.push_back(cell.region);
-    board.want_words();
-  } while (board.in_round());
-  std::vector<Region> expected;
-  for (const Region region : {Region::decision, Region::ballot, Region::table})
-    expected.insert(expected.end(), members.size(), region);
-  CHECK(regions == expected);
-  CHECK(board.take_wanted().at(0) == Cell{Region::decision, 1});
-}
-
 TEST_CASE("decisions_are_read_before_ballots_and_tables_last", "[board]") {
   Board board({kSelf, kPeer, kThird});
   board.want_all();

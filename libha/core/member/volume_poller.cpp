@@ -68,7 +68,7 @@ void VolumePoller::store_records(const CellsRead& read, Instant issued) {
 
 void VolumePoller::on_records_read(Instant now) {
   record_read_.reset();
-  if (board_.in_round()) return;  // the rest of the round may end the doubt
+  if (cut_short_) return;  // the cells that are left may end the doubt
   doubtful_reads_ = board_.unknown_cell().empty() ? 0 : doubtful_reads_ + 1;
   if (doubtful_reads_ >= kDoubtfulReads) next_record_read_ = now + timing_.disk_interval;
 }
@@ -128,6 +128,11 @@ void VolumePoller::request_ballots(const LockView& lock, Instant now) {
       (decider != nullptr && decider->heard(now, timing_) && !decider->beats.newest->leaving);
   if (!settled) next_ballot_read_ = std::min(next_ballot_read_, now + timing_.disk_interval);
   if (!lease_.ready() || now < next_ballot_read_) return;
+  // Ballots are read before tables, and those of a large domain fill a read by themselves.
+  if (cut_short_) {
+    next_ballot_read_ = now + timing_.beat_interval;
+    return;
+  }
   next_ballot_read_ =
       now + (any_peer_silent(evidence_, board_, now) ? kRereadInterval : timing_.feed_window);
   board_.want_ballots();
@@ -158,6 +163,7 @@ void VolumePoller::read_records(Turn& turn) {
   if (lease_.volume_may_be_old(now)) next_record_read_ = now + timing_.beat_interval;
   if (!lease_.ready() || record_read_ || now < next_record_read_) return;
   auto cells = board_.take_wanted();
+  cut_short_ = board_.wants();
   if (cells.empty()) return;
   record_read_ = PendingRead{turn.ticket(), now};
   turn.orders.reads.push_back({record_read_->ticket, std::move(cells)});

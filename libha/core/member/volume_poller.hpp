@@ -86,6 +86,7 @@ class VolumePoller {
   std::optional<PendingRead> record_read_;
   Instant next_record_read_{};  // not before, so that an unreliable cell is not hammered
   int doubtful_reads_{0};       // in a row
+  bool cut_short_{false};       // the newest read had no room for all wanted cells
 
   Instant next_reread_{};
   Instant next_ballot_read_{};

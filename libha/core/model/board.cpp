@@ -119,7 +119,19 @@ const Kept<HostTable>& Board::table(HostId host) const {
 }
 
 void Board::want_ballots() {
-  for (HostId host : proposers()) wanted_.add(ballot_cell(host));
+  for (HostId host : proposers()) wanted_.insert(ballot_cell(host));
+}
+
+std::vector<Cell> Board::take_wanted() {
+  std::vector<Cell> cells;
+  if (wanted_.empty()) return cells;
+  cells.reserve(std::min(wanted_.size(), kReadAtMost));
+  for (const Region region : {Region::decision, Region::ballot, Region::table})
+    for (auto at = wanted_.lower_bound({region, 0});
+         at != wanted_.end() && at->region == region && cells.size() < kReadAtMost;
+         at = wanted_.erase(at))
+      cells.push_back(*at);
+  return cells;
 }
 
 const Kept<Ballot>& Board::ballot(HostId host) const {
@@ -139,7 +151,7 @@ void Board::find_proposers() {
     tables_[host];
     want_decision(host);
     want_table(host);
-    wanted_.add(ballot_cell(host));
+    wanted_.insert(ballot_cell(host));
   }
 }
 
@@ -271,7 +283,8 @@ void Board::wrote_ballot(HostId self, const Ballot& ballot, Sequence sequence, I
 
 // A volume that was moved to one with more room has them elsewhere: where they were, others are.
 void Board::set_ballot_base(std::uint32_t base) {
-  if (base != ballot_base_) wanted_.remove_all(Region::ballot);
+  if (base != ballot_base_)
+    std::erase_if(wanted_, [](const Cell& cell) { return cell.region == Region::ballot; });
   ballot_base_ = base;
 }
 
@@ -318,7 +331,7 @@ void Board::promise(HostId host, Sequence decision, Sequence ballot, Sequence ta
   if (!decisions_.contains(host)) return;
   auto& kept_ballot = ballots_[host];
   kept_ballot.promised = std::max(kept_ballot.promised, ballot);
-  if (kept_ballot.behind()) wanted_.add(ballot_cell(host));
+  if (kept_ballot.behind()) wanted_.insert(ballot_cell(host));
   auto& kept_decision = decisions_[host];
   kept_decision.promised = std::max(kept_decision.promised, decision);
   if (kept_decision.behind()) {

@@ -12,7 +12,6 @@
 
 #include "libha/core/base/by_host.hpp"
 #include "libha/core/model/inputs.hpp"
-#include "libha/core/model/read_queue.hpp"
 #include "libha/core/model/records.hpp"
 
 namespace wardom::core {
@@ -90,10 +89,10 @@ class Board {
   explicit Board(std::vector<HostId> members);
 
   // Asks for the cell to be read by a read that is issued from now on.
-  void want_decision(HostId host) { wanted_.add({Region::decision, host.value}); }
+  void want_decision(HostId host) { wanted_.insert({Region::decision, host.value}); }
   // Of another domain's decider only the verdicts count: incarnations are nobody's of a domain.
   void set_domain(DomainId domain) { domain_ = domain; }
-  void want_table(HostId host) { wanted_.add({Region::table, host.value}); }
+  void want_table(HostId host) { wanted_.insert({Region::table, host.value}); }
   void want_ballots();
   void want_words();  // decisions and ballots
   void want_all();
@@ -102,9 +101,7 @@ class Board {
   // overtaken without learning of the new owner.
   // At most so many at a time: the keeper has a time limit for one request.
   static constexpr std::size_t kReadAtMost = 64;
-  std::vector<Cell> take_wanted() { return wanted_.take(kReadAtMost); }
-  // The last take_wanted() has left cells for want of room.
-  bool in_round() const { return wanted_.in_round(); }
+  std::vector<Cell> take_wanted();
   void on_read(const CellSeen& cell, Instant issued);
   // This very write of a decision or a table is known: on_read() does without its content.
   bool has_content(const CellSeen& cell) const;
@@ -210,7 +207,7 @@ class Board {
   std::vector<HostId> proposers_;
   std::set<HostId> sources_;  // of other domains, whose tables have guests that were taken over
   ByHost<Verdict> verdicts_;
-  ReadQueue wanted_;
+  std::set<Cell> wanted_;
   std::uint64_t revision_{1};
   // Gathered anew only after a change: the guests are asked for on every beat.
   mutable std::map<GuestId, GuestFacts> guests_;

@@ -66,6 +66,30 @@ TEST_CASE("records_that_stay_in_doubt_are_read_with_a_pause") {
   CHECK(rig.orders.reads.size() == 1);
 }
 
+TEST_CASE("ballots_that_are_polled_keep_no_table_of_a_large_domain_unread") {
+  const std::int64_t read_ms = GENERATE(1, 300);
+  auto settings = member_settings();
+  settings.members.clear();
+  for (std::uint16_t id = 1; id <= kMaxDomainHosts; ++id) settings.members.push_back(HostId{id});
+  Evidence evidence(settings.members, kSelf, settings.timing);
+  Board board(settings.members);
+  MemberRig rig;
+  rig.join();
+  VolumePoller volume(evidence, board, rig.lease);
+  board.want_all();
+  constexpr std::int64_t kReads = 3 * kMaxDomainHosts / Board::kReadAtMost;
+  for (std::int64_t read = 0; read < kReads; ++read) {
+    volume.request_ballots({}, at(read * read_ms));
+    volume.read_records(rig.turn(read * read_ms));
+    REQUIRE(rig.orders.reads.size() == 1);
+    volume.store_records(empty_answer(rig.orders.reads[0]), at(read * read_ms));
+    volume.on_records_read(at((read + 1) * read_ms));
+  }
+  CHECK(board.unknown_cell().empty());
+  volume.request_ballots({}, at(2000));
+  CHECK(board.wants());
+}
+
 TEST_CASE("a_write_that_is_announced_is_no_problem_until_reads_have_failed_to_find_it") {
   const bool answered = GENERATE(false, true);
   MemberRig rig;
