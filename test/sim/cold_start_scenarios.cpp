@@ -17,13 +17,15 @@ using Counts = std::vector<std::size_t>;
 
 // Three hosts with two guests each.
 struct Blackout : Site {
-  explicit Blackout(std::uint64_t seed, core::ColdStartSettings settings = {kWait})
-      : Site(options(seed, settings)), first(seed % 3) {
+  explicit Blackout(std::uint64_t seed, core::ColdStartSettings settings = {kWait},
+                    bool lease = true)
+      : Site(options(seed, settings, lease)), first(seed % 3) {
     bring_up_guests(2, ms(8000));
   }
-  static Options options(std::uint64_t seed, core::ColdStartSettings settings) {
+  static Options options(std::uint64_t seed, core::ColdStartSettings settings, bool lease) {
     auto options = fast_options(seed, 3, 6);
-    options.lease = options.priorities = true;
+    options.lease = lease;
+    options.priorities = true;
     options.cold_start = settings;
     return options;
   }
@@ -94,6 +96,35 @@ TEST_CASE("a_host_that_is_off_is_awaited_only_where_that_is_set") {
     site.run_for(kProofTime);
     CHECK(site.counts() == Counts{awaits_all ? 2U : 6U, 0, 0});
   }
+}
+
+// No daemon has seen the earlier boots alive, so neither a BMC nor the next boot proves them over.
+TEST_CASE("guests_of_hosts_without_leases_start_on_an_operators_word") {
+  const std::size_t booting = GENERATE(1, 3);
+  INFO(booting << " boot");
+  for_seeds(kSeeds, [&](std::uint64_t seed) {
+    Blackout site(seed, {kWait}, false);
+    std::vector<core::OperatorAsk> words;
+    for (const auto& host : site.d.hosts) {
+      auto& word = words.emplace_back();
+      word.from = site.host(0).id;
+      word.request = Ticket{site.d.ids.next() | (1ULL << 63U)};
+      word.wish = core::Wish::confirm_dead;
+      word.host = host->id;
+      word.incarnation = host->incarnation;
+      word.by = "root";
+    }
+    site.cut_all();
+    for (std::size_t nth = 0; nth < booting; ++nth) site.d.power_on(site.host(nth), ms(1000));
+    site.run_for(kProofTime);
+    CHECK(site.counts() == Counts{0, 0, 0});
+    for (const auto& word : words) {
+      site.host(0).replies[word.request.value] = {site.d.guests[0].id, true};
+      site.d.to_daemon(site.host(0), us(10), core::Input{word});
+      site.run_for(ms(1000));
+    }
+    CHECK(site.all_run(kProofTime));
+  });
 }
 
 TEST_CASE("no_guest_waits_for_a_host_in_an_ordinary_failover") {
