@@ -128,7 +128,7 @@ def migrate(cluster: Cluster) -> None:
     """By the ssh URI and the certificates that setup has left, and without root."""
     source = cases.owner(cluster)
     target = cluster.other(source)
-    refused = source.attempt(f"{AS_ADMIN} wardomctl guest migrate g1 {target} --dry-run")
+    refused = source.attempt(f"wardomctl guest migrate g1 {target} --dry-run")
     require("swtpm 0.8" in refused.stdout + refused.stderr,
             f"Debian 12's swtpm does not keep g1 from migrating: {refused}")
     source.run("virsh define /dev/stdin && virsh start g2 && wardomctl guest protect g2", BARE_GUEST)
