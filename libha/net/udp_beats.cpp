@@ -6,6 +6,7 @@
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>
+#include <sys/epoll.h>
 #include <sys/eventfd.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -100,7 +101,8 @@ class Socket {
   int fd_{-1};
 };
 
-Result<Socket> open_socket(const Address& own, const std::string& whose) {
+// first: the port must be free. The others of this link then join it.
+Result<Socket> open_socket(const Address& own, const std::string& whose, bool first) {
   const int family = own.storage.ss_family;
   Socket made(::socket(family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   const auto failed = [&](const char* what) {
@@ -118,8 +120,12 @@ Result<Socket> open_socket(const Address& own, const std::string& whose) {
     made.set(IPPROTO_IP, IP_FREEBIND, 1);
   }
   made.set(SOL_SOCKET, SO_PRIORITY, kPriority);
-  // No SO_REUSEADDR: two daemons that share the port would each get half of the beats.
+  // The first one shares the port only once it is bound, so that a second daemon fails here: two
+  // that share the port would each get half of the beats.
+  const auto share = [&] { return made.set(SOL_SOCKET, SO_REUSEPORT, 1); };
+  if (!first && !share()) return failed("cannot share the beat port");
   if (::bind(made.fd(), own.get(), own.length) != 0) return failed("cannot bind the beat port");
+  if (first && !share()) return failed("cannot share the beat port");
   return made;
 }
 
@@ -143,10 +149,18 @@ class UdpBeats::Impl {
 
  private:
   using Clock = std::chrono::steady_clock;
-  struct Way {
+  struct Peer {
+    Address address;
+    int fd{-1};  // sends to this peer alone
+  };
+  struct Bound {
+    Link link{Link::mgmt};
     Socket socket;
-    sa_family_t family{AF_UNSPEC};
-    std::map<HostId, Address> peers;
+  };
+  struct Way {
+    Address own;
+    std::string name;  // of `own`, for errors
+    std::map<HostId, Peer> peers;
     std::vector<Source> sources;  // of the peers, sorted
     Tally tally;
   };
@@ -161,8 +175,10 @@ class UdpBeats::Impl {
   };
 
   Result<void> add_peer(const BeatPeer& peer, std::uint16_t port);
+  Result<int> add_socket(Link link, bool first);
+  bool watch(int fd, std::uint64_t tag) const;
   void run();
-  bool receive(Link link, Batch& batch);
+  bool receive(Link link, int fd, Batch& batch);
   void take(Link link, const mmsghdr& header, const std::uint8_t* bytes,
             const sockaddr_storage& from);
   void note_stranger(Link link, const sockaddr_storage& from);
@@ -170,7 +186,10 @@ class UdpBeats::Impl {
 
   const port::BeatEvents events_;
   std::array<Way, kLinks> ways_;  // but for the tallies, fixed before the thread starts
+  std::vector<Bound> sockets_;    // likewise; a socket's tag in epoll_ is its index
+  static constexpr std::uint64_t kWakeTag = ~std::uint64_t{0};
   const int wake_{eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
+  const int epoll_{epoll_create1(EPOLL_CLOEXEC)};
   std::thread thread_;
   mutable std::mutex mutex_;
   std::map<std::pair<Link, Source>, std::pair<std::string, Clock::time_point>> strangers_;
@@ -197,21 +216,24 @@ UdpBeats::Impl::~Impl() {
     [[maybe_unused]] const auto written = ::write(wake_, &one, sizeof one);
     thread_.join();
   }
+  ::close(epoll_);
   ::close(wake_);
 }
 
 Result<void> UdpBeats::Impl::set_up(const BeatOptions& options) {
   if (options.port == 0) return failure("the beat port must not be 0");
   if (options.peers.size() > kMaxDomainHosts) return failure("too many peers in one domain");
+  if (wake_ < 0 || epoll_ < 0 || !watch(wake_, kWakeTag))
+    return failure(std::string("cannot wait for beats: ") + std::strerror(errno));
   for (const Link link : kAllLinks) {
     const std::string whose = std::string("own address on link ") + name_of(link);
     auto own = parse(options.own[index_of(link)], options.port, whose);
     if (!own) return failure(own.error().message);
-    auto made = open_socket(own.value(), whose + " (" + options.own[index_of(link)] + ", port " +
-                                             std::to_string(options.port) + ")");
+    way(link).own = own.value();
+    way(link).name =
+        whose + " (" + options.own[index_of(link)] + ", port " + std::to_string(options.port) + ")";
+    const auto made = add_socket(link, true);
     if (!made) return failure(made.error().message);
-    way(link).socket = std::move(made.value());
-    way(link).family = own.value().storage.ss_family;
   }
   for (const auto& peer : options.peers) {
     auto added = add_peer(peer, options.port);
@@ -227,17 +249,39 @@ Result<void> UdpBeats::Impl::add_peer(const BeatPeer& peer, std::uint16_t port) 
     auto address = parse(peer.addresses[index_of(link)], port, whose);
     if (!address) return failure(address.error().message);
     auto& mine = way(link);
-    if (!mine.peers.emplace(peer.host, address.value()).second)
+    if (mine.peers.contains(peer.host))
       return failure("host " + std::to_string(peer.host.value) + " stands twice among the peers");
-    if (address.value().storage.ss_family != mine.family)
+    if (address.value().storage.ss_family != mine.own.storage.ss_family)
       return failure(whose + ": the own address on this link is of the other IP version");
     const Source source = source_of(address.value().storage);
     const auto at = std::lower_bound(mine.sources.begin(), mine.sources.end(), source);
     if (at != mine.sources.end() && *at == source)
       return failure(whose + ": another host has the same address");
     mine.sources.insert(at, source);
+    const auto made = add_socket(link, false);
+    if (!made) return failure(made.error().message);
+    mine.peers.emplace(peer.host, Peer{address.value(), made.value()});
   }
   return success();
+}
+
+// The kernel picks one of a link's sockets for each source address and port, whomever that socket
+// sends to. So all are read, and a peer's datagrams keep their order.
+Result<int> UdpBeats::Impl::add_socket(Link link, bool first) {
+  auto made = open_socket(way(link).own, way(link).name, first);
+  if (!made) return failure(made.error().message);
+  const int fd = made.value().fd();
+  if (!watch(fd, sockets_.size()))
+    return failure(way(link).name + ": cannot wait for beats: " + std::strerror(errno));
+  sockets_.push_back({link, std::move(made.value())});
+  return fd;
+}
+
+bool UdpBeats::Impl::watch(int fd, std::uint64_t tag) const {
+  epoll_event event{};
+  event.events = EPOLLIN;
+  event.data.u64 = tag;
+  return ::epoll_ctl(epoll_, EPOLL_CTL_ADD, fd, &event) == 0;
 }
 
 void UdpBeats::Impl::start() {
@@ -256,8 +300,8 @@ void UdpBeats::Impl::send(HostId to, Link link, std::span<const std::uint8_t> by
     error = EDESTADDRREQ;
   } else if (bytes.empty() || bytes.size() > port::kMaxDatagramBytes) {
     error = EMSGSIZE;
-  } else if (::sendto(mine.socket.fd(), bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL,
-                      peer->second.get(), peer->second.length) < 0) {
+  } else if (::sendto(peer->second.fd, bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL,
+                      peer->second.address.get(), peer->second.address.length) < 0) {
     error = errno;
   }
   if (error == 0) {
@@ -283,24 +327,25 @@ BeatCounters UdpBeats::Impl::counters(Link link) const {
 
 void UdpBeats::Impl::run() {
   const auto batch = std::make_unique<Batch>();
+  std::vector<epoll_event> ready(sockets_.size() + 1);
   while (true) {
-    pollfd waiting[kLinks + 1] = {};
-    for (std::size_t i = 0; i < kLinks; ++i) waiting[i] = {ways_[i].socket.fd(), POLLIN, 0};
-    waiting[kLinks] = {wake_, POLLIN, 0};
-    if (::poll(waiting, kLinks + 1, -1) < 0 && errno != EINTR) std::abort();  // our own fds
-    if (waiting[kLinks].revents != 0) return;
+    const int count = ::epoll_wait(epoll_, ready.data(), static_cast<int>(ready.size()), -1);
+    if (count < 0 && errno != EINTR) std::abort();  // our own fds
     bool failed = false;
-    for (std::size_t i = 0; i < kLinks; ++i)
-      if (waiting[i].revents != 0 && !receive(kAllLinks[i], *batch)) failed = true;
-    if (failed && ::poll(&waiting[kLinks], 1, kSocketErrorPauseMs) > 0) return;
+    for (int i = 0; i < count; ++i) {
+      const std::uint64_t tag = ready[static_cast<std::size_t>(i)].data.u64;
+      if (tag == kWakeTag) return;
+      if (!receive(sockets_[tag].link, sockets_[tag].socket.fd(), *batch)) failed = true;
+    }
+    pollfd wake{wake_, POLLIN, 0};
+    if (failed && ::poll(&wake, 1, kSocketErrorPauseMs) > 0) return;
   }
 }
 
 // One batch. false: the socket reported an error, which reading has cleared.
-bool UdpBeats::Impl::receive(Link link, Batch& batch) {
+bool UdpBeats::Impl::receive(Link link, int fd, Batch& batch) {
   batch.reset();
-  const int count = ::recvmmsg(way(link).socket.fd(), batch.headers.data(), kBeatBatch,
-                               MSG_DONTWAIT, nullptr);
+  const int count = ::recvmmsg(fd, batch.headers.data(), kBeatBatch, MSG_DONTWAIT, nullptr);
   if (count < 0) {
     if (errno == EAGAIN || errno == EWOULDBLOCK || errno == EINTR) return true;
     ++way(link).tally.receive_failed;

@@ -1,16 +1,21 @@
-// port::Beats by UDP, IPv4 or IPv6: one socket per link, bound to this host's address on it.
+// port::Beats by UDP, IPv4 or IPv6: on each link one socket that claims the port and one for each
+// peer, all bound to this host's address and the beat port.
 //
 // Promises, beyond the port's:
 //  * It starts while an address or interface is missing (IP_FREEBIND) and goes on by itself when
 //    the interface goes down and comes back, or its address is removed and added: the sockets are
 //    never connected, so that nothing of the path is kept in them.
+//  * Dead peers cost the living no datagram. What is sent to an address that answers no ARP or
+//    neighbour solicitation waits in the kernel for 3 s and counts against its socket's send
+//    buffer. Six dead peers fill a shared one, and net.core.wmem_max forbids one for all 127.
+//  * The source port is the beat port: a stateful firewall may let beats in only as replies.
 //  * A datagram is passed on only when its source address is a configured peer's on that link and
 //    it has at most kMaxDatagramBytes. That is a filter against noise, not authentication.
 //  * Beats leave before storage traffic: DSCP CS6 on the wire, priority 6 in this host's queues.
 //  * Everything that is not sent or not passed on is counted.
 //
-// `datagram` events come from the adapter's thread, at most kBeatBatch per link between two looks
-// at the other link. They must not block for long (the kernel then drops beats, uncounted here) and
+// `datagram` events come from the adapter's thread, at most kBeatBatch per socket between two looks
+// at the others. They must not block for long (the kernel then drops beats, uncounted here) and
 // must not destroy the adapter. send() may be called from any thread.
 #pragma once
 

@@ -4,7 +4,9 @@
 #include <netinet/ip.h>
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <catch2/catch.hpp>
+#include <deque>
 #include <mutex>
 
 #include "libha/net/udp_beats.hpp"
@@ -128,9 +130,15 @@ bool possible(const sandbox::Hosts* hosts = nullptr) {
   return why.empty();
 }
 
-// Two adapters on two hosts with two links each, in namespaces.
+constexpr int kMostPeers = static_cast<int>(kMaxDomainHosts) - 1;
+constexpr std::size_t kBeatBytes = 364;
+
+HostId host_id(int id) { return HostId{static_cast<std::uint16_t>(id)}; }
+
+// Two adapters on two hosts with two links each, in namespaces. Host 1 has `dead` more peers, from
+// id 3 on, whose addresses are on the subnets and answer nothing.
 struct LinkedPair {
-  explicit LinkedPair(bool v6 = false) : hosts(2, 2) {
+  explicit LinkedPair(bool v6 = false, int dead = 0) : hosts(2, 2), last_id(2 + dead) {
     if (!hosts.usable()) return;
     for (int id : {1, 2}) {
       BeatOptions options;
@@ -143,6 +151,8 @@ struct LinkedPair {
       }
       options.peers = {{id == 1 ? kTwo : kOne,
                         {address(0, 3 - id, v6), address(1, 3 - id, v6)}}};
+      for (int other = 3; id == 1 && other <= last_id; ++other)
+        options.peers.push_back({host_id(other), {address(0, other, v6), address(1, other, v6)}});
       hosts.host(id).inside([&] { (id == 1 ? one : two).open(options); });
     }
     INFO(one.error + two.error);
@@ -163,7 +173,13 @@ struct LinkedPair {
         },
         limit);
   }
+  // Host 1 sends a beat to each peer, to the living one last.
+  void beat(Link link) const {
+    for (int id = last_id; id >= 2; --id)
+      one.adapter->send(host_id(id), link, Bytes(kBeatBytes, 1));
+  }
   sandbox::Hosts hosts;
+  int last_id;
   Listener one, two;
 };
 
@@ -242,6 +258,38 @@ TEST_CASE("beats carry the network-control class", "[net]") {
   const cmsghdr* header = CMSG_FIRSTHDR(&message);
   REQUIRE(header != nullptr);
   CHECK(*reinterpret_cast<const std::uint8_t*>(CMSG_DATA(header)) == IPTOS_CLASS_CS6);
+}
+
+TEST_CASE("each peer of a full domain is heard in order and answered from the beat port", "[net]") {
+  constexpr std::uint8_t kRounds = 5;
+  auto options = on_loopback(1, 2, free_port());
+  options.peers.clear();
+  std::deque<Bare> peers;
+  for (int id = 2; id < 2 + kMostPeers; ++id) {
+    options.peers.push_back({host_id(id), {loopback(Link::mgmt, id), loopback(Link::storage, id)}});
+    REQUIRE(peers.emplace_back(loopback(Link::mgmt, id), options.port).bound());
+  }
+  Listener one;
+  one.open(options);
+  REQUIRE(one.adapter);
+  for (std::size_t i = 0; i < peers.size(); ++i) {
+    for (std::uint8_t round = 0; round < kRounds; ++round)
+      peers[i].send({static_cast<std::uint8_t>(i), round}, options.own[0], options.port);
+    REQUIRE(one.has((i + 1) * kRounds, 10s));
+    one.adapter->send(options.peers[i].host, Link::mgmt, text("beat"));
+    sockaddr_in from{};
+    socklen_t length = sizeof from;
+    char bytes[16];
+    REQUIRE(recvfrom(peers[i].fd(), bytes, sizeof bytes, 0, reinterpret_cast<sockaddr*>(&from),
+                     &length) == 4);
+    REQUIRE(ntohs(from.sin_port) == options.port);
+  }
+  std::vector<std::uint8_t> next(peers.size());
+  for (const auto& datagram : one.all()) REQUIRE(datagram.bytes[1] == next[datagram.bytes[0]]++);
+
+  Listener second;  // would get a share of the beats
+  second.open(options);
+  CHECK_THAT(second.error, Catch::Contains("cannot bind"));
 }
 
 TEST_CASE("wrong options are named", "[net]") {
@@ -337,7 +385,70 @@ TEST_CASE("IPv6 links carry beats", "[net][root]") {
   CHECK_FALSE(pair.passes(Link::storage, 100ms));
 }
 
+// A datagram for an address that answers no ARP or neighbour solicitation waits in the kernel for
+// 3 s, and takes room in its socket's send buffer meanwhile.
+TEST_CASE("dead peers cost a living one no beat, and one that returns is answered", "[net][root]") {
+  if (!possible()) return;
+  const bool v6 = GENERATE(false, true);
+  CAPTURE(v6);
+  LinkedPair pair(v6, kMostPeers - 1);
+  if (!possible(&pair.hosts)) return;
+  for (const Link link : {Link::mgmt, Link::storage}) REQUIRE(pair.passes(link, 10s));
+  const auto beats = [&] {
+    return std::ranges::count_if(pair.two.all(),
+                                 [](const auto& one) { return one.bytes.size() == kBeatBytes; });
+  };
+  for (int round = 1; round <= 60; ++round) {  // twice what waits at the default interval
+    CAPTURE(round);
+    for (const Link link : {Link::mgmt, Link::storage}) pair.beat(link);
+    REQUIRE(eventually([&] { return beats() == 2 * round; }, 10s));
+  }
+
+  BeatOptions options;
+  options.port = kPortInside;
+  options.own = {LinkedPair::address(0, 3, v6), LinkedPair::address(1, 3, v6)};
+  options.peers = {{kOne, {LinkedPair::address(0, 1, v6), LinkedPair::address(1, 1, v6)}}};
+  Listener three;
+  pair.hosts.host(2).inside([&] { three.open(options); });
+  REQUIRE(three.adapter);
+  REQUIRE(pair.hosts.host(2).ip("addr add " + options.own[0] +
+                                (v6 ? "/64 dev eth0 nodad" : "/24 dev eth0")));
+  REQUIRE(eventually(
+      [&] {
+        three.adapter->send(kOne, Link::mgmt, text("back"));
+        return !pair.one.all().empty();
+      },
+      10s));
+  pair.one.adapter->send(HostId{3}, Link::mgmt, text("answer"));  // once is enough
+  CHECK(eventually(
+      [&] {
+        const auto all = three.all();
+        return !all.empty() && all.back().bytes == text("answer");
+      },
+      10s));
+}
+
 // Hidden: prints figures instead of asserting them. Run with "[measure]".
+TEST_CASE("beats that arrive beside dead peers", "[.][measure]") {
+  if (!possible()) return;
+  constexpr int kRounds = 90;
+  const bool v6 = GENERATE(false, true);
+  std::deque<LinkedPair> pairs;
+  for (const int dead : {0, 4, 5, 6, 8, 16, kMostPeers - 1})
+    if (!possible(&pairs.emplace_back(v6, dead).hosts)) return;
+  for (auto& pair : pairs) REQUIRE(pair.passes(Link::storage, 10s));
+  const auto start = Clock::now();
+  for (int round = 1; round <= kRounds; ++round) {
+    for (const auto& pair : pairs) pair.beat(Link::mgmt);
+    std::this_thread::sleep_until(start + round * 100ms);
+  }
+  for (const auto& pair : pairs)
+    std::cout << (v6 ? "IPv6, " : "IPv4, ") << pair.last_id - 2 << " dead: "
+              << pair.two.adapter->counters(Link::mgmt).received << " of " << kRounds
+              << " arrived; last errno " << pair.one.adapter->counters(Link::mgmt).last_send_error
+              << "\n";
+}
+
 TEST_CASE("cost of a beat", "[.][measure]") {
   Pair pair;
   pair.two.keep = false;
