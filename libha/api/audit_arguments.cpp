@@ -94,9 +94,11 @@ std::string detail_of(const std::vector<AuditWord>& words) {
 
 }  // namespace
 
-std::string audit_subject(std::string_view action, const boost::json::object& request) {
+std::string audit_subject(std::string_view action, const boost::json::object& request,
+                          std::string_view self) {
   const char* field = subject_field(action);
-  return *field == '\0' ? "" : text_of(request, field);
+  const auto named = *field == '\0' ? "" : text_of(request, field);
+  return named.empty() && action == "host-maintenance" ? std::string(self) : named;
 }
 
 std::string audit_detail(std::string_view action, const boost::json::object& request) {

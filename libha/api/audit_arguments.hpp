@@ -8,7 +8,9 @@
 
 namespace wardom::daemon {
 
-std::string audit_subject(std::string_view action, const boost::json::object& request);
+// self: the name of this host, on which some commands act if they name none.
+std::string audit_subject(std::string_view action, const boost::json::object& request,
+                          std::string_view self);
 // "xml to=n2 +1 other". It fits audit::kMaxDetailBytes: the longest values are cut, and no name.
 std::string audit_detail(std::string_view action, const boost::json::object& request);
 

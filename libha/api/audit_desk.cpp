@@ -49,6 +49,7 @@ AuditDesk::AuditDesk(boost::asio::io_context& io, const Config& config, const Ho
                      const runtime::Loop& loop, Relay& relay, const Places& places)
     : io_(io),
       config_(config),
+      self_name_(self.name),
       loop_(loop),
       run_dir_(places.run_dir),
       peers_(audit_peers(config, self, loop, relay)),
@@ -64,12 +65,12 @@ AuditDesk::AuditDesk(boost::asio::io_context& io, const Config& config, const Ho
 CommandWatch AuditDesk::watch() {
   CommandWatch watch;
   watch.on_refusal = [this](const control::Refusal& refusal) {
-    add_refusal(refusal_entry(refusal));
+    add_refusal(refusal_entry(refusal, self_name_));
   };
   watch.on_change =
       [this](const CommandCall& call) -> std::function<void(const boost::json::value&)> {
     if (!call.origin.empty()) return {};  // it is on record where it was asked
-    auto entry = request_entry(call.caller, call.request);
+    auto entry = request_entry(call.caller, call.request, self_name_);
     if (!entry) return {};
     if (const auto uuid = parse_bits(entry->subject))
       entry->subject = Names(config_, loop_.member()).guest(GuestId{*uuid});

@@ -72,6 +72,7 @@ class AuditDesk {
 
   boost::asio::io_context& io_;
   const Config& config_;
+  const std::string self_name_;
   const runtime::Loop& loop_;
   const std::filesystem::path run_dir_;
   const AuditPeers peers_;

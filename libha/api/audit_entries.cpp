@@ -23,7 +23,8 @@ std::string audit_user(const control::Caller& caller, const boost::json::object&
              : caller.user;
 }
 
-audit::Entry entry_of_call(const control::Caller& caller, const boost::json::object& request) {
+audit::Entry entry_of_call(const control::Caller& caller, const boost::json::object& request,
+                           std::string_view self) {
   audit::Entry entry{.kind = audit::Kind::change,
                      .user = audit_user(caller, request),
                      .uid = caller.uid,
@@ -31,7 +32,7 @@ audit::Entry entry_of_call(const control::Caller& caller, const boost::json::obj
                      .action = text_of(request, "do"),
                      .result = audit::Outcome::requested};
   if (entry.action == "migration-request") entry.action = "guest-migrate";
-  entry.subject = audit_subject(entry.action, request);
+  entry.subject = audit_subject(entry.action, request, self);
   entry.detail = audit_detail(entry.action, request);
   return entry;
 }
@@ -76,8 +77,9 @@ const char* source_action(const core::Note& note) {
 }  // namespace
 
 std::optional<audit::Entry> request_entry(const control::Caller& caller,
-                                          const boost::json::object& request) {
-  auto entry = entry_of_call(caller, request);
+                                          const boost::json::object& request,
+                                          std::string_view self) {
+  auto entry = entry_of_call(caller, request, self);
   // Only where the field means something: elsewhere it must not hide a change.
   const auto* dry_run = request.if_contains("dry_run");
   if (entry.action == "guest-migrate" && dry_run != nullptr && *dry_run == true)
@@ -106,8 +108,8 @@ audit::Entry result_entry(audit::Entry request, const boost::json::value& answer
   return request;
 }
 
-audit::Entry refusal_entry(const control::Refusal& refusal) {
-  auto entry = entry_of_call(refusal.caller, refusal.request);
+audit::Entry refusal_entry(const control::Refusal& refusal, std::string_view self) {
+  auto entry = entry_of_call(refusal.caller, refusal.request, self);
   if (find_command(entry.action) == nullptr) entry.action = "request";
   entry.kind = audit::Kind::refusal;
   entry.result = audit::Outcome::refused;

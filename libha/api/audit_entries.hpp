@@ -4,6 +4,7 @@
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
 #include <optional>
+#include <string_view>
 
 #include "libha/audit/entry.hpp"
 #include "libha/control/caller.hpp"
@@ -12,10 +13,12 @@
 namespace wardom::daemon {
 
 // nullopt: it changes nothing, as a dry run. Only the values of known fields are recorded.
+// self: the name of this host.
 std::optional<audit::Entry> request_entry(const control::Caller& caller,
-                                          const boost::json::object& request);
+                                          const boost::json::object& request,
+                                          std::string_view self = {});
 audit::Entry result_entry(audit::Entry request, const boost::json::value& answer);
-audit::Entry refusal_entry(const control::Refusal& refusal);
+audit::Entry refusal_entry(const control::Refusal& refusal, std::string_view self = {});
 
 // Without a subject, and with the note's text as it is. nullopt: it tells of no change.
 std::optional<audit::Entry> note_entry(const core::Note& note);

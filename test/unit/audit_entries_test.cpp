@@ -52,6 +52,16 @@ TEST_CASE("audit_takes_the_subject_from_the_field_that_the_command_uses") {
   CHECK(subject("disarm").empty());
 }
 
+TEST_CASE("audit_names_this_host_where_a_command_without_a_host_acts_on_it") {
+  const auto subject = [](const boost::json::object& request) {
+    return request_entry({}, request, "n1")->subject;
+  };
+  CHECK(subject({{"do", "host-maintenance"}}) == "n1");
+  CHECK(subject({{"do", "host-maintenance"}, {"host", ""}}) == "n1");
+  CHECK(subject({{"do", "host-maintenance"}, {"host", "n2"}}) == "n2");
+  CHECK(subject({{"do", "host-confirm-dead"}}).empty());
+}
+
 TEST_CASE("no_field_hides_an_argument_from_audit_or_poses_as_one") {
   boost::json::object request{{"do", "guest-migrate"}, {"guest", "g1"}};
   const auto detail = [&] {
