@@ -414,6 +414,45 @@ class Refusals(PushCase):
 
 
 @slow
+class StoppedPusher(PushCase):
+    up_words = ("--ssh", "--hosts", "2", "--guests", "2", "--spares", "1")
+
+    def test_a_new_host_pushes_neither_its_own_key_nor_a_file_without_a_running_host(self) -> None:
+        cluster, record = self.cluster, self.cluster.record
+        spare = record.host("n3")
+        for file in (record.host_dir(spare) / "disk/etc/wardom").iterdir():
+            file.unlink()
+        lab_hosts.power_on(record, spare)
+        eventually("n3 takes logins",
+                   lambda: cluster.run("n1", "ssh", "n3", "true").returncode == 0)
+        self.write("n3", "/etc/wardom/bmc-password", self.read("n1", "/etc/wardom/bmc-password"))
+
+        def dry_run(text: str, key: str) -> str:
+            self.write("n3", "/etc/wardom/key", key)
+            self.write("n3", TOML, text)
+            done = cluster.run("n3", "wardomctl", "config", "push", "--dry-run")
+            return f"exit {done.returncode}: {done.stderr}"
+
+        key = self.read("n1", "/etc/wardom/key")
+        grown = self.toml + configs.host_table(record, spare)
+        with self.subTest("its own key"):
+            self.assertRegex(dry_run(grown, "7" * 64),
+                             "(?s)^exit 3.*on n3: .*key is another key than wardomd on n1")
+        self.assertRegex(dry_run(grown, key), "^exit 0")
+
+        replaced = grown.replace(configs.host_table(record, record.host("n2")), "")
+        cluster.must("n1", "wardomctl", "volume", "hold", "--for", "10m")
+        cluster.must("n1", "systemctl", "stop", "wardomd", "wardom-keeper")
+        self.write("n1", TOML, replaced)
+        with self.subTest("edited in place"):
+            self.assertRegex(dry_run(replaced, key),
+                             r"(?s)^exit 3.*on n1, n3: by the state volume, host 2 \(n2\)")
+        self.write("n1", TOML, self.toml)
+        cluster.must("n1", "systemctl", "start", "wardom-keeper", "wardomd")
+        cluster.must("n2", "wardomctl", "volume", "resume")
+
+
+@slow
 class RejectedEdit(PushCase):
     def test_an_edit_in_place_is_undone_and_not_lost(self) -> None:
         text = self.fatal_for("n1").replace("[timing]\n", '[timing]\ndisk_interval = "300ms"\n')
@@ -458,6 +497,22 @@ class QuorumByTheVote(PushCase):
         stopped = self.push(text, "--skip", "n2", "--risk-quorum", "--timeout", "1h", code=1)
         self.assertEqual(stopped["states"]["n1"], "rolled-back", stopped)
         self.assertEqual(self.read("n1"), self.toml)
+
+
+@slow
+class OnlyItsKeeper(PushCase):
+    up_words = ("--ssh", "--hosts", "2", "--guests", "1", "--pacemaker")
+
+    def test_a_living_host_is_missing_for_quorum_once_its_corosync_stops(self) -> None:
+        cluster, text = self.cluster, self.commented()
+        self.push(text, "--dry-run")
+        for unit in ("pacemaker", "corosync", "wardomd"):
+            cluster.must("n2", "systemctl", "stop", unit)
+        self.await_state("n2", "daemon-down", "n1")
+        eventually("n1 votes", lambda: cluster.status("n1")["quorum_device"]["casts"])
+        self.assertIn("without n2, quorum depends on wardomd's vote",
+                      self.push(text, "--dry-run", code=3)["said"])
+        cluster.must("n2", "systemctl", "start", "corosync", "wardomd", "pacemaker")
 
 
 @slow

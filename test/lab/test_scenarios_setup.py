@@ -387,11 +387,20 @@ class OnAClusterThatRuns(BareCase):
         self.assertIn("host 2 (n2) has used it, and corosync.conf gives that id to n3",
                       self.stops(2, *SETUP, "--overwrite", "--dry-run"))
 
+    def test_an_edit_in_place_does_not_drop_a_running_host(self) -> None:
+        files = "/etc/corosync/corosync.conf /etc/wardom/wardom.toml"
+        for host in HOSTS:
+            self.sh(host, f"sed -i.kept -E 's/(nodeid:|^id =) 3\\b/\\1 7/' {files}")
+            self.addCleanup(self.sh, host, f"for file in {files}; do mv $file.kept $file; done")
+        self.assertIn("host 3 (n3) has neither left nor been proved dead",
+                      self.stops(3, "wardomctl", "setup", "--dry-run"))
+
     def test_pacemaker_no_takes_back_what_yes_has_done(self) -> None:
         for answer in ("yes", "no"):
             self.cluster.must("n2", "wardomctl", "setup", "--yes", "--pacemaker", answer)
             hosts = self.cluster.ctl("n1", "quorum", "status")["hosts"]
             self.assertEqual([host["in_force"] for host in hosts], [answer == "yes"] * 3)
+            self.assertEqual(self.cluster.ctl("n1", "setup", "--dry-run")["steps"], [])
 
     def test_setup_and_a_push_exclude_each_other(self) -> None:
         self.sh("n2", "(cat /etc/wardom/wardom.toml; echo '# changed') >/tmp/next.toml")
@@ -465,6 +474,9 @@ class UnderPacemaker(BareCase):
             "primitive" not in self.sh(host, "cibadmin --query --scope resources")
             for host in HOSTS))
         self.assertNotIn("pacemaker", planned())
+        self.assertIn("n1, n2, n3: Pacemaker runs, so setup does not remove the quorum device",
+                      self.stops(3, "wardomctl", "setup", "--yes", "--pacemaker=no"))
+        self.cluster.must("n2", "wardomctl", "quorum", "remove")
         self.cluster.must("n2", "wardomctl", "setup", "--yes", "--pacemaker=no")
         for host in HOSTS:
             self.assertFalse(self.cluster.services(host)["pacemaker"]["running"])

@@ -101,14 +101,27 @@ TEST_CASE("a_host_leaves_the_file_only_once_nothing_depends_on_it") {
 TEST_CASE("quorum_depends_on_the_vote_while_a_node_is_down") {
   const auto missing = [](DomainState state, bool casts, const std::vector<std::uint32_t>& ring) {
     state.status.at("quorum_device") = boost::json::object{{"casts", casts}};
-    return host_missing_for_quorum(state.status, ring);
+    return host_missing_for_quorum(state.status, {ring});
   };
   const auto dead = status_with("/hosts/2/state", R"("dead")");
   CHECK(missing(dead, true, {1, 2, 3}) == "n3");
   CHECK(missing(dead, true, {1, 2}).empty());
   CHECK(missing(dead, false, {1, 2, 3}).empty());
   CHECK(missing(calm_domain(), true, {1, 2, 3}).empty());
-  CHECK(host_missing_for_quorum(dead.status, {1, 2, 3}).empty());
+  CHECK(host_missing_for_quorum(dead.status, {{1, 2, 3}}).empty());
+}
+
+TEST_CASE("quorum_depends_on_the_vote_while_corosync_lacks_a_living_host") {
+  const auto missing = [](DomainState state, const std::optional<std::set<std::uint32_t>>& joined) {
+    state.status.at("quorum_device") = boost::json::object{{"casts", true}};
+    return host_missing_for_quorum(state.status, {{1, 2, 3}, joined});
+  };
+  const auto keeper_only = status_with("/hosts/2/state", R"("daemon-down")");
+  CHECK(missing(keeper_only, {{1, 2}}) == "n3");
+  CHECK(missing(keeper_only, {{1, 2, 3}}).empty());
+  CHECK(missing(keeper_only, std::nullopt) == "n3");
+  CHECK(missing(calm_domain(), {{1, 3}}) == "n2");
+  CHECK(missing(status_with("/hosts/2/state", R"("suspect")"), {{1, 2, 3}}) == "n3");
 }
 
 TEST_CASE("the_risk_to_quorum_blames_pacemaker_only_where_it_runs") {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "agents/wardomctl/push/volume_check.hpp"
+#include "agents/wardomctl/setup/used_slots.hpp"
 #include "libha/text/join.hpp"
 #include "push_samples.hpp"
 
@@ -18,9 +19,10 @@ disk::Survey slots_in(SlotState state) {
   disk::Survey records;
   for (const auto& host : site().hosts) {
     auto& slot = records.slots.emplace_back();
-    slot.view.writer = host.id;
+    slot.view.cell.index = host.id.value;
     slot.view.domain = host.domain;
     slot.record.emplace().state = state;
+    slot.record->host_name = host.name;
   }
   return records;
 }
@@ -34,11 +36,20 @@ void add_holder(disk::Survey& records, HostId host, Generation generation) {
   entry.generation = generation;
 }
 
+// On the machine that has written the slots, unless it is another.
+std::string refusals_on(const char* self, const Config& before, const Config& after,
+                        const disk::Survey& records, bool is_another_machine = false) {
+  Bits128 machine;
+  machine.bytes.front() = is_another_machine ? 1 : 0;
+  HostPlan plan;
+  judge_by_records(before, after, *after.find_host(self), setup::used_slots_in(records, machine),
+                   plan);
+  return joined(plan.refusals);
+}
+
 std::string refusals_for(const Config& after, const disk::Survey& records,
                          DomainId domain = DomainId{1}) {
-  HostPlan plan;
-  judge_by_records(site(), after, domain, records, plan);
-  return joined(plan.refusals);
+  return refusals_on(after.members(domain).front()->name.c_str(), site(), after, records);
 }
 
 }  // namespace
@@ -75,4 +86,51 @@ TEST_CASE("a_used_id_stays_in_its_domain") {
   CHECK_THAT(refusals_for(split, slots_in(SlotState::left), DomainId{2}),
              Contains("n3 has an id whose records belong to another domain"));
   CHECK(refusals_for(split, {}, DomainId{2}).empty());
+}
+
+TEST_CASE("a_file_that_was_edited_in_place_is_held_against_the_slots") {
+  const auto two = site("", 2);
+  auto records = slots_in(SlotState::up);
+  CHECK_THAT(refusals_on("n1", two, two, records),
+             Contains("host 3 (n3) has neither left") && Contains("lacks its id"));
+  const auto split = site("", 3, 2);
+  CHECK_THAT(refusals_on("n3", split, split, records), Contains("its id in another domain"));
+  records.slots.back().view.domain = DomainId{2};
+  CHECK(refusals_on("n1", two, two, records).empty());
+
+  records = slots_in(SlotState::left);
+  CHECK(refusals_on("n1", two, two, records).empty());
+  add_holder(records, HostId{3}, Generation{1});
+  CHECK_THAT(refusals_on("n1", two, two, records), Contains("host 3 (n3) owns guest g1"));
+}
+
+TEST_CASE("a_dead_host_that_was_removed_does_not_keep_a_new_one_out") {
+  auto grown = site("", 4, 4);
+  grown.hosts.erase(grown.hosts.begin() + 2);
+  auto records = slots_in(SlotState::up);
+  add_holder(records, HostId{3}, Generation{1});
+  records.decisions.emplace_back().record.emplace().verdicts.emplace_back().host = HostId{3};
+  CHECK(refusals_on("n4", grown, grown, records, true).empty());
+  ++records.slots.back().view.incarnation.number;
+  CHECK_THAT(refusals_on("n4", grown, grown, records, true), Contains("host 3 (n3)"));
+}
+
+TEST_CASE("a_running_host_s_id_does_not_go_to_another_machine") {
+  auto changed = site();
+  changed.hosts[2].name = "fresh";
+  const auto records = slots_in(SlotState::up);
+  CHECK_THAT(refusals_on("fresh", changed, changed, records, true),
+             Contains("gives its id to fresh, another machine"));
+  CHECK(refusals_on("fresh", changed, changed, records).empty());
+  CHECK(refusals_on("n3", site(), site(), records, true).empty());
+  CHECK(refusals_on("fresh", changed, changed, slots_in(SlotState::left), true).empty());
+}
+
+TEST_CASE("records_that_cannot_be_read_prove_nothing") {
+  auto records = slots_in(SlotState::left);
+  SECTION("the slot") { records.slots.back().record.reset(); }
+  SECTION("the table") { records.tables.emplace_back().view.cell.index = 3; }
+  CHECK_THAT(refusals_for(site("", 2), records),
+             Contains("n3 is removed") && Contains("cannot be read"));
+  CHECK(refusals_for(site(), records).empty());
 }

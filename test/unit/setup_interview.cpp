@@ -260,10 +260,64 @@ TEST_CASE_METHOD(Session, "overwrite_keeps_the_hosts_of_a_used_volume") {
   };
   CHECK(with_slot({2, "n2", 1, false}) == "(it was accepted)");
   CHECK(with_slot({4, "n4", 1, true}) == "(it was accepted)");
+  CHECK(with_slot({.id = 4, .name = "n4", .domain = 1, .is_dead = true}) == "(it was accepted)");
+  CHECK_THAT(with_slot({.id = 4, .name = "n4", .domain = 1, .has_left = true, .guest = "g1"}),
+             Contains("host 4 (n4) owns guest g1"));
   CHECK_THAT(with_slot({4, "n4", 1, false}), Contains("host 4 (n4) has not left it"));
   CHECK_THAT(with_slot({4, "", 0, false}), Contains("host 4 has not left it"));
   CHECK_THAT(with_slot({2, "n3", 1, true}), Contains("gives that id to n2"));
   CHECK_THAT(with_slot({2, "n2", 2, true}), Contains("in domain 2"));
+}
+
+TEST_CASE_METHOD(Session, "an_existing_file_keeps_the_hosts_of_its_volume") {
+  give_the_least();
+  cluster.members.front().facts.config = unattended().value().config_text;
+  volume = formatted_disk(kFreshUuid, 1);
+  const auto with_slot = [&](const UsedSlot& slot) {
+    volume.slots = {slot};
+    return why_not(unattended());
+  };
+  CHECK_THAT(with_slot({4, "n4", 1, false}), Contains("host 4 (n4) has neither left"));
+  CHECK_THAT(with_slot({2, "old", 1, false}), Contains("gives its id to n2, another machine"));
+  CHECK(with_slot({.id = 2, .name = "old", .domain = 1, .is_own = true}) == "(it was accepted)");
+  CHECK(with_slot({.id = 4, .name = "n4", .domain = 1, .is_dead = true}) == "(it was accepted)");
+  CHECK(with_slot({4, "n4", 1, true}) == "(it was accepted)");
+  CHECK(with_slot({4, "n4", 2, false}) == "(it was accepted)");
+}
+
+TEST_CASE_METHOD(Session, "overwrite_takes_no_copy_of_the_volume") {
+  give_the_least();
+  cluster.members.back().facts.config = unattended().value().config_text;
+  volume = formatted_disk(kFreshUuid, 3);
+  auto old = volume;
+  hosts.answer = [&](const Call& call) { return reply_of(call.request == kDisk ? old : volume); };
+  options.overwrite = true;
+  options.volume = "/dev/disk/by-id/wwn-2";
+  old.store = volume.store = "device 1";
+  CHECK(unattended().value().notes.empty());
+  volume.store = "device 2";
+  CHECK_THAT(why_not(unattended()), Contains("a copy of the state volume that n3 uses") &&
+                                        Contains(kDisk) && Contains("volume move"));
+  old.moved_to = *options.volume;
+  CHECK(unattended().value().notes.empty());
+  old = {};
+  CHECK_THAT(joined(unattended().value().notes), Contains("or an older copy"));
+}
+
+TEST_CASE_METHOD(Session, "only_the_person_gives_up_a_quorum_device") {
+  give_the_least();
+  const auto text = unattended().value().config_text;
+  auto& host = cluster.members.back().facts;
+  SECTION("in a file") {
+    host.corosync_conf = corosync_conf::with_device(host.corosync_conf, {}).value();
+  }
+  SECTION("in force only") { host.device_in_force = true; }
+  CHECK(unattended().value().pacemaker);
+  host.config = text;
+  volume = formatted_disk(kFreshUuid, 0);
+  CHECK(unattended().value().pacemaker);
+  options.pacemaker = "no";
+  CHECK_FALSE(unattended().value().pacemaker);
 }
 
 TEST_CASE_METHOD(Session, "a_volume_with_a_user_or_with_data_inside_is_a_wrong_answer") {

@@ -318,7 +318,11 @@ TEST_CASE_METHOD(Situation, "the_quorum_device_follows_the_answer_on_pacemaker_b
 
   goal.pacemaker = false;
   facts_of(1).corosync_conf = corosync_conf::with_device(facts_of(1).corosync_conf, {}).value();
-  CHECK(steps() == "check-volume 012; pacemaker 0; wait 012; quorum 0");
+  CHECK(steps() == "check-volume 012; pacemaker 0; wait 012; check-pacemaker 012; quorum 0");
+  facts_of(0).units[unit::kPacemaker].active = true;
+  facts_of(2).runs_pacemakerd = true;
+  CHECK_THAT(steps(), Contains("n1, n3: Pacemaker runs, so setup does not remove"));
+  facts_of(0).units[unit::kPacemaker].active = facts_of(2).runs_pacemakerd = false;
   CHECK(plan().value().steps.back().calls.front().request == false);
   facts_of(2).units[unit::kDlm].enabled = true;
   CHECK_THAT(steps(), !Contains("quorum"));

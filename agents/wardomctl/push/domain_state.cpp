@@ -173,12 +173,13 @@ std::vector<std::string> membership_refusals(const Json& status, const Config& a
 
 bool casts_vote(const Json& status) { return flag_at(status, "/quorum_device/casts"); }
 
-std::string host_missing_for_quorum(const Json& status,
-                                    const std::vector<std::uint32_t>& ring_nodes) {
+std::string host_missing_for_quorum(const Json& status, const RingMembers& ring) {
   if (!casts_vote(status)) return {};
   const auto is_missing = [&](const Json& host) {
-    return (is_down(host) || state_is(host, {"suspect"})) &&
-           std::ranges::count(ring_nodes, id_of(host).value) > 0;
+    const auto id = id_of(host).value;
+    if (std::ranges::count(ring.nodes, id) == 0) return false;
+    if (is_down(host) || state_is(host, {"suspect"})) return true;
+    return ring.joined ? !ring.joined->contains(id) : !state_is(host, {"alive", "maintenance"});
   };
   return text_at(host_where(status, is_missing), "/name");
 }

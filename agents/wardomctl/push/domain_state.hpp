@@ -2,6 +2,8 @@
 #pragma once
 
 #include <boost/json/value.hpp>
+#include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -31,10 +33,14 @@ std::vector<std::string> membership_refusals(const boost::json::value& status, c
                                              const Exceptions& exceptions,
                                              const std::vector<std::uint32_t>& ring_nodes);
 
+// Node ids, as the running corosync has them.
+struct RingMembers {
+  std::vector<std::uint32_t> nodes;                 // those of corosync.conf if it does not answer
+  std::optional<std::set<std::uint32_t>> joined{};  // nullopt: it does not answer
+};
 // With the device's votes, a ring that lacks a node has quorum only while this host's wardomd
-// votes. Returns such a host's name, or nothing. ring_nodes: as above.
-std::string host_missing_for_quorum(const boost::json::value& status,
-                                    const std::vector<std::uint32_t>& ring_nodes);
+// votes. Returns the name of a host that it lacks or may be about to lose, or nothing.
+std::string host_missing_for_quorum(const boost::json::value& status, const RingMembers& ring);
 bool casts_vote(const boost::json::value& status);
 
 // Of a restart while that host is missing. For `timeout`, a vote outlives its daemon.

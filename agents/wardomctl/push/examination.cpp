@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <cstdlib>
 #include <filesystem>
 #include <optional>
@@ -87,6 +88,10 @@ Result<ClusterKey> key_in(const std::string& content) {
   if (::fchmod(file.get(), 0600) != 0 || ::write(file.get(), content.data(), content.size()) <= 0)
     return failure("no file can be made in memory");
   return load_key("/proc/self/fd/" + std::to_string(file.get()));
+}
+
+std::uint64_t key_id(const Result<ClusterKey>& key) {
+  return key ? wire::Key(key.value()).id().value : 0;
 }
 
 class Examination {
@@ -225,9 +230,12 @@ class Examination {
       return;
     }
     const auto& path = config_.cluster.key_file;
-    const auto key = path_exists(path) ? load_key(path) : brought_key();
     const auto present = json_lookup::text_at(status.value(), "/present");
-    if (key && wire::Key(key.value()).id().value != std::strtoull(present.c_str(), nullptr, 16))
+    plan_.keys = {.path = path,
+                  .brought = key_id(brought_key()),
+                  .in_use = std::strtoull(present.c_str(), nullptr, 16)};
+    const auto key = path_exists(path) ? key_id(load_key(path)) : plan_.keys.brought;
+    if (key != 0 && key != plan_.keys.in_use)
       plan_.refusals.push_back(config_.cluster.key_file.string() +
                                " is not the key that wardomd uses; restore that key, and change it "
                                "with `wardomctl key rotate`");
@@ -239,24 +247,19 @@ class Examination {
     return failure("the push has no key");
   }
 
-  // A host that has missed the end of a rotation holds the new key as its next one.
+  // judge_keys() holds it against the other hosts'.
   void look_at_stopped_hosts_key() {
     const auto& path = config_.cluster.key_file;
-    const auto own = load_key(path);
-    const auto brought = brought_key();
-    if (!own || !brought || own.value() == brought.value()) return;
     std::error_code ignored;
-    const auto next = load_key(std::filesystem::weakly_canonical(path, ignored).string() + ".next");
-    if (next && next.value() == brought.value()) return;
-    plan_.refusals.push_back(
-        path.string() +
-        " is another key than the pushing host's, which would cut this host "
-        "off; if the pushing host's is the right one, remove this one, and the "
-        "push brings it");
+    const auto next = std::filesystem::weakly_canonical(path, ignored).string() + ".next";
+    plan_.keys = {.path = path,
+                  .brought = key_id(brought_key()),
+                  .own = key_id(load_key(path)),
+                  .next = key_id(load_key(next))};
   }
 
   void look_at_quorum(const boost::json::value& status) {
-    const auto missing = host_missing_for_quorum(status, corosync_node_ids());
+    const auto missing = host_missing_for_quorum(status, corosync_ring());
     if (missing.empty()) return;
     const auto [what, remedy] =
         quorum_risk(missing, vote_timeout(), doctor::is_running("pacemakerd"));

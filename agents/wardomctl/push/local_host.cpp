@@ -7,6 +7,7 @@
 #include <tuple>
 #include <utility>
 
+#include "agents/wardomctl/doctor/probes.hpp"
 #include "libha/control_client/control_client.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/corosync_conf/device_file.hpp"
@@ -50,6 +51,14 @@ std::chrono::milliseconds vote_timeout() {
 std::vector<std::uint32_t> corosync_node_ids() {
   const auto ids = corosync_conf::node_ids(content_of(corosync_conf::kCorosyncConf).value_or(""));
   return ids ? ids.value() : std::vector<std::uint32_t>{};
+}
+
+RingMembers corosync_ring() {
+  const auto ring = doctor::probe_ring(kAnswerTimeout, false);
+  if (!ring.error.empty()) return {corosync_node_ids()};
+  RingMembers members{{}, ring.joined};
+  for (const auto& node : ring.nodes) members.nodes.push_back(node.id);
+  return members;
 }
 
 Result<std::set<std::string>> active_units() {

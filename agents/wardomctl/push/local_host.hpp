@@ -34,6 +34,7 @@ std::chrono::milliseconds vote_timeout();
 using setup::running_copy;
 
 std::vector<std::uint32_t> corosync_node_ids();
+RingMembers corosync_ring();
 
 Result<std::set<std::string>> active_units();
 Result<void> restart_unit(const std::string& unit, Duration timeout);

@@ -58,6 +58,17 @@ struct Request {
 };
 BOOST_DESCRIBE_STRUCT(Request, (), (payload, host, origin, apply, exceptions))
 
+// Cluster keys by their ids, which are no secret. 0: there is none, or it is not known.
+struct KeyFacts {
+  std::string path{};
+  std::uint64_t brought{0};  // the pushing host's
+  std::uint64_t in_use{0};   // by this host's wardomd
+  // Of a host without wardomd. One that has missed the end of a rotation has the new key as `next`.
+  std::uint64_t own{0};
+  std::uint64_t next{0};
+};
+BOOST_DESCRIBE_STRUCT(KeyFacts, (), (path, brought, in_use, own, next))
+
 // What the push means for one host.
 struct HostPlan {
   std::vector<std::string> faults{};  // of the file, on this host
@@ -71,10 +82,11 @@ struct HostPlan {
   std::string changing_link{};
   bool readdressed{false};     // it is this host's address that changes
   bool has_other_push{false};  // it is refused because one was typed on this host
+  KeyFacts keys{};
 };
 BOOST_DESCRIBE_STRUCT(HostPlan, (),
                       (faults, refusals, notes, difference, writes, restarts, running, decider,
-                       changing_link, readdressed, has_other_push))
+                       changing_link, readdressed, has_other_push, keys))
 
 // waiting, refused: nothing was changed. failed: not even the old file has brought it back.
 BOOST_DEFINE_ENUM_CLASS(Outcome, examined, waiting, refused, done, rolled_back, failed)

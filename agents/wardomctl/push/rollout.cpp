@@ -5,6 +5,7 @@
 #include <tuple>
 #include <utility>
 
+#include "agents/wardomctl/push/key_check.hpp"
 #include "libha/text/join.hpp"
 
 namespace wardom::push {
@@ -68,6 +69,7 @@ void Rollout::examine() {
         host.plan.restarts.empty())
       host.state = HostState::unchanged;
   });
+  for (const auto& domain : domains_) judge_keys(domain.hosts);
   for (auto& domain : domains_)
     for (const auto* host : domain.hosts) {
       const auto& plan = host->plan;

@@ -56,7 +56,7 @@ class Update {
   std::pair<Outcome, std::string> run() {
     remember_old_files();
     if (const auto kept = keep_old_files(); !kept) return {Outcome::refused, kept.error().message};
-    if (before_ && !host_missing_for_quorum(before_->status, corosync_node_ids()).empty())
+    if (before_ && !host_missing_for_quorum(before_->status, corosync_ring()).empty())
       vote_limit_ = vote_timeout() / 2;
     auto done = write_new_files();
     if (done) done = restart(plan_.restarts, request_.payload.text);

@@ -1,19 +1,19 @@
 #include "agents/wardomctl/push/volume_check.hpp"
 
-#include <sys/stat.h>
-
 #include <algorithm>
 #include <chrono>
-#include <map>
 #include <string>
 #include <utility>
 
+#include "agents/wardomctl/setup/host/volume.hpp"
+#include "agents/wardomctl/setup/used_slots.hpp"
 #include "libha/disk/volume_file.hpp"
 
 namespace wardom::push {
 namespace {
 
-constexpr int kMaxVolumeMoves = 8;
+using setup::kMaxVolumeMoves;
+using setup::UsedSlot;
 
 struct OpenedVolume {
   std::string path;
@@ -33,11 +33,8 @@ Result<OpenedVolume> open_newest(std::string path) {
 }
 
 bool is_same_store(const std::string& one, const std::string& other) {
-  struct stat a {};
-  struct stat b {};
-  if (::stat(one.c_str(), &a) != 0 || ::stat(other.c_str(), &b) != 0) return false;
-  return S_ISBLK(a.st_mode) && S_ISBLK(b.st_mode) ? a.st_rdev == b.st_rdev
-                                                  : a.st_dev == b.st_dev && a.st_ino == b.st_ino;
+  const auto store = setup::store_of(one);
+  return !store.empty() && store == setup::store_of(other);
 }
 
 Result<void> check_geometry(const Config& before, const Config& after, const OpenedVolume& volume) {
@@ -72,44 +69,6 @@ bool loses_its_id(const HostConfig& old, const Config& after) {
          (heir->mgmt != old.mgmt && heir->storage != old.storage);
 }
 
-const disk::Surveyed<Slot>* slot_of(const disk::Survey& records, HostId host) {
-  const auto found = std::ranges::find_if(
-      records.slots, [&](const auto& slot) { return slot.record && slot.view.writer == host; });
-  return found == records.slots.end() ? nullptr : &*found;
-}
-
-bool may_be_running(const disk::Survey& records, HostId host) {
-  const auto* slot = slot_of(records, host);
-  if (slot == nullptr || (slot->record && slot->record->state == SlotState::left)) return false;
-  for (const auto& decision : records.decisions)
-    if (decision.record)
-      for (const auto& verdict : decision.record->verdicts)
-        if (verdict.host == host && verdict.incarnation == slot->view.incarnation) return false;
-  return true;
-}
-
-// The name of a guest that it holds, and that no host has claimed since; empty: there is none.
-std::string guest_held_by(const disk::Survey& records, HostId host) {
-  std::map<GuestId, std::pair<HostId, const GuestEntry*>> newest;
-  for (const auto& table : records.tables)
-    if (table.record)
-      for (const auto& entry : table.record->guests)
-        if (auto& known = newest[entry.guest];
-            known.second == nullptr || known.second->generation < entry.generation)
-          known = {table.view.writer, &entry};
-  for (const auto& [guest, known] : newest)
-    if (known.first == host && known.second->phase == GuestPhase::holding)
-      return known.second->name;
-  return {};
-}
-
-bool is_in_another_domain(const HostConfig& host, const Config& before,
-                          const disk::Survey& records) {
-  if (const auto* old = before.find_host(host.id)) return old->domain != host.domain;
-  const auto* slot = slot_of(records, host.id);
-  return slot != nullptr && slot->view.domain != host.domain && may_be_running(records, host.id);
-}
-
 }  // namespace
 
 Result<void> check_volume_in_use(const Config& before, const Config& after) {
@@ -135,32 +94,40 @@ void judge_by_volume(const Config& before, const Config& after, const HostConfig
         "\"; Wardom will not start until cluster.name and the volume agree");
   if (const auto fit = check_geometry(before, after, volume.value()); !fit)
     return plan.refusals.push_back(fit.error().message);
-  const bool needs_tables = std::ranges::any_of(before.hosts, [&](const HostConfig& old) {
-    return old.domain == self.domain && loses_its_id(old, after);
-  });
-  judge_by_records(before, after, self.domain,
-                   needs_tables ? disk::survey(file) : disk::survey_hosts(file), plan);
+  const auto needs_guests = [&](const UsedSlot& slot) {
+    const auto* old = before.find_host(HostId{slot.id});
+    if (old != nullptr) return old->domain == self.domain && loses_its_id(*old, after);
+    return slot.domain == self.domain.value && !slot.is_dead;
+  };
+  judge_by_records(before, after, self, setup::read_used_slots(file, needs_guests), plan);
 }
 
-void judge_by_records(const Config& before, const Config& after, DomainId domain,
-                      const disk::Survey& records, HostPlan& plan) {
-  for (const auto& old : before.hosts) {
-    if (old.domain != domain || !loses_its_id(old, after)) continue;
-    const auto guest = guest_held_by(records, old.id);
-    if (guest.empty() && !may_be_running(records, old.id)) continue;
-    plan.refusals.push_back("host " + old.name);
-    plan.refusals.back()
-        .append(after.find_host(old.name) == nullptr ? " is removed" : " gets another id")
-        .append(", but by the state volume it ")
-        .append(guest.empty() ? "has neither left nor been proved dead" : "owns guest " + guest)
-        .append("; start wardomd, and follow \"Remove a host\" in operations.md");
-  }
-  for (const auto& host : after.hosts)
-    if (host.domain == domain && slot_of(records, host.id) != nullptr &&
-        is_in_another_domain(host, before, records))
-      plan.refusals.push_back("host " + host.name +
+void judge_by_records(const Config& before, const Config& after, const HostConfig& self,
+                      const std::vector<UsedSlot>& slots, HostPlan& plan) {
+  std::vector<UsedSlot> unchanged;  // as far as `before` tells
+  for (const auto& slot : slots) {
+    const auto* old = before.find_host(HostId{slot.id});
+    const auto* host = after.find_host(HostId{slot.id});
+    if (old != nullptr && old->domain == self.domain && loses_its_id(*old, after)) {
+      const auto why = setup::why_id_is_needed(slot);
+      if (why.empty()) continue;
+      plan.refusals.push_back("host " + old->name);
+      plan.refusals.back()
+          .append(after.find_host(old->name) == nullptr ? " is removed" : " gets another id")
+          .append(", but by the state volume it ")
+          .append(why)
+          .append("; start wardomd, and follow \"Remove a host\" in operations.md");
+    } else if (old != nullptr && host != nullptr && host->domain == self.domain &&
+               old->domain != host->domain) {
+      plan.refusals.push_back("host " + host->name +
                               " has an id whose records belong to another domain; use "
                               "`wardom-split move`, or give a new host an unused id");
+    } else {
+      unchanged.push_back(slot);
+    }
+  }
+  for (auto& refusal : setup::hosts_left_behind(after, self, unchanged))
+    plan.refusals.push_back(std::move(refusal));
 }
 
 }  // namespace wardom::push

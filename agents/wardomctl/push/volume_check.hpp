@@ -1,9 +1,11 @@
 // Holds a new wardom.toml against the state volume, which is only read.
 #pragma once
 
+#include <vector>
+
 #include "agents/wardomctl/push/messages.hpp"
+#include "agents/wardomctl/setup/messages.hpp"
 #include "libha/config/config.hpp"
-#include "libha/disk/survey.hpp"
 
 namespace wardom::push {
 
@@ -14,8 +16,8 @@ Result<void> check_volume_in_use(const Config& before, const Config& after);
 // that has no old file.
 void judge_by_volume(const Config& before, const Config& after, const HostConfig& self,
                      HostPlan& plan);
-// The part of it about the hosts of `domain`. Pure.
-void judge_by_records(const Config& before, const Config& after, DomainId domain,
-                      const disk::Survey& records, HostPlan& plan);
+// The part of it about the hosts of self's domain. Pure.
+void judge_by_records(const Config& before, const Config& after, const HostConfig& self,
+                      const std::vector<setup::UsedSlot>& slots, HostPlan& plan);
 
 }  // namespace wardom::push

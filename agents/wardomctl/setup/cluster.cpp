@@ -155,6 +155,10 @@ bool has_pacemaker(const HostFacts& host) {
   return state.active || state.enabled;
 }
 
+bool runs_pacemaker(const HostFacts& host) {
+  return host.state_of(unit::kPacemaker).active || host.runs_pacemakerd;
+}
+
 std::string why_corosync_must_run(const HostFacts& host) {
   const auto pacemaker = host.state_of(unit::kPacemaker);
   if (host.has_resources && pacemaker.active) return "Pacemaker has resources";

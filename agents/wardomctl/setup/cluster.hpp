@@ -54,6 +54,12 @@ bool has_config(const HostFacts& host, const std::string& text);
 // It runs or is enabled.
 bool has_pacemaker(const HostFacts& host);
 
+// As its unit, or started by hand.
+bool runs_pacemaker(const HostFacts& host);
+inline constexpr const char* kPacemakerNeedsDevice =
+    "Pacemaker runs, so setup does not remove the quorum device; stop Pacemaker on all hosts "
+    "first, or give --pacemaker yes";
+
 // What a restart of corosync would endanger on that host; empty: nothing.
 std::string why_corosync_must_run(const HostFacts& host);
 

@@ -8,6 +8,7 @@
 #include "agents/wardomctl/setup/bmc_interview.hpp"
 #include "agents/wardomctl/setup/config_text.hpp"
 #include "agents/wardomctl/setup/existing_config.hpp"
+#include "agents/wardomctl/setup/volume_copy.hpp"
 #include "agents/wardomctl/setup/volume_rules.hpp"
 #include "libha/config/values.hpp"
 #include "libha/input/text.hpp"
@@ -64,6 +65,7 @@ class Interview {
     const auto done = existing.value().empty() ? ask_everything() : go_on_with(existing.value());
     if (!done) return done.as_failure();
     goal_.pacemaker = pacemaker_ == "yes";
+    if (!volume_doubt_.empty()) goal_.notes.push_back(volume_doubt_);
     if (const auto why = why_too_short(std::chrono::milliseconds{goal_.l_late_ms}); !why.empty())
       goal_.notes.push_back("L_late is " + l_late_ + ": " + why);
     return goal_;
@@ -150,10 +152,16 @@ class Interview {
     const auto view = judge_volume(cluster_, config, views.value());
     if (!view) return view.error();
     // No text yet: setup is making the file.
-    if (goal_.config_text.empty())
-      if (auto kept = check_keeps_hosts(config, view.value()); !kept) return kept;
+    if (auto kept = goal_.config_text.empty()
+                        ? check_keeps_hosts(config, view.value())
+                        : check_leaves_no_host(cluster_, config, views.value());
+        !kept)
+      return kept;
+    const auto doubt = check_is_no_copy(cluster_, hosts_, config, views.value());
+    if (!doubt) return doubt.error();
     if (auto zeros = check_zeros(config, view.value()); !zeros) return zeros;
     goal_.volume = view.value();
+    volume_doubt_ = doubt.value();
     if (!is_formatted()) return success();
     goal_.volume_uuid = goal_.volume.uuid;
     l_late_ = std::to_string(goal_.volume.l_late_ms) + "ms";
@@ -348,7 +356,7 @@ class Interview {
 
   [[nodiscard]] bool uses_pacemaker() const {
     return cluster_.any([](const HostFacts& host) {
-      return host.has_resources || has_wardom_device(host.corosync_conf) ||
+      return host.has_resources || has_wardom_device(host.corosync_conf) || host.device_in_force ||
              (!host.ring_user.empty() && host.state_of(unit::kPacemaker).active);
     });
   }
@@ -392,6 +400,7 @@ class Interview {
   Choices choices_;
   std::string l_late_;
   std::string pacemaker_;
+  std::string volume_doubt_;
   Goal goal_;
 };
 

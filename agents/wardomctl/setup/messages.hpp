@@ -14,6 +14,8 @@
 namespace wardom::setup {
 
 inline constexpr const char* kDefaultWatchdog = "/dev/watchdog0";
+// So many `volume move`s are followed from the path that a file names.
+inline constexpr int kMaxVolumeMoves = 8;
 
 namespace unit {
 inline constexpr const char* kCorosync = "corosync";
@@ -64,8 +66,9 @@ struct HostFacts {
   std::string config{};          // wardom.toml; empty: there is none
   unsigned config_mode{0};
   std::map<std::string, UnitState> units{};
-  bool has_resources{false};  // Pacemaker has some, or does not tell
-  std::string ring_user{};    // a running program that may reset the host when corosync restarts
+  bool has_resources{false};    // Pacemaker has some, or does not tell
+  bool runs_pacemakerd{false};  // whatever its unit says
+  std::string ring_user{};      // a running program that may reset the host when corosync restarts
   bool protects_guests{false};
   bool has_watchdog{false};  // kDefaultWatchdog
   bool watchdog_measured{false};
@@ -87,8 +90,8 @@ struct HostFacts {
 };
 BOOST_DESCRIBE_STRUCT(HostFacts, (),
                       (name, dmi_uuid, addresses, corosync_conf, corosync, corosync_fault,
-                       device_in_force, config, config_mode, units, has_resources, ring_user,
-                       protects_guests, has_watchdog, watchdog_measured, may_sleep,
+                       device_in_force, config, config_mode, units, has_resources, runs_pacemakerd,
+                       ring_user, protects_guests, has_watchdog, watchdog_measured, may_sleep,
                        has_network_mounts, libvirt_transports, resolves_peer, encryption_chosen,
                        encryption_required, certificate_fault))
 
@@ -98,8 +101,15 @@ struct UsedSlot {
   std::string name{};       // empty: not known
   std::uint16_t domain{0};  // 0: not known
   bool has_left{false};
+  bool is_dead{false};        // a verdict says so
+  bool is_unreadable{false};  // its slot, or its table of guests
+  bool is_own{false};         // the machine that has read the slot has also written it
+  std::string guest{};  // one that it holds and no host has claimed since, if tables were read
+
+  [[nodiscard]] bool may_be_running() const { return !has_left && !is_dead; }
 };
-BOOST_DESCRIBE_STRUCT(UsedSlot, (), (id, name, domain, has_left))
+BOOST_DESCRIBE_STRUCT(UsedSlot, (),
+                      (id, name, domain, has_left, is_dead, is_unreadable, is_own, guest))
 
 // The reply to "volume": a path as one host sees it.
 struct VolumeView {
@@ -108,6 +118,7 @@ struct VolumeView {
   std::uint64_t bytes{0};
   std::string identity_kind{};  // of a device: "wwid", "dm" or "serial"; empty: it tells none
   std::string identity{};
+  std::string store{};  // equal for two paths of one host that lead to one device or file
   std::string local_file_system{};  // the type of one that no other host can have; else empty
   std::string foreign_data{};       // what it holds, unless it is empty or a good Wardom volume
   std::string user{};  // of one without data: "guest g1", or a process that may write to it
@@ -120,11 +131,12 @@ struct VolumeView {
   std::uint32_t used_slots{0};
   std::vector<UsedSlot> slots{};
   bool is_held{false};
+  std::string moved_to{};  // by `volume move`
 };
 BOOST_DESCRIBE_STRUCT(VolumeView, (),
-                      (exists, is_device, bytes, identity_kind, identity, local_file_system,
+                      (exists, is_device, bytes, identity_kind, identity, store, local_file_system,
                        foreign_data, user, uuid, cluster, max_host_id, t_f_ms, l_late_ms,
-                       used_slots, slots, is_held))
+                       used_slots, slots, is_held, moved_to))
 
 // The reply to "disks": the size of each empty disk, by its stable path.
 using Disks = std::map<std::string, std::uint64_t>;

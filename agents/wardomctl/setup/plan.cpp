@@ -321,10 +321,16 @@ class Planner {
     };
     if (!cluster_.any(has_device)) return;
     const auto users = cluster_.names_of(relies_on_quorum);
-    if (users.empty())
+    if (users.empty()) {
+      if (const auto running = cluster_.names_of(runs_pacemaker); !running.empty())
+        obstacles_.push_back(joined(running) + ": " + kPacemakerNeedsDevice);
+      add({"check-pacemaker", "Check that Pacemaker runs on no host",
+           on_all("check-pacemaker", nullptr)});
+      // The wait before it sees to a whole ring, which has quorum without the device.
       return add({"quorum",
                   "Remove Wardom's quorum device from every corosync.conf, and reload it",
                   {{0, "quorum", false, kChangeTimeout}}});
+    }
     plan_.notes.push_back("Wardom stays corosync's quorum device: sbd or DLM on " + joined(users) +
                           " relies on the quorum; `wardomctl quorum remove` removes it");
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "agents/wardomctl/setup/used_slots.hpp"
 #include "libha/input/text.hpp"
 #include "libha/wire/layout.hpp"
 
@@ -97,7 +98,10 @@ Result<void> check_keeps_hosts(const Config& config, const VolumeView& view) {
     const auto* host = config.find_host(HostId{slot.id});
     std::string why;
     if (host == nullptr)
-      why = slot.has_left ? "" : "has not left it, and corosync.conf lacks that id";
+      why = slot.is_dead || why_id_is_needed(slot).empty()
+                ? ""
+                : (slot.has_left ? why_id_is_needed(slot) : "has not left it") +
+                      ", and corosync.conf lacks that id";
     else if (!slot.name.empty() && slot.name != host->name)
       why = "has used it, and corosync.conf gives that id to " + host->name;
     else if (slot.domain != 0 && slot.domain != host->domain.value)
@@ -107,6 +111,17 @@ Result<void> check_keeps_hosts(const Config& config, const VolumeView& view) {
       return failure("host " + std::to_string(slot.id) +
                      (slot.name.empty() ? "" : " (" + input::printable(slot.name) + ")") + " " +
                      why + "; change hosts by editing wardom.toml and `wardomctl config push`");
+  }
+  return success();
+}
+
+Result<void> check_leaves_no_host(const Cluster& cluster, const Config& config,
+                                  const std::vector<VolumeView>& views) {
+  for (std::size_t at = 0; at < views.size(); ++at) {
+    const auto* self = config.find_host(cluster.members[at].name());
+    if (self == nullptr) continue;
+    if (const auto refusals = hosts_left_behind(config, *self, views[at].slots); !refusals.empty())
+      return failure(refusals.front());
   }
   return success();
 }

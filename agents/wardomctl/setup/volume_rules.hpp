@@ -21,6 +21,9 @@ Result<VolumeView> judge_volume(const Cluster& cluster, const Config& config,
 // Error: a file that no host has yet drops a host which uses the volume, or gives a used id to
 // another name or domain.
 Result<void> check_keeps_hosts(const Config& config, const VolumeView& view);
+// The same for a file that hosts have, in which a host may have been renamed.
+Result<void> check_leaves_no_host(const Cluster& cluster, const Config& config,
+                                  const std::vector<VolumeView>& views);
 // As /dev/sdb: the kernel gives such names out anew at each boot.
 bool is_unstable_name(const std::string& path);
 

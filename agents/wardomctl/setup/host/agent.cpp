@@ -73,6 +73,7 @@ Result<boost::json::value> reply_to(const boost::json::value& message) {
       {"bmc", handler_of(read_bmc)},
       {"files", handler_of(read_files)},
       {"check-volume", handler_of(await_volume)},
+      {"check-pacemaker", handler_of(check_pacemaker_is_stopped)},
       {"wait", handler_of(await_domain)},
       {"doctor", handler_of(run_doctor)},
       {"format", in_turn(handler_of(format_empty_volume))},

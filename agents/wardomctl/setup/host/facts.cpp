@@ -211,6 +211,7 @@ Result<HostFacts> host_facts(const FactsQuery& query) {
   if (struct stat file{}; ::stat(kDefaultConfigFile, &file) == 0)
     facts.config_mode = file.st_mode & ACCESSPERMS;
   facts.has_resources = has_resources(facts.state_of(unit::kPacemaker).active);
+  facts.runs_pacemakerd = doctor::is_running("pacemakerd");
   for (const char* program : {"dlm_controld", "sbd"})
     if (doctor::is_running(program)) facts.ring_user = program;
   facts.protects_guests = protects_guests();

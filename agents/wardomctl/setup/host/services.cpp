@@ -107,6 +107,13 @@ Result<void> disable_pacemaker() {
   return systemctl("disable", {"--now", unit::kPacemaker});
 }
 
+Result<void> check_pacemaker_is_stopped() {
+  const auto facts = host_facts({});
+  if (!facts) return facts.error();
+  if (runs_pacemaker(facts.value())) return failure(kPacemakerNeedsDevice);
+  return success();
+}
+
 Result<void> start_corosync(bool may_restart) {
   const auto facts = host_facts({});
   if (!facts) return facts.error();

@@ -11,6 +11,7 @@
 namespace wardom::setup {
 
 Result<void> disable_pacemaker();
+Result<void> check_pacemaker_is_stopped();
 Result<void> start_corosync(bool may_restart);
 Result<void> mask_sleep();
 Result<void> start_wardom(const StartOrder& order);

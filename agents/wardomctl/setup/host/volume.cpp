@@ -14,6 +14,7 @@
 
 #include "agents/wardomctl/setup/host/files.hpp"
 #include "agents/wardomctl/setup/host/volume_users.hpp"
+#include "agents/wardomctl/setup/used_slots.hpp"
 #include "agents/wardomctl/setup/volume_rules.hpp"
 #include "libha/disk/format.hpp"
 #include "libha/disk/survey.hpp"
@@ -70,11 +71,9 @@ Result<void> describe_content(const std::string& path, VolumeView& view) {
     view.t_f_ms = geometry.t_f_ms;
     view.l_late_ms = geometry.l_late_ms;
     view.is_held = volume.value().state().use == VolumeUse::held;
-    const auto survey = disk::survey_hosts(volume.value());
-    for (const auto& [cell, slot] : survey.slots)
-      view.slots.push_back({static_cast<std::uint16_t>(cell.cell.index),
-                            slot ? slot->host_name : "", cell.domain.value,
-                            slot && slot->state == SlotState::left});
+    if (volume.value().state().use == VolumeUse::moved) view.moved_to = volume.value().state().path;
+    view.slots =
+        read_used_slots(volume.value(), [](const UsedSlot& slot) { return slot.has_left; });
     view.used_slots = static_cast<std::uint32_t>(view.slots.size());
     return success();
   }
@@ -104,6 +103,21 @@ Result<void> check_zeros(const std::string& path, wire::Offset size) {
 
 }  // namespace
 
+std::vector<UsedSlot> read_used_slots(const disk::VolumeFile& volume,
+                                      const std::function<bool(const UsedSlot&)>& needs_guests) {
+  const auto machine = parse_bits(line_in("/etc/machine-id")).value_or(Bits128{});
+  auto slots = used_slots_in(disk::survey_hosts(volume), machine);
+  if (std::ranges::none_of(slots, needs_guests)) return slots;
+  return used_slots_in(disk::survey(volume), machine);
+}
+
+std::string store_of(const std::string& path) {
+  struct stat file {};
+  if (::stat(path.c_str(), &file) != 0) return {};
+  if (S_ISBLK(file.st_mode)) return "device " + std::to_string(file.st_rdev);
+  return "file " + std::to_string(file.st_ino) + " on " + std::to_string(file.st_dev);
+}
+
 Result<VolumeView> view_volume(const std::string& path) {
   // On NFS, opening the folder also drops a cached "no such file".
   const auto folder = fs::path(path).parent_path();
@@ -115,6 +129,7 @@ Result<VolumeView> view_volume(const std::string& path) {
   if (!view.exists && (errno != ENOENT || path.starts_with("/dev/")))
     return failure(std::string(std::strerror(errno)) + "; attach it there, or give another path");
   view.is_device = S_ISBLK(file.st_mode);
+  view.store = store_of(path);
   if (view.exists && !view.is_device && !S_ISREG(file.st_mode))
     return failure(
         std::string(S_ISDIR(file.st_mode) ? "it is a directory" : "it is a special file") +

@@ -1,12 +1,21 @@
 // The state volume, from the host that this runs on.
 #pragma once
 
+#include <functional>
 #include <string>
+#include <vector>
 
 #include "agents/wardomctl/setup/messages.hpp"
 #include "libha/core/base/result.hpp"
+#include "libha/disk/volume_file.hpp"
 
 namespace wardom::setup {
+
+// The tables of guests, which are large, are read only if some slot `needs_guests`.
+std::vector<UsedSlot> read_used_slots(const disk::VolumeFile& volume,
+                                      const std::function<bool(const UsedSlot&)>& needs_guests);
+// See VolumeView::store. Empty: the path leads nowhere.
+std::string store_of(const std::string& path);
 
 // These three change nothing.
 Result<VolumeView> view_volume(const std::string& path);

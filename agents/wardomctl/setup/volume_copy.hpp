@@ -1,0 +1,18 @@
+// Tells the state volume from a clone or a snapshot of it, which has its UUID and older owners.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "agents/wardomctl/setup/cluster.hpp"
+#include "agents/wardomctl/setup/hosts.hpp"
+#include "libha/config/config.hpp"
+
+namespace wardom::setup {
+
+// `views`: of `config.volume.path`, by each host. Error: a host's own wardom.toml leads to the same
+// volume on other storage. Returns a note if what such a file names is gone, else nothing.
+Result<std::string> check_is_no_copy(const Cluster& cluster, Hosts& hosts, const Config& config,
+                                     const std::vector<VolumeView>& views);
+
+}  // namespace wardom::setup
