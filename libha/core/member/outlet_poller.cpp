@@ -118,6 +118,10 @@ void OutletPoller::poll(bool routine, Turn& turn) {
     const auto& settings = evidence_of(set).settings;
     if (set.pending && now - set.pending->at > 3 * settings.timeout) set.pending.reset();
     const auto* inquiry = urgent_inquiry(set.host, now);
+    // A routine poll may wait behind those of all other hosts, so an inquiry drops it and sends its
+    // own reading. The poll is not withdrawn: a killed agent may leave its device's session taken.
+    if (inquiry != nullptr && set.pending && set.pending->order.action == OutletAction::poll)
+      set.pending.reset();
     const bool polled = (routine && !rests) || inquiries_.contains(set.host);
     // Polls are spread over their interval.
     if (!polled)

@@ -67,6 +67,26 @@ TEST_CASE("an_inquiry_reads_outlets_at_once_and_again_after_the_power_off", "[ou
   CHECK(c.polls(3901, false) == 0);
 }
 
+TEST_CASE("an_inquiry_does_not_wait_for_a_routine_poll", "[outlets]") {
+  OutletPolling c;
+  c.hear(kPeer, 0);
+  REQUIRE(c.polls(0) == 1);
+  const auto poll = c.orders.outlets[0];
+  REQUIRE(poll.action == OutletAction::poll);
+  c.inquiries[kPeer].since = at(400);
+  REQUIRE(c.polls(400) == 1);
+  CHECK(c.orders.outlets[0].action == OutletAction::read);
+  CHECK(c.polls(450) == 0);
+
+  // What the poll saw, perhaps before the inquiry, is not taken for the new reading.
+  const auto& readings = c.evidence.of(kPeer).outlets[0].readings;
+  c.poller.on_answer({poll.ticket, OutletState::off, {}}, c.turn(500));
+  CHECK(readings.offs == 0);
+  CHECK(c.polls(500) == 0);
+  c.answer(OutletState::on, 700);
+  CHECK(readings.on_asked == at(400));
+}
+
 TEST_CASE("outlets_that_cannot_be_read_become_a_problem_after_a_while", "[outlets]") {
   OutletPolling c;
   c.polls(0);
