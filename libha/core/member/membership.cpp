@@ -58,6 +58,14 @@ std::vector<HostId> Membership::unconfirmed_hosts(Instant now) const {
   return hosts;
 }
 
+// The hosts of the directory that this host's file no longer names.
+std::vector<HostId> Membership::former_members() const {
+  std::vector<HostId> hosts;
+  for (const auto& one : board_.lock().value.directory)
+    if (!evidence_.has(one.host)) hosts.push_back(one.host);
+  return hosts;
+}
+
 std::vector<Proposer> Membership::wanted_directory(const Decider& decider, Instant now) const {
   if (!unconfirmed_hosts(now).empty() || !asked_by_all(evidence_, board_)) return {};
   // The records of a host that is dropped must have been read first: nobody reads them later.
@@ -65,20 +73,18 @@ std::vector<Proposer> Membership::wanted_directory(const Decider& decider, Insta
   const auto& present = board_.lock().value.directory;
   std::vector<Proposer> wanted;
   wanted.reserve(settings_.members.size());
-  for (HostId host : settings_.members) {
-    const auto found = std::ranges::find(present, host, &Proposer::host);
-    if (found != present.end())
-      wanted.push_back(*found);
-    else if (host == settings_.self || evidence_.of(host).heard(now, settings_.timing))
-      wanted.push_back({host, false, 1});
-  }
   // A former member stays while its table has the newest record of some guest (that it runs there,
   // that it is no longer protected, or the only copy of its definition), and while it may still
   // claim one.
   for (const auto& one : present)
-    if (!evidence_.has(one.host) &&
-        (board_.has_last_word(one.host) || decider.awaits_claims_of(one.host)))
+    if (evidence_.has(one.host) || board_.has_last_word(one.host) ||
+        decider.awaits_claims_of(one.host))
       wanted.push_back(one);
+  // New members get the room that is left: a ballot with a larger directory cannot be written.
+  for (HostId host : settings_.members)
+    if (!board_.in_directory(host) && wanted.size() < kMaxProposers &&
+        (host == settings_.self || evidence_.of(host).heard(now, settings_.timing)))
+      wanted.push_back({host, false, 1});
   std::ranges::sort(wanted, {}, &Proposer::host);
   return wanted;
 }
@@ -108,6 +114,13 @@ void Membership::add_directory_problems(std::vector<Problem>& list, Instant now)
                       host_text(host),
                       "bring the same wardom.toml to all hosts with `wardomctl config push`; "
                       "start the silent ones, or remove them"});
+    else if (lock.value.directory.size() >= kMaxProposers)
+      list.push_back({what + "the lock's directory is full with " + std::to_string(kMaxProposers) +
+                          " hosts, of which these were removed from wardom.toml: " +
+                          hosts_text(former_members()),
+                      host_text(host),
+                      "give it the id of a removed host that is gone for good, and start its "
+                      "wardom-keeper once with --replaces; or put it into another domain"});
   }
   for (const auto& one : lock.value.directory) {
     if (evidence_.has(one.host)) continue;

@@ -29,7 +29,8 @@ class Membership {
   // According to its newest beat, its file has other members or addresses than this host's.
   bool has_other_members(HostId host) const;
   // For the owner of the lock: the configured members that are heard or in the directory already,
-  // and the former ones that are still needed. Empty: the directory must not change now.
+  // and the former ones that are still needed. New members are left out beyond kMaxProposers.
+  // Empty: the directory must not change now.
   std::vector<Proposer> wanted_directory(const Decider& decider, Instant now) const;
 
   void add_file_problems(std::vector<Problem>& list) const;
@@ -39,6 +40,7 @@ class Membership {
  private:
   bool has_other_file(HostId host) const;
   std::vector<HostId> unconfirmed_hosts(Instant now) const;
+  std::vector<HostId> former_members() const;
 
   const MemberSettings& settings_;
   const Evidence& evidence_;

@@ -89,7 +89,10 @@ struct Cluster : Turns {
   }
 
   void read_all(std::int64_t ms) {
-    for (HostId host : evidence.members()) {
+    auto hosts = evidence.members();
+    for (const auto& one : lock.value.directory)
+      if (!evidence.has(one.host)) hosts.push_back(one.host);
+    for (HostId host : hosts) {
       CellSeen seen;
       seen.health = CellHealth::valid;
       seen.incarnation = boot(5);
