@@ -40,6 +40,43 @@ struct Outage : Site {
   }
 };
 
+// Three hosts with a guest each, and one more than ride-out can do without, all of them dead.
+struct DeadRack : Site {
+  static constexpr std::size_t kLiving = 3;
+  static constexpr const char* kTooMany = "9 hosts are dead, and ride-out works with at most 8";
+
+  DeadRack() : Site(options()) {
+    bring_up_guests(1, ms(8000));
+    for (auto i = kLiving; i < d.hosts.size(); ++i) strike_now(FaultKind::power_cut, i, ms(0));
+    REQUIRE(within(ms(30000), [&] { return tells(0, kTooMany); }));
+    run_for(ms(2000));
+  }
+  static Options options() {
+    auto options = fast_options(1, kLiving + kMaxUnasked + 1, kLiving);
+    options.lease = options.ride_out = true;
+    options.isolation = IsolationResponse::leave;
+    return options;
+  }
+};
+
+bool rides_out(Site& site) {
+  site.strike_now(FaultKind::volume_outage, 0, ms(15000));
+  site.run_for(ms(15000));
+  return site.d.marks["watchdog resets a host"] == 0;
+}
+
+// Brings the first so many hosts a wardom.toml with all hosts, or all but the last one.
+void roll_out(Site& site, std::size_t hosts, bool names_last) {
+  HostsFile file;
+  file.members.set(site.d.hosts.size() - 1, names_last);
+  for (std::size_t i = 0; i < hosts; ++i) {
+    site.d.reconfigure(*site.d.hosts[i], file, ms(10));
+    site.run_for(ms(1500));
+  }
+  site.run_for(ms(10000));
+}
+
+constexpr const char* kStillAsked = "still in the lock's directory, and cannot grant";
 constexpr std::uint64_t kSeeds = 8;
 constexpr Duration kLong = ms(300000);
 
@@ -136,6 +173,44 @@ TEST_CASE("the_living_ride_on_without_the_dead") {
     CHECK(site.resets() == 0);
     for (const auto& guest : site.d.guests) CHECK(site.d.runner(guest.id) != nullptr);
   });
+}
+
+TEST_CASE("too_many_dead_hosts_for_ride_out_are_told_beforehand") {
+  DeadRack site;
+  bool remedied = true;
+  SECTION("nothing is done") { remedied = false; }
+  SECTION("one is started again") {
+    site.d.power_on(*site.d.hosts.back(), ms(500));
+    REQUIRE(site.within(ms(60000), [&] { return !site.tells(0, DeadRack::kTooMany); }));
+    site.run_for(ms(2000));
+  }
+  SECTION("one is removed") { roll_out(site, DeadRack::kLiving, false); }
+  for (std::size_t i = 0; i < DeadRack::kLiving; ++i) {
+    CHECK(site.tells(i, DeadRack::kTooMany) == !remedied);
+    CHECK_FALSE(site.tells(i, kStillAsked));
+  }
+  CHECK(rides_out(site) == remedied);
+}
+
+TEST_CASE("a_removed_host_that_ride_out_would_wait_for_is_told_beforehand") {
+  const bool named_again = GENERATE(false, true);
+  Outage site(2, 3);
+  SECTION("only its table says that its guest is no longer protected") {
+    site.d.unprotect(*site.d.hosts[2], site.d.guests[2]);
+    site.run_for(ms(3000));
+  }
+  SECTION("an earlier boot of the decider was proved dead") {
+    for (std::size_t i = 0; i < 2; ++i) {
+      site.d.power_on(*site.d.hosts[site.one_dies(i)], ms(500));
+      site.run_for(ms(30000));
+    }
+  }
+  site.one_dies(2);
+  roll_out(site, 2, false);
+  CHECK(site.tells(0, kStillAsked, "host 3"));
+  if (named_again) roll_out(site, 2, true);
+  CHECK(site.tells(0, kStillAsked) == !named_again);
+  CHECK(rides_out(site) == named_again);
 }
 
 // It returns with a path to the volume that the others have lost. It is asked again as soon as it

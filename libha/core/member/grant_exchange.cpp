@@ -96,11 +96,17 @@ std::vector<BeatWord> GrantExchange::replies(Instant now) const {
 }
 
 std::vector<HostId> GrantExchange::dead_proposers() const {
+  auto dead = proposers_with_verdict();
+  if (dead.size() > kMaxUnasked) dead.resize(kMaxUnasked);
+  return dead;
+}
+
+std::vector<HostId> GrantExchange::proposers_with_verdict() const {
   std::vector<HostId> dead;
   if (!settings_.ride_out) return dead;
   for (const auto& one : board_.lock().value.directory)
     if (one.host != settings_.self && evidence_.has(one.host) &&
-        peer_has_verdict(evidence_, board_, one.host) && dead.size() < kMaxUnasked)
+        peer_has_verdict(evidence_, board_, one.host))
       dead.push_back(one.host);
   return dead;
 }
@@ -127,7 +133,31 @@ Outage::Asking GrantExchange::whom_to_ask() const {
   return asking;
 }
 
+// Before an outage: hosts of the directory that would be asked, and cannot grant.
+void GrantExchange::add_ride_out_problems(std::vector<Problem>& list) const {
+  if (!settings_.ride_out || !lease_.ready()) return;
+  const auto cost = "an outage of the state volume longer than " +
+                    wardom::to_text(settings_.timing.feed_window * 3 / 4) +
+                    " kills all protected guests and resets their hosts";
+  if (const auto dead = proposers_with_verdict().size(); dead > kMaxUnasked)
+    list.push_back({std::to_string(dead) + " hosts are dead, and ride-out works with at most " +
+                        std::to_string(kMaxUnasked) + ": " + cost,
+                    "state volume",
+                    "start at least " + std::to_string(dead - kMaxUnasked) +
+                        " of them again, or remove as many from wardom.toml",
+                    false, Scope::domain});
+  for (const auto& one : board_.lock().value.directory)
+    if (!evidence_.has(one.host))
+      list.push_back(
+          {"is no longer a member, but still in the lock's directory, and cannot grant: " + cost,
+           host_text(one.host),
+           "if this stays once all hosts have the same wardom.toml, name it there in this domain "
+           "again: a member that is `dead` need not grant",
+           true, Scope::viewpoint});
+}
+
 void GrantExchange::add_problems(std::vector<Problem>& list, Instant now) const {
+  add_ride_out_problems(list);
   if (const auto since = outage_.riding_since())
     list.push_back({"the state volume is away for every host: the domain has lived on grants for " +
                         std::to_string(whole_ms(now - *since) / 1000) +

@@ -37,6 +37,7 @@ class GrantExchange {
   // What the next beat says to each addressee alone, grants among it.
   std::vector<BeatWord> replies(Instant now) const;
   // The hosts of the directory that need not be asked: their newest known boot is proved dead.
+  // At most kMaxUnasked; any others are asked, and never grant.
   std::vector<HostId> dead_proposers() const;
 
   // This host requests grants, or its lease rests on them.
@@ -46,6 +47,8 @@ class GrantExchange {
   void add_problems(std::vector<Problem>& list, Instant now) const;
 
  private:
+  std::vector<HostId> proposers_with_verdict() const;
+  void add_ride_out_problems(std::vector<Problem>& list) const;
   DirectoryWord known_directory() const;
   Outage::Asking whom_to_ask() const;
 
