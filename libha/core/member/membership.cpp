@@ -121,6 +121,12 @@ void Membership::add_directory_problems(std::vector<Problem>& list, Instant now)
                       host_text(host),
                       "give it the id of a removed host that is gone for good, and start its "
                       "wardom-keeper once with --replaces; or put it into another domain"});
+    else if (const auto former = former_members();
+             !former.empty() && board_.verdicts().contains(lock.value.owner.host))  // asked_by_all
+      list.push_back(
+          {what + "the decider was once proved dead, and so takes nobody in while the " +
+               "lock's directory has hosts that wardom.toml lacks: " + hosts_text(former),
+           host_text(host), "name those in wardom.toml on every host again; they need not run"});
   }
   for (const auto& one : lock.value.directory) {
     if (evidence_.has(one.host)) continue;
