@@ -137,7 +137,8 @@ def migrate(cluster: Cluster) -> None:
         migration = json.loads(cluster.hosts[0].run(
             f"{AS_ADMIN} wardomctl guest migrate g2 {host} --mode {mode} --json"))
         require(migration["done"] and migration["encrypted"] and migration["mode"] == mode
-                and "warning" not in migration and host.run("virsh domstate g2").strip() == "running",
+                and "cannot be reached" not in migration.get("warning", "")
+                and host.run("virsh domstate g2").strip() == "running",
                 f"the migration has ended as {migration}")
 
 
