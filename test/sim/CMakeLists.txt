@@ -72,6 +72,10 @@ sim_no_alarm(definition_lands_late 101000005 volume-outage/1/1/0/1000000/1800000
   start-slow/2/1/0/12000000/8000000)
 sim_no_alarm(wish_lost_in_shutdown 101000020 admin-shutdown/1/1/0/1000000/1000000
   admin-start/1/1/0/2100000/100000 io-errors/1/1/0/2000000/6000000 shutdown/1/1/0/2300000/2000000)
+# The only hosts left are one that was proved dead and one that is not in the directory yet.
+add_test(NAME sim.new_host_judges_nobody COMMAND wardom-sim --seed 282649 --rollouts
+         --faults power-cut/2/1/0/489023/4750000,pull/3/3/0/4701607/59000)
+set_tests_properties(sim.new_host_judges_nobody PROPERTIES LABELS "sim;fast" TIMEOUT 60)
 
 # Bounded in time; `scripts/sim` runs more.
 set(SEEDS ${CMAKE_CURRENT_SOURCE_DIR}/seeds.txt)

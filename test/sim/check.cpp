@@ -279,8 +279,14 @@ bool Domain::leased(HostId host, const Incarnation& incarnation) {
   const auto& owned = owners[hosts[host.value - 1u]->domain];
   const auto& decider = *hosts[owned.empty() ? 0 : owned.rbegin()->second.owner.host.value - 1u];
   const bool decides = decider.powered && decider.id != host;
+  // A new host is not asked until the directory has it.
+  const auto proposes = [&](const Host& one) {
+    return !slot.rides_out || owned.empty() ||
+           std::ranges::count(owned.rbegin()->second.directory, one.id, &Proposer::host) > 0;
+  };
   const bool some = std::any_of(hosts.begin(), hosts.end(), [&](const auto& one) {
-    return one->powered && one->id != host && one->file.members.test(one->index) && judges(*one);
+    return one->powered && one->id != host && one->file.members.test(one->index) && judges(*one) &&
+           proposes(*one);
   });
   return (slot.w_ms != 0 || says(slot, NoLease::idle)) && some && (!decides || judges(decider));
 }
