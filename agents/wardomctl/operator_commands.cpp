@@ -73,6 +73,10 @@ int confirm_dead(const WordOptions& options) {
     if (answer.exit_code != kDone) return fail(answer.exit_code, answer.error);
     const auto* host = answer.result.if_object();
     if (host == nullptr) return fail(kFailed, "wardomd's reply makes no sense");
+    if (field_text(*host, "incarnation").empty())
+      return fail(kRefused, "host confirm-dead: " + options.host +
+                                " has never run Wardom, so no boot of it can be confirmed dead; "
+                                "start it, or remove it from wardom.toml");
     const auto typed = confirmed(options, *host);
     if (!typed) return fail(kRefused, "not confirmed; nothing was done");
     boot = *typed;

@@ -192,6 +192,27 @@ TEST_CASE("too_many_dead_hosts_for_ride_out_are_told_beforehand") {
   CHECK(rides_out(site) == remedied);
 }
 
+TEST_CASE("a_host_that_has_never_started_is_told_to_prevent_ride_out") {
+  constexpr const char* kNeverStarted = "has never started, and cannot grant";
+  auto options = fast_options(1, 4, 3);
+  options.lease = options.ride_out = true;
+  options.isolation = IsolationResponse::leave;
+  Site site(options);
+  auto& absent = *site.d.hosts.back();
+  site.d.power_off(absent, false, ms(0));
+  site.bring_up_guests(1, ms(15000));
+  CHECK(site.tells(0, kNeverStarted, "host 4"));
+  bool remedied = true;
+  SECTION("nothing is done") { remedied = false; }
+  SECTION("it is started") {
+    site.d.power_on(absent, ms(500));
+    site.run_for(ms(20000));
+  }
+  SECTION("it is removed") { roll_out(site, 3, false); }
+  CHECK(site.tells(0, "cannot grant") == !remedied);
+  CHECK(rides_out(site) == remedied);
+}
+
 TEST_CASE("a_removed_host_that_ride_out_would_wait_for_is_told_beforehand") {
   const bool named_again = GENERATE(false, true);
   Outage site(2, 3);

@@ -146,14 +146,21 @@ void GrantExchange::add_ride_out_problems(std::vector<Problem>& list) const {
                     "start at least " + std::to_string(dead - kMaxUnasked) +
                         " of them again, or remove as many from wardom.toml",
                     false, Scope::domain});
-  for (const auto& one : board_.lock().value.directory)
-    if (!evidence_.has(one.host))
+  for (const auto& one : board_.lock().value.directory) {
+    const auto* member = evidence_.find(one.host);
+    if (member == nullptr)
       list.push_back(
           {"is no longer a member, but still in the lock's directory, and cannot grant: " + cost,
            host_text(one.host),
            "if this stays once all hosts have the same wardom.toml, name it there in this domain "
            "again: a member that is `dead` need not grant",
            true, Scope::viewpoint});
+    // The first directory has all configured hosts.
+    else if (member->disk.empty_issued && member->incarnation().is_none())
+      list.push_back({"has never started, and cannot grant: " + cost, host_text(one.host),
+                      "start Wardom there, or remove it from wardom.toml until it is installed",
+                      true, Scope::viewpoint});
+  }
 }
 
 void GrantExchange::add_problems(std::vector<Problem>& list, Instant now) const {
