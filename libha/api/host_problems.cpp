@@ -45,11 +45,15 @@ std::optional<core::Problem> host_problem(const Sight& sight, const core::HostVi
   if (host.proof != Proof::none)
     judged.what += std::string(" (proof: ") + core::to_text(host.proof) + ")";
   const auto& seen = member.evidence().of(host.host);
-  judged.remedy =
-      seen.heard_booting(now, sight.config.timing)
-          ? "it has booted, and rejoins once its wardom-keeper has the state volume; "
-            "if this lasts, run `wardomctl status` there"
-          : dead_host_remedy(host.proof, power_of(sight, host), host.mgmt || host.storage);
+  auto power = power_of(sight, host);
+  // Only the decider is sure to have read the power since it went off.
+  if (host.proof == Proof::power_off && power == core::Power::on &&
+      member.lock(now).decider != sight.self.id)
+    power = core::Power::unknown;
+  judged.remedy = seen.heard_booting(now, sight.config.timing)
+                      ? "it has booted, and rejoins once its wardom-keeper has the state volume; "
+                        "if this lasts, run `wardomctl status` there"
+                      : dead_host_remedy(host.proof, power, host.mgmt || host.storage);
   return judged;
 }
 

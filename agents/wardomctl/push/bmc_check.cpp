@@ -98,8 +98,8 @@ void judge_bmc(const Config& config, const HostConfig& host, bool runs,
   if (const auto* owner = config.find_host(identity.owner))
     plan.refusals.push_back(bmc + " is that of " + owner->name + "; correct the address");
   else if (runs && !reading.on)
-    plan.refusals.push_back(bmc + " reads off while the host runs; correct the address" +
-                            unchecked);
+    plan.refusals.push_back(bmc + " reads off while the host runs; correct the address, or " +
+                            "give --skip " + host.name + " if it is down" + unchecked);
   else if (identity.disabled())
     plan.refusals.push_back(bmc + " reports another machine's GUID; correct the address, or " +
                             confirm + unchecked);
