@@ -131,7 +131,8 @@ def migrate(cluster: Cluster) -> None:
     refused = source.attempt(f"wardomctl guest migrate g1 {target} --dry-run")
     require("swtpm 0.8" in refused.stdout + refused.stderr,
             f"Debian 12's swtpm does not keep g1 from migrating: {refused}")
-    source.run("virsh define /dev/stdin && virsh start g2 && wardomctl guest protect g2", BARE_GUEST)
+    source.run("virsh define /dev/stdin && virsh start g2 && wardomctl guest protect g2",
+               BARE_GUEST)
     source.run("sysctl vm.unprivileged_userfaultfd=1")
     # Post-copy needs a connection of wardomd's own to the target, from within its sandbox.
     for mode, host in (("pre-copy", target), ("post-copy", source)):

@@ -204,7 +204,8 @@ class Incidents(PagesCase):
         eventually("n1 has a copy",
                    lambda: cluster.ctl("n1", "audit", "--host", "n3")["entries"])
         copy = cluster.must("n1", "sh", "-c", "ls -d /var/lib/wardom/audit/n3.*").strip()
-        cluster.must("n1", "sh", "-c", f"mount --bind {copy} {copy}; mount -o remount,ro,bind {copy}")
+        cluster.must("n1", "sh", "-ec",
+                     f"mount --bind {copy} {copy}; mount -o remount,ro,bind {copy}")
         try:
             cluster.must("n3", "wardomctl", "arm")
             self.log_in("viewer1", "/audit")
