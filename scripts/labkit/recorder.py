@@ -111,6 +111,17 @@ def is_running(lab: Lab) -> bool:
     return procs.namespace_of(pid, "net") == procs.netns_identity(lab.fabric)
 
 
+def has_noted_every_boot(lab: Lab) -> bool:
+    """The recorder samples the disks, so whoever reads them itself can be ahead of the log."""
+    boots: set[tuple[str, int]] = set()
+    for name in lab.guests:
+        with (lab.disks / "guests" / name).open("rb") as disk:
+            boots.add((name, guest.sample(disk.fileno()).boot))
+    noted = {(event["guest"], event["boot"]) for event in flight.read(lab)
+             if event["event"] == "boot changed"}
+    return not any(boot for _, boot in boots - noted)
+
+
 def last_changes(lab: Lab) -> list[tuple[int, int, int]]:
     """Per guest: (moved_ms, two_writers_ms, two_writers_count)."""
     data = lab.flight_state.read_bytes()

@@ -23,8 +23,8 @@ from typing import Any, TypeVar
 REPOSITORY = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(REPOSITORY / "scripts"))
 
-from labkit import (bmc, errors, fabric, flight, host as lab_hosts, layout, run,  # noqa: E402
-                    services, storage, views)
+from labkit import (bmc, errors, fabric, flight, host as lab_hosts, layout, recorder,  # noqa: E402
+                    run, services, storage, views)
 
 LAB = str(REPOSITORY / "scripts" / "lab")
 GUEST_XML = "/etc/wardom-lab/guests/{}.xml"
@@ -138,7 +138,9 @@ class Cluster:
                 if event is None or e["event"] == event]
 
     def starts(self, since_ms: int) -> list[dict]:
-        """Every guest that came to life since then."""
+        """Every guest that came to life since then, with those that `truth` already shows."""
+        eventually("the recorder has noted every boot on the disks",
+                   lambda: recorder.has_noted_every_boot(self.record))
         return self.events(since_ms, "boot changed")
 
     # --- Wardom's word -----------------------------------------------------------------------
