@@ -216,22 +216,26 @@ TEST_CASE("a_host_that_has_never_started_is_told_to_prevent_ride_out") {
 TEST_CASE("a_removed_host_that_ride_out_would_wait_for_is_told_beforehand") {
   const bool named_again = GENERATE(false, true);
   Outage site(2, 3);
-  SECTION("only its table says that its guest is no longer protected") {
-    site.d.unprotect(*site.d.hosts[2], site.d.guests[2]);
-    site.run_for(ms(3000));
-  }
-  SECTION("an earlier boot of the decider was proved dead") {
-    for (std::size_t i = 0; i < 2; ++i) {
-      site.d.power_on(*site.d.hosts[site.one_dies(i)], ms(500));
-      site.run_for(ms(30000));
-    }
-  }
+  site.d.unprotect(*site.d.hosts[2], site.d.guests[2]);  // only its table says so
+  site.run_for(ms(3000));
   site.one_dies(2);
   roll_out(site, 2, false);
   CHECK(site.tells(0, kStillAsked, "host 3"));
   if (named_again) roll_out(site, 2, true);
   CHECK(site.tells(0, kStillAsked) == !named_again);
   CHECK(rides_out(site) == named_again);
+}
+
+TEST_CASE("ride_out_works_after_a_decider_that_was_once_dead_has_dropped_a_host") {
+  Outage site(2, 3);
+  for (std::size_t i = 0; i < 2; ++i) {
+    site.d.power_on(*site.d.hosts[site.one_dies(i)], ms(500));
+    site.run_for(ms(30000));
+  }
+  site.one_dies(2);
+  roll_out(site, 2, false);
+  CHECK_FALSE(site.tells(0, kStillAsked));
+  CHECK(rides_out(site));
 }
 
 // It returns with a path to the volume that the others have lost. It is asked again as soon as it

@@ -61,24 +61,41 @@ constexpr const char* kNotYet = "may not own the domain lock yet";
 
 }  // namespace
 
-TEST_CASE("a_host_that_a_removed_one_keeps_out_is_told_and_the_remedy_takes_it_in") {
+TEST_CASE("a_decider_that_was_once_dead_replaces_a_host") {
   constexpr std::size_t kGone = 2;
   Rollout r(1, all_but(kNew));
-  for (std::size_t i = 0; i <= kGone; ++i) {
+  for (std::size_t i = 0; i < kGone; ++i) {
     r.strike_now(FaultKind::power_cut, i, ms(0));
     r.run_for(ms(12000));
-    if (i == kGone) break;
     r.d.power_on(r.host(i), ms(500));
     r.run_for(ms(30000));
   }
-  const auto roll_out = [&](const HostsFile& file) {
-    for (const std::size_t i : {kNew, std::size_t{0}, std::size_t{1}}) r.roll_out(i, file);
+  const auto replace = [&] {
+    for (const std::size_t i : {kNew, std::size_t{0}, std::size_t{1}})
+      r.roll_out(i, all_but(kGone));
     r.run_for(ms(10000));
   };
-  roll_out(all_but(kGone));
-  CHECK_FALSE(r.in_directory(0, kNew));
-  CHECK(r.told(0, kNew, "hosts that wardom.toml lacks: host 3"));
-  roll_out({});
+  r.strike_now(FaultKind::power_cut, kGone, ms(0));
+  r.run_for(ms(12000));
+  SECTION("that is dead") { replace(); }
+  SECTION("that has left") {
+    r.d.power_on(r.host(kGone), ms(500));
+    r.run_for(ms(30000));
+    r.d.leave(r.host(kGone));
+    r.run_for(ms(3000));
+    replace();
+  }
+  SECTION("that still runs, only once it has left") {
+    r.d.power_on(r.host(kGone), ms(500));
+    r.run_for(ms(30000));
+    replace();
+    CHECK(r.in_directory(0, kGone));
+    CHECK_FALSE(r.in_directory(0, kNew));
+    CHECK(r.told(0, kNew, "removed from wardom.toml may still run: host 3"));
+    r.d.leave(r.host(kGone));
+    r.run_for(ms(10000));
+  }
+  CHECK_FALSE(r.in_directory(0, kGone));
   CHECK(r.in_directory(0, kNew));
   CHECK_FALSE(r.told(0, kNew, kNotYet));
 }

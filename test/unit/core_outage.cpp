@@ -314,4 +314,29 @@ TEST_CASE("who_was_proved_dead_takes_nobody_in_before_all_others_know_its_boot",
   word.sequence = Sequence{3};
   evidence.on_beat(word, at(30));
   CHECK(asked_by_all(evidence, board_with(kSelf)));
+
+  // Of a proposer that wardom.toml lacks, only the newest read of its slot counts.
+  Evidence without({kSelf, kThird}, kSelf, kTiming);
+  const auto after = [&](const CellSeen& seen, const Board& board) {
+    without.on_former_slots({seen});
+    return asked_by_all(without, board);
+  };
+  const auto peer_is_dead = board_with(kSelf, kPeer);
+  CHECK_FALSE(asked_by_all(without, peer_is_dead));
+  CHECK(after(slot(kPeer, 9), peer_is_dead));
+  CHECK_FALSE(after(slot(kPeer, 9), board_with(kSelf)));
+  CHECK_FALSE(after(slot(kPeer, 1, 6), peer_is_dead));  // it has booted again
+  auto seen = slot(kPeer, 9);
+  std::get<Slot>(seen.content).state = SlotState::left;
+  CHECK(after(seen, board_with(kSelf)));
+  without.set_own(boot(4));
+  CHECK_FALSE(asked_by_all(without, board_with(kSelf)));
+  seen.twin_damaged = true;
+  CHECK_FALSE(after(seen, peer_is_dead));
+  seen = {};
+  seen.cell = {Region::slot, kPeer.value};
+  seen.health = CellHealth::empty;
+  CHECK(after(seen, board_with(kSelf)));
+  seen.health = CellHealth::unreadable;
+  CHECK_FALSE(after(seen, peer_is_dead));
 }

@@ -240,6 +240,7 @@ void Evidence::set_own(const Incarnation& incarnation) {
   if (own_ == incarnation) return;
   own_ = incarnation;
   for (auto& member : table_) member.knows_me.reset();
+  former_slots_.clear();
 }
 
 bool Evidence::slot_stood(const MemberEvidence& member, Duration least, Instant now) const {
@@ -411,6 +412,24 @@ SlotNews Evidence::on_slot(const CellSeen& cell, Instant issued, Instant now) {
   }
   if (!same_boot) disk.later_boot = {};
   return SlotNews::changed;
+}
+
+void Evidence::on_former_slots(const std::vector<CellSeen>& slots) {
+  former_slots_.clear();
+  for (const auto& cell : slots) {
+    const HostId host{static_cast<std::uint16_t>(cell.cell.index)};
+    if (has(host) || cell.twin_damaged) continue;
+    const auto* slot = std::get_if<Slot>(&cell.content);
+    if (cell.health == CellHealth::empty)
+      former_slots_[host] = {};
+    else if (cell.health == CellHealth::valid && slot != nullptr)
+      former_slots_[host] = {cell.incarnation, slot->state == SlotState::left};
+  }
+}
+
+const FormerSlot* Evidence::former_slot(HostId host) const {
+  const auto found = former_slots_.find(host);
+  return found == former_slots_.end() ? nullptr : &found->second;
 }
 
 void Evidence::on_power(HostId host, Power power, const std::string& error, Instant asked,

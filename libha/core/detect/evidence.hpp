@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdlib>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -202,6 +203,13 @@ struct MemberEvidence {
   }
 };
 
+// The slot of a host that is still in the lock's directory, but no longer in wardom.toml. Its beats
+// are not accepted, so nothing else is known of it.
+struct FormerSlot {
+  Incarnation incarnation;  // none: it has never started
+  bool left{false};
+};
+
 // What a beat added to what was known of its sender.
 enum class BeatNews : std::uint8_t {
   none,     // stale or replayed: counted, nothing else
@@ -225,6 +233,8 @@ class Evidence {
   // A beat that cannot be read says what its sender speaks.
   void on_other_level(HostId host, const Levels& speaks) { at(host).foreign_speaks = speaks; }
   SlotNews on_slot(const CellSeen& cell, Instant issued, Instant now);
+  // One read of the slots, for those of former members: it replaces all that earlier ones showed.
+  void on_former_slots(const std::vector<CellSeen>& slots);
   void on_power(HostId host, Power power, const std::string& error, Instant asked, Instant now);
   void expect_outlets(HostId host, const std::vector<OutletSetSettings>& sets);
   void on_outlets(HostId host, std::size_t set, const OutletAnswer& answer, Instant asked,
@@ -324,6 +334,8 @@ class Evidence {
   const MemberEvidence* find(HostId host) const {
     return has(host) ? &table_[places_[host.value]] : nullptr;
   }
+  // nullptr: the newest read does not tell.
+  const FormerSlot* former_slot(HostId host) const;
   std::size_t index_of(HostId host) const;
   bool has(HostId host) const {
     return host.value < places_.size() && places_[host.value] != kNoPlace;
@@ -362,6 +374,7 @@ class Evidence {
   Duration read_horizon_{disk_silent_after(timing_)};
   std::vector<MemberEvidence> table_;  // one for each of `members_`
   std::vector<std::uint8_t> places_;   // in both, by host id
+  std::map<HostId, FormerSlot> former_slots_;
   bool quorate_{false};
   HostId counted_;
   bool ring_up_{false};

@@ -100,13 +100,19 @@ std::vector<HostId> Outage::missing(const Asking& asking, Instant now) const {
   return hosts;
 }
 
+bool former_member_is_gone(const Evidence& evidence, const Board& board, HostId host) {
+  const auto* slot = evidence.former_slot(host);
+  return slot != nullptr && (slot->left || slot->incarnation.is_none() ||
+                             board.verdict_on(host, slot->incarnation) != nullptr);
+}
+
 bool asked_by_all(const Evidence& evidence, const Board& board) {
   if (!board.verdicts().contains(evidence.self())) return true;
   const auto& present = board.lock().value.directory;
   return std::all_of(present.begin(), present.end(), [&](const Proposer& one) {
     if (one.host == evidence.self()) return true;
     const auto* member = evidence.find(one.host);
-    if (member == nullptr) return false;
+    if (member == nullptr) return former_member_is_gone(evidence, board, one.host);
     const auto boot = member->incarnation();
     if (!boot.is_none() && board.verdict_on(one.host, boot) != nullptr) return true;
     const auto& slot = member->disk.slot;

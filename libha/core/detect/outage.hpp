@@ -101,4 +101,8 @@ class Outage {
 // told to ask it (decision 0010).
 bool asked_by_all(const Evidence& evidence, const Board& board);
 
+// By its slot, a former member has left, is proved dead or has never started. It asks nobody then,
+// and a later boot of it finds the present boots of the others on the volume.
+bool former_member_is_gone(const Evidence& evidence, const Board& board, HostId host);
+
 }  // namespace wardom::core

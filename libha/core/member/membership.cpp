@@ -66,6 +66,12 @@ std::vector<HostId> Membership::former_members() const {
   return hosts;
 }
 
+std::vector<HostId> Membership::former_members_that_may_run() const {
+  auto hosts = former_members();
+  std::erase_if(hosts, [&](HostId host) { return former_member_is_gone(evidence_, board_, host); });
+  return hosts;
+}
+
 std::vector<Proposer> Membership::wanted_directory(const Decider& decider, Instant now) const {
   if (!unconfirmed_hosts(now).empty() || !asked_by_all(evidence_, board_)) return {};
   // The records of a host that is dropped must have been read first: nobody reads them later.
@@ -121,12 +127,14 @@ void Membership::add_directory_problems(std::vector<Problem>& list, Instant now)
                       host_text(host),
                       "give it the id of a removed host that is gone for good, and start its "
                       "wardom-keeper once with --replaces; or put it into another domain"});
-    else if (const auto former = former_members();
+    else if (const auto former = former_members_that_may_run();
              !former.empty() && board_.verdicts().contains(lock.value.owner.host))  // asked_by_all
       list.push_back(
-          {what + "the decider was once proved dead, and so takes nobody in while the " +
-               "lock's directory has hosts that wardom.toml lacks: " + hosts_text(former),
-           host_text(host), "name those in wardom.toml on every host again; they need not run"});
+          {what + "the decider was once proved dead, and so takes nobody in while hosts " +
+               "that were removed from wardom.toml may still run: " + hosts_text(former),
+           host_text(host),
+           "stop wardomd and wardom-keeper on those; name one that is broken in wardom.toml "
+           "again until it is `dead`, then remove it"});
   }
   for (const auto& one : lock.value.directory) {
     if (evidence_.has(one.host)) continue;

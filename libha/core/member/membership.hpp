@@ -41,6 +41,7 @@ class Membership {
   bool has_other_file(HostId host) const;
   std::vector<HostId> unconfirmed_hosts(Instant now) const;
   std::vector<HostId> former_members() const;
+  std::vector<HostId> former_members_that_may_run() const;
 
   const MemberSettings& settings_;
   const Evidence& evidence_;

@@ -43,6 +43,7 @@ bool VolumePoller::on_slots(const CellsRead& read, bool delayed, Instant now) {
     const auto news = evidence_.on_slot(cell, issued, now);
     notable = notable || is_notable(cell, news, now);
   }
+  evidence_.on_former_slots(read.cells);
   if (any_readable) slots_read_at_ = delayed ? issued : now;
   return notable;
 }
@@ -148,8 +149,8 @@ void VolumePoller::read_slots(bool urgent, Turn& turn) {
                                              : seldom_read_interval(timing_));
   slot_read_ = PendingRead{turn.ticket(), now};
   ReadCells read{slot_read_->ticket, {}};
-  read.cells.reserve(evidence_.members().size());
-  for (HostId host : evidence_.members()) read.cells.push_back({Region::slot, host.value});
+  read.cells.reserve(board_.proposers().size());
+  for (HostId host : board_.proposers()) read.cells.push_back({Region::slot, host.value});
   turn.orders.reads.push_back(std::move(read));
 }
 
