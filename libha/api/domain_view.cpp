@@ -9,7 +9,6 @@
 #include "libha/api/health_views.hpp"
 #include "libha/api/host_problems.hpp"
 #include "libha/api/problem_kinds.hpp"
-#include "libha/api/problems.hpp"
 #include "libha/api/redaction.hpp"
 #include "libha/core/model/guest_life.hpp"
 #include "libha/site/site_json.hpp"
@@ -72,10 +71,12 @@ RenderedDomain DomainView::render(const Sight& sight) {
   const auto hosts = member.hosts(now);
   keep_guests(sight);
   keep_loads(sight, hosts);
-  const auto guests = guest_list(sight);
+  LostGuests lost;
+  const auto guests = guest_list(sight, lost);
+  auto found = domain_problems(sight);
+  lost.add_problems(sight, found);
   RenderedDomain rendered;
-  for (auto& problem : domain_problems(sight))
-    rendered.problems.push_back(rated(sight, hosts, std::move(problem)));
+  for (auto& problem : found) rendered.problems.push_back(rated(sight, hosts, std::move(problem)));
   std::ranges::stable_sort(rendered.problems, {}, &site::Problem::severity);
   rendered.hold = std::ranges::any_of(rendered.problems, tells_of_hold, &site::Problem::what);
   json::array problems;
@@ -149,7 +150,7 @@ void DomainView::keep_loads(const Sight& sight, const std::vector<core::HostView
 }
 
 // As a field that follows others.
-std::string DomainView::guest_list(const Sight& sight) {
+std::string DomainView::guest_list(const Sight& sight, LostGuests& lost) {
   std::string list = R"(,"guests":[)";
   list.reserve(guests_.empty() ? 0 : guests_.size() * (guests_.front().head.size() + 32));
   for (auto& guest : guests_) {
@@ -160,6 +161,7 @@ std::string DomainView::guest_list(const Sight& sight) {
     }
     auto state = guest_state(sight, view);
     if (state == core::to_text(GuestPhase::claimed_incoming)) state = "migrating";
+    lost.note(view, state);
     guest.down = view.entry.wanted == Wanted::running && state != "running" &&
                  state != "migrating" && state != "unknown";
     list.append(&guest == &guests_.front() ? "" : ",").append(guest.head);

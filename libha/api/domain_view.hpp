@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "libha/api/problems.hpp"
 #include "libha/api/views.hpp"
 #include "libha/site/problem.hpp"
 
@@ -38,7 +39,7 @@ class DomainView {
 
   void keep_guests(const Sight& sight);
   void keep_loads(const Sight& sight, const std::vector<core::HostView>& hosts);
-  std::string guest_list(const Sight& sight);
+  std::string guest_list(const Sight& sight, LostGuests& lost);
   [[nodiscard]] boost::json::array host_list(const Sight& sight,
                                              const std::vector<core::HostView>& hosts) const;
   [[nodiscard]] site::Problem rated(const Sight& sight, const std::vector<core::HostView>& hosts,

@@ -212,9 +212,14 @@ std::vector<core::Problem> domain_problems(const Sight& sight) {
   return std::move(merge).sorted();
 }
 
-void add_lost_guests(const Sight& sight, const std::map<HostId, std::vector<std::string>>& lost,
-                     std::vector<core::Problem>& problems) {
-  if (lost.empty()) return;
+void LostGuests::note(const core::GuestView& view, std::string_view state) {
+  const auto& entry = view.entry;
+  if (state == "lost" && entry.wanted == Wanted::running && entry.manager == Manager::wardom)
+    names_[view.recorded_on].push_back(entry.name);
+}
+
+void LostGuests::add_problems(const Sight& sight, std::vector<core::Problem>& problems) const {
+  if (names_.empty()) return;
   std::set<std::string> told;
   for (const auto& problem : problems)
     if (!problem.note) told.insert(problem.where);
@@ -223,8 +228,8 @@ void add_lost_guests(const Sight& sight, const std::map<HostId, std::vector<std:
     const auto state = host.judged.state;
     const bool well = state == core::HostState::alive || state == core::HostState::maintenance ||
                       state == core::HostState::left;
-    if (!well || !lost.contains(host.host)) continue;
-    auto untold = lost.at(host.host);
+    if (!well || !names_.contains(host.host)) continue;
+    auto untold = names_.at(host.host);
     std::erase_if(untold, [&](const std::string& name) { return told.contains(name); });
     if (untold.empty()) continue;
     problems.push_back(

@@ -3,6 +3,7 @@
 
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "libha/api/views.hpp"
@@ -14,9 +15,16 @@ std::vector<core::Problem> own_problems(const Sight& sight);
 // With what the other hosts report: each problem once, and in the same order on every host.
 std::vector<core::Problem> domain_problems(const Sight& sight);
 
-// `lost`: guests that are to run, by the host whose boot is over. One problem for each host that is
-// no problem any more, with those of its guests that `problems` does not name.
-void add_lost_guests(const Sight& sight, const std::map<HostId, std::vector<std::string>>& lost,
-                     std::vector<core::Problem>& problems);
+// Guests that Wardom is to run and whose state is `lost`, by the host whose boot is over.
+class LostGuests {
+ public:
+  void note(const core::GuestView& view, std::string_view state);
+  // One problem for each host that is no problem any more, with those of its guests that
+  // `problems` does not name.
+  void add_problems(const Sight& sight, std::vector<core::Problem>& problems) const;
+
+ private:
+  std::map<HostId, std::vector<std::string>> names_;
+};
 
 }  // namespace wardom::daemon

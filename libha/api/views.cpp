@@ -323,14 +323,12 @@ json::value status(const Sight& sight) {
   const auto lock = member.lock(now.at);
   json::array guests;
   auto found = domain_problems(sight);
-  std::map<HostId, std::vector<std::string>> lost;
+  LostGuests lost;
   for (const auto& view : guests_by_name(sight)) {
     guests.push_back(guest_object(sight, names, view));
-    if (view.entry.wanted == Wanted::running && view.entry.manager == Manager::wardom &&
-        guests.back().at("state") == "lost")
-      lost[view.recorded_on].push_back(view.entry.name);
+    lost.note(view, guests.back().at("state").as_string().c_str());
   }
-  add_lost_guests(sight, lost, found);
+  lost.add_problems(sight, found);
   json::object reports_waiting;
   for (const auto& [sink, number] : sight.reports_waiting) reports_waiting[sink] = number;
   const auto* domain = sight.config.find_domain(sight.self.domain);

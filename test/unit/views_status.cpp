@@ -2,6 +2,7 @@
 #include <boost/json.hpp>
 #include <catch2/catch.hpp>
 
+#include "libha/api/domain_view.hpp"
 #include "libha/api/outage_notes.hpp"
 #include "libha/api/problem_kinds.hpp"
 #include "test/unit/views_fixture.hpp"
@@ -103,6 +104,10 @@ TEST_CASE("status_names_a_lost_guest_of_a_host_that_is_up_again") {
   const auto told = problems(sight(), "lost: it ran in an earlier boot of n2");
   REQUIRE(told.size() == 1);
   CHECK(told[0].at("where") == status.at("guests").at(0).at("name"));
+  const auto console = daemon::DomainView().render(sight()).problems;
+  REQUIRE_FALSE(console.empty());
+  CHECK(console.front().what == told[0].at("what").as_string().c_str());
+  CHECK(console.front().severity == site::Severity::critical);
 }
 
 TEST_CASE("status_does_not_judge_leases_by_old_slots_during_a_hold") {
