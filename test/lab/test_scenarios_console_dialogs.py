@@ -33,6 +33,15 @@ class Dialogs(ConsoleCase):
                 "--migration", f'windows=["{CLOSED_DAY}"]')
 
     def reset(self) -> None:
+        def is_healthy() -> bool:
+            hosts = self.cluster.ctl("n1", "health")["hosts"]
+            if next(host for host in hosts if host["name"] == "n2")["state"] == "healthy":
+                return True
+            self.cluster.run("n1", "wardomctl", "host", "clear", "n2")
+            return False
+
+        # A host that is being evacuated would send its guest away again.
+        eventually("n2 is healthy", is_healthy, explain=self.cluster.picture)
         self.cluster.bring_home()
 
     def guest(self, *words: str) -> None:
