@@ -83,7 +83,7 @@ int may_format(const VolumeOptions& options, const disk::Contents& found) {
                               "\nnot formatted: a slot moves, so a living cluster uses the volume; "
                               "stop wardom-keeper on its hosts first (--force "
                               "--destroy-living-cluster formats it all the same)");
-  std::cerr << "wardomctl: overwrites " << what << "\n";
+  std::cerr << "wardomctl: " << what << "\nthe format overwrites all of that\n";
   return kDone;
 }
 

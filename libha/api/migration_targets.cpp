@@ -40,7 +40,12 @@ std::optional<preflight::Finding> state_obstacle(const Sight& sight, const core:
   return std::nullopt;
 }
 
-preflight::Finding unready(const std::string& name) {
+preflight::Finding unready(const core::Member& member, HostId host, const std::string& name) {
+  if (const auto& directory = member.lock_word().value.directory;
+      !directory.empty() && std::ranges::find(directory, host, &Proposer::host) == directory.end())
+    return {kTargetUnready,
+            name + " is not in the domain lock's directory yet, and takes no guests",
+            "`wardomctl status` says what it waits for; or choose another host"};
   return {kTargetUnready,
           name +
               " takes no guests now: its libvirt or its state volume does not answer, or it "
@@ -166,7 +171,8 @@ RankedTargets rank_targets(const Sight& sight, GuestEntry guest, const preflight
     guest.rules.avoid.push_back(place.target);
   }
   for (const HostId host : open)
-    ranked.excluded.push_back({names.host_text(host), unready(names.host_text(host))});
+    ranked.excluded.push_back(
+        {names.host_text(host), unready(member, host, names.host_text(host))});
   return ranked;
 }
 
@@ -185,7 +191,7 @@ preflight::Findings judge_target(const Sight& sight, GuestEntry guest,
   for (;;) {
     const auto place = member.place_for(guest, ask.to, sight.loop.now().at);
     if (place.target != kNoHost) return findings;
-    if (place.rejected.empty()) return {{unready(name)}, {}};
+    if (place.rejected.empty()) return {{unready(member, ask.to, name)}, {}};
     const auto& no = place.rejected.front();
     auto finding = rejection_finding(no, guest, name);
     if (is_placement_rule(no.obstacle)) finding.fix = "migrate it again, or " + finding.fix;

@@ -105,6 +105,8 @@ class AddHost(Lifecycle):
         self.await_state("n4", "alive", "n1")
         refused = self.cluster.run("n4", "wardomctl", "guest", "protect", "g1", "--on", "n4")
         self.assertNotEqual(refused.returncode, 0)
+        refused = self.cluster.run("n1", "wardomctl", "guest", "migrate", "g1", "n4")
+        self.assertIn("n4 is not in the domain lock's directory yet", refused.stderr)
         self.assert_all_untouched()
 
         # n3 has the old file, decides, and dies: its guests go to those who may have them.
