@@ -240,10 +240,14 @@ constexpr Command between_hosts(Command command) {
   return command;
 }
 
-constexpr Command routed(Command command, decltype(Command::route) route) {
-  command.relayed = command.handler != nullptr;
+// For a command without a handler, which no other host can be asked.
+constexpr Command routed_here(Command command, decltype(Command::route) route) {
   command.route = route;
   return command;
+}
+
+constexpr Command routed(Command command, decltype(Command::route) route) {
+  return between_hosts(routed_here(command, route));
 }
 
 constexpr Command for_alerts(Command command) {
@@ -308,7 +312,8 @@ constexpr auto kCommands = std::to_array<Command>({
     {"guest-show", kViewer, kReads, view_of_guest<guest_show_view>},
     {"guest-here", kViewer, kReads, view<guest_here_view>},
     between_hosts({"guest-find", kRoot, kReads, view<find_guests>}),
-    routed({"guest-list-unprotected", kViewer, kReads, nullptr}, &GuestRouter::list_unprotected),
+    routed_here({"guest-list-unprotected", kViewer, kReads, nullptr},
+                &GuestRouter::list_unprotected),
     routed({"guest-check", kOperator, kReads, for_protection<&ProtectionRequests::check>},
            &GuestRouter::check),
     routed({"guest-protect", kOperator, kChanges, for_protection<&ProtectionRequests::protect>},
