@@ -76,6 +76,10 @@ sim_no_alarm(wish_lost_in_shutdown 101000020 admin-shutdown/1/1/0/1000000/100000
 add_test(NAME sim.new_host_judges_nobody COMMAND wardom-sim --seed 282649 --rollouts
          --faults power-cut/2/1/0/489023/4750000,pull/3/3/0/4701607/59000)
 set_tests_properties(sim.new_host_judges_nobody PROPERTIES LABELS "sim;fast" TIMEOUT 60)
+# A host that is being added casts a vote, and one whose file still lacks it says that none is left.
+add_test(NAME sim.vote_of_a_new_host COMMAND wardom-sim --seed 727473 --rollouts
+         --faults cut-all/2/2/0/7863995/2869000,storage-stall/2/2/0/9604690/80000)
+set_tests_properties(sim.vote_of_a_new_host PROPERTIES LABELS "sim;fast" TIMEOUT 60)
 
 # Bounded in time; `scripts/sim` runs more.
 set(SEEDS ${CMAKE_CURRENT_SOURCE_DIR}/seeds.txt)

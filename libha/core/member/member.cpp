@@ -414,6 +414,7 @@ void Member::take(const BeatSeen& seen, Turn& turn) {
     bare.sees_storage.reset();
     bare.sees_disk.reset();
     bare.bmcs = {};
+    bare.cleared = {};  // it has not looked at the votes of hosts that its file lacks
     news = evidence_.on_beat(bare, turn.now.at);
   }
   if (news == BeatNews::none) return;
