@@ -33,6 +33,7 @@ std::optional<std::uint16_t> agreed(const ProtocolVersions& a, const ProtocolVer
 inline constexpr std::size_t kMaxFrameBytes = 4 * 1024 * 1024 + 64 * 1024;  // one largest cell
 inline constexpr std::size_t kFrameHeadBytes = 7;
 inline constexpr std::size_t kMaxReadCells = 256;  // port/volume.hpp
+static_assert(kMaxDomainHosts + kMaxProposers <= kMaxReadCells, "the slots are read at once");
 inline constexpr std::size_t kMaxErrorBytes = 1024;
 inline constexpr std::size_t kMaxTroubles = 16;
 

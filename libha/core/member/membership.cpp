@@ -133,8 +133,8 @@ void Membership::add_directory_problems(std::vector<Problem>& list, Instant now)
           {what + "the decider was once proved dead, and so takes nobody in while hosts " +
                "that were removed from wardom.toml may still run: " + hosts_text(former),
            host_text(host),
-           "stop wardomd and wardom-keeper on those; name one that is broken in wardom.toml "
-           "again until it is `dead`, then remove it"});
+           "name those in wardom.toml on every host again, and remove them once they are `left` or "
+           "`dead`; if they were, look for a damaged slot with `wardomctl volume check`"});
   }
   for (const auto& one : lock.value.directory) {
     if (evidence_.has(one.host)) continue;
