@@ -74,7 +74,7 @@ TEST_CASE("no_field_hides_an_argument_from_audit_or_poses_as_one") {
     CHECK(detail() == "to=n2 copy_storage=true +40 others");
   }
   SECTION("names that read as arguments") {
-    request["to=n3"] = request["argument:x"] = request["labels"] = 1;
+    for (const char* name : {"labels", "argument:x", "to=n3"}) request[name] = 1;
     CHECK(detail() == "to=n2 copy_storage=true +3 others");
   }
   SECTION("values that do") {
