@@ -81,6 +81,15 @@ TEST_CASE("a_stopped_owner_of_guests_keeps_its_id") {
   CHECK(refusals_for(site("", 2), records).empty());
 }
 
+TEST_CASE("a_guest_that_has_not_arrived_belongs_to_its_source") {
+  auto records = slots_in(SlotState::left);
+  add_holder(records, HostId{3}, Generation{1});
+  add_holder(records, HostId{1}, Generation{2});
+  records.tables.back().record->guests.back().phase =
+      GENERATE(GuestPhase::claimed_incoming, GuestPhase::refused);
+  CHECK_THAT(refusals_for(site("", 2), records), Contains("owns guest g1"));
+}
+
 TEST_CASE("a_used_id_stays_in_its_domain") {
   const auto split = site("", 3, 2);
   CHECK_THAT(refusals_for(split, slots_in(SlotState::left), DomainId{2}),

@@ -304,6 +304,30 @@ TEST_CASE_METHOD(Session, "overwrite_takes_no_copy_of_the_volume") {
   CHECK_THAT(joined(unattended().value().notes), Contains("or an older copy"));
 }
 
+TEST_CASE_METHOD(Session, "a_path_edited_in_place_leads_to_no_copy_of_the_volume") {
+  give_the_least();
+  const auto running = unattended().value().config_text;
+  auto edited = running;
+  edited.insert(edited.find(kDisk) + std::string(kDisk).size(), "-clone");
+  for (auto& member : cluster.members) member.facts.config = edited;
+  cluster.members.back().facts.units[unit::kKeeper] = {true, true, running};
+  options = {};
+  volume = formatted_disk(kFreshUuid, 3);
+  auto old = volume;
+  hosts.answer = [&, others = hosts.answer](const Call& call) {
+    return call.action == "volume" ? reply_of(call.request == kDisk ? old : volume) : others(call);
+  };
+  old.store = volume.store = "device 1";
+  CHECK(why_not(unattended()) == "(it was accepted)");
+  volume.moved_to = "/dev/third";
+  CHECK_THAT(why_not(unattended()), Contains("moved from there to /dev/third"));
+  volume.moved_to.clear();
+  volume.store = "device 2";
+  CHECK_THAT(why_not(unattended()), Contains("a copy of the state volume that n3 uses"));
+  old = {};
+  CHECK_THAT(why_not(unattended()), Contains("or an older copy") && Contains("stop wardom-keeper"));
+}
+
 TEST_CASE_METHOD(Session, "only_the_person_gives_up_a_quorum_device") {
   give_the_least();
   const auto text = unattended().value().config_text;

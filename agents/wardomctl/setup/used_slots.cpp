@@ -5,6 +5,7 @@
 #include <map>
 #include <utility>
 
+#include "libha/core/model/guest_life.hpp"
 #include "libha/input/text.hpp"
 
 namespace wardom::setup {
@@ -21,15 +22,18 @@ bool has_verdict(const disk::Survey& records, HostId host, const Incarnation& in
   });
 }
 
-// For each host the name of one guest that it holds, and that no host has claimed since.
+// For each host the name of one guest that it holds, and that no host has claimed since. A
+// migration that has not arrived, or has failed, leaves the guest with its source.
 std::map<HostId, std::string> held_guests(const disk::Survey& records) {
   std::map<GuestId, std::pair<HostId, const GuestEntry*>> newest;
   for (const auto& table : records.tables)
     if (table.record)
-      for (const auto& entry : table.record->guests)
+      for (const auto& entry : table.record->guests) {
+        if (core::never_held(entry) || entry.phase == GuestPhase::claimed_incoming) continue;
         if (auto& known = newest[entry.guest];
-            known.second == nullptr || known.second->generation < entry.generation)
+            known.second == nullptr || core::recorded_by(*known.second) < core::recorded_by(entry))
           known = {table.view.writer, &entry};
+      }
   std::map<HostId, std::string> held;
   for (const auto& [guest, known] : newest)
     if (known.second->phase == GuestPhase::holding) held.emplace(known.first, known.second->name);

@@ -10,8 +10,9 @@
 
 namespace wardom::setup {
 
-// `views`: of `config.volume.path`, by each host. Error: a host's own wardom.toml leads to the same
-// volume on other storage. Returns a note if what such a file names is gone, else nothing.
+// `views`: of `config.volume.path`, by each host. Error: a host's own wardom.toml, or that of its
+// running keeper, leads to the same volume on other storage. If what the keeper's names is gone,
+// that is an error too; if what the other names is, a note is returned.
 Result<std::string> check_is_no_copy(const Cluster& cluster, Hosts& hosts, const Config& config,
                                      const std::vector<VolumeView>& views);
 

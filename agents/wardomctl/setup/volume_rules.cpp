@@ -84,6 +84,10 @@ Result<VolumeView> judge_volume(const Cluster& cluster, const Config& config,
   }
   if (view.cluster != config.cluster.name)
     return failure("it is the state volume of cluster " + input::printable(view.cluster) + never);
+  if (!view.moved_to.empty())
+    return failure("the state volume has been moved from there to " +
+                   input::printable(view.moved_to) +
+                   "; make that volume.path with `wardomctl config push`");
   if (view.used_slots > 0 && !is_named_by_a_host(cluster, config, view))
     return failure("it is a state volume that hosts have used, and no wardom.toml here names it" +
                    never);

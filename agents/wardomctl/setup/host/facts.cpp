@@ -204,7 +204,7 @@ Result<HostFacts> host_facts(const FactsQuery& query) {
   auto config = read_as(kDefaultConfigFile, FileKind::plain);
   if (!config) return config.error();
   facts.config = std::move(config).value();
-  for (const char* name : {unit::kDaemon, unit::kHealth})
+  for (const char* name : {unit::kKeeper, unit::kDaemon, unit::kHealth})
     if (const auto copy = read_config_file(running_copy(name));
         copy && facts.state_of(name).active && copy.value() != facts.config)
       facts.units[name].other_config = copy.value();
