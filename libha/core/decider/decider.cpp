@@ -182,7 +182,7 @@ bool Decider::follow_lock(const LockView& lock, Turn& turn) {
     // assignments, but not verdicts.
     if (board_.unknown_word().empty())
       start_deciding(lock.version, turn);
-    else
+    else if (!board_.wants())  // one read does not reach the last ballots of a large domain
       board_.want_words();
   }
   return true;

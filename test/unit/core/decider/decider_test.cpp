@@ -53,6 +53,24 @@ TEST_CASE("a_new_decider_reads_first_and_reissues_open_assignments", "[decider]"
   CHECK(first.verdicts == std::vector{verdict_on(kPeer)});
 }
 
+TEST_CASE("a_new_decider_of_a_large_domain_rereads_its_last_ballot", "[decider]") {
+  constexpr std::uint16_t kHosts = 40;
+  NewDecider c;
+  for (std::uint16_t id = 4; id <= kHosts; ++id) c.lock.value.directory.push_back({HostId{id}});
+  c.read_all(20);
+  while (c.board.wants()) c.board.take_wanted();
+  CellSeen failed;
+  failed.cell = c.board.ballot_cell(HostId{kHosts});
+  c.board.on_read(failed, at(21));
+  std::ptrdiff_t reads = 0;
+  for (const int ms : {30, 40}) {
+    c.tick(ms);
+    reads += std::ranges::count(c.board.take_wanted(), failed.cell);
+  }
+  CHECK_FALSE(c.decider.deciding());
+  CHECK(reads == 1);
+}
+
 TEST_CASE("guests_are_assigned_on_cells_read_after_the_decision_is_stored", "[decider]") {
   NewDecider c;
   const auto first = c.catch_up();
