@@ -172,6 +172,24 @@ TEST_CASE("no_lease_expires_while_its_host_is_heard", "[proofs]") {
   CHECK(proof_about(evidence, kPeer, boot(5), after(kD_s + 1.1)).stands());
 }
 
+TEST_CASE("no_lease_expires_on_a_copy_of_the_volume", "[proofs]") {
+  const auto proof = [](std::uint64_t announced, std::uint64_t number, const CellSeen& seen) {
+    auto evidence = fit_domain();
+    evidence.on_slot(seen, at(0), at(0));
+    auto last = beat(kPeer, Link::mgmt, 1, number);
+    last.slot_sequence = Sequence{announced};
+    evidence.on_beat(last, after(kD_s));
+    evidence.on_slot(seen, after(kD_s + 1), after(kD_s + 1));
+    return proof_about(evidence, kPeer, boot(5), after(kD_s + 1));
+  };
+  auto seen = leased(7);
+  CHECK(proof(7, 5, seen).stands());
+  CHECK_THAT(proof(8, 5, seen).missing(), Catch::Contains("a copy of the volume"));
+  CHECK_FALSE(proof(90, 6, seen).stands());  // it has booted since the copy was made
+  seen.twin_damaged = true;                  // that extent had the newest heartbeat
+  CHECK(proof(8, 5, seen).stands());
+}
+
 TEST_CASE("an_observer_that_was_unfit_times_every_lease_anew", "[proofs]") {
   auto evidence = fit_domain();
   evidence.on_slot(leased(7), at(0), at(0));

@@ -24,7 +24,8 @@ const char* remedy_for(HostState state) {
       return "look at both networks between it and this host, and whether both have the same "
              "wardom.toml";
     case HostState::storage_cut:
-      return "look at wardom-keeper and at the storage path there";
+      return "look at wardom-keeper and at the storage path there, and whether volume.path "
+             "leads to the same storage on both hosts, not to a copy";
     case HostState::suspect:
       return "look at the host and at its BMC";
     case HostState::unknown:
