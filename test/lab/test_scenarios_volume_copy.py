@@ -13,6 +13,8 @@ import unittest
 from scenario_support import eventually, slow
 from test_scenarios_move import NEW, HeldVolume
 
+from labkit.layout import VOLUME_PATH
+
 # D of the profile `fast`, rounded up.
 D_S = 13.0
 # For a host to take the lock, wait for L_late and start a guest, on a busy machine.
@@ -28,7 +30,7 @@ class HostOnACopy(HeldVolume):
     up_words = ("--ssh", "--hosts", "3", "--guests", "2")
 
     def reset(self) -> None:
-        """Nothing: no healing takes n3 off the copy, and the lab ends with the only test."""
+        """Nothing: the lab ends with the only test."""
 
     def stop_n3_and_name_a_copy(self) -> None:
         self.await_protection()
@@ -79,6 +81,21 @@ class HostOnACopy(HeldVolume):
             self.assertTrue(any(host in p and "not to a copy" in p for p in heard), heard)
             eventually(f"n3 says that {host} may use a copy", lambda: self.why_names_a_copy(host),
                        explain=lambda: self.cluster.must("n3", "wardomctl", "why", host))
+
+        # The BMC proves the lock's owner dead on both volumes.
+        dead, other = RUNNING if self.cluster.status("n1")["decider"] == "n1" else RUNNING[::-1]
+        guests = self.guests_of(dead)
+        self.cluster.lab("cut", dead)
+        for host in (other, "n3"):
+            self.await_state(dead, "dead", host)
+            self.await_problem(host, "state volume", "uses a copy of the volume")
+        self.quiet_watch(TAKEOVER_S)
+
+        self.cluster.lab("heal")
+        self.cluster.must("n3", "sed", "-i", f"s|{NEW}|{VOLUME_PATH}|", "/etc/wardom/wardom.toml")
+        self.cluster.lab("cut", "n3")
+        self.cluster.lab("power", "n3", "on")
+        self.await_started_once(guests, [other, "n3"])
 
 
 if __name__ == "__main__":

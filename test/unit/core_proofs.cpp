@@ -173,21 +173,42 @@ TEST_CASE("no_lease_expires_while_its_host_is_heard", "[proofs]") {
 }
 
 TEST_CASE("no_lease_expires_on_a_copy_of_the_volume", "[proofs]") {
-  const auto proof = [](std::uint64_t announced, std::uint64_t number, const CellSeen& seen) {
-    auto evidence = fit_domain();
-    evidence.on_slot(seen, at(0), at(0));
-    auto last = beat(kPeer, Link::mgmt, 1, number);
-    last.slot_sequence = Sequence{announced};
-    evidence.on_beat(last, after(kD_s));
-    evidence.on_slot(seen, after(kD_s + 1), after(kD_s + 1));
-    return proof_about(evidence, kPeer, boot(5), after(kD_s + 1));
+  auto evidence = fit_domain();
+  std::uint64_t beats = 0;
+  const auto announce = [&](std::uint64_t sequence, double s) {
+    auto one = beat(kPeer, Link::mgmt, ++beats);
+    one.slot_sequence = Sequence{sequence};
+    evidence.on_beat(one, after(s));
   };
-  auto seen = leased(7);
-  CHECK(proof(7, 5, seen).stands());
-  CHECK_THAT(proof(8, 5, seen).missing(), Catch::Contains("a copy of the volume"));
-  CHECK_FALSE(proof(90, 6, seen).stands());  // it has booted since the copy was made
-  seen.twin_damaged = true;                  // that extent had the newest heartbeat
-  CHECK(proof(8, 5, seen).stands());
+  const auto read = [&](std::uint64_t sequence, double s) {
+    evidence.on_slot(leased(sequence), after(s), after(s + 0.5));
+  };
+  read(7, 0);
+  announce(8, 1);
+  announce(9, 1.5);
+  read(7, 2);
+  std::uint64_t last = 7;
+  bool expires = true;
+  SECTION("one rollback has taken what was announced before") {
+    announce(9, 3);
+    read(7, 4);
+  }
+  SECTION("the read was issued before the beat") {
+    announce(10, 3.2);
+    read(7, 3);
+    read(last = 10, 4);
+  }
+  SECTION("later heartbeats are missing too") {
+    announce(10, 3);
+    read(7, 4);
+    announce(0, 5);  // as a restarted daemon does
+    SECTION("for good") { expires = false; }
+    SECTION("until the slot grows") { read(last = 8, 6); }
+  }
+  read(last, kD_s + 10);
+  const auto about = proof_about(evidence, kPeer, boot(5), after(kD_s + 11));
+  CHECK(about.stands() == expires);
+  if (!expires) CHECK_THAT(about.missing(), Catch::Contains("a copy of the volume"));
 }
 
 TEST_CASE("an_observer_that_was_unfit_times_every_lease_anew", "[proofs]") {

@@ -323,6 +323,9 @@ BeatNews Evidence::on_beat(const Beat& beat, Instant now) {
   if (!same && beats.newest && beats.newest->run == beat.run)
     note_lost_hosts(*beats.newest, beat, now);
   beats.newest = beat;
+  if (beat.incarnation.number >= member.disk.incarnation.number &&
+      beat.slot_sequence > member.disk.sequence)
+    member.announced.on_announced(beat.slot_sequence, now);
   if (!own_.is_none() && beat.word.knows >= own_.number) {
     const DaemonLife life{beat.incarnation, beat.epoch};
     if (member.knows_me != life) member.knows_since = now;
@@ -347,13 +350,17 @@ SlotNews Evidence::on_slot(const CellSeen& cell, Instant issued, Instant now) {
   disk.health = cell.health;
   if (cell.health == CellHealth::unreadable) return SlotNews::changed;
   disk.read_ok = now;
-  if (cell.health == CellHealth::empty) disk.empty_issued = issued;
+  if (cell.health == CellHealth::empty) {
+    disk.empty_issued = issued;
+    member.announced.on_slot_stands(issued);
+  }
   const auto* slot = std::get_if<Slot>(&cell.content);
   if (cell.health != CellHealth::valid || slot == nullptr) return SlotNews::changed;
   const bool newer_boot = cell.incarnation.number > disk.incarnation.number;
   const bool same_boot = cell.incarnation == disk.incarnation;
   const bool first = !disk.timer_zero.has_value();
   if (first || newer_boot || (same_boot && cell.sequence > disk.sequence)) {
+    member.announced.on_slot_grew();
     const bool same = disk.grew && same_boot && disk.twin_damaged == cell.twin_damaged &&
                       same_words(*disk.slot, *slot);
     if (!disk.slot || newer_boot || disk.slot->daemon_progress != slot->daemon_progress)
@@ -391,6 +398,7 @@ SlotNews Evidence::on_slot(const CellSeen& cell, Instant issued, Instant now) {
     }
     return same ? SlotNews::grew : SlotNews::changed;
   }
+  member.announced.on_slot_stands(issued);
   // Equal is silence. Lower, or another incarnation with a number not above, is a stale write.
   if (same_boot && cell.sequence == disk.sequence) {
     bool same = std::exchange(disk.twin_damaged, cell.twin_damaged) == cell.twin_damaged;

@@ -12,6 +12,7 @@
 
 #include "libha/core/base/ids.hpp"
 #include "libha/core/base/timing.hpp"
+#include "libha/core/detect/announced_heartbeats.hpp"
 #include "libha/core/detect/bmc_identities.hpp"
 #include "libha/core/detect/own_heartbeats.hpp"
 #include "libha/core/model/inputs.hpp"
@@ -141,6 +142,7 @@ struct MemberEvidence {
   HostId host;
   BeatEvidence beats;
   SlotEvidence disk;
+  AnnouncedHeartbeats announced;
   PowerEvidence power;  // its BMC
   std::vector<OutletEvidence> outlets;
   std::optional<OperatorEvidence> operator_word;

@@ -101,15 +101,6 @@ Wait earlier_lease(const Evidence& evidence, const MemberEvidence& member,
                   seen ? disk.earlier->slot : *disk.slot, now);
 }
 
-// Its beats have told of an acknowledged heartbeat that the slot lacks. So the slot's silence says
-// nothing of its lease: the two hosts use different copies of the volume, or writes were lost.
-bool has_written_elsewhere(const MemberEvidence& member) {
-  const auto& beat = member.beats.newest;
-  const auto& disk = member.disk;
-  return beat && !disk.twin_damaged && beat->incarnation.number >= disk.incarnation.number &&
-         beat->slot_sequence > disk.sequence;
-}
-
 std::string power_detail(const MemberEvidence& member, const PowerProof& proof) {
   const auto device =
       proof.device == 0 ? "BMC" : "outlets " + member.outlets[proof.device - 1].settings.name;
@@ -214,7 +205,7 @@ ProofAbout proof_about(const Evidence& evidence, HostId host, const Incarnation&
     lease = newest_lease(evidence, *member, now);
     if (!lease.over && incarnation.number < disk.incarnation.number)
       lease = earlier_lease(evidence, *member, incarnation, now);
-    if (lease.over && has_written_elsewhere(*member))
+    if (member->announced.go_elsewhere())
       lease = {false, {}, "it has written heartbeats that the state volume here lacks; one of the "
                           "two hosts may use a copy of the volume"};
   }

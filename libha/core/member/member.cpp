@@ -598,8 +598,11 @@ std::vector<Problem> Member::problems(Instant now) const {
   if (const auto cell = board_.unknown_cell();
       uses_volume() && volume_->reads_ok(now) && !volume_->doubt_may_pass() && !cell.empty())
     list.push_back({"a cell of the state volume cannot be relied upon: " + cell, "state volume",
-                    "run `wardomctl doctor` and `wardomctl volume check`; nothing is assigned "
-                    "meanwhile"});
+                    std::string(board_.on_other_copy() == kNoHost
+                                    ? "run `wardomctl doctor` and `wardomctl volume check`"
+                                    : "on the host that has the copy, correct volume.path or the "
+                                      "storage behind it, and reboot that host") +
+                        "; nothing is assigned meanwhile"});
   add_as(Scope::domain, [&] { add_domain_problems(list, board_); });
   if (uses_volume() && lock(now).decider == kNoHost)
     list.push_back({"nobody decides: " + election_->why_no_decider(candidacy(), now), "domain lock",

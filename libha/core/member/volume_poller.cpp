@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <utility>
 
 #include "libha/core/member/peers.hpp"
@@ -44,6 +45,11 @@ bool VolumePoller::on_slots(const CellsRead& read, bool delayed, Instant now) {
     notable = notable || is_notable(cell, news, now);
   }
   evidence_.on_former_slots(read.cells);
+  std::map<HostId, Incarnation> on_other_copy;
+  for (HostId host : evidence_.members())
+    if (const auto& member = evidence_.of(host); member.announced.go_elsewhere())
+      on_other_copy[host] = member.incarnation();
+  notable = board_.set_on_other_copy(std::move(on_other_copy)) || notable;
   if (any_readable) slots_read_at_ = delayed ? issued : now;
   return notable;
 }

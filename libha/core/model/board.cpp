@@ -232,7 +232,7 @@ bool keep(Kept<Record>& kept, const CellSeen& cell, Instant issued) {
 // read again, unchanged, after that.
 bool Board::keep_ballot(HostId host, const CellSeen& cell, Instant issued) {
   auto& kept = ballots_[host];
-  if (host == own_ && own_written_ && issued < *own_written_) return false;
+  if (host == own_.host && issued < own_.written) return false;
   if (kept.read_issued && issued < *kept.read_issued) return false;  // a newer read has come before
   const auto half = half_read_.find(host);
   if (!cell.twin_damaged || cell.health != CellHealth::valid) {
@@ -276,8 +276,7 @@ void Board::wrote_ballot(HostId self, const Ballot& ballot, Sequence sequence, I
   kept.health = CellHealth::valid;
   kept.error.clear();
   half_read_.erase(self);
-  own_ = self;
-  own_written_ = now;
+  own_ = {self, now};
   lock_changed();
 }
 
@@ -317,6 +316,11 @@ void Board::on_read(const CellSeen& cell, Instant issued) {
   if (cell.cell.region == Region::table && tables_.contains(host))
     changed = keep(tables_[host], cell, issued);
   if (changed) ++revision_;
+}
+
+bool Board::set_on_other_copy(std::map<HostId, Incarnation> members) {
+  on_other_copy_.swap(members);
+  return on_other_copy_ != members;
 }
 
 void Board::on_given_up(const Owner& life, LockVersion version) {
@@ -380,7 +384,7 @@ bool Board::words_read_since(Instant since) const {
     const auto& decision = decisions_.at(host);
     const auto& kept = ballots_.at(host);
     // The own ballot cell is known without being read.
-    const bool own = host == own_ && own_written_.has_value();
+    const bool own = host == own_.host;
     return decision.read_issued && *decision.read_issued >= since &&
            (own || (kept.read_issued && *kept.read_issued >= since));
   });
@@ -398,7 +402,17 @@ std::string doubt_about(const char* what, HostId host, const Kept<Record>& kept)
 
 }  // namespace
 
+HostId Board::on_other_copy() const {
+  for (const auto& [host, boot] : on_other_copy_)
+    if (verdict_on(host, boot) == nullptr) return host;
+  return kNoHost;
+}
+
 std::string Board::unknown_cell() const {
+  if (const auto host = on_other_copy(); host != kNoHost)
+    return "slot of host " + std::to_string(host.value) +
+           ": it lacks the heartbeats which that host writes, so one of the two hosts uses a copy "
+           "of the volume";
   if (auto doubt = unknown_word(); !doubt.empty()) return doubt;
   for (HostId host : proposers())
     if (table(host).in_doubt()) return doubt_about("host table of host ", host, table(host));
@@ -431,7 +445,7 @@ std::optional<Instant> Board::ballots_read_issued() const {
   Instant oldest = Instant::never();
   for (HostId host : proposers_) {
     const auto& kept = ballots_.at(host);
-    if (host == own_ && own_written_) continue;  // known without being read
+    if (host == own_.host) continue;  // known without being read
     if (!kept.read_issued) return std::nullopt;
     oldest = std::min(oldest, *kept.read_issued);
   }

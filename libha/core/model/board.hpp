@@ -108,6 +108,11 @@ class Board {
   // A member's beat names the newest acknowledged writes of its cells: what is behind is read, and
   // cannot be relied upon until it has been.
   void promise(HostId host, Sequence decision, Sequence ballot, Sequence table);
+  // The members that write their heartbeats to another copy of the volume, each with its newest
+  // boot. Until that is proved over, its cells here may be outdated. true: that is news.
+  bool set_on_other_copy(std::map<HostId, Incarnation> members);
+  // The first of them that is not proved dead; kNoHost: none.
+  HostId on_other_copy() const;
   // A life's own word, told by its beats, that it never acts under `version` again: as good as
   // RELEASED, should it own that version.
   void on_given_up(const Owner& life, LockVersion version);
@@ -200,8 +205,12 @@ class Board {
   DomainId domain_;
   Level level_{kFirstLevel};
   std::uint32_t ballot_base_{0};
-  HostId own_;                      // whose ballot cell this host writes, once it has
-  std::optional<Instant> own_written_;
+  struct OwnBallot {
+    HostId host;  // kNoHost: this host has not written its ballot cell yet
+    Instant written;
+  };
+  OwnBallot own_;
+  std::map<HostId, Incarnation> on_other_copy_;
   std::map<HostId, std::pair<Owner, LockVersion>> given_up_;  // the newest word of each host
   LockWord lock_;
   std::vector<HostId> proposers_;

@@ -84,6 +84,18 @@ TEST_CASE("guests_are_assigned_on_cells_read_after_the_decision_is_stored", "[de
   CHECK(c.orders.decisions.at(0).decision.assignments.at(0).target == kThird);
 }
 
+TEST_CASE("nothing_is_assigned_while_a_host_may_live_on_a_copy_of_the_volume", "[decider]") {
+  const HostId host = GENERATE(kThird, kPeer);
+  NewDecider c;
+  c.board.set_on_other_copy({{host, boot(5)}});
+  const auto first = c.catch_up();
+  c.decider.on_written({first.ticket, {}, true, Sequence{1}, ""}, c.turn(40));
+  c.tick(40);
+  c.read_all(50);
+  c.tick(50);
+  CHECK(c.orders.decisions.empty() == (host == kThird));  // the other one is proved dead
+}
+
 TEST_CASE("a_former_decider_names_no_guest_that_it_could_not_place", "[decider]") {
   NewDecider c;
   const auto first = c.catch_up();
