@@ -301,8 +301,10 @@ class Cluster:
     def bring_one_home(self, guest: str, running_on: list[str]) -> None:
         home = self.record.home_of(guest).name
         if running_on not in ([], [home]):
+            # A guest that was evacuated may be returning by itself.
             eventually(f"{home} has cleaned its stale definition of {guest}",
-                       lambda: guest not in self.defined(home), explain=self.picture)
+                       lambda: guest not in self.defined(home) or self.at_home(guest, self.truth()),
+                       explain=self.picture)
         each(lambda host: self.run(host, "sh", "-c", f"wardomctl guest unprotect {guest}; "
                                    f"virsh destroy {guest}; virsh undefine {guest}"),
              self.host_names)
