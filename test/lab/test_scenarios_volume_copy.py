@@ -95,6 +95,8 @@ class HostOnACopy(HeldVolume):
         self.cluster.must("n3", "sed", "-i", f"s|{NEW}|{VOLUME_PATH}|", "/etc/wardom/wardom.toml")
         self.cluster.lab("cut", "n3")
         self.cluster.lab("power", "n3", "on")
+        self.await_state("n3", "alive", other)
+        self.cluster.must(other, "systemctl", "restart", "wardomd")
         self.await_started_once(guests, [other, "n3"])
 
 

@@ -601,7 +601,8 @@ std::vector<Problem> Member::problems(Instant now) const {
                     std::string(board_.on_other_copy() == kNoHost
                                     ? "run `wardomctl doctor` and `wardomctl volume check`"
                                     : "on the host that has the copy, correct volume.path or the "
-                                      "storage behind it, and reboot that host") +
+                                      "storage behind it, and reboot that host; then restart "
+                                      "wardomd on the others") +
                         "; nothing is assigned meanwhile"});
   add_as(Scope::domain, [&] { add_domain_problems(list, board_); });
   if (uses_volume() && lock(now).decider == kNoHost)
