@@ -196,6 +196,7 @@ TEST_CASE("no_lease_expires_on_a_copy_of_the_volume", "[proofs]") {
   SECTION("the read was issued before the beat") {
     announce(10, 3.2);
     read(7, 3);
+    CHECK_FALSE(evidence.of(kPeer).announced.go_elsewhere());
     read(last = 10, 4);
   }
   SECTION("later heartbeats are missing too") {
