@@ -143,7 +143,7 @@ if [ -d /run/systemd/system ]; then
     cmp --quiet /proc/$pid/exe /usr/sbin/$unit && continue
     if ! wardomctl config check >/dev/null 2>&1 || ! wardom-keeper --check >/dev/null 2>&1; then
       echo "wardom: $unit was not restarted: see \`wardomctl config check\`, \`wardom-keeper --check\`"
-    elif wardomctl status --json 2>/dev/null | grep -q '"on_grants_ms":[0-9]'; then
+    elif wardomctl status --json 2>/dev/null | grep '"on_grants_ms":[0-9]' >/dev/null; then
       echo "wardom: $unit was not restarted: the state volume cannot be written now"
     else
       systemctl restart $unit.service || :

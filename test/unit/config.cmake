@@ -37,7 +37,8 @@ add_test(NAME tree.areas COMMAND Python3::Interpreter
 set_tests_properties(tree.layers tree.layers_can_fail tree.chaos tree.areas PROPERTIES LABELS "unit;fast" TIMEOUT 60)
 # The links and paths in the manual.
 add_test(NAME tree.docs COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/tree_docs.py)
-set_tests_properties(tree.docs PROPERTIES LABELS "unit;fast" TIMEOUT 60)
+add_test(NAME tree.pipes COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/tree_pipes.py)
+set_tests_properties(tree.docs tree.pipes PROPERTIES LABELS "unit;fast" TIMEOUT 60)
 
 # What is installed as an example must be good.
 add_test(NAME unit.config_example
