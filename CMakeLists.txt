@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(wardom VERSION 0.1.0 LANGUAGES CXX)
+project(wardom VERSION 0.2.0 LANGUAGES CXX)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -25,6 +25,10 @@ endif()
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wno-sign-conversion -Werror
                     $<$<BOOL:${WARDOM_FRAME_POINTERS}>:-fno-omit-frame-pointer>
                     -ffile-prefix-map=${CMAKE_SOURCE_DIR}/=)
+# Each new compiler has new warnings, which must not keep its users from building.
+if(NOT (CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION MATCHES "^(12|14)\\."))
+  add_compile_options(-Wno-error)
+endif()
 # Most of the time for one file goes into the headers of the standard library and of Boost. So a
 # release compiles each target as one unit, and a program keeps of a layer only what it calls.
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)

@@ -77,7 +77,8 @@ std::string tree_line(const core::DiskModel& model, std::uint32_t root,
     if (node.children != 0) {
       line += std::to_string(std::ranges::lower_bound(features, node.feature) - features.begin());
       line += node.missing_is_below ? "?<" : "<";
-      order.insert(order.end(), {node.children, node.children + 1});
+      order.push_back(node.children);
+      order.push_back(node.children + 1);
     }
     line += shortest(node.value);
   }

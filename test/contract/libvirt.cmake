@@ -1,4 +1,3 @@
-find_package(Catch2 2 REQUIRED)
 add_executable(contract-libvirt libvirt_test_driver.cpp libvirt_migration_plan.cpp)
 target_link_libraries(contract-libvirt PRIVATE wardom_libvirt wardom_guestxml wardom_catch_main)
 add_test(NAME contract-libvirt COMMAND contract-libvirt)

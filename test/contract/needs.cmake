@@ -1,4 +1,3 @@
-find_package(Catch2 2 REQUIRED)
 add_executable(contract-needs needs_libvirt.cpp)
 target_link_libraries(contract-needs PRIVATE wardom_needs Catch2::Catch2 Threads::Threads)
 target_compile_options(contract-needs PRIVATE -O0)

@@ -24,7 +24,10 @@ def commands(lanes, program, arguments):
         return [[sys.executable, program, *arguments, *(f"-k*.{name}" for name in names[i::lanes])]
                 for i in range(min(lanes, len(names)))]
     # -# tags each case with its file's name, for TEST_SPEC.
-    names = run([program, "-#", *arguments, "--list-test-names-only"]).stdout.splitlines()
+    # Catch2 2 and 3 spell the same listing in two ways.
+    old = "--list-test-names-only"
+    listing = [old] if old in run([program, "--help"]).stdout else ["--list-tests", "--verbosity", "quiet"]
+    names = run([program, "-#", *arguments, *listing]).stdout.splitlines()
     if not all(re.fullmatch(r"\w+", name) for name in names):
         return [[program, "-#", *arguments]]  # it says why it is skipped, or names need quoting
     return [[program, ",".join(names[i::lanes])] for i in range(min(lanes, len(names)))]

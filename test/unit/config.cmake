@@ -1,4 +1,3 @@
-find_package(Catch2 2.13 REQUIRED)
 
 add_executable(config_test config_access_test.cpp config_file.cpp config_values.cpp config_secrets.cpp
                            config_timing.cpp config_health_test.cpp config_balance_test.cpp)

@@ -116,7 +116,7 @@ TEST_CASE("equal_risks_are_flagged_in_proportion") {
   const core::DiskModel model{{{1, 1, 0}, {-5}, {0}}, {0}};
   const Evaluation evaluation = evaluate_model(model, split_drives(drives, 0).fit);
   const std::vector<double> caught(evaluation.model.begin(), evaluation.model.end());
-  CHECK_THAT(caught, Catch::Approx(std::vector{0.125, 0.25, 0.5, 0.5 + 0.5 * 4 / 196}));
+  CHECK_THAT(caught, Catch::Matchers::Approx(std::vector{0.125, 0.25, 0.5, 0.5 + 0.5 * 4 / 196}));
   CHECK(evaluation.plain_rule == evaluation.model);
 }
 

@@ -1,4 +1,3 @@
-find_package(Catch2 2 REQUIRED)
 add_executable(unit-guestxml guestxml_summary.cpp guestxml_local_things.cpp guestxml_mark.cpp
                guestxml_needs.cpp)
 target_link_libraries(unit-guestxml PRIVATE wardom_guestxml wardom_catch_main)
