@@ -324,8 +324,9 @@ std::string MigrationDesk::failure_text(const history::MigrationRecord& record) 
   const auto& member = sight.loop.member();
   const auto& guests = member.own_table().guests;
   const auto own = std::ranges::find(guests, record.guest, &GuestEntry::guest);
+  const auto* seen = member.seen_here(record.guest);
   const bool stays = own != guests.end() && own->phase == GuestPhase::holding && !own->hand_over &&
-                     !own->parting && core::goes_on(member.seen_here(record.guest));
+                     !own->parting && core::goes_on(seen) && !seen->paused_by_libvirt;
   return record.why + (stays ? "; " + record.name + " goes on running on " + record.from
                              : "; see `wardomctl guest show " + record.name + "`");
 }

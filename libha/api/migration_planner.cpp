@@ -82,7 +82,9 @@ struct MigrationPlanner::Check {
   GuestEntry guest{};
   preflight::GuestFacts facts{};
   std::optional<std::uint64_t> probed_rate{};
-  core::HypervisorVersions versions{};  // of source and target, in a dry run
+  // In a dry run, and where post-copy is allowed.
+  core::HypervisorVersions source_versions{};
+  core::HypervisorVersions target_versions{};
 };
 
 MigrationPlanner::MigrationPlanner(boost::asio::io_context& io, SightSource sight, needs::Site site,
@@ -262,15 +264,18 @@ void MigrationPlanner::measure(const Running& check) {
   const auto first_pass = std::chrono::seconds{plan.size.used_bytes / pace.bytes_per_second};
   const bool decides = check->ask.mode == core::MigrationMode::automatic &&
                        plan.spec.allow_post_copy == true && first_pass >= kTimeWorthMeasuring;
-  if (!check->ask.dry_run && !decides) return estimate(check);
+  if (!check->ask.dry_run && plan.spec.allow_post_copy != true) return estimate(check);
   // A host's name may lead over the other link.
   const bool probes = check->ask.dry_run && pace.source != RateSource::migrations &&
                       how.uri.find("{address}") != std::string::npos;
-  const auto work = [this, probes, uri = libvirt_of(sight, to, false).uri](Check& own) {
-    own.plan.size.dirty_bytes_per_second = preflight::measure_dirty_rate(site_, own.facts);
+  const auto work = [this, decides, probes, uri = libvirt_of(sight, to, false).uri](Check& own) {
+    if (own.ask.dry_run || decides)
+      own.plan.size.dirty_bytes_per_second = preflight::measure_dirty_rate(site_, own.facts);
     if (probes) own.probed_rate = preflight::probe_link_rate(uri, site_.libvirt_uri, site_.timeout);
-    if (own.ask.dry_run)
-      own.versions = preflight::common_versions(uri, site_.libvirt_uri, site_.timeout);
+    const auto& named_uri = own.plan.spec.overrides.uri;
+    own.source_versions = preflight::ask_versions(site_.libvirt_uri, site_.timeout);
+    own.target_versions =
+        preflight::ask_versions(named_uri.empty() ? uri : named_uri, kTargetAnswerTimeout);
   };
   beside_loop(check, work, &MigrationPlanner::estimate);
 }
@@ -278,6 +283,10 @@ void MigrationPlanner::measure(const Running& check) {
 void MigrationPlanner::estimate(const Running& check) {
   auto& plan = check->plan;
   const auto sight = sight_();
+  judge_post_copy(*sight.config.migration,
+                  core::post_copy_faults(check->source_versions, check->target_versions),
+                  check->ask, plan);
+  if (!plan.possible()) return finish(check);
   const auto pace = paces_.of(sight, plan.link, check->probed_rate);
   auto spec = plan.spec;
   spec.rate_mib = core::lower_rate(spec.rate_mib, rate_limit_mib(sight, plan.link));
@@ -285,7 +294,9 @@ void MigrationPlanner::estimate(const Running& check) {
   plan.estimate =
       core::estimate_migration(plan.size, pace, check->ask.mode, spec, *sight.config.migration);
   plan.spec.method = plan.estimate->method;
-  if (check->ask.dry_run) remark_on_transport(*sight.config.migration, check->versions, plan);
+  if (check->ask.dry_run)
+    remark_on_versions(*sight.config.migration, check->source_versions, check->target_versions,
+                       plan);
   if (!plan.estimate->time)
     plan.findings.remarks.push_back(
         {"not-converging", "it changes its memory faster than the link carries it",

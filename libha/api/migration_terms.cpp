@@ -1,6 +1,7 @@
 #include "libha/api/migration_terms.hpp"
 
 #include <cstddef>
+#include <utility>
 
 #include "libha/api/tls_views.hpp"
 #include "libha/core/migration/budget.hpp"
@@ -39,11 +40,34 @@ void settle_terms(const Sight& sight, const GuestEntry& guest, const MigrationAs
                  "upgrade every host of the domain, or use --mode pre-copy"});
 }
 
-void remark_on_transport(const core::MigrationPolicy& policy,
-                         const core::HypervisorVersions& versions, MigrationPlan& plan) {
+void judge_post_copy(const core::MigrationPolicy& policy, const std::vector<std::string>& faults,
+                     MigrationAsk& ask, MigrationPlan& plan) {
+  if (plan.spec.allow_post_copy != true) return;
+  const auto refusal = core::post_copy_refusal(faults, policy.accept_post_copy_risk);
+  if (refusal.empty()) {
+    for (const auto& fault : faults) plan.findings.remarks.push_back({"post-copy-risk", fault});
+    return;
+  }
+  const preflight::Finding finding{"post-copy-risk", refusal, core::kPostCopyRiskRemedy};
+  // Pacemaker would answer a refusal by restarting the guest.
+  if (ask.mode == core::MigrationMode::post_copy && ask.cause != core::MigrationCause::pacemaker)
+    return plan.refuse(finding, kRefused);
+  ask.mode = core::MigrationMode::pre_copy;
+  plan.spec.allow_post_copy = false;
+  plan.findings.remarks.push_back(finding);
+}
+
+void remark_on_versions(const core::MigrationPolicy& policy, const core::HypervisorVersions& source,
+                        const core::HypervisorVersions& target, MigrationPlan& plan) {
+  const auto common = core::older_of(source, target);
   for (const auto& unmet :
-       core::choose_transport(plan.spec, policy, {plan.encrypted}, versions).unmet)
+       core::choose_transport(plan.spec, policy, {plan.encrypted}, common).unmet)
     plan.findings.remarks.push_back({"transport", unmet});
+  for (const auto& [host, versions] :
+       {std::pair(plan.from, source), std::pair(plan.targets.front().name, target)})
+    if (const auto untested = core::untested_versions(versions); !untested.empty())
+      plan.findings.remarks.push_back({"untested-version", untested + ", which " + host + " has",
+                                       "try the migration with a guest that does not matter"});
 }
 
 std::uint64_t rate_limit_mib(const Sight& sight, Link link) {

@@ -3,6 +3,8 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
+#include <vector>
 
 #include "libha/api/migration_plan.hpp"
 #include "libha/api/views.hpp"
@@ -14,9 +16,15 @@ namespace wardom::daemon {
 void settle_terms(const Sight& sight, const GuestEntry& guest, const MigrationAsk& ask,
                   MigrationPlan& plan);
 
-// A remark for each of `streams` and `compression` that the plan's job would go without.
-void remark_on_transport(const core::MigrationPolicy& policy,
-                         const core::HypervisorVersions& versions, MigrationPlan& plan);
+// Where the plan allows post-copy and the hosts have core::post_copy_faults(): names them. Unless
+// their risk is accepted, the plan is refused, or it and the request turn to pre-copy.
+void judge_post_copy(const core::MigrationPolicy& policy, const std::vector<std::string>& faults,
+                     MigrationAsk& ask, MigrationPlan& plan);
+
+// A remark for each of `streams` and `compression` that the plan's job would go without, and for
+// untested versions at the source and at the plan's first target.
+void remark_on_versions(const core::MigrationPolicy& policy, const core::HypervisorVersions& source,
+                        const core::HypervisorVersions& target, MigrationPlan& plan);
 
 // The rate limit of a job that has the link to itself; 0: none.
 std::uint64_t rate_limit_mib(const Sight& sight, Link link);

@@ -133,11 +133,12 @@ MigrationTracker::Live* MigrationTracker::live_for(const core::MigrationEvent& e
 
 void MigrationTracker::on_event(const core::MigrationEvent& event) {
   using Kind = core::MigrationEvent::Kind;
-  auto* live = live_for(event);
-  if (live == nullptr) return;
   const auto sight = sight_();
   const Names names(sight.config, sight.loop.member());
   const auto why = recorded_text(names.in_text(event.why));
+  if (event.kind == Kind::lost) return record_loss(event.guest, why);
+  auto* live = live_for(event);
+  if (live == nullptr) return;
   auto& record = live->record;
   if (!event.spec.why.empty()) record.reason = recorded_text(names.in_text(event.spec.why));
   if (event.to != kNoHost) {
@@ -150,6 +151,7 @@ void MigrationTracker::on_event(const core::MigrationEvent& event) {
     case Kind::done:
       return verify(*live);
     case Kind::failed:
+    case Kind::lost:
       return fail(*live, why, event.withdrawn);
     case Kind::queued:
     case Kind::retrying:
@@ -159,6 +161,26 @@ void MigrationTracker::on_event(const core::MigrationEvent& event) {
       record.state = MigrationState::queued;
       save(record);
   }
+}
+
+// Whatever else the record would say, or says already: that it was cancelled, or interrupted.
+void MigrationTracker::record_loss(GuestId guest, const std::string& why) {
+  for (auto& [id, live] : live_) {
+    if (live.record.guest != guest || live.record.state != MigrationState::running) continue;
+    live.cancelled_by.clear();
+    return fail(live, why);
+  }
+  const auto& records = log_.records();
+  const auto last = std::find_if(records.rbegin(), records.rend(), [&](const Record& one) {
+    return one.guest == guest && one.from == sight_().self.name && !one.attempts.empty();
+  });
+  if (last == records.rend() || !has_ended(last->state) || last->state == MigrationState::done)
+    return;
+  Record record = *last;
+  record.state = MigrationState::failed;
+  record.why = record.attempts.back().why = why;
+  save(record);
+  report(record, core::Event::migration_failed, core::Severity::warning, "has failed: " + why);
 }
 
 // That changes often, and is not worth a write.

@@ -73,6 +73,7 @@ class MigrationTracker {
   Live& add(const std::string& id, GuestId guest, const std::string& name,
             core::MigrationCause cause, const std::string& by);
   Live* live_for(const core::MigrationEvent& event);
+  void record_loss(GuestId guest, const std::string& why);
   void begin_attempt(Live& live, core::MigrationMethod method);
   void verify(Live& live);
   void end_verified(Live& live);

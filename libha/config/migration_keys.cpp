@@ -95,6 +95,8 @@ void read_steering(toml_text::Section& s, core::MigrationPolicy& policy) {
   policy.auto_converge = s.flag("auto_converge").value_or(policy.auto_converge);
   s.duration("max_throttle_time", seconds{1}, hours{1}, policy.max_throttle_time);
   policy.post_copy = s.flag("post_copy").value_or(policy.post_copy);
+  policy.accept_post_copy_risk =
+      s.flag("accept_post_copy_risk").value_or(policy.accept_post_copy_risk);
   s.duration("verify_timeout", seconds{1}, hours{1}, policy.verify_timeout);
 }
 

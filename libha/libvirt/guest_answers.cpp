@@ -32,6 +32,7 @@ ActDone done(virConnectPtr conn, const GuestId& guest) {
   const auto now = condition_of(conn, guest).now;
   answer.state = now.state;
   answer.cause = now.cause;
+  answer.paused_by_libvirt = now.paused_by_libvirt;
   return answer;
 }
 

@@ -54,6 +54,16 @@ inline bool set_keep_alive(virConnectPtr conn, std::chrono::milliseconds give_up
          last_fault().code == VIR_ERR_NO_SUPPORT;
 }
 
+// With modular daemons, virtqemud connects once for each of its clients to virtstoraged,
+// virtnetworkd and the like, and never again after these have restarted. So what a connection
+// that lives long has to ask them, it asks by this new one. Null, with last_fault(): it fails.
+inline Connect connect_again(virConnectPtr conn) {
+  const CText uri(virConnectGetURI(conn));
+  Connect fresh(uri ? virConnectOpen(uri.get()) : nullptr);
+  if (fresh) set_keep_alive(fresh.get(), give_up_after({}));
+  return fresh;
+}
+
 inline GuestId id_of(virDomainPtr domain) {
   GuestId id;
   virDomainGetUUID(domain, id.bytes.data());

@@ -17,8 +17,13 @@ using Offers = std::vector<std::string>;
 
 // Names of active networks or pools; nothing where libvirt does not tell.
 template <class Object>
-Offers names_of(const char* kind, int count, Object** list, const char* (*name)(Object*),
-                int (*free)(Object*)) {
+Offers names_of(const char* kind, virConnectPtr conn,
+                int (*list_all)(virConnectPtr, Object***, unsigned), unsigned active,
+                const char* (*name)(Object*), int (*free)(Object*)) {
+  Object** list = nullptr;
+  int count = list_all(conn, &list, active);
+  if (count < 0 && last_fault().code != VIR_ERR_NO_SUPPORT && virConnectIsAlive(conn) == 1)
+    if (const Connect fresh = connect_again(conn)) count = list_all(fresh.get(), &list, active);
   if (count < 0) return {};
   Offers offers{std::string(kind) + ":"};
   for (int i = 0; i < count; ++i) {
@@ -58,14 +63,10 @@ std::vector<std::string> look_at_host(virConnectPtr conn) {
   if (const CText xml(virConnectGetDomainCapabilities(conn, nullptr, nullptr, nullptr, "kvm", 0));
       xml)
     add(guestxml::cpus_of_host(xml.get()));
-  virNetworkPtr* networks = nullptr;
-  const int networks_count =
-      virConnectListAllNetworks(conn, &networks, VIR_CONNECT_LIST_NETWORKS_ACTIVE);
-  add(names_of("network", networks_count, networks, virNetworkGetName, virNetworkFree));
-  virStoragePoolPtr* pools = nullptr;
-  const int pools_count =
-      virConnectListAllStoragePools(conn, &pools, VIR_CONNECT_LIST_STORAGE_POOLS_ACTIVE);
-  add(names_of("pool", pools_count, pools, virStoragePoolGetName, virStoragePoolFree));
+  add(names_of("network", conn, virConnectListAllNetworks, VIR_CONNECT_LIST_NETWORKS_ACTIVE,
+               virNetworkGetName, virNetworkFree));
+  add(names_of("pool", conn, virConnectListAllStoragePools, VIR_CONNECT_LIST_STORAGE_POOLS_ACTIVE,
+               virStoragePoolGetName, virStoragePoolFree));
   add(interfaces());
   std::sort(all.begin(), all.end());
   return all;

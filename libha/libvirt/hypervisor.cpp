@@ -383,7 +383,9 @@ std::map<std::int32_t, std::uint64_t> LibvirtHypervisor::Impl::processes_but(con
 
 void LibvirtHypervisor::Impl::apply(const Early& event) {
   const auto meaning = lifecycle_.on_event(event.guest, event.event, event.detail);
-  if (!meaning) return apply_definition(event);
+  if (event.event == VIR_DOMAIN_EVENT_DEFINED || event.event == VIR_DOMAIN_EVENT_UNDEFINED)
+    return apply_definition(event);
+  if (!meaning) return;  // of a newer libvirt
   const auto [at, fresh] = known_.try_emplace(event.guest);
   GuestState& state = at->second;
   state.guest = event.guest;
@@ -391,6 +393,7 @@ void LibvirtHypervisor::Impl::apply(const Early& event) {
   state.state = meaning->state;
   state.cause = meaning->cause;
   state.in_post_copy = meaning->in_post_copy;
+  state.paused_by_libvirt = meaning->paused_by_libvirt;
   // A guest without a definition is gone when it stops.
   const bool gone = state.state == RunState::shut_off && !state.persistent;
   if (gone) state.state = RunState::absent;

@@ -43,9 +43,7 @@ Job job_of(virDomainPtr guest) {
 // libvirt stops the guest for a migration's last moments, and lets it run again when that fails;
 // but not always. Whom a person or a broken disk has stopped stays as it is.
 void resume_if_left_paused(virConnectPtr conn, const GuestId& guest) {
-  const auto condition = condition_of(conn, guest);
-  if (condition.now.state != RunState::paused || condition.reason != VIR_DOMAIN_PAUSED_MIGRATION)
-    return;
+  if (!condition_of(conn, guest).now.paused_by_libvirt) return;
   const Found found = find(conn, guest);
   if (found.guest && job_of(found.guest.get()) == Job::none) virDomainResume(found.guest.get());
 }
@@ -65,6 +63,17 @@ core::Transport transport_of(virConnectPtr conn, const MigrationJob& job, bool e
                                 core::older_of(versions_of(conn), versions_at(job.way().uri)));
 }
 
+// Empty: the job may use post-copy, or does not mean to. Evacuations come here without a plan, and
+// retries go to other targets than the planned one.
+std::string why_no_post_copy(virConnectPtr conn, const MigrationJob& job) {
+  const auto spec = job.spec();
+  const bool wanted =
+      spec.method == core::MigrationMethod::post_copy || spec.allow_post_copy == true;
+  if (!wanted || job.policy().accept_post_copy_risk) return {};
+  return core::post_copy_refusal(
+      core::post_copy_faults(versions_of(conn), versions_at(job.way().uri)), false);
+}
+
 }  // namespace
 
 ActDone migrate_guest(virConnectPtr conn, MigrationJob& job, bool encrypted,
@@ -77,6 +86,14 @@ ActDone migrate_guest(virConnectPtr conn, MigrationJob& job, bool encrypted,
     return failed(conn, guest, "it does not run here, and only a running guest is migrated");
   if (job_of(found.guest.get()) == Job::outgoing)
     return failed(conn, guest, "somebody else is migrating it; see `virsh domjobinfo`");
+  if (const auto no = why_no_post_copy(conn, job); !no.empty()) {
+    job.forbid_post_copy();
+    if (job.spec().method == core::MigrationMethod::post_copy) {
+      ActDone refused = failed(conn, guest, no + "; " + core::kPostCopyRiskRemedy);
+      refused.would_repeat = true;
+      return refused;
+    }
+  }
   if (auto error = keep_tpm_state(found.guest.get()))
     return failed(conn, guest, "define it, so that its TPM state is kept: " + *error);
   keep_tpm_state_at(job.way().uri, found.guest.get());

@@ -109,6 +109,11 @@ void MigrationJob::limit(std::uint64_t rate_mib) {
   spec_.rate_mib = rate_mib;
 }
 
+void MigrationJob::forbid_post_copy() {
+  const std::lock_guard lock(mutex_);
+  spec_.allow_post_copy = false;
+}
+
 void MigrationJob::note_paused() {
   const auto now = std::chrono::system_clock::now().time_since_epoch();
   const std::lock_guard lock(mutex_);

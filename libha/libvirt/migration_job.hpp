@@ -43,7 +43,8 @@ class MigrationJob : public std::enable_shared_from_this<MigrationJob> {
 
   // From any thread.
   void limit(std::uint64_t rate_mib);
-  void note_paused();  // libvirt has stopped the guest's processors for the switch
+  void forbid_post_copy();  // before it begins: pre-copy is steered as if none could follow
+  void note_paused();       // libvirt has stopped the guest's processors for the switch
   // An abort is ordered. libvirt cannot take it before its job has begun.
   void note_aborted() { aborted_ = true; }
   bool aborted() const { return aborted_; }

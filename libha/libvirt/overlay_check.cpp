@@ -86,8 +86,13 @@ OverlayCheck::OverlayCheck() : scans_(std::make_shared<JobLane>(kOverlayChecks, 
 std::optional<std::string> OverlayCheck::refusal(virConnectPtr conn, const GuestId& guest,
                                                  const std::string& xml) const {
   auto images = written_images(xml);
-  for (const auto& volume : images.volumes)
-    if (auto path = path_of(conn, volume)) images.files.push_back(std::move(*path));
+  for (const auto& volume : images.volumes) {
+    auto path = path_of(conn, volume);
+    if (!path)
+      return "libvirt does not find its volume " + volume.pool + "/" + volume.volume + ": " +
+             path.error().message;
+    images.files.push_back(std::move(path).value());
+  }
   if (images.files.empty()) return std::nullopt;
   const auto promise = std::make_shared<std::promise<std::vector<Scan>>>();
   auto result = promise->get_future();
@@ -98,11 +103,18 @@ std::optional<std::string> OverlayCheck::refusal(virConnectPtr conn, const Guest
     promise->set_value(std::move(scans));
   });
   if (!taken || result.wait_for(kOverlayCheckWithin) != std::future_status::ready)
-    return std::nullopt;
+    return "the storage of its disk " + images.files.front() +
+           " does not answer, so newer overlays of it cannot be ruled out; check its mount";
   for (auto& scan : result.get()) {
     for (const auto& own : images.files) std::erase(scan.unreadable, fs::path(own));
-    if (!scan.overlay && !scan.unreadable.empty())
-      scan.overlay = overlay_among(conn, scan.image, scan.unreadable);
+    if (!scan.overlay && !scan.unreadable.empty()) {
+      const auto found = overlay_among(conn, scan.image, scan.unreadable);
+      if (!found)
+        return "libvirt cannot tell whether " + scan.unreadable.front().string() +
+               " is a newer overlay of its disk: " + found.error().message +
+               ". See that libvirt's storage driver runs, or move that file to another folder";
+      scan.overlay = found.value();
+    }
     if (scan.overlay)
       return scan.overlay->string() + " is an overlay of its disk " + scan.image.string() +
              " and has newer data. If the guest last ran on the overlay, unprotect it, define it "

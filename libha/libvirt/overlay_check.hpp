@@ -18,7 +18,7 @@ class OverlayCheck {
   OverlayCheck();
 
   // Why the guest must not start from `xml`. Waits at most kOverlayCheckWithin for the file system;
-  // what cannot be examined does not keep a guest down. Any thread.
+  // it and libvirt must answer for the check to pass. Any thread.
   std::optional<std::string> refusal(virConnectPtr conn, const GuestId& guest,
                                      const std::string& xml) const;
 

@@ -12,6 +12,7 @@
 #include "libha/libvirt/limits.hpp"
 #include "libha/libvirt/migration_calls.hpp"
 #include "libha/libvirt/states.hpp"
+#include "libha/libvirt/versions.hpp"
 
 namespace wardom::libvirt {
 namespace {
@@ -114,6 +115,16 @@ Pilot pilot_of(const std::shared_ptr<PostCopyPilot>& pilot) {
   };
 }
 
+// A libvirtd that crashes would also end the other jobs and starts of its host.
+std::optional<Fault> why_not_resumable(virConnectPtr target, const MigrationJob& job) {
+  const auto versions = versions_of(target);
+  if (versions.libvirt == 0) return last_fault();
+  if (core::has_capability(versions, core::Capability::post_copy_resumes)) return std::nullopt;
+  return Fault{VIR_ERR_OPERATION_UNSUPPORTED, VIR_FROM_NONE,
+               "it was not resumed, since " + job.way().name + " has " + core::to_text(versions) +
+                   ", and that libvirt is not safe for it; migrate by pre-copy to that host"};
+}
+
 // This process conducts the job, and not libvirtd: the target runs the guest only by a call that
 // this thread makes, and drops what has arrived if this process ends before that.
 std::optional<Fault> migrate_managed(virDomainPtr guest, const MigrationJob& job,
@@ -126,6 +137,8 @@ std::optional<Fault> migrate_managed(virDomainPtr guest, const MigrationJob& job
     fault.text = "cannot connect to " + uri + ": " + fault.text;
     return fault;
   }
+  if (job.spec().continues)
+    if (auto fault = why_not_resumable(target.get(), job)) return fault;
   if (job.aborted() && !job.spec().continues)
     return Fault{VIR_ERR_OPERATION_ABORTED, VIR_FROM_NONE, kCalledOff};
   const Domain arrived(virDomainMigrate3(guest, target.get(), parameters, count, flags));
@@ -136,14 +149,13 @@ std::optional<Fault> migrate_managed(virDomainPtr guest, const MigrationJob& job
 // A guest that libvirt has left paused for a migration may run at its target too, so it counts as
 // switched.
 port::ActDone post_copy_answer(virConnectPtr conn, const GuestId& guest, const std::string& error) {
-  const auto [now, reason] = condition_of(conn, guest);
+  const auto now = condition_of(conn, guest).now;
   port::ActDone answer;
   answer.guest = guest;
   answer.state = now.state;
   answer.cause = now.cause;
   answer.settled = now.state != port::RunState::unknown;
-  answer.in_post_copy = now.in_post_copy || (now.state == port::RunState::paused &&
-                                             reason == VIR_DOMAIN_PAUSED_MIGRATION);
+  answer.in_post_copy = now.in_post_copy || now.paused_by_libvirt;
   answer.ok = now.cause == port::StopCause::migrated || (error.empty() && is_off(now.state));
   if (!answer.ok) answer.error = error.empty() ? "post-copy has not come to its end" : error;
   return answer;
@@ -206,7 +218,8 @@ port::ActDone continue_post_copy(virConnectPtr conn, MigrationJob& job, bool enc
     return std::chrono::steady_clock::now() < latest;
   };
   const auto never = [] { return false; };
-  if (auto left = abort_post_copy(conn, id, never, wait); !left.in_post_copy) {
+  if (auto left = abort_post_copy(conn, id, never, wait);
+      !left.in_post_copy || left.state == port::RunState::running) {
     left.ok = false;
     if (left.error.empty()) left.error = "its post-copy job is over";
     return left;
@@ -225,11 +238,16 @@ port::ActDone continue_post_copy(virConnectPtr conn, MigrationJob& job, bool enc
       const bool goes_on = fault && (wait() || !pilot->stalled());
       const auto now = condition_of(conn, id).now;
       if (!fault || now.cause == port::StopCause::migrated) return std::nullopt;
-      if (!goes_on || !now.in_post_copy) return fault;
+      if (!goes_on || !now.in_post_copy || now.state == port::RunState::running) return fault;
     }
   };
   const auto fault = job.run(found.guest.get(), plan, pilot_of(pilot), resume);
-  return post_copy_answer(conn, id, fault ? "resume post-copy: " + fault->text : "");
+  const bool unsafe =
+      fault && fault->code == VIR_ERR_OPERATION_UNSUPPORTED && fault->domain == VIR_FROM_NONE;
+  auto answer =
+      post_copy_answer(conn, id, fault ? (unsafe ? "" : "resume post-copy: ") + fault->text : "");
+  answer.would_repeat = unsafe;
+  return answer;
 }
 
 port::ActDone abort_post_copy(virConnectPtr conn, GuestId guest,

@@ -24,8 +24,13 @@ StopCause shut_off_cause(int reason) {
   return StopCause::unknown;
 }
 
+// VIR_DOMAIN_PAUSED_API_ERROR, which libvirt 9.0 lacks: it could not resume the guest.
+constexpr int kPausedByApiError = 14;
+
 StateAndCause paused(int reason) {
   switch (reason) {
+    case VIR_DOMAIN_PAUSED_MIGRATION:
+    case kPausedByApiError: return {RunState::paused, StopCause::none, false, true};
     case VIR_DOMAIN_PAUSED_POSTCOPY:
     case VIR_DOMAIN_PAUSED_POSTCOPY_FAILED: return {RunState::paused, StopCause::none, true};
     case VIR_DOMAIN_PAUSED_IOERROR: return {RunState::paused_io_error, StopCause::none};
@@ -105,6 +110,8 @@ std::optional<StateAndCause> LifecycleTable::on_event(const GuestId& guest, int 
       if (detail == VIR_DOMAIN_EVENT_SUSPENDED_POSTCOPY ||
           detail == VIR_DOMAIN_EVENT_SUSPENDED_POSTCOPY_FAILED)
         return paused(VIR_DOMAIN_PAUSED_POSTCOPY);
+      if (detail == VIR_DOMAIN_EVENT_SUSPENDED_MIGRATED) return paused(VIR_DOMAIN_PAUSED_MIGRATION);
+      if (detail == VIR_DOMAIN_EVENT_SUSPENDED_API_ERROR) return paused(kPausedByApiError);
       return paused(detail == VIR_DOMAIN_EVENT_SUSPENDED_IOERROR    ? VIR_DOMAIN_PAUSED_IOERROR
                     : detail == VIR_DOMAIN_EVENT_SUSPENDED_WATCHDOG ? VIR_DOMAIN_PAUSED_WATCHDOG
                                                                     : VIR_DOMAIN_PAUSED_UNKNOWN);

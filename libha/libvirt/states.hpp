@@ -12,6 +12,7 @@ struct StateAndCause {
   port::RunState state{port::RunState::unknown};
   port::StopCause cause{port::StopCause::none};
   bool in_post_copy{false};
+  bool paused_by_libvirt{false};
   friend bool operator==(const StateAndCause&, const StateAndCause&) = default;
 };
 

@@ -1,6 +1,5 @@
 #include "libha/libvirt/storage_pools.hpp"
 
-#include <algorithm>
 #include <mutex>
 
 #include "libha/libvirt/limits.hpp"
@@ -20,12 +19,20 @@ StorageVolume volume_called(const StoragePool& pool, const std::string& name) {
   return StorageVolume(pool ? virStorageVolLookupByName(pool.get(), name.c_str()) : nullptr);
 }
 
-std::filesystem::path backing_file_of(const StorageVolume& volume) {
-  const CText xml(volume ? virStorageVolGetXMLDesc(volume.get(), 0) : nullptr);
-  pugi::xml_document document;
-  if (!xml || !document.load_string(xml.get())) return {};
-  return std::filesystem::path(document.child("volume").child("backingStore").child_value("path"))
-      .lexically_normal();
+Result<std::optional<std::filesystem::path>> overlay_in(
+    const StoragePool& pool, const std::filesystem::path& image,
+    const std::vector<std::filesystem::path>& candidates) {
+  for (const auto& file : candidates) {
+    const auto volume = volume_called(pool, file.filename());
+    const CText xml(volume ? virStorageVolGetXMLDesc(volume.get(), 0) : nullptr);
+    if (!xml) return failure(last_fault().text);
+    pugi::xml_document document;
+    document.load_string(xml.get());
+    const std::filesystem::path backing =
+        document.child("volume").child("backingStore").child_value("path");
+    if (backing.lexically_normal() == image.lexically_normal()) return std::optional(file);
+  }
+  return std::optional<std::filesystem::path>();
 }
 
 std::string transient_pool_xml(const std::filesystem::path& folder) {
@@ -41,37 +48,42 @@ std::string transient_pool_xml(const std::filesystem::path& folder) {
 }  // namespace
 
 void refresh_pools(virConnectPtr conn, const std::string& xml) {
-  for (const auto& wanted : pool_volumes(xml)) {
-    const StoragePool pool(virStoragePoolLookupByName(conn, wanted.pool.c_str()));
+  const auto volumes = pool_volumes(xml);
+  const Connect fresh = volumes.empty() ? nullptr : connect_again(conn);
+  if (!fresh) return;
+  for (const auto& wanted : volumes) {
+    const StoragePool pool(virStoragePoolLookupByName(fresh.get(), wanted.pool.c_str()));
     if (pool && !volume_called(pool, wanted.volume)) virStoragePoolRefresh(pool.get(), 0);
   }
 }
 
-std::optional<std::string> path_of(virConnectPtr conn, const PoolVolume& volume) {
-  const StoragePool pool(virStoragePoolLookupByName(conn, volume.pool.c_str()));
+Result<std::string> path_of(virConnectPtr conn, const PoolVolume& volume) {
+  const Connect fresh = connect_again(conn);
+  const StoragePool pool(fresh ? virStoragePoolLookupByName(fresh.get(), volume.pool.c_str())
+                               : nullptr);
   const auto found = volume_called(pool, volume.volume);
   const CText path(found ? virStorageVolGetPath(found.get()) : nullptr);
-  return path ? std::optional<std::string>(path.get()) : std::nullopt;
+  if (!path) return failure(last_fault().text);
+  return std::string(path.get());
 }
 
-std::optional<std::filesystem::path> overlay_among(
+Result<std::optional<std::filesystem::path>> overlay_among(
     virConnectPtr conn, const std::filesystem::path& image,
     const std::vector<std::filesystem::path>& candidates) {
   // libvirt allows one pool for a folder.
   static std::timed_mutex one_at_a_time;
   const std::unique_lock lock(one_at_a_time, kOverlayCheckWithin);
+  const Connect fresh = connect_again(conn);
+  if (!fresh) return failure(last_fault().text);
   const auto folder = image.parent_path();
-  StoragePool pool(virStoragePoolLookupByTargetPath(conn, folder.c_str()));
+  StoragePool pool(virStoragePoolLookupByTargetPath(fresh.get(), folder.c_str()));
   const bool own = !pool;
-  if (own)
-    pool.reset(virStoragePoolCreateXML(conn, transient_pool_xml(folder).c_str(), 0));
-  else
-    virStoragePoolRefresh(pool.get(), 0);
-  const auto found = std::find_if(candidates.begin(), candidates.end(), [&](const auto& file) {
-    return backing_file_of(volume_called(pool, file.filename())) == image.lexically_normal();
-  });
-  if (own && pool) virStoragePoolDestroy(pool.get());
-  return found == candidates.end() ? std::nullopt : std::optional(*found);
+  if (own) pool.reset(virStoragePoolCreateXML(fresh.get(), transient_pool_xml(folder).c_str(), 0));
+  if (!pool || (!own && virStoragePoolRefresh(pool.get(), 0) != 0))
+    return failure(last_fault().text);
+  auto found = overlay_in(pool, image, candidates);
+  if (own) virStoragePoolDestroy(pool.get());
+  return found;
 }
 
 }  // namespace wardom::libvirt

@@ -1,4 +1,4 @@
-// Questions to libvirt's storage pools. Blocking calls.
+// Questions to libvirt's storage pools. Blocking calls, each by connect_again().
 #pragma once
 
 #include <filesystem>
@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "libha/core/base/result.hpp"
 #include "libha/libvirt/handles.hpp"
 #include "libha/libvirt/xml_facts.hpp"
 
@@ -15,11 +16,12 @@ namespace wardom::libvirt {
 // which a volume of this XML is not found. A failure is left to the start, which names the volume.
 void refresh_pools(virConnectPtr conn, const std::string& xml);
 
-std::optional<std::string> path_of(virConnectPtr conn, const PoolVolume& volume);
+Result<std::string> path_of(virConnectPtr conn, const PoolVolume& volume);
 
 // Which of `candidates`, files in the folder of `image`, has it as its backing file, as libvirtd
 // reads them. Where that folder is no active pool, it is a transient one for the moment.
-std::optional<std::filesystem::path> overlay_among(
+// A failure: libvirt cannot tell.
+Result<std::optional<std::filesystem::path>> overlay_among(
     virConnectPtr conn, const std::filesystem::path& image,
     const std::vector<std::filesystem::path>& candidates);
 

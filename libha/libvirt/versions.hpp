@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "libha/core/migration/transport.hpp"
+#include "libha/core/migration/versions.hpp"
 #include "libha/libvirt/handles.hpp"
 
 namespace wardom::libvirt {

@@ -23,7 +23,7 @@ enum class RunState : std::uint8_t {
   paused,
   paused_io_error, // a failure, not "running"
   crashed,
-  in_shutdown,
+  in_shutdown,     // its processors have stopped, and its QEMU ends; it need never have run
   unknown,
 };
 
@@ -41,6 +41,8 @@ struct GuestState {
   bool autostart{false};
   GuestProcess process;  // while it runs; all zero where libvirt does not tell
   bool in_post_copy{false};  // its post-copy job has switched, and is not over; at both hosts
+  // For the switch of a migration, or since libvirt could not resume it.
+  bool paused_by_libvirt{false};
 };
 
 // Lifecycle change, or the result of the resynchronisation after a (re)connect.
@@ -100,10 +102,12 @@ struct ActDone {
   bool image_locked{false};
   // migrate only: the steering has ended a pre-copy job that does not converge.
   bool not_converging{false};
-  // migrate only: libvirt refuses this guest for this target, however often it is asked.
+  // migrate only: libvirt refuses this guest for this target, however often it is asked. With
+  // `spec.continues`: the job cannot be resumed, and `error` says why.
   bool would_repeat{false};
-  // migrate and abort_migration only: the guest has switched, and is paused here for good.
+  // migrate and abort_migration only: the guest has switched, and must never run here again.
   bool in_post_copy{false};
+  bool paused_by_libvirt{false};  // as in GuestState
 };
 
 struct HypervisorEvents {
@@ -151,8 +155,8 @@ class Hypervisor {
   // A new rate limit for the guest's migrate(), in MiB/s; 0: none. Not answered.
   virtual void limit_migration(GuestId guest, std::uint64_t rate_mib) = 0;
   // Ends a migrate() that is under way, also one that an earlier daemon began. Answered, ok, once
-  // none is: `state` and `cause` tell what is left of the guest here. A post-copy job that has
-  // switched goes on.
+  // none is: `state` and `cause` tell what is left of the guest here. A guest that pre-copy has
+  // left paused is resumed, if libvirt can. A post-copy job that has switched goes on.
   virtual void abort_migration(Ticket ticket, GuestId guest) = 0;
   // Lets a guest run that has arrived by migrate(), or that QEMU has paused on an I/O error.
   // Refused (settled, not ok) unless it is here and paused, and all of it has arrived. Runs

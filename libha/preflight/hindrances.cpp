@@ -5,17 +5,14 @@
 #include <string_view>
 #include <utility>
 
+#include "libha/core/migration/versions.hpp"
 #include "libha/libvirt/xml_tree.hpp"
 
 namespace wardom::preflight {
 namespace {
 
+using core::Capability;
 using libvirt::attribute_of;
-
-// From these versions on, QEMU can migrate what it could not before.
-constexpr std::uint64_t kQemuDropsCaches = 4'000'000;
-constexpr std::uint64_t kQemuMigratesVfio = 8'000'000;
-constexpr std::uint64_t kQemuMigratesVirtiofs = 8'002'000;
 
 constexpr const char* kDetach = "detach it first, with `virsh detach-device`";
 constexpr const char* kRestart = "or stop the guest, and start it on the other host";
@@ -57,8 +54,12 @@ class HindranceFinder {
     (certain ? found_.refusals : found_.remarks).push_back(std::move(finding));
   }
 
-  void unless_since(std::uint64_t qemu, std::string id, const std::string& what) {
-    const bool certain = qemu_ != 0 && qemu_ < qemu;
+  bool lacks(Capability capability) const {
+    return qemu_ != 0 && !core::has_capability({.qemu = qemu_}, capability);
+  }
+
+  void unless_since(Capability capability, std::string id, const std::string& what) {
+    const bool certain = lacks(capability);
     add(certain, {std::move(id),
                   "it has " + what + ", which " +
                       (certain ? "this QEMU cannot migrate" : "migrates only if its driver can"),
@@ -74,7 +75,8 @@ class HindranceFinder {
     const auto type = attribute_of(device, "type");
     const auto what = "a " + type + " device of its host (<hostdev>)";
     if (fails_over(device)) return;
-    if (type == "pci" || type == "mdev") return unless_since(kQemuMigratesVfio, "hostdev", what);
+    if (type == "pci" || type == "mdev")
+      return unless_since(Capability::migrates_vfio, "hostdev", what);
     const bool certain = type != "usb" && type != "scsi";
     add(certain, {"hostdev",
                   "it has " + what + (certain ? ", which cannot migrate" : ", which stays behind"),
@@ -85,14 +87,14 @@ class HindranceFinder {
     const auto type = attribute_of(device, "type");
     const auto which = " interface " + attribute_of(device.child("mac"), "address");
     if (type == "hostdev" && !fails_over(device))
-      unless_since(kQemuMigratesVfio, "hostdev", "the passed-through" + which);
-    if (type == "vdpa") unless_since(kQemuMigratesVfio, "vdpa", "the vDPA" + which);
+      unless_since(Capability::migrates_vfio, "hostdev", "the passed-through" + which);
+    if (type == "vdpa") unless_since(Capability::migrates_vfio, "vdpa", "the vDPA" + which);
   }
 
   void filesystem(pugi::xml_node device) {
     const auto tag = attribute_of(device.child("target"), "dir");
     if (attribute_of(device.child("driver"), "type") == "virtiofs")
-      return unless_since(kQemuMigratesVirtiofs, "virtiofs", "the virtiofs share " + tag);
+      return unless_since(Capability::migrates_virtiofs, "virtiofs", "the virtiofs share " + tag);
     add(false, {"9p", "QEMU does not migrate it while it has the 9p share " + tag + " mounted",
                 "unmount that in the guest"});
   }
@@ -104,10 +106,11 @@ class HindranceFinder {
       add(true,
           {"transient-disk", "disk " + target + " is transient, which libvirt does not migrate",
            "stop the guest, and start it on the other host"});
-    if (type == "vhostvdpa") unless_since(kQemuMigratesVfio, "vdpa", "the vDPA disk " + target);
+    if (type == "vhostvdpa")
+      unless_since(Capability::migrates_vfio, "vdpa", "the vDPA disk " + target);
     const auto cache = attribute_of(device.child("driver"), "cache");
     const bool cached = cache != "none" && cache != "directsync" && !device.child("shareable");
-    if (cached && qemu_ != 0 && qemu_ < kQemuDropsCaches && type != "network" &&
+    if (cached && lacks(Capability::migrates_cached_disks) && type != "network" &&
         is_written(device) && has_source(device))
       add(true, {"unsafe-cache",
                  "disk " + target + " uses the host's page cache, which this QEMU cannot drop",

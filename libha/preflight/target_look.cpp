@@ -142,13 +142,10 @@ std::vector<Findings> look_at_target(const Target& target, const std::vector<Gue
   return all;
 }
 
-core::HypervisorVersions common_versions(const std::string& uri, const std::string& own_uri,
-                                         std::chrono::milliseconds timeout) {
-  core::HypervisorVersions there;
-  core::HypervisorVersions here;
-  exchange(uri, timeout, there, &libvirt::versions_of);
-  exchange(own_uri, timeout, here, &libvirt::versions_of);
-  return core::older_of(there, here);
+core::HypervisorVersions ask_versions(const std::string& uri, std::chrono::milliseconds timeout) {
+  core::HypervisorVersions versions;
+  exchange(uri, timeout, versions, &libvirt::versions_of);
+  return versions;
 }
 
 // Not a secret: the question would fetch its value.

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "libha/core/migration/transport.hpp"
+#include "libha/core/migration/versions.hpp"
 #include "libha/preflight/findings.hpp"
 #include "libha/preflight/guest_look.hpp"
 
@@ -22,9 +22,8 @@ struct Target {
 std::vector<Findings> look_at_target(const Target& target, const std::vector<GuestFacts>& guests,
                                      std::chrono::milliseconds timeout);
 
-// What both libvirtds and their QEMUs offer. It blocks for `timeout` at each.
-core::HypervisorVersions common_versions(const std::string& uri, const std::string& own_uri,
-                                         std::chrono::milliseconds timeout);
+// Of that libvirtd and its QEMU; zeros if it does not answer within `timeout`.
+core::HypervisorVersions ask_versions(const std::string& uri, std::chrono::milliseconds timeout);
 
 // Whether look_at_target() finds out about that need by itself.
 bool is_asked_of_target(const std::string& need);

@@ -2,6 +2,7 @@
 
 #include <libvirt/libvirt.h>
 
+#include "libha/core/migration/versions.hpp"
 #include "libha/libvirt/xml_facts.hpp"
 #include "libha/needs/path_probe.hpp"
 #include "libha/proc/child.hpp"
@@ -9,10 +10,9 @@
 namespace wardom::preflight {
 
 bool refuses_shared_tpm(std::uint64_t libvirt_version, const std::string& capabilities) {
-  constexpr std::uint64_t kLibvirtChecksIt = 8'010'000;
   const auto has = [&](const char* text) { return capabilities.find(text) != std::string::npos; };
-  return libvirt_version >= kLibvirtChecksIt && has(R"("features")") &&
-         !has(R"("cmdarg-migration")");
+  return core::has_capability({.libvirt = libvirt_version}, core::Capability::checks_shared_tpm) &&
+         has(R"("features")") && !has(R"("cmdarg-migration")");
 }
 
 std::optional<Finding> TpmLook::refusal(const GuestFacts& guest) {

@@ -48,8 +48,8 @@ core::Running running_of(port::RunState state) {
     case port::RunState::absent:
     case port::RunState::shut_off: return core::Running::no;
     case port::RunState::crashed: return core::Running::crashed;
-    case port::RunState::running:
-    case port::RunState::in_shutdown: return core::Running::yes;
+    case port::RunState::running: return core::Running::yes;
+    case port::RunState::in_shutdown:
     case port::RunState::paused: return core::Running::paused;
     case port::RunState::paused_io_error: return core::Running::io_error;
     case port::RunState::unknown: return core::Running::unknown;
@@ -81,6 +81,7 @@ core::GuestSeen seen_of(const port::GuestState& state) {
   seen.defined = state.persistent;
   seen.process = state.process;
   seen.in_post_copy = state.in_post_copy;
+  seen.paused_by_libvirt = state.paused_by_libvirt;
   return seen;
 }
 
@@ -126,7 +127,7 @@ core::Input input_of(const port::ActDone& done) {
   return core::ActDone{done.ticket,  act_of(done.act),       done.guest,             done.ok,
                        done.settled, running_of(done.state), stopped_of(done.cause), done.error,
                        done.image_locked, done.not_converging, done.would_repeat,
-                       done.in_post_copy};
+                       done.in_post_copy, done.paused_by_libvirt};
 }
 
 // The core has just taken it: it is no replay.

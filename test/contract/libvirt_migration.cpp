@@ -4,6 +4,7 @@
 #include <catch2/catch.hpp>
 
 #include "libha/libvirt/hypervisor.hpp"
+#include "libha/libvirt/versions.hpp"
 #include "libvirt_host.hpp"
 #include "libvirt_suite.hpp"
 
@@ -77,6 +78,7 @@ core::MigrationPolicy policy_with(std::uint64_t bandwidth_mib) {
   policy.max = 1;
   policy.bandwidth_mib = bandwidth_mib;
   policy.auto_converge = false;
+  policy.accept_post_copy_risk = true;
   // What goes slowly may not stand still for it.
   if (bandwidth_mib > 0) policy.max_pause = core::kLeastMaxPause;
   return policy;
@@ -318,6 +320,39 @@ TEST_CASE_METHOD(Slow, "an_abort_leaves_the_guest_here_and_nothing_there") {
   CHECK(done.state == RunState::running);
   expect_runs_here(one);
   remove(one);
+}
+
+TEST_CASE_METHOD(Slow, "an_arrival_that_is_called_off_is_never_reported_as_running") {
+  const auto one = never_arrives(1);
+  const auto sent = migrate(one);
+  await_begun(one);
+  if (GENERATE(false, true))
+    abort(one);
+  else
+    there.kill(Ticket{1}, one.id);
+  CHECK_FALSE(answer(here_record, sent).ok);
+  REQUIRE(there_record.changed(one.id, RunState::absent).has_value());
+  CHECK_FALSE(there_record.changed(one.id, RunState::running, 0ms).has_value());
+  expect_runs_here(one);
+  remove(one);
+}
+
+TEST_CASE("post_copy_is_refused_by_the_table_of_versions") {
+  auto policy = policy_with(0);
+  policy.accept_post_copy_risk = false;
+  Fixture hosts(here_options(policy));
+  const auto versions = libvirt::versions_at(kFarUri);
+  const auto faults = core::post_copy_faults(versions, versions);
+  const auto one = hosts.guest(1, host::kIdle);
+  const auto job = hosts.migrate(one, kThere, {.method = core::MigrationMethod::post_copy});
+  const auto done = answer(hosts.here_record, job);
+  INFO(done.error);
+  REQUIRE(done.ok == faults.empty());
+  if (done.ok) return hosts.remove_arrived(one);
+  CHECK(done.would_repeat);
+  CHECK_THAT(done.error, Catch::Contains(faults.front()));
+  hosts.expect_runs_here(one);
+  hosts.remove(one);
 }
 
 TEST_CASE_METHOD(Slow, "no_migration_deletes_tpm_state") {

@@ -46,8 +46,9 @@ class Recorder {
   std::optional<port::HypervisorSilent> silent() {
     return take(silent_, [](auto&) { return true; });
   }
-  std::optional<port::GuestState> changed(GuestId guest, port::RunState state) {
-    return take(changed_, [&](auto& s) { return s.guest == guest && s.state == state; });
+  std::optional<port::GuestState> changed(GuestId guest, port::RunState state,
+                                          std::chrono::milliseconds timeout = kPatience) {
+    return take(changed_, [&](auto& s) { return s.guest == guest && s.state == state; }, timeout);
   }
   // As changed() with shut_off, but not the one that only says that the guest is defined now.
   std::optional<port::GuestState> stopped(GuestId guest,

@@ -469,6 +469,18 @@ TEST_CASE_METHOD(Site, "overlay_that_only_libvirtd_may_read_is_found") {
   CHECK_THAT(sh("virsh pool-list"), !Contains("wardom"));
 }
 
+TEST_CASE_METHOD(Site, "overlay_check_that_libvirtd_cannot_make_does_not_pass") {
+  // A pool that is not active keeps a second one from its folder.
+  sh("touch -d '-5 sec' g.qcow2; qemu-img create -q -f qcow2 -F qcow2 -b g.qcow2 g-top; "
+     "chmod 600 g-top; virsh pool-define-as inactive dir --target /run/images");
+  setfsuid(65534);
+  connect();
+  setfsuid(0);
+  const auto refused = call(&LibvirtHypervisor::start, xml());
+  sh("virsh pool-undefine inactive");
+  CHECK_THAT(refused.error, Contains("cannot tell whether /run/images/g-top is a newer overlay"));
+}
+
 TEST_CASE_METHOD(Site, "volume_made_by_another_host_is_found") {
   sh("virsh pool-create-as images dir --target /run/images; "
      "qemu-img create -q -f qcow2 late.qcow2 8M");

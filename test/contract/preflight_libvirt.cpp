@@ -128,11 +128,11 @@ TEST_CASE_METHOD(Guest, "a_target_is_asked_about_the_running_guest") {
   CHECK(ids(at_target(facts).refusals) == "name");
 }
 
-TEST_CASE_METHOD(Guest, "versions_are_known_only_if_both_hosts_tell_them") {
-  const auto both = common_versions(site.libvirt_uri, site.libvirt_uri, kLongTimeout);
-  CHECK(both.libvirt > 0);
-  CHECK(both.qemu > 0);
-  CHECK(common_versions("qemu+tcp://127.0.0.1/system", site.libvirt_uri, kLongTimeout).qemu == 0);
+TEST_CASE_METHOD(Guest, "versions_are_known_only_if_the_host_tells_them") {
+  const auto own = ask_versions(site.libvirt_uri, kLongTimeout);
+  CHECK(own.libvirt > 0);
+  CHECK(own.qemu > 0);
+  CHECK(ask_versions("qemu+tcp://127.0.0.1/system", kLongTimeout).qemu == 0);
 }
 
 TEST_CASE_METHOD(Guest, "a_cpu_that_the_target_lacks") {

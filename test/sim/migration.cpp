@@ -4,6 +4,9 @@
 // QEMU receives the memory, the source's stops for the last of it. Then the destination says that
 // it has all: on that word the source's QEMU is ended. Where the word is lost, the source's libvirt
 // resumes its QEMU by itself, while the other one waits, whole. Post-copy is in post_copy.cpp.
+//
+// With Options::newer_libvirt, that resume fails while the other QEMU has the disks' locks, and a
+// QEMU that libvirt ends is first reported as shutting down.
 #include "test/sim/world.hpp"
 
 namespace wardom::sim {
@@ -81,8 +84,38 @@ bool Domain::take_moved(Host& host, const core::Reply& reply) {
 void Domain::drop_arrival(Host& host, GuestId guest, std::uint64_t job) {
   const auto found = host.arrivals.find(guest);
   if (found == host.arrivals.end() || found->second.job != job || found->second.whole) return;
-  host.arrivals.erase(found);
+  if (options.newer_libvirt && !std::exchange(found->second.ending, true))
+    on_host(host, ms(200), [this, &host, guest, job] { drop_arrival(host, guest, job); });
+  else
+    host.arrivals.erase(found);
   if (host.libvirt_up) from_libvirt(host, us(200), port::GuestChanged{state_of(host, guest)});
+}
+
+void Domain::tell_shutdown(Host& host, GuestId guest) {
+  auto state = state_of(host, guest);
+  state.state = port::RunState::in_shutdown;
+  state.in_post_copy = false;
+  if (options.newer_libvirt && host.libvirt_up)
+    from_libvirt(host, us(100), port::GuestChanged{state});
+}
+
+void Domain::resume_left_paused(Host& host, GuestId guest) {
+  const bool locked = std::ranges::any_of(hosts, [&](const auto& one) {
+    return one->arrivals.contains(guest) && one->arrivals.at(guest).whole;
+  });
+  if (locked || !host.libvirt_up || !host.left_paused.contains(guest)) return;
+  ++marks["source resumed once its disks were free"];
+  ++marks["guest went on with its memory"];
+  run_qemu(host, guest, host.left_paused.extract(guest).mapped().version, "a late resume");
+  from_libvirt(host, us(100), port::GuestChanged{state_of(host, guest)});
+}
+
+// A restarted wardomd cannot know whose job it was, and leaves the guest to its administrator.
+void Domain::await_left_paused(Host& host, GuestId guest, std::uint64_t daemon) {
+  if (host.daemon_life != daemon) resume_left_paused(host, guest);
+  if (host.left_paused.contains(guest))
+    on_host(host, ms(3000),
+            [this, &host, guest, daemon] { await_left_paused(host, guest, daemon); });
 }
 
 bool Domain::libvirt_reaches(const Host& from, const Host& to) {
@@ -113,6 +146,7 @@ void Hands::migrate(Ticket ticket, GuestId guest, HostId to, const core::Migrati
       const auto state = d.state_of(h, guest);
       done.state = state.state;
       done.cause = state.cause;
+      done.paused_by_libvirt = state.paused_by_libvirt;
     }
     d.to_daemon(h, us(80), done);
   };
@@ -154,12 +188,20 @@ void Hands::migrate(Ticket ticket, GuestId guest, HostId to, const core::Migrati
     const bool heard = d.libvirt_reaches(h, peer) && peer.arrivals.contains(guest) && !lost;
     h.sending.erase(guest);
     // A libvirtd that was restarted in between knows no better than one that was not told.
-    if (!heard || (cut_short && d.movers.chance(500))) {
+    const bool failed = !heard || (cut_short && d.movers.chance(500));
+    if (failed && d.options.newer_libvirt && peer.arrivals.contains(guest)) {
+      h.left_paused[guest] = stopped;
+      if (h.libvirt_up) d.from_libvirt(h, us(100), port::GuestChanged{d.state_of(h, guest)});
+      d.await_left_paused(h, guest, daemon);
+      return answer(false, "the destination's answer was lost");
+    }
+    if (failed) {
       ++d.marks["source resumed by libvirt itself"];
       ++d.marks["guest went on with its memory"];
       d.run_qemu(h, guest, stopped.version, "libvirt, which was not told that it has arrived");
       return answer(false, "the destination's answer was lost");
     }
+    d.tell_shutdown(h, guest);
     h.off_by[guest] = port::StopCause::migrated;
     if (h.libvirt_up) d.from_libvirt(h, us(100), port::GuestChanged{d.state_of(h, guest)});
     if (!open) return answer(true, "");
@@ -235,12 +277,14 @@ void Domain::await_no_migration(Host& host, std::uint64_t daemon, const port::Ac
     if (host.daemon_life != daemon) return;
     if (host.libvirt_up && host.sending.contains(done.guest))
       return await_no_migration(host, daemon, done);
+    resume_left_paused(host, done.guest);
     auto answer = done;
     const auto state = state_of(host, done.guest);
     answer.ok = answer.settled = host.libvirt_up;
     if (host.libvirt_up) {
       answer.state = state.state;
       answer.cause = state.cause;
+      answer.paused_by_libvirt = state.paused_by_libvirt;
     } else {
       answer.error = "the connection broke";
     }

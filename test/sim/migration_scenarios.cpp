@@ -59,8 +59,9 @@ constexpr std::array<Trial, 19> kTrials{{
     {"volume lost", FaultKind::volume_outage, kDeciderHost, ms(20000), Cost::guest},
 }};
 
-Options migration_options(std::uint64_t seed) {
+Options migration_options(std::uint64_t seed, bool newer_libvirt) {
   auto options = fast_options(seed, 3, 1);
+  options.newer_libvirt = newer_libvirt;
   options.lease = true;
   options.isolation = IsolationResponse::leave;
   options.answers_lost = false;
@@ -72,7 +73,8 @@ struct Migrating : Site {
   Host& target = *d.hosts[kTargetHost];
   GuestId guest = d.guests[0].id;
 
-  Migrating(std::uint64_t seed, Method method) : Site(migration_options(seed)) {
+  Migrating(std::uint64_t seed, Method method, bool newer_libvirt = false)
+      : Site(migration_options(seed, newer_libvirt)) {
     run_for(ms(1500));
     d.begin(source, d.guests[0]);
     REQUIRE(within(ms(10000), [&] { return owns_lock(kDeciderHost); }));
@@ -137,6 +139,10 @@ struct Migrating : Site {
   void await_settled() {
     for (int second = 0; second < 240 && !settled(); ++second) run_for(ms(1000));
     REQUIRE(settled());
+  }
+  void cancel() {
+    source.tended.insert(77);  // its reply is expected
+    d.to_daemon(source, us(10), core::Input{core::CancelMigration{Ticket{77}, guest, "root"}});
   }
   std::uint64_t cold_starts() {
     return d.qemus_started - 1 - d.marks["guest went on with its memory"];
@@ -205,12 +211,48 @@ TEST_CASE("post_copy_that_has_switched_is_not_cancelled") {
   REQUIRE(site.within(ms(10000), [&] { return site.target.partial.contains(site.guest); }));
   site.strike_now(FaultKind::cut_storage, kTargetHost, ms(5000));
   site.run_for(ms(200));
-  site.source.tended.insert(77);  // its reply is expected
-  site.d.to_daemon(site.source, us(10),
-                   core::Input{core::CancelMigration{Ticket{77}, site.guest, "root"}});
+  site.cancel();
   site.await_settled();
   CHECK(site.d.runner(site.guest) == &site.target);
   CHECK(site.d.marks["guest handed over live"] == 1);
+  CHECK(site.cold_starts() == 0);
+}
+
+TEST_CASE("a_cancellation_at_any_step_costs_the_guest_nothing") {
+  const auto method = GENERATE(Method::pre_copy, Method::post_copy);
+  const bool newer_libvirt = GENERATE(false, true);
+  bool more = true;
+  for (std::size_t step = 0; more; ++step) {
+    INFO("step " << step);
+    Migrating site(1, method, newer_libvirt);
+    for (std::size_t done = 0; done < step; ++done) more = site.next_step();
+    site.cancel();
+    site.run_for(ms(3000));
+    site.await_settled();
+    CHECK(site.cold_starts() == 0);
+  }
+}
+
+TEST_CASE("a_source_that_runs_again_is_killed_at_once_also_without_the_volume") {
+  Migrating site(1, Method::post_copy, true);
+  REQUIRE(site.within(ms(10000), [&] { return site.target.partial.contains(site.guest); }));
+  if (GENERATE(false, true)) site.strike_now(FaultKind::volume_outage, kDeciderHost, ms(2000));
+  site.d.post_copies.fail_at_end(site.source, site.guest);
+  CHECK(site.within(ms(200), [&] { return !site.source.has_qemu(site.guest); }));
+  CHECK(site.within(ms(20000), [&] { return site.cold_starts() == 1; }));
+  site.await_settled();
+}
+
+TEST_CASE("a_source_that_cannot_lock_its_disks_is_resumed_once_it_can") {
+  Migrating site(1, Method::pre_copy, true);
+  REQUIRE(site.within(ms(10000), [&] {
+    return site.target.arrivals.contains(site.guest) && site.target.arrivals.at(site.guest).whole;
+  }));
+  site.strike_now(FaultKind::cut_mgmt, kTargetHost, ms(1000));
+  site.strike_now(FaultKind::libvirt_away, kTargetHost, ms(3000));
+  CHECK(site.within(ms(2000), [&] { return site.tells(kSourceHost, "is paused by", ""); }));
+  site.await_settled();
+  CHECK(site.d.marks["source resumed once its disks were free"] == 1);
   CHECK(site.cold_starts() == 0);
 }
 

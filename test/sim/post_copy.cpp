@@ -11,6 +11,7 @@ namespace {
 
 constexpr Duration kPostCopyReading = ms(100);
 constexpr Duration kPostCopyContinues = ms(10000);
+constexpr Duration kKilledWithin = ms(500);
 
 bool is_of_job(const std::map<GuestId, std::uint64_t>& parts, GuestId guest, std::uint64_t job) {
   const auto found = parts.find(guest);
@@ -31,6 +32,8 @@ void PostCopies::begin(Host& source, Host& target, Ticket ticket, GuestId guest)
                                     target.libvirt_life, qemu->second.number, 0, call});
   job.left = d_.movers.chance(400) ? d_.movers.between(ms(1000), ms(9000))
                                    : d_.movers.between(ms(200), ms(1000));
+  job.daemon = call.daemon;
+  job.libvirt = call.libvirt;
   schedule(job);
 }
 
@@ -51,7 +54,9 @@ void PostCopies::go_on(Host& source, Ticket ticket, GuestId guest) {
     d_.run_qemu(source, guest, job->version, "a resume of what post-copy has left");
     return answer(source, guest, call, "it was resumed");
   }
+  if (source.halves_running.contains(guest)) return answer(source, guest, call, "it runs here");
   ++d_.marks["post-copy continued"];
+  call.cannot_resume = d_.options.newer_libvirt && job->broken;
   call.until = d_.clock.now() + kPostCopyContinues;
   job->call = call;
 }
@@ -100,6 +105,8 @@ void PostCopies::advance(Job& job) {
     job.step = Step::over;
   } else if (job.step == Step::stopped) {
     start_target(job);
+  } else if (source.halves_running.contains(job.guest)) {
+    check_ran_again(job);
   } else {
     send_memory(job);
     if (job.step != Step::over) attend(job);
@@ -206,15 +213,39 @@ void PostCopies::send_memory(Job& job) {
     d_.to_daemon(*job.source, us(80), reading);
   }
   if (job.left > Duration::zero()) return;
+  if (d_.options.newer_libvirt && d_.options.answers_lost && d_.movers.chance(100))
+    return fail_at_end(*job.source, job.guest);
   target.partial.erase(job.guest);
   ++d_.marks["post-copy completed"];
   tell_state(target, job.guest);
+}
+
+// libvirt's event is that of a plain resume; only the state says that post-copy is not over.
+void PostCopies::fail_at_end(Host& source, GuestId guest) {
+  ++d_.marks["source ran again after the switch"];
+  source.halves_running.insert(guest);
+  auto state = d_.state_of(source, guest);
+  state.in_post_copy = false;
+  if (source.libvirt_up) d_.from_libvirt(source, us(100), port::GuestChanged{state});
+  answer(*find(source, guest), "failed in post-copy phase");
+}
+
+void PostCopies::check_ran_again(Job& job) {
+  const Host& source = *job.source;
+  if (!is_open(source, {{}, {}, job.daemon, job.libvirt}) || source.daemon_hung ||
+      source.libvirt_hung)
+    return;
+  job.ran_again_for += kPostCopyReading;
+  if (job.ran_again_for > kKilledWithin)
+    d_.fail(129, "StaleMemory: " + d_.truth(job.guest)->name + " runs on at its source, host " +
+                     std::to_string(source.id.value) + ", after the switch to post-copy");
 }
 
 // A libvirtd that finds the job completed ends its QEMU, and may be restarted once more.
 void PostCopies::complete(Job& job) {
   Host& source = *job.source;
   if (!source.libvirt_up) return;
+  d_.tell_shutdown(source, job.guest);
   source.halves.erase(job.guest);
   const bool attended = job.call && is_open(source, *job.call);
   if (attended || d_.movers.chance(700)) source.off_by[job.guest] = port::StopCause::migrated;
@@ -231,8 +262,8 @@ void PostCopies::attend(Job& job) {
   if (!is_open(*job.source, *job.call) || d_.clock.now() >= job.call->until ||
       (first && (job.broken || !reaches || job.target->libvirt_life != job.target_libvirt)))
     return answer(job, "failed in post-copy phase");
-  if (job.broken && reaches && memory_flows(job) && !job.source->daemon_hung &&
-      is_of_job(job.target->partial, job.guest, job.id)) {
+  if (job.broken && !d_.options.newer_libvirt && reaches && memory_flows(job) &&
+      !job.source->daemon_hung && is_of_job(job.target->partial, job.guest, job.id)) {
     job.broken = false;
     ++d_.marks["post-copy resumed"];
   }
@@ -292,6 +323,7 @@ void PostCopies::answer(Host& host, GuestId guest, const Call& call, const std::
   done.settled = is_open(host, call);
   done.ok = done.settled && error.empty();
   done.error = done.settled ? error : "the connection broke";
+  done.would_repeat = call.cannot_resume;
   if (done.settled) {
     const auto state = d_.state_of(host, guest);
     done.state = state.state;

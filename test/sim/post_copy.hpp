@@ -5,6 +5,9 @@
 // Up to `stopping`, any failure lets the source go on. From `stopped` on libvirt never resumes it.
 // The target runs the guest by the caller's next call. Then the two QEMUs need nobody: they stall
 // while their link is cut, and have to be resumed if their connection has broken.
+//
+// With Options::newer_libvirt no job can be resumed, and QEMU runs the source again when a job
+// fails after its last page. That source must be killed at once.
 #pragma once
 
 #include <cstdint>
@@ -34,6 +37,8 @@ class PostCopies {
   bool abort(Host& source, Ticket ticket, GuestId guest);
 
   Step step_of(const Host& source, GuestId guest) const;
+  // The guest's job, which runs, fails as after its last page.
+  void fail_at_end(Host& source, GuestId guest);
 
  private:
   // A call of a daemon that waits for its answer.
@@ -43,6 +48,7 @@ class PostCopies {
     std::uint64_t daemon{0};
     std::uint64_t libvirt{0};
     Time until{Time::max()};
+    bool cannot_resume{false};
   };
   struct Job {
     std::uint64_t id{0};
@@ -57,7 +63,10 @@ class PostCopies {
     Step step{Step::asking};
     Duration left{0};  // of sending
     bool aborted{false};
-    bool broken{false};  // the QEMUs' connection
+    bool broken{false};       // the QEMUs' connection
+    std::uint64_t daemon{0};  // the source's, and its libvirtd, at the job's begin
+    std::uint64_t libvirt{0};
+    Duration ran_again_for{0};  // while those two could have killed it
   };
 
   void schedule(Job& job);
@@ -67,6 +76,7 @@ class PostCopies {
   void fail_unswitched(Job& job);
   void start_target(Job& job);
   void send_memory(Job& job);
+  void check_ran_again(Job& job);
   void complete(Job& job);
   void attend(Job& job);
   void drop_arrival(const Job& job);

@@ -154,6 +154,8 @@ void Domain::power_off(Host& host, bool pull, Duration late) {
   host.sending.clear();
   host.arrivals.clear();
   host.halves.clear();
+  host.halves_running.clear();
+  host.left_paused.clear();
   host.partial.clear();
   host.off_by.clear();
   host.shuts_down = false;
@@ -605,13 +607,17 @@ port::GuestState Domain::state_of(const Host& host, GuestId guest) const {
   if (const auto* known = truth(guest)) state.name = known->name;
   state.persistent = host.definitions.contains(guest);
   const auto sent = host.sending.find(guest);
-  const bool stopped = host.halves.contains(guest) ||
+  const bool stopped = host.halves.contains(guest) || host.left_paused.contains(guest) ||
                        (sent != host.sending.end() && sent->second.stopped.has_value());
   state.in_post_copy = host.halves.contains(guest) || host.partial.contains(guest);
   state.state = host.qemus.contains(guest)                  ? port::RunState::running
                 : host.arrivals.contains(guest) || stopped ? port::RunState::paused
                 : state.persistent                          ? port::RunState::shut_off
                                                             : port::RunState::absent;
+  state.paused_by_libvirt = host.left_paused.contains(guest);
+  if (host.halves_running.contains(guest)) state.state = port::RunState::running;
+  if (host.arrivals.contains(guest) && host.arrivals.at(guest).ending)
+    state.state = port::RunState::in_shutdown;
   const auto off_by = host.off_by.find(guest);
   if (state.state == port::RunState::shut_off && off_by != host.off_by.end())
     state.cause = off_by->second;
@@ -626,6 +632,7 @@ std::vector<port::GuestState> Domain::guests_of(const Host& host) const {
   for (const auto& [guest, qemu] : host.qemus) there.insert(guest);
   for (const auto& [guest, arrival] : host.arrivals) there.insert(guest);
   for (const auto& [guest, job] : host.halves) there.insert(guest);
+  for (const auto& [guest, qemu] : host.left_paused) there.insert(guest);
   std::vector<port::GuestState> states;
   for (const auto& guest : there) states.push_back(state_of(host, guest));
   return states;
@@ -661,6 +668,8 @@ void Domain::stop_qemu(Host& host, GuestId guest, port::StopCause cause) {
   if (cause == port::StopCause::crashed || cause == port::StopCause::host_signal)
     lose_untold_wishes(host, guest);
   bool ended = host.qemus.erase(guest) + host.arrivals.erase(guest) + host.halves.erase(guest) > 0;
+  ended = host.left_paused.erase(guest) > 0 || ended;
+  host.halves_running.erase(guest);
   host.partial.erase(guest);
   if (const auto sent = host.sending.find(guest); sent != host.sending.end()) {
     ended = ended || sent->second.stopped;

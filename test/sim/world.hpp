@@ -180,6 +180,7 @@ struct Arrival {
   std::uint64_t job{0};
   std::uint32_t version{0};
   bool whole{false};
+  bool ending{false};  // libvirt has told its QEMU to end
 };
 
 // One own cell of a host, in the hands of its keeper.
@@ -360,8 +361,11 @@ struct Host {
   // By post-copy job: paused QEMUs that send, and those of `qemus` that still lack memory.
   std::map<GuestId, std::uint64_t> halves;
   std::map<GuestId, std::uint64_t> partial;
+  std::set<GuestId> halves_running;   // by QEMU itself, with old memory
+  std::map<GuestId, Qemu> left_paused;  // by pre-copy, since the target has the disks' locks
   bool has_qemu(GuestId guest) const {
-    return qemus.contains(guest) || arrivals.contains(guest) || halves.contains(guest);
+    return qemus.contains(guest) || arrivals.contains(guest) || halves.contains(guest) ||
+           left_paused.contains(guest);
   }
   // storage as seen from here
   bool storage_ok{true};
@@ -536,6 +540,7 @@ struct Options {
   core::MigrationPolicy migration{};
   core::ColdStartSettings cold_start{std::chrono::seconds{5}};
   bool post_copies{false};     // by any method
+  bool newer_libvirt{false};   // libvirt 11.3 and QEMU 10, with disks that have locks
   bool answers_lost{true};     // of a migration, at times, while nothing is wrong
   bool shutdowns{false};       // hosts are rebooted in good order
   std::uint64_t guest_gib{1};  // each host has 64
@@ -641,6 +646,9 @@ struct Domain {
   void order_move(Host& host, GuestTruth& guest, const Host& to);
   void order_move(Host& host, const core::MigrateGuest& migrate);
   bool take_moved(Host& host, const core::Reply& reply);
+  void tell_shutdown(Host& host, GuestId guest);
+  void resume_left_paused(Host& host, GuestId guest);
+  void await_left_paused(Host& host, GuestId guest, std::uint64_t daemon);
   void drop_arrival(Host& host, GuestId guest, std::uint64_t job);
   bool libvirt_reaches(const Host& from, const Host& to);
   void await_no_migration(Host& host, std::uint64_t daemon, const port::ActDone& done);

@@ -263,6 +263,24 @@ TEST_CASE("libvirt_may_be_too_old_for_the_migration_settings") {
   CHECK_THAT(told(judge_libvirt({true, "", 2, 9'004'000, 7'002'000}, zstd)), is("ok", "2 guests"));
 }
 
+TEST_CASE("versions_are_named_with_what_is_switched_off_for_them") {
+  const needs::LibvirtState debian13{true, "", 2, 11'003'000, 10'000'013};
+  CHECK_THAT(told(judge_libvirt(debian13)),
+             is("ok", "libvirt 11.3 and QEMU 10.0, on which post-copy is switched off"));
+  CHECK_THAT(told(judge_libvirt(debian13, {.post_copy = true})),
+             is("warning", "switched off: QEMU 10.0 runs"));
+  CHECK_THAT(told(judge_libvirt(debian13, {.accept_post_copy_risk = true})),
+             is("warning", "libvirt 11.3 crashes"));
+  CHECK_THAT(told(judge_libvirt({true, "", 2, 14'000'000, 7'002'000})),
+             is("warning", "not tested with libvirt 14.0; post-copy is switched off"));
+  auto ring = ring_in(kCmap);
+  ring.quorate = true;
+  ring.version = corosync_version_in("Corosync Cluster Engine, version '3.1.9'\nCopyright");
+  CHECK(judge_ring(ring, 2).outcome() == Outcome::ok);
+  ring.version = corosync_version_in("Corosync Cluster Engine, version '3.2.0'");
+  CHECK_THAT(told(judge_ring(ring, 2)), is("warning", "not tested with corosync 3.2.0"));
+}
+
 TEST_CASE("shared_paths_must_be_there_on_a_suitable_mount") {
   const auto on = [](const std::string& mount,
                      needs::Presence presence = needs::Presence::present) {

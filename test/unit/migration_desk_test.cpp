@@ -477,6 +477,23 @@ TEST_CASE("migration_that_a_maintenance_needs_no_more_is_cancelled") {
              Contains("wardom_migrations_total{result=\"cancelled\"} 1\n"));
 }
 
+TEST_CASE("a_record_tells_of_a_lost_guest_whatever_else_has_happened") {
+  MigrationRig rig;
+  rig.begin();
+  SECTION("it was cancelled") {
+    rig.parts->tracker.cancelled_by(rig.parts->tracker.all().at(0)->id, "ada");
+  }
+  SECTION("its time was over") { rig.happens(Kind::failed, "post-copy goes on"); }
+  SECTION("wardomd was restarted") { rig.restart(); }
+  rig.happens(Kind::lost, "its memory is lost");
+  rig.happens(Kind::failed, "it was cancelled by ada");
+  REQUIRE(rig.parts->tracker.all().size() == 1);
+  CHECK(rig.parts->tracker.all().at(0)->state == history::MigrationState::failed);
+  CHECK(rig.parts->tracker.all().at(0)->why == "its memory is lost");
+  CHECK(rig.told.back().event == core::Event::migration_failed);
+  CHECK_THAT(rig.told.back().text, Contains("its memory is lost"));
+}
+
 TEST_CASE("migration_that_the_core_refuses_leaves_no_record") {
   MigrationRig rig;
   rig.migrate({{"detach", true}});

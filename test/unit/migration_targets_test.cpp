@@ -93,14 +93,37 @@ TEST_CASE_METHOD(Leaving, "post_copy_is_off_unless_asked_for_and_a_guest_can_for
 TEST_CASE("a_plan_names_what_the_versions_cannot_do") {
   core::MigrationPolicy policy;
   MigrationPlan plan{"g", "n1"};
-  remark_on_transport(policy, {}, plan);
+  plan.targets = {{HostId{2}, "n2"}};
+  const core::HypervisorVersions old{9'000'000, 7'002'000};
+  remark_on_versions(policy, {}, {}, plan);
   policy.streams = 2;
-  remark_on_transport(policy, {9'000'000, 7'002'000}, plan);
+  remark_on_versions(policy, old, old, plan);
   CHECK(remark_text(plan).empty());
   plan.spec.method = core::MigrationMethod::post_copy;
-  remark_on_transport(policy, {9'000'000, 7'002'000}, plan);
+  remark_on_versions(policy, old, old, plan);
   CHECK_THAT(remark_text(plan), Catch::Contains("streams = 2") && Catch::Contains("QEMU 10.1"));
+  remark_on_versions(policy, old, {14'000'000, 10'000'000}, plan);
+  CHECK_THAT(remark_text(plan), Catch::Contains("not tested with libvirt 14.0, which n2 has"));
   CHECK(plan.possible());
+}
+
+TEST_CASE("post_copy_with_a_known_fault_needs_the_risk_accepted") {
+  core::MigrationPolicy policy;
+  policy.accept_post_copy_risk = GENERATE(false, true);
+  MigrationAsk ask;
+  const auto mode = ask.mode =
+      GENERATE(core::MigrationMode::automatic, core::MigrationMode::post_copy);
+  ask.cause = GENERATE(core::MigrationCause::command, core::MigrationCause::pacemaker);
+  MigrationPlan plan{"g", "n1"};
+  plan.spec.allow_post_copy = true;
+  judge_post_copy(policy, {"QEMU errs"}, ask, plan);
+  const bool refused = !policy.accept_post_copy_risk && mode == core::MigrationMode::post_copy &&
+                       ask.cause == core::MigrationCause::command;
+  REQUIRE(plan.possible() != refused);
+  CHECK_THAT(refused ? refusal_text(plan) : remark_text(plan), Catch::Contains("QEMU errs"));
+  if (refused) return;
+  CHECK(plan.spec.allow_post_copy == policy.accept_post_copy_risk);
+  CHECK(ask.mode == (policy.accept_post_copy_risk ? mode : core::MigrationMode::pre_copy));
 }
 
 TEST_CASE("a_refused_plan_has_every_key_and_null_for_what_is_unknown") {

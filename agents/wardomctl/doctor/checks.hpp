@@ -32,6 +32,7 @@ CheckResult judge_links(const Setup& setup, const OwnLinks& own, const DaemonVie
 
 // ring.cpp
 RingFacts ring_in(const std::string& cmapctl_output);
+std::string corosync_version_in(const std::string& version_output);
 // `hosts`: how many the domain has; 0: not known.
 CheckResult judge_ring(const RingFacts& ring, std::size_t hosts);
 CheckResult judge_names(const Setup& setup, const RingFacts& ring,

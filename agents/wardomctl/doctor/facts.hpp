@@ -80,6 +80,7 @@ struct RingFacts {
   std::uint32_t own_id{0};
   std::map<std::uint32_t, std::set<unsigned>> links_down;  // by node: the N of ringN_addr
   std::optional<bool> quorate;
+  std::string version{};  // such as "3.1.9"; empty: not known
 };
 
 // One run of `fence_wardom --action status`.

@@ -3,6 +3,25 @@
 #include "libha/core/migration/transport.hpp"
 
 namespace wardom::doctor {
+namespace {
+
+// A fault of post-copy is a warning only where wardom.toml asks for post-copy or accepts its risk.
+void judge_versions(const core::HypervisorVersions& versions,
+                    const core::MigrationPolicy& migration, CheckResult& result) {
+  const auto faults = core::post_copy_faults(versions, versions);
+  const auto refusal = core::post_copy_refusal(faults, migration.accept_post_copy_risk);
+  result.summary += ", with " + core::to_text(versions);
+  if (!refusal.empty()) result.summary += ", on which post-copy is switched off";
+  if (const auto untested = core::untested_versions(versions); !untested.empty())
+    result.warn("", untested + "; " + (refusal.empty() ? "nothing is switched off" : refusal),
+                "try a failover and a migration with a guest that does not matter");
+  if (migration.post_copy && !refusal.empty()) result.warn("", refusal, core::kPostCopyRiskRemedy);
+  if (!migration.accept_post_copy_risk) return;
+  for (const auto& fault : faults)
+    result.warn("", fault, "remove `accept_post_copy_risk` from [migration], unless you need it");
+}
+
+}  // namespace
 
 CheckResult judge_libvirt(const needs::LibvirtState& state,
                           const core::MigrationPolicy& migration) {
@@ -13,8 +32,9 @@ CheckResult judge_libvirt(const needs::LibvirtState& state,
     return failed("", "libvirt does not answer:  " + state.error, "start libvirtd or virtqemud");
   CheckResult result{"libvirt answers; it runs " +
                      counted(static_cast<std::size_t>(state.running_guests), "guest") + " here"};
-  for (const auto& unmet :
-       core::unmet_transport(migration, {state.libvirt_version, state.qemu_version})) {
+  const core::HypervisorVersions versions{state.libvirt_version, state.qemu_version};
+  if (versions.libvirt != 0 && versions.qemu != 0) judge_versions(versions, migration, result);
+  for (const auto& unmet : core::unmet_transport(migration, versions)) {
     const auto finding = failure_from(unmet, "");
     result.warn("", finding.what, finding.remedy);
   }

@@ -133,6 +133,7 @@ RingFacts probe_ring(Timeout timeout, bool with_health) {
   constexpr int kNotQuorate = 2;
   const auto code = run({"corosync-quorumtool", "-s", "-i"}).code;  // -i: looks up no names
   if (code == 0 || code == kNotQuorate) ring.quorate = code == 0;
+  ring.version = corosync_version_in(run({"corosync", "-v"}).said);
   return ring;
 }
 

@@ -1,5 +1,6 @@
 // Corosync's ring, and how its nodes match the domain's hosts.
 #include <algorithm>
+#include <array>
 #include <cstdlib>
 #include <sstream>
 #include <utility>
@@ -10,6 +11,9 @@
 
 namespace wardom::doctor {
 namespace {
+
+// From Debian 12's to Debian 13's.
+constexpr std::array<std::string_view, 3> kTestedCorosyncs{"3.1.7", "3.1.8", "3.1.9"};
 
 std::uint32_t number_at(const std::string& text, std::size_t offset) {
   return static_cast<std::uint32_t>(std::strtoul(text.c_str() + offset, nullptr, 10));
@@ -75,6 +79,13 @@ RingFacts ring_in(const std::string& cmapctl_output) {
   return ring;
 }
 
+// It begins with "Corosync Cluster Engine, version '3.1.9'".
+std::string corosync_version_in(const std::string& version_output) {
+  const auto open = version_output.find('\'');
+  const auto close = version_output.find('\'', open + 1);
+  return close == std::string::npos ? "" : version_output.substr(open + 1, close - open - 1);
+}
+
 CheckResult judge_ring(const RingFacts& ring, std::size_t hosts) {
   if (!ring.error.empty())
     return failed("", ring.error,
@@ -108,6 +119,10 @@ CheckResult judge_ring(const RingFacts& ring, std::size_t hosts) {
   if (!single_link.empty())
     result.warn(listed(single_link), "only one corosync link, whose loss breaks the ring",
                 "give each node a ring0_addr and a ring1_addr in corosync.conf");
+  if (!ring.version.empty() && std::ranges::count(kTestedCorosyncs, ring.version) == 0)
+    result.warn("",
+                "Wardom is not tested with corosync " + ring.version + "; nothing is switched off",
+                "try a failover with a guest that does not matter");
   return result;
 }
 

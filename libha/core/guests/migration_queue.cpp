@@ -382,6 +382,10 @@ void MigrationQueue::share_rates(const MigrationLoad& load, Turn& turn) {
 
 void MigrationQueue::on_outcome(const MigrationOutcome& outcome, Turn& turn) {
   plan_at_ = turn.now.at;
+  if (outcome.guest_lost || outcome.lost_at_destination)
+    turn.orders.migration_events.push_back({.kind = MigrationEvent::Kind::lost,
+                                            .guest = outcome.guest,
+                                            .why = "the guest's memory is lost: " + outcome.why});
   const auto found = entries_.find(outcome.guest);
   if (found == entries_.end() || !found->second.in_progress()) return;
   Entry& entry = found->second;

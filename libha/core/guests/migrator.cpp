@@ -22,6 +22,9 @@ constexpr Duration kPostCopyStallTimeout = std::chrono::seconds{60};
 // resume the guest after a failure, though that may have run at its destination.
 constexpr const char* kHalted =
     "it crashed or was paused by an I/O error as it switched to post-copy";
+constexpr const char* kRanAgain =
+    "it ran again at the source after the switch to post-copy, with old memory; check the file "
+    "systems on its disks";
 
 bool is_committed(const GuestEntry& own) {
   return own.hand_over && own.hand_over->post_copy != PostCopy::no;
@@ -79,9 +82,18 @@ void Migrator::adopt_recorded(Instant now) {
   }
 }
 
-void Migrator::on_guest(const GuestSeen& seen) {
-  if (const auto found = migrations_.find(seen.guest); found != migrations_.end())
-    found->second.observe(seen.running, seen.stopped);
+void Migrator::on_guest(const GuestSeen& seen, Turn& turn) {
+  const auto found = migrations_.find(seen.guest);
+  if (found == migrations_.end()) return;
+  auto& migration = found->second;
+  migration.observe(seen.running, seen.stopped);
+  const auto* own = table_.find_held(seen.guest);
+  const bool post_copy =
+      migration.spec.method == MigrationMethod::post_copy || (own != nullptr && is_committed(*own));
+  if (!post_copy || migration.job == Job::none) return;
+  migration.seen_switched = migration.seen_switched || seen.in_post_copy;
+  if (!migration.seen_switched || seen.running != Running::yes) return;
+  if (!std::exchange(migration.ran_again, true)) order_act(Act::kill, seen.guest, seen.name, turn);
 }
 
 Migrator::Outcome Migrator::advance(GuestId guest, Turn& turn) {
@@ -94,7 +106,7 @@ Migrator::Outcome Migrator::advance(GuestId guest, Turn& turn) {
       order_act(Act::abort_migration, *own, turn);
     return fail(guest, "this host holds it no more");
   }
-  if (const auto* seen = guests_.find(guest)) migration.observe(seen->running, seen->stopped);
+  if (const auto* seen = guests_.find(guest)) on_guest(*seen, turn);
   if (migration.was_taken_away()) return withdraw_offer(guest, {}, turn);
   if (is_committed(*own) && migration.job != Job::none) {
     auto ended = supervise_post_copy(*own, migration, turn);
@@ -167,6 +179,7 @@ Migrator::Outcome Migrator::supervise_post_copy(const GuestEntry& own, Migration
                                                 Turn& turn) {
   const auto now = turn.now.at;
   const auto* seen = guests_.find(own.guest);
+  if (migration.ran_again && !is_being_stopped(own)) return lose_guest(own.guest, kRanAgain, turn);
   // The call that continues the job may hang in a link that the job itself does not need.
   if (std::holds_alternative<Locating>(migration.step) && migration.left)
     return yield_sent(own.guest, turn);
@@ -193,9 +206,11 @@ Migrator::Outcome Migrator::supervise_post_copy(const GuestEntry& own, Migration
   if (now >= migration.host_stops_at)
     return lose_guest(own.guest, "this host shut down during post-copy", turn);
   if (now < *migration.stalls_at) return {};
+  const auto& cause = migration.not_resumable;
   return lose_guest(own.guest,
                     "post-copy to " + there + " sent nothing for " +
-                        wardom::to_text(kPostCopyStallTimeout) + "; check the migration link",
+                        wardom::to_text(kPostCopyStallTimeout) + "; " +
+                        (cause.empty() ? "check the migration link" : cause),
                     turn);
 }
 
@@ -226,6 +241,7 @@ Migrator::Outcome Migrator::on_done(const ActDone& done, Turn& turn) {
     if (locating->asked != done.ticket) return {};
     const bool known = done.settled && done.running != Running::unknown;
     *locating = {std::nullopt, turn.now.at + kActRetryPause};
+    if (done.would_repeat) migration.not_resumable = done.error;
     if ((!done.ok && done.act == Act::abort_migration) || !known) return {};
     if (migration.failure.empty()) migration.failure = "its migration was ended";
     return conclude(done, false, turn);
@@ -275,8 +291,11 @@ Migrator::Outcome Migrator::conclude(const ActDone& done, bool witnessed, Turn& 
   if (const auto* seen = guests_.find(done.guest); off && runs(seen) && !seen->defined) return {};
   const auto* own = table_.find(done.guest);
   if (own != nullptr && table_.holds(*own) && is_committed(*own) && migration.job != Job::none) {
-    if (migration.halted && !is_being_stopped(*own)) return lose_guest(done.guest, kHalted, turn);
     const bool switched = has_run_at_destination(*own);
+    if (done.running == Running::yes && (switched || done.in_post_copy || migration.seen_switched))
+      migration.ran_again = true;
+    if ((migration.halted || migration.ran_again) && !is_being_stopped(*own))
+      return lose_guest(done.guest, migration.ran_again ? kRanAgain : kHalted, turn);
     // A libvirtd that was restarted as it ended the QEMU calls that a failure, or knows no reason.
     const bool may_be_whole =
         off && (done.stopped == Stopped::none || (done.stopped == Stopped::failed && !witnessed));
@@ -291,12 +310,14 @@ Migrator::Outcome Migrator::conclude(const ActDone& done, bool witnessed, Turn& 
     if (switched && !is_being_stopped(*own))
       return lose_guest(done.guest,
                         off ? "its QEMU ended at the source during post-copy"
-                            : "libvirt resumed it at the source after the switch",
+                            : "libvirt took it back at the source after the switch",
                         turn);
   }
   const bool lost = off && own != nullptr && own->wanted == Wanted::running && !own->parting;
+  const bool left_paused = done.paused_by_libvirt && own != nullptr && !is_committed(*own);
   auto failed = withdraw_offer(done.guest, why, turn);
   failed->guest_lost = lost;
+  failed->left_paused = left_paused;
   return failed;
 }
 
@@ -306,6 +327,7 @@ Migrator::Outcome Migrator::yield_sent(GuestId guest, Turn& turn) {
   const auto* own = table_.find_held(guest);
   if (table_.declared_dead() || own == nullptr || !own->hand_over) return {};
   if (is_being_stopped(*own)) return withdraw_offer(guest, "it is being ended", turn);
+  if (migrations_.at(guest).ran_again) return lose_guest(guest, kRanAgain, turn);
   const auto hand_over = *own->hand_over;
   auto* changed = table_.change(guest);
   changed->wanted = Wanted::running;
@@ -340,9 +362,13 @@ Migrator::Outcome Migrator::await_destination(GuestId guest, const Migration& mi
     return MigrationOutcome{guest, true};
   }
   const auto sent_but = "all of it was sent, but " + host_text(to);
-  if (there != nullptr && holder_is_dead(board_, *there)) return fail(guest, sent_but + " is dead");
-  if (there != nullptr && there->entry->phase == GuestPhase::refused)
-    return fail(guest, sent_but + " refused it: " + there->entry->reason);
+  const bool dead = there != nullptr && holder_is_dead(board_, *there);
+  if (dead || (there != nullptr && there->entry->phase == GuestPhase::refused)) {
+    auto lost =
+        fail(guest, sent_but + (dead ? " is dead" : " refused it: " + there->entry->reason));
+    lost->lost_at_destination = true;
+    return lost;
+  }
   if (now >= migration.deadline) return fail(guest, sent_but + " has not said yet that it runs");
   return {};
 }

@@ -13,7 +13,8 @@
 //
 // By post-copy (decision 0047) the offer says `committed`, and the guest runs at the destination
 // from the switch on. What is left here is never resumed: the job is continued until it ends, or
-// the guest is lost, and both halves are killed.
+// the guest is lost, and both halves are killed. If QEMU or a person resumes it, it is killed at
+// once, since it writes to the guest's disks with old memory.
 //
 // libvirt does not say where a guest has migrated to. If no job of this attempt can have sent it,
 // somebody else's has: it runs where Wardom does not see it, and must be started nowhere.
@@ -49,6 +50,8 @@ struct MigrationOutcome {
   bool attempted{false};   // libvirt had been told to send the guest
   bool guest_lost{false};  // it is off or split, though it is wanted running
   bool not_converging{false};
+  bool lost_at_destination{false};  // after all of it was sent
+  bool left_paused{false};          // by pre-copy, and libvirt has failed to resume it
 };
 
 class Migrator {
@@ -77,8 +80,9 @@ class Migrator {
   // `guest`: one of guests().
   [[nodiscard]] Outcome advance(GuestId guest, Turn& turn);
   [[nodiscard]] Outcome on_done(const ActDone& done, Turn& turn);
-  // At once, since libvirt's next event may hide this one before advance() is called.
-  void on_guest(const GuestSeen& seen);
+  // At once, since libvirt's next event may hide this one before advance() is called, and that
+  // needs the volume.
+  void on_guest(const GuestSeen& seen, Turn& turn);
   // Its post-copy job has sent more memory.
   void on_advanced(GuestId guest, Instant now);
   // The table is loaded again: where a guest is that may have been sent has to be found out.
@@ -131,6 +135,10 @@ class Migrator {
     Job job{Job::none};
     bool left{false};    // libvirt has said that the guest has migrated
     bool halted{false};  // it crashed or was paused by an I/O error during the job
+    // libvirt's events have shown it in post-copy here. Its answers may be ahead of them.
+    bool seen_switched{false};
+    bool ran_again{false};        // here, after the switch
+    std::string not_resumable{};  // why a post-copy job cannot be resumed
     bool is_evacuation() const { return awaited_at && core::is_evacuation(spec.cause); }
     bool was_taken_away() const { return left && job != Job::ordered; }
     void observe(Running running, Stopped stopped);

@@ -23,6 +23,7 @@ Target::Target(const Evidence& evidence, Board& board, const Capacity& capacity,
       pacemaker_(table_, guests_, late_writes_, requests_, starter_, stopper_),
       migrator_(board, table_, guests_, starter_, pacemaker_),
       queue_(table_, guests_, {evidence, board, capacity, table_, settings.migration}, migrator_),
+      resumer_(table_, guests_, idle()),
       reaper_(board, table_, guests_, recorder_, starter_),
       failures_(board, capacity, table_, guests_, late_writes_, stopper_, idle(),
                 settings.failures),
@@ -93,6 +94,7 @@ void Target::manage_guests(std::optional<Duration> isolated, Turn& turn) {
   for (const auto& [guest, by] : operator_.waiting_stops())
     migrator_.cancel(guest, "it is being stopped by " + by);
   for (const GuestId guest : migrator_.guests()) handle(migrator_.advance(guest, turn), turn);
+  resumer_.tick(turn);
   moves_.balance.tick(turn);
   queue_.tick(turn);
   pass_on_failed_evacuations(turn.now.at);
@@ -146,6 +148,7 @@ void Target::handle(const Migrator::Outcome& outcome, Turn& turn) {
   queue_.on_outcome(*outcome, turn);
   pass_on_failed_evacuations(turn.now.at);
   if (outcome->guest_lost) stopper_.give_up_lost(outcome->guest, outcome->why, turn);
+  if (outcome->left_paused) resumer_.begin(outcome->guest, turn.now.at);
 }
 
 void Target::pass_on_failed_evacuations(Instant now) {
@@ -167,7 +170,7 @@ Instant Target::next_deadline() const {
   next = std::min({next, starter_.listing_deadline(), stopper_.next_deadline(),
                    pacemaker_.next_deadline(), migrator_.next_deadline(), failures_.next_deadline(),
                    moves_.evacuator.next_deadline(), reclaimer_.next_deadline(),
-                   starter_.next_deadline(), queue_.next_deadline()});
+                   starter_.next_deadline(), queue_.next_deadline(), resumer_.next_deadline()});
   // libvirt's return is an input.
   return guests_.connected() ? std::min(next, reaper_.next_deadline()) : next;
 }
@@ -192,7 +195,8 @@ void Target::on_written(const CellWritten& written, Turn& turn) {
 
 void Target::on_guest(const GuestSeen& seen, Turn& turn) {
   guests_.on_guest(seen, turn.now.at);
-  migrator_.on_guest(seen);
+  migrator_.on_guest(seen, turn);
+  resumer_.on_guest(seen);
   if (table_.loaded()) recorder_.record_state(seen, turn);
 }
 
@@ -212,6 +216,7 @@ void Target::on_hypervisor_down(const HypervisorDown& down, Turn& turn) {
   failures_.on_libvirt_disconnected();
   pacemaker_.on_libvirt_disconnected();
   migrator_.on_libvirt_disconnected();
+  resumer_.on_libvirt_disconnected();
 }
 
 void Target::on_hypervisor_silent(bool silent, Turn& turn) {
@@ -240,6 +245,7 @@ void Target::on_done(const ActDone& done, Turn& turn) {
   operator_.on_done(done, turn);
   stopper_.on_done(done, turn.now.at);
   pacemaker_.on_done(done, turn.now.at);
+  resumer_.on_done(done, turn.now.at);
   if (!starter_.on_define_done(done, turn)) handle(migrator_.on_done(done, turn), turn);
   starter_.on_cancel_done(done, turn);
 }
@@ -278,6 +284,7 @@ std::vector<Problem> Target::problems() const {
   guests_.add_problems(list);
   starter_.add_problems(list);
   failures_.add_problems(list);
+  resumer_.add_problems(list);
   stopper_.add_problems(list);
   reaper_.add_problems(list);
   moves_.evacuator.add_problems(list);

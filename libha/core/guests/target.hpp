@@ -32,6 +32,7 @@
 #include "libha/core/guests/protection_handler.hpp"
 #include "libha/core/guests/reclaimer.hpp"
 #include "libha/core/guests/relinquisher.hpp"
+#include "libha/core/guests/source_resumer.hpp"
 #include "libha/core/guests/starter.hpp"
 #include "libha/core/guests/stopper.hpp"
 #include "libha/core/lock/lock.hpp"
@@ -189,6 +190,7 @@ class Target {
   PacemakerGuests pacemaker_;
   Migrator migrator_;
   MigrationQueue queue_;
+  SourceResumer resumer_;
   OrphanReaper reaper_;
   FailureHandler failures_;
   Health health_;

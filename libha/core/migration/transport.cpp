@@ -8,33 +8,10 @@
 namespace wardom::core {
 namespace {
 
-constexpr HypervisorVersions kStreamsSince{5'002'000, 4'000'000};
-constexpr HypervisorVersions kEncryptedStreamsSince{5'002'000, 5'002'000};
-constexpr HypervisorVersions kPostCopyStreamsSince{5'002'000, 10'001'000};
-constexpr HypervisorVersions kZstdSince{9'004'000, 5'000'000};
-constexpr HypervisorVersions kXbzrleSince{1'003'004, 1'002'000};
-
 // What one core is taken to send, in MiB/s.
 constexpr std::uint64_t kStreamMib = 1200;
 constexpr unsigned kMostAutomaticStreams = 8;
 constexpr unsigned kZstdStreams = 2;
-
-std::string release_text(std::uint64_t version) {
-  return std::to_string(version / 1'000'000) + "." + std::to_string(version / 1000 % 1000);
-}
-
-// Empty: `have` is enough.
-std::string version_lack(const HypervisorVersions& have, const HypervisorVersions& need) {
-  if (have.libvirt == 0 || have.qemu == 0)
-    return "the versions of libvirt and QEMU could not be read on both hosts";
-  const auto lack = [](const std::string& program, std::uint64_t has, std::uint64_t needs) {
-    return "it needs " + program + " " + release_text(needs) + " on both hosts, and one has " +
-           release_text(has);
-  };
-  if (have.libvirt < need.libvirt) return lack("libvirt", have.libvirt, need.libvirt);
-  if (have.qemu < need.qemu) return lack("QEMU", have.qemu, need.qemu);
-  return {};
-}
 
 unsigned automatic_streams(const MigrationSpec& spec, const MigrationPolicy& policy,
                            const TransportFacts& facts) {
@@ -46,10 +23,6 @@ unsigned automatic_streams(const MigrationSpec& spec, const MigrationPolicy& pol
 }
 
 }  // namespace
-
-HypervisorVersions older_of(const HypervisorVersions& one, const HypervisorVersions& other) {
-  return {std::min(one.libvirt, other.libvirt), std::min(one.qemu, other.qemu)};
-}
 
 Transport wanted_transport(const MigrationSpec& spec, const MigrationPolicy& policy,
                            const TransportFacts& facts) {
@@ -76,16 +49,17 @@ Transport choose_transport(const MigrationSpec& spec, const MigrationPolicy& pol
   };
   if (chosen.compression != MigrationCompression::none) {
     const bool zstd = chosen.compression == MigrationCompression::zstd;
-    if (const auto lack = version_lack(versions, zstd ? kZstdSince : kXbzrleSince); !lack.empty()) {
+    if (const auto lack = version_lack(versions, zstd ? Capability::zstd : Capability::xbzrle);
+        !lack.empty()) {
       report(zstd ? "compression = \"zstd\"" : "compression = \"xbzrle\"", lack);
       chosen.compression = MigrationCompression::none;
       if (policy.streams == 0) chosen.streams = automatic_streams(spec, policy, facts);
     }
   }
   if (chosen.streams == 1) return chosen;
-  auto needed = facts.encrypted ? kEncryptedStreamsSince : kStreamsSince;
+  auto needed = facts.encrypted ? Capability::encrypted_streams : Capability::streams;
   const bool post_copy = spec.method == MigrationMethod::post_copy;
-  if (post_copy) needed = kPostCopyStreamsSince;
+  if (post_copy) needed = Capability::post_copy_streams;
   const auto lack = version_lack(versions, needed);
   if (lack.empty()) return chosen;
   if (policy.streams > 0)

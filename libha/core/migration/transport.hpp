@@ -1,21 +1,13 @@
 // How a job's memory crosses the link: in how many streams, and compressed by what.
 #pragma once
 
-#include <cstdint>
 #include <string>
 #include <vector>
 
+#include "libha/core/migration/versions.hpp"
 #include "libha/core/model/migration.hpp"
 
 namespace wardom::core {
-
-// As libvirt counts them: major * 1,000,000 + minor * 1,000 + release. 0: unknown.
-struct HypervisorVersions {
-  std::uint64_t libvirt{0};
-  std::uint64_t qemu{0};
-};
-// What two hosts have in common.
-HypervisorVersions older_of(const HypervisorVersions& one, const HypervisorVersions& other);
 
 struct Transport {
   unsigned streams{1};

@@ -171,7 +171,8 @@ struct GuestSeen {
   Stopped stopped{Stopped::none};
   bool defined{false};
   GuestProcess process{};
-  bool in_post_copy{false};  // only a part of it is here
+  bool in_post_copy{false};       // only a part of it is here
+  bool paused_by_libvirt{false};  // for a migration, or since libvirt could not resume it
 };
 // The guest's post-copy job has sent more of its memory.
 struct PostCopyAdvanced {
@@ -220,6 +221,7 @@ struct ActDone {
   bool not_converging{false};  // a pre-copy job was ended by its steering
   bool would_repeat{false};    // libvirt refuses this migration, however often it is asked
   bool in_post_copy{false};    // it has switched, and what is left here must not run
+  bool paused_by_libvirt{false};  // as in GuestSeen
 };
 
 // A local operator's request, already checked by the runtime (XML, host-local things).

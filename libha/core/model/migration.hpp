@@ -74,6 +74,8 @@ struct MigrationPolicy {
   unsigned streams{0};  // parallel connections of each job; 0: "auto"
   MigrationCompression compression{MigrationCompression::automatic};
   bool post_copy{false};  // for guests that have no setting of their own
+  // Post-copy is used also on versions that have post_copy_faults().
+  bool accept_post_copy_risk{false};
   unsigned retries{2};
   std::vector<TimeWindow> windows{};  // for migrations that are not urgent; none: any time
   Duration verify_timeout{std::chrono::seconds{60}};
@@ -114,9 +116,10 @@ struct MigrationSpec {
 };
 
 // A request makes one `queued`, then `began` for each attempt and `retrying` between two, and one
-// `done` or `failed`.
+// `done` or `failed`. `lost` says that the guest has lost its memory, in `guest` and `why` alone.
+// It precedes `failed`, or follows it if the request's time was over first.
 struct MigrationEvent {
-  enum class Kind : std::uint8_t { queued, began, retrying, done, failed };
+  enum class Kind : std::uint8_t { queued, began, retrying, done, failed, lost };
   Kind kind{Kind::queued};
   GuestId guest;
   std::string name{};

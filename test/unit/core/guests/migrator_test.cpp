@@ -44,7 +44,7 @@ struct MigrationRig : GuestsRig {
   // As Target does.
   void tell(const GuestSeen& seen) {
     guests.on_guest(seen, now());
-    migrator.on_guest(seen);
+    migrator.on_guest(seen, turn);
   }
 
   void record_switched() {
@@ -141,6 +141,31 @@ TEST_CASE_METHOD(MigrationRig, "source_that_runs_after_the_switch_is_ended", "[m
   done.running = Running::yes;
   CHECK(migrator.on_done(done, turn).value().guest_lost == switched);
   CHECK_FALSE(entry().hand_over);
+}
+
+TEST_CASE_METHOD(MigrationRig, "source_that_runs_again_is_killed_at_once", "[migrator]") {
+  auto done = send(MigrationMethod::post_copy);
+  auto half = seen_as(Running::paused);
+  half.in_post_copy = true;
+  tell(half);
+  CHECK(orders.acts.empty());
+  tell(seen_as(Running::yes));
+  finish(Act::kill, Running::no);
+  done.stopped = Stopped::migrated;  // even a job that then succeeds
+  const auto lost =
+      GENERATE(false, true) ? migrator.on_done(done, turn) : migrator.advance(kWeb, turn);
+  CHECK(lost.value().guest_lost);
+  CHECK_THAT(lost->why, Catch::Contains("check the file systems"));
+}
+
+TEST_CASE_METHOD(MigrationRig, "answer_ahead_of_the_events_kills_nothing", "[migrator]") {
+  auto done = send(MigrationMethod::post_copy);
+  done.ok = false;
+  done.running = Running::paused;
+  done.in_post_copy = true;
+  CHECK_FALSE(migrator.on_done(done, turn));
+  tell(seen_as(Running::yes));
+  CHECK(orders.acts.empty());
 }
 
 TEST_CASE_METHOD(MigrationRig, "guest_migrated_by_hand_while_offered_stays_off", "[migrator]") {

@@ -1,0 +1,47 @@
+// Resumes guests that a failed pre-copy migration has left paused at their source. libvirt tries
+// that once, and fails while the QEMU at the destination holds the lock of an image. That QEMU has
+// never run the guest, and is killed once the offer is withdrawn.
+//
+// Only after a job of this daemon: after somebody else's, the guest may have run at its
+// destination. Such a guest is left paused, and named as a problem.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "libha/core/guests/idle_guests.hpp"
+#include "libha/core/guests/local_guests.hpp"
+#include "libha/core/guests/own_table.hpp"
+#include "libha/core/model/problem.hpp"
+#include "libha/core/model/turn.hpp"
+
+namespace wardom::core {
+
+class SourceResumer {
+ public:
+  SourceResumer(const OwnTable& table, const LocalGuests& guests, IdleGuests idle)
+      : table_(table), guests_(guests), idle_(idle) {}
+
+  void begin(GuestId guest, Instant now) { paused_[guest] = {std::nullopt, now}; }
+  void tick(Turn& turn);
+  void on_guest(const GuestSeen& seen);
+  void on_done(const ActDone& done, Instant now);
+  void on_libvirt_disconnected();
+
+  Instant next_deadline() const;
+  void add_problems(std::vector<Problem>& list) const;
+
+ private:
+  struct Attempt {
+    std::optional<Ticket> asked;
+    Instant next;
+  };
+
+  const OwnTable& table_;
+  const LocalGuests& guests_;
+  const IdleGuests idle_;
+  std::map<GuestId, Attempt> paused_;
+};
+
+}  // namespace wardom::core

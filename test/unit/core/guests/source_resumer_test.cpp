@@ -1,0 +1,58 @@
+#include "libha/core/guests/source_resumer.hpp"
+
+#include "core/guests/guests_rig.hpp"
+
+namespace wardom::core::sample {
+namespace {
+
+struct LeftPausedRig : GuestsRig {
+  SourceResumer resumer{table, guests, idle};
+
+  LeftPausedRig() {
+    load_running();
+    auto seen = seen_as(Running::paused);
+    seen.paused_by_libvirt = true;
+    guests.on_guest(seen, now());
+  }
+
+  bool asks() {
+    pass(seconds{1});
+    resumer.tick(turn);
+    return !orders.acts.empty();
+  }
+};
+
+}  // namespace
+
+TEST_CASE_METHOD(LeftPausedRig, "paused_source_is_resumed_until_it_runs", "[source_resumer]") {
+  resumer.begin(kWeb, now());
+  REQUIRE(asks());
+  auto locked = finish(Act::abort_migration, Running::paused);
+  CHECK_FALSE(asks());
+  locked.paused_by_libvirt = true;
+  resumer.on_done(locked, now());
+  CHECK_THAT(problems_of(resumer).at(0).remedy, Catch::Contains("wait"));
+  REQUIRE(asks());
+  resumer.on_done(finish(Act::abort_migration, Running::yes), now());
+  CHECK_FALSE(asks());
+  CHECK(resumer.next_deadline() == Instant::never());
+}
+
+TEST_CASE_METHOD(LeftPausedRig, "pause_by_another_job_is_only_named", "[source_resumer]") {
+  if (GENERATE(false, true)) {
+    resumer.begin(kWeb, now());
+    resumer.on_guest(seen_as(Running::yes));
+  }
+  CHECK_FALSE(asks());
+  CHECK_THAT(problems_of(resumer).at(0).remedy, Catch::Contains("virsh resume"));
+  see(Running::paused);  // by a person
+  CHECK(problems_of(resumer).empty());
+}
+
+TEST_CASE_METHOD(LeftPausedRig, "source_that_is_being_stopped_stays_paused", "[source_resumer]") {
+  resumer.begin(kWeb, now());
+  table.change(kWeb)->parting = true;
+  CHECK_FALSE(asks());
+}
+
+}  // namespace wardom::core::sample
