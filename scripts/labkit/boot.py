@@ -14,6 +14,7 @@ import sys
 import uuid
 from pathlib import Path
 
+from . import disk_files
 from .bmc import machine_uuid
 from .configs import own_directories
 from .layout import HOST_BIN_DIR, HOST_CODE_DIR, HOST_LAB_DIR, Host, Lab
@@ -94,6 +95,8 @@ def build_root(lab: Lab, host: Host) -> Path:
     disk = directory / "disk"
     for name in own_directories(lab):
         bind(disk / name, root / name)
+    if lab.disk_files:
+        bind(disk_files.folder(lab), root / disk_files.HOST_DIR.relative_to("/"))
     bind(directory / "log", root / "var/log/lab")
     # Not with MS_REC: the host's own root is mounted in there.
     bind(directory, root / HOST_LAB_DIR.relative_to("/"), flags=MS_BIND)

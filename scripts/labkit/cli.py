@@ -8,6 +8,7 @@ from __future__ import annotations
 import argparse
 import json
 import os
+import shutil
 import sys
 import time
 from collections.abc import Callable
@@ -17,7 +18,8 @@ from . import (bmc, errors, fabric, flight, hardware, host as hosts, layout, mem
                run, services, state, storage, traffic, views, watchdog)
 from .layout import Lab
 
-SERVICES = ("corosync", "libvirtd", "keeper", "wardomd", "pacemaker", "volume", "health", "sshd")
+SERVICES = ("corosync", "libvirtd", "keeper", "wardomd", "pacemaker", "volume", "health", "sshd",
+            "virtproxyd", "virtstoraged")
 
 
 class Parser(argparse.ArgumentParser):
@@ -89,6 +91,8 @@ def parser() -> Parser:
                        help="with wardom: it is corosync's quorum device, and Pacemaker runs too")
     start.add_argument("--one-home", action="store_true",
                        help="all guests begin on the first host")
+    start.add_argument("--disks", choices=("nbd", "files"), default="nbd",
+                       help="files: guests' disks are shared files, which QEMU locks")
     start.add_argument("--slow-guests", action="store_true",
                        help="they count every 3.5 s instead of every 55 ms")
     start.add_argument("--guest-memory", type=int, metavar="MiB",
@@ -236,6 +240,8 @@ def do_up(arguments: argparse.Namespace) -> int:
     if arguments.pacemaker and arguments.domains != 1:
         raise errors.usage("it is one cluster", "--pacemaker", "it goes with one domain")
     lab.pacemaker = arguments.pacemaker
+    lab.disk_files = arguments.disks == "files"
+    lab.modular = bool(shutil.which("virtqemud", path=run.CLEAN_ENV["PATH"]))
     lab.slow_guests = arguments.slow_guests
     if arguments.guest_memory is not None or arguments.dirty is not None:
         if lab.slow_guests:

@@ -99,7 +99,8 @@ def write_host(lab: Lab, host: Host) -> None:
     put(etc / "machine-id", uuid.uuid5(NAMESPACE, f"{lab.name}/{host.name}").hex + "\n")
     put(etc / "nsswitch.conf", NSSWITCH)
     put(disk / "etc/corosync/corosync.conf", corosync_conf(lab, host.domain))
-    put(disk / "etc/libvirt/libvirtd.conf", LIBVIRTD_CONF)
+    for daemon in ("virtqemud", "virtproxyd", "virtstoraged") if lab.modular else ("libvirtd",):
+        put(disk / f"etc/libvirt/{daemon}.conf", LIBVIRTD_CONF)
     put(disk / "etc/libvirt/qemu.conf", QEMU_CONF)
     for name in lab.guests:
         put(disk / GUEST_XML_DIR[1:] / f"{name}.xml", guest.xml(lab, name))
@@ -247,6 +248,8 @@ port = 9177
 [migration]
 uri = "qemu+tcp://{address}/system"
 """
+    if not any(line.startswith("accept_post_copy_risk") for line in lab.migration_keys):
+        text += "accept_post_copy_risk = true\n"
     text += "".join(f"{line}\n" for line in lab.migration_keys)
     if lab.health:
         # The kernel counts a vCPU's wait when it ends, which blurs shorter readings of busy guests.

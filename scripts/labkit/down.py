@@ -10,7 +10,6 @@ from __future__ import annotations
 import contextlib
 import os
 import subprocess
-from pathlib import Path
 
 from . import procs, run, state
 from .layout import RUN_DIR, netns_of_lab, netns_path
@@ -58,7 +57,5 @@ def remove_netns(netns: str) -> None:
 
 def unmount(path: str) -> None:
     """Processes were killed a moment ago; their namespaces may need a moment more to let go."""
-    if not Path(path).exists():
-        return
     if run.command(["umount", path], check=False).returncode != 0:
-        run.command(["umount", "--lazy", path])
+        run.command(["umount", "--lazy", path], check=os.path.exists(path))

@@ -7,7 +7,7 @@ import struct
 import uuid
 from typing import NamedTuple
 
-from . import boot_sector, memory_guest
+from . import boot_sector, disk_files, memory_guest
 from .layout import GUEST_DISK_BYTES, GUEST_PORT, STORAGE_SERVER, Lab
 
 MEMORY_MIB = 16
@@ -26,9 +26,9 @@ XML = """\
   <on_crash>restart</on_crash>
   <devices>
     <emulator>/usr/bin/qemu-system-x86_64</emulator>
-    <disk type='network' device='disk'>
+    <disk type='{disk_type}' device='disk'>
       <driver name='qemu' type='raw' cache='none'/>
-      <source protocol='nbd' name='{name}'><host name='{server}' port='{port}'/></source>
+      {source}
       <target dev='hda' bus='ide'/>
     </disk>
     <controller type='usb' model='none'/>
@@ -47,9 +47,12 @@ class Sample(NamedTuple):
 
 def xml(lab: Lab, name: str) -> str:
     """The same text on every host of the lab, and in every lab of that name."""
+    source = (f"<source file='{disk_files.on_host(name)}'/>" if lab.disk_files else
+              f"<source protocol='nbd' name='{name}'>"
+              f"<host name='{STORAGE_SERVER}' port='{GUEST_PORT}'/></source>")
     return XML.format(name=name, uuid=uuid.uuid5(NAMESPACE, f"{lab.name}/{name}"),
-                      memory=lab.guest_memory_mib or MEMORY_MIB, server=STORAGE_SERVER,
-                      port=GUEST_PORT)
+                      memory=lab.guest_memory_mib or MEMORY_MIB, source=source,
+                      disk_type="file" if lab.disk_files else "network")
 
 
 def write_disks(lab: Lab) -> None:

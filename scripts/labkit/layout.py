@@ -105,6 +105,8 @@ class Lab:
     pacemaker: bool = False    # beside Wardom, which is corosync's quorum device then
     guarded: bool = False  # each domain is the guardian of the one before it
     one_home: bool = False  # all guests begin on the first host
+    disk_files: bool = False  # guests' disks are shared files with locks, not NBD exports
+    modular: bool = False  # libvirt is virtqemud and its fellows, not libvirtd
     slow_guests: bool = False  # they count every few seconds: many go on little processor time
     guest_memory_mib: int = 0  # that each guest fills and checks; 0: they only count
     dirty_mib_s: float = 0.0   # at which they begin to rewrite it

@@ -36,7 +36,7 @@ def command(argv: Sequence[str], *, limit_s: float = COMMAND_LIMIT_S, stdin: str
                               stdin=subprocess.DEVNULL if stdin is None else None)
     except FileNotFoundError:
         raise errors.LabError(f"program '{argv[0]}' is missing", "this machine",
-                              "install the packages in scripts/packages-lab")
+                              "run `scripts/install-deps lab scenarios`")
     except subprocess.TimeoutExpired:
         raise errors.LabError(f"no end after {limit_s:g} s", " ".join(argv))
     if check and done.returncode != 0:

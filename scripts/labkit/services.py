@@ -18,7 +18,8 @@ OF_STACK = {"none": (), "wardom": ("keeper", "wardomd"), "stock": ("pacemaker",)
 
 
 def base(lab: Lab) -> tuple[str, ...]:
-    return (*BASE, *(("sshd",) if lab.ssh else ()))
+    return (*BASE, *(("virtproxyd", "virtstoraged") if lab.modular else ()),
+            *(("sshd",) if lab.ssh else ()))
 
 
 def of_stack(lab: Lab) -> tuple[str, ...]:
@@ -43,7 +44,9 @@ def specification(lab: Lab) -> dict[str, dict]:
         # a ring changes would make all of them stand still and lose their leases.
         "corosync": service(["setpriv", "--bounding-set=-sys_nice", "corosync", "-f"],
                             nice=run.AHEAD),
-        "libvirtd": service(["libvirtd", "--listen"]),
+        "libvirtd": service(["virtqemud"] if lab.modular else ["libvirtd", "--listen"]),
+        "virtproxyd": service(["virtproxyd"]),
+        "virtstoraged": service(["virtstoraged"]),
         "keeper": service(unit_command(lab, "wardom-keeper"), ["volume"], restart=True,
                           nice=unit_nice(lab, "wardom-keeper")),
         "wardomd": service(unit_command(lab, "wardomd"), ["corosync", "libvirtd"], restart=True,

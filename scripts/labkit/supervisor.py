@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import json
 import os
+import shutil
 import signal
 import socketserver
 import subprocess
@@ -48,7 +49,10 @@ PROBES = {
     "sshd": lambda: listening_on_port(22),
     "volume": lambda: mounted(VOLUME_PATH),
     "corosync": lambda: listening("@cmap"),
-    "libvirtd": lambda: listening("/run/libvirt/libvirt-sock"),
+    "libvirtd": lambda: listening("/run/libvirt/virtqemud-sock" if shutil.which("virtqemud")
+                                  else "/run/libvirt/libvirt-sock"),
+    "virtproxyd": lambda: listening("/run/libvirt/libvirt-sock"),
+    "virtstoraged": lambda: listening("/run/libvirt/virtstoraged-sock"),
     "keeper": lambda: True,
     "wardomd": lambda: listening("/run/wardom/wardomd.sock"),
     "health": lambda: True,

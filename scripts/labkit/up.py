@@ -9,9 +9,9 @@ import shutil
 from collections.abc import Callable, Iterable
 from pathlib import Path
 
-from . import (ail, bmc, capabilities, down, errors, fabric, flight, ghosts, host as hosts,
-               layout, pacemaker, pdu, pdu_config, recorder, run, services, ssh, stack_stock,
-               stack_wardom, storage, watchdog)
+from . import (ail, bmc, capabilities, disk_files, down, errors, fabric, flight, ghosts,
+               host as hosts, layout, pacemaker, pdu, pdu_config, recorder, run, services, ssh,
+               stack_stock, stack_wardom, storage, watchdog)
 from .configs import GUEST_XML_DIR, wardom_toml
 from .layout import Host, Lab
 
@@ -49,7 +49,7 @@ def check_machine(lab: Lab) -> None:
     missing = [name for name in needed if not shutil.which(name, path=run.CLEAN_ENV["PATH"])]
     if missing:
         raise errors.LabError(f"programs are missing: {', '.join(missing)}", "this machine",
-                              "apt-get install what scripts/packages-lab lists")
+                              "run `scripts/install-deps lab scenarios`")
     if not os.path.exists("/dev/fuse"):
         raise errors.LabError("/dev/fuse is missing", "this machine", "modprobe fuse")
     if lab.stack == "wardom":
@@ -79,6 +79,8 @@ def up(lab: Lab, progress: Progress) -> None:
     if lab.ghost_hosts:
         ghosts.start(lab, wardom_toml(lab))
     storage.start(lab)
+    if lab.disk_files:
+        disk_files.mount(lab)
     flight.note(lab, "up", stack=lab.stack, hosts=[host.name for host in lab.hosts])
     if lab.pdu == "confirmed" and lab.stack == "wardom":
         lab.confirmed_outlets.write_text(pdu_config.confirmations(lab, wardom_toml(lab)))

@@ -5,7 +5,7 @@ from __future__ import annotations
 import concurrent.futures
 import subprocess
 
-from scenario_support import ScenarioCase, eventually, lab_hosts, views
+from scenario_support import Cluster, ScenarioCase, eventually, lab_hosts, views
 
 # isort: split
 from labkit import migrations
@@ -15,6 +15,12 @@ TIMEOUT_S = 90.0
 COMMAND_TIMEOUT_S = 400.0
 
 Pending = concurrent.futures.Future[subprocess.CompletedProcess]
+
+
+def post_copy_faults(cluster: Cluster, source: str, target: str) -> str:
+    """What Wardom says beforehand of this machine's libvirt and QEMU."""
+    plan = cluster.ctl(source, "guest", "migrate", "g1", target, "--mode", "post-copy", "--dry-run")
+    return "; ".join(one["why"] for one in plan["remarks"] if one["id"] == "post-copy-risk")
 
 
 class MemoryCase(ScenarioCase):

@@ -14,6 +14,7 @@ import unittest
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 
+from migration_support import post_copy_faults
 from scenario_support import ScenarioCase, eventually, slow, views
 
 LIMIT_S = 120.0
@@ -118,10 +119,16 @@ class PostCopy(ScenarioCase):
 
     @slow
     def test_connection_breaks(self) -> None:
+        resumes = "libvirt" not in post_copy_faults(self.cluster, self.source, self.target)
+        libvirtd = self.cluster.service_pid(self.target, "libvirtd")
         done = self.during_post_copy(
             lambda: self.cluster.must(self.source, "virsh", "domjobabort", "--postcopy", "g1"))
-        self.assertEqual(done.returncode, 0, done.stderr)
-        self.assert_arrived()
+        self.assertEqual(self.cluster.service_pid(self.target, "libvirtd"), libvirtd)
+        self.assertEqual(done.returncode, 0 if resumes else 1, done.stderr)
+        if resumes:
+            return self.assert_arrived()
+        self.assertIn("it was not resumed", done.stderr)
+        self.assert_started_cold(self.source, self.target, self.third)
 
     def restart_wardomd(self, host: str) -> None:
         self.cluster.kill_service(host, "wardomd")
