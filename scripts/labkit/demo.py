@@ -14,6 +14,8 @@ import subprocess
 import sys
 import time
 
+from labkit.stack_wardom import PROGRAMS
+
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 LAB_NAME = f"demo{os.getpid()}"
 VICTIM = "n1"
@@ -56,12 +58,16 @@ def guests() -> list[dict]:
     return json.loads(lab("guests", "--json"))
 
 
-def build() -> None:
-    for argv in (["cmake", "--preset", "release", "-Wno-dev", "--log-level=WARNING"],
-                 ["cmake", "--build", "--preset", "release", "--target", "installed"]):
+def build(*more: str) -> None:
+    """Only the programs that the lab runs, and unoptimised, which takes half the time."""
+    if os.environ.get("WARDOM_BIN"):
+        return
+    for argv in (["cmake", "--preset", "demo", "-Wno-dev", "--log-level=WARNING"],
+                 ["cmake", "--build", "--preset", "demo", "--target", *PROGRAMS, *more]):
         # The builder shows its progress: on a terminal in one line, elsewhere a line for each step.
         if subprocess.run(argv, cwd=ROOT, check=False).returncode != 0:
             stop(f"`{' '.join(argv)}` failed")
+    os.environ["WARDOM_BIN"] = str(ROOT / "build/demo/bin")
 
 
 def place(guest: dict) -> str:

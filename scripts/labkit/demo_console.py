@@ -31,8 +31,7 @@ HELP = "\n".join([*(f"  {name + ' HOST':10} {what}" for name, (_, _, what) in AC
 
 
 def build_all() -> None:
-    if not os.environ.get("WARDOM_BIN"):
-        build()
+    build("wardom-health")
     if not os.environ.get("WARDOM_CONSOLE") and subprocess.call(ROOT / "scripts/build-console"):
         stop("`scripts/build-console` failed")
 

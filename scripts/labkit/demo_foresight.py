@@ -78,7 +78,7 @@ def show_outcome(boots: dict[str, object]) -> None:
 def main() -> None:
     os.chdir(ROOT)
     step(1, "build")
-    build()
+    build("wardom-health")
     step(2, 'a lab of 3 hosts and 4 protected guests, with [health] mode = "act"')
     try:
         lab("up", "--stack", "wardom", "--hosts", "3", "--guests", "4", "--health", "act",

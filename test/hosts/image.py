@@ -8,6 +8,7 @@ import os
 import re
 import shutil
 import subprocess
+import sys
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -15,8 +16,13 @@ import guide
 from support import Failure, Skipped, progress
 
 HERE = Path(__file__).resolve().parent
+sys.path.append(str(HERE.parent / "support"))
+
+import debian  # noqa: E402
+
 CACHE = Path(os.environ.get("WARDOM_HOSTS_CACHE", "/var/cache/wardom-hosts"))
-SUITE = "bookworm"
+# The machines get the release on which the package was built.
+SUITE = debian.own_codename()
 
 
 @dataclass(frozen=True)
@@ -31,23 +37,16 @@ def prepare(packages: list[Path]) -> Image:
               for package in packages for name in ("Depends", "Recommends")]
     names = re.sub(r" \(.*?\)", "", ", ".join(filter(None, fields))).split(", ")
     depends = ", ".join(name for name in names if name != "wardom")
-    mirror = debian_mirror()
+    try:
+        mirror = debian.mirror()
+    except debian.NoArchive as reason:
+        raise Skipped(reason) from None
     CACHE.mkdir(parents=True, exist_ok=True)
     with (CACHE / "lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         qemu = cached("fetch-qemu", [mirror, SUITE])
         system = cached("bootstrap", [mirror, SUITE, guide.commands("install")[0]])
         return Image(qemu, cached("make-disk", [str(system), depends], ("guest.c",)))
-
-
-def debian_mirror() -> str:
-    """The archive from which this machine installs."""
-    mirrors = subprocess.check_output(
-        ["apt-get", "indextargets", "--format", "$(REPO_URI)", "Label: Debian",
-         f"Codename: {SUITE}"], text=True).split()
-    if not mirrors:
-        raise Skipped(f"apt knows no archive of Debian {SUITE}")
-    return mirrors[0]
 
 
 def cached(script: str, arguments: list[str], inputs: tuple[str, ...] = ()) -> Path:
