@@ -4,6 +4,7 @@
 Run as root: /usr/bin/python3 test/lab/test_scenarios_released.py
 """
 
+import json
 import sys
 import unittest
 
@@ -11,30 +12,62 @@ from scenario_support import REPOSITORY, ScenarioCase, eventually
 
 sys.path.append(str(REPOSITORY / "test" / "released"))
 
-from compatibility import COMMANDS, RELEASES, lost_keys, samples
+from compatibility import RELEASES, command, lost_in_answer, lost_metrics, samples
+
+METRICS = ("import urllib.request as web; "
+           "print(web.urlopen('http://127.0.0.1:9177/metrics', timeout=30).read().decode())")
 
 
 class ReleasedAnswers(ScenarioCase):
     maxDiff = None
+    up_words = (*ScenarioCase.up_words, "--balance", "advise")
+
+    def reset(self):
+        """No test follows in this lab."""
+
+    def prepare(self):
+        """Brings about what the samples show, so that their keys have values."""
+        cluster = self.cluster
+        cluster.ctl("n2", "migration", "tls-setup")
+        cluster.ctl("n1", "guest", "set", "g1", "--prefer", "n2", "--apart", "db")
+        cluster.ctl("n2", "guest", "set", "g2", "--apart", "web", "--max-pause", "300ms")
+        cluster.lab("cut", "n1")
+        self.assert_timeline("n2", "n1", self.await_recovery("n1"))
+        cluster.heal()
+        eventually("all hosts are in the ring", lambda: all(
+            host["in_ring"] for host in cluster.ctl("n2", "key", "status")["hosts"]))
+        # Every host has a lease: without a guest n1 would give its lease up.
+        cluster.ctl("n3", "guest", "migrate", "g3", "n1")
+        there = cluster.ctl("n2", "guest", "migrate", "g2", "n3")
+        cluster.lab("ail", "n3", "psu")
+        eventually("n3 would be evacuated", lambda: cluster.ctl(
+            "n2", "health", "n3")["hosts"][0]["state"] == "evacuating")
+        eventually("n2 has timed enough heartbeats",
+                   lambda: cluster.status("n2")["volume_write_ms"] is not None)
+        eventually("n2 has the decider's advice",
+                   lambda: cluster.ctl("n2", "balance", "status")["advice"])
+        return there["id"]
 
     def test_every_answer_after_a_recovery(self):
-        self.cluster.ctl("n1", "guest", "set", "g1", "--prefer", "n2", "--apart", "db")
-        self.cluster.lab("cut", "n1")
-        self.assert_timeline("n2", "n1", self.await_recovery("n1"))
-        self.cluster.heal()
-        eventually("all hosts are in the ring", lambda: all(
-            host["in_ring"] for host in self.cluster.ctl("n2", "key", "status")["hosts"]))
-        # As in the samples, every host has a lease: without a guest n1 would give its lease up.
-        self.cluster.ctl("n3", "guest", "migrate", "g3", "n1")
-        eventually("n2 has timed enough heartbeats",
-                   lambda: self.cluster.status("n2")["volume_write_ms"] is not None)
-        # `whatif` needs a guest on n2, so the migration of g2 away from it comes last.
-        names = sorted(COMMANDS, key=lambda name: name == "guest-migrate")
-        answers = {name: self.cluster.ctl("n2", *COMMANDS[name].split()) for name in names}
+        migration = self.prepare()
+        migrated = self.cluster.ctl("n2", *command("guest-migrate", {}))  # only once
+
+        def answer(name, sample):
+            if name == "guest-migrate":
+                return migrated
+            done = self.cluster.run("n2", "wardomctl", *command(name, sample, id=migration),
+                                    "--json")
+            self.assertEqual(done.returncode, 1 if name == "doctor" else 0, done)
+            return json.loads(done.stdout)
+
+        metrics = self.cluster.must("n2", "python3", "-c", METRICS)
         self.assertTrue(RELEASES)
-        self.assertEqual([f"{release.name}: {loss}" for release in RELEASES
-                          for name, sample in samples(release).items()
-                          for loss in lost_keys(sample, answers[name], name)], [])
+        for release in RELEASES:
+            with self.subTest(release.name):
+                losses = [loss for name, sample in samples(release).items()
+                          for loss in lost_in_answer(name, sample, answer(name, sample))]
+                self.assertEqual(losses, [])
+                self.assertEqual(lost_metrics((release / "metrics.txt").read_text(), metrics), [])
 
 
 if __name__ == "__main__":

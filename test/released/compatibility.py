@@ -3,6 +3,8 @@ are allowed."""
 
 import json
 import re
+import shutil
+import subprocess
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
@@ -10,24 +12,39 @@ RELEASES = sorted(path.parent for path in HERE.glob("*/interface.json"))
 
 # For each sample in json/: the arguments of wardomctl, on n2 after a recovery of n1.
 COMMANDS = {
+    "audit": "audit --limit 5",
+    "audit-verify": "audit verify",
+    "balance-plan": "balance plan",
+    "balance-status": "balance status",
     "config-check": "config check",
+    "doctor": "doctor",
     "domain-list": "domain list",
+    "guest-check": "guest check g2",
     "guest-list": "guest list",
-    "guest-migrate": "guest migrate g2 n3",
-    "guest-show": "guest show g1",
+    "guest-migrate": "guest migrate g2 n2",
+    "guest-migrate-dry-run": "guest migrate g1 --dry-run",
+    "guest-show": "guest show {name}",
+    "health": "health",
+    "health-host": "health n3",
+    "history": "history n2 --since 2026-12-26",
     "host-list": "host list",
-    "host-show": "host show n1",
+    "host-show": "host show {name}",
     "key-status": "key status",
+    "migration-list": "migration list",
+    "migration-show": "migration show {id}",
     "quorum-status": "quorum status",
     "report-list": "report list",
+    "roles": "roles",
     "status": "status",
     "status-all": "status --all",
     "timeline": "timeline",
+    "timeline-list": "timeline --list",
     "volume-check": "volume check",
     "volume-show": "volume show",
     "whatif": "whatif --fail n2",
-    "why-guest": "why g1",
-    "why-host": "why n1",
+    "whoami": "whoami",
+    "why-guest": "why {about}",
+    "why-host": "why {about}",
 }
 JSON_TYPES = {dict: "object", list: "array", str: "string", bool: "boolean", int: "integer",
               float: "float", type(None): "null"}
@@ -35,6 +52,23 @@ JSON_TYPES = {dict: "object", list: "array", str: "string", bool: "boolean", int
 
 def samples(release):
     return {path.stem: json.loads(path.read_text()) for path in sorted(release.glob("json/*.json"))}
+
+
+def command(name, sample, **instead):
+    """The arguments that ask about what the sample is about."""
+    return COMMANDS[name].format_map((sample if isinstance(sample, dict) else {}) | instead).split()
+
+
+def unpack_host_files(release, folder):
+    """Puts what the release's host had in /var/lib/wardom into the folder."""
+    folder.mkdir(exist_ok=True)
+    if (release / "host-files.tar.gz").exists():
+        subprocess.run(["tar", "-xzf", release / "host-files.tar.gz", "--no-same-owner", "-C",
+                        folder], check=True)
+    else:
+        for name in ("protected", "recoveries.jsonl"):
+            shutil.copyfile(release / name, folder / name)
+    return folder
 
 
 def lost_values(old, new, path=""):
@@ -47,6 +81,11 @@ def lost_values(old, new, path=""):
         return [loss for index, pair in enumerate(zip(old, new, strict=True))
                 for loss in lost_values(*pair, f"{path}[{index}]")]
     return [] if type(old) is type(new) and old == new else [f"{path} was {old!r}, is {new!r}"]
+
+
+def lost_items(old, new):
+    """The old items that no new one has whole."""
+    return [item for item in old if all(lost_values(item, other) for other in new)]
 
 
 def lost_keys(old, new, path="", optional=()):
@@ -63,16 +102,25 @@ def lost_keys(old, new, path="", optional=()):
             yield f"{path} was {' or '.join(sorted(old_types))}, is {kind}"
         old_objects, new_objects = of_type(dict, olds), of_type(dict, news)
         for key in sorted({key for one in old_objects for key in one}):
-            if not all(key in one for one in new_objects):
+            old_values = [one[key] for one in old_objects if key in one]
+            new_values = [one[key] for one in new_objects if key in one]
+            in_each = len(old_values) == len(old_objects)  # else they are of several kinds
+            if len(new_values) < (len(new_objects) if in_each else min(1, len(new_objects))):
                 yield f"{path}.{key} is gone"
-            elif new_objects:
-                yield from compare([one[key] for one in old_objects if key in one],
-                                   [one[key] for one in new_objects], f"{path}.{key}")
+            elif new_values:
+                yield from compare(old_values, new_values, f"{path}.{key}")
         if of_type(list, news):
             yield from compare(sum(of_type(list, olds), []), sum(of_type(list, news), []),
                                f"{path}[]")
 
     return list(compare([old], [new], path))
+
+
+def lost_in_answer(name, sample, answer, optional=()):
+    if name == "history":  # an event of another kind has other keys
+        kinds = {event["kind"] for event in sample["events"]}
+        answer = answer | {"events": [one for one in answer["events"] if one["kind"] in kinds]}
+    return lost_keys(sample, answer, name, optional)
 
 
 def of_type(kind, values):

@@ -6,18 +6,21 @@
 Each test also alters the release's data, to show that its check can fail.
 """
 
+import contextlib
 import gzip
 import json
 import os
 import re
+import sqlite3
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
 from pathlib import Path
 from xml.etree import ElementTree
 
-from compatibility import HERE, lost_keys, lost_values
+from compatibility import HERE, lost_keys, lost_values, unpack_host_files
 
 UNLISTED_UUID = "11111111-2222-3333-4444-555555555555"
 
@@ -65,6 +68,12 @@ class Released(unittest.TestCase):
         # Not /tmp: a tmpfs has no direct I/O.
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory(dir="/var/tmp")))
         self.interface = json.loads((RELEASE / "interface.json").read_text())
+        self.host = unpack_host_files(RELEASE, self.folder / "host")
+
+    def stored(self, name):
+        if not (self.host / name).exists():
+            self.skipTest(f"{RELEASE.name} had no {name}")
+        return self.host / name
 
     def test_commands_and_flags(self):
         self.assertEqual(lost_commands(self.interface["commands"]), [])
@@ -78,7 +87,7 @@ class Released(unittest.TestCase):
 
     def check_config(self, text):
         for name, secret in (("key", "ab" * 32), ("report-secret", "cd" * 32),
-                             ("bmc-password", "secret")):
+                             ("bmc-password", "secret"), ("nova-password", "secret")):
             (self.folder / name).write_text(secret + "\n")
             (self.folder / name).chmod(0o600)
         (self.folder / "wardom.toml").write_text(text.replace("/etc/wardom/", f"{self.folder}/"))
@@ -109,16 +118,56 @@ class Released(unittest.TestCase):
             file.write(b"\xff" * 512)
         self.assertNotEqual(losses(), [])
 
+    def losses_in_answer(self, name, *words):
+        done = run("wardomctl", *words, "--json", env=os.environ | {"TZ": "UTC"})
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return lost_values(json.loads((RELEASE / name).read_text()), json.loads(done.stdout))
+
+    def test_the_audit_trail_reads_as_it_did(self):
+        trail = self.stored("audit")
+        question = ("audit.json", "audit", "--dir", trail, "--limit", "1000")
+        self.assertEqual(self.losses_in_answer(*question), [])
+        self.assertEqual(run("wardomctl", "audit", "verify", "--dir", trail).returncode, 0)
+
+        segment = min(trail.glob("*/*.jsonl"))
+        segment.write_text(segment.read_text().replace('"root"', '"toor"'))
+        self.assertNotEqual(self.losses_in_answer(*question), [])
+        self.assertEqual(run("wardomctl", "audit", "verify", "--dir", trail).returncode, 1)
+
+    def test_the_history_reads_as_it_did(self):
+        file = self.stored("health/history.db")
+        old = json.loads((RELEASE / "history.json").read_text())
+        since, until = (time.strftime("%Y-%m-%d %H:%M", time.gmtime(old[key] // 1000))
+                        for key in ("since_ms", "until_ms"))
+        question = ("history.json", "history", old["about"], old["series"], "--file", file,
+                    "--since", since, "--until", until, "--step", "10s")
+        self.assertEqual(self.losses_in_answer(*question), [])
+
+        with contextlib.closing(sqlite3.connect(file)) as database, database:
+            database.execute("DELETE FROM samples_1 WHERE key % 3 = 0")
+        self.assertNotEqual(self.losses_in_answer(*question), [])
+
+    def hook_refuses(self, uuid, devices=""):
+        """With wardomd down, the libvirt hook has only the lists."""
+        return run("wardom-qemu-hook", "g", "prepare", "begin", "-",
+                   env=os.environ | {"WARDOM_RUN_DIR": str(self.host)},
+                   stdin=f"<domain type='qemu'><name>g</name><uuid>{uuid}</uuid>"
+                         f"<devices>{devices}</devices></domain>").returncode != 0
+
     def refused_by_hook(self, protected, uuids):
-        """With wardomd down, the libvirt hook has only the list."""
-        (self.folder / "protected").write_text(protected)
-        env = os.environ | {"WARDOM_RUN_DIR": str(self.folder)}
-        return [uuid for uuid in uuids if run(
-            "wardom-qemu-hook", "g", "prepare", "begin", "-", env=env,
-            stdin=f"<domain type='qemu'><name>g</name><uuid>{uuid}</uuid></domain>").returncode]
+        (self.host / "protected").write_text(protected)
+        return [uuid for uuid in uuids if self.hook_refuses(uuid)]
+
+    def test_the_hook_reads_the_list_of_protected_disks(self):
+        self.stored("protected-disks")
+        disk = ("<disk type='network' device='disk'><source protocol='nbd' name='{}'><host "
+                "name='10.78.0.200' port='10809'/></source><target dev='hda'/></disk>")
+        self.assertEqual([name for name in ("g1", "g2", "g3", "unlisted")
+                          if self.hook_refuses(UNLISTED_UUID, disk.format(name))],
+                         ["g1", "g2", "g3"])
 
     def test_the_hook_reads_the_list_of_protected_guests(self):
-        text = (RELEASE / "protected").read_text()
+        text = (self.host / "protected").read_text()
         header, *listed = text.splitlines()
         uuids = [*listed, UNLISTED_UUID]
         self.assertEqual(self.refused_by_hook(text, uuids), listed)
@@ -139,6 +188,11 @@ class Comparisons(unittest.TestCase):
                           ({"a": [{"b": 1.5}]}, ".a[].b was integer, is float"),
                           ({"a": [{"b": None}]}, ".a[].b was integer, is null")):
             self.assertEqual(lost_keys({"a": [{"b": 1}]}, new), [loss])
+
+    def test_a_key_of_some_elements_must_stay_in_some(self):
+        old = [{"a": 1}, {"b": 2}]
+        self.assertEqual(lost_keys(old, old), [])
+        self.assertEqual(lost_keys(old, [{"a": 1}]), ["[].b is gone"])
 
     def test_each_kind_of_lost_value(self):
         self.assertEqual(lost_values({"a": [1]}, {"a": [1], "b": 2}), [])
