@@ -1,15 +1,16 @@
 #!/usr/bin/env python3
-"""Upgrades a lab of the released commit's own programs to the current build, host by host.
+"""Upgrades a lab of a released commit's own programs to the current build, host by host.
 
-    test/released/upgrade.py        as root
+    test/released/upgrade.py [COMMIT]       as root; default: each released commit in turn
 
 WARDOM_BUILD            the current build; default: build/release
-WARDOM_RELEASED_BUILD   an existing build of the released commit; default: it is built from git
-                        history into build/released/, and kept there
+WARDOM_RELEASED_BUILD   an existing build of COMMIT; default: it is built from git history into
+                        build/released/, and kept there
 
-Exit code: 0 passed, 1 failed, 77 skipped (not root, or the commit is not in the git history).
+Exit code: 0 passed, 1 failed, 2 usage, 77 skipped (not root, or a commit is not in git).
 """
 
+import argparse
 import os
 import shutil
 import subprocess
@@ -17,26 +18,27 @@ import sys
 import tempfile
 from pathlib import Path
 
-COMMIT = "212e04c"
-HERE = Path(__file__).resolve().parent
+from compatibility import HERE, RELEASES
+
 REPOSITORY = HERE.parents[1]
-KEPT = REPOSITORY / "build" / "released" / COMMIT
+KEPT = REPOSITORY / "build" / "released"
 PROGRAMS = ("wardomd", "wardom-keeper", "wardomctl", "wardom-qemu-hook", "wardom-alert",
             "wardom-ocf-guest", "wardom-ocf-hostguard", "fence_wardom")
+HEALTH_PROGRAMS = ("wardom-health", "wardom-predict")
 SKIPPED = 77
 
 
-def released_source():
+def released_source(commit):
     """The commit's tree, or None if git does not have it."""
-    source = KEPT / "source"
+    source = KEPT / commit / "source"
     if source.exists():
         return source
     if not shutil.which("git"):
         return None
-    archive = subprocess.run(["git", "archive", COMMIT], cwd=REPOSITORY, stdout=subprocess.PIPE)
+    archive = subprocess.run(["git", "archive", commit], cwd=REPOSITORY, stdout=subprocess.PIPE)
     if archive.returncode != 0:
         return None
-    partial = KEPT / "source.partial"
+    partial = source.with_name("source.partial")
     partial.mkdir(parents=True, exist_ok=True)
     subprocess.run(["tar", "-x", "-C", partial], input=archive.stdout, check=True)
     return partial.rename(source)
@@ -45,40 +47,56 @@ def released_source():
 def released_build(source):
     if named := os.environ.get("WARDOM_RELEASED_BUILD"):
         return Path(named)
-    build = KEPT / "build"
-    subprocess.run(["cmake", "--preset", "release", "-B", build, "-DWARDOM_TESTS=OFF", "-Wno-dev",
-                    "--log-level=WARNING"], cwd=source, check=True)
+    build = source.with_name("build")
+    # Released commits have -Werror, and newer compilers and libraries warn of more. Only -w
+    # overrides it from here. Their tests need Catch2 2, which Debian 13 lacks.
+    subprocess.run(["cmake", "--preset", "release", "-B", build, "-DCMAKE_CXX_FLAGS=-w",
+                    "-DWARDOM_TESTS=OFF", "-Wno-dev", "--log-level=WARNING"], cwd=source,
+                   check=True)
     subprocess.run(["cmake", "--build", build, "--parallel", "2"], check=True)
     return build
 
 
-def copy_programs(build, folder):
+def copy_programs(names, build, folder):
     folder.mkdir()
-    for program in PROGRAMS:
+    for program in names:
         if not (build / "bin" / program).exists():
             sys.exit(f"upgrade: {build}/bin/{program} is missing; build it first")
         shutil.copy(build / "bin" / program, folder)
 
 
-def main():
-    if len(sys.argv) > 1:
-        sys.exit(__doc__)
-    if os.geteuid() != 0:
-        print("upgrade: skipped: needs root")
-        return SKIPPED
-    source = released_source()
+def upgrade_from(commit):
+    source = released_source(commit)
     if source is None:
-        print(f"upgrade: skipped: commit {COMMIT} is not in the git history here; use a full "
+        print(f"upgrade: skipped: commit {commit} is not in the git history here; use a full "
               "clone, or run `git fetch --unshallow`")
         return SKIPPED
+    print(f"upgrade: from {commit}", flush=True)
+    names = PROGRAMS + (HEALTH_PROGRAMS if (source / "agents/health").exists() else ())
     with tempfile.TemporaryDirectory(dir="/var/tmp", prefix="wardom-upgrade-") as folder:
         programs = Path(folder) / "bin"
-        copy_programs(released_build(source), programs)
-        copy_programs(Path(os.environ.get("WARDOM_BUILD", REPOSITORY / "build" / "release")),
+        copy_programs(names, released_build(source), programs)
+        copy_programs(names, Path(os.environ.get("WARDOM_BUILD", REPOSITORY / "build" / "release")),
                       programs / "new")
         # The commit's own lab scripts write a configuration that its programs accept.
         env = os.environ | {"WARDOM_BIN": str(programs), "PYTHONPATH": str(source / "test/lab")}
-        return subprocess.run([sys.executable, HERE / "upgrade_scenario.py"], env=env).returncode
+        return subprocess.run([sys.executable, HERE / "upgrade_scenario.py", f"From{commit}"],
+                              env=env).returncode
+
+
+def main():
+    known = [release.name for release in RELEASES]
+    parser = argparse.ArgumentParser(description=__doc__,
+                                     formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("commit", nargs="?", choices=known)
+    commit = parser.parse_args().commit
+    if os.environ.get("WARDOM_RELEASED_BUILD") and not commit:
+        parser.error("WARDOM_RELEASED_BUILD is the build of one commit; name that commit")
+    if os.geteuid() != 0:
+        print("upgrade: skipped: needs root")
+        return SKIPPED
+    codes = {upgrade_from(one) for one in ([commit] if commit else known)}
+    return 1 if codes - {0, SKIPPED} else max(codes)
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""The scenario that upgrade.py runs. scenario_support is the released commit's, not this tree's.
+"""The scenarios that upgrade.py runs. scenario_support is the released commit's, not this tree's.
 
 The lab's program folder holds the released programs, and the current ones in new/.
 """
@@ -7,6 +7,7 @@ import os
 import time
 import unittest
 
+from compatibility import lost_items
 from scenario_support import ScenarioCase, eventually, layout, run
 
 NEW = layout.HOST_BIN_DIR / "new"
@@ -21,10 +22,16 @@ LINKS = {
     "wardom-alert": "/usr/libexec/wardom/wardom-alert",
     "wardom-qemu-hook": "/etc/libvirt/hooks/qemu.d/wardom",
 }
-SERVICES = ("keeper", "wardomd")
+NEW_LEVEL = 2
 
 
-class UpgradeFromRelease(ScenarioCase):
+class Upgrade(ScenarioCase):
+    """A subclass is named after its commit."""
+
+    released_level: int
+    links = LINKS
+    services = ("keeper", "wardomd")
+
     def test_cuts_before_during_and_after_a_rolling_upgrade(self):
         self.upgraded = set()
         self.expected_starts = []
@@ -36,9 +43,9 @@ class UpgradeFromRelease(ScenarioCase):
         self.cut("n1", decider="n2")  # released hosts read what the new one stored
         self.cut("n2", decider="n1")  # and follow a new decider
         self.upgrade("n2")
-        self.await_level(1)
+        self.await_level(self.released_level)
         self.upgrade("n3")
-        self.await_level(2)
+        self.await_level(NEW_LEVEL)
         self.cut("n3", decider="n3")
 
     def reset(self):
@@ -90,7 +97,7 @@ class UpgradeFromRelease(ScenarioCase):
         self.assert_no_two_writers()
         self.assertEqual(self.read_boot_ids(), self.boot_ids)
         for host in self.cluster.host_names:
-            for service in SERVICES:
+            for service in self.services:
                 program = os.readlink(f"/proc/{self.cluster.service_pid(host, service)}/exe")
                 self.assertEqual(program.startswith(f"{NEW}/"), host in self.upgraded, program)
 
@@ -111,11 +118,11 @@ class UpgradeFromRelease(ScenarioCase):
     def upgrade(self, host):
         """As the package does: new files, two checks, a restart of each daemon."""
         self.begin_step(host)
-        for program, link in LINKS.items():
+        for program, link in self.links.items():
             self.cluster.must(host, "ln", "-sfT", str(NEW / program), link)
         self.cluster.must(host, "wardomctl", "config", "check")
         self.cluster.must(host, "wardom-keeper", "--check")
-        for service in SERVICES:
+        for service in self.services:
             self.cluster.ask_manager(host, "stop", service)
             self.cluster.ask_manager(host, "start", service)
             self.await_agreement()
@@ -125,6 +132,54 @@ class UpgradeFromRelease(ScenarioCase):
         self.assert_all_untouched()
         print(f"\nupgraded {host} under {self.guests_of(host)}", end="", flush=True)
         self.end_step()
+
+
+class From212e04c(Upgrade):
+    released_level = 1
+
+
+class Fromed687a8(Upgrade):
+    """Also has a history, an audit trail and a migration log, which must be read whole."""
+
+    released_level = 2
+    up_words = (*Upgrade.up_words, "--health", "advise")
+    links = LINKS | {name: f"/usr/sbin/{name}" for name in ("wardom-health", "wardom-predict")}
+    services = (*Upgrade.services, "health")
+
+    def test_cuts_before_during_and_after_a_rolling_upgrade(self):
+        self.stored = {}
+        super().test_cuts_before_during_and_after_a_rolling_upgrade()
+        filled = set()
+        for host, (before, until_ms) in self.stored.items():
+            after = self.read_stores(host, until_ms)
+            for kind, items in before.items():
+                self.assertEqual(lost_items(items, after[kind]), [], f"{kind} of {host}")
+            filled |= {kind for kind, items in before.items() if items}
+            verified = self.cluster.ctl(host, "audit", "verify")
+            self.assertTrue(verified["intact"], verified)
+            self.assertCountEqual([chain["host"] for chain in verified["chains"]],
+                                  self.cluster.host_names, "each host continues its one chain")
+            self.assertGreater(len(after["audit"]), len(before["audit"]))
+            self.assertGreater(len(self.read_stores(host, run.now_ms())["points"]),
+                               len(before["points"]))
+        self.assertEqual(filled, set(before), "the released programs had stored some of each")
+
+    def upgrade(self, host):
+        until_ms = run.now_ms() - 2000  # the last second's point may still grow
+        self.stored[host] = self.read_stores(host, until_ms), until_ms
+        super().upgrade(host)
+
+    def read_stores(self, host, until_ms):
+        def ask(*words):
+            return self.cluster.ctl(host, *words)
+
+        points = ask("history", host, "fan/Fan 1/rpm", "--since", "1h", "--step", "1s")["points"]
+        history = ask("history", host)
+        return {"audit": ask("audit", "--limit", "10000")["entries"],
+                "points": [point for point in points if point["at_ms"] < until_ms],
+                "series": [(series["name"], series["unit"]) for series in history["series"]],
+                "events": [(event["kind"], event["at_ms"]) for event in history["events"]],
+                "migrations": ask("migration", "list")["migrations"]}
 
 
 if __name__ == "__main__":
