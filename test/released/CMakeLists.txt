@@ -11,6 +11,10 @@ foreach(interface ${interfaces})
   endforeach()
 endforeach()
 
+add_test(NAME released.version
+         COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/test_version.py
+                 ${CMAKE_RUNTIME_OUTPUT_DIRECTORY} ${PROJECT_VERSION})
+
 pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
 add_executable(released-frozen frozen_stores.cpp frozen_wire.cpp)
 target_include_directories(released-frozen PRIVATE ${CMAKE_SOURCE_DIR})
@@ -19,4 +23,4 @@ target_compile_definitions(released-frozen PRIVATE
 target_link_libraries(released-frozen PRIVATE wardom_audit wardom_health_model wardom_health_store
                       wardom_history wardom_wire wardom_catch_main PkgConfig::ZSTD)
 add_test(NAME released.frozen COMMAND released-frozen)
-set_tests_properties(released.frozen PROPERTIES LABELS fast TIMEOUT 120)
+set_tests_properties(released.version released.frozen PROPERTIES LABELS fast TIMEOUT 120)
