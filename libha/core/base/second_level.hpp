@@ -1,5 +1,5 @@
-// The format level that follows the released one. docs/internals/volume-format.md, "Adding to a
-// format level", says how a field or a ring message is added to it.
+// Format level 2, which is released and frozen. A new field or ring message is level 3: see
+// docs/internals/volume-format.md, "Adding to a format level".
 #pragma once
 
 #include "libha/core/base/level.hpp"
