@@ -19,6 +19,7 @@
 #include <utility>
 
 #include "libha/corosync/adapter_thread.hpp"
+#include "libha/corosync/device_registrar.hpp"
 
 namespace wardom {
 namespace {
@@ -177,6 +178,7 @@ class VotequorumDevice::Impl : public std::enable_shared_from_this<VotequorumDev
   bool registered_{false};
   bool first_ring_{false};   // that of the registration comes next: nothing waits for its vote
   bool ring_waits_{false};   // the newest ring, for its first vote
+  DeviceRegistrar registrar_;
   Settings settings_;
   bool reloading_{false};
   core::DeviceSet told_;
@@ -224,6 +226,7 @@ bool VotequorumDevice::Impl::connect(std::string* reason) {
     *reason = "corosync cannot be reached: " + words_of(error);
     return false;
   }
+  registrar_ = {};
   settings_.clear();
   std::uint8_t reloading = 0;
   reloading_ = cmap_get_uint8(cmap_, kReloading, &reloading) == CS_OK && reloading != 0;
@@ -321,7 +324,8 @@ bool VotequorumDevice::Impl::register_device(std::string* reason) {
   have_votes_ = error == CS_OK;
   if (error == CS_OK) error = votequorum_context_set(votes_, this);
   if (error == CS_OK) error = votequorum_fd_get(votes_, &votes_fd_);
-  if (error == CS_OK) error = votequorum_qdevice_register(votes_, kDeviceName);
+  if (error == CS_OK)
+    error = registrar_.try_register(votes_, kDeviceName, device_of(settings_).nodes);
   if (error == CS_OK) {
     registered_ = first_ring_ = true;
     corosync_ = process_behind(votes_fd_);
@@ -337,6 +341,8 @@ bool VotequorumDevice::Impl::register_device(std::string* reason) {
   else if (error == CS_ERR_ACCESS)
     *reason += "corosync.conf sets two_node, last_man_standing, auto_tie_breaker or "
                "allow_downscale beside it; take them out";
+  else if (error == CS_ERR_TRY_AGAIN)
+    *reason += "corosync's ring is forming; if this lasts, see `corosync-cfgtool -n`";
   else
     *reason += words_of(error);
   return false;

@@ -3,7 +3,7 @@
 // One thread does everything. votequorum answers also while membership is being synchronised, cmap
 // does not, and a synchronisation waits for the vote: so the configuration is read before the
 // device is registered, and followed afterwards by what corosync sends of its changes. A reload
-// counts once it is complete.
+// counts once it is complete. A new registration waits for the ring, see device_registrar.hpp.
 //
 // `lost` says that the vote is forgotten when corosync's process has ended, and when corosync.conf
 // names the device no more, for then it is unregistered.

@@ -30,8 +30,10 @@ inline Ids ids(std::initializer_list<int> numbers) {
 // Up to three hosts on one network, each with a corosync that can be started and killed.
 class Ring {
  public:
-  explicit Ring(int count, std::string provider = "  provider: corosync_votequorum\n")
-      : hosts(count, 1, {"/dev/shm", "/run", "/var/lib/corosync"}), daemons_(8) {
+  explicit Ring(int count, std::string provider = "  provider: corosync_votequorum\n",
+                int token_ms = 600)
+      : hosts(count, 1, {"/dev/shm", "/run", "/var/lib/corosync"}), token_ms_(token_ms),
+        daemons_(8) {
     std::string nodes;
     for (int id = 1; id <= count; ++id)
       nodes += "  node {\n    ring0_addr: " + sandbox::Hosts::address(0, id) +
@@ -44,7 +46,8 @@ class Ring {
   void configure(const std::string& provider) {
     config_ = folder_.write("corosync.conf",
         "totem {\n  version: 2\n  cluster_name: contract\n  transport: knet\n"
-        "  crypto_cipher: none\n  crypto_hash: none\n  token: 600\n  token_coefficient: 0\n}\n"
+        "  crypto_cipher: none\n  crypto_hash: none\n  token: " + std::to_string(token_ms_) + "\n"
+        "  token_coefficient: 0\n}\n"
         "system {\n  sched_rr: no\n  move_to_root_cgroup: no\n}\n"
         "logging {\n  to_stderr: yes\n  to_syslog: no\n}\n"
         "quorum {\n" + provider + "}\nnodelist {\n" + nodes_ + "}\n");
@@ -60,11 +63,19 @@ class Ring {
   void stop(int id) { daemon(id).end(SIGTERM); }
   void freeze(int id) { daemon(id).signal(SIGSTOP); }
   void thaw(int id) { daemon(id).signal(SIGCONT); }
+  std::string log(int id) const {
+    std::ifstream file(folder_ / ("log" + std::to_string(id)));
+    return {std::istreambuf_iterator<char>(file), {}};
+  }
+  bool logs(int id, const std::string& words, std::chrono::milliseconds limit = 30s) const {
+    return eventually([&] { return log(id).find(words) != std::string::npos; }, limit);
+  }
 
   sandbox::Hosts hosts;
 
  private:
   sandbox::Process& daemon(int id) { return daemons_[static_cast<std::size_t>(id)]; }
+  int token_ms_;
   sandbox::Folder folder_;
   std::string config_;
   std::string nodes_;

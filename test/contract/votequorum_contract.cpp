@@ -1,4 +1,6 @@
 // VotequorumDevice against real corosyncs, each in namespaces of its own.
+#include <corosync/votequorum.h>
+
 #include <ctime>
 
 #include "corosync_hosts.hpp"
@@ -112,6 +114,54 @@ class Device {
   std::mutex mutex_;
   std::uint64_t last_{0};
 };
+
+// The corosync of that host has heard that the node casts the device's vote.
+bool sees_vote(const Ring& ring, int host, unsigned node) {
+  votequorum_info info{};
+  ring.hosts.host(host).inside([&] {
+    votequorum_handle_t votes = 0;
+    if (votequorum_initialize(&votes, nullptr) != CS_OK) return;
+    votequorum_getinfo(votes, node, &info);
+    votequorum_finalize(votes);
+  });
+  return (info.flags & VOTEQUORUM_INFO_QDEVICE_CAST_VOTE) != 0;
+}
+
+// When the adapter of a host that joins begins.
+enum class Begins { in_sync, at_link_up, before_corosync };
+
+// Host 3 joins hosts 1 and 2 over a link on which the sync takes seconds. Only a corosync that has
+// never heard of host 3 can abort, so each join has a ring of its own.
+void join_over_slow_link(Begins begins) {
+  Ring ring(3, device("wardom"), 3000);
+  if (!possible(&ring)) return;
+  REQUIRE(ring.hosts.fabric().run({sandbox::find_program("tc"), "qdisc", "add", "dev", "h3l0",
+                                   "root", "tbf", "rate", "48kbit", "burst", "1600", "latency",
+                                   "3s"}));
+  for (int id : {1, 2}) ring.start(id);
+  Device one(ring, 1), two(ring, 2);
+  for (Device* each : {&one, &two}) REQUIRE(each->in_ring(ids({1, 2}), 30s));
+
+  std::optional<Device> three;
+  if (begins == Begins::before_corosync) three.emplace(ring, 3);
+  ring.start(3);
+  if (begins == Begins::at_link_up) REQUIRE(ring.logs(3, "link: 0 is up"));
+  if (begins == Begins::in_sync) REQUIRE(ring.logs(3, "Members joined: 1 2"));
+  if (!three) three.emplace(ring, 3);
+
+  const auto aborted = [&] {
+    return (ring.log(1) + ring.log(2) + ring.log(3)).find("Assertion") != std::string::npos;
+  };
+  // The vote follows whatever the registration has sent.
+  const auto joined = [&] {
+    return three->in_ring(ids({1, 2, 3}), 200ms) && three->votes(true).taken &&
+           sees_vote(ring, 1, 3) && sees_vote(ring, 2, 3);
+  };
+  const bool ended = eventually([&] { return aborted() || joined(); }, 60s);
+  INFO(ring.log(1) << ring.log(3));
+  CHECK_FALSE(aborted());
+  CHECK(ended);
+}
 
 }  // namespace
 
@@ -320,4 +370,59 @@ TEST_CASE("a frozen corosync blocks neither vote nor the end", "[votequorum]") {
   one.adapter.reset();
   CHECK(Clock::now() - stop < kDeviceStopLimit + 500ms);
   ring.thaw(1);
+}
+
+TEST_CASE("a host that joins aborts no corosync", "[joins]") {
+  if (!possible()) return;
+  join_over_slow_link(GENERATE(Begins::in_sync, Begins::at_link_up, Begins::before_corosync));
+}
+
+// Run by test/lab/slow_joins.py.
+TEST_CASE("fifty joins abort no corosync", "[.fifty-joins]") {
+  if (!possible()) return;
+  constexpr Begins kTurns[] = {Begins::in_sync, Begins::at_link_up, Begins::in_sync,
+                               Begins::before_corosync, Begins::in_sync};
+  const auto join = GENERATE(range(0, 50));
+  CAPTURE(join);
+  join_over_slow_link(kTurns[join % 5]);
+}
+
+// Both hosts drop knet's data packets, whose second byte is 0, and answer its pings.
+TEST_CASE("a peer that is linked and never joins only delays the registration", "[joins]") {
+  if (!possible()) return;
+  Ring ring(2, device("wardom"));
+  if (!possible(&ring)) return;
+  for (int id : {1, 2}) {
+    REQUIRE(ring.hosts.host(id).run(
+        {sandbox::find_program("nft"),
+         "add table ip t; add chain ip t in { type filter hook input priority 0; };"
+         "add rule ip t in iifname eth0 udp dport 5405 @th,72,8 0 drop"}));
+    ring.start(id);
+  }
+  REQUIRE(ring.logs(1, "link: 0 is up"));
+  Client quorum(ring, 1);
+  Device one(ring, 1);
+  CHECK(one.lost_with("ring is forming"));
+  REQUIRE(one.in_ring(ids({1}), 6s));
+  CHECK(one.votes(true).taken);
+  CHECK(quorum.quorate(true));
+}
+
+// Host 1 holds the sync by not voting. Host 2 knows every member, and is linked to nobody else.
+TEST_CASE("a new registration waits for the end of a sync", "[joins]") {
+  if (!possible()) return;
+  Ring ring(3, device("wardom", 8000));
+  if (!possible(&ring)) return;
+  for (int id : {1, 2, 3}) ring.start(id);
+  Device one(ring, 1);
+  REQUIRE(one.in_ring(ids({1, 2, 3}), 30s));
+  REQUIRE(one.votes(true).taken);
+  ring.kill(3);
+  REQUIRE(one.in_ring(ids({1, 2})));
+  Device two(ring, 2);
+  CHECK(two.lost_with("ring is forming", 3s));
+  CHECK_FALSE(two.votes(true, one.ring().ring).taken);  // and it is answered meanwhile
+  CHECK(one.votes(true).taken);
+  REQUIRE(two.in_ring(ids({1, 2})));
+  CHECK(two.votes(true).taken);
 }
