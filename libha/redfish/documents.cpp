@@ -34,11 +34,6 @@ Result<std::string> link_to(const Origin& origin, const json::value& link,
                  "the BMC calls itself");
 }
 
-std::string_view without_last_slash(std::string_view path) {
-  if (path.ends_with('/')) path.remove_suffix(1);
-  return path;
-}
-
 std::string_view last_segment(std::string_view path) {
   path = without_last_slash(path);
   return path.substr(path.rfind('/') + 1);
@@ -56,25 +51,58 @@ bool repeats_power_state(std::string_view body, const json::value& document) {
   return count(body) > 1 && count(body) > count(json::serialize(document));
 }
 
-void read_power(std::string_view body, const json::value& document, System& system) {
+// `kind` is "system" or "chassis".
+template <class Resource>
+void read_power(std::string_view body, const json::value& document, const std::string& kind,
+                Resource& resource) {
   const auto power = string_of(value_at(document, {"PowerState"}));
   const auto state = string_of(value_at(document, {"Status", "State"}));
   if (repeats_power_state(body, document)) {
-    system.doubt = "the system has more than one PowerState; update the BMC's firmware";
+    resource.doubt = "the " + kind + " has more than one PowerState; update the BMC's firmware";
   } else if (power == "On") {
-    system.power = port::PowerState::on;
+    resource.power = port::PowerState::on;
   } else if (power != "Off") {
-    system.doubt = "PowerState is " + (power.empty() ? "missing" : excerpt(power)) +
-                   ", neither On nor Off; if that lasts, restart the BMC";
+    resource.doubt = "the " + kind + " has a PowerState that is " +
+                     (power.empty() ? "missing" : excerpt(power)) +
+                     ", neither On nor Off; if that lasts, restart the BMC";
   } else if (state == "Absent" || state == "UnavailableOffline") {
-    system.doubt = "PowerState is Off, but the BMC does not see the system (its state is " +
-                   excerpt(state) + "); look at the machine, or restart the BMC";
+    resource.doubt = "PowerState is Off, but the BMC does not see the " + kind + " (its state is " +
+                     excerpt(state) + "); look at the machine, or restart the BMC";
   } else {
-    system.power = port::PowerState::off;
+    resource.power = port::PowerState::off;
   }
 }
 
+// Empty: it leads to another origin, or is no link.
+std::string linked_path(const Origin& origin, const json::value& link) {
+  const auto path = local_path(origin, string_of(value_at(link, {"@odata.id"})));
+  return path ? std::string(without_last_slash(*path)) : "";
+}
+
+std::vector<std::string> linked_paths(const Origin& origin, const json::value& links) {
+  std::vector<std::string> paths;
+  if (const auto* all = links.if_array())
+    for (const auto& link : *all) paths.push_back(linked_path(origin, link));
+  return paths;
+}
+
+Result<json::value> parse_resource(const Origin& origin, std::string_view path,
+                                   std::string_view body, const std::string& kind,
+                                   std::string_view type) {
+  auto document = parse_document(body, "the document of the " + kind);
+  if (document && (linked_path(origin, document.value()) != without_last_slash(path) ||
+                   !string_of(value_at(document.value(), {"@odata.type"})).starts_with(type)))
+    return failure("the answer is not the document of " + kind + " " + excerpt(last_segment(path)) +
+                   kCheckService);
+  return document;
+}
+
 }  // namespace
+
+std::string_view without_last_slash(std::string_view path) {
+  if (path.ends_with('/')) path.remove_suffix(1);
+  return path;
+}
 
 Result<json::value> parse_document(std::string_view body, const std::string& what) {
   json::error_code error;
@@ -171,16 +199,11 @@ Result<std::string> choose_system(const SystemsPage& all, std::string_view wante
 }
 
 Result<System> parse_system(const Origin& origin, std::string_view path, std::string_view body) {
-  const auto parsed = parse_document(body, "the system's document");
+  const auto parsed = parse_resource(origin, path, body, "system", "#ComputerSystem.");
   if (!parsed) return parsed.error();
   const auto& document = parsed.value();
-  const auto own = local_path(origin, string_of(value_at(document, {"@odata.id"})));
-  if (!own || without_last_slash(*own) != without_last_slash(path) ||
-      !string_of(value_at(document, {"@odata.type"})).starts_with("#ComputerSystem."))
-    return failure("the answer is not the document of system " + excerpt(last_segment(path)) +
-                   kCheckService);
   System system;
-  read_power(body, document, system);
+  read_power(body, document, "system", system);
   // The text is spelled as Linux prints a DMI UUID. The core prints it that way again.
   system.guid =
       core::smbios_order(parse_bits(string_of(value_at(document, {"UUID"}))).value_or(Bits128{}));
@@ -188,7 +211,25 @@ Result<System> parse_system(const Origin& origin, std::string_view path, std::st
   system.reset_target = local_path(origin, string_of(value_at(reset, {"target"}))).value_or("");
   if (const auto* types = value_at(reset, {"ResetType@Redfish.AllowableValues"}).if_array())
     for (const auto& type : *types) system.reset_types.emplace_back(string_of(type));
+  if (const auto* links = value_at(document, {"Links", "Chassis"}).if_array())
+    for (const auto& link : *links)
+      system.chassis.emplace_back(string_of(value_at(link, {"@odata.id"})));
   return system;
+}
+
+Result<Chassis> parse_chassis(const Origin& origin, std::string_view path, std::string_view body) {
+  const auto parsed = parse_resource(origin, path, body, "chassis", "#Chassis.");
+  if (!parsed) return parsed.error();
+  const auto& document = parsed.value();
+  Chassis chassis;
+  chassis.path = without_last_slash(path);
+  chassis.type = string_of(value_at(document, {"ChassisType"}));
+  chassis.has_power_state = document.get_object().contains("PowerState");
+  read_power(body, document, "chassis", chassis);
+  chassis.systems = linked_paths(origin, value_at(document, {"Links", "ComputerSystems"}));
+  chassis.contains = linked_paths(origin, value_at(document, {"Links", "Contains"}));
+  chassis.contained_by = linked_path(origin, value_at(document, {"Links", "ContainedBy"}));
+  return chassis;
 }
 
 Result<void> check_reset_target(const std::vector<std::string>& systems, std::string_view chosen,

@@ -19,6 +19,8 @@ namespace wardom::redfish {
 // A link as a path that begins with one slash. nullopt: it leads to another origin, or is no link.
 std::optional<std::string> local_path(const Origin& origin, std::string_view link);
 
+std::string_view without_last_slash(std::string_view path);
+
 // Error: `body` is no JSON object; the message begins with `what`.
 Result<boost::json::value> parse_document(std::string_view body, const std::string& what);
 // Null where anything on the way is missing.
@@ -49,12 +51,26 @@ struct System {
   Bits128 guid;                          // in SMBIOS byte order; zero: it has none
   std::string reset_target;              // empty: none at this origin
   std::vector<std::string> reset_types;  // empty: not listed in this document
+  std::vector<std::string> chassis;      // the links, as the BMC gives them
 };
 // Error also if the document is not that of the system at `path`.
 Result<System> parse_system(const Origin& origin, std::string_view path, std::string_view body);
 // Error: `target` lies below another of `systems` than `chosen`.
 Result<void> check_reset_target(const std::vector<std::string>& systems, std::string_view chosen,
                                 std::string_view target);
+
+struct Chassis {
+  std::string path;  // these paths have no last slash, and are empty for another origin
+  std::string type;
+  bool has_power_state{false};
+  port::PowerState power{port::PowerState::unknown};
+  std::string doubt;  // why the power is unknown
+  std::vector<std::string> systems;
+  std::vector<std::string> contains;
+  std::string contained_by;
+};
+// Error also if the document is not that of the chassis at `path`.
+Result<Chassis> parse_chassis(const Origin& origin, std::string_view path, std::string_view body);
 
 // The document's own path. nullopt: it names none at this origin.
 std::optional<std::string> parse_own_path(const Origin& origin, std::string_view body);

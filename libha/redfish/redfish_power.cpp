@@ -35,9 +35,8 @@ struct Outcome {
 
 Outcome carry_out(Session& session, const Request& request) {
   if (request.task == Task::read) {
-    const auto system = session.read();
-    if (!system) return {.error = system.error().message};
-    return {system.value().power, system.value().doubt};
+    const auto power = session.read_power();
+    return power ? Outcome{power.value()} : Outcome{.error = power.error().message};
   }
   const auto sent =
       session.switch_power(request.task == Task::power_on, request.guid, request.deadline);
@@ -139,7 +138,9 @@ class RedfishPower::Impl {
         const auto [number, request] = *next;
         lock.unlock();
         auto outcome = carry_out(session, request);
+        const bool on = outcome.state == port::PowerState::on;
         if (claim(number)) deliver(request, std::move(outcome));
+        if (on) session.survey_chassis();
         lock.lock();
         close_at = Clock::now() + idle_timeout_;
       } else if (session.is_open()) {

@@ -4,6 +4,7 @@
 //  * an answer comes within `timeout`, whatever the BMC does. A slow login goes on meanwhile, and
 //    serves later requests;
 //  * a reading is the response to an HTTP request that was sent after ask();
+//  * it is `off` only if the system's own chassis reads Off too, where that has a PowerState;
 //  * no order is sent after its timeout;
 //  * the system's UUID is read with every reading;
 //  * a session is opened by a request. It is closed by release(), when nobody has asked for

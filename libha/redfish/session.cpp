@@ -4,7 +4,10 @@
 
 #include <algorithm>
 #include <boost/json.hpp>
+#include <map>
 #include <utility>
+
+#include "libha/redfish/own_chassis.hpp"
 
 namespace wardom::redfish {
 namespace {
@@ -24,6 +27,9 @@ constexpr seconds kHoldMin{2};
 constexpr seconds kHoldMaxBusy{8};
 constexpr seconds kHoldMaxRefused{60};  // BMCs lock accounts
 constexpr int kMaxSystemPages = 16;
+constexpr std::size_t kMaxLinkedChassis = 16;
+// OpenBMC's. Its chassis has a PowerState, except while the BMC starts.
+constexpr std::string_view kOpenBmcSystem = "/redfish/v1/Systems/system";
 constexpr std::size_t kMaxTokenBytes = 4096;
 
 constexpr long kOk = 200;
@@ -103,6 +109,67 @@ Result<System> Session::read_in_session() {
   hold_for_ = {};
   refusal_ = Refusal::none;
   return system;
+}
+
+Result<port::PowerState> Session::read_power() {
+  const auto system = read();
+  if (!system) return system.error();
+  if (system.value().power == port::PowerState::unknown) return failure(system.value().doubt);
+  if (system.value().power == port::PowerState::on) return port::PowerState::on;
+  auto power = confirm_off(system.value());
+  if (!power)
+    return failure("the system reads Off, but its chassis does not confirm that: " +
+                   power.error().message);
+  return power;
+}
+
+Result<port::PowerState> Session::confirm_off(const System& system) {
+  const auto own = read_own_chassis(system, kLateFactor * timeout_);
+  if (!own) return own.error();
+  if (std::ranges::count(own.value(), port::PowerState::on, &Chassis::power) > 0)
+    return port::PowerState::on;
+  for (const auto& chassis : own.value())
+    if (chassis.power != port::PowerState::off) return failure(chassis.doubt);
+  if (own.value().empty() && (chassis_tells_power_ || system_path_ == kOpenBmcSystem))
+    return failure("no chassis of its own has a PowerState now; if that lasts, restart the BMC");
+  return port::PowerState::off;
+}
+
+void Session::survey_chassis() {
+  if (chassis_tells_power_ || !last_ || std::exchange(surveyed_, true)) return;
+  static_cast<void>(read_own_chassis(*last_, timeout_));  // a fault shows with the next Off
+}
+
+// Those that have a PowerState.
+Result<std::vector<Chassis>> Session::read_own_chassis(const System& system,
+                                                       Clock::duration timeout) {
+  if (system.chassis.size() > kMaxLinkedChassis)
+    return failure("it links more than " + std::to_string(kMaxLinkedChassis) +
+                   " chassis; use IPMI for this host");
+  std::vector<Chassis> linked;
+  std::map<std::string, Error> unread;
+  for (const auto& link : system.chassis) {
+    const auto path = local_path(access_.origin, link);
+    if (!path)
+      return failure(
+          "the link to it is not a path at this address and is not followed; give the address by "
+          "which the BMC calls itself");
+    const auto body = get(*path, timeout);
+    if (status_ == 0) return body.error();
+    auto chassis =
+        body ? parse_chassis(access_.origin, *path, body.value()) : Result<Chassis>(body.error());
+    if (chassis)
+      linked.push_back(std::move(chassis).value());
+    else
+      unread.emplace(without_last_slash(*path), chassis.error());
+  }
+  for (const auto& chassis : linked)
+    if (is_node(chassis)) unread.erase(chassis.contained_by);
+  if (!unread.empty()) return unread.begin()->second;
+  auto own = own_chassis(std::move(linked), system_path_);
+  std::erase_if(own, [](const Chassis& chassis) { return !chassis.has_power_state; });
+  if (!own.empty()) chassis_tells_power_ = true;
+  return own;
 }
 
 Result<void> Session::log_in() {
@@ -261,6 +328,7 @@ void Session::forget() {
   session_path_.clear();
   system_path_.clear();
   last_.reset();
+  surveyed_ = false;
 }
 
 Error Session::hold(std::string why, Refusal refusal) {

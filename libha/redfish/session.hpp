@@ -37,6 +37,12 @@ class Session {
 
   // The system as the BMC describes it in response to a request that this call sends.
   Result<System> read();
+  // As read(), but Off is what the system's own chassis reads. OpenBMC asks the host whether it
+  // runs, and after its own restart calls one Off that is frozen. Error: neither on nor off.
+  Result<port::PowerState> read_power();
+  // Learns whether the chassis has a PowerState, which a BMC leaves out while it starts. For after
+  // a reading is answered; asks once in a session, and only until it has seen one.
+  void survey_chassis();
   // Sends nothing after `deadline`, or to a system whose GUID is not `guid`.
   Result<void> switch_power(bool on, const Bits128& guid, Clock::time_point deadline);
   // Keeps a session that it cannot close, to use it or close it later.
@@ -57,6 +63,8 @@ class Session {
 
  private:
   Result<System> read_in_session();
+  Result<std::vector<Chassis>> read_own_chassis(const System& system, Clock::duration timeout);
+  Result<port::PowerState> confirm_off(const System& system);
   Result<void> log_in();
   Result<void> find_system();
   Result<std::string> get(const std::string& path, Clock::duration timeout);
@@ -70,6 +78,8 @@ class Session {
   HttpsClient client_;
   ServiceRoot root_;
   std::vector<std::string> systems_;  // all that the BMC listed beside system_path_
+  bool chassis_tells_power_{false};  // one of the system's own has had a PowerState, in any session
+  bool surveyed_{false};             // in this session
 
   std::string token_;            // empty: no session
   std::string session_path_;     // empty: the BMC has named none

@@ -2,9 +2,9 @@
 
     redfish_service.py SETTINGS.json      written by labkit/bmc.py
 
-It has what power control needs: the service root, sessions, Basic authentication, the systems and
-their reset action. `LAYOUTS` has the differences between vendors that a client meets on that way.
-The sensors, components and log come from hardware_redfish.py.
+It has what power control needs: the service root, sessions, Basic authentication, the systems,
+their reset action and chassis. `LAYOUTS` has the differences between vendors that a client meets on
+that way. The sensors, components and log come from hardware_redfish.py.
 """
 
 from __future__ import annotations
@@ -45,6 +45,7 @@ LAYOUTS = {
     "dell": Layout("System.Embedded.1"),
     "hpe": Layout("1", upper_case_uuid=True, absolute_location=True),
     "supermicro": Layout("1", action_info=True, upper_case_uuid=True),
+    "openbmc": Layout("system", action_info=True),
     # No vendor's: only a client that follows links finds its way.
     "unusual": Layout("node-a", f"{ROOT}/Machines", f"{ROOT}/Logins", "Switch"),
 }
@@ -55,6 +56,10 @@ class System:
     uuid: str
     power_state: Callable[[], str]
     reset: Callable[[str], None]
+    chassis_power_state: Callable[[], str] | None = None  # None: the same as the system's
+
+    def chassis_power(self) -> str:
+        return (self.chassis_power_state or self.power_state)()
 
 
 @dataclasses.dataclass
@@ -104,7 +109,7 @@ class Service:
         self.session_timeout_s = 30.0  # the least that the standard allows
         self.sessions: dict[str, tuple[str, float]] = {}  # token -> path, last use
         self.lock = threading.Lock()
-        # More resources by path; for the root and a system, more properties.
+        # More resources by path; for the root, a system and its chassis, more properties.
         self.hardware: Callable[[], dict[str, dict[str, Any]]] = dict
 
     def answer(self, request: Request) -> Response:
@@ -165,9 +170,15 @@ class Service:
         if path == self.layout.systems:
             return collection(path, "ComputerSystemCollection",
                               [f"{path}/{name}" for name in self.systems])
-        for name, system in self.systems.items():
+        for number, (name, system) in enumerate(self.systems.items(), 1):
+            chassis = f"{ROOT}/Chassis/{number}"
             if path == f"{self.layout.systems}/{name}":
-                return self.system_document(path, system)
+                return self.system_document(path, system, chassis)
+            if path == chassis:
+                return self.with_hardware(
+                    path, "Chassis.v1_14_0", ChassisType="RackMount",
+                    PowerState=system.chassis_power(),
+                    Links={"ComputerSystems": [link(f"{self.layout.systems}/{name}")]})
             if path == f"{self.layout.systems}/{name}/ResetActionInfo":
                 return resource(path, "ActionInfo.v1_1_2", Parameters=[{
                     "Name": "ResetType", "Required": True, "DataType": "String",
@@ -175,19 +186,23 @@ class Service:
         found = self.hardware().get(path)
         return Response(200, found) if found else error(404, "ResourceMissingAtURI")
 
-    def system_document(self, path: str, system: System) -> Response:
+    def system_document(self, path: str, system: System, chassis: str) -> Response:
         reset: dict[str, Any] = {"target": f"{path}/{self.layout.action}"}
         if self.layout.action_info:
             reset["@Redfish.ActionInfo"] = f"{path}/ResetActionInfo"
         else:
             reset["ResetType@Redfish.AllowableValues"] = RESET_TYPES
         power = system.power_state()
-        return resource(
+        return self.with_hardware(
             path, "ComputerSystem.v1_14_0", SystemType="Physical", PowerState=power,
             UUID=system.uuid.upper() if self.layout.upper_case_uuid else system.uuid,
             Status={"State": "StandbyOffline" if power == "Off" else "Enabled", "Health": "OK"},
             Boot={"BootSourceOverrideEnabled": "Disabled", "BootSourceOverrideTarget": "None"},
-            Actions={"#ComputerSystem.Reset": reset}, **self.hardware().get(path, {}))
+            Actions={"#ComputerSystem.Reset": reset}, Links={"Chassis": [link(chassis)]})
+
+    def with_hardware(self, path: str, kind: str, **fields: Any) -> Response:
+        fields.update(self.hardware().get(path, {}))
+        return resource(path, kind, **fields)
 
     @staticmethod
     def reset(system: System, request: Request) -> Response:
@@ -196,7 +211,7 @@ class Service:
         kind = json.loads(request.body).get("ResetType")
         if kind not in RESET_TYPES:
             return error(400, "ActionParameterValueNotInList")
-        if (kind, system.power_state()) in (("On", "On"), ("ForceOff", "Off")):
+        if (kind, system.chassis_power()) in (("On", "On"), ("ForceOff", "Off")):
             return error(409, "ResourceInUse")
         system.reset(kind)
         return Response(204)

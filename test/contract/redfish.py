@@ -32,6 +32,7 @@ UUID = "5e2f0a8c-7c1d-4a35-9d0e-0f4b8f7a1c22"
 OTHER_UUID = "0b1c2d3e-4f50-4617-8293-a4b5c6d7e8f9"
 PASSWORD = 'longer than IPMI allows, with " and \\'
 SYSTEM = "/redfish/v1/Systems/1"
+CHASSIS = "/redfish/v1/Chassis/1"
 LIMIT_S = 20.0
 CONFIG = """[cluster]
 name = "test"
@@ -71,12 +72,18 @@ class Machine:
 
     def reset(self, kind):
         self.resets.append(kind)
+        self.system.chassis_power_state = None
         final = "On" if kind == "On" else "Off"
         if self.switch_after_s:
             self.power = f"Powering{final}"
             threading.Timer(self.switch_after_s, setattr, (self, "power", final)).start()
         else:
             self.power = final
+
+    def lose_track(self):
+        """As OpenBMC does when it restarts beside a host that does not answer it."""
+        self.power = "Off"
+        self.system.chassis_power_state = lambda: "On"
 
 
 class Bmc:
@@ -389,6 +396,142 @@ class Doubts(Base):
         self.assertEqual(self.driver(bmc, environment=environment).ask(), ("on", ""))
 
 
+def chassis(kind, power, systems=(SYSTEM,), inside=None, contains=()):
+    links = {"ComputerSystems": [redfish.link(path) for path in systems],
+             "Contains": [redfish.link(f"/redfish/v1/Chassis/{name}") for name in contains]}
+    if inside:
+        links["ContainedBy"] = redfish.link(f"/redfish/v1/Chassis/{inside}")
+    return {"ChassisType": kind, "Links": links, **({"PowerState": power} if power else {})}
+
+
+def without(key):
+    def change(response):
+        del response.body[key]
+    return change
+
+
+class Chassis(Base):
+    def test_a_system_that_reads_off_in_a_chassis_with_power_is_on_and_is_switched_off(self):
+        for layout in redfish.LAYOUTS:
+            with self.subTest(layout):
+                bmc = self.bmc(layout)
+                driver = self.driver(bmc)
+                self.assertEqual(driver.ask(), ("on", ""))
+                bmc.machine.lose_track()
+                bmc.service.sessions.clear()
+                self.assertEqual(driver.ask(), ("on", ""))
+                self.assertEqual(driver.do(f"off 2 {UUID}"), ("yes", ""))
+                self.assertEqual(driver.ask(), ("off", ""))
+
+    def test_only_an_exact_fresh_off_of_the_chassis_confirms(self):
+        faults = [
+            *((edited(PowerState=state), "neither On nor Off")
+              for state in ("PoweringOff", "PoweringOn", "off", None)),
+            (without("PowerState"), "no chassis of its own"),
+            (edited(Status={"State": "Absent"}), "does not see the chassis"),
+            (edited(**{"@odata.id": "/redfish/v1/Chassis/2"}), "not the document"),
+            (edited(**{"@odata.type": "#Manager.v1_0_0.Manager"}), "not the document"),
+            (lambda _: redfish.Response(200, b"<html>"), "HTML"),
+            (lambda good: good.headers.update(Age="0"), "cache"),
+            *((lambda good, status=status: redfish.Response(status, good.body), f"HTTP {status}")
+              for status in (401, 403, 404, 500, 503)),
+        ]
+        bmc = self.bmc()
+        bmc.machine.power = "Off"
+        driver = self.driver(bmc)
+        for number, (change, words) in enumerate(faults):
+            with self.subTest(number=number, words=words):
+                bmc.fault = None
+                self.assertEqual(driver.ask(), ("off", ""))
+                bmc.on(CHASSIS, change)
+                self.assert_unknown(driver, "the system reads Off, but", words)
+        self.assertEqual(bmc.logins(), 1)
+
+    def test_which_of_the_linked_chassis_count(self):
+        both = (SYSTEM, "/redfish/v1/Systems/2")
+        cases = [
+            ("off", {}),
+            ("off", {"a": chassis("RackMount", None)}),
+            ("off", {"a": chassis("RackMount", "On", both)}),
+            ("off", {"a": chassis("Enclosure", "On", ())}),
+            ("off", {"a": chassis("Rack", "On")}),
+            ("on", {"a": chassis("Enclosure", "On")}),
+            ("on", {"a": chassis(None, "On", ())}),
+            ("off", {"a": chassis("Blade", "Off"), "b": chassis("Enclosure", "On")}),
+            ("off", {"a": chassis("Sled", None), "b": chassis("RackMount", "On")}),
+            ("on", {"a": chassis("Blade", "On"), "b": chassis("Enclosure", "Off", both)}),
+            ("off", {"a": chassis("RackMount", "Off"), "b": chassis("StorageEnclosure", "On")}),
+            ("on", {"a": chassis("RackMount", "On"), "b": chassis("Module", "Off", inside="a")}),
+            ("on", {"a": chassis("Enclosure", "On"), "b": chassis("Card", "Off", inside="a")}),
+            ("on", {"a": chassis("RackMount", "On"), "b": chassis("RackMount", "Off")}),
+            ("off", {"a": chassis("RackMount", "On"),
+                     "b": chassis("RackMount", "Off", inside="a")}),
+            ("off", {"a": chassis("RackMount", "On", contains="b"),
+                     "b": chassis("RackMount", "Off")}),
+            ("on", {"a": chassis("Blade", "On", inside="b"),
+                    "b": chassis("Blade", "On", inside="a")}),
+            # None: it cannot be read.
+            ("unknown", {"a": chassis("Card", "Off", inside="b"), "b": None}),
+            ("unknown", {"a": chassis("RackMount", "Off"), "b": None}),
+            ("off", {"a": chassis("Blade", "Off", inside="b"), "b": None}),
+            ("unknown", {f"c{number}": chassis("Blade", "Off") for number in range(17)}),
+        ]
+        bmc = self.bmc()
+        bmc.machine.power = "Off"
+        for expected, linked in cases:
+            paths = {f"/redfish/v1/Chassis/{name}": fields for name, fields in linked.items()}
+            found = {path: redfish.resource(path, "Chassis.v1_14_0", **fields).body
+                     for path, fields in paths.items() if fields}
+            bmc.service.hardware = found.copy
+            for order in (list(paths), list(reversed(paths))):
+                with self.subTest(linked=linked, order=order):
+                    found[SYSTEM] = {"Links": {"Chassis": [redfish.link(path) for path in order]}}
+                    driver = self.driver(bmc)
+                    self.assertEqual(driver.ask()[0], expected)
+                    driver.end()
+
+    def test_a_chassis_at_another_origin_is_not_asked(self):
+        bmc, other = self.bmc(), self.bmc()
+        bmc.machine.power = "Off"
+        there = redfish.link(f"https://127.0.0.1:{other.port}{CHASSIS}")
+        bmc.on(SYSTEM, edited(Links={"Chassis": [there]}))
+        self.assert_unknown(self.driver(bmc), "not followed")
+        self.assertEqual(other.requests, [])
+
+    def test_a_bmc_that_starts_without_its_chassis_proves_nothing(self):
+        for layout, seen_before in (("hpe", True), ("openbmc", False)):
+            system = f"/redfish/v1/Systems/{redfish.LAYOUTS[layout].system}"
+            for path, key in ((system, "Links"), (CHASSIS, "PowerState")):
+                with self.subTest(layout=layout, lacks=key):
+                    bmc = self.bmc(layout)
+                    driver = self.driver(bmc)
+                    if seen_before:
+                        self.assertEqual([driver.ask(), driver.ask()], [("on", "")] * 2)
+                    bmc.machine.lose_track()
+                    bmc.service.sessions.clear()
+                    bmc.on(path, without(key))
+                    self.assert_unknown(driver, "no chassis of its own", "restart the BMC")
+
+    def test_the_chassis_costs_one_request_a_session_and_one_for_each_off(self):
+        bmc = self.bmc()
+        driver = self.driver(bmc)
+        for power, asked in (("On", 1), ("Off", 4)):
+            bmc.machine.power = power
+            self.assertEqual([driver.ask()[0] for _ in range(3)], [power.lower()] * 3)
+            self.assertEqual(sum(one.path == CHASSIS for one in bmc.requests), asked)
+
+    def test_a_chassis_that_hangs_bars_off_and_not_on(self):
+        bmc = self.bmc()
+        release = threading.Event()
+        self.addCleanup(release.set)
+        bmc.on(CHASSIS, lambda _: release.wait(60) and None)
+        driver = self.driver(bmc, timeout_s=1)
+        for _ in range(2):
+            self.eventually(lambda: driver.ask()[0] == "on")
+        bmc.machine.power = "Off"
+        self.assert_unknown(driver, "no answer within")
+
+
 class Certificates(Base):
     def test_an_untrusted_bmc_is_sent_nothing(self):
         bmc, other = self.bmc(), self.bmc()
@@ -534,6 +677,21 @@ class Programs(Base):
         self.assertEqual(self.fence("status").returncode, 2)
         self.assertEqual((self.fence("on").returncode, bmc.machine.power), (0, "On"))
         self.assertEqual((bmc.machine.resets, bmc.service.sessions), (["ForceOff", "On"], {}))
+
+    def test_fence_wardom_waits_for_the_chassis(self):
+        bmc = self.bmc("openbmc")
+        self.configure(bmc, f'guid = "{UUID}"', timeout_s=1)
+        bmc.machine.lose_track()
+        self.assertEqual(self.fence("status").returncode, 0)
+        bmc.on(CHASSIS, lambda response: response.body.update(PowerState="PoweringOff")
+               if bmc.machine.resets else None)
+        done = self.fence("off", timeout_s=7)
+        self.assertEqual((done.returncode, bmc.machine.resets), (1, ["ForceOff"]), done.stderr)
+        self.assertIn("PoweringOff", done.stderr)
+        bmc.fault = None
+        bmc.machine.lose_track()
+        done = self.fence("off")
+        self.assertEqual((done.returncode, bmc.machine.resets), (0, ["ForceOff"] * 2), done.stderr)
 
     def test_fence_wardom_believes_no_bmc_of_another_machine(self):
         bmc = self.bmc()

@@ -3,6 +3,7 @@
 
 #include "libha/core/base/check.hpp"
 #include "libha/redfish/documents.hpp"
+#include "libha/redfish/own_chassis.hpp"
 #include "targets.hpp"
 
 using namespace wardom;
@@ -31,11 +32,17 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if (const auto named = redfish::choose_system(page.value(), "1")) check_path(named.value());
   }
   if (const auto system = redfish::parse_system(origin, "/redfish/v1/Systems/1", text)) {
-    const auto& [power, doubt, guid, target, types] = system.value();
+    const auto& [power, doubt, guid, target, types, chassis] = system.value();
     WARDOM_CHECK((power == port::PowerState::unknown) != doubt.empty());
     if (power == port::PowerState::off && text.find('\\') == std::string_view::npos)
       WARDOM_CHECK(text.find("\"Off\"") != std::string_view::npos);
     if (!target.empty()) check_path(target);
+  }
+  if (const auto chassis = redfish::parse_chassis(origin, "/c", text)) {
+    const auto& one = chassis.value();
+    WARDOM_CHECK((one.power == port::PowerState::unknown) != one.doubt.empty());
+    WARDOM_CHECK(one.has_power_state || one.power == port::PowerState::unknown);
+    WARDOM_CHECK(redfish::own_chassis({one}, "/s").size() <= 1);
   }
   WARDOM_CHECK(redfish::parse_error_name(text).find('\n') == std::string::npos);
   return 0;

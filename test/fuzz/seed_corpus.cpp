@@ -255,6 +255,10 @@ void seed_texts(const char* example) {
        R"("PowerState":"Off","Status":{"State":"Disabled"},)"
        R"("UUID":"5e2f0a8c-7c1d-4a35-9d0e-0f4b8f7a1c22","Actions":{"#ComputerSystem.Reset":)"
        R"({"target":"/r","ResetType@Redfish.AllowableValues":["On","ForceOff"]}}})");
+  seed("redfish", "chassis",
+       R"({"@odata.id":"/c","@odata.type":"#Chassis.v1_0_0.X","ChassisType":"Blade",)"
+       R"("PowerState":"Off","Links":{"ComputerSystems":[{"@odata.id":"/s"}],)"
+       R"("Contains":[{"@odata.id":"/d"}],"ContainedBy":{"@odata.id":"/e"}}})");
   seed("redfish_health", "system",
        R"({"@odata.type":"#ComputerSystem.X","Name":"PSU 1","Status":{"Health":"Critical"},)"
        R"("Links":{"Chassis":[{"@odata.id":"/c"}],"Drives":[{"@odata.id":"/d#/0"}]},)"
