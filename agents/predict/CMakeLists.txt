@@ -9,14 +9,12 @@ target_include_directories(wardom-predict PRIVATE ${root})
 target_compile_definitions(wardom-predict PRIVATE WARDOM_VERSION="${PROJECT_VERSION}")
 target_link_libraries(wardom-predict PRIVATE wardom_core wardom_json wardom_text CLI11::CLI11)
 
-# Reading drives, training and evaluation; tests link it too. Of libxgboost only the header is
-# needed here: booster.cpp loads the library.
+# Reading drives, training and evaluation; tests link it too. Nothing of libxgboost is needed
+# here: booster.cpp loads it.
 pkg_check_modules(LZMA REQUIRED IMPORTED_TARGET liblzma)
-find_path(XGBOOST_INCLUDE xgboost/c_api.h REQUIRED)
 add_library(wardom_disk_learning STATIC booster.cpp drive_history.cpp drive_table.cpp evaluation.cpp
             evaluation_text.cpp retraining.cpp site_drives.cpp table_input.cpp training.cpp)
 target_include_directories(wardom_disk_learning PUBLIC ${root})
-target_include_directories(wardom_disk_learning SYSTEM PRIVATE ${XGBOOST_INCLUDE})
 target_link_libraries(wardom_disk_learning
                       PUBLIC wardom_health_model wardom_health_store wardom_json wardom_text
                       PRIVATE PkgConfig::LZMA ${CMAKE_DL_LIBS})

@@ -1,7 +1,6 @@
 #include "agents/predict/booster.hpp"
 
 #include <dlfcn.h>
-#include <xgboost/c_api.h>
 
 #include <boost/json.hpp>
 #include <cmath>
@@ -11,6 +10,8 @@
 #include <limits>
 #include <memory>
 #include <stdexcept>
+
+#include "agents/predict/xgboost_api.hpp"
 
 namespace wardom::predict {
 namespace {
@@ -31,7 +32,7 @@ Function* xgboost_function(const char* name) {
   if (found == nullptr) throw std::runtime_error(std::string("it has no function ") + name);
   return reinterpret_cast<Function*>(found);
 }
-#define WARDOM_XGBOOST(name) xgboost_function<decltype(name)>(#name)
+#define WARDOM_XGBOOST(name) xgboost_function<xgboost_api::name>(#name)
 
 void check_xgboost(int status) {
   if (status == 0) return;
@@ -44,7 +45,7 @@ using XgboostHandle = std::unique_ptr<void, int (*)(void*)>;
 XgboostHandle matrix_of(const Examples& examples) {
   static_assert(sizeof(core::DiskFeatures) == core::kDiskFeatureCount * sizeof(float));
   const auto rows = examples.features.size();
-  DMatrixHandle made = nullptr;
+  xgboost_api::Handle made = nullptr;
   check_xgboost(WARDOM_XGBOOST(XGDMatrixCreateFromMat)(
       reinterpret_cast<const float*>(examples.features.data()), rows, core::kDiskFeatureCount,
       std::numeric_limits<float>::quiet_NaN(), &made));
@@ -78,8 +79,8 @@ void append_tree(const boost::json::value& tree, core::DiskModel& model) {
   }
 }
 
-void append_trees(BoosterHandle booster, core::DiskModel& model) {
-  bst_ulong size = 0;
+void append_trees(xgboost_api::Handle booster, core::DiskModel& model) {
+  xgboost_api::Size size = 0;
   const char* text = nullptr;
   check_xgboost(
       WARDOM_XGBOOST(XGBoosterSaveModelToBuffer)(booster, R"({"format":"json"})", &size, &text));
@@ -94,8 +95,8 @@ void append_trees(BoosterHandle booster, core::DiskModel& model) {
 Result<void> load_booster() {
   if (xgboost_library() != nullptr) return success();
   return failure(
-      "training needs the library libxgboost, which cannot be loaded; install it with "
-      "`apt install libxgboost0`, or give its path in WARDOM_XGBOOST");
+      "training needs the library libxgboost, which cannot be loaded; install XGBoost 1.7 or "
+      "later (Debian: `apt install libxgboost0`), or give the library's path in WARDOM_XGBOOST");
 }
 
 Result<void> boost_trees(const Examples& examples, const BoostParameters& parameters, int trees,
@@ -104,7 +105,7 @@ Result<void> boost_trees(const Examples& examples, const BoostParameters& parame
   try {
     const XgboostHandle matrix = matrix_of(examples);
     void* const data = matrix.get();
-    BoosterHandle made = nullptr;
+    xgboost_api::Handle made = nullptr;
     check_xgboost(WARDOM_XGBOOST(XGBoosterCreate)(&data, 1, &made));
     const XgboostHandle booster(made, WARDOM_XGBOOST(XGBoosterFree));
     BoostParameters all{{"nthread", "1"}, {"seed", "1"}, {"tree_method", "hist"}};

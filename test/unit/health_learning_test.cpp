@@ -2,11 +2,32 @@
 #include <catch2/catch.hpp>
 #include <cstdint>
 #include <string>
+#include <type_traits>
 #include <vector>
 
 #include "agents/predict/evaluation.hpp"
 #include "agents/predict/retraining.hpp"
 #include "agents/predict/site_drives.hpp"
+#include "agents/predict/xgboost_api.hpp"
+
+#if __has_include(<xgboost/c_api.h>)
+#include <xgboost/c_api.h>
+
+#define CHECK_DECLARED(name) \
+  CHECK(std::is_same_v<wardom::predict::xgboost_api::name, decltype(::name)>)
+
+TEST_CASE("the_declared_functions_are_those_of_the_header_of_xgboost") {
+  CHECK_DECLARED(XGBGetLastError);
+  CHECK_DECLARED(XGDMatrixCreateFromMat);
+  CHECK_DECLARED(XGDMatrixSetFloatInfo);
+  CHECK_DECLARED(XGDMatrixFree);
+  CHECK_DECLARED(XGBoosterCreate);
+  CHECK_DECLARED(XGBoosterSetParam);
+  CHECK_DECLARED(XGBoosterUpdateOneIter);
+  CHECK_DECLARED(XGBoosterSaveModelToBuffer);
+  CHECK_DECLARED(XGBoosterFree);
+}
+#endif
 
 namespace wardom::predict {
 namespace {
