@@ -3,8 +3,26 @@
 #include <string>
 
 #include "libha/api/overview.hpp"
+#include "libha/text/firewall.hpp"
 
 namespace wardom::daemon {
+namespace {
+
+bool lives_unheard(const core::HostView& host) {
+  return host.judged.state == core::HostState::isolated ||
+         host.judged.state == core::HostState::split;
+}
+
+bool is_in_ring(const Sight& sight, const core::HostView& host) {
+  return sight.loop.member().evidence().of(host.host).daemon_in_ring;
+}
+
+std::string blocked_beats_remedy(const Sight& sight) {
+  return "corosync gets through, so " + open_beat_port_text(sight.config.beats.port) +
+         "; if it is open, compare the hosts' wardom.toml and key";
+}
+
+}  // namespace
 
 core::Power power_of(const Sight& sight, const core::HostView& host) {
   if (host.host == sight.self.id) return core::Power::on;
@@ -40,6 +58,10 @@ std::optional<core::Problem> host_problem(const Sight& sight, const core::HostVi
   // The host itself cannot see that, and most others read its slot seldom.
   if (state == core::HostState::storage_cut && member.lock(now).decider == sight.self.id)
     judged.scope = core::Scope::host;
+  if (lives_unheard(host) && is_in_ring(sight, host))
+    judged.remedy = blocked_beats_remedy(sight);
+  else if (lives_unheard(host) || state == core::HostState::unknown)
+    judged.remedy += "; " + check_beat_port_text(sight.config.beats.port);
   if (state != core::HostState::dead) return judged;
   judged.scope = core::Scope::domain;
   if (host.proof != Proof::none)
@@ -55,6 +77,19 @@ std::optional<core::Problem> host_problem(const Sight& sight, const core::HostVi
                         "if this lasts, run `wardomctl status` there"
                       : dead_host_remedy(host.proof, power, host.mgmt || host.storage);
   return judged;
+}
+
+std::optional<core::Problem> blocked_beats_problem(const Sight& sight,
+                                                   const std::vector<core::HostView>& hosts) {
+  bool blocked = false;
+  for (const auto& host : hosts) {
+    if (host.host != sight.self.id && (host.mgmt || host.storage)) return std::nullopt;
+    blocked = blocked || (lives_unheard(host) && is_in_ring(sight, host));
+  }
+  if (!blocked) return std::nullopt;
+  return core::Problem{
+      "isolated: it hears no other host on either link, but is in a ring with them",
+      sight.self.name, blocked_beats_remedy(sight)};
 }
 
 }  // namespace wardom::daemon

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <vector>
 
 #include "libha/api/views.hpp"
 
@@ -13,5 +14,9 @@ const char* dead_host_remedy(Proof proof, core::Power power, bool runs);
 // The core's problem of the scope `judgement`, completed; nullopt: link_problems.hpp names it.
 std::optional<core::Problem> host_problem(const Sight& sight, const core::HostView& host,
                                           core::Problem judged);
+// This host hears nobody, while corosync reaches the daemons of others. They may hear it, and so
+// have no problem of their own to show.
+std::optional<core::Problem> blocked_beats_problem(const Sight& sight,
+                                                   const std::vector<core::HostView>& hosts);
 
 }  // namespace wardom::daemon

@@ -7,6 +7,7 @@
 #include "libha/api/flap_watch.hpp"
 #include "libha/api/overview.hpp"
 #include "libha/api/wording.hpp"
+#include "libha/text/firewall.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -126,7 +127,8 @@ void add_link_problems(const Sight& sight, std::vector<core::Problem>& list) {
       for (const auto& fault : locate_faults(pairs, hosts))
         list.push_back(link_problem(names, fault, mgmt ? "management" : "storage", words));
     };
-    add(lost_pairs(hearing, link), {mgmt ? "mgmt-lost: " : "storage-lost: ", " is down", ""});
+    add(lost_pairs(hearing, link), {mgmt ? "mgmt-lost: " : "storage-lost: ", " is down",
+                                    "; " + check_beat_port_text(sight.config.beats.port)});
     const auto& flapping = observed[mgmt ? Sign::mgmt_flaps : Sign::storage_flaps];
     add(flapping, {"", " is flapping: it went down " + kLinkOutages.text(), clears_text()});
     auto& lossy = observed[mgmt ? Sign::mgmt_lossy : Sign::storage_lossy];

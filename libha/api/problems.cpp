@@ -39,6 +39,7 @@ void add_core_problems(const Sight& sight, const std::vector<core::HostView>& ho
       if (core::host_text(host.host) == problem.where)
         if (auto shown = host_problem(sight, host, problem)) list.push_back(std::move(*shown));
   }
+  if (auto blocked = blocked_beats_problem(sight, hosts)) list.push_back(std::move(*blocked));
 }
 
 void add_key_problems(const Sight& sight, const Names& names, Problems& list) {

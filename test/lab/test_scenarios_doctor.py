@@ -96,6 +96,32 @@ class Doctor(ScenarioCase):
                 self.assertNotRegex(line, r"O_WRONLY|O_RDWR|O_CREAT|\b(unlink|rename|mkdir)\w*\(")
             self.assertNotRegex(line, r"(open\w*|connect)\(.*watchdog|fence_wardom|htons\(623\)")
 
+    def test_a_firewall_that_drops_only_beats_is_named(self) -> None:
+        def await_remedy(host: str, state: str, words: str) -> None:
+            def remedies() -> list[str]:
+                report = json.loads(self.cluster.run(host, "wardomctl", "doctor", "--json").stdout)
+                links = next(one for one in report["checks"] if one["check"] == "links")
+                both = [*links["findings"], *self.cluster.ctl(host, "status")["problems"]]
+                return [one["do"] for one in both
+                        if one["where"] == "n3" and one["what"].startswith(state)]
+
+            eventually(f"doctor and status on {host} say {words}",
+                       lambda: sum(words in one for one in remedies()) == 2,
+                       explain=self.cluster.picture)
+
+        drop = ("add table inet t; add chain inet t i {{ type filter hook input priority 0; }};"
+                " add rule inet t i {} udp dport 5415 drop")
+        try:
+            self.cluster.must("n3", "nft", drop.format("iifname storage"))
+            await_remedy("n1", "storage-lost", "UDP port 5415")
+            self.cluster.must("n3", "nft", drop.format(""))
+            for host in ("n3", "n1"):
+                await_remedy(host, "isolated", "corosync gets through, so open UDP port 5415")
+        finally:
+            self.cluster.must("n3", "nft", "delete table inet t")
+        self.await_no_problem("n1", "isolated")
+        self.assert_all_untouched()
+
     def test_faults_beside_a_running_daemon_are_named(self) -> None:
         self.sh(f"mv {HOOK} /tmp/hook; chmod 644 /etc/wardom/key")
         self.cluster.lab("link", "n2", "mgmt", "down")

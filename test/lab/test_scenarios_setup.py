@@ -277,6 +277,30 @@ class Refusals(BareCase):
 
 
 @slow
+class Firewall(BareCase):
+    def test_the_configured_port_is_named_and_setup_goes_on_once_it_is_open(self) -> None:
+        for host in HOSTS:
+            self.sh(host, "nft 'add table inet t; add chain inet t i { type filter hook input "
+                          "priority 0; }; add rule inet t i udp dport 6415 drop'")
+        record = self.cluster.record
+        # It waits for the hosts for longer than a command of the lab may take.
+        done = subprocess.run(
+            lab_hosts.enter_command(record, record.host("n1"),
+                                    [*SETUP, "--set", "beats.port=6415", "--yes"]),
+            env=run.CLEAN_ENV, stdin=subprocess.DEVNULL, capture_output=True, text=True,
+            check=False, timeout=300)
+        self.assertEqual(done.returncode, 1, done.stdout + done.stderr)
+        self.assertIn("--add-port=6415/udp", done.stderr)
+        for command in ("status", "doctor"):
+            said = self.cluster.run("n2", "wardomctl", command).stdout
+            self.assertIn("--add-port=6415/udp", said)
+        for host in HOSTS:
+            self.sh(host, "nft delete table inet t")
+        self.cluster.must("n1", "wardomctl", "setup", "--yes")
+        self.assert_set_up()
+
+
+@slow
 class FailureAtEachStep(BareCase):
     """Each step fails before its work and after it. The runs take turns on n2 and n3."""
 

@@ -139,6 +139,8 @@ TEST_CASE_METHOD(Healthy, "links_are_ok_only_where_every_host_is_heard") {
   daemon.hosts[1].storage = false;
   CHECK_THAT(told(judge_links(setup, own, daemon)),
              is("warning", "n2|is not heard on the storage"));
+  config.beats.port = 6415;
+  CHECK_THAT(told(judge_links(setup, own, daemon)), is("warning", "UDP port 6415"));
   stop_daemon();
   CHECK(judge_links(setup, own, daemon).outcome() == Outcome::skipped);
   own = {{Link::mgmt, {"eth0", false}}, {Link::storage, {}}};

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "agents/wardomctl/doctor/checks.hpp"
+#include "libha/text/firewall.hpp"
 
 namespace wardom::doctor {
 namespace {
@@ -25,9 +26,11 @@ bool status_names_link_of(const DaemonView& daemon, const std::string& host) {
 }  // namespace
 
 CheckResult judge_links(const Setup& setup, const OwnLinks& own, const DaemonView& daemon) {
+  const auto port = setup.config.beats.port;
   auto result = daemon.answers()
                     ? CheckResult{counted(setup.peers().size(), "other host") +
-                                  " heard on the mgmt and storage networks"}
+                                  " heard on the mgmt and storage networks, on UDP port " +
+                                  std::to_string(port)}
                     : skipped("only wardomd hears the other hosts; this host's interfaces are up");
   for (const auto& [link, facts] : own)
     judge_own_link(link == Link::mgmt ? "mgmt" : "storage", setup.self.address(link), facts,
@@ -36,7 +39,7 @@ CheckResult judge_links(const Setup& setup, const OwnLinks& own, const DaemonVie
     if ((host.mgmt && host.storage) || status_names_link_of(daemon, host.name)) continue;
     const std::string where = host.mgmt ? "the storage" : host.storage ? "the mgmt" : "either";
     result.warn(host.name, "is not heard on " + where + " network; its state is " + host.state,
-                "see `wardomctl why " + host.name + "`");
+                "see `wardomctl why " + host.name + "`; " + check_beat_port_text(port));
   }
   return result;
 }

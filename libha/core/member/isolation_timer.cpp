@@ -29,7 +29,8 @@ std::optional<Problem> IsolationTimer::problem(Instant now) const {
                    : "its guests' isolation responses begin " +
                          wardom::to_text(evidence_.timing().isolation_delay) + " after it began";
   return Problem{"cut off from the larger group of hosts, which decides: " + responses,
-                 host_text(evidence_.self()), "look at both networks of this host"};
+                 host_text(evidence_.self()),
+                 "look at both networks of this host, and at its firewall"};
 }
 
 }  // namespace wardom::core

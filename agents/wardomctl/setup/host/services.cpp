@@ -11,9 +11,11 @@
 #include "agents/wardomctl/setup/host/files.hpp"
 #include "agents/wardomctl/setup/host/volume.hpp"
 #include "agents/wardomctl/setup/volume_rules.hpp"
+#include "libha/config/config.hpp"
 #include "libha/control_client/control_client.hpp"
 #include "libha/json/lookup.hpp"
 #include "libha/proc/child.hpp"
+#include "libha/text/firewall.hpp"
 
 namespace wardom::setup {
 namespace {
@@ -63,11 +65,14 @@ auto ask_daemon(const char* command) {
 }
 
 // Empty: the domain is whole.
-std::string why_not_whole() {
+std::string why_not_whole(std::uint16_t beat_port) {
   const auto status = ask_daemon("status");
   if (status.exit_code != kDone) return status.error;
   std::vector<std::string> missing;
+  bool unheard = false;
   for (const auto& host : list_at(status.result, "/hosts")) {
+    unheard =
+        unheard || text_at(host, "/links/mgmt") != "up" || text_at(host, "/links/storage") != "up";
     const auto state = text_at(host, "/state");
     if (state != "alive" && state != "maintenance")
       missing.push_back(text_at(host, "/name") + " is " + state);
@@ -75,7 +80,9 @@ std::string why_not_whole() {
       missing.push_back(text_at(host, "/name") + " is not seen on the state volume, of which it " +
                         "may have a copy");
   }
-  if (!missing.empty()) return joined(missing);
+  if (!missing.empty())
+    return joined(missing) +
+           (unheard ? "; if the networks work, " + open_beat_port_text(beat_port) : "");
   if (text_at(status.result, "/decider").empty()) return "no host decides";
   const auto ring = ask_daemon("key-status");
   if (ring.exit_code != kDone) return ring.error;
@@ -143,7 +150,9 @@ Result<void> restart_units(const StartOrder& order) {
 Result<void> await_domain(const VolumeOrder& volume) {
   if (const auto view = view_volume(volume.path); view && view.value().is_held)
     return failure(kVolumeIsHeld);
-  return await(why_not_whole);
+  const auto config = load_config(kDefaultConfigFile);
+  if (!config) return config.error();
+  return await([&] { return why_not_whole(config.value().beats.port); });
 }
 
 Result<void> set_up_quorum(bool with_device) {
