@@ -49,6 +49,7 @@ if(MOLD AND NOT CMAKE_UNITY_BUILD)
   add_link_options(-fuse-ld=mold)
 endif()
 
+include(cmake/boost.cmake)
 include(cmake/layers.cmake)
 
 find_package(PkgConfig REQUIRED)

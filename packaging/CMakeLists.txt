@@ -22,6 +22,7 @@ set(owner_only OWNER_READ OWNER_WRITE OWNER_EXECUTE)
 install(DIRECTORY DESTINATION /etc/wardom DIRECTORY_PERMISSIONS ${owner_only})
 install(DIRECTORY DESTINATION /var/lib/wardom DIRECTORY_PERMISSIONS ${owner_only})
 install(FILES needrestart/wardom.conf DESTINATION /etc/needrestart/conf.d)
+install(FILES firewalld/wardom.xml DESTINATION /usr/lib/firewalld/services)
 install(FILES wardom.toml.example DESTINATION /usr/share/doc/wardom)
 # The manual keeps the repository's layout, so that its links work.
 install(FILES ../README.md ../CHANGELOG.md ../HACKING.md DESTINATION /usr/share/doc/wardom)

@@ -5,8 +5,11 @@
 # needs the network.
 %bcond_with console
 
+# RHEL 9 and EPEL 9 have no Boost that is new enough. Only its headers are needed: unpack a release,
+# and add `--define 'boost_include DIR'`.
+
 Name:           wardom
-Version:        0.1.0
+Version:        0.2.0
 Release:        1%{?dist}
 Summary:        Keeps libvirt/KVM guests running when their host dies
 License:        GPL-3.0-or-later
@@ -15,9 +18,12 @@ Source0:        %{name}-%{version}.tar.gz
 BuildRequires:  cmake >= 3.25
 BuildRequires:  gcc-c++
 BuildRequires:  ninja-build
+BuildRequires:  pkgconf-pkg-config
 BuildRequires:  systemd-devel
 BuildRequires:  systemd-rpm-macros
-BuildRequires:  boost-devel >= 1.75
+%if %{undefined boost_include}
+BuildRequires:  boost-devel >= 1.81
+%endif
 BuildRequires:  cli11-devel
 BuildRequires:  corosynclib-devel
 BuildRequires:  freeipmi-devel
@@ -30,9 +36,8 @@ BuildRequires:  libvirt-devel
 BuildRequires:  libzstd-devel
 BuildRequires:  pacemaker-libs-devel
 BuildRequires:  pugixml-devel
-BuildRequires:  sqlite-devel
+BuildRequires:  sqlite-devel >= 3.34
 BuildRequires:  tomlplusplus-devel
-BuildRequires:  xgboost-devel
 BuildRequires:  xxhash-devel
 BuildRequires:  xz-devel
 %if %{with console}
@@ -41,11 +46,13 @@ BuildRequires:  npm
 %endif
 Requires:       corosync >= 3.1
 Requires:       libvirt-daemon-driver-qemu >= 7
+Requires:       firewalld-filesystem
+Requires(posttrans): diffutils
+Recommends:     libvirt-daemon-driver-storage-core
 Recommends:     openssh-clients
 Recommends:     smartmontools
 Suggests:       pacemaker >= 2.1
 Suggests:       pcs
-Suggests:       fence-agents-all
 
 %description
 Wardom watches the hosts of a Corosync cluster over two networks, a shared
@@ -74,7 +81,7 @@ trail, and lets operators act on them, each within their role.
 %autosetup
 
 %build
-%cmake -G Ninja -DWARDOM_TESTS=OFF
+%cmake -G Ninja -DWARDOM_TESTS=OFF %{?boost_include:-DBoost_INCLUDE_DIR=%{boost_include}}
 %cmake_build
 %if %{with console}
 scripts/build-console
@@ -153,14 +160,15 @@ fi
 
 %files
 %license LICENSE
-%{_sbindir}/wardomd
-%{_sbindir}/wardom-keeper
-%{_sbindir}/wardom-health
-%{_sbindir}/wardomctl
-%{_sbindir}/fence_wardom
-%{_sbindir}/wardom-qemu-hook
-%{_sbindir}/wardom-split
-%{_sbindir}/wardom-predict
+# Not _sbindir, which is /usr/bin since Fedora 42: these paths are fixed.
+%{_prefix}/sbin/wardomd
+%{_prefix}/sbin/wardom-keeper
+%{_prefix}/sbin/wardom-health
+%{_prefix}/sbin/wardomctl
+%{_prefix}/sbin/fence_wardom
+%{_prefix}/sbin/wardom-qemu-hook
+%{_prefix}/sbin/wardom-split
+%{_prefix}/sbin/wardom-predict
 %dir %{_prefix}/lib/ocf/resource.d/wardom
 %{_prefix}/lib/ocf/resource.d/wardom/*
 %dir %{_prefix}/libexec/wardom
@@ -176,6 +184,7 @@ fi
 %{_unitdir}/wardom-volume.socket
 %{_unitdir}/wardom-volume@.service
 %{_sysusersdir}/wardom.conf
+%{_prefix}/lib/firewalld/services/wardom.xml
 %{_mandir}/man5/wardom.toml.5*
 %{_mandir}/man7/ocf_wardom_*.7*
 %{_mandir}/man8/*.8*
@@ -192,5 +201,8 @@ fi
 %endif
 
 %changelog
+* Sun Dec 27 2026 Wardom maintainers <maintainers@users.noreply.github.com> - 0.2.0-1
+- See CHANGELOG.md.
+
 * Sun Nov 22 2026 Wardom maintainers <maintainers@users.noreply.github.com> - 0.1.0-1
 - See CHANGELOG.md.

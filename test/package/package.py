@@ -41,6 +41,7 @@ INSTALLED = {
     "usr/lib/systemd/system/wardom-volume.socket": 0o644,
     "usr/lib/systemd/system/wardom-volume@.service": 0o644,
     "usr/lib/sysusers.d/wardom.conf": 0o644,
+    "usr/lib/firewalld/services/wardom.xml": 0o644,
     "usr/sbin/wardom-health": 0o755,
     HEALTH_UNIT: 0o644,
     "usr/share/man/man8/wardom-health.8.gz": 0o644,

@@ -39,6 +39,10 @@ add_test(NAME tree.docs COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}
 add_test(NAME tree.pipes COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/tree_pipes.py)
 set_tests_properties(tree.docs tree.pipes PROPERTIES LABELS "unit;fast" TIMEOUT 60)
 
+add_test(NAME tree.packaging COMMAND Python3::Interpreter
+         ${CMAKE_CURRENT_SOURCE_DIR}/tree_packaging.py ${CMAKE_COMMAND} ${CMAKE_BINARY_DIR})
+set_tests_properties(tree.packaging PROPERTIES LABELS "unit;fast" TIMEOUT 120)
+
 # What is installed as an example must be good.
 add_test(NAME unit.config_example
          COMMAND wardomctl config check ${CMAKE_SOURCE_DIR}/packaging/wardom.toml.example)
