@@ -27,8 +27,8 @@ PROVIDERS = {
     "pugixml": "pugixml-devel", "sqlite3": "sqlite-devel",
     **dict.fromkeys(("libvirt", "libvirt-qemu"), "libvirt-devel"),
     **dict.fromkeys(("pacemaker", "pacemaker-fencing"), "pacemaker-libs-devel"),
-    **dict.fromkeys(("libcmap", "libcorosync_common", "libcpg", "libquorum", "libvotequorum"),
-                    "corosynclib-devel"),
+    **dict.fromkeys(("libcfg", "libcmap", "libcorosync_common", "libcpg", "libquorum",
+                     "libvotequorum"), "corosynclib-devel"),
 }
 NOT_LOOKED_FOR = ("ninja-build", "systemd-rpm-macros", "tomlplusplus-devel", "xxhash-devel")
 
