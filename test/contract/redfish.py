@@ -406,7 +406,7 @@ def chassis(kind, power, systems=(SYSTEM,), inside=None, contains=()):
 
 def without(key):
     def change(response):
-        del response.body[key]
+        response.body.pop(key, None)
     return change
 
 
