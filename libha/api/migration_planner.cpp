@@ -283,9 +283,10 @@ void MigrationPlanner::measure(const Running& check) {
 void MigrationPlanner::estimate(const Running& check) {
   auto& plan = check->plan;
   const auto sight = sight_();
-  judge_post_copy(*sight.config.migration,
-                  core::post_copy_faults(check->source_versions, check->target_versions),
-                  check->ask, plan);
+  if (check->source_versions.known() && check->target_versions.known())  // else the job asks
+    judge_post_copy(*sight.config.migration,
+                    core::post_copy_faults(check->source_versions, check->target_versions),
+                    check->ask, plan);
   if (!plan.possible()) return finish(check);
   const auto pace = paces_.of(sight, plan.link, check->probed_rate);
   auto spec = plan.spec;

@@ -63,15 +63,24 @@ core::Transport transport_of(virConnectPtr conn, const MigrationJob& job, bool e
                                 core::older_of(versions_of(conn), versions_at(job.way().uri)));
 }
 
-// Empty: the job may use post-copy, or does not mean to. Evacuations come here without a plan, and
-// retries go to other targets than the planned one.
-std::string why_no_post_copy(virConnectPtr conn, const MigrationJob& job) {
+// nullopt: the job may use post-copy, or does not mean to. Evacuations come here without a plan,
+// and retries go to other targets than the planned one.
+std::optional<ActDone> refusal_of_post_copy(virConnectPtr conn, const MigrationJob& job) {
   const auto spec = job.spec();
   const bool wanted =
       spec.method == core::MigrationMethod::post_copy || spec.allow_post_copy == true;
-  if (!wanted || job.policy().accept_post_copy_risk) return {};
-  return core::post_copy_refusal(
-      core::post_copy_faults(versions_of(conn), versions_at(job.way().uri)), false);
+  if (!wanted || job.policy().accept_post_copy_risk) return std::nullopt;
+  const auto source = versions_of(conn);
+  const auto target = versions_at(job.way().uri);
+  if (!source.known() || !target.known())
+    return failed(conn, job.guest(),
+                  "post-copy needs the versions of libvirt and QEMU here and at " + job.way().uri +
+                      ", and one of the two does not answer");
+  const auto why = core::post_copy_refusal(core::post_copy_faults(source, target), false);
+  if (why.empty()) return std::nullopt;
+  ActDone refused = failed(conn, job.guest(), why + "; " + core::kPostCopyRiskRemedy);
+  refused.would_repeat = true;
+  return refused;
 }
 
 }  // namespace
@@ -86,14 +95,9 @@ ActDone migrate_guest(virConnectPtr conn, MigrationJob& job, bool encrypted,
     return failed(conn, guest, "it does not run here, and only a running guest is migrated");
   if (job_of(found.guest.get()) == Job::outgoing)
     return failed(conn, guest, "somebody else is migrating it; see `virsh domjobinfo`");
-  if (const auto no = why_no_post_copy(conn, job); !no.empty()) {
-    job.forbid_post_copy();
-    if (job.spec().method == core::MigrationMethod::post_copy) {
-      ActDone refused = failed(conn, guest, no + "; " + core::kPostCopyRiskRemedy);
-      refused.would_repeat = true;
-      return refused;
-    }
-  }
+  const auto no_post_copy = refusal_of_post_copy(conn, job);
+  if (no_post_copy && job.spec().method == core::MigrationMethod::post_copy) return *no_post_copy;
+  if (no_post_copy) job.forbid_post_copy();
   if (auto error = keep_tpm_state(found.guest.get()))
     return failed(conn, guest, "define it, so that its TPM state is kept: " + *error);
   keep_tpm_state_at(job.way().uri, found.guest.get());
@@ -115,7 +119,7 @@ ActDone migrate_guest(virConnectPtr conn, MigrationJob& job, bool encrypted,
     resume_if_left_paused(conn, guest);
     ActDone answer = failed(conn, guest, failure->error);
     answer.not_converging = failure->not_converging;
-    answer.would_repeat = failure->would_repeat;
+    answer.would_repeat = failure->would_repeat || (failure->not_converging && no_post_copy);
     return answer;
   }
   ActDone answer = done(conn, guest);

@@ -22,6 +22,14 @@ struct Scan {
   std::optional<fs::path> overlay{};
   // Named and dated like an overlay, but wardomd, which has no capabilities, may not read them.
   std::vector<fs::path> unreadable{};
+  std::error_code failure{};  // of the storage, so that something may have been missed
+
+  // What is missing fails the start itself; what wardomd may not see is a stated limit.
+  void note(const std::error_code& error) {
+    if (error && error != std::errc::no_such_file_or_directory &&
+        error != std::errc::permission_denied)
+      failure = error;
+  }
 };
 
 std::uint64_t big_endian(std::string_view bytes) {
@@ -58,20 +66,22 @@ void find_overlay(Scan& scan) {
   const auto& image = scan.image;
   std::error_code error;
   const auto written = fs::last_write_time(image, error);
-  if (error || !fs::is_regular_file(image, error)) return;
+  if (error || !fs::is_regular_file(image, error)) return scan.note(error);
   std::vector<fs::path> files;
   for (fs::directory_iterator at(image.parent_path(), error), end; !error && at != end;
        at.increment(error))
     files.push_back(at->path());
+  scan.note(error);
   std::partition(files.begin(), files.end(),
                  [&](const fs::path& file) { return named_after(file, image); });
   const auto until = std::chrono::steady_clock::now() + kOtherOverlaysWithin;
   for (const auto& file : files) {
     const bool likely = named_after(file, image);
     if (!likely && std::chrono::steady_clock::now() > until) return;
-    if (!fs::is_regular_file(file, error) ||
-        fs::last_write_time(file, error) <= written + kOverlayNewerBy)
-      continue;
+    const bool newer = fs::is_regular_file(file, error) &&
+                       fs::last_write_time(file, error) > written + kOverlayNewerBy;
+    if (likely) scan.note(error);
+    if (!newer) continue;
     const auto backing = backing_file_of(file);
     if (!backing && likely) scan.unreadable.push_back(file);
     if (backing && !backing->empty() && fs::equivalent(file.parent_path() / *backing, image, error))
@@ -98,14 +108,22 @@ std::optional<std::string> OverlayCheck::refusal(virConnectPtr conn, const Guest
   auto result = promise->get_future();
   const bool taken = scans_->add(guest, [promise, files = images.files](bool now) {
     std::vector<Scan> scans;
-    if (now)
-      for (const auto& file : files) find_overlay(scans.emplace_back(Scan{file}));
+    for (const auto& file : files) {
+      auto& scan = scans.emplace_back(Scan{file});
+      if (now)
+        find_overlay(scan);
+      else
+        scan.failure = std::make_error_code(std::errc::operation_canceled);
+    }
     promise->set_value(std::move(scans));
   });
   if (!taken || result.wait_for(kOverlayCheckWithin) != std::future_status::ready)
     return "the storage of its disk " + images.files.front() +
            " does not answer, so newer overlays of it cannot be ruled out; check its mount";
   for (auto& scan : result.get()) {
+    if (scan.failure)
+      return "the folder of its disk " + scan.image.string() + " cannot be searched for newer " +
+             "overlays: " + scan.failure.message() + "; check its mount and its files";
     for (const auto& own : images.files) std::erase(scan.unreadable, fs::path(own));
     if (!scan.overlay && !scan.unreadable.empty()) {
       const auto found = overlay_among(conn, scan.image, scan.unreadable);

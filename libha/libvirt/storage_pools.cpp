@@ -1,5 +1,6 @@
 #include "libha/libvirt/storage_pools.hpp"
 
+#include <cstdlib>
 #include <mutex>
 
 #include "libha/libvirt/limits.hpp"
@@ -45,6 +46,26 @@ std::string transient_pool_xml(const std::filesystem::path& folder) {
   return print_xml(document);
 }
 
+// libvirt refuses a transient pool for a folder that has one, active or not.
+StoragePool start_pool_for(virConnectPtr conn, const std::filesystem::path& folder) {
+  virStoragePoolPtr* list = nullptr;
+  const int count = virConnectListAllStoragePools(
+      conn, &list, VIR_CONNECT_LIST_STORAGE_POOLS_INACTIVE | VIR_CONNECT_LIST_STORAGE_POOLS_DIR);
+  StoragePool started;
+  for (int i = 0; i < count; ++i) {
+    StoragePool pool(list[i]);
+    const CText xml(virStoragePoolGetXMLDesc(pool.get(), 0));
+    pugi::xml_document document;
+    if (xml && document.load_string(xml.get()) &&
+        folder == document.child("pool").child("target").child_value("path") &&
+        virStoragePoolCreate(pool.get(), 0) == 0)
+      started = std::move(pool);
+  }
+  std::free(static_cast<void*>(list));
+  if (started) return started;
+  return StoragePool(virStoragePoolCreateXML(conn, transient_pool_xml(folder).c_str(), 0));
+}
+
 }  // namespace
 
 void refresh_pools(virConnectPtr conn, const std::string& xml) {
@@ -78,9 +99,11 @@ Result<std::optional<std::filesystem::path>> overlay_among(
   const auto folder = image.parent_path();
   StoragePool pool(virStoragePoolLookupByTargetPath(fresh.get(), folder.c_str()));
   const bool own = !pool;
-  if (own) pool.reset(virStoragePoolCreateXML(fresh.get(), transient_pool_xml(folder).c_str(), 0));
-  if (!pool || (!own && virStoragePoolRefresh(pool.get(), 0) != 0))
-    return failure(last_fault().text);
+  if (own)
+    pool = start_pool_for(fresh.get(), folder);
+  else
+    virStoragePoolRefresh(pool.get(), 0);  // refused during a clone; what it knows may do
+  if (!pool) return failure(last_fault().text);
   auto found = overlay_in(pool, image, candidates);
   if (own) virStoragePoolDestroy(pool.get());
   return found;

@@ -19,7 +19,7 @@ void refresh_pools(virConnectPtr conn, const std::string& xml);
 Result<std::string> path_of(virConnectPtr conn, const PoolVolume& volume);
 
 // Which of `candidates`, files in the folder of `image`, has it as its backing file, as libvirtd
-// reads them. Where that folder is no active pool, it is a transient one for the moment.
+// reads them. Where that folder is no active pool, it is one for the moment.
 // A failure: libvirt cannot tell.
 Result<std::optional<std::filesystem::path>> overlay_among(
     virConnectPtr conn, const std::filesystem::path& image,

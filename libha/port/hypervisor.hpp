@@ -103,7 +103,7 @@ struct ActDone {
   // migrate only: the steering has ended a pre-copy job that does not converge.
   bool not_converging{false};
   // migrate only: libvirt refuses this guest for this target, however often it is asked. With
-  // `spec.continues`: the job cannot be resumed, and `error` says why.
+  // `spec.continues`: the job cannot be resumed; with `not_converging`: post-copy may not follow.
   bool would_repeat{false};
   // migrate and abort_migration only: the guest has switched, and must never run here again.
   bool in_post_copy{false};

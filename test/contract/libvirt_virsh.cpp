@@ -457,8 +457,8 @@ TEST_CASE_METHOD(Site, "start_beneath_an_unrecorded_overlay_is_refused") {
 TEST_CASE_METHOD(Site, "overlay_that_only_libvirtd_may_read_is_found") {
   sh("touch -d '-5 sec' g.qcow2; qemu-img create -q -f qcow2 -F qcow2 -b g.qcow2 g-top; "
      "chmod 600 g-top");
-  const bool in_pool = GENERATE(false, true);
-  if (in_pool) sh("virsh pool-create-as images dir --target /run/images");
+  const std::string pool = GENERATE("", "create", "define");
+  if (!pool.empty()) sh("virsh pool-" + pool + "-as images dir --target /run/images");
   // The adapter's threads inherit this, and with it no right to read other users' files.
   setfsuid(65534);
   const bool readable = std::ifstream("/run/images/g-top").is_open();
@@ -467,18 +467,22 @@ TEST_CASE_METHOD(Site, "overlay_that_only_libvirtd_may_read_is_found") {
   REQUIRE_FALSE(readable);
   CHECK_THAT(call(&LibvirtHypervisor::start, xml()).error, Contains("g-top is an overlay"));
   CHECK_THAT(sh("virsh pool-list"), !Contains("wardom"));
+  CHECK(sh("virsh pool-list --name").starts_with("images") == (pool == "create"));
+  if (pool == "define") sh("virsh pool-undefine images");
 }
 
-TEST_CASE_METHOD(Site, "overlay_check_that_libvirtd_cannot_make_does_not_pass") {
-  // A pool that is not active keeps a second one from its folder.
-  sh("touch -d '-5 sec' g.qcow2; qemu-img create -q -f qcow2 -F qcow2 -b g.qcow2 g-top; "
-     "chmod 600 g-top; virsh pool-define-as inactive dir --target /run/images");
-  setfsuid(65534);
-  connect();
-  setfsuid(0);
-  const auto refused = call(&LibvirtHypervisor::start, xml());
-  sh("virsh pool-undefine inactive");
-  CHECK_THAT(refused.error, Contains("cannot tell whether /run/images/g-top is a newer overlay"));
+TEST_CASE_METHOD(Site, "overlay_check_that_cannot_be_made_does_not_pass") {
+  SECTION("by libvirtd, which lists no name with a control character") {
+    sh("touch -d '-5 sec' g.qcow2; install -m 600 /dev/null g-top\001");
+    setfsuid(65534);
+    connect();
+    setfsuid(0);
+    CHECK_THAT(call(&LibvirtHypervisor::start, xml()).error, Contains("cannot tell whether"));
+  }
+  SECTION("by the file system") {
+    sh("ln -s g-top g-top");
+    CHECK_THAT(call(&LibvirtHypervisor::start, xml()).error, Contains("cannot be searched"));
+  }
 }
 
 TEST_CASE_METHOD(Site, "volume_made_by_another_host_is_found") {

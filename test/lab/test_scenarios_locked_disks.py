@@ -49,10 +49,12 @@ class LockedDisks(MemoryCase):
     def assert_stays(self) -> None:
         self.assertEqual(self.await_one_host(GUEST), self.source)
         self.assert_intact(GUEST)
-        eventually("its QEMU at the target is gone", lambda: self.qemu_hosts(GUEST) == [self.source])
+        eventually("its QEMU at the target is gone",
+                   lambda: self.qemu_hosts(GUEST) == [self.source])
 
     def test_a_second_qemu_cannot_open_the_disk(self) -> None:
-        done = self.cluster.run(self.target, "qemu-io", "-f", "raw", "-c", "quit", "/srv/guests/g1/disk")
+        done = self.cluster.run(self.target, "qemu-io", "-f", "raw", "-c", "quit",
+                                "/srv/guests/g1/disk")
         self.assertIn("lock", done.stderr)
 
     def test_power_cut(self) -> None:
@@ -75,7 +77,8 @@ class LockedDisks(MemoryCase):
         self.cluster.must(self.source, "wardomctl", "migration", "cancel", GUEST)
         self.assertEqual(pending.result().returncode, 1)
         self.assert_stays()
-        self.assertEqual(self.cluster.ctl(self.source, "migration", "show", GUEST)["state"], "cancelled")
+        self.assertEqual(self.cluster.ctl(self.source, "migration", "show", GUEST)["state"],
+                         "cancelled")
         self.assertNotIn("has switched", self.cluster.log_path(self.target, "wardomd").read_text()
                          .rpartition("claimed")[2])
 

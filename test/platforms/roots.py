@@ -17,8 +17,8 @@ from labkit import boot  # noqa: E402
 
 # Where a root sees this checkout, read-only.
 CHECKOUT = "/mnt/wardom"
-ENVIRONMENT = {"HOME": "/root", "LANG": "C.UTF-8", "PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin",
-               "PYTHONDONTWRITEBYTECODE": "1"}
+ENVIRONMENT = {"HOME": "/root", "LANG": "C.UTF-8", "PYTHONDONTWRITEBYTECODE": "1",
+               "PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin"}
 
 
 def bootstrap(root, codename):
@@ -33,8 +33,9 @@ def bootstrap(root, codename):
 def run(root, script, **options):
     """A shell script. Every mount and process that it makes ends with it."""
     shutil.copy("/etc/resolv.conf", root / "etc/resolv.conf")
-    return subprocess.run(["unshare", "--mount", "--pid", "--fork", "--kill-child", sys.executable, __file__,
-                           root, "bash", "-ec", script], stdin=subprocess.DEVNULL, **options)
+    return subprocess.run(["unshare", "--mount", "--pid", "--fork", "--kill-child", sys.executable,
+                           __file__, root, "bash", "-ec", script],
+                          stdin=subprocess.DEVNULL, **options)
 
 
 def enter(root, command):

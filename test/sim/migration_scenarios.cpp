@@ -250,10 +250,25 @@ TEST_CASE("a_source_that_cannot_lock_its_disks_is_resumed_once_it_can") {
   }));
   site.strike_now(FaultKind::cut_mgmt, kTargetHost, ms(1000));
   site.strike_now(FaultKind::libvirt_away, kTargetHost, ms(3000));
-  CHECK(site.within(ms(2000), [&] { return site.tells(kSourceHost, "is paused by", ""); }));
+  CHECK(site.within(ms(2000), [&] { return site.tells(kSourceHost, "is paused by"); }));
   site.await_settled();
   CHECK(site.d.marks["source resumed once its disks were free"] == 1);
   CHECK(site.cold_starts() == 0);
+}
+
+TEST_CASE("a_source_is_not_resumed_after_a_person_has_run_the_guest_at_the_target") {
+  Migrating site(1, Method::pre_copy, true);
+  REQUIRE(site.within(ms(10000), [&] {
+    return site.target.arrivals.contains(site.guest) && site.target.arrivals.at(site.guest).whole;
+  }));
+  site.strike_now(FaultKind::cut_mgmt, kTargetHost, ms(1000));
+  site.strike_now(FaultKind::daemon_hang, kTargetHost, ms(2000));
+  REQUIRE(site.within(ms(1000), [&] { return site.source.left_paused.contains(site.guest); }));
+  site.d.run_arrival(site.target, site.guest);
+  site.run_for(ms(20000));
+  CHECK_FALSE(site.target.has_qemu(site.guest));
+  CHECK(site.source.left_paused.contains(site.guest));
+  CHECK(site.tells(kSourceHost, "is paused by"));
 }
 
 TEST_CASE("post_copy_is_resumed_after_a_cut_and_ended_after_a_long_one") {

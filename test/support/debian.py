@@ -27,5 +27,6 @@ def mirror():
 def apt_settings():
     """Lines of apt.conf(5) that this machine needs to reach its archive."""
     return subprocess.check_output(
-        ["apt-config", "dump", "--no-empty", "--format", '%f "%v";%n', "Acquire::http", "Acquire::https",
-         "Acquire::Check-Valid-Until", "Acquire::Check-Date"], text=True).splitlines()
+        ["apt-config", "dump", "--no-empty", "--format", '%f "%v";%n', "Acquire::http",
+         "Acquire::https", "Acquire::Check-Valid-Until", "Acquire::Check-Date"],
+        text=True).splitlines()

@@ -26,7 +26,8 @@ def commands(lanes, program, arguments):
     # -# tags each case with its file's name, for TEST_SPEC.
     # Catch2 2 and 3 spell the same listing in two ways.
     old = "--list-test-names-only"
-    listing = [old] if old in run([program, "--help"]).stdout else ["--list-tests", "--verbosity", "quiet"]
+    new = ["--list-tests", "--verbosity", "quiet"]
+    listing = [old] if old in run([program, "--help"]).stdout else new
     names = run([program, "-#", *arguments, *listing]).stdout.splitlines()
     if not all(re.fullmatch(r"\w+", name) for name in names):
         return [[program, "-#", *arguments]]  # it says why it is skipped, or names need quoting

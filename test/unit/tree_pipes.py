@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """No shell script pipes into a reader that may leave before the end of its input.
 
-The writer then dies of SIGPIPE if it is the slower one, and `pipefail` fails the pipeline by chance.
+A slower writer then dies of SIGPIPE, and `pipefail` fails the pipeline by chance.
 Scripts without `pipefail` are held to the rule too, since they may get the option later.
 """
 
@@ -28,17 +28,20 @@ def is_shell(path):
 
 class Pipes(unittest.TestCase):
     def test_no_script_has_a_reader_that_leaves_early(self):
-        scripts = [path for folder in FOLDERS for path in (ROOT / folder).rglob("*") if is_shell(path)]
+        scripts = [path for folder in FOLDERS for path in (ROOT / folder).rglob("*")
+                   if is_shell(path)]
         self.assertIn(ROOT / "scripts/install-deps", scripts)
         self.assertEqual([f"{path.relative_to(ROOT)}: {found.group()}" for path in scripts
                           for found in EARLY_READER.finditer(path.read_text())], [],
                          "read all of the input, or match the output of $(…)")
 
     def test_such_readers_are_recognised(self):
-        for line in ("apt-cache policy a | grep -q 'Candidate: [^(]'", "a | grep -E -m1 b", "a |\n  head -n1",
-                     "a | \\\n  grep b --quiet", "a | sed 1q", "a | awk '{print; exit}'", "a | cmp -s - b"):
+        for line in ("apt-cache policy a | grep -q 'Candidate: [^(]'", "a | grep -E -m1 b",
+                     "a |\n  head -n1", "a | \\\n  grep b --quiet", "a | sed 1q",
+                     "a | awk '{print; exit}'", "a | cmp -s - b"):
             self.assertRegex(line, EARLY_READER)
-        for line in ("a || grep -q b c", "a | grep b >/dev/null", "a | sed -n 1p", "a | while read -r b"):
+        for line in ("a || grep -q b c", "a | grep b >/dev/null", "a | sed -n 1p",
+                     "a | while read -r b"):
             self.assertNotRegex(line, EARLY_READER)
 
 

@@ -33,7 +33,7 @@ CheckResult judge_libvirt(const needs::LibvirtState& state,
   CheckResult result{"libvirt answers; it runs " +
                      counted(static_cast<std::size_t>(state.running_guests), "guest") + " here"};
   const core::HypervisorVersions versions{state.libvirt_version, state.qemu_version};
-  if (versions.libvirt != 0 && versions.qemu != 0) judge_versions(versions, migration, result);
+  if (versions.known()) judge_versions(versions, migration, result);
   for (const auto& unmet : core::unmet_transport(migration, versions)) {
     const auto finding = failure_from(unmet, "");
     result.warn("", finding.what, finding.remedy);

@@ -29,4 +29,13 @@ inline bool disarmed_or_undecided(const Board& board) {
   return leading == nullptr || leading->disarmed;
 }
 
+inline const Claim* find_claim(const Board& board, GuestId guest, HostId host,
+                               Generation generation) {
+  const auto* facts = find_guest_facts(board, guest);
+  if (facts == nullptr) return nullptr;
+  for (const auto& claim : facts->claims)
+    if (claim.host == host && claim.entry->generation == generation) return &claim;
+  return nullptr;
+}
+
 }  // namespace wardom::core

@@ -101,7 +101,7 @@ bool ClaimWriter::write(const Assignment& assignment, GuestEntry claim, Turn& tu
   claim.held_before = held_before;
   const bool incoming = assignment.cause == Cause::migrate;
   if (!incoming) claim.hand_over.reset();
-  if (!incoming) claim.up = false;
+  claim.up = false;
   // It has no home to return to if it is at home, or if this start was to bring it there.
   const bool away = stays_away(board_, table_, claim.home);
   if (claim.home.host == table_.self() || (!incoming && !away)) claim.home = {};
@@ -144,6 +144,7 @@ void ClaimWriter::adopt_source_record(const GuestEntry& source) {
   copy_policy(updated, source);
   updated.waived = source.waived;
   updated.manager = source.manager;
+  updated.up = source.up;
   updated.local_disks = source.local_disks;
   copy_definition(updated, source);
   if (updated != *own) *table_.change(source.guest) = std::move(updated);

@@ -49,7 +49,7 @@ std::string obstacle_remedy(const GuestEntry& own, const EvacuationMove& move,
     case EvacuationObstacle::unconfigured:
       return "add [migration] to wardom.toml on every host";
     case EvacuationObstacle::not_running:
-      return "resume or start it";
+      return "resume or start it, unless another problem of it says otherwise";
     case EvacuationObstacle::cancelled:
       return "it is tried again " + std::to_string(kPauseAfterCancel / std::chrono::minutes{1}) +
              " min after the cancel, or at once by " + migrate;
@@ -182,7 +182,9 @@ void Evacuator::send_away(GuestId guest, Turn& turn) {
     attempt.obstacle = "it does not run, so it cannot go live";
   }
   // An evacuation must not start a guest that is off or has crashed.
-  const bool stoppable = goes_on(seen) || (seen != nullptr && seen->running == Running::io_error);
+  // One that a migration has left paused is resumed, and can then go live.
+  const bool stoppable = (goes_on(seen) && !seen->paused_by_libvirt) ||
+                         (seen != nullptr && seen->running == Running::io_error);
   if (!stoppable || !move.restart || disarmed_or_undecided(board_))
     return publish_obstacle(guest, attempt.obstacle);
   if (a_restart_is_unplaced())

@@ -36,6 +36,17 @@ inline GuestAct& order_act(Act act, const GuestEntry& entry, Turn& turn) {
   return order;
 }
 
+inline constexpr const char* kRanAgain =
+    "it ran again at the source after the switch to post-copy, with old memory; check the file "
+    "systems on its disks";
+
+// It writes to disks that its destination has written since, so this waits for no record.
+inline void kill_resumed_source(HostId self, const GuestSeen& seen, Turn& turn) {
+  order_act(Act::kill, seen.guest, seen.name, turn);
+  turn.note({Severity::error, "target", self, seen.guest, RecoveryId{}, Step::none,
+             seen.name + " is killed: " + kRanAgain, WallTime{}, Event::guest_failed});
+}
+
 inline void reject_request(Ticket request, int exit_code, std::string why, Turn& turn) {
   turn.orders.replies.push_back({request, false, exit_code, std::move(why)});
 }

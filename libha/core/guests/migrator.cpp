@@ -22,9 +22,6 @@ constexpr Duration kPostCopyStallTimeout = std::chrono::seconds{60};
 // resume the guest after a failure, though that may have run at its destination.
 constexpr const char* kHalted =
     "it crashed or was paused by an I/O error as it switched to post-copy";
-constexpr const char* kRanAgain =
-    "it ran again at the source after the switch to post-copy, with old memory; check the file "
-    "systems on its disks";
 
 bool is_committed(const GuestEntry& own) {
   return own.hand_over && own.hand_over->post_copy != PostCopy::no;
@@ -42,7 +39,7 @@ void Migrator::Migration::observe(Running running, Stopped stopped) {
 bool Migrator::can_use(const Assignment& assignment) const {
   const auto* own = table_.find_held(assignment.guest);
   return own != nullptr && find_assignment(*own, assignment.target) == &assignment &&
-         find_claim(own->guest, assignment.target, assignment.generation) == nullptr;
+         find_claim(board_, own->guest, assignment.target, assignment.generation) == nullptr;
 }
 
 void Migrator::begin(const Assignment& assignment, const MigrationSpec& spec, Instant deadline) {
@@ -93,7 +90,8 @@ void Migrator::on_guest(const GuestSeen& seen, Turn& turn) {
   if (!post_copy || migration.job == Job::none) return;
   migration.seen_switched = migration.seen_switched || seen.in_post_copy;
   if (!migration.seen_switched || seen.running != Running::yes) return;
-  if (!std::exchange(migration.ran_again, true)) order_act(Act::kill, seen.guest, seen.name, turn);
+  migration.ran_again = true;
+  kill_resumed_source(table_.self(), seen, turn);
 }
 
 Migrator::Outcome Migrator::advance(GuestId guest, Turn& turn) {
@@ -106,7 +104,8 @@ Migrator::Outcome Migrator::advance(GuestId guest, Turn& turn) {
       order_act(Act::abort_migration, *own, turn);
     return fail(guest, "this host holds it no more");
   }
-  if (const auto* seen = guests_.find(guest)) on_guest(*seen, turn);
+  if (const auto* seen = guests_.find(guest); seen != nullptr && !migration.ran_again)
+    on_guest(*seen, turn);
   if (migration.was_taken_away()) return withdraw_offer(guest, {}, turn);
   if (is_committed(*own) && migration.job != Job::none) {
     auto ended = supervise_post_copy(*own, migration, turn);
@@ -145,7 +144,7 @@ Migrator::Outcome Migrator::take_step(const GuestEntry& own, Migration& migratio
 void Migrator::send_if_ready(const GuestEntry& own, Migration& migration, Turn& turn) {
   if (!table_.settled()) return;
   const HostId to = own.hand_over->other;
-  const auto* there = find_claim(own.guest, to, own.hand_over->generation);
+  const auto* there = find_claim(board_, own.guest, to, own.hand_over->generation);
   const bool ready = there != nullptr && there->entry->phase == GuestPhase::claimed_incoming &&
                      there->entry->hand_over && there->entry->hand_over->done;
   if (!ready || is_committed(*there->entry) != is_committed(own)) return;
@@ -197,7 +196,8 @@ Migrator::Outcome Migrator::supervise_post_copy(const GuestEntry& own, Migration
     return {};
   }
   const auto there = host_text(own.hand_over->other);
-  const auto* claim = find_claim(own.guest, own.hand_over->other, own.hand_over->generation);
+  const auto* claim =
+      find_claim(board_, own.guest, own.hand_over->other, own.hand_over->generation);
   if (claim != nullptr && holder_is_dead(board_, *claim))
     return lose_guest(own.guest, there + " died during post-copy", turn);
   if (claim != nullptr && !is_active(claim->entry->phase))
@@ -265,6 +265,7 @@ Migrator::Outcome Migrator::on_job_done(const ActDone& done, Migration& migratio
     migration.failure = "libvirt: " + done.error;
     migration.retry = done.would_repeat ? Retry::elsewhere : Retry::anywhere;
     migration.not_converging = done.not_converging;
+    if (done.not_converging && done.would_repeat) migration.retry = Retry::never;  // no post-copy
   }
   if (!done.settled) return {};
   if (done.running == Running::unknown) {
@@ -314,7 +315,9 @@ Migrator::Outcome Migrator::conclude(const ActDone& done, bool witnessed, Turn& 
                         turn);
   }
   const bool lost = off && own != nullptr && own->wanted == Wanted::running && !own->parting;
-  const bool left_paused = done.paused_by_libvirt && own != nullptr && !is_committed(*own);
+  const auto left_paused = done.paused_by_libvirt && own != nullptr && !is_committed(*own)
+                               ? own->hand_over
+                               : std::nullopt;
   auto failed = withdraw_offer(done.guest, why, turn);
   failed->guest_lost = lost;
   failed->left_paused = left_paused;
@@ -351,7 +354,7 @@ Migrator::Outcome Migrator::await_destination(GuestId guest, const Migration& mi
     return fail(guest, "it was given back to this host since");
   const HostId to = *migration.awaited_at;
   const auto* there = own != nullptr && own->hand_over
-                          ? find_claim(guest, to, own->hand_over->generation)
+                          ? find_claim(board_, guest, to, own->hand_over->generation)
                           : nullptr;
   const auto* newest = find_newest_claim(board_, guest);
   const bool held_there = (there != nullptr && there->entry->phase == GuestPhase::holding) ||
@@ -470,7 +473,7 @@ Migrator::Obstacle Migrator::why_given_up(const GuestEntry& own, const Migration
     return {"it did not switch to post-copy in time", Retry::anywhere};
   if (migration.is_evacuation() && offering && !evacuation_move(table_, own))
     return {evacuation_over_text(migration.spec.cause)};
-  if (const auto* claim = find_claim(own.guest, hand_over.other, hand_over.generation)) {
+  if (const auto* claim = find_claim(board_, own.guest, hand_over.other, hand_over.generation)) {
     if (holder_is_dead(board_, *claim)) return {there + " is dead", Retry::elsewhere};
     if (is_active(claim->entry->phase)) return {};
     // A host that had accepted the guest refuses it only after a fault, which may have passed.
@@ -483,7 +486,8 @@ Migrator::Obstacle Migrator::why_given_up(const GuestEntry& own, const Migration
 }
 
 bool Migrator::has_run_at_destination(const GuestEntry& own) const {
-  const auto* there = find_claim(own.guest, own.hand_over->other, own.hand_over->generation);
+  const auto* there =
+      find_claim(board_, own.guest, own.hand_over->other, own.hand_over->generation);
   return there != nullptr && there->entry->hand_over &&
          there->entry->hand_over->post_copy == PostCopy::switched;
 }
@@ -500,14 +504,6 @@ const Assignment* Migrator::find_assignment(const GuestEntry& own, HostId to) co
         one.from_incarnation == table_.me().incarnation && one.target == to &&
         one.generation > own.generation)
       return &one;
-  return nullptr;
-}
-
-const Claim* Migrator::find_claim(GuestId guest, HostId host, Generation generation) const {
-  const auto* facts = find_guest_facts(board_, guest);
-  if (facts == nullptr) return nullptr;
-  for (const auto& claim : facts->claims)
-    if (claim.host == host && claim.entry->generation == generation) return &claim;
   return nullptr;
 }
 

@@ -51,7 +51,8 @@ struct MigrationOutcome {
   bool guest_lost{false};  // it is off or split, though it is wanted running
   bool not_converging{false};
   bool lost_at_destination{false};  // after all of it was sent
-  bool left_paused{false};          // by pre-copy, and libvirt has failed to resume it
+  // The withdrawn offer, if pre-copy has left the guest paused and libvirt has failed to resume it.
+  std::optional<HandOver> left_paused{};
 };
 
 class Migrator {
@@ -165,7 +166,6 @@ class Migrator {
   bool has_run_at_destination(const GuestEntry& own) const;
   bool is_being_stopped(const GuestEntry& own) const;
   const Assignment* find_assignment(const GuestEntry& own, HostId to) const;
-  const Claim* find_claim(GuestId guest, HostId host, Generation generation) const;
 
   const Board& board_;
   OwnTable& table_;

@@ -122,6 +122,9 @@ OperatorGuests::Progress OperatorGuests::start_held(Pending& pending, const Gues
     if (seen->running == Running::paused && (own.hand_over || seen->in_post_copy))
       return Outcome{kFailed, own.name + " is being migrated, and must not be resumed on " +
                                   host_text(table_.self()) + "; see `wardomctl migration list`"};
+    if (seen->running == Running::paused && seen->paused_by_libvirt)
+      return Outcome{kFailed, own.name + " is paused by a migration or a failed call; see its " +
+                                  "problem in `wardomctl status` on " + host_text(table_.self())};
     if (seen->running == Running::paused)
       return Outcome{kFailed, own.name + " is paused; run `virsh resume " + own.name + "` on " +
                                   host_text(table_.self())};

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "libha/core/guests/board_queries.hpp"
 #include "libha/core/guests/guest_orders.hpp"
 
 namespace wardom::core {
@@ -16,13 +17,29 @@ constexpr Duration kSourceResumeInterval = std::chrono::milliseconds{500};
 // The end of a migration that is over does nothing but resume what it has left paused.
 void SourceResumer::tick(Turn& turn) {
   std::erase_if(paused_, [&](const auto& one) {
-    const auto* own = table_.find(one.first);
-    return own == nullptr || !idle_.is_idle(*own);
+    const auto& offer = one.second.offer;
+    const auto* there = find_claim(board_, one.first, offer.other, offer.generation);
+    const bool ran_there =
+        there != nullptr && there->entry->phase == GuestPhase::refused && there->entry->up;
+    return ran_there || table_.find_held(one.first) == nullptr;
   });
   if (!guests_.connected()) return;
-  for (auto& [guest, attempt] : paused_)
-    if (!attempt.asked && turn.now.at >= attempt.next)
-      attempt.asked = order_act(Act::abort_migration, *table_.find(guest), turn).ticket;
+  for (auto& [guest, attempt] : paused_) {
+    if (attempt.asked || turn.now.at < attempt.next) continue;
+    attempt.next = turn.now.at + kSourceResumeInterval;
+    const auto& own = *table_.find(guest);
+    const auto* there = claim_at_destination(guest, attempt);
+    if ((there != nullptr && is_active(there->phase)) ||
+        board_.table(attempt.offer.other).in_doubt())
+      board_.want_table(attempt.offer.other);  // no beat may announce its refusal
+    else if (idle_.is_idle(own))
+      attempt.asked = order_act(Act::abort_migration, own, turn).ticket;
+  }
+}
+
+const GuestEntry* SourceResumer::claim_at_destination(GuestId guest, const Attempt& attempt) const {
+  const auto* claim = find_claim(board_, guest, attempt.offer.other, attempt.offer.generation);
+  return claim == nullptr || holder_is_dead(board_, *claim) ? nullptr : claim->entry;
 }
 
 // A later pause is not the one that the job has left.
@@ -36,7 +53,7 @@ void SourceResumer::on_done(const ActDone& done, Instant now) {
   if (done.ok && !done.paused_by_libvirt)
     paused_.erase(found);
   else
-    found->second = {std::nullopt, now + kSourceResumeInterval};
+    found->second = {found->second.offer, std::nullopt, now + kSourceResumeInterval};
 }
 
 // A call in progress may have been lost with the connection.

@@ -1,9 +1,9 @@
 // Resumes guests that a failed pre-copy migration has left paused at their source. libvirt tries
-// that once, and fails while the QEMU at the destination holds the lock of an image. That QEMU has
-// never run the guest, and is killed once the offer is withdrawn.
+// that once, and fails while the QEMU at the destination holds the lock of an image. That QEMU is
+// killed once the offer is withdrawn, and the refusal there says whether a person has run it.
 //
 // Only after a job of this daemon: after somebody else's, the guest may have run at its
-// destination. Such a guest is left paused, and named as a problem.
+// destination. A guest that may have is left paused, and named as a problem.
 #pragma once
 
 #include <map>
@@ -13,6 +13,7 @@
 #include "libha/core/guests/idle_guests.hpp"
 #include "libha/core/guests/local_guests.hpp"
 #include "libha/core/guests/own_table.hpp"
+#include "libha/core/model/board.hpp"
 #include "libha/core/model/problem.hpp"
 #include "libha/core/model/turn.hpp"
 
@@ -20,10 +21,12 @@ namespace wardom::core {
 
 class SourceResumer {
  public:
-  SourceResumer(const OwnTable& table, const LocalGuests& guests, IdleGuests idle)
-      : table_(table), guests_(guests), idle_(idle) {}
+  SourceResumer(Board& board, const OwnTable& table, const LocalGuests& guests, IdleGuests idle)
+      : board_(board), table_(table), guests_(guests), idle_(idle) {}
 
-  void begin(GuestId guest, Instant now) { paused_[guest] = {std::nullopt, now}; }
+  void begin(GuestId guest, const HandOver& offer, Instant now) {
+    paused_[guest] = {offer, std::nullopt, now};
+  }
   void tick(Turn& turn);
   void on_guest(const GuestSeen& seen);
   void on_done(const ActDone& done, Instant now);
@@ -34,10 +37,15 @@ class SourceResumer {
 
  private:
   struct Attempt {
+    HandOver offer;
     std::optional<Ticket> asked;
     Instant next;
   };
 
+  // Unless its host is dead.
+  const GuestEntry* claim_at_destination(GuestId guest, const Attempt& attempt) const;
+
+  Board& board_;
   const OwnTable& table_;
   const LocalGuests& guests_;
   const IdleGuests idle_;

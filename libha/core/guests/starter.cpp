@@ -639,6 +639,10 @@ bool Starter::advance_cancelling(GuestId guest, Cancelling& cancelling, Turn& tu
   cancelling.writes_late = cancelling.writes_late || late_writes_.possible(guest, now);
   const auto* own = table_.find(guest);
   if (own == nullptr) return false;
+  // For its source, which must not resume its own QEMU after this one has run.
+  if (own->phase == GuestPhase::claimed_incoming && !own->up &&
+      PostCopyArrival::has_switched(guests_.find(guest)))
+    table_.change(guest)->up = true;
   if (!cancelling.aborting && now >= cancelling.abort_at) {
     cancelling.aborting = order_act(Act::abort_start, *own, turn).ticket;
     cancelling.writes_late = true;  // libvirt cannot report the state of its disks

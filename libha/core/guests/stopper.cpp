@@ -22,6 +22,8 @@ bool has_left_by_post_copy(const GuestEntry& own, const GuestSeen* seen) {
 GuestEntry& Stopper::begin(GuestId guest, StopPlan plan) {
   auto& own = *table_.change(guest);
   own.parting = true;
+  const auto* seen = guests_.find(guest);
+  plan.switched = seen != nullptr && seen->in_post_copy && seen->running == Running::paused;
   sequences_[guest] = {std::move(plan), Recording{table_.revision()}};
   return own;
 }
@@ -246,6 +248,12 @@ bool Stopper::finish(GuestId guest, const StopPlan& plan, const std::string& how
              guest, own->recovery, own->recovery.is_zero() ? Step::none : Step::yielded,
              own->name + ": " + own->reason});
   return true;
+}
+
+void Stopper::on_guest(const GuestSeen& seen, Turn& turn) {
+  const auto found = sequences_.find(seen.guest);
+  if (found != sequences_.end() && found->second.plan.switched && seen.running == Running::yes)
+    kill_resumed_source(table_.self(), seen, turn);
 }
 
 void Stopper::on_done(const ActDone& done, Instant now) {

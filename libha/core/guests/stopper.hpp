@@ -41,6 +41,7 @@ struct StopPlan {
   bool writes_late{false};                     // its disks have failed too
   bool for_maintenance{false};                 // since it cannot migrate
   bool keeps{false};                           // it is not yielded, but stays here, off
+  bool switched{false};                        // what post-copy has left here, and must never run
 };
 
 class Stopper {
@@ -70,6 +71,8 @@ class Stopper {
   // Begins isolation responses and advances every sequence. `isolated`: as for Target::tick.
   // Returns the guests that were yielded.
   std::vector<GuestId> tick(std::optional<Duration> isolated, Turn& turn);
+  // At once, since a stop waits for the volume.
+  void on_guest(const GuestSeen& seen, Turn& turn);
   void on_done(const ActDone& done, Instant now);
   void on_libvirt_disconnected();
   // Leaves the table as it is: tick() takes up whatever that marks as parting.

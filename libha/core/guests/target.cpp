@@ -23,7 +23,7 @@ Target::Target(const Evidence& evidence, Board& board, const Capacity& capacity,
       pacemaker_(table_, guests_, late_writes_, requests_, starter_, stopper_),
       migrator_(board, table_, guests_, starter_, pacemaker_),
       queue_(table_, guests_, {evidence, board, capacity, table_, settings.migration}, migrator_),
-      resumer_(table_, guests_, idle()),
+      resumer_(board, table_, guests_, idle()),
       reaper_(board, table_, guests_, recorder_, starter_),
       failures_(board, capacity, table_, guests_, late_writes_, stopper_, idle(),
                 settings.failures),
@@ -148,7 +148,7 @@ void Target::handle(const Migrator::Outcome& outcome, Turn& turn) {
   queue_.on_outcome(*outcome, turn);
   pass_on_failed_evacuations(turn.now.at);
   if (outcome->guest_lost) stopper_.give_up_lost(outcome->guest, outcome->why, turn);
-  if (outcome->left_paused) resumer_.begin(outcome->guest, turn.now.at);
+  if (outcome->left_paused) resumer_.begin(outcome->guest, *outcome->left_paused, turn.now.at);
 }
 
 void Target::pass_on_failed_evacuations(Instant now) {
@@ -196,6 +196,7 @@ void Target::on_written(const CellWritten& written, Turn& turn) {
 void Target::on_guest(const GuestSeen& seen, Turn& turn) {
   guests_.on_guest(seen, turn.now.at);
   migrator_.on_guest(seen, turn);
+  stopper_.on_guest(seen, turn);
   resumer_.on_guest(seen);
   if (table_.loaded()) recorder_.record_state(seen, turn);
 }

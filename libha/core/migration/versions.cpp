@@ -75,8 +75,7 @@ bool has_capability(const HypervisorVersions& versions, Capability capability) {
 
 std::string version_lack(const HypervisorVersions& versions, Capability capability) {
   if (has_capability(versions, capability)) return {};
-  if (versions.libvirt == 0 || versions.qemu == 0)
-    return "the versions of libvirt and QEMU could not be read on both hosts";
+  if (!versions.known()) return "the versions of libvirt and QEMU could not be read on both hosts";
   const auto lack = [](const std::string& program, std::uint64_t has, std::uint64_t needs) {
     return "it needs " + program_text(program, needs) + " on both hosts, and one has" +
            program_text("", has);

@@ -11,6 +11,8 @@ namespace wardom::core {
 struct HypervisorVersions {
   std::uint64_t libvirt{0};
   std::uint64_t qemu{0};
+
+  bool known() const { return libvirt != 0 && qemu != 0; }
 };
 // What two hosts have in common.
 HypervisorVersions older_of(const HypervisorVersions& one, const HypervisorVersions& other);

@@ -551,7 +551,7 @@ struct GuestEntry : GuestWishes {
   // leaves that as it was.
   bool renews{false};
   std::optional<HandOver> hand_over;
-  bool up{false};                 // since it was started here, by `up_when`
+  bool up{false};                 // since its start here, by `up_when`; refused arrival: it ran
   Home home;
   // What its definition takes for granted, each as "KIND:NAME": "bridge:br0", "machine:pc-q35-7.2".
   std::vector<std::string> needs;

@@ -5,8 +5,10 @@
 namespace wardom::core::sample {
 namespace {
 
+const HandOver kOffer{kPeer, Generation{4}};
+
 struct LeftPausedRig : GuestsRig {
-  SourceResumer resumer{table, guests, idle};
+  SourceResumer resumer{board, table, guests, idle};
 
   LeftPausedRig() {
     load_running();
@@ -25,7 +27,7 @@ struct LeftPausedRig : GuestsRig {
 }  // namespace
 
 TEST_CASE_METHOD(LeftPausedRig, "paused_source_is_resumed_until_it_runs", "[source_resumer]") {
-  resumer.begin(kWeb, now());
+  resumer.begin(kWeb, kOffer, now());
   REQUIRE(asks());
   auto locked = finish(Act::abort_migration, Running::paused);
   CHECK_FALSE(asks());
@@ -40,7 +42,7 @@ TEST_CASE_METHOD(LeftPausedRig, "paused_source_is_resumed_until_it_runs", "[sour
 
 TEST_CASE_METHOD(LeftPausedRig, "pause_by_another_job_is_only_named", "[source_resumer]") {
   if (GENERATE(false, true)) {
-    resumer.begin(kWeb, now());
+    resumer.begin(kWeb, kOffer, now());
     resumer.on_guest(seen_as(Running::yes));
   }
   CHECK_FALSE(asks());
@@ -50,9 +52,24 @@ TEST_CASE_METHOD(LeftPausedRig, "pause_by_another_job_is_only_named", "[source_r
 }
 
 TEST_CASE_METHOD(LeftPausedRig, "source_that_is_being_stopped_stays_paused", "[source_resumer]") {
-  resumer.begin(kWeb, now());
+  resumer.begin(kWeb, kOffer, now());
   table.change(kWeb)->parting = true;
   CHECK_FALSE(asks());
+  table.change(kWeb)->parting = false;
+  CHECK(asks());
+}
+
+TEST_CASE_METHOD(LeftPausedRig, "source_stays_paused_if_the_guest_ran_there", "[source_resumer]") {
+  auto& there = stored[kPeer].guests.emplace_back(held_entry(1, 4));
+  there.phase = GuestPhase::claimed_incoming;
+  read();
+  resumer.begin(kWeb, kOffer, now());
+  CHECK_FALSE(asks());
+  there.phase = GuestPhase::refused;
+  const bool ran = there.up = GENERATE(false, true);
+  read();
+  CHECK(asks() != ran);
+  CHECK_THAT(problems_of(resumer).at(0).remedy, Catch::Contains(ran ? "stop --force" : "wait"));
 }
 
 }  // namespace wardom::core::sample

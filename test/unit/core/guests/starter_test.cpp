@@ -94,6 +94,8 @@ TEST_CASE_METHOD(GuestsRig, "incoming_guest_is_resumed_only_after_its_source_has
                  "[starter]") {
   auto& source = stored[kPeer].guests.emplace_back(held_entry());
   source.hand_over = HandOver{kSelf, Generation{4}};
+  source.up = true;
+  source.up_when.sign = UpSign::agent;
   decision.assignments = {assigned(Cause::migrate)};
   load();
   starter.tick(turn);
@@ -115,6 +117,30 @@ TEST_CASE_METHOD(GuestsRig, "incoming_guest_is_resumed_only_after_its_source_has
   starter.on_start_listed(grant_listing(), turn);
   starter.on_start_done(finish(Act::resume, Running::yes), turn);
   CHECK(entry().phase == GuestPhase::holding);
+  CHECK(entry().up);
+}
+
+TEST_CASE_METHOD(GuestsRig, "refused_arrival_records_whether_its_copy_has_run", "[starter]") {
+  auto& source = stored[kPeer].guests.emplace_back(held_entry());
+  source.hand_over = HandOver{kSelf, Generation{4}};
+  source.up = true;
+  decision.assignments = {assigned(Cause::migrate)};
+  load();
+  starter.tick(turn);
+  starter.on_start_listed(grant_listing(), turn);
+  check_claims();
+  write();
+  see(Running::paused);
+  starter.cancel(kWeb, "its source has given it up", turn);
+  CHECK_FALSE(entry().up);
+  const bool resumed = GENERATE(false, true);
+  if (resumed) see(Running::yes);  // by a person, before the kill
+  starter.tick(turn);
+  starter.on_cancel_done(finish(Act::kill, Running::no), turn);
+  pass(milliseconds{250});
+  starter.tick(turn);
+  CHECK(entry().phase == GuestPhase::refused);
+  CHECK(entry().up == resumed);
 }
 
 }  // namespace wardom::core::sample
