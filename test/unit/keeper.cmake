@@ -10,4 +10,5 @@ set_tests_properties(unit.keeper PROPERTIES LABELS "unit;fast" TIMEOUT 60)
 add_executable(test_lease keeper_lease.cpp)
 target_link_libraries(test_lease PRIVATE keeper_parts wardom_catch_main)
 add_test(NAME unit.lease COMMAND test_lease)
-set_tests_properties(unit.lease PROPERTIES LABELS "unit;fast" TIMEOUT 60)
+# Alone: a lease ends otherwise if any TCP socket of this machine has unsent data.
+set_tests_properties(unit.lease PROPERTIES LABELS "unit;fast" TIMEOUT 60 RUN_SERIAL ON)
