@@ -14,7 +14,7 @@ import subprocess
 import sys
 import time
 
-from labkit.stack_wardom import PROGRAMS
+from labkit.layout import WARDOM_PROGRAMS
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 LAB_NAME = f"demo{os.getpid()}"
@@ -63,7 +63,7 @@ def build(*more: str) -> None:
     if os.environ.get("WARDOM_BIN"):
         return
     for argv in (["cmake", "--preset", "demo", "-Wno-dev", "--log-level=WARNING"],
-                 ["cmake", "--build", "--preset", "demo", "--target", *PROGRAMS, *more]):
+                 ["cmake", "--build", "--preset", "demo", "--target", *WARDOM_PROGRAMS, *more]):
         # The builder shows its progress: on a terminal in one line, elsewhere a line for each step.
         if subprocess.run(argv, cwd=ROOT, check=False).returncode != 0:
             stop(f"`{' '.join(argv)}` failed")

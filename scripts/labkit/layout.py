@@ -47,6 +47,7 @@ HOST_LAB_DIR = Path("/opt/wardom-lab/host")
 HOST_BIN_DIR = Path("/opt/wardom-lab/bin")
 WATCHDOG_SOCKET = "watchdog"  # in the host's lab directory
 VOLUME_PATH = "/var/lib/wardom/volume"
+WARDOM_PROGRAMS = ("wardomd", "wardom-keeper", "wardomctl", "wardom-qemu-hook")
 # What wardom-health gets as --root and --smartctl inside a host: Lab.health_root and Lab.smartctl.
 HOST_HEALTH_ROOT = HOST_LAB_DIR / "hardware"
 HOST_SMARTCTL = HOST_HEALTH_ROOT / "smartctl"

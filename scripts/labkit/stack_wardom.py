@@ -8,10 +8,9 @@ from collections.abc import Callable
 from pathlib import Path
 
 from . import errors, host as hosts, pacemaker, run, services, up
-from .layout import VOLUME_PATH, Host, Lab
+from .layout import VOLUME_PATH, WARDOM_PROGRAMS, Host, Lab
 from .storage import L_LATE_S
 
-PROGRAMS = ("wardomd", "wardom-keeper", "wardomctl", "wardom-qemu-hook")
 VOLUME_HOSTS = 8
 VOLUME_DOMAINS = 2
 ALIVE_LIMIT_S = 30.0
@@ -21,7 +20,7 @@ CTL_LIMIT_S = 20.0
 
 
 def check_programs(lab: Lab) -> None:
-    missing = [name for name in (*PROGRAMS, *(("wardom-health",) if lab.health else ()))
+    missing = [name for name in (*WARDOM_PROGRAMS, *(("wardom-health",) if lab.health else ()))
                if not os.access(Path(lab.wardom_bin) / name, os.X_OK)]
     if missing:
         raise errors.LabError(f"programs are missing: {', '.join(missing)}", lab.wardom_bin,
