@@ -65,8 +65,9 @@ void remark_on_versions(const core::MigrationPolicy& policy, const core::Hypervi
     plan.findings.remarks.push_back({"transport", unmet});
   for (const auto& [host, versions] :
        {std::pair(plan.from, source), std::pair(plan.targets.front().name, target)})
-    if (const auto untested = core::untested_versions(versions); !untested.empty())
-      plan.findings.remarks.push_back({"untested-version", untested + ", which " + host + " has",
+    if (auto untested = core::untested_versions(versions); !untested.empty())
+      plan.findings.remarks.push_back({"untested-version",
+                                       untested.append(", which ").append(host).append(" has"),
                                        "try the migration with a guest that does not matter"});
 }
 
