@@ -74,8 +74,10 @@ class LockedDisks(MemoryCase):
         self.drop(self.target, f"tcp dport {DATA_PORTS}")
         pending = self.begin_migration(GUEST, self.source, self.target, "--mode", mode)
         self.await_dropped(self.target)
-        if self.cluster.run(self.source, "wardomctl", "migration", "cancel", GUEST).returncode != 0:
+        cancel = self.cluster.run(self.source, "wardomctl", "migration", "cancel", GUEST)
+        if cancel.returncode != 0:
             # Debian 12 ends no job while its data connection is being opened.
+            self.assertIn("is still running", cancel.stderr)
             self.cluster.must(self.target, "nft", "insert rule ip test input "
                               f"tcp dport {DATA_PORTS} reject with tcp reset")
         self.assertEqual(pending.result().returncode, 1)
