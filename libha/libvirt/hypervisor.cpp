@@ -733,6 +733,10 @@ void LibvirtHypervisor::migrate(Ticket ticket, GuestId guest, HostId to,
 void LibvirtHypervisor::abort_migration(Ticket ticket, GuestId guest) {
   impl_->migrations().abort(ticket, guest);
 }
+void LibvirtHypervisor::resume_source(Ticket ticket, GuestId guest) {
+  impl_->submit_killable(Act::resume_source, ticket, guest,
+                         [guest](virConnectPtr conn) { return resume_paused_source(conn, guest); });
+}
 void LibvirtHypervisor::resume(Ticket ticket, GuestId guest) {
   impl_->submit_killable(Act::resume, ticket, guest,
                          [guest](virConnectPtr conn) { return resume_guest(conn, guest); });

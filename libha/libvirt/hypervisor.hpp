@@ -82,6 +82,7 @@ class LibvirtHypervisor final : public port::Hypervisor {
   void migrate(Ticket ticket, GuestId guest, HostId to, const core::MigrationSpec& spec) override;
   void limit_migration(GuestId guest, std::uint64_t rate_mib) override;
   void abort_migration(Ticket ticket, GuestId guest) override;
+  void resume_source(Ticket ticket, GuestId guest) override;
   void resume(Ticket ticket, GuestId guest) override;
   // Whether the guest agent in the running guest answers, which takes some seconds where it does
   // not. `answer` is called once, by one of the threads above.

@@ -41,11 +41,20 @@ Job job_of(virDomainPtr guest) {
 }
 
 // libvirt stops the guest for a migration's last moments, and lets it run again when that fails;
-// but not always. Whom a person or a broken disk has stopped stays as it is.
+// but not always. At the end of a job this only repeats libvirt's own attempt; any later resume is
+// the core's decision. Whom a person or a broken disk has stopped stays as it is.
 void resume_if_left_paused(virConnectPtr conn, const GuestId& guest) {
   if (!condition_of(conn, guest).now.paused_by_libvirt) return;
   const Found found = find(conn, guest);
   if (found.guest && job_of(found.guest.get()) == Job::none) virDomainResume(found.guest.get());
+}
+
+// What the state tells is what a call has come to: without it, nothing is known.
+ActDone state_now(virConnectPtr conn, const GuestId& guest) {
+  ActDone answer = done(conn, guest);
+  answer.settled = answer.state != RunState::unknown;
+  answer.ok = answer.settled;
+  return answer;
 }
 
 unsigned idle_cores() {
@@ -160,12 +169,12 @@ ActDone abort_migration(virConnectPtr conn, GuestId guest, const std::function<b
     answer.settled = false;
     return answer;
   }
+  return state_now(conn, guest);
+}
+
+ActDone resume_paused_source(virConnectPtr conn, GuestId guest) {
   resume_if_left_paused(conn, guest);
-  // What the state tells is what it has come to: without it, nothing is known.
-  ActDone answer = done(conn, guest);
-  answer.settled = answer.state != RunState::unknown;
-  answer.ok = answer.settled;
-  return answer;
+  return state_now(conn, guest);
 }
 
 ActDone resume_guest(virConnectPtr conn, GuestId guest) {

@@ -27,11 +27,12 @@ std::optional<std::string> end_outgoing_job(virConnectPtr conn, GuestId guest,
                                             const std::function<bool()>& expected,
                                             const std::function<bool()>& wait,
                                             bool (*abortable)(const Condition&) = nullptr);
-// The same for a pre-copy job; a guest that it has left paused is resumed.
+// The same for a pre-copy job.
 port::ActDone abort_migration(virConnectPtr conn, GuestId guest,
                               const std::function<bool()>& expected,
                               const std::function<bool()>& wait);
 
+port::ActDone resume_paused_source(virConnectPtr conn, GuestId guest);
 port::ActDone resume_guest(virConnectPtr conn, GuestId guest);
 
 }  // namespace wardom::libvirt

@@ -80,7 +80,8 @@ struct HypervisorSilent {
 };
 
 enum class Act : std::uint8_t {
-  define, start, shutdown, kill, undefine, describe, mark, unmark, migrate, abort_migration, resume
+  define, start, shutdown, kill, undefine, describe, mark, unmark, migrate, abort_migration, resume,
+  resume_source
 };
 
 struct ActDone {
@@ -155,9 +156,12 @@ class Hypervisor {
   // A new rate limit for the guest's migrate(), in MiB/s; 0: none. Not answered.
   virtual void limit_migration(GuestId guest, std::uint64_t rate_mib) = 0;
   // Ends a migrate() that is under way, also one that an earlier daemon began. Answered, ok, once
-  // none is: `state` and `cause` tell what is left of the guest here. A guest that pre-copy has
-  // left paused is resumed, if libvirt can. A post-copy job that has switched goes on.
+  // none is: `state` and `cause` tell what is left of the guest here. It resumes nothing. A
+  // post-copy job that has switched goes on.
   virtual void abort_migration(Ticket ticket, GuestId guest) = 0;
+  // Lets a guest run that a failed pre-copy job has left paused here, if libvirt can. Any other
+  // stays as it is. Answered, ok, with its state afterwards.
+  virtual void resume_source(Ticket ticket, GuestId guest) = 0;
   // Lets a guest run that has arrived by migrate(), or that QEMU has paused on an I/O error.
   // Refused (settled, not ok) unless it is here and paused, and all of it has arrived. Runs
   // already: ok.

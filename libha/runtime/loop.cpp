@@ -112,6 +112,7 @@ core::Act act_of(port::Act act) {
     case port::Act::migrate: return core::Act::migrate;
     case port::Act::abort_migration: return core::Act::abort_migration;
     case port::Act::resume: return core::Act::resume;
+    case port::Act::resume_source: return core::Act::resume_source;
     case port::Act::describe: break;
   }
   return core::Act::define;  // the core never orders a description
@@ -447,7 +448,8 @@ void Loop::send_beat(const Beat& content, const std::vector<BeatWord>& words) {
 }
 
 void Loop::act(const core::GuestAct& act) {
-  const bool begins = act.act == core::Act::start || act.act == core::Act::resume;
+  const bool begins = act.act == core::Act::start || act.act == core::Act::resume ||
+                      act.act == core::Act::resume_source;
   if (begins && !may_act()) {
     core::ActDone refused;
     refused.ticket = act.ticket;
@@ -475,6 +477,7 @@ void Loop::act(const core::GuestAct& act) {
     case core::Act::abort_migration: hypervisor.abort_migration(act.ticket, act.guest); break;
     case core::Act::abort_start: ports_.aborter.abort_start(act.ticket, act.guest, act.name); break;
     case core::Act::resume: hypervisor.resume(act.ticket, act.guest); break;
+    case core::Act::resume_source: hypervisor.resume_source(act.ticket, act.guest); break;
   }
 }
 

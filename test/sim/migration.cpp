@@ -110,8 +110,11 @@ void Domain::resume_left_paused(Host& host, GuestId guest) {
   from_libvirt(host, us(100), port::GuestChanged{state_of(host, guest)});
 }
 
-// A restarted wardomd cannot know whose job it was, and leaves the guest to its administrator.
+// A wardomd that is restarted after it has withdrawn the offer leaves the guest to its
+// administrator, who resumes it if it has run nowhere else.
 void Domain::await_left_paused(Host& host, GuestId guest, std::uint64_t daemon) {
+  const auto paused = host.left_paused.find(guest);
+  if (paused == host.left_paused.end() || newest_qemu[guest] != paused->second.number) return;
   if (host.daemon_life != daemon) resume_left_paused(host, guest);
   if (host.left_paused.contains(guest))
     on_host(host, ms(3000),
@@ -277,7 +280,7 @@ void Domain::await_no_migration(Host& host, std::uint64_t daemon, const port::Ac
     if (host.daemon_life != daemon) return;
     if (host.libvirt_up && host.sending.contains(done.guest))
       return await_no_migration(host, daemon, done);
-    resume_left_paused(host, done.guest);
+    if (done.act == port::Act::resume_source) resume_left_paused(host, done.guest);
     auto answer = done;
     const auto state = state_of(host, done.guest);
     answer.ok = answer.settled = host.libvirt_up;
@@ -290,6 +293,11 @@ void Domain::await_no_migration(Host& host, std::uint64_t daemon, const port::Ac
     }
     to_daemon(host, us(80), answer);
   });
+}
+
+void Hands::resume_source(Ticket ticket, GuestId guest) {
+  domain.await_no_migration(host, host.daemon_life,
+                            done_of(ticket, port::Act::resume_source, guest));
 }
 
 void Hands::resume(Ticket ticket, GuestId guest) {

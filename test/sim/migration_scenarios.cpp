@@ -263,6 +263,7 @@ TEST_CASE("a_source_is_not_resumed_after_a_person_has_run_the_guest_at_the_targe
   }));
   site.strike_now(FaultKind::cut_mgmt, kTargetHost, ms(1000));
   site.strike_now(FaultKind::daemon_hang, kTargetHost, ms(2000));
+  if (GENERATE(false, true)) site.strike_now(FaultKind::daemon_kill, kSourceHost, ms(4000));
   REQUIRE(site.within(ms(1000), [&] { return site.source.left_paused.contains(site.guest); }));
   site.d.run_arrival(site.target, site.guest);
   site.run_for(ms(20000));

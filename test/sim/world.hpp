@@ -273,6 +273,7 @@ struct Hands final : port::Volume,
   void migrate(Ticket ticket, GuestId guest, HostId to, const core::MigrationSpec& spec) override;
   void limit_migration(GuestId, std::uint64_t) override {}  // simulated links have no rate
   void abort_migration(Ticket ticket, GuestId guest) override;
+  void resume_source(Ticket ticket, GuestId guest) override;
   void resume(Ticket ticket, GuestId guest) override;
   void abort_start(Ticket ticket, GuestId guest, std::string name) override;
   void vote(const core::Vote& vote) override;

@@ -26,6 +26,7 @@
 
 #include <net/if.h>
 
+#include <cstdint>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>

@@ -47,7 +47,9 @@ void Relinquisher::yield_stopped_guests() {
 void Relinquisher::stop_for_shutdown(GuestId guest, Turn& turn) {
   if (shutdown_.is_zero()) shutdown_ = RecoveryId{turn.random.bits()};
   const auto* seen = guests_.find(guest);
-  const bool can_shut_down = seen != nullptr && seen->running == Running::yes;
+  // SourceResumer may yet resume one that a failed migration has left paused.
+  const bool can_shut_down =
+      seen != nullptr && (seen->running == Running::yes || seen->paused_by_libvirt);
   auto& own = stopper_.begin(guest, {"its host shuts down", shutdown_,
                                      can_shut_down ? timing_.shutdown_patience : Duration::zero()});
   const bool by_wardom = own.manager == Manager::wardom;

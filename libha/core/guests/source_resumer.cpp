@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 
+#include "libha/core/base/host_text.hpp"
 #include "libha/core/guests/board_queries.hpp"
 #include "libha/core/guests/guest_orders.hpp"
 
@@ -14,32 +16,25 @@ constexpr Duration kSourceResumeInterval = std::chrono::milliseconds{500};
 
 }  // namespace
 
-// The end of a migration that is over does nothing but resume what it has left paused.
 void SourceResumer::tick(Turn& turn) {
-  std::erase_if(paused_, [&](const auto& one) {
-    const auto& offer = one.second.offer;
-    const auto* there = find_claim(board_, one.first, offer.other, offer.generation);
-    const bool ran_there =
-        there != nullptr && there->entry->phase == GuestPhase::refused && there->entry->up;
-    return ran_there || table_.find_held(one.first) == nullptr;
-  });
-  if (!guests_.connected()) return;
-  for (auto& [guest, attempt] : paused_) {
-    if (attempt.asked || turn.now.at < attempt.next) continue;
-    attempt.next = turn.now.at + kSourceResumeInterval;
-    const auto& own = *table_.find(guest);
-    const auto* there = claim_at_destination(guest, attempt);
-    if ((there != nullptr && is_active(there->phase)) ||
-        board_.table(attempt.offer.other).in_doubt())
-      board_.want_table(attempt.offer.other);  // no beat may announce its refusal
-    else if (idle_.is_idle(own))
-      attempt.asked = order_act(Act::abort_migration, own, turn).ticket;
-  }
+  for (auto at = paused_.begin(); at != paused_.end();)
+    at = advance(at->first, at->second, turn) ? std::next(at) : paused_.erase(at);
 }
 
-const GuestEntry* SourceResumer::claim_at_destination(GuestId guest, const Attempt& attempt) const {
-  const auto* claim = find_claim(board_, guest, attempt.offer.other, attempt.offer.generation);
-  return claim == nullptr || holder_is_dead(board_, *claim) ? nullptr : claim->entry;
+bool SourceResumer::advance(GuestId guest, Attempt& attempt, Turn& turn) {
+  const auto* own = table_.find_held(guest);
+  const HostId target = attempt.offer.other;
+  const auto* there = find_claim(board_, guest, target, attempt.offer.generation);
+  const bool ran_there = there != nullptr && there->entry->up;
+  if (own == nullptr || ran_there) return false;
+  if (!guests_.connected() || attempt.asked || turn.now.at < attempt.next) return true;
+  attempt.next = turn.now.at + kSourceResumeInterval;
+  if ((there != nullptr && is_active(there->entry->phase) && !holder_is_dead(board_, *there)) ||
+      board_.table(target).in_doubt())
+    board_.want_table(target);  // no beat may announce its refusal
+  else if (!own->hand_over)     // also while it is being stopped: paused, it cannot shut down
+    attempt.asked = order_act(Act::resume_source, *own, turn).ticket;
+  return true;
 }
 
 // A later pause is not the one that the job has left.
@@ -74,13 +69,15 @@ void SourceResumer::add_problems(std::vector<Problem>& list) const {
     if (seen == nullptr || seen->running != Running::paused || !seen->paused_by_libvirt ||
         !idle_.is_idle(own))
       continue;
+    auto remedy =
+        "if it has run on no other host since, `virsh resume " + own.name + "` on this host; ";
+    if (const auto found = paused_.find(own.guest); found != paused_.end())
+      remedy += "or wait: it is resumed once wardomd on " + host_text(found->second.offer.other) +
+                " has ended the incoming copy";
+    else
+      remedy += "else `wardomctl guest stop --force " + own.name + "`, and start it";
     list.push_back({"is paused by a migration or a failed call, and libvirt has not resumed it",
-                    own.name,
-                    paused_.contains(own.guest)
-                        ? "wait: it is resumed once the migration's target has released its disks"
-                        : "if it has run on no other host since, `virsh resume " + own.name +
-                              "` on this host; else `wardomctl guest stop --force " + own.name +
-                              "`, and start it"});
+                    own.name, remedy});
   }
 }
 

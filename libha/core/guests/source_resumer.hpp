@@ -2,7 +2,7 @@
 // that once, and fails while the QEMU at the destination holds the lock of an image. That QEMU is
 // killed once the offer is withdrawn, and the refusal there says whether a person has run it.
 //
-// Only after a job of this daemon: after somebody else's, the guest may have run at its
+// Only after a job of Wardom's: after somebody else's, the guest may have run at its
 // destination. A guest that may have is left paused, and named as a problem.
 #pragma once
 
@@ -42,8 +42,8 @@ class SourceResumer {
     Instant next;
   };
 
-  // Unless its host is dead.
-  const GuestEntry* claim_at_destination(GuestId guest, const Attempt& attempt) const;
+  // false: the guest must not be resumed any more.
+  bool advance(GuestId guest, Attempt& attempt, Turn& turn);
 
   Board& board_;
   const OwnTable& table_;

@@ -206,7 +206,7 @@ struct HostMisses {
 };
 enum class Act : std::uint8_t {
   define, start, shutdown, kill, undefine, mark, unmark, migrate, abort_migration, resume,
-  abort_start
+  abort_start, resume_source
 };
 struct ActDone {
   Ticket ticket;
