@@ -264,6 +264,7 @@ class HttpsClient::Impl {
       case CURLE_WRITE_ERROR:
         return "its response is larger than 1 MiB, or its headers than 64 KiB; check the address";
       case CURLE_PARTIAL_FILE:
+      case CURLE_RECV_ERROR:  // newer libcurl, if the connection ends without TLS's close_notify
         return "its response breaks off; if that lasts, restart the BMC";
       case CURLE_ABORTED_BY_CALLBACK:
       case CURLE_OPERATION_TIMEDOUT:

@@ -131,7 +131,10 @@ class Ipmi(HardwareCase):
                                                  (22, "Status", 8, (0x0A, 4), ()),
                                                  (23, "CPU 1", 7, (3, 1), (7, 8))):
             record = hardware_ipmi.record(number, hardware_ipmi.Sensor(name, kind, entity, 0x6F))
-            more += (f"sensor_add 0x20 0 {number} {kind} 0x6f\n"
+            # The ipmi_sim of Debian 13 gives a reading only for a sensor that it polls.
+            states = self.folder / f"states-{number}"
+            states.write_text(f"{sum(1 << bit for bit in bits)}\n")
+            more += (f'sensor_add 0x20 0 {number} {kind} 0x6f poll 100 file "{states}"\n'
                      f"sensor_set_event_support 0x20 0 {number} disable scanning none"
                      + f" {'0' * 15}" * 4 + f"\nmain_sdr_add 0x20 {' '.join(map(str, record))}\n"
                      + "".join(f"sensor_set_bit 0x20 0 {number} {bit} 1 0\n" for bit in bits))

@@ -108,7 +108,7 @@ TEST_CASE("the_whole_cpu_definition_is_compared") {
     return !needs::ask_needs(site(), {{"cpu-definition:x", "g", cpu}}).lacking.empty();
   };
   const std::string fitting = "<model>core2duo</model><feature policy='disable' name='vme'/>";
-  CHECK(lacks("<model>core2duo</model>"));
+  CHECK(lacks("<model>Skylake-Server</model>"));
   CHECK_FALSE(lacks(fitting + "<topology sockets='1' cores='1' threads='1'/>"));
   CHECK(lacks(fitting + "<feature policy='require' name='avx512f'/>"));
   CHECK(lacks(fitting + "<feature policy='require' name='no-such-feature'/>"));
