@@ -14,7 +14,7 @@ using Sum = GuestCounters::Sum;
 struct StatsField {
   std::string_view group;
   std::string_view rest;
-  Sum GuestCounters::*into;
+  Sum GuestCounters::* into;
 };
 constexpr auto kStatsFields = std::to_array<StatsField>({
     {"cpu", "time", &GuestCounters::cpu_ns},

@@ -20,7 +20,7 @@ Result<proc::Descriptor> lock_instance(const std::filesystem::path& folder) {
     proc::Descriptor file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
     if (file.get() < 0)
       return failure(path + ": " + std::strerror(errno) + "; run this as root, or give --run-dir");
-    struct flock lock {};
+    struct flock lock{};
     lock.l_type = F_WRLCK;
     if (::fcntl(file.get(), F_SETLK, &lock) == 0) return file;
     if (::fcntl(file.get(), F_GETLK, &lock) != 0 || lock.l_type == F_UNLCK) continue;

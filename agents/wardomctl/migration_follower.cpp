@@ -181,7 +181,7 @@ class MigrationFollower {
 }  // namespace
 
 control::Answer follow_migration(const std::string& socket, json::object request) {
-  struct sigaction action {};
+  struct sigaction action{};
   action.sa_handler = count_interrupt;
   action.sa_flags = SA_RESTART;
   ::sigaction(SIGINT, &action, nullptr);

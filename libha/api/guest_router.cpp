@@ -269,8 +269,8 @@ void GuestRouter::to_found(const Search& search, json::object request, bool prot
                                            "use `wardomctl guest set` or `guest start`"));
   }
   if (!protects) return pass(host, guest, std::move(request), answer);
-  auto shown = once_shown(
-      guest, [host](const Record& now) { return now && now->owner == host; }, answer);
+  auto shown =
+      once_shown(guest, [host](const Record& now) { return now && now->owner == host; }, answer);
   if (!view && found.size() > 1 && std::ranges::none_of(found, &FoundGuest::runs))
     shown = with_field(shown, "warning",
                        json::value("other hosts define it too, and the definition of " +

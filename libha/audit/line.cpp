@@ -109,9 +109,10 @@ std::optional<Line> read_line(const ChainKey& key, const ChainName& name, std::s
 }
 
 bool Head::has_expired(Range range) const {
-  return range.last < first_seq || std::ranges::any_of(skipped, [&](const Range& one) {
-           return one.first <= range.first && range.last <= one.last;
-         });
+  return range.last < first_seq ||
+         std::ranges::any_of(
+             skipped,
+             [&](const Range& one) { return one.first <= range.first && range.last <= one.last; });
 }
 
 boost::json::object to_json(const Head& head) {

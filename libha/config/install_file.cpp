@@ -18,7 +18,7 @@ namespace wardom {
 namespace {
 
 bool take_access_of(const std::string& target, const std::string& staged, unsigned mode) {
-  struct stat old {};
+  struct stat old{};
   if (::stat(target.c_str(), &old) != 0) return ::chmod(staged.c_str(), mode & ACCESSPERMS) == 0;
   return ::chown(staged.c_str(), old.st_uid, old.st_gid) == 0 &&
          ::chmod(staged.c_str(), old.st_mode & mode & ACCESSPERMS) == 0;

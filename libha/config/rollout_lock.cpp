@@ -18,7 +18,7 @@ const char* lock_path(RolloutLock lock) {
 
 // Unlike flock(2), such a lock can be tested without taking it.
 struct flock whole_file() {
-  struct flock range {};
+  struct flock range{};
   range.l_type = F_WRLCK;
   return range;
 }

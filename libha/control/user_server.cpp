@@ -154,11 +154,10 @@ class UserServer::Impl {
       return on_loop([this, uid, connection = proc::Descriptor(socket.release())]() mutable {
         hands_.serve_root(std::move(connection), uid);
       });
-    identities_.identify(std::move(*credentials),
-                         [this, connection = std::make_shared<UserConnection>(std::move(socket))](
-                             const Caller& caller, bool certain) {
-                           admit({connection, caller, certain});
-                         });
+    identities_.identify(
+        std::move(*credentials),
+        [this, connection = std::make_shared<UserConnection>(std::move(socket))](
+            const Caller& caller, bool certain) { admit({connection, caller, certain}); });
   }
 
   void admit(const Client& client) {

@@ -12,7 +12,7 @@ namespace wardom::disk_copy {
 namespace {
 
 std::optional<struct statx> status_of(const std::string& path, int flags) {
-  struct statx file {};
+  struct statx file{};
   if (::statx(AT_FDCWD, path.c_str(), flags, STATX_INO | STATX_BTIME | STATX_MTIME, &file) != 0)
     return std::nullopt;
   if ((file.stx_mask & STATX_BTIME) == 0) file.stx_btime = {};

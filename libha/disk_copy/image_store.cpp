@@ -112,7 +112,7 @@ Result<void> ImageStore::check(const std::vector<DiskImage>& images,
   for (const auto& image : images) {
     const std::string folder = fs::path(image.path).parent_path();
     const auto facts = probe.look(folder);
-    struct statvfs space {};
+    struct statvfs space{};
     if (facts.presence != needs::Presence::present || ::statvfs(folder.c_str(), &space) != 0)
       return failure("the folder of " + image.path + " is missing there; create or mount it");
     if (std::ranges::count(ignored, image.path) != 0) continue;

@@ -92,7 +92,7 @@ Result<DiskImage> describe_image(const needs::Site& site, const guestxml::DiskSo
   };
   if (const auto why = xml_objection(disk); !why.empty()) return refusal(why);
   const auto facts = needs::PathProbe(site).look(disk.source, needs::kImageHeaderBytes);
-  struct stat file {};
+  struct stat file{};
   if (facts.presence != needs::Presence::present || ::stat(disk.source.c_str(), &file) != 0 ||
       !S_ISREG(file.st_mode))
     return refusal("wardomd finds no regular file there; it does not see /tmp and /var/tmp");

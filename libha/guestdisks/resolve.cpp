@@ -107,7 +107,7 @@ std::vector<Disk> chain_at(std::string path, bool qcow2) {
   std::vector<Disk> chain;
   while (chain.size() < kMaxChain) {
     auto disk = disk_at(path, Access::reads, false);
-    struct stat file {};
+    struct stat file{};
     if (::stat(path.c_str(), &file) != 0) {
       if (!chain.empty()) chain.push_back(std::move(disk));
       break;

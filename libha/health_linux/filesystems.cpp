@@ -37,8 +37,8 @@ bool is_safe_to_touch(const std::vector<Mount>& mounts, const Mount& mount) {
 
 // As df(1) counts: what is reserved for root is not free.
 void add_usage(const std::string& point, core::Part& part) {
-  struct statvfs usage {};
-  struct stat top {};
+  struct statvfs usage{};
+  struct stat top{};
   // An XFS that has shut down still answers statvfs(), and is listed as writable.
   if (::stat(point.c_str(), &top) != 0 || ::statvfs(point.c_str(), &usage) != 0) {
     if (errno != EIO) return;

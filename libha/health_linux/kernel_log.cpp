@@ -31,8 +31,8 @@ class KernelLog final : public KernelSource {
 
   // A file that stands for the log was replaced or emptied.
   bool is_stale(const std::string& path) const {
-    struct stat named {};
-    struct stat open {};
+    struct stat named{};
+    struct stat open{};
     if (::fstat(log_.get(), &open) != 0) return true;
     if (!S_ISREG(open.st_mode)) return false;
     return ::stat(path.c_str(), &named) != 0 || named.st_ino != open.st_ino ||

@@ -18,7 +18,7 @@ namespace wardom::health_linux {
 Tree::Tree(std::string root) : root_(std::move(root)) {
   while (root_.ends_with('/')) root_.pop_back();
   sys_ = root_ + "/sys";
-  struct statfs kind {};
+  struct statfs kind{};
   live_ = root_.empty() || (::statfs(sys_.c_str(), &kind) == 0 && kind.f_type == SYSFS_MAGIC);
 }
 

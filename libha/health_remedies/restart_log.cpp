@@ -14,7 +14,7 @@
 namespace wardom::health {
 
 std::vector<WallTime> read_restarts(const std::filesystem::path& file) {
-  struct stat facts {};
+  struct stat facts{};
   if (::stat(file.c_str(), &facts) != 0) return {};
   boost::system::error_code error;
   const auto document = boost::json::parse(proc::read_file(file).value_or(""), error);

@@ -49,7 +49,7 @@ void take_line(std::string_view line, WallTime now, std::vector<Event>& events) 
 bool follow_file(Database& database, SizeBound& bound, const std::filesystem::path& file,
                  bool closed, WallTime now) {
   const proc::Descriptor opened(::open(file.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
-  struct stat status {};
+  struct stat status{};
   if (::fstat(opened.get(), &status) != 0 || !S_ISREG(status.st_mode)) return false;
   const auto offset_fact = file.filename().string() + " offset";
   const auto mark_fact = file.filename().string() + " mark";

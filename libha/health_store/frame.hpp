@@ -48,7 +48,7 @@ constexpr std::int64_t key_of(std::int64_t at_s, std::int64_t subject) {
 struct GuestSeries {
   std::string_view name;
   std::string_view unit;
-  std::optional<double> core::GuestLoad::*value;
+  std::optional<double> core::GuestLoad::* value;
 };
 inline constexpr std::array<GuestSeries, 6> kGuestSeries{{
     {"cpu", "CPUs", &core::GuestLoad::cpus},

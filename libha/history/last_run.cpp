@@ -34,7 +34,7 @@ bool watchdog_caused_boot(const std::filesystem::path& device, const std::filesy
 LastRunFile::LastRunFile(std::filesystem::path file, std::string boot)
     : file_(std::move(file)), boot_(std::move(boot)) {
   const auto previous = first_word(file_);
-  struct stat status {};
+  struct stat status{};
   if (previous.empty() || ::stat(file_.c_str(), &status) != 0) return;
   found_.alive = WallTime{whole_ms(std::chrono::seconds{status.st_mtim.tv_sec} +
                                    std::chrono::nanoseconds{status.st_mtim.tv_nsec})};

@@ -101,8 +101,7 @@ std::string recorded_text(std::string_view text) {
   auto kept = input::is_utf8(text) ? std::string(text) : input::latin1_to_utf8(text);
   if (kept.size() > kMaxRecordedTextBytes) kept.resize(kMaxRecordedTextBytes);
   while (!input::is_utf8(kept)) kept.pop_back();
-  std::ranges::replace_if(
-      kept, [](char c) { return static_cast<unsigned char>(c) < ' '; }, ' ');
+  std::ranges::replace_if(kept, [](char c) { return static_cast<unsigned char>(c) < ' '; }, ' ');
   return kept;
 }
 

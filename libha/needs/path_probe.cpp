@@ -101,7 +101,7 @@ class Walk {
     if (!enter(mount)) return Presence::no_answer;
     // With a slash at its end, a mount point of autofs is mounted by the look.
     const bool automount = mount.type == "autofs";
-    struct stat file {};
+    struct stat file{};
     if (::lstat((automount ? at_ / "" : at_).c_str(), &file) != 0) return presence_after(errno);
     mode_ = file.st_mode;
     if (!S_ISLNK(mode_)) return Presence::present;

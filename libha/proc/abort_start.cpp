@@ -41,14 +41,14 @@ std::string block_pid_file(const GuestId& guest, const std::string& path) {
   if (errno != EEXIST) return error();
   const Descriptor file(::open(path.c_str(), O_RDWR | O_CLOEXEC | O_NOFOLLOW));
   if (file.get() < 0) return errno == EISDIR ? "" : error();
-  struct flock lock {};
+  struct flock lock{};
   lock.l_type = F_WRLCK;
   lock.l_whence = SEEK_SET;
   lock.l_len = 1;
   // With the lock held, nobody is past the check that the file is still in its place.
   if (::fcntl(file.get(), F_SETLK, &lock) == 0) {
-    struct stat locked {};
-    struct stat named {};
+    struct stat locked{};
+    struct stat named{};
     if (::fstat(file.get(), &locked) != 0 || ::stat(path.c_str(), &named) != 0) return error();
     if (locked.st_ino != named.st_ino) return path + " has just been replaced";
     return ::unlink(path.c_str()) == 0 && ::mkdir(path.c_str(), S_IRWXU) == 0 ? "" : error();

@@ -29,7 +29,7 @@ void leave_hook_refusal(const std::string& run_dir, std::string_view operation,
                         std::string_view guest, std::string_view reason) {
   const Descriptor file(::open((run_dir + kHookRefusalsFile).c_str(),
                                O_WRONLY | O_CREAT | O_APPEND | O_NOFOLLOW | O_CLOEXEC, 0600));
-  struct stat status {};
+  struct stat status{};
   if (::fstat(file.get(), &status) != 0 || status.st_size >= kMaxCountedBytes) return;
   std::string line;
   if (status.st_size < kMaxDetailedBytes) {

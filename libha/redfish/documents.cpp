@@ -19,8 +19,7 @@ constexpr const char* kCheckService =
 
 std::string excerpt(std::string_view text) {
   std::string shown(text.substr(0, kMaxQuotedBytes));
-  std::ranges::replace_if(
-      shown, [](unsigned char c) { return c < ' ' || c > '~'; }, '?');
+  std::ranges::replace_if(shown, [](unsigned char c) { return c < ' ' || c > '~'; }, '?');
   return '"' + shown + '"';
 }
 

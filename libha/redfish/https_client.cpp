@@ -250,8 +250,7 @@ class HttpsClient::Impl {
       return "its certificate is not the pinned one, but has the fingerprint " + pin_.presented +
              "; check the address, and correct `fingerprint` if the certificate was replaced";
     std::string detail = detail_.front() != '\0' ? detail_.data() : curl_easy_strerror(code);
-    std::ranges::replace_if(
-        detail, [](unsigned char c) { return c < ' ' || c > '~'; }, '?');
+    std::ranges::replace_if(detail, [](unsigned char c) { return c < ' ' || c > '~'; }, '?');
     switch (code) {
       case CURLE_PEER_FAILED_VERIFICATION:
         return "its certificate is not trusted (" + detail + "); put its issuer into " +

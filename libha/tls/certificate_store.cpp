@@ -199,7 +199,7 @@ std::string CertificateStore::foreign_file(const Files& files) const {
 
 // What has an ACL gets the benefit of the doubt.
 bool CertificateStore::permits(const fs::path& path, mode_t of_others) const {
-  struct stat found {};
+  struct stat found{};
   if (user_ == 0 || ::stat(path.c_str(), &found) != 0) return true;
   const bool in_group = std::ranges::find(groups_, found.st_gid) != groups_.end();
   const unsigned shift = found.st_uid == user_ ? 6 : in_group ? 3 : 0;

@@ -22,7 +22,7 @@ void set_lease_times(Geometry& geometry, Profile profile) {
 }
 
 std::uint32_t default_late_ms(const std::string& path) {
-  struct statfs fs {};
+  struct statfs fs{};
   // A file that does not exist yet will be on its directory's file system.
   const auto slash = path.find_last_of('/');
   const auto directory = slash == std::string::npos ? std::string(".") : path.substr(0, slash + 1);

@@ -68,8 +68,7 @@ int main(int argc, char** argv) {
   daemon::Sight sight{config, config.hosts[0], *domain.hosts[0]->loop, {}, ""};
   sight.overview = &overview;
   core::Now now{};
-  daemon::LiveViews views(
-      config, config.hosts[0], [&] { return sight; }, [&] { return now; }, {});
+  daemon::LiveViews views(config, config.hosts[0], [&] { return sight; }, [&] { return now; }, {});
   std::string line;
   const auto ask = [&](const boost::json::object& request) {
     views.domain(request, [&](const auto& reply) { line = control::reply_line(reply); });

@@ -163,7 +163,7 @@ TEST_CASE_METHOD(Guest, "a_named_target_that_is_slow_to_probe_its_qemu_is_not_re
   host::write("/run/slow-qemu", "#!/bin/sh\nuntil [ -e /run/go ]; do sleep 0.1; done\nexit 1\n");
   std::filesystem::permissions("/run/slow-qemu", std::filesystem::perms{0755});
   // Under load, even the connection may take longer than this timeout.
-  const auto ends_as = [&](bool named, std::vector<Finding> Findings::*list) {
+  const auto ends_as = [&](bool named, std::vector<Finding> Findings::* list) {
     const auto ask = [&] {
       return look_at_target({"n2", site.libvirt_uri, named}, {facts}, std::chrono::seconds{1});
     };

@@ -196,10 +196,7 @@ TEST_CASE_METHOD(ApiFixture, "every_view_answers_once_whatever_its_fields_are") 
                   {storage.root + "/audit", storage.root, storage.root + "/wardom.toml"});
   std::atomic<std::int64_t> clock_ms{1000};
   LiveViews live(
-      config, self, handlers.sight,
-      [&] {
-        return core::Now{{sim::ms(clock_ms)}, {clock_ms}};
-      },
+      config, self, handlers.sight, [&] { return core::Now{{sim::ms(clock_ms)}, {clock_ms}}; },
       [](const auto& /*stop*/) -> Result<std::unique_ptr<site::CellSource>> {
         return std::unique_ptr<site::CellSource>(std::make_unique<site::GhostVolume>(2, 8));
       });

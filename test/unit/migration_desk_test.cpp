@@ -175,10 +175,9 @@ struct MigrationRig final : RelayLink {
   json::value found;
   json::value copy;  // the last that n2 has got
 
-  CoreRequests requests{[this] {
-                          return Sight{config, *config.find_host(kSource), *host.loop, {}, ""};
-                        },
-                        [this](core::Input input) { inputs.push_back(std::move(input)); }};
+  CoreRequests requests{
+      [this] { return Sight{config, *config.find_host(kSource), *host.loop, {}, ""}; },
+      [this](core::Input input) { inputs.push_back(std::move(input)); }};
   Relay relay{*this, [this](const json::object& request, const control::Answer& answer) {
                 if (request.at("do") == "migration-records")
                   parts->finder.records(request, answer);

@@ -29,7 +29,7 @@ DomainState calm_domain() {
       {"guest": "g1", "from": "n2", "to": "n1", "state": "done"}]})")};
 }
 
-DomainState domain_with(boost::json::value DomainState::*part, const char* pointer,
+DomainState domain_with(boost::json::value DomainState::* part, const char* pointer,
                         const char* value) {
   auto state = calm_domain();
   (state.*part).at_pointer(pointer) = boost::json::parse(value);

@@ -71,9 +71,7 @@ struct LiveFixture {
   std::atomic<int> opened{0};
   std::atomic<bool> keeper_down{false};
   LiveViews views{config, config.hosts[0], [this] { return sight(); },
-                  [this] {
-                    return core::Now{{sim::ms(clock_ms)}, {clock_ms}};
-                  },
+                  [this] { return core::Now{{sim::ms(clock_ms)}, {clock_ms}}; },
                   [this](const auto& /*stop*/) { return open(); }};
 };
 

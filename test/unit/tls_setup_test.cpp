@@ -132,7 +132,7 @@ TEST_CASE_METHOD(Domain, "setup_gives_each_host_a_key_that_only_qemu_can_read") 
   CHECK_THAT(sent, Contains("CERTIFICATE REQUEST") && !Contains("PRIVATE KEY"));
   CHECK(files("n1").at("server-key.pem") != files("n2").at("server-key.pem"));
   for (const auto& pair : kPairFiles) {
-    struct stat key {};
+    struct stat key{};
     REQUIRE(::stat((directory("n2") / pair.key).c_str(), &key) == 0);
     CHECK((key.st_mode & 0777U) == 0400);
     CHECK(key.st_uid == qemu_user);

@@ -69,7 +69,7 @@ SharedPath probe_path(const std::string& path, Timeout timeout) {
   one.exported = probe.is_exported(one.facts);
   // The look may have come from a cache; statvfs(3) asks the server.
   const auto answers = needs::within(site.timeout, [path] {
-    struct statvfs usage {};
+    struct statvfs usage{};
     return ::statvfs(path.c_str(), &usage) == 0;
   });
   if (answers != true) one.facts.presence = needs::Presence::no_answer;
@@ -161,7 +161,7 @@ std::vector<BmcProbe> probe_bmcs(const Setup& setup, const std::string& config_f
 WatchdogFacts probe_watchdog(const Config::Watchdog& wanted) {
   WatchdogFacts facts;
   if (!wanted.device) return facts;
-  struct stat device {};
+  struct stat device{};
   if (::stat(wanted.device->c_str(), &device) != 0)
     facts.device_error = std::strerror(errno);
   else if (!wanted.lab && !S_ISCHR(device.st_mode))

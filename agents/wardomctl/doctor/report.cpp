@@ -74,9 +74,7 @@ std::string paragraph(const std::string& text) {
 std::string as_utf8(std::string text) {
   boost::system::error_code error;
   boost::json::parse(boost::json::serialize(boost::json::string(text)), error);
-  if (error)
-    std::ranges::replace_if(
-        text, [](char c) { return (c & 0x80) != 0; }, '?');
+  if (error) std::ranges::replace_if(text, [](char c) { return (c & 0x80) != 0; }, '?');
   return text;
 }
 

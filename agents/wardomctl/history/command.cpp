@@ -51,8 +51,7 @@ Screen this_screen() {
 // "?" for each character of a name that is not ASCII.
 std::string in_ascii(std::string text) {
   std::erase_if(text, [](char c) { return (c & 0xc0) == 0x80; });
-  std::ranges::replace_if(
-      text, [](char c) { return (c & 0x80) != 0; }, '?');
+  std::ranges::replace_if(text, [](char c) { return (c & 0x80) != 0; }, '?');
   return text;
 }
 

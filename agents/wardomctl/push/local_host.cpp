@@ -33,7 +33,7 @@ std::optional<std::string> content_of(const std::string& path) {
 }
 
 std::optional<FileFacts> facts_of(const std::string& path) {
-  struct stat file {};
+  struct stat file{};
   if (::stat(path.c_str(), &file) != 0) return std::nullopt;
   return FileFacts{file.st_mode & ACCESSPERMS,
                    file.st_mtim.tv_sec * std::int64_t{std::nano::den} + file.st_mtim.tv_nsec};

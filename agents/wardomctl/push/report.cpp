@@ -37,7 +37,7 @@ std::string brief(const Texts& names) {
          std::to_string(std::ssize(names) - kMostNamed) + " more";
 }
 
-void add_lines(const std::vector<PushedHost>& hosts, Texts HostPlan::*part, Texts& lines) {
+void add_lines(const std::vector<PushedHost>& hosts, Texts HostPlan::* part, Texts& lines) {
   for (const auto& [text, names] :
        grouped(hosts, [part](const PushedHost& host) { return host.plan.*part; }))
     lines.push_back(printable("on " + brief(names) + ": " + text));

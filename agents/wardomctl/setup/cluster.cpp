@@ -16,8 +16,7 @@ using corosync_conf::RingNode;
 
 std::string cluster_name_from(const std::string& corosync_name) {
   auto name = input::lower_case(corosync_name);
-  std::ranges::replace_if(
-      name, [](unsigned char c) { return std::isalnum(c) == 0; }, '-');
+  std::ranges::replace_if(name, [](unsigned char c) { return std::isalnum(c) == 0; }, '-');
   name.erase(0, name.find_first_not_of('-'));
   return name.empty() ? "wardom" : name.substr(0, kMaxNameBytes);
 }

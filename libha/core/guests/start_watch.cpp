@@ -36,8 +36,7 @@ std::string image_lock_reason(const std::string& error) {
   auto from = error.rfind("Failed to ");
   if (from == std::string::npos) from = error.size() - std::min(error.size(), kLockErrorBytes);
   auto detail = error.substr(from, kLockErrorBytes);
-  std::ranges::replace_if(
-      detail, [](char c) { return c < ' ' || c > '~'; }, ' ');
+  std::ranges::replace_if(detail, [](char c) { return c < ' ' || c > '~'; }, ' ');
   return std::string(kLockReason) +
          ", which its previous host or another process still holds; the start is retried every "
          "2 s (" +

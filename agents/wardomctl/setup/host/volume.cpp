@@ -112,7 +112,7 @@ std::vector<UsedSlot> read_used_slots(const disk::VolumeFile& volume,
 }
 
 std::string store_of(const std::string& path) {
-  struct stat file {};
+  struct stat file{};
   if (::stat(path.c_str(), &file) != 0) return {};
   if (S_ISBLK(file.st_mode)) return "device " + std::to_string(file.st_rdev);
   return "file " + std::to_string(file.st_ino) + " on " + std::to_string(file.st_dev);
@@ -124,7 +124,7 @@ Result<VolumeView> view_volume(const std::string& path) {
   if (proc::Descriptor(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)).get() < 0)
     return failure(folder.string() + ": " + std::strerror(errno));
   VolumeView view;
-  struct stat file {};
+  struct stat file{};
   view.exists = ::stat(path.c_str(), &file) == 0;
   if (!view.exists && (errno != ENOENT || path.starts_with("/dev/")))
     return failure(std::string(std::strerror(errno)) + "; attach it there, or give another path");
