@@ -50,6 +50,7 @@ import socket, sys
 s = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
 s.bind((sys.argv[1], 7777)); s.settimeout(1.0)
 print("ready", flush=True)
+sys.stdin.read()  # until the datagram is sent
 try:
     s.recvfrom(100); print("got it")
 except TimeoutError:
@@ -424,7 +425,7 @@ class Faults(unittest.TestCase):
         address = f"10.77.0.{receiver[1:]}"
         listener = subprocess.Popen([LAB, "--name", NAME, "exec", receiver, "/usr/bin/python3",
                                      "-c", UDP_LISTENER, address], stdout=subprocess.PIPE,
-                                    text=True)
+                                    stdin=subprocess.PIPE, text=True)
         assert listener.stdout and listener.stdout.readline() == "ready\n"
         lab("exec", sender, "/usr/bin/python3", "-c", "import socket; socket.socket("
             f"socket.AF_INET, socket.SOCK_DGRAM).sendto(b'x', ('{address}', 7777))")

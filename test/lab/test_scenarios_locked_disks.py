@@ -78,9 +78,12 @@ class LockedDisks(MemoryCase):
         if cancel.returncode != 0:
             # Debian 12 ends no job while its data connection is being opened.
             self.assertIn("is still running", cancel.stderr)
-            self.cluster.must(self.target, "nft", "insert rule ip test input "
-                              f"tcp dport {DATA_PORTS} reject with tcp reset")
+        # QEMU's connect outlives the cancelled job, and would reach the next test's target.
+        self.cluster.must(self.target, "nft", "insert rule ip test input "
+                          f"tcp dport {DATA_PORTS} reject with tcp reset")
         self.assertEqual(pending.result().returncode, 1)
+        eventually("the connect has ended", lambda: not self.cluster.must(
+            self.source, "ss", "-Htn", "state", "syn-sent", "dport ge :49152").strip(), TIMEOUT_S)
         self.assert_stays()
         self.assertEqual(self.cluster.ctl(self.source, "migration", "show", GUEST)["state"],
                          "cancelled")

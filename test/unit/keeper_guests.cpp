@@ -258,7 +258,7 @@ namespace {
 KillReport kill_strictly(const Directory& directory, KillRules rules = {}) {
   rules.strict = rules.lab = true;
   rules.host = "self";
-  return kill_guests(directory.list(), raw_now() + 2s, raw_now, "/proc", "/sys/fs/cgroup", rules);
+  return kill_guests(directory.list(), raw_now() + 10s, raw_now, "/proc", "/sys/fs/cgroup", rules);
 }
 
 }  // namespace
