@@ -30,8 +30,8 @@ std::shared_ptr<int> seat_at(const std::string& uri) {
 std::optional<libvirt::Fault> converse(const std::string& uri, std::chrono::milliseconds timeout,
                                        std::function<void(virConnectPtr)> talk) {
   using Outcome = std::optional<libvirt::Fault>;
-  const libvirt::Fault silence{VIR_ERR_OPERATION_TIMEOUT, VIR_FROM_NONE,
-                               "no answer within " + to_text(Duration{timeout})};
+  libvirt::Fault silence{VIR_ERR_OPERATION_TIMEOUT, VIR_FROM_NONE,
+                         "no answer within " + to_text(Duration{timeout})};
   auto seat = seat_at(uri);
   if (!seat) return silence;
   const libvirt::QuietSignals quiet;

@@ -111,7 +111,7 @@ struct Site {
   template <class... Arguments>
   port::ActDone call(void (LibvirtHypervisor::*order)(Ticket, GuestId, Arguments...),
                      std::type_identity_t<Arguments>... arguments) {
-    (*hypervisor.*order)(Ticket{++ticket}, id, arguments...);
+    (*hypervisor.*order)(Ticket{++ticket}, id, std::move(arguments)...);
     return answer(*record, ticket);
   }
   static void require_ok(const port::ActDone& done) {

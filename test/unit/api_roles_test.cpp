@@ -218,7 +218,8 @@ TEST_CASE_METHOD(ApiFixture, "every_view_answers_once_whatever_its_fields_are") 
       const auto request = given_by(Role::viewer, drawn_request(command.name, guest, random));
       CAPTURE(serialize(request));
       std::vector<boost::json::value> answers;
-      dispatch(handlers, Socket::control, request, [&](auto reply) { answers.push_back(reply); });
+      dispatch(handlers, Socket::control, request,
+               [&](const auto& reply) { answers.push_back(reply); });
       run_until([&] { return !answers.empty(); });
       REQUIRE(answers.size() == 1);
       redact_reply(answers[0]);
