@@ -19,6 +19,8 @@ from labkit import boot  # noqa: E402
 CHECKOUT = "/mnt/wardom"
 ENVIRONMENT = {"HOME": "/root", "LANG": "C.UTF-8", "PYTHONDONTWRITEBYTECODE": "1",
                "PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin"}
+# The certificates that this machine trusts, for npm behind a proxy; and their place in a root.
+CERTIFICATES, CERTIFICATES_THERE = Path("/etc/ssl/certs/ca-certificates.crt"), "/run/ca.crt"
 
 
 def bootstrap(root, codename):
@@ -44,6 +46,9 @@ def enter(root, command):
     for name in ("run", "dev"):
         boot.mount("tmpfs", root / name, "tmpfs", data="mode=755")
     (root / "run/lock").mkdir()
+    if CERTIFICATES.exists():
+        shutil.copy(CERTIFICATES, root / CERTIFICATES_THERE[1:])
+        ENVIRONMENT["NODE_EXTRA_CA_CERTS"] = CERTIFICATES_THERE
     boot.make_devices(root / "dev")
     boot.mount("proc", root / "proc", "proc")
     boot.mount("sysfs", root / "sys", "sysfs", boot.MS_RDONLY)
