@@ -20,7 +20,8 @@ PASSWORD_FILE = "/root/bmc-password"
 # What install.WARDOM_TOML has for the emulated machines.
 SETTINGS = ("timing.beat_interval=1s", "timing.suspect_after=10s", "timing.disk_interval=1s",
             "timing.power_poll=5s", "timing.power_off_after=35s", "isolation.delay=30s",
-            "watchdog.timeout=12s", 'bmc.workarounds=["opensesspriv"]', "bmc.session_timeout=10s")
+            "watchdog.timeout=12s", 'bmc.workarounds=["opensesspriv"]', "bmc.session_timeout=10s",
+            "migration.accept_post_copy_risk=true")  # else Debian 13 refuses post-copy
 VIEWER = "viewer1"
 AS_VIEWER = f"setpriv --reuid={VIEWER} --regid={VIEWER} --init-groups"
 ADMIN = "admin1"
@@ -130,7 +131,7 @@ def migrate(cluster: Cluster) -> None:
     target = cluster.other(source)
     refused = source.attempt(f"wardomctl guest migrate g1 {target} --dry-run")
     require("swtpm 0.8" in refused.stdout + refused.stderr,
-            f"Debian 12's swtpm does not keep g1 from migrating: {refused}")
+            f"Debian's swtpm 0.7 does not keep g1 from migrating: {refused}")
     source.run("virsh define /dev/stdin && virsh start g2 && wardomctl guest protect g2",
                BARE_GUEST)
     source.run("sysctl vm.unprivileged_userfaultfd=1")
