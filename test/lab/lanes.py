@@ -1,10 +1,11 @@
 #!/usr/bin/python3
 """Runs the lab's tests in lanes: each test class in a process and a lab of its own, so many at a time.
 
-    test/lab/lanes.py [--lanes N] [--slow] [MODULE[.CLASS[.TEST]]...]
+    test/lab/lanes.py [--lanes N] [--slow | --ci] [MODULE[.CLASS[.TEST]]...]
 
 Default: 4 lanes, every test but the slow ones: those in slow_*.py, and those marked @slow. --slow
-runs only these. What is named runs, slow or not.
+runs only these. --ci runs only the classes of ci.txt, without their slow tests. What is named runs,
+slow or not.
 
 A class's output is printed whole when it has ended. The last lines are unittest's, over all classes:
 "Ran N tests in S s" and "OK" or "FAILED (failures=N, ...)". Exit code: 0 only if everything passed.
@@ -54,6 +55,13 @@ def classes(names: list[str], slow: bool) -> list[tuple[str, list[str]]]:
     return sorted(found.items(), key=lambda one: (-len(one[1]), one[0]))
 
 
+def ci_classes() -> list[tuple[str, list[str]]]:
+    """In the file's order. Of a class that does not exist, unittest says what is wrong."""
+    usual = dict(classes([], slow=False))
+    names = [line.partition("#")[0].strip() for line in (HERE / "ci.txt").read_text().splitlines()]
+    return [(name, usual.get(name, [name])) for name in names if name]
+
+
 def is_named(test: str, names: list[str]) -> bool:
     return any(f"{test}.".startswith(f"{name}.") for name in names)
 
@@ -86,10 +94,14 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--lanes", type=int, default=LANES)
-    parser.add_argument("--slow", action="store_true")
+    which = parser.add_mutually_exclusive_group()
+    which.add_argument("--slow", action="store_true")
+    which.add_argument("--ci", action="store_true")
     parser.add_argument("names", nargs="*")
     arguments = parser.parse_args()
-    chosen = classes(arguments.names, arguments.slow)
+    if arguments.ci and arguments.names:
+        parser.error("--ci takes no names")
+    chosen = ci_classes() if arguments.ci else classes(arguments.names, arguments.slow)
     began = time.monotonic()
     totals: Counter[str] = Counter()
     with concurrent.futures.ThreadPoolExecutor(max(1, arguments.lanes)) as pool:

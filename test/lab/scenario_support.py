@@ -61,7 +61,7 @@ def eventually(what: str, probe: Callable[[], T], limit_s: float = LIMIT_S,
 
 
 def slow(test: T) -> T:
-    """Marks a test or a class for `scripts/test incidents`, in place of CI."""
+    """Marks a test or a class for `scripts/test incidents`, in place of `lab`."""
     test.is_slow = True
     return test
 
