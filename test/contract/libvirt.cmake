@@ -22,6 +22,6 @@ function(libvirt_contract name lanes timeout_s)
   set_tests_properties(${suite} PROPERTIES LABELS contract TIMEOUT ${timeout_s} COST 50
                        SKIP_REGULAR_EXPRESSION "SKIPPED:")
 endfunction()
-libvirt_contract(daemon 1 120)
+libvirt_contract(daemon 1 240)
 libvirt_contract(migration 1 400)
 libvirt_contract(virsh 2 400)

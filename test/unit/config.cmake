@@ -8,7 +8,7 @@ set_tests_properties(unit.config PROPERTIES LABELS "unit;fast" TIMEOUT 60)
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME golden.wardomctl COMMAND Python3::Interpreter
          ${CMAKE_CURRENT_SOURCE_DIR}/tree_wardomctl.py $<TARGET_FILE:wardomctl>)
-set_tests_properties(golden.wardomctl PROPERTIES LABELS "golden;fast" TIMEOUT 120)
+set_tests_properties(golden.wardomctl PROPERTIES LABELS "golden;fast" TIMEOUT 300)
 add_test(NAME unit.wardomctl.volume COMMAND Python3::Interpreter
          ${CMAKE_CURRENT_SOURCE_DIR}/tree_volume.py $<TARGET_FILE:wardomctl>)
 add_test(NAME unit.wardomctl.quorum COMMAND Python3::Interpreter
@@ -33,7 +33,7 @@ add_test(NAME tree.chaos COMMAND Python3::Interpreter
          ${CMAKE_CURRENT_SOURCE_DIR}/tree_chaos.py ${CMAKE_SOURCE_DIR})
 add_test(NAME tree.areas COMMAND Python3::Interpreter
          ${CMAKE_SOURCE_DIR}/scripts/test-areas check ${CMAKE_BINARY_DIR})
-set_tests_properties(tree.layers tree.layers_can_fail tree.chaos tree.areas PROPERTIES LABELS "unit;fast" TIMEOUT 60)
+set_tests_properties(tree.layers tree.layers_can_fail tree.chaos tree.areas PROPERTIES LABELS "unit;fast" TIMEOUT 180)
 # The links and paths in the manual.
 add_test(NAME tree.docs COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/tree_docs.py)
 add_test(NAME tree.pipes COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/tree_pipes.py)

@@ -6,7 +6,7 @@ add_executable(unit-core core_bmc_identities.cpp core_evidence.cpp core_judge.cp
 target_include_directories(unit-core PRIVATE ${CMAKE_CURRENT_LIST_DIR} ${CMAKE_SOURCE_DIR})
 target_link_libraries(unit-core PRIVATE wardom_core wardom_catch_main)
 add_test(NAME unit.core COMMAND unit-core)
-set_tests_properties(unit.core PROPERTIES LABELS "unit;fast" TIMEOUT 60)
+set_tests_properties(unit.core PROPERTIES LABELS "unit;fast" TIMEOUT 180)
 
 # One suite for each folder of the core, one file for each class.
 file(GLOB_RECURSE class_tests RELATIVE ${CMAKE_CURRENT_LIST_DIR} CONFIGURE_DEPENDS

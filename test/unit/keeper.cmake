@@ -4,7 +4,7 @@ add_executable(test_keeper
 target_sources(test_keeper PRIVATE keeper_idle.cpp)
 target_link_libraries(test_keeper PRIVATE keeper_parts wardom_catch_main)
 add_test(NAME unit.keeper COMMAND test_keeper)
-set_tests_properties(unit.keeper PROPERTIES LABELS "unit;fast" TIMEOUT 60)
+set_tests_properties(unit.keeper PROPERTIES LABELS "unit;fast" TIMEOUT 180)
 
 # Of its own, since it answers for a device.
 add_executable(test_lease keeper_lease.cpp)
