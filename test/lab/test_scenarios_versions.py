@@ -82,6 +82,7 @@ class ModularDaemons(ScenarioCase):
             virsh pool-define-as images dir --target /srv/images
             virsh pool-start images; virsh pool-autostart images
             echo "{disk}" >/tmp/disk.xml; virsh attach-device g1 /tmp/disk.xml --config
+            wardomctl guest protect g1 --on n1 --waive volume:images/data.qcow2
             wardomctl guest stop g1 --force; wardomctl guest start g1 --on n1""")
         self.cluster.lab("service", "n1", "virtstoraged", "kill")
         self.cluster.lab("service", "n1", "virtstoraged", "start")
