@@ -9,6 +9,7 @@ from __future__ import annotations
 import os
 import secrets
 import shutil
+import stat
 from pathlib import Path
 
 from . import errors, host as hosts, run, users
@@ -17,6 +18,7 @@ from .layout import Host, Lab
 PORT = 9090
 SERVER = Path("/usr/lib/cockpit/cockpit-ws")
 SERVER_USER = "cockpit-wsinstance"  # the only one who may run cockpit-session
+SESSION = SERVER.with_name("cockpit-session")
 PID_FILE = "/run/lab/cockpit.pid"
 PLUGIN = "usr/share/cockpit/wardom"
 BUILT = Path(__file__).resolve().parents[2] / "build" / "console"
@@ -57,6 +59,16 @@ def listens(lab: Lab, host: Host) -> bool:
     return bool(hosts.execute(lab, host, ["ss", "-Hltn", f"sport = {PORT}"]).stdout)
 
 
+def prepare_login(lab: Lab, host: Host) -> str:
+    """Returns the server's user. Debian 13 has systemd start cockpit-session; here the server
+    starts it, and must be root for that."""
+    if SESSION.stat().st_mode & stat.S_ISUID:
+        return SERVER_USER
+    hosts.execute(lab, host, ["tee", "/etc/cockpit/cockpit.conf"],
+                  stdin=f"[Basic]\nCommand = {SESSION}\n")
+    return "root"
+
+
 def start(lab: Lab, host: Host) -> None:
     """Also when it runs already: later logins then get the plug-in as it is now."""
     if not SERVER.exists():
@@ -70,9 +82,10 @@ def start(lab: Lab, host: Host) -> None:
     hosts.execute(lab, host, ["tee", "/usr/share/cockpit/systemd/override.json"],
                   stdin='{"preload": []}')
     run.ip_batch(lab.fabric, [f"address replace {BROWSER_ADDRESS}/24 dev mgmt"])
+    user = prepare_login(lab, host)
     hosts.execute(lab, host, [
         "start-stop-daemon", "--start", "--background", "--make-pidfile", "--pidfile", PID_FILE,
-        "--chuid", SERVER_USER, "--output", "/var/log/lab/cockpit.log", "--exec", str(SERVER),
+        "--chuid", user, "--output", "/var/log/lab/cockpit.log", "--exec", str(SERVER),
         "--", "--no-tls", "--address", host.address("mgmt"), "--port", str(PORT)])
     run.wait_for("Cockpit", lambda: listens(lab, host), START_LIMIT_S, where=f"host {host.name}",
                  todo=f"see `lab log {host.name} cockpit`")

@@ -33,7 +33,40 @@ for place in /run /dev/shm /var/lib/pacemaker /var/log; do mount -t tmpfs none "
 mkdir -p /run/crm /var/lib/pacemaker/cores /var/lib/pacemaker/pengine /var/log/pacemaker /var/log/crmsh
 chown hacluster:haclient /run/crm /var/lib/pacemaker
 ip link set lo up
-/usr/lib/pacemaker/pacemaker-fenced --stand-alone -l "$LOG" >/dev/null 2>&1 &
+alone=--stand-alone
+if [[ $(/usr/lib/pacemaker/pacemaker-fenced --version) != "Pacemaker 2."* ]]; then
+  # Since Pacemaker 3 the fencer needs a ring and a CIB, if only of one host.
+  alone=
+  mkdir /var/lib/pacemaker/cib
+  chown hacluster:haclient /var/lib/pacemaker/cib
+  cat >/run/corosync.conf <<END
+totem {
+  version: 2
+  cluster_name: alone
+  transport: udpu
+}
+system {
+  state_dir: /run
+  sched_rr: no
+  move_to_root_cgroup: no
+}
+uidgid {
+  gid: haclient
+}
+nodelist {
+  node {
+    nodeid: 1
+    name: $(uname -n)
+    ring0_addr: 127.0.0.1
+  }
+}
+END
+  corosync -f -c /run/corosync.conf >>"$LOG" 2>&1 &
+  for try in $(seq 100); do corosync-cmapctl >/dev/null 2>&1 && break; sleep 0.1; done
+  /usr/lib/pacemaker/pacemaker-based >>"$LOG" 2>&1 &
+  for try in $(seq 100); do cibadmin --query >/dev/null 2>&1 && break; sleep 0.1; done
+fi
+/usr/lib/pacemaker/pacemaker-fenced $alone -l "$LOG" >/dev/null 2>&1 &
 for try in $(seq 100); do stonith_admin --list-registered >/dev/null 2>&1 && break; sleep 0.1; done
 "$@"
 """

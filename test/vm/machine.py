@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import lzma
 import os
 import re
 import shutil
@@ -48,16 +49,21 @@ def kernel(cache: Path) -> Path:
     return root
 
 
+def module_bytes(path: Path) -> bytes:
+    """Debian 13 compresses its modules."""
+    return lzma.decompress(path.read_bytes()) if path.suffix == ".xz" else path.read_bytes()
+
+
 def modules_in_order(root: Path) -> list[Path]:
     """The wanted modules with all that they depend on, dependencies first."""
-    known = {path.name.split(".")[0].replace("-", "_"): path for path in root.rglob("*.ko")}
+    known = {path.name.split(".")[0].replace("-", "_"): path for path in root.rglob("*.ko*")}
     ordered: list[Path] = []
 
     def add(name: str) -> None:
         path = known.get(name)
         if path is None or path in ordered:
             return  # built in, or done
-        found = re.search(rb"(?:^|\0)depends=([^\0]*)\0", path.read_bytes())
+        found = re.search(rb"(?:^|\0)depends=([^\0]*)\0", module_bytes(path))
         for below in (found.group(1).decode() if found else "").split(","):
             if below:
                 add(below.replace("-", "_"))
@@ -111,8 +117,8 @@ def initramfs(path: Path, root: Path, init: Path, programs: list[Path],
         archive.add(library[1:], Path(library).resolve().read_bytes())
     modules = modules_in_order(root)
     for module in modules:
-        archive.add(f"mod/{module.name}", module.read_bytes())
-    archive.add("modules", "".join(f"/mod/{m.name}\n" for m in modules).encode())
+        archive.add(f"mod/{module.stem}", module_bytes(module))
+    archive.add("modules", "".join(f"/mod/{m.stem}\n" for m in modules).encode())
     # Before the kernel has mounted anything, its own console needs a place.
     archive.add("dev", mode=stat.S_IFDIR | 0o755)
     for name, (content, mode) in files.items():
