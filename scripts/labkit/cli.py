@@ -306,10 +306,10 @@ def do_exec(lab: Lab, arguments: argparse.Namespace) -> int:
 def do_cut(lab: Lab, arguments: argparse.Namespace) -> int:
     host = lab.host(arguments.host)
     began = time.monotonic()
-    hosts.cut(lab, host)
-    if arguments.command == "pull" and lab.bmc:
+    if arguments.command == "pull" and lab.bmc:  # first, or it could still report the host as off
         bmc.stop(lab, host)
         flight.note(lab, "bmc down", host=host.name)
+    hosts.cut(lab, host)
     took_ms = round((time.monotonic() - began) * 1000)
     return say(arguments, {"host": host.name, "took_ms": took_ms}, f"{host.name} is dead")
 
