@@ -18,6 +18,10 @@ METRICS = ("import urllib.request as web; "
            "print(web.urlopen('http://127.0.0.1:9177/metrics', timeout=30).read().decode())")
 
 
+# Null in the releases too, for a finding without a place; their samples have no such finding.
+NULLABLE = {"doctor.checks[].findings[].where"}
+
+
 class ReleasedAnswers(ScenarioCase):
     maxDiff = None
     up_words = (*ScenarioCase.up_words, "--balance", "advise")
@@ -65,7 +69,7 @@ class ReleasedAnswers(ScenarioCase):
         for release in RELEASES:
             with self.subTest(release.name):
                 losses = [loss for name, sample in samples(release).items()
-                          for loss in lost_in_answer(name, sample, answer(name, sample))]
+                          for loss in lost_in_answer(name, sample, answer(name, sample), NULLABLE)]
                 self.assertEqual(losses, [])
                 self.assertEqual(lost_metrics((release / "metrics.txt").read_text(), metrics), [])
 
