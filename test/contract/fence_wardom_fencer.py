@@ -33,6 +33,7 @@ for place in /run /dev/shm /var/lib/pacemaker /var/log; do mount -t tmpfs none "
 mkdir -p /run/crm /var/lib/pacemaker/cores /var/lib/pacemaker/pengine /var/log/pacemaker /var/log/crmsh
 chown hacluster:haclient /run/crm /var/lib/pacemaker
 ip link set lo up
+wait_until() { for try in $(seq 100); do "$@" >/dev/null 2>&1 && break; sleep 0.1; done; }
 alone=--stand-alone
 if [[ $(/usr/lib/pacemaker/pacemaker-fenced --version) != "Pacemaker 2."* ]]; then
   # Since Pacemaker 3 the fencer needs a ring and a CIB, if only of one host.
@@ -62,12 +63,12 @@ nodelist {
 }
 END
   corosync -f -c /run/corosync.conf >>"$LOG" 2>&1 &
-  for try in $(seq 100); do corosync-cmapctl >/dev/null 2>&1 && break; sleep 0.1; done
+  wait_until corosync-cmapctl
   /usr/lib/pacemaker/pacemaker-based >>"$LOG" 2>&1 &
-  for try in $(seq 100); do cibadmin --query >/dev/null 2>&1 && break; sleep 0.1; done
+  wait_until cibadmin --query
 fi
 /usr/lib/pacemaker/pacemaker-fenced $alone -l "$LOG" >/dev/null 2>&1 &
-for try in $(seq 100); do stonith_admin --list-registered >/dev/null 2>&1 && break; sleep 0.1; done
+wait_until stonith_admin --list-registered
 "$@"
 """
 
