@@ -36,11 +36,14 @@ class ReleasedAnswers(ScenarioCase):
         cluster.ctl("n1", "guest", "set", "g1", "--prefer", "n2", "--apart", "db")
         cluster.ctl("n2", "guest", "set", "g2", "--apart", "web", "--max-pause", "300ms")
         cluster.lab("cut", "n1")
-        self.assert_timeline("n2", "n1", self.await_recovery("n1"))
+        recovered_on = self.await_recovery("n1")
+        self.assert_timeline("n2", "n1", recovered_on)
         cluster.heal()
         eventually("all hosts are in the ring", lambda: all(
             host["in_ring"] for host in cluster.ctl("n2", "key", "status")["hosts"]))
-        # Every host has a lease: without a guest n1 would give its lease up.
+        # Every host has a guest, wherever the recovery put them: without one it gives its lease up.
+        if recovered_on["g4"] != "n3":
+            cluster.ctl("n2", "guest", "migrate", "g4", "n3")
         cluster.ctl("n3", "guest", "migrate", "g3", "n1")
         there = cluster.ctl("n2", "guest", "migrate", "g2", "n3")
         cluster.lab("ail", "n3", "psu")

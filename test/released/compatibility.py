@@ -26,7 +26,7 @@ COMMANDS = {
     "guest-show": "guest show {name}",
     "health": "health",
     "health-host": "health n3",
-    "history": "history n2 --since 2026-12-26",
+    "history": "history n2 --since 2d",
     "host-list": "host list",
     "host-show": "host show {name}",
     "key-status": "key status",
