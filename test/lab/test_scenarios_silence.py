@@ -162,6 +162,7 @@ class WithoutWatchdog(SilenceCase):
         """Someone said that it was off, and it was not. Its guests run elsewhere when it goes on:
         it finds the verdict and ends its own. (They stay frozen until then. Nothing else could keep
         them from writing, so the manual tells the operator to go and look.)"""
+        self.cluster.make_decider("n3")  # so nobody decides when the command is given
         guests = self.guests_of("n3")
         boot = self.cluster.host_view("n1", "n3")["incarnation"]
         self.cluster.lab("bmc", "n3", "down")
@@ -199,13 +200,15 @@ class WithoutWatchdog(SilenceCase):
 
     def test_two_hosts_silent_at_once(self) -> None:
         """The one that is left has no majority: nobody decides, nothing starts, nothing is shot."""
-        self.cluster.lab("hang", "n2")
-        self.cluster.lab("hang", "n3")
-        self.await_state("n2", "suspect", "n1")
-        self.await_state("n3", "suspect", "n1")
+        left = self.cluster.others(self.await_decider())[0]
+        silent = self.cluster.others(left)
+        for host in silent:
+            self.cluster.lab("hang", host)
+        for host in silent:
+            self.await_state(host, "suspect", left)
         self.quiet_watch(5.0)
-        self.assertIsNone(self.cluster.status("n1")["decider"])
-        for host in ("n2", "n3"):
+        self.assertIsNone(self.cluster.status(left)["decider"])
+        for host in silent:
             self.assertTrue(self.cluster.is_powered(host))
             self.cluster.lab("resume", host)
         eventually("all hosts alive in all eyes", self.cluster.all_alive,

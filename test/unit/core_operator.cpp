@@ -1,5 +1,6 @@
 #include <catch2/catch.hpp>
 
+#include "core/decider_samples.hpp"
 #include "core_samples.hpp"
 #include "libha/core/member/operator_desk.hpp"
 
@@ -173,6 +174,32 @@ TEST_CASE("an_operator_is_answered_once", "[operator]") {
     desk.tick(at(0) + 2 * kOperatorPatience);
     CHECK(desk.orders.replies.empty());
   }
+}
+
+TEST_CASE("confirm_dead_succeeds_by_a_verdict_that_no_decider_announces", "[operator]") {
+  Desk desk;
+  desk.silent(at(0), at(5000));
+  desk.take(confirming(5), at(5000));
+  const auto read_verdict_on = [&](std::uint64_t number) {
+    Decision decision;
+    decision.version = LockVersion{2};
+    decision.verdicts.push_back(verdict_on(kPeer, Proof::power_off, number));
+    CellSeen seen;
+    seen.cell = {Region::decision, kThird.value};
+    seen.health = CellHealth::valid;
+    seen.incarnation = boot(5);
+    seen.sequence = Sequence{number};
+    seen.content = decision;
+    desk.board.on_read(seen, at(5100));
+    desk.tick(at(5100));
+  };
+  read_verdict_on(4);
+  CHECK(desk.orders.replies.empty());
+  read_verdict_on(5);
+  REQUIRE(desk.orders.replies.size() == 1);
+  CHECK(desk.orders.replies[0].ok);
+  desk.tick(at(5000) + kOperatorPatience);
+  CHECK(desk.orders.replies.empty());
 }
 
 TEST_CASE("a_maintenance_is_told_to_a_host_that_is_heard", "[operator]") {

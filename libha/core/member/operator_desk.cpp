@@ -102,7 +102,8 @@ void OperatorDesk::on_ask(const OperatorAsk& ask, Turn& turn) {
     turn.orders.replies.push_back({ask.request, true, 0, ""});
     turn.orders.operator_asks.push_back(ask);
   } else if (own) {
-    waiting_[ask.request] = {turn.now.at + patience_of(ask), patience_of(ask)};
+    auto& waiting = waiting_[ask.request] = {turn.now.at + patience_of(ask), patience_of(ask)};
+    if (ask.wish == Wish::confirm_dead) waiting.confirmed_dead = {ask.host, ask.incarnation};
     turn.orders.operator_asks.push_back(ask);
   }
   decider_.on_operator(ask, turn);
@@ -132,8 +133,14 @@ void OperatorDesk::on_answer(const OperatorAnswer& answer, Turn& turn) {
 
 void OperatorDesk::tick(Turn& turn) {
   std::erase_if(waiting_, [&](const auto& one) {
-    if (turn.now.at < one.second.until) return false;
-    const auto& [until, patience, host] = one.second;
+    const auto& [until, patience, host, dead] = one.second;
+    // A host that began to decide after the command, as when the lock's owner is confirmed dead,
+    // records the verdict but has no command to answer.
+    if (dead && board_.verdict_on(dead->first, dead->second) != nullptr) {
+      turn.orders.replies.push_back({one.first, true, 0, ""});
+      return true;
+    }
+    if (turn.now.at < until) return false;
     const std::string who = host == kNoHost
                                 ? "no decider has acted on it"
                                 : host_text(host) + ", which was told, has not acted on it";

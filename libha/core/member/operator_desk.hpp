@@ -4,6 +4,8 @@
 #pragma once
 
 #include <map>
+#include <optional>
+#include <utility>
 #include <vector>
 
 #include "libha/core/decider/decider.hpp"
@@ -22,7 +24,7 @@ class OperatorDesk {
   // `ask.from` is this host: an operator's word at its own socket; else it came over the ring.
   void on_ask(const OperatorAsk& ask, Turn& turn);
   void on_answer(const OperatorAnswer& answer, Turn& turn);
-  // Ends what nobody has answered.
+  // Ends what nobody has answered: by its result on the volume, or by its timeout.
   void tick(Turn& turn);
   // The orders of this turn that are for this host itself need no ring.
   void keep_own(Turn& turn);
@@ -36,6 +38,7 @@ class OperatorDesk {
     Instant until;
     Duration patience{0};
     HostId host{};  // who is to answer; kNoHost: whoever decides
+    std::optional<std::pair<HostId, Incarnation>> confirmed_dead{};
   };
   std::string why_not_to_fence(HostId host) const;
   std::string why_not_told(HostId host, Instant now) const;
