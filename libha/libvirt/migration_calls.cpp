@@ -42,7 +42,7 @@ Job job_of(virDomainPtr guest) {
 
 // libvirt stops the guest for a migration's last moments, and lets it run again when that fails;
 // but not always. At the end of a job this only repeats libvirt's own attempt; any later resume is
-// the core's decision. Whom a person or a broken disk has stopped stays as it is.
+// the core's decision. A guest that libvirt reports as paused for another reason stays paused.
 void resume_if_left_paused(virConnectPtr conn, const GuestId& guest) {
   if (!condition_of(conn, guest).now.paused_by_libvirt) return;
   const Found found = find(conn, guest);

@@ -56,11 +56,11 @@ class Watched:
         """Empty if the counter never falls and its pace is that of one guest."""
         before: list[tuple[float, int]] = []
         for at, sample in self.samples:
+            if before and sample.counter <= before[-1][1]:
+                return f"the counter went from {before[-1][1]} to {sample.counter}"
             before = [one for one in before if at - one[0] <= PACE_WINDOW_S]
             if before:
                 span, grown = at - before[0][0], sample.counter - before[0][1]
-                if sample.counter <= before[-1][1]:
-                    return f"the counter went from {before[-1][1]} to {sample.counter}"
                 if grown >= CAUGHT_UP + PACE_SLACK * span / TICK_S:
                     return f"the counter grew by {grown} in {span:.2f} s: two of it write"
             before.append((at, sample.counter))

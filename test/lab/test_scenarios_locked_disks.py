@@ -22,7 +22,7 @@ DATA_PORTS = "49152-49215"
 ANSWER_TO_FINISH = "tcp sport 16509 @th,288,32 0x20008086 @th,352,32 306"
 
 
-class LockedDisks(MemoryCase):
+class LockedDisksCase(MemoryCase):
     up_words = ("--hosts", "3", "--guests", "1", "--profile", "default", "--guest-memory", "16",
                 "--dirty", "1", "--migration", "retries=0", *FILES)
 
@@ -46,6 +46,8 @@ class LockedDisks(MemoryCase):
     def stop_dropping(self, host: str) -> None:
         self.cluster.run(host, "nft", "delete", "table", "ip", "test")
 
+
+class LockedDisks(LockedDisksCase):
     def assert_stays(self) -> None:
         self.assertEqual(self.await_one_host(GUEST), self.source)
         self.assert_intact(GUEST)
@@ -109,6 +111,37 @@ class LockedDisks(MemoryCase):
         self.cluster.lab("service", self.target, "wardomd", "resume")
         self.assert_stays()
         self.await_no_problem(self.source, "is paused")
+
+
+class CopyResumedByHand(LockedDisksCase):
+    def reset(self) -> None:
+        """No test follows in this lab."""
+
+    def test_the_source_stays_paused_though_the_copy_was_paused_again(self) -> None:
+        cluster = self.cluster
+        with self.watched(GUEST) as watched:
+            self.drop(self.source, ANSWER_TO_FINISH)
+            pending = self.begin_migration(GUEST, self.source, self.target)
+            self.await_dropped(self.source)
+            cluster.lab("service", self.target, "wardomd", "hang")
+            cluster.must(self.target, "virsh", "resume", GUEST)
+            before = cluster.truth()[GUEST]["counter"]
+            eventually("the copy writes", lambda: cluster.truth()[GUEST]["counter"] > before + 5)
+            cluster.must(self.target, "virsh", "suspend", GUEST)
+            # Debian 12 leaves the source paused only so.
+            cluster.ask_manager(self.source, "kill", "libvirtd")
+            eventually("libvirtd is gone",
+                       lambda: not cluster.services(self.source)["libvirtd"].get("pid"))
+            cluster.ask_manager(self.source, "start", "libvirtd")
+            self.assertEqual(pending.result().returncode, 1)
+            self.stop_dropping(self.source)
+            self.await_problem(self.source, GUEST, "is paused by a migration")
+            cluster.lab("service", self.target, "wardomd", "resume")
+            eventually("the copy is gone", lambda: self.qemu_hosts(GUEST) == [self.source])
+            eventually("the source has decided", lambda: cluster.truth()[GUEST]["counting"] or any(
+                "guest stop --force" in problem for problem in cluster.problems(self.source)))
+        self.assertEqual(watched.second_writer(), "")
+        self.assertIn("paused", cluster.must(self.source, "virsh", "domstate", GUEST))
 
 
 @slow

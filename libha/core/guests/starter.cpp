@@ -485,6 +485,17 @@ void Starter::follow_post_copy(GuestId guest, PendingStart& pending, const Migra
   hold(guest, turn);
 }
 
+// An incoming copy that a person has resumed may be paused or gone again by the next tick. Its
+// source must learn that it ran, and then does not resume its own QEMU.
+void Starter::on_guest(const GuestSeen& seen) {
+  const auto* own = table_.find(seen.guest);
+  if (seen.running != Running::yes || own == nullptr || own->up ||
+      own->phase != GuestPhase::claimed_incoming)
+    return;
+  if (is_arriving(seen.guest) || step_of<Cancelling>(seen.guest) != nullptr)
+    table_.change(seen.guest)->up = true;
+}
+
 bool Starter::on_define_done(const ActDone& done, Turn& turn) {
   const auto found = starts_.find(done.guest);
   auto* arriving = found == starts_.end() ? nullptr : std::get_if<Arriving>(&found->second.step);

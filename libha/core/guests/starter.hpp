@@ -53,6 +53,7 @@ class Starter {
   // kill, of which nothing is left here.
   std::vector<GuestId> tick(Turn& turn);
 
+  void on_guest(const GuestSeen& seen);
   void on_start_listed(const StartListed& answer, Turn& turn);
   void on_start_done(const ActDone& done, Turn& turn);
   // true: it was the answer to the definition of an incoming guest.

@@ -195,6 +195,7 @@ void Target::on_written(const CellWritten& written, Turn& turn) {
 
 void Target::on_guest(const GuestSeen& seen, Turn& turn) {
   guests_.on_guest(seen, turn.now.at);
+  starter_.on_guest(seen);
   migrator_.on_guest(seen, turn);
   stopper_.on_guest(seen, turn);
   resumer_.on_guest(seen);
