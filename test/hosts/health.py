@@ -20,6 +20,7 @@ TimeoutStartSec=5min
 """
 # The emulated machines have no sensors, no EDAC and no drive with SMART: those may have nothing.
 MUST_READ = {"kernel", "diskstats", "filesystem", "network", "load", "libvirt", "services"}
+SOCKET = "/run/wardom-health/query.sock"
 DENIED = re.compile("permission denied|not permitted|read-only file system", re.IGNORECASE)
 
 
@@ -54,7 +55,7 @@ def require_sources(host: Machine) -> None:
     require("not installed" not in sources(host)["smartctl"]["why"], "smartctl is not found")
     wrong = [one for one in shown(host)["findings"] if one["component"] == "filesystem"]
     require(not wrong, f"the sandbox's mounts are taken for the host's: {wrong}")
-    host.run("test -s /var/lib/wardom/health/history.db -a -S /run/wardom-health/query.sock")
+    host.run(f"test -s /var/lib/wardom/health/history.db -a -S {SOCKET}")
 
 
 def require_return(host: Machine) -> None:
@@ -62,4 +63,6 @@ def require_return(host: Machine) -> None:
     old = host.run(main_pid)
     host.run("systemctl kill --signal=KILL wardom-health")
     wait_for("a new wardom-health runs", lambda: host.run(main_pid) not in (old, "0\n"))
+    # Until then wardomd shows the killed one's last report.
+    wait_for("it listens", lambda: host.attempt(f"test -S {SOCKET}").returncode == 0)
     require_sources(host)
