@@ -52,6 +52,7 @@ def enter(root, command):
     boot.make_devices(root / "dev")
     boot.mount("proc", root / "proc", "proc")
     boot.mount("sysfs", root / "sys", "sysfs", boot.MS_RDONLY)
+    boot.bind(Path("/sys/fs/cgroup"), root / "sys/fs/cgroup")  # chaos starves services of memory
     boot.bind(REPOSITORY, root / CHECKOUT[1:], read_only=True)
     boot.enter(root)
     child = os.spawnvpe(os.P_NOWAIT, command[0], command, ENVIRONMENT)
