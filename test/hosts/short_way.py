@@ -137,6 +137,8 @@ def migrate(cluster: Cluster) -> None:
     source.run("sysctl vm.unprivileged_userfaultfd=1")
     # Post-copy needs a connection of wardomd's own to the target, from within its sandbox.
     for mode, host in (("pre-copy", target), ("post-copy", source)):
+        # An emulated machine's first login by libvirt takes 10 s, and wardomd waits for 8 s.
+        cluster.other(host).run(f"virsh -c qemu+ssh://{host}/system list")
         migration = json.loads(cluster.hosts[0].run(
             f"{AS_ADMIN} wardomctl guest migrate g2 {host} --mode {mode} --json"))
         require(migration["done"] and migration["encrypted"] and migration["mode"] == mode
