@@ -12,6 +12,7 @@ import cases
 import guide
 import install
 from cluster import BMC_PASSWORD, Cluster, bmc_address
+from image import SUITE
 from machine import Machine
 from support import in_parallel, progress, require, wait_for
 
@@ -20,8 +21,7 @@ PASSWORD_FILE = "/root/bmc-password"
 # What install.WARDOM_TOML has for the emulated machines.
 SETTINGS = ("timing.beat_interval=1s", "timing.suspect_after=10s", "timing.disk_interval=1s",
             "timing.power_poll=5s", "timing.power_off_after=35s", "isolation.delay=30s",
-            "watchdog.timeout=12s", 'bmc.workarounds=["opensesspriv"]', "bmc.session_timeout=10s",
-            "migration.accept_post_copy_risk=true")  # else Debian 13 refuses post-copy
+            "watchdog.timeout=12s", 'bmc.workarounds=["opensesspriv"]', "bmc.session_timeout=10s")
 VIEWER = "viewer1"
 AS_VIEWER = f"setpriv --reuid={VIEWER} --regid={VIEWER} --init-groups"
 ADMIN = "admin1"
@@ -125,6 +125,13 @@ def require_admin(host: Machine) -> None:
         host.run(f"{AS_ADMIN} wardomctl {command}")
 
 
+def require_post_copy_refused(host: Machine, target: Machine) -> None:
+    """Accepting the risk shows no more: QEMU starts in a minute here, and post-copy allows 30 s."""
+    refused = host.attempt(f"{AS_ADMIN} wardomctl guest migrate g2 {target} --mode post-copy")
+    require(refused.returncode == 3 and "accept_post_copy_risk" in refused.stderr,
+            f"post-copy is not refused on this release: {refused}")
+
+
 def migrate(cluster: Cluster) -> None:
     """By the ssh URI and the certificates that setup has left, and without root."""
     source = cases.owner(cluster)
@@ -139,6 +146,9 @@ def migrate(cluster: Cluster) -> None:
     for mode, host in (("pre-copy", target), ("post-copy", source)):
         # An emulated machine's first login by libvirt takes 10 s, and wardomd waits for 8 s.
         cluster.other(host).run(f"virsh -c qemu+ssh://{host}/system list")
+        if mode == "post-copy" and SUITE != "bookworm":
+            require_post_copy_refused(cluster.hosts[0], host)
+            continue
         migration = json.loads(cluster.hosts[0].run(
             f"{AS_ADMIN} wardomctl guest migrate g2 {host} --mode {mode} --json"))
         require(migration["done"] and migration["encrypted"] and migration["mode"] == mode
