@@ -178,6 +178,8 @@ def require_console(host: Machine, console: Path) -> None:
     require("/usr/share/cockpit/wardom" in listed, f"Cockpit does not list the console:\n{listed}")
     account = f"{VIEWER}:{secrets.token_hex(8)}"
     host.run("chpasswd", f"{account}\n")
+    # An emulated machine needs more than Cockpit's 30 s for a login.
+    host.run("cat >/etc/cockpit/cockpit.conf", "[Basic]\ntimeout = 300\nresponse-timeout = 300\n")
     host.run("systemctl start cockpit")  # makes the certificate
     page = host.run(f"python3 - {account}", FETCH_CONSOLE)
     require("<title>Wardom</title>" in page, f"Cockpit serves this as the console:\n{page}")
