@@ -7,8 +7,7 @@
 
 namespace wardom::libvirt {
 
-// libvirtd serves five requests of one connection at a time (max_client_requests): these, and the
-// one of the pool's thread for urgent calls.
+// Threads for calls, beside one for urgent calls. Each takes one of libvirtd's 20 workers.
 inline constexpr std::size_t kWorkers = 4;
 // libvirt's client code and our XML handling need about 200 KiB; a locked-memory process pays for
 // whole stacks.

@@ -76,7 +76,7 @@ Result<std::shared_ptr<Session>> Session::open(const std::string& uri,
                                                SessionEvents events) {
   std::shared_ptr<Session> session(new Session);
   session->events_ = std::make_shared<const SessionEvents>(std::move(events));
-  for (Connect* connection : {&session->watcher_, &session->calls_, &session->probes_}) {
+  for (Connect* connection : session->connections()) {
     connection->reset(virConnectOpen(uri.c_str()));
     if (!*connection || !session->watch(connection->get(), give_up_after))
       return failure("cannot connect to " + uri + ": " + last_fault().text);
@@ -89,6 +89,19 @@ Result<std::shared_ptr<Session>> Session::open(const std::string& uri,
           folder,
           [held = session->events_](const std::string& name) { held->file_touched(name); }));
   return session;
+}
+
+std::vector<Connect*> Session::connections() {
+  std::vector<Connect*> all{&watcher_, &probes_};
+  for (auto& connection : calls_) all.push_back(&connection);
+  return all;
+}
+
+virConnectPtr Session::calls() {
+  const std::lock_guard lock(callers_mutex_);
+  auto caller = std::ranges::find(callers_, std::this_thread::get_id());
+  if (caller == callers_.end()) caller = callers_.insert(caller, std::this_thread::get_id());
+  return calls_.at(static_cast<std::size_t>(caller - callers_.begin())).get();
 }
 
 bool Session::watches_all_folders() const {
@@ -126,7 +139,7 @@ bool Session::subscribe() {
 
 Session::~Session() {
   for (int number : subscriptions_) virConnectDomainEventDeregisterAny(watcher_.get(), number);
-  for (const Connect* connection : {&watcher_, &calls_, &probes_})
+  for (const Connect* connection : connections())
     if (*connection) virConnectUnregisterCloseCallback(connection->get(), on_close);
 }
 

@@ -1,11 +1,16 @@
-// One life of the connection to libvirtd: one connection for events and listing, one for calls.
+// One life of the connection to libvirtd: one connection for events and listing, and one for each
+// thread that makes calls. libvirt 9 can crash when the keepalive ends a connection on which two
+// threads wait.
 #pragma once
 
+#include <array>
 #include <chrono>
 #include <functional>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "libha/core/base/result.hpp"
@@ -38,7 +43,8 @@ class Session {
   Session(const Session&) = delete;
   Session& operator=(const Session&) = delete;
 
-  virConnectPtr calls() const { return calls_.get(); }
+  // The calling thread's own. Only for the threads of the CallPool.
+  virConnectPtr calls();
   // One cheap call that needs an ordinary worker of libvirtd, as a start does.
   void probe() const { virNodeGetCPUMap(probes_.get(), nullptr, nullptr, 0); }
   bool watches_all_folders() const;
@@ -50,14 +56,16 @@ class Session {
   Session() = default;
   bool watch(virConnectPtr conn, std::chrono::milliseconds give_up_after);
   bool subscribe();
+  std::vector<Connect*> connections();
 
   std::shared_ptr<const SessionEvents> events_;
   std::vector<int> subscriptions_;
   std::vector<std::unique_ptr<DefinitionWatch>> files_;
   Connect watcher_;  // events and listing
-  Connect calls_;
-  // Its own: libvirt 9 can crash when the keepalive ends a connection on which two threads wait.
   Connect probes_;
+  std::array<Connect, kWorkers + 1> calls_;
+  std::mutex callers_mutex_;
+  std::vector<std::thread::id> callers_;  // in the order of `calls_`
 };
 
 }  // namespace wardom::libvirt

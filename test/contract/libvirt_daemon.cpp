@@ -317,13 +317,18 @@ TEST_CASE("daemon_that_hangs_is_given_up_and_found_again") {
   LibvirtHypervisor hypervisor{{.give_up_after = 4s}, record.events()};
   REQUIRE(record.up().has_value());
   libvirtd.signal(SIGSTOP);
-  hypervisor.describe(Ticket{1}, "nobody");
+  // libvirt 9 can crash when the keepalive ends a connection on which several threads wait.
+  constexpr std::uint64_t kCalls = 4;
+  for (std::uint64_t call = 1; call <= kCalls; ++call)
+    hypervisor.describe(Ticket{call}, "nobody" + std::to_string(call));
   const auto down = record.down();
   libvirtd.signal(SIGCONT);
   REQUIRE(down.has_value());
-  const auto done = record.done(1);
-  REQUIRE(done.has_value());
-  CHECK_FALSE(done->ok);
+  for (std::uint64_t call = 1; call <= kCalls; ++call) {
+    const auto done = record.done(call);
+    REQUIRE(done.has_value());
+    CHECK_FALSE(done->ok);
+  }
   CHECK(record.up().has_value());
 }
 
