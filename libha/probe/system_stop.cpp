@@ -18,7 +18,13 @@ bool could_be_a_wish(const port::GuestState& guest) {
 }  // namespace
 
 void SystemStop::explain(port::GuestChanged& changed) {
-  if (could_be_a_wish(changed.now) && under_way()) changed.now.cause = port::StopCause::host_signal;
+  auto& guest = changed.now;
+  if (could_be_a_wish(guest) && under_way()) {
+    guest.cause = port::StopCause::host_signal;
+  } else if (guest.cause == port::StopCause::host_signal && !(under_way() && seen_)) {
+    // Nobody has asked libvirt: a slip with `kill`, a killer for lack of memory, a stopped scope.
+    guest.cause = port::StopCause::failed;
+  }
 }
 
 void SystemStop::explain(port::HypervisorUp& up) {

@@ -21,6 +21,7 @@ class SystemStop {
  public:
   // What libvirt has told, with the host as the cause where that is so. Asks `systemctl` about
   // stops that could be wishes, for a second at most; where there is no systemd they are.
+  // A signal to QEMU on a host that stays up is a crash.
   void explain(port::GuestChanged& changed);
   void explain(port::HypervisorUp& up);
   // Once: it was seen to be under way.
