@@ -17,9 +17,10 @@ struct Plan {
 };
 
 inline constexpr const char* kGuardianCost =
-    "a guardian has a cost: with one, an outage of the state volume longer than 3/4 T_F (15 s by\n"
-    "default) kills all protected guests and resets their hosts. `outage = \"ride-out\"` under\n"
-    "[volume], and no guardian, avoids that; a dead domain's guests then wait for its hosts\n";
+    "a guardian has a cost: with one, an outage of the state volume longer than\n"
+    "volume.majority_timeout (3m by default) kills all protected guests, and a takeover waits as\n"
+    "long. `outage = \"ride-out\"` under [volume], and no guardian, lifts that limit; a dead\n"
+    "domain's guests then wait for its hosts\n";
 
 boost::json::value to_json(const Plan& plan);
 // `all`: also failures that take no majority, and each domain's hosts.

@@ -7,8 +7,8 @@ add_library(keeper_parts STATIC
   daemon_server.cpp drain.cpp feeder.cpp guest_killer.cpp guest_register.cpp hold_expiry.cpp
   idle_check.cpp idle_lease.cpp
   identity.cpp join.cpp keeper.cpp keeper_hold.cpp keeper_stop.cpp keeper_troubles.cpp lease.cpp
-  options.cpp peer_process.cpp run_versions.cpp cell_reads.cpp rollback_guard.cpp
-  survey_server.cpp suspect_slots.cpp)
+  options.cpp orphaned_change.cpp peer_process.cpp run_versions.cpp cell_reads.cpp
+  rollback_guard.cpp survey_server.cpp suspect_slots.cpp)
 target_include_directories(keeper_parts PUBLIC ${root})
 target_compile_definitions(keeper_parts PRIVATE WARDOM_VERSION="${PROJECT_VERSION}")
 target_link_libraries(keeper_parts PUBLIC wardom_core wardom_wire wardom_disk wardom_config

@@ -4,6 +4,7 @@
 
 #include <sstream>
 
+#include "agents/keeper/orphaned_change.hpp"
 #include "libha/core/base/timing.hpp"
 #include "libha/proc/process.hpp"
 #include "libha/proc/replace_file.hpp"
@@ -34,10 +35,13 @@ HoldExpiry::HoldExpiry(const std::string& run_dir, const Bits128& boot_id,
 }
 
 void HoldExpiry::acknowledged(const VolumeState& state, Instant now) {
-  const auto hold = disk::planned_hold(state);
-  if (!hold || state.change == held_.change) return;
+  if (const auto hold = disk::planned_hold(state)) schedule(state, now + hold->length);
+}
+
+void HoldExpiry::schedule(const VolumeState& state, Instant due) {
+  if (state.change == held_.change) return;
   held_ = state;
-  due_ = now + hold->length;
+  due_ = due;
   std::ostringstream text;
   text << kHoldLine << '\n'
        << to_uuid(boot_id_) << ' ' << state.change << ' ' << due_.since_boot.count() << '\n'
@@ -47,13 +51,16 @@ void HoldExpiry::acknowledged(const VolumeState& state, Instant now) {
         kept.error().message + ": a restarted keeper counts the hold's time from its own start");
 }
 
-void HoldExpiry::heartbeat(const disk::VolumeFile& volume, const VolumeState& state, Instant now) {
+void HoldExpiry::heartbeat(const disk::VolumeFile& volume, const VolumeState& state, bool orphaned,
+                           Instant now) {
   const std::chrono::milliseconds window{volume.geometry().t_f_ms};
   const std::chrono::milliseconds late{volume.geometry().l_late_ms};
   if (!last_heartbeat_ || now - *last_heartbeat_ > window / 2) steady_since_ = now;
   last_heartbeat_ = now;
+  // The command's last writes may still land, its commit among them.
+  if (orphaned && settled(state, late, now)) schedule(state, now + counted_by_clock(late));
   if (held_.change == 0 || writing_) return;
-  if (state.change != held_.change) {
+  if (state.change != held_.change || !(orphaned || disk::planned_hold(state))) {
     if (!settled(state, late, now)) return;
     held_ = {};
     ::unlink(path_.c_str());
@@ -71,15 +78,21 @@ bool HoldExpiry::settled(const VolumeState& state, Duration late, Instant now) c
 }
 
 void HoldExpiry::lift(const disk::VolumeFile& volume) {
-  writing_ = lane_.submit([this, io = volume.io(), geometry = volume.geometry(), from = held_] {
-    const auto done =
-        disk::change_superblocks(*io, "the state volume", {geometry, from}, {geometry, {}});
-    completions_.post([this, done] {
+  writing_ = lane_.submit([this, volume, from = held_] {
+    const auto& geometry = volume.geometry();
+    const bool planned = disk::planned_hold(from).has_value();
+    const auto watch = std::chrono::milliseconds{geometry.t_f_ms} / 4;
+    const auto done = planned ? disk::change_superblocks(*volume.io(), "the state volume",
+                                                         {geometry, from}, {geometry, {}})
+                              : end_orphaned_change(volume, from, watch, [] { return false; });
+    completions_.post([this, done, planned] {
       writing_ = false;
-      if (done) return log(Severity::notice, "the planned hold's time is over: it is lifted");
+      if (done && planned) log(Severity::notice, "the planned hold's time is over: it is lifted");
+      if (done) return;
       failed_at_ = disk::raw_now();
-      trouble_.present("the planned hold's time is over, but it stays: " + done.error().message,
-                       *failed_at_);
+      const std::string why = planned ? "the planned hold's time is over"
+                                      : "the host that held the volume reads off";
+      trouble_.present(why + ", but the hold stays: " + done.error().message, *failed_at_);
     });
   });
 }

@@ -1,4 +1,5 @@
-// Ends a planned hold of the volume when its time is over (decision 0038).
+// Ends a planned hold of the volume when its time is over (decision 0038), and any other hold
+// L_late after its command's host was found powered off (orphaned_change.hpp).
 //
 // The time is counted on this host's clock from its acknowledgement of the hold, across restarts of
 // the keeper. The end is a write of the superblocks, made only after heartbeats have worked for T_F
@@ -23,7 +24,9 @@ class HoldExpiry {
   // This host's slot says, acknowledged, that it holds for `state`.
   void acknowledged(const VolumeState& state, Instant now);
   // A heartbeat was acknowledged while the superblocks said `state`. Lifts a hold that is due.
-  void heartbeat(const disk::VolumeFile& volume, const VolumeState& state, Instant now);
+  // orphaned: it awaits a command whose host reads off now.
+  void heartbeat(const disk::VolumeFile& volume, const VolumeState& state, bool orphaned,
+                 Instant now);
 
   // The superblocks are being written.
   bool writing() const { return writing_; }
@@ -33,6 +36,7 @@ class HoldExpiry {
   std::optional<disk::PlannedHold> hold() const { return disk::planned_hold(held_); }
 
  private:
+  void schedule(const VolumeState& state, Instant due);
   void lift(const disk::VolumeFile& volume);
 
   std::string path_;

@@ -7,9 +7,11 @@
 
 #include "agents/keeper/lease.hpp"
 #include "agents/keeper/log.hpp"
+#include "agents/keeper/orphaned_change.hpp"
 #include "libha/core/base/timing.hpp"
 #include "libha/disk/planned_hold.hpp"
 #include "libha/proc/process.hpp"
+#include "libha/wire/decision.hpp"
 #include "libha/wire/slot.hpp"
 
 namespace wardom::keeper {
@@ -22,13 +24,14 @@ constexpr int kMaxMoves = 8;
 
 using std::chrono::milliseconds;
 
-// D by the found slot's own T_F and W, and no shorter than the profile's. nullopt: whoever wrote
+// D by the found slot's own T_F and W, no shorter than the profile's, and M. nullopt: whoever wrote
 // it held no lease, or may outlive it by the grants of hosts of which this is none, so its silence
 // proves nothing.
 std::optional<Duration> silence_of(const Slot& slot, const Geometry& g) {
   if (slot.t_f_ms == 0 || slot.w_ms == 0 || slot.rides_out) return std::nullopt;
   return std::max(lease_silence(milliseconds{slot.t_f_ms}, milliseconds{slot.w_ms}),
-                  lease_silence(milliseconds{g.t_f_ms}, milliseconds{g.w_ms}));
+                  lease_silence(milliseconds{g.t_f_ms}, milliseconds{g.w_ms})) +
+         majority_silence(milliseconds{slot.majority.timeout_ms});
 }
 
 JoinResult cannot_open(const disk::VolumeError& error) {
@@ -170,11 +173,28 @@ class Joiner {
         joined.path = state.path;
         continue;
       }
-      if (auto later = not_yet(state, change); !later.empty())
+      if (auto later = not_yet(state, change); !later.empty()) {
+        if (state.use == VolumeUse::held || state.change == change) end_own_change(opened.value());
         return JoinLater{led + joined.path + ": " + later};
+      }
       joined.volume = std::make_shared<disk::VolumeFile>(std::move(opened).value());
       return std::nullopt;
     }
+  }
+  // If an earlier boot of this machine began the change, its command has ended.
+  void end_own_change(const disk::VolumeFile& volume) const {
+    const auto& state = volume.state();
+    const auto& geometry = volume.geometry();
+    if (!awaits_command(state) || state.boot_id == identity_.boot_id ||
+        options_.self.value > geometry.hosts)
+      return;
+    const auto found = newest(disk::read_extents(*volume.io(), geometry.volume_uuid,
+                                                 volume.layout(), wire::slot_cell(options_.self)));
+    if (!same_machine(found.slot, identity_) || found.slot.boot_id != state.boot_id) return;
+    const auto watch = std::max(counted_by_clock(milliseconds{geometry.l_late_ms}),
+                                Duration{milliseconds{geometry.t_f_ms} / 4});
+    const auto done = end_orphaned_change(volume, state, watch, [this] { return stop_.load(); });
+    if (!done) log(Severity::warning, "the volume stays held: " + done.error().message);
   }
   // This host holds, so its window rests, and the volume for which it holds is not there any more.
   // The one to which it was being moved, with the same uuid, is in use only once the move was
@@ -219,6 +239,27 @@ class Joiner {
     return disk::read_extents(*volume_->io(), volume_->geometry().volume_uuid, volume_->layout(),
                               {region, options_.self.value});
   }
+  std::vector<wire::CellView> read_decisions() const {
+    const auto& g = volume_->geometry();
+    std::vector<Cell> cells;
+    for (std::uint16_t id = 1; id <= g.hosts; ++id)
+      cells.push_back(wire::decision_cell(HostId{id}));
+    return disk::read_cells(*volume_->io(), g.volume_uuid, volume_->layout(), cells);
+  }
+  // A host that has released its guests may still be up, unless this is its hardware.
+  bool is_proved_dead(const SlotFound& found) const {
+    if (found.twin_lost) return false;
+    const bool same_hardware =
+        !identity_.dmi_uuid.is_zero() && found.slot.dmi_uuid == identity_.dmi_uuid;
+    return std::ranges::any_of(read_decisions(), [&](const wire::CellView& view) {
+      if (view.state != ExtentState::valid) return false;
+      const auto decision = wire::decode_decision(view.payload, view.level);
+      return decision && std::ranges::any_of(decision.value().verdicts, [&](const Verdict& one) {
+               return one.host == options_.self && one.incarnation == found.incarnation &&
+                      (one.proof != Proof::released || same_hardware);
+             });
+    });
+  }
   disk::Offset slot_offset() const {
     return *volume_->layout().offset(wire::slot_cell(options_.self), wire::kTwinA);
   }
@@ -248,13 +289,8 @@ class Joiner {
         joined.level = std::max(joined.level, extent.head.level);
       }
     if (own) return std::nullopt;
-    const auto& g = volume_->geometry();
-    std::vector<Cell> cells;
-    for (std::uint16_t id = 1; id <= g.hosts; ++id)
-      cells.push_back(wire::decision_cell(HostId{id}));
     std::optional<Level> domains;
-    for (const auto& view :
-         disk::read_cells(*volume_->io(), g.volume_uuid, volume_->layout(), cells)) {
+    for (const auto& view : read_decisions()) {
       const bool says =
           view.state == ExtentState::valid || view.state == ExtentState::unknown_version;
       if (says && view.domain == options_.domain)
@@ -336,6 +372,8 @@ class Joiner {
       joined.incarnation = kept->incarnation;
       joined.stays_up = kept->stays_up && options_.stay_up;
       joined.goes_on = true;
+      joined.follows_own_boot =
+          found.incarnation == kept->incarnation && found.slot.follows_own_boot;
       joined.how = "goes on as incarnation " + to_text(joined.incarnation);
       return joined;
     }
@@ -358,6 +396,13 @@ class Joiner {
       if (auto ended = watch(found)) return *ended;
       joined.slot = read(Region::slot);
     }
+    if (found.state == ExtentState::valid && !found.twin_lost &&
+        same_machine(found.slot, identity_) && found.slot.boot_id != identity_.boot_id) {
+      // A copy of a machine has its ids too, but the original still writes the slot.
+      if (auto ended = require_silence(found, 2 * options_.disk_interval + kWatchEvery))
+        return *ended;
+      joined.follows_own_boot = true;
+    }
     joined.incarnation = {found.incarnation.number + 1, kept ? kept->incarnation.id
                                                              : random_bits()};
     joined.stays_up = options_.stay_up && !kept;
@@ -373,12 +418,12 @@ class Joiner {
     return keeper::last_lease(options_.run_dir, identity_.boot_id);
   }
 
-  // nullopt: the slot may be taken. D of silence has passed; or an operator says that its machine
-  // is gone, and it has stood for T_F at least: a machine that lives moves it, unless it has lost
-  // the volume, so a mistaken word is found out here.
+  // nullopt: the slot may be taken. D of silence has passed; or an operator or a verdict says that
+  // its machine is gone, and it has stood for T_F at least: a machine that lives moves it, unless
+  // it has lost the volume, so a mistaken word is found out here.
   std::optional<JoinResult> watch(const SlotFound& found) const {
     const auto& geometry = volume_->geometry();
-    const bool by_word = options_.replaces && *options_.replaces == found.slot.machine_id;
+    const bool by_word = options_.replaces == found.slot.machine_id || is_proved_dead(found);
     const Duration window = std::chrono::milliseconds{geometry.t_f_ms};
     const auto d = found.twin_lost ? std::nullopt : silence_of(found.slot, geometry);
     const Duration silence = by_word ? window : d.value_or(window / 4);
@@ -390,6 +435,17 @@ class Joiner {
                               std::to_string(whole_ms(silence)) +
                               (waits ? " ms of silence before taking it"
                                      : " ms whether that still writes it"));
+    if (auto ended = require_silence(found, silence)) return ended;
+    if (by_word || d) return std::nullopt;
+    return JoinRefused{
+        last_user + " whose silence proves nothing: it held no lease, or may live through an "
+                    "outage of the volume ([volume] outage), or one extent cannot be read. If that "
+                    "machine is gone for good, start the keeper once with --replaces " +
+        to_hex(found.slot.machine_id) + "; else give each host its own id in wardom.toml"};
+  }
+
+  // nullopt: the slot has stood still for so long.
+  std::optional<JoinResult> require_silence(const SlotFound& found, Duration silence) const {
     // From the completion of the read that showed it to the issue of the last one: what the other
     // machine writes in between is seen by that.
     const auto since = disk::raw_now();
@@ -404,12 +460,7 @@ class Joiner {
       if (now.sequence != found.sequence || now.incarnation != found.incarnation)
         return JoinRefused{duplicate(options_, now)};
     }
-    if (by_word || d) return std::nullopt;
-    return JoinRefused{
-        last_user + " whose silence proves nothing: it held no lease, or may live through an "
-                    "outage of the volume ([volume] outage), or one extent cannot be read. If that "
-                    "machine is gone for good, start the keeper once with --replaces " +
-        to_hex(found.slot.machine_id) + "; else give each host its own id in wardom.toml"};
+    return std::nullopt;
   }
 
   const Options& options_;

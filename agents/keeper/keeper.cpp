@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "libha/core/base/check.hpp"
+#include "libha/core/base/third_level.hpp"
 #include "libha/core/base/timing.hpp"
 #include "libha/proc/notify.hpp"
 #include "libha/proc/replace_file.hpp"
@@ -19,6 +20,8 @@ namespace wardom::keeper {
 using disk::raw_now;
 
 namespace {
+constexpr const char* kWritesInFlight = "an earlier daemon's writes are still in flight";
+
 std::string no_record(const std::string& run_dir) {
   return run_dir + " takes no record of this wardomd: make room there";
 }
@@ -41,6 +44,7 @@ Keeper::Running::Running(const Joined& joined, const Options& options, const Ide
       store(*joined.volume, options.self, joined.incarnation, completions,
             std::chrono::milliseconds{joined.volume->geometry().t_f_ms} / 4, &in_flight),
       incarnation(joined.incarnation),
+      follows_own_boot(joined.follows_own_boot),
       level(joined.level),
       patience(std::chrono::milliseconds{joined.volume->geometry().t_f_ms} / 4),
       pulse(2 * patience) {
@@ -67,6 +71,7 @@ Keeper::Keeper(Options options, Identity identity)
       lease_(options_, identity_.boot_id, completions_),
       server_({[this](const wire::Hello& h, std::int32_t pid) { return hello(h, pid); },
                [this](Session s, wire::DaemonMessage m) {
+                 if (grants_only_) return take_grants_only(s, std::move(m));
                  if (!idle_.defers(s, m, raw_now())) take(s, std::move(m));
                },
                [this](Session s) {
@@ -74,6 +79,7 @@ Keeper::Keeper(Options options, Identity identity)
                  tell_troubles(s);
                },
                [this](Session) {
+                 grants_only_ = false;
                  view_ = {};
                  renew_.reset();
                  daemon_.gone(raw_now());
@@ -375,6 +381,8 @@ void Keeper::beat(Instant now) {
   slot.seeks = view_.seeks;
   slot.rides_out = options_.ride_out && !over();
   slot.unasked = view_.unasked;
+  if (r.level >= kThirdLevel && !over()) slot.majority = majority_;
+  slot.follows_own_boot = r.follows_own_boot;
   slot.host_name = options_.host_name;
   const auto submitted = raw_now();
   slot.raw_ns = static_cast<std::uint64_t>(submitted.since_boot.count());
@@ -386,7 +394,7 @@ void Keeper::beat(Instant now) {
     return write_slot(slot, [this](const auto& outcome) { left(outcome); });
   }
   if (holds()) hold(slot);
-  lease_.submitted(submitted, slot.unasked);
+  lease_.submitted(submitted, slot);
   const auto stamp = idle_.mark(slot);
   write_slot(slot, [this, submitted, stamp, votes = slot.votes_under,
                     held = slot.held](const auto& done) {
@@ -435,8 +443,7 @@ void Keeper::beaten(const disk::CellStore::Outcome& outcome, Instant submitted,
 
 void Keeper::tell_heartbeat(Instant submitted, LockVersion votes) {
   lease_.acknowledged(submitted, raw_now(), !held() && (!running_->fresh || running_->may_serve));
-  if (!stops_by_ && !leaving_until_)
-    expiry_.heartbeat(running_->store.volume(), running_->state, raw_now());
+  if (!stops_by_ && !leaving_until_) end_hold_if_due();
   const auto session = server_.session();
   if (!session) return;
   server_.send(*session,
@@ -657,13 +664,17 @@ wire::KeeperMessage Keeper::hello(const wire::Hello& hello, std::int32_t pid) {
   const auto now = raw_now();
   watch_daemon(now);
   // The new daemon must not read the volume before the last word of the old one stands on it.
-  if (!own_writes_settled())
-    return wire::RefusedMessage{"an earlier daemon's writes are still in flight"};
-  if (!daemon_.greet(hello.run, now))
+  // In an outage that takes too long: it has to ask for grants, and give them, meanwhile.
+  if (!own_writes_settled()) {
+    if (!lease_.needs_grants(now)) return wire::RefusedMessage{kWritesInFlight};
+    grants_only_ = true;
+  } else if (daemon_.greet(hello.run, now)) {
+    daemon_process_ = PeerProcess::open(pid, std::nullopt);
+  } else {
     return wire::RefusedMessage{"an earlier wardomd (pid " +
                                 std::to_string(daemon_process_.pid()) +
                                 ") has not ended, and may still act on its last heartbeat"};
-  daemon_process_ = PeerProcess::open(pid, std::nullopt);
+  }
   view_ = {};
   told_ = ready();
   told_rights_.reset();
@@ -691,6 +702,8 @@ bool Keeper::own_writes_settled() const {
 }
 
 void Keeper::watch_daemon(Instant now) {
+  if (grants_only_ && own_writes_settled())
+    server_.drop_daemon("an earlier daemon's writes have ended: the volume is served anew");
   const auto t_f = 4 * running_->patience;
   auto next = daemon_;
   const auto order = next.tick(now, t_f, {daemon_process_.ended(), own_writes_settled()});
@@ -733,12 +746,27 @@ bool Keeper::keep_daemon(const DaemonLife::Record& record) {
   return true;
 }
 
+// What is not answered is asked again on the next connection.
+void Keeper::take_grants_only(Session session, wire::DaemonMessage message) {
+  if (std::holds_alternative<wire::ExtendRequest>(message))
+    take(session, std::move(message));
+  else if (const auto* read = std::get_if<wire::ReadRequest>(&message))
+    cell_reads_.refuse(session, read->ticket, read->cells, kWritesInFlight);
+  else if (const auto* write = std::get_if<wire::WriteRequest>(&message))
+    server_.send(session,
+                 wire::WriteAnswer{write->ticket, write->cell, false, {}, kWritesInFlight});
+  else if (const auto* list = std::get_if<wire::ListStartRequest>(&message))
+    server_.send(session,
+                 wire::StartListedMessage{list->ticket, list->guest, false, kWritesInFlight});
+}
+
 void Keeper::take(Session session, wire::DaemonMessage message) {
   if (auto* publish = std::get_if<wire::PublishRequest>(&message)) {
     daemon_.published(publish->progress, raw_now());
     view_ = *publish;
     if (view_.votes_under) votes_under_ = view_.votes_under;
     daemon_speaks_ = view_.speaks;
+    if (view_.majority.directory != 0) majority_ = view_.majority;  // else it does not know yet
     // There may be no volume now: it is being opened anew.
     if (running_ && wire::spoken_levels().has(view_.level) && view_.level > running_->level) {
       running_->level = view_.level;
@@ -753,8 +781,7 @@ void Keeper::take(Session session, wire::DaemonMessage message) {
   if (const auto* settled = std::get_if<wire::SettleStartRequest>(&message))
     note_list(guests_.settle_start(settled->guest, settled->process));
   if (const auto* extend = std::get_if<wire::ExtendRequest>(&message)) {
-    lease_.extend(Instant{Duration{static_cast<std::int64_t>(extend->stamp_ns)}}, extend->unasked,
-                  raw_now());
+    lease_.extend(extend->grants, raw_now());
     tell_rights(session);
   }
   if (const auto* unlist = std::get_if<wire::UnlistRequest>(&message))

@@ -53,6 +53,7 @@ class Keeper {
     disk::InFlightList in_flight;
     disk::CellStore store;
     Incarnation incarnation;
+    bool follows_own_boot;      // Slot
     Level level;                // of the slot's payload; never falls
     Duration patience;          // T_F/4: for one I/O, and between two read-backs
     Instant next_beat;
@@ -139,6 +140,7 @@ class Keeper {
   bool holds() const;
   void hold(Slot& slot) const;
   void held_acknowledged(std::uint64_t change, Instant now);
+  void end_hold_if_due();
   std::string why_no_volume() const;
   IdleLease::Actions idle_actions();
   void idle_acknowledged(IdleGate::Stamp stamp);
@@ -153,6 +155,7 @@ class Keeper {
   bool keep_daemon(const DaemonLife::Record& record);
   bool own_writes_settled() const;
   void take(Session session, wire::DaemonMessage message);
+  void take_grants_only(Session session, wire::DaemonMessage message);
   void accept_survey();
   void start_read(Session session, wire::ReadRequest request);
   void write_own(disk::Lane& lane, const Cell& cell, wire::Bytes payload, Level level,
@@ -207,6 +210,8 @@ class Keeper {
   bool run_dir_emptied_{false};  // this boot's incarnation stands there no more
   Instant next_run_dir_look_{};
   wire::PublishRequest view_;  // of the connected daemon; all zero without one
+  bool grants_only_{false};    // the connected daemon gets no access to the volume, and no epoch
+  MajorityTerms majority_;     // of the last daemon, so that the next one can go on in an outage
   // What the last daemon spoke, also an earlier keeper's; none: nobody knows of one.
   std::optional<Levels> daemon_speaks_;
   // What the slot states of the quorum device's vote; none: the volume was not joined yet.

@@ -3,7 +3,9 @@
 #include <utility>
 
 #include "agents/keeper/keeper.hpp"
+#include "agents/keeper/orphaned_change.hpp"
 #include "libha/core/model/no_lease.hpp"
+#include "libha/proc/process.hpp"
 #include "libha/wire/slot.hpp"
 
 namespace wardom::keeper {
@@ -161,6 +163,14 @@ void Keeper::held_acknowledged(std::uint64_t change, Instant now) {
     return;
   lease_.rest(now);
   expiry_.acknowledged(running_->state, now);
+}
+
+void Keeper::end_hold_if_due() {
+  const auto& state = running_->state;
+  const auto off = awaits_command(state) ? proc::read_file(wire::off_boots_path(options_.socket))
+                                         : std::nullopt;
+  const bool orphaned = off && off->find(to_hex(state.boot_id)) != std::string::npos;
+  expiry_.heartbeat(running_->store.volume(), state, orphaned, raw_now());
 }
 
 IdleLease::Actions Keeper::idle_actions() {

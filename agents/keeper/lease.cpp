@@ -138,8 +138,8 @@ bool Lease::begin(Duration t_f, Duration late, const Incarnation& incarnation, b
   return true;
 }
 
-void Lease::submitted(Instant at, std::vector<HostId> unasked) {
-  if (ride_) ride_->submitted(at, std::move(unasked));
+void Lease::submitted(Instant at, const Slot& slot) {
+  if (ride_) ride_->submitted(at, slot.unasked, slot.majority);
 }
 
 std::optional<Instant> Lease::stamp(Instant now) {
@@ -148,9 +148,15 @@ std::optional<Instant> Lease::stamp(Instant now) {
   return ride_->stamp(now);
 }
 
+bool Lease::needs_grants(Instant now) const {
+  const auto from = ladder_ && ride_ && ride_->takes_part() ? ladder_->asks_from() : std::nullopt;
+  return from && now >= *from;
+}
+
 // Kept first, as with a heartbeat.
-void Lease::extend(Instant stamp, const std::vector<HostId>& unasked, Instant now) {
-  if (!ride_ || !ride_->allows(stamp, unasked) || !ladder_->extend_by_grants(stamp, now)) return;
+void Lease::extend(const Grants& grants, Instant now) {
+  const auto from = ride_ ? ride_->accept(grants, ladder_->kept().submitted) : std::nullopt;
+  if (!from || !ladder_->extend_by_grants(*from, now)) return;
   if (!std::exchange(on_grants_, true))
     log(Severity::warning, "no heartbeat is acknowledged, and the other hosts grant: lives on "
                            "beyond its window, keeps its guests, starts none");
@@ -329,13 +335,20 @@ Result<std::unique_ptr<port::Watchdog>> Lease::open_watchdog() {
   return std::unique_ptr<port::Watchdog>(std::move(real).value());
 }
 
-Result<Duration> Lease::worst_of(const port::WatchdogFacts& facts) const {
+Result<Duration> Lease::worst_of(const port::WatchdogFacts& facts) {
   if (facts.lab) return facts.timeout + watchdog::kLabLateness;
   auto measured = watchdog::load_measurement(options_.measurement);
   if (!measured) return measured.error();
-  if (measured.value().fingerprint != facts.fingerprint)
+  other_kernel_ = measured.value().fingerprint != facts.fingerprint;
+  if (!other_kernel_) {
+    const auto kept =
+        watchdog::record_hardware(options_.measurement, measured.value(), facts.hardware);
+    if (!kept)
+      log(Severity::warning, kept.error().message + ": a kernel update needs a new measurement");
+  } else if (!watchdog::same_hardware(options_.measurement, measured.value(), facts.hardware)) {
     return failure(options_.measurement + ": was measured with another driver, BIOS, kernel or "
                    "timeout; measure again (`wardomctl host measure-watchdog`)");
+  }
   // A chip that was seen to reset early may take its whole time once.
   return std::max(measured.value().worst, facts.timeout);
 }
@@ -613,6 +626,9 @@ wire::RightsMessage Lease::rights(Instant now) {
 std::vector<wire::KeeperTrouble> Lease::troubles() const {
   std::vector<wire::KeeperTrouble> found;
   if (unarmed_) found.push_back(*unarmed_);
+  if (worst_ && other_kernel_)  // without a remedy it is a note
+    found.push_back({"its watchdog was measured under another kernel, and that still counts; run "
+                     "`wardomctl host measure-watchdog` at its next maintenance", {}});
   if (!ladder_ || !ladder_->has_lease() || timeout_ == Duration::zero()) return found;
   const std::string remedy =
       "it counts when this host has left (no guest, wardomd and wardom-keeper stopped) or rebooted";

@@ -57,11 +57,13 @@ class Lease {
   // The heartbeat submitted at `submitted` is acknowledged. may_begin: a lease may be had now.
   void acknowledged(Instant submitted, Instant now, bool may_begin = true);
   // A heartbeat that names these as not asked for grants is about to be submitted.
-  void submitted(Instant at, std::vector<HostId> unasked);
+  void submitted(Instant at, const Slot& slot);
   // A moment for the daemon to ask the others with, where that is due.
   std::optional<Instant> stamp(Instant now);
+  // Heartbeats are late, and grants would extend the window.
+  bool needs_grants(Instant now) const;
   // They have granted; ride.hpp.
-  void extend(Instant stamp, const std::vector<HostId>& unasked, Instant now);
+  void extend(const Grants& grants, Instant now);
   void read_back(bool good, Instant issued);
   // The slot says, acknowledged, that no lease is published, and why: the window rests. The
   // watchdog is fed on. Once called, it need not be called again.
@@ -129,7 +131,7 @@ class Lease {
   void cannot_arm(const std::string& why, Instant now);
   Result<std::unique_ptr<port::Watchdog>> open_watchdog();
   void finish_leaving(Duration timeout);
-  Result<Duration> worst_of(const port::WatchdogFacts& facts) const;
+  Result<Duration> worst_of(const port::WatchdogFacts& facts);
   void take(std::unique_ptr<port::Watchdog> watchdog, bool fresh);
   bool keep();
   bool disarm();
@@ -155,6 +157,7 @@ class Lease {
   std::optional<Duration> lengthened_;  // its timeout since stop_unleased()
   Instant arm_again_;
   std::optional<wire::KeeperTrouble> unarmed_;  // why the watchdog gives no lease
+  bool other_kernel_{false};                    // than W was measured under
   std::uint64_t told_failures_{0};
   Rung told_rung_{Rung::no_window};
   bool on_grants_{false};

@@ -5,6 +5,7 @@
 
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/result_fields.hpp"
+#include "libha/core/base/timing.hpp"
 
 namespace wardom::ctl {
 namespace {
@@ -63,6 +64,16 @@ std::string quorum_text(const json::value& status, const Paint& paint) {
 // What follows from the state volume is out of date, or not known at all.
 bool without_volume(const json::value& status) { return text(status, {"volume_read"}) == "no"; }
 
+std::string outage_text(const json::value& status) {
+  const auto* outage = find(status, {"volume_outage"});
+  if (outage == nullptr || !outage->is_object()) return {};
+  const auto* limit = find(*outage, {"limit_ms"});
+  if (limit == nullptr || !limit->is_int64())
+    return "\nguests survive an outage of the volume of any length, while all hosts stay up";
+  return "\nguests would be killed by an outage of the volume of more than " +
+         wardom::to_text(std::chrono::milliseconds{limit->get_int64()});
+}
+
 std::string headline(const json::value& status, const Paint& paint) {
   if (without_volume(status))
     return "domain " + paint(Colour::strong, text(status, {"domain"})) +
@@ -79,7 +90,7 @@ std::string headline(const json::value& status, const Paint& paint) {
   if (find(status, {"profile"}) != nullptr)
     out += "\nlease T_F " + in_seconds(status, "t_f_s") + ", W " + in_seconds(status, "w_s") +
            ", D " + in_seconds(status, "d_s") + ", L_late " + in_seconds(status, "l_late_s");
-  return out + quorum_text(status, paint) + "\n";
+  return out + outage_text(status) + quorum_text(status, paint) + "\n";
 }
 
 // The column HEALTH is there only if something is known of it.

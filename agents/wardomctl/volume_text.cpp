@@ -64,7 +64,8 @@ void print_costs(const Geometry& g) {
             << " (T_F/2) on it starts and decides nothing; without a lease it does only that.\n"
                "With [volume] outage = \"ride-out\", the default without a guardian, an outage\n"
                "that all hosts of a domain see harms none of them, for as long as each that is\n"
-               "not proved dead is up and hears the others.\n\n"
+               "not proved dead is up and hears the others. A majority of them, also with a\n"
+               "guardian, is enough for [volume] majority_timeout.\n\n"
                "Before a silent host's guests start elsewhere, one proof of its death must come:\n";
   TextTable table({"PROOF", "COMES", "GUESTS START"});
   const auto later = [](std::uint64_t ms) {

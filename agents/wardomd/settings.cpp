@@ -79,6 +79,7 @@ core::MemberSettings settings_of(const Config& config, const HostConfig& self) {
   settings.stay_up = config.watchdog.stay_up;
   settings.hurry_ring = config.corosync.hurry;
   settings.ride_out = config.volume.ride_out;
+  settings.majority_timeout = config.volume.majority_timeout;
   settings.speaks = wire::spoken_levels();
   settings.seed = draw();
   return settings;

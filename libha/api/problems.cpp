@@ -12,7 +12,6 @@
 #include "libha/api/health_views.hpp"
 #include "libha/api/host_problems.hpp"
 #include "libha/api/link_problems.hpp"
-#include "libha/api/outage_notes.hpp"
 #include "libha/api/overview.hpp"
 #include "libha/api/tls_views.hpp"
 #include "libha/api/wording.hpp"
@@ -155,8 +154,7 @@ std::vector<core::Problem> own_problems(const Sight& sight) {
   const auto& member = sight.loop.member();
   const Names names(sight.config, member);
   const auto hosts = member.hosts(now);
-  Problems list = outage_notes(sight.config, hosts);
-  core::set_scope(list, Scope::domain);
+  Problems list;
   add_core_problems(sight, hosts, list);
   list.insert(list.end(), sight.problems.begin(), sight.problems.end());
   if (sight.nodes != nullptr)

@@ -195,6 +195,15 @@ const char* lease_word(LeaseState lease) {
   return "unknown";
 }
 
+// How long an outage that began now could last without a loss of guests. null: not known yet, or
+// this host holds no lease, and so kills nothing.
+json::value volume_outage(const core::Member& member, Instant now) {
+  const auto limit = member.outage_limit(now);
+  if (!limit || member.lease() == LeaseState::none) return nullptr;
+  const auto& longest = limit->longest;
+  return json::object{{"limit_ms", longest ? json::value(whole_ms(*longest)) : json::value()}};
+}
+
 // For how long this host has lived through an outage of the volume; null: it does not.
 json::value on_grants_ms(const core::Member& member, Instant now) {
   const auto since = member.on_grants_since();
@@ -349,6 +358,7 @@ json::value status(const Sight& sight) {
       {"armed", !member.disarmed().has_value()},
       {"disarmed", disarmed_object(member)},
       {"on_grants_ms", on_grants_ms(member, now.at)},
+      {"volume_outage", volume_outage(member, now.at)},
       {"profile", profile_object(sight.geometry)},
       {"volume_read", member.ready()},
       {"hosts", hosts_of(sight, names, now.at)},

@@ -124,8 +124,10 @@ struct Config {
     // `outage`: hosts outlive an outage that all of them see, by each other's grants; else each is
     // fenced by its own ladder. A host that does not take part grants nothing, so none does.
     bool ride_out{true};
-    // The file has the key. If not, a guardian anywhere in it means `fence`.
+    // The file has the key. If not, a guardian anywhere in it leaves only `majority_timeout`.
     bool outage_given{false};
+    // For so long the grants of a majority are enough. Zero with `fence`.
+    Duration majority_timeout{kDefaultMajorityTimeout};
   };
   struct Beats {
     std::uint16_t port{kDefaultBeatPort};  // UDP, on both links

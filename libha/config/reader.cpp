@@ -124,6 +124,12 @@ class Reader {
       config_.volume.ride_out = *outage == 0;
       config_.volume.outage_given = true;
     }
+    auto& timeout = config_.volume.majority_timeout;
+    if (!config_.volume.ride_out) timeout = {};
+    s.duration("majority_timeout", Duration{}, kMajorityTimeoutMax, timeout);
+    if (!config_.volume.ride_out && timeout != Duration{})
+      s.report(*s.get("majority_timeout"), "majority_timeout",
+               "has no effect with `outage = \"fence\"`; remove one of the two");
     s.finish();
   }
 
@@ -176,6 +182,7 @@ class Reader {
     read_bmc_access(s, bmc_);
     read_redfish_defaults(s, bmc_);
     s.duration("session_timeout", config_.timing.bmc_timeout);
+    if (const auto on = s.flag("power_on")) config_.timing.power_on_again = *on;
     s.finish();
     places_.insert(s.places().begin(), s.places().end());
   }
@@ -582,8 +589,9 @@ class Reader {
       else if (guardian->id == domain)
         report(place, "names the domain itself; give another one, or leave it out");
       else if (config_.volume.ride_out)
-        report(place, "needs `volume.outage = \"fence\"`: silence never proves a host dead that "
-                      "lives through outages of the volume");
+        report(place, "does not go with `volume.outage = \"ride-out\"`: silence never proves a "
+                      "host dead that lives through outages of any length; remove `outage`, and "
+                      "hosts ride out for `volume.majority_timeout`");
       else if (ward != config_.domains.end())
         ward->guardian = guardian->id;
     }

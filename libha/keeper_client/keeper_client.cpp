@@ -19,6 +19,7 @@
 
 #include "libha/core/base/check.hpp"
 #include "libha/proc/process.hpp"
+#include "libha/proc/replace_file.hpp"
 #include "libha/wire/keeper_protocol.hpp"
 #include "libha/wire/layout.hpp"
 
@@ -99,6 +100,15 @@ class KeeperClient::Worker {
       asked_.push_back(std::move(message));
     }
     wake();
+  }
+
+  // The file is in the run directory, so writing it does not block. A failure is tried again.
+  void tell_off_boots(const std::vector<Bits128>& boots) {
+    const std::lock_guard lock(mutex_);
+    if (boots == off_boots_) return;
+    std::string text;
+    for (const auto& boot : boots) text += to_hex(boot) + '\n';
+    if (proc::replace_file(wire::off_boots_path(socket_), text)) off_boots_ = boots;
   }
 
  private:
@@ -383,8 +393,9 @@ class KeeperClient::Worker {
   int wake_fd_{-1};
   std::uint16_t version_{0};  // of the protocol, as agreed with the connected keeper; 0: not yet
 
-  std::mutex mutex_;  // guards the next two
+  std::mutex mutex_;  // guards the next three
   std::vector<wire::DaemonMessage> asked_;
+  std::optional<std::vector<Bits128>> off_boots_;  // as in the file
   bool stop_{false};
 
   // The thread's own.
@@ -418,9 +429,11 @@ void KeeperClient::write(Ticket ticket, Cell cell, std::vector<std::uint8_t> pay
 }
 
 void KeeperClient::publish(const port::SelfView& view) {
+  worker_->tell_off_boots(view.off_boots);
   worker_->ask(wire::PublishRequest{view.progress, view.sees_mgmt, view.sees_storage,
                                     view.sees_disk, view.load, view.unasked, view.votes_under,
-                                    view.yielded, view.level, view.speaks, view.seeks});
+                                    view.yielded, view.level, view.speaks, view.seeks,
+                                    view.majority});
 }
 
 void KeeperClient::list_start(Ticket ticket, GuestId guest) {
@@ -433,9 +446,6 @@ void KeeperClient::settle_start(GuestId guest, const GuestProcess& process) {
 
 void KeeperClient::unlist(GuestId guest) { worker_->ask(wire::UnlistRequest{guest}); }
 
-void KeeperClient::extend(Instant stamp, std::vector<HostId> unasked) {
-  worker_->ask(wire::ExtendRequest{static_cast<std::uint64_t>(stamp.since_boot.count()),
-                                   std::move(unasked)});
-}
+void KeeperClient::extend(const Grants& grants) { worker_->ask(wire::ExtendRequest{grants}); }
 
 }  // namespace wardom::keeper_client

@@ -48,6 +48,8 @@ class Power {
   virtual void ask(Ticket ticket, HostId host) = 0;
   // guid: as told last of that BMC. Nothing is sent to one that reports another by now.
   virtual void power_off(Ticket ticket, HostId host, const Bits128& guid) = 0;
+  // Answered by the event that answers power_off(), and proves as little.
+  virtual void power_on(Ticket ticket, HostId host, const Bits128& guid) = 0;
   // Nothing more is asked about this host for now: the session with its BMC is closed, since a BMC
   // has few. The next request opens another. No event answers it.
   virtual void release(HostId /*host*/) {}
@@ -60,9 +62,6 @@ class Power {
 class PowerAdapter : public Power {
  public:
   virtual ~PowerAdapter() = default;
-  // Not the daemon's to order. Answered by the event that answers power_off(), and proves as
-  // little.
-  virtual void power_on(Ticket ticket, HostId host, const Bits128& guid) = 0;
 };
 
 }  // namespace wardom::port

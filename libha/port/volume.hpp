@@ -140,6 +140,9 @@ struct SelfView {
   Level level{kFirstLevel};  // the domain's: from now on the slot is written in it
   Levels speaks;             // what the daemon speaks; the slot tells what keeper and daemon do
   bool seeks{false};         // Slot
+  MajorityTerms majority{};  // Slot
+  // While the volume is not served: the boot ids of members whose BMCs credibly read off.
+  std::vector<Bits128> off_boots{};
 };
 
 struct VolumeEvents {
@@ -181,7 +184,8 @@ class Volume {
   // to time it anew: the window reaches to T_F after the stamp. The keeper takes that only for a
   // stamp of its own and a window that has not ended, and only where its newest heartbeats, as they
   // stand on the volume or may come to stand there, name every member of `unasked`.
-  virtual void extend(Instant stamp, std::vector<HostId> unasked) = 0;
+  // The grants of a majority count only as far as the MajorityTerms of those heartbeats allow.
+  virtual void extend(const Grants& grants) = 0;
 
  protected:
   ~Volume() = default;  // not destroyed through the port

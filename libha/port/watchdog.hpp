@@ -21,8 +21,9 @@ struct WatchdogFacts {
   std::string driver;             // as the driver names itself, for people
   Duration timeout{};             // nominal, as the driver confirmed it; not yet W
   // Everything that the real time to the reset may depend on: driver and its firmware, BIOS,
-  // kernel, timeout. A measured W counts only for the fingerprint that it was measured with.
+  // kernel, timeout. A measurement of W names the fingerprint that it was made with.
   std::uint64_t fingerprint{0};
+  std::uint64_t hardware{0};      // the same without the kernel, whose update keeps a measured W
   bool nowayout{false};           // the driver itself refuses to be disarmed
   bool lab{false};                // a program of the lab, which protects nobody
 };

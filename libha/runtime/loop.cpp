@@ -543,9 +543,8 @@ void Loop::carry_out(core::Orders& orders, core::Now now) {
     ports_.volume.publish({++progress_, publish.sees_mgmt, publish.sees_storage,
                            publish.sees_disk, publish.load, publish.unasked,
                            publish.votes_under, publish.yielded, publish.level,
-                           publish.speaks, publish.seeks});
-  for (auto& extend : orders.extends)
-    ports_.volume.extend(extend.stamp, std::move(extend.unasked));
+                           publish.speaks, publish.seeks, publish.majority, publish.off_boots});
+  for (const auto& grants : orders.extends) ports_.volume.extend(grants);
   for (const auto& vote : orders.votes) ports_.quorum.vote(vote);
   for (const auto& one : orders.hurries) ports_.ring.hurry(one.hurry);
   for (const auto& one : orders.form_ring) {
@@ -564,6 +563,8 @@ void Loop::carry_out(core::Orders& orders, core::Now now) {
     else
       ports_.power.power_off(off.ticket, off.host, off.guid);
   }
+  for (const auto& on : orders.switch_on)
+    if (may_act()) ports_.power.power_on(on.ticket, on.host, on.guid);
   for (const HostId host : orders.release_bmcs) ports_.power.release(host);
   for (const auto& ask : orders.ask_power) ports_.power.ask(ask.ticket, ask.host);
   for (const auto& order : orders.outlets) {

@@ -83,8 +83,11 @@ Result<std::unique_ptr<LinuxWatchdog>> LinuxWatchdog::adopt(int fd, const std::s
   std::unique_ptr<LinuxWatchdog> made(new LinuxWatchdog(fd, path));
   if (auto ok = made->inspect(parameters, timeout); !ok) return ok.error();
   if (auto ok = made->set_timeout(timeout); !ok) return ok.error();
-  made->facts_.fingerprint = watchdog::fingerprint(
-      made->facts_.driver + made->action_, made->firmware_, read_platform(), made->facts_.timeout);
+  auto& facts = made->facts_;
+  const auto driver = facts.driver + made->action_;
+  const auto platform = read_platform();
+  facts.fingerprint = fingerprint(driver, made->firmware_, platform, facts.timeout);
+  facts.hardware = fingerprint(driver, made->firmware_, {platform.bios, {}}, facts.timeout);
   return made;
 }
 

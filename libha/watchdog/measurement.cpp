@@ -10,6 +10,9 @@
 #include <fstream>
 #include <iterator>
 
+#include "libha/proc/process.hpp"
+#include "libha/proc/replace_file.hpp"
+
 namespace wardom::watchdog {
 namespace {
 
@@ -37,6 +40,13 @@ std::string plain(const std::string& text) {
   for (const char c : text.substr(0, kMaxDriverBytes))
     out += c >= ' ' && c <= '~' && c != '"' && c != '\\' ? c : '?';
   return out;
+}
+
+std::string hardware_path(const std::string& measurement) { return measurement + ".hardware"; }
+
+std::string hardware_record(const Measurement& measured, std::uint64_t hardware) {
+  return "wardom watchdog hardware 1\n" + std::to_string(measured.fingerprint) + ' ' +
+         std::to_string(hardware) + '\n';
 }
 
 }  // namespace
@@ -98,6 +108,16 @@ Result<void> save_measurement(const std::string& path, const Measurement& measur
     ::close(parent);
   }
   return success();
+}
+
+bool same_hardware(const std::string& path, const Measurement& measured, std::uint64_t hardware) {
+  return proc::read_file(hardware_path(path)) == hardware_record(measured, hardware);
+}
+
+Result<void> record_hardware(const std::string& path, const Measurement& measured,
+                             std::uint64_t hardware) {
+  if (same_hardware(path, measured, hardware)) return success();
+  return proc::replace_file(hardware_path(path), hardware_record(measured, hardware));
 }
 
 }  // namespace wardom::watchdog

@@ -32,4 +32,10 @@ Result<Measurement> load_measurement(const std::string& path);
 // Replaces the file as a whole, on stable storage.
 Result<void> save_measurement(const std::string& path, const Measurement& measured);
 
+// A measurement outlasts a kernel update. For that, a file beside the one at `path` ties its
+// fingerprint to WatchdogFacts::hardware; it is written while that fingerprint still holds.
+Result<void> record_hardware(const std::string& path, const Measurement& measured,
+                             std::uint64_t hardware);
+bool same_hardware(const std::string& path, const Measurement& measured, std::uint64_t hardware);
+
 }  // namespace wardom::watchdog

@@ -2,6 +2,7 @@
 
 #include "libha/core/base/check.hpp"
 #include "libha/core/base/second_level.hpp"
+#include "libha/core/base/third_level.hpp"
 
 namespace wardom::wire {
 namespace {
@@ -19,7 +20,8 @@ constexpr std::size_t kBeatHeadBytes = 12;  // what is the same in every level
 
 // A field that a level adds to the beat is counted here.
 std::size_t beat_bytes(Level level) {
-  return kBeatBytes + (level >= kSecondLevel ? kBmcSessionsBytes : 0);
+  return kBeatBytes + (level >= kSecondLevel ? kBmcSessionsBytes : 0) +
+         (level >= kThirdLevel ? sizeof(Beat::grants_given) : 0);
 }
 
 void write(FixedWriter& out, const DirectoryWord& word) {
@@ -160,6 +162,7 @@ Bytes encode_beat(const Key& key, const Beat& beat, Bytes room) {
   out.u16(beat.lying_bmc.turn);
   write_word(out, beat.word);
   if (beat.level >= kSecondLevel) write(out, beat.bmcs);
+  if (beat.level >= kThirdLevel) out.u64(beat.grants_given);
   out.bytes(key.beat_hash(out.view()));
   WARDOM_CHECK(out.size() == beat_bytes(beat.level));
   return room;
@@ -213,6 +216,7 @@ BeatResult<Beat> decode_beat(const Key& key, View datagram, HostId self, Link li
   beat.from = head.value().from;
   beat.word.to = self;
   if (beat.level >= kSecondLevel && !read_bmc_sessions(in, beat.bmcs)) return BeatError::malformed;
+  if (beat.level >= kThirdLevel) beat.grants_given = in.u64();
   const bool in_range = (flags & ~kAllFlags) == 0 && beat.from != kNoHost &&
                         !(beat.released && beat.incarnation.is_none()) &&
                         (beat.lying_bmc.host == kNoHost) == (beat.lying_bmc.boot == 0) &&

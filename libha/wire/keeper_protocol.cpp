@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "libha/core/base/check.hpp"
+#include "libha/core/base/timing.hpp"
 #include "libha/wire/guest_list.hpp"
 #include "libha/wire/superblock.hpp"
 
@@ -31,7 +32,8 @@ enum class Type : std::uint8_t {
   ask_stamp = 73,
 };
 
-constexpr ProtocolVersions kSpoken{6, 6};
+constexpr ProtocolVersions kSpoken{6, 7};
+constexpr std::uint16_t kMajorityVersion = 7;
 
 constexpr std::size_t kCellBytes = 5;
 constexpr std::size_t kListedLeast = 16 + 1 + 4 + 4 + 8 + 2;
@@ -102,7 +104,7 @@ Levels read_levels(Reader& in) {
 
 struct Body {
   Writer& out;
-  [[maybe_unused]] std::uint16_t version;
+  std::uint16_t version;
 
   Type operator()(const Hello& m) {
     out.i32(m.daemon_pid);
@@ -137,6 +139,11 @@ struct Body {
     out.u8(m.level.value);
     write(out, m.speaks);
     out.flag(m.seeks);
+    if (version >= kMajorityVersion) {
+      out.u32(m.majority.timeout_ms);
+      out.u64(m.majority.directory);
+      out.u64(m.majority.machines);
+    }
     return Type::publish;
   }
   Type operator()(const ListStartRequest& m) {
@@ -154,8 +161,15 @@ struct Body {
     return Type::unlist;
   }
   Type operator()(const ExtendRequest& m) {
-    out.u64(m.stamp_ns);
-    write_unasked(out, m.unasked);
+    // An older keeper would take these for grants from all. It has never handed out the stamp 0.
+    const bool understood =
+        version >= kMajorityVersion || (m.grants.majority_of == 0 && m.grants.off_in == 0);
+    out.u64(understood ? static_cast<std::uint64_t>(m.grants.stamp.since_boot.count()) : 0);
+    write_unasked(out, m.grants.unasked);
+    if (version >= kMajorityVersion) {
+      out.u64(m.grants.majority_of);
+      out.u64(m.grants.off_in);
+    }
     return Type::extend;
   }
   Type operator()(const AskStampMessage& m) {
@@ -271,7 +285,7 @@ WriteRequest write_request(Reader& in) {
   return m;
 }
 
-PublishRequest publish_request(Reader& in, [[maybe_unused]] std::uint16_t version) {
+PublishRequest publish_request(Reader& in, std::uint16_t version) {
   PublishRequest m;
   m.progress = in.u64();
   m.sees_mgmt = in.members();
@@ -289,6 +303,8 @@ PublishRequest publish_request(Reader& in, [[maybe_unused]] std::uint16_t versio
   m.level = Level{in.u8()};
   m.speaks = read_levels(in);
   m.seeks = in.flag();
+  if (version >= kMajorityVersion) m.majority = {in.u32(), in.u64(), in.u64()};
+  if (m.majority.timeout_ms > whole_ms(kMajorityTimeoutMax)) in.fail();
   return m;
 }
 
@@ -436,8 +452,12 @@ Result<DaemonMessage> decode_daemon_frame(View frame, std::uint16_t version) {
     message = UnlistRequest{GuestId{in.bits()}};
   } else if (type.value() == Type::extend) {
     ExtendRequest m;
-    m.stamp_ns = in.u64();
-    m.unasked = read_unasked(in);
+    m.grants.stamp = Instant{Duration{static_cast<std::int64_t>(in.u64())}};
+    m.grants.unasked = read_unasked(in);
+    if (version >= kMajorityVersion) {
+      m.grants.majority_of = in.u64();
+      m.grants.off_in = in.u64();
+    }
     message = std::move(m);
   } else {
     return failure("keeper protocol: not a daemon's message");

@@ -40,6 +40,8 @@ inline constexpr std::size_t kMaxTroubles = 16;
 // A keeper that cannot go on leaves the reason in this file, as text; the next one that the volume
 // does not refuse removes it. For people alone.
 inline std::string last_word_path(const std::string& socket) { return socket + ".why"; }
+// port::SelfView::off_boots, one in hex on each line. A keeper takes no daemon while it holds.
+inline std::string off_boots_path(const std::string& socket) { return socket + ".off"; }
 
 // --- daemon to keeper
 struct Hello {
@@ -73,6 +75,7 @@ struct PublishRequest {
   Level level{kFirstLevel};  // the domain's, as the daemon knows it
   Levels speaks;             // what the daemon speaks
   bool seeks{false};
+  MajorityTerms majority{};  // from version 7 on
   friend bool operator==(const PublishRequest&, const PublishRequest&) = default;
 };
 
@@ -94,8 +97,7 @@ struct UnlistRequest {
 
 // port::Volume::extend(). The answer, if it is taken, is a RightsMessage.
 struct ExtendRequest {
-  std::uint64_t stamp_ns{0};
-  std::vector<HostId> unasked;  // at most kMaxUnasked
+  Grants grants;  // those of a majority from version 7 on
   friend bool operator==(const ExtendRequest&, const ExtendRequest&) = default;
 };
 

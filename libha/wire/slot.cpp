@@ -4,6 +4,8 @@
 #include <array>
 
 #include "libha/core/base/check.hpp"
+#include "libha/core/base/third_level.hpp"
+#include "libha/core/base/timing.hpp"
 #include "libha/wire/superblock.hpp"
 
 namespace wardom::wire {
@@ -36,6 +38,12 @@ Bytes encode_slot(const Slot& s, Level level) {
   for (std::size_t i = 0; i < kMaxUnasked; ++i)
     out.u16(i < s.unasked.size() ? s.unasked[i].value : kNoHost.value);
   out.text8(std::string_view(s.host_name).substr(0, kMaxHostNameBytes));
+  if (level >= kThirdLevel) {
+    out.u32(s.majority.timeout_ms);
+    out.u64(s.majority.directory);
+    out.u64(s.majority.machines);
+    out.flag(s.follows_own_boot);
+  }
   return Bytes(room.begin(), room.begin() + out.size());
 }
 
@@ -72,7 +80,13 @@ Result<Slot> decode_slot(View payload, Level level) {
     if (!ended) s.unasked.push_back(host);
   }
   s.host_name = in.text8(kMaxHostNameBytes);
+  if (level >= kThirdLevel) {
+    s.majority = {in.u32(), in.u64(), in.u64()};
+    s.follows_own_boot = in.flag();
+  }
   if (!in.complete()) return failure("slot: malformed");
+  if (s.majority.timeout_ms > whole_ms(kMajorityTimeoutMax))
+    return failure("slot: its majority timeout is too long");
   if (s.held != 0 && s.w_ms != 0) return failure("slot: holds for a change, and holds a lease");
   if (s.reaches && s.held == 0) return failure("slot: reaches a new volume, and holds for none");
   if (s.t_f_ms > kMaxTimeMs || s.w_ms > kMaxTimeMs)

@@ -13,7 +13,7 @@ from .lab import (RECOVERY_LIMIT_S, RECOVERY_LOOK_S, REJOIN_LIMIT_S, SETTLE_SAMP
 from .managed_failover import marks
 from .monitor_cost import target
 
-POWER_OFF_AFTER_S = 3.0  # Wardom's default
+POWER_OFF_AFTER_S = 10.0  # Wardom's default
 VERDICT_WITHIN_S = POWER_OFF_AFTER_S + 1.0
 # Pacemaker's DC stands for the decider. One lab has each once: Wardom powers off no third host
 # within ten minutes.

@@ -69,6 +69,8 @@ def parser() -> Parser:
                        help="each BMC takes only so many sessions")
     start.add_argument("--outage", choices=("ride-out", "fence"), default="",
                        help="volume.outage; default: Wardom's")
+    start.add_argument("--majority-timeout", type=int, default=0, metavar="S",
+                       help="volume.majority_timeout; default: Wardom's")
     start.add_argument("--stay-up", action="store_true",
                        help="watchdog.stay_up: hosts whose guests are gone are not reset")
     start.add_argument("--no-watchdog", action="store_true",
@@ -229,7 +231,7 @@ def do_up(arguments: argparse.Namespace) -> int:
     lab.bmc_protocol = arguments.bmc
     lab.pdu = arguments.pdu
     lab.bmc_sessions = arguments.bmc_sessions
-    lab.outage = arguments.outage
+    lab.outage, lab.majority_timeout_s = arguments.outage, arguments.majority_timeout
     lab.token_ms, lab.token_coefficient_ms = arguments.token, arguments.token_coefficient
     lab.stay_up = arguments.stay_up
     lab.hurry, lab.power_off_after_s = arguments.hurry, arguments.power_off_after

@@ -230,6 +230,8 @@ path = "{VOLUME_PATH}"
 """
     if lab.outage:
         text += f'outage = "{lab.outage}"\n'
+    if lab.majority_timeout_s:
+        text += f'majority_timeout = "{lab.majority_timeout_s}s"\n'
     text += f"""
 [timing]
 profile = "{lab.profile}"

@@ -100,6 +100,7 @@ class Lab:
     token_coefficient_ms: int | None = None  # None: corosync's own
     hurry: bool = False        # corosync.hurry
     power_off_after_s: int = 0  # timing.power_off_after; 0: Wardom's default
+    majority_timeout_s: int = 0  # volume.majority_timeout; 0: Wardom's default
     outage: str = ""           # volume.outage; empty: Wardom's default
     stay_up: bool = False      # watchdog.stay_up
     log_volume: bool = False   # the volume's server writes down every request

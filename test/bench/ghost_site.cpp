@@ -178,7 +178,8 @@ void GhostSite::beat() {
 }
 
 void GhostSite::write_slot(const Ghost& ghost) {
-  write(*ghost.config, wire::slot_cell(ghost.config->id), wire::encode_slot(ghost.slot));
+  write(*ghost.config, wire::slot_cell(ghost.config->id),
+        wire::encode_slot(ghost.slot, kFirstLevel));
 }
 
 void GhostSite::write(const HostConfig& host, const Cell& cell, const wire::Bytes& payload) {

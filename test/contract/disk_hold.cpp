@@ -79,7 +79,7 @@ wire::Bytes slot_of(std::uint64_t held, bool reaches, SlotState state = SlotStat
   slot.held = held;
   slot.reaches = reaches;
   slot.host_name = "n";
-  return wire::encode_slot(slot);
+  return wire::encode_slot(slot, kFirstLevel);
 }
 
 }  // namespace

@@ -353,7 +353,7 @@ TEST_CASE("keeper_leaves_in_order_only_without_guests") {
     KeeperProcess keeper(site.config, "n1", site.run_dir("1"));
     wait_for_slot(site, 1, [](const Slot& s) { return s.state == SlotState::up; });
     CHECK(keeper.end(SIGTERM) == 0);
-    CHECK(wire::decode_slot(site.slot(1).payload).value().state == SlotState::left);
+    CHECK(slot_in(site.slot(1)).state == SlotState::left);
   }
   KeeperProcess keeper(site.config, "n1", site.run_dir("1"));
   {
@@ -365,7 +365,7 @@ TEST_CASE("keeper_leaves_in_order_only_without_guests") {
   }
   wait_for_slot(site, 1, [](const Slot& s) { return s.daemon_epoch == DaemonEpoch{1}; });
   CHECK(keeper.end(SIGTERM) == 0);
-  CHECK(wire::decode_slot(site.slot(1).payload).value().state == SlotState::up);
+  CHECK(slot_in(site.slot(1)).state == SlotState::up);
 }
 
 TEST_CASE("keeper_restart_keeps_the_incarnation") {

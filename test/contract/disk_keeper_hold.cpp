@@ -1,5 +1,6 @@
 // What wardom-keeper does while the volume is held, moved, or given other lease times.
 #include <atomic>
+#include <fstream>
 #include <functional>
 #include <vector>
 
@@ -124,6 +125,44 @@ TEST_CASE_METHOD(Serving, "keeper_serves_again_when_a_change_is_abandoned") {
   tool.say(site.volume, {});
   wait_for_slot(site, 1, [](const Slot& s) { return s.held == 0; });
   CHECK(daemon.ready().incarnation == before.incarnation);
+}
+
+TEST_CASE("keeper_ends_a_move_whose_commands_host_reads_off") {
+  const bool decided = GENERATE(false, true);
+  const FormattedSite site;
+  const Tool tool(site);
+  write_slot(site, 1);
+  KeeperProcess keeper(site.config, "n2", site.run_dir("2"));
+  Daemon daemon(keeper.socket(), HostId{2});
+  daemon.ready();
+  auto state = tool.held();
+  state.boot_id = wait_for_slot(site, 1, [](const Slot&) { return true; }).boot_id;
+  REQUIRE(disk::format_volume(tool.fresh, quick_geometry(), disk::Space::sparse,
+                              {VolumeUse::incoming, 7, site.volume, "n1", state.boot_id}));
+  tool.say(site.volume, state);
+  wait_for_slot(site, 2, holds);
+  if (decided) {
+    tool.copy();
+    state.use = VolumeUse::moved;
+    tool.say(site.volume, state);
+    keeper.wait_for("was moved to");
+  }
+  port::SelfView view;
+  view.off_boots = {state.boot_id};
+  daemon.client().publish(view);
+  keeper.wait_for(decided ? "the move was decided, and is complete" : "the change is undone");
+  daemon.ready();
+  const auto old = disk::VolumeFile::open(site.volume, disk::Access::read_only, {});
+  CHECK(old.value().state().use == (decided ? VolumeUse::moved : VolumeUse::in_use));
+}
+
+TEST_CASE_METHOD(Serving, "keeper_believes_no_off_reading_beside_a_heartbeat") {
+  auto state = tool.held();
+  state.boot_id = wait_for_slot(site, 1, [](const Slot&) { return true; }).boot_id;
+  tool.say(site.volume, state);
+  std::ofstream(wire::off_boots_path(keeper.socket())) << to_hex(state.boot_id) << '\n';
+  keeper.wait_for("but the hold stays");
+  CHECK(disk::VolumeFile::open(site.volume, disk::Access::read_only, {}).value().state() == state);
 }
 
 // The others did not wait for it: it must not act where nobody looks.

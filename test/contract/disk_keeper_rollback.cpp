@@ -68,7 +68,7 @@ void write_slot_1(const Site& site, std::uint64_t sequence, const Slot& slot) {
   head.incarnation = {6, {}};
   head.sequence = Sequence{sequence};
   REQUIRE(disk::write_image(*volume.io(), volume.layout().offset(head.cell, head.twin).value(),
-                            wire::encode_extent(head, wire::encode_slot(slot))));
+                            wire::encode_extent(head, wire::encode_slot(slot, kFirstLevel))));
 }
 
 Slot leased_slot() {
@@ -93,7 +93,7 @@ struct Watcher {
   }
   Slot slot_1() {
     const auto read = daemon->read(1, {{Region::slot, 1}});
-    return wire::decode_slot(read.cells.at(0).payload).value();
+    return slot_in(read.cells.at(0));
   }
   void roll_back_one_write() {
     const auto snapshot = snapshot_of(site);
@@ -183,7 +183,7 @@ TEST_CASE("a_slot_that_has_not_moved_since_a_rollback_publishes_no_lease") {
   Daemon daemon(keeper.socket(), HostId{2});
   daemon.ready();
   const auto lease = [&] {
-    return wire::decode_slot(daemon.read(1, {{Region::slot, 1}}).cells[0].payload).value().w_ms;
+    return slot_in(daemon.read(1, {{Region::slot, 1}}).cells[0]).w_ms;
   };
   CHECK(lease() == 500);
   const auto snapshot = snapshot_of(site);
@@ -207,7 +207,7 @@ TEST_CASE_METHOD(Watcher, "a_slot_from_before_a_rollback_does_not_call_its_host_
   SECTION("as it is restored") {
     wipe();
     REQUIRE(restore_from(site, "2") == 0);
-    CHECK_FALSE(says(wire::decode_slot(site.slot(1).payload).value(), NoLease::idle));
+    CHECK_FALSE(says(slot_in(site.slot(1)), NoLease::idle));
   }
 }
 
@@ -249,7 +249,7 @@ TEST_CASE_METHOD(Watcher, "a_host_that_left_and_came_back_is_not_restored_as_lef
   REQUIRE(slot_1().state == SlotState::up);
   wipe();
   REQUIRE(restore_from(site, "2") == 0);
-  CHECK(wire::decode_slot(site.slot(1).payload).value().state == SlotState::up);
+  CHECK(slot_in(site.slot(1)).state == SlotState::up);
 }
 
 TEST_CASE_METHOD(Watcher, "restore_refuses_a_file_that_was_never_the_volume") {

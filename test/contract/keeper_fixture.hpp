@@ -249,7 +249,7 @@ Slot wait_for_slot(const Site& site, std::uint32_t host, Done done) {
   while (std::chrono::steady_clock::now() < until) {
     const auto view = site.slot(host);
     if (view.state == wire::ExtentState::valid) {
-      const auto slot = wire::decode_slot(view.payload);
+      const auto slot = wire::decode_slot(view.payload, view.level);
       REQUIRE(slot.has_value());
       if (done(slot.value())) return slot.value();
     }
@@ -257,6 +257,11 @@ Slot wait_for_slot(const Site& site, std::uint32_t host, Done done) {
   }
   FAIL("slot " << host << " did not become as expected");
   return {};
+}
+
+template <class Read>
+Slot slot_in(const Read& read) {
+  return wire::decode_slot(read.payload, read.level).value();
 }
 
 // A slot as another machine would have left it, with a lease or without one.
@@ -267,6 +272,7 @@ inline void write_slot(const Site& site, std::uint64_t sequence, bool lease = tr
   Slot slot;
   slot.state = SlotState::up;
   slot.machine_id.bytes[0] = 42;
+  slot.boot_id.bytes[0] = 43;
   slot.host_name = "other";
   if (lease) {
     slot.t_f_ms = quick_geometry().t_f_ms;
@@ -280,7 +286,7 @@ inline void write_slot(const Site& site, std::uint64_t sequence, bool lease = tr
   head.writer = HostId{1};
   head.incarnation = {6, {}};
   head.sequence = Sequence{sequence};
-  const auto image = wire::encode_extent(head, wire::encode_slot(slot));
+  const auto image = wire::encode_extent(head, wire::encode_slot(slot, kFirstLevel));
   const auto at = *opened.value().layout().offset(head.cell, head.twin);
   REQUIRE(disk::write_image(*opened.value().io(), at, image));
 }

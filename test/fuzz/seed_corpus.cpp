@@ -89,7 +89,7 @@ void seed_protocol() {
   daemon("list-start", ListStartRequest{Ticket{9}, GuestId{samples::bits(5)}});
   daemon("settle-start", SettleStartRequest{GuestId{samples::bits(5)}, {4711, 12, "/qemu"}});
   daemon("unlist", UnlistRequest{GuestId{samples::bits(5)}});
-  daemon("extend", ExtendRequest{5, {HostId{2}}});
+  daemon("extend", ExtendRequest{{Instant{Duration{5}}, {HostId{2}}}});
   keeper("start-listed", StartListedMessage{Ticket{9}, {}, false, "why"});
   keeper("troubles", TroublesMessage{{{"what", "remedy"}}});
   keeper("ready", ReadyMessage{HostId{1}, {}, {}, {{{}, {4711, 12, "/qemu"}, DaemonEpoch{1}}},

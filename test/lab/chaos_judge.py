@@ -21,6 +21,8 @@ SWITCHED_MS = 12_000
 KILLING_MS = 8_000
 # From the claim's start, or from the end of an operator's command, to the guest's first write.
 STARTING_MS = 40_000
+# From a power cut until that host grants again.
+BOOTING_MS = 60_000
 # What a fault leaves behind: the watchdog, the proof, the restart.
 AFTERMATH_S = 4.0
 
@@ -105,10 +107,22 @@ def tail_s(lab: LabPlan) -> float:
     return lab.t_f_s + lab.w_s + AFTERMATH_S
 
 
+def majority_rides_out(history: History, host: str, active: Sequence[Fault], t_ms: int) -> bool:
+    """NoHarm: beside one outage of the store, the faults leave this host and a majority alone."""
+    others = [fault for fault in active if not fault.kind.startswith("storage-")]
+    if history.lab.outage != "ride-out" or len(active) - len(others) > 1:
+        return False
+    hosts = history.lab.host_names
+    out = {name for name in hosts if any(fault.touches(name) for fault in others)}
+    out |= {name for name in hosts if name != host
+            and history.happened("power cut", name, t_ms - BOOTING_MS, t_ms - KILLING_MS)}
+    return host not in out and 2 * len(out) < len(hosts)
+
+
 def allowed(history: History, host: str, t_ms: int) -> bool:
     """May a guest of this host stop now? One fault that may cost guests by itself is enough. Two at
     once are too, since what they do together is more than each: with the store at a stand any
-    other fault counts."""
+    other fault counts, unless a majority can ride the outage out."""
     after_ms = tail_s(history.lab) * 1000
     active = [done.fault for done in history.done if done.began_ms - NOTICED_MS <= t_ms
               and (done.ended_ms is None or t_ms <= done.ended_ms + after_ms)]
@@ -116,7 +130,7 @@ def allowed(history: History, host: str, t_ms: int) -> bool:
     if any(host in fault.may_cost for fault in here):
         return True
     if any(fault.kind.startswith("storage-") for fault in active):
-        return len(active) > 1
+        return len(active) > 1 and not majority_rides_out(history, host, active, t_ms)
     return len(here) > 1
 
 

@@ -48,7 +48,8 @@ class Unguarded(ScenarioCase):
 class FourDomains(ScenarioCase):
     """Each takes over the guests of the one before it, should all its hosts die."""
 
-    up_words = ("--hosts", "12", "--domains", "4", "--guests", "12", "--guarded")
+    up_words = ("--hosts", "12", "--domains", "4", "--guests", "12", "--guarded",
+                "--majority-timeout", "10")
 
     def test_a_death_is_the_matter_of_its_own_domain_also_when_none_reaches_another(self) -> None:
         self.cluster.lab("split", "n1,n2,n3|n4,n5,n6|n7,n8,n9|n10,n11,n12")

@@ -145,6 +145,30 @@ class Interrupted(HeldVolume):
 
 
 @slow
+class CommandsHostDies(HeldVolume):
+    def lose_n1_in_a_move(self, fault: str) -> None:
+        self.make_new()
+        self.attach("n1", "n2")  # the move waits for n3
+        tool = self.start_tool("move", NEW)
+        self.addCleanup(tool.communicate, timeout=30)
+        for host in self.cluster.host_names:
+            self.await_problem(host, "is held while an operator moves it")
+        self.cluster.lab(fault, "n1")
+
+    def test_its_bmc_reads_off(self) -> None:
+        self.lose_n1_in_a_move("cut")
+        self.await_recovery("n1")
+
+    def test_it_boots_again(self) -> None:
+        self.lose_n1_in_a_move("pull")
+        self.quiet_watch(HELD_S)
+        self.await_problem("n2", "is held while an operator moves it")  # silence is no proof
+        eventually("n1 is back", self.cluster.managers_answer, explain=self.cluster.picture)
+        self.await_started_once(self.guests_of("n1"), self.cluster.host_names, 90.0)
+        self.assert_untouched(set(self.before) - set(self.guests_of("n1")))
+
+
+@slow
 class NotMoved(HeldVolume):
     def reset(self) -> None:
         """A move may have gone through, and the next test expects the first volume."""

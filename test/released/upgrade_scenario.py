@@ -8,7 +8,7 @@ import time
 import unittest
 
 from compatibility import lost_items
-from scenario_support import ScenarioCase, eventually, layout, run
+from scenario_support import ScenarioCase, eventually, layout, run, storage
 
 NEW = layout.HOST_BIN_DIR / "new"
 # Where a lab host has each program, as a symbolic link.
@@ -22,7 +22,7 @@ LINKS = {
     "wardom-alert": "/usr/libexec/wardom/wardom-alert",
     "wardom-qemu-hook": "/etc/libvirt/hooks/qemu.d/wardom",
 }
-NEW_LEVEL = 2
+NEW_LEVEL = 3
 
 
 class Upgrade(ScenarioCase):
@@ -40,12 +40,14 @@ class Upgrade(ScenarioCase):
 
         self.cut("n3", decider="n1")
         self.upgrade("n1")
+        self.stall_storage()
         self.cut("n1", decider="n2")  # released hosts read what the new one stored
         self.cut("n2", decider="n1")  # and follow a new decider
         self.upgrade("n2")
         self.await_level(self.released_level)
         self.upgrade("n3")
         self.await_level(NEW_LEVEL)
+        self.stall_storage()
         self.cut("n3", decider="n3")
 
     def reset(self):
@@ -113,6 +115,17 @@ class Upgrade(ScenarioCase):
         self.cluster.heal()
         self.expected_starts += guests
         self.boot_ids[host] = self.read_boot_ids()[host]
+        self.end_step()
+
+    def stall_storage(self):
+        """For longer than any lease."""
+        self.begin_step("n1")
+        lasts_s = self.cluster.status("n1")["profile"]["d_s"]
+        storage.control(self.cluster.record, "pause")
+        self.quiet_watch(lasts_s)
+        storage.control(self.cluster.record, "resume")
+        self.await_agreement()
+        self.assert_all_untouched()
         self.end_step()
 
     def upgrade(self, host):

@@ -224,6 +224,7 @@ TEST_CASE("a_setting_holds_balancing_back") {
                              BalanceHold::window);
   if (hold == BalanceHold::off) options.balance.mode = core::BalanceMode::off;
   options.upgrades = hold == BalanceHold::first_level;
+  options.upgrades_from = kFirstLevel;
   options.balances = hold != BalanceHold::no_migration;
   if (hold == BalanceHold::window)  // the simulated day is a Tuesday
     options.migration.windows = {{1U << 5U, {}, std::chrono::minutes{60}}};

@@ -50,6 +50,11 @@ enum class Barrier : std::uint8_t {
   peers_signs,            // what a peer has heard of a host is a sign of its life
   held_when_whole,        // a guest in post-copy is held after its source's yield, and whole
   half_killed,            // and refused only after a kill
+  half_abstains,          // D is enough only if half of the directory has given no grant
+  grants_counted,         // a beat that counts another grant ends an abstention
+  majority_is_most,       // a majority is more than half
+  majority_extends,       // and its grants extend a lease
+  off_is_dated,           // an off reading stands for the requests from before it
   count
 };
 

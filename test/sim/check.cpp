@@ -24,6 +24,7 @@ void Domain::check_ballot(DomainId domain, const Ballot& ballot) {
   if (ballot.decided == LockVersion{}) return;
   const auto [found, fresh] = owners[domain].try_emplace(ballot.decided, ballot.value);
   if (fresh) ++marks["lock versions decided"];
+  if (fresh) no_harm.on_lock_value(domain, directory_digest(ballot.value.directory));
   if (!fresh && found->second != ballot.value)
     fail(129, "OneOwner: lock version " + std::to_string(ballot.decided.value) +
                   " is decided twice");
@@ -288,6 +289,15 @@ bool Domain::leased(HostId host, const Incarnation& incarnation) {
     return one->powered && one->id != host && one->file.members.test(one->index) && judges(*one) &&
            proposes(*one);
   });
+  // A daemon that began after a change of the hosts does not know whom the slot's terms have named.
+  const auto has_other_hosts = [&](const auto& one) {
+    return one->powered && one->majority.directory != 0 &&
+           (one->majority.directory != slot.majority.directory ||
+            one->majority.machines != slot.majority.machines);
+  };
+  if (options.next_file && slot.rides_out && slot.majority.directory != 0 &&
+      std::ranges::any_of(hosts, has_other_hosts))
+    return false;
   return (slot.w_ms != 0 || says(slot, NoLease::idle)) && some && (!decides || judges(decider));
 }
 

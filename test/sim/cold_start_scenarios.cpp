@@ -25,6 +25,7 @@ struct Blackout : Site {
   static Options options(std::uint64_t seed, core::ColdStartSettings settings, bool lease) {
     auto options = fast_options(seed, 3, 6);
     options.lease = lease;
+    options.anonymous_bmcs = !lease;
     options.priorities = true;
     options.cold_start = settings;
     return options;
@@ -98,7 +99,8 @@ TEST_CASE("a_host_that_is_off_is_awaited_only_where_that_is_set") {
   }
 }
 
-// No daemon has seen the earlier boots alive, so neither a BMC nor the next boot proves them over.
+// No daemon has seen the earlier boots alive. The BMCs tell no GUID, and these keepers do not say
+// that they follow their own boots, so nothing proves those over.
 TEST_CASE("guests_of_hosts_without_leases_start_on_an_operators_word") {
   const std::size_t booting = GENERATE(1, 3);
   INFO(booting << " boot");

@@ -5,6 +5,8 @@
 #include <set>
 #include <sstream>
 
+#include "test/sim/site_events.hpp"
+
 namespace wardom::sim {
 namespace {
 
@@ -438,6 +440,7 @@ std::vector<Fault> drawn(const Options& options, std::size_t round) {
     faults.push_back({round, whole_us(starts.between(Time{0}, centre)), kind, host, host,
                       whole_us(starts.between(ms(500), ms(50000)))});
   }
+  draw_site_event(options, round, faults);
   draw_stalls(options, round, faults);
   draw_swapped_bmcs(options, round, faults);
   Stream planned(options.seed, 1000 + 1000 * round + 38);
@@ -523,6 +526,7 @@ void strike(Domain& d, const Fault& fault) {
   auto& h = *d.hosts[fault.host];
   d.trace(std::string("!! ") + to_text(fault.kind) + " host " + std::to_string(h.id.value) +
           " other " + std::to_string(fault.other + 1) + " for " + wardom::to_text(fault.lasts));
+  d.no_harm.on_fault(fault);
   if (fault.kind >= FaultKind::cut_all && fault.kind <= FaultKind::cut_pair) {
     cut_links(d, fault, true);
     d.clock.in(fault.lasts, [&d, fault] { cut_links(d, fault, false); });

@@ -9,6 +9,7 @@ namespace wardom::sim {
 namespace {
 
 constexpr std::uint64_t kHangSeeds = 3;
+const Duration kPowerOffAfter = power_off_wait(timing_of(Profile::fast));
 constexpr Duration kForEver = ms(600000);
 
 // Host 0 decides. No host has a watchdog, so only a power-off ends a hang.
@@ -54,9 +55,9 @@ TEST_CASE("a_hung_host_is_recovered_before_corosync_drops_it") {
   for_seeds(kHangSeeds, [&](std::uint64_t seed) {
     Hung sim(seed, hosts, std::nullopt, quorum);
     sim.hang(victim);
-    REQUIRE_FALSE(sim.orders_off_within(kDefaultPowerOffAfter));
+    REQUIRE_FALSE(sim.orders_off_within(kPowerOffAfter));
     CHECK(sim.tells(victim == 0 ? 1 : 0, "silent for 3s (timing.power_off_after)"));
-    CHECK(sim.time_to_verdict(victim) < kDefaultPowerOffAfter + ms(1000));
+    CHECK(sim.time_to_verdict(victim) < kPowerOffAfter + ms(1000));
     CHECK(sim.within(ms(2000), [&] { return sim.d.runner(sim.d.guests[victim].id) != nullptr; }));
     CHECK(sim.d.hosts[1]->ring.test(victim));
     CHECK(sim.d.marks["a ring hurried"] == 0);
@@ -69,7 +70,7 @@ TEST_CASE("a_hung_host_is_recovered_without_any_corosync") {
   for (auto& host : sim.d.hosts) sim.d.lose_corosync(*host);
   sim.run_for(ms(3000));
   sim.hang(victim);
-  CHECK(sim.time_to_verdict(victim) < kDefaultPowerOffAfter + ms(1000));
+  CHECK(sim.time_to_verdict(victim) < kPowerOffAfter + ms(1000));
   CHECK(sim.within(ms(2000), [&] { return sim.d.runner(sim.d.guests[victim].id) != nullptr; }));
 }
 
@@ -79,7 +80,7 @@ TEST_CASE("pauses_shorter_than_the_limit_harm_nobody") {
     Hung sim(seed, hosts);
     const auto started = sim.d.qemus_started;
     for (std::size_t host = 0; host < 4; ++host) {
-      sim.hang(host, kDefaultPowerOffAfter - ms(10));
+      sim.hang(host, kPowerOffAfter - ms(10));
       CHECK_FALSE(sim.orders_off_within(ms(4030)));
     }
     CHECK(sim.d.verdicts.empty());
@@ -118,7 +119,7 @@ TEST_CASE("a_stall_of_the_observer_costs_no_more_than_its_length") {
     sim.run_for(begins);
     sim.strike_now(FaultKind::daemon_hang, victim == 0 ? 1 : 0, stall);
     // After a stall the slot is watched anew for disk_silent_after.
-    CHECK(sim.time_to_verdict(victim) < kDefaultPowerOffAfter + stall + ms(2000));
+    CHECK(sim.time_to_verdict(victim) < kPowerOffAfter + stall + ms(2000));
   });
 }
 
@@ -153,7 +154,7 @@ TEST_CASE("a_host_that_was_heard_after_an_outage_is_powered_off_in_time") {
     sim.strike_now(FaultKind::volume_outage, 0, ms(4000));
     sim.run_for(ms(6000));
     sim.hang(2);
-    CHECK(sim.time_to_verdict(2) < kDefaultPowerOffAfter + ms(1000));
+    CHECK(sim.time_to_verdict(2) < kPowerOffAfter + ms(1000));
   });
 }
 

@@ -130,6 +130,7 @@ TEST_CASE("one_cautious_host_or_a_disarmed_domain_makes_it_advice") {
 TEST_CASE("below_level_two_nothing_acts") {
   auto options = ward_options(1);
   options.upgrades = true;
+  options.upgrades_from = kFirstLevel;
   Ward ward(options);
   ward.fail_supply(2);
   ward.run_for(ms(20000));

@@ -64,6 +64,7 @@ void Domain::tend_lease(Host& host) {
     if (!host.has_qemu(guest) || early) continue;
     found = true;
     ++marks["guest killed by the ladder"];
+    no_harm.on_kill(host);
     if (host.qemus.contains(guest))
       written_until[guest] = {host.id, clock.now() + disk.between(Duration{0}, kLate)};
     stop_qemu(host, guest, port::StopCause::host_signal);
@@ -172,11 +173,15 @@ void Domain::ask_stamp(Host& host) {
   to_daemon(host, us(50), port::AskStamp{host.ride->stamp(now)});
 }
 
-void Domain::extend(Host& host, Instant stamp, const std::vector<HostId>& unasked) {
+void Domain::extend(Host& host, Grants grants) {
   const Instant now{local(host, clock.now())};
-  if (!host.ride->allows(stamp, unasked)) return;
-  if (options.planted == Planted::extended_from_answer && bent()) stamp = now;
-  if (host.ladder->extend_by_grants(stamp, now)) ++marks["window lengthened by grants"];
+  if (options.planted == Planted::majority_unbounded && bent()) grants.majority_of = 0;
+  auto from = host.ride->accept(grants, host.ladder->kept().submitted);
+  if (!from) return;
+  if (options.planted == Planted::extended_from_answer && bent()) from = now;
+  if (host.ladder->extend_by_grants(*from, now))
+    ++marks[grants.majority_of == 0 ? "window lengthened by grants"
+                                    : "window lengthened by a majority"];
   to_daemon(host, us(50), rights(host));
 }
 

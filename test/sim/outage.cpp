@@ -43,11 +43,14 @@ struct Outage : Site {
 // Three hosts with a guest each, and one more than ride-out can do without, all of them dead.
 struct DeadRack : Site {
   static constexpr std::size_t kLiving = 3;
-  static constexpr const char* kTooMany = "9 hosts are dead, and ride-out works with at most 8";
+  static constexpr const char* kTooMany = "at most 8 dead hosts are left out";
 
   DeadRack() : Site(options()) {
     bring_up_guests(1, ms(8000));
     for (auto i = kLiving; i < d.hosts.size(); ++i) strike_now(FaultKind::power_cut, i, ms(0));
+    run_for(ms(10000));
+    // An off reading would be a grant.
+    for (auto i = kLiving; i < d.hosts.size(); ++i) d.hosts[i]->bmc.reachable = false;
     REQUIRE(within(ms(30000), [&] { return tells(0, kTooMany); }));
     run_for(ms(2000));
   }
@@ -76,7 +79,7 @@ void roll_out(Site& site, std::size_t hosts, bool names_last) {
   site.run_for(ms(10000));
 }
 
-constexpr const char* kStillAsked = "still in the lock's directory, and cannot grant";
+constexpr const char* kStillAsked = "is no longer a member, but still in the lock's directory";
 constexpr std::uint64_t kSeeds = 8;
 constexpr Duration kLong = ms(300000);
 
@@ -105,7 +108,10 @@ TEST_CASE("paths_that_come_and_go_cost_nothing_either") {
   for_seeds(kSeeds, [&](std::uint64_t seed) {
     Outage site(seed, 3);
     site.strike_now(FaultKind::volume_flaps, 0, ms(60000));
-    site.run_for(ms(80000));
+    site.run_for(ms(60000));
+    // Two failed heartbeats within L_late are a fault of their own: both extents are then in doubt.
+    for (auto& host : site.d.hosts) host->acks_lost = 0;
+    site.run_for(ms(20000));
     CHECK(site.all_at_home());
     CHECK(site.resets() == 0);
   });
@@ -193,7 +199,6 @@ TEST_CASE("too_many_dead_hosts_for_ride_out_are_told_beforehand") {
 }
 
 TEST_CASE("a_host_that_has_never_started_is_told_to_prevent_ride_out") {
-  constexpr const char* kNeverStarted = "has never started, and cannot grant";
   auto options = fast_options(1, 4, 3);
   options.lease = options.ride_out = true;
   options.isolation = IsolationResponse::leave;
@@ -201,7 +206,7 @@ TEST_CASE("a_host_that_has_never_started_is_told_to_prevent_ride_out") {
   auto& absent = *site.d.hosts.back();
   site.d.power_off(absent, false, ms(0));
   site.bring_up_guests(1, ms(15000));
-  CHECK(site.tells(0, kNeverStarted, "host 4"));
+  CHECK(site.tells(0, "host 4 cannot grant"));
   bool remedied = true;
   SECTION("nothing is done") { remedied = false; }
   SECTION("it is started") {
@@ -220,7 +225,7 @@ TEST_CASE("a_removed_host_that_ride_out_would_wait_for_is_told_beforehand") {
   site.run_for(ms(3000));
   site.one_dies(2);
   roll_out(site, 2, false);
-  CHECK(site.tells(0, kStillAsked, "host 3"));
+  CHECK(site.tells(0, std::string("host 3 ") + kStillAsked));
   if (named_again) roll_out(site, 2, true);
   CHECK(site.tells(0, kStillAsked) == !named_again);
   CHECK(rides_out(site) == named_again);

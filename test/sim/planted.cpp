@@ -84,6 +84,12 @@ const char* to_text(Planted planted) {
     case Planted::half_resumed: return "what post-copy has left at the source is resumed";
     case Planted::partial_held: return "a guest is held before post-copy has ended";
     case Planted::partial_spared: return "a guest in post-copy is refused without a kill";
+    case Planted::lone_observer: return "an observer without witnesses waits only D";
+    case Planted::grants_uncounted: return "a host that grants stays a witness";
+    case Planted::majority_unbounded: return "a majority extends a lease without limit";
+    case Planted::minority_extends: return "half of the hosts extend a lease";
+    case Planted::off_by_answer: return "an old off reading stands for a grant";
+    case Planted::only_all_extend: return "the grants of a majority extend nothing";
     case Planted::idle_ungated: return "an idle host claims without its lease";
   }
   return "?";
@@ -224,6 +230,11 @@ Removed removed_for(Planted planted) {
     case Planted::power_off_just_lost: return {Barrier::peers_signs, {}};
     case Planted::partial_held: return {Barrier::held_when_whole, {}};
     case Planted::partial_spared: return {Barrier::half_killed, {}};
+    case Planted::lone_observer: return {Barrier::half_abstains, {}};
+    case Planted::grants_uncounted: return {Barrier::grants_counted, {}};
+    case Planted::minority_extends: return {Barrier::majority_is_most, {}};
+    case Planted::off_by_answer: return {Barrier::off_is_dated, {}};
+    case Planted::only_all_extend: return {Barrier::majority_extends, {}};
     default: return {};
   }
 }
@@ -240,6 +251,17 @@ Options without_reason_to_power_off(const Options& drawn, std::vector<Fault> fau
   options.token = ms(6900);
   options.spares_all = true;
   options.faults = std::move(faults);
+  return options;
+}
+
+// Hosts with a guest each and with leases, which a majority can extend. No BMC proves anything.
+Options with_majority(const Options& drawn, std::size_t hosts, Duration timeout,
+                      std::vector<Fault> faults) {
+  auto options = without_reason_to_power_off(drawn, std::move(faults));
+  options.spares_all = false;
+  options.hosts = options.guests = hosts;
+  options.lease = options.ride_out = true;
+  options.majority = timeout;
   return options;
 }
 
@@ -265,10 +287,39 @@ Options planted_options(Planted planted, std::uint64_t seed) {
   options.without = removed.behind;
   if (removed.barrier) options.without.push_back(*removed.barrier);
   options.fenced.clear();
+  options.majority = {};
+  options.site_events = false;
   options.ride_out = options.grants_always =
       planted >= Planted::granted_untimed && planted < Planted::released_early;
   switch (planted) {
     case Planted::none: break;
+    // The decider alone keeps the volume, and judges those who grant each other.
+    case Planted::lone_observer:
+    case Planted::grants_uncounted:
+    case Planted::majority_unbounded:
+      return with_majority(options, 3, ms(planted == Planted::majority_unbounded ? 3000 : 20000),
+                           {from(ms(0), FaultKind::storage_stall, 1, ms(28000)),
+                            from(ms(0), FaultKind::storage_stall, 2, ms(28000)),
+                            from(ms(0), FaultKind::bmc_unreachable, 2, ms(28000)),
+                            from(ms(0), FaultKind::cut_pair, 2, ms(28000))});
+    // Hosts 3 and 4 grant each other, and host 1 does not hear host 4.
+    case Planted::minority_extends:
+      return with_majority(options, 4, ms(20000),
+                           {from(ms(0), FaultKind::storage_stall, 2, ms(28000)),
+                            from(ms(0), FaultKind::storage_stall, 3, ms(28000)),
+                            from(ms(0), FaultKind::bmc_unreachable, 3, ms(28000)),
+                            from(ms(0), FaultKind::cut_pair, 3, ms(28000))});
+    // Host 1 boots with the volume, and is not heard.
+    case Planted::off_by_answer:
+      return with_majority(options, 2, ms(3000),
+                           {from(ms(0), FaultKind::storage_stall, 1, ms(40000)),
+                            from(ms(0), FaultKind::bmc_unreachable, 1, ms(40000)),
+                            from(ms(0), FaultKind::cut_all, 1, ms(40000)),
+                            from(ms(100), FaultKind::power_cut, 0, ms(4100))});
+    case Planted::only_all_extend:
+      return with_majority(options, 3, ms(20000),
+                           {from(ms(2000), FaultKind::volume_outage, 0, ms(15000)),
+                            from(ms(2500), FaultKind::pull, 2, ms(1000))});
     case Planted::power_off_early:
       return without_reason_to_power_off(options, {from(ms(0), FaultKind::hang, 2, ms(2900))});
     case Planted::power_off_by_few:

@@ -83,6 +83,17 @@ void Hands::power_off(Ticket ticket, HostId to, const Bits128& guid) {
   });
 }
 
+void Hands::power_on(Ticket ticket, HostId to, const Bits128& guid) {
+  auto& d = domain;
+  auto& peer = d.reached_by(to);
+  open_session(to);
+  const bool taken = peer.bmc.powered && peer.bmc.reachable && may_switch(to, peer, guid);
+  d.to_daemon(host, peer.bmc.latency, port::PowerOffSent{ticket, to, taken, "no answer"});
+  if (!taken || peer.bmc.deaf) return;
+  ++d.marks["host powered on again"];
+  d.power_on(peer, d.machine.between(ms(300), ms(8000)));
+}
+
 // ---- port::Ring ---------------------------------------------------------------------------------
 
 bool Hands::send(std::vector<std::uint8_t> bytes) {

@@ -119,6 +119,27 @@ BARRIERS = {
          "  if (!cause) return missing;\n",
          "  if ({removed} || !cause) return missing;\n"),
     ],
+    "core/detect/majority.cpp": [
+        ("half_abstains",
+         "  return abstains ?",
+         "  if ({removed}) return {};\n  return abstains ?"),
+        ("grants_counted",
+         "  return member.abstention.start_if_lasts(end);",
+         "  if ({removed} && member.beats.last_any() >= end) return Instant{};\n"
+         "  return member.abstention.start_if_lasts(end);"),
+        ("off_is_dated",
+         "  if (member == nullptr || member->power.last",
+         "  if ({removed} && member != nullptr && member->power.off_asked) return now;\n"
+         "  if (member == nullptr || member->power.last"),
+    ],
+    "core/detect/outage.cpp": [
+        ("majority_is_most",
+         "asking.unasked.size()) / 2 + 1;",
+         "asking.unasked.size()) / 2 + ({removed} ? 0 : 1);"),
+        ("majority_extends",
+         "  if (granted.size() < majority)",
+         "  if ({removed} || granted.size() < majority)"),
+    ],
     "core/detect/hang.cpp": [
         ("power_off_waits",
          "  if (!silent_for(",

@@ -157,6 +157,9 @@ Options options_of(std::uint64_t seed) {
   Stream outage(seed, 52);
   options.ride_out = options.lease && outage.chance(700);
   options.grants_always = options.ride_out && outage.chance(400);
+  if (Stream majority(seed, 243); newest && options.lease && majority.chance(750))
+    options.majority = ms(1000) * static_cast<std::int64_t>(3 + majority.below(20));
+  options.site_events = newest;
   if (outage.chance(100)) options.fenced.insert(outage.below(options.hosts));
   if (draw.chance(300)) {
     options.timing.beat_interval = ms(250);

@@ -3,6 +3,7 @@
 #include <bitset>
 #include <span>
 
+#include "libha/core/base/third_level.hpp"
 #include "libha/core/decider/decider.hpp"
 #include "libha/wire/ballot.hpp"
 #include "libha/wire/layout.hpp"
@@ -95,11 +96,13 @@ void Domain::start_keeper(Host& host) {
   host.overdue = host.leaving = false;
   host.looks = 0;
   host.beaten = {};
+  host.majority = {};
   host.fresh = !host.joined || std::exchange(host.renewed, false);
   if (!host.joined) {
     const auto* newest = store.cell({Region::slot, host.id.value}).newest();
     host.incarnation.number = newest == nullptr ? 1 : newest->incarnation.number + 1;
     for (auto& byte : host.incarnation.id.bytes) byte = static_cast<std::uint8_t>(ids.next());
+    if (newest != nullptr && options.site_events) host.follows_own_boot = host.incarnation;
     host.joined = true;
   }
   trace("keeper " + std::to_string(host.id.value) + " runs, incarnation " +
@@ -163,9 +166,15 @@ void Domain::greet(Host& host) {
     if (host.daemon_life != life || host.keeper_life != keeper || host.volume_told ||
         !host.may_serve)
       return;
-    if (!options.keeper_greets_at_once && !own_writes_settled(host)) return greet(host);
-    if (host.greeted != 0 && host.greeted != host.daemon_life) end_epoch(host);
-    host.greeted = host.daemon_life;
+    host.grants_only = !options.keeper_greets_at_once && !own_writes_settled(host);
+    if (host.grants_only) {
+      const auto asks = host.ride->takes_part() ? host.ladder->asks_from() : std::nullopt;
+      if (!asks || Instant{local(host, clock.now())} < *asks) return greet(host);
+      ++marks["daemon served for grants only"];
+    } else {
+      if (host.greeted != 0 && host.greeted != host.daemon_life) end_epoch(host);
+      host.greeted = host.daemon_life;
+    }
     host.volume_told = true;
     port::VolumeReady ready;
     ready.self = host.id;
@@ -201,6 +210,11 @@ void Domain::heartbeat(Host& host) {
     if (host.keeper_life == life) heartbeat(host);
   });
   settle_doubts(host);
+  if (host.volume_told && host.grants_only && own_writes_settled(host)) {
+    to_daemon(host, us(100), port::VolumeLost{"the volume is served anew"});
+    host.volume_told = false;
+    greet(host);
+  }
   if (!host.loop && host.greeted != 0 && own_writes_settled(host)) end_epoch(host);
   beat(host);
 }
@@ -221,7 +235,7 @@ void Domain::beat(Host& host) {
   auto slot = slot_of(host, SlotState::up);
   const auto stamp = mark_slot(*this, host, slot);
   const Duration submitted{static_cast<std::int64_t>(slot.raw_ns)};
-  host.ride->submitted({submitted}, slot.unasked);
+  host.ride->submitted({submitted}, slot.unasked, slot.majority);
   write_cell(host, Region::slot, wire::encode_slot(slot, host.level), host.level,
              [this, &host, submitted, stamp, votes = slot.votes_under,
               held = slot.held](bool ok, Sequence sequence) {
@@ -261,6 +275,8 @@ Slot Domain::slot_of(const Host& host, SlotState state) const {
   });
   slot.rides_out = rides_out(host);
   slot.unasked = host.view.unasked;
+  if (host.level >= kThirdLevel && !over) slot.majority = host.majority;
+  slot.follows_own_boot = host.follows_own_boot == host.incarnation;
   return slot;
 }
 
@@ -620,7 +636,8 @@ void Hands::read(Ticket ticket, std::vector<Cell> cells) {
     if (good) h.last_read_done = d.clock.now();
     d.to_daemon(h, us(50), std::move(done));
   };
-  if (!h.keeper_up || !h.volume_told) return d.on_host(h, us(50), [answer] { answer(false); });
+  if (!h.keeper_up || !h.volume_told || h.grants_only)
+    return d.on_host(h, us(50), [answer] { answer(false); });
   const auto latency =
       d.disk.between(kIoMin, kIoMax) + h.storage_slow + d.storage_queue(requests);
   const bool stuck = !h.storage_ok || h.reads_fail || h.answers_held > d.clock.now();
@@ -645,7 +662,7 @@ void Hands::write(Ticket ticket, Cell cell, std::vector<std::uint8_t> payload, L
     if (h.daemon_life != life) return;
     d.to_daemon(h, us(30), port::WriteDone{ticket, cell, ok, sequence, ok ? "" : "no answer"});
   };
-  if (!h.keeper_up || !h.volume_told) return answer(false, {});
+  if (!h.keeper_up || !h.volume_told || h.grants_only) return answer(false, {});
   d.check_submitted(h, cell, payload, level);
   through_gate(d, h, true, [&d, &h, cell, level, answer, payload = std::move(payload)](bool ok) {
     if (!ok) return answer(false, {});
@@ -654,9 +671,11 @@ void Hands::write(Ticket ticket, Cell cell, std::vector<std::uint8_t> payload, L
 }
 
 void Hands::publish(const port::SelfView& view) {
+  if (host.volume_told && host.grants_only) return;
   host.view = view;
   if (host.speaks.has(view.level)) host.level = std::max(host.level, view.level);
   if (view.votes_under) host.votes_under = *view.votes_under;
+  if (view.majority.directory != 0) host.majority = view.majority;
   host.renew = host.released == host.incarnation && view.yielded == host.incarnation;
 }
 
@@ -668,7 +687,7 @@ void Hands::list_start(Ticket ticket, GuestId guest) {
   const auto list = [&d, &h, ticket, guest, life, keeper](bool passes) {
     if (h.daemon_life != life) return;
     const bool may = passes && h.keeper_up && h.keeper_life == keeper && h.volume_told &&
-                     Instant{d.local(h, d.clock.now())} < h.ladder->act_until();
+                     !h.grants_only && Instant{d.local(h, d.clock.now())} < h.ladder->act_until();
     if (may) {
       auto& listed = h.listed[guest];
       listed.guest = guest;
@@ -685,11 +704,11 @@ void Hands::settle_start(GuestId guest, const GuestProcess& process) {
   });
 }
 
-void Hands::extend(Instant stamp, std::vector<HostId> unasked) {
+void Hands::extend(const Grants& grants) {
   auto& d = domain;
   auto& h = host;
-  d.on_host(h, us(30), [&d, &h, stamp, unasked = std::move(unasked), keeper = h.keeper_life] {
-    if (h.keeper_up && h.keeper_life == keeper) d.extend(h, stamp, unasked);
+  d.on_host(h, us(30), [&d, &h, grants, keeper = h.keeper_life] {
+    if (h.keeper_up && h.keeper_life == keeper) d.extend(h, grants);
   });
 }
 

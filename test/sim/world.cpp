@@ -64,7 +64,7 @@ Domain::Domain(Options o)
     host->domain = domain_of(i);
     host->ballot_base = volume_hosts() * host->domain.value;
     host->acks_lost = options.acks_lost;
-    if (options.upgrades) host->speaks.newest = previous_level();
+    if (options.upgrades) host->speaks.newest = options.upgrades_from.value_or(previous_level());
     if (options.file) host->file = *options.file;
     for (std::size_t at = 0; at < options.hosts && options.domains > 1; ++at)
       if (!same_domain(i, at)) host->file.members.reset(at);
@@ -279,6 +279,7 @@ void Domain::start_daemon(Host& host) {
   member.placing.policy.reserve_mib = 64;
   member.stay_up = options.stays_up;
   member.ride_out = rides_out(host);
+  if (!options.fenced.contains(host.index)) member.majority_timeout = options.majority;
   member.hurry_ring = options.hurry;
   member.grants_always = options.grants_always;
   member.guests.failures.steady = ms(1000);  // guests that move all the time run nowhere for long

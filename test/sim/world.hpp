@@ -22,7 +22,9 @@
 #include "test/sim/balancing.hpp"
 #include "test/sim/barriers.hpp"
 #include "test/sim/clockwork.hpp"
+#include "test/sim/no_harm.hpp"
 #include "test/sim/no_lease.hpp"
+#include "test/sim/planted.hpp"
 #include "test/sim/post_copy.hpp"
 #include "test/sim/rollback.hpp"
 #include "test/sim/volume.hpp"
@@ -33,87 +35,6 @@ namespace wardom::sim {
 inline Level previous_level() {
   return Level{static_cast<std::uint8_t>(wire::spoken_levels().newest.value - 1)};
 }
-
-// Deliberately wrong variants: what the core is told is bent, so that one of its barriers is gone.
-enum class Planted : std::uint8_t {
-  none,
-  one_off_suffices,      // every reading after the first "off" is a copy of it
-  unknown_is_off,        // a BMC that does not answer reads "off"
-  slot_silence_ignored,  // slots are shown as they stood at first
-  distrust_ignored,      // an "off" beside a life sign is hidden
-  claims_ignored,        // claims of other living hosts are hidden
-  late_writes,           // writes are acknowledged long before they land
-  refusal_unsettled,     // a kill is answered before the start under way has ended
-  window_ignored,        // the feeding thread feeds beyond the window's end
-  watchdog_slower,       // than the slot says
-  yield_unsettled,       // a kill is answered before the QEMU has ended
-  late_writes_forgotten, // the volume says that nothing lands late
-  not_read_again,        // tables are taken as they were read before the faults
-  failures_forgotten,    // a write that ended in an error counts as one that cannot land
-  heartbeat_waits,       // the next heartbeat waits for one that does not end, for T_F/2
-  window_from_ack,       // the window counts from a heartbeat's acknowledgement
-  timeouts_forgotten,    // a write that was given up counts as one that cannot land
-  keeper_forgets,        // a keeper that starts again knows of no ballot in flight
-  one_pair_for_two,      // another domain's lock ballots in the same pair
-  no_latch,              // a window that has ended is extended by the next acknowledgement
-  others_unseen,         // the rest: a rule of the core is left out (barriers.hpp)
-  acts_until_released,
-  takeover_unproved,
-  silence_to_now,
-  d_too_short,
-  acts_too_late,
-  left_expires,
-  lease_with_suspend,    // a host that may be suspended publishes a lease
-  decides_blind,         // decides without reading
-  own_proposal_zeroed,
-  proposals_unread,
-  boot_waits_for_nothing,  // a keeper does not wait for what an earlier boot had in flight
-  granted_untimed,       // a grant is given, and the asker not timed anew
-  heard_asked,           // only members that are heard must grant
-  extended_from_answer,  // a window is lengthened from the grants' arrival on
-  vote_unwaited,         // casts the quorum device's vote while others may still cast it
-  vote_by_old_read,      // casts it by what it read long ago
-  released_early,        // the ladder says that its guests are gone, and has not killed them
-  released_unrecorded,   // it is said before it is recorded
-  unyielded,             // a new incarnation begins before the guests of the old one are yielded
-  lies_untold,           // that a BMC lies is known only to the daemon that saw it
-  guests_to_strangers,   // a host that not all files name is given guests
-  moved_unheld,          // the volume is moved though not every host holds
-  rests_unsaid,          // a lease rests before the slot says that there is none
-  stop_unrecorded,       // Pacemaker is told of a stop before the volume says so
-  start_unwaited,        // Pacemaker's start does not wait for what may still land
-  sent_untrue,           // a guest is yielded as sent whatever libvirt said
-  arrival_unyielded,     // what has arrived is run once its source is dead
-  timer_from_issue,      // timer zero is the issue of a read
-  older_decision,        // a target obeys the decisions of every lock version
-  unassigned,            // a host claims the guests of the dead by itself
-  destination_alone,     // a guest on its way is another's once its destination is dead
-  owner_without_epoch,   // a new daemon owns the lock that its predecessor had
-  directory_undecided,   // a host ballots among those whom its wardom.toml names
-  spawn_unblocked,       // a start that is called off can still spawn its QEMU
-  abort_spares_qemu,     // or leaves one running
-  stall_counted,         // what the own clock shows of a stall counts as another's silence
-  guid_read_once,        // a BMC's GUID is read in the first session only
-  witnesses_ignored,     // a verdict although another host fell silent by the power-off
-  on_of_another_device,  // outlets that read off are believed because the BMC has read on
-  outlets_contradicted,  // or although it still does
-  rollback_believed,     // a keeper keeps no copies, and serves what a rollback has left
-  disarms_unacknowledged,  // a keeper that is stopped disarms before its slot says that it holds
-  hold_ends_locally,     // the end of a hold's time begins the window without the volume
-  idle_unacknowledged,   // a host counts as idle before its slot says so
-  idle_ungated,          // an idle host writes and starts without taking its lease
-  power_off_early,       // a silent host is powered off before timing.power_off_after
-  power_off_by_few,      // or on the word of a minority
-  power_off_by_deaf,     // a peer that hears nobody counts towards the majority
-  power_off_after_outage,  // or although it has not been heard since an outage of the volume
-  power_off_just_lost,   // the silence counts although a peer heard the host meanwhile
-  post_copy_converges,   // a job with the post-copy flag converges before its switch
-  half_resumed,          // what post-copy has left paused at the source is resumed
-  partial_held,          // the target holds a guest as soon as it runs there
-  partial_spared,        // the target refuses a guest without killing its half
-};
-inline constexpr int kPlanted = static_cast<int>(Planted::partial_spared) + 1;
-const char* to_text(Planted planted);
 
 enum class FaultKind : std::uint8_t {
   power_cut, pull, reset, hang, daemon_kill, daemon_hang, keeper_kill, libvirt_restart,
@@ -249,10 +170,11 @@ struct Hands final : port::Volume,
   void list_start(Ticket ticket, GuestId guest) override;
   void settle_start(GuestId guest, const GuestProcess& process) override;
   void unlist(GuestId guest) override;
-  void extend(Instant stamp, std::vector<HostId> unasked) override;
+  void extend(const Grants& grants) override;
   void send(HostId to, Link link, std::span<const std::uint8_t> bytes) override;
   void ask(Ticket ticket, HostId host) override;
   void power_off(Ticket ticket, HostId host, const Bits128& guid) override;
+  void power_on(Ticket ticket, HostId to, const Bits128& guid) override;
   void submit(const core::OutletOrder& order) override;
   void allow_power_offs(Duration) override {}  // no agent waits for another here
   void release(HostId address) override;
@@ -395,6 +317,7 @@ struct Host {
   Sequence beaten;             // newest acknowledged heartbeat of this keeper
   Time may_decide_until{0};    // by the newest acknowledged heartbeat of this boot
   port::SelfView view;
+  MajorityTerms majority;      // as published last to this keeper
   LockVersion votes_under;     // as the slot states it; of this boot, over all its keepers
   std::optional<keeper::Ladder> ladder;  // of this boot, over all its keepers
   std::optional<keeper::Ride> ride;      // of this keeper
@@ -409,6 +332,7 @@ struct Host {
   std::optional<Incarnation> quiet;      // none of its guests is left, as an earlier keeper saw too
   std::set<Incarnation> earlier;         // of this boot, all of them over
   bool renew{false};                     // a new incarnation is due
+  std::optional<Incarnation> follows_own_boot;  // its keeper has found an earlier boot's slot
   bool renewed{false};                   // and was drawn for the next keeper
   Dog dog;
   NoLeaseState no_lease;
@@ -434,6 +358,7 @@ struct Host {
   Time daemon_since{0};
   bool daemon_hung{false};
   bool volume_told{false};
+  bool grants_only{false};  // told so in an outage, while writes of an earlier daemon are open
   std::vector<runtime::Arrival> inbox;
   Time busy_till{0};                // the loop takes nothing new before
   Time turn_at{Time::max()};        // when it has to run next
@@ -522,6 +447,8 @@ struct Options {
   bool stays_up{false};      // what guests leave behind can be told: the ladder may spare the reset
   bool may_suspend{false};   // the hosts' sleep targets are not masked: they publish none
   bool ride_out{false};      // an outage of the volume is lived through by grants
+  Duration majority{0};      // M: so long the grants of a majority are enough
+  bool site_events{false};   // faults are also drawn together, as in site_events.cpp
   bool grants_always{false}; // also by hosts whose volume works
   std::set<std::size_t> fenced;  // hosts that do not take part in that
   Planted planted{Planted::none};
@@ -561,6 +488,7 @@ struct Options {
   bool moves{false};           // the volume is moved to another one at times
   bool rollbacks{false};       // keepers keep copies of cells, for FaultKind::volume_rollback
   bool upgrades{false};        // hosts begin with the release of previous_level(), and are upgraded
+  std::optional<Level> upgrades_from;  // in place of previous_level()
   // So many domains of as many hosts each, by their ids; each guards the next one.
   std::size_t domains{1};
   bool guarded{true};            // as long as wardom.toml says so of any
@@ -743,7 +671,7 @@ struct Domain {
   void check_yielded(const Host& host, const Incarnation& incarnation);
   bool harmless(const Host& host) const;
   void ask_stamp(Host& host);
-  void extend(Host& host, Instant stamp, const std::vector<HostId>& unasked);
+  void extend(Host& host, Grants grants);
   bool rides_out(const Host& host) const;
   void heartbeat(Host& host);
   void beat(Host& host);
@@ -818,6 +746,7 @@ struct Domain {
   Options options;
   Clockwork clock;
   Store store;
+  NoHarm no_harm{*this};
   Rollbacks rollbacks{*this};
   PostCopies post_copies{*this};
   Ailments ailments{*this};

@@ -475,6 +475,25 @@ TEST_CASE("a_domain_is_guarded_by_another_one") {
   expect_one(guarded("d2"), "domain.guardian names the domain itself");
 }
 
+TEST_CASE("the_majority_timeout_has_a_default_and_bounds_and_no_place_beside_fence") {
+  const auto text = [](const std::string& keys) { return with("[bmc]\n", keys + "[bmc]\n"); };
+  const auto timeout = [&](const std::string& keys) {
+    return parse_config(text(keys), "wardom.toml").value().volume.majority_timeout;
+  };
+  CHECK(timeout("") == 3min);
+  CHECK(timeout("majority_timeout = \"10m\"\n") == 10min);
+  CHECK(timeout("majority_timeout = \"0s\"\n") == 0s);
+  CHECK(timeout("outage = \"fence\"\n") == 0s);
+  expect_one(text("majority_timeout = \"11m\"\n"), "volume.majority_timeout");
+  expect_one(text("outage = \"fence\"\nmajority_timeout = \"1m\"\n"), "volume.majority_timeout");
+}
+
+TEST_CASE("hosts_are_powered_on_again_unless_the_file_says_no") {
+  CHECK(parse_config(kHead + kHosts, "wardom.toml").value().timing.power_on_again);
+  const auto text = with("[bmc]\n", "[bmc]\npower_on = false\n");
+  CHECK_FALSE(parse_config(text, "wardom.toml").value().timing.power_on_again);
+}
+
 TEST_CASE("refuse_domain_above_cpg_limit") {
   const auto hosts = [](int count) {
     std::string text = kHead + "[[domain]]\nname = \"d1\"\nid = 1\n";

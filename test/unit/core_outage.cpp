@@ -2,6 +2,7 @@
 #include <catch2/catch.hpp>
 
 #include "core_samples.hpp"
+#include "libha/core/detect/majority.hpp"
 #include "libha/core/detect/outage.hpp"
 #include "libha/core/detect/proofs.hpp"
 
@@ -217,6 +218,29 @@ TEST_CASE("a_slot_of_which_one_extent_cannot_be_read_does_not_tell_whom_its_host
   auto seen = riding(6);
   seen.twin_damaged = true;
   CHECK_FALSE(dead_after(judging(), seen, kD));
+}
+
+// The other may ride out on an off reading, which tells it of neither.
+TEST_CASE("a_host_or_a_machine_that_the_slots_terms_do_not_name_judges_nobody", "[outage]") {
+  const auto judge = [](std::uint64_t directory, std::uint8_t machine) {
+    auto evidence = judging();
+    evidence.set_directory({kSelf, kPeer}, {0, directory});
+    evidence.note_own_directory(directory);
+    auto own = slot(kSelf, 6);
+    std::get<Slot>(own.content).dmi_uuid.bytes[0] = machine;
+    evidence.on_slot(own, at(-30), at(-20));
+    return evidence;
+  };
+  auto seen = riding(6);
+  auto writer = judge(70, 1);
+  writer.on_slot(seen, at(-30), at(-20));
+  std::get<Slot>(seen.content).majority = published_terms(writer);
+  CHECK(dead_after(judge(70, 1), seen, kD));
+  CHECK_FALSE(dead_after(judge(70, 2), seen, kD));
+  auto added = judge(80, 1);
+  CHECK_FALSE(dead_after(added, seen, kD));
+  added.note_own_directory(70);
+  CHECK(dead_after(added, seen, kD));
 }
 
 // It was proved dead, has come back, and the other may not know.

@@ -21,7 +21,7 @@ TEST_CASE("votes_of_another_boot_are_not_stated") {
   slot.votes_under = LockVersion{7};
   disk::CellExtents found;
   found.twins[0].state = wire::ExtentState::valid;
-  found.twins[0].payload = wire::encode_slot(slot);
+  found.twins[0].payload = wire::encode_slot(slot, kFirstLevel);
   CHECK(votes_found(found, slot.boot_id) == LockVersion{7});
   Bits128 other;
   other.bytes[0] = 2;

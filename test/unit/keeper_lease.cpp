@@ -174,9 +174,9 @@ struct Site {
   Site(const Site&) = delete;
   Site& operator=(const Site&) = delete;
 
-  void measure(Duration timeout, Duration worst) const {
-    const auto print =
-        watchdog::fingerprint(kDriver, 0, watchdog::read_platform(), timeout);
+  void measure(Duration timeout, Duration worst,
+               const watchdog::Platform& platform = watchdog::read_platform()) const {
+    const auto print = watchdog::fingerprint(kDriver, 0, platform, timeout);
     REQUIRE(watchdog::save_measurement(options.measurement, {print, worst, timeout, kDriver}));
   }
   // A supervisor hands over the open device.
@@ -418,6 +418,35 @@ TEST_CASE("lease_publishes_no_w_below_the_devices_timeout") {
   site.leave_window(true, false);
   Fed fed(site);
   CHECK(fed.lease.published(raw_now()).w_ms == 10000);
+}
+
+TEST_CASE("lease_outlasts_a_kernel_update_on_the_same_hardware") {
+  const bool same_bios = GENERATE(true, false);
+  Site site;
+  auto earlier = watchdog::read_platform();
+  earlier.kernel = "an earlier kernel";
+  if (!same_bios) earlier.bios = "an earlier BIOS";
+  site.measure(10s, 11s, earlier);
+  const auto measured = watchdog::load_measurement(site.options.measurement).value();
+  REQUIRE(watchdog::record_hardware(site.options.measurement, measured,
+                                    watchdog::fingerprint(kDriver, 0, {earlier.bios, {}}, 10s)));
+  Site::hold();
+  site.leave_window(true, false);
+  Fed fed(site);
+  CHECK(fed.lease.published(raw_now()).w_ms == (same_bios ? 11000 : 0));
+  CHECK(fed.lease.troubles().at(0).remedy.empty() == same_bios);  // a note
+}
+
+TEST_CASE("lease_records_the_hardware_that_its_measurement_is_of") {
+  Site site;
+  site.measure(10s, 11s);
+  Site::hold();
+  site.leave_window(true, false);
+  const Fed fed(site);
+  const auto& path = site.options.measurement;
+  const auto hardware =
+      watchdog::fingerprint(kDriver, 0, {watchdog::read_platform().bios, {}}, 10s);
+  CHECK(watchdog::same_hardware(path, watchdog::load_measurement(path).value(), hardware));
 }
 
 TEST_CASE("lease_that_is_left_takes_the_device_from_the_supervisor") {

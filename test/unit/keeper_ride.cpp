@@ -89,3 +89,44 @@ TEST_CASE("moments_are_noted_a_sixteenth_of_the_window_apart") {
   CHECK(ride.due(at(4s)) == at(5s));
   CHECK(ride.due(at(9s)) == at(9s));
 }
+
+TEST_CASE("a_majority_extends_for_its_timeout_after_a_heartbeat_or_grants_from_all") {
+  constexpr MajorityTerms kTerms{60'000, 77};
+  Ride ride(true, kRideWindow);
+  ride.submitted(at(0s), {}, kTerms);
+  ride.acknowledged(at(0s));
+  const auto by_majority = [&](Duration when) {
+    return ride.accept({ride.stamp(at(when)), {}, kTerms.directory}, at(0s));
+  };
+  CHECK(by_majority(50s) == at(50s));
+  CHECK(by_majority(70s) == at(60s));
+  CHECK(ride.accept({ride.stamp(at(71s)), {}}, at(0s)) == at(71s));
+  CHECK(by_majority(130s) == at(130s));
+  CHECK(by_majority(140s) == at(131s));
+  CHECK_FALSE(ride.accept({at(141s), {}, kTerms.directory}, at(0s)));  // never noted
+}
+
+TEST_CASE("a_majority_counts_only_under_terms_that_every_readable_heartbeat_names") {
+  Ride ride(false, kRideWindow);  // as with a guardian
+  ride.submitted(at(0s), {}, {60'000, 77});
+  ride.acknowledged(at(0s));
+  const Grants grants{ride.stamp(at(50s)), {}, 77};
+  CHECK(ride.accept(grants, at(0s)) == at(50s));
+  CHECK_FALSE(ride.accept({grants.stamp, {}}, at(0s)));
+  CHECK_FALSE(ride.accept({grants.stamp, {}, 78}, at(0s)));
+  ride.submitted(at(1s), {}, {30'000, 77});
+  CHECK(ride.accept(grants, at(0s)) == at(30s));
+  ride.submitted(at(2s), {}, {60'000, 78});
+  CHECK_FALSE(ride.accept(grants, at(0s)));
+}
+
+TEST_CASE("an_off_reading_counts_only_in_the_directory_that_the_heartbeats_name") {
+  auto ride = new_ride();
+  const Grants grants{ride.stamp(at(5s)), {}, 0, 77};
+  CHECK_FALSE(ride.accept(grants, at(0s)));
+  ride.submitted(at(1s), {}, {0, 77});
+  ride.acknowledged(at(1s));
+  CHECK(ride.accept(grants, at(1s)) == at(5s));
+  ride.submitted(at(2s), {}, {0, 78});
+  CHECK_FALSE(ride.accept(grants, at(1s)));
+}

@@ -225,6 +225,17 @@ class Judging(unittest.TestCase):
         self.fault("storage-pause", 94_000, 104_000, hosts=())
         self.assert_stopped(True, "the lease of n1 ended")
 
+    def test_a_minority_that_fails_in_an_outage_excuses_no_kill(self):
+        self.history.lab = dataclasses.replace(LAB, outage="ride-out")
+        self.word(99_500, "<3>no heartbeat for 3/4 T_F: kills the protected guests",
+                  service="keeper")
+        pause = Fault(0, "storage-pause", (), 0.0, 10.0)
+        self.history.done.append(Done(pause, 94_000, 104_000))
+        self.fault("pull", 94_000, 104_000, hosts=("n2",))
+        self.assert_stopped(False, "the lease of n1 ended")
+        self.fault("pull", 94_000, 104_000, hosts=("n3",))
+        self.assert_stopped(True, "the lease of n1 ended")
+
     def test_ended_by_a_verdict(self):
         self.fault("isolate", 80_000, 98_000)
         self.word(99_000, "error target: n1: g1 is ended here: its incarnation is dead")

@@ -3,7 +3,6 @@
 #include <catch2/catch.hpp>
 
 #include "libha/api/domain_view.hpp"
-#include "libha/api/outage_notes.hpp"
 #include "libha/api/problem_kinds.hpp"
 #include "test/unit/views_fixture.hpp"
 
@@ -36,20 +35,6 @@ TEST_CASE("status_lists_notes_apart_from_problems") {
   const boost::json::value note{{"what", "a risk"}, {"where", "n2"}, {"do", "know it"}};
   const auto notes = daemon::status(sight).at("notes").as_array();
   CHECK(std::count(notes.begin(), notes.end(), note) == 1);
-}
-
-TEST_CASE("status_says_when_an_outage_of_the_volume_would_not_be_ridden_out") {
-  auto config = daemon::two_hosts();
-  std::vector<core::HostView> hosts(1);
-  hosts[0].host = HostId{2};
-  hosts[0].judged.state = core::HostState::alive;
-  CHECK(daemon::outage_notes(config, hosts).empty());
-  hosts[0].judged.state = core::HostState::left;
-  CHECK(daemon::outage_notes(config, hosts).at(0).where == "n2");
-  config.volume.ride_out = false;
-  CHECK(daemon::outage_notes(config, hosts).empty());
-  config.domains[0].guardian = DomainId{2};
-  CHECK(daemon::outage_notes(config, hosts).at(0).what.starts_with("wardom.toml names a guardian"));
 }
 
 TEST_CASE("status_shows_what_the_keeper_has_for_an_operator") {

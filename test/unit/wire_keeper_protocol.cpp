@@ -18,7 +18,7 @@ std::vector<DaemonMessage> daemon_messages() {
           ListStartRequest{Ticket{9}, GuestId{samples::bits(5)}},
           SettleStartRequest{GuestId{samples::bits(6)}, {4711, 12345, "/machine-qemu"}},
           UnlistRequest{GuestId{samples::bits(7)}},
-          ExtendRequest{1234567890123, {HostId{2}, HostId{2000}}}};
+          ExtendRequest{{Instant{Duration{1234567890123}}, {HostId{2}, HostId{2000}}}}};
 }
 
 std::vector<KeeperMessage> keeper_messages() {
@@ -134,4 +134,15 @@ TEST_CASE("frame_reader_gives_up_on_an_absurd_length") {
   reader.feed(Bytes{0xff, 0xff, 0xff, 0x7f, 1});
   CHECK_FALSE(reader.next().has_value());
   CHECK(reader.broken());
+}
+
+TEST_CASE("a_keeper_of_protocol_6_gets_neither_a_majority_nor_off_readings") {
+  const std::uint64_t majority = GENERATE(0U, 77U);
+  const ExtendRequest request{{Instant{Duration{5}}, {}, majority, 77 - majority}};
+  const auto received = [&](std::uint16_t version) {
+    const auto frame = body_of(encode_frame(request, version));
+    return std::get<ExtendRequest>(decode_daemon_frame(frame, version).value());
+  };
+  CHECK(received(7) == request);
+  CHECK(received(6) == ExtendRequest{});
 }

@@ -70,6 +70,16 @@ TEST_CASE("slot_round_trip_and_refusals") {
   CHECK_FALSE(decode_slot(bad));
 }
 
+TEST_CASE("a_slot_has_majority_terms_from_level_3_on") {
+  auto slot = samples::slot();
+  slot.majority = {600'000, 77, 88};
+  slot.follows_own_boot = true;
+  CHECK(decode_slot(encode_slot(slot, Level{3}), Level{3}).value() == slot);
+  CHECK(decode_slot(encode_slot(slot, Level{2}), Level{2}).value() == samples::slot());
+  ++slot.majority.timeout_ms;
+  CHECK_FALSE(decode_slot(encode_slot(slot, Level{3}), Level{3}));
+}
+
 TEST_CASE("slot_of_a_host_that_holds_publishes_no_lease") {
   auto slot = samples::slot();
   slot.held = 0x1122334455667788;

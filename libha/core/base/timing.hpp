@@ -31,7 +31,9 @@ inline constexpr Duration kPowerPollMin = std::chrono::milliseconds{250};
 inline constexpr Duration kPowerPollMax = std::chrono::seconds{30};
 inline constexpr Duration kPowerOffAfterMin = std::chrono::seconds{1};
 inline constexpr Duration kPowerOffAfterMax = std::chrono::minutes{60};
-inline constexpr Duration kDefaultPowerOffAfter = std::chrono::seconds{3};
+// M: for so long the grants of a majority extend a lease while the volume is away.
+inline constexpr Duration kDefaultMajorityTimeout = std::chrono::minutes{3};
+inline constexpr Duration kMajorityTimeoutMax = std::chrono::minutes{10};
 inline constexpr Duration kBmcTimeoutMin = std::chrono::milliseconds{200};
 inline constexpr Duration kBmcTimeoutMax = std::chrono::seconds{10};
 inline constexpr Duration kIsolationDelayMin = std::chrono::seconds{2};
@@ -48,14 +50,16 @@ struct Timing {
   Duration disk_interval{std::chrono::milliseconds{250}};  // between two disk heartbeats
   Duration power_poll{std::chrono::seconds{1}};        // between two power readings of a live host
   Duration bmc_timeout{std::chrono::seconds{2}};       // [bmc] session_timeout: one answer at most
-  // No host is powered off for a shorter silence. nullopt: kDefaultPowerOffAfter, which a domain of
-  // two does not wait for, and which other values may exceed.
+  // No host is powered off for a shorter silence. nullopt: the profile's default, which other
+  // values may exceed; see power_off_wait().
   std::optional<Duration> power_off_after{};
   // [isolation] delay: so long a host stands apart before its guests' responses begin.
   Duration isolation_delay{std::chrono::seconds{10}};
   // [isolation] patience: with a guest that was asked to shut down. More than the 90 s that systemd
   // gives a service that does not stop, or such a guest would be killed just before it ends.
   Duration shutdown_patience{std::chrono::minutes{2}};
+  // [bmc] power_on: a host that was powered off for its silence is powered on after the verdict.
+  bool power_on_again{true};
   friend bool operator==(const Timing&, const Timing&) = default;
 };
 
@@ -72,6 +76,11 @@ inline Duration lease_silence(const Timing& timing) {
 // How long a real time may take by this host's clock, should that run fast.
 constexpr Duration counted_by_clock(Duration real) {
   return real + real * kClockErrorPercent / 100 + Duration{1};
+}
+
+// By how much a majority timeout prolongs D: one clock may run slow, and the other fast.
+constexpr Duration majority_silence(Duration timeout) {
+  return timeout == Duration::zero() ? timeout : counted_by_clock(counted_by_clock(timeout));
 }
 
 // The same for an L_late: what is off at once needs no clock.
@@ -105,6 +114,11 @@ constexpr Duration links_told_within(const Timing& t) {
 // Within this time of a life sign a BMC must have read on to be believed, one answer's time
 // allowed. A longer gap in this host's own attention may hide how a silence began.
 constexpr Duration bmc_word_lasts(const Timing& t) { return t.power_poll + t.bmc_timeout / 2; }
+// No host is powered off for a shorter silence. The default outlasts a change of spanning tree or
+// LACP, which can take both links at once.
+constexpr Duration power_off_wait(const Timing& t) {
+  return t.power_off_after.value_or(std::chrono::seconds{t.profile == Profile::fast ? 3 : 10});
+}
 // While a member is suspect its slot is read and its BMC is asked this often.
 constexpr Duration inquiry_interval(const Timing& t) { return t.beat_interval / 2; }
 // How long a request to the volume may stay unanswered before it counts as failed.

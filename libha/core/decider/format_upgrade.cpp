@@ -12,11 +12,19 @@ Level FormatUpgrade::initial_level() const {
 
 // The level rises once the slots show that every host whose cells count supports it. That includes
 // silent hosts, which may come back. A host that was never there counts as supporting only the
-// first level.
+// first level, unless most hosts have started: it would keep them from riding out an outage.
 void FormatUpgrade::raise(bool knows_all, Turn& turn) {
   if (!can_rise()) return;
   Level highest = supported_.newest, oldest = supported_.oldest;
-  for (HostId host : board_.proposers()) {
+  const auto& hosts = board_.proposers();
+  const auto never_started = [&](HostId host) {
+    const auto* member = evidence_.find(host);
+    return member != nullptr && member->disk.empty_issued && member->incarnation().is_none() &&
+           !member->beats.newest;
+  };
+  const bool most_started = 2 * std::ranges::count_if(hosts, never_started) < std::ssize(hosts);
+  for (HostId host : hosts) {
+    if (most_started && never_started(host)) continue;
     const bool known = evidence_.has(host) && evidence_.of(host).disk.slot;
     const auto levels = known ? evidence_.of(host).disk.speaks : Levels{};
     highest = std::min(highest, levels.newest);

@@ -32,6 +32,7 @@ struct Inquiry {
   Instant off_asked_at;
   Instant next_off;
   int off_tries{0};
+  bool fence_requested{false};  // at any time
   std::string held;  // why no power-off is ordered; for people
 
   // The same for outlets.

@@ -53,6 +53,7 @@ void Investigator::on_power(const PowerSeen& seen, Turn& turn) {
 }
 
 void Investigator::on_power_off(const PowerOffTaken& taken, Turn& turn) {
+  if (restorer_.on_answer(taken, turn)) return;
   const auto found = inquiries_.find(taken.host);
   if (found == inquiries_.end() || found->second.off_asked != taken.ticket) return;
   auto& inquiry = found->second;
@@ -69,6 +70,7 @@ std::vector<Investigator::Death> Investigator::investigate_members(const Authori
                                                                    Turn& turn) {
   polling_ = true;
   bar_outlets(inquiries_);
+  if (authority.deciding) restorer_.tick(authority.armed, turn);
   std::vector<Death> deaths;
   for (HostId host : evidence_.members()) {
     if (host == evidence_.self()) continue;
@@ -86,6 +88,7 @@ std::vector<Investigator::Death> Investigator::investigate_members(const Authori
 
 void Investigator::investigate_owner(const LockView& lock, const Authority& authority, Turn& turn) {
   WARDOM_CHECK(!authority.deciding);
+  restorer_.forget();
   bar_outlets(inquiries_);
   const HostId owner = lock.owner;
   const OperatorAsk* fence = nullptr;
@@ -139,6 +142,7 @@ std::optional<Investigator::Death> Investigator::inquire(HostId host, const Oper
   auto [found, fresh] = inquiries_.try_emplace(host);
   auto& inquiry = found->second;
   if (fresh) open_inquiry(host, inquiry, fence, turn);
+  if (fence != nullptr) inquiry.fence_requested = true;
   const auto incarnation = evidence_.of(host).incarnation();
   const auto proof = proof_about(evidence_, host, incarnation, turn.now.at);
   // A verdict must rest on a known board and wait for the decisions before it.
@@ -272,6 +276,9 @@ Investigator::Death Investigator::pronounce(HostId host, const Incarnation& inca
   decision.verdicts.push_back(verdict);
   turn.note({Severity::warning, "decider", host, GuestId{}, verdict.recovery, Step::verdict,
              verdict_text(proof.proof, verdict.detail), WallTime{}, Event::host_dead, incarnation});
+  if (proof.proof == Proof::power_off && inquiry != nullptr && inquiry->off_tries > 0 &&
+      !inquiry->fence_requested)
+    restorer_.on_verdict(verdict, turn);
   return {host, verdict.recovery};
 }
 

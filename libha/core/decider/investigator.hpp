@@ -10,6 +10,7 @@
 
 #include "libha/core/decider/fencing.hpp"
 #include "libha/core/decider/power_off_policy.hpp"
+#include "libha/core/decider/power_restorer.hpp"
 #include "libha/core/detect/proofs.hpp"
 #include "libha/core/lock/lock.hpp"
 #include "libha/core/model/problem.hpp"
@@ -32,7 +33,8 @@ class Investigator {
         cell_(cell),
         liveness_(liveness),
         fencing_(fencing),
-        policy_(evidence, board, cell, liveness, std::move(labels)) {}
+        policy_(evidence, board, cell, liveness, std::move(labels)),
+        restorer_(evidence, board) {}
 
   void on_power(const PowerSeen& seen, Turn& turn);
   void on_power_off(const PowerOffTaken& taken, Turn& turn);
@@ -85,6 +87,7 @@ class Investigator {
   const Liveness& liveness_;
   const Fencing& fencing_;
   PowerOffPolicy policy_;
+  PowerRestorer restorer_;
   std::map<HostId, Inquiry> inquiries_;
   bool polling_{false};                // the inquiries are being pursued
   Boots holding_boots_;                // boots_that_hold_guests(), cached

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "libha/core/detect/majority.hpp"
 #include "libha/core/detect/proofs.hpp"
 #include "libha/core/model/guest_life.hpp"
 
@@ -80,7 +81,8 @@ bool StartDelays::proof_is_coming(const Claim& claim, Instant now) const {
 // (decision 0030). Returns the highest priority among the guests that still wait for that.
 std::optional<std::int32_t> StartDelays::highest_pending_priority(Instant now) {
   std::optional<std::int32_t> highest;
-  const auto cold_start = 2 * (lease_silence(evidence_.timing()) + late_writes_);
+  const auto cold_start =
+      2 * (lease_silence(evidence_.timing()) + late_writes_) + longest_majority_delay(evidence_);
   if (now - evidence_.written_since().value_or(now) >= cold_start) return highest;
   for (const auto& [guest, facts] : board_.guests()) {
     if (!kept_running_by_wardom(facts)) continue;
@@ -101,8 +103,12 @@ void StartDelays::begin_round(Instant now) {
 // Only after the proofs that a total outage leaves, when nobody has seen the power go off.
 bool StartDelays::gives_way(const Claim& newest, Instant now) {
   const auto* verdict = board_.verdict_on(newest.host, newest.entry->holder);
-  if (board_.wishes_of(*newest.entry).priority >= pending_priority_ || verdict == nullptr ||
-      (verdict->proof != Proof::lease_expired && verdict->proof != Proof::rebooted))
+  if (board_.wishes_of(*newest.entry).priority >= pending_priority_ || verdict == nullptr)
+    return false;
+  const auto* host = evidence_.find(newest.host);
+  const bool unwatched =
+      verdict->proof == Proof::power_off && host != nullptr && !host->last_life();
+  if (verdict->proof != Proof::lease_expired && verdict->proof != Proof::rebooted && !unwatched)
     return false;
   given_way_to_ = pending_priority_;
   next_expiry_ = std::min(next_expiry_.value_or(Instant::never()), now + kGiveWayRecheck);

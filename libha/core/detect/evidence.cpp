@@ -172,6 +172,7 @@ void Evidence::note_released(MemberEvidence& member, const Incarnation& incarnat
 // What a BMC said about an earlier boot neither convicts nor acquits it now.
 void Evidence::new_boot(MemberEvidence& member) {
   member.power.lied = false;
+  member.dead_since.reset();
   // A host that boots while a device reads off confirms that the device is another's.
   each_device(member, [](PowerEvidence& device) {
     if (device.last != Power::off) device.silenced = kNoHost;
@@ -221,6 +222,8 @@ void Evidence::on_stall(Instant now, Duration length) {
     member.disk.silence.leave_out(length, now);
     member.disk.later_boot.leave_out(length, now);
     member.knows_since = std::min(member.knows_since + length, now);
+    member.abstention.on_stall(now, length);
+    if (member.dead_since) member.dead_since = std::min(*member.dead_since + length, now);
   }
 }
 
@@ -273,6 +276,18 @@ bool same_words(const Beat& a, const Beat& b) {
          a.bmcs.waits == b.bmcs.waits;
 }
 
+// So many may be acknowledged at the two ends of a silence on the links and on the volume.
+constexpr std::uint64_t kGapHeartbeats = 3;
+
+// A beat names its sender's newest acknowledged heartbeat. So it left after the issue of any read
+// that did not show that one yet.
+std::optional<Instant> sent_after(const Beat& beat, const SlotEvidence& disk) {
+  if (beat.incarnation != disk.incarnation || disk.twin_damaged ||
+      beat.slot_sequence < disk.sequence)
+    return std::nullopt;
+  return beat.slot_sequence > disk.sequence ? disk.shown_issued : disk.not_before;
+}
+
 // Apart from what tells that time passes there.
 bool same_words(const Slot& a, const Slot& b) {
   Slot now = b;
@@ -284,7 +299,12 @@ bool same_words(const Slot& a, const Slot& b) {
 
 }  // namespace
 
+void Evidence::note_turn(Instant now) {
+  if (now - std::exchange(last_turn_, now) > disk_silent_after(timing_) / 2) attentive_since_ = now;
+}
+
 BeatNews Evidence::on_beat(const Beat& beat, Instant now) {
+  note_turn(now);
   if (!has(beat.from) || beat.from == self_) return BeatNews::none;
   auto& member = at(beat.from);
   auto& beats = member.beats;
@@ -305,6 +325,13 @@ BeatNews Evidence::on_beat(const Beat& beat, Instant now) {
   }
   const bool same = beats.newest && same_words(*beats.newest, beat) &&
                     member.link_fresh(beat.link, now, timing_) && member.power.offs == 0;
+  // Not if this host has stalled, or the member's heartbeats went on meanwhile.
+  if (const auto last = beats.last_any();
+      beat.run == beats.run && last >= attentive_since_ &&
+      now - *last > disk_silent_after(timing_) &&
+      beat.slot_sequence.value <= beats.newest->slot_sequence.value + kGapHeartbeats)
+    beats.gap = {*last, now};
+  member.abstention.on_beat(beat, sent_after(beat, member.disk), now);
   if (beat.run != beats.run) {
     if (beats.run != 0) {
       beats.past_runs[beats.past_at] = beats.run;

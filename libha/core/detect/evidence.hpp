@@ -7,11 +7,14 @@
 #include <cstdlib>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "libha/core/base/ids.hpp"
 #include "libha/core/base/timing.hpp"
+#include "libha/core/detect/abstention.hpp"
 #include "libha/core/detect/announced_heartbeats.hpp"
 #include "libha/core/detect/bmc_identities.hpp"
 #include "libha/core/detect/own_heartbeats.hpp"
@@ -29,6 +32,12 @@ struct BeatEvidence {
   std::size_t past_at{0};
   std::optional<Beat> newest;
   std::uint64_t stale{0};  // beats refused as old or replayed
+  // The last long silence on links and volume that has ended, within one run of its daemon.
+  struct Gap {
+    Instant from;
+    Instant to;
+  };
+  std::optional<Gap> gap;
 
   std::optional<Instant> last_any() const;
 };
@@ -158,6 +167,8 @@ struct MemberEvidence {
   std::optional<Instant> boots;
   std::optional<Instant> boot_seen;  // when its newest incarnation first showed
   std::optional<Instant> lost_by_peer;  // when another member last ceased to say that it hears it
+  Abstention abstention;
+  std::optional<Instant> dead_since;  // a verdict says that its newest boot has stopped
   bool daemon_in_ring{false};
   bool node_in_ring{false};
   std::uint64_t ring_joins{0};  // so often its node was seen to come into the ring
@@ -301,7 +312,10 @@ class Evidence {
   // Own heartbeats are to be told from now on.
   void expect_heartbeats(Instant now) { heartbeats_.expect(now); }
   // Outages and holds of the volume, as this host has watched them (own_heartbeats.hpp).
-  void on_tick(Instant now) { heartbeats_.on_tick(now); }
+  void on_tick(Instant now) {
+    note_turn(now);
+    heartbeats_.on_tick(now);
+  }
   void on_volume_lost() { heartbeats_.on_volume_lost(); }
   bool in_outage() const { return heartbeats_.in_outage(); }
   std::optional<Instant> last_outage() const { return heartbeats_.last_outage(); }
@@ -322,6 +336,20 @@ class Evidence {
   // before it outlives its window (core/detect/outage.hpp); none: it is not.
   void set_asked_since(std::optional<Instant> since) { asked_since_ = since; }
   std::optional<Instant> asked_since() const { return asked_since_; }
+  // The hosts of the lock's directory, and the terms that this host would publish for it.
+  void set_directory(std::vector<HostId> hosts, const MajorityTerms& terms) {
+    directory_ = std::move(hosts);
+    majority_terms_ = terms;
+  }
+  // The directories that this daemon has seen to name this host, by their digests.
+  void note_own_directory(std::uint64_t digest) { own_directories_.insert(digest); }
+  bool is_own_directory(std::uint64_t digest) const { return own_directories_.contains(digest); }
+  const std::vector<HostId>& directory() const { return directory_; }
+  const MajorityTerms& majority_terms() const { return majority_terms_; }
+  void set_dead(HostId host, bool dead, Instant now) {
+    auto& since = at(host).dead_since;
+    since = dead ? std::optional(since.value_or(now)) : std::nullopt;
+  }
 
   const std::vector<HostId>& members() const { return members_; }
   HostId self() const { return self_; }
@@ -357,6 +385,7 @@ class Evidence {
   Instant first_silence(Instant now) const;
 
  private:
+  void note_turn(Instant now);
   static constexpr std::uint8_t kNoPlace = kMaxDomainHosts;
   MemberEvidence& at(HostId host);
   void note_life(MemberEvidence& member, Instant not_before, Duration late);
@@ -385,7 +414,12 @@ class Evidence {
   Incarnation own_;
   OwnHeartbeats heartbeats_{timing_};
   std::optional<Instant> asked_since_;
+  std::vector<HostId> directory_;
+  MajorityTerms majority_terms_;
+  std::set<std::uint64_t> own_directories_;
   Instant stall_ended_{};
+  Instant last_turn_{};
+  Instant attentive_since_{};  // no pause of this host since then can pass for another's silence
   Instant resumes_by_{};
   std::optional<Instant> deciding_since_;
   BmcIdentities identities_;

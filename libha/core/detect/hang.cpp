@@ -95,8 +95,7 @@ std::string why_no_majority(const Evidence& evidence, HostId host, Instant now) 
 
 std::string why_not_due(const Evidence& evidence, HostId host, Instant now) {
   const auto& timing = evidence.timing();
-  if (is_pair(evidence) && !timing.power_off_after) return {};
-  const auto wait = timing.power_off_after.value_or(kDefaultPowerOffAfter);
+  const auto wait = power_off_wait(timing);
   if (!silent_for(evidence.of(host), wait, timing))
     return "waiting until it has been silent for " + wardom::to_text(wait) +
            " (timing.power_off_after)";

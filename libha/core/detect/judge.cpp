@@ -109,20 +109,30 @@ PowerProof device_readings(const Evidence& evidence, HostId host, std::size_t de
     proof.missing = "its BMC is another machine's and is disabled";
     return proof;
   }
-  if (!life) {
-    proof.missing = "no life sign seen before the silence, so the BMC's word cannot be weighed";
+  // Where nobody saw the host die, a BMC is believed that is shown to be its own, beside D of
+  // silence (decision 0069).
+  const bool own_bmc =
+      set == nullptr && evidence.identities().of(host).state == BmcIdentity::State::verified;
+  const bool long_silent = own_bmc && member.disk.stood() >= lease_silence(timing);
+  if (!life && !long_silent) {
+    proof.missing = own_bmc ? "no life sign seen before the silence, so its slot has to stay "
+                              "silent for D before the BMC's word counts"
+                            : "no life sign seen before the silence, so the BMC's word cannot be "
+                              "weighed";
     return proof;
   }
   // Read `on` within the last poll period before the first missed sign (or after it): then the
   // BMC was answering, and telling the truth, while the host lived.
   const auto lived = member.last_activity();
-  proof.credible =
-      !member.bmc_distrusted() &&
-      (set != nullptr ? read_on_before(member, *set, timing)
-                      : power.on_answered && *power.on_answered + bmc_word_lasts(timing) >= lived);
+  const bool watched =
+      life && (set != nullptr
+                   ? read_on_before(member, *set, timing)
+                   : power.on_answered && *power.on_answered + bmc_word_lasts(timing) >= lived);
+  proof.credible = !member.bmc_distrusted() && (watched || long_silent);
   // Silent for more than one interval, jitter included: a read *issued* so long after timer zero.
-  proof.slot_silent = evidence.slot_stood(member, slot_misses_one(timing), now);
-  const bool life_older = power.first_off_asked && *life < *power.first_off_asked;
+  proof.slot_silent = evidence.slot_stood(member, slot_misses_one(timing), now) &&
+                      (watched || member.disk.silence.lasted(lease_silence(timing)));
+  const bool life_older = life < power.first_off_asked;
   if (member.bmc_distrusted())
     proof.missing = member.outlets.empty()
                         ? "its BMC read off beside a life sign and is distrusted"
@@ -137,10 +147,12 @@ PowerProof device_readings(const Evidence& evidence, HostId host, std::size_t de
     proof.missing = "a reading on within the poll period before the first missed sign";
   else if (set != nullptr && is_contradicted(member, *set, timing))
     proof.missing = "its outlets read off, but another of its power devices reads on";
-  else if (!proof.slot_silent)
-    proof.missing = "its slot silent for more than one heartbeat interval";
   else
-    proof.complete = true;
+    proof.reads_off = true;
+  proof.complete = proof.reads_off && proof.slot_silent;
+  if (proof.reads_off && !proof.slot_silent)
+    proof.missing = watched ? "its slot silent for more than one heartbeat interval"
+                            : "its slot silent for D, since nobody here saw it lose power";
   return proof;
 }
 
@@ -156,6 +168,10 @@ PowerProof power_readings(const Evidence& evidence, HostId host, Instant now) {
 }
 
 }  // namespace
+
+bool bmc_reads_off(const Evidence& evidence, HostId host, Instant now) {
+  return device_readings(evidence, host, 0, now).reads_off;
+}
 
 // A witness that reads off explains its own silence, if its own witnesses do not doubt that.
 PowerProof power_proof(const Evidence& evidence, HostId host, Instant now) {

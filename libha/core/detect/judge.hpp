@@ -46,6 +46,7 @@ Judgement judge(const Evidence& evidence, HostId host, bool verdict, bool volume
 struct PowerProof {
   bool complete{false};
   bool credible{false};     // the BMC's word counts for this silence
+  bool reads_off{false};    // credibly, twice, and after the last sign of life
   bool slot_silent{false};
   int offs{0};
   const char* missing{""};  // for people; empty when complete
@@ -55,5 +56,7 @@ struct PowerProof {
   std::size_t device{0};  // that all this is about, as for MemberEvidence::readings_of
 };
 PowerProof power_proof(const Evidence& evidence, HostId host, Instant now);
+// The part of that proof which needs no volume, by the host's BMC.
+bool bmc_reads_off(const Evidence& evidence, HostId host, Instant now);
 
 }  // namespace wardom::core

@@ -1,6 +1,7 @@
 #include "libha/core/detect/outage.hpp"
 
 #include <algorithm>
+#include <functional>
 
 #include "libha/core/base/digest.hpp"
 
@@ -19,25 +20,44 @@ std::uint64_t directory_digest(const std::vector<Proposer>& directory) {
 }  // namespace wardom
 
 namespace wardom::core {
+namespace {
+
+// A request's number is the keeper's stamp.
+std::uint64_t number_of(Instant stamp) {
+  return static_cast<std::uint64_t>(stamp.since_boot.count());
+}
+
+std::optional<Instant> if_newer(std::uint64_t request, std::optional<Instant>& last) {
+  const Instant stamp{Duration{static_cast<std::int64_t>(request)}};
+  if (request == 0 || last >= stamp) return std::nullopt;
+  return last = stamp;
+}
+
+}  // namespace
 
 void Outage::on_ready(const Incarnation& own) {
   own_ = own;
-  stamp_.reset();
+  stamps_.clear();
   extended_.reset();
+  extended_by_majority_.reset();
   got_.clear();
 }
 
-void Outage::on_stamp(const AskStamp& stamp) { stamp_ = stamp.at; }
+void Outage::on_stamp(const AskStamp& stamp) {
+  while (!stamps_.empty() && stamp.at - stamps_.front() > window_) stamps_.pop_front();
+  stamps_.push_back(stamp.at);
+}
 
 // act_until is t_s + T_F/2 of the newest acknowledged heartbeat.
 void Outage::on_rights(const Rights& rights, bool ready, Instant now) {
   const bool late = rights.act_until != Instant{} && now >= rights.act_until - window_ / 4;
-  const bool over = rights.lease == LeaseState::ending || rights.lease == LeaseState::ended;
-  released_ = rights.lease == LeaseState::released;
-  if (released_) away_at_.reset();
-  if (ready && (late || over)) away_at_ = now;
+  grants_until_ = rights.lease == LeaseState::none   ? Instant::never()
+                  : rights.lease == LeaseState::held ? rights.feed_until
+                                                     : Instant{};
+  if (rights.lease == LeaseState::released) away_at_.reset();
+  if (ready && late) away_at_ = now;
   asks_ = settings_.takes_part && ready && late && rights.lease == LeaseState::held;
-  if (!asks_) stamp_.reset();
+  if (!asks_) stamps_.clear();
   if (!rights.granted || rights.lease != LeaseState::held)
     riding_since_.reset();
   else if (!riding_since_)
@@ -45,58 +65,80 @@ void Outage::on_rights(const Rights& rights, bool ready, Instant now) {
 }
 
 void Outage::granted(const Beat& beat, Instant now) {
+  ++grants_given_;
   others_[beat.from] = {beat.incarnation, beat.request, beat.request_under, now};
 }
 
 // Who has not read a version yet takes the asker's word for it: naming it hides no newer one.
-void Outage::say(BeatWord& word, HostId host, const DirectoryWord& under, Instant now) const {
+void Outage::say(BeatWord& word, HostId host, const std::optional<DirectoryWord>& under,
+                 Instant now) const {
   const auto found = others_.find(host);
   if (found == others_.end() || !grants(now) || now - found->second.at > fresh_) return;
   word.granted_to = found->second.incarnation;
   word.granted = found->second.number;
-  word.granted_under = found->second.under.version > under.version ? found->second.under : under;
+  const auto& asked = found->second.under;
+  word.granted_under = !under                           ? DirectoryWord{{}, asked.digest}
+                       : asked.version > under->version ? asked
+                                                        : *under;
 }
 
 std::uint64_t Outage::request(const Asking& asking) const {
-  if (!asks_ || !stamp_ || asking.under.version == LockVersion{}) return 0;
-  return static_cast<std::uint64_t>(stamp_->since_boot.count());
+  if (!asks_ || stamps_.empty() || asking.under.digest == 0) return 0;
+  return number_of(stamps_.back());
 }
 
 // What was granted under another directory was not granted by all whom this one names.
 void Outage::on_beat(const Beat& beat, const Asking& asking) {
   const auto& word = beat.word;
-  if (word.granted == 0 || word.granted_to != own_ || asking.under.version == LockVersion{} ||
+  if (word.granted == 0 || word.granted_to != own_ || asking.under.digest == 0 ||
       word.granted_under.digest != asking.under.digest)
     return;
   if (got_under_ != asking.under.digest) got_.clear();
   got_under_ = asking.under.digest;
   auto& highest = got_[beat.from];
-  highest = std::max(highest, word.granted);
+  highest.any = std::max(highest.any, word.granted);
+  if (word.granted_under.version != LockVersion{})
+    highest.sure = std::max(highest.sure, word.granted);
 }
 
 // A grant for a request is one for all earlier ones of the same life.
+Outage::Granted Outage::granted_by(HostId host, const Asking& asking) const {
+  const auto found = got_.find(host);
+  return found == got_.end() || got_under_ != asking.under.digest ? Granted{} : found->second;
+}
+
+std::uint64_t Outage::granted_or_off(HostId host, const Asking& asking) const {
+  auto newest = granted_by(host, asking).sure;
+  if (const auto off = asking.off.find(host); off != asking.off.end())
+    for (const Instant stamp : stamps_)
+      if (stamp <= off->second) newest = std::max(newest, number_of(stamp));
+  return newest;
+}
+
 std::optional<Instant> Outage::complete(const Asking& asking) {
-  if (request(asking) == 0) return std::nullopt;
+  if (asking.under.version == LockVersion{}) return std::nullopt;
   std::uint64_t all = request(asking);
-  for (HostId host : asking.asked) {
-    const auto found = got_.find(host);
-    if (found == got_.end() || got_under_ != asking.under.digest) return std::nullopt;
-    all = std::min(all, found->second);
-  }
-  const Instant stamp{Duration{static_cast<std::int64_t>(all)}};
-  if (extended_ && stamp <= *extended_) return std::nullopt;
-  extended_ = stamp;
-  return stamp;
+  for (HostId host : asking.asked) all = std::min(all, granted_or_off(host, asking));
+  return if_newer(all, extended_);
+}
+
+// A host that is off does not count here: observers count on a dead host to give no grant.
+std::optional<Instant> Outage::by_majority(const Asking& asking) {
+  std::vector<std::uint64_t> granted{request(asking)};
+  for (HostId host : asking.asked)
+    granted.push_back(std::min(granted_by(host, asking).any, granted.front()));
+  const std::size_t majority = (granted.size() + asking.unasked.size()) / 2 + 1;
+  if (granted.size() < majority) return std::nullopt;
+  std::ranges::sort(granted, std::greater{});
+  return if_newer(granted[majority - 1], extended_by_majority_);
 }
 
 std::vector<HostId> Outage::missing(const Asking& asking, Instant now) const {
   std::vector<HostId> hosts;
-  const auto least = static_cast<std::uint64_t>((now - window_ / 4).since_boot.count());
-  for (HostId host : asking.asked) {
-    const auto found = got_.find(host);
-    if (found == got_.end() || got_under_ != asking.under.digest || found->second < least)
+  for (HostId host : asking.asked)
+    if (std::max(granted_by(host, asking).any, granted_or_off(host, asking)) <
+        number_of(now - window_ / 4))
       hosts.push_back(host);
-  }
   return hosts;
 }
 

@@ -5,14 +5,19 @@
 // if that is the asker's own: else there may be a judge who was not asked. (Equal versions have
 // equal directories. A version that one side has not read yet hinders only if it changed somebody.)
 //
+// A host that is not sure of the directory, as after a restart of its daemon, names version 0. Its
+// requests and grants serve only a majority.
+//
 // A host whose heartbeats are not acknowledged asks every member of the highest directory that is
 // not proved dead, heard or not. A member that cannot use the volume either grants: it times the
 // asker anew first. Once all have, for a request, the keeper may feed until T_F after that request.
+// So it may after the grants of a majority, for a bounded time (majority.hpp).
 // A host with a working volume grants nothing: who is cut off alone is fenced as ever.
 //
 // Pure; one thread. Nothing here lengthens the right to decide or to start guests.
 #pragma once
 
+#include <deque>
 #include <map>
 #include <optional>
 #include <string>
@@ -43,19 +48,23 @@ class Outage {
   // Whether this host's own heartbeats are not acknowledged, now or a moment ago: only then does it
   // grant. A moment, since storage comes back to one host sooner than to another.
   bool grants(Instant now) const {
-    return settings_.takes_part && !released_ &&
+    return settings_.takes_part && now < grants_until_ &&
            (settings_.grants_always || (away_at_ && now - *away_at_ <= window_));
   }
   // A member's request came with a beat, and it was timed anew in this turn.
   void granted(const Beat& beat, Instant now);
-  // What the next beat says of that to `host`; under: as this host knows it.
-  void say(BeatWord& word, HostId host, const DirectoryWord& under, Instant now) const;
+  std::uint64_t grants_given() const { return grants_given_; }
+  // What the next beat says of that to `host`; under: as this host knows it; nullopt: it is
+  // not sure.
+  void say(BeatWord& word, HostId host, const std::optional<DirectoryWord>& under,
+           Instant now) const;
 
   // What this host itself has to know before it may outlive its window, and whom it must ask.
   struct Asking {
-    DirectoryWord under;           // version 0: it may not ask
+    DirectoryWord under;           // digest 0: it may not ask
     std::vector<HostId> asked;     // all of them have to grant
     std::vector<HostId> unasked;   // of the directory, proved dead
+    std::map<HostId, Instant> off{};  // of those asked: their power was off at that time
   };
   // The own request for the next beat; 0: none.
   std::uint64_t request(const Asking& asking) const;
@@ -63,6 +72,8 @@ class Outage {
   void on_beat(const Beat& beat, const Asking& asking);
   // The newest own request that all have granted, if that is news.
   std::optional<Instant> complete(const Asking& asking);
+  // The same for a majority of the directory, this host included.
+  std::optional<Instant> by_majority(const Asking& asking);
 
   // Who has not granted lately, of those who must.
   std::vector<HostId> missing(const Asking& asking, Instant now) const;
@@ -79,19 +90,29 @@ class Outage {
     Instant at;  // its newest beat's arrival
   };
 
+  // The highest own requests that a member has granted; 0: none.
+  struct Granted {
+    std::uint64_t any{0};
+    std::uint64_t sure{0};  // of the directory
+  };
+  Granted granted_by(HostId host, const Asking& asking) const;
+  std::uint64_t granted_or_off(HostId host, const Asking& asking) const;
+
   Settings settings_;
   Duration window_;
   Duration fresh_;
   Incarnation own_;
   std::optional<Instant> away_at_;  // when the own heartbeats were last seen not to be acknowledged
   bool asks_{false};
-  bool released_{false};            // the incarnation is over: it has no word in this
-  std::optional<Instant> stamp_;    // the newest of the keeper
+  // A host that may be proved dead is counted on to grant nothing (majority.hpp).
+  Instant grants_until_{Instant::never()};
+  std::uint64_t grants_given_{0};
+  std::deque<Instant> stamps_;      // the keeper's last ones, oldest first
   std::map<HostId, Request> others_;
-  // The highest own request that each member has granted, under one directory.
-  std::map<HostId, std::uint64_t> got_;
+  std::map<HostId, Granted> got_;  // under one directory
   std::uint64_t got_under_{0};
   std::optional<Instant> extended_;
+  std::optional<Instant> extended_by_majority_;
   std::optional<Instant> riding_since_;
 };
 

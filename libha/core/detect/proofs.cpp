@@ -4,6 +4,7 @@
 
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/detect/judge.hpp"
+#include "libha/core/detect/majority.hpp"
 #include "libha/core/model/no_lease.hpp"
 
 namespace wardom::core {
@@ -22,11 +23,20 @@ const char* why_not_asked(const Evidence& evidence, const MemberEvidence& member
   if (!evidence.asked_since())
     return "this host has not been one of the domain lock's proposers for long enough, so that "
            "host may live through an outage of the volume without asking it";
+  // An off reading names no directory, so that host may never have learned of a change.
+  const auto& terms = slot.majority;
+  if (terms.directory != 0 && !evidence.is_own_directory(terms.directory))
+    return "its slot names other proposers of the domain lock than this host knows, so it may live "
+           "through an outage of the volume without asking this host";
   // What that very daemon, or a later one, has said since is newer than its slot.
   const auto& told = member.knows_me;
   const bool knows = told && told->incarnation == member.disk.incarnation &&
                      told->epoch >= slot.daemon_epoch;
   if (knows) return nullptr;
+  if (terms.directory != 0 && !member.disk.grew &&
+      terms.machines != published_terms(evidence).machines)
+    return "a machine of the domain is new since its last heartbeat, and it may live through an "
+           "outage of the volume while the old machine's BMC reads off";
   if (member.disk.twin_damaged)
     return "one extent of its slot cannot be read, and may name this host as one that it does not "
            "ask before it lives through an outage of the volume";
@@ -41,9 +51,9 @@ const char* why_not_asked(const Evidence& evidence, const MemberEvidence& member
 // the second.
 //
 // A host that may outlive its window by grants (outage.hpp) is timed only by whom it asks for one,
-// and by that one from the moment at which it knew.
+// and by that one from the moment at which it knew. of_that_boot: `slot` is not a later boot's.
 Wait wait_for(SlotEvidence::Silence silence, Duration d, const Evidence& evidence,
-              const MemberEvidence& member, const Slot& slot, Instant now) {
+              const MemberEvidence& member, const Slot& slot, bool of_that_boot, Instant now) {
   Wait wait;
   if (slot.rides_out) {
     wait.missing = why_not_asked(evidence, member, slot);
@@ -59,6 +69,9 @@ Wait wait_for(SlotEvidence::Silence silence, Duration d, const Evidence& evidenc
                    "cannot time another's silence";
     return wait;
   }
+  if (of_that_boot)
+    d += majority_delay(evidence, member, slot, d, silence.since.value_or(now),
+                        silence.seen_issued.value_or(now));
   wait.until = silence.since.value_or(now) + d;
   wait.over = silence.lasted(d);
   return wait;
@@ -77,7 +90,7 @@ Wait newest_lease(const Evidence& evidence, const MemberEvidence& member, Instan
   if (!idle && member.heard(now, evidence.timing()) &&
       member.beats.newest->incarnation.number <= disk.incarnation.number)
     return {false, {}, "it is still heard"};
-  return wait_for(disk.silence, *d, evidence, member, *disk.slot, now);
+  return wait_for(disk.silence, *d, evidence, member, *disk.slot, true, now);
 }
 
 // A boot before the one that the slot shows. A keeper takes a slot over only from its own machine's
@@ -98,7 +111,18 @@ Wait earlier_lease(const Evidence& evidence, const MemberEvidence& member,
                             : "its slot publishes no lease that could expire"};
   if (!seen) d = std::max(*d, lease_silence(timing));
   return wait_for(disk.later_boot, *d, evidence, member,
-                  seen ? disk.earlier->slot : *disk.slot, now);
+                  seen ? disk.earlier->slot : *disk.slot, seen, now);
+}
+
+// The keeper of a later boot says so. This serves where nobody has watched the earlier boot end.
+bool rebooted_unwatched(const Evidence& evidence, const MemberEvidence& member,
+                        const Incarnation& incarnation, Instant now) {
+  const auto& disk = member.disk;
+  const bool heard = member.heard(now, evidence.timing()) &&
+                     member.beats.newest->incarnation.number < disk.incarnation.number;
+  return disk.slot && disk.slot->follows_own_boot && incarnation.number < disk.incarnation.number &&
+         !heard && !member.announced.go_elsewhere() && evidence.observer_fit() &&
+         disk.later_boot.lasted(disk_silent_after(evidence.timing()));
 }
 
 std::string power_detail(const MemberEvidence& member, const PowerProof& proof) {
@@ -220,6 +244,12 @@ ProofAbout proof_about(const Evidence& evidence, HostId host, const Incarnation&
     about.proof = Proof::lease_expired;
     about.detail = "its slot, read here without an increase for longer than D, shows that its "
                    "lease has expired";
+    return about;
+  }
+  if (!lease.until && rebooted_unwatched(evidence, *member, incarnation, now)) {
+    about.proof = Proof::rebooted;
+    about.detail = "the same machine runs as incarnation " + to_text(disk.incarnation) +
+                   ", whose keeper found its earlier boot in the slot";
     return about;
   }
   about.lease_expires = lease.until;

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <algorithm>
+#include <chrono>
 #include <deque>
 #include <optional>
 #include <span>
@@ -14,28 +15,31 @@
 
 #include "libha/core/base/ids.hpp"
 #include "libha/core/base/time.hpp"
+#include "libha/core/model/records.hpp"
 
 namespace wardom::keeper {
 
 class Ride {
  public:
-  // takes_part: every heartbeat of this keeper says that its host may do this.
+  // takes_part: every heartbeat of this keeper says that its host may do this without limit.
   Ride(bool takes_part, Duration t_f) : takes_part_(takes_part), every_(t_f / 16) {}
 
   // A heartbeat that names these is submitted at `at`. From now on it may land, whatever is heard
   // of it.
-  void submitted(Instant at, std::vector<HostId> unasked) {
+  void submitted(Instant at, std::vector<HostId> unasked, MajorityTerms majority = {}) {
+    majority.machines = 0;  // for observers alone
     if (!newer_.empty() && newer_.size() >= kMost) {
       newer_.back().unasked = common(newer_.back().unasked, unasked);
+      if (newer_.back().majority != majority) newer_.back().majority = {};
       newer_.back().at = at;
     } else {
-      newer_.push_back({at, std::move(unasked)});
+      newer_.push_back({at, std::move(unasked), majority});
     }
   }
   // The one submitted at `at` stands in the slot, or a newer one.
   void acknowledged(Instant at) {
     while (!newer_.empty() && newer_.front().at <= at) {
-      shown_ = std::move(newer_.front().unasked);
+      shown_ = std::move(newer_.front());
       newer_.pop_front();
     }
   }
@@ -44,7 +48,7 @@ class Ride {
   Instant due(Instant from) const {
     return stamps_.empty() ? from : std::max(from, stamps_.back() + every_);
   }
-  bool takes_part() const { return takes_part_ && shown_; }
+  bool takes_part() const { return shown_ && (takes_part_ || shown_->majority.timeout_ms != 0); }
   // Notes now, to be told to the daemon before it asks anybody.
   Instant stamp(Instant now) {
     if (stamps_.size() >= kMost) stamps_.pop_front();
@@ -53,13 +57,27 @@ class Ride {
   }
   // All that may judge this host have granted since `stamp`, apart from these.
   bool allows(Instant stamp, std::span<const HostId> unasked) const {
-    if (!takes_part() || std::find(stamps_.begin(), stamps_.end(), stamp) == stamps_.end())
-      return false;
+    if (!takes_part_ || !shown_ || !noted(stamp)) return false;
     return std::all_of(unasked.begin(), unasked.end(), [&](HostId host) {
-      return has(*shown_, host) &&
+      return has(shown_->unasked, host) &&
              std::all_of(newer_.begin(), newer_.end(),
                          [&](const Words& words) { return has(words.unasked, host); });
     });
+  }
+  // The moment from which these grants let the window count; nullopt: they do not count.
+  // written: when the newest heartbeat that counts was submitted.
+  std::optional<Instant> accept(const Grants& grants, Instant written) {
+    if (grants.majority_of == 0) {
+      if (!allows(grants.stamp, grants.unasked)) return std::nullopt;
+      if (grants.off_in != 0 && !all_name(grants.off_in)) return std::nullopt;
+      granted_by_all_ = std::max(granted_by_all_, grants.stamp);
+      return grants.stamp;
+    }
+    if (!shown_ || !noted(grants.stamp)) return std::nullopt;
+    std::chrono::milliseconds timeout = allowed_by(*shown_, grants);
+    for (const auto& words : newer_) timeout = std::min(timeout, allowed_by(words, grants));
+    if (timeout.count() == 0) return std::nullopt;
+    return std::min(grants.stamp, std::max(written, granted_by_all_) + timeout);
   }
 
  private:
@@ -67,7 +85,17 @@ class Ride {
   struct Words {
     Instant at;
     std::vector<HostId> unasked;
+    MajorityTerms majority;
   };
+  static std::chrono::milliseconds allowed_by(const Words& words, const Grants& grants) {
+    const bool named = words.majority.directory == grants.majority_of;
+    return std::chrono::milliseconds{named ? words.majority.timeout_ms : 0};
+  }
+  bool all_name(std::uint64_t directory) const {
+    const auto names = [&](const Words& words) { return words.majority.directory == directory; };
+    return shown_ && names(*shown_) && std::ranges::all_of(newer_, names);
+  }
+  bool noted(Instant stamp) const { return std::ranges::find(stamps_, stamp) != stamps_.end(); }
   static bool has(const std::vector<HostId>& hosts, HostId host) {
     return std::find(hosts.begin(), hosts.end(), host) != hosts.end();
   }
@@ -79,8 +107,9 @@ class Ride {
   bool takes_part_;
   Duration every_;
   std::deque<Instant> stamps_;
-  std::optional<std::vector<HostId>> shown_;  // by the newest acknowledged heartbeat
-  std::deque<Words> newer_;                   // by those submitted since, in their order
+  std::optional<Words> shown_;  // by the newest acknowledged heartbeat
+  std::deque<Words> newer_;     // by those submitted since, in their order
+  Instant granted_by_all_;
 };
 
 }  // namespace wardom::keeper

@@ -393,11 +393,10 @@ void DomainLock::hold(const Holding& holding, const LockStanding& standing, Turn
 }
 
 bool DomainLock::quiet() const {
-  const bool at_rest = std::holds_alternative<Idle>(state_) ||
-                       std::holds_alternative<Holding>(state_) ||
-                       std::holds_alternative<Releasing>(state_);
-  if (!ready_ || !own_ || !at_rest) return false;
+  if (!ready_ || !own_) return false;
+  // The own ballot is changed before it is submitted, so this covers a write that hangs too.
   const auto& word = board_.lock();
+  if (own_->decided > word.version && own_->value.directory != word.value.directory) return false;
   return own_->version <= word.version || own_->bal == BallotNumber{} ||
          own_->input.directory == word.value.directory;
 }

@@ -1,9 +1,13 @@
 #include "libha/core/member/grant_exchange.hpp"
 
 #include <algorithm>
+#include <cstdint>
 #include <string>
+#include <utility>
 
 #include "libha/core/base/host_text.hpp"
+#include "libha/core/base/third_level.hpp"
+#include "libha/core/detect/majority.hpp"
 #include "libha/core/member/host_note.hpp"
 #include "libha/core/member/peers.hpp"
 
@@ -16,7 +20,9 @@ GrantExchange::GrantExchange(const MemberSettings& settings, Evidence& evidence,
       board_(board),
       domain_lock_(domain_lock),
       lease_(lease),
-      outage_({settings.self, settings.ride_out, settings.grants_always}, settings.timing) {}
+      outage_({settings.self, settings.ride_out || settings.majority_timeout != Duration{},
+               settings.grants_always},
+              settings.timing) {}
 
 void GrantExchange::on_ready(const VolumeReady& ready) {
   if (ready.incarnation != evidence_.own()) {
@@ -31,7 +37,7 @@ void GrantExchange::on_ready(const VolumeReady& ready) {
 // of the turn.
 void GrantExchange::on_beat(const Beat& beat, Instant now) {
   outage_.on_rights(lease_.rights(), lease_.ready(), now);
-  if (beat.word.granted != 0) outage_.on_beat(beat, whom_to_ask());
+  if (beat.word.granted != 0) outage_.on_beat(beat, whom_to_ask(now));
   if (beat.request == 0 || !outage_.grants(now)) return;
   evidence_.grant(beat.from);
   outage_.granted(beat, now);
@@ -50,14 +56,40 @@ void GrantExchange::follow_directory(Instant now) {
     const bool next = lock.version == directory_seen_.next() && directory_seen_ != LockVersion{};
     if (!next || !evidence_.asked_since()) evidence_.set_asked_since(now);
   }
+  if (lock.version != directory_seen_ || lease_.level() != level_seen_) set_directory();
   directory_seen_ = lock.version;
+  level_seen_ = lease_.level();
+  if (named && !first_seen_) first_seen_ = now;
+  for (const HostId host : settings_.members)
+    evidence_.set_dead(host, machine_is_dead(board_, evidence_.of(host)), now);
+}
+
+// The terms name the directory even without a timeout: others' terms are compared with it.
+// Until the lock has been read, the members stand in for it: they are mostly the same hosts.
+void GrantExchange::set_directory() {
+  auto directory = board_.lock().value.directory;
+  if (directory.empty())
+    for (const HostId host : settings_.members) directory.push_back({host, false});
+  std::vector<HostId> hosts;
+  for (const auto& one : directory) hosts.push_back(one.host);
+  MajorityTerms terms;
+  const bool named = std::ranges::count(hosts, settings_.self) != 0;
+  if (named) evidence_.note_own_directory(directory_digest(directory));
+  if (named && lease_.level() >= kThirdLevel)
+    terms = {static_cast<std::uint32_t>(whole_ms(settings_.majority_timeout)),
+             directory_digest(directory)};
+  evidence_.set_directory(std::move(hosts), terms);
 }
 
 void GrantExchange::tick(Turn& turn) {
   outage_.on_rights(lease_.rights(), lease_.ready(), turn.now.at);
-  const auto asking = whom_to_ask();
-  if (const auto stamp = outage_.complete(asking))
-    turn.orders.extends.push_back({*stamp, asking.unasked});
+  const auto asking = whom_to_ask(turn.now.at);
+  if (const auto stamp = outage_.complete(asking); stamp && settings_.ride_out)
+    turn.orders.extends.push_back(
+        {*stamp, asking.unasked, 0, asking.off.empty() ? 0 : asking.under.digest});
+  const auto& terms = evidence_.majority_terms();
+  if (const auto stamp = outage_.by_majority(asking); stamp && terms.timeout_ms != 0)
+    turn.orders.extends.push_back({*stamp, {}, asking.under.digest});
   const auto since = outage_.riding_since();
   if (since.has_value() == reported_since_.has_value()) return;
   if (since)
@@ -72,8 +104,9 @@ void GrantExchange::tick(Turn& turn) {
   reported_since_ = since;
 }
 
-void GrantExchange::add_request(Beat& beat) const {
-  const auto asking = whom_to_ask();
+void GrantExchange::add_request(Beat& beat, Instant now) const {
+  beat.grants_given = outage_.grants_given();
+  const auto asking = whom_to_ask(now);
   beat.request = outage_.request(asking);
   beat.request_under = beat.request == 0 ? DirectoryWord{} : asking.under;
 }
@@ -81,8 +114,8 @@ void GrantExchange::add_request(Beat& beat) const {
 std::vector<BeatWord> GrantExchange::replies(Instant now) const {
   std::vector<BeatWord> replies;
   replies.reserve(settings_.members.size());
-  const auto under = known_directory();
-  const bool may_grant = lease_.ready() && !board_.lock().conflict && domain_lock_.quiet();
+  const auto under = sure_of_directory() ? std::optional(known_directory()) : std::nullopt;
+  const bool may_grant = lease_.ready() && (under || lease_.level() >= kThirdLevel);
   for (HostId host : settings_.members) {
     if (host == settings_.self) continue;
     BeatWord reply;
@@ -96,19 +129,17 @@ std::vector<BeatWord> GrantExchange::replies(Instant now) const {
 }
 
 std::vector<HostId> GrantExchange::dead_proposers() const {
-  auto dead = proposers_with_verdict();
-  if (dead.size() > kMaxUnasked) dead.resize(kMaxUnasked);
-  return dead;
-}
-
-std::vector<HostId> GrantExchange::proposers_with_verdict() const {
   std::vector<HostId> dead;
   if (!settings_.ride_out) return dead;
   for (const auto& one : board_.lock().value.directory)
-    if (one.host != settings_.self && evidence_.has(one.host) &&
+    if (dead.size() < kMaxUnasked && one.host != settings_.self && evidence_.has(one.host) &&
         peer_has_verdict(evidence_, board_, one.host))
       dead.push_back(one.host);
   return dead;
+}
+
+bool GrantExchange::sure_of_directory() const {
+  return !board_.lock().conflict && domain_lock_.quiet();
 }
 
 DirectoryWord GrantExchange::known_directory() const {
@@ -117,11 +148,18 @@ DirectoryWord GrantExchange::known_directory() const {
   return {lock.version, directory_digest(lock.value.directory)};
 }
 
-Outage::Asking GrantExchange::whom_to_ask() const {
+Outage::Asking GrantExchange::whom_to_ask(Instant now) const {
   Outage::Asking asking;
   const auto& lock = board_.lock();
-  if (!outage_.asks() || lock.conflict || !domain_lock_.quiet() || lease_.has_verdict())
+  if (!outage_.asks() || lease_.has_verdict()) return asking;
+  if (!sure_of_directory() || lock.version == LockVersion{}) {
+    const auto& terms = evidence_.majority_terms();
+    if (terms.timeout_ms == 0) return asking;
+    asking.under.digest = terms.directory;
+    asking.asked = evidence_.directory();
+    std::erase(asking.asked, settings_.self);
     return asking;
+  }
   asking.under = known_directory();
   // A verdict may have been read before the ballot that made its author the owner. It may name a
   // host that has changed the directory since and will not answer; that host is asked all the same.
@@ -130,41 +168,22 @@ Outage::Asking GrantExchange::whom_to_ask() const {
   for (const auto& one : lock.value.directory)
     if (one.host != settings_.self && std::ranges::find(dead, one.host) == dead.end())
       asking.asked.push_back(one.host);
+  if (evidence_.majority_terms().directory == 0) return asking;
+  for (const HostId host : asking.asked)
+    if (const auto off = credibly_off_at(evidence_, host, now)) asking.off[host] = *off;
   return asking;
 }
 
-// Before an outage: hosts of the directory that would be asked, and cannot grant.
-void GrantExchange::add_ride_out_problems(std::vector<Problem>& list) const {
-  if (!settings_.ride_out || !lease_.ready()) return;
-  const auto cost = "an outage of the state volume longer than " +
-                    wardom::to_text(settings_.timing.feed_window * 3 / 4) +
-                    " kills all protected guests and resets their hosts";
-  if (const auto dead = proposers_with_verdict().size(); dead > kMaxUnasked)
-    list.push_back({std::to_string(dead) + " hosts are dead, and ride-out works with at most " +
-                        std::to_string(kMaxUnasked) + ": " + cost,
-                    "state volume",
-                    "start at least " + std::to_string(dead - kMaxUnasked) +
-                        " of them again, or remove as many from wardom.toml",
-                    false, Scope::domain});
-  for (const auto& one : board_.lock().value.directory) {
-    const auto* member = evidence_.find(one.host);
-    if (member == nullptr)
-      list.push_back(
-          {"is no longer a member, but still in the lock's directory, and cannot grant: " + cost,
-           host_text(one.host),
-           "if this stays once all hosts have the same wardom.toml, name it there in this domain "
-           "again: a member that is `dead` need not grant",
-           true, Scope::viewpoint});
-    // The first directory has all configured hosts.
-    else if (member->disk.empty_issued && member->incarnation().is_none())
-      list.push_back({"has never started, and cannot grant: " + cost, host_text(one.host),
-                      "start Wardom there, or remove it from wardom.toml until it is installed",
-                      true, Scope::viewpoint});
-  }
+// A daemon that has just started has not heard everybody yet.
+std::optional<OutageLimit> GrantExchange::limit(Instant now) const {
+  if (!lease_.ready() || !first_seen_ || now - *first_seen_ < volume_patience(settings_.timing))
+    return std::nullopt;
+  return outage_limit(settings_, evidence_, board_, dead_proposers(), now);
 }
 
 void GrantExchange::add_problems(std::vector<Problem>& list, Instant now) const {
-  add_ride_out_problems(list);
+  const auto before = limit(now);
+  if (before) add_outage_problems(list, *before, settings_, evidence_);
   if (const auto since = outage_.riding_since())
     list.push_back({"the state volume is away for every host: the domain has lived on grants for " +
                         std::to_string(whole_ms(now - *since) / 1000) +
@@ -175,14 +194,17 @@ void GrantExchange::add_problems(std::vector<Problem>& list, Instant now) const 
                     false, Scope::domain});
   if (!outage_.asks()) return;
   const auto where = host_text(settings_.self);
-  const auto asking = whom_to_ask();
+  const auto asking = whom_to_ask(now);
   const auto missing = outage_.missing(asking, now);
-  if (asking.under.version == LockVersion{})
+  const bool majority_grants =
+      evidence_.majority_terms().timeout_ms != 0 &&
+      2 * (asking.asked.size() + 1 - missing.size()) > evidence_.directory().size();
+  if (asking.under.digest == 0)
     list.push_back(
         {"heartbeats are not written, and this host cannot ask the others to live on: "
          "it does not know for certain who owns the domain lock",
          where, "look at this host's path to the state volume: it is reset soon"});
-  else if (!missing.empty())
+  else if (!missing.empty() && !majority_grants)
     list.push_back(
         {"heartbeats are not written, and no grant to live on comes from " + hosts_text(missing),
          where,

@@ -1,6 +1,6 @@
 // This host's part in an outage of the state volume (detect/outage.hpp): it requests grants from
 // the hosts of the lock's directory, grants their requests, and has the keeper extend the lease
-// once all of them have granted.
+// once all of them, or a majority, have granted.
 #pragma once
 
 #include <optional>
@@ -10,6 +10,7 @@
 #include "libha/core/detect/outage.hpp"
 #include "libha/core/lock/domain_lock.hpp"
 #include "libha/core/member/member_settings.hpp"
+#include "libha/core/member/outage_limit.hpp"
 #include "libha/core/member/own_lease.hpp"
 #include "libha/core/model/board.hpp"
 #include "libha/core/model/problem.hpp"
@@ -27,13 +28,14 @@ class GrantExchange {
   void on_stamp(const AskStamp& stamp) { outage_.on_stamp(stamp); }
   // Takes the grant and the request that a fresh beat may carry.
   void on_beat(const Beat& beat, Instant now);
-  // Tells the evidence since when the others have had to ask this host for grants.
+  // Tells the evidence the directory, who of it is dead, and since when the others have had to ask
+  // this host for grants.
   void follow_directory(Instant now);
-  // Orders the extension of the lease when all grants have come.
+  // Orders the extension of the lease when enough grants have come.
   void tick(Turn& turn);
 
-  // Puts this host's own request into its next beat.
-  void add_request(Beat& beat) const;
+  // Puts this host's own request, and the count of its grants, into its next beat.
+  void add_request(Beat& beat, Instant now) const;
   // What the next beat says to each addressee alone, grants among it.
   std::vector<BeatWord> replies(Instant now) const;
   // The hosts of the directory that need not be asked: their newest known boot is proved dead.
@@ -44,13 +46,15 @@ class GrantExchange {
   bool active() const { return outage_.asks() || outage_.riding_since(); }
   // Since when its lease has rested on grants; nullopt: it rests on a heartbeat.
   std::optional<Instant> on_grants_since() const { return outage_.riding_since(); }
+  // nullopt: not known yet.
+  std::optional<OutageLimit> limit(Instant now) const;
   void add_problems(std::vector<Problem>& list, Instant now) const;
 
  private:
-  std::vector<HostId> proposers_with_verdict() const;
-  void add_ride_out_problems(std::vector<Problem>& list) const;
+  void set_directory();
+  bool sure_of_directory() const;
   DirectoryWord known_directory() const;
-  Outage::Asking whom_to_ask() const;
+  Outage::Asking whom_to_ask(Instant now) const;
 
   const MemberSettings& settings_;
   Evidence& evidence_;
@@ -60,6 +64,8 @@ class GrantExchange {
 
   Outage outage_;
   LockVersion directory_seen_;             // by the last follow_directory()
+  Level level_seen_;
+  std::optional<Instant> first_seen_;      // when a directory was
   std::optional<Instant> reported_since_;  // on_grants_since(), as reported last
 };
 

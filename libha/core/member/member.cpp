@@ -10,6 +10,7 @@
 #include "libha/core/decider/decider.hpp"
 #include "libha/core/decider/fencing.hpp"
 #include "libha/core/detect/apart.hpp"
+#include "libha/core/detect/majority.hpp"
 #include "libha/core/guests/target.hpp"
 #include "libha/core/health/health_view.hpp"
 #include "libha/core/member/beat_sender.hpp"
@@ -202,7 +203,7 @@ void Member::report(Turn& turn) {
 void Member::send_beat(Turn& turn) {
   const Beat beat = make_beat(turn.now.at);
   const auto due = beats_->take_due(beat, quorum_.states(), turn.now.at);
-  if (due.slot) turn.orders.publish.push_back(make_slot_content(beat));
+  if (due.slot) turn.orders.publish.push_back(make_slot_content(beat, turn.now.at));
   if (!due.beat) return;
   turn.orders.words = grants_->replies(turn.now.at);
   beats_->send(beat, turn);
@@ -230,7 +231,7 @@ Beat Member::make_beat(Instant now) const {
   beat.restarting = shutdown_->restarting();
   beat.released = lease_->released();
   beat.load = beats_->load();
-  grants_->add_request(beat);
+  grants_->add_request(beat, now);
   beat.ring = announced_ring(evidence_, quorum_, now);
   beat.cleared = quorum_.cleared();
   beat.device_digest = quorum_.device_digest();
@@ -239,7 +240,7 @@ Beat Member::make_beat(Instant now) const {
   return beat;
 }
 
-Publish Member::make_slot_content(const Beat& beat) const {
+Publish Member::make_slot_content(const Beat& beat, Instant now) const {
   Publish slot;
   slot.sees_mgmt = beat.sees_mgmt;
   slot.sees_storage = beat.sees_storage;
@@ -251,6 +252,8 @@ Publish Member::make_slot_content(const Beat& beat) const {
   slot.level = lease_->stored_level();
   slot.speaks = settings_.speaks;
   slot.seeks = decider_->seeks();
+  slot.majority = published_terms(evidence_);
+  if (!lease_->ready()) slot.off_boots = credibly_off_boots(evidence_, now);
   return slot;
 }
 
@@ -557,6 +560,7 @@ const Incarnation& Member::incarnation() const { return lease_->incarnation(); }
 LeaseState Member::lease() const { return lease_->rights().lease; }
 Instant Member::act_until() const { return lease_->act_until(); }
 std::optional<Instant> Member::on_grants_since() const { return grants_->on_grants_since(); }
+std::optional<OutageLimit> Member::outage_limit(Instant now) const { return grants_->limit(now); }
 bool Member::hypervisor_answers() const { return target_->hypervisor_ok(); }
 bool Member::left() const { return shutdown_->announced(beats_->beats_sent()) && !hands_over(); }
 

@@ -19,6 +19,7 @@
 #include "libha/core/lock/quorum_vote.hpp"
 #include "libha/core/member/member_settings.hpp"
 #include "libha/core/member/member_views.hpp"
+#include "libha/core/member/outage_limit.hpp"
 #include "libha/core/model/board.hpp"
 #include "libha/core/model/local_disks.hpp"
 #include "libha/core/model/local_guest.hpp"
@@ -102,6 +103,8 @@ class Member {
   std::vector<std::vector<HostId>> split_groups() const;
   // As the leading decider has recorded it; nullopt: the domain is armed.
   std::optional<Disarmed> disarmed() const;
+  // nullopt: not known yet.
+  std::optional<OutageLimit> outage_limit(Instant now) const;
   std::vector<Problem> problems(Instant now) const;
 
   // Its hosts.
@@ -230,7 +233,7 @@ class Member {
   void report(Turn& turn);
   void send_beat(Turn& turn);
   Beat make_beat(Instant now) const;
-  Publish make_slot_content(const Beat& beat) const;
+  Publish make_slot_content(const Beat& beat, Instant now) const;
   bool calm(const Groups& groups, Instant now) const;
   Instant next_full_tick(const Groups& groups, bool acting, Instant now) const;
 

@@ -417,6 +417,12 @@ struct SwitchOff {
   std::string why;
   Bits128 guid{};  // that its BMC has reported
 };
+// Answered like a power-off.
+struct SwitchOn {
+  Ticket ticket;
+  HostId host;
+  Bits128 guid{};
+};
 // The keeper's guest list, port/volume.hpp.
 struct ListStart {
   Ticket ticket;
@@ -451,11 +457,8 @@ struct Publish {
   Level level{kFirstLevel};                // port/volume.hpp, SelfView
   Levels speaks;
   bool seeks{false};                       // Slot
-};
-// Every host that has to has granted since the keeper noted `stamp`.
-struct Extend {
-  Instant stamp;
-  std::vector<HostId> unasked;  // members that were not asked
+  MajorityTerms majority;                  // Slot
+  std::vector<Bits128> off_boots;          // port/volume.hpp, SelfView
 };
 
 // From now on; see port/ring.hpp.
@@ -504,11 +507,12 @@ struct Orders {
   std::vector<Beat> beats;  // the newest content; the runtime sends it to all members on both links
   std::vector<BeatWord> words;  // to each addressee of those beats
   std::vector<Publish> publish;
-  std::vector<Extend> extends;
+  std::vector<Grants> extends;
   std::vector<Vote> votes;
   std::vector<HurryRing> hurries;
   std::vector<FormRing> form_ring;
   std::vector<SwitchOff> switch_off;
+  std::vector<SwitchOn> switch_on;
   std::vector<AskPower> ask_power;
   std::vector<OutletOrder> outlets;
   std::vector<HostId> release_bmcs;
@@ -542,6 +546,7 @@ struct Orders {
     visit(hurries);
     visit(form_ring);
     visit(switch_off);
+    visit(switch_on);
     visit(ask_power);
     visit(outlets);
     visit(release_bmcs);

@@ -149,6 +149,7 @@ struct Beat {
   // turns.
   LyingBmc lying_bmc;
   BmcSessions bmcs;
+  std::uint64_t grants_given{0};     // in this run, to anybody; from format level 3 on
   BeatWord word;                     // to this host; sent ones are made for each addressee
   friend bool operator==(const Beat&, const Beat&) = default;
 };
@@ -171,6 +172,24 @@ struct Cell {
 
 // Life of a slot, as its own host states it. `released`: as in a beat.
 enum class SlotState : std::uint8_t { joining = 0, up = 1, left = 2, released = 3 };
+
+// The grants of a majority of this directory may extend a host's lease for so long after its last
+// heartbeat, or the last grants from all (detect/majority.hpp). From format level 3 on.
+struct MajorityTerms {
+  std::uint32_t timeout_ms{0};  // M; 0: they may not
+  std::uint64_t directory{0};   // by its digest
+  std::uint64_t machines{0};    // a digest of the hardware in those hosts' slots
+  friend bool operator==(const MajorityTerms&, const MajorityTerms&) = default;
+};
+
+// Hosts have granted since the keeper noted `stamp`.
+struct Grants {
+  Instant stamp;
+  std::vector<HostId> unasked;   // members that were not asked; at most kMaxUnasked
+  std::uint64_t majority_of{0};  // the digest of a directory; 0: all others have granted
+  std::uint64_t off_in{0};       // the same, if off readings stand for some of all those grants
+  friend bool operator==(const Grants&, const Grants&) = default;
+};
 
 // The disk heartbeat. The keeper writes it; part of it comes from wardomd. The incarnation, the
 // host and the sequence stand in the cell's header.
@@ -204,6 +223,10 @@ struct Slot {
   bool reaches{false};
   bool seeks{false};              // it decides, and its decision names guests that seek a place
   std::string host_name;          // for people; at most 64 bytes
+  MajorityTerms majority;
+  // Its keeper found an earlier boot of this very machine in the slot, and saw that stand still.
+  // From format level 3 on.
+  bool follows_own_boot{false};
   friend bool operator==(const Slot&, const Slot&) = default;
 };
 

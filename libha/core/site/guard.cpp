@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "libha/core/base/host_text.hpp"
+#include "libha/core/detect/majority.hpp"
 #include "libha/core/model/guest_life.hpp"
 
 namespace wardom::core {
@@ -445,8 +446,8 @@ void Guard::settle_ceded(DomainId domain, OwnCell<Decision>& cell, Turn& turn) {
     if (!ceded.there) return true;
     // A claim of a host that is cut off may still land.
     const auto since = gone_since_.try_emplace(ceded.guest, turn.now.at).first->second;
-    const auto most =
-        lease_silence(evidence_.timing()) + counted_by_clock(me_.late_writes);
+    const auto most = lease_silence(evidence_.timing()) + longest_majority_delay(evidence_) +
+                      counted_by_clock(me_.late_writes);
     return turn.now.at >= since + most && !guests.contains(ceded.guest) &&
            board_.unknown_cell().empty();
   };

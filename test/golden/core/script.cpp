@@ -35,6 +35,7 @@ Script::Script() {
   settings_.members = {HostId{1}, HostId{2}, HostId{3}};
   settings_.with_bmc = {HostId{2}, HostId{3}};
   settings_.seed = 1;
+  settings_.timing.power_off_after = std::chrono::seconds{3};
   settings_.guests.migrates = true;
   settings_.guests.migration.retries = 0;  // a script plays each attempt
   for (HostId host : settings_.members) {

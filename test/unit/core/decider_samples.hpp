@@ -66,7 +66,7 @@ struct Turns {
 };
 
 struct Cluster : Turns {
-  Evidence evidence{domain()};
+  Evidence evidence{{kSelf, kPeer, kThird}, kSelf, Timing{.power_off_after = seconds{3}}};
   Board board{{kSelf, kPeer, kThird}};
   OwnCell<Decision> cell;
   Liveness liveness{evidence, board, cell};

@@ -24,7 +24,7 @@ struct HangRig {
   unsigned long third_hears{kMissesPeer};  // 0: it is not heard itself
   bool heartbeats{true};
 
-  explicit HangRig(std::optional<Duration> after = std::nullopt,
+  explicit HangRig(std::optional<Duration> after = seconds{3},
                    const std::vector<HostId>& members = {kSelf, kPeer, kThird})
       : evidence(members, kSelf, timing(after)) {
     evidence.on_ring_members(members);
@@ -67,6 +67,7 @@ TEST_CASE("the_wait_allows_for_a_beat_interval_and_the_clock_error", "[hang]") {
   CHECK_THAT(usual.not_due(), Catch::Contains("3s (timing.power_off_after)"));
   CHECK(usual.due_at(3200));
   CHECK(usual.no_consent().empty());
+  CHECK(HangRig(std::nullopt).due_at(10'300));
   CHECK(HangRig(seconds{120}).due_at(121'400));
 }
 
@@ -149,12 +150,10 @@ TEST_CASE("half_of_the_hosts_are_no_majority", "[hang]") {
   CHECK_THAT(rig.no_consent(), Catch::Contains("only 2 of 4"));
 }
 
-TEST_CASE("two_hosts_go_by_corosync_and_wait_only_as_configured", "[hang]") {
+TEST_CASE("two_hosts_go_by_corosync_and_wait_like_others", "[hang]") {
   HangRig pair(std::nullopt, {kSelf, kPeer});
-  CHECK(pair.not_due().empty());
-  pair.run_until(4000);
+  CHECK(pair.due_at(10'300));
   CHECK(pair.no_consent() == "corosync still counts it as a member");
-  CHECK(HangRig(seconds{10}, {kSelf, kPeer}).due_at(10'300));
 }
 
 }  // namespace wardom::core::sample

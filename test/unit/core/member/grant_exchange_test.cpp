@@ -25,7 +25,7 @@ struct GrantRig : MemberRig {
     grants.tick(turn(ms));
     grants.on_stamp({at(ms)});
     Beat own;
-    grants.add_request(own);
+    grants.add_request(own, at(ms));
     return own;
   }
   void grant(HostId from, const Beat& own, std::int64_t ms) {

@@ -36,6 +36,7 @@ inline Rights rights_until(std::int64_t ms, LeaseState lease = LeaseState::held)
   Rights rights;
   rights.lease = lease;
   rights.act_until = at(ms);
+  rights.feed_until = rights.act_until + Timing{}.feed_window / 2;
   return rights;
 }
 

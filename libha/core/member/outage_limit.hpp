@@ -1,0 +1,30 @@
+// How long an outage of the state volume may last before guests are killed, if it began now. Pure.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "libha/core/detect/evidence.hpp"
+#include "libha/core/member/member_settings.hpp"
+#include "libha/core/model/board.hpp"
+#include "libha/core/model/problem.hpp"
+
+namespace wardom::core {
+
+struct OutageLimit {
+  std::optional<Duration> longest;  // nullopt: any length
+  // Of the lock's directory, but for those that are proved dead and need not grant.
+  std::vector<HostId> absent;
+  std::vector<HostId> fencing;  // present, but their wardom.toml says `fence`
+};
+
+// unasked: the dead hosts that this host would not ask.
+OutageLimit outage_limit(const MemberSettings& settings, const Evidence& evidence,
+                         const Board& board, const std::vector<HostId>& unasked, Instant now);
+
+// A problem where no majority would grant, and a note where only a majority would. Nothing where
+// the limit is what the settings intend.
+void add_outage_problems(std::vector<Problem>& list, const OutageLimit& limit,
+                         const MemberSettings& settings, const Evidence& evidence);
+
+}  // namespace wardom::core

@@ -1,0 +1,88 @@
+#include "test/sim/no_harm.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <string>
+
+#include "libha/core/base/third_level.hpp"
+#include "test/sim/world.hpp"
+
+namespace wardom::sim {
+namespace {
+
+// For a daemon to read the lock, and for its slot to say so.
+constexpr Duration kStartUp = ms(3000);
+// For a stamp, a request and its grant.
+constexpr Duration kExchange = ms(1200);
+// Lossy links and dead hosts stay so until the round is healed.
+constexpr Duration kRound = ms(40000);
+
+bool spares_grants(FaultKind kind) {
+  switch (kind) {
+    case FaultKind::storage_stall:
+    case FaultKind::volume_outage:
+    case FaultKind::libvirt_restart:
+    case FaultKind::libvirt_away:
+    case FaultKind::libvirt_hang:
+    case FaultKind::corosync_down:
+    case FaultKind::guest_crash:
+    case FaultKind::image_lock: return true;
+    default: return kind >= FaultKind::bmc_unreachable && kind <= FaultKind::protect;
+  }
+}
+
+bool strikes_all(FaultKind kind) {
+  return kind == FaultKind::volume_flaps || kind == FaultKind::volume_move ||
+         kind == FaultKind::volume_hold || kind == FaultKind::volume_rollback;
+}
+
+}  // namespace
+
+void NoHarm::on_fault(const Fault& fault) {
+  if (spares_grants(fault.kind)) return;
+  const Time until = d_.clock.now() + (fault.kind == FaultKind::lossy ? kRound : 2 * fault.lasts);
+  for (const auto& host : d_.hosts)
+    if (strikes_all(fault.kind) || host->index == fault.host ||
+        (fault.kind == FaultKind::cut_pair && host->index == fault.other))
+      impaired_until_[host->id] = std::max(impaired_until_[host->id], until);
+}
+
+void NoHarm::on_lock_value(DomainId domain, std::uint64_t directory) {
+  auto& last = directories_[domain];
+  if (last.first != directory) last = {directory, d_.clock.now()};
+}
+
+// Sound since before `since`, and without the volume early enough to grant in time.
+bool NoHarm::takes_part(const Host& host, Time since) const {
+  const auto impaired = impaired_until_.find(host.id);
+  const Time sound_since =
+      std::max({host.keeper_since, host.daemon_since, directories_.at(host.domain).second,
+                impaired == impaired_until_.end() ? Time{} : impaired->second});
+  return host.powered && host.keeper_up && host.loop && host.volume_told && !host.leaving &&
+         !host.shuts_down && host.level >= kThirdLevel && host.hold.use == VolumeUse::in_use &&
+         !d_.options.fenced.contains(host.index) && !d_.verdict_seen(host.id, host.incarnation) &&
+         sound_since + kStartUp < since && !host.storage_ok &&
+         host.stalled_since + kExchange < since + d_.options.timing.feed_window / 2;
+}
+
+void NoHarm::on_kill(const Host& host) {
+  const auto& options = d_.options;
+  if (options.majority == Duration{} || options.next_file || !directories_.contains(host.domain))
+    return;
+  const Time written = d_.when(host, host.ladder->kept().submitted);
+  if (!takes_part(host, written)) return;
+  // Who has lost the volume long before this host has been killed by right, and grants no more.
+  const auto mates = d_.mates(host);
+  const auto sound = static_cast<std::size_t>(std::ranges::count_if(mates, [&](const auto& other) {
+    return takes_part(*other, written) &&
+           other->stalled_since + options.timing.feed_window / 2 > host.stalled_since + kExchange;
+  }));
+  const bool unlimited = options.ride_out && sound == mates.size();
+  const bool in_time = d_.clock.now() - written < options.majority;
+  if (unlimited || (2 * sound > mates.size() && in_time))
+    d_.fail(129, "NoHarm: host " + std::to_string(host.id.value) + " kills its guests, although " +
+                     std::to_string(sound) + " of " + std::to_string(mates.size()) +
+                     " hosts could ride out the outage of the volume");
+}
+
+}  // namespace wardom::sim

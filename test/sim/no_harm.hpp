@@ -1,0 +1,35 @@
+// NoHarm: no keeper kills a guest in an outage of the volume while a majority of sound hosts, its
+// own among them, is without the volume too, unless that has lasted for M.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <utility>
+
+#include "libha/core/base/ids.hpp"
+#include "test/sim/clockwork.hpp"
+
+namespace wardom::sim {
+
+struct Domain;
+struct Fault;
+struct Host;
+
+class NoHarm {
+ public:
+  explicit NoHarm(Domain& domain) : d_(domain) {}
+
+  void on_fault(const Fault& fault);
+  void on_lock_value(DomainId domain, std::uint64_t directory);
+  // The ladder kills a guest there.
+  void on_kill(const Host& host);
+
+ private:
+  bool takes_part(const Host& host, Time since) const;
+
+  Domain& d_;
+  std::map<HostId, Time> impaired_until_;  // by a fault that may keep it from asking or granting
+  std::map<DomainId, std::pair<std::uint64_t, Time>> directories_;  // each with its last change
+};
+
+}  // namespace wardom::sim

@@ -1,0 +1,14 @@
+// Faults that come together, as they do in a real site.
+#pragma once
+
+#include <cstddef>
+#include <vector>
+
+#include "test/sim/world.hpp"
+
+namespace wardom::sim {
+
+// Adds at most one event to a round's faults, or puts it in their place.
+void draw_site_event(const Options& options, std::size_t round, std::vector<Fault>& faults);
+
+}  // namespace wardom::sim
