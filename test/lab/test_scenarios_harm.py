@@ -85,13 +85,19 @@ class DeathInAStallOfTwo(HarmCase):
 class HostInRepair(HarmCase):
     up_words = ("--hosts", "3", "--guests", "2", *DEFAULTS)
 
-    def test_the_others_ride_out_and_one_restarts_its_daemon(self) -> None:
+    def test_the_others_ride_out_and_restart_their_daemons(self) -> None:
         for service in ("wardomd", "keeper"):
             self.cluster.lab("service", "n3", service, "stop")
         self.await_outage_limit("n1", 180_000)
         self.assertIn("killed by an outage of the volume of more than 3m",
                       self.cluster.run("n1", "wardomctl", "status").stdout)
-        self.stall_storage(LONGER_THAN_T_F_S, "service", "n2", "wardomd", "restart")
+        decider = self.cluster.decider()
+        storage.control(self.cluster.record, "pause")
+        # The decider's last write hangs by then.
+        for host in (*({"n1", "n2"} - {decider}), decider):
+            self.quiet_watch(LONGER_THAN_T_F_S)
+            self.cluster.lab("service", host, "wardomd", "kill")
+        self.stall_storage(LONGER_THAN_T_F_S)
         self.assert_no_harm()
 
 
