@@ -196,10 +196,10 @@ const char* lease_word(LeaseState lease) {
 }
 
 // How long an outage that began now could last without a loss of guests. null: not known yet, or
-// this host holds no lease, and so kills nothing.
+// this host holds no lease, or its lease has ended.
 json::value volume_outage(const core::Member& member, Instant now) {
   const auto limit = member.outage_limit(now);
-  if (!limit || member.lease() == LeaseState::none) return nullptr;
+  if (!limit || member.lease() != LeaseState::held) return nullptr;
   const auto& longest = limit->longest;
   return json::object{{"limit_ms", longest ? json::value(whole_ms(*longest)) : json::value()}};
 }

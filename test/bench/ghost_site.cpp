@@ -178,8 +178,7 @@ void GhostSite::beat() {
 }
 
 void GhostSite::write_slot(const Ghost& ghost) {
-  write(*ghost.config, wire::slot_cell(ghost.config->id),
-        wire::encode_slot(ghost.slot, kFirstLevel));
+  write(*ghost.config, wire::slot_cell(ghost.config->id), wire::encode_slot(ghost.slot));
 }
 
 void GhostSite::write(const HostConfig& host, const Cell& cell, const wire::Bytes& payload) {

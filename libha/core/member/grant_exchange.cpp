@@ -189,8 +189,8 @@ void GrantExchange::add_problems(std::vector<Problem>& list, Instant now) const 
                         std::to_string(whole_ms(now - *since) / 1000) +
                         " s; guests run on, nothing is started or decided",
                     "state volume",
-                    "bring the volume's store back; until then a host that loses its links, its "
-                    "wardomd or its wardom-keeper is reset",
+                    "bring the volume's store back; until then a host that loses its links or its "
+                    "wardom-keeper, or whose wardomd stays down, is reset",
                     false, Scope::domain});
   if (!outage_.asks()) return;
   const auto where = host_text(settings_.self);

@@ -34,6 +34,12 @@ bool refuses_grants(const MemberEvidence& member, const MemberSettings& settings
          slot->majority.timeout_ms == 0;
 }
 
+// Its daemon has not read the lock, as after a restart in the outage.
+bool serves_only_a_majority(const MemberEvidence& member) {
+  const auto& beat = member.beats.newest;
+  return beat && beat->request != 0 && beat->request_under.version == LockVersion{};
+}
+
 void append(std::string& text, const std::string& clause) {
   text += (text.empty() ? "" : "; ") + clause;
 }
@@ -42,10 +48,14 @@ Problem cause_of(const OutageLimit& limit, const Evidence& evidence, bool ride_o
   Problem problem{"", "state volume", "", false, Scope::viewpoint};
   std::vector<HostId> silent;
   std::vector<HostId> dead;
+  std::vector<HostId> restarted;
   for (const HostId host : limit.absent) {
     const auto* member = evidence.find(host);
     if (member != nullptr) {
-      (member->dead_since ? dead : silent).push_back(host);
+      auto& group = member->dead_since                ? dead
+                    : serves_only_a_majority(*member) ? restarted
+                                                      : silent;
+      group.push_back(host);
       continue;
     }
     append(problem.what, host_text(host) + " is no longer a member, but still in the lock's "
@@ -53,10 +63,16 @@ Problem cause_of(const OutageLimit& limit, const Evidence& evidence, bool ride_o
     append(problem.remedy, "if this stays once all hosts have the same wardom.toml, name " +
                                host_text(host) + " there again");
   }
+  if (!restarted.empty()) {
+    append(problem.what, "wardomd on " + hosts_text(restarted) +
+                             " has not read the domain lock, and counts only towards a majority");
+    append(problem.remedy, "bring the volume's store back");
+  }
   if (!silent.empty()) {
     append(problem.what, hosts_text(silent) + " cannot grant");
-    append(problem.remedy, "start Wardom there; for a host that stays off, run `wardomctl host "
-                           "confirm-dead`, or remove it from wardom.toml");
+    append(problem.remedy, "start Wardom there; if it is powered off and stays so, run `wardomctl "
+                           "host confirm-dead` while the volume works, or remove it from "
+                           "wardom.toml");
   }
   if (!dead.empty()) {
     append(problem.what, hosts_text(dead) + " cannot grant, and " +
@@ -86,6 +102,10 @@ OutageLimit outage_limit(const MemberSettings& settings, const Evidence& evidenc
     const bool present = member != nullptr && is_present(*member, evidence, board, now);
     if (host == settings.self || (present && !refuses_grants(*member, settings))) {
       ++granting;
+      if (present && serves_only_a_majority(*member)) {
+        limit.absent.push_back(host);
+        all = false;
+      }
     } else if (std::ranges::count(unasked, host) == 0 &&
                !(off_counts && credibly_off_at(evidence, host, now))) {
       (present ? limit.fencing : limit.absent).push_back(host);
