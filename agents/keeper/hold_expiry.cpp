@@ -90,8 +90,8 @@ void HoldExpiry::lift(const disk::VolumeFile& volume) {
       if (done && planned) log(Severity::notice, "the planned hold's time is over: it is lifted");
       if (done) return;
       failed_at_ = disk::raw_now();
-      const std::string why = planned ? "the planned hold's time is over"
-                                      : "the host that held the volume reads off";
+      const std::string why =
+          planned ? "the planned hold's time is over" : "the host that held the volume reads off";
       trouble_.present(why + ", but the hold stays: " + done.error().message, *failed_at_);
     });
   });

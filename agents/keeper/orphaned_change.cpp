@@ -35,8 +35,8 @@ Result<void> end_orphaned_change(const disk::VolumeFile& volume, const VolumeSta
   if (!before || last_heartbeat(volume, state.boot_id) != before)
     return failure("the slot of " + state.by + " is still written, or cannot be read");
   const auto& geometry = volume.geometry();
-  auto done = disk::change_superblocks(*volume.io(), "the state volume", {geometry, state},
-                                       {geometry, {}});
+  auto done =
+      disk::change_superblocks(*volume.io(), "the state volume", {geometry, state}, {geometry, {}});
   if (done)
     log(Severity::warning,
         state.by + " has died while its command changed the state volume: " +

@@ -182,9 +182,7 @@ TEST_CASE("a_slot_that_has_not_moved_since_a_rollback_publishes_no_lease") {
   KeeperProcess keeper(site.config, "n2", site.run_dir("2"));
   Daemon daemon(keeper.socket(), HostId{2});
   daemon.ready();
-  const auto lease = [&] {
-    return slot_in(daemon.read(1, {{Region::slot, 1}}).cells[0]).w_ms;
-  };
+  const auto lease = [&] { return slot_in(daemon.read(1, {{Region::slot, 1}}).cells[0]).w_ms; };
   CHECK(lease() == 500);
   const auto snapshot = snapshot_of(site);
   REQUIRE(daemon.write(2, kTableOf2, table_offering("new")).acknowledged);

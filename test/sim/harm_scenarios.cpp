@@ -25,7 +25,8 @@ struct Harm : Site {
   Host& host(std::size_t index) { return *d.hosts.at(index); }
   bool harmed() {
     return d.marks["guest killed by the ladder"] + d.marks["watchdog resets a host"] +
-               d.marks["power-off ordered"] > 0;
+               d.marks["power-off ordered"] >
+           0;
   }
   bool all_run() {
     return std::ranges::all_of(d.guests, [&](auto& one) { return d.runner(one.id) != nullptr; });

@@ -26,8 +26,10 @@ bool spares_grants(FaultKind kind) {
     case FaultKind::libvirt_hang:
     case FaultKind::corosync_down:
     case FaultKind::guest_crash:
-    case FaultKind::image_lock: return true;
-    default: return kind >= FaultKind::bmc_unreachable && kind <= FaultKind::protect;
+    case FaultKind::image_lock:
+      return true;
+    default:
+      return kind >= FaultKind::bmc_unreachable && kind <= FaultKind::protect;
   }
 }
 

@@ -23,10 +23,9 @@ struct Event {
   // Paths time out and return one by one, and some hosts fail meanwhile. At times a host keeps its
   // path, and may judge the others.
   void storage_stalls() {
-    constexpr std::array kFailures{FaultKind::power_cut,   FaultKind::pull,
-                                   FaultKind::hang,        FaultKind::reset,
-                                   FaultKind::daemon_kill, FaultKind::cut_all,
-                                   FaultKind::cut_pair,    FaultKind::keeper_kill};
+    constexpr std::array kFailures{FaultKind::power_cut, FaultKind::pull,        FaultKind::hang,
+                                   FaultKind::reset,     FaultKind::daemon_kill, FaultKind::cut_all,
+                                   FaultKind::cut_pair,  FaultKind::keeper_kill};
     const auto spread = draw.chance(600) ? ms(1500) : options.timing.feed_window;
     const auto lasts = draw.between(ms(5000), ms(26000));
     const bool all = draw.chance(600);

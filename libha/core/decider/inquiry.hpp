@@ -33,7 +33,7 @@ struct Inquiry {
   Instant next_off;
   int off_tries{0};
   bool fence_requested{false};  // at any time
-  std::string held;  // why no power-off is ordered; for people
+  std::string held;             // why no power-off is ordered; for people
 
   // The same for outlets.
   struct OutletTries {

@@ -71,6 +71,7 @@ void GrantExchange::set_directory() {
   if (directory.empty())
     for (const HostId host : settings_.members) directory.push_back({host, false});
   std::vector<HostId> hosts;
+  hosts.reserve(directory.size());
   for (const auto& one : directory) hosts.push_back(one.host);
   MajorityTerms terms;
   const bool named = std::ranges::count(hosts, settings_.self) != 0;

@@ -63,7 +63,7 @@ class GrantExchange {
   const OwnLease& lease_;
 
   Outage outage_;
-  LockVersion directory_seen_;             // by the last follow_directory()
+  LockVersion directory_seen_;  // by the last follow_directory()
   Level level_seen_;
   std::optional<Instant> first_seen_;      // when a directory was
   std::optional<Instant> reported_since_;  // on_grants_since(), as reported last

@@ -28,11 +28,11 @@ struct MemberSettings {
   Timing timing;
   std::uint64_t config_digest{0};  // as in a beat
   Placing placing;
-  bool stay_up{false};        // hosts may outlive their leases (fencing.hpp)
-  bool ride_out{false};       // takes part in the rule of outage.hpp, without limit
+  bool stay_up{false};           // hosts may outlive their leases (fencing.hpp)
+  bool ride_out{false};          // takes part in the rule of outage.hpp, without limit
   Duration majority_timeout{0};  // M of majority.hpp; 0: a majority extends no lease of this host
-  bool grants_always{false};  // also while this host can use the volume; only for tests
-  bool hurry_ring{false};     // shortens corosync's waits for a dead host (ring_control.hpp)
+  bool grants_always{false};     // also while this host can use the volume; only for tests
+  bool hurry_ring{false};        // shortens corosync's waits for a dead host (ring_control.hpp)
   TargetSettings guests;
   Levels speaks;          // the format levels that this daemon reads and writes
   std::uint64_t seed{0};  // of the ids drawn

@@ -58,8 +58,9 @@ Problem cause_of(const OutageLimit& limit, const Evidence& evidence, bool ride_o
       group.push_back(host);
       continue;
     }
-    append(problem.what, host_text(host) + " is no longer a member, but still in the lock's "
-                                           "directory");
+    append(problem.what, host_text(host) +
+                             " is no longer a member, but still in the lock's "
+                             "directory");
     append(problem.remedy, "if this stays once all hosts have the same wardom.toml, name " +
                                host_text(host) + " there again");
   }
@@ -70,16 +71,17 @@ Problem cause_of(const OutageLimit& limit, const Evidence& evidence, bool ride_o
   }
   if (!silent.empty()) {
     append(problem.what, hosts_text(silent) + " cannot grant");
-    append(problem.remedy, "start Wardom there; if it is powered off and stays so, run `wardomctl "
-                           "host confirm-dead` while the volume works, or remove it from "
-                           "wardom.toml");
+    append(problem.remedy,
+           "start Wardom there; if it is powered off and stays so, run `wardomctl "
+           "host confirm-dead` while the volume works, or remove it from "
+           "wardom.toml");
   }
   if (!dead.empty()) {
-    append(problem.what, hosts_text(dead) + " cannot grant, and " +
-                             (ride_out
-                                  ? "at most " + std::to_string(kMaxUnasked) + " dead hosts are"
-                                  : std::string("with a guardian no dead host is")) +
-                             " left out");
+    append(problem.what,
+           hosts_text(dead) + " cannot grant, and " +
+               (ride_out ? "at most " + std::to_string(kMaxUnasked) + " dead hosts are"
+                         : std::string("with a guardian no dead host is")) +
+               " left out");
     append(problem.remedy, "start dead hosts again, or remove them from wardom.toml");
   }
   if (!limit.fencing.empty()) {
