@@ -15,7 +15,7 @@ from scenario_support import ScenarioCase, eventually, lab_hosts, slow
 DEFAULT_TIMES = ("--hosts", "3", "--guests", "3", "--profile", "default", "--no-watchdog",
                  "--token", "3000")
 CONSENSUS_MS = 4380
-POWER_OFF_AFTER_MS = 10000
+POWER_OFF_AFTER_MS = 3000
 WAITS = "(timing.power_off_after)"
 
 
@@ -50,13 +50,14 @@ class HangCase(ScenarioCase):
 
 
 class DefaultTimes(HangCase):
-    up_words = DEFAULT_TIMES
+    # Sooner than corosync drops the host.
+    up_words = (*DEFAULT_TIMES, "--power-off-after", "3")
 
     def assert_powered_off_by_majority(self, victim: str) -> None:
         # On a loaded machine the last beat may be sent well before the hang.
         self.assertGreater(self.hang_until_off(victim), POWER_OFF_AFTER_MS - 500)
         told = "\n".join(self.told(host, victim) for host in self.cluster.others(victim))
-        self.assertIn(f"silent for 10s {WAITS}", told)
+        self.assertIn(f"silent for 3s {WAITS}", told)
         self.assertIn("a majority of the hosts agrees: powering it off", told)
 
     def test_a_hung_host_is_powered_off_while_corosync_counts_it(self) -> None:

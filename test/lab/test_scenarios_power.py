@@ -109,7 +109,7 @@ class WholeDomain(ScenarioCase):
             self.assertGreater(started - dead, self.wait_s * 1000, guest)
             self.assertLess(started - on, (self.wait_s + BOOT_AND_START_S) * 1000, guest)
         for victim in self.cluster.host_names:
-            self.await_proof(victim, "lease-expired")
+            self.await_proof(victim, "lease-expired" if victim in hosts else "power-off")
         return where
 
     def test_all_power_lost_and_back(self) -> None:

@@ -236,6 +236,17 @@ TEST_CASE("guests_run_again_after_a_loss_of_power_without_leases") {
   });
 }
 
+TEST_CASE("no_majority_timeout_is_waited_for_a_host_that_has_booted_again") {
+  Harm site(1, 3);
+  const auto boot = site.host(1).incarnation;
+  for (const std::size_t host : {0U, 1U}) site.strike_now(FaultKind::power_cut, host, ms(0));
+  site.strike_now(FaultKind::pull, 2, ms(0));
+  site.d.power_on(site.host(0), ms(500));
+  site.run_for(ms(3000));
+  site.d.power_on(site.host(1), ms(500));
+  CHECK(site.within(kMajority / 2, [&] { return site.d.verdict_seen(site.host(1).id, boot); }));
+}
+
 TEST_CASE("guests_run_again_although_the_last_survivor_stays_off") {
   const bool identified = GENERATE(true, false);
   auto options = Harm::options(1, 3);

@@ -51,9 +51,9 @@ const char* why_not_asked(const Evidence& evidence, const MemberEvidence& member
 // the second.
 //
 // A host that may outlive its window by grants (outage.hpp) is timed only by whom it asks for one,
-// and by that one from the moment at which it knew. of_that_boot: `slot` is not a later boot's.
+// and by that one from the moment at which it knew. extensible: by a majority, on `slot`'s terms.
 Wait wait_for(SlotEvidence::Silence silence, Duration d, const Evidence& evidence,
-              const MemberEvidence& member, const Slot& slot, bool of_that_boot, Instant now) {
+              const MemberEvidence& member, const Slot& slot, bool extensible, Instant now) {
   Wait wait;
   if (slot.rides_out) {
     wait.missing = why_not_asked(evidence, member, slot);
@@ -69,7 +69,7 @@ Wait wait_for(SlotEvidence::Silence silence, Duration d, const Evidence& evidenc
                    "cannot time another's silence";
     return wait;
   }
-  if (of_that_boot)
+  if (extensible)
     d += majority_delay(evidence, member, slot, d, silence.since.value_or(now),
                         silence.seen_issued.value_or(now));
   wait.until = silence.since.value_or(now) + d;
@@ -110,8 +110,9 @@ Wait earlier_lease(const Evidence& evidence, const MemberEvidence& member,
     return {false, {}, seen ? "the slot of that boot published no lease that could expire"
                             : "its slot publishes no lease that could expire"};
   if (!seen) d = std::max(*d, lease_silence(timing));
-  return wait_for(disk.later_boot, *d, evidence, member,
-                  seen ? disk.earlier->slot : *disk.slot, seen, now);
+  // No majority keeps a boot alive whose machine has booted again.
+  return wait_for(disk.later_boot, *d, evidence, member, seen ? disk.earlier->slot : *disk.slot,
+                  seen && !disk.slot->follows_own_boot, now);
 }
 
 // The keeper of a later boot says so. This serves where nobody has watched the earlier boot end.
