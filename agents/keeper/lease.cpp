@@ -142,14 +142,18 @@ void Lease::submitted(Instant at, const Slot& slot) {
   if (ride_) ride_->submitted(at, slot.unasked, slot.majority);
 }
 
+std::optional<Instant> Lease::asks_from() const {
+  return ladder_ && ride_ && ride_->takes_part() ? ladder_->asks_from() : std::nullopt;
+}
+
 std::optional<Instant> Lease::stamp(Instant now) {
-  const auto from = ladder_ && ride_ && ride_->takes_part() ? ladder_->asks_from() : std::nullopt;
+  const auto from = asks_from();
   if (!from || now < ride_->due(*from)) return std::nullopt;
   return ride_->stamp(now);
 }
 
 bool Lease::needs_grants(Instant now) const {
-  const auto from = ladder_ && ride_ && ride_->takes_part() ? ladder_->asks_from() : std::nullopt;
+  const auto from = asks_from();
   return from && now >= *from;
 }
 
@@ -583,7 +587,7 @@ std::optional<Incarnation> Lease::released() const {
 std::optional<Instant> Lease::next_deadline(Instant now) const {
   if (!ladder_) return std::nullopt;
   auto next = ladder_->next_deadline(now);
-  const auto asks = ride_ && ride_->takes_part() ? ladder_->asks_from() : std::nullopt;
+  const auto asks = asks_from();
   if (asks && (!next || ride_->due(*asks) < *next)) next = ride_->due(*asks);
   return look_at_ && !looking_ ? std::min(next.value_or(*look_at_), *look_at_) : next;
 }

@@ -131,6 +131,8 @@ class Lease {
   void cannot_arm(const std::string& why, Instant now);
   Result<std::unique_ptr<port::Watchdog>> open_watchdog();
   void finish_leaving(Duration timeout);
+  // When the others are to be asked for grants; nullopt: never, as things are.
+  std::optional<Instant> asks_from() const;
   Result<Duration> worst_of(const port::WatchdogFacts& facts);
   void take(std::unique_ptr<port::Watchdog> watchdog, bool fresh);
   bool keep();
