@@ -8,6 +8,7 @@
 #include "agents/keeper/lease.hpp"
 #include "agents/keeper/log.hpp"
 #include "agents/keeper/orphaned_change.hpp"
+#include "libha/core/base/machine_guid.hpp"
 #include "libha/core/base/timing.hpp"
 #include "libha/disk/planned_hold.hpp"
 #include "libha/proc/process.hpp"
@@ -250,7 +251,7 @@ class Joiner {
   bool is_proved_dead(const SlotFound& found) const {
     if (found.twin_lost) return false;
     const bool same_hardware =
-        !identity_.dmi_uuid.is_zero() && found.slot.dmi_uuid == identity_.dmi_uuid;
+        !core::is_placeholder_guid(identity_.dmi_uuid) && found.slot.dmi_uuid == identity_.dmi_uuid;
     return std::ranges::any_of(read_decisions(), [&](const wire::CellView& view) {
       if (view.state != ExtentState::valid) return false;
       const auto decision = wire::decode_decision(view.payload, view.level);

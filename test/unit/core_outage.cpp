@@ -241,6 +241,56 @@ TEST_CASE("a_host_or_a_machine_that_the_slots_terms_do_not_name_judges_nobody", 
   CHECK_FALSE(dead_after(added, seen, kD));
   added.note_own_directory(70);
   CHECK(dead_after(added, seen, kD));
+
+  auto next = seen;
+  next.sequence = Sequence{7};
+  SECTION("a heartbeat that lands late tells nothing of a new machine") {
+    auto replacement = judge(70, 2);
+    replacement.on_slot(seen, at(-30), at(-20));
+    CHECK_FALSE(dead_after(replacement, next, kD));
+  }
+  SECTION("a machine that was named once stays known when a third one changes") {
+    auto known = judge(70, 1);
+    known.on_slot(seen, at(-30), at(-20));
+    ++std::get<Slot>(next.content).majority.machines;
+    CHECK(dead_after(known, next, kD));
+  }
+}
+
+TEST_CASE("machines_with_a_firmwares_default_uuid_are_told_apart_by_machine_id", "[outage]") {
+  const auto machines = [](std::uint8_t machine_id) {
+    auto evidence = judging();
+    evidence.set_directory({kSelf, kPeer}, {0, 70});
+    auto own = slot(kSelf, 6);
+    std::get<Slot>(own.content).dmi_uuid.bytes.fill(0xff);
+    std::get<Slot>(own.content).machine_id.bytes[0] = machine_id;
+    evidence.on_slot(own, at(-30), at(-20));
+    return published_terms(evidence).machines;
+  };
+  CHECK(machines(1) != machines(2));
+}
+
+TEST_CASE("an_off_reading_grants_only_for_the_boot_whose_slot_was_read", "[outage]") {
+  auto evidence = judging();
+  auto seen = riding(6);
+  std::get<Slot>(seen.content).dmi_uuid.bytes[0] = 7;
+  evidence.on_slot(seen, at(-10), at(0));
+  evidence.on_bmc_guid(kPeer, std::get<Slot>(seen.content).dmi_uuid);
+  Instant now = at(0) + kD;
+  evidence.on_slot(seen, now, now);
+  const auto grants = [&] {
+    for (int reading = 0; reading < 2; ++reading) {
+      now = now + seconds{1};
+      evidence.on_power(kPeer, Power::off, {}, now, now);
+    }
+    return credibly_off_at(evidence, kPeer, now).has_value();
+  };
+  REQUIRE(grants());
+  evidence.on_volume_lost();
+  evidence.on_stall(now, seconds{3});
+  CHECK(grants());
+  evidence.on_beat(beat(kPeer, Link::mgmt, 1, 6), now);  // of a machine that replaces it
+  CHECK_FALSE(grants());
 }
 
 // It was proved dead, has come back, and the other may not know.

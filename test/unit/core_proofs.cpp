@@ -320,6 +320,24 @@ TEST_CASE("an_earlier_boot_that_is_heard_is_not_over", "[proofs]") {
   CHECK(proof_about(evidence, kPeer, boot(5), after(kD_s + 20)).stands());
 }
 
+TEST_CASE("the_keepers_word_on_an_earlier_boot_needs_a_dmi_uuid_and_its_silence", "[proofs]") {
+  const bool has_uuid = GENERATE(true, false);
+  auto evidence = fit_domain();
+  auto seen = leased(1, 6, 0);
+  std::get<Slot>(seen.content).follows_own_boot = true;
+  std::get<Slot>(seen.content).dmi_uuid.bytes[0] = has_uuid ? 7 : 0;
+  evidence.on_slot(seen, at(0), at(0));
+  evidence.on_beat(beat(kPeer, Link::mgmt, 40, 5, 1), at(0));
+  evidence.on_beat(beat(kPeer, Link::mgmt, 1, 6, 2), at(0));
+  evidence.on_slot(seen, after(5), after(5));
+  const auto over = [&] { return proof_about(evidence, kPeer, boot(5), after(5)).stands(); };
+  CHECK(over() == has_uuid);
+  evidence.on_beat(beat(kPeer, Link::mgmt, 40, 5, 1), after(5));  // a replay
+  CHECK(over() == has_uuid);
+  evidence.on_beat(beat(kPeer, Link::mgmt, 41, 5, 1), after(5));  // the later boot is a copy's
+  CHECK_FALSE(over());
+}
+
 TEST_CASE("an_earlier_boot_that_writes_again_is_not_over", "[proofs]") {
   auto evidence = fit_domain();
   evidence.on_slot(leased(7), at(-300), at(-290));

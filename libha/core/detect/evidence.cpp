@@ -5,6 +5,9 @@
 #include <limits>
 #include <utility>
 
+#include "libha/core/base/digest.hpp"
+#include "libha/core/base/machine_guid.hpp"
+
 namespace wardom::core {
 
 std::optional<Instant> BeatEvidence::last_any() const {
@@ -212,8 +215,9 @@ void Evidence::on_stall(Instant now, Duration length) {
   resumes_by_ = observer_fit_ ? now + volume_patience(timing_) : resumes_by_ + length;
   if (asked_since_) asked_since_ = std::min(*asked_since_ + length, now);
   for (auto& member : table_) {
-    each_device(member, [](PowerEvidence& device) {
-      device.on_answered.reset();
+    each_device(member, [&](PowerEvidence& device) {
+      // In an outage no later reading on can make up for it, and the off readings are grants.
+      if (device.offs < 2 || !in_outage()) device.on_answered.reset();
       end_off_run(device);
       forget_off(device);
     });
@@ -225,6 +229,32 @@ void Evidence::on_stall(Instant now, Duration length) {
     member.abstention.on_stall(now, length);
     if (member.dead_since) member.dead_since = std::min(*member.dead_since + length, now);
   }
+}
+
+void Evidence::set_directory(std::vector<HostId> hosts, const MajorityTerms& terms) {
+  directory_ = std::move(hosts);
+  majority_terms_ = terms;
+  digest_machines();
+}
+
+void Evidence::digest_machines() {
+  majority_terms_.machines = 0;
+  if (majority_terms_.directory == 0 || !of(self_).disk.slot) return;
+  Digest machines;
+  for (const HostId host : directory_) {
+    const auto* member = find(host);
+    if (member == nullptr || !member->disk.slot) continue;
+    const Slot& slot = *member->disk.slot;
+    const auto& id = is_placeholder_guid(slot.dmi_uuid) ? slot.machine_id : slot.dmi_uuid;
+    for (const auto byte : id.bytes) machines.byte(byte);
+  }
+  majority_terms_.machines = machines.value();
+  for (auto& member : table_) note_machines_known(member.disk);
+}
+
+void Evidence::note_machines_known(SlotEvidence& disk) const {
+  const auto own = majority_terms_.machines;
+  if (own != 0 && disk.slot && disk.slot->majority.machines == own) disk.knows_machines = true;
 }
 
 void Evidence::time_anew(MemberEvidence& member) {
@@ -288,6 +318,14 @@ std::optional<Instant> sent_after(const Beat& beat, const SlotEvidence& disk) {
   return beat.slot_sequence > disk.sequence ? disk.shown_issued : disk.not_before;
 }
 
+// Only a sequence that grows counts, and of one run: replays must not hold proofs back.
+void note_earlier_boot(BeatEvidence& beats, const Beat& beat, Instant now) {
+  auto& earlier = beats.earlier_boot;
+  if (!earlier) earlier = {beat.run, beat.sequence};
+  if (beat.run == earlier->run && beat.sequence > earlier->sequence)
+    earlier = {beat.run, beat.sequence, now};
+}
+
 // Apart from what tells that time passes there.
 bool same_words(const Slot& a, const Slot& b) {
   Slot now = b;
@@ -321,6 +359,7 @@ BeatNews Evidence::on_beat(const Beat& beat, Instant now) {
       member.foreign_speaks = beat.speaks;
       member.boots = now;
     }
+    if (older_boot && !beat.incarnation.is_none()) note_earlier_boot(beats, beat, now);
     return BeatNews::none;
   }
   const bool same = beats.newest && same_words(*beats.newest, beat) &&
@@ -332,6 +371,9 @@ BeatNews Evidence::on_beat(const Beat& beat, Instant now) {
       beat.slot_sequence.value <= beats.newest->slot_sequence.value + kGapHeartbeats)
     beats.gap = {*last, now};
   member.abstention.on_beat(beat, sent_after(beat, member.disk), now);
+  if (beats.newest && !beats.newest->incarnation.is_none() &&
+      beat.incarnation.number > beats.newest->incarnation.number)
+    beats.earlier_boot = {beats.run, std::ranges::max(beats.sequence)};
   if (beat.run != beats.run) {
     if (beats.run != 0) {
       beats.past_runs[beats.past_at] = beats.run;
@@ -405,6 +447,11 @@ SlotNews Evidence::on_slot(const CellSeen& cell, Instant issued, Instant now) {
     disk.not_after = same_boot && !first ? issued_by(disk, *slot, now) : now;
     disk.slot = *slot;
     disk.incarnation = cell.incarnation;
+    if (!same_boot) {
+      disk.knows_machines = false;
+      digest_machines();
+    }
+    note_machines_known(disk);
     if (slot->state == SlotState::released) note_released(member, cell.incarnation);
     disk.sequence = cell.sequence;
     disk.twin_damaged = cell.twin_damaged;
@@ -415,6 +462,7 @@ SlotNews Evidence::on_slot(const CellSeen& cell, Instant issued, Instant now) {
     disk.shown_issued = issued;
     disk.shown = now;
     disk.same_read_issued.reset();
+    disk.longest_stood = {};
     disk.silence = {};
     disk.silence.seen(issued, now);
     if (issued >= stall_ended_ || !disk.later_boot.since) disk.later_boot.seen(issued, now);
@@ -437,6 +485,7 @@ SlotNews Evidence::on_slot(const CellSeen& cell, Instant issued, Instant now) {
       same = false;
     }
     disk.same_read_issued = issued;
+    disk.longest_stood = std::max(disk.longest_stood, disk.stood());
     disk.shown_issued = issued;
     disk.shown = now;
     if (issued >= stall_ended_) {  // else it shows what was before the stall

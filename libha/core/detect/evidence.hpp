@@ -32,6 +32,13 @@ struct BeatEvidence {
   std::size_t past_at{0};
   std::optional<Beat> newest;
   std::uint64_t stale{0};  // beats refused as old or replayed
+  // The daemon of the boot before `newest`. It beats on if a copy of the machine has taken its id.
+  struct EarlierBoot {
+    std::uint64_t run{0};
+    Sequence sequence;
+    std::optional<Instant> heard{};
+  };
+  std::optional<EarlierBoot> earlier_boot;
   // The last long silence on links and volume that has ended, within one run of its daemon.
   struct Gap {
     Instant from;
@@ -87,6 +94,8 @@ struct SlotEvidence {
   Silence silence;                 // of (incarnation, sequence): neither has grown
   Silence later_boot;              // of every boot before `incarnation`: the slot shows none
   std::optional<Earlier> earlier;  // the boot that the slot showed before this one
+  Duration longest_stood{0};       // of `sequence`; a stall of this host does not reset it
+  bool knows_machines{false};      // this boot's terms have named the machines that are known here
 
   // For how long it was seen to stand: from timer zero to the issue of a read that still showed the
   // same; zero: not at all.
@@ -200,6 +209,9 @@ struct MemberEvidence {
   }
   bool heard(Instant now, const Timing& timing) const {
     return link_fresh(Link::mgmt, now, timing) || link_fresh(Link::storage, now, timing);
+  }
+  bool earlier_boot_heard(Instant now, const Timing& timing) const {
+    return beats.earlier_boot && beats.earlier_boot->heard >= now - timing.suspect_after;
   }
   bool heard_booting(Instant now, const Timing& timing) const {
     return boots && now - *boots <= timing.suspect_after;
@@ -337,14 +349,12 @@ class Evidence {
   void set_asked_since(std::optional<Instant> since) { asked_since_ = since; }
   std::optional<Instant> asked_since() const { return asked_since_; }
   // The hosts of the lock's directory, and the terms that this host would publish for it.
-  void set_directory(std::vector<HostId> hosts, const MajorityTerms& terms) {
-    directory_ = std::move(hosts);
-    majority_terms_ = terms;
-  }
+  void set_directory(std::vector<HostId> hosts, const MajorityTerms& terms);
   // The directories that this daemon has seen to name this host, by their digests.
   void note_own_directory(std::uint64_t digest) { own_directories_.insert(digest); }
   bool is_own_directory(std::uint64_t digest) const { return own_directories_.contains(digest); }
   const std::vector<HostId>& directory() const { return directory_; }
+  // Their `machines` are 0 until the own slot has been read.
   const MajorityTerms& majority_terms() const { return majority_terms_; }
   void set_dead(HostId host, bool dead, Instant now) {
     auto& since = at(host).dead_since;
@@ -394,6 +404,8 @@ class Evidence {
   static void note_released(MemberEvidence& member, const Incarnation& incarnation);
   static void new_boot(MemberEvidence& member);
   void forget_disabled_bmcs();
+  void digest_machines();
+  void note_machines_known(SlotEvidence& disk) const;
   static void weigh_anew(MemberEvidence& member);
   static void time_anew(MemberEvidence& member);
   static void note_reboot(MemberEvidence& member, const CellSeen& cell, const Slot& slot,

@@ -110,10 +110,10 @@ PowerProof device_readings(const Evidence& evidence, HostId host, std::size_t de
     return proof;
   }
   // Where nobody saw the host die, a BMC is believed that is shown to be its own, beside D of
-  // silence (decision 0069).
-  const bool own_bmc =
-      set == nullptr && evidence.identities().of(host).state == BmcIdentity::State::verified;
-  const bool long_silent = own_bmc && member.disk.stood() >= lease_silence(timing);
+  // silence (decision 0069). Both are known only of the boot whose slot was read.
+  const bool own_bmc = set == nullptr && member.incarnation() == member.disk.incarnation &&
+                       evidence.identities().of(host).state == BmcIdentity::State::verified;
+  const bool long_silent = own_bmc && member.disk.longest_stood >= lease_silence(timing);
   if (!life && !long_silent) {
     proof.missing = own_bmc ? "no life sign seen before the silence, so its slot has to stay "
                               "silent for D before the BMC's word counts"

@@ -5,7 +5,6 @@
 #include <cstddef>
 #include <vector>
 
-#include "libha/core/base/digest.hpp"
 #include "libha/core/base/third_level.hpp"
 #include "libha/core/detect/judge.hpp"
 
@@ -40,18 +39,8 @@ std::optional<Instant> half_abstains_since(const Evidence& evidence, HostId vict
 }  // namespace
 
 MajorityTerms published_terms(const Evidence& evidence) {
-  auto terms = evidence.majority_terms();
-  if (terms.directory == 0 || !evidence.of(evidence.self()).disk.slot) return {};
-  Digest machines;
-  for (const HostId host : evidence.directory()) {
-    const auto* member = evidence.find(host);
-    if (member == nullptr || !member->disk.slot) continue;
-    const Slot& slot = *member->disk.slot;
-    for (const auto byte : (slot.dmi_uuid.is_zero() ? slot.machine_id : slot.dmi_uuid).bytes)
-      machines.byte(byte);
-  }
-  terms.machines = machines.value();
-  return terms;
+  const auto& terms = evidence.majority_terms();
+  return terms.machines == 0 ? MajorityTerms{} : terms;
 }
 
 Duration longest_majority_delay(const Evidence& evidence) {
@@ -83,6 +72,7 @@ Duration majority_delay(const Evidence& evidence, const MemberEvidence& member, 
 std::optional<Instant> credibly_off_at(const Evidence& evidence, HostId host, Instant now) {
   const auto* member = evidence.find(host);
   if (member == nullptr || member->power.last != Power::off || member->power.silenced != kNoHost ||
+      member->incarnation() != member->disk.incarnation ||
       member->heard_booting(now, evidence.timing()) || !bmc_reads_off(evidence, host, now))
     return std::nullopt;
   return member->power.off_asked;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "libha/core/base/host_text.hpp"
+#include "libha/core/base/machine_guid.hpp"
 #include "libha/core/detect/judge.hpp"
 #include "libha/core/detect/majority.hpp"
 #include "libha/core/model/no_lease.hpp"
@@ -33,8 +34,7 @@ const char* why_not_asked(const Evidence& evidence, const MemberEvidence& member
   const bool knows = told && told->incarnation == member.disk.incarnation &&
                      told->epoch >= slot.daemon_epoch;
   if (knows) return nullptr;
-  if (terms.directory != 0 && !member.disk.grew &&
-      terms.machines != published_terms(evidence).machines)
+  if (terms.directory != 0 && !member.disk.knows_machines)
     return "a machine of the domain is new since its last heartbeat, and it may live through an "
            "outage of the volume while the old machine's BMC reads off";
   if (member.disk.twin_damaged)
@@ -93,6 +93,11 @@ Wait newest_lease(const Evidence& evidence, const MemberEvidence& member, Instan
   return wait_for(disk.silence, *d, evidence, member, *disk.slot, true, now);
 }
 
+// Without a DMI UUID of its own, the keeper may run on other hardware with a copy of the system.
+bool follows_own_boot(const Slot& slot) {
+  return slot.follows_own_boot && !is_placeholder_guid(slot.dmi_uuid);
+}
+
 // A boot before the one that the slot shows. A keeper takes a slot over only from its own machine's
 // earlier boot, or after D of silence (agents/keeper/join.hpp): this host waits for D of its own
 // besides. Where it never saw the earlier boot's slot, that boot's values are taken to have been
@@ -112,7 +117,7 @@ Wait earlier_lease(const Evidence& evidence, const MemberEvidence& member,
   if (!seen) d = std::max(*d, lease_silence(timing));
   // No majority keeps a boot alive whose machine has booted again.
   return wait_for(disk.later_boot, *d, evidence, member, seen ? disk.earlier->slot : *disk.slot,
-                  seen && !disk.slot->follows_own_boot, now);
+                  seen && !follows_own_boot(*disk.slot), now);
 }
 
 // The keeper of a later boot says so. This serves where nobody has watched the earlier boot end.
@@ -121,7 +126,7 @@ bool rebooted_unwatched(const Evidence& evidence, const MemberEvidence& member,
   const auto& disk = member.disk;
   const bool heard = member.heard(now, evidence.timing()) &&
                      member.beats.newest->incarnation.number < disk.incarnation.number;
-  return disk.slot && disk.slot->follows_own_boot && incarnation.number < disk.incarnation.number &&
+  return incarnation.number < disk.incarnation.number && follows_own_boot(*disk.slot) &&
          !heard && !member.announced.go_elsewhere() && evidence.observer_fit() &&
          disk.later_boot.lasted(disk_silent_after(evidence.timing()));
 }
@@ -221,6 +226,11 @@ ProofAbout proof_about(const Evidence& evidence, HostId host, const Incarnation&
   const auto* member = evidence.find(host);
   ProofAbout about;
   if (member == nullptr || incarnation.is_none()) return about;
+  if (member->earlier_boot_heard(now, evidence.timing())) {
+    about.lacks.power_off = about.lacks.lease =
+        "an earlier boot is heard beside a later one, so two machines may have its host id";
+    return about;
+  }
   const auto power = power_proof(evidence, host, now);
   if (auto proved = without_waiting(*member, incarnation, power)) return *proved;
   const auto& disk = member->disk;
