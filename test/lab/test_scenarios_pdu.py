@@ -35,15 +35,19 @@ class PduCase(ScenarioCase):
         said = json.loads(self.cluster.lab("pdu", host, "status", "--json"))
         return list(said["outlets"].values())
 
-    def assert_recovered_at_the_outlets(self, victim: str) -> None:
+    def assert_recovered_at_the_outlets(self, victim: str, fenced: bool = False) -> None:
+        eventually("its outlets are off", lambda: self.outlets(victim) == ["off", "off"])
         where = self.await_recovery(victim)
-        self.assertEqual(self.outlets(victim), ["off", "off"])
         line = self.assert_timeline(self.cluster.others(victim)[0], victim, where, "power-off")
         plug = victim.removeprefix("n")
         self.assertIn(f"outlets pdu-a:{plug} + pdu-b:{plug} read off", json.dumps(line))
         for other in self.cluster.others(victim):
             self.assertEqual(self.outlets(other), ["on", "on"])
             self.assertNotIn("pdu-secret", self.cluster.log_path(other, "wardomd").read_text())
+        if fenced:
+            self.assertEqual(self.outlets(victim), ["off", "off"])
+        else:
+            eventually("its outlets are on again", lambda: self.outlets(victim) == ["on", "on"])
 
     def hang_without_bmc(self) -> None:
         self.cluster.lab("bmc", self.victim, "down")
@@ -76,7 +80,7 @@ class PduDecider(PduCase):
         self.cluster.lab("bmc", self.victim, "down")
         self.cluster.must(self.decider, "fence_wardom", "--action=off", f"--plug={self.victim}")
         self.assertFalse(self.cluster.is_powered(self.victim))
-        self.assert_recovered_at_the_outlets(self.victim)
+        self.assert_recovered_at_the_outlets(self.victim, fenced=True)
         self.cluster.must(self.decider, "fence_wardom", "--action=on", f"--plug={self.victim}")
         self.assertTrue(self.cluster.is_powered(self.victim))
 

@@ -88,7 +88,7 @@ std::vector<Investigator::Death> Investigator::investigate_members(const Authori
 
 void Investigator::investigate_owner(const LockView& lock, const Authority& authority, Turn& turn) {
   WARDOM_CHECK(!authority.deciding);
-  restorer_.forget();
+  if (lock.owner != evidence_.self()) restorer_.forget(turn);
   bar_outlets(inquiries_);
   const HostId owner = lock.owner;
   const OperatorAsk* fence = nullptr;
@@ -276,8 +276,8 @@ Investigator::Death Investigator::pronounce(HostId host, const Incarnation& inca
   decision.verdicts.push_back(verdict);
   turn.note({Severity::warning, "decider", host, GuestId{}, verdict.recovery, Step::verdict,
              verdict_text(proof.proof, verdict.detail), WallTime{}, Event::host_dead, incarnation});
-  if (proof.proof == Proof::power_off && inquiry != nullptr && inquiry->off_tries > 0 &&
-      !inquiry->fence_requested)
+  if (proof.proof == Proof::power_off && inquiry != nullptr && !inquiry->fence_requested &&
+      (inquiry->off_tries > 0 || !inquiry->outlet_tries.empty()))
     restorer_.on_verdict(verdict, turn);
   return {host, verdict.recovery};
 }

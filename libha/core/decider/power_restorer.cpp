@@ -1,26 +1,22 @@
 #include "libha/core/decider/power_restorer.hpp"
 
+#include <cstddef>
 #include <string>
 #include <utility>
 
+#include "libha/core/model/host_note.hpp"
+
 namespace wardom::core {
-namespace {
-
-Note power_note(Severity severity, HostId host, std::string text) {
-  return {severity, "power", host, GuestId{}, RecoveryId{}, Step::none, std::move(text)};
-}
-
-}  // namespace
 
 void PowerRestorer::on_verdict(const Verdict& verdict, Turn& turn) {
   if (!evidence_.timing().power_on_again) return;
   const Instant now = turn.now.at;
   const auto [last, first] = last_verdict_.try_emplace(verdict.host, now);
   if (!first && now - std::exchange(last->second, now) < kPowerOnWindow)
-    return turn.note(power_note(Severity::warning, verdict.host,
-                                "stays off: it had to be powered off twice within " +
-                                    wardom::to_text(kPowerOnWindow) +
-                                    "; find the cause, then power it on at its BMC"));
+    return turn.note(host_note(Severity::warning, "power", verdict.host,
+                               "stays off: it had to be powered off twice within " +
+                                   wardom::to_text(kPowerOnWindow) +
+                                   "; find the cause, then power it on"));
   pending_.insert_or_assign(verdict.host, Pending{verdict.incarnation, now, now + kPowerOnDelay});
 }
 
@@ -28,11 +24,12 @@ bool PowerRestorer::on_answer(const PowerOffTaken& answer, Turn& turn) {
   const auto found = pending_.find(answer.host);
   if (found == pending_.end() || found->second.sent != answer.ticket) return false;
   if (answer.accepted) {
-    turn.note(power_note(Severity::notice, answer.host, "powered on again after its verdict"));
+    turn.note(
+        host_note(Severity::notice, "power", answer.host, "powered on again after its verdict"));
     pending_.erase(found);
   } else if (found->second.attempts == kPowerOnAttempts) {
-    turn.note(power_note(Severity::error, answer.host,
-                         "stays off: its BMC refused the power-on: " + answer.error));
+    turn.note(host_note(Severity::error, "power", answer.host,
+                        "stays off: its BMC refused the power-on: " + answer.error));
   }
   return true;
 }
@@ -46,17 +43,42 @@ bool PowerRestorer::is_wanted(HostId host, const Pending& pending) const {
          !evidence_.identities().of(host).disabled();
 }
 
+// The outlet poller reports the answers. Its BMC has had no power, so the host boots by itself.
+bool PowerRestorer::switch_outlets_on(HostId host, Turn& turn) const {
+  const auto& sets = evidence_.of(host).outlets;
+  bool any = false;
+  for (std::size_t set = 0; set < sets.size(); ++set) {
+    if (!sets[set].switched) continue;
+    turn.orders.outlets.push_back({turn.ticket(), host, set, OutletAction::on});
+    any = true;
+  }
+  return any;
+}
+
+void PowerRestorer::forget(Turn& turn) {
+  for (const auto& [host, pending] : std::exchange(pending_, {}))
+    if (pending.attempts == 0 && is_wanted(host, pending))
+      turn.note(host_note(Severity::warning, "power", host,
+                          "stays off: the domain is disarmed, or another host decides now; power "
+                          "it on by hand"));
+}
+
 void PowerRestorer::tick(bool armed, Turn& turn) {
+  if (!armed) return forget(turn);
   const Instant now = turn.now.at;
   std::erase_if(pending_, [&](const auto& one) {
     const auto& [host, pending] = one;
-    return !armed || !is_wanted(host, pending) ||
+    return !is_wanted(host, pending) ||
            (pending.attempts == kPowerOnAttempts && now >= pending.due);
   });
   for (auto& [host, pending] : pending_) {
     if (now < pending.due) continue;
     pending.due = now + kPowerOnDelay;
     if (board_.verdict_on(host, pending.boot) == nullptr) continue;  // not on the volume yet
+    if (switch_outlets_on(host, turn)) {
+      pending.attempts = kPowerOnAttempts;
+      continue;
+    }
     ++pending.attempts;
     pending.sent = turn.ticket();
     turn.orders.switch_on.push_back({*pending.sent, host, evidence_.identities().reported(host)});

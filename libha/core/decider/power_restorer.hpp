@@ -30,7 +30,7 @@ class PowerRestorer {
   // While this host decides.
   void tick(bool armed, Turn& turn);
   // Another decider may have had a fence request meanwhile.
-  void forget() { pending_.clear(); }
+  void forget(Turn& turn);
 
  private:
   struct Pending {
@@ -41,6 +41,8 @@ class PowerRestorer {
     std::optional<Ticket> sent{};
   };
   bool is_wanted(HostId host, const Pending& pending) const;
+  // false: this host has switched none of them off.
+  bool switch_outlets_on(HostId host, Turn& turn) const;
 
   const Evidence& evidence_;
   const Board& board_;

@@ -81,6 +81,8 @@ class Outage {
   bool asks() const { return asks_; }
   // Since when the window has rested on grants; none: it rests on a heartbeat.
   std::optional<Instant> riding_since() const { return riding_since_; }
+  // The newest own request that all have granted.
+  std::optional<Instant> granted_by_all() const { return extended_; }
 
  private:
   struct Request {

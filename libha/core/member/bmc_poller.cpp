@@ -8,8 +8,8 @@
 #include "libha/core/decider/decider.hpp"
 #include "libha/core/detect/judge.hpp"
 #include "libha/core/detect/power_error.hpp"
-#include "libha/core/member/host_note.hpp"
 #include "libha/core/member/peers.hpp"
+#include "libha/core/model/host_note.hpp"
 
 namespace wardom::core {
 namespace {

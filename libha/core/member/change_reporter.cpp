@@ -5,8 +5,8 @@
 #include <string>
 
 #include "libha/core/base/host_text.hpp"
-#include "libha/core/member/host_note.hpp"
 #include "libha/core/member/member_status.hpp"
+#include "libha/core/model/host_note.hpp"
 
 namespace wardom::core {
 namespace {

@@ -8,8 +8,8 @@
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/base/third_level.hpp"
 #include "libha/core/detect/majority.hpp"
-#include "libha/core/member/host_note.hpp"
 #include "libha/core/member/peers.hpp"
+#include "libha/core/model/host_note.hpp"
 
 namespace wardom::core {
 
@@ -95,8 +95,8 @@ void GrantExchange::tick(Turn& turn) {
   if (since.has_value() == reported_since_.has_value()) return;
   if (since)
     turn.note(host_note(Severity::warning, "disk", settings_.self,
-                        "the state volume is away for every host: this one lives on by the grants "
-                        "of the others, keeps its guests, starts and decides nothing"));
+                        "the state volume is away: this host lives on by the grants of others, "
+                        "keeps its guests, starts and decides nothing"));
   else if (lease_.rights().lease == LeaseState::held)
     turn.note(host_note(Severity::notice, "disk", settings_.self,
                         "heartbeats are written again, after " +
@@ -185,14 +185,12 @@ std::optional<OutageLimit> GrantExchange::limit(Instant now) const {
 void GrantExchange::add_problems(std::vector<Problem>& list, Instant now) const {
   const auto before = limit(now);
   if (before) add_outage_problems(list, *before, settings_, evidence_);
-  if (const auto since = outage_.riding_since())
-    list.push_back({"the state volume is away for every host: the domain has lived on grants for " +
-                        std::to_string(whole_ms(now - *since) / 1000) +
-                        " s; guests run on, nothing is started or decided",
-                    "state volume",
-                    "bring the volume's store back; until then a host that loses its links or its "
-                    "wardom-keeper, or whose wardomd stays down, is reset",
-                    false, Scope::domain});
+  if (const auto since = outage_.riding_since()) {
+    // act_until is T_F/2 after the last heartbeat.
+    const auto written = lease_.rights().act_until - settings_.timing.feed_window / 2;
+    const auto anchor = std::max(written, outage_.granted_by_all().value_or(written));
+    list.push_back(ride_out_problem(settings_, now - *since, now - anchor));
+  }
   if (!outage_.asks()) return;
   const auto where = host_text(settings_.self);
   const auto asking = whom_to_ask(now);

@@ -18,7 +18,6 @@
 #include "libha/core/member/change_reporter.hpp"
 #include "libha/core/member/election.hpp"
 #include "libha/core/member/grant_exchange.hpp"
-#include "libha/core/member/host_note.hpp"
 #include "libha/core/member/isolation_timer.hpp"
 #include "libha/core/member/member_status.hpp"
 #include "libha/core/member/mixed_versions.hpp"
@@ -30,6 +29,7 @@
 #include "libha/core/member/shutdown.hpp"
 #include "libha/core/member/tick_scheduler.hpp"
 #include "libha/core/member/volume_poller.hpp"
+#include "libha/core/model/host_note.hpp"
 
 namespace wardom::core {
 

@@ -6,9 +6,9 @@
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/decider/decider.hpp"
 #include "libha/core/detect/outage.hpp"
-#include "libha/core/member/host_note.hpp"
 #include "libha/core/member/peers.hpp"
 #include "libha/core/model/guest_life.hpp"
+#include "libha/core/model/host_note.hpp"
 
 namespace wardom::core {
 namespace {

@@ -98,7 +98,9 @@ OutageLimit outage_limit(const MemberSettings& settings, const Evidence& evidenc
   OutageLimit limit;
   std::size_t granting = 0;
   bool all = settings.ride_out;
-  const bool off_counts = settings.ride_out && evidence.majority_terms().directory != 0;
+  // Every other host needs the reading, and two hosts poll a BMC.
+  const bool off_counts = settings.ride_out && evidence.majority_terms().directory != 0 &&
+                          evidence.directory().size() <= unasked.size() + 3;
   for (const HostId host : evidence.directory()) {
     const auto* member = evidence.find(host);
     const bool present = member != nullptr && is_present(*member, evidence, board, now);
@@ -119,6 +121,21 @@ OutageLimit outage_limit(const MemberSettings& settings, const Evidence& evidenc
   const auto least = limit_without_grants(settings.timing);
   if (!all) limit.longest = majority ? std::max(settings.majority_timeout, least) : least;
   return limit;
+}
+
+Problem ride_out_problem(const MemberSettings& settings, Duration lasted, Duration since_all) {
+  const auto seconds = [](Duration time) { return std::to_string(whole_ms(time) / 1000) + " s"; };
+  const bool all = settings.ride_out && since_all <= settings.timing.feed_window / 2;
+  auto what = std::string("the state volume is away for ") + (all ? "every host" : "most hosts") +
+              ": the domain has lived on grants for " + seconds(lasted) +
+              "; guests run on, nothing is started or decided";
+  const auto left = settings.majority_timeout + limit_without_grants(settings.timing) - since_all;
+  if (!all && settings.majority_timeout != Duration{})
+    append(what, "protected guests are killed within " + seconds(std::max(left, Duration{})));
+  return {std::move(what), "state volume",
+          "bring the volume's store back; until then a host that loses its links or its "
+          "wardom-keeper, or whose wardomd stays down, is reset",
+          false, Scope::domain};
 }
 
 void add_outage_problems(std::vector<Problem>& list, const OutageLimit& limit,

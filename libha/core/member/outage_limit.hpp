@@ -22,6 +22,9 @@ struct OutageLimit {
 OutageLimit outage_limit(const MemberSettings& settings, const Evidence& evidence,
                          const Board& board, const std::vector<HostId>& unasked, Instant now);
 
+// While this host lives on grants. since_all: since its last heartbeat, or grants from all.
+Problem ride_out_problem(const MemberSettings& settings, Duration lasted, Duration since_all);
+
 // A problem where no majority would grant, and a note where only a majority would. Nothing where
 // the limit is what the settings intend.
 void add_outage_problems(std::vector<Problem>& list, const OutageLimit& limit,

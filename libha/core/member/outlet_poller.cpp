@@ -6,6 +6,7 @@
 
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/detect/outlet_rules.hpp"
+#include "libha/core/model/host_note.hpp"
 
 namespace wardom::core {
 namespace {
@@ -81,14 +82,15 @@ bool OutletPoller::a_silence_is_new(Instant now) const {
   });
 }
 
-void OutletPoller::track_power_offs(Turn& turn) {
+void OutletPoller::track_switching(Turn& turn) {
   for (const auto& order : turn.orders.outlets)
     for (auto& set : sets_) {
-      if (order.action != OutletAction::off || set.host != order.host || set.index != order.set)
-        continue;
-      // A reading that is still under way is dropped: it may or may not show this power-off.
+      const bool off = order.action == OutletAction::off;
+      if (!off && order.action != OutletAction::on) continue;
+      if (set.host != order.host || set.index != order.set) continue;
+      // A reading that is still under way is dropped: it may or may not show this order.
       set.pending = Sent{order, turn.now.at};
-      evidence_.on_outlets_switched(set.host, set.index, turn.now.at);
+      if (off) evidence_.on_outlets_switched(set.host, set.index, turn.now.at);
     }
 }
 
@@ -107,7 +109,7 @@ void OutletPoller::withdraw_power_offs(Turn& turn) {
 void OutletPoller::poll(bool routine, Turn& turn) {
   if (sets_.empty()) return;
   const Instant now = turn.now.at;
-  track_power_offs(turn);
+  track_switching(turn);
   withdraw_power_offs(turn);
   routine_ = routine;
   deadline_ = Instant::never();
@@ -153,6 +155,14 @@ void OutletPoller::on_answer(const OutletAnswer& answer, Turn& turn) {
   });
   if (set == sets_.end()) return;
   const auto sent = *std::exchange(set->pending, std::nullopt);
+  if (sent.order.action == OutletAction::on) {
+    const auto outlets = "outlets " + evidence_of(*set).settings.name;
+    return turn.note(
+        answer.error.empty()
+            ? host_note(Severity::notice, "power", set->host, outlets + " are switched on again")
+            : host_note(Severity::error, "power", set->host,
+                        outlets + " stay off: " + answer.error + "; switch them on by hand"));
+  }
   if (sent.order.action != OutletAction::off) {
     evidence_.on_outlets(set->host, set->index, answer, sent.at, turn.now.at);
     return report(*set, answer.error, turn);

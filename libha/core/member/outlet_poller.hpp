@@ -49,7 +49,7 @@ class OutletPoller {
   const Inquiry* urgent_inquiry(HostId host, Instant now) const;
   Instant next_urgent_reading(const Set& set, const Inquiry& inquiry) const;
   bool a_silence_is_new(Instant now) const;
-  void track_power_offs(Turn& turn);
+  void track_switching(Turn& turn);
   void withdraw_power_offs(Turn& turn);
   void report(Set& set, const std::string& error, Turn& turn);
 

@@ -1,7 +1,7 @@
 #include "libha/core/member/own_lease.hpp"
 
 #include "libha/core/base/host_text.hpp"
-#include "libha/core/member/host_note.hpp"
+#include "libha/core/model/host_note.hpp"
 
 namespace wardom::core {
 namespace {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "libha/core/member/host_note.hpp"
 #include "libha/core/member/peers.hpp"
+#include "libha/core/model/host_note.hpp"
 
 namespace wardom::core {
 namespace {

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "libha/core/guests/target.hpp"
-#include "libha/core/member/host_note.hpp"
 #include "libha/core/model/guest_life.hpp"
+#include "libha/core/model/host_note.hpp"
 
 namespace wardom::core {
 namespace {
