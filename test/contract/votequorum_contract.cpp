@@ -288,6 +288,29 @@ TEST_CASE("a vote outlives the adapter, for as long as the timeout", "[votequoru
   CHECK(one.votes(true).taken);
 }
 
+// However long it is kept for rings that follow one another (decision 0011).
+TEST_CASE("a vote that nobody polls counts in no later ring", "[votequorum]") {
+  if (!possible()) return;
+  Ring ring(3, device("wardom", 5000));
+  if (!possible(&ring)) return;
+  for (int id : {1, 2, 3}) ring.start(id);
+  Client quorum(ring, 1);
+  {
+    Device one(ring, 1);
+    REQUIRE(one.in_ring(ids({1, 2, 3}), 30s));
+    CHECK(one.votes(true).taken);
+    ring.kill(3);
+    REQUIRE(one.in_ring(ids({1, 2})));
+  }
+  ring.kill(2);
+  const auto alone = [](Client& c) { return c.quorum.back().nodes == ids({1}); };
+  REQUIRE(eventually([&] { return quorum.look(alone); }, 20s));
+  CHECK(quorum.look([](Client& c) {
+    return std::ranges::none_of(c.quorum,
+                                [](const auto& one) { return one.quorate && one.nodes.size() < 3; });
+  }));
+}
+
 // Nobody votes on host 2 when the ring forms anew: corosync holds the sync there, for sync_timeout
 // at most. The one that begins then is let in, and ends it.
 TEST_CASE("an adapter that begins while a sync is held", "[votequorum]") {

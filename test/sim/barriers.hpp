@@ -55,6 +55,11 @@ enum class Barrier : std::uint8_t {
   majority_is_most,       // a majority is more than half
   majority_extends,       // and its grants extend a lease
   off_is_dated,           // an off reading stands for the requests from before it
+  bmc_is_own,             // a death that nobody saw needs a BMC that is shown to be the host's
+  unwatched_waits_d,      // and D of silence
+  word_on_earlier_boot,   // a keeper's word ends only the boots before its own
+  returned_together,      // a host that is back still counts among those that fell silent with it
+  fence_keeps_off,        // a fence request cancels the power-on
   count
 };
 

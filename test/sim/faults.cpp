@@ -177,7 +177,7 @@ void strike_storage(Domain& d, Host& h, const Fault& fault) {
     case FaultKind::volume_rollback: return d.rollbacks.strike(fault.lasts);
     case FaultKind::volume_move:
       // Some of those who move it are killed in the middle of it.
-      return d.hold_volume(fault.lasts);
+      return d.hold_volume(h, fault.lasts);
     case FaultKind::answers_held: h.answers_held = d.clock.now() + fault.lasts; return;
     case FaultKind::io_errors:
       h.io_errors = true;

@@ -1,7 +1,9 @@
 // Faults that healthy hosts and their guests have to survive, and after which all comes back.
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <string>
 
 #include "test/sim/site.hpp"
 
@@ -101,6 +103,8 @@ TEST_CASE("a_majority_extends_a_lease_only_for_its_timeout") {
   site.strike_now(FaultKind::pull, 2, ms(0));
   site.run_for(kMajority);
   CHECK_FALSE(site.harmed());
+  CHECK(site.tells(0, "away for most hosts"));
+  CHECK((site.tells(0, "are killed within 4 s") || site.tells(0, "are killed within 3 s")));
   CHECK(site.within(site.d.options.timing.feed_window, [&] { return site.harmed(); }));
 }
 
@@ -134,7 +138,9 @@ TEST_CASE("in_a_domain_of_two_an_off_reading_is_a_grant") {
     site.strike_now(FaultKind::volume_outage, 0, 3 * kMajority);
     site.run_for(ms(1000) * static_cast<int>(seed));
     site.strike_now(FaultKind::power_cut, seed % 2, ms(0));
-    site.run_for(3 * kMajority);
+    site.run_for(kMajority);
+    site.strike_now(FaultKind::daemon_hang, 1 - seed % 2, ms(1500));
+    site.run_for(2 * kMajority);
     CHECK(site.within(ms(30000), [&] { return site.all_run(); }));
     CHECK_FALSE(site.harmed());
   });
@@ -211,6 +217,36 @@ TEST_CASE("a_host_that_was_powered_off_is_powered_on_again_but_not_twice_in_an_h
     REQUIRE(site.within(ms(120000), [&] { return site.d.runner(guest) == &site.host(2); }));
     site.run_for(ms(5000));
   }
+}
+
+TEST_CASE("outlets_that_were_switched_off_are_switched_on_again") {
+  auto options = Harm::options(1, 3);
+  options.lease = false;
+  options.outlets = true;
+  Harm site(options);
+  site.host(2).bmc.reachable = false;
+  site.strike_now(FaultKind::hang, 2, kForEver);
+  site.time_to_verdict(2);
+  CHECK_FALSE(site.host(2).powered);
+  site.run_for(ms(40000));
+  CHECK(site.host(2).powered);
+  CHECK(site.d.marks["outlets switched on"] == 1);
+}
+
+TEST_CASE("a_move_whose_host_dies_ends_without_a_person") {
+  const auto kind = GENERATE(FaultKind::power_cut, FaultKind::reset);
+  std::map<std::string, std::uint64_t> marks;
+  for_seeds(12, [&](std::uint64_t seed) {
+    Harm site(seed, 3);
+    site.strike_now(FaultKind::volume_move, 2, ms(0));
+    site.run_for(ms(300) * static_cast<int>(seed));
+    site.strike_now(kind, 2, kind == FaultKind::reset ? ms(2000) : ms(0));
+    CHECK(site.within(ms(60000), [&] { return site.all_run(); }));
+    CHECK(site.d.marks["guest killed by the ladder"] == 0);
+    for (const auto& [mark, count] : site.d.marks) marks[mark] += count;
+  });
+  CHECK(marks["orphaned move undone"] > 0);
+  CHECK(marks["orphaned move completed"] > 0);
 }
 
 TEST_CASE("a_host_stays_off_if_a_fence_request_says_so") {

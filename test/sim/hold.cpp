@@ -19,10 +19,11 @@ constexpr Duration kToolWaits = ms(20000);
 // ---- the tool
 
 // Each time under a new number: whoever held for an earlier one does not hold for this.
-void Domain::hold_volume(Duration dies_after) {
+void Domain::hold_volume(Host& by, Duration dies_after) {
   if (use.use == VolumeUse::held || volumes_settling) return;
   use = {VolumeUse::held, ++changes, "/new", {}, {}};
   slots_at_first.clear();
+  orphaned_move.begin(by);
   trace("the volume is held, change " + std::to_string(use.change));
   ++marks["volume held"];
   const auto dies = dies_after == Duration{0} ? Time::max() : clock.now() + dies_after;
@@ -30,7 +31,7 @@ void Domain::hold_volume(Duration dies_after) {
 }
 
 void Domain::hold_on(std::uint64_t change, Time until, Time dies) {
-  clock.in(kToolLooks, [this, change, until, dies] {
+  orphaned_move.command_in(kToolLooks, [this, change, until, dies] {
     if (use.use != VolumeUse::held || use.change != change) return;  // somebody else's turn
     if (clock.now() >= dies) {
       ++marks["tool dies while the volume is held"];
@@ -38,7 +39,7 @@ void Domain::hold_on(std::uint64_t change, Time until, Time dies) {
     }
     const bool waits = options.planted != Planted::moved_unheld;
     if (all_hold(change) || !waits)
-      return clock.in(disk.between(ms(5), ms(2000)), [this, change, waits] {
+      return orphaned_move.commit_in(disk.between(ms(5), ms(2000)), [this, change, waits] {
         if (use.use != VolumeUse::held || use.change != change) return;
         if (waits && !all_hold(change)) return abandon_hold(change);
         commit_move(change);
@@ -68,7 +69,8 @@ void Domain::commit_move(std::uint64_t change) {
   ++volumes;
   moved_by = change;
   volumes_settling = true;  // the new one is held until the tool has seen the old one say `moved`
-  clock.in(disk.between(ms(1), ms(1500)), [this] {
+  orphaned_move.command_in(disk.between(ms(1), ms(1500)), [this, change] {
+    if (use.change != change) return;
     use = {};
     volumes_settling = false;
   });
@@ -92,6 +94,7 @@ VolumeState Domain::use_as_seen(const Host& host) const {
 // Whether the volume, as it stands, may be joined; what stands between that and the first heartbeat
 // may take long.
 bool Domain::may_join(Host& host) {
+  orphaned_move.on_join(host);
   const bool follows = host.on_volume < volumes;
   const bool leased = host.ladder && host.ladder->has_lease() && !host.ladder->rests();
   const bool changes_hands = use.use == VolumeUse::held && !disk::planned_hold(use);
@@ -140,6 +143,7 @@ void Domain::look_at_use(Host& host, bool after_first_beat) {
     }
     if (options.planted == Planted::rests_unsaid && bent())
       host.ladder->rest({local(host, clock.now())});
+    orphaned_move.on_look(host);
     return count_hold(*this, host);
   }
   if (!after_first_beat || host.may_serve) return;

@@ -21,6 +21,12 @@ void switch_outlets_off(Domain& d, Host& fed) {
   fed.pdu.off_in_life = fed.life;
 }
 
+void switch_outlets_on(Domain& d, Host& fed) {
+  ++d.marks["outlets switched on"];
+  fed.pdu.off_in_life.reset();
+  d.power_on(fed, d.machine.between(ms(300), ms(8000)));
+}
+
 }  // namespace
 
 void Hands::submit(const core::OutletOrder& order) {
@@ -38,6 +44,8 @@ void Hands::submit(const core::OutletOrder& order) {
     auto state = OutletState::unknown;
     if (order.action == core::OutletAction::off)
       switch_outlets_off(d, fed);
+    else if (order.action == core::OutletAction::on)
+      switch_outlets_on(d, fed);
     else
       state = outlets_read(fed, d.options.outlet_fault);
     fed.bmc_lied = fed.bmc_lied || (fed.powered && state == OutletState::off);

@@ -90,6 +90,13 @@ const char* to_text(Planted planted) {
     case Planted::minority_extends: return "half of the hosts extend a lease";
     case Planted::off_by_answer: return "an old off reading stands for a grant";
     case Planted::only_all_extend: return "the grants of a majority extend nothing";
+    case Planted::any_bmc_believed: return "any BMC proves a death that nobody saw";
+    case Planted::unwatched_without_d: return "a death that nobody saw is proved without D";
+    case Planted::own_boot_ended: return "a keeper's word ends its present boot";
+    case Planted::returned_apart: return "a power-off once another host is back first";
+    case Planted::on_despite_fence: return "a power-on against a fence request";
+    case Planted::orphan_by_silence: return "a move is undone for its host's silence";
+    case Planted::orphan_unwaited: return "a move is undone before its late commit";
     case Planted::idle_ungated: return "an idle host claims without its lease";
   }
   return "?";
@@ -235,6 +242,11 @@ Removed removed_for(Planted planted) {
     case Planted::minority_extends: return {Barrier::majority_is_most, {}};
     case Planted::off_by_answer: return {Barrier::off_is_dated, {}};
     case Planted::only_all_extend: return {Barrier::majority_extends, {}};
+    case Planted::any_bmc_believed: return {Barrier::bmc_is_own, {}};
+    case Planted::unwatched_without_d: return {Barrier::unwatched_waits_d, {}};
+    case Planted::own_boot_ended: return {Barrier::word_on_earlier_boot, {}};
+    case Planted::returned_apart: return {Barrier::returned_together, {}};
+    case Planted::on_despite_fence: return {Barrier::fence_keeps_off, {}};
     default: return {};
   }
 }
@@ -267,6 +279,25 @@ Options with_majority(const Options& drawn, std::size_t hosts, Duration timeout,
 
 Fault from(Duration after, FaultKind kind, std::size_t host, Duration lasts) {
   return {0, ms(2000) + after, kind, host, 0, lasts};
+}
+
+// Three hosts without leases, whose keepers tell of earlier boots and end orphaned moves.
+Options at_a_site(const Options& drawn, std::vector<Fault> faults) {
+  auto options = without_reason_to_power_off(drawn, std::move(faults));
+  options.spares_all = false;
+  options.site_events = true;
+  return options;
+}
+
+// Host 3 is cut off from everything while no daemon runs elsewhere, and its BMC reads off.
+Options unwatched_silence(const Options& drawn, Duration lasts, bool anonymous_bmcs) {
+  auto options = at_a_site(drawn, {from(ms(0), FaultKind::daemon_kill, 0, ms(4000)),
+                                   from(ms(0), FaultKind::daemon_kill, 1, ms(4000)),
+                                   from(ms(200), FaultKind::cut_all, 2, lasts),
+                                   from(ms(200), FaultKind::storage_stall, 2, lasts),
+                                   from(ms(200), FaultKind::bmc_lies_for, 2, lasts)});
+  options.anonymous_bmcs = anonymous_bmcs;
+  return options;
 }
 
 }  // namespace
@@ -320,6 +351,28 @@ Options planted_options(Planted planted, std::uint64_t seed) {
       return with_majority(options, 3, ms(20000),
                            {from(ms(2000), FaultKind::volume_outage, 0, ms(15000)),
                             from(ms(2500), FaultKind::pull, 2, ms(1000))});
+    case Planted::any_bmc_believed: return unwatched_silence(options, ms(25000), true);
+    case Planted::unwatched_without_d: return unwatched_silence(options, ms(7000), false);
+    case Planted::own_boot_ended:
+      return at_a_site(options, {from(ms(0), FaultKind::reset, 2, ms(500)),
+                                 from(ms(0), FaultKind::bmc_unreachable, 2, ms(28000)),
+                                 from(ms(16000), FaultKind::hang, 2, ms(5000))});
+    case Planted::returned_apart:
+      return without_reason_to_power_off(options, {from(ms(0), FaultKind::hang, 1, ms(2000)),
+                                                   from(ms(0), FaultKind::hang, 2, ms(6000))});
+    case Planted::on_despite_fence: {
+      auto fence = from(ms(8000), FaultKind::fence, 0, ms(20000));
+      fence.other = 2;
+      return at_a_site(options, {from(ms(0), FaultKind::hang, 2, ms(28000)), fence});
+    }
+    // At some moment of the move its host hangs, or loses its power.
+    case Planted::orphan_by_silence:
+    case Planted::orphan_unwaited: {
+      const auto kind =
+          planted == Planted::orphan_by_silence ? FaultKind::hang : FaultKind::power_cut;
+      return at_a_site(options, {from(ms(0), FaultKind::volume_move, 2, ms(0)),
+                                 from(ms(100) * static_cast<int>(seed % 30), kind, 2, ms(13000))});
+    }
     case Planted::power_off_early:
       return without_reason_to_power_off(options, {from(ms(0), FaultKind::hang, 2, ms(2900))});
     case Planted::power_off_by_few:

@@ -91,6 +91,10 @@ void Hands::power_on(Ticket ticket, HostId to, const Bits128& guid) {
   d.to_daemon(host, peer.bmc.latency, port::PowerOffSent{ticket, to, taken, "no answer"});
   if (!taken || peer.bmc.deaf) return;
   ++d.marks["host powered on again"];
+  for (const auto& [request, asked] : host.fencings)
+    if (asked.victim == peer.index && asked.life == peer.life && !peer.powered)
+      d.fail(129, "OffStaysOff: host " + std::to_string(peer.id.value) +
+                      " is powered on beside a fence request");
   d.power_on(peer, d.machine.between(ms(300), ms(8000)));
 }
 

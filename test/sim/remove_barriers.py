@@ -132,6 +132,27 @@ BARRIERS = {
          "  if ({removed} && member != nullptr && member->power.off_asked) return now;\n"
          "  if (member == nullptr || member->power.last"),
     ],
+    "core/detect/judge.cpp": [
+        ("bmc_is_own",
+         "evidence.identities().of(host).state == BmcIdentity::State::verified;",
+         "({removed} || evidence.identities().of(host).state == BmcIdentity::State::verified);"),
+        ("unwatched_waits_d",
+         "own_bmc && member.disk.longest_stood >= lease_silence(timing);",
+         "own_bmc && ({removed} || member.disk.longest_stood >= lease_silence(timing));"),
+        ("unwatched_waits_d",
+         "(watched || member.disk.silence",
+         "({removed} || watched || member.disk.silence"),
+    ],
+    "core/decider/power_off_policy.cpp": [
+        ("returned_together",
+         "other != host && gap &&",
+         "!{removed} && other != host && gap &&"),
+    ],
+    "core/decider/power_restorer.cpp": [
+        ("fence_keeps_off",
+         "!(ordered && ordered->last",
+         "!(!{removed} && ordered && ordered->last"),
+    ],
     "core/detect/outage.cpp": [
         ("majority_is_most",
          "asking.unasked.size()) / 2 + 1;",
@@ -175,6 +196,9 @@ BARRIERS = {
         ("last_read_late",
          "  wait.over = silence.lasted(d);\n",
          "  wait.over = silence.lasted(d) || ({removed} && silence.since && now >= *wait.until);\n"),
+        ("word_on_earlier_boot",
+         "  return incarnation.number < disk.incarnation.number && follows",
+         "  return incarnation.number < disk.incarnation.number + {removed} && follows"),
         ("d_long_enough",
          "  return lease_silence(t_f, w);\n",
          "  if ({removed}) return t_f;\n  return lease_silence(t_f, w);\n"),

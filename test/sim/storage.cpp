@@ -249,7 +249,7 @@ Slot Domain::slot_of(const Host& host, SlotState state) const {
   Slot slot;
   const bool over = host.released == host.incarnation;
   slot.state = over && state == SlotState::up ? SlotState::released : state;
-  slot.boot_id.bytes[0] = static_cast<std::uint8_t>(host.life);
+  slot.boot_id = boot_id_of(host);
   slot.machine_id.bytes[0] = static_cast<std::uint8_t>(host.id.value);
   slot.dmi_uuid.bytes[1] = static_cast<std::uint8_t>(host.id.value);
   slot.raw_ns = static_cast<std::uint64_t>(local(host, clock.now()).count());

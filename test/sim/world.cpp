@@ -866,6 +866,7 @@ void Domain::heal() {
   cut.clear();
   loss.clear();
   miswired.clear();
+  orphaned_move.on_heal();
   abandon_hold(use.change);
   for (auto& host : hosts) {
     thaw(*host);

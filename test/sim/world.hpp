@@ -24,6 +24,7 @@
 #include "test/sim/clockwork.hpp"
 #include "test/sim/no_harm.hpp"
 #include "test/sim/no_lease.hpp"
+#include "test/sim/orphaned_move.hpp"
 #include "test/sim/planted.hpp"
 #include "test/sim/post_copy.hpp"
 #include "test/sim/rollback.hpp"
@@ -251,6 +252,7 @@ struct Votequorum {
   LockVersion under;           // which that vote was cast under
   RingId ring;
   bool syncing{false};
+  int rings_unpolled{0};       // that have begun to form since the last poll
   bool quorate{false};         // as told last
   std::uint64_t timer{0};      // of the newest wait
 };
@@ -419,6 +421,12 @@ struct Host {
   bool bmc_lied{false};        // ever, in this run
 };
 
+inline Bits128 boot_id_of(const Host& host) {
+  Bits128 id;
+  id.bytes[0] = static_cast<std::uint8_t>(host.life);
+  id.bytes[1] = static_cast<std::uint8_t>(host.id.value);
+  return id;
+}
 
 // In whole microseconds, so that a printed fault is the same when it is read again.
 struct Fault {
@@ -649,7 +657,7 @@ struct Domain {
   bool own_writes_settled(const Host& host) const;
   std::array<wire::Extent, 2> extents_of(const Cell& cell);
   // hold.cpp
-  void hold_volume(Duration dies_after);
+  void hold_volume(Host& by, Duration dies_after);
   void hold_on(std::uint64_t change, Time until, Time dies);
   bool all_hold(std::uint64_t change);
   void commit_move(std::uint64_t change);
@@ -748,6 +756,7 @@ struct Domain {
   Store store;
   NoHarm no_harm{*this};
   Rollbacks rollbacks{*this};
+  OrphanedMove orphaned_move{*this};
   PostCopies post_copies{*this};
   Ailments ailments{*this};
   Balancing balancing{*this};
