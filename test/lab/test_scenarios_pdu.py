@@ -61,8 +61,10 @@ class PduCase(ScenarioCase):
 
 class Pdu(PduCase):
     def test_pulled_cord(self) -> None:
-        self.cluster.lab("pull", self.victim)
-        self.assert_recovered_at_the_outlets(self.victim)
+        # Not the other test's victim: a second power-off within an hour is final.
+        victim = self.cluster.others(self.decider)[0]
+        self.cluster.lab("pull", victim)
+        self.assert_recovered_at_the_outlets(victim)
 
     def test_hang_with_a_dead_bmc(self) -> None:
         self.cluster.lab("bmc", self.victim, "down")

@@ -21,7 +21,10 @@ struct Harm : Site {
     options.isolation = IsolationResponse::leave;
     return options;
   }
-  explicit Harm(const Options& options) : Site(options) { bring_up_guests(1, ms(8000)); }
+  explicit Harm(const Options& options, Duration start_up = {}) : Site(options) {
+    if (start_up != Duration{}) run_for(start_up);
+    bring_up_guests(1, ms(8000));
+  }
   Harm(std::uint64_t seed, std::size_t hosts) : Harm(options(seed, hosts)) {}
 
   Host& host(std::size_t index) { return *d.hosts.at(index); }
@@ -138,12 +141,22 @@ TEST_CASE("in_a_domain_of_two_an_off_reading_is_a_grant") {
     site.strike_now(FaultKind::volume_outage, 0, 3 * kMajority);
     site.run_for(ms(1000) * static_cast<int>(seed));
     site.strike_now(FaultKind::power_cut, seed % 2, ms(0));
-    site.run_for(kMajority);
-    site.strike_now(FaultKind::daemon_hang, 1 - seed % 2, ms(1500));
-    site.run_for(2 * kMajority);
+    site.run_for(3 * kMajority);
     CHECK(site.within(ms(30000), [&] { return site.all_run(); }));
     CHECK_FALSE(site.harmed());
   });
+}
+
+TEST_CASE("off_readings_grant_again_after_a_stall_of_the_daemon") {
+  auto options = Harm::options(1, 2);
+  options.timing.feed_window = Timing{}.feed_window;
+  Harm site(options, ms(30000));
+  site.strike_now(FaultKind::volume_outage, 0, kForEver);
+  site.strike_now(FaultKind::power_cut, 1, ms(0));
+  site.run_for(ms(30000));
+  site.strike_now(FaultKind::daemon_hang, 0, ms(4000));
+  site.run_for(kMajority);
+  CHECK_FALSE(site.harmed());
 }
 
 // The decider gives the lock up, and the volume goes as another host ballots for it.

@@ -338,6 +338,21 @@ TEST_CASE("the_keepers_word_on_an_earlier_boot_needs_a_dmi_uuid_and_its_silence"
   CHECK_FALSE(over());
 }
 
+TEST_CASE("a_leased_boot_is_not_rebooted_by_what_may_be_a_copy", "[proofs]") {
+  const bool has_uuid = GENERATE(true, false);
+  auto evidence = fit_domain();
+  for (const std::uint64_t number : {5U, 6U}) {
+    auto seen = leased(1, number);
+    std::get<Slot>(seen.content).dmi_uuid.bytes[0] = has_uuid ? 7 : 0;
+    std::get<Slot>(seen.content).raw_ns = 1'000'000'000;
+    const auto read = after(number == 5 ? 0 : 5);
+    evidence.on_slot(seen, read, read);
+  }
+  CHECK(proof_about(evidence, kPeer, boot(5), after(5)).stands() == has_uuid);
+  evidence.on_beat(beat(kPeer, Link::mgmt, 1, 5), after(5));
+  CHECK_FALSE(proof_about(evidence, kPeer, boot(5), after(5)).stands());
+}
+
 TEST_CASE("an_earlier_boot_that_writes_again_is_not_over", "[proofs]") {
   auto evidence = fit_domain();
   evidence.on_slot(leased(7), at(-300), at(-290));

@@ -276,9 +276,12 @@ Investigator::Death Investigator::pronounce(HostId host, const Incarnation& inca
   decision.verdicts.push_back(verdict);
   turn.note({Severity::warning, "decider", host, GuestId{}, verdict.recovery, Step::verdict,
              verdict_text(proof.proof, verdict.detail), WallTime{}, Event::host_dead, incarnation});
-  if (proof.proof == Proof::power_off && inquiry != nullptr && !inquiry->fence_requested &&
-      (inquiry->off_tries > 0 || !inquiry->outlet_tries.empty()))
-    restorer_.on_verdict(verdict, turn);
+  if (inquiry != nullptr && !inquiry->fence_requested) {
+    const bool by_bmc = inquiry->off_tries > 0 && evidence_.of(host).power.last == Power::off;
+    if ((by_bmc || !inquiry->outlet_tries.empty()) &&
+        (proof.proof == Proof::power_off || proof.proof == Proof::lease_expired))
+      restorer_.on_verdict(verdict, turn);
+  }
   return {host, verdict.recovery};
 }
 

@@ -43,7 +43,7 @@ bool PowerRestorer::is_wanted(HostId host, const Pending& pending) const {
          !evidence_.identities().of(host).disabled();
 }
 
-// The outlet poller reports the answers. Its BMC has had no power, so the host boots by itself.
+// The outlet poller reports the answers.
 bool PowerRestorer::switch_outlets_on(HostId host, Turn& turn) const {
   const auto& sets = evidence_.of(host).outlets;
   bool any = false;
@@ -75,7 +75,9 @@ void PowerRestorer::tick(bool armed, Turn& turn) {
     if (now < pending.due) continue;
     pending.due = now + kPowerOnDelay;
     if (board_.verdict_on(host, pending.boot) == nullptr) continue;  // not on the volume yet
-    if (switch_outlets_on(host, turn)) {
+    // A BMC that answers has had power all the time, so the outlets alone start nothing.
+    if (pending.attempts == 0 && switch_outlets_on(host, turn) &&
+        evidence_.of(host).power.last != Power::off) {
       pending.attempts = kPowerOnAttempts;
       continue;
     }

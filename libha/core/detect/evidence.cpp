@@ -200,6 +200,8 @@ void Evidence::note_reboot(MemberEvidence& member, const CellSeen& cell, const S
   const bool same_machine = !slot.machine_id.is_zero() && slot.machine_id == old.machine_id &&
                             slot.dmi_uuid == old.dmi_uuid && slot.boot_id != old.boot_id;
   if (!same_machine || slot.raw_ns == 0) return;
+  // It may be a copy of the system on other hardware; a lease settles that.
+  if (old.w_ms != 0 && is_placeholder_guid(slot.dmi_uuid)) return;
   Instant last = *member.disk.timer_zero;
   for (const auto& beat : member.beats.last)
     if (beat && member.beats.newest->incarnation.number < cell.incarnation.number)
@@ -217,7 +219,7 @@ void Evidence::on_stall(Instant now, Duration length) {
   for (auto& member : table_) {
     each_device(member, [&](PowerEvidence& device) {
       // In an outage no later reading on can make up for it, and the off readings are grants.
-      if (device.offs < 2 || !in_outage()) device.on_answered.reset();
+      if (device.last != Power::off || !in_outage()) device.on_answered.reset();
       end_off_run(device);
       forget_off(device);
     });

@@ -117,17 +117,21 @@ Wait earlier_lease(const Evidence& evidence, const MemberEvidence& member,
   if (!seen) d = std::max(*d, lease_silence(timing));
   // No majority keeps a boot alive whose machine has booted again.
   return wait_for(disk.later_boot, *d, evidence, member, seen ? disk.earlier->slot : *disk.slot,
-                  seen && !follows_own_boot(*disk.slot), now);
+                  !follows_own_boot(*disk.slot), now);
+}
+
+// Its beats are of an earlier boot than its slot.
+bool is_heard_behind_slot(const MemberEvidence& member, const Timing& timing, Instant now) {
+  return member.heard(now, timing) && !member.beats.newest->incarnation.is_none() &&
+         member.beats.newest->incarnation.number < member.disk.incarnation.number;
 }
 
 // The keeper of a later boot says so. This serves where nobody has watched the earlier boot end.
 bool rebooted_unwatched(const Evidence& evidence, const MemberEvidence& member,
-                        const Incarnation& incarnation, Instant now) {
+                        const Incarnation& incarnation) {
   const auto& disk = member.disk;
-  const bool heard = member.heard(now, evidence.timing()) &&
-                     member.beats.newest->incarnation.number < disk.incarnation.number;
   return incarnation.number < disk.incarnation.number && follows_own_boot(*disk.slot) &&
-         !heard && !member.announced.go_elsewhere() && evidence.observer_fit() &&
+         !member.announced.go_elsewhere() && evidence.observer_fit() &&
          disk.later_boot.lasted(disk_silent_after(evidence.timing()));
 }
 
@@ -139,7 +143,8 @@ std::string power_detail(const MemberEvidence& member, const PowerProof& proof) 
 }
 
 std::optional<ProofAbout> without_waiting(const MemberEvidence& member,
-                                          const Incarnation& incarnation, const PowerProof& power) {
+                                          const Incarnation& incarnation, const PowerProof& power,
+                                          bool earlier_heard) {
   const auto& disk = member.disk;
   ProofAbout about;
   if (member.released && incarnation.number <= member.released->number) {
@@ -148,7 +153,7 @@ std::optional<ProofAbout> without_waiting(const MemberEvidence& member,
                    " holds no guest any more, and starts none";
     return about;
   }
-  if (disk.rebooted && incarnation.number <= disk.rebooted->number) {
+  if (disk.rebooted && incarnation.number <= disk.rebooted->number && !earlier_heard) {
     about.proof = Proof::rebooted;
     about.detail = "the same machine runs as incarnation " + to_text(disk.incarnation) +
                    ", booted after the last sign of " + to_text(*disk.rebooted);
@@ -232,7 +237,8 @@ ProofAbout proof_about(const Evidence& evidence, HostId host, const Incarnation&
     return about;
   }
   const auto power = power_proof(evidence, host, now);
-  if (auto proved = without_waiting(*member, incarnation, power)) return *proved;
+  const bool earlier_heard = is_heard_behind_slot(*member, evidence.timing(), now);
+  if (auto proved = without_waiting(*member, incarnation, power, earlier_heard)) return *proved;
   const auto& disk = member->disk;
   Wait lease{false, {}, "its slot has not been read"};
   const bool on_volume = disk.slot && incarnation.number <= disk.incarnation.number;
@@ -257,7 +263,7 @@ ProofAbout proof_about(const Evidence& evidence, HostId host, const Incarnation&
                    "lease has expired";
     return about;
   }
-  if (!lease.until && rebooted_unwatched(evidence, *member, incarnation, now)) {
+  if (!lease.until && !earlier_heard && rebooted_unwatched(evidence, *member, incarnation)) {
     about.proof = Proof::rebooted;
     about.detail = "the same machine runs as incarnation " + to_text(disk.incarnation) +
                    ", whose keeper found its earlier boot in the slot";
