@@ -86,9 +86,12 @@ void Fencing::look(bool decides, Instant now) {
 bool Fencing::look(Asked& asked, bool decides, Instant now) {
   const auto shows = shown(asked, now);
   asked.due.reset();
+  // Around a stall of the volume nobody may decide, and this host may be the next to answer.
+  const bool waits =
+      !decides && evidence_.storage_stalled(now) > now - evidence_.timing().feed_window / 2;
   if (!shows) {
     asked.shown_since.reset();
-  } else {
+  } else if (!waits) {
     if (!asked.shown_since) asked.shown_since = now;
     const auto due = std::max(*asked.shown_since + shows->stands, shows->until);
     // One of the readings that show it may be a slip, and those of before are not counted: it may
