@@ -106,9 +106,19 @@ TEST_CASE("a_majority_extends_a_lease_only_for_its_timeout") {
   site.strike_now(FaultKind::pull, 2, ms(0));
   site.run_for(kMajority);
   CHECK_FALSE(site.harmed());
-  CHECK(site.tells(0, "away for most hosts"));
-  CHECK((site.tells(0, "are killed within 4 s") || site.tells(0, "are killed within 3 s")));
+  CHECK((site.tells(0, "killed in at most 4 s") || site.tells(0, "killed in at most 3 s")));
   CHECK(site.within(site.d.options.timing.feed_window, [&] { return site.harmed(); }));
+}
+
+TEST_CASE("status_tells_a_host_without_a_majority_how_soon_it_kills") {
+  Harm site(1, 3);
+  site.strike_now(FaultKind::volume_outage, 0, kForEver);
+  site.run_for(ms(10000));
+  CHECK(site.tells(2, "away for every host"));
+  site.strike_now(FaultKind::cut_all, 2, kForEver);
+  REQUIRE(site.within(ms(3000), [&] { return site.tells(2, "guests are killed in 1 s"); }));
+  CHECK_FALSE(site.harmed());
+  CHECK(site.within(ms(2100), [&] { return site.harmed(); }));
 }
 
 TEST_CASE("a_host_in_repair_limits_ride_out_and_status_tells_it") {
@@ -272,6 +282,18 @@ TEST_CASE("a_host_stays_off_if_a_fence_request_says_so") {
   site.d.fence(site.host(1), site.host(2), ms(30000), false, false);
   site.run_for(ms(40000));
   CHECK_FALSE(site.host(2).powered);
+}
+
+TEST_CASE("a_fence_request_outlasts_an_outage_in_which_nobody_decides") {
+  for_seeds(4, [&](std::uint64_t seed) {
+    Harm site(seed, 3);
+    site.strike_now(FaultKind::power_cut, 2, ms(0));
+    site.run_for(ms(5000));
+    site.strike_now(FaultKind::volume_outage, 0, ms(20000));
+    site.run_for(ms(2000));
+    site.d.fence(site.host(seed % 2), site.host(2), ms(60000), false, false);
+    CHECK(site.within(ms(50000), [&] { return site.d.marks["fencings by power-off"] == 1; }));
+  });
 }
 
 TEST_CASE("guests_run_again_after_a_loss_of_power_without_leases") {

@@ -186,10 +186,11 @@ void GrantExchange::add_problems(std::vector<Problem>& list, Instant now) const 
   const auto before = limit(now);
   if (before) add_outage_problems(list, *before, settings_, evidence_);
   if (const auto since = outage_.riding_since()) {
-    // act_until is T_F/2 after the last heartbeat.
-    const auto written = lease_.rights().act_until - settings_.timing.feed_window / 2;
-    const auto anchor = std::max(written, outage_.granted_by_all().value_or(written));
-    list.push_back(ride_out_problem(settings_, now - *since, now - anchor));
+    const auto window = settings_.timing.feed_window;
+    const auto written = lease_.rights().act_until - window / 2;
+    const auto by_all = std::max(written, outage_.granted_by_all().value_or(written));
+    const auto by_any = lease_.rights().feed_until - window;
+    list.push_back(ride_out_problem(settings_, {now - *since, now - by_all, now - by_any}));
   }
   if (!outage_.asks()) return;
   const auto where = host_text(settings_.self);

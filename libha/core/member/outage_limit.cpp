@@ -123,15 +123,22 @@ OutageLimit outage_limit(const MemberSettings& settings, const Evidence& evidenc
   return limit;
 }
 
-Problem ride_out_problem(const MemberSettings& settings, Duration lasted, Duration since_all) {
-  const auto seconds = [](Duration time) { return std::to_string(whole_ms(time) / 1000) + " s"; };
-  const bool all = settings.ride_out && since_all <= settings.timing.feed_window / 2;
-  auto what = std::string("the state volume is away for ") + (all ? "every host" : "most hosts") +
-              ": the domain has lived on grants for " + seconds(lasted) +
+Problem ride_out_problem(const MemberSettings& settings, const RideOut& ride) {
+  const auto seconds = [](Duration time) {
+    return std::to_string(whole_ms(std::max(time, Duration{})) / 1000) + " s";
+  };
+  const auto lately = settings.timing.feed_window / 4;
+  const auto grace = limit_without_grants(settings.timing);
+  const bool all = settings.ride_out && ride.since_all <= lately;
+  auto what = std::string("the state volume is away") + (all ? " for every host" : "") +
+              ": the domain has lived on grants for " + seconds(ride.lasted) +
               "; guests run on, nothing is started or decided";
-  const auto left = settings.majority_timeout + limit_without_grants(settings.timing) - since_all;
-  if (!all && settings.majority_timeout != Duration{})
-    append(what, "protected guests are killed within " + seconds(std::max(left, Duration{})));
+  if (ride.since_any > lately)
+    append(what, "grants extend the lease no more, so protected guests are killed in " +
+                     seconds(grace - ride.since_any));
+  else if (!all)
+    append(what, "not all hosts grant, so protected guests are killed in at most " +
+                     seconds(settings.majority_timeout + grace - ride.since_all));
   return {std::move(what), "state volume",
           "bring the volume's store back; until then a host that loses its links or its "
           "wardom-keeper, or whose wardomd stays down, is reset",

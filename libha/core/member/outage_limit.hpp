@@ -22,8 +22,13 @@ struct OutageLimit {
 OutageLimit outage_limit(const MemberSettings& settings, const Evidence& evidence,
                          const Board& board, const std::vector<HostId>& unasked, Instant now);
 
-// While this host lives on grants. since_all: since its last heartbeat, or grants from all.
-Problem ride_out_problem(const MemberSettings& settings, Duration lasted, Duration since_all);
+// While this host lives on grants.
+struct RideOut {
+  Duration lasted;
+  Duration since_all;  // since its last heartbeat, or grants from all
+  Duration since_any;  // since the moment from which its window counts
+};
+Problem ride_out_problem(const MemberSettings& settings, const RideOut& ride);
 
 // A problem where no majority would grant, and a note where only a majority would. Nothing where
 // the limit is what the settings intend.

@@ -26,7 +26,9 @@ const char* lease_change_text(LeaseState lease) {
 const char* volume_remedy(const std::string& error) {
   const auto says = [&](const char* words) { return error.find(words) != std::string::npos; };
   if (says("held for planned work")) return "run `wardomctl volume resume` when the work is done";
-  if (says("is held while")) return "wait for that command; `wardomctl volume show` has its state";
+  if (says("is held while"))
+    return "wait for that command; `wardomctl volume show` has its state. If its host is dead for "
+           "certain, run `wardomctl volume move --abandon --other-is-gone`";
   if (error.starts_with("cannot reach")) return "run `systemctl start wardom-keeper` on this host";
   if (error.starts_with("wardom-keeper has ended"))
     return "correct that, then run `systemctl restart wardom-keeper` on this host";
