@@ -77,7 +77,8 @@ def one_lab(stack: str, hosts: int, roles: list[str]) -> dict[str, dict[str, flo
     token, coefficient = TIMES["corosync"]
     tell(f"{stack}: a lab of {hosts} hosts with a guest each")
     found = {}
-    with Lab(stack, hosts, hosts, "--profile", "default", "--token", str(token),
+    # A watchdog would reset the host at about the time of its power-off.
+    with Lab(stack, hosts, hosts, "--no-watchdog", "--profile", "default", "--token", str(token),
              "--token-coefficient", str(coefficient)) as lab:
         for role in roles:
             victim, found[role] = hang_host(lab, role)
