@@ -149,6 +149,7 @@ class Upgrade(ScenarioCase):
 
 class From212e04c(Upgrade):
     released_level = 1
+    up_words = (*Upgrade.up_words, "--outage", "ride-out")  # its default is `fence`
 
 
 class Fromed687a8(Upgrade):
