@@ -88,13 +88,13 @@ enum class Planted : std::uint8_t {
   minority_extends,        // half of the hosts are enough to extend a lease
   off_by_answer,           // an off reading stands for a grant for ever
   only_all_extend,         // the grants of a majority extend nothing
-  any_bmc_believed,       // a BMC proves a death that nobody saw, whosever it is
-  unwatched_without_d,    // or without D of silence
-  own_boot_ended,         // the keeper's word on its earlier boot ends its present one too
-  returned_apart,         // hosts that fell silent together are no event once one is back
-  on_despite_fence,       // a host is powered on again although a fence request wants it off
-  orphan_by_silence,      // a move is undone because its command's host is silent
-  orphan_unwaited,        // or without waiting for its late commit
+  any_bmc_believed,        // a BMC proves a death that nobody saw, whosever it is
+  unwatched_without_d,     // or without D of silence
+  own_boot_ended,          // the keeper's word on its earlier boot ends its present one too
+  returned_apart,          // hosts that fell silent together are no event once one is back
+  on_despite_fence,        // a host is powered on again although a fence request wants it off
+  orphan_by_silence,       // a move is undone because its command's host is silent
+  orphan_unwaited,         // or without waiting for its late commit
 };
 inline constexpr int kPlanted = static_cast<int>(Planted::orphan_unwaited) + 1;
 const char* to_text(Planted planted);
