@@ -288,8 +288,8 @@ TEST_CASE("a vote outlives the adapter, for as long as the timeout", "[votequoru
   CHECK(one.votes(true).taken);
 }
 
-// Not so under load: corosync 3.1.7 sometimes ends the sync without quorum, and then has it.
-TEST_CASE("a vote that nobody polls counts in no later ring", "[.stale-vote]") {
+// However long it is kept for rings that follow one another (decision 0011).
+TEST_CASE("a vote that nobody polls counts in no later ring", "[votequorum]") {
   if (!possible()) return;
   Ring ring(3, device("wardom", 5000));
   if (!possible(&ring)) return;
@@ -299,13 +299,42 @@ TEST_CASE("a vote that nobody polls counts in no later ring", "[.stale-vote]") {
     Device one(ring, 1);
     REQUIRE(one.in_ring(ids({1, 2, 3}), 30s));
     CHECK(one.votes(true).taken);
+    REQUIRE(eventually([&] { return sees_vote(ring, 2, 1); }, 5s));
     ring.kill(3);
     REQUIRE(one.in_ring(ids({1, 2})));
   }
   ring.kill(2);
   REQUIRE(quorum.in_ring(ids({1}), 20s));
   const auto by_vote = [](const auto& one) { return one.quorate && one.nodes.size() < 3; };
-  CHECK(quorum.look([&](Client& c) { return std::ranges::none_of(c.quorum, by_vote); }));
+  const auto counted = [&](Client& c) { return std::ranges::any_of(c.quorum, by_vote); };
+  CHECK_FALSE(eventually([&] { return quorum.look(counted); }, 1s));
+}
+
+// The message that announces the vote waits for a token until the next sync has ended, and then
+// overwrites its sender's own flags. No timer is left to clear them (decision 0011).
+TEST_CASE("a vote first cast in a broken ring comes back until the next poll", "[votequorum]") {
+  if (!possible()) return;
+  Ring ring(3, device("wardom"));
+  if (!possible(&ring)) return;
+  for (int id : {1, 2, 3}) ring.start(id);
+  Client quorum(ring, 1);
+  {
+    Device one(ring, 1);
+    REQUIRE(one.in_ring(ids({1, 2, 3}), 30s));
+    CHECK(one.votes(false).taken);
+    const auto whole = one.ring().ring;
+    ring.kill(2);
+    ring.kill(3);
+    std::this_thread::sleep_for(300ms);  // for a token that this host may still hold
+    REQUIRE(one.votes(true, whole).taken);
+  }
+  REQUIRE(quorum.in_ring(ids({1}), 20s));
+  std::this_thread::sleep_for(5s);  // longer than timeout and sync_timeout
+  CHECK(quorum.quorate(true));
+  Device again(ring, 1);
+  REQUIRE(again.in_ring(ids({1})));
+  CHECK(again.votes(false).taken);
+  CHECK(quorum.quorate(false));
 }
 
 // Nobody votes on host 2 when the ring forms anew: corosync holds the sync there, for sync_timeout

@@ -80,7 +80,11 @@ set_tests_properties(sim.new_host_judges_nobody PROPERTIES LABELS "sim;fast" TIM
 # A host that is being added casts a vote, and one whose file still lacks it says that none is left.
 add_test(NAME sim.vote_of_a_new_host COMMAND wardom-sim --seed 727473 --rollouts
          --faults cut-all/2/2/0/7863995/2869000,storage-stall/2/2/0/9604690/80000)
-set_tests_properties(sim.vote_of_a_new_host PROPERTIES LABELS "sim;fast" TIMEOUT 60)
+# Rings form one after another, and corosync keeps the vote of a stopped daemon through all of them.
+add_test(NAME sim.vote_kept_in_sync COMMAND wardom-sim --seed 7002804 --rollouts
+         --faults corosync-down/3/3/0/1103210/3075957,cut-all/1/2/0/7595770/2307000)
+set_tests_properties(sim.vote_of_a_new_host sim.vote_kept_in_sync
+                     PROPERTIES LABELS "sim;fast" TIMEOUT 60)
 
 # Bounded in time; `scripts/sim` runs more.
 set(SEEDS ${CMAKE_CURRENT_SOURCE_DIR}/seeds.txt)

@@ -15,6 +15,10 @@ bool runs(const Host& host) {
   return host.powered && !host.frozen && host.corosync_up && host.ring_formed;
 }
 
+// Each new ring starts sync_timeout anew, so corosync may keep an unpolled vote for any time. That
+// vote is never counted again: the sync ends by a poll or by forgetting it, and blocks all clients.
+bool is_stuck_in_sync(const Votequorum& votes) { return votes.syncing && votes.rings_unpolled > 1; }
+
 }  // namespace
 
 void Hands::vote(const core::Vote& vote) {
@@ -67,6 +71,7 @@ void Domain::form_ring(Host& host, const RingId& ring) {
   votes.ring = ring;
   if (!options.quorum) return;
   votes.syncing = votes.registered && votes.alive;
+  ++votes.rings_unpolled;
   if (votes.syncing)
     wait_for_poll(host, kSyncTimeout);
   else
@@ -98,6 +103,7 @@ void Domain::poll_device(Host& host, const core::Vote& vote, LockVersion under) 
       check_cast(host, under);
     if (votes.cast && !vote.cast) ++marks["a vote withdrawn"];
     votes.alive = true;
+    votes.rings_unpolled = 0;
     votes.cast = vote.cast;
     votes.under = under;
     wait_for_poll(host, kDeviceTimeout);
@@ -126,7 +132,7 @@ void Domain::check_cast(const Host& host, LockVersion under) {
   if (host.ring.count() < hosts.size()) ++marks["a vote cast in a part of the ring"];
   for (const auto& other : hosts)
     if (runs(*other) && !host.ring.test(other->index) && !other->ring.test(host.index) &&
-        other->votes.cast && other->votes.under != under)
+        other->votes.cast && other->votes.under != under && !is_stuck_in_sync(other->votes))
       fail(129, "OneVote: host " + std::to_string(host.id.value) + " casts under lock version " +
                     std::to_string(under.value) + " while host " +
                     std::to_string(other->id.value) + ", outside its ring, casts under " +

@@ -252,6 +252,7 @@ struct Votequorum {
   LockVersion under;           // which that vote was cast under
   RingId ring;
   bool syncing{false};
+  int rings_unpolled{0};       // that have begun to form since the last poll
   bool quorate{false};         // as told last
   std::uint64_t timer{0};      // of the newest wait
 };
