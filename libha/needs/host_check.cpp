@@ -30,6 +30,8 @@ class HostLook {
     if (need.starts_with(need::kAddress)) return !can_listen_on(name);
     if (need.starts_with(need::kHostCpu)) return !are_online(site_, "cpu", name);
     if (need.starts_with(need::kNumaNode)) return !are_online(site_, "node", name);
+    if (const auto colon = name.find(':'); need.starts_with(need::kMounted))
+      return lacks_mount(name.substr(colon + 1), name.substr(0, colon));
     if (!name.starts_with('/')) return false;
     if (need.starts_with(need::kShared)) return lacks_mount(name);
     if (need.starts_with(need::kNewState))
@@ -42,9 +44,11 @@ class HostLook {
   }
 
  private:
-  bool lacks_mount(const std::string& path) {
+  // `type`: a mount of that type will do as well, but for the host's root.
+  bool lacks_mount(const std::string& path, const std::string& type = {}) {
     const auto facts = probe_.look(path);
     if (facts.presence == Presence::no_answer) return true;
+    if (!type.empty() && facts.mount.type == type && facts.mount.point != "/") return false;
     return !facts.mount.is_shared() && !probe_.is_declared_mount(path, facts) &&
            !probe_.is_exported(facts);
   }
@@ -87,7 +91,9 @@ need::Needs needs_beyond_record(const GuestEntry& guest, const guestxml::Binding
 need::Needs needs_before_start(const GuestEntry& guest) {
   need::Needs vital;
   for (const auto& one : guest.needs)
-    if (one.starts_with(need::kShared) || one.starts_with(need::kState)) vital.push_back(one);
+    if (one.starts_with(need::kShared) || one.starts_with(need::kMounted) ||
+        one.starts_with(need::kState))
+      vital.push_back(one);
   const auto things = guestxml::host_local_things(guest.xml, {});
   if (guest.manager != Manager::wardom || !things) return vital;
   for (const auto& thing : things.value()) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/outcome/try.hpp>
 #include <filesystem>
+#include <iterator>
 #include <map>
 #include <set>
 #include <sstream>
@@ -181,17 +182,32 @@ class Inspector {
       return refuse_local(thing, facts, beyond_xml);
     if (!blocks) return;
     if (path.starts_with("/dev/")) return need_device(thing);
-    if (detected || (is_state(thing) && probe_.is_declared_mount(path, facts)))
-      vital_.push_back(probe_.look(folder_of(path)).mount.id == facts.mount.id ? of_folder
-                                                                               : of_itself);
-    for (const auto& earlier : {of_folder, of_itself})
-      if (listed(subject_.recorded, earlier)) vital_.push_back(earlier);
+    if (holds_data(thing.kind)) need_mount(path, facts, detected);
     if (is_state(thing)) return need_state(thing);
     const bool disk = thing.where.find("/disk") != std::string::npos;
     more_.push_back(need::make(disk ? need::kDisk : need::kPath, path));
     if (facts.presence == Presence::absent)
       remark(finding(thing, thing.why + ": it does not exist on this host",
                      "create it, or mount its storage"));
+  }
+
+  // Where a mount is missing, an old file may lie beneath it. So a mount that was seen once stays a
+  // need, also while it is missing here.
+  void need_mount(const std::string& path, const PathFacts& facts, bool detected) {
+    const auto folder = folder_of(path);
+    const auto is_of_path = [&](const std::string& one) {
+      return (one.starts_with(need::kShared) || one.starts_with(need::kMounted)) &&
+             (one.ends_with(":" + folder) || one.ends_with(":" + path));
+    };
+    const auto before = vital_.size();
+    std::ranges::copy_if(subject_.recorded, std::back_inserter(vital_), is_of_path);
+    const auto mounted = [&] {
+      return probe_.look(folder).mount.id == facts.mount.id ? folder : path;
+    };
+    if (detected || probe_.is_declared_mount(path, facts))
+      vital_.push_back(need::make(need::kShared, mounted()));
+    else if (vital_.size() == before && facts.mount.point != "/" && !facts.mount.type.empty())
+      vital_.push_back(need::make(need::kMounted, facts.mount.type + ":" + mounted()));
   }
 
   // A guest from before devices were looked for may rely on a hook that activates them.

@@ -93,6 +93,8 @@ HugePages huge_pages(const Needs& needs, const std::vector<std::string>& offers)
 std::string lack_text(const std::string& need, const std::string& guest_name) {
   const auto name = need.substr(need.find(':') + 1);
   if (need.starts_with(kShared)) return "does not have " + name + " mounted from shared storage";
+  if (const auto colon = name.find(':'); need.starts_with(kMounted))
+    return "does not have " + name.substr(colon + 1) + " on a mount of " + name.substr(0, colon);
   if (need.starts_with(kState)) return "does not see its TPM state or NVRAM " + name;
   if (need.starts_with(kNewState)) return "has no folder for its TPM state or NVRAM " + name;
   if (need.starts_with(kName)) return "has another guest called " + guest_name;

@@ -30,6 +30,7 @@ inline constexpr std::string_view kRest = "rest:";
 
 // Added by the check.
 inline constexpr std::string_view kShared = "shared:";        // the path is on shared storage
+inline constexpr std::string_view kMounted = "mounted:";      // TYPE:PATH, on that file system
 inline constexpr std::string_view kState = "state:";          // TPM state or NVRAM that exists
 inline constexpr std::string_view kNewState = "new-state:";   // the same before the first start
 inline constexpr std::string_view kPath = "path:";            // firmware, kernel, emulator, folder
