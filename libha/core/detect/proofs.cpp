@@ -226,6 +226,14 @@ std::string life_sign(const Evidence& evidence, HostId host, Instant now) {
              : "its disk heartbeat has not been seen silent for long enough";
 }
 
+bool may_use_other_copy(const Evidence& evidence, HostId host, Instant now) {
+  const auto& member = evidence.of(host);
+  const auto& power = member.power;
+  // A wardomd that is heard without a keeper tells that the host holds no lease on any copy.
+  return host != evidence.self() && member.disk.slot && !member.disk.grew && !member.dead_since &&
+         power.on_asked > power.off_asked && !member.heard_booting(now, evidence.timing());
+}
+
 ProofAbout proof_about(const Evidence& evidence, HostId host, const Incarnation& incarnation,
                        Instant now) {
   const auto* member = evidence.find(host);
@@ -244,6 +252,9 @@ ProofAbout proof_about(const Evidence& evidence, HostId host, const Incarnation&
   const bool on_volume = disk.slot && incarnation.number <= disk.incarnation.number;
   if (on_volume) {
     lease = newest_lease(evidence, *member, now);
+    if (lease.until && may_use_other_copy(evidence, host, now))
+      lease = {false, {}, "it has power, and has not written this state volume since wardomd "
+                          "started here; one of the two hosts may use a copy of the volume"};
     if (!lease.over && incarnation.number < disk.incarnation.number)
       lease = earlier_lease(evidence, *member, incarnation, now);
     if (member->announced.go_elsewhere())

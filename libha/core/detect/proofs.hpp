@@ -44,6 +44,10 @@ ProofAbout proof_about(const Evidence& evidence, HostId host, const Incarnation&
 // being able to look is a reason too: an operator's word is not taken against either.
 std::string life_sign(const Evidence& evidence, HostId host, Instant now);
 
+// The host has power, and this daemon has never seen it write the state volume. It may run its
+// guests by another copy of the volume, so its silence here proves nothing.
+bool may_use_other_copy(const Evidence& evidence, HostId host, Instant now);
+
 const char* to_text(Proof proof);  // "power-off", "lease-expired", …
 
 // D as an observer counts it for the host that wrote `slot` (docs/proofs.md, the observer's side).

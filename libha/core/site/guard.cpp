@@ -6,6 +6,7 @@
 
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/detect/majority.hpp"
+#include "libha/core/detect/proofs.hpp"
 #include "libha/core/model/guest_life.hpp"
 
 namespace wardom::core {
@@ -222,6 +223,13 @@ void Guard::watch(DomainId domain, OwnCell<Decision>& cell, bool armed, const Fi
     return;
   }
   if (!guarded) return;
+  // On a copy of the volume every other domain is silent.
+  for (const HostId host : evidence_.members())
+    if (may_use_other_copy(evidence_, host, now)) {
+      ward.why = host_text(host) + " has power, and has not written this state volume; this host " +
+                 "may use a copy of the volume";
+      return;
+    }
   const bool ever_lived = seen->board().highest_version() != LockVersion{};
   if (ever_lived && !std::exchange(ward.told, true))
     turn.note({Severity::warning, "guard", {}, {}, {}, {},
