@@ -168,17 +168,14 @@ std::optional<Seeker> Scheduler::placement_request(GuestId guest, const GuestFac
     waves_.waits_no_more(guest);  // it waits for the retry, not for its wave
     return std::nullopt;
   }
-  auto request = capacity_.seeker(entry, board_.wishes_of(entry));
-  if (const auto& home = entry.home; home.host != kNoHost) {
-    const auto& maintenance = board_.table(home.host).record.maintenance;
-    if (maintenance && !maintenance->on && maintenance->since == home.since)
-      request.rules.prefer.insert(request.rules.prefer.begin(), home.host);
-  }
+  auto request = capacity_.recovery_seeker(facts);
+  const bool recovers = !recovery_of(newest).is_zero();
   const Claim* last_refusal = nullptr;
   for (const auto& claim : facts.claims) {
-    if (claim.entry->phase != GuestPhase::refused) request.previous.push_back(claim.host);
     if (claim.entry->phase != GuestPhase::refused || claim.entry->generation < recorded_by(entry))
       continue;
+    // The target of a migration that was called off has refused no start of this recovery.
+    if (recovers && claim.entry->recovery.is_zero()) continue;
     request.tried.push_back(claim.host);
     if (last_refusal == nullptr || claim.entry->generation > last_refusal->entry->generation)
       last_refusal = &claim;

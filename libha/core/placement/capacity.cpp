@@ -123,6 +123,19 @@ Seeker Capacity::seeker(const GuestEntry& entry, const GuestWishes& wishes) cons
   return seeker;
 }
 
+Seeker Capacity::recovery_seeker(const GuestFacts& facts) const {
+  const auto& entry = *facts.newest()->entry;
+  auto request = seeker(entry, board_.wishes_of(entry));
+  if (const auto& home = entry.home; home.host != kNoHost) {
+    const auto& maintenance = board_.table(home.host).record.maintenance;
+    if (maintenance && !maintenance->on && maintenance->since == home.since)
+      request.rules.prefer.insert(request.rules.prefer.begin(), home.host);
+  }
+  for (const auto& claim : facts.claims)
+    if (claim.entry->phase != GuestPhase::refused) request.previous.push_back(claim.host);
+  return request;
+}
+
 Occupancy Capacity::occupancy(const std::vector<HostId>& emptied, Instant now) const {
   Occupancy occupancy{candidates(now)};
   std::set<HostId> hosts(emptied.begin(), emptied.end());
@@ -166,7 +179,7 @@ std::vector<Foreseen> Capacity::foresee(const std::vector<HostId>& lost, Instant
     if (newest == nullptr || !gone(newest->host) || liveness_.ended(*newest) ||
         newest->entry->wanted != Wanted::running || newest->entry->manager != Manager::wardom)
       continue;
-    requests.push_back(seeker(*newest->entry, *newest->entry));
+    requests.push_back(recovery_seeker(facts));
     from[guest].second = newest->host;
   }
   for (const auto& request : requests) from[request.guest].first = &request;

@@ -43,6 +43,8 @@ class Capacity {
   std::vector<Candidate> candidates(Instant now) const;
   // A guest with what it has used lately. `wishes`: as for seeker_of().
   Seeker seeker(const GuestEntry& entry, const GuestWishes& wishes) const;
+  // A guest that has lost its host, as both a recovery and foresee() place it.
+  Seeker recovery_seeker(const GuestFacts& facts) const;
   // Counts a guest that is about to come to the host.
   void promise(Candidate& host, const GuestEntry& entry) const;
   // The candidates but for `emptied`, and the guests that run on them, on `emptied` and on hosts in
