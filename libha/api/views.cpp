@@ -434,19 +434,30 @@ json::value host_list(const Sight& sight) {
 
 namespace {
 
-// null: it is in none. `leaving`: guests that are to leave it still, and why they have not.
+// null: it is in none. `leaving`: guests that are on it, on their way to it, or have left it and do
+// not run yet; and why they stay.
 json::value maintenance_object(const Sight& sight, HostId host) {
   const auto& member = sight.loop.member();
   const auto word = member.maintenance(host);
   if (!word) return nullptr;
   const Names names(sight.config, member);
   json::array leaving;
-  for (const auto& guest : guests_by_name(sight))
-    if (guest.owner == host && guest.entry.wanted == Wanted::running && word->on)
-      leaving.push_back(json::object{
-          {"name", guest.entry.name},
-          {"manager", guest.entry.manager == Manager::pacemaker ? "pacemaker" : "wardom"},
-          {"stays", names.in_text(guest.entry.reason)}});
+  for (const auto& guest : guests_by_name(sight)) {
+    const auto& entry = guest.entry;
+    const bool here = guest.owner == host;
+    const bool on_its_way = guest.last_held_on == host && entry.phase != GuestPhase::holding &&
+                            entry.home == Home{host, word->since};
+    if (!word->on || entry.wanted != Wanted::running ||
+        !(here || on_its_way || guest.arrives_on == host))
+      continue;
+    const auto stays = here                    ? entry.reason
+                       : guest.refusal.empty() ? ""
+                                               : "it is down, and refused by " + guest.refusal;
+    leaving.push_back(
+        json::object{{"name", entry.name},
+                     {"manager", entry.manager == Manager::pacemaker ? "pacemaker" : "wardom"},
+                     {"stays", names.in_text(stays)}});
+  }
   return json::object{{"on", word->on},
                       {"restart", word->restart},
                       {"since_ms", word->since.ms},

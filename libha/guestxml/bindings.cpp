@@ -169,8 +169,16 @@ class BindingReader {
     if (name == "graphics") graphics(device);
     if (name == "tpm" && text_at(device.child("backend"), "type") == "emulator") support("swtpm");
     if (name == "filesystem") add(need::kPath, text_at(device.child("binary"), "path"));
+    if (text_at(device, "type") == "file") writes_into(text_at(device.child("source"), "path"));
+    writes_into(text_at(device.child("log"), "file"));
     for (auto source : device.children("source"))
       if (text_at(source, "mode") == "bind") listens(text_at(source, "host"), device);
+  }
+
+  // QEMU creates the file, but not its folder.
+  void writes_into(const std::string& file) {
+    if (file.starts_with('/') && !file.starts_with("/dev/"))
+      add(need::kPath, file.substr(0, file.rfind('/')));
   }
 
   void listens(const std::string& address, pugi::xml_node device) {

@@ -189,7 +189,7 @@ std::optional<Seeker> Scheduler::placement_request(GuestId guest, const GuestFac
         return std::find(request.tried.begin(), request.tried.end(), candidate.host) !=
                request.tried.end();
       });
-  if (!exhausted) return request;
+  if (!exhausted || returns_to_its_host(newest, request, turn.now.at)) return request;
   // Every fit host has refused: all may be asked again, one per round.
   const bool first = attempt == attempts_.end() || attempt->second.rounds == 0;
   back_off(guest, entry.name, "every fit host has refused it or not answered", recovery_of(newest),
@@ -200,18 +200,22 @@ std::optional<Seeker> Scheduler::placement_request(GuestId guest, const GuestFac
   return request;
 }
 
+// For want of others, a guest that its live host has stopped starts there again, also during that
+// host's maintenance.
+bool Scheduler::returns_to_its_host(const Claim& newest, const Seeker& request, Instant now) const {
+  return failed_in_this_boot(newest) && std::ranges::count(request.tried, newest.host) == 0 &&
+         std::ranges::count(capacity_.fit_hosts(now, true), newest.host, &Candidate::host) != 0;
+}
+
 void Scheduler::assign(const std::vector<Seeker>& requests, const std::vector<Candidate>& fit,
                        Turn& turn) {
   const auto& guests = board_.guests();
-  const auto is_fit = [&](HostId host) {  // or would be, but for its maintenance
-    const auto all = capacity_.fit_hosts(turn.now.at, true);
-    return std::any_of(all.begin(), all.end(),
-                       [&](const Candidate& one) { return one.host == host; });
-  };
   for (auto chosen : place(requests, fit, capacity_.settings().policy)) {
     const auto& facts = guests.at(chosen.guest);
     const auto& old = *facts.newest();
-    if (chosen.target == kNoHost && failed_in_this_boot(old) && is_fit(old.host)) {
+    if (chosen.target == kNoHost &&
+        returns_to_its_host(old, *std::ranges::find(requests, chosen.guest, &Seeker::guest),
+                            turn.now.at)) {
       chosen.target = old.host;
       chosen.why = "no other host can take it, and it had room there until it failed";
     }

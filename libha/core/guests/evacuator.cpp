@@ -55,6 +55,8 @@ std::string obstacle_remedy(const GuestEntry& own, const EvacuationMove& move,
              " min after the cancel, or at once by " + migrate;
     case EvacuationObstacle::failed:
       return "mend that, and wait for the next attempt or run " + migrate;
+    case EvacuationObstacle::came_back:
+      return "`wardomctl timeline` has the other hosts' reasons; mend that, and repeat the command";
     case EvacuationObstacle::room:
       break;
   }
@@ -71,8 +73,11 @@ Problem stays_problem(const GuestEntry& own, const EvacuationMove& move, HostId 
                 ", and stays: " + obstacle,
             own.name,
             remedy +
-                "; or let it be shut down, to start elsewhere: `wardomctl host maintenance on " +
-                host_text(self) + " --restart`" + by_copy(own)};
+                (move.restart ? ""
+                              : "; or let it be shut down, to start elsewhere: `wardomctl host "
+                                "maintenance on " +
+                                    host_text(self) + " --restart`") +
+                by_copy(own)};
   const auto what = "is to go home to " + host_text(move.to) + ", and stays: " + obstacle;
   if (for_health) return {what, own.name, remedy + "; or leave it here", true};
   return {what, own.name,
@@ -166,6 +171,11 @@ void Evacuator::send_away(GuestId guest, Turn& turn) {
     attempt.obstacle = kNoHostCanTakeIt + place.why;
     return publish_obstacle(guest, attempt.obstacle);
   }
+  if (attempt.stopped && own.generation > *attempt.stopped) {
+    attempt.kind = EvacuationObstacle::came_back;
+    attempt.obstacle = "it was shut down, no other host could start it, and it runs here again";
+    return publish_obstacle(guest, attempt.obstacle);
+  }
   const auto* seen = guests_.find(guest);
   const bool live = can_migrate_ &&
                     (attempt.failed_migrations < kMigrationsBeforeRestart || !move.restart) &&
@@ -229,6 +239,7 @@ void Evacuator::stop_to_restart(GuestId guest, HostId to, const std::string& obs
   plan.failed = plan.writes_late = failed;
   plan.for_maintenance = true;
   auto& own = stopper_.begin(guest, std::move(plan));
+  attempts_.at(guest).stopped = own.generation;
   if (failed) own.anew = Anew::elsewhere;
   record_home(board_, table_, own);
   turn.note({Severity::notice, "target", table_.self(), guest, recovery, Step::parting,

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -25,7 +26,14 @@
 namespace wardom::core {
 
 // Why a guest that has to go stays.
-enum class EvacuationObstacle : std::uint8_t { room, unconfigured, not_running, cancelled, failed };
+enum class EvacuationObstacle : std::uint8_t {
+  room,
+  unconfigured,
+  not_running,
+  cancelled,
+  failed,
+  came_back
+};
 
 class Evacuator {
  public:
@@ -60,6 +68,7 @@ class Evacuator {
     unsigned failed_migrations{0};
     EvacuationObstacle kind{EvacuationObstacle::room};
     EvacuationMove move{};
+    std::optional<Generation> stopped{};  // it was held by this one when it was stopped to leave
   };
 
   void forget_other_moves();

@@ -400,7 +400,7 @@ void MigrationQueue::retry_or_fail(Entry& entry, const MigrationOutcome& outcome
   auto& request = entry.request;
   auto& history = entry.history;
   if (outcome.attempted) ++history.sent;
-  if (!outcome.attempted && !history.cancelled && !is_needed(entry))
+  if (!outcome.guest_lost && !history.cancelled && !is_needed(entry))
     return withdraw(entry, evacuation_over_text(request.spec.cause), turn);
   if (outcome.retry == Retry::never || outcome.guest_lost || history.cancelled)
     return fail(entry, outcome.why, turn);

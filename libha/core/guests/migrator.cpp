@@ -471,8 +471,14 @@ Migrator::Obstacle Migrator::why_given_up(const GuestEntry& own, const Migration
   if (const auto* sending = std::get_if<Sending>(&migration.step);
       sending != nullptr && now >= sending->switch_by)
     return {"it did not switch to post-copy in time", Retry::anywhere};
-  if (migration.is_evacuation() && offering && !evacuation_move(table_, own))
+  // A host's health may call for it again in a moment; a person's word stands.
+  if (migration.is_evacuation() && !evacuation_move(table_, own) &&
+      (offering || migration.spec.cause == MigrationCause::maintenance))
     return {evacuation_over_text(migration.spec.cause)};
+  // Pacemaker would answer a failure with a restart.
+  if (const auto& maintenance = board_.table(hand_over.other).record.maintenance;
+      maintenance && maintenance->on && own.manager == Manager::wardom)
+    return {there + " has entered maintenance", Retry::elsewhere};
   if (const auto* claim = find_claim(board_, own.guest, hand_over.other, hand_over.generation)) {
     if (holder_is_dead(board_, *claim)) return {there + " is dead", Retry::elsewhere};
     if (is_active(claim->entry->phase)) return {};

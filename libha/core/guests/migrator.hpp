@@ -69,7 +69,7 @@ class Migrator {
   // It lets this host send a guest that it holds, and no earlier attempt has used it.
   bool can_use(const Assignment& assignment) const;
   // Offers the guest by an assignment that it can_use(). An evacuation's migration is given up if
-  // that ends before the guest is sent.
+  // that ends first: for health, only before the guest is sent.
   void begin(const Assignment& assignment, const MigrationSpec& spec, Instant deadline);
   // A new rate limit in MiB/s; 0: none.
   void limit(GuestId guest, std::uint64_t rate_mib, Turn& turn);

@@ -70,6 +70,7 @@ class OwnTable {
 
   const HostTable& content() const { return cell_.wanted(); }
   const std::vector<GuestEntry>& entries() const { return cell_.wanted().guests; }
+  bool in_maintenance() const { return content().maintenance && content().maintenance->on; }
   const GuestEntry* find(GuestId guest) const;
   // Each call of these two begins a new revision, also where nothing is changed or found.
   HostTable& change() { return cell_.change(); }

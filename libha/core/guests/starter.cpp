@@ -18,6 +18,7 @@ namespace {
 constexpr Duration kPrepareHookTimeout = std::chrono::seconds{5};
 constexpr Duration kStartHookTimeout = std::chrono::seconds{20};
 constexpr int kMaxResumeAttempts = 5;
+constexpr const char* kInMaintenance = "this host is in maintenance";
 
 // Without a definition an incoming guest is transient, and libvirt deletes its TPM state when the
 // migration fails. Defining it also makes libvirt find its pool volumes. The XML is libvirt's own.
@@ -243,6 +244,9 @@ void Starter::check(GuestId guest, PendingStart& pending, Turn& turn) {
   const Cause cause = pending.assignment.cause;
   const bool cold = cause != Cause::protect && cause != Cause::migrate;
   if (cold && machine_stops_) return refuse(guest, pending, "this host shuts down", turn);
+  // The decider may not have known yet. A guest that no other host could start comes back.
+  if (is_recovery(cause) && pending.assignment.from != table_.self() && table_.in_maintenance())
+    return refuse(guest, pending, kInMaintenance, turn);
   // While the lock changes hands no decision leads, which says nothing against this claim. After
   // any wait the cells are read again.
   const bool waits =
@@ -385,10 +389,8 @@ void Starter::await_image_lock(GuestId guest, PendingStart& pending, const std::
 
 void Starter::retry_locked(GuestId guest, PendingStart& pending, Turn& turn) {
   if (!guests_.responsive() || turn.now.at < std::get<Locked>(pending.step).retry_at) return;
-  const auto& maintenance = table_.content().maintenance;
   if (machine_stops_) return refuse(guest, pending, "this host shuts down", turn);
-  if (maintenance && maintenance->on)
-    return refuse(guest, pending, "this host is in maintenance", turn);
+  if (table_.in_maintenance()) return refuse(guest, pending, kInMaintenance, turn);
   start(pending, turn);
 }
 
@@ -441,6 +443,7 @@ void Starter::await_arrival(GuestId guest, PendingStart& pending, Turn& turn) {
         return refuse(guest, pending, "it runs here, and " + from + " has not yielded it", turn);
       if (!std::holds_alternative<Arriving>(pending.step)) {
         if (machine_stops_) return refuse(guest, pending, "this host shuts down", turn);
+        if (table_.in_maintenance()) return refuse(guest, pending, kInMaintenance, turn);
         Arriving arriving{};
         if (!own->hand_over->done && is_defined_first(own->xml)) {
           auto& act = order_act(Act::define, *own, turn);

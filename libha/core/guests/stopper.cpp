@@ -216,6 +216,9 @@ void Stopper::shut_down(GuestId guest, StopSequence& sequence, ShuttingDown& ste
   const std::string by = plan.shutdown_timeout ? "" : " by its isolation response";
   if (gone) {
     sequence.step = Killing{"shut down" + by, std::nullopt, now};
+  } else if (plan.for_maintenance && !maintenance_move(board_, table_, *table_.find(guest))) {
+    asked_to_shut_down_[guest] = {plan, now + 2 * timing_.shutdown_patience};
+    call_off(guest, sequence, "the maintenance is over", turn);
   } else if (plan.shutdown_timeout == Duration::zero() ||
              (seen != nullptr && (seen->running == Running::io_error || seen->in_post_copy))) {
     sequence.step = Killing{"killed", std::nullopt, now};  // it cannot react to its power button
@@ -250,7 +253,21 @@ bool Stopper::finish(GuestId guest, const StopPlan& plan, const std::string& how
   return true;
 }
 
+// A shutdown that follows a stop that was called off is not its administrator's wish.
+void Stopper::resume_called_off_stop(const GuestSeen& seen, Instant now) {
+  if (seen.running != Running::no) return;
+  const auto asked = asked_to_shut_down_.extract(seen.guest);
+  const auto* own = table_.loaded() ? table_.find_held(seen.guest) : nullptr;
+  if (asked && now < asked.mapped().until && seen.stopped == Stopped::by_guest && own != nullptr &&
+      !own->parting && !own->hand_over && own->wanted == Wanted::running) {
+    auto plan = asked.mapped().plan;
+    plan.for_maintenance = false;
+    begin(seen.guest, std::move(plan));
+  }
+}
+
 void Stopper::on_guest(const GuestSeen& seen, Turn& turn) {
+  resume_called_off_stop(seen, turn.now.at);
   const auto found = sequences_.find(seen.guest);
   if (found != sequences_.end() && found->second.plan.switched && seen.running == Running::yes)
     kill_resumed_source(table_.self(), seen, turn);

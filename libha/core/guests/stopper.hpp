@@ -7,9 +7,11 @@
 // First the own table marks the guest as parting. Nothing is done before that is stored, and from
 // then on the sequence runs to the yield, whatever happens to the links or to this daemon.
 // Otherwise a guest that obeys its power button a minute later would count as stopped by its
-// administrator. The yield needs libvirt's answer that no QEMU of the guest is left, so a kill is
-// ordered even for a guest that is seen to be off. Then it waits until nothing that the guest wrote
-// can land any more (decision 0032).
+// administrator; only the end of a maintenance calls a shutdown off.
+//
+// The yield needs libvirt's answer that no QEMU of the guest is left, so a kill is ordered even for
+// a guest that is seen to be off. Then it waits until nothing that the guest wrote can land any
+// more (decision 0032).
 #pragma once
 
 #include <cstddef>
@@ -109,6 +111,11 @@ class Stopper {
     bool inherited{false};  // begun by an earlier daemon of this boot
   };
 
+  struct CalledOff {
+    StopPlan plan;
+    Instant until;  // it may obey its power button
+  };
+
   IsolationResponse response_of(const GuestEntry& own) const {
     return own.isolation.value_or(default_response_);
   }
@@ -120,6 +127,7 @@ class Stopper {
   void choose_first_step(GuestId guest, StopSequence& sequence, bool isolated, Turn& turn);
   void confirm_failure(GuestId guest, StopSequence& sequence, Turn& turn);
   void call_off(GuestId guest, StopSequence& sequence, const std::string& why, Turn& turn);
+  void resume_called_off_stop(const GuestSeen& seen, Instant now);
   void shut_down(GuestId guest, StopSequence& sequence, ShuttingDown& step, Turn& turn);
   bool finish(GuestId guest, const StopPlan& plan, const std::string& how, Turn& turn);
 
@@ -131,6 +139,7 @@ class Stopper {
   const Starter& starter_;
   const IsolationResponse default_response_;
   std::map<GuestId, StopSequence> sequences_;
+  std::map<GuestId, CalledOff> asked_to_shut_down_;
   RecoveryId isolation_;  // shared by all guests that one isolation stops
 };
 

@@ -54,6 +54,15 @@ GuestView view_claim(const Claim& claim, const Board& board, const Target& targe
     view.owner = claim.host;
   else
     static_cast<GuestWishes&>(view.entry) = board.wishes_of(*claim.entry);
+  for (const auto& other : board.guests().at(claim.entry->guest).claims) {
+    const auto& entry = *other.entry;
+    if (entry.phase == GuestPhase::claimed_incoming &&
+        board.verdict_on(other.host, entry.holder) == nullptr)
+      view.arrives_on = other.host;
+    if (entry.phase == GuestPhase::refused && view.owner == kNoHost &&
+        entry.recovery == claim.entry->recovery && entry.generation >= recorded_by(*claim.entry))
+      view.refusal = host_text(other.host) + ": " + entry.reason;
+  }
   if (claim.host == self)
     if (const auto* seen = target.seen(claim.entry->guest)) view.running = seen->running;
   return view;

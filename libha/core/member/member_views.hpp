@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 
 #include "libha/core/detect/judge.hpp"
 #include "libha/core/model/inputs.hpp"
@@ -30,6 +31,8 @@ struct GuestView {
   Running running{Running::unknown};  // according to libvirt, for guests of this host
   HostId recorded_on{};               // whose table has `entry`
   HostId last_held_on{};              // the same, unless that host only claimed or refused it
+  HostId arrives_on{};                // the target of a migration that is under way
+  std::string refusal{};              // of its start, while nobody owns it: "host 2: REASON"
 };
 
 }  // namespace wardom::core
