@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "libha/libvirt/guest_answers.hpp"
+#include "libha/libvirt/guest_log.hpp"
 #include "libha/libvirt/guest_state_files.hpp"
 #include "libha/libvirt/migration_overrides.hpp"
 #include "libha/libvirt/post_copy.hpp"
@@ -169,7 +170,13 @@ ActDone abort_migration(virConnectPtr conn, GuestId guest, const std::function<b
     answer.settled = false;
     return answer;
   }
-  return state_now(conn, guest);
+  ActDone answer = state_now(conn, guest);
+  // A libvirtd that is told to stop finishes the job first, and the next one knows no reason.
+  if (answer.state == RunState::shut_off && answer.cause == StopCause::unknown)
+    if (const Found found = find(conn, guest);
+        found.guest && was_ended_by_migration(virDomainGetName(found.guest.get())))
+      answer.cause = StopCause::migrated;
+  return answer;
 }
 
 ActDone resume_paused_source(virConnectPtr conn, GuestId guest) {
