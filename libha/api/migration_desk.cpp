@@ -326,7 +326,7 @@ std::string MigrationDesk::failure_text(const history::MigrationRecord& record) 
   const auto own = std::ranges::find(guests, record.guest, &GuestEntry::guest);
   const auto* seen = member.seen_here(record.guest);
   const bool stays = own != guests.end() && own->phase == GuestPhase::holding && !own->hand_over &&
-                     !own->parting && core::goes_on(seen) && !seen->paused_by_libvirt;
+                     !own->parting && seen != nullptr && seen->running == core::Running::yes;
   return record.why + (stays ? "; " + record.name + " goes on running on " + record.from
                              : "; see `wardomctl guest show " + record.name + "`");
 }

@@ -51,7 +51,12 @@ void MigrationVerifier::verify(GuestId guest, HostId to, std::optional<WallTime>
       Pending{guest, to, paused_at ? paused_at : pauses_.paused_at(guest),
               probes ? to_text(view->entry.up_when) : "", view && view->entry.up,
               sight.loop.now().at + timeout, std::move(then)});
-  if (const auto why = relay_.why_unreachable(to); !why.empty()) {
+  const auto& own = sight.loop.member().own_table().guests;
+  if (const auto sent = std::ranges::find(own, guest, &GuestEntry::guest);
+      sent != own.end() && sent->hand_over && sent->hand_over->paused) {
+    pending.ended = true;
+    pending.outcome.why = "it was paused, and stays so";
+  } else if (const auto why = relay_.why_unreachable(to); !why.empty()) {
     pending.ended = true;
     if (probes) pending.outcome.why = "its probe " + pending.probe + " was not tried: " + why;
   }

@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "libha/libvirt/guest_answers.hpp"
+#include "libha/libvirt/guest_calls.hpp"
 #include "libha/libvirt/guest_log.hpp"
 #include "libha/libvirt/guest_state_files.hpp"
 #include "libha/libvirt/migration_overrides.hpp"
@@ -95,14 +96,33 @@ std::optional<ActDone> refusal_of_post_copy(virConnectPtr conn, const MigrationJ
 
 }  // namespace
 
+// QEMU opens the disks of a guest that arrives paused when it is resumed. Before version 10 it
+// aborts if such a guest is migrated again, and only its counters tell.
+std::string why_not_migrated_paused(virDomainPtr guest) {
+  int state = VIR_DOMAIN_NOSTATE;
+  virDomainGetState(guest, &state, nullptr, 0);
+  if (state == VIR_DOMAIN_PMSUSPENDED) return "it is suspended to RAM";
+  auto* conn = virDomainGetConnect(guest);
+  if (core::has_capability(versions_of(conn), core::Capability::migrates_inactive_disks) ||
+      disk_requests(conn, id_of(guest)).value_or(0) > 0)
+    return {};
+  return "it is paused, and may not have run on this host; QEMU before 10.0 can crash if such a "
+         "guest is migrated";
+}
+
 ActDone migrate_guest(virConnectPtr conn, MigrationJob& job, bool encrypted,
                       DefinitionReader& reader) {
   if (job.spec().continues) return continue_post_copy(conn, job, encrypted);
   const GuestId guest = job.guest();
   const Found found = find(conn, guest);
   if (!found.answered) return failed(conn, guest, "look-up: " + found.fault.text);
-  if (!found.guest || state_of(conn, guest) != RunState::running)
+  const auto state = condition_of(conn, guest).now;
+  const bool paused = state.state == RunState::paused && !state.paused_by_libvirt &&
+                      !state.in_post_copy && job.spec().method == core::MigrationMethod::pre_copy;
+  if (!found.guest || (state.state != RunState::running && !paused))
     return failed(conn, guest, "it does not run here, and only a running guest is migrated");
+  if (auto why = paused ? why_not_migrated_paused(found.guest.get()) : ""; !why.empty())
+    return failed(conn, guest, why + "; " + kPausedRemedy);
   if (job_of(found.guest.get()) == Job::outgoing)
     return failed(conn, guest, "somebody else is migrating it; see `virsh domjobinfo`");
   const auto no_post_copy = refusal_of_post_copy(conn, job);
@@ -125,8 +145,11 @@ ActDone migrate_guest(virConnectPtr conn, MigrationJob& job, bool encrypted,
   const auto plan = plan_migration(spec, job.policy(), job.way(), facts);
   if (spec.method == core::MigrationMethod::post_copy)
     return run_post_copy(conn, found.guest.get(), job, plan);
-  if (const auto failure = run_pre_copy(found.guest.get(), job, plan)) {
+  const HaltWatch halt(found.guest.get());
+  if (const auto failure = run_pre_copy(found.guest.get(), job, plan, halt)) {
     resume_if_left_paused(conn, guest);
+    // libvirt resumes a guest that was paused during the job.
+    if (halt.state() == RunState::paused) virDomainSuspend(found.guest.get());
     ActDone answer = failed(conn, guest, failure->error);
     answer.not_converging = failure->not_converging;
     answer.would_repeat = failure->would_repeat || (failure->not_converging && no_post_copy);
@@ -135,6 +158,7 @@ ActDone migrate_guest(virConnectPtr conn, MigrationJob& job, bool encrypted,
   ActDone answer = done(conn, guest);
   answer.ok = answer.state == RunState::absent ||
               (answer.state == RunState::shut_off && answer.cause == StopCause::migrated);
+  answer.sent_as = halt.state();
   if (answer.ok) return answer;
   resume_if_left_paused(conn, guest);
   answer =

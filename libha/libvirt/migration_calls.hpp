@@ -14,6 +14,10 @@
 
 namespace wardom::libvirt {
 
+// Of a guest that is paused or suspended. Empty: it can be migrated as it is.
+std::string why_not_migrated_paused(virDomainPtr guest);
+inline constexpr const char* kPausedRemedy = "resume it, and migrate it while it runs";
+
 // Returns when libvirt does: after minutes, maybe. The target gets its definition from `reader`,
 // since it cannot know which disks the guest has stopped using.
 port::ActDone migrate_guest(virConnectPtr conn, MigrationJob& job, bool encrypted,

@@ -15,6 +15,7 @@
 #include "libha/core/model/migration.hpp"
 #include "libha/libvirt/handles.hpp"
 #include "libha/libvirt/migration_plan.hpp"
+#include "libha/port/hypervisor.hpp"
 
 namespace wardom::libvirt {
 
@@ -30,7 +31,7 @@ class MigrationJob : public std::enable_shared_from_this<MigrationJob> {
     std::function<void(core::MigrationProgress)> progress;
     // For DepartureWatch: libvirtd's status files, and who is told. Empty: nothing is watched.
     std::string pid_dir{};
-    std::function<void()> departed{};
+    std::function<void(port::RunState sent_as)> departed{};
   };
   MigrationJob(GuestId guest, core::MigrationSpec spec, MigrationWay way,
                core::MigrationPolicy policy, Surroundings surroundings);

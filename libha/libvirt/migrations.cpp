@@ -25,12 +25,13 @@ ActDone not_done(const GuestId& guest, std::string why) {
   return answer;
 }
 
-ActDone departed(const GuestId& guest) {
+ActDone departed(const GuestId& guest, port::RunState sent_as) {
   ActDone answer;
   answer.guest = guest;
   answer.ok = true;
   answer.state = port::RunState::shut_off;
   answer.cause = port::StopCause::migrated;
+  answer.sent_as = sent_as;
   return answer;
 }
 
@@ -133,7 +134,7 @@ void Migrations::migrate(Ticket ticket, const GuestId& guest, HostId to,
       guest, spec, overridden(way->second, spec.overrides),
       overridden(options_.policy, spec.overrides),
       MigrationJob::Surroundings{[self] { return self->connect(); }, report, options_.pid_dir,
-                                 [tell, guest] { tell(departed(guest)); }});
+                                 [tell, guest](auto sent_as) { tell(departed(guest, sent_as)); }});
   {
     const std::lock_guard lock(mutex_);
     std::erase_if(jobs_, [](const auto& one) { return one.second.expired(); });

@@ -34,6 +34,10 @@ class PreCopyPilot {
     apply_downtime(guest);
     if (order.kind != core::SteeringOrder::Kind::give_up) return;
     given_up_ = order.why;
+    abort(guest);
+  }
+
+  void abort(virDomainPtr guest) const {
     cut_disk_copies(guest, spec_);
     virDomainAbortJob(guest);  // refused: the job is about to end, or the order comes again
   }
@@ -66,7 +70,7 @@ bool is_lasting_refusal(int code) {
 }  // namespace
 
 std::optional<PreCopyFailure> run_pre_copy(virDomainPtr guest, MigrationJob& job,
-                                           const MigrationPlan& plan) {
+                                           const MigrationPlan& plan, const HaltWatch& halt) {
   const auto pilot = std::make_shared<PreCopyPilot>(job);
   unsigned long long downtime_before = 0;
   virDomainMigrateGetMaxDowntime(guest, &downtime_before, 0);
@@ -74,15 +78,21 @@ std::optional<PreCopyFailure> run_pre_copy(virDomainPtr guest, MigrationJob& job
     return PreCopyFailure{"limit its downtime: " + last_fault().text};
   std::optional<DepartureWatch> departure;
   if (const auto& around = job.surroundings(); !around.pid_dir.empty())
-    departure.emplace(job.guest(), virDomainGetName(guest), around.pid_dir, around.departed);
+    departure.emplace(job.guest(), virDomainGetName(guest), around.pid_dir,
+                      [tell = around.departed, seen = halt.shared()] { tell(seen->state()); });
   const auto fault =
       job.run(guest, plan,
-              [pilot](virDomainPtr watched, core::MigrationProgress& reading, std::uint64_t rate) {
-                pilot->on_reading(watched, reading, rate);
+              [pilot, seen = halt.shared()](virDomainPtr watched, core::MigrationProgress& reading,
+                                            std::uint64_t rate) {
+                if (seen->state() == port::RunState::crashed)
+                  pilot->abort(watched);
+                else
+                  pilot->on_reading(watched, reading, rate);
               });
   if (!fault) return std::nullopt;
   // QEMU ends its throttle with the job, but keeps this.
   if (downtime_before > 0) virDomainMigrateSetMaxDowntime(guest, downtime_before, 0);
+  if (halt.state() == port::RunState::crashed) return PreCopyFailure{"the guest has crashed"};
   // A disk copy that is cut may fail before the abort has arrived.
   const bool aborted = fault->code == VIR_ERR_OPERATION_ABORTED || !job.spec().copy_images.empty();
   if (aborted && !pilot->given_up().empty()) return PreCopyFailure{pilot->given_up(), true};

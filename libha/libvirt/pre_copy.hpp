@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "libha/libvirt/halt_watch.hpp"
 #include "libha/libvirt/handles.hpp"
 #include "libha/libvirt/migration_job.hpp"
 #include "libha/libvirt/migration_plan.hpp"
@@ -16,8 +17,9 @@ struct PreCopyFailure {
   bool would_repeat{false};    // libvirt refuses this guest for this target
 };
 
-// Blocks as MigrationJob::run does.
+// Blocks as MigrationJob::run does. Aborts the job if the guest crashes, so that libvirt handles
+// the crash.
 std::optional<PreCopyFailure> run_pre_copy(virDomainPtr guest, MigrationJob& job,
-                                           const MigrationPlan& plan);
+                                           const MigrationPlan& plan, const HaltWatch& halt);
 
 }  // namespace wardom::libvirt

@@ -109,6 +109,8 @@ struct ActDone {
   // migrate and abort_migration only: the guest has switched, and must never run here again.
   bool in_post_copy{false};
   bool paused_by_libvirt{false};  // as in GuestState
+  // migrate only: the guest's own state when a pre-copy job had sent all of it.
+  RunState sent_as{RunState::unknown};
 };
 
 struct HypervisorEvents {

@@ -9,6 +9,7 @@
 
 #include "libha/guestxml/guest_xml.hpp"
 #include "libha/libvirt/guest_answers.hpp"
+#include "libha/libvirt/migration_calls.hpp"
 #include "libha/needs/inspection.hpp"
 #include "libha/needs/path_probe.hpp"
 #include "libha/preflight/exchange.hpp"
@@ -33,12 +34,13 @@ void look_at_state(virDomainPtr guest, GuestFacts& facts) {
   int state = VIR_DOMAIN_NOSTATE;
   if (guest != nullptr) virDomainGetState(guest, &state, nullptr, 0);
   auto& refusals = facts.findings.refusals;
-  if (state == VIR_DOMAIN_PAUSED || state == VIR_DOMAIN_PMSUSPENDED)
-    refusals.push_back({"paused", "it is paused, so it cannot go live",
-                        "`wardomctl why " + facts.name + "`; let it run again first"});
-  else if (state != VIR_DOMAIN_RUNNING && state != VIR_DOMAIN_BLOCKED)
+  if (state == VIR_DOMAIN_PAUSED || state == VIR_DOMAIN_PMSUSPENDED) {
+    if (auto why = libvirt::why_not_migrated_paused(guest); !why.empty())
+      refusals.push_back({"paused", std::move(why), libvirt::kPausedRemedy});
+  } else if (state != VIR_DOMAIN_RUNNING && state != VIR_DOMAIN_BLOCKED) {
     refusals.push_back({"not-running", "it does not run, so it cannot go live",
                         "`wardomctl guest start " + facts.name + " --on HOST` starts it there"});
+  }
 }
 
 void look_at_jobs(virDomainPtr guest, GuestFacts& facts) {

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "libha/core/base/second_level.hpp"
+#include "libha/core/base/third_level.hpp"
 #include "libha/wire/balance_records.hpp"
 #include "libha/wire/health_records.hpp"
 #include "libha/wire/local_disks.hpp"
@@ -46,6 +47,7 @@ void write(Writer& out, const GuestEntry& g, Level level) {
   out.u8(hand_over.done ? 1 : 0);
   if (level >= kSecondLevel) out.u8(static_cast<std::uint8_t>(hand_over.post_copy));
   if (level >= kSecondLevel) out.flag(hand_over.evacuates);
+  if (level >= kThirdLevel) out.flag(hand_over.paused);
   out.flag(g.up);
   out.u16(g.home.host.value);
   out.i64(g.home.since.ms);
@@ -85,6 +87,7 @@ GuestEntry read_guest(Reader& in, Level level) {
   hand_over.done = in.flag();
   if (level >= kSecondLevel) hand_over.post_copy = in.enumeration(PostCopy::switched);
   if (level >= kSecondLevel) hand_over.evacuates = in.flag();
+  if (level >= kThirdLevel) hand_over.paused = in.flag();
   if (hand_over.other != kNoHost) g.hand_over = hand_over;
   g.up = in.flag();
   g.home.host = HostId{in.u16()};

@@ -269,8 +269,8 @@ BARRIERS = {
     ],
     "core/guests/migrator.cpp": [
         ("sent_is_gone",
-         "  if (done.ok && done.running == Running::no) return yield_sent(",
-         "  if ({removed} || (done.ok && done.running == Running::no)) return yield_sent("),
+         "  if (done.ok && done.running == Running::no) {\n",
+         "  if ({removed} || (done.ok && done.running == Running::no)) {\n"),
     ],
     "core/guests/pacemaker_guests.cpp": [
         ("stop_stands",

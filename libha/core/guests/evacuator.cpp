@@ -179,7 +179,7 @@ void Evacuator::send_away(GuestId guest, Turn& turn) {
   const auto* seen = guests_.find(guest);
   const bool live = can_migrate_ &&
                     (attempt.failed_migrations < kMigrationsBeforeRestart || !move.restart) &&
-                    seen != nullptr && seen->running == Running::yes;
+                    can_migrate(seen, board_.level());
   if (live) {
     if (attempt.obstacle.empty()) publish_obstacle(guest, "");  // clears an earlier daemon's
     return queue_migration(*table_.find(guest), move, turn);

@@ -251,7 +251,7 @@ void MigrationQueue::begin(Entry& entry, const Assignment& assignment, Turn& tur
   spec.allow_post_copy = spec.allow_post_copy.value_or(own.post_copy.value_or(policy.post_copy)) &&
                          level_ >= kSecondLevel;
   if (!spec.copy_images.empty()) spec.allow_post_copy = false;
-  if (!may_post_copy(entry)) {
+  if (!may_post_copy(entry) || migrator_.is_paused(assignment.guest)) {
     spec.allow_post_copy = false;
     spec.method = entry.request.spec.method = MigrationMethod::pre_copy;
   }

@@ -47,6 +47,7 @@ void Migrator::begin(const Assignment& assignment, const MigrationSpec& spec, In
   own->hand_over = HandOver{assignment.target, assignment.generation};
   if (spec.method == MigrationMethod::post_copy) own->hand_over->post_copy = PostCopy::committed;
   own->hand_over->evacuates = is_evacuation(spec.cause);
+  own->hand_over->paused = is_paused(own->guest);
   offer_disks(*own, spec.copy_images, table_.self());
   record_home(board_, table_, *own);
   migrations_[assignment.guest] = {assignment.target, spec, deadline, {}, Offering{}};
@@ -260,7 +261,10 @@ Migrator::Outcome Migrator::on_done(const ActDone& done, Turn& turn) {
 // state, the call has done nothing.
 Migrator::Outcome Migrator::on_job_done(const ActDone& done, Migration& migration, Turn& turn) {
   migration.step = Locating{std::nullopt, turn.now.at};  // unless this answer ends it
-  if (done.ok && done.running == Running::no) return yield_sent(done.guest, turn);
+  if (done.ok && done.running == Running::no) {
+    migration.sent_as = done.sent_as;
+    return yield_sent(done.guest, turn);
+  }
   if (migration.failure.empty()) {
     migration.failure = "libvirt: " + done.error;
     migration.retry = done.would_repeat ? Retry::elsewhere : Retry::anywhere;
@@ -330,14 +334,20 @@ Migrator::Outcome Migrator::yield_sent(GuestId guest, Turn& turn) {
   const auto* own = table_.find_held(guest);
   if (table_.declared_dead() || own == nullptr || !own->hand_over) return {};
   if (is_being_stopped(*own)) return withdraw_offer(guest, "it is being ended", turn);
-  if (migrations_.at(guest).ran_again) return lose_guest(guest, kRanAgain, turn);
-  const auto hand_over = *own->hand_over;
+  auto& migration = migrations_.at(guest);
+  if (migration.ran_again) return lose_guest(guest, kRanAgain, turn);
+  if (migration.sent_as == Running::crashed)
+    return lose_guest(guest, "it crashed as its migration ended", turn);
+  auto hand_over = *own->hand_over;
+  hand_over.done = true;
+  hand_over.evacuates = false;
+  if (migration.sent_as != Running::unknown)
+    hand_over.paused = migration.sent_as == Running::paused;
   auto* changed = table_.change(guest);
   changed->wanted = Wanted::running;
   mark_yielded(*changed, "handed over live to " + host_text(hand_over.other), turn.now.wall);
-  changed->hand_over = HandOver{hand_over.other, hand_over.generation, true, hand_over.post_copy};
+  changed->hand_over = hand_over;
   hand_disks_over(*changed, hand_over.other);
-  auto& migration = migrations_.at(guest);
   migration.step = Sent{};
   migration.stalls_at.reset();
   migration.retry = Retry::never;
@@ -451,8 +461,13 @@ std::string Migrator::why_not_migratable(const GuestEntry& own) const {
   if (starter_.contains(own.guest)) return "is being claimed here";
   if (!guests_.connected()) return "cannot be sent: libvirt does not answer on this host";
   const auto* seen = guests_.find(own.guest);
-  if (seen == nullptr || seen->running != Running::yes) return "does not run, so it cannot go live";
+  if (!can_migrate(seen, board_.level())) return "does not run, so it cannot go live";
   return {};
+}
+
+bool Migrator::is_paused(GuestId guest) const {
+  const auto* seen = guests_.find(guest);
+  return seen != nullptr && seen->running == Running::paused;
 }
 
 // For a guest that is offered or being sent.

@@ -66,6 +66,7 @@ class Migrator {
 
   // Empty: nothing on this host speaks against it.
   std::string why_not_migratable(const GuestEntry& own) const;
+  bool is_paused(GuestId guest) const;
   // It lets this host send a guest that it holds, and no earlier attempt has used it.
   bool can_use(const Assignment& assignment) const;
   // Offers the guest by an assignment that it can_use(). An evacuation's migration is given up if
@@ -140,6 +141,7 @@ class Migrator {
     bool seen_switched{false};
     bool ran_again{false};        // here, after the switch
     std::string not_resumable{};  // why a post-copy job cannot be resumed
+    Running sent_as{Running::unknown};
     bool is_evacuation() const { return awaited_at && core::is_evacuation(spec.cause); }
     bool was_taken_away() const { return left && job != Job::ordered; }
     void observe(Running running, Stopped stopped);

@@ -461,6 +461,10 @@ void Starter::await_arrival(GuestId guest, PendingStart& pending, Turn& turn) {
       return poll_unheard_source(source, turn.now.at);
     case MigrationOffer::State::sent:
       writer_.adopt_source_record(*offer.claim->entry);
+      if (offer.claim->entry->hand_over->paused) {
+        if (!guests_.responsive()) return;
+        if (runs(seen)) return hold(guest, turn);
+      }
       return request_listing(guest, pending, false, turn);
   }
 }

@@ -6,6 +6,7 @@
 //   protection:      Listing -> Claiming -> Checking -> holding
 //   migration:       Listing -> Claiming -> Checking -> Arriving -> Listing -> Starting -> holding
 //   post-copy:       Listing -> Claiming -> Checking -> Arriving -> holding
+//   paused guest:    the same
 //
 // `refused` says that no QEMU of the guest exists here, none will appear, and nothing that one
 // wrote can land any more: another host starts the guest on that record. So wherever a start may

@@ -39,6 +39,7 @@ constexpr auto kCapabilities = std::to_array<CapabilityRow>({
     {Capability::migrates_cached_disks, {}, {version_number(4, 0)}},
     {Capability::migrates_vfio, {}, {version_number(8, 0)}},
     {Capability::migrates_virtiofs, {}, {version_number(8, 2)}},
+    {Capability::migrates_inactive_disks, {}, {version_number(10, 0)}},
     {Capability::checks_shared_tpm, {version_number(8, 10)}, {}},
     {Capability::post_copy_source_stays_paused, {}, {version_number(2, 5), version_number(9, 0)}},
     {Capability::post_copy_resumes, {version_number(8, 5), version_number(11, 2)}, {}},

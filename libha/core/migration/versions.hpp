@@ -28,6 +28,7 @@ enum class Capability : std::uint8_t {
   migrates_cached_disks,
   migrates_vfio,
   migrates_virtiofs,
+  migrates_inactive_disks,  // of a guest that arrived paused; others abort
   checks_shared_tpm,
   post_copy_source_stays_paused,  // when a job fails after its switch
   post_copy_resumes,              // as the target of a job whose connection broke

@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "libha/core/base/third_level.hpp"
 #include "libha/core/model/inputs.hpp"
 
 namespace wardom::core {
@@ -13,6 +14,13 @@ inline bool goes_on(const GuestSeen* seen) {
 }
 // Its QEMU is there.
 inline bool runs(const GuestSeen* seen) { return seen != nullptr && has_process(seen->running); }
+
+// It runs, or somebody has paused it. Below format level 3 the target would resume it.
+inline bool can_migrate(const GuestSeen* seen, Level level) {
+  return goes_on(seen) &&
+         (seen->running == Running::yes ||
+          (!seen->paused_by_libvirt && !seen->in_post_copy && level >= kThirdLevel));
+}
 
 // What of a guest is on this host.
 struct GuestHere {

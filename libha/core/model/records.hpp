@@ -508,6 +508,7 @@ struct HandOver {
   bool done{false};
   PostCopy post_copy{PostCopy::no};
   bool evacuates{false};  // for a maintenance or for health, so `recovered_from` stays; level 2
+  bool paused{false};     // the guest is not to be resumed at `other`; level 3
   friend bool operator==(const HandOver&, const HandOver&) = default;
 };
 
