@@ -155,7 +155,10 @@ void MigrationTracker::on_event(const core::MigrationEvent& event) {
       return fail(*live, why, event.withdrawn);
     case Kind::queued:
     case Kind::retrying:
-      if (record.state == MigrationState::running) record.attempts.back().why = why;
+      if (record.state == MigrationState::running) {
+        record.attempts.back().why = why;
+        if (event.kind == Kind::queued) record.attempts.pop_back();
+      }
       record.why = event.kind == Kind::queued ? "waits for " + why : why;
       live->progress.reset();
       record.state = MigrationState::queued;

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <filesystem>
 #include <map>
+#include <memory>
+#include <vector>
 
 #include "libha/libvirt/guest_answers.hpp"
 #include "libha/libvirt/xml_facts.hpp"
@@ -36,6 +38,22 @@ bool collect(virDomainPtr guest, const std::string& kind,
   return complete;
 }
 
+struct CheckpointFree {
+  void operator()(virDomainCheckpointPtr checkpoint) const { virDomainCheckpointFree(checkpoint); }
+};
+using Checkpoint = std::unique_ptr<virDomainCheckpoint, CheckpointFree>;
+
+// Parents first. nullopt, with last_fault(): libvirt does not list them.
+std::optional<std::vector<Checkpoint>> checkpoints_of(virDomainPtr guest) {
+  virDomainCheckpointPtr* all = nullptr;
+  const int count =
+      virDomainListAllCheckpoints(guest, &all, VIR_DOMAIN_CHECKPOINT_LIST_TOPOLOGICAL);
+  if (count < 0 && last_fault().code != VIR_ERR_NO_SUPPORT) return std::nullopt;
+  std::vector<Checkpoint> list(all, all + std::max(count, 0));
+  free(static_cast<void*>(all));
+  return list;
+}
+
 }  // namespace
 
 std::optional<std::string> keep_tpm_state(virDomainPtr guest) {
@@ -57,6 +75,30 @@ void keep_tpm_state_at(const std::string& uri, virDomainPtr guest) {
   if (const Found found = find(there.get(), id_of(guest)); found.guest || !found.answered) return;
   const Domain defined(
       virDomainDefineXMLFlags(there.get(), with_persistent_tpm(xml.get()).c_str(), 0));
+}
+
+std::optional<std::string> copy_checkpoints_to(const std::string& uri, virDomainPtr guest,
+                                               const std::string& definition) {
+  const auto own = checkpoints_of(guest);
+  if (!own) return last_fault().text;
+  if (own->empty()) return std::nullopt;
+  const Connect there(virConnectOpen(uri.c_str()));
+  if (!there || !set_keep_alive(there.get(), kKeepAliveInterval)) return last_fault().text;
+  Found found = find(there.get(), id_of(guest));
+  if (!found.guest) found.guest.reset(virDomainDefineXMLFlags(there.get(), definition.c_str(), 0));
+  const auto stale = found.guest ? checkpoints_of(found.guest.get()) : std::nullopt;
+  if (!stale) return last_fault().text;
+  for (const auto& one : *stale)
+    if (virDomainCheckpointDelete(one.get(), VIR_DOMAIN_CHECKPOINT_DELETE_METADATA_ONLY) != 0)
+      return last_fault().text;
+  for (const auto& one : *own) {
+    const CText xml(virDomainCheckpointGetXMLDesc(one.get(), VIR_DOMAIN_CHECKPOINT_XML_SECURE));
+    const Checkpoint copy(xml ? virDomainCheckpointCreateXML(found.guest.get(), xml.get(),
+                                                             VIR_DOMAIN_CHECKPOINT_CREATE_REDEFINE)
+                              : nullptr);
+    if (!copy) return last_fault().text;
+  }
+  return std::nullopt;
 }
 
 std::optional<std::string> archive_snapshots(virDomainPtr guest, const std::string& folder) {

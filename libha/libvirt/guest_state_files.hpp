@@ -17,6 +17,11 @@ std::optional<std::string> keep_tpm_state(virDomainPtr guest);
 // is for one of an earlier release, and does nothing where `uri` cannot be reached from here.
 void keep_tpm_state_at(const std::string& uri, virDomainPtr guest);
 
+// libvirt migrates no checkpoints, though their bitmaps go with the disks. This defines them at the
+// target, and for that the guest by `definition`, before the migration. Returns why it failed.
+std::optional<std::string> copy_checkpoints_to(const std::string& uri, virDomainPtr guest,
+                                               const std::string& definition);
+
 // Writes the XML of the guest's snapshots and checkpoints to `folder`/UUID, for `virsh
 // snapshot-create --redefine`. An empty `folder` keeps nothing. Returns why it failed.
 std::optional<std::string> archive_snapshots(virDomainPtr guest, const std::string& folder);

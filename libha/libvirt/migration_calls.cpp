@@ -22,7 +22,7 @@ using port::StopCause;
 
 namespace {
 
-enum class Job { none, outgoing, other, unknown };
+enum class Job { none, outgoing, backup, other, unknown };
 
 // What libvirt is doing with the guest that takes long.
 Job job_of(virDomainPtr guest) {
@@ -39,6 +39,7 @@ Job job_of(virDomainPtr guest) {
   virTypedParamsGetInt(stats, count, VIR_DOMAIN_JOB_OPERATION, &operation);
   virTypedParamsFree(stats, count);
   if (type == VIR_DOMAIN_JOB_NONE) return Job::none;
+  if (operation == VIR_DOMAIN_JOB_OPERATION_BACKUP) return Job::backup;
   return operation == VIR_DOMAIN_JOB_OPERATION_MIGRATION_OUT ? Job::outgoing : Job::other;
 }
 
@@ -96,6 +97,13 @@ std::optional<ActDone> refusal_of_post_copy(virConnectPtr conn, const MigrationJ
 
 }  // namespace
 
+std::string job_in_the_way(virDomainPtr guest) {
+  const Job job = job_of(guest);
+  if (job != Job::backup && job != Job::other) return {};
+  return std::string("the end of its ") + (job == Job::backup ? "backup" : "job in libvirt") +
+         " (`virsh domjobinfo " + virDomainGetName(guest) + "`)";
+}
+
 // QEMU opens the disks of a guest that arrives paused when it is resumed. Before version 10 it
 // aborts if such a guest is migrated again, and only its counters tell.
 std::string why_not_migrated_paused(virDomainPtr guest) {
@@ -125,6 +133,11 @@ ActDone migrate_guest(virConnectPtr conn, MigrationJob& job, bool encrypted,
     return failed(conn, guest, why + "; " + kPausedRemedy);
   if (job_of(found.guest.get()) == Job::outgoing)
     return failed(conn, guest, "somebody else is migrating it; see `virsh domjobinfo`");
+  if (auto other = job_in_the_way(found.guest.get()); !other.empty()) {
+    ActDone busy = failed(conn, guest, std::move(other));
+    busy.busy = true;
+    return busy;
+  }
   const auto no_post_copy = refusal_of_post_copy(conn, job);
   if (no_post_copy && job.spec().method == core::MigrationMethod::post_copy) return *no_post_copy;
   if (no_post_copy) job.forbid_post_copy();
@@ -134,6 +147,8 @@ ActDone migrate_guest(virConnectPtr conn, MigrationJob& job, bool encrypted,
   const auto recorded =
       reader.recorded_xml(found.guest.get(), DefinitionReader::Purpose::migration);
   if (!recorded) return failed(conn, guest, "read its definition: " + last_fault().text);
+  if (auto error = copy_checkpoints_to(job.way().uri, found.guest.get(), *recorded))
+    return failed(conn, guest, "its checkpoints cannot be defined at the target: " + *error);
   const JobFacts facts{encrypted, std::uint64_t{virDomainGetMaxMemory(found.guest.get())} * 1024,
                        *recorded, transport_of(conn, job, encrypted)};
   const auto spec = job.spec();

@@ -14,6 +14,8 @@
 
 namespace wardom::libvirt {
 
+// What a migration has to wait for, such as a backup; completes "it waits for". Empty: nothing.
+std::string job_in_the_way(virDomainPtr guest);
 // Of a guest that is paused or suspended. Empty: it can be migrated as it is.
 std::string why_not_migrated_paused(virDomainPtr guest);
 inline constexpr const char* kPausedRemedy = "resume it, and migrate it while it runs";

@@ -111,6 +111,8 @@ struct ActDone {
   bool paused_by_libvirt{false};  // as in GuestState
   // migrate only: the guest's own state when a pre-copy job had sent all of it.
   RunState sent_as{RunState::unknown};
+  // migrate only: nothing was done, since the guest has another job, which `error` names.
+  bool busy{false};
 };
 
 struct HypervisorEvents {

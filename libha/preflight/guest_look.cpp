@@ -48,6 +48,10 @@ void look_at_jobs(virDomainPtr guest, GuestFacts& facts) {
     return facts.findings.remarks.push_back(
         {"busy", "libvirt is busy with it just now",
          "`virsh domjobinfo " + facts.name + "` says with what"});
+  if (const auto job = libvirt::job_in_the_way(guest); !job.empty())
+    return facts.findings.remarks.push_back(
+        {"busy", "its migration waits for " + job,
+         "`virsh domjobabort " + facts.name + "` ends that job"});
   for (const auto& disk : disks_of(facts.xml))
     if (virDomainBlockJobInfo job{};
         virDomainGetBlockJobInfo(guest, disk.target.c_str(), &job, 0) == 1)

@@ -128,7 +128,8 @@ core::Input input_of(const port::ActDone& done) {
   return core::ActDone{done.ticket,  act_of(done.act),       done.guest,             done.ok,
                        done.settled, running_of(done.state), stopped_of(done.cause), done.error,
                        done.image_locked, done.not_converging, done.would_repeat,
-                       done.in_post_copy, done.paused_by_libvirt, running_of(done.sent_as)};
+                       done.in_post_copy, done.paused_by_libvirt, running_of(done.sent_as),
+                       done.busy};
 }
 
 // The core has just taken it: it is no replay.

@@ -28,6 +28,8 @@ constexpr Duration kMigrationAssignTimeout = std::chrono::seconds{10};
 constexpr Duration kMigrationReassignTimeout = std::chrono::minutes{2};
 // Times the number of attempts so far.
 constexpr Duration kMigrationRetryPause = std::chrono::seconds{2};
+// Between two looks whether the guest's own job is over.
+constexpr Duration kLongestGuestJobPause = std::chrono::minutes{1};
 // Time windows and heartbeats are looked at so often.
 constexpr Duration kQueuePlanInterval = std::chrono::seconds{1};
 // So many requests that wait for a budget are made known to the decider, and so many are given a
@@ -399,11 +401,12 @@ void MigrationQueue::on_outcome(const MigrationOutcome& outcome, Turn& turn) {
 void MigrationQueue::retry_or_fail(Entry& entry, const MigrationOutcome& outcome, Turn& turn) {
   auto& request = entry.request;
   auto& history = entry.history;
-  if (outcome.attempted) ++history.sent;
+  if (outcome.attempted && outcome.retry != Retry::later) ++history.sent;
   if (!outcome.guest_lost && !history.cancelled && !is_needed(entry))
     return withdraw(entry, evacuation_over_text(request.spec.cause), turn);
   if (outcome.retry == Retry::never || outcome.guest_lost || history.cancelled)
     return fail(entry, outcome.why, turn);
+  if (outcome.retry == Retry::later) return await_guest_job(entry, outcome.why, turn);
   if (outcome.not_converging) {  // by pre-copy it would not converge another time either
     if (!entry.attempt.allow_post_copy.value_or(false) ||
         request.spec.method == MigrationMethod::post_copy)
@@ -433,9 +436,20 @@ void MigrationQueue::retry_or_fail(Entry& entry, const MigrationOutcome& outcome
   request.to = next;
 }
 
+// This is no attempt: a backup may take hours, and must not lead to a restart.
+void MigrationQueue::await_guest_job(Entry& entry, const std::string& job, Turn& turn) {
+  --entry.history.attempts;
+  entry.guest_job = job;
+  entry.wait = Wait::pause;
+  entry.not_before = turn.now.at + std::clamp((turn.now.at - entry.since) / 4, kMigrationRetryPause,
+                                              kLongestGuestJobPause);
+  emit(MigrationEvent::Kind::queued, entry, job, turn);
+}
+
 void MigrationQueue::requeue(Entry& entry, const std::string& why, Duration pause, Turn& turn) {
   emit(MigrationEvent::Kind::retrying, entry, why, turn);
   entry.history.failure = why;
+  entry.guest_job.clear();
   entry.wait = Wait::pause;
   entry.not_before = turn.now.at + pause;
 }
@@ -551,7 +565,7 @@ std::string MigrationQueue::wait_text(const Entry& entry) const {
   const HostId to = entry.request.to;
   switch (entry.wait) {
     case Wait::pause:
-      return "its next attempt";
+      return entry.guest_job.empty() ? "its next attempt" : entry.guest_job;
     case Wait::libvirt:
       return "libvirt on " + host_text(table_.self());
     case Wait::recovery:

@@ -111,6 +111,7 @@ class MigrationQueue {
     std::vector<HostId> asked_for{};  // targets, since the last attempt
     MigrationSpec attempt{};          // of the last attempt, with nothing unset
     History history{};
+    std::string guest_job{};  // that has kept the last attempt from beginning
 
     bool in_progress() const { return wait == Wait::nothing; }
     bool is_evacuation() const { return core::is_evacuation(request.spec.cause); }
@@ -137,6 +138,7 @@ class MigrationQueue {
   void ask_decider(Turn& turn);
   void share_rates(const MigrationLoad& load, Turn& turn);
   void retry_or_fail(Entry& entry, const MigrationOutcome& outcome, Turn& turn);
+  void await_guest_job(Entry& entry, const std::string& job, Turn& turn);
   void requeue(Entry& entry, const std::string& why, Duration pause, Turn& turn);
   void fail(const Entry& entry, std::string why, Turn& turn);
   void withdraw(const Entry& entry, const std::string& why, Turn& turn);

@@ -265,7 +265,10 @@ Migrator::Outcome Migrator::on_job_done(const ActDone& done, Migration& migratio
     migration.sent_as = done.sent_as;
     return yield_sent(done.guest, turn);
   }
-  if (migration.failure.empty()) {
+  if (migration.failure.empty() && done.busy) {
+    migration.failure = done.error;
+    migration.retry = Retry::later;
+  } else if (migration.failure.empty()) {
     migration.failure = "libvirt: " + done.error;
     migration.retry = done.would_repeat ? Retry::elsewhere : Retry::anywhere;
     migration.not_converging = done.not_converging;
@@ -418,8 +421,9 @@ Migrator::Outcome Migrator::withdraw_offer(GuestId guest, const std::string& why
                WallTime{}, Event::guest_shut_down});
     return fail(guest, "somebody else has migrated it away meanwhile");
   }
+  const bool waits = migrations_.at(guest).retry == Retry::later;
   turn.note({Severity::warning, "target", table_.self(), guest, RecoveryId{}, Step::none,
-             own->name + " stays here: " + why});
+             own->name + (waits ? " waits here for " : " stays here: ") + why});
   return fail(guest, why);
 }
 

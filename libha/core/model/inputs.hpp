@@ -223,6 +223,7 @@ struct ActDone {
   bool in_post_copy{false};    // it has switched, and what is left here must not run
   bool paused_by_libvirt{false};  // as in GuestSeen
   Running sent_as{Running::unknown};  // the guest's own state when pre-copy had sent all of it
+  bool busy{false};  // no migration has begun, since the guest has the job that `error` names
 };
 
 // A local operator's request, already checked by the runtime (XML, host-local things).

@@ -117,7 +117,8 @@ struct MigrationSpec {
 
 // A request makes one `queued`, then `began` for each attempt and `retrying` between two, and one
 // `done` or `failed`. `lost` says that the guest has lost its memory, in `guest` and `why` alone.
-// It precedes `failed`, or follows it if the request's time was over first.
+// It precedes `failed`, or follows it if the request's time was over first. `queued` after `began`:
+// the attempt found the guest busy, and does not count.
 struct MigrationEvent {
   enum class Kind : std::uint8_t { queued, began, retrying, done, failed, lost };
   Kind kind{Kind::queued};
