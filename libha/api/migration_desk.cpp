@@ -85,6 +85,16 @@ core::MigrationCause cause_of(const MigrationRequest& request) {
   return request.by_pacemaker ? core::MigrationCause::pacemaker : core::MigrationCause::command;
 }
 
+// What the core is asked, by the dry run as by the command.
+core::MigrateGuest order_for(GuestId guest, const MigrationRequest& request,
+                             const MigrationPlan& plan, Duration timeout) {
+  core::MigrateGuest order{Ticket{}, guest,     plan.targets.front().host,
+                           timeout,  plan.spec, plan.other_targets()};
+  if (request.balance) order.spec.why = request.balance->why;
+  order.spec.in_window = request.in_window;
+  return order;
+}
+
 std::string wait_or_cancel(const history::MigrationRecord& record) {
   return "wait for that, or end it with `wardomctl migration cancel " + record.id + "`";
 }
@@ -129,9 +139,16 @@ void MigrationDesk::migrate(const json::object& request, const control::Answer& 
                    asked.dry_run,     cause_of(asked)};
   ask.overrides = asked.overrides;
   if (asked.dry_run)
-    return plan_(ask, [this, answer, guest = ask.guest](MigrationPlan plan) {
+    return plan_(ask, [this, answer, asked, guest = ask.guest](MigrationPlan plan) {
       if (const auto* other = tracker_.requested_for(guest))
         plan.refuse({"migrating", "it is being migrated already", wait_or_cancel(*other)});
+      if (plan.possible()) {
+        const auto now = core_.sight();
+        const auto& own = now.loop.member();
+        const auto order = order_for(guest, asked, plan, timeout_of(asked, plan));
+        if (const auto why = own.why_refused(order, now.loop.now()); !why.empty())
+          plan.refuse({"refused", Names(now.config, own).in_text(why)});
+      }
       auto shown = to_json(plan);
       shown["exit"] = plan.exit_code;
       answer(reply_with(std::move(shown)));
@@ -158,17 +175,22 @@ void MigrationDesk::migrate(const json::object& request, const control::Answer& 
   plan_(ask, [this, asked, now](const MigrationPlan& plan) { begin(asked, plan, now); });
 }
 
+// A dry run is not among the migrations that are under way.
+Duration MigrationDesk::timeout_of(const MigrationRequest& request,
+                                   const MigrationPlan& plan) const {
+  if (request.timeout) return *request.timeout;
+  return automatic_timeout(request, *core_.sight().config.migration,
+                           (plan.size.memory_bytes + plan.size.disk_bytes) >> 20,
+                           tracker_.under_way() - (request.dry_run ? 0 : 1));
+}
+
 void MigrationDesk::begin(const MigrationRequest& request, const MigrationPlan& plan,
                           Instant asked) {
   checking_.erase(request.id);
   const auto* record = tracker_.find(request.id);
   if (record == nullptr || record->state != MigrationState::checking) return;  // ended meanwhile
-  const auto sight = core_.sight();
-  const auto timeout =
-      request.timeout ? *request.timeout - (sight.loop.now().at - asked)
-                      : automatic_timeout(request, *sight.config.migration,
-                                          (plan.size.memory_bytes + plan.size.disk_bytes) >> 20,
-                                          tracker_.under_way() - 1);
+  auto timeout = timeout_of(request, plan);
+  if (request.timeout) timeout -= core_.sight().loop.now().at - asked;
   if (!plan.possible() || timeout <= Duration::zero()) {
     tracker_.on_reply(request.id, false, "");
     return answer_waiters(
@@ -178,11 +200,9 @@ void MigrationDesk::begin(const MigrationRequest& request, const MigrationPlan& 
                                        ": the check took all of the time; give a longer timeout")
             : reply_error(plan.exit_code, refusal_text(plan)));
   }
-  core::MigrateGuest order{core_.ticket(), record->guest, plan.targets.front().host,
-                           timeout,        plan.spec,     plan.other_targets()};
+  auto order = order_for(record->guest, request, plan, timeout);
+  order.request = core_.ticket();
   order.spec.by = record->by;
-  if (request.balance) order.spec.why = request.balance->why;
-  order.spec.in_window = request.in_window;
   for (auto& waiter : waiters_) {
     if (waiter.id != request.id) continue;
     waiter.remarks = remark_text(plan);

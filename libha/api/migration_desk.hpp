@@ -57,6 +57,7 @@ class MigrationDesk {
     bool cancels{false};
   };
 
+  Duration timeout_of(const MigrationRequest& request, const MigrationPlan& plan) const;
   void begin(const MigrationRequest& request, const MigrationPlan& plan, Instant asked);
   void refuse_lost_targets();
   void answer_waiters(const std::string& id, bool only_cancellers, const boost::json::value& reply);

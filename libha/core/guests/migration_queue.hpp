@@ -41,6 +41,8 @@ class MigrationQueue {
                  Migrator& migrator)
       : table_(table), guests_(guests), routes_(std::move(routes)), migrator_(migrator) {}
 
+  // Empty: on_request() would queue it.
+  std::string why_refused(const MigrateGuest& request, Now now) const;
   // Takes the place of a request that nobody has asked for, unless that has begun.
   void on_request(const MigrateGuest& request, Turn& turn);
   // The target is chosen when the guest's turn has come. `spec`: `cause`, `by` and `in_window`.
@@ -124,7 +126,6 @@ class MigrationQueue {
   };
   struct Plan;
 
-  std::string why_refused(const MigrateGuest& request, Now now) const;
   std::string why_target_is_closed(const MigrateGuest& request) const;
   void add(const GuestEntry& own, MigrateGuest request, Instant deadline, unsigned retries,
            Turn& turn);

@@ -157,6 +157,9 @@ class Target {
   const std::map<GuestId, GuestSeen>& all_seen() const { return guests_.all(); }
   std::optional<GuestHere> here(const std::string& guest) const { return kill_list_.locate(guest); }
   std::vector<QueuedMigration> migration_queue(Instant now) const { return queue_.view(now); }
+  std::string why_refused(const MigrateGuest& request, Now now) const {
+    return queue_.why_refused(request, now);
+  }
   std::vector<Problem> problems() const;
 
  private:

@@ -691,6 +691,11 @@ std::vector<QueuedMigration> Member::migration_queue(Instant now) const {
   return target_->migration_queue(now);
 }
 
+std::string Member::why_refused(const MigrateGuest& request, Now now) const {
+  auto why = lease_->why_no_change(target_->loaded(), now.at);
+  return why.empty() ? target_->why_refused(request, now) : why;
+}
+
 std::optional<GuestHere> Member::guest_here(const std::string& guest) const {
   return target_->here(guest);
 }

@@ -151,6 +151,8 @@ class Member {
   CopyFate copy_fate(GuestId guest, Generation claimed_by) const;
   // The migrations that are asked of this host: those in progress, then the others in their order.
   std::vector<QueuedMigration> migration_queue(Instant now) const;
+  // Why step() would refuse this request now; empty: it would be queued.
+  std::string why_refused(const MigrateGuest& request, Now now) const;
   // libvirt's last report of a guest on this host; nullptr: it knows none.
   const GuestSeen* seen_here(GuestId guest) const;
   // The same of all guests that libvirt has reported here.
