@@ -277,7 +277,7 @@ class Inspector {
     follow_chain(image, path);
   }
 
-  void note_file_system(const Mount& mount) {
+  void note_file_system(const proc::Mount& mount) {
     if (mount.is_network()) vital_.push_back(need::make(need::kFileSystem, mount.type));
     if (const auto keeper = mount.lock_keeper(); !keeper.empty()) {
       vital_.push_back(need::make(need::kImageLock, keeper));

@@ -49,7 +49,7 @@ Presence presence_after(int error) {
 // Resolves a path one component at a time, so that it is known which mount a call hangs in.
 class Walk {
  public:
-  explicit Walk(std::shared_ptr<const Mounts> mounts) : mounts_(std::move(mounts)) {}
+  explicit Walk(std::shared_ptr<const proc::Mounts> mounts) : mounts_(std::move(mounts)) {}
 
   PathFacts run(const std::string& path, std::size_t head_bytes) {
     PathFacts facts;
@@ -72,7 +72,7 @@ class Walk {
   }
 
   // Returns the mount that it hangs in.
-  Mount abandon() {
+  proc::Mount abandon() {
     const std::lock_guard lock(hung_mounts().mutex);
     abandoned_ = !finished_;
     if (abandoned_) hung_mounts().ids.insert(mount_.id);
@@ -88,7 +88,7 @@ class Walk {
     ahead_.insert(ahead_.begin(), parts.begin(), parts.end());
   }
 
-  bool enter(const Mount& mount) {
+  bool enter(const proc::Mount& mount) {
     const std::lock_guard lock(hung_mounts().mutex);
     if (abandoned_ || hung_mounts().ids.contains(mount.id)) return false;
     mount_ = mount;
@@ -114,12 +114,12 @@ class Walk {
     return Presence::present;
   }
 
-  std::shared_ptr<const Mounts> mounts_;
+  std::shared_ptr<const proc::Mounts> mounts_;
   std::filesystem::path at_{"/"};
   std::deque<std::string> ahead_;
   mode_t mode_{0};
   int links_{0};
-  Mount mount_;
+  proc::Mount mount_;
   bool abandoned_{false};
   bool finished_{false};
 };
@@ -131,7 +131,7 @@ PathProbe::PathProbe(const Site& site) : site_(site) { read_mounts(); }
 void PathProbe::read_mounts() {
   std::ostringstream text;
   text << std::ifstream(site_.mountinfo).rdbuf();
-  mounts_ = std::make_shared<const Mounts>(text.str());
+  mounts_ = std::make_shared<const proc::Mounts>(text.str());
 }
 
 PathFacts PathProbe::look(const std::string& path, std::size_t head_bytes) {
@@ -168,7 +168,7 @@ bool PathProbe::is_exported(const PathFacts& facts) const {
   std::ifstream table(site_.exports);
   std::vector<std::string> folders;
   for (std::string line; std::getline(table, line);)
-    folders.push_back(unescaped(line.substr(0, line.find_first_of(" \t"))));
+    folders.push_back(proc::unescaped(line.substr(0, line.find_first_of(" \t"))));
   std::erase(folders, "/");
   return guestxml::is_below(facts.resolved, folders);
 }

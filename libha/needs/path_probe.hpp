@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "libha/needs/mounts.hpp"
+#include "libha/proc/mounts.hpp"
 #include "libha/needs/site.hpp"
 
 namespace wardom::needs {
@@ -20,7 +20,7 @@ enum class Presence {
 struct PathFacts {
   Presence presence{Presence::unknown};
   std::string resolved;  // without symbolic links, as far as it exists
-  Mount mount;           // that holds it, or would
+  proc::Mount mount;           // that holds it, or would
   std::string head;      // its first bytes, if they were asked for and can be read
 
   bool is_missing() const {
@@ -47,7 +47,7 @@ class PathProbe {
   const std::vector<std::string>& resolved_shared_paths();
 
   const Site& site_;
-  std::shared_ptr<const Mounts> mounts_;
+  std::shared_ptr<const proc::Mounts> mounts_;
   std::vector<std::string> resolved_shared_paths_;
 };
 

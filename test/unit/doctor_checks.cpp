@@ -286,7 +286,7 @@ TEST_CASE("versions_are_named_with_what_is_switched_off_for_them") {
 TEST_CASE("shared_paths_must_be_there_on_a_suitable_mount") {
   const auto on = [](const std::string& mount,
                      needs::Presence presence = needs::Presence::present) {
-    const needs::Mounts mounts("1 0 8:1 / / rw - ext4 /dev/sda1 rw\n" + mount + "\n");
+    const proc::Mounts mounts("1 0 8:1 / / rw - ext4 /dev/sda1 rw\n" + mount + "\n");
     return told(judge_paths({{"/srv", {presence, "/srv", mounts.of("/srv"), ""}}}));
   };
   const std::string nfs = "2 1 0:50 / /srv rw - nfs4 store:/x rw,vers=4.2,";

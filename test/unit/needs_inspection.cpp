@@ -1,7 +1,7 @@
 // What the check of a definition accepts, refuses and records.
 #include "libha/guestxml/bindings.hpp"
 #include "libha/needs/image_header.hpp"
-#include "libha/needs/mounts.hpp"
+#include "libha/proc/mounts.hpp"
 #include "test/unit/needs_fixture.hpp"
 
 using namespace wardom;
@@ -49,7 +49,7 @@ TEST_CASE_METHOD(Storage, "tell_shared_file_systems_from_local_ones") {
 }
 
 TEST_CASE("find_the_mount_that_is_on_top") {
-  const needs::Mounts mounts(
+  const proc::Mounts mounts(
       "31 20 0:1 / /srv/nfs rw - nfs4 s:/ rw\n32 20 8:2 / /srv rw - xfs /dev/sdb rw\n"
       "20 1 0:2 / / rw - nfs s:/root rw\n33 20 0:3 / /my\\040vms rw - autofs systemd-1 rw\n"
       "34 33 0:4 / /my\\040vms rw - nfs4 s:/ rw\n35 20 0:5 / /dev ro - tmpfs tmpfs rw\njunk\n");

@@ -20,7 +20,7 @@
 #include "libha/corosync_conf/device_file.hpp"
 #include "libha/input/text.hpp"
 #include "libha/json/lookup.hpp"
-#include "libha/needs/mounts.hpp"
+#include "libha/proc/mounts.hpp"
 #include "libha/proc/child.hpp"
 #include "libha/remote/failure.hpp"
 #include "libha/tls/epoch_files.hpp"
@@ -144,7 +144,7 @@ bool has_network_mounts() {
   if (table == nullptr) return false;
   bool found = false;
   while (const auto* entry = ::getmntent(table)) {
-    needs::Mount mount;
+    proc::Mount mount;
     mount.point = entry->mnt_dir;
     mount.type = entry->mnt_type;
     found = found || mount.is_network();

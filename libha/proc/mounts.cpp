@@ -1,11 +1,11 @@
-#include "libha/needs/mounts.hpp"
+#include "libha/proc/mounts.hpp"
 
 #include <algorithm>
 #include <array>
 #include <set>
 #include <sstream>
 
-namespace wardom::needs {
+namespace wardom::proc {
 namespace {
 
 constexpr auto kNetworkTypes = std::to_array<std::string_view>(
@@ -101,4 +101,4 @@ Mount Mounts::of(std::string_view path) const {
   return found == nullptr ? Mount{} : *found;
 }
 
-}  // namespace wardom::needs
+}  // namespace wardom::proc

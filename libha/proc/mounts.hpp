@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-namespace wardom::needs {
+namespace wardom::proc {
 
 struct Mount {
   int id{-1};
@@ -41,4 +41,4 @@ class Mounts {
 // Undoes the octal escapes of the kernel's tables: "\040" is a space.
 std::string unescaped(std::string_view field);
 
-}  // namespace wardom::needs
+}  // namespace wardom::proc
