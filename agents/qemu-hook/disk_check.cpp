@@ -13,9 +13,14 @@
 #include <sstream>
 #include <vector>
 
+#include "libha/guestdisks/disk_keys.hpp"
 #include "libha/guestdisks/disk_list.hpp"
 #include "libha/guestdisks/resolve.hpp"
+#include "libha/guestxml/guest_xml.hpp"
 #include "libha/proc/descriptor.hpp"
+#include "libha/proc/forked.hpp"
+#include "libha/proc/mounts.hpp"
+#include "libha/proc/process.hpp"
 
 namespace wardom::hook {
 namespace {
@@ -71,7 +76,42 @@ std::optional<std::string> conflict_by_child(const GuestDisks& guest,
   return line[0] == '\0' ? std::nullopt : std::optional<std::string>(line.data());
 }
 
+// Resolved keys name the disk by each of its paths, or as a network disk.
+bool is_shared(const guestdisks::Disk& disk, const proc::Mounts& mounts,
+               const std::vector<std::string>& declared) {
+  const auto is_path = [](const std::string& key) { return key.starts_with('/'); };
+  return std::ranges::none_of(disk.keys, is_path) ||
+         std::ranges::any_of(disk.keys, [&](const std::string& key) {
+           if (is_path(key)) return guestxml::is_below(key, declared) || mounts.of(key).is_shared();
+           return !key.starts_with(guestdisks::kInodePrefix) &&
+                  !key.starts_with(guestdisks::kVolumePrefix);
+         });
+}
+
+// Empty: none.
+std::string first_shared(const GuestDisks& guest, const std::vector<std::string>& declared) {
+  const proc::Mounts mounts(proc::read_file("/proc/self/mountinfo").value_or(""));
+  for (const auto& disk : guest.disks)
+    if (disk.access == guestdisks::Access::writes && is_shared(disk, mounts, declared))
+      return disk.source;
+  return {};
+}
+
 }  // namespace
+
+std::optional<std::string> shared_disk(std::string_view xml,
+                                       const std::vector<std::string>& declared) {
+  auto guest = guestdisks::disks_of(xml);
+  if (!guest || !guestdisks::writes_any(*guest)) return std::nullopt;
+  const auto resolved = proc::run_forked(
+      [&] {
+        guestdisks::resolve(std::span(&*guest, 1), kDiskLookupTimeout);
+        return "=" + first_shared(*guest, declared);
+      },
+      kDiskLookupTimeout + kChildSlack);
+  const auto disk = resolved.text.empty() ? first_shared(*guest, declared) : resolved.text.substr(1);
+  return disk.empty() ? std::nullopt : std::optional(disk);
+}
 
 std::optional<std::string> disk_refusal(const std::string& list_path, std::string_view xml,
                                         std::chrono::milliseconds timeout) {

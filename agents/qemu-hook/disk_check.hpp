@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace wardom::hook {
 
@@ -16,5 +17,10 @@ inline constexpr std::chrono::milliseconds kDiskLookupTimeout{2000};
 // dead mount is not this process's: libvirtd waits for the hook to exit.
 std::optional<std::string> disk_refusal(const std::string& list_path, std::string_view xml,
                                         std::chrono::milliseconds timeout = kDiskLookupTimeout);
+
+// The first disk that the guest writes and other hosts can reach, or of which that is not known.
+// `declared`: guests.shared_paths. Forks as well.
+std::optional<std::string> shared_disk(std::string_view xml,
+                                       const std::vector<std::string>& declared);
 
 }  // namespace wardom::hook

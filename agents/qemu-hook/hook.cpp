@@ -12,7 +12,9 @@
 #include <cstdio>
 #include <cstring>
 #include <ctime>
+#include <sstream>
 #include <thread>
+#include <vector>
 
 #include "disk_check.hpp"
 #include "libha/core/base/local_formats.hpp"
@@ -70,6 +72,8 @@ class FlatJson {
           reply.ok = flag;
         } else if (key == "unread" && !is_text) {
           reply.unread = flag;
+        } else if (key == "other_domains" && !is_text) {
+          reply.other_domains = flag;
         } else if (key == "error" && is_text) {
           reply.error = text;
         }
@@ -217,11 +221,11 @@ constexpr std::chrono::milliseconds kAskAgain{200};
 // The list is of an earlier boot: since then guests may have been protected elsewhere.
 bool is_old(const Places& places) { return access(places.listed.c_str(), F_OK) != 0; }
 
-bool is_recent(const std::string& path) {
+bool is_recent(const std::string& path, std::chrono::seconds within = kBootPatience) {
   struct stat file {};
   if (stat(path.c_str(), &file) != 0) return false;
   const auto age = std::chrono::seconds{std::time(nullptr) - file.st_mtime};
-  return age >= std::chrono::seconds::zero() && age < kBootPatience;
+  return age >= std::chrono::seconds::zero() && age < within;
 }
 
 // wardomd comes up, and will know. Not for long where it does not, since libvirtd waits, and not
@@ -250,6 +254,7 @@ Places places_from(const char* run_dir) {
     places.keeper = std::string(run_dir) + "/keeper.sock";
     places.listed = std::string(run_dir) + "/" + kListedInBoot;
     places.waited = std::string(run_dir) + "/hook-waited";
+    places.allow_start = std::string(run_dir) + "/allow-start";
     places.pid_dir = run_dir;
   }
   return places;
@@ -291,7 +296,8 @@ bool is_listed(std::string_view list, const Guest& guest, std::string_view xml) 
   return false;
 }
 
-std::string request(const Guest& guest, std::string_view name, std::string_view operation) {
+std::string request(const Guest& guest, std::string_view name, std::string_view operation,
+                    bool everywhere) {
   std::string out = R"({"version":)" + std::to_string(kControlVersion) +
                     R"(,"do":"may-start","guest":)";
   append_json(out, guest.uuid);
@@ -299,6 +305,7 @@ std::string request(const Guest& guest, std::string_view name, std::string_view 
   append_json(out, name);
   out += R"(,"op":)";
   append_json(out, operation);
+  if (everywhere) out += R"(,"everywhere":true)";
   return out + "}\n";
 }
 
@@ -355,6 +362,48 @@ std::optional<std::string> refusal_by_list(const Places& places, const Guest& gu
          name + "' on another host shows where it belongs" + clone;
 }
 
+std::string refusal_text(std::string_view name, std::string_view operation, const Reply& reply) {
+  return "Wardom refuses " + std::string(operation) + " of guest " + std::string(name) + ": " +
+         (reply.error.empty() ? "no reason given" : reply.error);
+}
+
+std::vector<std::string> shared_paths_in(const std::string& list) {
+  std::vector<std::string> paths;
+  std::istringstream lines(list);
+  for (std::string line; std::getline(lines, line);)
+    if (line.starts_with(kSharedPathLine)) paths.push_back(line.substr(std::strlen(kSharedPathLine)));
+  return paths;
+}
+
+// For a guest that this host does not know as protected, where that is not the last word: its list
+// may be old, or the cluster has other domains. Only a guest on shared storage can run elsewhere.
+std::optional<std::string> refusal_in_doubt(const Places& places, const Guest& guest,
+                                            const std::string& name, std::string_view operation,
+                                            std::string_view xml,
+                                            std::chrono::milliseconds deadline) {
+  if (access(places.protected_list.c_str(), F_OK) != 0) return std::nullopt;  // Wardom is not set up
+  const auto disk = shared_disk(xml, shared_paths_in(read_list(places.protected_list).text));
+  if (!disk && !guest.mark_names_it) return std::nullopt;
+  const auto line = request(guest, name, operation, true);
+  const bool overridden = is_recent(places.allow_start, kOverrideLasts);
+  const auto until = Clock::now() + deadline;
+  std::string why;
+  auto reply = ask(places.socket, line, kLongDeadlineFactor * deadline, why);
+  while ((!reply || reply->unread) && !overridden && Clock::now() < until) {
+    std::this_thread::sleep_for(kAskAgain);
+    reply = ask(places.socket, line, kLongDeadlineFactor * deadline, why);
+  }
+  if (reply && !reply->unread)
+    return reply->ok ? std::nullopt : std::optional(refusal_text(name, operation, *reply));
+  if (overridden) return std::nullopt;
+  return "guest " + name + (disk ? " writes " + *disk + " on shared storage" : " has Wardom's mark") +
+         ", and may be protected and running on another host; that cannot be checked: " +
+         (reply ? reply->error : why) +
+         ". See to wardomd ('systemctl start wardomd', 'wardomctl status'). If the guest runs " +
+         "nowhere else, 'touch " + places.allow_start + "' lets such guests start for " +
+         std::to_string(kOverrideLasts / std::chrono::minutes{1}) + " minutes";
+}
+
 }  // namespace
 
 std::optional<std::string> refusal(const Places& places, std::string_view name,
@@ -372,12 +421,13 @@ std::optional<std::string> refusal(const Places& places, std::string_view name,
     why = "wardomd cannot read the state volume";
     reply.reset();
   }
-  if (reply && !reply->ok)
-    return "Wardom refuses " + std::string(operation) + " of guest " + std::string(name) + ": " +
-           (reply->error.empty() ? "no reason given" : reply->error);
+  if (reply && !reply->ok) return refusal_text(name, operation, *reply);
   if (!reply)
     if (auto no = refusal_by_list(places, guest, std::string(name), xml, why)) return no;
-  return disk_refusal(places.protected_list + guestdisks::kDiskListSuffix, xml);
+  if (auto no = disk_refusal(places.protected_list + guestdisks::kDiskListSuffix, xml)) return no;
+  // libvirt asks for `prepare` before each `start`.
+  if ((reply && !reply->other_domains) || operation == "start") return std::nullopt;
+  return refusal_in_doubt(places, guest, std::string(name), operation, xml, deadline);
 }
 
 }  // namespace wardom::hook

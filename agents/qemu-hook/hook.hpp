@@ -15,6 +15,10 @@ inline constexpr std::size_t kMaxStdinBytes = 1024 * 1024;
 inline constexpr std::size_t kMaxReplyBytes = 16 * 1024;
 inline constexpr std::size_t kMaxListBytes = 1024 * 1024;  // about 28,000 protected guests
 inline constexpr std::chrono::milliseconds kDeadline{2000};
+// For a guest on shared storage: wardomd may be restarting, or have to read other domains' tables.
+inline constexpr int kLongDeadlineFactor = 10;
+// A person's word that guests may start unchecked holds for so long.
+inline constexpr std::chrono::seconds kOverrideLasts{300};
 // A host that boots: libvirtd starts its guests before wardomd knows whose they are by now. So long
 // after the start of wardom-keeper its word is waited for, once in a boot.
 inline constexpr std::chrono::seconds kBootPatience{60};
@@ -25,6 +29,7 @@ struct Places {
   std::string keeper{"/run/wardom/keeper.sock"};
   std::string listed{"/run/wardom/protected-listed"};
   std::string waited{"/run/wardom/hook-waited"};  // made by the first such wait
+  std::string allow_start{"/var/lib/wardom/allow-start"};  // touched by a person
   std::string pid_dir{proc::kLibvirtPidDir};
 };
 // With WARDOM_RUN_DIR set (tests), all lie there. libvirtd hands its hooks a clean environment, so
@@ -48,12 +53,15 @@ Guest guest_from(std::string_view xml);
 // in its XML, for a doubt about a protected guest is not resolved by starting it.
 bool is_listed(std::string_view list, const Guest& guest, std::string_view xml);
 
-std::string request(const Guest& guest, std::string_view name, std::string_view operation);
+// `everywhere`: also of the cluster's other domains.
+std::string request(const Guest& guest, std::string_view name, std::string_view operation,
+                    bool everywhere = false);
 
 struct Reply {
   bool ok{false};
   bool unread{false};  // wardomd has not read the state volume, and does not know
   std::string error;
+  bool other_domains{false};  // its own domain does not know the guest, and no other was asked
 };
 // nullopt: not an answer that this hook understands.
 std::optional<Reply> parse_reply(std::string_view line);

@@ -37,6 +37,7 @@
 #include "libha/api/migration_tls.hpp"
 #include "libha/api/migrations.hpp"
 #include "libha/api/overview.hpp"
+#include "libha/api/owner_search.hpp"
 #include "libha/api/pacemaker_desk.hpp"
 #include "libha/api/report_desk.hpp"
 #include "libha/api/requests.hpp"
@@ -260,7 +261,8 @@ class Daemon::Impl {
   bool has_started_{false};  // a guest: libvirt asks its hook before that
   ProtectedList protected_list_{
       options_.protected_list,
-      std::filesystem::path(options_.control_socket).parent_path() / kListedInBoot};
+      std::filesystem::path(options_.control_socket).parent_path() / kListedInBoot,
+      needs_.site().shared_paths};
   Geometry geometry_;
   std::unique_ptr<keeper_client::KeeperClient> volume_;
   std::unique_ptr<UdpBeats> beats_;
@@ -286,6 +288,8 @@ class Daemon::Impl {
   BalanceApplier applier_{[this] { return sight(); }, io_, serve(Socket::control)};
   LiveViews live_{options_.config, self_, [this] { return sight(); }, read_clocks,
                   site::through_keeper(options_.keeper_socket)};
+  OwnerSearch owners_{io_, options_.config, self_.domain,
+                      site::through_keeper(options_.keeper_socket), [] { return read_clocks().at; }};
   WhatIfDesk what_if_{io_, [this] { return sight(); }};
   CommandWatch watch_;
   std::unique_ptr<control::ControlServer> control_;
@@ -551,6 +555,9 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
                                          [this](wire::DeviceAsk ask) {
                                            return ask_devices(std::move(ask));
                                          });
+  if (options_.config.domains.size() > 1)
+    requests_->to_core.search_owners_by(
+        [this](GuestId guest, OwnerFound then) { owners_.find(guest, std::move(then)); });
 }
 
 control::Handler Daemon::Impl::serve(Socket socket) {

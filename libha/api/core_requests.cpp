@@ -4,6 +4,8 @@
 #include <random>
 
 #include "libha/api/views.hpp"
+#include "libha/core/base/exit_codes.hpp"
+#include "libha/core/base/local_formats.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -32,6 +34,27 @@ void CoreRequests::submit_for_domain(core::OperatorAsk ask, const json::object& 
   ask.from = sight.self.id;
   ask.by = asker(sight, request);
   submit(std::move(ask), answer);
+}
+
+void CoreRequests::find_foreign_owner(GuestId guest, OwnerFound then) const {
+  if (search_) return search_(guest, std::move(then));
+  then(std::string());
+}
+
+void CoreRequests::unless_owned_elsewhere(const GuestEntry& guest, const control::Answer& answer,
+                                          std::function<void()> then) const {
+  const auto now = sight();
+  const auto view = now.loop.member().guest_called(to_uuid(guest.guest));
+  const auto* last = view ? now.config.find_host(view->recorded_on) : nullptr;
+  if (last != nullptr && last->domain == now.self.domain) return then();
+  find_foreign_owner(guest.guest, [name = guest.name, answer, then = std::move(then)](
+                                      const Result<std::string>& owner) {
+    if (!owner)
+      return answer(control::reply_error(
+          kNotYet, "another domain may protect " + name + ": " + owner.error().message));
+    if (owner.value().empty()) return then();
+    answer(control::reply_error(kRefused, name + " " + owner.value()));
+  });
 }
 
 void CoreRequests::on_reply(const core::Reply& reply) {

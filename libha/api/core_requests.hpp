@@ -5,12 +5,16 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <string>
 #include <utility>
 
 #include "libha/api/request_parts.hpp"
 #include "libha/control/control_server.hpp"
 
 namespace wardom::daemon {
+
+// Completes "GUEST ..." if another domain protects it, else empty. Error: that is not known.
+using OwnerFound = std::function<void(const Result<std::string>&)>;
 
 class CoreRequests {
  public:
@@ -35,9 +39,20 @@ class CoreRequests {
                          const control::Answer& answer);
   void on_reply(const core::Reply& reply);
 
+  // For a cluster of several domains: the core knows only its own.
+  void search_owners_by(std::function<void(GuestId, OwnerFound)> search) {
+    search_ = std::move(search);
+  }
+  bool has_other_domains() const { return static_cast<bool>(search_); }
+  void find_foreign_owner(GuestId guest, OwnerFound then) const;
+  // Before a guest comes to be protected in this domain: `then`, or a refusal to `answer`.
+  void unless_owned_elsewhere(const GuestEntry& guest, const control::Answer& answer,
+                              std::function<void()> then) const;
+
  private:
   SightSource sight_;
   std::function<void(core::Input)> submit_;
+  std::function<void(GuestId, OwnerFound)> search_;
   std::map<Ticket, control::Answer> waiting_;
   std::uint64_t last_;
 };

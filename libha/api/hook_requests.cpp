@@ -85,7 +85,18 @@ void HookRequests::may_start(const json::object& request, const control::Answer&
                      {"error", "wardom: " + hook_refusal(sight, guest, *op, allowed.reason)}});
   // Before libvirt can hear the answer and ask for more.
   if (allowed.known) core_.tell(core::HookAllowed{guest, *op});
-  answer(json::object{{"ok", true}, {"known", allowed.known}});
+  if (allowed.known || !core_.has_other_domains())
+    return answer(json::object{{"ok", true}, {"known", allowed.known}});
+  // That costs a read of every table, so the hook asks for it only where it matters.
+  if (!request.contains("everywhere"))
+    return answer(json::object{{"ok", true}, {"known", false}, {"other_domains", true}});
+  core_.find_foreign_owner(guest, [answer, name](const Result<std::string>& owner) {
+    if (owner && owner.value().empty()) return answer(json::object{{"ok", true}, {"known", false}});
+    answer(json::object{
+        {"ok", false},
+        {"unread", !owner},
+        {"error", "wardom: " + (owner ? name + " " + owner.value() : owner.error().message)}});
+  });
 }
 
 }  // namespace wardom::daemon

@@ -117,14 +117,17 @@ void PacemakerRequests::check(Ticket ticket) {
     subject.recorded.push_back(need::make(need::kNamedDisk, digest));
   start.entry.xml = subject.xml;
   const auto failed = [this, ticket](json::value error) { fail(ticket, std::move(error)); };
-  inspect(inspections_, std::move(subject), failed, [this, ticket](needs::Report report) {
+  inspect(inspections_, std::move(subject), failed, [this, ticket, failed](needs::Report report) {
     if (!report.refusals.empty()) return fail(ticket, refusal_of(report));
-    const auto checked = starts_.extract(ticket);
-    if (!checked) return;
-    auto& input = checked.mapped().input;
-    input.entry.needs = std::move(report.needs);
-    input.entry.waived = std::move(report.waived);
-    core_.submit(std::move(input), checked.mapped().answer);
+    const auto checked = starts_.find(ticket);
+    if (checked == starts_.end()) return;
+    auto& entry = checked->second.input.entry;
+    entry.needs = std::move(report.needs);
+    entry.waived = std::move(report.waived);
+    core_.unless_owned_elsewhere(entry, failed, [this, ticket] {
+      if (const auto open = starts_.extract(ticket))
+        core_.submit(std::move(open.mapped().input), open.mapped().answer);
+    });
   });
 }
 

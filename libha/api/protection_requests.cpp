@@ -149,7 +149,8 @@ void ProtectionRequests::submit_protection(const port::ActDone& done, Protecting
     return;
   conflict_(done.xml, [this, protect, answer](std::optional<std::string> why) {
     if (why) return answer(reply_error(kRefused, std::move(*why)));
-    core_.submit(protect, answer);
+    core_.unless_owned_elsewhere(protect.entry, answer,
+                                 [this, protect, answer] { core_.submit(protect, answer); });
   });
 }
 

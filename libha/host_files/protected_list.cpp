@@ -19,6 +19,7 @@ std::optional<std::string> ProtectedList::write(const std::vector<GuestId>& gues
   }
   std::string list = std::string(kProtectedListLine) + "\n";
   for (const auto& guest : listed) list += to_uuid(guest) + "\n";
+  for (const auto& path : shared_paths_) list += kSharedPathLine + path + "\n";
   const bool written =
       proc::replace_file(path_, list) && (!volume_readable || proc::replace_file(boot_marker_, ""));
   complete_ = written && volume_readable;

@@ -13,8 +13,12 @@ namespace wardom::daemon {
 class ProtectedList {
  public:
   // `boot_marker`: an empty file that tells the hook that a complete list was written in this boot.
-  ProtectedList(std::string path, std::string boot_marker)
-      : path_(std::move(path)), boot_marker_(std::move(boot_marker)) {}
+  // `shared_paths`: guests.shared_paths, by which the hook tells shared disks from local ones.
+  ProtectedList(std::string path, std::string boot_marker,
+                std::vector<std::string> shared_paths = {})
+      : path_(std::move(path)),
+        boot_marker_(std::move(boot_marker)),
+        shared_paths_(std::move(shared_paths)) {}
 
   // Replaces the file as a whole, so that the hook never reads half a list. Unless the whole volume
   // is readable, `guests` may be incomplete, and the guests listed before stay on the list.
@@ -30,6 +34,7 @@ class ProtectedList {
  private:
   std::string path_;
   std::string boot_marker_;
+  std::vector<std::string> shared_paths_;
   bool complete_{true};
   bool unwritable_{false};
 };

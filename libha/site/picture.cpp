@@ -49,12 +49,8 @@ DomainSeen domain_seen(const TracedDomain& domain, const Verdicts& verdicts) {
     if (config->id == owner.host && !lock.released && lives(state) &&
         state != HostState::daemon_down && trace.slot().incarnation == owner.incarnation)
       seen.decider = config;
-    // One of a host that has changed its domain is of another lock.
-    if (const auto& decision = trace.decision().record;
-        decision && (decision->domain == domain.config->id || decision->domain == DomainId{}) &&
-        (seen.decision == nullptr || decision->version > seen.decision->version))
-      seen.decision = &*decision;
   }
+  seen.decision = domain.newest_decision();
   return seen;
 }
 

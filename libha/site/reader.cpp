@@ -26,6 +26,17 @@ LockSeen TracedDomain::lock() const {
   return seen;
 }
 
+// One of a host that has changed its domain is of another lock.
+const Decision* TracedDomain::newest_decision() const {
+  const Decision* newest = nullptr;
+  for (const auto& host : hosts)
+    if (const auto& decision = host.trace.decision().record;
+        decision && (decision->domain == config->id || decision->domain == DomainId{}) &&
+        (newest == nullptr || decision->version > newest->version))
+      newest = &*decision;
+  return newest;
+}
+
 Reader::Reader(const Config& config, Clock clock) : clock_(std::move(clock)) {
   for (const auto& domain : config.domains) {
     domains_.push_back({&domain});
@@ -33,12 +44,21 @@ Reader::Reader(const Config& config, Clock clock) : clock_(std::move(clock)) {
   }
 }
 
+void Reader::follow_geometry(const CellSource& source) {
+  if (std::exchange(geometry_, source.geometry()) == geometry_) return;
+  for (auto& domain : domains_)
+    for (auto& host : domain.hosts) host.trace = {};
+  interrupt();
+}
+
+Result<void> Reader::read_records(CellSource& source) {
+  follow_geometry(source);
+  interrupt();
+  return read_due(source);
+}
+
 Result<void> Reader::look(CellSource& source) {
-  if (std::exchange(geometry_, source.geometry()) != geometry_) {
-    for (auto& domain : domains_)
-      for (auto& host : domain.hosts) host.trace = {};
-    interrupt();
-  }
+  follow_geometry(source);
   const auto all = places_where([](const Place& /*place*/) { return true; });
   if (auto done = read(source, Region::slot, all); !done) return done;
   if (auto done = read_deciders(source); !done) return done;

@@ -27,6 +27,8 @@ struct TracedHost {
 
 struct TracedDomain {
   [[nodiscard]] LockSeen lock() const;
+  // nullptr: none was read.
+  [[nodiscard]] const Decision* newest_decision() const;
 
   const DomainConfig* config{nullptr};
   std::vector<TracedHost> hosts{};  // by id, as the bits of a MemberSet
@@ -43,6 +45,8 @@ class Reader {
   Result<void> look(CellSource& source);
   // Only the slots that are not yet known to move or to stand.
   Result<void> check(CellSource& source);
+  // Every decision and table, and no slot.
+  Result<void> read_records(CellSource& source);
   // The next look is not in step with the last one, and reads everything.
   void interrupt();
 
@@ -59,6 +63,7 @@ class Reader {
   };
   using Places = std::vector<Place>;
   Places places_where(const std::function<bool(const Place&)>& wanted);
+  void follow_geometry(const CellSource& source);
   void choose_due();
   Result<void> read_deciders(CellSource& source);
   Result<void> read_due(CellSource& source);

@@ -15,6 +15,8 @@ inline constexpr int kNotYet = 4;
 // The first line of the list of protected guests that wardomd leaves for the libvirt hook; then one
 // UUID per line.
 inline constexpr const char* kProtectedListLine = "wardom protected 1";
+// Begins a line of it with one of guests.shared_paths. Released hooks pass such a line over.
+inline constexpr const char* kSharedPathLine = "shared ";
 
 // An empty file beside wardomd's socket: that list was written in this boot.
 inline constexpr const char* kListedInBoot = "protected-listed";
