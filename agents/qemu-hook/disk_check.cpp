@@ -109,7 +109,8 @@ std::optional<std::string> shared_disk(std::string_view xml,
         return "=" + first_shared(*guest, declared);
       },
       kDiskLookupTimeout + kChildSlack);
-  const auto disk = resolved.text.empty() ? first_shared(*guest, declared) : resolved.text.substr(1);
+  const auto disk =
+      resolved.text.empty() ? first_shared(*guest, declared) : resolved.text.substr(1);
   return disk.empty() ? std::nullopt : std::optional(disk);
 }
 

@@ -371,7 +371,8 @@ std::vector<std::string> shared_paths_in(const std::string& list) {
   std::vector<std::string> paths;
   std::istringstream lines(list);
   for (std::string line; std::getline(lines, line);)
-    if (line.starts_with(kSharedPathLine)) paths.push_back(line.substr(std::strlen(kSharedPathLine)));
+    if (line.starts_with(kSharedPathLine))
+      paths.push_back(line.substr(std::strlen(kSharedPathLine)));
   return paths;
 }
 
@@ -381,7 +382,8 @@ std::optional<std::string> refusal_in_doubt(const Places& places, const Guest& g
                                             const std::string& name, std::string_view operation,
                                             std::string_view xml,
                                             std::chrono::milliseconds deadline) {
-  if (access(places.protected_list.c_str(), F_OK) != 0) return std::nullopt;  // Wardom is not set up
+  const bool is_set_up = access(places.protected_list.c_str(), F_OK) == 0;
+  if (!is_set_up) return std::nullopt;
   const auto disk = shared_disk(xml, shared_paths_in(read_list(places.protected_list).text));
   if (!disk && !guest.mark_names_it) return std::nullopt;
   const auto line = request(guest, name, operation, true);
@@ -396,7 +398,8 @@ std::optional<std::string> refusal_in_doubt(const Places& places, const Guest& g
   if (reply && !reply->unread)
     return reply->ok ? std::nullopt : std::optional(refusal_text(name, operation, *reply));
   if (overridden) return std::nullopt;
-  return "guest " + name + (disk ? " writes " + *disk + " on shared storage" : " has Wardom's mark") +
+  return "guest " + name +
+         (disk ? " writes " + *disk + " on shared storage" : " has Wardom's mark") +
          ", and may be protected and running on another host; that cannot be checked: " +
          (reply ? reply->error : why) +
          ". See to wardomd ('systemctl start wardomd', 'wardomctl status'). If the guest runs " +

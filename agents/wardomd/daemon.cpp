@@ -22,6 +22,7 @@
 #include "libha/api/balance_desk.hpp"
 #include "libha/api/balance_views.hpp"
 #include "libha/api/commands.hpp"
+#include "libha/api/definition_exchange.hpp"
 #include "libha/api/foresight.hpp"
 #include "libha/api/guest_router.hpp"
 #include "libha/api/health_intake.hpp"
@@ -280,6 +281,7 @@ class Daemon::Impl {
   std::optional<history::Recorder> recorder_;
   std::unique_ptr<Requests> requests_;
   std::unique_ptr<OtherHosts> others_;
+  std::unique_ptr<DefinitionExchange> definitions_;
   HistoryClient history_{io_};
   VolumeClient volume_service_{io_};
   std::unique_ptr<Migrations> migrations_;
@@ -289,7 +291,8 @@ class Daemon::Impl {
   LiveViews live_{options_.config, self_, [this] { return sight(); }, read_clocks,
                   site::through_keeper(options_.keeper_socket)};
   OwnerSearch owners_{io_, options_.config, self_.domain,
-                      site::through_keeper(options_.keeper_socket), [] { return read_clocks().at; }};
+                      site::through_keeper(options_.keeper_socket),
+                      [] { return read_clocks().at; }};
   WhatIfDesk what_if_{io_, [this] { return sight(); }};
   CommandWatch watch_;
   std::unique_ptr<control::ControlServer> control_;
@@ -555,6 +558,9 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
                                          [this](wire::DeviceAsk ask) {
                                            return ask_devices(std::move(ask));
                                          });
+  definitions_ = std::make_unique<DefinitionExchange>(
+      requests_->to_core, others_->relay,
+      std::filesystem::path(options_.protected_list).parent_path() / "unrecorded");
   if (options_.config.domains.size() > 1)
     requests_->to_core.search_owners_by(
         [this](GuestId guest, OwnerFound then) { owners_.find(guest, std::move(then)); });
@@ -565,7 +571,7 @@ control::Handler Daemon::Impl::serve(Socket socket) {
     dispatch({[this] { return sight(); }, *requests_, pacemaker_, *reports_, &others_->router,
               migrations_.get(), &tls_, &needs_.disk_copies(), &health_, &others_->relay,
               &history_, balance_.get(), audit_.get(), &applier_, &live_, &watch_,
-              &volume_service_, &what_if_},
+              &volume_service_, &what_if_, definitions_.get()},
              socket, request, answer);
   };
 }
@@ -734,6 +740,7 @@ void Daemon::Impl::sample_load() {
   overview_.every_second(loop_->member(), read_clocks().at);
   health_.every_second(read_clocks().at);
   balance_->every_second();
+  definitions_->every_second(loop_->member(), read_clocks().at);
   audit_->every_second();
   look_at_watchdog();
   look_for_shutdown();

@@ -66,6 +66,7 @@ core::MemberSettings settings_of(const Config& config, const HostConfig& self) {
   settings.placing.waves.store_starts = config.placement.store_starts;
   settings.placing.waves.after_patience = config.placement.after_patience;
   settings.placing.cold_start = config.placement.cold_start;
+  settings.placing.outdated_record_waits = config.guests.outdated_record_waits;
   for (const auto& path : config.guests.shared_paths)
     settings.placing.waves.stores.push_back(path.string());
   for (const auto* host : config.members(self.domain))

@@ -8,7 +8,7 @@ wardom_layer(api
           audit_arguments.cpp audit_changes.cpp audit_desk.cpp audit_entries.cpp audit_recorder.cpp
           audit_naming.cpp audit_replication.cpp problem_kinds.cpp
           balance_applier.cpp balance_desk.cpp balance_views.cpp
-          domain_view.cpp live_views.cpp owner_search.cpp site_watch.cpp
+          domain_view.cpp live_views.cpp definition_exchange.cpp owner_search.cpp site_watch.cpp
           beat_loss.cpp health_intake.cpp health_views.cpp
           service_client.cpp history_requests.cpp
           migration_tls.cpp tls_views.cpp

@@ -12,6 +12,7 @@
 #include "libha/api/audit_desk.hpp"
 #include "libha/api/balance_applier.hpp"
 #include "libha/api/balance_desk.hpp"
+#include "libha/api/definition_exchange.hpp"
 #include "libha/api/guest_names.hpp"
 #include "libha/api/guest_router.hpp"
 #include "libha/api/health_intake.hpp"
@@ -330,6 +331,8 @@ constexpr auto kCommands = std::to_array<Command>({
            &GuestRouter::retry),
     between_hosts({"guest-release", kRoot, kChanges, guest_verb<core::GuestVerb::release>}),
     between_hosts({"guest-adopt", kRoot, kChanges, guest_verb<core::GuestVerb::adopt>}),
+    between_hosts({"guest-definition", kRoot, kInforms,
+                   if_served<&CommandHandlers::definitions, &DefinitionExchange::take>}),
     between_hosts({"images-check", kRoot, kInforms, images_check}),
     {"may-start", kRoot, kInforms, action<&Requests::hook, &HookRequests::may_start>},
 

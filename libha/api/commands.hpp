@@ -21,6 +21,7 @@ namespace wardom::daemon {
 class AuditDesk;
 class BalanceApplier;
 class BalanceDesk;
+class DefinitionExchange;
 class DiskCopies;
 class GuestRouter;
 class HealthIntake;
@@ -84,6 +85,7 @@ struct CommandHandlers {
   const CommandWatch* watch{nullptr};
   ServiceClient* volume{nullptr};
   WhatIfDesk* what_if{nullptr};
+  DefinitionExchange* definitions{nullptr};
 };
 
 enum class Effect : std::uint8_t {

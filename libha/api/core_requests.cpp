@@ -47,8 +47,8 @@ void CoreRequests::unless_owned_elsewhere(const GuestEntry& guest, const control
   const auto view = now.loop.member().guest_called(to_uuid(guest.guest));
   const auto* last = view ? now.config.find_host(view->recorded_on) : nullptr;
   if (last != nullptr && last->domain == now.self.domain) return then();
-  find_foreign_owner(guest.guest, [name = guest.name, answer, then = std::move(then)](
-                                      const Result<std::string>& owner) {
+  find_foreign_owner(guest.guest, [name = guest.name, answer,
+                                   then = std::move(then)](const Result<std::string>& owner) {
     if (!owner)
       return answer(control::reply_error(
           kNotYet, "another domain may protect " + name + ": " + owner.error().message));

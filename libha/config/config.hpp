@@ -142,6 +142,7 @@ struct Config {
   struct Guests {
     std::vector<std::filesystem::path> shared_paths;  // directories that every host has, the same
     core::FailurePolicy failures;  // of guests for which nobody has said otherwise
+    bool outdated_record_waits{false};
   };
 
   // Where wardomd answers a monitoring system; nullopt: nowhere.

@@ -285,6 +285,8 @@ class Reader {
         config_.guests.shared_paths.emplace_back(std::filesystem::path(value).lexically_normal());
     });
     read_failures(s);
+    if (const auto word = s.word("outdated_record", {"start", "wait"}))
+      config_.guests.outdated_record_waits = *word == 1;
     s.finish();
   }
 

@@ -5,8 +5,8 @@
 #include <memory>
 #include <string>
 
-#include "libha/proc/mounts.hpp"
 #include "libha/needs/site.hpp"
+#include "libha/proc/mounts.hpp"
 
 namespace wardom::needs {
 
@@ -20,7 +20,7 @@ enum class Presence {
 struct PathFacts {
   Presence presence{Presence::unknown};
   std::string resolved;  // without symbolic links, as far as it exists
-  proc::Mount mount;           // that holds it, or would
+  proc::Mount mount;     // that holds it, or would
   std::string head;      // its first bytes, if they were asked for and can be read
 
   bool is_missing() const {

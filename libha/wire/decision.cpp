@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "libha/core/base/second_level.hpp"
+#include "libha/core/base/third_level.hpp"
 #include "libha/wire/balance_records.hpp"
 #include "libha/wire/health_records.hpp"
 #include "libha/wire/wishes.hpp"
@@ -17,7 +18,7 @@ constexpr std::size_t kEndedBytes = 2 + 24 + 8;
 constexpr std::size_t kLyingBmcBytes = 2 + 8 + 2;
 constexpr std::size_t kAssignmentLeast = 16 + 8 + 2 + 24 + 4 + 8 + 1 + 2 + 24 + 16 + 4 + 2;
 
-void write(Writer& out, const Verdict& v) {
+void write(Writer& out, const Verdict& v, Level level) {
   out.u16(v.host.value);
   out.incarnation(v.incarnation);
   out.u8(static_cast<std::uint8_t>(v.proof));
@@ -26,9 +27,10 @@ void write(Writer& out, const Verdict& v) {
   out.i64(v.first_sign.ms);
   out.i64(v.judged.ms);
   out.text8(std::string_view(v.detail).substr(0, kMaxVerdictDetailBytes));
+  if (level >= kThirdLevel) out.flag(v.unrecorded);
 }
 
-Verdict read_verdict(Reader& in) {
+Verdict read_verdict(Reader& in, Level level) {
   Verdict v;
   v.host = HostId{in.u16()};
   v.incarnation = in.incarnation();
@@ -38,6 +40,7 @@ Verdict read_verdict(Reader& in) {
   v.first_sign = WallTime{in.i64()};
   v.judged = WallTime{in.i64()};
   v.detail = in.text8(kMaxVerdictDetailBytes);
+  if (level >= kThirdLevel) v.unrecorded = in.flag();
   // A verdict without host or proof is no verdict: refuse the block rather than half-believe it.
   if (v.host == kNoHost || v.proof == Proof::none) in.fail();
   return v;
@@ -353,7 +356,7 @@ Result<Bytes> encode_decision(const Decision& decision, std::size_t capacity) {
   out.u16(decision.domain.value);
   out.u16(static_cast<std::uint16_t>(decision.verdicts.size()));
   out.u16(static_cast<std::uint16_t>(decision.assignments.size()));
-  for (const auto& v : decision.verdicts) write(out, v);
+  for (const auto& v : decision.verdicts) write(out, v, decision.level);
   for (const auto& a : decision.assignments) write(out, a);
   out.u8(static_cast<std::uint8_t>(decision.disarmed ? Arming::disarmed : Arming::armed));
   if (decision.disarmed) write(out, *decision.disarmed);
@@ -396,7 +399,7 @@ Result<Decision> decode_decision(View payload, Level level) {
   const auto verdicts = in.count16(kMaxVerdicts, kVerdictLeast);
   const auto assignments = in.count16(kMaxAssignments, kAssignmentLeast);
   for (std::size_t i = 0; i < verdicts && !in.failed(); ++i)
-    decision.verdicts.push_back(read_verdict(in));
+    decision.verdicts.push_back(read_verdict(in, level));
   for (std::size_t i = 0; i < assignments && !in.failed(); ++i)
     decision.assignments.push_back(read_assignment(in));
   if (in.enumeration(Arming::disarmed) == Arming::disarmed) decision.disarmed = read_disarmed(in);

@@ -64,6 +64,7 @@ void write(Writer& out, const GuestEntry& g, Level level) {
   if (level >= kSecondLevel) out.u16(g.recovered_from.value);
   write_words(out, g.needs);
   out.text32(g.xml);
+  if (level >= kThirdLevel) out.i64((g.defined_at - Instant{}).count());
 }
 
 GuestEntry read_guest(Reader& in, Level level) {
@@ -105,8 +106,31 @@ GuestEntry read_guest(Reader& in, Level level) {
   if (level >= kSecondLevel) g.recovered_from = HostId{in.u16()};
   g.needs = read_words(in, kMaxNeeds, kMaxOfferBytes);
   g.xml = in.text32(kMaxGuestXmlBytes);
+  if (level >= kThirdLevel) g.defined_at = Instant{} + Duration{in.i64()};
   if (g.guest.is_zero()) in.fail();
   return g;
+}
+
+void write(Writer& out, const std::vector<GuestFinding>& findings) {
+  out.u16(static_cast<std::uint16_t>(findings.size()));
+  for (const auto& finding : findings) {
+    out.u8(static_cast<std::uint8_t>(finding.kind));
+    out.bits(finding.guest);
+    out.text16(std::string_view(finding.name).substr(0, kMaxGuestNameBytes));
+    out.u16(finding.other.value);
+  }
+}
+
+std::vector<GuestFinding> read_findings(Reader& in) {
+  constexpr std::size_t kFindingLeast = 1 + 16 + 2 + 2;
+  std::vector<GuestFinding> findings(in.count16(kMaxGuestFindings, kFindingLeast));
+  for (auto& finding : findings) {
+    finding.kind = in.enumeration(GuestFinding::Kind::old_record);
+    finding.guest = GuestId{in.bits()};
+    finding.name = in.text16(kMaxGuestNameBytes);
+    finding.other = HostId{in.u16()};
+  }
+  return findings;
 }
 
 void write(Writer& out, const std::optional<Maintenance>& maintenance) {
@@ -204,6 +228,8 @@ Result<Bytes> pack_table(ZSTD_CCtx* packer, const HostTable& table,
     for (const auto rate : table.link_mib) plain.u32(rate);
   if (level >= kSecondLevel) write_abandoned_moves(plain, abandoned);
   if (level >= kSecondLevel) write_health_record(plain, health);
+  if (table.findings.size() > kMaxGuestFindings) return failure("host table: too many findings");
+  if (level >= kThirdLevel) write(plain, table.findings);
   if (plain.size() > kMaxTableBytes)
     return failure("host table: " + text_of(plain.size()) + " unpacked; the limit is " +
                    text_of(kMaxTableBytes));
@@ -260,6 +286,7 @@ Result<HostTable> TablePacker::decode(View payload, Level level) {
     for (auto& rate : table.link_mib) rate = in.u32();
   if (level >= kSecondLevel) table.abandoned_moves = read_abandoned_moves(in);
   if (level >= kSecondLevel) table.health = read_health_record(in);
+  if (level >= kThirdLevel) table.findings = read_findings(in);
   if (!in.complete()) return failure("host table: malformed");
   return table;
 }

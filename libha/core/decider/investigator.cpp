@@ -270,6 +270,7 @@ Investigator::Death Investigator::pronounce(HostId host, const Incarnation& inca
   verdict.first_sign = inquiry != nullptr ? inquiry->first_sign : turn.now.wall;
   verdict.judged = turn.now.wall;
   verdict.detail = proof.detail;
+  verdict.unrecorded = died_unrecorded(evidence_, host, incarnation);
   auto& decision = cell_.change();
   // The newest verdict on a host covers its earlier boots (board.hpp).
   std::erase_if(decision.verdicts, [&](const Verdict& v) { return v.host == host; });

@@ -134,6 +134,7 @@ std::vector<Seeker> Scheduler::placement_requests(const std::vector<Candidate>& 
         unfinished_.insert(recovery_of(*source));
       continue;
     }
+    if (awaits_person(facts)) continue;
     const Claim* newest = facts.newest();
     without_owner.insert(guest);
     const bool late = delays_.writes_may_land(facts, turn.now.at) ||
@@ -156,6 +157,14 @@ std::vector<Seeker> Scheduler::placement_requests(const std::vector<Candidate>& 
     if (!without_owner.contains(guest)) no_longer_waiting.push_back(guest);
   for (const auto& guest : no_longer_waiting) waves_.forget(guest);
   return requests;
+}
+
+// Of a guest that needs a host: its record may be outdated, and the policy lets it wait.
+bool Scheduler::awaits_person(const GuestFacts& facts) const {
+  const auto& newest = *facts.newest();
+  const auto* verdict = board_.verdict_on(newest.host, newest.entry->holder);
+  return capacity_.settings().outdated_record_waits && is_active(newest.entry->phase) &&
+         verdict != nullptr && verdict->unrecorded;
 }
 
 // nullopt: the guest waits for its next retry.
@@ -352,7 +361,7 @@ bool Scheduler::recovering() const {
   const auto waits = [&](const auto& guest) {
     const auto attempt = attempts_.find(guest.first);
     return (attempt == attempts_.end() || attempt->second.rounds == 0) &&
-           liveness_.needs_host(guest.second);
+           liveness_.needs_host(guest.second) && !awaits_person(guest.second);
   };
   return !cell_.wanted().disarmed && (std::ranges::any_of(assignments_.all(), restarts) ||
                                       std::ranges::any_of(cell_.wanted().verdicts, unread) ||
@@ -412,6 +421,14 @@ std::vector<Problem> Scheduler::problems(bool acting) const {
                           "rules with `wardomctl guest set`; it then starts by itself"
                         : "remove the cause on one of these hosts; the start is tried again"});
   }
+  for (const auto& [guest, facts] : board_.guests())
+    if (acting && liveness_.needs_host(facts) && awaits_person(facts))
+      list.push_back({"is down, and waits: its record may be outdated, since " +
+                          host_text(facts.newest()->host) + " " + kUnrecordedDeath,
+                      guest_text(guest),
+                      "if `wardomctl guest show " + guest_text(guest) +
+                          "` names the disks that it used last, run `wardomctl guest start " +
+                          guest_text(guest) + "`"});
   for (const auto& [guest, waiting] : waves_.waiting())
     if (!waiting.why.empty())
       list.push_back({waiting.why, waiting.name,

@@ -92,6 +92,7 @@ class Scheduler {
   std::vector<Seeker> placement_requests(const std::vector<Candidate>& fit, Turn& turn);
   std::optional<Seeker> placement_request(GuestId guest, const GuestFacts& facts,
                                           const std::vector<Candidate>& fit, Turn& turn);
+  bool awaits_person(const GuestFacts& facts) const;
   bool returns_to_its_host(const Claim& newest, const Seeker& request, Instant now) const;
   void assign(const std::vector<Seeker>& requests, const std::vector<Candidate>& fit, Turn& turn);
   void back_off(GuestId guest, const std::string& name, const std::string& why,

@@ -234,6 +234,17 @@ bool may_use_other_copy(const Evidence& evidence, HostId host, Instant now) {
          power.on_asked > power.off_asked && !member.heard_booting(now, evidence.timing());
 }
 
+bool died_unrecorded(const Evidence& evidence, HostId host, const Incarnation& incarnation) {
+  const auto& member = evidence.of(host);
+  const auto& disk = member.disk;
+  const bool newest = disk.slot && disk.incarnation == incarnation;
+  if (!newest && !(disk.earlier && disk.earlier->incarnation == incarnation)) return false;
+  const auto& slot = newest ? *disk.slot : disk.earlier->slot;
+  if (slot.held == 0) return slot.daemon_progress == 0;
+  const auto heard = member.beats.last_any();
+  return !newest || !heard || *heard + disk_silent_after(evidence.timing()) < disk.not_after;
+}
+
 ProofAbout proof_about(const Evidence& evidence, HostId host, const Incarnation& incarnation,
                        Instant now) {
   const auto* member = evidence.find(host);

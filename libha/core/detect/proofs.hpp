@@ -48,6 +48,10 @@ std::string life_sign(const Evidence& evidence, HostId host, Instant now);
 // guests by another copy of the volume, so its silence here proves nothing.
 bool may_use_other_copy(const Evidence& evidence, HostId host, Instant now);
 
+// For Verdict::unrecorded. Its last slot shows no wardomd; or it shows a hold, and its wardomd was
+// not heard to the end.
+bool died_unrecorded(const Evidence& evidence, HostId host, const Incarnation& incarnation);
+
 const char* to_text(Proof proof);  // "power-off", "lease-expired", …
 
 // D as an observer counts it for the host that wrote `slot` (docs/proofs.md, the observer's side).

@@ -6,6 +6,8 @@
 #include "libha/core/guests/board_queries.hpp"
 #include "libha/core/guests/disk_record.hpp"
 #include "libha/core/guests/evacuation_rules.hpp"
+#include "libha/core/guests/guest_findings.hpp"
+#include "libha/core/model/unrecorded.hpp"
 
 namespace wardom::core {
 
@@ -102,6 +104,7 @@ bool ClaimWriter::write(const Assignment& assignment, GuestEntry claim, Turn& tu
   const bool incoming = assignment.cause == Cause::migrate;
   if (!incoming) claim.hand_over.reset();
   claim.up = false;
+  claim.defined_at = {};
   // It has no home to return to if it is at home, or if this start was to bring it there.
   const bool away = stays_away(board_, table_, claim.home);
   if (claim.home.host == table_.self() || (!incoming && !away)) claim.home = {};
@@ -126,14 +129,32 @@ bool ClaimWriter::write(const Assignment& assignment, GuestEntry claim, Turn& tu
   return true;
 }
 
-void ClaimWriter::refresh_definition(const Assignment& assignment, const GuestFacts& facts) {
+void ClaimWriter::refresh_definition(const Assignment& assignment, const GuestFacts& facts,
+                                     Turn& turn) {
   for (const auto& claim : facts.claims) {
     if (claim.host != assignment.from || claim.entry->holder != assignment.from_incarnation ||
         claim.entry->generation >= assignment.generation || claim.entry->xml.empty())
       continue;
     const auto* own = table_.find(assignment.guest);
-    if (own == nullptr || own->xml == claim.entry->xml) continue;
-    copy_definition(*table_.change(assignment.guest), *claim.entry);
+    if (own == nullptr) continue;
+    const auto tell = [&](const std::string& text) {
+      turn.note({Severity::warning, "target", table_.self(), own->guest, own->recovery,
+                 own->recovery.is_zero() ? Step::none : Step::claimed, own->name + text});
+    };
+    const auto from = host_text(claim.host);
+    if (const auto told = announced_.find(own->guest);
+        told != announced_.end() && is_newer_than(told->second, claim.host, *claim.entry)) {
+      copy_definition(*table_.change(own->guest), told->second.definition);
+      tell(" starts by a newer definition than its record, which " + from + " could not store");
+    } else if (own->xml != claim.entry->xml) {
+      copy_definition(*table_.change(own->guest), *claim.entry);
+    }
+    const auto* verdict = board_.verdict_on(claim.host, claim.entry->holder);
+    if (is_recovery(assignment.cause) && is_active(claim.entry->phase) && verdict != nullptr &&
+        verdict->unrecorded) {
+      record_finding(table_, {GuestFinding::Kind::old_record, own->guest, own->name, claim.host});
+      tell(": its record may be outdated, since " + from + " " + kUnrecordedDeath);
+    }
   }
 }
 

@@ -1,7 +1,8 @@
 // Composes the entry of a claim and writes it, and later its outcome, into the own table. Starter
-// decides when. Keeps no state.
+// decides when. Keeps only what other hosts have announced.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 
@@ -26,8 +27,9 @@ class ClaimWriter {
   // Replaces the guest's entry. false: it is a refusal, and nothing is claimed.
   bool write(const Assignment& assignment, GuestEntry claim, Turn& turn);
   // Takes the definition from the previous owner's entry, which may be newer than the one that was
-  // known when the claim was written.
-  void refresh_definition(const Assignment& assignment, const GuestFacts& facts);
+  // known when the claim was written, or from its announcement. Records a doubt that remains.
+  void refresh_definition(const Assignment& assignment, const GuestFacts& facts, Turn& turn);
+  void on_unrecorded(const UnrecordedDefinition& told) { announced_[told.definition.guest] = told; }
   // Takes definition and policy from the source of a migration: they may have changed on the way.
   void adopt_source_record(const GuestEntry& source);
   // Reports a delay once: to the log and the timeline, and in the claim for every host's `status`.
@@ -44,6 +46,7 @@ class ClaimWriter {
 
   const Board& board_;
   OwnTable& table_;
+  std::map<GuestId, UnrecordedDefinition> announced_;
 };
 
 }  // namespace wardom::core

@@ -5,6 +5,7 @@
 
 #include "libha/core/guests/board_queries.hpp"
 #include "libha/core/model/needs.hpp"
+#include "libha/core/model/unrecorded.hpp"
 
 namespace wardom::core {
 namespace {
@@ -50,7 +51,6 @@ void GuestRecorder::record_state(const GuestSeen& seen, Turn& turn) {
 }
 
 void GuestRecorder::record_definition(const GuestDefinition& definition, Turn& turn) {
-  if (!table_.loaded()) return;
   // Only the holder's definition counts: while a claim is open, libvirt may still have a stale one
   // from an earlier stay of the guest.
   const auto* own = table_.find_held(definition.guest);
@@ -60,13 +60,39 @@ void GuestRecorder::record_definition(const GuestDefinition& definition, Turn& t
                Step::none, own->name + " has lost its definition here; the recorded one is kept"});
     return;
   }
-  if (own->xml == definition.xml) return;
+  std::erase_if(changes_, [&](const auto& one) { return table_.find_held(one.first) == nullptr; });
+  const auto last = changes_.find(own->guest);
+  if (own->xml == definition.xml &&
+      (last == changes_.end() || last->second.definition.xml == definition.xml))
+    return;
+  const auto& change = changes_[own->guest] = {table_.self(), own->holder.number, own->generation,
+                                               turn.now.at, definition};
+  if (!table_.loaded()) return;
+  write_definition(change);
+  turn.note({Severity::info, "libvirt", table_.self(), definition.guest, RecoveryId{}, Step::none,
+             own->name + ": changed definition recorded"});
+}
+
+void GuestRecorder::write_definition(const UnrecordedDefinition& change) {
+  const auto& definition = change.definition;
   auto* changed = table_.change(definition.guest);
   auto needs = need::carry_over(changed->needs, definition.needs, definition.guest);
   copy_definition(*changed, definition);
   changed->needs = std::move(needs);
-  turn.note({Severity::info, "libvirt", table_.self(), definition.guest, RecoveryId{}, Step::none,
-             changed->name + ": changed definition recorded"});
+  changed->defined_at = change.defined_at;
+}
+
+std::vector<UnrecordedDefinition> GuestRecorder::unrecorded() const {
+  std::vector<UnrecordedDefinition> list;
+  if (table_.settled()) return list;
+  for (const auto& stored : board_.table(table_.self()).record.guests) {
+    const auto change = changes_.find(stored.guest);
+    const auto* own = change == changes_.end() ? nullptr : table_.find_held(stored.guest);
+    if (own == nullptr || !is_newer_than(change->second, table_.self(), stored)) continue;
+    auto& told = list.emplace_back(change->second);
+    told.definition.needs = need::carry_over(own->needs, told.definition.needs, own->guest);
+  }
+  return list;
 }
 
 void GuestRecorder::record_checked_needs(const GuestDefinition& definition) {
@@ -87,6 +113,10 @@ bool GuestRecorder::can_resume() const {
 
 void GuestRecorder::resume(Turn& turn) {
   suspended_since_.reset();
+  for (const auto& [guest, change] : changes_)
+    if (const auto* own = table_.find_held(guest);
+        own != nullptr && is_newer_than(change, table_.self(), *own))
+      write_definition(change);
   for (const auto& [guest, seen] : guests_.all()) record_state(seen, turn);
 }
 

@@ -2,7 +2,9 @@
 // changed definitions, and that a guest is up.
 #pragma once
 
+#include <map>
 #include <optional>
+#include <vector>
 
 #include "libha/core/guests/local_guests.hpp"
 #include "libha/core/guests/own_table.hpp"
@@ -24,21 +26,28 @@ class GuestRecorder {
   // Takes the result of a check of needs, which counts only for the definition that was checked.
   void record_checked_needs(const GuestDefinition& definition);
   void record_up(const GuestUp& up);
+  // The definitions in the own table that are newer than the stored ones.
+  std::vector<UnrecordedDefinition> unrecorded() const;
 
   // Once the table is loaded, a stop cannot be interpreted until it is known whether a verdict
   // names this host. No state is recorded until the decisions have been read after `now`.
   void suspend(Instant now) { suspended_since_ = now; }
   bool suspended() const { return suspended_since_.has_value(); }
   bool can_resume() const;
-  // Records the state of all guests.
+  // Records the state of all guests, and again the definitions that the loaded table lacks.
   void resume(Turn& turn);
 
  private:
+  void write_definition(const UnrecordedDefinition& change);
+
   const Board& board_;
   OwnTable& table_;
   const LocalGuests& guests_;
   const FailurePolicy policy_;
   std::optional<Instant> suspended_since_;
+  // The last change of each held guest. Loading the table drops what was not written, and libvirt
+  // does not report it again.
+  std::map<GuestId, UnrecordedDefinition> changes_;
 };
 
 }  // namespace wardom::core

@@ -22,6 +22,13 @@ void HostCommands::on_command(const OperatorAsk& command, Turn& turn) {
     command.change.make(*table_.change(command.guest));
   } else if (command.wish == Wish::clear_health) {
     done = health_.clear(command.by, turn).value_or("");
+    if (!table_.content().findings.empty()) {
+      table_.change().findings.clear();
+      done +=
+          (done.empty() ? "" : "; ") + ("the findings about guests on " + self + " are cleared");
+      turn.note({Severity::notice, "operator", table_.self(), GuestId{}, RecoveryId{}, Step::none,
+                 "its findings about guests are cleared, says " + command.by});
+    }
     if (done.empty())
       return reject("health.mode is \"off\" on " + self + ", so there is nothing to clear");
     if (table_.settled())  // below format level 2 nothing is stored

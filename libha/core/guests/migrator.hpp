@@ -37,7 +37,8 @@
 
 namespace wardom::core {
 
-// Whether another attempt can succeed. `later`: once the guest's own job, such as a backup, is over.
+// Whether another attempt can succeed. `later`: once the guest's own job, such as a backup, is
+// over.
 enum class Retry : std::uint8_t { never, elsewhere, anywhere, later };
 
 // How an attempt has ended. A failure is also returned when the time is over and the guest is still

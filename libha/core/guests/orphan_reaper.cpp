@@ -4,6 +4,7 @@
 
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/guests/board_queries.hpp"
+#include "libha/core/guests/guest_findings.hpp"
 #include "libha/core/guests/guest_orders.hpp"
 #include "libha/core/model/local_disks.hpp"
 
@@ -31,7 +32,13 @@ void OrphanReaper::check_guest(GuestId guest, const Claim& newest, Turn& turn) {
   if (own != nullptr && table_.owns(*own)) return check_owned(*own, newest, turn);
   if (newest.host == table_.self() || !is_active(newest.entry->phase)) return;
   const auto* seen = guests_.find(guest);
-  if (runs(seen)) return kill(guest, seen->name, "it belongs to " + host_text(newest.host), turn);
+  if (runs(seen)) {
+    if (seen->running == Running::yes && may_act(guest, turn.now.at) &&
+        newest.entry->phase == GuestPhase::holding && newest.entry->wanted == Wanted::running &&
+        !holder_is_dead(board_, newest))
+      record_finding(table_, {GuestFinding::Kind::ran_twice, guest, seen->name, newest.host});
+    return kill(guest, seen->name, "it belongs to " + host_text(newest.host), turn);
+  }
   // Without a live owner, what is left here may be the only trace of a refusal or a generation.
   if (newest.entry->phase != GuestPhase::holding || holder_is_dead(board_, newest)) return;
   if (seen != nullptr && seen->running == Running::no) remove_definition(*seen, newest, turn);

@@ -293,7 +293,8 @@ void Starter::check(GuestId guest, PendingStart& pending, Turn& turn) {
   if (cause == Cause::migrate) return await_arrival(guest, pending, turn);
   const auto* request = requests_.find(guest);
   const bool brings_xml = request != nullptr && !request->entry.xml.empty();
-  if (cause != Cause::start || !brings_xml) writer_.refresh_definition(pending.assignment, facts);
+  if (cause != Cause::start || !brings_xml)
+    writer_.refresh_definition(pending.assignment, facts, turn);
   request_listing(guest, pending, false, turn);
 }
 

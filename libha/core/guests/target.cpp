@@ -4,6 +4,7 @@
 
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/guests/board_queries.hpp"
+#include "libha/core/guests/guest_findings.hpp"
 #include "libha/core/model/needs.hpp"
 
 namespace wardom::core {
@@ -289,6 +290,7 @@ std::vector<Problem> Target::problems() const {
   resumer_.add_problems(list);
   stopper_.add_problems(list);
   reaper_.add_problems(list);
+  add_finding_problems(table_.board(), list);
   moves_.evacuator.add_problems(list);
   return list;
 }

@@ -97,6 +97,7 @@ class Target {
   void on_guest_command(const GuestCommand& command, Turn& turn) {
     operator_.on_command(command, turn);
   }
+  void on_unrecorded(const UnrecordedDefinition& told) { starter_.on_unrecorded(told); }
   void on_please(const PleaseAssign& please, Turn& turn);
   void on_migrate_guest(const MigrateGuest& migrate, Turn& turn) {
     queue_.on_request(migrate, turn);
@@ -157,6 +158,7 @@ class Target {
   const std::map<GuestId, GuestSeen>& all_seen() const { return guests_.all(); }
   std::optional<GuestHere> here(const std::string& guest) const { return kill_list_.locate(guest); }
   std::vector<QueuedMigration> migration_queue(Instant now) const { return queue_.view(now); }
+  std::vector<UnrecordedDefinition> unrecorded() const { return recorder_.unrecorded(); }
   std::string why_refused(const MigrateGuest& request, Now now) const {
     return queue_.why_refused(request, now);
   }

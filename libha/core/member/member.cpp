@@ -474,6 +474,7 @@ void Member::take(const HypervisorSilent& is, Turn& turn) {
 void Member::take(const GuestDefinition& definition, Turn& turn) {
   target_->on_definition(definition, turn);
 }
+void Member::take(const UnrecordedDefinition& told, Turn&) { target_->on_unrecorded(told); }
 void Member::take(const HostOffers& offers, Turn&) { target_->on_offers(offers); }
 void Member::take(const HostMisses& misses, Turn&) { target_->on_missing(misses); }
 void Member::take(const GuestUp& up, Turn&) { target_->on_up(up); }
@@ -689,6 +690,11 @@ const std::map<GuestId, GuestSeen>& Member::all_seen_here() const { return targe
 
 std::vector<QueuedMigration> Member::migration_queue(Instant now) const {
   return target_->migration_queue(now);
+}
+
+// Below format level 3 a record does not tell whether it is newer than an announcement.
+std::vector<UnrecordedDefinition> Member::unrecorded_definitions() const {
+  return level() >= kThirdLevel ? target_->unrecorded() : std::vector<UnrecordedDefinition>{};
 }
 
 std::string Member::why_refused(const MigrateGuest& request, Now now) const {

@@ -146,6 +146,8 @@ class Member {
   std::set<std::string> needs() const;
   // What this host records of its own guests on the volume, or is about to.
   const HostTable& own_table() const;
+  // Those of its definitions that are not on the volume yet.
+  std::vector<UnrecordedDefinition> unrecorded_definitions() const;
   std::vector<GuestId> guests_with_local_disks() const;
   // Of the images that this host created for its claim by that generation.
   CopyFate copy_fate(GuestId guest, Generation claimed_by) const;
@@ -192,6 +194,7 @@ class Member {
   void take(const HypervisorDown& down, Turn& turn);
   void take(const HypervisorSilent& is, Turn& turn);
   void take(const GuestDefinition& definition, Turn& turn);
+  void take(const UnrecordedDefinition& told, Turn& turn);
   void take(const HostOffers& offers, Turn& turn);
   void take(const HostMisses& misses, Turn& turn);
   void take(const GuestUp& up, Turn& turn);

@@ -196,6 +196,14 @@ struct GuestDefinition {
   std::uint32_t vcpus{0};
   std::vector<std::string> needs{};  // GuestEntry
 };
+// As another host has announced it (unrecorded.hpp).
+struct UnrecordedDefinition {
+  HostId host;
+  std::uint64_t boot{0};  // the number of its incarnation
+  Generation generation;  // by which it holds the guest
+  Instant defined_at;     // GuestEntry
+  GuestDefinition definition;
+};
 // What this host has for its guests (HostTable).
 struct HostOffers {
   std::vector<std::string> names;
@@ -389,7 +397,7 @@ using Input =
                  OperatorAnswer, DeviceSet, DeviceLost, RingFormed, VoteTaken, MachineStops,
                  BmcIdentified, OutletAnswer, ImagesCreated,
                  HypervisorSilent, PostCopyAdvanced, HostHealth, HostDemand, BalanceAdvice,
-                 BalancePlanned, Leaving>;
+                 BalancePlanned, Leaving, UnrecordedDefinition>;
 
 // ---- orders -------------------------------------------------------------------------------------
 

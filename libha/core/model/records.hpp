@@ -251,8 +251,14 @@ struct Verdict {
   WallTime first_sign;
   WallTime judged;
   std::string detail;  // for people, at most 200 bytes
+  // It may have changed its guests' definitions, and neither stored nor announced that; level 3.
+  bool unrecorded{false};
   friend bool operator==(const Verdict&, const Verdict&) = default;
 };
+
+// Completes "host 3 ..." for such a verdict.
+inline constexpr const char* kUnrecordedDeath =
+    "died while its wardomd could not record changes of guests";
 
 enum class Cause : std::uint8_t {
   protect = 0, verdict = 1, retry = 2, operator_word = 3, yielded = 4, start = 5,
@@ -589,6 +595,7 @@ struct GuestEntry : GuestWishes {
   LocalDisks local_disks{};
   HostId recovered_from{};        // the dead host that balancing takes it back to; level 2
   std::string xml;                // full libvirt XML, inactive, secrets included
+  Instant defined_at{};           // when `holder` saw that change, on its clock; level 3
   friend bool operator==(const GuestEntry&, const GuestEntry&) = default;
 };
 
@@ -619,6 +626,17 @@ struct Maintenance {
   friend bool operator==(const Maintenance&, const Maintenance&) = default;
 };
 
+// core/guests/guest_findings.hpp. Level 3.
+struct GuestFinding {
+  enum class Kind : std::uint8_t { ran_twice = 0, old_record = 1 };
+  Kind kind{Kind::ran_twice};
+  GuestId guest;
+  std::string name;
+  HostId other;  // on which it ran too, or whose record that was
+  friend bool operator==(const GuestFinding&, const GuestFinding&) = default;
+};
+inline constexpr std::size_t kMaxGuestFindings = 64;  // of one host
+
 // Everything that a host owns or has claimed. The incarnation stands in the cell's header.
 struct HostTable {
   std::vector<GuestEntry> guests;
@@ -632,6 +650,7 @@ struct HostTable {
   // Likewise. None: its mode is `off`, or it is `advise` and its wardom-health has never reported.
   std::optional<core::HealthRecord> health{};
   std::vector<core::AbandonedMove> abandoned_moves{};  // likewise; of one round of balancing
+  std::vector<GuestFinding> findings{};
   friend bool operator==(const HostTable&, const HostTable&) = default;
 };
 

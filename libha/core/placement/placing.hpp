@@ -24,6 +24,7 @@ struct Placing {
   WaveSettings waves{};
   std::map<HostId, std::vector<std::string>> labels{};
   ColdStartSettings cold_start{};
+  bool outdated_record_waits{false};  // for a person, after a Verdict::unrecorded
 };
 
 // A guest whose host would be dead, and its place then.

@@ -1,0 +1,43 @@
+// Carries unrecorded definitions (core/model/unrecorded.hpp) between the hosts of a domain, and
+// keeps those of others in files until their records have caught up. On the loop's thread.
+#pragma once
+
+#include <boost/asio/thread_pool.hpp>
+#include <boost/json/object.hpp>
+#include <filesystem>
+#include <map>
+#include <optional>
+
+#include "libha/api/core_requests.hpp"
+#include "libha/api/relay.hpp"
+
+namespace wardom::daemon {
+
+class DefinitionExchange {
+ public:
+  // Tells the core of those that `folder` holds.
+  DefinitionExchange(CoreRequests& core, Relay& relay, std::filesystem::path folder);
+
+  void every_second(const core::Member& member, Instant now);
+  // Another host's announcement.
+  void take(const boost::json::object& request, const control::Answer& answer);
+
+ private:
+  struct Announced {
+    Instant defined_at;
+    Instant repeat_at;
+  };
+  void announce(const core::Member& member, Instant now);
+  void drop_recorded(const core::Member& member);
+  // false: it is known already, or there is no room.
+  bool keep(core::UnrecordedDefinition told);
+
+  CoreRequests& core_;
+  Relay& relay_;
+  const std::filesystem::path folder_;
+  std::map<GuestId, Announced> announced_;
+  std::map<GuestId, core::UnrecordedDefinition> kept_;  // without their XML
+  boost::asio::thread_pool writer_{1};
+};
+
+}  // namespace wardom::daemon

@@ -1,0 +1,15 @@
+// A changed definition that a guest's host cannot store on the state volume, as in a hold. That
+// host tells the others, and whoever recovers the guest goes by it (decision 0071). Values only.
+#pragma once
+
+#include "libha/core/model/inputs.hpp"
+
+namespace wardom::core {
+
+// `entry`: of the guest, in the table of `host`.
+inline bool is_newer_than(const UnrecordedDefinition& told, HostId host, const GuestEntry& entry) {
+  return told.host == host && told.boot == entry.holder.number &&
+         told.generation == entry.generation && told.defined_at > entry.defined_at;
+}
+
+}  // namespace wardom::core
