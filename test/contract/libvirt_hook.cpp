@@ -28,6 +28,11 @@ const std::string kMarked =
     "</uuid><metadata><wardom:guest xmlns:wardom='urn:wardom:guest:1' protected='yes' "
     "generation='3'/></metadata><memory>16384</memory></domain>";
 
+const std::string kOnSharedStorage =
+    std::string(kPlain).insert(kPlain.find("</domain>"),
+                               "<devices><disk type='file'><source file='/srv/san/g1.raw'/></disk>"
+                               "</devices>");
+
 struct RunDir {
   std::string path;
   RunDir() {
@@ -123,6 +128,34 @@ TEST_CASE("hook_without_daemon_refuses_protected_guests_only") {
   CHECK_FALSE(refusal(run, kPlain));
   run.list("00000000-0000-0000-0000-000000000001\n" + kUuid);
   CHECK_THAT(*refusal(run, kPlain), Catch::Contains("protected by Wardom"));
+}
+
+TEST_CASE("hook_without_daemon_refuses_a_guest_on_shared_storage_until_it_is_overridden") {
+  const RunDir run;
+  run.list("wardom protected 1\n");
+  CHECK_FALSE(refusal(run, kOnSharedStorage, 100ms));
+  run.list("wardom protected 1\nshared /srv/san\n");
+  CHECK_THAT(*refusal(run, kOnSharedStorage, 100ms),
+             Catch::Contains("/srv/san/g1.raw") && Catch::Contains("touch " + run.path));
+  std::ofstream(run.path + "/allow-start") << "";
+  CHECK_FALSE(refusal(run, kOnSharedStorage, 100ms));
+  std::filesystem::last_write_time(run.path + "/allow-start",
+                                   std::filesystem::file_time_type::clock::now() - 301s);
+  CHECK(refusal(run, kOnSharedStorage, 100ms));
+}
+
+TEST_CASE("hook_has_other_domains_searched_only_for_a_guest_on_shared_storage") {
+  const RunDir run;
+  run.list("wardom protected 1\nshared /srv/san\n");
+  DaemonDouble daemon(run.path + "/wardomd.sock", [](const std::string& line) {
+    return line.find("everywhere") == std::string::npos
+               ? "{\"ok\":true,\"other_domains\":true}\n"
+               : "{\"ok\":false,\"error\":\"it is protected in d2\"}\n";
+  });
+  CHECK_FALSE(refusal(run, kPlain));
+  CHECK(daemon.lines().size() == 1);
+  std::ofstream(run.path + "/allow-start") << "";  // overrides a doubt, not an answer
+  CHECK_THAT(*refusal(run, kOnSharedStorage), Catch::Contains("it is protected in d2"));
 }
 
 // A guest that was protected elsewhere while this host was off, and is to start with libvirtd here.

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "libha/libvirt/handles.hpp"
+#include "libha/libvirt/versions.hpp"
 #include "libha/preflight/guest_look.hpp"
 #include "libha/preflight/target_look.hpp"
 #include "libvirt_host.hpp"
@@ -73,7 +74,7 @@ struct Guest {
 
 }  // namespace
 
-TEST_CASE_METHOD(Guest, "only_a_running_guest_passes") {
+TEST_CASE_METHOD(Guest, "only_a_guest_that_can_go_live_passes") {
   CHECK(ids(look().findings.refusals) == "not-running");
   start();
   const auto facts = look();
@@ -82,7 +83,11 @@ TEST_CASE_METHOD(Guest, "only_a_running_guest_passes") {
   CHECK(facts.size.used_bytes < facts.size.memory_bytes / 2);
   CHECK(measure_dirty_rate(site, facts).value_or(facts.size.memory_bytes) < 32U << 20U);
   REQUIRE(host::virsh({"suspend", "g"}));
-  CHECK(ids(look().findings.refusals) == "paused");
+  // Without a disk, nothing shows that it has run here.
+  const libvirt::Connect conn(virConnectOpen("qemu:///system"));
+  const bool can_migrate = core::has_capability(libvirt::versions_of(conn.get()),
+                                                core::Capability::migrates_inactive_disks);
+  CHECK(ids(look().findings.refusals) == (can_migrate ? "" : "paused"));
 }
 
 TEST_CASE_METHOD(Guest, "a_local_disk_is_refused_unless_it_is_declared_shared") {

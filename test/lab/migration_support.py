@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import concurrent.futures
+import os
 import subprocess
+from xml.etree import ElementTree
 
 from scenario_support import Cluster, ScenarioCase, eventually, lab_hosts, views
 
@@ -21,6 +23,23 @@ def post_copy_faults(cluster: Cluster, source: str, target: str) -> str:
     """What Wardom says beforehand of this machine's libvirt and QEMU."""
     plan = cluster.ctl(source, "guest", "migrate", "g1", target, "--mode", "post-copy", "--dry-run")
     return "; ".join(one["why"] for one in plan["remarks"] if one["id"] == "post-copy-risk")
+
+
+def add_overlay(cluster: Cluster, host: str, guest: str) -> None:
+    """An external snapshot: from now on the guest writes to the qcow2 image GUEST-overlay."""
+    overlay = cluster.record.disks / "guests" / f"{guest}-overlay"
+    disk = ElementTree.fromstring(cluster.must(host, "virsh", "dumpxml", guest)).find(".//disk")
+    assert disk is not None
+    source, server = next(disk.iter("source")), next(disk.iter("host"))
+    backing = f"nbd://{server.get('name')}:{server.get('port')}/{guest}"
+    subprocess.run(["qemu-img", "create", "-q", "-u", "-f", "qcow2", "-F", "raw", "-b", backing,
+                    overlay, str(cluster.record.guest_disk(guest).stat().st_size)], check=True)
+    os.truncate(overlay, 8 << 20)  # an export does not grow
+    source.set("name", overlay.name)
+    cluster.must(host, "virsh", "snapshot-create", guest, "/dev/stdin", "--disk-only",
+                 "--reuse-external", "--no-metadata", stdin=(
+                     "<domainsnapshot><disks><disk name='hda' type='network'><driver type='qcow2'/>"
+                     f"{ElementTree.tostring(source, 'unicode')}</disk></disks></domainsnapshot>"))
 
 
 class MemoryCase(ScenarioCase):

@@ -90,7 +90,7 @@ class DryRun(DryRunCase):
     def test_a_paused_guest_a_namesake_and_a_dead_host(self) -> None:
         self.asked = "n1"  # on n3 the name will be ambiguous
         self.cluster.must("n1", "virsh", "suspend", "g1")
-        self.assert_refused("n2", "paused", "let it run again")
+        self.assertEqual(self.plan("n2")["refusals"], [])
         self.cluster.must("n1", "virsh", "resume", "g1")
         self.cluster.must("n3", "virsh", "define", "/dev/stdin", stdin=(
             "<domain type='qemu'><name>g1</name><memory>16384</memory>"

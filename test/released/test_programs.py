@@ -160,6 +160,7 @@ class Released(unittest.TestCase):
 
     def test_the_hook_reads_the_list_of_protected_disks(self):
         self.stored("protected-disks")
+        (self.host / "allow-start").touch()  # or any shared disk is refused, listed or not
         disk = ("<disk type='network' device='disk'><source protocol='nbd' name='{}'><host "
                 "name='10.78.0.200' port='10809'/></source><target dev='hda'/></disk>")
         self.assertEqual([name for name in ("g1", "g2", "g3", "unlisted")

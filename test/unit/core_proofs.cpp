@@ -386,3 +386,22 @@ TEST_CASE("an_earlier_boot_never_seen_waits_for_the_profiles_d", "[proofs]") {
   CHECK_FALSE(proof_at(d - milliseconds{1}, 50).stands());
   CHECK(proof_at(d, 51).proof == Proof::lease_expired);
 }
+
+TEST_CASE("silence_proves_nothing_of_a_host_with_power_that_was_never_seen_to_write", "[proofs]") {
+  const bool seen_to_write = GENERATE(false, true);
+  auto evidence = fit_domain();
+  if (seen_to_write) evidence.on_slot(leased(6), at(-300), at(-290));
+  evidence.on_slot(leased(7), at(-100), at(0));
+  evidence.on_power(kPeer, Power::on, "", at(10), at(20));
+  evidence.on_slot(leased(7), after(kD_s + 1), after(kD_s + 1));
+  CHECK(proof_about(evidence, kPeer, boot(5), after(kD_s + 1)).stands() == seen_to_write);
+}
+
+TEST_CASE("a_death_is_unrecorded_if_the_last_slot_shows_no_daemon", "[proofs]") {
+  const unsigned progress = GENERATE(0U, 9U);
+  auto evidence = fit_domain();
+  auto last = leased(7);
+  std::get<Slot>(last.content).daemon_progress = progress;
+  evidence.on_slot(last, at(0), at(0));
+  CHECK(died_unrecorded(evidence, kPeer, boot(5)) == (progress == 0));
+}

@@ -199,3 +199,23 @@ TEST_CASE_METHOD(Storage, "count_free_huge_pages_for_guests_that_use_them") {
   host = host_with(kOther, 40 * kGib);  // of a release that does not tell
   CHECK(placed() == "ynnnyy");
 }
+
+TEST_CASE_METHOD(Storage, "never_start_on_a_file_beneath_a_declared_mount") {
+  const bool mounted_above = GENERATE(false, true);
+  site.shared_paths = {mounted_above ? nfs + "/images" : nfs};
+  mount("gpfs");
+  write(nfs + "/images/a");
+  const auto entry = entry_of(*this, guest(disk(nfs + "/images/a")));
+  CHECK(needs::start_refusal(site, entry, kOther).value_or("").empty());
+  unmount();
+  CHECK(needs::missing_needs(site, {entry}).size() == 1);
+  CHECK_THAT(needs::start_refusal(site, entry, kOther).value_or(""), Catch::Contains("mounted"));
+}
+
+TEST_CASE_METHOD(Storage, "need_the_folder_of_a_console_log") {
+  const auto entry = entry_of(
+      *this, guest("<serial type='file'><source path='" + local + "/g.log'/></serial>"));
+  CHECK(needs::missing_needs(site, {entry}) == Words{});
+  fs::remove(local);
+  CHECK(needs::missing_needs(site, {entry}) == Words{"path:" + local});
+}

@@ -552,3 +552,24 @@ TEST_CASE("table_of_many_like_guests_packs_well") {
   }
   CHECK(encode_table(table, kRoom).has_value());
 }
+
+TEST_CASE("what_guards_data_is_stored_from_level_3") {
+  HostTable plain;
+  plain.guests = {samples::guest(1)};
+  plain.guests[0].hand_over = HandOver{HostId{2}, Generation{9}};
+  auto table = plain;
+  table.guests[0].hand_over->paused = true;
+  table.guests[0].defined_at = Instant{std::chrono::hours{3}};
+  table.findings = {{GuestFinding::Kind::old_record, table.guests[0].guest, "web", HostId{7}}};
+  CHECK(decode_table(encode_table(table, kRoom).value()).value() == table);
+  CHECK(encode_table(table, kRoom, Level{2}).value() ==
+        encode_table(plain, kRoom, Level{2}).value());
+
+  Decision decision;
+  decision.level = spoken_levels().newest;
+  auto& verdict = decision.verdicts.emplace_back();
+  verdict.host = HostId{2};
+  verdict.proof = Proof::power_off;
+  verdict.unrecorded = true;
+  CHECK(decode_decision(encode_decision(decision, kRoom).value()).value() == decision);
+}

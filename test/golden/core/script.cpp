@@ -521,8 +521,10 @@ void Script::set_way(HostId host, const std::string& name, GuestPhase phase, boo
 void Script::set_entry(Peer& peer, HostId host, const std::string& name, GuestPhase phase) {
   GuestEntry fresh = entry(name, peer.incarnation);
   for (const auto& assignment : last_decision_.assignments)
-    if (assignment.guest == fresh.guest && assignment.target == host)
+    if (assignment.guest == fresh.guest && assignment.target == host) {
       fresh.generation = assignment.generation;
+      if (phase == GuestPhase::refused) fresh.recovery = assignment.recovery;
+    }
   fresh.phase = phase;
   fresh.epoch = peer.epoch;
   if (phase == GuestPhase::refused) fresh.reason = "cannot open the disk";

@@ -99,6 +99,7 @@ TEST_CASE("a_guest_that_was_refused_is_named_with_the_reason", "[scheduler]") {
   refused.generation = Generation{2};
   refused.phase = GuestPhase::refused;
   refused.reason = "Cannot access storage file";
+  refused.recovery = verdict_on(kPeer).recovery;
   c.give(kThird, refused, 90);
   c.run_round(100);
   CHECK(c.scheduler.problems(true).at(0).what.ends_with("; host 3: Cannot access storage file"));
@@ -109,4 +110,15 @@ TEST_CASE("unplaced_guests_are_listed_by_priority", "[scheduler]") {
   c.give(kPeer, held_guest(2, 9));
   c.run_round(100);
   CHECK(c.scheduler.unplaced_by_priority(at(100)) == std::vector{guest_id(2), guest_id(1)});
+}
+
+TEST_CASE("the_target_of_a_cancelled_migration_has_refused_no_recovery", "[scheduler]") {
+  Scheduling c;
+  auto refused = held_guest(1);
+  refused.phase = GuestPhase::refused;
+  refused.generation = Generation{2};
+  c.give(kThird, refused);
+  c.hear(kThird, 100);
+  c.run_round(100);
+  CHECK(c.assignments.any_to(kThird));
 }

@@ -38,4 +38,41 @@ TEST_CASE_METHOD(GuestsRig, "refused_start_for_pacemaker_is_not_recovered", "[cl
   CHECK(entry().wanted == Wanted::stopped);
 }
 
+TEST_CASE_METHOD(GuestsRig, "claim_takes_an_announced_definition_only_if_it_is_newer",
+                 "[claim_writer]") {
+  ClaimWriter writer(board, table);
+  stored[kPeer].guests = {held_entry()};
+  stored[kPeer].guests[0].defined_at = at(50);
+  load();
+  UnrecordedDefinition told{kPeer, 5, Generation{3}, at(60), {kWeb, "g1", "<new/>"}};
+  std::string expected = "<domain/>";
+  SECTION("newer") { expected = "<new/>"; }
+  SECTION("older than the record") { told.defined_at = at(40); }
+  SECTION("of an earlier boot") { told.boot = 4; }
+  SECTION("of an earlier stay") { told.generation = Generation{1}; }
+  SECTION("of another host") { told.host = kThird; }
+  writer.on_unrecorded(told);
+  REQUIRE(writer.write(assigned(Cause::verdict), writer.draft_recovery(kWeb).value(), turn));
+  writer.refresh_definition(assigned(Cause::verdict), board.guests().at(kWeb), turn);
+  CHECK(entry().xml == expected);
+  CHECK(entry().defined_at == Instant{});  // another host's clock
+}
+
+TEST_CASE_METHOD(GuestsRig, "recovery_after_an_unrecorded_death_leaves_a_finding",
+                 "[claim_writer]") {
+  const bool unrecorded = GENERATE(false, true);
+  ClaimWriter writer(board, table);
+  stored[kPeer].guests = {held_entry()};
+  load();
+  auto& verdict = decision.verdicts.emplace_back();
+  verdict.host = kPeer;
+  verdict.incarnation = boot(5);
+  verdict.proof = Proof::power_off;
+  verdict.unrecorded = unrecorded;
+  read();
+  REQUIRE(writer.write(assigned(Cause::verdict), writer.draft_recovery(kWeb).value(), turn));
+  writer.refresh_definition(assigned(Cause::verdict), board.guests().at(kWeb), turn);
+  CHECK(table.content().findings.size() == (unrecorded ? 1U : 0U));
+}
+
 }  // namespace wardom::core::sample

@@ -101,4 +101,32 @@ TEST_CASE_METHOD(EvacuationRig, "ended_maintenance_is_recorded_until_its_guests_
   CHECK_FALSE(table.content().maintenance);
 }
 
+TEST_CASE_METHOD(EvacuationRig, "end_of_a_maintenance_calls_its_shutdown_off", "[evacuator]") {
+  const auto tick_stopper = [&] {
+    stopper.tick(std::nullopt, turn);
+    if (!table.settled()) write();
+  };
+  begin_maintenance(Wish::maintain_by_restart, 1);
+  for (int i = 0; i < 2; ++i) evacuator.on_migration_failed({kWeb, "libvirt: no", 1}, now());
+  if (!table.settled()) write();
+  pass(evacuator.next_deadline() - now());
+  hear_peer();
+  evacuator.tick(turn);
+  write();
+  tick_stopper();
+  stopper.on_done(finish(Act::shutdown, Running::yes), now());
+  REQUIRE(evacuator.set_maintenance(host_command(Wish::end_maintenance), turn));
+  write();
+  tick_stopper();
+  CHECK_FALSE(entry().parting);
+  pass(timing.shutdown_patience);
+  tick_stopper();
+  CHECK(orders.acts.empty());
+  // It obeys the power button after all, and is not left down.
+  see(Running::no, Stopped::by_guest);
+  stopper.on_guest(*guests.find(kWeb), turn);
+  CHECK(entry().parting);
+  CHECK(entry().wanted == Wanted::running);
+}
+
 }  // namespace wardom::core::sample

@@ -41,4 +41,22 @@ TEST_CASE_METHOD(GuestsRig, "only_the_definition_of_a_held_guest_is_recorded", "
   CHECK(entry(2).xml == "<domain/>");
 }
 
+TEST_CASE_METHOD(GuestsRig, "definition_is_unrecorded_until_it_is_stored", "[guest_recorder]") {
+  load_running();
+  recorder.record_definition({kWeb, "g1", "<new/>"}, turn);
+  REQUIRE(recorder.unrecorded().size() == 1);
+  CHECK(recorder.unrecorded()[0].definition.xml == "<new/>");
+  write();
+  CHECK(recorder.unrecorded().empty());
+}
+
+TEST_CASE_METHOD(GuestsRig, "definition_outlasts_a_reload_of_the_table", "[guest_recorder]") {
+  load_running();
+  recorder.record_definition({kWeb, "g1", "<new/>"}, turn);
+  load({held_entry()});
+  REQUIRE(entry().xml == "<domain/>");
+  recorder.resume(turn);
+  CHECK(entry().xml == "<new/>");
+}
+
 }  // namespace wardom::core::sample

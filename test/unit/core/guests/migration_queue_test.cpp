@@ -277,4 +277,15 @@ TEST_CASE("only_what_is_not_urgent_waits_for_a_window", "[queue]") {
   CHECK(rig.asked_guests() == std::vector{1, 2});
 }
 
+TEST_CASE_METHOD(QueueRig, "waiting_for_a_backup_uses_up_no_attempt", "[migration_queue]") {
+  request(1, kPeer);
+  for (int look = 0; look < 6; ++look) {
+    send();
+    fail_job([](ActDone& done) { done.busy = true; });
+    CHECK(events().back() == EventKind::queued);
+    pass(seconds{60});
+  }
+  CHECK(queue.contains(kWeb));
+}
+
 }  // namespace wardom::core::sample

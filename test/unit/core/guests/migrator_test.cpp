@@ -324,4 +324,24 @@ TEST_CASE_METHOD(MigrationRig, "destroying_the_source_is_a_loss_only_in_post_cop
   CHECK(entry().wanted == (post_copy ? Wanted::running : Wanted::stopped));
 }
 
+TEST_CASE_METHOD(MigrationRig, "guest_is_handed_over_in_the_state_in_which_it_left", "[migrator]") {
+  auto done = send();
+  done.sent_as = GENERATE(Running::yes, Running::paused, Running::crashed);
+  const auto outcome = migrator.on_done(done, turn);
+  if (done.sent_as == Running::crashed) {
+    CHECK(outcome.value().guest_lost);
+    CHECK_FALSE(entry().hand_over);
+  } else {
+    CHECK(entry().hand_over.value().paused == (done.sent_as == Running::paused));
+  }
+}
+
+TEST_CASE_METHOD(MigrationRig, "offer_ends_when_the_target_enters_maintenance", "[migrator]") {
+  offer(MigrationMethod::pre_copy);
+  stored[kPeer].maintenance = Maintenance{true, false, WallTime{1}, "root"};
+  read();
+  CHECK(migrator.advance(kWeb, turn).value().retry == Retry::elsewhere);
+  CHECK_FALSE(entry().hand_over);
+}
+
 }  // namespace wardom::core::sample

@@ -73,4 +73,15 @@ TEST_CASE_METHOD(ReaperRig, "old_entry_stays_until_the_stale_definition_is_remov
   CHECK(table.find(kWeb) == nullptr);
 }
 
+TEST_CASE_METHOD(ReaperRig, "second_copy_that_ran_leaves_a_finding", "[orphan_reaper]") {
+  const auto running = GENERATE(Running::yes, Running::paused);
+  stored[kPeer].guests = {held_entry()};
+  load();
+  see(running);
+  reaper.tick(turn);
+  finish(Act::kill, Running::no);
+  const GuestFinding twice{GuestFinding::Kind::ran_twice, kWeb, "g1", kPeer};
+  CHECK(std::ranges::count(table.content().findings, twice) == (running == Running::yes ? 1 : 0));
+}
+
 }  // namespace wardom::core::sample

@@ -1,0 +1,194 @@
+#!/usr/bin/python3
+"""Ordinary slips that must end neither on an old disk nor with two writers: a change that cannot be
+recorded, a missing mount, a start in the wrong place, a restored state volume.
+
+Run as root: /usr/bin/python3 test/lab/test_scenarios_data_safety.py
+"""
+
+from __future__ import annotations
+
+import shutil
+import unittest
+
+from migration_support import add_overlay
+from scenario_support import GUEST_XML, ScenarioCase, eventually, slow
+from test_scenarios_move import NEW, HeldVolume
+from test_scenarios_volume_copy import D_S, TAKEOVER_S
+
+RECOVERY_S = 60.0
+
+
+class SlipCase(ScenarioCase):
+    """Each class has one test, and leaves its lab as it is."""
+
+    up_words: tuple[str, ...] = ("--hosts", "3", "--guests", "1")
+
+    def reset(self) -> None:
+        """No test follows."""
+
+    def configure_guests(self, line: str) -> None:
+        for host in self.cluster.host_names:
+            self.cluster.must(host, "tee", "-a", "/etc/wardom/wardom.toml",
+                              stdin=f"\n[guests]\n{line}\n")
+            self.restart_wardomd(host)
+
+    def restart_wardomd(self, host: str) -> None:
+        self.cluster.lab("service", host, "wardomd", "stop")
+        self.cluster.lab("service", host, "wardomd", "start")
+        eventually("all hosts are alive", self.cluster.all_alive, explain=self.cluster.picture)
+
+    def await_elsewhere(self) -> str:
+        return eventually("g1 runs on another host", lambda: next(
+            (host for host in self.cluster.truth()["g1"]["running_on"] if host != "n1"), None),
+            RECOVERY_S, self.cluster.picture)
+
+    def assert_refused(self, host: str, words: str, *argv: str) -> None:
+        done = self.cluster.run(host, *argv)
+        self.assertNotEqual(done.returncode, 0, done.stdout)
+        self.assertIn(words, done.stderr)
+
+
+@slow
+class SnapshotUnderAHold(SlipCase):
+    def test_the_guest_is_recovered_on_its_new_image(self) -> None:
+        self.cluster.ctl("n2", "volume", "hold", "--for", "1h")
+        add_overlay(self.cluster, "n1", "g1")
+        for host in ("n2", "n3"):
+            eventually(f"{host} keeps the definition", lambda asked=host: self.cluster.run(
+                asked, "grep", "-rq", "g1-overlay", "/var/lib/wardom/unrecorded").returncode == 0)
+        self.cluster.lab("cut", "n1")
+        self.cluster.run("n2", "wardomctl", "volume", "resume")
+        host = self.await_elsewhere()
+        self.assertIn("g1-overlay", self.cluster.must(host, "virsh", "domblklist", "g1"))
+        eventually("the record has caught up", lambda: not self.cluster.must(
+            host, "ls", "/var/lib/wardom/unrecorded"))
+
+
+class UnrecordedDeath(SlipCase):
+    def die_without_wardomd(self) -> None:
+        self.cluster.lab("service", "n1", "wardomd", "stop")
+        self.await_state("n1", "daemon-down", "n2", "n3")
+        self.cluster.lab("cut", "n1")
+
+    def doubts(self, asked: str) -> list[dict]:
+        return [note for note in (self.cluster.status(asked) or {}).get("notes", [])
+                if note["where"] == "g1" and "outdated" in note["what"]]
+
+
+@slow
+class OutdatedRecordStarts(UnrecordedDeath):
+    def test_the_doubt_is_told_until_it_is_cleared(self) -> None:
+        self.die_without_wardomd()
+        host = self.await_elsewhere()
+        other = self.cluster.others("n1", host)[0]
+        eventually("another host tells the doubt", lambda: self.doubts(other))
+        self.assertIn("may be outdated", self.cluster.must(host, "wardomctl", "why", "g1"))
+        self.cluster.ctl(other, "host", "clear", host)
+        eventually("the doubt is cleared", lambda: not self.doubts(other))
+
+
+@slow
+class OutdatedRecordWaits(UnrecordedDeath):
+    def test_the_guest_waits_for_the_command_that_status_names(self) -> None:
+        self.configure_guests('outdated_record = "wait"')
+        self.die_without_wardomd()
+        self.await_problem("n2", "may be outdated", "wardomctl guest start g1")
+        self.quiet_watch(3.0)
+        self.cluster.ctl("n2", "guest", "start", "g1")
+        self.await_elsewhere()
+
+
+@slow
+class OldFileBeneathAMount(SlipCase):
+    up_words = ("--hosts", "2", "--guests", "1")
+
+    def test_a_host_without_the_mount_does_not_start_the_guest(self) -> None:
+        image = "/srv/guests/data.raw"
+        self.cluster.must("n1", "mkdir", "-p", "/srv/guests")
+        self.cluster.must("n1", "mount", "-t", "tmpfs", "storage", "/srv/guests")
+        for host in ("n1", "n2"):
+            self.cluster.must(host, "install", "-D", "-m", "666", "/bin/true", image)
+        self.cluster.ctl("n1", "guest", "unprotect", "g1")
+        self.cluster.must("n1", "sh", "-ec", "virsh destroy g1; "
+                          f"virsh attach-disk g1 {image} hdb --config --subdriver raw; "
+                          "virsh start g1")
+        self.configure_guests('shared_paths = ["/srv/guests"]')
+        self.cluster.ctl("n1", "guest", "protect", "g1")
+        self.cluster.lab("cut", "n1")
+        self.await_state("n1", "dead", "n2")
+        self.await_problem("n2", "g1", "/srv/guests")
+        self.quiet_watch(5.0)
+        self.assertEqual(self.cluster.truth()["g1"]["running_on"], [])
+
+
+@slow
+class StartInAnotherDomain(SlipCase):
+    up_words = ("--hosts", "4", "--domains", "2", "--guests", "1")
+
+    def test_it_is_refused_until_the_first_domain_lets_go(self) -> None:
+        near = {host["name"] for host in self.cluster.ctl("n1", "status")["hosts"]}
+        far = self.cluster.others(*near)[0]
+        self.cluster.must(far, "virsh", "define", GUEST_XML.format("g1"))
+        self.assert_refused(far, "is protected in domain d1, on n1", "virsh", "start", "g1")
+        self.assert_refused(far, "is protected in domain d1", "wardomctl", "guest", "protect", "g1")
+        self.assert_all_untouched()
+        self.cluster.ctl("n1", "guest", "stop", "g1", "--force")
+        self.cluster.ctl("n1", "guest", "unprotect", "g1")
+        self.cluster.must(far, "virsh", "start", "g1")
+        self.cluster.ctl(far, "guest", "protect", "g1")
+        self.cluster.ctl(far, "guest", "stop", "g1", "--force")
+        self.assert_refused("n1", "is protected in domain d2", "virsh", "start", "g1")
+
+
+@slow
+class StartWithoutWardomd(SlipCase):
+    def test_it_is_refused_and_a_forced_second_copy_stays_a_problem(self) -> None:
+        self.cluster.ctl("n1", "guest", "unprotect", "g1")
+        uuid = self.cluster.must("n1", "virsh", "domuuid", "g1").strip()
+        eventually("n3 lists it no more", lambda: uuid not in self.cluster.must(
+            "n3", "cat", "/var/lib/wardom/protected"))
+        self.cluster.lab("service", "n3", "wardomd", "stop")
+        self.cluster.ctl("n1", "guest", "protect", "g1")
+        self.cluster.must("n3", "virsh", "define", GUEST_XML.format("g1"))
+        self.assert_refused("n3", "touch /var/lib/wardom/allow-start", "virsh", "start", "g1")
+        self.assert_all_untouched()
+
+        # Without its disk, so that the lab sees one writer.
+        self.cluster.must("n3", "sh", "-ec", "virsh detach-disk g1 hda --config; "
+                          "touch /var/lib/wardom/allow-start; virsh start g1")
+        self.cluster.lab("service", "n3", "wardomd", "start")
+        self.await_problem("n2", "g1", "has run on n3 and on n1 at once")
+        self.assert_untouched(["g1"])
+        self.restart_wardomd("n3")
+        self.await_problem("n3", "g1", "wardomctl host clear n3")
+        self.cluster.ctl("n2", "host", "clear", "n3")
+        self.await_no_problem("n2", "at once")
+
+
+@slow
+class UnheardHostOnACopy(HeldVolume):
+    up_words = ("--hosts", "3", "--guests", "2")
+
+    def reset(self) -> None:
+        """No test follows."""
+
+    def test_hosts_with_power_keep_their_guests(self) -> None:
+        for service in ("wardomd", "keeper"):
+            self.cluster.lab("service", "n3", service, "stop")
+        self.await_state("n3", "left", "n1", "n2")
+        disks = self.cluster.record.disks / "volume"
+        shutil.copyfile(disks / "volume", disks / "volume-new")
+        self.attach("n3")
+        self.cluster.must("n3", "sed", "-i", f's|^path = .*|path = "{NEW}"|',
+                          "/etc/wardom/wardom.toml")
+        self.cluster.lab("split", "n1,n2|n3")
+        for service in ("keeper", "wardomd"):
+            self.cluster.lab("service", "n3", service, "start")
+        self.quiet_watch(2 * D_S + TAKEOVER_S)
+        self.assertIn("may use a copy of the volume",
+                      self.cluster.must("n3", "wardomctl", "why", "n1"))
+        self.assert_all_untouched()
+
+
+if __name__ == "__main__":
+    unittest.main()
