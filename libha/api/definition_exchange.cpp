@@ -3,6 +3,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/json.hpp>
 #include <chrono>
+#include <optional>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -21,6 +22,8 @@ namespace json = boost::json;
 
 // For hosts whose wardomd was away.
 constexpr Duration kAnnounceAgain = std::chrono::seconds{5};
+// A wardomd that has started without the volume can be addressed only once that is back.
+constexpr Duration kAnnounceInRecovery = std::chrono::milliseconds{500};
 constexpr std::size_t kMaxKeptDefinitions = 4096;
 constexpr std::size_t kMaxNameBytes = 255;
 
@@ -72,22 +75,24 @@ DefinitionExchange::DefinitionExchange(CoreRequests& core, Relay& relay,
     boost::system::error_code damaged;
     const auto stored = json::parse(proc::read_file(file.path()).value_or(""), damaged);
     if (auto told = stored.is_object() ? read_announcement(stored.get_object()) : std::nullopt)
-      keep(std::move(*told));
+      keep(*told);
   }
 }
 
+// Whoever keeps one repeats it, since its host may be dead, unless another has just done so.
 void DefinitionExchange::every_second(const core::Member& member, Instant now) {
-  announce(member, now);
-  drop_recorded(member);
-}
-
-void DefinitionExchange::announce(const core::Member& member, Instant now) {
-  auto before = std::exchange(announced_, {});
+  now_ = now;
   for (const auto& told : member.unrecorded_definitions()) {
-    auto& last = announced_[told.definition.guest] = before[told.definition.guest];
-    if (last.defined_at == told.defined_at && now < last.repeat_at) continue;
-    last = {told.defined_at, now + kAnnounceAgain};
+    if (!keep(told)) continue;
+    store(told);
     relay_.announce(announcement_of(told));
+  }
+  drop_recorded(member);
+  for (auto& [guest, kept] : kept_) {
+    if (now < kept.heard_at + (member.uses_volume() ? kAnnounceInRecovery : kAnnounceAgain))
+      continue;
+    kept.heard_at = now;
+    relay_.announce(announcement_of(kept.told));
   }
 }
 
@@ -97,8 +102,8 @@ void DefinitionExchange::drop_recorded(const core::Member& member) {
     const auto uuid = to_uuid(one.first);
     const auto view = member.guest_called(uuid);
     if (view && (view->entry.phase != GuestPhase::holding ||
-                 view->entry.generation < one.second.generation ||
-                 core::is_newer_than(one.second, view->recorded_on, view->entry)))
+                 view->entry.generation < one.second.told.generation ||
+                 core::is_newer_than(one.second.told, view->recorded_on, view->entry)))
       return false;
     boost::asio::post(writer_, [file = folder_ / uuid] {
       std::error_code ignored;  // the record outranks what is left
@@ -111,26 +116,30 @@ void DefinitionExchange::drop_recorded(const core::Member& member) {
 void DefinitionExchange::take(const json::object& request, const control::Answer& answer) {
   const auto told = read_announcement(request);
   if (!told) return answer(control::reply_error(kUsage, "guest-definition: a field is missing"));
-  if (keep(*told))
-    boost::asio::post(writer_, [folder = folder_, uuid = to_uuid(told->definition.guest),
-                                text = json::serialize(announcement_of(*told))] {
-      std::error_code ignored;  // without the file, it lasts as long as this daemon
-      std::filesystem::create_directories(folder, ignored);
-      std::ignore = proc::replace_file(folder / uuid, text, proc::Flush::all);
-    });
+  if (keep(*told)) store(*told);
   answer(control::reply_with(json::object{}));
 }
 
-bool DefinitionExchange::keep(core::UnrecordedDefinition told) {
-  const GuestId guest = told.definition.guest;
-  const auto known = kept_.find(guest);
+void DefinitionExchange::store(const core::UnrecordedDefinition& told) {
+  boost::asio::post(writer_, [folder = folder_, uuid = to_uuid(told.definition.guest),
+                              text = json::serialize(announcement_of(told))] {
+    std::error_code ignored;  // without the file, it lasts as long as this daemon
+    std::filesystem::create_directories(folder, ignored);
+    std::ignore = proc::replace_file(folder / uuid, text, proc::Flush::all);
+  });
+}
+
+bool DefinitionExchange::keep(const core::UnrecordedDefinition& told) {
+  const auto age = [](const core::UnrecordedDefinition& one) {
+    return std::tie(one.generation, one.defined_at);
+  };
+  const auto known = kept_.find(told.definition.guest);
+  if (known != kept_.end() && age(told) == age(known->second.told)) known->second.heard_at = now_;
   if (known == kept_.end() ? kept_.size() >= kMaxKeptDefinitions
-                           : std::tie(told.generation, told.defined_at) <=
-                                 std::tie(known->second.generation, known->second.defined_at))
+                           : age(told) <= age(known->second.told))
     return false;
   core_.tell(told);
-  told.definition = {};
-  kept_[guest] = std::move(told);
+  kept_[told.definition.guest] = {told, now_};
   return true;
 }
 

@@ -1,12 +1,11 @@
 // Carries unrecorded definitions (core/model/unrecorded.hpp) between the hosts of a domain, and
-// keeps those of others in files until their records have caught up. On the loop's thread.
+// keeps them in files until their records have caught up. On the loop's thread.
 #pragma once
 
 #include <boost/asio/thread_pool.hpp>
 #include <boost/json/object.hpp>
 #include <filesystem>
 #include <map>
-#include <optional>
 
 #include "libha/api/core_requests.hpp"
 #include "libha/api/relay.hpp"
@@ -23,20 +22,20 @@ class DefinitionExchange {
   void take(const boost::json::object& request, const control::Answer& answer);
 
  private:
-  struct Announced {
-    Instant defined_at;
-    Instant repeat_at;
+  struct Kept {
+    core::UnrecordedDefinition told;
+    Instant heard_at;  // or sent
   };
-  void announce(const core::Member& member, Instant now);
   void drop_recorded(const core::Member& member);
   // false: it is known already, or there is no room.
-  bool keep(core::UnrecordedDefinition told);
+  bool keep(const core::UnrecordedDefinition& told);
+  void store(const core::UnrecordedDefinition& told);
 
   CoreRequests& core_;
   Relay& relay_;
   const std::filesystem::path folder_;
-  std::map<GuestId, Announced> announced_;
-  std::map<GuestId, core::UnrecordedDefinition> kept_;  // without their XML
+  Instant now_;
+  std::map<GuestId, Kept> kept_;
   boost::asio::thread_pool writer_{1};
 };
 

@@ -34,7 +34,8 @@ void OwnerSearch::answer(const Result<void>& read) {
     } else if (const auto& found = owner.value()) {
       then("is protected in domain " + found->domain->name +
            (found->host == nullptr ? "" : ", on " + found->host->name) +
-           "; to bring it here, stop it there, and run `wardomctl guest unprotect` there");
+           "; to bring it here, stop it there, and run `wardomctl guest unprotect` there, or " +
+           "remove that domain from wardom.toml if it is lost for good");
     } else {
       then(std::string());
     }

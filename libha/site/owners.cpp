@@ -26,7 +26,10 @@ bool has_passed_on(const Reader& reader, const TracedDomain& domain, const Guest
     return true;
   return std::ranges::any_of(reader.domains(), [&](const TracedDomain& other) {
     const auto* taken = taken_by(other, record.guest, domain.config->id);
-    return taken != nullptr && taken->generation >= std::get<Generation>(record.rank);
+    // A claim that was open when its domain died has a later generation than what was taken.
+    return taken != nullptr &&
+           (taken->generation >= std::get<Generation>(record.rank) ||
+            (record.phase != GuestPhase::holding && record.phase != GuestPhase::yielded));
   });
 }
 

@@ -50,13 +50,18 @@ class SlipCase(ScenarioCase):
 
 @slow
 class SnapshotUnderAHold(SlipCase):
+    def await_kept(self, host: str) -> None:
+        eventually(f"{host} keeps the definition", lambda: self.cluster.run(
+            host, "grep", "-rq", "g1-overlay", "/var/lib/wardom/unrecorded").returncode == 0)
+
     def test_the_guest_is_recovered_on_its_new_image(self) -> None:
+        self.cluster.ctl("n1", "guest", "set", "g1", "--prefer", "n3")
         self.cluster.ctl("n2", "volume", "hold", "--for", "1h")
+        self.cluster.lab("service", "n3", "wardomd", "stop")
         add_overlay(self.cluster, "n1", "g1")
-        for host in ("n2", "n3"):
-            eventually(f"{host} keeps the definition", lambda asked=host: self.cluster.run(
-                asked, "grep", "-rq", "g1-overlay", "/var/lib/wardom/unrecorded").returncode == 0)
+        self.await_kept("n2")
         self.cluster.lab("cut", "n1")
+        self.cluster.lab("service", "n3", "wardomd", "start")
         self.cluster.run("n2", "wardomctl", "volume", "resume")
         host = self.await_elsewhere()
         self.assertIn("g1-overlay", self.cluster.must(host, "virsh", "domblklist", "g1"))
@@ -138,6 +143,27 @@ class StartInAnotherDomain(SlipCase):
         self.cluster.ctl(far, "guest", "protect", "g1")
         self.cluster.ctl(far, "guest", "stop", "g1", "--force")
         self.assert_refused("n1", "is protected in domain d2", "virsh", "start", "g1")
+
+
+@slow
+class GuardianAfterAnUpgrade(SlipCase):
+    up_words = ("--hosts", "6", "--domains", "2", "--guests", "1", "--guarded", "--outage", "fence")
+
+    def test_it_takes_over_beside_a_stopped_host_and_is_the_only_owner(self) -> None:
+        for service in ("wardomd", "keeper"):
+            self.cluster.lab("service", "n6", service, "stop")
+        for host in ("n4", "n5"):
+            for verb in ("stop", "start"):
+                self.cluster.lab("service", host, "wardomd", verb)
+            self.await_state(host, "alive", "n4", "n5")
+        for host in ("n1", "n3", "n2"):  # n2 may begin a recovery
+            self.cluster.lab("cut", host)
+        host = self.await_elsewhere()
+        eventually("it is held", lambda: self.cluster.guest_view(host, "g1").get("state")
+                   == "running", explain=self.cluster.picture)
+        self.cluster.ctl(host, "guest", "unprotect", "g1")
+        eventually("it is protected again", lambda: self.cluster.run(
+            host, "wardomctl", "guest", "protect", "g1").returncode == 0)
 
 
 @slow

@@ -213,8 +213,8 @@ TEST_CASE_METHOD(Storage, "never_start_on_a_file_beneath_a_declared_mount") {
 }
 
 TEST_CASE_METHOD(Storage, "need_the_folder_of_a_console_log") {
-  const auto entry = entry_of(
-      *this, guest("<serial type='file'><source path='" + local + "/g.log'/></serial>"));
+  const auto entry =
+      entry_of(*this, guest("<serial type='file'><source path='" + local + "/g.log'/></serial>"));
   CHECK(needs::missing_needs(site, {entry}) == Words{});
   fs::remove(local);
   CHECK(needs::missing_needs(site, {entry}) == Words{"path:" + local});

@@ -11,6 +11,9 @@
 namespace wardom::core {
 namespace {
 
+// So long after its kill was spared, a guest may still obey its power button.
+constexpr Duration kLateShutdown = std::chrono::minutes{30};
+
 // It does not run here any more, and a stop would kill it at its destination.
 bool has_left_by_post_copy(const GuestEntry& own, const GuestSeen* seen) {
   return own.hand_over && own.hand_over->post_copy != PostCopy::no && seen != nullptr &&
@@ -216,8 +219,9 @@ void Stopper::shut_down(GuestId guest, StopSequence& sequence, ShuttingDown& ste
   const std::string by = plan.shutdown_timeout ? "" : " by its isolation response";
   if (gone) {
     sequence.step = Killing{"shut down" + by, std::nullopt, now};
-  } else if (plan.for_maintenance && !maintenance_move(board_, table_, *table_.find(guest))) {
-    asked_to_shut_down_[guest] = {plan, now + 2 * timing_.shutdown_patience};
+  } else if (plan.for_maintenance && now >= step.kill_at &&
+             !maintenance_move(board_, table_, *table_.find(guest))) {
+    asked_to_shut_down_[guest] = {plan, now + kLateShutdown};
     call_off(guest, sequence, "the maintenance is over", turn);
   } else if (plan.shutdown_timeout == Duration::zero() ||
              (seen != nullptr && (seen->running == Running::io_error || seen->in_post_copy))) {

@@ -7,7 +7,7 @@
 // First the own table marks the guest as parting. Nothing is done before that is stored, and from
 // then on the sequence runs to the yield, whatever happens to the links or to this daemon.
 // Otherwise a guest that obeys its power button a minute later would count as stopped by its
-// administrator; only the end of a maintenance calls a shutdown off.
+// administrator; the end of a maintenance only spares the kill of a guest that has not obeyed.
 //
 // The yield needs libvirt's answer that no QEMU of the guest is left, so a kill is ordered even for
 // a guest that is seen to be off. Then it waits until nothing that the guest wrote can land any

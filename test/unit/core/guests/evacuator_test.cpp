@@ -101,7 +101,7 @@ TEST_CASE_METHOD(EvacuationRig, "ended_maintenance_is_recorded_until_its_guests_
   CHECK_FALSE(table.content().maintenance);
 }
 
-TEST_CASE_METHOD(EvacuationRig, "end_of_a_maintenance_calls_its_shutdown_off", "[evacuator]") {
+TEST_CASE_METHOD(EvacuationRig, "end_of_a_maintenance_spares_the_kill", "[evacuator]") {
   const auto tick_stopper = [&] {
     stopper.tick(std::nullopt, turn);
     if (!table.settled()) write();
@@ -118,9 +118,11 @@ TEST_CASE_METHOD(EvacuationRig, "end_of_a_maintenance_calls_its_shutdown_off", "
   REQUIRE(evacuator.set_maintenance(host_command(Wish::end_maintenance), turn));
   write();
   tick_stopper();
-  CHECK_FALSE(entry().parting);
+  CHECK(entry().parting);  // stored, since it may be shutting down
+  orders.acts.clear();
   pass(timing.shutdown_patience);
   tick_stopper();
+  CHECK_FALSE(entry().parting);
   CHECK(orders.acts.empty());
   // It obeys the power button after all, and is not left down.
   see(Running::no, Stopped::by_guest);
