@@ -59,12 +59,12 @@ struct Blackout : Site {
 
 TEST_CASE("hosts_that_are_still_booting_get_their_share") {
   for_seeds(kSeeds, [](std::uint64_t seed) {
-    Blackout site(seed);
+    Blackout site(seed, {kWait, true});
     site.cut_all();
     site.d.power_on(site.host(0), ms(1000));
-    site.d.power_on(site.host(1), ms(70'000));
-    site.d.power_on(site.host(2), ms(90'000));
     site.run_for(kProofTime);
+    site.d.power_on(site.host(1), ms(10'000));
+    site.d.power_on(site.host(2), ms(30'000));
     CHECK(site.counts() == Counts{2, 0, 0});
     for (const auto& guest : site.d.guests)
       CHECK((site.d.runner(guest.id) != nullptr) == (guest.priority >= 4));
@@ -73,6 +73,20 @@ TEST_CASE("hosts_that_are_still_booting_get_their_share") {
     CHECK(site.reaches({2, 2, 2}, ms(30'000)));
     site.run_for(ms(2000));
     CHECK_FALSE(site.tells(site.first, "waits for"));
+  });
+}
+
+// For all that it can see, it is on a copy of the volume, and the others run their guests.
+TEST_CASE("the_first_host_up_starts_nothing_while_more_have_power_and_are_not_seen") {
+  for_seeds(kSeeds, [](std::uint64_t seed) {
+    Blackout site(seed);
+    site.cut_all();
+    site.d.power_on(site.host(0), ms(1000));
+    site.d.power_on(site.host(1), ms(70'000));
+    site.d.power_on(site.host(2), ms(90'000));
+    site.run_for(kProofTime);
+    CHECK(site.counts() == Counts{0, 0, 0});
+    CHECK(site.all_run(ms(55'000)));
   });
 }
 

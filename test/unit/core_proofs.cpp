@@ -389,12 +389,16 @@ TEST_CASE("an_earlier_boot_never_seen_waits_for_the_profiles_d", "[proofs]") {
 
 TEST_CASE("silence_proves_nothing_of_a_host_with_power_that_was_never_seen_to_write", "[proofs]") {
   const bool seen_to_write = GENERATE(false, true);
+  const bool outnumbered = GENERATE(false, true);
   auto evidence = fit_domain();
+  evidence.on_slot(slot(kThird, 1), at(-300), at(-290));
+  if (outnumbered) evidence.on_slot(slot(kThird, 2), at(-100), at(0));
   if (seen_to_write) evidence.on_slot(leased(6), at(-300), at(-290));
   evidence.on_slot(leased(7), at(-100), at(0));
   evidence.on_power(kPeer, Power::on, "", at(10), at(20));
   evidence.on_slot(leased(7), after(kD_s + 1), after(kD_s + 1));
-  CHECK(proof_about(evidence, kPeer, boot(5), after(kD_s + 1)).stands() == seen_to_write);
+  CHECK(proof_about(evidence, kPeer, boot(5), after(kD_s + 1)).stands() ==
+        (seen_to_write || outnumbered));
 }
 
 TEST_CASE("a_death_is_unrecorded_if_the_last_slot_shows_no_daemon", "[proofs]") {

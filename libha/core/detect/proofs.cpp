@@ -227,11 +227,19 @@ std::string life_sign(const Evidence& evidence, HostId host, Instant now) {
 }
 
 bool may_use_other_copy(const Evidence& evidence, HostId host, Instant now) {
-  const auto& member = evidence.of(host);
-  const auto& power = member.power;
-  // A wardomd that is heard without a keeper tells that the host holds no lease on any copy.
-  return host != evidence.self() && member.disk.slot && !member.disk.grew && !member.dead_since &&
-         power.on_asked > power.off_asked && !member.heard_booting(now, evidence.timing());
+  const auto writes_here = [&](HostId one) {
+    return one == evidence.self() || evidence.of(one).disk.grew;
+  };
+  const auto is_unseen = [&](HostId one) {
+    const auto& member = evidence.of(one);
+    const auto& slot = member.disk.slot;
+    // A wardomd that is heard without a keeper tells that the host holds no lease on any copy.
+    return !writes_here(one) && slot && slot->state != SlotState::left && !member.dead_since &&
+           member.power.on_asked > member.power.off_asked &&
+           !member.heard_booting(now, evidence.timing());
+  };
+  return is_unseen(host) && std::ranges::count_if(evidence.members(), is_unseen) >=
+                                std::ranges::count_if(evidence.members(), writes_here);
 }
 
 bool died_unrecorded(const Evidence& evidence, HostId host, const Incarnation& incarnation) {

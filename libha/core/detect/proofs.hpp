@@ -45,7 +45,8 @@ ProofAbout proof_about(const Evidence& evidence, HostId host, const Incarnation&
 std::string life_sign(const Evidence& evidence, HostId host, Instant now);
 
 // The host has power, and this daemon has never seen it write the state volume. It may run its
-// guests by another copy of the volume, so its silence here proves nothing.
+// guests by another copy of the volume, so its silence here proves nothing. Not if the hosts that
+// write this volume outnumber such hosts: one that hangs in its firmware must not keep guests down.
 bool may_use_other_copy(const Evidence& evidence, HostId host, Instant now);
 
 // For Verdict::unrecorded. Its last slot shows no wardomd; or it shows a hold, and its wardomd was

@@ -12,21 +12,6 @@
 namespace wardom::core {
 namespace {
 
-// A host that may use another copy of the volume, unless those that write this one outnumber them.
-std::optional<HostId> witness_of_other_copy(const Evidence& evidence, Instant now) {
-  std::vector<HostId> elsewhere;
-  std::size_t here = 0;
-  for (const HostId host : evidence.members()) {
-    const auto& disk = evidence.of(host).disk;
-    if (host == evidence.self() || disk.grew)
-      ++here;
-    else if (may_use_other_copy(evidence, host, now) && disk.slot->state != SlotState::left)
-      elsewhere.push_back(host);
-  }
-  if (elsewhere.empty() || elsewhere.size() < here) return std::nullopt;
-  return elsewhere.front();
-}
-
 // How soon another domain's cells are read again that have not said what is waited for.
 constexpr Duration kAskAgainInterval = std::chrono::milliseconds{250};
 
@@ -239,8 +224,9 @@ void Guard::watch(DomainId domain, OwnCell<Decision>& cell, bool armed, const Fi
   }
   if (!guarded) return;
   // On a copy of the volume every other domain is silent.
-  if (const auto host = witness_of_other_copy(evidence_, now)) {
-    ward.why = host_text(*host) + " has power, and has not written this state volume; this host " +
+  for (const HostId host : evidence_.members()) {
+    if (!may_use_other_copy(evidence_, host, now)) continue;
+    ward.why = host_text(host) + " has power, and has not written this state volume; this host " +
                "may use a copy of the volume: start wardomd there, or power it off";
     return;
   }
