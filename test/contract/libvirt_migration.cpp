@@ -284,7 +284,9 @@ TEST_CASE_METHOD(Fixture, "what_cannot_be_sent_is_refused") {
   here->resume(Ticket{1}, one.id);
   CHECK(answer(here_record, 1).ok);
   REQUIRE(host::virsh({"suspend", one.name}));
-  done = answer(here_record, migrate(one));
+  core::MigrationSpec by_post_copy;  // which would let it run
+  by_post_copy.method = core::MigrationMethod::post_copy;
+  done = answer(here_record, migrate(one, kThere, by_post_copy));
   CHECK_FALSE(done.ok);
   CHECK(done.state == RunState::paused);
   remove(one);
