@@ -14,6 +14,7 @@
 #include "libha/core/model/unrecorded.hpp"
 #include "libha/proc/process.hpp"
 #include "libha/proc/replace_file.hpp"
+#include "libha/wire/table.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -25,7 +26,6 @@ constexpr Duration kAnnounceAgain = std::chrono::seconds{5};
 // A wardomd that has started without the volume can be addressed only once that is back.
 constexpr Duration kAnnounceInRecovery = std::chrono::milliseconds{500};
 constexpr std::size_t kMaxKeptDefinitions = 4096;
-constexpr std::size_t kMaxNameBytes = 255;
 
 json::object announcement_of(const core::UnrecordedDefinition& told) {
   const auto& definition = told.definition;
@@ -57,7 +57,7 @@ std::optional<core::UnrecordedDefinition> read_announcement(const json::object& 
     if (one.is_string()) definition.needs.emplace_back(one.get_string());
   definition.needs = need::fit(definition.needs, definition.guest);
   if (definition.xml.empty() || definition.xml.size() > kMaxGuestXmlBytes ||
-      definition.name.size() > kMaxNameBytes)
+      definition.name.size() > wire::kMaxGuestNameBytes)
     return std::nullopt;
   return core::UnrecordedDefinition{
       HostId{static_cast<std::uint16_t>(number("host"))}, number("boot"),
@@ -97,7 +97,7 @@ void DefinitionExchange::every_second(const core::Member& member, Instant now) {
 }
 
 void DefinitionExchange::drop_recorded(const core::Member& member) {
-  if (!member.uses_volume() || !has_read_all(member)) return;
+  if (kept_.empty() || !member.uses_volume() || !has_read_all(member)) return;
   std::erase_if(kept_, [&](const auto& one) {
     const auto uuid = to_uuid(one.first);
     const auto view = member.guest_called(uuid);
