@@ -329,8 +329,10 @@ TEST_CASE("a vote first cast in a broken ring comes back until the next poll", "
     REQUIRE(one.votes(true, whole).taken);
   }
   REQUIRE(quorum.in_ring(ids({1}), 20s));
-  std::this_thread::sleep_for(5s);  // longer than timeout and sync_timeout
   CHECK(quorum.quorate(true));
+  // Longer than timeout and sync_timeout.
+  const auto lost = [](Client& c) { return !c.quorum.back().quorate; };
+  CHECK_FALSE(eventually([&] { return quorum.look(lost); }, 5s));
   Device again(ring, 1);
   REQUIRE(again.in_ring(ids({1})));
   CHECK(again.votes(false).taken);
