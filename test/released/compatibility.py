@@ -10,7 +10,8 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 RELEASES = sorted(path.parent for path in HERE.glob("*/interface.json"))
 
-# For each sample in json/: the arguments of wardomctl, on n2 after a recovery of n1.
+# For each sample in json/: the arguments of wardomctl, on n2 after a recovery of n1. Times are
+# absolute, since the stored files do not move with today's date.
 COMMANDS = {
     "audit": "audit --limit 5",
     "audit-verify": "audit verify",
@@ -26,7 +27,7 @@ COMMANDS = {
     "guest-show": "guest show {name}",
     "health": "health",
     "health-host": "health n3",
-    "history": "history n2 --since 2d",
+    "history": "history n2 --since 2026-12-26",
     "host-list": "host list",
     "host-show": "host show {name}",
     "key-status": "key status",
