@@ -34,7 +34,7 @@
 #include "libha/api/metrics.hpp"
 #include "libha/api/metrics_server.hpp"
 #include "libha/api/migration_audit.hpp"
-#include "libha/api/migration_planner.hpp"
+#include "libha/api/migration_check.hpp"
 #include "libha/api/migration_tls.hpp"
 #include "libha/api/migrations.hpp"
 #include "libha/api/overview.hpp"
@@ -248,7 +248,7 @@ class Daemon::Impl {
   MigrationTls tls_{options_.config, self_,
                     std::filesystem::path(options_.protected_list).parent_path(), tls_hands()};
   GuestNeeds needs_;
-  MigrationPlanner planner_{io_, [this] { return sight(); }, needs_.site(),
+  MigrationCheck migration_check_{io_, [this] { return sight(); }, needs_.site(),
                             std::filesystem::path(options_.archive).parent_path() / "link-paces",
                             [this](HostId host, const auto& request, const auto& answer) {
                               others_->relay.ask(host, request, kRelayAcceptTimeout, answer);
@@ -493,11 +493,11 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
     migrations_->desk.on_reply(reply);
   };
   events.migration = [this](const core::MigrationEvent& event) {
-    planner_.on_event(event);
+    migration_check_.on_event(event);
     migrations_->tracker.on_event(event);
   };
   events.migration_progress = [this](const core::MigrationProgress& progress) {
-    planner_.on_progress(progress);
+    migration_check_.on_progress(progress);
     migrations_->tracker.on_progress(progress);
   };
   events.described = [this](const port::ActDone& done) { requests_->on_described(done); };
@@ -626,8 +626,8 @@ void Daemon::Impl::open_migrations() {
       asio::post(io_, [then, answers] { then(answers); });
     });
   };
-  hands.plan = [this](const MigrationAsk& ask, MigrationPlanner::Done done) {
-    planner_.plan(ask, std::move(done));
+  hands.plan = [this](const MigrationAsk& ask, MigrationCheck::Done done) {
+    migration_check_.plan(ask, std::move(done));
   };
   migrations_ = std::make_unique<Migrations>(
       requests_->to_core, others_->relay, std::move(hands),

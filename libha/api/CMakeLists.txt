@@ -1,7 +1,7 @@
 # What wardomd answers: the commands of its sockets, their JSON views, and the metrics.
 wardom_layer(api
   SOURCES commands.cpp foresight.cpp guest_rules.cpp metrics.cpp metrics_server.cpp
-          link_paces.cpp migration_audit.cpp migration_plan.cpp migration_planner.cpp
+          link_paces.cpp migration_audit.cpp migration_plan.cpp migration_check.cpp
           migration_targets.cpp migration_terms.cpp
           image_check.cpp migration_settings.cpp pacemaker_desk.cpp report_desk.cpp views.cpp
           timeline.cpp what_if.cpp why.cpp admission.cpp redaction.cpp roles.cpp

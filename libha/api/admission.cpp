@@ -48,16 +48,7 @@ std::string Admission::shortfall_text(const std::vector<HostId>& lost) const {
 
 std::optional<preflight::Finding> Admission::of_guest(const GuestEntry& guest, HostId from,
                                                       HostId to) const {
-  const auto stays_in_service = [&](HostId host) {
-    const auto found = std::ranges::find(occupancy_.hosts, host, &core::Candidate::host);
-    return found != occupancy_.hosts.end() && !found->quarantined;
-  };
-  // A guest that leaves a host in maintenance, or an ill one, is being evacuated.
-  if (occupancy_.hosts.empty() || (from != kNoHost && from != to && !stays_in_service(from)))
-    return std::nullopt;
-  auto after = occupancy_;
-  core::relocate(after, core::seeker_of(guest, guest), from, to, guest.manager == Manager::wardom);
-  const auto added = core::added_shortfall(occupancy_, after, config_.placement.policy);
+  const auto added = core::room_taken(occupancy_, config_.placement.policy, guest, from, to);
   if (added.mib == 0) return std::nullopt;
   const std::string other_host = from == to        ? ""
                                  : from == kNoHost ? "choose another host with --on, "

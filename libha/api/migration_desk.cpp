@@ -9,6 +9,7 @@
 #include "libha/api/guest_requests.hpp"
 #include "libha/api/request_fields.hpp"
 #include "libha/core/base/migration_id.hpp"
+#include "libha/core/migration/planner.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -31,15 +32,12 @@ Result<const HostConfig*> named_target(const Sight& sight, const MigrationReques
 
 std::optional<json::value> refusal_unless_alive(const Sight& sight, const std::string& guest,
                                                 const HostConfig& target) {
-  const auto hosts = sight.loop.member().hosts(sight.loop.now().at);
-  const auto host = std::ranges::find(hosts, target.id, &core::HostView::host);
-  if (host == hosts.end() || host->judged.state == core::HostState::alive) return std::nullopt;
-  if (host->judged.state == core::HostState::maintenance) return std::nullopt;  // the check's
-  const bool has_one_link = host->judged.state == core::HostState::mgmt_lost ||
-                            host->judged.state == core::HostState::storage_lost;
-  if (has_one_link && sight.config.migration->link_fallback) return std::nullopt;
-  return reply_error(kFailed, target.name + " is " + core::to_text(host->judged.state) + ", so " +
-                                  guest + " stays here; `wardomctl why " + target.name + "`");
+  using Reason = core::Exclusion::Reason;
+  const auto no = sight.loop.member().migration_planner().exclusion(
+      sight.self.id, target.id, core::MigrationCause::command, sight.loop.now().at);
+  if (!no || (no->reason != Reason::down && no->reason != Reason::link_down)) return std::nullopt;
+  return reply_error(kFailed, target.name + " is " + core::to_text(no->state) + ", so " + guest +
+                                  " stays here; `wardomctl why " + target.name + "`");
 }
 
 // The reply, where there is one before the guest and its target are looked into.
@@ -64,20 +62,6 @@ std::optional<json::value> early_reply(const Sight& sight, const core::GuestView
                        "libvirt; see wardom.toml(5)");
   if (target == nullptr || dry_run) return std::nullopt;
   return refusal_unless_alive(sight, name, *target);
-}
-
-// Empty: the plan of `balance apply` still holds for the guest, or this is not its request.
-std::string why_plan_is_stale(const Sight& sight, const GuestEntry& guest, const HostConfig* target,
-                              const MigrationRequest& request) {
-  if (!request.balance) return {};
-  if (guest.pinned) return guest.name + " is pinned";
-  if (request.balance->from != sight.self.name)
-    return guest.name + " has come to " + sight.self.name + " since the plan was made";
-  for (const auto& view : sight.loop.member().health(sight.loop.now().at).hosts)
-    if (target != nullptr && view.host == target->id &&
-        std::max(view.state, view.reported) >= core::HealthState::quarantined)
-      return target->name + " is ill";
-  return {};
 }
 
 core::MigrationCause cause_of(const MigrationRequest& request) {
@@ -131,8 +115,10 @@ void MigrationDesk::migrate(const json::object& request, const control::Answer& 
   if (!target) return answer(reply_error(kUsage, target.error().message));
   if (auto reply = early_reply(sight, *view, target.value(), asked.dry_run))
     return answer(std::move(*reply));
-  const auto stale = why_plan_is_stale(sight, view->entry, target.value(), asked);
-  if (!stale.empty()) return answer(reply_error(kFailed, stale + "; see `wardomctl balance plan`"));
+  if (asked.balance && asked.balance->from != sight.self.name)
+    return answer(
+        reply_error(kFailed, view->entry.name + " has come to " + sight.self.name +
+                                 " since the plan was made; see `wardomctl balance plan`"));
   MigrationAsk ask{view->entry.guest, target.value() == nullptr ? kNoHost : target.value()->id,
                    asked.mode,        asked.copy_storage,
                    asked.max_pause,   asked.bandwidth_mib,

@@ -26,7 +26,7 @@ inline constexpr Duration kCancelTimeout = std::chrono::seconds{30};
 
 class MigrationDesk {
  public:
-  // MigrationPlanner::plan.
+  // MigrationCheck::plan.
   using Plan = std::function<void(const MigrationAsk&, std::function<void(MigrationPlan)>)>;
 
   MigrationDesk(CoreRequests& core, MigrationTracker& tracker, Plan plan)

@@ -5,6 +5,7 @@
 
 #include "libha/api/tls_views.hpp"
 #include "libha/core/migration/budget.hpp"
+#include "libha/core/migration/planner.hpp"
 #include "libha/libvirt/migration_overrides.hpp"
 
 namespace wardom::daemon {
@@ -12,9 +13,8 @@ namespace wardom::daemon {
 void settle_terms(const Sight& sight, const GuestEntry& guest, const MigrationAsk& ask,
                   MigrationPlan& plan) {
   const auto& how = *sight.config.migration;
-  // Who asks for post-copy allows it, unless the guest's own setting forbids it.
-  const bool allowed = ask.overrides.post_copy.value_or(guest.migration.post_copy.value_or(
-      how.post_copy || ask.mode == core::MigrationMode::post_copy));
+  const bool allowed = core::allows_post_copy(ask.overrides.post_copy, guest, how,
+                                              ask.mode == core::MigrationMode::post_copy);
   const bool risen = sight.loop.member().level() > kFirstLevel;
   plan.encrypted = sight.tls != nullptr && sight.tls->required();
   plan.spec.cause = ask.cause;
@@ -26,7 +26,7 @@ void settle_terms(const Sight& sight, const GuestEntry& guest, const MigrationAs
          "remove its migration_transport or remoteuri"});
   }
   plan.spec.rate_mib = ask.rate_mib;
-  plan.spec.max_pause = ask.max_pause.value_or(guest.migration.max_pause.value_or(how.max_pause));
+  plan.spec.max_pause = core::pause_budget(ask.max_pause, guest, how);
   plan.spec.allow_post_copy = allowed && risen && ask.mode != core::MigrationMode::pre_copy;
   if (ask.mode != core::MigrationMode::post_copy) return;
   if (!allowed)

@@ -10,7 +10,6 @@
 #include "libha/control/caller.hpp"
 #include "libha/control/serialized_reply.hpp"
 #include "libha/core/base/exit_codes.hpp"
-#include "libha/core/placement/capacity.hpp"
 #include "libha/history/plain_words.hpp"
 #include "libha/proc/thread_priority.hpp"
 
@@ -46,20 +45,8 @@ Result<WhatIfScene> what_if_scene(const Sight& sight, const std::vector<std::str
     lost.insert(host->id);
   }
   if (!member.ready()) return failure("the state volume is not read yet; see `wardomctl status`");
-  WhatIfScene scene{.failed = hosts,
-                    .armed = !member.disarmed().has_value(),
-                    .hosts = member.capacity().candidates(now),
-                    .policy = member.capacity().settings().policy};
-  std::erase_if(scene.hosts, [&](const auto& one) { return lost.contains(one.host); });
-  // Without any host left, the core names the guests that it would recover, and places none.
-  std::vector<HostId> all(lost.begin(), lost.end());
-  for (const auto& one : scene.hosts) all.push_back(one.host);
-  for (auto& one : member.foresee(all, now)) {
-    if (!lost.contains(one.from)) continue;
-    scene.from[one.seeker.guest] = one.from;
-    scene.guests.push_back(std::move(one.seeker));
-  }
-  std::ranges::sort(scene.guests, std::less{}, &core::Seeker::guest);
+  WhatIfScene scene{hosts, !member.disarmed().has_value(),
+                    member.capacity().recovery_scene({lost.begin(), lost.end()}, now)};
   for (const auto& view : guests_by_name(sight))
     if (view.entry.manager == Manager::pacemaker && lost.contains(view.owner))
       scene.placed_by_pacemaker.push_back(view.entry.name);
@@ -67,20 +54,18 @@ Result<WhatIfScene> what_if_scene(const Sight& sight, const std::vector<std::str
 }
 
 json::value what_if(const WhatIfScene& scene, const Names& names, bool in_full) {
-  std::map<GuestId, const core::Seeker*> seekers;
-  for (const auto& seeker : scene.guests) seekers[seeker.guest] = &seeker;
+  const auto foreseen = core::foresee(scene.recovery);
   const auto share = std::max(kLeastRejectionsOfGuest,
-                              kRejectionsForUsers / std::max<std::size_t>(seekers.size(), 1));
+                              kRejectionsForUsers / std::max<std::size_t>(foreseen.size(), 1));
   json::array guests;
-  for (const auto& place : core::place(scene.guests, scene.hosts, scene.policy)) {
-    const auto& seeker = *seekers.at(place.guest);
+  for (const auto& [seeker, from, place] : foreseen) {
     const auto listed = in_full ? place.rejected.size() : std::min(share, place.rejected.size());
     json::array rejected;
     for (const auto& no : std::span(place.rejected).first(listed))
       rejected.push_back(
           json::object{{"host", names.host(no.host)}, {"why", core::to_text(no, seeker)}});
     json::object guest{{"name", seeker.name},
-                       {"from", names.host(scene.from.at(place.guest))},
+                       {"from", names.host(from)},
                        {"to", names.host(place.target)},
                        {"why", history::in_plain_words(names.in_text(place.why))},
                        {"rejected", std::move(rejected)}};

@@ -7,7 +7,6 @@
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
 #include <cstddef>
-#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -15,7 +14,7 @@
 
 #include "libha/api/request_parts.hpp"
 #include "libha/api/views.hpp"
-#include "libha/core/placement/placement.hpp"
+#include "libha/core/placement/capacity.hpp"
 
 namespace wardom::daemon {
 
@@ -26,10 +25,7 @@ inline constexpr std::size_t kLeastRejectionsOfGuest = 8;
 struct WhatIfScene {
   std::vector<std::string> failed{};
   bool armed{true};
-  std::vector<core::Seeker> guests{};
-  std::map<GuestId, HostId> from{};
-  std::vector<core::Candidate> hosts{};
-  core::PlacementPolicy policy{};
+  core::RecoveryScene recovery{};
   std::vector<std::string> placed_by_pacemaker{};
 };
 

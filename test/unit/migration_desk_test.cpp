@@ -276,7 +276,10 @@ TEST_CASE("applied_move_is_refused_once_its_plan_is_stale") {
   GuestWishes wishes;
   wishes.pinned = true;
   rig.set(wishes);
-  CHECK_THAT(apply("n1", "pre-copy"), Contains("is pinned"));
+  core::MigrateGuest order{Ticket{1}, rig.guest.id, MigrationRig::kTarget, std::chrono::hours{1}};
+  order.spec.cause = core::MigrationCause::balance;
+  CHECK_THAT(rig.host.loop->member().why_refused(order, rig.host.loop->now()),
+             Contains("is pinned"));
 }
 
 TEST_CASE("plans_are_made_off_the_loop_and_few_at_a_time") {

@@ -19,13 +19,13 @@ namespace {
 WhatIfScene half_of_a_full_domain(unsigned guests) {
   WhatIfScene scene;
   for (std::uint16_t host = 65; host <= 128; ++host)
-    scene.hosts.push_back({.host = HostId{host}, .load = {100, 64, 262'144, 100}});
+    scene.recovery.hosts.push_back({.host = HostId{host}, .load = {100, 64, 262'144, 100}});
   for (unsigned i = 0; i < guests; ++i) {
     GuestId guest{};
     guest.bytes[0] = static_cast<std::uint8_t>(i);
     guest.bytes[1] = static_cast<std::uint8_t>(i / 256);
-    scene.guests.push_back({guest, "g" + std::to_string(i), 0, 4U << 20U, 2});
-    scene.from[guest] = HostId{static_cast<std::uint16_t>(1 + i % 64)};
+    scene.recovery.guests.push_back({guest, "g" + std::to_string(i), 0, 4U << 20U, 2});
+    scene.recovery.from[guest] = HostId{static_cast<std::uint16_t>(1 + i % 64)};
   }
   return scene;
 }

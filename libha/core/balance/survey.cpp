@@ -12,7 +12,6 @@
 #include "libha/core/base/second_level.hpp"
 #include "libha/core/detect/judge.hpp"
 #include "libha/core/detect/liveness.hpp"
-#include "libha/core/health/health_summary.hpp"
 #include "libha/core/health/health_view.hpp"
 #include "libha/core/migration/windows.hpp"
 #include "libha/core/model/guest_life.hpp"
@@ -103,7 +102,8 @@ BalanceHold BalanceSurvey::hold_in_any_mode(Now now) const {
   if (std::ranges::count_if(board_.members(), reports) < 2) return BalanceHold::figures;
   if (leading->disarmed) return BalanceHold::disarmed;
   if (!migrates_) return BalanceHold::no_migration;
-  const bool open = time_until_open(migration_.windows, clock_, now.wall) == Duration::zero();
+  const bool open =
+      time_until_open(planner_.policy().windows, clock_, now.wall) == Duration::zero();
   return open ? BalanceHold::none : BalanceHold::window;
 }
 
@@ -163,31 +163,17 @@ bool BalanceSurvey::in_force(Instant now) const {
 
 // ---- the scene ----------------------------------------------------------------------------------
 
-// What a host reports counts before the decider has ruled on it, and whatever brakes the ruling.
-bool BalanceSurvey::is_ill(HostId host) const {
-  const auto* ruled = standing_ruling(board_).find(host);
-  if (ruled != nullptr && std::max(ruled->called, ruled->state) >= HealthState::quarantined)
-    return true;
-  const auto& record = board_.table(host).record.health;
-  if (!record) return false;
-  // A host that has relapsed keeps its own guests away for longer, and is to get no others.
-  const bool convalesces =
-      standing_ruling(board_).in_force && record->evacuation.phase == EvacuationPhase::away;
-  return convalesces || reported_state(*record) >= HealthState::quarantined ||
-         record->probation.left.count() > 0;
-}
-
 // Load is no illness: it is what balancing is for.
 bool BalanceSurvey::is_well(HostId host) const {
   const auto& record = board_.table(host).record.health;
   const auto of_load = [](const HealthCause& cause) { return cause.component == Component::load; };
-  return !is_ill(host) && (!record || std::ranges::all_of(record->causes, of_load));
+  return !is_ill(board_, host) && (!record || std::ranges::all_of(record->causes, of_load));
 }
 
 SceneHost BalanceSurvey::scene_host(Candidate candidate, Instant now) const {
   SceneHost host{std::move(candidate)};
   const HostId id = host.candidate.host;
-  host.ill = is_ill(id) || host.candidate.last_choice;
+  host.ill = is_ill(board_, id) || host.candidate.last_choice;
   if (const auto* told = capacity_.demands().fresh(id, now)) {
     host.known = board_.table(id).known();
     host.other_cpu = told->other_cpu;
@@ -197,15 +183,16 @@ SceneHost BalanceSurvey::scene_host(Candidate candidate, Instant now) const {
   // Which interface the guests use is not known: it is taken to be as fast as the faster link.
   host.network_kib_per_second = static_cast<std::uint32_t>(std::min<std::uint64_t>(
       std::uint64_t{std::ranges::max(links)} << 10U, std::numeric_limits<std::uint32_t>::max()));
-  std::uint64_t mib = migration_.link_rate_mib;
-  if (mib == 0) mib = links.at(static_cast<std::size_t>(migration_.link));
+  std::uint64_t mib = planner_.policy().link_rate_mib;
+  if (mib == 0) mib = links.at(static_cast<std::size_t>(planner_.policy().link));
   if (mib == 0) mib = kUnknownLinkMib;
-  host.pace = {(mib << 20U) * (100 - migration_.reserve_percent) / 100, kUsualMigrationOverhead};
+  host.pace = {(mib << 20U) * (100 - planner_.policy().reserve_percent) / 100,
+               kUsualMigrationOverhead};
   return host;
 }
 
 BalanceScene BalanceSurvey::scene(Instant now) const {
-  BalanceScene scene{policy_, capacity_.settings().policy, migration_};
+  BalanceScene scene{policy_, capacity_.settings().policy, planner_.policy()};
   std::map<HostId, std::uint64_t> traffic;  // has every host of the scene
   for (auto& candidate : capacity_.candidates(now)) {
     traffic[candidate.host] = 0;
@@ -262,22 +249,22 @@ std::string BalanceSurvey::why_obsolete(const BalanceMove& move, Instant now) co
   if (const char* stays = why_it_stays(*entry)) return std::string("it ") + stays;
   const auto fit = capacity_.fit_hosts(now);
   for (const HostId host : {move.from, move.to}) {
-    const auto found = std::ranges::find(fit, host, &Candidate::host);
-    if (found == fit.end()) return host_text(host) + " is not in service";
+    if (std::ranges::count(fit, host, &Candidate::host) == 0)
+      return host_text(host) + " is not in service";
     if (capacity_.demands().fresh(host, now) == nullptr)
       return "the figures of " + host_text(host) + " are stale";
-    if (host == move.to && (found->last_choice || is_ill(host))) return host_text(host) + " is ill";
   }
+  if (planner_.exclusion(move.from, move.to, MigrationCause::balance, now))
+    return host_text(move.to) + " is ill";
   return {};
 }
 
 std::string BalanceSurvey::why_misplaced(const BalanceMove& move,
-                                         const std::vector<Candidate>& hosts) const {
+                                         const std::vector<Candidate>& hosts, Instant now) const {
   const auto* entry = held_on(move.guest, move.from);
-  const auto target = std::ranges::find(hosts, move.to, &Candidate::host);
-  if (entry == nullptr || target == hosts.end()) return "it cannot go to " + host_text(move.to);
-  auto found = place({seeker_of(*entry, *entry)}, {*target}, capacity_.settings().policy).front();
-  return found.target == kNoHost ? std::move(found.why) : std::string();
+  if (entry == nullptr) return "it cannot go to " + host_text(move.to);
+  auto plan = planner_.plan({*entry, move.from, MigrationCause::balance, move.to}, hosts, now);
+  return plan.targets.empty() ? std::move(plan.why) : std::string();
 }
 
 bool BalanceSurvey::has_begun(const BalanceMove& move) const {

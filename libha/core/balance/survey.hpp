@@ -9,6 +9,7 @@
 
 #include "libha/core/balance/planner.hpp"
 #include "libha/core/detect/evidence.hpp"
+#include "libha/core/migration/planner.hpp"
 #include "libha/core/model/balance_records.hpp"
 #include "libha/core/model/board.hpp"
 #include "libha/core/model/target_settings.hpp"
@@ -27,7 +28,7 @@ class BalanceSurvey {
         board_(board),
         capacity_(capacity),
         policy_(settings.balance),
-        migration_(settings.migration),
+        planner_(evidence, board, capacity, settings.migration),
         migrates_(settings.migrates) {}
 
   void set_clock(const LocalClock& clock) { clock_ = clock; }
@@ -46,8 +47,9 @@ class BalanceSurvey {
   BalanceScene scene(Instant now) const;
   // Why a move that has not begun is not to be made, holds and room aside; empty: it may be.
   std::string why_obsolete(const BalanceMove& move, Instant now) const;
-  // Why placement would not put the guest there; empty: it would. `hosts`: Capacity::candidates().
-  std::string why_misplaced(const BalanceMove& move, const std::vector<Candidate>& hosts) const;
+  // Why the guest may not migrate there; empty: it may. `hosts`: Capacity::candidates().
+  std::string why_misplaced(const BalanceMove& move, const std::vector<Candidate>& hosts,
+                            Instant now) const;
   // The decider has assigned it, or its source has offered it.
   bool has_begun(const BalanceMove& move) const;
   // With the result that the tables show for it, if it is under way and they show one.
@@ -65,7 +67,6 @@ class BalanceSurvey {
   bool recovers(const Decision& leading, Instant now) const;
   bool inquires(Instant now) const;
   bool evacuates() const;
-  bool is_ill(HostId host) const;
   bool is_well(HostId host) const;
   SceneHost scene_host(Candidate candidate, Instant now) const;
 
@@ -73,7 +74,7 @@ class BalanceSurvey {
   const Board& board_;
   const Capacity& capacity_;
   const BalancePolicy policy_;
-  const MigrationPolicy migration_;
+  const MigrationPlanner planner_;
   const bool migrates_;
   LocalClock clock_;
   std::uint64_t observed_revision_{0};  // of the board

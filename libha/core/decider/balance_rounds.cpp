@@ -181,7 +181,7 @@ void BalanceRounds::begin_round(const BalancePlan& plan, Turn& turn) {
   std::size_t added = 0;
   for (const auto& move : plan.moves | std::views::take(kMaxRecordedMoves)) {
     if (!survey_.why_obsolete(move, now).empty() || survey_.has_begun(move) ||
-        !survey_.why_misplaced(move, hosts).empty())
+        !survey_.why_misplaced(move, hosts, now).empty())
       continue;
     all.push_back({move, round, turn.now.wall});
     ++added;
@@ -206,7 +206,7 @@ bool BalanceRounds::admits(const PleaseAssign& request, Turn& turn) {
   if (hold(turn.now) != BalanceHold::none ||
       !survey_.why_obsolete(found->move, turn.now.at).empty())
     return false;
-  auto why = survey_.why_misplaced(found->move, capacity_.candidates(turn.now.at));
+  auto why = survey_.why_misplaced(found->move, capacity_.candidates(turn.now.at), turn.now.at);
   if (why.empty()) return true;
   auto changed = all;
   changed.at(static_cast<std::size_t>(found - all.begin())) = {

@@ -21,6 +21,8 @@ class DemandReporter {
 
   // nullopt: nothing is due.
   std::optional<HostDemand> on_report(const HostHealth& report, Instant now);
+  // A wardomd that has joined the ring lacks the figures by which all hosts are to place alike.
+  void tell_again() { told_at_.reset(); }
 
  private:
   struct Track {

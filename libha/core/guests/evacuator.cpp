@@ -162,13 +162,13 @@ void Evacuator::send_away(GuestId guest, Turn& turn) {
   const auto now = turn.now.at;
   const auto& own = *table_.find(guest);
   const auto move = *evacuation_move(table_, own);
-  const auto place = capacity_.way_out(own, table_.self(), move.to, now);
+  const auto plan = queue_.routes().plan_evacuation(own, {}, {}, {}, now);
   auto& attempt = attempts_[guest];
   attempt.move = move;
   attempt.retry_at = now + retry_pause(move);
-  if (place.target == kNoHost) {
+  if (plan.targets.empty()) {
     attempt.kind = EvacuationObstacle::room;
-    attempt.obstacle = kNoHostCanTakeIt + place.why;
+    attempt.obstacle = kNoHostCanTakeIt + plan.why;
     return publish_obstacle(guest, attempt.obstacle);
   }
   if (attempt.stopped && own.generation > *attempt.stopped) {
@@ -200,7 +200,7 @@ void Evacuator::send_away(GuestId guest, Turn& turn) {
   if (a_restart_is_unplaced())
     attempt.retry_at = now + kPauseBeforeRestart;
   else
-    stop_to_restart(guest, place.target, attempt.obstacle, turn);
+    stop_to_restart(guest, plan.best(), attempt.obstacle, turn);
 }
 
 // Leaving is urgent, and going home is not.
@@ -266,8 +266,7 @@ void Evacuator::on_migration_failed(const FailedEvacuation& failed, Instant now)
     return;
   }
   attempt.obstacle = failed.why;
-  attempt.kind = failed.why.starts_with(kNoHostCanTakeIt) ? EvacuationObstacle::room
-                                                          : EvacuationObstacle::failed;
+  attempt.kind = failed.no_target ? EvacuationObstacle::room : EvacuationObstacle::failed;
   if (failed.cancelled) {
     attempt.kind = EvacuationObstacle::cancelled;
     attempt.retry_at = now + kPauseAfterCancel;

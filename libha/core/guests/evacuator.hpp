@@ -21,7 +21,6 @@
 #include "libha/core/model/board.hpp"
 #include "libha/core/model/problem.hpp"
 #include "libha/core/model/turn.hpp"
-#include "libha/core/placement/capacity.hpp"
 
 namespace wardom::core {
 
@@ -38,12 +37,10 @@ enum class EvacuationObstacle : std::uint8_t {
 class Evacuator {
  public:
   // `can_migrate`: wardom.toml configures live migration.
-  Evacuator(const Timing& timing, const Board& board, const Capacity& capacity, OwnTable& table,
-            const LocalGuests& guests, Stopper& stopper, MigrationQueue& queue,
-            const IdleGuests& idle, bool can_migrate)
+  Evacuator(const Timing& timing, const Board& board, OwnTable& table, const LocalGuests& guests,
+            Stopper& stopper, MigrationQueue& queue, const IdleGuests& idle, bool can_migrate)
       : timing_(timing),
         board_(board),
-        capacity_(capacity),
         table_(table),
         guests_(guests),
         stopper_(stopper),
@@ -83,7 +80,6 @@ class Evacuator {
 
   const Timing& timing_;
   const Board& board_;
-  const Capacity& capacity_;
   OwnTable& table_;
   const LocalGuests& guests_;
   Stopper& stopper_;

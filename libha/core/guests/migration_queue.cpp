@@ -72,6 +72,7 @@ std::string MigrationQueue::why_refused(const MigrateGuest& request, Now now) co
   if (own == nullptr) return "this host does not hold it";
   if (const auto no = migrator_.why_not_migratable(*own); !no.empty()) return own->name + " " + no;
   if (auto no = disks_forbid(*own, request.spec, level_); !no.empty()) return no;
+  if (request.spec.cause == MigrationCause::balance && own->pinned) return own->name + " is pinned";
   if (request.to == table_.self()) return own->name + " is on that host already";
   if (auto no = why_target_is_closed(request); !no.empty()) return no;
   if (migrator_.contains(request.guest))
@@ -91,13 +92,30 @@ std::string MigrationQueue::why_refused(const MigrateGuest& request, Now now) co
          ", after this request's timeout; give a longer --timeout, or leave out --in-window";
 }
 
-// Pacemaker would answer a refusal with a restart, and an evacuation chooses another target.
+// An evacuation chooses another target, and the decider withdraws a move of its round.
 std::string MigrationQueue::why_target_is_closed(const MigrateGuest& request) const {
-  if (request.spec.cause != MigrationCause::command || !routes_.is_being_emptied(request.to))
-    return {};
+  const auto illness = request.request == Ticket{} ? std::nullopt : illness_of(request.to, request);
+  if (!illness) return {};
   const auto target = host_text(request.to);
-  return target + " is being evacuated; choose another host, or see `wardomctl health " + target +
-         "`";
+  return target + (illness == Exclusion::Reason::ill ? " is ill" : " is being evacuated") +
+         "; choose another host, or see `wardomctl health " + target + "`";
+}
+
+std::optional<Exclusion::Reason> MigrationQueue::illness_of(HostId to,
+                                                            const MigrateGuest& request) const {
+  return routes_.planner().illness(table_.self(), to, request.spec.cause);
+}
+
+TargetPlan MigrationQueue::plan_targets(TargetQuery query, Instant now) const {
+  std::vector<MigrationJob> asked;
+  for (const auto& [guest, entry] : entries_) {
+    const auto* facts = find_guest_facts(table_.board(), guest);
+    if (!entry.in_progress() && facts != nullptr && facts->standing.empty())
+      asked.push_back(job_of(entry));
+  }
+  const auto jobs = load();
+  query.load = &jobs;
+  return routes_.plan(std::move(query), asked, now);
 }
 
 void MigrationQueue::add_evacuation(const GuestEntry& own, MigrationSpec spec,
@@ -226,8 +244,7 @@ void MigrationQueue::begin_assigned(Turn& turn) {
     const auto found = entries_.find(assignment.guest);
     if (found == entries_.end() || migrator_.contains(assignment.guest)) continue;
     Entry& entry = found->second;
-    if (is_paused(entry) || (entry.is_evacuation() && routes_.is_being_emptied(assignment.target)))
-      continue;
+    if (is_paused(entry) || illness_of(assignment.target, entry.request)) continue;
     const auto wanted_link = entry.request.spec.link;
     const bool asked = std::ranges::count(entry.asked_for, assignment.target) != 0 &&
                        (!wanted_link || assignment.link.value_or(*wanted_link) == *wanted_link);
@@ -237,7 +254,6 @@ void MigrationQueue::begin_assigned(Turn& turn) {
 }
 
 void MigrationQueue::begin(Entry& entry, const Assignment& assignment, Turn& turn) {
-  const auto& policy = routes_.policy();
   entry.request.to = assignment.target;
   entry.link = assignment.link.value_or(entry.link);
   entry.wait = Wait::nothing;
@@ -248,10 +264,10 @@ void MigrationQueue::begin(Entry& entry, const Assignment& assignment, Turn& tur
 
   auto& spec = entry.attempt = entry.request.spec;
   spec.link = entry.link;
-  const auto& own = table_.find(assignment.guest)->migration;
-  spec.max_pause = spec.max_pause.value_or(own.max_pause.value_or(policy.max_pause));
-  spec.allow_post_copy = spec.allow_post_copy.value_or(own.post_copy.value_or(policy.post_copy)) &&
-                         level_ >= kSecondLevel;
+  const auto& own = *table_.find(assignment.guest);
+  spec.max_pause = pause_budget(spec.max_pause, own, routes_.policy());
+  spec.allow_post_copy =
+      allows_post_copy(spec.allow_post_copy, own, routes_.policy()) && level_ >= kSecondLevel;
   if (!spec.copy_images.empty()) spec.allow_post_copy = false;
   if (!may_post_copy(entry) || migrator_.is_paused(assignment.guest)) {
     spec.allow_post_copy = false;
@@ -320,16 +336,17 @@ bool MigrationQueue::plan_route(Entry& entry, const Plan& plan, Turn& turn) {
   auto& request = entry.request;
   // The target stays while its assignment is expected, unless it has no room in its budget.
   const bool expected = entry.wait == Wait::decider && entry.ask_at &&
-                        !routes_.is_being_emptied(request.to) &&
+                        !illness_of(request.to, request) &&
                         !plan.load.exhausted(job_of(entry), routes_.policy());
   if (entry.is_evacuation() && !expected) {
-    const auto place = routes_.choose_target(*table_.find(request.guest), entry.history.failed_on,
-                                             plan.load, plan.asked, now);
-    if (place.target == kNoHost) {
-      fail(entry, kNoHostCanTakeIt + place.why, turn);
+    const auto found = routes_.plan_evacuation(*table_.find(request.guest), entry.history.failed_on,
+                                               plan.load, plan.asked, now);
+    if (found.targets.empty()) {
+      fail(entry, kNoHostCanTakeIt + found.why, turn);
+      failed_evacuations_.back().no_target = true;
       return false;
     }
-    request.to = place.target;
+    request.to = found.best();
   }
   entry.link = request.spec.link ? *request.spec.link
                                  : routes_.choose_link(request.to, entry.history.failed_link, now);
@@ -422,7 +439,7 @@ void MigrationQueue::retry_or_fail(Entry& entry, const MigrationOutcome& outcome
   HostId next = request.to;
   if (entry.is_evacuation()) {
     if (const auto* own = table_.find(request.guest))
-      next = routes_.choose_target(*own, history.failed_on, {}, {}, turn.now.at).target;
+      next = routes_.plan_evacuation(*own, history.failed_on, {}, {}, turn.now.at).best();
   } else if (!request.other_targets.empty()) {
     next = request.other_targets.front();
     request.other_targets.erase(request.other_targets.begin());

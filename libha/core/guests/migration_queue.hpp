@@ -33,6 +33,7 @@ struct FailedEvacuation {
   bool cancelled{false};
   bool withdrawn{false};  // it was needed no more
   bool for_balance{false};
+  bool no_target{false};
 };
 
 class MigrationQueue {
@@ -41,6 +42,9 @@ class MigrationQueue {
                  Migrator& migrator)
       : table_(table), guests_(guests), routes_(std::move(routes)), migrator_(migrator) {}
 
+  const MigrationRoutes& routes() const { return routes_; }
+  // For a new request, behind those that wait.
+  TargetPlan plan_targets(TargetQuery query, Instant now) const;
   // Empty: on_request() would queue it.
   std::string why_refused(const MigrateGuest& request, Now now) const;
   // Takes the place of a request that nobody has asked for, unless that has begun.
@@ -127,6 +131,7 @@ class MigrationQueue {
   struct Plan;
 
   std::string why_target_is_closed(const MigrateGuest& request) const;
+  std::optional<Exclusion::Reason> illness_of(HostId to, const MigrateGuest& request) const;
   void add(const GuestEntry& own, MigrateGuest request, Instant deadline, unsigned retries,
            Turn& turn);
   void drop_obsolete(Turn& turn);

@@ -11,6 +11,7 @@
 #include "libha/core/guests/evacuation_rules.hpp"
 #include "libha/core/guests/own_table.hpp"
 #include "libha/core/migration/budget.hpp"
+#include "libha/core/migration/planner.hpp"
 #include "libha/core/model/board.hpp"
 #include "libha/core/model/migration.hpp"
 #include "libha/core/placement/capacity.hpp"
@@ -22,21 +23,21 @@ class MigrationRoutes {
   MigrationRoutes(const Evidence& evidence, const Board& board, const Capacity& capacity,
                   const OwnTable& table, MigrationPolicy policy);
 
-  const MigrationPolicy& policy() const { return policy_; }
+  const MigrationPlanner& planner() const { return planner_; }
+  const MigrationPolicy& policy() const { return planner_.policy(); }
   // The domain's jobs, as far as the volume shows them.
   MigrationLoad load() const;
 
-  // The planner's choice for a guest that has to go for an evacuation. Hosts in `failed_on`, and
-  // hosts whose budget is used up, are chosen only for want of others. `asked`: jobs that have no
-  // assignment yet, and so take no memory of their targets.
-  Place choose_target(const GuestEntry& own, const std::vector<HostId>& failed_on,
-                      const MigrationLoad& load, const std::vector<MigrationJob>& asked,
-                      Instant now) const;
+  // With the room that this host's other guests are about to take. `asked`: jobs that have no
+  // assignment yet.
+  TargetPlan plan(TargetQuery query, const std::vector<MigrationJob>& asked, Instant now) const;
+  // The same for a guest that has to go for an evacuation.
+  TargetPlan plan_evacuation(const GuestEntry& own, const std::vector<HostId>& failed_on,
+                             const MigrationLoad& load, const std::vector<MigrationJob>& asked,
+                             Instant now) const;
   // Those to which the decider would assign a guest.
   std::set<HostId> fit_hosts(Instant now) const;
   bool is_dead(HostId host) const;
-  // For its health, so that no guest migrates to it.
-  bool is_being_emptied(HostId host) const;
   // For a request that names no link. `failed`: the link of the last attempt, if that failed.
   Link choose_link(HostId to, std::optional<Link> failed, Instant now) const;
   // MiB/s; 0: no limit. `wanted`: the request's own limit, or 0.
@@ -44,8 +45,6 @@ class MigrationRoutes {
                      const MigrationLoad& load) const;
 
  private:
-  bool is_too_ill(HostId to, const EvacuationMove& move) const;
-  void keep_room_for_restarts(const GuestEntry& own, std::vector<Candidate>& hosts) const;
   std::vector<Seeker> restarts_without_host() const;
   bool works(Link link, HostId to, Instant now) const;
   std::uint64_t link_rate(HostId host, Link link) const;
@@ -54,7 +53,7 @@ class MigrationRoutes {
   const Board& board_;
   const Capacity& capacity_;
   const OwnTable& table_;
-  const MigrationPolicy policy_;
+  const MigrationPlanner planner_;
 };
 
 }  // namespace wardom::core

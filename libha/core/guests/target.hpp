@@ -83,6 +83,7 @@ class Target {
   std::optional<HostDemand> demand_after(const HostHealth& report, Instant now) {
     return health_.demands.on_report(report, now);
   }
+  void on_ring_changed() { health_.demands.tell_again(); }
 
   // From operators, Pacemaker and other hosts.
   void on_operator(const OperatorAsk& ask, Turn& turn) { commands_.on_command(ask, turn); }
@@ -157,11 +158,8 @@ class Target {
   const GuestSeen* seen(GuestId guest) const { return guests_.find(guest); }
   const std::map<GuestId, GuestSeen>& all_seen() const { return guests_.all(); }
   std::optional<GuestHere> here(const std::string& guest) const { return kill_list_.locate(guest); }
-  std::vector<QueuedMigration> migration_queue(Instant now) const { return queue_.view(now); }
+  const MigrationQueue& migrations() const { return queue_; }
   std::vector<UnrecordedDefinition> unrecorded() const { return recorder_.unrecorded(); }
-  std::string why_refused(const MigrateGuest& request, Now now) const {
-    return queue_.why_refused(request, now);
-  }
   std::vector<Problem> problems() const;
 
  private:

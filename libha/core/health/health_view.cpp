@@ -209,6 +209,19 @@ const HealthRuling& standing_ruling(const Board& board) {
   return board.decision(board.newest_decision().host).record.health;
 }
 
+bool is_ill(const Board& board, HostId host) {
+  const auto& ruling = standing_ruling(board);
+  const auto* ruled = ruling.find(host);
+  if (ruled != nullptr && std::max(ruled->called, ruled->state) >= HealthState::quarantined)
+    return true;
+  const auto& record = board.table(host).record.health;
+  if (!record) return false;
+  // A host that has relapsed keeps its own guests away for longer, and is to get no others.
+  const bool convalesces = ruling.in_force && record->evacuation.phase == EvacuationPhase::away;
+  return convalesces || reported_state(*record) >= HealthState::quarantined ||
+         record->probation.left.count() > 0;
+}
+
 DomainHealth view_health(const Board& board, HostId self, HealthMode mode,
                          const std::optional<HealthRecord>& own,
                          const std::function<bool(HostId)>& is_heard) {

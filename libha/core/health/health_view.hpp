@@ -13,6 +13,10 @@ namespace wardom::core {
 // Until a new decider has ruled, the last one's ruling holds.
 const HealthRuling& standing_ruling(const Board& board);
 
+// The host is to get no guest that need not move. What it reports counts before the decider has
+// ruled on it, and whatever brakes the ruling.
+bool is_ill(const Board& board, HostId host);
+
 // `mode` and `own`: of the host `self`, which knows its record before the volume shows it.
 DomainHealth view_health(const Board& board, HostId self, HealthMode mode,
                          const std::optional<HealthRecord>& own,

@@ -225,7 +225,8 @@ Beat Member::make_beat(Instant now) const {
   beat.ballot_sequence = domain_lock_.sequence();
   beat.table_sequence = target_->sequence();
   beat.given_up = domain_lock_.given_up();
-  beat.volume_ok = volume_->may_act(now) && target_->loaded();
+  // Also while it begins to watch the slots, as all do at a death: the decider places guests then.
+  beat.volume_ok = now < act_until() && reads_volume(now) && target_->loaded();
   beat.hypervisor_ok = target_->hypervisor_ok();
   beat.leaving = shutdown_->leaving();
   beat.restarting = shutdown_->restarting();
@@ -449,7 +450,10 @@ void Member::take(const OutletAnswer& answer, Turn& turn) { bmcs_->on_outlets(an
 void Member::take(const PowerSeen& answer, Turn& turn) { bmcs_->on_power(answer, turn); }
 void Member::take(const PowerOffTaken& taken, Turn& turn) { decider_->on_power_off(taken, turn); }
 
-void Member::take(const RingMembers& members, Turn& turn) { ring_->on_members(members, turn); }
+void Member::take(const RingMembers& members, Turn& turn) {
+  ring_->on_members(members, turn);
+  target_->on_ring_changed();
+}
 void Member::take(const RingQuorum& quorum, Turn& turn) { ring_->on_quorum(quorum, turn); }
 void Member::take(const RingLost& lost, Turn& turn) { ring_->on_lost(lost, turn); }
 void Member::take(const DeviceSet& device, Turn&) { quorum_.on_device(device); }
@@ -656,7 +660,7 @@ std::vector<Foreseen> Member::foresee(const std::vector<HostId>& lost, Instant n
 }
 
 Place Member::place_for(const GuestEntry& guest, HostId only, Instant now) const {
-  return decider_->capacity().way_out(guest, kNoHost, only, now);
+  return decider_->capacity().place_start(guest, only, now);
 }
 
 const Capacity& Member::capacity() const { return decider_->capacity(); }
@@ -689,7 +693,7 @@ const GuestSeen* Member::seen_here(GuestId guest) const { return target_->seen(g
 const std::map<GuestId, GuestSeen>& Member::all_seen_here() const { return target_->all_seen(); }
 
 std::vector<QueuedMigration> Member::migration_queue(Instant now) const {
-  return target_->migration_queue(now);
+  return target_->migrations().view(now);
 }
 
 // Below format level 3 a record does not tell whether it is newer than an announcement.
@@ -699,7 +703,19 @@ std::vector<UnrecordedDefinition> Member::unrecorded_definitions() const {
 
 std::string Member::why_refused(const MigrateGuest& request, Now now) const {
   auto why = lease_->why_no_change(target_->loaded(), now.at);
-  return why.empty() ? target_->why_refused(request, now) : why;
+  return why.empty() ? target_->migrations().why_refused(request, now) : why;
+}
+
+const MigrationPlanner& Member::migration_planner() const {
+  return target_->migrations().routes().planner();
+}
+
+TargetPlan Member::plan_migration(TargetQuery query, Instant now) const {
+  return target_->migrations().plan_targets(std::move(query), now);
+}
+
+Link Member::migration_link(HostId to, Instant now) const {
+  return target_->migrations().routes().choose_link(to, std::nullopt, now);
 }
 
 std::optional<GuestHere> Member::guest_here(const std::string& guest) const {

@@ -37,6 +37,7 @@ class Decider;
 class Election;
 class GrantExchange;
 class IsolationTimer;
+class MigrationPlanner;
 class OperatorDesk;
 class OwnLease;
 class RingControl;
@@ -45,6 +46,8 @@ class Target;
 class TickScheduler;
 class VolumePoller;
 struct Candidacy;
+struct TargetPlan;
+struct TargetQuery;
 
 class Member {
  public:
@@ -153,6 +156,11 @@ class Member {
   CopyFate copy_fate(GuestId guest, Generation claimed_by) const;
   // The migrations that are asked of this host: those in progress, then the others in their order.
   std::vector<QueuedMigration> migration_queue(Instant now) const;
+  // core/migration/planner.hpp. plan_migration() asks it for a new request to this host, with the
+  // room that those in the queue will take.
+  const MigrationPlanner& migration_planner() const;
+  TargetPlan plan_migration(TargetQuery query, Instant now) const;
+  Link migration_link(HostId to, Instant now) const;
   // Why step() would refuse this request now; empty: it would be queued.
   std::string why_refused(const MigrateGuest& request, Now now) const;
   // libvirt's last report of a guest on this host; nullptr: it knows none.

@@ -19,6 +19,10 @@ void add_cpu(Candidate& host, std::uint32_t cpu) {
 
 }  // namespace
 
+HostState Capacity::state_of(HostId host, Instant now) const {
+  return host == evidence_.self() ? HostState::alive : liveness_.judgement(host, now).state;
+}
+
 std::vector<Candidate> Capacity::fit_hosts(Instant now, bool include_maintenance) const {
   std::vector<Candidate> fit;
   const auto& ruling =
@@ -166,37 +170,33 @@ std::vector<GuestId> Capacity::with_room(const std::vector<Seeker>& guests, Inst
   return placed;
 }
 
-std::vector<Foreseen> Capacity::foresee(const std::vector<HostId>& lost, Instant now) const {
-  const auto gone = [&](HostId host) {
-    return std::find(lost.begin(), lost.end(), host) != lost.end();
-  };
-  auto fit = candidates(now);
-  std::erase_if(fit, [&](const Candidate& host) { return gone(host.host); });
-  std::vector<Seeker> requests;
-  std::map<GuestId, std::pair<const Seeker*, HostId>> from;
+RecoveryScene Capacity::recovery_scene(const std::vector<HostId>& lost, Instant now) const {
+  const auto gone = [&](HostId host) { return std::ranges::count(lost, host) != 0; };
+  RecoveryScene scene{.hosts = candidates(now), .policy = placing_.policy};
+  std::erase_if(scene.hosts, [&](const Candidate& host) { return gone(host.host); });
   for (const auto& [guest, facts] : board_.guests()) {
     const auto* newest = facts.newest();
     if (newest == nullptr || !gone(newest->host) || liveness_.ended(*newest) ||
         newest->entry->wanted != Wanted::running || newest->entry->manager != Manager::wardom)
       continue;
-    requests.push_back(recovery_seeker(facts));
-    from[guest].second = newest->host;
+    scene.guests.push_back(recovery_seeker(facts));
+    scene.from[guest] = newest->host;
   }
-  for (const auto& request : requests) from[request.guest].first = &request;
+  return scene;
+}
+
+std::vector<Foreseen> foresee(const RecoveryScene& scene) {
+  std::map<GuestId, const Seeker*> seekers;
+  for (const auto& seeker : scene.guests) seekers[seeker.guest] = &seeker;
   std::vector<Foreseen> foreseen;
-  for (auto& place : place(requests, fit, placing_.policy)) {
-    const auto& [request, host] = from.at(place.guest);
-    foreseen.push_back({*request, host, std::move(place)});
-  }
+  for (auto& one : place(scene.guests, scene.hosts, scene.policy))
+    foreseen.push_back({*seekers.at(one.guest), scene.from.at(one.guest), std::move(one)});
   return foreseen;
 }
 
-Place Capacity::way_out(const GuestEntry& entry, HostId from, HostId only, Instant now) const {
+Place Capacity::place_start(const GuestEntry& entry, HostId only, Instant now) const {
   auto fit = candidates(now);
-  std::erase_if(fit, [&](const Candidate& host) {
-    return host.host == from || (only != kNoHost && host.host != only) ||
-           (host.being_emptied && from != kNoHost);
-  });
+  std::erase_if(fit, [&](const Candidate& host) { return only != kNoHost && host.host != only; });
   return place({seeker(entry, entry)}, fit, placing_.policy).front();
 }
 

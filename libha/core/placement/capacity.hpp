@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -15,6 +16,15 @@
 #include "libha/core/placement/tolerance.hpp"
 
 namespace wardom::core {
+
+struct RecoveryScene {
+  std::vector<Seeker> guests{};
+  std::map<GuestId, HostId> from{};
+  std::vector<Candidate> hosts{};
+  PlacementPolicy policy{};
+};
+// Where its guests would go. On any thread.
+std::vector<Foreseen> foresee(const RecoveryScene& scene);
 
 class Capacity {
  public:
@@ -37,6 +47,7 @@ class Capacity {
 
   const Placing& settings() const { return placing_; }
   const DemandBook& demands() const { return demands_; }
+  HostState state_of(HostId host, Instant now) const;
   // The hosts that can take a guest, with their load only.
   std::vector<Candidate> fit_hosts(Instant now, bool include_maintenance = false) const;
   // The same hosts with everything that placement considers.
@@ -52,11 +63,13 @@ class Capacity {
   Occupancy occupancy(const std::vector<HostId>& emptied, Instant now) const;
   // Those of these guests that fit now, all together.
   std::vector<GuestId> with_room(const std::vector<Seeker>& guests, Instant now) const;
-  // Where the guests of these hosts would go if the hosts died. Leaves out Pacemaker's guests.
-  std::vector<Foreseen> foresee(const std::vector<HostId>& lost, Instant now) const;
-  // Where a guest of the live host `from` could go now: to `only`, or with kNoHost to any other.
-  // It flees to no host that is being emptied. `from` is kNoHost for a guest that is off.
-  Place way_out(const GuestEntry& entry, HostId from, HostId only, Instant now) const;
+  // What a recovery would go by if these hosts died. Leaves out Pacemaker's guests.
+  RecoveryScene recovery_scene(const std::vector<HostId>& lost, Instant now) const;
+  std::vector<Foreseen> foresee(const std::vector<HostId>& lost, Instant now) const {
+    return core::foresee(recovery_scene(lost, now));
+  }
+  // Where a guest that is off could start now: on `only`, or with kNoHost on any host.
+  Place place_start(const GuestEntry& entry, HostId only, Instant now) const;
   // A host other than `from` could start the guest, be it one that is being emptied.
   bool can_restart_elsewhere(const GuestEntry& entry, HostId from, Instant now) const;
   // With these hosts empty, and those in maintenance, the others have the memory for the guests of

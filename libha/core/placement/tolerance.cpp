@@ -344,4 +344,14 @@ void relocate(Occupancy& occupancy, const Seeker& guest, HostId from, HostId to,
   }
 }
 
+Shortfall room_taken(const Occupancy& occupancy, const PlacementPolicy& policy,
+                     const GuestEntry& guest, HostId from, HostId to) {
+  const auto source = std::ranges::find(occupancy.hosts, from, &Candidate::host);
+  const bool in_service = source != occupancy.hosts.end() && !source->quarantined;
+  if (occupancy.hosts.empty() || (from != kNoHost && from != to && !in_service)) return {};
+  auto after = occupancy;
+  relocate(after, seeker_of(guest, guest), from, to, guest.manager == Manager::wardom);
+  return added_shortfall(occupancy, after, policy);
+}
+
 }  // namespace wardom::core

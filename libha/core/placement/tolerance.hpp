@@ -45,4 +45,9 @@ Shortfall added_shortfall(const Occupancy& before, const Occupancy& after,
 void relocate(Occupancy& occupancy, const Seeker& guest, HostId from, HostId to,
               bool restarted = true);
 
+// added_shortfall() of relocate(), for an operator's command. A guest that leaves a host in
+// maintenance, or an ill one, is being evacuated and adds none.
+Shortfall room_taken(const Occupancy& occupancy, const PlacementPolicy& policy,
+                     const GuestEntry& guest, HostId from, HostId to);
+
 }  // namespace wardom::core

@@ -5,6 +5,7 @@
 
 #include "core/decider_samples.hpp"
 #include "libha/core/base/second_level.hpp"
+#include "libha/core/migration/planner.hpp"
 
 namespace wardom::core::sample {
 namespace {
@@ -16,6 +17,7 @@ struct RulerCluster : Cluster {
   StartDelays delays{evidence, board, liveness};
   Scheduler scheduler{evidence, board, cell, liveness, capacity, assignments, delays};
   HealthRuler ruler{board, cell, liveness, capacity, scheduler, {HealthMode::act}};
+  MigrationPlanner planner{evidence, board, capacity, {}};
   bool inquires{false};
 
   RulerCluster() {
@@ -47,8 +49,9 @@ TEST_CASE_METHOD(RulerCluster, "a_ruling_is_written_and_told_once", "[health_rul
   CHECK(rule(0).state_in_force(kPeer) == HealthState::evacuating);
   CHECK(noted("is being evacuated, and its guests leave it live: PSU 2 is lost"));
   CHECK(capacity.candidates(at(0)).at(1).being_emptied);
-  CHECK(capacity.way_out(held_guest(2), kThird, kPeer, at(0)).target == kNoHost);
   store(0);
+  CHECK(planner.illness(kThird, kPeer, MigrationCause::command) == Exclusion::Reason::evacuating);
+  CHECK_FALSE(planner.illness(kThird, kPeer, MigrationCause::pacemaker));
   ruler.on_takeover();
   rule(100);
   CHECK(cell.settled());
@@ -108,7 +111,8 @@ TEST_CASE_METHOD(RulerCluster, "a_failed_guest_may_restart_on_an_emptied_host", 
   rule(0);
   auto guest = held_guest(2);
   guest.rules.avoid = {kSelf};
-  CHECK(capacity.way_out(guest, kThird, kNoHost, at(0)).target == kNoHost);
+  store(0);
+  CHECK(planner.plan({guest, kThird}, at(0)).targets.empty());
   CHECK(capacity.can_restart_elsewhere(guest, kThird, at(0)));
 }
 

@@ -7,7 +7,7 @@ namespace wardom::core::sample {
 namespace {
 
 struct EvacuationRig : GuestsRig {
-  Evacuator evacuator{timing, board, capacity, table, guests, stopper, queue, idle, true};
+  Evacuator evacuator{timing, board, table, guests, stopper, queue, idle, true};
 
   void begin_maintenance(Wish wish, std::uint8_t running) {
     std::vector<GuestEntry> entries;

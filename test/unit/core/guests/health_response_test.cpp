@@ -165,7 +165,7 @@ TEST_CASE_METHOD(EvacuatingRig, "the_remedy_fits_the_obstacle", "[health_respons
     write();
     return problems_of(evacuator).at(0).remedy;
   };
-  CHECK(remedy({kWeb, "no host can take it: memory", 0}).starts_with("make room"));
+  CHECK(remedy({.guest = kWeb, .why = "memory", .no_target = true}).starts_with("make room"));
   CHECK(remedy({kWeb, "libvirt: no", 1}).starts_with("mend that"));
   CHECK(mentions(remedy({kWeb, "it was cancelled", 1, true}),
                  "10 min after the cancel, or at once by `wardomctl guest migrate"));

@@ -12,7 +12,7 @@ namespace wardom::core::sample {
 struct HealthRig : GuestsRig {
   OwnHealth health;
   HealthResponse response{table, health, queue, idle};
-  Evacuator evacuator{timing, board, capacity, table, guests, stopper, queue, idle, true};
+  Evacuator evacuator{timing, board, table, guests, stopper, queue, idle, true};
 
   explicit HealthRig(HealthMode mode = HealthMode::act) : health{board, table, {mode}} {
     decision.level = kSecondLevel;

@@ -7,7 +7,7 @@ namespace wardom::core::sample {
 namespace {
 
 struct CommandRig : GuestsRig {
-  Evacuator evacuator{timing, board, capacity, table, guests, stopper, queue, idle, true};
+  Evacuator evacuator{timing, board, table, guests, stopper, queue, idle, true};
   OwnHealth health{board, table, {}};
   HostCommands commands{table, evacuator, health};
 

@@ -70,20 +70,20 @@ TEST_CASE_METHOD(RoutesRig, "a_failed_or_busy_host_is_chosen_only_for_want_of_ot
   migration.max_incoming = 1;
   MigrationLoad busy;
   busy.add({guest_id(9), kThird, kPeer});
-  CHECK(routes().choose_target(entry(), {}, {}, {}, now()).target == kPeer);
-  CHECK(routes().choose_target(entry(), {kPeer}, {}, {}, now()).target == kThird);
-  CHECK(routes().choose_target(entry(), {}, busy, {}, now()).target == kThird);
-  CHECK(routes().choose_target(entry(), {kThird}, busy, {}, now()).target == kPeer);
-  CHECK(routes().choose_target(entry(), {kPeer, kThird}, {}, {}, now()).target == kPeer);
+  CHECK(routes().plan_evacuation(entry(), {}, {}, {}, now()).best() == kPeer);
+  CHECK(routes().plan_evacuation(entry(), {kPeer}, {}, {}, now()).best() == kThird);
+  CHECK(routes().plan_evacuation(entry(), {}, busy, {}, now()).best() == kThird);
+  CHECK(routes().plan_evacuation(entry(), {kThird}, busy, {}, now()).best() == kPeer);
+  CHECK(routes().plan_evacuation(entry(), {kPeer, kThird}, {}, {}, now()).best() == kPeer);
 }
 
 TEST_CASE_METHOD(RoutesRig, "the_same_room_is_not_given_to_two_guests", "[migration_routes]") {
   load_large_guests();
-  CHECK(routes().choose_target(entry(), {}, {}, {{guest_id(2), kSelf, kPeer}}, now()).target ==
+  CHECK(routes().plan_evacuation(entry(), {}, {}, {{guest_id(2), kSelf, kPeer}}, now()).best() ==
         kThird);
   table.change(guest_id(2))->rules.avoid = {kThird};
   stopper.begin(guest_id(2), {"leaves for maintenance"});
-  CHECK(routes().choose_target(entry(), {}, {}, {}, now()).target == kThird);
+  CHECK(routes().plan_evacuation(entry(), {}, {}, {}, now()).best() == kThird);
 }
 
 }  // namespace wardom::core::sample

@@ -3,6 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "core/decider_samples.hpp"
+#include "libha/core/migration/planner.hpp"
 
 using namespace wardom;
 using namespace wardom::core;
@@ -40,12 +41,14 @@ TEST_CASE("the_own_host_is_fit_only_while_libvirt_answers", "[capacity]") {
   CHECK(c.capacity.fit_hosts(at(0)).front().host == kSelf);
 }
 
-TEST_CASE("a_way_out_leads_to_another_host_with_room", "[capacity]") {
+TEST_CASE("a_guest_migrates_to_another_host_with_room", "[capacity]") {
   CapacityCluster c;
-  CHECK(c.capacity.way_out(held_guest(1), kPeer, kNoHost, at(0)).target == kThird);
-  CHECK(c.capacity.way_out(held_guest(1), kPeer, kPeer, at(0)).target == kNoHost);
+  const MigrationPlanner planner(c.evidence, c.board, c.capacity, {});
+  const auto guest = held_guest(1);
+  CHECK(planner.plan({guest, kPeer}, at(0)).best() == kThird);
+  CHECK(planner.plan({guest, kPeer, MigrationCause::command, kPeer}, at(0)).targets.empty());
   c.hear(kThird, 10, 600);
-  CHECK(c.capacity.way_out(held_guest(1), kPeer, kNoHost, at(10)).target == kNoHost);
+  CHECK(planner.plan({guest, kPeer}, at(10)).targets.empty());
 }
 
 TEST_CASE("unwritten_assignments_count_only_on_the_decider", "[capacity]") {
