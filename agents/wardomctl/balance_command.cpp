@@ -5,8 +5,6 @@
 #include <iostream>
 #include <map>
 #include <memory>
-#include <optional>
-#include <utility>
 #include <vector>
 
 #include "agents/wardomctl/balance_text.hpp"
@@ -14,7 +12,6 @@
 #include "agents/wardomctl/guest_batch.hpp"
 #include "agents/wardomctl/migration_commands.hpp"
 #include "agents/wardomctl/migration_follower.hpp"
-#include "libha/control_client/balance_requests.hpp"
 #include "libha/core/model/balance.hpp"
 
 namespace wardom::ctl {
@@ -31,46 +28,36 @@ struct BalanceOptions {
   bool now{false};
   bool as_json{false};
 
-  [[nodiscard]] json::object plan_request() const {
-    json::object request{{"do", "balance-plan"}};
+  [[nodiscard]] json::object request_to(const char* command) const {
+    json::object request{{"do", command}};
     if (!goal.empty()) request["goal"] = goal;
     if (eagerness != 0) request["eagerness"] = eagerness;
     return request;
   }
 };
 
-// One migration after the other. After a refusal the rest of the plan is out of date.
+// wardomd carries the plan out, and this follows its moves.
 int apply_plan(const std::string& socket, const BalanceOptions& options) {
-  const auto may_apply = [&](bool begins) {
-    return ask(socket, control::may_apply_request(options.now, begins), kAskPatience);
-  };
-  if (const auto allowed = may_apply(true); allowed.exit_code != kDone)
-    return fail(allowed.exit_code, "nothing is migrated: " + allowed.error);
-  const auto plan = ask(socket, options.plan_request(), kBalanceAnswerTimeout);
-  if (plan.exit_code != kDone) return fail(plan.exit_code, plan.error);
+  auto request = options.request_to("balance-apply");
+  request.insert({{"moves", "all"}, {"now", options.now}, {"by", who()}});
+  const auto begun = ask(socket, request, kBalanceAnswerTimeout);
+  if (begun.exit_code != kDone) return fail(begun.exit_code, begun.error);
   std::vector<ChosenGuest> guests;
-  std::map<std::string, json::object> requests;
-  for (const auto& move : field_list(plan.result, "moves")) {
+  std::map<std::string, std::string> ids;  // of the migrations, by guest
+  for (const auto& move : field_list(begun.result, "moves")) {
     guests.push_back({field_text(move, "guest"), field_text(move, "uuid")});
-    requests[guests.back().id] = control::request_for_move(move, who());
+    ids[guests.back().id] = field_text(move, "id");
   }
   if (!options.as_json)
-    std::cout << print_balance_moves(plan.result, Paint(stdout_takes_colours()))
+    std::cout << print_balance_moves(begun.result.at("plan"), Paint(stdout_takes_colours()))
               << (guests.empty() ? "" : "\n") << std::flush;
   GuestAction action{{}, [](const std::string& guest, const json::value& result, const Paint&) {
                        return print_migrated(guest, "", result);
                      }};
-  std::optional<control::Answer> refusal;
   action.send = [&](const json::object& about) {
-    if (!refusal)
-      if (auto allowed = may_apply(false); allowed.exit_code != kDone) {
-        allowed.error = "not migrated: " + allowed.error;
-        allowed.retry_after.reset();
-        refusal = std::move(allowed);
-      }
-    if (refusal) return *refusal;
-    auto answer = follow_migration(socket, requests.at(field_text(about, "guest")));
-    if (answer.exit_code != kDone) answer.exit_code = kFailed;
+    auto answer =
+        follow_move(socket, field_text(about, "guest"), ids.at(field_text(about, "guest")));
+    if (answer.exit_code == kRefused) answer.error = "not migrated: " + answer.error;
     return answer;
   };
   return for_each_of(socket, guests, options.as_json, action);
@@ -98,7 +85,7 @@ void add_balance_commands(CLI::App& app, const std::string& socket, int& exit_co
   add_planning_options(*plan, *options);
   plan->callback([options, &socket, &exit_code] {
     exit_code = show(
-        socket, options->as_json, options->plan_request(),
+        socket, options->as_json, options->request_to("balance-plan"),
         [](const json::value& result, const Paint& paint) {
           return print_balance_plan(result, paint, locale_is_utf8());
         },

@@ -36,7 +36,12 @@ constexpr std::chrono::milliseconds kCancelAgainPause{300};
 
 std::atomic<int> ctrl_c_count{0};
 
-void count_interrupt(int /*signal*/) { ++ctrl_c_count; }
+void count_interrupts() {
+  struct sigaction action{};
+  action.sa_handler = [](int /*signal*/) { ++ctrl_c_count; };
+  action.sa_flags = SA_RESTART;
+  ::sigaction(SIGINT, &action, nullptr);
+}
 
 // A request whose answer can be abandoned.
 class PendingAnswer {
@@ -91,8 +96,11 @@ class ProgressDisplay {
 
 class MigrationFollower {
  public:
-  MigrationFollower(const std::string& socket, const json::object& request)
+  // `at_interrupt`: a request to be sent at the first Ctrl-C.
+  MigrationFollower(const std::string& socket, const json::object& request,
+                    json::object at_interrupt = {})
       : socket_(socket),
+        at_interrupt_(std::move(at_interrupt)),
         id_(field_text(request, "id")),
         about_{{"about", id_}, {"owner_of", request.at("guest")}, {"by", who()}},
         detaches_(request.contains("detach")) {
@@ -103,8 +111,11 @@ class MigrationFollower {
 
   control::Answer run() {
     for (;;) {
+      if (ctrl_c_count > 0 && !at_interrupt_.empty())
+        control::ask(socket_, std::exchange(at_interrupt_, {}), kAskPatience);
       if (auto answer = end_.take(kFollowStep); answer && !asks_again(*answer))
         return concluded(std::move(*answer));
+      if (ctrl_c_count > 0 && !at_interrupt_.empty()) continue;
       if (ctrl_c_count > 1) return abandoned();
       if (ctrl_c_count > 0) cancel();
       show_progress();
@@ -165,6 +176,7 @@ class MigrationFollower {
   }
 
   const std::string& socket_;
+  json::object at_interrupt_;
   const std::string id_;
   const json::object about_;
   const bool detaches_;
@@ -181,10 +193,7 @@ class MigrationFollower {
 }  // namespace
 
 control::Answer follow_migration(const std::string& socket, json::object request) {
-  struct sigaction action{};
-  action.sa_handler = count_interrupt;
-  action.sa_flags = SA_RESTART;
-  ::sigaction(SIGINT, &action, nullptr);
+  count_interrupts();
   if (ctrl_c_count > 0) {
     control::Answer answer;
     answer.error = "not migrated, because of the Ctrl-C";
@@ -192,6 +201,17 @@ control::Answer follow_migration(const std::string& socket, json::object request
   }
   request["id"] = draw_migration_id(std::random_device{});
   return MigrationFollower(socket, request).run();
+}
+
+control::Answer follow_move(const std::string& socket, const std::string& guest,
+                            const std::string& id) {
+  count_interrupts();
+  const json::object request{{"do", "balance-wait"},
+                             {"id", id},
+                             {"guest", guest},
+                             {"patience_ms", kLongestMigrationWait.count()}};
+  return MigrationFollower(socket, request, {{"do", "balance-stop"}, {"id", id}, {"by", who()}})
+      .run();
 }
 
 }  // namespace wardom::ctl

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "agents/wardomctl/client.hpp"
-#include "libha/control_client/balance_requests.hpp"
+#include "libha/control_client/migration_requests.hpp"
 
 namespace wardom::ctl {
 
@@ -20,5 +20,8 @@ inline constexpr std::chrono::seconds kCancelAnswerTimeout{55};
 // Sends `request` with an id of its own, and returns wardomd's last answer. After a Ctrl-C no
 // further migration is begun, and a second one ends the wait.
 control::Answer follow_migration(const std::string& socket, boost::json::object request);
+// The same for a move of the plan that wardomd carries out. A Ctrl-C also stops that plan.
+control::Answer follow_move(const std::string& socket, const std::string& guest,
+                            const std::string& id);
 
 }  // namespace wardom::ctl

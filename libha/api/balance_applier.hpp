@@ -1,5 +1,5 @@
-// The request `balance-apply`: carries out a plan that a person has approved, by the requests that
-// `wardomctl balance apply` makes, in that person's name. On the loop's thread.
+// Carries out a plan of balancing for a person, of the console or of wardomctl: one migration after
+// the other, each asked for in that person's name. On the loop's thread.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -9,6 +9,7 @@
 #include <chrono>
 #include <cstddef>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <utility>
@@ -27,7 +28,10 @@ class BalanceApplier {
                  std::chrono::milliseconds pause = std::chrono::seconds{2})
       : sight_(std::move(sight)), loop_(loop), serve_(std::move(serve)), pause_(pause) {}
 
+  // The commands "balance-apply", "balance-wait" and "balance-stop".
   void apply(const boost::json::object& request, const control::Answer& answer);
+  void wait(const boost::json::object& request, const control::Answer& answer);
+  void stop(const boost::json::object& request, const control::Answer& answer);
   // The plan under way, or the last one; null: there was none.
   [[nodiscard]] boost::json::value shown() const;
 
@@ -40,7 +44,9 @@ class BalanceApplier {
   void wait_for_outcome();
   void ask_again(const boost::json::value& reply);
   void skip_rest(const std::string& why);
-  void set_state(std::size_t move, const char* state, const std::string& why = {});
+  void end_move(const char* state, const boost::json::value& reply);
+  void answer_waiters(const boost::json::value& reply);
+  boost::json::object& shown_move() { return shown_.at("moves").at(current_).get_object(); }
   [[nodiscard]] boost::json::object may_apply(bool first) const;
 
   SightSource sight_;
@@ -52,7 +58,9 @@ class BalanceApplier {
   boost::json::object request_;  // that is being served
   boost::json::array moves_;     // as the new plan has them
   std::size_t current_{0};
-  std::string migration_id_;  // of the current move
+  std::string stopped_by_;
+  std::map<std::string, boost::json::value> outcomes_;  // by the migration's id; null: none yet
+  std::multimap<std::string, control::Answer> waiters_;
   int asks_without_news_{0};
   boost::json::object shown_;
   // Requests that are dropped as wardomd stops find it gone.

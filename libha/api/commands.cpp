@@ -307,6 +307,10 @@ constexpr auto kCommands = std::to_array<Command>({
     {"balance-status", kViewer, kReads, balance_status},
     {"balance-apply", kOperator, kChanges,
      if_served<&CommandHandlers::applier, &BalanceApplier::apply>},
+    {"balance-wait", kOperator, kReads,
+     if_served<&CommandHandlers::applier, &BalanceApplier::wait>},
+    {"balance-stop", kOperator, kChanges,
+     if_served<&CommandHandlers::applier, &BalanceApplier::stop>},
 
     // Guests.
     {"guest-list", kViewer, kReads, view<guest_list_view>},

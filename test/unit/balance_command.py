@@ -39,18 +39,17 @@ def error(code, text):
     return {"ok": False, "exit": code, "error": text}
 
 
-def converse(words, permissions=(), failing=(), locale="C"):
-    """`permissions`: the replies to the first questions whether it may go on."""
-    permissions, asked = list(permissions), []
+def converse(words, errors=None, locale="C"):
+    """`errors`: the replies to "balance-apply", or about the moves of some guests."""
+    errors, asked = errors or {}, []
+    moves = {one["guest"]: one | {"id": one["guest"]} for one in PLAN["moves"]}
 
     def reply_to(request):
-        if request["do"] == "balance-may-apply":
-            return permissions.pop(0) if permissions else ok({})
         if request["do"] == "balance-plan":
             return ok(PLAN)
-        if request.get("guest") in failing:
-            return error(3, "its check has failed")
-        return ok({"done": True, "to": request.get("to")})
+        if request["do"] == "balance-apply":
+            return errors.get("balance-apply", ok({"moves": list(moves.values()), "plan": PLAN}))
+        return errors.get(request["id"], ok({"done": True, "to": moves[request["id"]]["to"]}))
 
     class Daemon(socketserver.StreamRequestHandler):
         def handle(self):
@@ -68,8 +67,8 @@ def converse(words, permissions=(), failing=(), locale="C"):
     return done, asked
 
 
-def migrated(asked):
-    return [one["guest"] for one in asked if one["do"] == "migration-request"]
+def followed(asked):
+    return [one["id"] for one in asked if one["do"] == "balance-wait"]
 
 
 class Plan(unittest.TestCase):
@@ -97,29 +96,26 @@ class Plan(unittest.TestCase):
 
 
 class Apply(unittest.TestCase):
-    def test_each_guest_goes_by_pre_copy_with_its_reason(self):
-        done, asked = converse("apply --now --json")
+    def test_each_move_of_the_plan_is_told(self):
+        done, asked = converse("apply --now --json --goal pack")
         self.assertEqual(done.returncode, 0)
         self.assertEqual([(one["guest"], one["result"]["to"]) for one in json.loads(done.stdout)],
                          [("g1", "n2"), ("g2", "n3"), ("g3", "n2")])
-        self.assertTrue(asked[0]["now"])
-        first = next(one for one in asked if one["do"] == "migration-request")
-        self.assertEqual((first["mode"], first["balance"]),
-                         ("pre-copy", {"from": "n1", "why": "n1 is crowded"}))
+        self.assertEqual([asked[0][key] for key in ("moves", "now", "goal")], ["all", True, "pack"])
 
     def test_refusal_migrates_nothing(self):
-        done, asked = converse("apply", [error(3, "a recovery is under way")])
-        self.assertEqual((done.returncode, migrated(asked)), (3, []))
+        done, asked = converse("apply", {"balance-apply": error(3, "a recovery is under way")})
+        self.assertEqual((done.returncode, followed(asked)), (3, []))
         self.assertIn("a recovery is under way", done.stderr)
 
-    def test_it_stops_for_good_when_a_recovery_begins(self):
-        done, asked = converse("apply", [ok({}), ok({}), error(3, "a recovery is under way")])
-        self.assertEqual((done.returncode, migrated(asked)), (3, ["id-g1"]))
+    def test_a_skipped_move_is_a_refusal(self):
+        done, _ = converse("apply", {"g3": error(3, "a recovery is under way")})
+        self.assertEqual(done.returncode, 3)
         self.assertIn("guest g3: not migrated: a recovery is under way", done.stderr)
 
     def test_one_failure_is_exit_code_1_and_stops_no_other(self):
-        done, asked = converse("apply", failing=["id-g2"])
-        self.assertEqual((done.returncode, migrated(asked)), (1, ["id-g1", "id-g2", "id-g3"]))
+        done, asked = converse("apply", {"g2": error(1, "its check has failed")})
+        self.assertEqual((done.returncode, followed(asked)), (1, ["g1", "g2", "g3"]))
         self.assertIn("guest g3 runs on n2", done.stdout)
 
 

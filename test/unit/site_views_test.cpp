@@ -90,7 +90,11 @@ struct ApplierFixture : LiveFixture {
     if (name == "balance-may-apply")
       return answer(migrated.size() < allowed ? control::reply_with(json::object{})
                                               : control::reply_error(3, "a recovery"));
-    if (name == "migration-request") migrated.push_back(text_of(request, "guest"));
+    if (name == "migration-request") {
+      CHECK(request.at("mode") == "pre-copy");
+      CHECK(request.at("balance") == json::object{{"from", "n1"}, {"why", "w"}});
+      migrated.push_back(text_of(request, "guest"));
+    }
     if (migrated.back() == "a" && throws) throw std::runtime_error("planted");
     if (migrated.back() == "b" && silences > 0) {
       --silences;
@@ -194,6 +198,31 @@ TEST_CASE_METHOD(ApplierFixture, "a_plan_goes_on_after_a_failure_and_ends_at_a_r
   CHECK(shown.at("moves").at(0).at("why") == "no room");
   CHECK(shown.at("moves").at(1).at("state") == "done");
   CHECK(shown.at("moves").at(2).at("state") == "skipped");
+}
+
+TEST_CASE_METHOD(ApplierFixture, "a_client_follows_a_whole_plan_and_can_stop_it") {
+  json::array moves;
+  std::vector<json::value> outcomes;
+  const auto follow = [&](std::size_t move, const control::Answer& then) {
+    applier.wait({{"id", moves.at(move).at("id")}}, then);
+  };
+  const control::Answer keep = [&](json::value reply) { outcomes.push_back(std::move(reply)); };
+  applier.apply({{"moves", "all"}, {"caller", control::to_json({1000, "operator1"})}},
+                [&](const json::value& reply) {
+                  CHECK(reply.at("result").at("plan").at("moves").as_array().size() == 3);
+                  moves = reply.at("result").at("moves").as_array();
+                  follow(1, [&](const json::value& done) {
+                    keep(done);
+                    applier.stop({{"id", moves.at(1).at("id")}, {"by", "ada"}}, [](const auto&) {});
+                  });
+                });
+  io.run();
+  follow(0, keep);
+  follow(2, keep);
+  CHECK(migrated == std::vector<std::string>{"a", "b"});
+  CHECK(outcomes.at(0).at("result").at("done") == false);
+  CHECK(outcomes.at(1) == control::reply_error(1, "no room"));
+  CHECK(outcomes.at(2) == control::reply_error(3, "the plan was stopped by ada on n1"));
 }
 
 TEST_CASE_METHOD(ApplierFixture, "a_plan_waits_for_a_source_that_falls_silent") {
