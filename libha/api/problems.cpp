@@ -84,6 +84,19 @@ void add_lost_tolerance(const Sight& sight, Problems& list) {
                   false, Scope::domain});
 }
 
+// Each host tells of its own.
+void add_clock_problem(const Sight& sight, Problems& list) {
+  constexpr std::chrono::seconds kMostClockError{2};
+  const auto lead = sight.loop.clocks().lead(sight.self.id, sight.loop.now());
+  if (std::chrono::abs(lead) <= kMostClockError) return;
+  const auto error = std::chrono::round<std::chrono::seconds>(std::chrono::abs(lead));
+  list.push_back({"its clock is " + std::to_string(error.count()) + " s " +
+                      (lead.count() > 0 ? "ahead of" : "behind") + " the other hosts'",
+                  sight.self.name,
+                  "see `timedatectl` on all hosts, and repair their time synchronisation; time "
+                  "windows, certificates and logs go by these clocks"});
+}
+
 // Of wardomd's own parts, and of the keeper.
 void add_daemon_problems(const Sight& sight, Problems& list) {
   const auto add = [&](const std::string& what, const std::string& remedy) {
@@ -160,6 +173,7 @@ std::vector<core::Problem> own_problems(const Sight& sight) {
   if (sight.nodes != nullptr)
     for (auto& finding : sight.nodes->findings()) list.push_back(std::move(finding));
   add_key_problems(sight, names, list);
+  add_clock_problem(sight, list);
   add_tls_problems(sight, list);
   add_unplaced(sight, names, list);
   add_lost_tolerance(sight, list);

@@ -317,9 +317,10 @@ void Loop::take_datagram(const port::Datagram& datagram, core::Now now, core::Or
   pace_.on_beat(beat.value().from, datagram.link, now.at);
   const core::BeatSeen seen{beat.value()};
   member_.step(seen, now, orders);
-  if (events_.beat && is_newest(member_.evidence(), seen.beat)) events_.beat(seen.beat, now.at);
-  if (keys_.next() != nullptr && is_newest(member_.evidence(), seen.beat))
-    keys_.on_heard(seen.beat.from, under_next, now.at);
+  if (!is_newest(member_.evidence(), seen.beat)) return;
+  clocks_.on_beat(seen.beat.from, seen.beat.sent, now.at);
+  if (events_.beat) events_.beat(seen.beat, now.at);
+  if (keys_.next() != nullptr) keys_.on_heard(seen.beat.from, under_next, now.at);
 }
 
 // Of a beat that is not understood, what every level has in the same place.
@@ -431,10 +432,11 @@ void Loop::write_records(const core::Orders& orders) {
   }
 }
 
-void Loop::send_beat(const Beat& content, const std::vector<BeatWord>& words) {
+void Loop::send_beat(const Beat& content, const std::vector<BeatWord>& words, WallTime now) {
   const wire::Key& key = keys_.sends();
   Beat beat = content;
   beat.run = options_.run;
+  beat.sent = now;
   for (const Link link : {Link::mgmt, Link::storage}) {
     auto& sequence = sequence_[static_cast<std::size_t>(link)];
     sequence = sequence.next();
@@ -487,13 +489,17 @@ void Loop::tell(const core::Note& note, core::Now now) {
   book_.add(note, now.wall);
   events_.note(note, at);
   if (note.recovery.is_zero() || note.step == core::Step::none) return;
-  const wire::StepMessage step{options_.member.self, note.recovery, at,        note.host,
-                               note.guest,           note.source,   note.step, note.text};
+  wire::StepMessage step{options_.member.self, note.recovery, at,        note.host,
+                         note.guest,           note.source,   note.step, note.text};
+  // The time of a yield is from its host's table.
+  const HostId timed_by = note.step == core::Step::yielded ? note.host : step.teller;
+  step.at.ms -= clocks_.lead(timed_by, now).count();
   if (book_.add(step)) events_.step(step);
   send_to_ring(step);
 }
 
-void Loop::record(const wire::StepMessage& step) {
+void Loop::record(wire::StepMessage step) {
+  step.at.ms -= clocks_.lead(options_.member.self, clock_.now()).count();
   if (book_.learn(step)) events_.step(step);
   send_to_ring(step);
 }
@@ -539,7 +545,7 @@ void Loop::describe_own() {
 // depends on a write comes with the input that confirms it.
 void Loop::carry_out(core::Orders& orders, core::Now now) {
   write_records(orders);
-  for (const auto& beat : orders.beats) send_beat(beat, orders.words);
+  for (const auto& beat : orders.beats) send_beat(beat, orders.words, now.wall);
   for (const auto& publish : orders.publish)
     ports_.volume.publish({++progress_, publish.sees_mgmt, publish.sees_storage,
                            publish.sees_disk, publish.load, publish.unasked,

@@ -23,6 +23,7 @@
 #include "libha/runtime/inbox.hpp"
 #include "libha/runtime/key_change.hpp"
 #include "libha/runtime/pace.hpp"
+#include "libha/runtime/peer_clocks.hpp"
 #include "libha/runtime/record_book.hpp"
 #include "libha/wire/beat.hpp"
 #include "libha/wire/ring_messages.hpp"
@@ -113,6 +114,8 @@ class Loop {
   wire::RelayAddress address() const { return {options_.member.self, options_.run, sequence_[0]}; }
   const Refusals& refusals() const { return refusals_; }
   const Pace& pace() const { return pace_; }
+  // Steps are recorded by the time that most of them show.
+  const PeerClocks& clocks() const { return clocks_; }
   // As the keeper told them last; empty while there is no connection to it.
   const std::vector<port::KeeperTroubles::Trouble>& keeper_troubles() const {
     return keeper_troubles_;
@@ -121,7 +124,7 @@ class Loop {
   // where it is a recovery's step. The core is told nothing of it.
   void tell(const core::Note& note) { tell(note, clock_.now()); }
   // A step or a host's event for the book, the archive and all hosts, but not for the log.
-  void record(const wire::StepMessage& step);
+  void record(wire::StepMessage step);
   core::Now now() const { return clock_.now(); }
   bool ring_send_failed() const { return ring_dropped_ > 0; }
 
@@ -135,7 +138,7 @@ class Loop {
   void carry_out(core::Orders& orders, core::Now now);
   bool may_act() const;
   void write_records(const core::Orders& orders);
-  void send_beat(const Beat& beat, const std::vector<BeatWord>& words);
+  void send_beat(const Beat& beat, const std::vector<BeatWord>& words, WallTime now);
   void act(const core::GuestAct& act);
   void tell(const core::Note& note, core::Now now);
   void take_description(const port::ActDone& done, core::Now now, core::Orders& orders);
@@ -157,6 +160,7 @@ class Loop {
   RecordBook book_;
   Refusals refusals_;
   Pace pace_;
+  PeerClocks clocks_{options_.member.self};
   wire::TablePacker tables_;
   std::vector<port::KeeperTroubles::Trouble> keeper_troubles_;
   std::array<Sequence, kLinks> sequence_;

@@ -21,7 +21,7 @@ constexpr std::size_t kBeatHeadBytes = 12;  // what is the same in every level
 // A field that a level adds to the beat is counted here.
 std::size_t beat_bytes(Level level) {
   return kBeatBytes + (level >= kSecondLevel ? kBmcSessionsBytes : 0) +
-         (level >= kThirdLevel ? sizeof(Beat::grants_given) : 0);
+         (level >= kThirdLevel ? sizeof(Beat::grants_given) + sizeof(WallTime::ms) : 0);
 }
 
 void write(FixedWriter& out, const DirectoryWord& word) {
@@ -163,6 +163,7 @@ Bytes encode_beat(const Key& key, const Beat& beat, Bytes room) {
   write_word(out, beat.word);
   if (beat.level >= kSecondLevel) write(out, beat.bmcs);
   if (beat.level >= kThirdLevel) out.u64(beat.grants_given);
+  if (beat.level >= kThirdLevel) out.u64(static_cast<std::uint64_t>(beat.sent.ms));
   out.bytes(key.beat_hash(out.view()));
   WARDOM_CHECK(out.size() == beat_bytes(beat.level));
   return room;
@@ -217,6 +218,7 @@ BeatResult<Beat> decode_beat(const Key& key, View datagram, HostId self, Link li
   beat.word.to = self;
   if (beat.level >= kSecondLevel && !read_bmc_sessions(in, beat.bmcs)) return BeatError::malformed;
   if (beat.level >= kThirdLevel) beat.grants_given = in.u64();
+  if (beat.level >= kThirdLevel) beat.sent = {static_cast<std::int64_t>(in.u64())};
   const bool in_range = (flags & ~kAllFlags) == 0 && beat.from != kNoHost &&
                         !(beat.released && beat.incarnation.is_none()) &&
                         (beat.lying_bmc.host == kNoHost) == (beat.lying_bmc.boot == 0) &&

@@ -46,12 +46,14 @@ TEST_CASE("a_beat_tells_of_bmc_sessions_from_level_2_on") {
   CHECK(decoded() == beat);
 }
 
-TEST_CASE("a_beat_counts_grants_from_level_3_on") {
+TEST_CASE("a_beat_has_grants_and_its_time_from_level_3_on") {
   auto beat = samples::beat();
   beat.grants_given = 12;
+  beat.sent = {1234};
   beat.level = beat.speaks.newest = Level{GENERATE(std::uint8_t{2}, std::uint8_t{3})};
   const auto back = decode_beat(key(1), encode_beat(key(1), beat), kTo, beat.link).value();
   CHECK(back.grants_given == (beat.level == Level{3} ? 12 : 0));
+  CHECK(back.sent.ms == (beat.level == Level{3} ? 1234 : 0));
 }
 
 TEST_CASE("beat_round_trip_keeps_every_field") {

@@ -150,6 +150,7 @@ struct Beat {
   LyingBmc lying_bmc;
   BmcSessions bmcs;
   std::uint64_t grants_given{0};     // in this run, to anybody; from format level 3 on
+  WallTime sent;                     // by its sender's wall clock; from format level 3 on
   BeatWord word;                     // to this host; sent ones are made for each addressee
   friend bool operator==(const Beat&, const Beat&) = default;
 };
