@@ -41,12 +41,16 @@ void CoreRequests::find_foreign_owner(GuestId guest, OwnerFound then) const {
   then(std::string());
 }
 
+bool CoreRequests::is_recorded_here(GuestId guest) const {
+  const auto now = sight();
+  const auto view = now.loop.member().guest_called(to_uuid(guest));
+  const auto* last = view ? now.config.find_host(view->recorded_on) : nullptr;
+  return last != nullptr && last->domain == now.self.domain;
+}
+
 void CoreRequests::unless_owned_elsewhere(const GuestEntry& guest, const control::Answer& answer,
                                           std::function<void()> then) const {
-  const auto now = sight();
-  const auto view = now.loop.member().guest_called(to_uuid(guest.guest));
-  const auto* last = view ? now.config.find_host(view->recorded_on) : nullptr;
-  if (last != nullptr && last->domain == now.self.domain) return then();
+  if (is_recorded_here(guest.guest)) return then();
   find_foreign_owner(guest.guest, [name = guest.name, answer,
                                    then = std::move(then)](const Result<std::string>& owner) {
     if (!owner)

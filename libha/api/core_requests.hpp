@@ -45,6 +45,7 @@ class CoreRequests {
   }
   bool has_other_domains() const { return static_cast<bool>(search_); }
   void find_foreign_owner(GuestId guest, OwnerFound then) const;
+  bool is_recorded_here(GuestId guest) const;
   // Before a guest comes to be protected in this domain: `then`, or a refusal to `answer`.
   void unless_owned_elsewhere(const GuestEntry& guest, const control::Answer& answer,
                               std::function<void()> then) const;

@@ -96,7 +96,8 @@ void ProtectionRequests::answer_check(const port::ActDone& done, const Protectin
     return answer(
         reply_error(kFailed, "libvirt on " + core_.sight().self.name + ": " + done.error));
   const auto xml = done.ok ? done.xml : view->entry.xml;
-  inspect(inspections_, {xml, checking.waive}, answer, [this, xml, answer](needs::Report report) {
+  const needs::Subject subject{.xml = xml, .waive = checking.waive, .host = core_.sight().self.id};
+  inspect(inspections_, subject, answer, [this, xml, answer](needs::Report report) {
     conflict_(xml, [answer, report = std::move(report)](std::optional<std::string> why) mutable {
       if (why)
         report.refusals.push_back(
@@ -116,8 +117,8 @@ void ProtectionRequests::check_protection(const port::ActDone& done, const Prote
         kRefused, done.name + " is protected already, and its definition on " + sight.self.name +
                       " names a backing image of the disk that it last ran on; `wardomctl guest "
                       "start` goes by the record. After a commit, `guest unprotect` it first"));
-  inspect(inspections_, {done.xml, protecting.waive}, protecting.answer,
-          [this, done, protecting](const needs::Report& report) {
+  inspect(inspections_, {.xml = done.xml, .waive = protecting.waive, .host = sight.self.id},
+          protecting.answer, [this, done, protecting](const needs::Report& report) {
             if (!report.refusals.empty()) return protecting.answer(refusal_of(report));
             submit_protection(done, protecting, report);
           });
@@ -149,9 +150,31 @@ void ProtectionRequests::submit_protection(const port::ActDone& done, Protecting
     return;
   conflict_(done.xml, [this, protect, answer](std::optional<std::string> why) {
     if (why) return answer(reply_error(kRefused, std::move(*why)));
-    core_.unless_owned_elsewhere(protect.entry, answer,
-                                 [this, protect, answer] { core_.submit(protect, answer); });
+    const bool known = core_.is_recorded_here(protect.entry.guest);
+    core_.unless_owned_elsewhere(protect.entry, answer, [this, protect, answer, known] {
+      core_.submit(protect, known ? answer : withdrawn_if_contested(protect.entry, answer));
+    });
   });
+}
+
+// Another domain may have protected the guest in the same moment. Each looks again after its own
+// write, so at least one sees the other.
+control::Answer ProtectionRequests::withdrawn_if_contested(const GuestEntry& guest,
+                                                           const control::Answer& answer) {
+  return [this, id = guest.guest, name = guest.name, answer](const json::value& reply) {
+    if (reply.at("ok") != true) return answer(reply);
+    core_.find_foreign_owner(id, [this, id, name, answer, reply](const Result<std::string>& owner) {
+      if (owner && owner.value().empty()) return answer(reply);
+      const auto why = owner ? "another domain has protected " + name + " at the same time"
+                             : "another domain may protect " + name + ": " + owner.error().message;
+      core_.submit(core::Unprotect{{}, id}, [answer, why, name](const json::value& undone) {
+        const auto remedy = undone.at("ok") == true
+                                ? "protect it again, in one domain"
+                                : "run `wardomctl guest unprotect " + name + "`";
+        answer(reply_error(kRefused, why + "; " + remedy));
+      });
+    });
+  };
 }
 
 // What the request does not name stays as it is recorded.

@@ -154,6 +154,7 @@ class Inspector {
   }
 
   void refuse_local(const LocalThing& thing, const PathFacts& facts, bool beyond_xml) {
+    local_.insert(thing.name);
     auto why = thing.why + "; " + thing.path;
     const bool device = thing.path.starts_with("/dev/");
     if (facts.resolved != thing.path && !device) why += " leads to " + facts.resolved + ", which";
@@ -273,8 +274,26 @@ class Inspector {
   void follow(const guestxml::Image& image) {
     const auto path = image.volume.empty() ? image.path : volume_paths_[image.volume];
     if (!path.starts_with('/')) return;
-    if (image.written) note_file_system(probe_.look(path).mount);
+    if (image.written) {
+      note_file_system(probe_.look(path).mount);
+      bind_if_local(image, path);
+    }
     follow_chain(image, path);
+  }
+
+  // A file of that name on another host is not this disk. A guest that is off may be checked on
+  // any host, so the first binding stays.
+  void bind_if_local(const guestxml::Image& image, const std::string& path) {
+    const auto thing = image.volume.empty() ? "file:" + path : "volume:" + image.volume;
+    const auto id = "identity:" + path;
+    if (subject_.host == kNoHost || !local_.contains(thing) || path.starts_with("/dev/") ||
+        !listed(report_.waived, thing) || waives(id))
+      return;
+    const auto before = need::names(subject_.recorded, need::kBound);
+    const auto host = before.empty() ? std::to_string(subject_.host.value) : before.front();
+    vital_.insert(vital_.begin(), need::make(need::kBound, host));
+    remark({id, "disk " + image.disk + " is not shared, so the guest starts on no other host",
+            "if any file of that name will do, as for swap, also give --waive " + id});
   }
 
   void note_file_system(const proc::Mount& mount) {
@@ -359,6 +378,7 @@ class Inspector {
   PathProbe probe_;
   Report report_;
   std::set<std::string> judged_;
+  std::set<std::string> local_;  // those of them that are on this host's own storage
   std::map<std::string, std::string> volume_paths_;
   need::Needs vital_;  // that no other host can derive from the XML
   need::Needs more_;

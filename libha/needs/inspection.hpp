@@ -33,6 +33,7 @@ struct Subject {
   need::Needs
       recorded{};  // its needs so far: what was shared then is not local for being unmounted
   Tolerance tolerance{Tolerance::none};
+  HostId host{};  // this one, to which a local disk binds it; kNoHost: nothing is bound
 };
 
 struct Report {

@@ -35,7 +35,7 @@ void DefinitionAudit::look(const core::Member& member, Instant now) {
 void DefinitionAudit::begin(const GuestEntry& entry, Audited& audited, Instant now) {
   const bool checked = need::has_kind(entry.needs, need::kChecked);
   audited = {{entry.xml, entry.waived, entry.needs,
-              checked ? needs::Tolerance::none : needs::Tolerance::all},
+              checked ? needs::Tolerance::none : needs::Tolerance::all, self_},
              entry.wanted,
              Instant::never(),
              true};

@@ -133,7 +133,7 @@ class Starts(ScenarioCase):
             self.sh(host, f"truncate -s 1M {IMAGE} && chmod 666 {IMAGE}")
         self.define("n1", "locked", EMPTY.format(name="locked", devices=FILE_DISK))
         self.sh("n1", "virsh start locked && wardomctl guest protect locked --prefer n2 "
-                f"--waive file:{IMAGE}")
+                f"--waive file:{IMAGE} --waive identity:{IMAGE}")
         self.sh("n2", f"qemu-nbd --fork --pid-file /tmp/holder -k /tmp/holder.sock -f raw {IMAGE} "
                 ">/dev/null 2>&1")
         self.cluster.lab("cut", "n1")

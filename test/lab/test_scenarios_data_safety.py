@@ -11,7 +11,7 @@ import shutil
 import unittest
 
 from migration_support import add_overlay
-from scenario_support import GUEST_XML, ScenarioCase, eventually, slow
+from scenario_support import GUEST_XML, ScenarioCase, each, eventually, slow
 from test_scenarios_move import NEW, HeldVolume
 from test_scenarios_volume_copy import D_S, TAKEOVER_S
 
@@ -143,6 +143,15 @@ class StartInAnotherDomain(SlipCase):
         self.cluster.ctl(far, "guest", "protect", "g1")
         self.cluster.ctl(far, "guest", "stop", "g1", "--force")
         self.assert_refused("n1", "is protected in domain d2", "virsh", "start", "g1")
+
+        self.cluster.ctl(far, "guest", "unprotect", "g1")
+        for _ in range(5):
+            each(lambda host: self.cluster.run(host, "wardomctl", "guest", "protect", "g1"),
+                 ("n1", far))
+            owners = [host for host in ("n1", far) if self.cluster.guest_view(host, "g1")]
+            self.assertLessEqual(len(owners), 1)
+            for host in owners:
+                self.cluster.ctl(host, "guest", "unprotect", "g1")
 
 
 @slow

@@ -88,7 +88,7 @@ class Maintenance(ScenarioCase):
         eventually(f"{guest} counts", lambda: self.cluster.truth()[guest]["counting"])
         self.await_problem("n1", guest, "recovery is suspended", SCRATCH)
         self.cluster.must("n2", "wardomctl", "guest", "protect", guest,
-                          "--waive", f"file:{SCRATCH}")
+                          "--waive", f"file:{SCRATCH}", "--waive", f"identity:{SCRATCH}")
         eventually("other hosts can take it", lambda: all(
             one["to"] for one in self.cluster.ctl("n2", "whatif", "--fail", "n2")["guests"]))
 

@@ -1,4 +1,5 @@
 // What the check of a definition accepts, refuses and records.
+#include "libha/core/model/local_disks.hpp"
 #include "libha/guestxml/bindings.hpp"
 #include "libha/needs/image_header.hpp"
 #include "libha/proc/mounts.hpp"
@@ -94,6 +95,20 @@ TEST_CASE_METHOD(Storage, "refuse_a_local_image_anywhere_in_the_chain") {
   CHECK(has(ids(waived.remarks), base[0]));
   write(nfs + "/middle", overlay_of("top"));
   CHECK(has(ids(inspect({guest(disk(nfs + "/top"))}).remarks), "chain:" + nfs + "/top"));
+}
+
+TEST_CASE_METHOD(Storage, "a_waived_local_disk_binds_its_guest_to_the_first_host") {
+  const auto path = local + "/data";
+  write(path, overlay_of(""));
+  needs::Subject subject{.xml = guest(disk(path)), .waive = {"file:" + path}, .host = HostId{2}};
+  GuestEntry entry;
+  entry.needs = subject.recorded = inspect(subject).needs;
+  CHECK(core::disk_host(entry) == HostId{2});
+  subject.host = HostId{3};
+  CHECK(inspect(subject).needs == entry.needs);
+  subject.waive.push_back("identity:" + path);
+  entry.needs = inspect(subject).needs;
+  CHECK(core::disk_host(entry) == kNoHost);
 }
 
 TEST_CASE("read_references_of_images") {

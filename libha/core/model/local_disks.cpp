@@ -1,12 +1,14 @@
 #include "libha/core/model/local_disks.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <string>
 #include <vector>
 
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/base/second_level.hpp"
 #include "libha/core/model/guest_life.hpp"
+#include "libha/core/model/needs.hpp"
 
 namespace wardom::core {
 namespace {
@@ -22,7 +24,12 @@ bool uses_image(const GuestEntry& entry, const DiskImage& image) {
 
 HostId disk_host(const GuestEntry& entry) {
   const auto used = [&](const DiskImage& image) { return uses_image(entry, image); };
-  return std::ranges::any_of(entry.local_disks.images, used) ? entry.local_disks.host : kNoHost;
+  if (std::ranges::any_of(entry.local_disks.images, used)) return entry.local_disks.host;
+  HostId bound = kNoHost;
+  for (const auto& one : entry.needs)
+    if (one.starts_with(need::kBound) && entry.manager == Manager::wardom)
+      std::from_chars(one.data() + need::kBound.size(), one.data() + one.size(), bound.value);
+  return bound;
 }
 
 std::string disks_elsewhere(const GuestEntry& entry, HostId host) {

@@ -17,8 +17,8 @@
 
 namespace wardom::core {
 
-// The only host that may start the guest. kNoHost: any, since nothing is recorded or the guest uses
-// none of the recorded images any more.
+// The only host that may start the guest: by the record, or before a first copy by need::kBound.
+// kNoHost: any, since the guest uses no such image.
 HostId disk_host(const GuestEntry& entry);
 // Why `host` may not start the guest; empty: its disks allow it.
 std::string disks_elsewhere(const GuestEntry& entry, HostId host);

@@ -53,6 +53,9 @@ inline constexpr std::string_view kAccepted = "accepted:";      // the same, pre
 inline constexpr std::string_view kFileSystem = "filesystem:";  // a disk is on this network one
 inline constexpr std::string_view kImageLock = "image-lock:";   // nfs3 or nfs4
 
+// HOST ID: it writes to a file that only that host has (core/model/local_disks.hpp).
+inline constexpr std::string_view kBound = "bound:";
+
 // HOST ID: the definition is unsafe on every other host.
 inline constexpr std::string_view kSuspended = "suspended:";
 // The same for a decider that predates kSuspended: a kind that it knows, and no host offers.
