@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "libha/core/base/host_text.hpp"
+#include "libha/core/detect/proofs.hpp"
 #include "libha/core/model/guest_life.hpp"
 
 namespace wardom::core {
@@ -28,6 +29,25 @@ std::string refusals_text(const GuestFacts& facts) {
       text += "; " + host_text(claim.host) + ": " + entry.reason;
   }
   return text;
+}
+
+// A host that may run the guests by another copy of the state volume, also those that this copy
+// records for an earlier boot of this host, or for a host that is off; kNoHost: none does.
+HostId user_of_other_copy(const Evidence& evidence, Instant now) {
+  const auto& timing = evidence.timing();
+  const bool alone = std::ranges::none_of(evidence.members(), [&](HostId host) {
+    return host != evidence.self() && evidence.of(host).disk.grew;
+  });
+  for (const HostId host : evidence.members()) {
+    const auto& member = evidence.of(host);
+    const auto& slot = member.disk.slot;
+    const bool power_is_awaited =
+        alone && host != evidence.self() && slot && slot->state != SlotState::left &&
+        !member.dead_since && !member.power.asked && !member.heard_booting(now, timing) &&
+        !member.disk.silence.lasted(disk_silent_after(timing) + timing.bmc_timeout);
+    if (power_is_awaited || may_use_other_copy(evidence, host, now)) return host;
+  }
+  return kNoHost;
 }
 
 }  // namespace
@@ -67,6 +87,8 @@ bool Scheduler::round_due(bool armed, bool has_bid, Instant now) {
   for (const auto& [guest, attempt] : attempts_)
     if (awaits_retry(guest) && now >= attempt.next) round_requested_ = true;
   if (delays_.take_expired(now)) round_requested_ = true;
+  if (doubted_ != kNoHost && user_of_other_copy(evidence_, now) != doubted_)
+    round_requested_ = true;
   if (waves_.due(now) || has_bid) round_requested_ = true;
   // A claim can end without an open assignment: one that came after the withdrawal is refused.
   if (seen_revision_ != board_.revision()) {
@@ -122,6 +144,8 @@ std::vector<Seeker> Scheduler::placement_requests(const std::vector<Candidate>& 
   std::set<GuestId> without_owner;
   unfinished_.clear();
   delays_.begin_round(turn.now.at);
+  const HostId doubted = user_of_other_copy(evidence_, turn.now.at);
+  doubted_ = kNoHost;
   for (const auto& [guest, facts] : board_.guests()) {
     if (assignments_.is_open(guest)) {
       without_owner.insert(guest);
@@ -140,9 +164,14 @@ std::vector<Seeker> Scheduler::placement_requests(const std::vector<Candidate>& 
     const bool late = delays_.writes_may_land(facts, turn.now.at) ||
                       delays_.gives_way(*newest, turn.now.at) ||
                       delays_.awaits_operator(*newest->entry, turn.now.at);
-    if (!late)
+    if (doubted != kNoHost && newest->entry->holder != liveness_.own().incarnation) {
+      doubted_ = doubted;
+      attempts_.erase(guest);
+      waves_.waits_no_more(guest);
+    } else if (!late) {
       if (auto one = placement_request(guest, facts, fit, turn))
         requests.push_back(std::move(*one));
+    }
     const auto attempt = attempts_.find(guest);
     const auto expiry = delays_.next_expiry();
     if (late && expiry && attempt != attempts_.end())  // a retry before then is useless
@@ -429,6 +458,13 @@ std::vector<Problem> Scheduler::problems(bool acting) const {
                       "if `wardomctl guest show " + guest_text(guest) +
                           "` names the disks that it used last, run `wardomctl guest start " +
                           guest_text(guest) + "`"});
+  if (const auto name = host_text(doubted_); acting && doubted_ != kNoHost)
+    list.push_back({"guests wait: " + name + " may have power, and has not written this state " +
+                        "volume; this host may use a copy of the volume",
+                    "the whole domain",
+                    "nothing, if " + name + " is booting; else check this host's path to the " +
+                        "volume, and power " + name + " off or run `wardomctl host confirm-dead " +
+                        name + "`"});
   for (const auto& [guest, waiting] : waves_.waiting())
     if (!waiting.why.empty())
       list.push_back({waiting.why, waiting.name,

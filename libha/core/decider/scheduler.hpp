@@ -117,6 +117,7 @@ class Scheduler {
   std::optional<Instant> reading_since_;  // the round waits for cells read since then
   std::uint64_t seen_revision_{0};        // of the board, when it was last searched for lost guests
   std::optional<MemberSet> last_fit_;     // as new_host_is_fit() last saw it
+  HostId doubted_{};                      // guests wait since it may use another copy of the volume
   std::map<GuestId, Attempt> attempts_;
   std::map<RecoveryId, HostId> open_recoveries_;
   std::set<RecoveryId> unfinished_;  // recoveries with a guest that has no place yet

@@ -88,6 +88,7 @@ bool ClaimWriter::write(const Assignment& assignment, GuestEntry claim, Turn& tu
   if (!claim.reason.empty() && before != nullptr &&
       (is_tombstone(*before) || !before->xml.empty())) {
     auto kept = *before;
+    if (!is_tombstone(kept)) take_announced(kept);
     kept.reason = std::move(claim.reason);
     claim = std::move(kept);
   }
@@ -239,7 +240,16 @@ GuestEntry ClaimWriter::newest_record(const GuestEntry& read) const {
   const auto& source = newer ? *own : read;
   GuestEntry record = source;
   copy_policy(record, board_.wishes_of(source));
+  take_announced(record);
   return record;
+}
+
+// For a copy of a record that is about to become a claim, which no announcement names any more.
+void ClaimWriter::take_announced(GuestEntry& record) const {
+  const auto told = announced_.find(record.guest);
+  // A generation is held by one host only.
+  if (told != announced_.end() && is_newer_than(told->second, told->second.host, record))
+    copy_definition(record, told->second.definition);
 }
 
 // The guest's record on the volume, if it has a definition.

@@ -42,6 +42,7 @@ class ClaimWriter {
  private:
   LocalDisks recorded_local_disks(GuestId guest) const;
   GuestEntry newest_record(const GuestEntry& read) const;
+  void take_announced(GuestEntry& record) const;
   const GuestEntry* startable_record(GuestId guest) const;
 
   const Board& board_;

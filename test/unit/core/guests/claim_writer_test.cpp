@@ -58,6 +58,16 @@ TEST_CASE_METHOD(GuestsRig, "claim_takes_an_announced_definition_only_if_it_is_n
   CHECK(entry().defined_at == Instant{});  // another host's clock
 }
 
+TEST_CASE_METHOD(GuestsRig, "claim_that_replaces_the_own_record_takes_its_announcement",
+                 "[claim_writer]") {
+  ClaimWriter writer(board, table);
+  load({held_entry()});
+  writer.on_unrecorded(
+      {kSelf, entry().holder.number, entry().generation, at(60), {kWeb, "g1", "<new/>"}});
+  REQUIRE(writer.write(assigned(Cause::verdict), writer.draft_recovery(kWeb).value(), turn));
+  CHECK(entry().xml == "<new/>");
+}
+
 TEST_CASE_METHOD(GuestsRig, "recovery_after_an_unrecorded_death_leaves_a_finding",
                  "[claim_writer]") {
   const bool unrecorded = GENERATE(false, true);
