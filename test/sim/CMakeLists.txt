@@ -1,5 +1,5 @@
 add_library(wardom_sim STATIC
-  ailments.cpp balancing.cpp outlets.cpp post_copy.cpp
+  ailments.cpp balancing.cpp clone.cpp operations.cpp outlets.cpp post_copy.cpp ring.cpp
   bmc_sessions.cpp idle.cpp no_harm.cpp orphaned_move.cpp planned_hold.cpp site_events.cpp
   check.cpp faults.cpp hold.cpp lease.cpp maintenance.cpp migration.cpp pacemaker.cpp planted.cpp
   hung_libvirt.cpp ports.cpp quorum.cpp rollback.cpp run.cpp shutdown.cpp storage.cpp wiring.cpp world.cpp)
@@ -17,9 +17,19 @@ endif()
 
 # The same simulator with copies of files of libha out of which barriers can be taken.
 wardom_changed_copies(COPIES planted remove_barriers.py)
-add_executable(wardom-sim-planted main.cpp ${COPIES})
+add_library(wardom_planted OBJECT ${COPIES})
+target_link_libraries(wardom_planted PRIVATE wardom_sim)
+add_executable(wardom-sim-planted main.cpp $<TARGET_OBJECTS:wardom_planted>)
 target_compile_definitions(wardom-sim-planted PRIVATE WARDOM_SIM_PLANTED)
 target_link_libraries(wardom-sim-planted PRIVATE wardom_sim wardom_json)
+if(TARGET wardomd)
+  find_package(CLI11 REQUIRED)
+  get_target_property(libraries wardomd LINK_LIBRARIES)
+  add_executable(wardomd-planted planted_daemon.cpp $<TARGET_OBJECTS:wardomd>
+                 $<TARGET_OBJECTS:wardom_planted>)
+  target_include_directories(wardomd-planted PRIVATE ${CMAKE_SOURCE_DIR})
+  target_link_libraries(wardomd-planted PRIVATE ${libraries})
+endif()
 
 # Faults placed by hand.
 function(sim_scenarios name file patience_s)
@@ -57,6 +67,7 @@ sim_scenarios(commands command_scenarios.cpp 300)
 sim_scenarios(budgets budget_scenarios.cpp 120)
 sim_scenarios(health health_scenarios.cpp 300)
 sim_scenarios(balance balance_scenarios.cpp 300)
+sim_scenarios(planner planner_scenarios.cpp 300)
 sim_scenarios(shutdown shutdown_scenarios.cpp 60)
 
 # Where no product could do better, and the checks once said that it must.
@@ -93,6 +104,7 @@ add_test(NAME sim.five_hosts COMMAND wardom-sim --seeds 1..100000 --hosts 5 --se
 add_test(NAME sim.many_hosts COMMAND wardom-sim --seeds 1..100000 --hosts 24 --seconds 15)
 add_test(NAME sim.rollouts COMMAND wardom-sim --rollouts --seeds 1..100000 --seconds 15)
 add_test(NAME sim.upgrades COMMAND wardom-sim --upgrades --seeds 1..100000 --seconds 10)
+add_test(NAME sim.operations COMMAND wardom-sim --operations --seeds 1..100000 --seconds 15)
 add_test(NAME sim.long COMMAND wardom-sim --seeds 1..100000 --hours 0.17 --seconds 20)
 add_test(NAME sim.domains COMMAND wardom-sim --domains --seeds 1..100000 --hours 0.17 --seconds 15)
 add_test(NAME sim.replay COMMAND wardom-sim --replay ${SEEDS})
@@ -100,4 +112,4 @@ add_test(NAME sim.replay_long COMMAND wardom-sim --hours 0.16667
          --replay ${CMAKE_CURRENT_SOURCE_DIR}/seeds_long.txt)
 add_test(NAME sim.planted COMMAND wardom-sim-planted --planted)
 set_tests_properties(sim.seeds sim.five_hosts sim.many_hosts sim.rollouts sim.upgrades sim.long sim.domains sim.replay sim.replay_long sim.planted
-                     PROPERTIES LABELS "sim;fast" TIMEOUT 300)
+                     sim.operations PROPERTIES LABELS "sim;fast" TIMEOUT 300)

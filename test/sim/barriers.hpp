@@ -60,6 +60,11 @@ enum class Barrier : std::uint8_t {
   word_on_earlier_boot,   // a keeper's word ends only the boots before its own
   returned_together,      // a host that is back still counts among those that fell silent with it
   fence_keeps_off,        // a fence request cancels the power-on
+  pause_kept,             // a guest that left paused is not resumed
+  restart_is_allowed,     // a maintenance restarts a guest only with --restart
+  definition_recorded,    // a changed definition is recorded
+  announcement_taken,     // a start goes by a definition that could not be recorded
+  other_copy_doubted,     // silence proves nothing of a host that may use another volume
   count
 };
 

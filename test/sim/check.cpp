@@ -72,7 +72,7 @@ void Domain::check_one_acts(const Host& of) {
   const Host* acting = nullptr;
   for (const auto& host : mates(of)) {
     const bool works = host->powered && !host->frozen && host->loop && !host->daemon_hung;
-    if (!works || !host->loop->member().lock(host->loop->now().at).mine) continue;
+    if (!works || host->clone || !host->loop->member().lock(host->loop->now().at).mine) continue;
     if (acting != nullptr)
       return fail(129, "OneActing: hosts " + std::to_string(acting->id.value) + " and " +
                            std::to_string(host->id.value) + " both decide");
@@ -348,6 +348,8 @@ bool Domain::source_holds(const GuestEntry& incoming) {
 
 // After the faults have ended. Empty: every protected guest is where it should be.
 std::string Domain::unsettled_guests() {
+  if (std::ranges::any_of(hosts, [](const auto& host) { return host->clone != nullptr; }))
+    return "a host uses a clone of the volume";
   // What was refused, or is on its way, is elsewhere, if anywhere.
   using Rank = std::tuple<bool, Generation, bool>;
   std::set<GuestId> awaited;  // nothing proves the end of who was to take it in

@@ -21,7 +21,7 @@ constexpr const char* kNames[] = {
     "libvirt-hang", "image-lock",
     "bmcs-swapped", "daemon-stalls", "clock-leap",
     "volume-rollback",
-    "volume-hold", "keeper-stop"};
+    "volume-hold", "keeper-stop", "volume-clone"};
 static_assert(std::size(kNames) == kFaultKinds);
 
 // Boundary lengths mixed with uniform ones: bugs sit on the timeouts.
@@ -174,6 +174,7 @@ void strike_storage(Domain& d, Host& h, const Fault& fault) {
     case FaultKind::reads_fail:
       h.reads_fail = true;
       return d.clock.in(fault.lasts, [&h] { h.reads_fail = false; });
+    case FaultKind::volume_clone: return d.boot_on_clone(h, fault.lasts);
     case FaultKind::volume_rollback: return d.rollbacks.strike(fault.lasts);
     case FaultKind::volume_move:
       // Some of those who move it are killed in the middle of it.

@@ -130,7 +130,7 @@ void Domain::read_back(Host& host) {
   on_host(host, disk.between(us(150), ms(4)) + host.storage_slow,
           [this, &host, keeper, issued, first_beat] {
     if (host.keeper_life != keeper || !host.storage_ok || host.io_errors) return;
-    const auto* newest = store.cell({Region::slot, host.id.value}).newest();
+    const auto* newest = store_of(host).cell({Region::slot, host.id.value}).newest();
     host.ladder->read_back(newest != nullptr && newest->incarnation == host.incarnation, issued);
     look_at_use(host, first_beat);
   });

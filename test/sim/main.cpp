@@ -45,6 +45,7 @@ struct Arguments {
   bool rollouts{false};
   bool upgrades{false};
   bool domains{false};
+  bool operations{false};
   int plant{0};
   bool only_behind{false};
   int hosts{0};
@@ -81,6 +82,7 @@ Options options_for(const Arguments& arguments, std::uint64_t seed) {
                      ? wardom::sim::options_of(seed)
                      : wardom::sim::planted_options(static_cast<Planted>(arguments.plant), seed);
   if (arguments.only_behind) wardom::sim::leave_out_the_bug(options);
+  if (arguments.operations) wardom::sim::draw_operations(options);
   if (arguments.hosts > 0) options.hosts = static_cast<std::size_t>(arguments.hosts);
   if (arguments.upgrades) options.upgrades = true;
   if (arguments.rollouts) wardom::sim::draw_rollout(options);
@@ -100,6 +102,7 @@ std::string replay_line(const Arguments& arguments, std::uint64_t seed,
   if (arguments.upgrades) line << " --upgrades";
   if (arguments.rollouts) line << " --rollouts";
   if (arguments.domains) line << " --domains";
+  if (arguments.operations) line << " --operations";
   line << " --faults " << to_text(faults) << " --trace";
   return line.str();
 }
@@ -285,6 +288,8 @@ int main(int argc, char** argv) {
                "hosts get another wardom.toml, one after another");
   app.add_flag("--domains", arguments.domains,
                "domains that guard one another, one of which dies now and then");
+  app.add_flag("--operations", arguments.operations,
+               "operators migrate, pause, snapshot and more, all at once");
   app.add_flag("--json", arguments.as_json, "the summary as one JSON value");
   app.add_flag("--no-shrink", arguments.keep_all, "print a failed seed's faults as drawn");
   if (kCanPlant) {

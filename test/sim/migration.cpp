@@ -13,6 +13,7 @@ namespace wardom::sim {
 namespace {
 
 constexpr const char* kNotConverging = "it does not converge";
+constexpr const char* kBackup = "the end of its backup";
 
 port::ActDone done_of(Ticket ticket, port::Act act, GuestId guest) {
   port::ActDone done;
@@ -144,6 +145,10 @@ void Hands::migrate(Ticket ticket, GuestId guest, HostId to, const core::Migrati
     done.ok = ok;
     done.error = error;
     done.not_converging = done.error == kNotConverging;
+    done.busy = done.error == kBackup;
+    const bool paused = d.operations.is_paused(guest);
+    if (ok && d.options.operates)
+      done.sent_as = paused ? port::RunState::paused : port::RunState::running;
     done.settled = h.libvirt_up && h.libvirt_life == libvirt;
     if (done.settled) {
       const auto state = d.state_of(h, guest);
@@ -156,6 +161,7 @@ void Hands::migrate(Ticket ticket, GuestId guest, HostId to, const core::Migrati
   const auto qemu = h.qemus.find(guest);
   if (!h.libvirt_up || qemu == h.qemus.end() || h.sending.contains(guest))
     return answer(false, "it does not run here");
+  if (d.operations.is_backed_up(guest)) return answer(false, kBackup);
   const auto number = qemu->second.number;
   const auto job = ++d.migrations;
   h.sending[guest] = Sending{job, std::nullopt, answer};
@@ -312,6 +318,7 @@ void Hands::resume(Ticket ticket, GuestId guest) {
     const bool whole = arrival != h.arrivals.end() && arrival->second.whole;
     auto done = done_of(ticket, port::Act::resume, guest);
     done.ok = up && ((whole && !open) || h.qemus.contains(guest));
+    if (up && whole) d.operations.on_resume(h, guest);
     if (up && whole) d.run_arrival(h, guest);
     done.settled = up && !open;
     done.error = done.ok ? "" : up ? "nothing whole has arrived" : "the connection broke";

@@ -97,6 +97,10 @@ const char* to_text(Planted planted) {
     case Planted::on_despite_fence: return "a power-on against a fence request";
     case Planted::orphan_by_silence: return "a move is undone for its host's silence";
     case Planted::orphan_unwaited: return "a move is undone before its late commit";
+    case Planted::pause_dropped: return "a paused guest is resumed at its target";
+    case Planted::maintenance_restarts: return "a maintenance restarts guests unasked";
+    case Planted::announcement_ignored: return "an announced definition is ignored";
+    case Planted::clone_believed: return "silence on a clone of the volume is proof";
     case Planted::idle_ungated: return "an idle host claims without its lease";
   }
   return "?";
@@ -247,6 +251,10 @@ Removed removed_for(Planted planted) {
     case Planted::own_boot_ended: return {Barrier::word_on_earlier_boot, {}};
     case Planted::returned_apart: return {Barrier::returned_together, {}};
     case Planted::on_despite_fence: return {Barrier::fence_keeps_off, {}};
+    case Planted::pause_dropped: return {Barrier::pause_kept, {}};
+    case Planted::maintenance_restarts: return {Barrier::restart_is_allowed, {}};
+    case Planted::announcement_ignored: return {Barrier::announcement_taken, {}};
+    case Planted::clone_believed: return {Barrier::other_copy_doubted, {}};
     default: return {};
   }
 }
@@ -324,6 +332,16 @@ Options planted_options(Planted planted, std::uint64_t seed) {
       planted >= Planted::granted_untimed && planted < Planted::released_early;
   switch (planted) {
     case Planted::none: break;
+    case Planted::pause_dropped:
+    case Planted::maintenance_restarts:
+    case Planted::announcement_ignored:
+      draw_operations(options);
+      break;
+    case Planted::clone_believed:
+      options = with_majority(options, 3, ms(0),
+                              {from(ms(0), FaultKind::volume_clone, seed % 3, ms(90000))});
+      options.ride_out = false;
+      break;
     // The decider alone keeps the volume, and judges those who grant each other.
     case Planted::lone_observer:
     case Planted::grants_uncounted:

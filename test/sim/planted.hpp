@@ -95,8 +95,12 @@ enum class Planted : std::uint8_t {
   on_despite_fence,        // a host is powered on again although a fence request wants it off
   orphan_by_silence,       // a move is undone because its command's host is silent
   orphan_unwaited,         // or without waiting for its late commit
+  pause_dropped,           // a paused guest is resumed at its target
+  maintenance_restarts,    // a maintenance restarts guests without --restart
+  announcement_ignored,    // a start ignores a definition that could not be recorded
+  clone_believed,          // silence on a clone of the volume counts as proof
 };
-inline constexpr int kPlanted = static_cast<int>(Planted::orphan_unwaited) + 1;
+inline constexpr int kPlanted = static_cast<int>(Planted::clone_believed) + 1;
 const char* to_text(Planted planted);
 
 }  // namespace wardom::sim

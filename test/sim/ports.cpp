@@ -204,6 +204,7 @@ void Hands::start(Ticket ticket, GuestId guest, std::string xml) {
     const bool locked = d.clock.now() < d.images_locked_until;
     const bool comes_up = allowed && !fails && !locked && !h.blocked.contains(guest);
     if (!runs_already) h.definitions[guest] = version;
+    if (comes_up && !runs_already) d.operations.on_boot(h, guest, version, true);
     if (comes_up && !runs_already) d.run_qemu(h, guest, version, "its target");
     d.in_libvirt(h, StartStep::answer, [=, &d, &h] {
       if (h.libvirt_life != answer.libvirt) return answer.give(false, false, "connection broke");
@@ -235,7 +236,7 @@ void Hands::shutdown(Ticket ticket, GuestId guest) {
   auto& h = host;
   const Answer answer{d, h, h.daemon_life, h.libvirt_life, ticket, port::Act::shutdown, guest};
   if (!h.libvirt_up) return answer.give(false, true, "libvirtd is away; nothing was done");
-  const bool deaf = d.virt.chance(h.deaf_guests);
+  const bool deaf = d.virt.chance(h.deaf_guests) || d.operations.is_paused(guest);
   const auto takes = d.virt.between(ms(100), ms(5000));
   d.on_host(h, turn_of(d, h, guest, ms(2)), [&d, &h, answer, guest, deaf, takes] {
     if (h.libvirt_life != answer.libvirt) return answer.give(false, false, "connection broke");

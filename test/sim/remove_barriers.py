@@ -59,7 +59,30 @@ BARRIERS = {
          "      if (&kept.record == leading) facts",
          "      if (&kept.record == leading || {removed}) facts"),
     ],
+    "core/guests/evacuator.cpp": [
+        ("restart_is_allowed",
+         "  const auto move = *evacuation_move(table_, own);\n",
+         "  auto move = *evacuation_move(table_, own);\n"
+         "  if ({removed} && move.cause == MigrationCause::maintenance)\n"
+         "    move.restart = true, attempts_[guest].failed_migrations = kMigrationsBeforeRestart;\n"),
+    ],
+    "core/guests/guest_recorder.cpp": [
+        ("definition_recorded",
+         "  const auto& definition = change.definition;\n",
+         "  if ({removed}) return;\n  const auto& definition = change.definition;\n"),
+    ],
+    "core/guests/claim_writer.cpp": [
+        ("announcement_taken",
+         "told != announced_.end() && is_newer_than(told->second, claim",
+         "!{removed} && told != announced_.end() && is_newer_than(told->second, claim"),
+        ("announcement_taken",
+         "  const auto told = announced_.find(record.guest);\n",
+         "  if ({removed}) return;\n  const auto told = announced_.find(record.guest);\n"),
+    ],
     "core/guests/starter.cpp": [
+        ("pause_kept",
+         "if (offer.claim->entry->hand_over->paused) {",
+         "if (offer.claim->entry->hand_over->paused && !{removed}) {"),
         ("held_when_whole",
          "  if (finding.kind != PostCopyArrival::Finding::Kind::whole) return;\n",
          "  if (finding.kind != PostCopyArrival::Finding::Kind::whole && !({removed} && switched))\n"
@@ -193,6 +216,9 @@ BARRIERS = {
          "  if ({removed} || !has(liar.host)) return false;\n"),
     ],
     "core/detect/proofs.cpp": [
+        ("other_copy_doubted",
+         "  return is_unseen(host) && ",
+         "  return !{removed} && is_unseen(host) && "),
         ("last_read_late",
          "  wait.over = silence.lasted(d);\n",
          "  wait.over = silence.lasted(d) || ({removed} && silence.since && now >= *wait.until);\n"),

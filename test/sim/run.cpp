@@ -211,6 +211,14 @@ void draw_domains(Options& options) {
   options.fenced.clear();
 }
 
+void draw_operations(Options& options) {
+  Stream draw(options.seed, 73);
+  options.hosts = 3 + draw.below(3);
+  options.guests = 2 + draw.below(5);
+  options.operates = options.tends = options.ails = options.balances = true;
+  options.migrates = options.pacemaker = false;  // these have operators of their own
+}
+
 Outcome run(const Options& options) {
   removed_barriers.reset();
   Domain d(options);
@@ -231,6 +239,7 @@ Outcome run(const Options& options) {
   if (options.pacemaker) d.begin_managing();
   if (options.migrates) d.begin_moving();
   if (options.tends) d.begin_tending();
+  if (options.operates) d.operations.begin();
   if (options.ails) d.ailments.begin_drawing();
   if (options.balances && !options.ails) d.ailments.begin_reporting();
   if (options.balances) d.balancing.begin_drawing();

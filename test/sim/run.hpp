@@ -23,6 +23,8 @@ Options options_of(std::uint64_t seed);
 void draw_rollout(Options& options);
 // Of two or three domains that guard one another.
 void draw_domains(Options& options);
+// Of operators who do everything at once (operations.hpp), with health and balancing at `act`.
+void draw_operations(Options& options);
 // A schedule that needs the barrier which the planted bug takes away.
 Options planted_options(Planted planted, std::uint64_t seed);
 // The same schedule for a core that has the barrier, and none of those that stand behind it.

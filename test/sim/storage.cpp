@@ -58,10 +58,10 @@ void Domain::start_keeper(Host& host) {
   if (!may_join(host)) return on_host(host, ms(250), [this, &host] { start_keeper(host); });
   // What a later release has written is refused (agents/keeper/join.cpp): until that is back.
   for (Region region : {Region::slot, Region::ballot, Region::decision, Region::table})
-    for (const auto& twin : store.cell(own_cell(host, region)).twins) {
+    for (const auto& twin : store_of(host).cell(own_cell(host, region)).twins) {
       if (!twin.written) continue;
       host.level = std::max(host.level, twin.level);
-      const auto* newest = store.cell(own_cell(host, region)).newest();
+      const auto* newest = store_of(host).cell(own_cell(host, region)).newest();
       const bool early = newest == &twin && twin.level < host.speaks.oldest;
       if (twin.level <= host.speaks.newest && !early) continue;
       ++marks[early ? "keeper of a release too early refused"
@@ -88,7 +88,7 @@ void Domain::start_keeper(Host& host) {
       if (const auto listed = host.in_flight.find({region, twin}); listed != host.in_flight.end())
         doubts[static_cast<std::size_t>(twin)] =
             disk::Doubt{listed->second.sequence, *listed->second.until};
-    const auto found = extents_of(own_cell(host, region));
+    const auto found = extents_of(host, region);
     care.writer.recover(found[0], found[1], doubts,
                         rollbacks.mark(host, own_cell(host, region)).sequence);
   }
@@ -99,7 +99,7 @@ void Domain::start_keeper(Host& host) {
   host.majority = {};
   host.fresh = !host.joined || std::exchange(host.renewed, false);
   if (!host.joined) {
-    const auto* newest = store.cell({Region::slot, host.id.value}).newest();
+    const auto* newest = store_of(host).cell({Region::slot, host.id.value}).newest();
     host.incarnation.number = newest == nullptr ? 1 : newest->incarnation.number + 1;
     for (auto& byte : host.incarnation.id.bytes) byte = static_cast<std::uint8_t>(ids.next());
     if (newest != nullptr && options.site_events) host.follows_own_boot = host.incarnation;
@@ -384,7 +384,7 @@ void Domain::submit(Host& host, Region region, Care::Job job) {
   const auto flight = std::make_shared<Flight>(
       Flight{region, own_cell(host, region), *started, host.incarnation, host.life,
              host.keeper_life, blind, std::move(job.payload), job.level,
-             host.on_volume});
+             host.on_volume, host.clone});
   // The storage does not ask whether the host still thinks.
   auto takes = disk.between(kIoMin, kIoMax) + host.storage_slow + storage_queue(1);
   if (options.planted == Planted::late_writes && bent() && region == Region::table) {
@@ -511,17 +511,17 @@ void Domain::settle_doubts(Host& host) {
 }
 
 void Domain::settle_cell(Host& host, Region region, Instant issued) {
-  const auto found = extents_of(own_cell(host, region));
+  const auto found = extents_of(host, region);
   if (!host.cares[region].writer.settle(found[0], found[1], issued)) return;
   std::erase_if(host.in_flight, [&](const auto& listed) {
     return listed.first.first == region && listed.second.until && *listed.second.until <= issued;
   });
 }
 
-std::array<wire::Extent, 2> Domain::extents_of(const Cell& cell) {
+std::array<wire::Extent, 2> Domain::extents_of(const Host& host, Region region) {
   std::array<wire::Extent, 2> extents;
   for (std::size_t i = 0; i < 2; ++i) {
-    const auto& twin = store.cell(cell).twins[i];
+    const auto& twin = store_of(host).cell(own_cell(host, region)).twins[i];
     extents[i].state = twin.torn      ? wire::ExtentState::torn
                        : twin.written ? wire::ExtentState::valid
                                       : wire::ExtentState::empty;
@@ -536,12 +536,13 @@ void Domain::land(Host& host, const Flight& flight) {
     ++marks["write lands on the volume that was moved"];
     return;
   }
-  auto& state = store.change(flight.cell);
+  auto& state = (flight.clone ? *flight.clone : store).change(flight.cell);
   const auto* before = state.newest();
   const Sequence highest = before == nullptr ? Sequence{} : before->sequence;
   auto& twin = state.twins[flight.write.twin.value];
   twin = {true, false, host.id, flight.incarnation, flight.write.sequence, flight.payload,
           flight.level, common(host.speaks, host.view.speaks)};
+  if (flight.clone) return;
   const auto* after = state.newest();
   if (flight.cell != own_cell(host, flight.cell.region))
     fail(129, "SingleWriter: another host's cell was written");
@@ -558,7 +559,7 @@ void Domain::land(Host& host, const Flight& flight) {
 
 // Its host's power is gone. Within its time it may land whole, or torn, or not at all.
 void Domain::land_late(Host& host, const Flight& flight) {
-  if (flight.life != host.ended_life || disk.chance(400)) return;
+  if (flight.life != host.ended_life || flight.clone || disk.chance(400)) return;
   const auto region = flight.cell.region;
   // What fits its head lands whole or not at all. (So do small decisions and tables; here they
   // stand for large ones.)
@@ -628,7 +629,7 @@ void Hands::read(Ticket ticket, std::vector<Cell> cells) {
     port::ReadDone done{reading->ticket, std::move(reading->early)};
     if (!good) done.cells.clear();
     for (const auto& cell : std::span(reading->cells).subspan(done.cells.size()))
-      done.cells.push_back(good ? d.store.read(cell) : unanswered(cell));
+      done.cells.push_back(good ? d.store_of(h).read(cell) : unanswered(cell));
     for (std::size_t i = 0; i < reading->known.size(); ++i)
       d.rollbacks.screen(h, done.cells[i], reading->known[i]);
     if (good && d.options.planted != Planted::none)
@@ -645,7 +646,7 @@ void Hands::read(Ticket ticket, std::vector<Cell> cells) {
   d.clock.in(us(20), [&d, &h, reading, early, latency, answer, stuck] {
     reading->early.reserve(reading->cells.size());
     for (std::size_t i = 0; i < early; ++i)
-      reading->early.push_back(d.store.read(reading->cells[i]));
+      reading->early.push_back(d.store_of(h).read(reading->cells[i]));
     const auto patience = d.options.timing.feed_window / 4;
     d.on_host(h, stuck ? patience : latency, [&d, &h, answer, stuck, patience] {
       if (h.storage_ok && h.keeper_up && !stuck && !h.io_errors) return answer(true);
@@ -663,7 +664,7 @@ void Hands::write(Ticket ticket, Cell cell, std::vector<std::uint8_t> payload, L
     d.to_daemon(h, us(30), port::WriteDone{ticket, cell, ok, sequence, ok ? "" : "no answer"});
   };
   if (!h.keeper_up || !h.volume_told || h.grants_only) return answer(false, {});
-  d.check_submitted(h, cell, payload, level);
+  if (!h.clone) d.check_submitted(h, cell, payload, level);
   through_gate(d, h, true, [&d, &h, cell, level, answer, payload = std::move(payload)](bool ok) {
     if (!ok) return answer(false, {});
     d.write_cell(h, cell.region, payload, level, answer);

@@ -38,6 +38,13 @@ class Store {
  public:
   const CellState& cell(const Cell& cell) { return at(cell); }
   CellState& change(const Cell& cell) { return at(cell); }
+  Store copy() const {
+    Store other;
+    for (std::size_t region = 0; region < kRegions; ++region)
+      for (const auto& cell : regions_[region])
+        other.regions_[region].push_back(cell ? std::make_unique<CellState>(*cell) : nullptr);
+    return other;
+  }
   port::CellRead read(const Cell& cell) {
     port::CellRead read;
     read.cell = cell;

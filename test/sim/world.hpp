@@ -24,6 +24,7 @@
 #include "test/sim/clockwork.hpp"
 #include "test/sim/no_harm.hpp"
 #include "test/sim/no_lease.hpp"
+#include "test/sim/operations.hpp"
 #include "test/sim/orphaned_move.hpp"
 #include "test/sim/planted.hpp"
 #include "test/sim/post_copy.hpp"
@@ -48,7 +49,7 @@ enum class FaultKind : std::uint8_t {
   volume_move, fence, guest_crash, shutdown,
   libvirt_hang, image_lock,
   bmcs_swapped, daemon_stalls, clock_leap, volume_rollback,
-  volume_hold, keeper_stop
+  volume_hold, keeper_stop, volume_clone
 };
 
 // Of libvirtd's work on a start.
@@ -293,6 +294,7 @@ struct Host {
            left_paused.contains(guest);
   }
   // storage as seen from here
+  std::shared_ptr<Store> clone;  // that it uses in place of the volume
   bool storage_ok{true};
   Time stalled_since{0};
   Duration storage_slow{0};
@@ -484,6 +486,7 @@ struct Options {
   bool start_troubles{false};  // libvirtd hangs in starts, and images are locked
   bool crashes{false};         // guests crash by themselves
   bool tends{false};           // hosts are in maintenance at times, and guests start after others
+  bool operates{false};        // operations.hpp
   core::HealthPolicy health{};
   std::set<std::size_t> advising;  // hosts whose health.mode is `advise` all the same
   bool ails{false};            // hosts report random findings
@@ -552,6 +555,9 @@ struct Domain {
   void redefine(GuestTruth& guest);
   // Pacemaker on that host has another fenced. wait: not while it lives in another split group.
   void fence(Host& host, Host& victim, Duration patience, bool wait, bool switches_on);
+  // clone.cpp
+  void boot_on_clone(Host& host, Duration lasts);
+  Store& store_of(const Host& host) { return host.clone ? *host.clone : store; }
   // hung_libvirt.cpp
   void hang_libvirt(Host& host, StartStep step, Duration lasts);  // none: at once
   void wake_libvirt(Host& host);
@@ -644,6 +650,7 @@ struct Domain {
     std::vector<std::uint8_t> payload;
     Level level;
     std::uint64_t volume;
+    std::shared_ptr<Store> clone;
   };
   void arrive(Host& host, const std::shared_ptr<Flight>& flight, bool ack_lost);
   void end_write(Host& host, const Flight& flight, Duration after, bool ok);
@@ -655,7 +662,7 @@ struct Domain {
   void settle_doubts(Host& host);
   void settle_cell(Host& host, Region region, Instant issued);
   bool own_writes_settled(const Host& host) const;
-  std::array<wire::Extent, 2> extents_of(const Cell& cell);
+  std::array<wire::Extent, 2> extents_of(const Host& host, Region region);
   // hold.cpp
   void hold_volume(Host& by, Duration dies_after);
   void hold_on(std::uint64_t change, Time until, Time dies);
@@ -731,7 +738,7 @@ struct Domain {
   std::string unsettled_guests();  // empty: liveness holds
 
   bool link(std::size_t from, std::size_t to, Link l) const {
-    return !cut[from][to][static_cast<std::size_t>(l)];
+    return !cut[from][to][static_cast<std::size_t>(l)] && hosts[from]->clone == hosts[to]->clone;
   }
   bool addressed(std::size_t from, std::size_t to, Link link) const;
   DomainId domain_of(std::size_t index) const {
@@ -760,6 +767,7 @@ struct Domain {
   PostCopies post_copies{*this};
   Ailments ailments{*this};
   Balancing balancing{*this};
+  Operations operations{*this};
   VolumeState use;             // as the superblocks of the present volume say
   std::uint64_t changes{0};
   std::uint64_t volumes{0};    // so many times it was moved
