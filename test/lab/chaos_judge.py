@@ -7,7 +7,7 @@ import dataclasses
 import re
 from collections.abc import Iterable, Sequence
 
-from chaos_schedule import Fault, LabPlan
+from chaos_schedule import OPERATIONS, Fault, LabPlan
 
 # A log line is noticed up to this much after it was written, a process's end likewise.
 NOTICED_MS = 2500
@@ -51,6 +51,27 @@ class Stop:
 
 
 @dataclasses.dataclass(frozen=True)
+class Qemu:
+    """When it was first seen, and which image of its data disk it was started with."""
+
+    t_ms: int
+    guest: str
+    host: str
+    pid: int
+    incoming: bool
+    version: int | None
+
+
+@dataclasses.dataclass(frozen=True)
+class Snapshot:
+    guest: str
+    host: str
+    version: int
+    began_ms: int
+    ended_ms: int
+
+
+@dataclasses.dataclass(frozen=True)
 class Done:
     """A fault as it happened, or a person's act in its course."""
 
@@ -64,7 +85,7 @@ class Act:
     """A guest that the run itself started or ended, as an operator or a crash would."""
 
     t_ms: int
-    what: str  # "start" or "crash"
+    what: str  # "start", "stop" or "crash"
     guest: str
 
 
@@ -238,3 +259,47 @@ def told(history: History, stops: Sequence[Stop], since_ms: int) -> list[dict]:
         found.append({"t_ms": event["t_ms"], "guest": event["guest"], "what": "started",
                       "good": cause.good, "cause": cause.text})
     return sorted(found, key=lambda entry: entry["t_ms"])
+
+
+def why_restarted(boot: Qemu, earlier: Sequence[Qemu], stops: Sequence[Stop],
+                  history: History) -> Cause:
+    """Beside operations, where QEMUs end with each migration. `earlier`: those of its guest."""
+    lived_ms = max((one.t_ms for one in earlier if not one.incoming), default=0)
+    if history.act("stop", boot.guest, lived_ms - NOTICED_MS, boot.t_ms):
+        return Cause(True, "stopped and started by the run's operator")
+    ended = [stop for stop in stops if stop.guest == boot.guest and stop.t_ms <= boot.t_ms]
+    faults = dataclasses.replace(history, done=[
+        done for done in history.done if done.fault.kind not in OPERATIONS])
+    if not any(allowed(faults, stop.host, stop.t_ms) for stop in ended
+               if stop.t_ms >= ended[-1].t_ms - ENDING_MS):
+        return Cause(False, "no fault allowed its end")
+    return why_started(boot.guest, boot.t_ms, history)
+
+
+def is_recordable(snapshot: Snapshot, history: History) -> bool:
+    """Its host's daemons ran, and had the volume, until the record could be written."""
+    return not any(
+        done.fault.touches(snapshot.host) and done.began_ms <= snapshot.ended_ms + NOTICED_MS
+        and (done.ended_ms is None or snapshot.began_ms <= done.ended_ms + BOOTING_MS // 4)
+        for done in history.done
+        if done.fault.kind not in OPERATIONS or done.fault.kind in ("restart", "push"))
+
+
+def told_of_operations(history: History, qemus: Sequence[Qemu], stops: Sequence[Stop],
+                       snapshots: Sequence[Snapshot], since_ms: int) -> list[dict]:
+    """Every cold start with its cause, and every QEMU that was started on an old disk."""
+    found = []
+    for index, qemu in enumerate(qemus):
+        if qemu.t_ms < since_ms:
+            continue
+        entry = {"t_ms": qemu.t_ms, "guest": qemu.guest, "what": "started"}
+        newest = max((one.version for one in snapshots if one.guest == qemu.guest
+                      and one.ended_ms < qemu.t_ms and is_recordable(one, history)), default=0)
+        if qemu.version is not None and qemu.version < newest:
+            found.append({**entry, "good": False,
+                          "cause": f"on image {qemu.version}, and {newest} is the newest"})
+        if not qemu.incoming:
+            cause = why_restarted(qemu, [one for one in qemus[:index] if one.guest == qemu.guest],
+                                  stops, history)
+            found.append({**entry, "good": cause.good, "cause": cause.text})
+    return found

@@ -16,9 +16,10 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+import chaos_operations
 import chaos_schedule
 from chaos_faults import TABLE, Hands, start_crashed
-from chaos_judge import Act, Done, History, told
+from chaos_judge import Act, Done, History, told, told_of_operations
 from chaos_schedule import Fault, Schedule
 from chaos_watch import LATE_S, Watch
 from scenario_support import ROOT, Cluster, errors, eventually, lab_hosts, run
@@ -33,7 +34,7 @@ RETURN_S = 40.0
 AGREE_S = 20.0
 AFTERWATCH_S = 2.0
 TICK_S = 0.1
-MAX_ACTIONS_AT_ONCE = 16
+MAX_ACTIONS_AT_ONCE = 32
 
 GOOD, BAD, USAGE = 0, 1, 2
 DESCRIPTION = """\
@@ -41,14 +42,19 @@ A lab with Wardom on every host under mixed faults, drawn from a seed before it 
 everything is healed. All the while nothing may run or write a guest twice; in the end every guest
 runs exactly once, and each of its stops and starts has a cause on record that the faults allow.
 With --own-faults only daemons are hurt, one at a time, and no guest may stop at all;
-under odd seeds Pacemaker runs on Wardom's quorum device, and is hurt too."""
+under odd seeds Pacemaker runs on Wardom's quorum device, and is hurt too.
+With --operations, operators migrate, cancel, pause, stop, snapshot, back up, restart daemons, push
+and begin maintenances all the while, with health and balancing at `act`. No operation may restart a
+guest, change its state or start it on an old disk, and each exit code must be true."""
 
 
 class Run:
     """One schedule in one lab."""
 
-    def __init__(self, schedule: Schedule, say: Callable[[str], None]) -> None:
+    def __init__(self, schedule: Schedule, say: Callable[[str], None],
+                 planted: str | None = None) -> None:
         self.schedule = schedule
+        self.planted = planted
         self.tell = say
         self.cluster = Cluster(f"chaos{os.getpid()}-{schedule.seed}")
         self.lock = threading.Lock()
@@ -72,8 +78,13 @@ class Run:
             status = self.cluster.status("n1")
             assert status is not None
             self.uuids = {guest["name"]: guest["uuid"] for guest in status["guests"]}
+            if self.planted:
+                chaos_operations.plant(self.cluster, self.planted)
+            if self.schedule.lab.operated:
+                chaos_operations.add_data_disks(self.cluster)
             self.hands = Hands(self.cluster, self.acted)
             self.watch = Watch(self.cluster, self.schedule.mode == "own")
+            self.operators = chaos_operations.Operators(self.hands, self.watch)
             self.watch.start()
             self.began = time.monotonic()
             try:
@@ -127,7 +138,7 @@ class Run:
         return self.watch.violated.is_set()
 
     def whole(self, fault: Fault) -> None:
-        begin, end = TABLE[fault.kind]
+        begin, end = TABLE.get(fault.kind, (self.operators.begin, self.operators.end))
         self.done[fault.id] = Done(fault, run.now_ms())
         self.notes[fault.id] = []
         self.step(fault, begin, "begins")
@@ -185,6 +196,8 @@ class Run:
         try:
             eventually("all hosts say of each guest where it runs",
                        lambda: self.over() or self.all_agree(), AGREE_S)
+            if self.schedule.lab.operated:
+                self.operators.check_guests()
         except AssertionError as error:
             self.fail(str(error))
         self.watch.ending.wait(AFTERWATCH_S)
@@ -246,7 +259,10 @@ class Run:
         history = History(self.schedule.lab, self.uuids, self.watch.words, self.watch.events,
                           [done for done in self.done.values()
                            if done.fault.id not in self.left_out], self.acts)
-        guests = told(history, self.watch.stops, self.watch.began_ms)
+        guests = told(history, self.watch.stops, self.watch.began_ms) \
+            if not self.schedule.lab.operated else told_of_operations(
+                history, self.watch.qemus, self.watch.stops, self.operators.snapshots,
+                self.watch.began_ms + 1000)
         for entry in guests:
             if not entry["good"]:
                 self.fail(f"{entry['guest']} {entry['what']}: {entry['cause']}")
@@ -255,7 +271,7 @@ class Run:
             "failures": self.failures, "took_s": round(time.monotonic() - self.began, 1),
             "lab": dataclasses.asdict(self.schedule.lab), "faults": len(self.done),
             "left_out": sorted(self.left_out), "absent": self.absent,
-            "stops": len(self.watch.stops),
+            "stops": len(self.watch.stops), "operations": dict(self.operators.succeeded),
             "starts": sum(entry["what"] == "started" for entry in guests),
             "samples": self.watch.samples, "longest_gap_s": round(self.watch.latest_s, 2),
             "guests": [{**entry, "at_s": (entry.pop("t_ms") - self.watch.began_ms) / 1000}
@@ -293,6 +309,9 @@ def table(report: dict[str, Any]) -> str:
               + ("" if entry["good"] else "  NOT EXPLAINED") for entry in report["guests"]]
     lines += [f"  {guest} does not run, explained: {why}"
               for guest, why in report["absent"].items()]
+    if report["operations"]:
+        lines.append("  succeeded: " + ", ".join(
+            f"{count} {kind}" for kind, count in sorted(report["operations"].items())))
     lines += [f"  FAILED  {text}" for text in report["failures"]]
     lines.append(f"  {'passed' if report['passed'] else 'FAILED'} in {report['took_s']} s: "
                  f"{report['faults']} faults, {len(report['left_out'])} of them left out, "
@@ -313,8 +332,13 @@ def parse(argv: list[str]) -> argparse.Namespace:
     what.add_argument("--seeds", metavar="A..B", help="one run after the other, each in a new lab")
     what.add_argument("--schedule", type=Path, metavar="FILE", help="replay a schedule")
     parser.add_argument("--minutes", type=float, default=3.0, help="of faults in each run")
-    parser.add_argument("--own-faults", action="store_true",
-                        help="hurt only daemons, one at a time: no guest may stop")
+    mode = parser.add_mutually_exclusive_group()
+    mode.add_argument("--own-faults", dest="mode", action="store_const", const="own",
+                      help="hurt only daemons, one at a time: no guest may stop")
+    mode.add_argument("--operations", dest="mode", action="store_const", const="operations",
+                      help="operators at work, and a fault about once a minute")
+    parser.add_argument("--plant", choices=chaos_operations.PLANTS,
+                        help="with a wardomd that has this bug, which the run should find")
     parser.add_argument("--only", metavar="ID,ID…", help="of the schedule's faults only these")
     parser.add_argument("--print", action="store_true", help="print the schedule and do nothing")
     parser.add_argument("--json", action="store_true", help="the reports as JSON on stdout")
@@ -328,8 +352,7 @@ def schedules(arguments: argparse.Namespace) -> list[Schedule]:
         first = last = 1 if arguments.seed is None else arguments.seed
         if arguments.seeds:
             first, last = map(int, arguments.seeds.split(".."))
-        found = [chaos_schedule.draw_schedule(seed, arguments.minutes,
-                                              "own" if arguments.own_faults else "mixed")
+        found = [chaos_schedule.draw_schedule(seed, arguments.minutes, arguments.mode or "mixed")
                  for seed in range(first, last + 1)]
     if arguments.only:
         found = [one.only({int(word) for word in arguments.only.split(",")}) for one in found]
@@ -360,7 +383,7 @@ def main(argv: list[str]) -> int:
         say(f"== seed {one.seed}: {len(one.faults)} {one.mode} faults in {one.minutes:g} min; "
             + " ".join(one.lab.up_words()))
         try:
-            reports.append(Run(one, say).go())
+            reports.append(Run(one, say, arguments.plant).go())
             say(table(reports[-1]))
         except (AssertionError, errors.LabError) as error:  # the lab did not come up, or not down
             reports.append({"seed": one.seed, "passed": False, "failures": [str(error)]})

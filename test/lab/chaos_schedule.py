@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 VERSION = 1
-MODES = ("mixed", "own")
+MODES = ("mixed", "own", "operations")
 MAX_MINUTES = 600.0
 
 LINKS = ("mgmt", "storage")
@@ -39,6 +39,10 @@ LIE_AFTER_S = 25.0
 # Own faults come one at a time: how long each may last, and the time between two.
 OWN_LONGEST_S = 9.0
 OWN_PAUSE_S = 2.0
+OPERATED_LAB = ("--ssh", "--guest-memory", "16", "--health", "act", "--balance", "act")
+# Beside operations: what cannot be told from a command's own work is left out.
+FAULTS_BESIDE_OPERATIONS = ("power-cut", "pull", "quick-reboot", "hang", "link", "isolate", "service",
+                            "split", "storage-pause")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -53,6 +57,7 @@ class LabPlan:
     watchdog: bool
     pacemaker: bool = False  # runs on Wardom's quorum device
     hurry: bool = False
+    operated: bool = False  # with health and balancing at `act`
 
     @property
     def own_services(self) -> tuple[str, ...]:
@@ -94,7 +99,8 @@ class LabPlan:
                 "--outage", self.outage, *(["--stay-up"] if self.stay_up else []),
                 *([] if self.watchdog else ["--no-watchdog"]),
                 *(["--hurry"] if self.hurry else []),
-                *(["--pacemaker"] if self.pacemaker else [])]
+                *(["--pacemaker"] if self.pacemaker else []),
+                *(OPERATED_LAB if self.operated else [])]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -152,7 +158,7 @@ def from_json(value: dict[str, Any]) -> Schedule:
     for entry in value["faults"]:
         fault = Fault(**{**entry, "hosts": tuple(entry["hosts"]),
                          "may_cost": tuple(entry["may_cost"])})
-        if fault.kind not in KINDS:
+        if fault.kind not in KINDS | OPERATIONS:
             raise ValueError(f"unknown fault '{fault.kind}'")
         faults.append(fault)
     return Schedule(value["seed"], value["mode"], value["minutes"], LabPlan(**value["lab"]),
@@ -301,6 +307,49 @@ KINDS: dict[str, Kind] = {
 }
 
 
+def a_migration(draw: random.Random, lab: LabPlan) -> dict[str, str]:
+    return {**one_guest(draw, lab), "to": draw.choice(("", *lab.host_names)),
+            "bandwidth": draw.choice(("2MiB", "5MiB", "100MiB")),
+            "after": f"{draw.uniform(0, 5):.1f}"}
+
+
+def a_preference(draw: random.Random, lab: LabPlan) -> dict[str, str]:
+    return {**one_guest(draw, lab), "to": draw.choice(lab.host_names)}
+
+
+def a_maintenance(draw: random.Random, _: LabPlan) -> dict[str, str]:
+    return {"end": draw.choice(("", "--return"))}
+
+
+def a_daemon(draw: random.Random, _: LabPlan) -> dict[str, str]:
+    return {"service": draw.choice(("libvirtd", "libvirtd", "wardomd", "keeper"))}
+
+
+def anything(_: Fault) -> list[Resource]:
+    return []
+
+
+def one_of_its_kind(fault: Fault) -> list[Resource]:
+    return [(fault.kind, fault.args.get("guest", ""))]
+
+
+# chaos_operations.py does them. None may cost a guest.
+OPERATIONS: dict[str, Kind] = {
+    "migrate": Kind(10, anything, a_migration, never, everywhere=True),
+    "cancel": Kind(4, anything, a_migration, never, everywhere=True),
+    "prefer": Kind(2, anything, a_preference, never, everywhere=True),
+    "snapshot": Kind(3, anything, one_guest, never, everywhere=True),
+    "restart": Kind(4, service_of, a_daemon, never),
+    "push": Kind(1, one_of_its_kind, nothing, never),
+    "pause": Kind(4, guest_of, one_guest, never, everywhere=True),
+    "stop": Kind(1, guest_of, one_guest, never, everywhere=True),
+    "backup": Kind(2, one_of_its_kind, one_guest, never, everywhere=True),
+    "maintenance": Kind(3, one_of_its_kind, a_maintenance, never),
+    "ail": Kind(1, one_of_its_kind, nothing, never),
+}
+LASTING_OPERATIONS = ("pause", "stop", "backup", "maintenance", "ail")
+
+
 def whose_guests(fault: Fault, lab: LabPlan) -> tuple[str, ...]:
     if not KINDS[fault.kind].costs(fault, lab):
         return ()
@@ -317,6 +366,9 @@ def stream(seed: int, *name: object) -> random.Random:
 def draw_lab(seed: int, mode: str) -> LabPlan:
     draw = stream(seed, mode, "lab")
     hosts = draw.choice((3, 3, 3, 4))
+    if mode == "operations":
+        return LabPlan(hosts=hosts, guests=4, profile="default", outage="ride-out", stay_up=False,
+                       watchdog=True, operated=True)
     return LabPlan(hosts=hosts, guests=hosts + draw.randrange(0, 3),
                    profile=draw.choice(("fast", "fast", "fast", "default")),
                    outage=draw.choice(("fence", "ride-out")), stay_up=draw.random() < 0.3,
@@ -347,7 +399,7 @@ def draw_fault(draw: random.Random, number: int, lab: LabPlan, host: str | None,
 
 
 def holds(fault: Fault) -> set[Resource]:
-    return set(KINDS[fault.kind].holds(fault))
+    return set((KINDS | OPERATIONS)[fault.kind].holds(fault))
 
 
 def fits(new: Fault, others: Iterable[Fault]) -> bool:
@@ -412,6 +464,27 @@ def draw_own(seed: int, minutes: float, lab: LabPlan) -> list[Fault]:
     return faults
 
 
+def draw_operations(seed: int, minutes: float, lab: LabPlan) -> list[Fault]:
+    """An operation every two seconds or so, and a fault about once a minute."""
+    drawn: list[Fault] = []
+    at_s, number = 1.0, 0
+    while at_s < minutes * 60:
+        draw = stream(seed, "operation", number)
+        if draw.random() < 0.035:
+            one = draw_fault(draw, number, lab, None, at_s, draw.choice(FAULTS_BESIDE_OPERATIONS))
+        else:
+            name = draw.choices(list(OPERATIONS), [k.weight for k in OPERATIONS.values()])[0]
+            kind = OPERATIONS[name]
+            lasts = round(draw.uniform(3, 25), 2) if name in LASTING_OPERATIONS else 0.0
+            one = Fault(number, name, () if kind.everywhere else (draw.choice(lab.host_names),),
+                        round(at_s, 2), lasts, kind.draw(draw, lab))
+        if one.end_s <= minutes * 60 and fits(one, drawn[-50:]):
+            drawn.append(one)
+        at_s += draw.expovariate(0.5)
+        number += 1
+    return drawn
+
+
 def draw_schedule(seed: int, minutes: float, mode: str = "mixed") -> Schedule:
     """The same for the same arguments, on every machine."""
     if mode not in MODES:
@@ -419,5 +492,5 @@ def draw_schedule(seed: int, minutes: float, mode: str = "mixed") -> Schedule:
     if not 0 < minutes <= MAX_MINUTES:
         raise ValueError(f"{minutes:g} minutes: give more than 0 and at most {MAX_MINUTES:g}")
     lab = draw_lab(seed, mode)
-    drawn = draw_mixed if mode == "mixed" else draw_own
+    drawn = {"mixed": draw_mixed, "own": draw_own, "operations": draw_operations}[mode]
     return Schedule(seed, mode, minutes, lab, tuple(drawn(seed, minutes, lab)))

@@ -4,11 +4,12 @@ said. Two runners or two writers end the run at that moment."""
 from __future__ import annotations
 
 import json
+import re
 import threading
 import time
 from pathlib import Path
 
-from chaos_judge import Stop, Word
+from chaos_judge import Qemu, Stop, Word
 from scenario_support import Cluster, run, views
 
 from labkit import procs
@@ -19,6 +20,11 @@ LATE_S = 0.5
 LOGS = ("wardomd", "keeper")
 # Where own faults alone are made, a guest that stands still for so long was harmed.
 STILL_MS = 5000
+
+
+def data_version(text: str) -> int | None:
+    """The newest image of a guest's data disk that a text names (chaos_operations.py)."""
+    return max(map(int, re.findall(r"-data(\d+)", text)), default=None)
 
 
 class Tail:
@@ -55,6 +61,7 @@ class Watch(threading.Thread):
         self.events: list[dict] = []
         self.words: list[Word] = []
         self.stops: list[Stop] = []
+        self.qemus: list[Qemu] = []
         self.running: dict[str, set[tuple[str, int]]] = {}
         self.samples = 0
         self.latest_s = 0.0
@@ -107,7 +114,23 @@ class Watch(threading.Thread):
                 self.stops.append(Stop(t_ms, guest, host, pid))
                 if self.guests_never_stop:
                     self.violate(f"{guest} stopped on {host}")
+            self.qemus += [
+                Qemu(t_ms, guest, host, pid, incoming, data_version(" ".join(views.arguments(pid))))
+                for host, pid, incoming in found if (host, pid) not in self.running.get(guest, ())]
             self.running[guest] = now
+
+    def hosts_by_age(self, guest: str) -> list[str]:
+        """Those with a QEMU of it, the oldest first."""
+        return [one.host for one in self.qemus
+                if (one.host, one.pid) in self.running.get(guest, ())]
+
+    def has_been_on(self, guest: str, host: str, since_ms: int) -> bool:
+        return host in self.hosts_by_age(guest) or any(
+            (stop.guest, stop.host) == (guest, host) and stop.t_ms >= since_ms for stop in self.stops)
+
+    def has_booted(self, guest: str, since_ms: int) -> bool:
+        return any(one.guest == guest and not one.incoming and one.t_ms >= since_ms
+                   for one in self.qemus)
 
     def look_at_event(self, event: dict) -> None:
         if event["event"] == "two writers":
