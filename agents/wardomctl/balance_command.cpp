@@ -21,6 +21,8 @@ namespace json = boost::json;
 
 // For a plan behind others, and for the records of silent hosts.
 constexpr std::chrono::seconds kBalanceAnswerTimeout{20};
+constexpr const char* kPlanMayGoOn =
+    "a wardomd that has not ended goes on with the plan; see `wardomctl balance status`";
 
 struct BalanceOptions {
   std::string goal;
@@ -40,7 +42,10 @@ struct BalanceOptions {
 int apply_plan(const std::string& socket, const BalanceOptions& options) {
   auto request = options.request_to("balance-apply");
   request.insert({{"moves", "all"}, {"now", options.now}, {"by", who()}});
+  count_interrupts();
   const auto begun = ask(socket, request, kBalanceAnswerTimeout);
+  if (begun.heard == control::Heard::silence)
+    return fail(begun.exit_code, begun.error + "; " + kPlanMayGoOn);
   if (begun.exit_code != kDone) return fail(begun.exit_code, begun.error);
   std::vector<ChosenGuest> guests;
   std::map<std::string, std::string> ids;  // of the migrations, by guest
@@ -54,9 +59,13 @@ int apply_plan(const std::string& socket, const BalanceOptions& options) {
   GuestAction action{{}, [](const std::string& guest, const json::value& result, const Paint&) {
                        return print_migrated(guest, "", result);
                      }};
+  bool silent = false;
   action.send = [&](const json::object& about) {
-    auto answer =
-        follow_move(socket, field_text(about, "guest"), ids.at(field_text(about, "guest")));
+    control::Answer answer;
+    answer.error = std::string("not followed: ") + kPlanMayGoOn;
+    const auto guest = field_text(about, "guest");
+    if (!silent) answer = follow_move(socket, guest, ids.at(guest));
+    silent = silent || answer.heard == control::Heard::silence;
     if (answer.exit_code == kRefused) answer.error = "not migrated: " + answer.error;
     return answer;
   };

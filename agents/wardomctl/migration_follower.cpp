@@ -36,13 +36,6 @@ constexpr std::chrono::milliseconds kCancelAgainPause{300};
 
 std::atomic<int> ctrl_c_count{0};
 
-void count_interrupts() {
-  struct sigaction action{};
-  action.sa_handler = [](int /*signal*/) { ++ctrl_c_count; };
-  action.sa_flags = SA_RESTART;
-  ::sigaction(SIGINT, &action, nullptr);
-}
-
 // A request whose answer can be abandoned.
 class PendingAnswer {
  public:
@@ -192,6 +185,13 @@ class MigrationFollower {
 
 }  // namespace
 
+void count_interrupts() {
+  struct sigaction action{};
+  action.sa_handler = [](int /*signal*/) { ++ctrl_c_count; };
+  action.sa_flags = SA_RESTART;
+  ::sigaction(SIGINT, &action, nullptr);
+}
+
 control::Answer follow_migration(const std::string& socket, json::object request) {
   count_interrupts();
   if (ctrl_c_count > 0) {
@@ -205,7 +205,6 @@ control::Answer follow_migration(const std::string& socket, json::object request
 
 control::Answer follow_move(const std::string& socket, const std::string& guest,
                             const std::string& id) {
-  count_interrupts();
   const json::object request{{"do", "balance-wait"},
                              {"id", id},
                              {"guest", guest},

@@ -8,6 +8,7 @@
 #include "libha/api/guest_rules.hpp"
 #include "libha/api/request_fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
+#include "libha/core/base/local_image.hpp"
 #include "libha/core/guests/disk_record.hpp"
 #include "libha/libvirt/running_disks.hpp"
 #include "libha/libvirt/states.hpp"
@@ -29,6 +30,18 @@ std::optional<core::GuestView> off_with_its_host(const core::Member& member,
                    view->entry.wanted == Wanted::stopped &&
                    view->entry.manager == Manager::wardom && !view->entry.xml.empty();
   return off ? std::move(view) : std::nullopt;
+}
+
+// A guest is checked anew, except that its local disks stay where they are recorded to be.
+needs::Subject subject_of(const Sight& sight, GuestId guest, const std::string& xml,
+                          const std::vector<std::string>& waive) {
+  needs::Subject subject{.xml = xml, .waive = waive, .host = sight.self.id};
+  const auto view = sight.loop.member().guest_called(to_uuid(guest));
+  if (!view || core::disk_host(view->entry) == kNoHost) return subject;
+  subject.host = core::disk_host(view->entry);
+  for (const auto& one : view->entry.needs)
+    if (one.starts_with(need::kLocalImage)) subject.recorded.push_back(one);
+  return subject;
 }
 
 }  // namespace
@@ -96,7 +109,8 @@ void ProtectionRequests::answer_check(const port::ActDone& done, const Protectin
     return answer(
         reply_error(kFailed, "libvirt on " + core_.sight().self.name + ": " + done.error));
   const auto xml = done.ok ? done.xml : view->entry.xml;
-  const needs::Subject subject{.xml = xml, .waive = checking.waive, .host = core_.sight().self.id};
+  const auto guest = done.ok ? done.guest : view->entry.guest;
+  const auto subject = subject_of(core_.sight(), guest, xml, checking.waive);
   inspect(inspections_, subject, answer, [this, xml, answer](needs::Report report) {
     conflict_(xml, [answer, report = std::move(report)](std::optional<std::string> why) mutable {
       if (why)
@@ -117,7 +131,7 @@ void ProtectionRequests::check_protection(const port::ActDone& done, const Prote
         kRefused, done.name + " is protected already, and its definition on " + sight.self.name +
                       " names a backing image of the disk that it last ran on; `wardomctl guest "
                       "start` goes by the record. After a commit, `guest unprotect` it first"));
-  inspect(inspections_, {.xml = done.xml, .waive = protecting.waive, .host = sight.self.id},
+  inspect(inspections_, subject_of(sight, done.guest, done.xml, protecting.waive),
           protecting.answer, [this, done, protecting](const needs::Report& report) {
             if (!report.refusals.empty()) return protecting.answer(refusal_of(report));
             submit_protection(done, protecting, report);

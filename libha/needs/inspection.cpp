@@ -8,6 +8,7 @@
 #include <set>
 #include <sstream>
 
+#include "libha/core/base/local_image.hpp"
 #include "libha/core/base/named_disk.hpp"
 #include "libha/guestxml/bindings.hpp"
 #include "libha/needs/image_header.hpp"
@@ -76,6 +77,7 @@ class Inspector {
     for (const auto& thing : things) judge(thing, false);
     for (const auto& thing : bindings_.things) judge(thing, true);
     for (const auto& image : bindings_.images) follow(image);
+    if (subject_.host != kNoHost) bind_to_local_images();
     collect_needs();
     return std::move(report_);
   }
@@ -276,24 +278,29 @@ class Inspector {
     if (!path.starts_with('/')) return;
     if (image.written) {
       note_file_system(probe_.look(path).mount);
-      bind_if_local(image, path);
+      written_.insert(image.volume.empty() ? "file:" + path : "volume:" + image.volume);
     }
     follow_chain(image, path);
   }
 
-  // A file of that name on another host is not this disk. A guest that is off may be checked on
-  // any host, so the first binding stays.
-  void bind_if_local(const guestxml::Image& image, const std::string& path) {
-    const auto thing = image.volume.empty() ? "file:" + path : "volume:" + image.volume;
-    const auto id = "identity:" + path;
-    if (subject_.host == kNoHost || !local_.contains(thing) || path.starts_with("/dev/") ||
-        !listed(report_.waived, thing) || waives(id))
-      return;
-    const auto before = need::names(subject_.recorded, need::kBound);
-    const auto host = before.empty() ? std::to_string(subject_.host.value) : before.front();
-    vital_.insert(vital_.begin(), need::make(need::kBound, host));
-    remark({id, "disk " + image.disk + " is not shared, so the guest starts on no other host",
-            "if any file of that name will do, as for swap, also give --waive " + id});
+  // A file of that name on another host is not this disk. It binds for as long as it is waived:
+  // also beneath a snapshot, or while it cannot be checked.
+  void bind_to_local_images() {
+    bool bound = false;
+    for (const auto& thing : subject_.waive) {
+      const auto reason = fact(need::kLocalImage, thing);
+      const auto name = thing.substr(thing.find(':') + 1);
+      const bool has_data = written_.contains(thing) && local_.contains(thing);
+      if ((!has_data && !listed(subject_.recorded, reason)) || name.starts_with("/dev/") ||
+          !waives(thing) || waives("identity:" + name))
+        continue;
+      bound = true;
+      vital_.insert(vital_.begin(), reason);
+      remark({"identity:" + name, "it is not shared, so the guest starts on no other host",
+              "if any file of that name will do, as for swap, also give --waive identity:" + name});
+    }
+    if (bound)
+      vital_.insert(vital_.begin(), need::make(need::kBound, std::to_string(subject_.host.value)));
   }
 
   void note_file_system(const proc::Mount& mount) {
@@ -332,8 +339,10 @@ class Inspector {
       const auto header = header_of(path, format);
       if (!header && !image.open_end) return;
       if (!header) break;
-      if (const auto data = referred_path(path, header->data_file); !data.empty())
+      if (const auto data = referred_path(path, header->data_file); !data.empty()) {
         beneath(data, "data file");
+        if (image.written && seen.size() == 1) written_.insert("file:" + data);
+      }
       const auto next = referred_path(path, header->backing);
       if (next.empty() || !image.open_end) return;
       beneath(next, "backing file");
@@ -379,6 +388,7 @@ class Inspector {
   Report report_;
   std::set<std::string> judged_;
   std::set<std::string> local_;  // those of them that are on this host's own storage
+  std::set<std::string> written_;
   std::map<std::string, std::string> volume_paths_;
   need::Needs vital_;  // that no other host can derive from the XML
   need::Needs more_;

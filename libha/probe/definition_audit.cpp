@@ -2,6 +2,8 @@
 
 #include <set>
 
+#include "libha/core/model/local_disks.hpp"
+
 namespace wardom::daemon {
 namespace {
 
@@ -33,12 +35,14 @@ void DefinitionAudit::look(const core::Member& member, Instant now) {
 
 // What was protected before there were checks stays so: the upgrade alone suspends nothing.
 void DefinitionAudit::begin(const GuestEntry& entry, Audited& audited, Instant now) {
+  const HostId bound = core::disk_host(entry);  // a guest that is off may be held anywhere
   const bool checked = need::has_kind(entry.needs, need::kChecked);
-  audited = {{entry.xml, entry.waived, entry.needs,
-              checked ? needs::Tolerance::none : needs::Tolerance::all, self_},
-             entry.wanted,
-             Instant::never(),
-             true};
+  audited = {
+      {entry.xml, entry.waived, entry.needs,
+       checked ? needs::Tolerance::none : needs::Tolerance::all, bound == kNoHost ? self_ : bound},
+      entry.wanted,
+      Instant::never(),
+      true};
   inspections_.run(audited.subject, [this, guest = entry.guest, now](const auto& report) {
     finish(guest, report, now);
   });

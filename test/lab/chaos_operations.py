@@ -224,6 +224,8 @@ class Operators:
     def pause(self, fault: Fault) -> str:
         guest = fault.args["guest"]
         source = self.watch.hosts_by_age(guest)[:1]
+        if self.virsh(guest, "domstate", guest, hosts=source).stdout.strip() != "running":
+            return "it does not run"
         done = self.virsh(guest, "suspend", guest, hosts=source)
         time.sleep(2)
         if self.watch.hosts_by_age(guest)[:1] != source:

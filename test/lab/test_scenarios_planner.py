@@ -70,16 +70,30 @@ class LocalDisk(SlipCase):
         for host in self.cluster.host_names:
             self.cluster.must(host, "truncate", "-s", "1M", LOCAL_DISK)
         self.cluster.must("n1", "virsh", "attach-disk", "g1", LOCAL_DISK, "hdb", "--config")
-        self.assertIn(f"--waive identity:{LOCAL_DISK}", self.cluster.must(
-            "n1", "wardomctl", "guest", "protect", "g1", "--waive", f"file:{LOCAL_DISK}"))
+        xml = self.cluster.must("n1", "virsh", "dumpxml", "--inactive", "g1")
+        waiver = ("--waive", f"file:{LOCAL_DISK}")
+        self.assertIn(f"--waive identity:{LOCAL_DISK}",
+                      self.cluster.must("n1", "wardomctl", "guest", "protect", "g1", *waiver))
         self.await_problem("n2", "would find no place if this host died", "g1")
         self.cluster.lab("cut", "n1")
         self.await_problem("n2", "g1", "its disks are on n1 alone")
+        self.cluster.must("n2", "virsh", "define", "/dev/stdin", stdin=xml)
+        self.cluster.run("n2", "wardomctl", "guest", "protect", "g1", *waiver)
+        self.assert_refused("n2", "its disks are on n1",
+                            "wardomctl", "guest", "start", "g1", "--on", "n2")
         self.quiet_watch(3.0)
         self.cluster.heal()
-        eventually("g1 runs on n1 again", lambda: self.cluster.truth()["g1"]["counting"], 60,
-                   self.cluster.picture)
+        eventually("g1 starts", lambda: self.cluster.run(
+            "n2", "wardomctl", "guest", "start", "g1").returncode == 0, 60, self.cluster.picture)
         self.assertEqual(self.cluster.truth()["g1"]["running_on"], ["n1"])
+
+        self.cluster.ctl("n1", "guest", "stop", "g1", "--force")
+        self.cluster.ctl("n1", "guest", "unprotect", "g1")
+        self.cluster.must("n3", "virsh", "define", "/dev/stdin", stdin=xml)
+        protect = ("wardomctl", "guest", "protect", "g1", *waiver)
+        self.assert_refused("n3", "--disks-on n3", *protect, "--on", "n3")
+        self.cluster.must("n3", *protect, "--disks-on", "n3")
+        self.assertEqual(self.cluster.ctl("n3", "guest", "show", "g1")["disks_on"], "n3")
 
 
 @slow

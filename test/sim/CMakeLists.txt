@@ -110,6 +110,8 @@ add_test(NAME sim.domains COMMAND wardom-sim --domains --seeds 1..100000 --hours
 add_test(NAME sim.replay COMMAND wardom-sim --replay ${SEEDS})
 add_test(NAME sim.replay_long COMMAND wardom-sim --hours 0.16667
          --replay ${CMAKE_CURRENT_SOURCE_DIR}/seeds_long.txt)
+add_test(NAME sim.replay_operations COMMAND wardom-sim --operations
+         --replay ${CMAKE_CURRENT_SOURCE_DIR}/seeds_operations.txt)
 add_test(NAME sim.planted COMMAND wardom-sim-planted --planted)
 set_tests_properties(sim.seeds sim.five_hosts sim.many_hosts sim.rollouts sim.upgrades sim.long sim.domains sim.replay sim.replay_long sim.planted
-                     sim.operations PROPERTIES LABELS "sim;fast" TIMEOUT 300)
+                     sim.operations sim.replay_operations PROPERTIES LABELS "sim;fast" TIMEOUT 300)

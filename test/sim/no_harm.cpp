@@ -77,6 +77,7 @@ void NoHarm::on_kill(const Host& host) {
   const auto mates = d_.mates(host);
   const auto sound = static_cast<std::size_t>(std::ranges::count_if(mates, [&](const auto& other) {
     return takes_part(*other, written) &&
+           (other->id == host.id || !other->ladder->kept().killing) &&
            other->stalled_since + options.timing.feed_window / 2 > host.stalled_since + kExchange;
   }));
   const bool unlimited = options.ride_out && sound == mates.size();

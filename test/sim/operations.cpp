@@ -138,7 +138,8 @@ void Operations::restart_daemons(Host& host, Stream stream) {
 Ticket Operations::ask(const Host& host, Asked asked) {
   const Ticket request{++requests_ | (7ULL << 61U)};
   asked.daemon_life = host.daemon_life;
-  if (host.qemus.contains(asked.guest)) asked.ran_on.insert(host.id);
+  if (host.has_qemu(asked.guest) || host.sending.contains(asked.guest))
+    asked.ran_on.insert(host.id);
   asked_.emplace(std::pair{host.id, request}, std::move(asked));
   return request;
 }
@@ -161,24 +162,25 @@ void Operations::watch() {
     return d_.hosts[one.first.first.value - 1U]->daemon_life != one.second.daemon_life;
   });
   for (auto& host : d_.hosts) {
-    if (!takes_commands(*host)) continue;
-    for (const auto& own : host->loop->member().own_table().guests) {
-      const auto arrival = host->arrivals.find(own.guest);
-      if (own.phase != GuestPhase::holding || own.holder != host->incarnation ||
-          arrival == host->arrivals.end() || !arrival->second.whole)
-        continue;
-      // It is held without a resume.
-      if (!is_paused(own.guest) && !toggled_in_job_.contains(own.guest))
-        return d_.fail(129, "KeepsState: " + own.name + " ran, and arrives paused");
-      ++d_.marks["operations: arrived paused"];
-      paused_.insert(own.guest);
-      toggled_in_job_.erase(own.guest);
-      d_.run_arrival(*host, own.guest);
-    }
-  }
-  for (auto& host : d_.hosts)
+    take_paused_arrivals(*host);
     if (host->loop && !host->frozen && !host->daemon_hung) announce(*host);
+  }
   d_.clock.in(ms(50), [this] { watch(); });
+}
+
+void Operations::take_paused_arrivals(Host& host) {
+  if (!d_.options.operates || !host.loop) return;
+  for (const auto& own : host.loop->member().own_table().guests) {
+    const auto arrival = host.arrivals.find(own.guest);
+    if (own.phase != GuestPhase::holding || own.holder != host.incarnation ||
+        arrival == host.arrivals.end() || !arrival->second.whole)
+      continue;
+    if (toggled_in_job_.erase(own.guest) == 0 && !is_paused(own.guest))
+      return d_.fail(129, "KeepsState: " + own.name + " ran, and arrives paused");
+    ++d_.marks["operations: arrived paused"];
+    paused_.insert(own.guest);
+    d_.run_arrival(host, own.guest);
+  }
 }
 
 // As api/definition_exchange.cpp does.

@@ -36,6 +36,8 @@ class Operations {
   // KeepsState
   void on_resume(const Host& host, GuestId guest);
   void on_daemon_start(Host& host);
+  // What has arrived, and is held without a resume, is a paused guest like any other.
+  void take_paused_arrivals(Host& host);
 
  private:
   enum class Verb : std::uint8_t { migrate, cancel, start, stop };

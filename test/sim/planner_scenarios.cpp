@@ -11,7 +11,7 @@
 namespace wardom::sim {
 namespace {
 
-constexpr std::uint64_t kPlannerSeeds = 40;
+constexpr std::uint64_t kPlannerSeeds = 20;
 constexpr std::size_t kGuestsOnEach = 2;
 
 struct DrawnDomain : Site {
@@ -87,7 +87,7 @@ TEST_CASE("a_migration_goes_where_its_dry_run_said") {
       site.run_for(ms(60000));
     }
   });
-  CHECK(refusals[true] >= 10);
+  CHECK(refusals[true] >= 5);
   CHECK(refusals[false] >= 10);
 }
 

@@ -65,6 +65,9 @@ BARRIERS = {
          "  auto move = *evacuation_move(table_, own);\n"
          "  if ({removed} && move.cause == MigrationCause::maintenance)\n"
          "    move.restart = true, attempts_[guest].failed_migrations = kMigrationsBeforeRestart;\n"),
+        ("restart_is_allowed",  # at once, also a guest that does not shut down
+         "  const bool failed = !goes_on(",
+         "  const bool failed = {removed} || !goes_on("),
     ],
     "core/guests/guest_recorder.cpp": [
         ("definition_recorded",

@@ -367,6 +367,7 @@ void Domain::start_daemon(Host& host) {
 void Domain::kill_daemon(Host& host) {
   if (!host.loop) return;
   trace("daemon " + std::to_string(host.id.value) + " is killed");
+  operations.take_paused_arrivals(host);
   ++host.daemon_life;
   host.loop.reset();
   host.inbox.clear();
@@ -573,6 +574,7 @@ void Domain::stop_qemu(Host& host, GuestId guest, port::StopCause cause) {
 void Domain::restart_libvirt(Host& host, Duration away) {
   if (!host.powered || !host.libvirt_up) return;
   trace("libvirtd " + std::to_string(host.id.value) + " goes down");
+  operations.take_paused_arrivals(host);
   host.libvirt_up = false;
   ++host.libvirt_life;
   wake_libvirt(host);

@@ -2,7 +2,10 @@
 
 import json
 import os
+import signal
+import socket
 import socketserver
+import struct
 import subprocess
 import sys
 import tempfile
@@ -39,7 +42,7 @@ def error(code, text):
     return {"ok": False, "exit": code, "error": text}
 
 
-def converse(words, errors=None, locale="C"):
+def converse(words, errors=None, locale="C", interrupts=False):
     """`errors`: the replies to "balance-apply", or about the moves of some guests."""
     errors, asked = errors or {}, []
     moves = {one["guest"]: one | {"id": one["guest"]} for one in PLAN["moves"]}
@@ -49,11 +52,16 @@ def converse(words, errors=None, locale="C"):
             return ok(PLAN)
         if request["do"] == "balance-apply":
             return errors.get("balance-apply", ok({"moves": list(moves.values()), "plan": PLAN}))
+        if request["do"] != "balance-wait":
+            return ok({})
         return errors.get(request["id"], ok({"done": True, "to": moves[request["id"]]["to"]}))
 
     class Daemon(socketserver.StreamRequestHandler):
         def handle(self):
             asked.append(json.loads(self.rfile.readline()))
+            if interrupts and asked[-1]["do"] == "balance-apply":
+                peer = self.request.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, 12)
+                os.kill(struct.unpack("3i", peer)[0], signal.SIGINT)
             self.wfile.write(json.dumps(reply_to(asked[-1])).encode() + b"\n")
 
     with tempfile.TemporaryDirectory() as folder:
@@ -102,6 +110,10 @@ class Apply(unittest.TestCase):
         self.assertEqual([(one["guest"], one["result"]["to"]) for one in json.loads(done.stdout)],
                          [("g1", "n2"), ("g2", "n3"), ("g3", "n2")])
         self.assertEqual([asked[0][key] for key in ("moves", "now", "goal")], ["all", True, "pack"])
+
+    def test_ctrl_c_before_the_plan_is_made_stops_it(self):
+        _, asked = converse("apply", interrupts=True)
+        self.assertIn("balance-stop", [one["do"] for one in asked])
 
     def test_refusal_migrates_nothing(self):
         done, asked = converse("apply", {"balance-apply": error(3, "a recovery is under way")})

@@ -97,15 +97,26 @@ TEST_CASE_METHOD(Storage, "refuse_a_local_image_anywhere_in_the_chain") {
   CHECK(has(ids(inspect({guest(disk(nfs + "/top"))}).remarks), "chain:" + nfs + "/top"));
 }
 
-TEST_CASE_METHOD(Storage, "a_waived_local_disk_binds_its_guest_to_the_first_host") {
+TEST_CASE_METHOD(Storage, "a_waived_local_disk_binds_its_guest_while_it_is_waived") {
   const auto path = local + "/data";
   write(path, overlay_of(""));
   needs::Subject subject{.xml = guest(disk(path)), .waive = {"file:" + path}, .host = HostId{2}};
   GuestEntry entry;
   entry.needs = subject.recorded = inspect(subject).needs;
   CHECK(core::disk_host(entry) == HostId{2});
-  subject.host = HostId{3};
-  CHECK(inspect(subject).needs == entry.needs);
+  write(nfs + "/top", overlay_of(path));
+  subject.xml = guest(disk(nfs + "/top"));
+  entry.needs = inspect(subject).needs;
+  CHECK(core::disk_host(entry) == HostId{2});
+  CHECK_FALSE(need::has_kind(inspect({subject.xml, subject.waive, {}, {}, HostId{2}}).needs,
+                             need::kBound));  // a base image that it has never written to
+
+  core::MigrationSpec copy;
+  copy.copy_images = {{"vdb", local + "/other"}};
+  CHECK_THAT(core::disks_forbid(entry, copy, Level{2}), Catch::Contains("would stay behind"));
+  copy.copy_images.push_back({"vda", path});
+  CHECK(core::disks_forbid(entry, copy, Level{2}).empty());
+
   subject.waive.push_back("identity:" + path);
   entry.needs = inspect(subject).needs;
   CHECK(core::disk_host(entry) == kNoHost);

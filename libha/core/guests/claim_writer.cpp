@@ -132,21 +132,31 @@ bool ClaimWriter::write(const Assignment& assignment, GuestEntry claim, Turn& tu
 
 void ClaimWriter::refresh_definition(const Assignment& assignment, const GuestFacts& facts,
                                      Turn& turn) {
+  const auto* own = table_.find(assignment.guest);
+  if (own == nullptr) return;
+  const auto tell = [&](const std::string& text) {
+    turn.note({Severity::warning, "target", table_.self(), own->guest, own->recovery,
+               own->recovery.is_zero() ? Step::none : Step::claimed, own->name + text});
+  };
+  const auto told = announced_.find(own->guest);
+  const auto take_told = [&] {
+    copy_definition(*table_.change(own->guest), told->second.definition);
+    tell(" starts by a newer definition than its record, which " + host_text(told->second.host) +
+         " could not store");
+  };
+  // A host that lost the volume between its claim and the start has no record of holding the guest.
+  const auto* record = facts.record();
+  const bool ran_since = told != announced_.end() && record != nullptr &&
+                         had_by(*record->entry) < told->second.generation &&
+                         told->second.generation < assignment.generation;
   for (const auto& claim : facts.claims) {
     if (claim.host != assignment.from || claim.entry->holder != assignment.from_incarnation ||
         claim.entry->generation >= assignment.generation || claim.entry->xml.empty())
       continue;
-    const auto* own = table_.find(assignment.guest);
-    if (own == nullptr) continue;
-    const auto tell = [&](const std::string& text) {
-      turn.note({Severity::warning, "target", table_.self(), own->guest, own->recovery,
-                 own->recovery.is_zero() ? Step::none : Step::claimed, own->name + text});
-    };
     const auto from = host_text(claim.host);
-    if (const auto told = announced_.find(own->guest);
-        told != announced_.end() && is_newer_than(told->second, claim.host, *claim.entry)) {
-      copy_definition(*table_.change(own->guest), told->second.definition);
-      tell(" starts by a newer definition than its record, which " + from + " could not store");
+    if (told != announced_.end() && is_newer_than(told->second, claim.host, *claim.entry) &&
+        !ran_since) {
+      take_told();
     } else if (own->xml != claim.entry->xml) {
       copy_definition(*table_.change(own->guest), *claim.entry);
     }
@@ -157,6 +167,7 @@ void ClaimWriter::refresh_definition(const Assignment& assignment, const GuestFa
       tell(": its record may be outdated, since " + from + " " + kUnrecordedDeath);
     }
   }
+  if (ran_since) take_told();
 }
 
 void ClaimWriter::adopt_source_record(const GuestEntry& source) {

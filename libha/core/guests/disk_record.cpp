@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "libha/core/base/host_text.hpp"
+#include "libha/core/base/local_image.hpp"
 #include "libha/core/model/guest_life.hpp"
 #include "libha/core/model/local_disks.hpp"
 #include "libha/core/model/needs.hpp"
@@ -15,6 +16,10 @@ std::string why_not_protected_here(const GuestEntry& request, const GuestEntry& 
                                    HostId self) {
   GuestEntry entry = request;
   entry.local_disks = record.local_disks;
+  const auto is_same_image = [&](const std::string& one) {
+    return one.starts_with(need::kLocalImage) && std::ranges::count(record.needs, one) != 0;
+  };
+  if (std::ranges::any_of(request.needs, is_same_image)) entry.needs = record.needs;
   const auto no = disks_elsewhere(entry, self);
   const bool declares = declares_disks(request, self);
   if (no.empty() || declares == records_nothing(record)) return {};

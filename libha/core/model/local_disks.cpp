@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "libha/core/base/host_text.hpp"
+#include "libha/core/base/local_image.hpp"
 #include "libha/core/base/second_level.hpp"
 #include "libha/core/model/guest_life.hpp"
 #include "libha/core/model/needs.hpp"
@@ -54,6 +55,15 @@ std::string disks_forbid(const GuestEntry& own, const MigrationSpec& spec, Level
         std::ranges::count(spec.copy_images, image.path, &DiskImage::path) == 0)
       return image.path + " would stay behind; if it is a backing file now, run `virsh " +
              "blockpull`; if the guest no longer uses it, `wardomctl guest protect` the guest " +
+             "again without waiving it";
+  for (const auto& thing : need::names(own.needs, need::kLocalImage))
+    if (std::ranges::none_of(spec.copy_images, [&](const DiskImage& image) {
+          const auto file = image.path.substr(image.path.rfind('/') + 1);
+          return ("file:" + image.path).starts_with(thing) ||
+                 (thing.starts_with("volume:") && thing.ends_with("/" + file));
+        }))
+      return thing + " would stay behind, since the running guest does not write to it; restart " +
+             "the guest with it, run `virsh blockpull`, or `wardomctl guest protect` the guest " +
              "again without waiving it";
   return {};
 }
