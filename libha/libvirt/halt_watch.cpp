@@ -56,9 +56,15 @@ void HaltEvents::on_event(std::string_view event, std::string_view details,
 }
 
 void HaltEvents::on_status(std::string_view details, std::chrono::microseconds at) {
-  const bool failed = names_any(details, {"cancelling", "cancelled", "failed"});
-  if (failed && stopped_at_ && at - *stopped_at_ > kSwitchFollowsStop) on_foreign_stop();
-  decided_ = failed || names_any(details, {"pre-switchover", "device", "completed"});
+  const bool cancelling = names_any(details, {"cancelling"});
+  const bool cancelled = names_any(details, {"cancelled"});
+  const bool failed = names_any(details, {"failed"});
+  // QEMU undoes a stop of its own before it reports "cancelled", but after it reports "failed".
+  if (stopped_at_ &&
+      (cancelled || ((cancelling || failed) && at - *stopped_at_ > kSwitchFollowsStop)))
+    on_foreign_stop();
+  decided_ = cancelled || failed || (cancelling && state_ != port::RunState::running) ||
+             names_any(details, {"pre-switchover", "device", "completed"});
 }
 
 void HaltEvents::on_foreign_stop() {

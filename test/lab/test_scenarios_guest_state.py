@@ -77,6 +77,14 @@ class Paused(StateCase):
         self.virsh(self.source, "suspend", "g1")
         self.assert_paused_and_resume(self.await_held_on(self.target))
 
+    def test_a_guest_that_is_paused_just_before_a_cancellation_stays_paused(self) -> None:
+        self.begin_slow_migration()
+        self.cluster.must(self.source, "sh", "-ec",
+                          "virsh suspend g1; wardomctl migration cancel g1")
+        self.await_held_on(self.source)
+        self.quiet_watch(1.0)  # libvirt resumes it, and Wardom pauses it again
+        self.assert_paused_and_resume(self.source)
+
     def test_a_paused_guest_leaves_for_a_maintenance(self) -> None:
         self.virsh(self.source, "suspend", "g1")
         self.cluster.ctl(self.source, "host", "maintenance", "on", self.source)

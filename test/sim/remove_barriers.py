@@ -69,6 +69,11 @@ BARRIERS = {
          "  const bool failed = !goes_on(",
          "  const bool failed = {removed} || !goes_on("),
     ],
+    "core/guests/stopper.cpp": [
+        ("restart_is_allowed",
+         "  if (goes_on(seen)) return call_off(guest, sequence, \"it runs again\"",
+         "  if (!{removed} && goes_on(seen)) return call_off(guest, sequence, \"it runs again\""),
+    ],
     "core/guests/guest_recorder.cpp": [
         ("definition_recorded",
          "  const auto& definition = change.definition;\n",

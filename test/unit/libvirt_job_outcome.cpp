@@ -19,6 +19,8 @@ constexpr Event kStop{"STOP", ""};
 constexpr Event kResume{"RESUME", ""};
 constexpr Event kSwitch{"MIGRATION", R"({"status":"pre-switchover"})"};
 constexpr Event kFailure{"MIGRATION", R"({"status":"failed"})"};
+constexpr Event kCancelling{"MIGRATION", R"({"status":"cancelling"})"};
+constexpr Event kCancelled{"MIGRATION", R"({"status":"cancelled"})"};
 
 RunState state_after(std::initializer_list<Event> events, std::chrono::milliseconds apart = {}) {
   HaltEvents halt;
@@ -33,6 +35,14 @@ TEST_CASE("the_stop_for_the_switch_is_no_pause") {
   CHECK(state_after({kPass, kStop, kSwitch, kPass}) == RunState::running);
   CHECK(state_after({kPass, kStop, kFailure}) == RunState::running);
   CHECK(state_after({kStop, kPass, kResume, kPass, kStop, kSwitch}) == RunState::running);
+}
+
+TEST_CASE("a_stop_that_outlasts_the_cancellation_is_a_pause") {
+  CHECK(state_after({kPass, kStop, kCancelling, kCancelled, kResume}) == RunState::paused);
+  CHECK(state_after({kCancelling, kStop, kCancelled, kResume}) == RunState::paused);
+  CHECK(state_after({kStop, kPass, kCancelling, kResume, kCancelled}) == RunState::paused);
+  CHECK(state_after({kPass, kStop, kCancelling, kPass, kResume, kCancelled}) == RunState::running);
+  CHECK(state_after({kPass, kStop, kSwitch, kCancelling, kCancelled}) == RunState::running);
 }
 
 TEST_CASE("another_stop_is_kept_with_its_cause") {
