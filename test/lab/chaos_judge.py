@@ -267,7 +267,10 @@ def why_restarted(boot: Qemu, earlier: Sequence[Qemu], stops: Sequence[Stop],
     lived_ms = max((one.t_ms for one in earlier if not one.incoming), default=0)
     if history.act("stop", boot.guest, lived_ms - NOTICED_MS, boot.t_ms):
         return Cause(True, "stopped and started by the run's operator")
-    ended = [stop for stop in stops if stop.guest == boot.guest and stop.t_ms <= boot.t_ms]
+    # A copy that has not arrived may outlive the guest by far.
+    ended = [stop for stop in stops if stop.guest == boot.guest and stop.t_ms <= boot.t_ms
+             and not history.said(stop.t_ms - ENDING_MS, stop.t_ms + NOTICED_MS,
+                                  f" {stop.guest} does not arrive here", host=stop.host)]
     faults = dataclasses.replace(history, done=[
         done for done in history.done if done.fault.kind not in OPERATIONS])
     if not any(allowed(faults, stop.host, stop.t_ms) for stop in ended

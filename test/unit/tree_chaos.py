@@ -295,6 +295,19 @@ class Judging(unittest.TestCase):
         self.history.events.append({"t_ms": 99_500, "event": "boot changed", "guest": "g1"})
         self.assert_started(False, "no host says")
 
+    def test_a_restart_goes_by_the_guests_end_and_not_by_its_copys(self):
+        def cause():
+            boot = chaos_judge.Qemu(120_000, "g1", "n1", 79, False, None)
+            stops = [self.stop, Stop(117_000, "g1", "n3", 78)]
+            return chaos_judge.why_restarted(boot, [], stops, self.history)
+
+        self.word(117_000, "target: n3: g1 does not arrive here, and its QEMU", host="n3")
+        self.word(119_000, f"g1: libvirt starts it guest={UUID} recovery=ab12 step=starting")
+        self.word(118_000, "n1: dead, by rebooted: it has booted recovery=ab12 step=verdict")
+        self.assertEqual(cause().text, "no fault allowed its end")
+        self.fault("link", 85_000, 115_000, link="storage")
+        self.assertTrue(cause().good, cause())
+
 
 if __name__ == "__main__":
     unittest.main(argv=sys.argv[:1], verbosity=2)
