@@ -8,7 +8,6 @@
 #include <set>
 #include <sstream>
 
-#include "libha/core/base/local_image.hpp"
 #include "libha/core/base/named_disk.hpp"
 #include "libha/guestxml/bindings.hpp"
 #include "libha/needs/image_header.hpp"

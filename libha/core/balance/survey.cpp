@@ -254,9 +254,9 @@ std::string BalanceSurvey::why_obsolete(const BalanceMove& move, Instant now) co
     if (capacity_.demands().fresh(host, now) == nullptr)
       return "the figures of " + host_text(host) + " are stale";
   }
-  if (planner_.exclusion(move.from, move.to, MigrationCause::balance, now))
-    return host_text(move.to) + " is ill";
-  return {};
+  const auto excluded = planner_.exclusion(move.from, move.to, MigrationCause::balance, now);
+  if (!excluded) return {};
+  return host_text(move.to) + (is_for_health(*excluded) ? " is unhealthy" : " is not in service");
 }
 
 std::string BalanceSurvey::why_misplaced(const BalanceMove& move,

@@ -342,8 +342,7 @@ bool MigrationQueue::plan_route(Entry& entry, const Plan& plan, Turn& turn) {
     const auto found = routes_.plan_evacuation(*table_.find(request.guest), entry.history.failed_on,
                                                plan.load, plan.asked, now);
     if (found.targets.empty()) {
-      fail(entry, kNoHostCanTakeIt + found.why, turn);
-      failed_evacuations_.back().no_target = true;
+      fail(entry, kNoHostCanTakeIt + found.why, turn, /*no_target=*/true);
       return false;
     }
     request.to = found.best();
@@ -471,7 +470,7 @@ void MigrationQueue::requeue(Entry& entry, const std::string& why, Duration paus
   entry.not_before = turn.now.at + pause;
 }
 
-void MigrationQueue::fail(const Entry& entry, std::string why, Turn& turn) {
+void MigrationQueue::fail(const Entry& entry, std::string why, Turn& turn, bool no_target) {
   const auto& history = entry.history;
   if (!history.failure.empty())
     why = history.failure + "; before the next attempt: " + why;
@@ -481,8 +480,8 @@ void MigrationQueue::fail(const Entry& entry, std::string why, Turn& turn) {
   const GuestId guest = entry.request.guest;
   if (entry.request.request != Ticket{}) reject_request(entry.request.request, 1, why, turn);
   if (entry.is_unasked())
-    failed_evacuations_.push_back(
-        {guest, std::move(why), history.sent, history.cancelled, false, entry.is_balancing()});
+    failed_evacuations_.push_back({guest, std::move(why), history.sent, history.cancelled, false,
+                                   entry.is_balancing(), no_target});
   remove(guest);
 }
 

@@ -146,7 +146,7 @@ class MigrationQueue {
   void retry_or_fail(Entry& entry, const MigrationOutcome& outcome, Turn& turn);
   void await_guest_job(Entry& entry, const std::string& job, Turn& turn);
   void requeue(Entry& entry, const std::string& why, Duration pause, Turn& turn);
-  void fail(const Entry& entry, std::string why, Turn& turn);
+  void fail(const Entry& entry, std::string why, Turn& turn, bool no_target = false);
   void withdraw(const Entry& entry, const std::string& why, Turn& turn);
   void remove(GuestId guest);
 

@@ -53,11 +53,11 @@ bool is_overridden(Obstacle obstacle, MigrationCause cause) {
          obstacle == Obstacle::link_down;
 }
 
+}  // namespace
+
 bool is_for_health(const Exclusion& no) {
   return no.reason == Reason::evacuating || no.reason == Reason::ill;
 }
-
-}  // namespace
 
 // ---- hosts --------------------------------------------------------------------------------------
 

@@ -38,6 +38,7 @@ struct Exclusion {
   Obstacle obstacle{Obstacle::memory};  // of `placement`,
   std::string text{};                   // and its words, which complete "host 3 ..."
 };
+bool is_for_health(const Exclusion& no);
 
 struct TargetQuery {
   const GuestEntry& guest;

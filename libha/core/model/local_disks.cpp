@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "libha/core/base/host_text.hpp"
-#include "libha/core/base/local_image.hpp"
 #include "libha/core/base/second_level.hpp"
 #include "libha/core/model/guest_life.hpp"
 #include "libha/core/model/needs.hpp"

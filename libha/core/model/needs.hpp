@@ -55,6 +55,9 @@ inline constexpr std::string_view kImageLock = "image-lock:";   // nfs3 or nfs4
 
 // HOST ID: it writes to a file that only that host has (core/model/local_disks.hpp).
 inline constexpr std::string_view kBound = "bound:";
+// A reason for kBound. file:PATH or volume:POOL/NAME, cut to fit: a waived image of the host's own
+// that has held the guest's data. It may be a backing file by now.
+inline constexpr std::string_view kLocalImage = "local-image:";
 
 // HOST ID: the definition is unsafe on every other host.
 inline constexpr std::string_view kSuspended = "suspended:";
