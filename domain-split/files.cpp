@@ -5,7 +5,7 @@
 
 #include "domain-split/losses.hpp"
 #include "domain-split/ring.hpp"
-#include "libha/input/toml_source.hpp"
+#include "libha/base/input/toml_source.hpp"
 
 namespace wardom::split {
 namespace {

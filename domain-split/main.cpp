@@ -16,8 +16,8 @@
 #include "libha/config/config.hpp"
 #include "libha/config/values.hpp"
 #include "libha/core/base/exit_codes.hpp"
-#include "libha/input/text.hpp"
-#include "libha/text/help.hpp"
+#include "libha/base/input/text.hpp"
+#include "libha/base/text/help.hpp"
 
 namespace {
 

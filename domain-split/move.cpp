@@ -6,7 +6,7 @@
 #include "domain-split/ring.hpp"
 #include "libha/config/section.hpp"
 #include "libha/config/values.hpp"
-#include "libha/corosync_conf/device_section.hpp"
+#include "libha/adapters/cluster/corosync_conf/device_section.hpp"
 
 namespace wardom::split {
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "domain-split/losses.hpp"
-#include "libha/text/table.hpp"
+#include "libha/base/text/table.hpp"
 
 namespace wardom::split {
 

@@ -5,7 +5,7 @@
 #include <tuple>
 
 #include "domain-split/names.hpp"
-#include "libha/input/text.hpp"
+#include "libha/base/input/text.hpp"
 
 namespace wardom::split {
 namespace {

@@ -5,9 +5,9 @@
 #include <optional>
 #include <vector>
 
+#include "libha/adapters/cluster/corosync_conf/device_section.hpp"
+#include "libha/base/input/text.hpp"
 #include "libha/config/values.hpp"
-#include "libha/corosync_conf/device_section.hpp"
-#include "libha/input/text.hpp"
 
 namespace wardom::split {
 namespace {

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "libha/input/csv.hpp"
+#include "libha/base/input/csv.hpp"
 
 namespace wardom::split {
 

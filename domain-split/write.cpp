@@ -7,7 +7,7 @@
 #include <iostream>
 #include <iterator>
 
-#include "libha/proc/replace_file.hpp"
+#include "libha/base/proc/replace_file.hpp"
 
 namespace wardom::split {
 namespace {

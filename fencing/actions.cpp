@@ -18,9 +18,9 @@
 #include "fencing/metadata.hpp"
 #include "fencing/outlets.hpp"
 #include "fencing/said.hpp"
-#include "libha/control_client/control_client.hpp"
-#include "libha/fence_agent/device_check.hpp"
-#include "libha/pacemaker/cluster_nodes.hpp"
+#include "libha/control/client/control_client.hpp"
+#include "libha/adapters/power/fence_agent/device_check.hpp"
+#include "libha/adapters/cluster/pacemaker/cluster_nodes.hpp"
 
 namespace wardom::fencing {
 namespace {

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "fencing/said.hpp"
-#include "libha/power/bmc_name.hpp"
+#include "libha/adapters/power/bmc_name.hpp"
 
 namespace wardom::fencing {
 namespace {

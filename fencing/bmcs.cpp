@@ -6,7 +6,7 @@
 #include <thread>
 #include <utility>
 
-#include "libha/power/host_power.hpp"
+#include "libha/adapters/power/host_power.hpp"
 
 namespace wardom::fencing {
 

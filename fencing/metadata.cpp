@@ -1,7 +1,7 @@
 #include "fencing/metadata.hpp"
 
 #include "fencing/parameters.hpp"
-#include "libha/text/table.hpp"
+#include "libha/base/text/table.hpp"
 
 namespace wardom::fencing {
 namespace {

@@ -4,7 +4,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "libha/fence_agent/blocking_outlets.hpp"
+#include "libha/adapters/power/fence_agent/blocking_outlets.hpp"
 
 namespace wardom::fencing {
 namespace {

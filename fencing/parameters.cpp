@@ -7,8 +7,8 @@
 #include <optional>
 
 #include "libha/config/config.hpp"
-#include "libha/control_client/control_client.hpp"
-#include "libha/corosync_conf/device_file.hpp"
+#include "libha/control/client/control_client.hpp"
+#include "libha/adapters/cluster/corosync_conf/device_file.hpp"
 
 namespace wardom::fencing {
 namespace {

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "libha/core/base/result.hpp"
-#include "libha/pacemaker/values.hpp"
+#include "libha/adapters/cluster/pacemaker/values.hpp"
 
 namespace wardom::fencing {
 

@@ -4,8 +4,8 @@
 #include <sstream>
 #include <string>
 
-#include "libha/disk/survey.hpp"
-#include "libha/proc/forked.hpp"
+#include "libha/adapters/volume/disk/survey.hpp"
+#include "libha/base/proc/forked.hpp"
 #include "libha/wire/slot.hpp"
 
 namespace wardom::fencing {

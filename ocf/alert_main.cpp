@@ -10,7 +10,7 @@
 #include <optional>
 #include <string>
 
-#include "libha/control_client/control_client.hpp"
+#include "libha/control/client/control_client.hpp"
 
 namespace {
 

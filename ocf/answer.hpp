@@ -4,7 +4,7 @@
 #include <boost/json.hpp>
 #include <string>
 
-#include "libha/control_client/control_client.hpp"
+#include "libha/control/client/control_client.hpp"
 
 namespace wardom::ocf {
 

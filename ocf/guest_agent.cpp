@@ -11,13 +11,13 @@
 #include <sstream>
 #include <thread>
 
-#include "libha/control_client/control_client.hpp"
+#include "libha/control/client/control_client.hpp"
 #include "libha/core/base/digest.hpp"
 #include "libha/core/base/local_formats.hpp"
-#include "libha/guestxml/guest_xml.hpp"
-#include "libha/proc/child.hpp"
-#include "libha/proc/process.hpp"
-#include "libha/resource_migration/overrides_json.hpp"
+#include "libha/adapters/libvirt/guestxml/guest_xml.hpp"
+#include "libha/base/proc/child.hpp"
+#include "libha/base/proc/process.hpp"
+#include "libha/features/migration/resource/overrides_json.hpp"
 #include "ocf/answer.hpp"
 #include "ocf/guest_migration.hpp"
 #include "ocf/guest_note.hpp"
@@ -31,7 +31,7 @@ using std::chrono::milliseconds;
 
 // wardomd answers from what it knows; it may be busy, and libvirt is not waited for.
 constexpr milliseconds kMonitorPatience{2000};
-// As wardomd takes it at most in one request (libha/api/requests.cpp).
+// As wardomd takes it at most in one request (libha/features/requests.cpp).
 constexpr milliseconds kMostPatience{50000};
 constexpr milliseconds kAskAgain{500};
 // Of a stop's time, for the kill that follows when the guest has not shut down.

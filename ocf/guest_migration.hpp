@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "libha/resource_migration/parameters.hpp"
+#include "libha/features/migration/resource/parameters.hpp"
 
 namespace wardom::ocf {
 

@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <sstream>
 
-#include "libha/proc/replace_file.hpp"
+#include "libha/base/proc/replace_file.hpp"
 
 namespace wardom::ocf {
 namespace {

@@ -14,9 +14,9 @@
 #include <utility>
 
 #include "libha/config/config.hpp"
-#include "libha/control_client/control_client.hpp"
-#include "libha/proc/child.hpp"
-#include "libha/proc/replace_file.hpp"
+#include "libha/control/client/control_client.hpp"
+#include "libha/base/proc/child.hpp"
+#include "libha/base/proc/replace_file.hpp"
 #include "ocf/answer.hpp"
 #include "ocf/supervisor.hpp"
 

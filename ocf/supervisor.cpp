@@ -23,8 +23,8 @@
 #include <memory>
 #include <vector>
 
-#include "libha/proc/child.hpp"
-#include "libha/proc/descriptor.hpp"
+#include "libha/base/proc/child.hpp"
+#include "libha/base/proc/descriptor.hpp"
 
 namespace wardom::ocf {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "libha/core/model/inputs.hpp"
-#include "libha/health_protocol/messages.hpp"
+#include "libha/features/health/protocol/messages.hpp"
 
 namespace wardom::collector {
 

@@ -15,7 +15,7 @@
 #include "agents/health/options.hpp"
 #include "agents/health/source_lane.hpp"
 #include "libha/core/health/host_judge.hpp"
-#include "libha/health_remedies/remedies.hpp"
+#include "libha/features/health/remedies/remedies.hpp"
 
 namespace wardom::collector {
 

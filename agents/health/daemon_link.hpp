@@ -10,8 +10,8 @@
 
 #include "agents/health/change_log.hpp"
 #include "agents/health/worker.hpp"
-#include "libha/control_client/control_client.hpp"
-#include "libha/health_protocol/messages.hpp"
+#include "libha/control/client/control_client.hpp"
+#include "libha/features/health/protocol/messages.hpp"
 
 namespace wardom::collector {
 

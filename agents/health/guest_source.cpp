@@ -8,10 +8,10 @@
 #include "agents/health/guest_rates.hpp"
 #include "agents/health/mailbox.hpp"
 #include "agents/health/pid_file.hpp"
+#include "libha/adapters/libvirt/handles.hpp"
+#include "libha/base/proc/process.hpp"
 #include "libha/core/base/result.hpp"
-#include "libha/health_protocol/fields.hpp"
-#include "libha/libvirt/handles.hpp"
-#include "libha/proc/process.hpp"
+#include "libha/features/health/protocol/fields.hpp"
 
 namespace wardom::collector {
 namespace {

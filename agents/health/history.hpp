@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "agents/health/options.hpp"
-#include "libha/health_protocol/messages.hpp"
-#include "libha/health_store/query_server.hpp"
-#include "libha/health_store/recorder.hpp"
+#include "libha/features/health/protocol/messages.hpp"
+#include "libha/features/health/store/query_server.hpp"
+#include "libha/features/health/store/recorder.hpp"
 
 namespace wardom::collector {
 

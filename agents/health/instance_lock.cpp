@@ -8,7 +8,7 @@
 #include <cstring>
 #include <string>
 
-#include "libha/proc/process.hpp"
+#include "libha/base/proc/process.hpp"
 
 namespace wardom::collector {
 

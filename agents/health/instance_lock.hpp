@@ -3,8 +3,8 @@
 
 #include <filesystem>
 
+#include "libha/base/proc/descriptor.hpp"
 #include "libha/core/base/result.hpp"
-#include "libha/proc/descriptor.hpp"
 
 namespace wardom::collector {
 

@@ -9,9 +9,9 @@
 #include <system_error>
 #include <utility>
 
-#include "libha/health_store/drives.hpp"
-#include "libha/proc/process.hpp"
-#include "libha/proc/replace_file.hpp"
+#include "libha/base/proc/process.hpp"
+#include "libha/base/proc/replace_file.hpp"
+#include "libha/features/health/store/drives.hpp"
 
 namespace wardom::collector {
 namespace {

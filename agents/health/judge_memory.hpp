@@ -14,7 +14,7 @@
 #include "agents/health/options.hpp"
 #include "agents/health/worker.hpp"
 #include "libha/core/health/host_judge.hpp"
-#include "libha/health_protocol/messages.hpp"
+#include "libha/features/health/protocol/messages.hpp"
 
 namespace wardom::collector {
 

@@ -12,9 +12,9 @@
 #include "agents/health/once.hpp"
 #include "agents/health/options.hpp"
 #include "agents/health/service.hpp"
-#include "libha/control_client/control_client.hpp"
+#include "libha/base/text/help.hpp"
+#include "libha/control/client/control_client.hpp"
 #include "libha/core/base/exit_codes.hpp"
-#include "libha/text/help.hpp"
 
 namespace {
 

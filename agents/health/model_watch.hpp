@@ -9,8 +9,8 @@
 
 #include "agents/health/worker.hpp"
 #include "libha/core/health/disk_model.hpp"
-#include "libha/health_model/model_choice.hpp"
-#include "libha/health_protocol/messages.hpp"
+#include "libha/features/health/model/model_choice.hpp"
+#include "libha/features/health/protocol/messages.hpp"
 
 namespace wardom::collector {
 

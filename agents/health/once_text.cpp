@@ -5,8 +5,8 @@
 #include <cstddef>
 #include <cstdio>
 
-#include "libha/text/join.hpp"
-#include "libha/text/table.hpp"
+#include "libha/base/text/join.hpp"
+#include "libha/base/text/table.hpp"
 
 namespace wardom::collector {
 namespace {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "libha/core/health/sample.hpp"
-#include "libha/health_protocol/messages.hpp"
+#include "libha/features/health/protocol/messages.hpp"
 
 namespace wardom::collector {
 

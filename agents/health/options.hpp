@@ -5,7 +5,7 @@
 #include <string>
 
 #include "libha/config/config.hpp"
-#include "libha/health_protocol/history_paths.hpp"
+#include "libha/features/health/protocol/history_paths.hpp"
 
 namespace wardom::collector {
 

@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <optional>
 
-#include "libha/proc/process.hpp"
+#include "libha/base/proc/process.hpp"
 
 namespace wardom::collector {
 

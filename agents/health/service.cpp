@@ -17,11 +17,11 @@
 #include "agents/health/collector.hpp"
 #include "agents/health/instance_lock.hpp"
 #include "agents/health/sources.hpp"
+#include "libha/base/proc/notify.hpp"
+#include "libha/base/proc/replace_file.hpp"
+#include "libha/base/proc/severity_log.hpp"
 #include "libha/config/running_copy.hpp"
 #include "libha/core/base/exit_codes.hpp"
-#include "libha/proc/notify.hpp"
-#include "libha/proc/replace_file.hpp"
-#include "libha/proc/severity_log.hpp"
 
 namespace wardom::collector {
 namespace {

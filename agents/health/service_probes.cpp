@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "agents/health/service_source.hpp"
-#include "libha/libvirt/handles.hpp"
+#include "libha/adapters/libvirt/handles.hpp"
 
 namespace wardom::collector {
 namespace {

@@ -8,8 +8,8 @@
 
 #include "agents/health/mailbox.hpp"
 #include "agents/health/pid_file.hpp"
-#include "libha/proc/process.hpp"
-#include "libha/text/table.hpp"
+#include "libha/base/proc/process.hpp"
+#include "libha/base/text/table.hpp"
 
 namespace wardom::collector {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "libha/text/table.hpp"
+#include "libha/base/text/table.hpp"
 
 namespace wardom::collector {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "agents/health/mailbox.hpp"
 #include "agents/health/worker.hpp"
-#include "libha/health_protocol/messages.hpp"
+#include "libha/features/health/protocol/messages.hpp"
 #include "libha/port/health_source.hpp"
 
 namespace wardom::collector {

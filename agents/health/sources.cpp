@@ -7,8 +7,8 @@
 
 #include "agents/health/guest_source.hpp"
 #include "agents/health/service_source.hpp"
-#include "libha/health_bmc/sources.hpp"
-#include "libha/health_linux/sources.hpp"
+#include "libha/features/health/bmc/sources.hpp"
+#include "libha/features/health/linux/sources.hpp"
 
 namespace wardom::collector {
 namespace {

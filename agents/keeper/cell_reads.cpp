@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "libha/disk/cell_reader.hpp"
+#include "libha/adapters/volume/disk/cell_reader.hpp"
 
 namespace wardom::keeper {
 

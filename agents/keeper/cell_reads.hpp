@@ -9,8 +9,8 @@
 
 #include "agents/keeper/daemon_server.hpp"
 #include "agents/keeper/rollback_guard.hpp"
-#include "libha/disk/lane.hpp"
-#include "libha/disk/volume_file.hpp"
+#include "libha/adapters/volume/disk/lane.hpp"
+#include "libha/adapters/volume/disk/volume_file.hpp"
 
 namespace wardom::keeper {
 

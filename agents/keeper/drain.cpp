@@ -9,7 +9,7 @@
 #include <string_view>
 #include <utility>
 
-#include "libha/proc/process.hpp"
+#include "libha/base/proc/process.hpp"
 
 namespace wardom::keeper {
 namespace {

@@ -19,8 +19,8 @@
 #include <utility>
 
 #include "agents/keeper/guest_register.hpp"
-#include "libha/proc/descriptor.hpp"
-#include "libha/proc/process.hpp"
+#include "libha/base/proc/descriptor.hpp"
+#include "libha/base/proc/process.hpp"
 
 namespace wardom::keeper {
 namespace {

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "libha/proc/process.hpp"
-#include "libha/proc/replace_file.hpp"
+#include "libha/base/proc/process.hpp"
+#include "libha/base/proc/replace_file.hpp"
 #include "libha/wire/guest_list.hpp"
 
 namespace wardom::keeper {

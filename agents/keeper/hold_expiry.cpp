@@ -5,9 +5,9 @@
 #include <sstream>
 
 #include "agents/keeper/orphaned_change.hpp"
+#include "libha/base/proc/process.hpp"
+#include "libha/base/proc/replace_file.hpp"
 #include "libha/core/base/timing.hpp"
-#include "libha/proc/process.hpp"
-#include "libha/proc/replace_file.hpp"
 
 namespace wardom::keeper {
 namespace {

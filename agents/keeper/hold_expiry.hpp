@@ -11,9 +11,9 @@
 #include <string>
 
 #include "agents/keeper/log.hpp"
-#include "libha/disk/lane.hpp"
-#include "libha/disk/planned_hold.hpp"
-#include "libha/disk/volume_file.hpp"
+#include "libha/adapters/volume/disk/lane.hpp"
+#include "libha/adapters/volume/disk/planned_hold.hpp"
+#include "libha/adapters/volume/disk/volume_file.hpp"
 
 namespace wardom::keeper {
 

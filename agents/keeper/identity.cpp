@@ -13,7 +13,7 @@
 
 #include "agents/keeper/run_versions.hpp"
 #include "libha/core/base/check.hpp"
-#include "libha/proc/replace_file.hpp"
+#include "libha/base/proc/replace_file.hpp"
 
 namespace wardom::keeper {
 namespace {

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <array>
 
+#include "libha/adapters/volume/disk/cell_reader.hpp"
+#include "libha/base/proc/process.hpp"
 #include "libha/core/base/timing.hpp"
 #include "libha/core/model/guest_life.hpp"
-#include "libha/disk/cell_reader.hpp"
-#include "libha/proc/process.hpp"
 #include "libha/wire/ballot.hpp"
 #include "libha/wire/table.hpp"
 

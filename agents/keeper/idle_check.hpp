@@ -7,8 +7,8 @@
 #include <optional>
 #include <string>
 
-#include "libha/disk/lane.hpp"
-#include "libha/disk/volume_file.hpp"
+#include "libha/adapters/volume/disk/lane.hpp"
+#include "libha/adapters/volume/disk/volume_file.hpp"
 #include "libha/wire/keeper_protocol.hpp"
 
 namespace wardom::keeper {

@@ -10,8 +10,8 @@
 #include "agents/keeper/orphaned_change.hpp"
 #include "libha/core/base/machine_guid.hpp"
 #include "libha/core/base/timing.hpp"
-#include "libha/disk/planned_hold.hpp"
-#include "libha/proc/process.hpp"
+#include "libha/adapters/volume/disk/planned_hold.hpp"
+#include "libha/base/proc/process.hpp"
 #include "libha/wire/decision.hpp"
 #include "libha/wire/slot.hpp"
 

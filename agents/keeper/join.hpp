@@ -8,9 +8,9 @@
 
 #include "agents/keeper/identity.hpp"
 #include "agents/keeper/options.hpp"
-#include "libha/disk/cell_reader.hpp"
-#include "libha/disk/in_flight_list.hpp"
-#include "libha/disk/volume_file.hpp"
+#include "libha/adapters/volume/disk/cell_reader.hpp"
+#include "libha/adapters/volume/disk/in_flight_list.hpp"
+#include "libha/adapters/volume/disk/volume_file.hpp"
 
 namespace wardom::keeper {
 

@@ -10,8 +10,8 @@
 #include "libha/core/base/check.hpp"
 #include "libha/core/base/third_level.hpp"
 #include "libha/core/base/timing.hpp"
-#include "libha/proc/notify.hpp"
-#include "libha/proc/replace_file.hpp"
+#include "libha/base/proc/notify.hpp"
+#include "libha/base/proc/replace_file.hpp"
 #include "libha/wire/guest_list.hpp"
 #include "libha/wire/slot.hpp"
 

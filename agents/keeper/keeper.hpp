@@ -20,8 +20,8 @@
 #include "agents/keeper/survey_server.hpp"
 #include "libha/core/lease/daemon_life.hpp"
 #include "libha/core/lease/pulse.hpp"
-#include "libha/disk/cell_store.hpp"
-#include "libha/disk/lane.hpp"
+#include "libha/adapters/volume/disk/cell_store.hpp"
+#include "libha/adapters/volume/disk/lane.hpp"
 
 namespace wardom::keeper {
 

@@ -1,11 +1,11 @@
-// The keeper while its slot publishes no lease: the volume is held (libha/disk/hold.hpp), or the
-// host is idle (idle_lease.hpp).
+// The keeper while its slot publishes no lease: the volume is held
+// (libha/adapters/volume/disk/hold.hpp), or the host is idle (idle_lease.hpp).
 #include <utility>
 
 #include "agents/keeper/keeper.hpp"
 #include "agents/keeper/orphaned_change.hpp"
 #include "libha/core/model/no_lease.hpp"
-#include "libha/proc/process.hpp"
+#include "libha/base/proc/process.hpp"
 #include "libha/wire/slot.hpp"
 
 namespace wardom::keeper {

@@ -6,8 +6,8 @@
 #include <algorithm>
 
 #include "agents/keeper/keeper.hpp"
-#include "libha/proc/child.hpp"
-#include "libha/proc/process.hpp"
+#include "libha/base/proc/child.hpp"
+#include "libha/base/proc/process.hpp"
 
 namespace wardom::keeper {
 

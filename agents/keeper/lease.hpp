@@ -17,7 +17,7 @@
 #include "agents/keeper/options.hpp"
 #include "libha/core/lease/ladder.hpp"
 #include "libha/core/lease/ride.hpp"
-#include "libha/disk/lane.hpp"
+#include "libha/adapters/volume/disk/lane.hpp"
 #include "libha/wire/keeper_protocol.hpp"
 
 namespace wardom::keeper {

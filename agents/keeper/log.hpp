@@ -8,7 +8,7 @@
 #include <string>
 
 #include "libha/core/base/time.hpp"
-#include "libha/proc/line_sink.hpp"
+#include "libha/base/proc/line_sink.hpp"
 
 namespace wardom::keeper {
 

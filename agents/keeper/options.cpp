@@ -9,9 +9,9 @@
 #include "agents/keeper/run_versions.hpp"
 #include "libha/config/config.hpp"
 #include "libha/config/running_copy.hpp"
-#include "libha/proc/process.hpp"
-#include "libha/proc/replace_file.hpp"
-#include "libha/watchdog/measurement.hpp"
+#include "libha/base/proc/process.hpp"
+#include "libha/base/proc/replace_file.hpp"
+#include "libha/adapters/volume/watchdog/measurement.hpp"
 
 #ifndef WARDOM_VERSION
 #error "the build passes WARDOM_VERSION"

@@ -6,8 +6,8 @@
 #include <thread>
 
 #include "agents/keeper/log.hpp"
-#include "libha/disk/planned_hold.hpp"
-#include "libha/disk/survey.hpp"
+#include "libha/adapters/volume/disk/planned_hold.hpp"
+#include "libha/adapters/volume/disk/survey.hpp"
 
 namespace wardom::keeper {
 namespace {

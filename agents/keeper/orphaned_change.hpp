@@ -1,10 +1,11 @@
-// A change of the volume (libha/disk/hold.hpp) whose command ran in a boot that has ended. Before
-// its commit it is undone, and after it the new volume is taken into use (decision 0015).
+// A change of the volume (libha/adapters/volume/disk/hold.hpp) whose command ran in a boot that has
+// ended. Before its commit it is undone, and after it the new volume is taken into use (decision
+// 0015).
 #pragma once
 
 #include <functional>
 
-#include "libha/disk/volume_file.hpp"
+#include "libha/adapters/volume/disk/volume_file.hpp"
 
 namespace wardom::keeper {
 

@@ -7,7 +7,7 @@
 
 #include <cerrno>
 
-#include "libha/proc/process.hpp"
+#include "libha/base/proc/process.hpp"
 
 namespace wardom::keeper {
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "libha/proc/descriptor.hpp"
+#include "libha/base/proc/descriptor.hpp"
 
 namespace wardom::keeper {
 

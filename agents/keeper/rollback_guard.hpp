@@ -11,8 +11,8 @@
 
 #include "agents/keeper/log.hpp"
 #include "agents/keeper/suspect_slots.hpp"
-#include "libha/disk/cell_copies.hpp"
-#include "libha/disk/cell_reader.hpp"
+#include "libha/adapters/volume/disk/cell_copies.hpp"
+#include "libha/adapters/volume/disk/cell_reader.hpp"
 
 namespace wardom::keeper {
 

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <utility>
 
-#include "libha/disk/in_flight_list.hpp"
+#include "libha/adapters/volume/disk/in_flight_list.hpp"
 #include "libha/wire/guest_list.hpp"
 
 namespace wardom::keeper {

@@ -11,7 +11,7 @@
 
 #include "agents/keeper/cell_reads.hpp"
 #include "agents/keeper/daemon_server.hpp"
-#include "libha/disk/cell_reader.hpp"
+#include "libha/adapters/volume/disk/cell_reader.hpp"
 
 namespace wardom::keeper {
 namespace {

@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "libha/disk/lane.hpp"
-#include "libha/disk/volume_file.hpp"
+#include "libha/adapters/volume/disk/lane.hpp"
+#include "libha/adapters/volume/disk/volume_file.hpp"
 #include "libha/wire/survey_protocol.hpp"
 
 namespace wardom::keeper {

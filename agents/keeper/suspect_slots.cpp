@@ -3,8 +3,8 @@
 #include <sstream>
 
 #include "agents/keeper/log.hpp"
-#include "libha/proc/process.hpp"
-#include "libha/proc/replace_file.hpp"
+#include "libha/base/proc/process.hpp"
+#include "libha/base/proc/replace_file.hpp"
 
 namespace wardom::keeper {
 

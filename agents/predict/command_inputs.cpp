@@ -16,10 +16,10 @@
 #include "agents/predict/drive_table.hpp"
 #include "agents/predict/site_drives.hpp"
 #include "agents/predict/table_input.hpp"
+#include "libha/base/input/text.hpp"
 #include "libha/core/base/exit_codes.hpp"
-#include "libha/health_model/model_choice.hpp"
-#include "libha/health_store/drives.hpp"
-#include "libha/input/text.hpp"
+#include "libha/features/health/model/model_choice.hpp"
+#include "libha/features/health/store/drives.hpp"
 
 namespace wardom::predict {
 namespace {

@@ -11,10 +11,10 @@
 #include <unordered_map>
 #include <utility>
 
-#include "libha/input/csv.hpp"
-#include "libha/input/table_header.hpp"
-#include "libha/input/text.hpp"
-#include "libha/text/join.hpp"
+#include "libha/base/input/csv.hpp"
+#include "libha/base/input/table_header.hpp"
+#include "libha/base/input/text.hpp"
+#include "libha/base/text/join.hpp"
 
 namespace wardom::predict {
 namespace {

@@ -7,8 +7,8 @@
 #include "agents/predict/disk_commands.hpp"
 #include "agents/predict/evaluation.hpp"
 #include "agents/predict/evaluation_text.hpp"
+#include "libha/base/input/text.hpp"
 #include "libha/core/base/exit_codes.hpp"
-#include "libha/input/text.hpp"
 
 namespace wardom::predict {
 namespace {

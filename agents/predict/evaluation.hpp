@@ -7,7 +7,7 @@
 
 #include "agents/predict/drive_history.hpp"
 #include "libha/core/health/disk_model.hpp"
-#include "libha/health_model/model_file.hpp"
+#include "libha/features/health/model/model_file.hpp"
 
 namespace wardom::predict {
 

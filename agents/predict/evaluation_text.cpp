@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "libha/text/table.hpp"
+#include "libha/base/text/table.hpp"
 
 namespace wardom::predict {
 namespace {

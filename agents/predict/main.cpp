@@ -6,8 +6,8 @@
 #include "agents/predict/command.hpp"
 #include "agents/predict/disk_commands.hpp"
 #include "agents/predict/read_command.hpp"
+#include "libha/base/text/help.hpp"
 #include "libha/core/base/exit_codes.hpp"
-#include "libha/text/help.hpp"
 
 int main(int argc, char** argv) {
   using namespace wardom::predict;

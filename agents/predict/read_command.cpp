@@ -13,15 +13,15 @@
 #include <utility>
 #include <vector>
 
+#include "libha/base/text/join.hpp"
+#include "libha/base/text/table.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/health/host_judge.hpp"
-#include "libha/health_bmc/sources.hpp"
-#include "libha/health_linux/saved.hpp"
-#include "libha/health_model/model_choice.hpp"
-#include "libha/health_protocol/fields.hpp"
-#include "libha/health_protocol/messages.hpp"
-#include "libha/text/join.hpp"
-#include "libha/text/table.hpp"
+#include "libha/features/health/bmc/sources.hpp"
+#include "libha/features/health/linux/saved.hpp"
+#include "libha/features/health/model/model_choice.hpp"
+#include "libha/features/health/protocol/fields.hpp"
+#include "libha/features/health/protocol/messages.hpp"
 
 namespace wardom::predict {
 namespace {

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "agents/predict/drive_history.hpp"
-#include "libha/health_store/drives.hpp"
+#include "libha/features/health/store/drives.hpp"
 
 namespace wardom::predict {
 

@@ -12,7 +12,7 @@
 #include <string_view>
 #include <utility>
 
-#include "libha/input/text.hpp"
+#include "libha/base/input/text.hpp"
 
 namespace wardom::predict {
 namespace {

@@ -14,11 +14,11 @@
 #include "agents/predict/evaluation_text.hpp"
 #include "agents/predict/retraining.hpp"
 #include "agents/predict/training.hpp"
+#include "libha/base/input/text.hpp"
+#include "libha/base/proc/replace_file.hpp"
 #include "libha/config/config.hpp"
 #include "libha/core/base/exit_codes.hpp"
-#include "libha/health_model/model_choice.hpp"
-#include "libha/input/text.hpp"
-#include "libha/proc/replace_file.hpp"
+#include "libha/features/health/model/model_choice.hpp"
 
 namespace wardom::predict {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "agents/predict/drive_history.hpp"
 #include "libha/core/base/result.hpp"
-#include "libha/health_model/model_file.hpp"
+#include "libha/features/health/model/model_file.hpp"
 
 namespace wardom::predict {
 

@@ -13,14 +13,14 @@
 #include <sstream>
 #include <vector>
 
-#include "libha/guestdisks/disk_keys.hpp"
-#include "libha/guestdisks/disk_list.hpp"
-#include "libha/guestdisks/resolve.hpp"
-#include "libha/guestxml/guest_xml.hpp"
-#include "libha/proc/descriptor.hpp"
-#include "libha/proc/forked.hpp"
-#include "libha/proc/mounts.hpp"
-#include "libha/proc/process.hpp"
+#include "libha/adapters/libvirt/guestxml/guest_xml.hpp"
+#include "libha/base/proc/descriptor.hpp"
+#include "libha/base/proc/forked.hpp"
+#include "libha/base/proc/mounts.hpp"
+#include "libha/base/proc/process.hpp"
+#include "libha/features/guests/disks/disk_keys.hpp"
+#include "libha/features/guests/disks/disk_list.hpp"
+#include "libha/features/guests/disks/resolve.hpp"
 
 namespace wardom::hook {
 namespace {

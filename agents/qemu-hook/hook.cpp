@@ -18,11 +18,11 @@
 
 #include "disk_check.hpp"
 #include "libha/core/base/local_formats.hpp"
-#include "libha/guestdisks/disk_list.hpp"
-#include "libha/guestxml/document.hpp"
-#include "libha/guestxml/guest_xml.hpp"
-#include "libha/proc/daemon_socket.hpp"
-#include "libha/proc/descriptor.hpp"
+#include "libha/features/guests/disks/disk_list.hpp"
+#include "libha/adapters/libvirt/guestxml/document.hpp"
+#include "libha/adapters/libvirt/guestxml/guest_xml.hpp"
+#include "libha/base/proc/daemon_socket.hpp"
+#include "libha/base/proc/descriptor.hpp"
 
 namespace wardom::hook {
 namespace {

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "libha/proc/abort_start.hpp"
+#include "libha/base/proc/abort_start.hpp"
 
 namespace wardom::hook {
 

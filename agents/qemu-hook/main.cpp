@@ -8,7 +8,7 @@
 #include <string>
 
 #include "hook.hpp"
-#include "libha/proc/hook_refusals.hpp"
+#include "libha/base/proc/hook_refusals.hpp"
 
 namespace {
 

@@ -1,8 +1,5 @@
 #include "agents/wardomctl/access_commands.hpp"
 
-#include <fcntl.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <array>
 #include <boost/json.hpp>
@@ -14,7 +11,7 @@
 #include <vector>
 
 #include "agents/wardomctl/command.hpp"
-#include "libha/config/config.hpp"
+#include "libha/admin/doctor/permissions.hpp"
 
 namespace wardom::ctl {
 namespace {
@@ -90,15 +87,6 @@ void add_access_commands(CLI::App& app, const std::string& socket, int& exit_cod
   add("roles", "Which Unix groups give which role, and which request needs it", print_roles);
 }
 
-bool is_user_of_host() {
-  return ::geteuid() != 0 && (::access(kDefaultConfigFile, R_OK) == 0 || errno == EACCES);
-}
-
-bool is_denied(const std::filesystem::path& file) {
-  return ::geteuid() != 0 && ::faccessat(AT_FDCWD, file.c_str(), R_OK, AT_EACCESS) != 0 &&
-         (errno == EACCES || errno == EPERM);
-}
-
 std::string typed_command(const CLI::App& app) {
   std::string words;
   for (auto chosen = app.get_subcommands(); !chosen.empty();
@@ -108,7 +96,7 @@ std::string typed_command(const CLI::App& app) {
 }
 
 void explain_need_of_root(const CLI::App& app) {
-  if (!is_user_of_host()) return;
+  if (!doctor::is_user_of_host()) return;
   const auto words = typed_command(app);
   const bool was_denied = last_failure().find(std::strerror(EACCES)) != std::string::npos;
   for (const auto& command : kRootCommands)

@@ -17,9 +17,9 @@
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/history/times.hpp"
 #include "agents/wardomctl/json_text.hpp"
-#include "libha/audit/query.hpp"
-#include "libha/audit/verify.hpp"
-#include "libha/json/lookup.hpp"
+#include "libha/base/json/lookup.hpp"
+#include "libha/features/audit/trail/query.hpp"
+#include "libha/features/audit/trail/verify.hpp"
 
 namespace wardom::ctl {
 namespace {

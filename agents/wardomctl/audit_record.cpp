@@ -7,12 +7,12 @@
 #include <memory>
 #include <vector>
 
-#include "agents/wardomctl/client.hpp"
 #include "agents/wardomctl/command.hpp"
-#include "libha/audit/journal.hpp"
-#include "libha/audit/own_chain.hpp"
+#include "libha/base/text/join.hpp"
 #include "libha/config/config.hpp"
-#include "libha/text/join.hpp"
+#include "libha/control/client/client.hpp"
+#include "libha/features/audit/trail/journal.hpp"
+#include "libha/features/audit/trail/own_chain.hpp"
 
 namespace wardom::ctl {
 namespace {

@@ -4,10 +4,10 @@
 #include <vector>
 
 #include "agents/wardomctl/command.hpp"
-#include "libha/audit/entry.hpp"
-#include "libha/json/lookup.hpp"
-#include "libha/text/csv.hpp"
-#include "libha/text/join.hpp"
+#include "libha/base/json/lookup.hpp"
+#include "libha/base/text/csv.hpp"
+#include "libha/base/text/join.hpp"
+#include "libha/features/audit/trail/entry.hpp"
 
 namespace wardom::ctl {
 namespace {

@@ -10,10 +10,10 @@
 #include <string>
 #include <vector>
 
-#include "agents/wardomctl/client.hpp"
+#include "libha/control/client/client.hpp"
 #include "libha/core/base/time.hpp"
-#include "libha/text/table.hpp"
-#include "libha/text/join.hpp"
+#include "libha/base/text/table.hpp"
+#include "libha/base/text/join.hpp"
 
 namespace wardom::ctl {
 

@@ -5,11 +5,12 @@
 #include <set>
 #include <utility>
 
-#include "agents/wardomctl/access_commands.hpp"
-#include "agents/wardomctl/client.hpp"
+#include "libha/admin/doctor/named_files.hpp"
+#include "libha/admin/doctor/permissions.hpp"
+#include "libha/control/client/client.hpp"
 #include "libha/config/config.hpp"
-#include "libha/fence_agent/device_check.hpp"
-#include "libha/resource_migration/uris.hpp"
+#include "libha/adapters/power/fence_agent/device_check.hpp"
+#include "libha/features/migration/resource/uris.hpp"
 
 namespace wardom::ctl {
 namespace {
@@ -21,37 +22,6 @@ struct Findings {
   std::vector<std::string> notes;  // allowed, but worth knowing
   std::set<std::string> skipped{};  // files that this user may not read
 };
-
-// The key and the password files, as wardomd would read them, and the power devices.
-void check_secrets(Findings& findings) {
-  const auto& config = findings.checked.config;
-  auto& problems = findings.checked.problems;
-  const auto skips = [&](const std::filesystem::path& file) {
-    const bool denied = is_denied(file);
-    if (denied) findings.skipped.insert(file);
-    return denied;
-  };
-  const auto check = [&](const std::string& key, const auto& result) {
-    if (!result) problems.push_back({0, 0, key, result.error().message});
-  };
-  for (const auto& device : config.power_devices)
-    for (const auto& [name, file] : device.secret_files) skips(file);
-  problems = fence_agent::check_devices(config, findings.skipped.empty());
-  if (!skips(config.cluster.key_file)) check("cluster.key_file", load_key(config.cluster.key_file));
-  std::set<std::pair<std::filesystem::path, BmcProtocol>> seen;
-  for (const auto& host : config.hosts)
-    if (host.bmc && seen.emplace(host.bmc->password_file, host.bmc->protocol).second &&
-        !skips(host.bmc->password_file))
-      check("host." + host.name + ".bmc", load_bmc_password(*host.bmc));
-  seen.clear();
-  for (const auto& host : config.hosts)
-    if (host.bmc && seen.emplace(host.bmc->ca_file, host.bmc->protocol).second &&
-        !skips(host.bmc->ca_file))
-      check("host." + host.name + ".bmc.ca_file", check_ca_file(*host.bmc));
-  for (const auto& sink : config.reports)
-    for (const auto& file : {sink.secret_file.value_or(""), sink.password_file})
-      if (!file.empty() && !skips(file)) check("report." + sink.name, load_secret(file));
-}
 
 void note_what_is_allowed(Findings& findings) {
   const auto& config = findings.checked.config;
@@ -101,22 +71,12 @@ std::string count(std::size_t n, const std::string& what) {
 
 }  // namespace
 
-NamedFiles look_at_named_files(const Config& config) {
-  Findings findings{{config, {}}, {}};
-  check_secrets(findings);
-  return {std::move(findings.checked.problems), {findings.skipped.begin(), findings.skipped.end()}};
-}
-
-std::vector<ConfigProblem> check_named_files(const Config& config) {
-  return look_at_named_files(config).problems;
-}
-
 int check_config_file(const std::string& file, bool as_json) {
   const auto name = file.empty() ? std::string(kDefaultConfigFile) : file;
   Findings findings;
   const auto text = read_config_file(name);
   if (!text) {
-    const auto why = is_denied(name)
+    const auto why = doctor::is_denied(name)
                          ? name + ": Permission denied; `config check` needs root: run it with sudo"
                          : text.error().message;
     findings.checked.problems.push_back({0, 0, "", why});
@@ -127,10 +87,13 @@ int check_config_file(const std::string& file, bool as_json) {
   } else {
     findings.checked = check_config(text.value());
     if (findings.checked.problems.empty()) {
-      if (file.empty())
-        check_secrets(findings);
-      else
+      if (file.empty()) {
+        auto named = doctor::look_at_named_files(findings.checked.config);
+        findings.checked.problems = std::move(named.problems);
+        findings.skipped = std::move(named.skipped);
+      } else {
         findings.checked.problems = fence_agent::check_devices(findings.checked.config, false);
+      }
     }
     if (findings.checked.problems.empty()) note_what_is_allowed(findings);
   }

@@ -6,7 +6,7 @@
 #include <memory>
 
 #include "agents/wardomctl/command.hpp"
-#include "agents/wardomctl/doctor/examination.hpp"
+#include "libha/admin/doctor/examination.hpp"
 #include "libha/config/config.hpp"
 
 namespace wardom::ctl {

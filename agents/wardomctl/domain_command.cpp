@@ -5,9 +5,9 @@
 
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/volume_common.hpp"
-#include "libha/disk/cell_reader.hpp"
-#include "libha/site/site_json.hpp"
-#include "libha/volume_admin/polling.hpp"
+#include "libha/adapters/volume/disk/cell_reader.hpp"
+#include "libha/features/status/site/site_json.hpp"
+#include "libha/admin/volume/polling.hpp"
 
 namespace wardom::ctl {
 namespace {

@@ -7,12 +7,12 @@
 #include <iostream>
 #include <string>
 
-#include "agents/wardomctl/access_commands.hpp"
 #include "agents/wardomctl/command.hpp"
+#include "libha/adapters/cluster/corosync_conf/device_file.hpp"
+#include "libha/adapters/cluster/pacemaker/cluster_nodes.hpp"
+#include "libha/adapters/cluster/pacemaker/fencer.hpp"
+#include "libha/admin/doctor/permissions.hpp"
 #include "libha/config/config.hpp"
-#include "libha/corosync_conf/device_file.hpp"
-#include "libha/pacemaker/cluster_nodes.hpp"
-#include "libha/pacemaker/fencer.hpp"
 
 namespace wardom::ctl {
 namespace {
@@ -49,7 +49,7 @@ void insert_by_time(boost::json::array& chain, std::int64_t at_ms, const std::st
 
 void add_fencer_facts(boost::json::value& why) {
   if (field_text(why, "kind") != "host" || field_list(why, "chain").empty()) return;
-  if (is_user_of_host()) {
+  if (doctor::is_user_of_host()) {
     if (fencer_listens())
       std::cerr << "wardomctl: what Pacemaker's fencer knows is left out: only root can ask it\n";
     return;

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "agents/wardomctl/client.hpp"
-#include "libha/text/table.hpp"
+#include "libha/base/text/table.hpp"
+#include "libha/control/client/client.hpp"
 
 namespace wardom::ctl {
 

@@ -8,9 +8,9 @@
 
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/guest_batch.hpp"
+#include "libha/adapters/libvirt/guestxml/guest_xml.hpp"
 #include "libha/config/config.hpp"
-#include "libha/guestxml/guest_xml.hpp"
-#include "libha/needs/report_json.hpp"
+#include "libha/features/guests/needs/report_json.hpp"
 
 namespace wardom::ctl {
 namespace {

@@ -16,9 +16,9 @@
 #include "agents/wardomctl/audit_record.hpp"
 #include "agents/wardomctl/command.hpp"
 #include "libha/config/config.hpp"
-#include "libha/disk/block_io.hpp"
-#include "libha/watchdog/linux_watchdog.hpp"
-#include "libha/watchdog/measurement.hpp"
+#include "libha/adapters/volume/disk/block_io.hpp"
+#include "libha/adapters/volume/watchdog/linux_watchdog.hpp"
+#include "libha/adapters/volume/watchdog/measurement.hpp"
 
 namespace wardom::ctl {
 namespace {

@@ -14,11 +14,11 @@
 #include <vector>
 
 #include "agents/wardomctl/audit_record.hpp"
-#include "agents/wardomctl/cib.hpp"
+#include "libha/admin/import/cib.hpp"
 #include "agents/wardomctl/command.hpp"
-#include "agents/wardomctl/virtualdomain.hpp"
-#include "libha/input/text.hpp"
-#include "libha/proc/child.hpp"
+#include "libha/admin/import/virtualdomain.hpp"
+#include "libha/base/input/text.hpp"
+#include "libha/base/proc/child.hpp"
 
 namespace wardom::ctl {
 namespace {

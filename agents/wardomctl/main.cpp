@@ -23,14 +23,14 @@
 #include "agents/wardomctl/outlets_command.hpp"
 #include "agents/wardomctl/print.hpp"
 #include "agents/wardomctl/print_history.hpp"
-#include "agents/wardomctl/push/command.hpp"
+#include "agents/wardomctl/push_command.hpp"
 #include "agents/wardomctl/quorum_command.hpp"
 #include "agents/wardomctl/report_command.hpp"
-#include "agents/wardomctl/setup/command.hpp"
+#include "agents/wardomctl/setup_command.hpp"
 #include "agents/wardomctl/tls_command.hpp"
 #include "agents/wardomctl/top/command.hpp"
 #include "agents/wardomctl/volume_command.hpp"
-#include "libha/text/help.hpp"
+#include "libha/base/text/help.hpp"
 
 namespace {
 

@@ -6,8 +6,8 @@
 #include <chrono>
 #include <string>
 
-#include "agents/wardomctl/client.hpp"
-#include "libha/control_client/migration_requests.hpp"
+#include "libha/control/client/client.hpp"
+#include "libha/control/client/migration_requests.hpp"
 
 namespace wardom::ctl {
 

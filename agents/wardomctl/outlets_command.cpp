@@ -12,11 +12,11 @@
 
 #include "agents/wardomctl/audit_record.hpp"
 #include "agents/wardomctl/command.hpp"
-#include "agents/wardomctl/off_test.hpp"
+#include "libha/adapters/power/fence_agent/device_check.hpp"
+#include "libha/admin/outlets/off_test.hpp"
+#include "libha/base/input/text.hpp"
+#include "libha/base/proc/descriptor.hpp"
 #include "libha/config/config.hpp"
-#include "libha/fence_agent/device_check.hpp"
-#include "libha/input/text.hpp"
-#include "libha/proc/descriptor.hpp"
 
 namespace wardom::ctl {
 namespace {

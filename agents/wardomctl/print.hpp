@@ -5,7 +5,7 @@
 #include <boost/json.hpp>
 #include <string>
 
-#include "libha/text/table.hpp"
+#include "libha/base/text/table.hpp"
 
 namespace wardom::ctl {
 

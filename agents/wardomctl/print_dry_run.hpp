@@ -4,11 +4,11 @@
 #include <boost/json/value.hpp>
 #include <string>
 
-#include "libha/text/table.hpp"
+#include "libha/base/text/table.hpp"
 
 namespace wardom::ctl {
 
-// `plan`: as libha/api/migration_plan.hpp makes it.
+// `plan`: as libha/features/migration/migration_plan.hpp makes it.
 std::string print_dry_run(const boost::json::value& plan, const Paint& paint);
 
 }  // namespace wardom::ctl

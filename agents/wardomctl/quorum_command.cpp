@@ -8,7 +8,7 @@
 
 #include "agents/wardomctl/audit_record.hpp"
 #include "agents/wardomctl/command.hpp"
-#include "libha/proc/child.hpp"
+#include "libha/base/proc/child.hpp"
 
 namespace wardom::ctl {
 namespace {

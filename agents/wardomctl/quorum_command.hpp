@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "libha/corosync_conf/device_file.hpp"
+#include "libha/adapters/cluster/corosync_conf/device_file.hpp"
 
 namespace wardom::ctl {
 

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "libha/text/table.hpp"
+#include "libha/base/text/table.hpp"
 
 namespace wardom::ctl {
 

@@ -11,8 +11,8 @@
 #include "agents/wardomctl/audit_record.hpp"
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/json_text.hpp"
-#include "libha/tls/setup_run.hpp"
-#include "libha/tls/validity.hpp"
+#include "libha/features/migration/tls/setup_run.hpp"
+#include "libha/features/migration/tls/validity.hpp"
 
 namespace wardom::ctl {
 namespace {

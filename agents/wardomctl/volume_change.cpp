@@ -1,5 +1,5 @@
-// `wardomctl volume move`, `profile`, `hold` and `resume`. The protocols are in libha/volume_admin.
-#include "libha/volume_admin/volume_change.hpp"
+// `wardomctl volume move`, `profile`, `hold` and `resume`. The protocols are in libha/admin/volume.
+#include "libha/admin/volume/volume_change.hpp"
 
 #include <signal.h>
 
@@ -12,9 +12,9 @@
 #include "agents/wardomctl/volume_common.hpp"
 #include "libha/config/config.hpp"
 #include "libha/config/values.hpp"
-#include "libha/volume_admin/lease_times.hpp"
-#include "libha/volume_admin/maintenance_hold.hpp"
-#include "libha/volume_admin/move.hpp"
+#include "libha/admin/volume/lease_times.hpp"
+#include "libha/admin/volume/maintenance_hold.hpp"
+#include "libha/admin/volume/move.hpp"
 
 namespace wardom::ctl {
 namespace {

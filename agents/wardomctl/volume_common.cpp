@@ -5,7 +5,7 @@
 #include <iostream>
 #include <memory>
 
-#include "agents/wardomctl/access_commands.hpp"
+#include "libha/admin/doctor/permissions.hpp"
 #include "libha/core/base/timing.hpp"
 #include "libha/wire/layout.hpp"
 
@@ -25,10 +25,10 @@ Result<OpenedVolume> open_volume(const VolumeOptions& options, disk::Access acce
 }
 
 bool is_own_volume_denied() {
-  if (!is_user_of_host()) return false;
-  if (is_denied(kDefaultConfigFile)) return true;
+  if (!doctor::is_user_of_host()) return false;
+  if (doctor::is_denied(kDefaultConfigFile)) return true;
   const auto config = load_config(kDefaultConfigFile);
-  return config && is_denied(config.value().volume.path);
+  return config && doctor::is_denied(config.value().volume.path);
 }
 
 std::optional<Cell> named_cell(const VolumeOptions& options, Region region, const Geometry& g) {

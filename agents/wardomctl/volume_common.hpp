@@ -9,9 +9,9 @@
 
 #include "agents/wardomctl/command.hpp"
 #include "libha/config/config.hpp"
-#include "libha/disk/volume_file.hpp"
-#include "libha/volume_admin/audit_log.hpp"
-#include "libha/volume_admin/outcome.hpp"
+#include "libha/adapters/volume/disk/volume_file.hpp"
+#include "libha/admin/volume/audit_log.hpp"
+#include "libha/admin/volume/outcome.hpp"
 
 namespace wardom::ctl {
 

@@ -7,8 +7,8 @@
 #include "agents/wardomctl/print.hpp"
 #include "agents/wardomctl/volume_common.hpp"
 #include "agents/wardomctl/volume_json.hpp"
-#include "libha/disk/block_io.hpp"
-#include "libha/disk/survey.hpp"
+#include "libha/adapters/volume/disk/block_io.hpp"
+#include "libha/adapters/volume/disk/survey.hpp"
 
 namespace wardom::ctl {
 namespace {

@@ -10,9 +10,9 @@
 #include "agents/wardomctl/volume_json.hpp"
 #include "agents/wardomctl/volume_text.hpp"
 #include "libha/core/base/check.hpp"
-#include "libha/disk/format.hpp"
-#include "libha/text/table.hpp"
-#include "libha/volume_admin/lease_times.hpp"
+#include "libha/adapters/volume/disk/format.hpp"
+#include "libha/base/text/table.hpp"
+#include "libha/admin/volume/lease_times.hpp"
 
 namespace wardom::ctl {
 namespace {

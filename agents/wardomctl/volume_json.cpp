@@ -6,7 +6,7 @@
 #include "libha/core/base/timing.hpp"
 #include "libha/core/model/failures.hpp"
 #include "libha/core/model/guest_life.hpp"
-#include "libha/disk/planned_hold.hpp"
+#include "libha/adapters/volume/disk/planned_hold.hpp"
 #include "libha/wire/ballot.hpp"
 #include "libha/wire/decision.hpp"
 #include "libha/wire/slot.hpp"

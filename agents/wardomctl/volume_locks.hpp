@@ -3,8 +3,8 @@
 
 #include <map>
 
-#include "libha/disk/survey.hpp"
-#include "libha/site/locks.hpp"
+#include "libha/adapters/volume/disk/survey.hpp"
+#include "libha/features/status/site/locks.hpp"
 
 namespace wardom::ctl {
 

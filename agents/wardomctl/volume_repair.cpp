@@ -1,9 +1,9 @@
-// `wardomctl volume repair`: shows what libha/volume_admin would write, and has that confirmed.
+// `wardomctl volume repair`: shows what libha/admin/volume would write, and has that confirmed.
 #include <iostream>
 
 #include "agents/wardomctl/volume_common.hpp"
-#include "libha/text/table.hpp"
-#include "libha/volume_admin/cell_repair.hpp"
+#include "libha/base/text/table.hpp"
+#include "libha/admin/volume/cell_repair.hpp"
 
 namespace wardom::ctl {
 namespace {

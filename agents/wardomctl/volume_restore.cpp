@@ -1,6 +1,6 @@
-// `wardomctl volume restore`. The protocol is in libha/volume_admin.
+// `wardomctl volume restore`. The protocol is in libha/admin/volume.
 #include "agents/wardomctl/volume_common.hpp"
-#include "libha/volume_admin/restore.hpp"
+#include "libha/admin/volume/restore.hpp"
 
 namespace wardom::ctl {
 

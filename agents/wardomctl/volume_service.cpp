@@ -9,7 +9,7 @@
 #include <string_view>
 #include <utility>
 
-#include "agents/wardomctl/access_commands.hpp"
+#include "libha/admin/doctor/permissions.hpp"
 
 namespace wardom::ctl {
 namespace {
@@ -77,7 +77,7 @@ std::optional<int> volume_through_daemon(const std::string& verb, const VolumeOp
   if (known == nullptr || !plain) return std::nullopt;
   // Whoever may read the volume needs no role for that. A change also takes a lock that is root's.
   const bool only_reads = known->run == volume_show || known->run == volume_check;
-  if (!(only_reads ? is_own_volume_denied() : is_user_of_host())) return std::nullopt;
+  if (!(only_reads ? is_own_volume_denied() : doctor::is_user_of_host())) return std::nullopt;
   json::object request{
       {"do", command}, {"json", options.as_json}, {"patience_ms", kTimeout.count()}};
   if (known->run == volume_hold) request["for"] = options.hold_for;

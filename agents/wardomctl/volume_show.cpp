@@ -7,9 +7,9 @@
 #include "agents/wardomctl/volume_locks.hpp"
 #include "agents/wardomctl/volume_text.hpp"
 #include "libha/core/model/no_lease.hpp"
-#include "libha/disk/planned_hold.hpp"
-#include "libha/disk/survey.hpp"
-#include "libha/text/table.hpp"
+#include "libha/adapters/volume/disk/planned_hold.hpp"
+#include "libha/adapters/volume/disk/survey.hpp"
+#include "libha/base/text/table.hpp"
 
 namespace wardom::ctl {
 namespace {

@@ -5,9 +5,9 @@
 
 #include "agents/wardomctl/volume_common.hpp"
 #include "agents/wardomctl/volume_json.hpp"
-#include "libha/disk/planned_hold.hpp"
-#include "libha/text/table.hpp"
-#include "libha/volume_admin/superblock_conflict.hpp"
+#include "libha/adapters/volume/disk/planned_hold.hpp"
+#include "libha/base/text/table.hpp"
+#include "libha/admin/volume/superblock_conflict.hpp"
 
 namespace wardom::ctl {
 namespace {

@@ -3,7 +3,7 @@
 #include <iostream>
 
 #include "agents/wardomctl/volume_json.hpp"
-#include "libha/text/table.hpp"
+#include "libha/base/text/table.hpp"
 
 namespace wardom::ctl {
 

@@ -5,8 +5,8 @@
 
 #include <string>
 
-#include "libha/api/views.hpp"
-#include "libha/proc/severity_log.hpp"
+#include "libha/features/status/views.hpp"
+#include "libha/base/proc/severity_log.hpp"
 
 namespace wardom::daemon {
 

@@ -10,9 +10,9 @@
 #include "agents/wardomd/daemon.hpp"
 #include "libha/config/running_copy.hpp"
 #include "libha/core/base/exit_codes.hpp"
-#include "libha/corosync_conf/device_file.hpp"
-#include "libha/proc/replace_file.hpp"
-#include "libha/text/help.hpp"
+#include "libha/adapters/cluster/corosync_conf/device_file.hpp"
+#include "libha/base/proc/replace_file.hpp"
+#include "libha/base/text/help.hpp"
 
 namespace {
 

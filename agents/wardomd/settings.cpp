@@ -2,8 +2,8 @@
 
 #include <random>
 
-#include "libha/fence_agent/device_check.hpp"
-#include "libha/power/bmc_name.hpp"
+#include "libha/adapters/power/bmc_name.hpp"
+#include "libha/adapters/power/fence_agent/device_check.hpp"
 #include "libha/wire/level.hpp"
 
 namespace wardom::daemon {

@@ -4,11 +4,11 @@
 #include <cstdint>
 #include <vector>
 
+#include "libha/adapters/cluster/net/udp_beats.hpp"
+#include "libha/adapters/libvirt/hypervisor.hpp"
+#include "libha/adapters/power/fence_agent/agent_outlets.hpp"
 #include "libha/config/config.hpp"
 #include "libha/core/member/member_settings.hpp"
-#include "libha/fence_agent/agent_outlets.hpp"
-#include "libha/libvirt/hypervisor.hpp"
-#include "libha/net/udp_beats.hpp"
 
 namespace wardom::daemon {
 

@@ -88,7 +88,7 @@ struct HostConfig {
   const std::string& address(Link link) const { return link == Link::mgmt ? mgmt : storage; }
 };
 
-// One receiver of reports (libha/report).
+// One receiver of reports (libha/features/reports/delivery).
 struct ReportSink {
   enum class Kind : std::uint8_t { webhook, command, masakari };
   std::string name;

@@ -11,8 +11,8 @@
 #include <optional>
 #include <system_error>
 
+#include "libha/base/proc/replace_file.hpp"
 #include "libha/config/config.hpp"
-#include "libha/proc/replace_file.hpp"
 
 namespace wardom {
 namespace {

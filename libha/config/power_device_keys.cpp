@@ -10,8 +10,8 @@
 #include <string_view>
 #include <utility>
 
+#include "libha/base/input/text.hpp"
 #include "libha/config/agent_kinds.hpp"
-#include "libha/input/text.hpp"
 
 namespace wardom {
 namespace {

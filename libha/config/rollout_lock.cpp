@@ -6,7 +6,7 @@
 #include <cerrno>
 #include <system_error>
 
-#include "libha/proc/process.hpp"
+#include "libha/base/proc/process.hpp"
 
 namespace wardom {
 namespace {

@@ -6,8 +6,8 @@
 #include <cstdint>
 #include <string>
 
+#include "libha/base/proc/descriptor.hpp"
 #include "libha/core/base/result.hpp"
-#include "libha/proc/descriptor.hpp"
 
 namespace wardom {
 

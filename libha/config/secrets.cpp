@@ -7,8 +7,8 @@
 #include <cstring>
 
 #include "libha/config/config.hpp"
-#include "libha/input/text.hpp"
-#include "libha/proc/descriptor.hpp"
+#include "libha/base/input/text.hpp"
+#include "libha/base/proc/descriptor.hpp"
 
 namespace wardom {
 namespace {

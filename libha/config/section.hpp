@@ -16,7 +16,7 @@
 
 #include "libha/config/config.hpp"
 #include "libha/config/values.hpp"
-#include "libha/input/toml_source.hpp"
+#include "libha/base/input/toml_source.hpp"
 
 namespace wardom::toml_text {
 

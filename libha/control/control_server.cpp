@@ -19,7 +19,7 @@
 #include "libha/control/request_line.hpp"
 #include "libha/control/serialized_reply.hpp"
 #include "libha/control/user_server.hpp"
-#include "libha/proc/daemon_socket.hpp"
+#include "libha/base/proc/daemon_socket.hpp"
 
 namespace wardom::control {
 namespace {

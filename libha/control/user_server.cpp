@@ -15,13 +15,13 @@
 #include <utility>
 #include <vector>
 
+#include "libha/base/proc/thread_priority.hpp"
 #include "libha/control/refusal_tally.hpp"
 #include "libha/control/request_line.hpp"
 #include "libha/control/serialized_reply.hpp"
 #include "libha/control/single_answer.hpp"
 #include "libha/control/user_connection.hpp"
 #include "libha/core/base/exit_codes.hpp"
-#include "libha/proc/thread_priority.hpp"
 
 namespace wardom::control {
 namespace {

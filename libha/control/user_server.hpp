@@ -7,9 +7,9 @@
 #include <functional>
 #include <memory>
 
+#include "libha/base/proc/descriptor.hpp"
 #include "libha/control/control_server.hpp"
 #include "libha/control/user_access.hpp"
-#include "libha/proc/descriptor.hpp"
 
 namespace wardom::control {
 

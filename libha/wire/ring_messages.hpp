@@ -120,7 +120,7 @@ struct ReportAsk {
   HostId to;
   Ticket request;
   std::string sink;    // its name in wardom.toml
-  std::string report;  // as libha/report writes it
+  std::string report;  // as libha/features/reports/delivery writes it
   friend bool operator==(const ReportAsk&, const ReportAsk&) = default;
 };
 struct ReportAnswer {

@@ -18,7 +18,7 @@ from .lab import Lab, process_cost, summary, tell
 TARGETS = "installed bench-domain-view"
 # wardomd stops reading the site 10 s after the last request, at the end of a look.
 REST_S = 16.0
-# As libha/api/live_views.hpp and domain_view.hpp have them.
+# As libha/features/status/live_views.hpp and domain_view.hpp have them.
 RENDERINGS_PER_S = 2.5
 WHOLE_REPLIES_PER_S = 0.5
 PEOPLE = 5

@@ -1,7 +1,7 @@
 """The hosts' watchdogs: one process in the fabric, out of every host's reach.
 
 A host arms and feeds its own through a datagram socket in its lab directory (the words stand in
-libha/watchdog/lab_watchdog.hpp). One that is not fed for its timeout resets the host: cables
+libha/adapters/volume/watchdog/lab_watchdog.hpp). One that is not fed for its timeout resets the host: cables
 first, then every process, then it boots again. It protects no real guest: the keeper uses it only
 where the configuration says `watchdog.lab = true`.
 """

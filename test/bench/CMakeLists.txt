@@ -35,4 +35,4 @@ add_dependencies(installed wardom-ghosts)
 
 # What `scripts/bench console` runs for a domain of 128 hosts.
 add_executable(bench-domain-view domain_view.cpp)
-target_link_libraries(bench-domain-view PRIVATE wardom_api wardom_ghosts wardom_sim)
+target_link_libraries(bench-domain-view PRIVATE wardom_features wardom_ghosts wardom_sim)

@@ -8,9 +8,9 @@
 #include <iostream>
 #include <string>
 
-#include "libha/api/live_views.hpp"
-#include "libha/api/overview.hpp"
 #include "libha/control/serialized_reply.hpp"
+#include "libha/features/status/live_views.hpp"
+#include "libha/features/status/overview.hpp"
 #include "test/bench/ghost_site.hpp"
 #include "test/sim/world.hpp"
 

@@ -14,8 +14,8 @@
 #include <random>
 #include <string>
 
-#include "libha/health_store/frame.hpp"
-#include "libha/health_store/store.hpp"
+#include "libha/features/health/store/frame.hpp"
+#include "libha/features/health/store/store.hpp"
 
 namespace {
 

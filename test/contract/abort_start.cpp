@@ -1,5 +1,5 @@
 // Ending a start without libvirt, against real processes that treat the pid file as libvirt's do.
-#include "libha/proc/abort_start.hpp"
+#include "libha/base/proc/abort_start.hpp"
 
 #include <fcntl.h>
 #include <sys/wait.h>
@@ -11,7 +11,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "libha/proc/process.hpp"
+#include "libha/base/proc/process.hpp"
 
 namespace wardom::contract {
 namespace {

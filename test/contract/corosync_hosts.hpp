@@ -8,7 +8,7 @@
 #include <mutex>
 #include <optional>
 
-#include "libha/corosync/corosync_ring.hpp"
+#include "libha/adapters/cluster/corosync/corosync_ring.hpp"
 #include "net_hosts.hpp"
 
 namespace corosyncs {

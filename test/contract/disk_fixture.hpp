@@ -12,8 +12,8 @@
 #include <mutex>
 #include <string>
 
-#include "libha/disk/cell_store.hpp"
-#include "libha/disk/format.hpp"
+#include "libha/adapters/volume/disk/cell_store.hpp"
+#include "libha/adapters/volume/disk/format.hpp"
 #include "libha/wire/crc32c.hpp"
 
 namespace wardom::fixture {

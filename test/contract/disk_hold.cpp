@@ -1,7 +1,7 @@
 // A change of the volume as a whole: the superblocks at every interruption, who holds, the copy.
 #include "disk_fixture.hpp"
-#include "libha/disk/hold.hpp"
-#include "libha/disk/survey.hpp"
+#include "libha/adapters/volume/disk/hold.hpp"
+#include "libha/adapters/volume/disk/survey.hpp"
 #include "libha/wire/ballot.hpp"
 #include "libha/wire/decision.hpp"
 #include "libha/wire/slot.hpp"

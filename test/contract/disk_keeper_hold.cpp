@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "keeper_fixture.hpp"
-#include "libha/disk/hold.hpp"
-#include "libha/site/keeper_source.hpp"
+#include "libha/adapters/volume/disk/hold.hpp"
+#include "libha/features/status/site/keeper_source.hpp"
 
 using namespace wardom;
 using namespace wardom::fixture;

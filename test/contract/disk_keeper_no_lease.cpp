@@ -3,8 +3,8 @@
 #include <thread>
 
 #include "keeper_fixture.hpp"
+#include "libha/adapters/volume/disk/planned_hold.hpp"
 #include "libha/core/model/no_lease.hpp"
-#include "libha/disk/planned_hold.hpp"
 
 using namespace wardom;
 using namespace wardom::fixture;

@@ -4,8 +4,8 @@
 #include <thread>
 
 #include "keeper_fixture.hpp"
+#include "libha/adapters/volume/disk/planned_hold.hpp"
 #include "libha/core/model/no_lease.hpp"
-#include "libha/disk/planned_hold.hpp"
 
 namespace wardom::fixture {
 namespace {

@@ -3,7 +3,7 @@
 #include <unistd.h>
 
 #include "disk_fixture.hpp"
-#include "libha/disk/survey.hpp"
+#include "libha/adapters/volume/disk/survey.hpp"
 #include "libha/wire/crc32c.hpp"
 
 using namespace wardom;

@@ -17,8 +17,8 @@
 #include <thread>
 
 #include "libha/core/health/host_judge.hpp"
-#include "libha/health_bmc/sources.hpp"
-#include "libha/health_linux/sources.hpp"
+#include "libha/features/health/bmc/sources.hpp"
+#include "libha/features/health/linux/sources.hpp"
 
 using namespace wardom;
 namespace json = boost::json;

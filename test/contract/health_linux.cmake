@@ -1,5 +1,5 @@
 add_executable(contract_health_linux health_linux_contract.cpp)
-target_include_directories(contract_health_linux PRIVATE ${CMAKE_SOURCE_DIR}/test/unit)
+target_include_directories(contract_health_linux PRIVATE ${CMAKE_SOURCE_DIR})
 target_link_libraries(contract_health_linux PRIVATE wardom_health_linux wardom_catch_main)
 add_test(NAME contract.health_linux COMMAND contract_health_linux)
 set_tests_properties(contract.health_linux PROPERTIES LABELS "contract;fast" TIMEOUT 240)

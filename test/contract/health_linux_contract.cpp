@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-#include "health_linux_fixture.hpp"
+#include "test/unit/features/health/health_linux_fixture.hpp"
 
 using namespace wardom;
 using namespace wardom::health_linux;

@@ -4,8 +4,8 @@
 #include <fstream>
 
 #include "hook.hpp"
-#include "libha/guestdisks/disk_list.hpp"
-#include "libha/guestdisks/resolve.hpp"
+#include "libha/features/guests/disks/disk_list.hpp"
+#include "libha/features/guests/disks/resolve.hpp"
 #include "libvirt_daemon_double.hpp"
 
 namespace wardom::contract {

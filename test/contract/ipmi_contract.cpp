@@ -12,7 +12,7 @@
 #include <set>
 #include <thread>
 
-#include "libha/ipmi/ipmi_power.hpp"
+#include "libha/adapters/power/ipmi/ipmi_power.hpp"
 #include "net_sandbox.hpp"
 
 namespace {

@@ -16,7 +16,7 @@
 #include <sstream>
 
 #include "disk_fixture.hpp"
-#include "libha/keeper_client/keeper_client.hpp"
+#include "libha/adapters/volume/keeper_client/keeper_client.hpp"
 #include "libha/wire/ballot.hpp"
 #include "libha/wire/decision.hpp"
 #include "libha/wire/slot.hpp"

@@ -6,7 +6,7 @@
 
 #include <catch2/catch.hpp>
 
-#include "libha/libvirt/hypervisor.hpp"
+#include "libha/adapters/libvirt/hypervisor.hpp"
 #include "libvirt_daemon_double.hpp"
 #include "libvirt_host.hpp"
 #include "libvirt_suite.hpp"

@@ -3,8 +3,8 @@
 #define CATCH_CONFIG_RUNNER
 #include <catch2/catch.hpp>
 
-#include "libha/libvirt/hypervisor.hpp"
-#include "libha/libvirt/versions.hpp"
+#include "libha/adapters/libvirt/hypervisor.hpp"
+#include "libha/adapters/libvirt/versions.hpp"
 #include "libvirt_host.hpp"
 #include "libvirt_suite.hpp"
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <variant>
 
-#include "libha/libvirt/migration_plan.hpp"
+#include "libha/adapters/libvirt/migration_plan.hpp"
 
 namespace {
 

@@ -6,7 +6,7 @@
 
 #include <string>
 
-#include "libha/guestxml/guest_xml.hpp"
+#include "libha/adapters/libvirt/guestxml/guest_xml.hpp"
 #include "libvirt_recorder.hpp"
 
 namespace contract {

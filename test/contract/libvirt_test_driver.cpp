@@ -1,7 +1,7 @@
 // The contract, against libvirt's own test driver: no daemon, no QEMU, no privileges.
 #include <catch2/catch.hpp>
 
-#include "libha/libvirt/hypervisor.hpp"
+#include "libha/adapters/libvirt/hypervisor.hpp"
 #include "libvirt_suite.hpp"
 
 using namespace contract;

@@ -9,11 +9,11 @@
 #include <set>
 #include <thread>
 
-#include "libha/libvirt/definition_reader.hpp"
-#include "libha/libvirt/guest_calls.hpp"
-#include "libha/libvirt/hypervisor.hpp"
-#include "libha/libvirt/xml_facts.hpp"
-#include "libha/proc/process.hpp"
+#include "libha/adapters/libvirt/definition_reader.hpp"
+#include "libha/adapters/libvirt/guest_calls.hpp"
+#include "libha/adapters/libvirt/hypervisor.hpp"
+#include "libha/adapters/libvirt/xml_facts.hpp"
+#include "libha/base/proc/process.hpp"
 #include "libvirt_daemon_double.hpp"
 #include "libvirt_host.hpp"
 #include "libvirt_suite.hpp"

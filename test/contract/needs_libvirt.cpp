@@ -3,10 +3,10 @@
 #include <catch2/catch.hpp>
 
 #include "libha/core/model/needs.hpp"
-#include "libha/needs/host_check.hpp"
-#include "libha/needs/inspection.hpp"
-#include "libha/needs/libvirt_facts.hpp"
-#include "libha/needs/path_probe.hpp"
+#include "libha/features/guests/needs/host_check.hpp"
+#include "libha/features/guests/needs/inspection.hpp"
+#include "libha/features/guests/needs/libvirt_facts.hpp"
+#include "libha/features/guests/needs/path_probe.hpp"
 #include "libvirt_host.hpp"
 
 using namespace wardom;

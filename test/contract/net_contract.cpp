@@ -9,7 +9,7 @@
 #include <deque>
 #include <mutex>
 
-#include "libha/net/udp_beats.hpp"
+#include "libha/adapters/cluster/net/udp_beats.hpp"
 #include "net_hosts.hpp"
 
 namespace {

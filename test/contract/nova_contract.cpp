@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "../support/remedy_fixture.hpp"
-#include "libha/health_remedies/remedies.hpp"
-#include "libha/json/lookup.hpp"
-#include "libha/report/keystone.hpp"
+#include "libha/base/json/lookup.hpp"
+#include "libha/features/health/remedies/remedies.hpp"
+#include "libha/features/reports/delivery/keystone.hpp"
 
 namespace wardom::health {
 namespace {

@@ -7,8 +7,8 @@
 #include <mutex>
 #include <sstream>
 
+#include "libha/adapters/power/host_power.hpp"
 #include "libha/core/base/machine_guid.hpp"
-#include "libha/power/host_power.hpp"
 
 using namespace wardom;
 

@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
-#include "libha/libvirt/handles.hpp"
-#include "libha/libvirt/versions.hpp"
-#include "libha/preflight/guest_look.hpp"
-#include "libha/preflight/target_look.hpp"
+#include "libha/adapters/libvirt/handles.hpp"
+#include "libha/adapters/libvirt/versions.hpp"
+#include "libha/features/migration/preflight/guest_look.hpp"
+#include "libha/features/migration/preflight/target_look.hpp"
 #include "libvirt_host.hpp"
 
 using namespace wardom;

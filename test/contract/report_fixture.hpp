@@ -13,7 +13,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "libha/report/reporter.hpp"
+#include "libha/features/reports/delivery/reporter.hpp"
 
 namespace wardom::report {
 

@@ -4,7 +4,7 @@
 #include <ctime>
 
 #include "corosync_hosts.hpp"
-#include "libha/corosync/votequorum_device.hpp"
+#include "libha/adapters/cluster/corosync/votequorum_device.hpp"
 
 using namespace corosyncs;
 

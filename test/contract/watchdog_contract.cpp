@@ -18,13 +18,13 @@
 #include <fstream>
 #include <future>
 
-#include "libha/watchdog/descriptor_store.hpp"
-#include "libha/watchdog/fingerprint.hpp"
-#include "libha/watchdog/holder.hpp"
-#include "libha/watchdog/lab_watchdog.hpp"
-#include "libha/watchdog/linux_watchdog.hpp"
-#include "libha/watchdog/measurement.hpp"
-#include "libha/watchdog/suspend.hpp"
+#include "libha/adapters/volume/watchdog/descriptor_store.hpp"
+#include "libha/adapters/volume/watchdog/fingerprint.hpp"
+#include "libha/adapters/volume/watchdog/holder.hpp"
+#include "libha/adapters/volume/watchdog/lab_watchdog.hpp"
+#include "libha/adapters/volume/watchdog/linux_watchdog.hpp"
+#include "libha/adapters/volume/watchdog/measurement.hpp"
+#include "libha/adapters/volume/watchdog/suspend.hpp"
 
 using namespace wardom;
 using namespace wardom::watchdog;

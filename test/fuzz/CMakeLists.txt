@@ -41,7 +41,7 @@ target_link_libraries(fuzz_health_drives PRIVATE wardom_health_linux)
 target_link_libraries(fuzz_health_kernel PRIVATE wardom_health_linux)
 target_link_libraries(fuzz_health_history PRIVATE wardom_health_store)
 target_link_libraries(fuzz_hook_reply PRIVATE wardom_qemu_hook)
-target_link_libraries(fuzz_migration_record PRIVATE wardom_history)
+target_link_libraries(fuzz_migration_record PRIVATE wardom_migration_log)
 target_link_libraries(fuzz_health_model PRIVATE wardom_health_model)
 target_link_libraries(fuzz_health_tables PRIVATE wardom_disk_learning)
 target_sources(fuzz_balance_trace PRIVATE ${CMAKE_SOURCE_DIR}/test/bench/balance/trace.cpp)
@@ -53,7 +53,7 @@ target_link_libraries(fuzz_redfish PRIVATE wardom_redfish)
 target_link_libraries(fuzz_redfish_health PRIVATE wardom_health_bmc)
 target_sources(fuzz_volume_dump PRIVATE ${CMAKE_SOURCE_DIR}/agents/wardomctl/volume_json.cpp)
 target_include_directories(fuzz_volume_dump PRIVATE ${CMAKE_BINARY_DIR}/layers/wardomctl
-                                                    ${CMAKE_SOURCE_DIR}/test/unit)
+                                                    ${CMAKE_SOURCE_DIR})
 target_link_libraries(fuzz_volume_dump PRIVATE wardom_disk wardom_json)
 
 # Coverage is wanted of the code under test, not of the targets alone.
@@ -61,7 +61,7 @@ if(WARDOM_FUZZ)
   foreach(library wardom_core wardom_wire wardom_config wardom_disk wardom_guestxml wardom_health_linux
                   wardom_control wardom_health_model wardom_disk_learning
                   wardom_audit wardom_health_query wardom_health_store
-                  wardom_corosync_conf wardom_history wardom_input wardom_redfish wardom_split
+                  wardom_corosync_conf wardom_migration_log wardom_input wardom_redfish wardom_split
                   wardom_health_bmc wardom_resource_migration wardom_tls)
     target_compile_options(${library} PRIVATE -fsanitize=fuzzer-no-link,address,undefined)
     target_link_options(${library} PUBLIC -fsanitize=address,undefined)

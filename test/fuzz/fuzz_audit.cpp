@@ -2,9 +2,9 @@
 #include <boost/json.hpp>
 #include <string_view>
 
-#include "libha/audit/messages.hpp"
-#include "libha/audit/query.hpp"
 #include "libha/core/base/check.hpp"
+#include "libha/features/audit/trail/messages.hpp"
+#include "libha/features/audit/trail/query.hpp"
 #include "targets.hpp"
 
 using namespace wardom::audit;

@@ -1,6 +1,6 @@
 // A corosync.conf. Whatever can be edited can be read again, with the same nodes.
+#include "libha/adapters/cluster/corosync_conf/device_section.hpp"
 #include "libha/core/base/check.hpp"
-#include "libha/corosync_conf/device_section.hpp"
 #include "targets.hpp"
 
 using namespace wardom::corosync_conf;

@@ -3,7 +3,7 @@
 #include <string>
 
 #include "libha/core/base/check.hpp"
-#include "libha/guestxml/guest_xml.hpp"
+#include "libha/adapters/libvirt/guestxml/guest_xml.hpp"
 #include "targets.hpp"
 
 using namespace wardom;

@@ -3,7 +3,7 @@
 
 #include "health_sample_checks.hpp"
 #include "libha/core/base/check.hpp"
-#include "libha/health_linux/drive_output.hpp"
+#include "libha/features/health/linux/drive_output.hpp"
 #include "targets.hpp"
 
 using namespace wardom;

@@ -2,12 +2,12 @@
 #include <boost/json.hpp>
 #include <string_view>
 
+#include "libha/base/input/text.hpp"
 #include "libha/core/base/check.hpp"
-#include "libha/health_query/merge.hpp"
-#include "libha/health_store/event_table.hpp"
-#include "libha/health_store/frame.hpp"
-#include "libha/health_store/stored_text.hpp"
-#include "libha/input/text.hpp"
+#include "libha/features/health/query/merge.hpp"
+#include "libha/features/health/store/event_table.hpp"
+#include "libha/features/health/store/frame.hpp"
+#include "libha/features/health/store/stored_text.hpp"
 #include "targets.hpp"
 
 using namespace wardom::health_query;

@@ -3,9 +3,9 @@
 
 #include "health_sample_checks.hpp"
 #include "libha/core/base/check.hpp"
-#include "libha/health_linux/fields.hpp"
-#include "libha/health_linux/kernel_messages.hpp"
-#include "libha/health_linux/kernel_tables.hpp"
+#include "libha/features/health/linux/fields.hpp"
+#include "libha/features/health/linux/kernel_messages.hpp"
+#include "libha/features/health/linux/kernel_tables.hpp"
 #include "targets.hpp"
 
 using namespace wardom;

@@ -3,7 +3,7 @@
 #include <string>
 
 #include "libha/core/base/check.hpp"
-#include "libha/health_model/model_file.hpp"
+#include "libha/features/health/model/model_file.hpp"
 #include "targets.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

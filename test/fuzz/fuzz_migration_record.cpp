@@ -2,7 +2,7 @@
 #include <string_view>
 
 #include "libha/core/base/check.hpp"
-#include "libha/history/migration_log.hpp"
+#include "libha/features/migration/log/migration_log.hpp"
 #include "targets.hpp"
 
 using namespace wardom::history;

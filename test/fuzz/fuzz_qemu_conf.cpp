@@ -2,7 +2,7 @@
 #include <string>
 
 #include "libha/core/base/check.hpp"
-#include "libha/tls/qemu_conf.hpp"
+#include "libha/features/migration/tls/qemu_conf.hpp"
 #include "targets.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

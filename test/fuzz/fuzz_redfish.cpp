@@ -1,9 +1,9 @@
 // What a BMC's Redfish service sends: its documents, and the links in them.
 #include <string_view>
 
+#include "libha/adapters/power/redfish/documents.hpp"
+#include "libha/adapters/power/redfish/own_chassis.hpp"
 #include "libha/core/base/check.hpp"
-#include "libha/redfish/documents.hpp"
-#include "libha/redfish/own_chassis.hpp"
 #include "targets.hpp"
 
 using namespace wardom;

@@ -4,9 +4,9 @@
 #include <string>
 #include <utility>
 
+#include "libha/base/input/text.hpp"
 #include "libha/core/base/check.hpp"
-#include "libha/health_bmc/redfish_walk.hpp"
-#include "libha/input/text.hpp"
+#include "libha/features/health/bmc/redfish_walk.hpp"
 #include "targets.hpp"
 
 using namespace wardom;

@@ -7,8 +7,8 @@
 #include <string>
 
 #include "libha/core/base/check.hpp"
-#include "libha/resource_migration/overrides_json.hpp"
-#include "libha/resource_migration/parameters.hpp"
+#include "libha/features/migration/resource/overrides_json.hpp"
+#include "libha/features/migration/resource/parameters.hpp"
 #include "targets.hpp"
 
 using namespace wardom::resource;

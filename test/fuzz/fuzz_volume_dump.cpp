@@ -6,10 +6,10 @@
 
 #include "agents/wardomctl/volume_json.hpp"
 #include "libha/core/base/check.hpp"
-#include "libha/disk/survey.hpp"
+#include "libha/adapters/volume/disk/survey.hpp"
 #include "libha/wire/superblock.hpp"
 #include "targets.hpp"
-#include "wire_samples.hpp"
+#include "test/unit/wire/wire_samples.hpp"
 
 using namespace wardom;
 using wire::Offset;

@@ -5,9 +5,9 @@
 #include <cmath>
 #include <string>
 
+#include "libha/base/input/text.hpp"
 #include "libha/core/base/check.hpp"
 #include "libha/core/health/sample.hpp"
-#include "libha/input/text.hpp"
 
 namespace wardom::fuzzing {
 

@@ -3,7 +3,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "health_record_samples.hpp"
+#include "test/unit/wire/health_record_samples.hpp"
 #include "libha/wire/ballot.hpp"
 #include "libha/wire/beat.hpp"
 #include "libha/wire/decision.hpp"
@@ -14,7 +14,7 @@
 #include "libha/wire/slot.hpp"
 #include "libha/wire/superblock.hpp"
 #include "libha/wire/table.hpp"
-#include "wire_samples.hpp"
+#include "test/unit/wire/wire_samples.hpp"
 
 using namespace wardom;
 using namespace wardom::wire;

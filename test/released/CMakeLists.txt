@@ -21,6 +21,6 @@ target_include_directories(released-frozen PRIVATE ${CMAKE_SOURCE_DIR})
 target_compile_definitions(released-frozen PRIVATE
                            WARDOM_FROZEN_DIR="${CMAKE_CURRENT_SOURCE_DIR}/frozen")
 target_link_libraries(released-frozen PRIVATE wardom_audit wardom_health_model wardom_health_store
-                      wardom_history wardom_wire wardom_catch_main PkgConfig::ZSTD)
+                      wardom_migration_log wardom_wire wardom_catch_main PkgConfig::ZSTD)
 add_test(NAME released.frozen COMMAND released-frozen)
 set_tests_properties(released.version released.frozen PROPERTIES LABELS fast TIMEOUT 120)

@@ -6,10 +6,10 @@
 #include <vector>
 
 #include "frozen.hpp"
-#include "libha/audit/messages.hpp"
-#include "libha/health_model/model_file.hpp"
-#include "libha/history/migration_log.hpp"
-#include "test/unit/health_store_fixture.hpp"
+#include "libha/features/audit/trail/messages.hpp"
+#include "libha/features/health/model/model_file.hpp"
+#include "libha/features/migration/log/migration_log.hpp"
+#include "test/unit/features/health/health_store_fixture.hpp"
 
 namespace wardom::health_store {
 namespace {

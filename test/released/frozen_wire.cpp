@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "frozen.hpp"
-#include "libha/audit/line.hpp"
 #include "libha/core/base/second_level.hpp"
+#include "libha/features/audit/trail/line.hpp"
 #include "libha/wire/ballot.hpp"
 #include "libha/wire/beat.hpp"
 #include "libha/wire/decision.hpp"
@@ -20,8 +20,8 @@
 #include "libha/wire/slot.hpp"
 #include "libha/wire/superblock.hpp"
 #include "libha/wire/table.hpp"
-#include "test/unit/health_record_samples.hpp"
-#include "test/unit/wire_samples.hpp"
+#include "test/unit/wire/health_record_samples.hpp"
+#include "test/unit/wire/wire_samples.hpp"
 
 namespace wardom::wire {
 namespace {

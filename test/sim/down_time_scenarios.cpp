@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
-#include "libha/history/incident.hpp"
-#include "libha/history/recorder.hpp"
+#include "libha/features/timeline/history/incident.hpp"
+#include "libha/features/timeline/history/recorder.hpp"
 #include "test/sim/site.hpp"
 
 namespace wardom::sim {

@@ -1,10 +1,11 @@
-// The volume is held and moved (libha/disk/hold.hpp): the operator's tool, and each keeper's part.
+// The volume is held and moved (libha/adapters/volume/disk/hold.hpp): the operator's tool, and each
+// keeper's part.
 //
 // The store stays one object: at the commit the new volume holds what the old one did. From then on
 // what a host still writes to the old one is lost.
 #include <algorithm>
 
-#include "libha/disk/planned_hold.hpp"
+#include "libha/adapters/volume/disk/planned_hold.hpp"
 #include "libha/wire/slot.hpp"
 #include "test/sim/world.hpp"
 

@@ -2,9 +2,9 @@
 // Pacemaker keeps no host from being idle here: no safety may rest on that.
 #include <algorithm>
 
+#include "libha/adapters/volume/disk/planned_hold.hpp"
 #include "libha/core/model/guest_life.hpp"
 #include "libha/core/model/no_lease.hpp"
-#include "libha/disk/planned_hold.hpp"
 #include "libha/wire/ballot.hpp"
 #include "libha/wire/slot.hpp"
 #include "test/sim/world.hpp"

@@ -1,6 +1,6 @@
 // `wardomctl volume hold`, the work that it is made for, and its end by time. The lift is one step
 // here; its late write is test/models/hold.pml's.
-#include "libha/disk/planned_hold.hpp"
+#include "libha/adapters/volume/disk/planned_hold.hpp"
 
 #include <algorithm>
 

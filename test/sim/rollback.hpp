@@ -5,7 +5,7 @@
 #include <map>
 #include <vector>
 
-#include "libha/disk/lost_write.hpp"
+#include "libha/adapters/volume/disk/lost_write.hpp"
 #include "test/sim/volume.hpp"
 
 namespace wardom::sim {

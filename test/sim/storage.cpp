@@ -17,7 +17,8 @@ namespace {
 constexpr Duration kIoMin = us(150);
 constexpr Duration kIoMax = ms(4);
 
-// Cells of one block in one request for each region, else both heads (libha/disk/cell_reader.hpp).
+// Cells of one block in one request for each region, else both heads
+// (libha/adapters/volume/disk/cell_reader.hpp).
 std::uint64_t requests_for(const std::vector<Cell>& cells) {
   std::bitset<8> batches;
   std::uint64_t heads = 0;

@@ -15,7 +15,7 @@
 #include "libha/core/lease/ladder.hpp"
 #include "libha/core/lease/pulse.hpp"
 #include "libha/core/lease/ride.hpp"
-#include "libha/disk/twin_writer.hpp"
+#include "libha/adapters/volume/disk/twin_writer.hpp"
 #include "libha/runtime/loop.hpp"
 #include "libha/wire/level.hpp"
 #include "test/sim/ailments.hpp"

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "../contract/report_fixture.hpp"
-#include "libha/health_remedies/remedy.hpp"
+#include "libha/features/health/remedies/remedy.hpp"
 
 namespace wardom::health {
 

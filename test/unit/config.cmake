@@ -1,6 +1,7 @@
 
-add_executable(config_test config_access_test.cpp config_file.cpp config_values.cpp config_secrets.cpp
-                           config_timing.cpp config_health_test.cpp config_balance_test.cpp)
+add_executable(config_test config/config_access_test.cpp config/config_file.cpp
+               config/config_values.cpp config/config_secrets.cpp config/config_timing.cpp
+               config/config_health_test.cpp config/config_balance_test.cpp)
 target_link_libraries(config_test PRIVATE wardom_config wardom_catch_main)
 add_test(NAME unit.config COMMAND config_test)
 set_tests_properties(unit.config PROPERTIES LABELS "unit;fast" TIMEOUT 60)

@@ -1,8 +1,9 @@
-add_executable(unit-core core_bmc_identities.cpp core_evidence.cpp core_judge.cpp core_lock.cpp
-                         core_placement.cpp core_parts.cpp core_board.cpp core_by_host.cpp
-                         core_domain_lock.cpp
-                         core_proofs.cpp core_fencing.cpp core_operator.cpp
-                         core_apart.cpp core_handed_back.cpp core_level.cpp core_outage.cpp core_quorum_vote.cpp core_telling.cpp core_waves.cpp)
+add_executable(unit-core core/core_bmc_identities.cpp core/core_evidence.cpp core/core_judge.cpp
+               core/core_lock.cpp core/core_placement.cpp core/core_parts.cpp core/core_board.cpp
+               core/core_by_host.cpp core/core_domain_lock.cpp core/core_proofs.cpp
+               core/core_fencing.cpp core/core_operator.cpp core/core_apart.cpp
+               core/core_handed_back.cpp core/core_level.cpp core/core_outage.cpp
+               core/core_quorum_vote.cpp core/core_telling.cpp core/core_waves.cpp)
 target_include_directories(unit-core PRIVATE ${CMAKE_CURRENT_LIST_DIR} ${CMAKE_SOURCE_DIR})
 target_link_libraries(unit-core PRIVATE wardom_core wardom_catch_main)
 add_test(NAME unit.core COMMAND unit-core)

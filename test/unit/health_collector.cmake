@@ -1,4 +1,4 @@
-add_executable(unit-health-collector health_collector_test.cpp)
+add_executable(unit-health-collector features/health/health_collector_test.cpp)
 target_link_libraries(unit-health-collector PRIVATE wardom_collector wardom_catch_main)
 add_test(NAME unit.health_collector COMMAND unit-health-collector)
 set_tests_properties(unit.health_collector PROPERTIES LABELS "unit;fast" TIMEOUT 120)

@@ -1,4 +1,5 @@
-add_executable(unit-health-linux health_linux_drives.cpp health_linux_kernel.cpp)
+add_executable(unit-health-linux features/health/health_linux_drives.cpp
+               features/health/health_linux_kernel.cpp)
 target_link_libraries(unit-health-linux PRIVATE wardom_health_linux wardom_catch_main)
 target_link_options(unit-health-linux PRIVATE LINKER:--wrap=stat,--wrap=stat64)
 add_test(NAME unit.health_linux COMMAND unit-health-linux)

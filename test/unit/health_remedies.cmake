@@ -1,5 +1,6 @@
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
-add_executable(unit-health-remedies health_remedies_libvirt.cpp health_remedies_nova.cpp)
+add_executable(unit-health-remedies features/health/health_remedies_libvirt.cpp
+               features/health/health_remedies_nova.cpp)
 target_link_libraries(unit-health-remedies PRIVATE wardom_health_remedies wardom_catch_main
                       Threads::Threads)
 target_compile_definitions(unit-health-remedies PRIVATE PYTHON="${Python3_EXECUTABLE}"

@@ -1,6 +1,6 @@
 # The history: its store, the requests for it, and `wardomctl history`.
-add_executable(unit-health-store health_store_samples.cpp health_store_events.cpp
-               health_store_troubles.cpp)
+add_executable(unit-health-store features/health/health_store_samples.cpp
+               features/health/health_store_events.cpp features/health/health_store_troubles.cpp)
 target_link_libraries(unit-health-store PRIVATE wardom_health_store wardom_control_client
                       wardom_catch_main)
 target_compile_definitions(unit-health-store PRIVATE

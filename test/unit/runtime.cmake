@@ -1,5 +1,5 @@
-add_executable(unit-runtime runtime_key_change.cpp runtime_pace.cpp runtime_peer_clocks.cpp
-               runtime_record_book.cpp)
+add_executable(unit-runtime runtime/runtime_key_change.cpp runtime/runtime_pace.cpp
+               runtime/runtime_peer_clocks.cpp runtime/runtime_record_book.cpp)
 target_link_libraries(unit-runtime PRIVATE wardom_runtime wardom_catch_main)
 add_test(NAME unit.runtime COMMAND unit-runtime)
 set_tests_properties(unit.runtime PROPERTIES LABELS "unit;fast" TIMEOUT 60)

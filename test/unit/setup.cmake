@@ -1,4 +1,4 @@
-add_executable(unit-setup setup_cluster.cpp setup_interview.cpp setup_plan.cpp)
-target_link_libraries(unit-setup PRIVATE wardom_setup_plan wardom_catch_main)
+add_executable(unit-setup admin/setup_cluster.cpp admin/setup_interview.cpp admin/setup_plan.cpp)
+target_link_libraries(unit-setup PRIVATE wardom_setup wardom_catch_main)
 add_test(NAME unit.setup COMMAND unit-setup)
 set_tests_properties(unit.setup PROPERTIES LABELS "unit;fast" TIMEOUT 60)

@@ -1,4 +1,4 @@
-add_executable(unit-split split_division.cpp split_site.cpp)
+add_executable(unit-split split/split_division.cpp split/split_site.cpp)
 target_link_libraries(unit-split PRIVATE wardom_split wardom_catch_main)
 add_test(NAME unit.split COMMAND unit-split)
 add_test(NAME unit.split.program COMMAND Python3::Interpreter

@@ -16,7 +16,9 @@ GOOD = {
     "libha/wire/CMakeLists.txt": "wardom_layer(wire\n  SOURCES w.cpp\n  DEPENDS core\n"
                                  "  LIBRARIES PkgConfig::SODIUM)\n",
     "libha/port/CMakeLists.txt": "wardom_layer(port DEPENDS core)\n",
-    "libha/disk/CMakeLists.txt": "wardom_layer(disk SOURCES d.cpp DEPENDS wire LIBRARIES port)\n",
+    "libha/adapters/disk/CMakeLists.txt": "wardom_layer(disk SOURCES d.cpp DEPENDS wire LIBRARIES port)\n",
+    "libha/adapters/disk/inner/CMakeLists.txt": "wardom_layer(inner DEPENDS core)\n",
+    "libha/base/b/CMakeLists.txt": "wardom_layer(b DEPENDS disk)\n",
     "libha/core/model/a.hpp": "#include <chrono>\n#include <map>\nstruct A { A() = default; };\n",
     "libha/core/model/a.cpp": '#include "libha/core/model/a.hpp"\n'
                         "// No std::thread here, no printf(), no default: either.\n"
@@ -26,9 +28,9 @@ GOOD = {
     "libha/core/model/c.cpp": "A::Kind C::kind() {\n  return A::g();\n}\nint n = A::g();\n",
     "libha/wire/w.cpp": '#include <sodium.h>\n#include "libha/core/model/a.hpp"\n',
     "libha/port/p.hpp": '#include <functional>\n#include "libha/core/model/a.hpp"\n',
-    "libha/disk/d.cpp": '#include <fcntl.h>\n#include <thread>\n#include "libha/wire/w.hpp"\n'
+    "libha/adapters/disk/d.cpp": '#include <fcntl.h>\n#include <thread>\n#include "libha/wire/w.hpp"\n'
                         '#include "libha/core/model/a.hpp"\nvoid g(int n) { switch (n) { default: ; } }\n',
-    "agents/x/main.cpp": '#include "libha/disk/d.hpp"\n#include <iostream>\n',
+    "agents/x/main.cpp": '#include "libha/adapters/disk/d.hpp"\n#include <iostream>\n',
     "test/unit/t.cpp": '#include "test/unit/t.hpp"\n#include "libha/core/model/a.hpp"\n',
 }
 
@@ -66,15 +68,21 @@ BAD = {
     "constructor elsewhere": ("libha/core/model/b.cpp", "A::A(int n) : n_(n) {}\n",
                               "class A also stands in"),
     "sideways": ("libha/port/p.hpp", '#include "libha/wire/w.hpp"\n', "does not depend on wire"),
-    "a library is no layer": ("libha/disk/d.cpp", '#include "libha/port/p.hpp"\n',
+    "a library is no layer": ("libha/adapters/disk/d.cpp", '#include "libha/port/p.hpp"\n',
                               "does not depend on port"),
     "by angles": ("libha/core/model/a.cpp", "#include <libha/port/p.hpp>\n", "does not depend on port"),
     "by dots": ("libha/core/model/a.cpp", '#include "../port/p.hpp"\n', "from the root of the tree"),
-    "layer without CMake": ("libha/new/n.cpp", '#include "libha/core/model/a.hpp"\n',
-                            "layer new has no wardom_layer()"),
+    "layer without CMake": ("libha/adapters/new/n.cpp", '#include "libha/core/model/a.hpp"\n',
+                            "its folder has no wardom_layer()"),
+    "an eleventh folder": ("libha/new/n.cpp", "int x;\n", "belongs in a folder of libha"),
+    "a folder upwards": ("libha/base/b/b.cpp", '#include "libha/adapters/disk/d.hpp"\n',
+                         "base includes libha/adapters/disk/d.hpp, which is not before it"),
+    "a layer inside a layer": ("libha/adapters/disk/d.cpp",
+                               '#include "libha/adapters/disk/inner/i.hpp"\n',
+                               "does not depend on inner"),
     "layers in a circle": ("libha/core/CMakeLists.txt", "wardom_layer(core DEPENDS wire)\n",
                            "core and wire depend on each other"),
-    "libha knows no program": ("libha/disk/d.cpp", '#include "agents/x/x.hpp"\n', "no program"),
+    "libha knows no program": ("libha/adapters/disk/d.cpp", '#include "agents/x/x.hpp"\n', "no program"),
     "the simulator knows no program": ("test/sim/s.cpp", '#include "agents/x/x.hpp"\n',
                                        "the simulator knows no program"),
     "nothing includes test": ("agents/x/main.cpp", '#include "test/unit/t.hpp"\n',
@@ -83,8 +91,8 @@ BAD = {
                               "a port shows no header of a third party"),
     "long line": ("agents/x/main.cpp", "x" * 101 + "\n", "main.cpp:1: has 101 columns"),
     "long file": ("test/unit/t.cpp", "\n" * 901, "has 901 lines"),
-    "tab": ("libha/disk/d.cpp", "int x;\n\tint y;\n", "d.cpp:2: has a tab"),
-    "work left behind": ("libha/disk/d.cpp", "// TO" "DO: later\n", "leaves work behind"),
+    "tab": ("libha/adapters/disk/d.cpp", "int x;\n\tint y;\n", "d.cpp:2: has a tab"),
+    "work left behind": ("libha/adapters/disk/d.cpp", "// TO" "DO: later\n", "leaves work behind"),
 }
 
 

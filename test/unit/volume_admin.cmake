@@ -1,4 +1,4 @@
-add_executable(unit-volume-admin volume_admin.cpp)
+add_executable(unit-volume-admin admin/volume_admin.cpp)
 target_include_directories(unit-volume-admin PRIVATE ${CMAKE_SOURCE_DIR}/test/contract)
 target_link_libraries(unit-volume-admin PRIVATE wardom_volume_admin wardom_catch_main)
 add_test(NAME unit.volume_admin COMMAND unit-volume-admin)

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "libha/health_query/query.hpp"
-#include "libha/text/table.hpp"
+#include "libha/base/text/table.hpp"
+#include "libha/features/health/query/query.hpp"
 
 namespace wardom::ctl::past {
 

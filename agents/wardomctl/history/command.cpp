@@ -15,7 +15,7 @@
 #include "agents/wardomctl/history/source.hpp"
 #include "agents/wardomctl/history/times.hpp"
 #include "agents/wardomctl/json_text.hpp"
-#include "libha/input/text.hpp"
+#include "libha/base/input/text.hpp"
 
 namespace wardom::ctl::past {
 namespace {

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "agents/wardomctl/history/times.hpp"
-#include "libha/text/csv.hpp"
+#include "libha/base/text/csv.hpp"
 
 namespace wardom::ctl::past {
 namespace {

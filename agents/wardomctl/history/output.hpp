@@ -6,8 +6,8 @@
 
 #include "agents/wardomctl/history/chart.hpp"
 #include "agents/wardomctl/history/source.hpp"
-#include "libha/health_query/query.hpp"
-#include "libha/text/table.hpp"
+#include "libha/base/text/table.hpp"
+#include "libha/features/health/query/query.hpp"
 
 namespace wardom::ctl::past {
 

@@ -7,11 +7,11 @@
 #include <filesystem>
 #include <tuple>
 
-#include "agents/wardomctl/client.hpp"
-#include "libha/health_protocol/history_paths.hpp"
-#include "libha/health_query/merge.hpp"
-#include "libha/health_store/answers.hpp"
-#include "libha/input/text.hpp"
+#include "libha/base/input/text.hpp"
+#include "libha/control/client/client.hpp"
+#include "libha/features/health/protocol/history_paths.hpp"
+#include "libha/features/health/query/merge.hpp"
+#include "libha/features/health/store/answers.hpp"
 
 namespace wardom::ctl::past {
 namespace {

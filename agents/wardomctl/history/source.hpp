@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "agents/wardomctl/history/chart.hpp"
-#include "libha/health_query/query.hpp"
+#include "libha/features/health/query/query.hpp"
 
 namespace wardom::ctl::past {
 

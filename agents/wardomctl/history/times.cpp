@@ -6,7 +6,7 @@
 #include <string_view>
 #include <utility>
 
-#include "libha/health_query/query.hpp"
+#include "libha/features/health/query/query.hpp"
 
 namespace wardom::ctl::past {
 namespace {

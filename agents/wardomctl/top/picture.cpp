@@ -9,7 +9,7 @@
 
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/result_fields.hpp"
-#include "libha/input/text.hpp"
+#include "libha/base/input/text.hpp"
 
 namespace wardom::ctl::top {
 namespace {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "libha/text/table.hpp"
+#include "libha/base/text/table.hpp"
 
 namespace wardom::ctl::top {
 

@@ -1,5 +1,5 @@
-// What people are told of also where nobody reads logs (libha/report): each change once, by the
-// host that makes it, that it is about, or that decides.
+// What people are told of also where nobody reads logs (libha/features/reports/delivery): each
+// change once, by the host that makes it, that it is about, or that decides.
 #pragma once
 
 #include <cstdint>

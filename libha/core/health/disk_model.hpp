@@ -5,7 +5,7 @@
 //     const DiskRisk risk = assess_disk(model, track);
 //   }
 //
-// libha/health_model has the shipped model and reads a site's.
+// libha/features/health/model has the shipped model and reads a site's.
 #pragma once
 
 #include <chrono>

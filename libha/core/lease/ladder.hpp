@@ -19,9 +19,9 @@
 // incarnation is released; it then does nothing until a new one has been drawn, and its first
 // heartbeat acknowledged.
 //
-// A window that *rests* (libha/disk/hold.hpp) takes no rung: the slot says, acknowledged, that no
-// lease is published, so nobody can count on its end. The watchdog is fed for as long as the
-// keeper's loop runs. A heartbeat that is acknowledged after wake() begins it anew.
+// A window that *rests* (libha/adapters/volume/disk/hold.hpp) takes no rung: the slot says,
+// acknowledged, that no lease is published, so nobody can count on its end. The watchdog is fed for
+// as long as the keeper's loop runs. A heartbeat that is acknowledged after wake() begins it anew.
 //
 // An *idle* host (idle_gate.hpp) takes the same rungs, but has nothing to kill: it stays up, and
 // its incarnation is released at once.

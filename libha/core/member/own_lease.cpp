@@ -22,7 +22,8 @@ const char* lease_change_text(LeaseState lease) {
   return "";
 }
 
-// By the reason that libha/keeper_client gives. A keeper's own refusal shows that it runs.
+// By the reason that libha/adapters/volume/keeper_client gives. A keeper's own refusal shows that
+// it runs.
 const char* volume_remedy(const std::string& error) {
   const auto says = [&](const char* words) { return error.find(words) != std::string::npos; };
   if (says("held for planned work")) return "run `wardomctl volume resume` when the work is done";

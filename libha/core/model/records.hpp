@@ -671,7 +671,7 @@ struct Geometry {
   friend bool operator==(const Geometry&, const Geometry&) = default;
 };
 // Whether the volume may be used: an operator's tool that changes it as a whole says so in the
-// superblocks (libha/disk/hold.hpp).
+// superblocks (libha/adapters/volume/disk/hold.hpp).
 enum class VolumeUse : std::uint8_t {
   in_use,
   held,      // every host says so in its slot (Slot::held), and writes nothing else

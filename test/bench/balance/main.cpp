@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "agents/predict/table_input.hpp"
-#include "libha/input/text.hpp"
+#include "libha/base/input/text.hpp"
 #include "test/bench/balance/domain.hpp"
 #include "test/bench/balance/large_round.hpp"
 #include "test/bench/balance/peers.hpp"

@@ -10,9 +10,9 @@
 #include <system_error>
 #include <utility>
 
-#include "libha/input/csv.hpp"
-#include "libha/input/table_header.hpp"
-#include "libha/input/text.hpp"
+#include "libha/base/input/csv.hpp"
+#include "libha/base/input/table_header.hpp"
+#include "libha/base/input/text.hpp"
 
 namespace wardom::replay {
 namespace {

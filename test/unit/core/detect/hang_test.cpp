@@ -7,7 +7,7 @@
 #include <variant>
 #include <vector>
 
-#include "test/unit/core_samples.hpp"
+#include "test/unit/core/core_samples.hpp"
 
 namespace wardom::core::sample {
 

@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "core_samples.hpp"
 #include "libha/core/guests/guest_orders.hpp"
 #include "libha/core/guests/target.hpp"
+#include "test/unit/core/core_samples.hpp"
 
 namespace wardom::core::sample {
 

@@ -2,7 +2,7 @@
 
 #include <catch2/catch.hpp>
 
-#include "core_samples.hpp"
+#include "test/unit/core/core_samples.hpp"
 
 using namespace wardom;
 using namespace wardom::core;

@@ -3,7 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "libha/core/base/second_level.hpp"
-#include "test/unit/core_samples.hpp"
+#include "test/unit/core/core_samples.hpp"
 
 namespace wardom::core::sample {
 namespace {

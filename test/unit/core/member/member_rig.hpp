@@ -12,7 +12,7 @@
 #include "libha/core/decider/decider.hpp"
 #include "libha/core/guests/target.hpp"
 #include "libha/core/member/election.hpp"
-#include "test/unit/core_samples.hpp"
+#include "test/unit/core/core_samples.hpp"
 
 namespace wardom::core::sample {
 

@@ -1,0 +1,171 @@
+#include "libha/adapters/libvirt/definition_reader.hpp"
+
+#include <filesystem>
+#include <fstream>
+#include <string_view>
+#include <utility>
+
+#include "libha/adapters/libvirt/guest_answers.hpp"
+#include "libha/adapters/libvirt/guest_state_files.hpp"
+#include "libha/adapters/libvirt/guestxml/guest_xml.hpp"
+#include "libha/adapters/libvirt/xml_facts.hpp"
+#include "libha/base/proc/replace_file.hpp"
+
+namespace wardom::libvirt {
+namespace {
+
+bool has_autostart(virDomainPtr domain) {
+  int autostart = 0;
+  virDomainGetAutostart(domain, &autostart);
+  return autostart != 0;
+}
+
+struct BothXml {
+  CText defined;
+  CText running;  // null: the guest is off
+};
+
+// libvirt gives each by a call of its own. A snapshot between the two would look like a guest that
+// has left its definition, so the definition is read before and after.
+std::optional<BothXml> read_both(virDomainPtr domain) {
+  constexpr int kTries = 8;  // every further change causes a reading of its own
+  BothXml xml{CText(virDomainGetXMLDesc(domain, kDefinedXml)), nullptr};
+  for (int tried = 0; xml.defined && tried < kTries; ++tried) {
+    int active = virDomainIsActive(domain);
+    if (active == 1) {
+      xml.running.reset(virDomainGetXMLDesc(domain, kRunningXml));
+      // Of a guest that has stopped meanwhile, libvirt has given the definition instead.
+      active = xml.running ? virDomainIsActive(domain) : -1;
+    }
+    if (active < 0) return std::nullopt;
+    if (active == 0) xml.running.reset();
+    const CText before =
+        std::exchange(xml.defined, CText(virDomainGetXMLDesc(domain, kDefinedXml)));
+    if (xml.defined && std::string_view(before.get()) == xml.defined.get()) break;
+  }
+  if (!xml.defined) return std::nullopt;
+  return xml;
+}
+
+}  // namespace
+
+Definition DefinitionReader::read(virConnectPtr conn, const GuestId& guest) {
+  Definition out;
+  out.now.guest = guest;
+  const Found found = find(conn, guest);
+  const auto xml = found.guest ? recorded_xml(found.guest.get()) : std::nullopt;
+  if (!xml) {
+    out.known = found.guest ? last_fault().code == VIR_ERR_NO_DOMAIN : found.answered;
+    // The last run stays: an older XML may be defined next.
+    const std::lock_guard lock(mutex_);
+    if (out.known) {
+      findings_.erase(guest);
+      unmarked_.erase(guest);
+    }
+    return out;
+  }
+  out.known = true;
+  if (mark_of(*xml, guest) != Mark::none) keep_tpm_state(found.guest.get());
+  out.autostart = has_autostart(found.guest.get());
+  // Too large to record: the name goes out with the XML all the same, and its reader refuses it.
+  out.now.xml = *xml;
+  out.now.name = virDomainGetName(found.guest.get());
+  if (const auto summary = guestxml::summarize(out.now.xml); summary.has_value()) {
+    out.now.memory_kib = summary.value().memory_kib;
+    out.now.vcpus = summary.value().vcpus;
+    out.now.needs = summary.value().needs;
+  }
+  return out;
+}
+
+std::optional<std::string> DefinitionReader::recorded_xml(virDomainPtr domain, Purpose purpose) {
+  const GuestId guest = id_of(domain);
+  const auto xml = read_both(domain);
+  if (!xml) return std::nullopt;
+  const auto& [defined, running] = *xml;
+
+  const Mark mark = mark_of(defined.get(), guest);
+  const Mark running_mark = running ? mark_of(running.get(), guest) : mark;
+  Followed followed;
+  if (running) {
+    const LastRun run = next_run(last_run(guest), defined.get(), running.get());
+    followed = follow_running(run);
+    if (purpose == Purpose::migration) followed.xml = definition_for_target(run);
+    if (mark == Mark::none && running_mark == Mark::none)
+      forget(guest);
+    else if (const auto kept = remember(guest, run); !kept)
+      followed.findings.push_back(
+          {kept.error().message + "; a restart of wardomd would forget the guest's last disks",
+           "make " + folder_ + " a folder with free space"});
+  } else {
+    followed = follow_stopped(last_run(guest), defined.get());
+  }
+  if (has_autostart(domain))
+    followed.findings.push_back(
+        {"libvirt's autostart is on: should the guest be recovered elsewhere and then unprotected, "
+         "this host would start a second copy when it boots",
+         "`virsh autostart --disable`; Wardom starts a protected guest after a boot", true});
+  const std::lock_guard lock(mutex_);
+  findings_.erase(guest);
+  if (!followed.findings.empty()) findings_[guest] = std::move(followed.findings);
+  unmarked_.erase(guest);
+  if (mark != Mark::own || running_mark != Mark::own) unmarked_.insert(guest);
+  return std::move(followed.xml);
+}
+
+void DefinitionReader::forget(const GuestId& guest) {
+  std::error_code ignored;
+  if (!folder_.empty()) std::filesystem::remove(file_of(guest), ignored);
+  const std::lock_guard lock(mutex_);
+  runs_.erase(guest);
+  findings_.erase(guest);
+  unmarked_.erase(guest);
+}
+
+std::map<GuestId, std::vector<Finding>> DefinitionReader::findings() const {
+  const std::lock_guard lock(mutex_);
+  return findings_;
+}
+
+std::set<GuestId> DefinitionReader::take_unmarked() {
+  const std::lock_guard lock(mutex_);
+  return std::exchange(unmarked_, {});
+}
+
+std::string DefinitionReader::file_of(const GuestId& guest) const {
+  return folder_ + "/" + to_uuid(guest);
+}
+
+// The file holds the fields of LastRun in their order, each ended by a NUL byte.
+LastRun DefinitionReader::last_run(const GuestId& guest) const {
+  {
+    const std::lock_guard lock(mutex_);
+    if (const auto found = runs_.find(guest); found != runs_.end()) return found->second;
+  }
+  if (folder_.empty()) return {};
+  LastRun run;
+  std::ifstream file(file_of(guest));
+  if (!std::getline(file, run.defined, '\0') || !std::getline(file, run.running, '\0')) return {};
+  for (std::string target; std::getline(file, target, '\0');) run.unplugged.insert(target);
+  return run;
+}
+
+Result<void> DefinitionReader::remember(const GuestId& guest, const LastRun& run) {
+  std::error_code ignored;
+  {
+    std::unique_lock lock(mutex_);
+    const bool same = std::exchange(runs_[guest], run) == run;
+    lock.unlock();
+    if (folder_.empty() || (same && std::filesystem::exists(file_of(guest), ignored)))
+      return success();
+  }
+  std::string content = run.defined + '\0' + run.running + '\0';
+  for (const auto& target : run.unplugged) content += target + '\0';
+  std::filesystem::create_directories(folder_, ignored);
+  auto written = proc::replace_file(file_of(guest), content, proc::Flush::all);
+  // An outdated file would bring back the disks of an earlier day.
+  if (!written) std::filesystem::remove(file_of(guest), ignored);
+  return written;
+}
+
+}  // namespace wardom::libvirt

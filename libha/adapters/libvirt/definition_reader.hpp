@@ -1,0 +1,57 @@
+// Reads the XML to record of a guest (running_disks.hpp), and remembers how each protected guest
+// last ran. Any thread.
+#pragma once
+
+#include <map>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "libha/adapters/libvirt/handles.hpp"
+#include "libha/adapters/libvirt/running_disks.hpp"
+#include "libha/core/base/result.hpp"
+#include "libha/port/hypervisor.hpp"
+
+namespace wardom::libvirt {
+
+struct Definition {
+  bool known{false};  // false: libvirt could not be asked
+  port::GuestDefined now;
+  bool autostart{false};
+};
+
+class DefinitionReader {
+ public:
+  // `folder`: where the last runs outlive this process and this boot. Empty: nowhere.
+  explicit DefinitionReader(std::string folder) : folder_(std::move(folder)) {}
+
+  // Empty XML where the guest is neither defined nor running. Defines a transient guest that is
+  // marked protected and has an emulated TPM (keep_tpm_state).
+  Definition read(virConnectPtr conn, const GuestId& guest);
+  // The XML alone; nullopt: libvirt's last error says why. For a migration: definition_for_target.
+  enum class Purpose { record, migration };
+  std::optional<std::string> recorded_xml(virDomainPtr domain, Purpose purpose = Purpose::record);
+  // When Wardom itself defines or undefines the guest, or ends its protection.
+  void forget(const GuestId& guest);
+
+  // As of each guest's last reading, protected or not.
+  std::map<GuestId, std::vector<Finding>> findings() const;
+  // The guests read since the last call that lack a mark with their UUID, in the definition or in
+  // the running guest.
+  std::set<GuestId> take_unmarked();
+
+ private:
+  std::string file_of(const GuestId& guest) const;
+  LastRun last_run(const GuestId& guest) const;
+  Result<void> remember(const GuestId& guest, const LastRun& run);
+
+  const std::string folder_;
+  mutable std::mutex mutex_;  // guards what follows
+  std::map<GuestId, LastRun> runs_;
+  std::map<GuestId, std::vector<Finding>> findings_;
+  std::set<GuestId> unmarked_;
+};
+
+}  // namespace wardom::libvirt

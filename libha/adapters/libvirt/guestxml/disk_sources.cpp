@@ -1,0 +1,45 @@
+#include "libha/adapters/libvirt/guestxml/disk_sources.hpp"
+
+#include <boost/outcome/try.hpp>
+#include <pugixml.hpp>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "libha/adapters/libvirt/guestxml/document.hpp"
+
+namespace wardom::guestxml {
+namespace {
+
+DiskSource disk_source_of(const pugi::xml_node& disk) {
+  const auto source = disk.child("source");
+  const auto has = [&](const char* name) {
+    return !disk.child(name).empty() || !source.child(name).empty();
+  };
+  DiskSource found;
+  found.target = disk.child("target").attribute("dev").value();
+  found.type = disk.attribute("type").as_string("file");
+  for (const char* name : {"file", "dev", "dir"}) found.source += source.attribute(name).value();
+  if (const auto volume = source.attribute("volume"); !volume.empty())
+    found.source = std::string(source.attribute("pool").value()) + "/" + volume.value();
+  found.format = disk.child("driver").attribute("type").as_string("raw");
+  found.writable =
+      !has("readonly") && std::string_view(disk.attribute("device").value()) != "cdrom";
+  found.shareable = has("shareable");
+  found.has_backing = !disk.child("backingStore").child("source").empty();
+  found.special = has("encryption") || has("transient") || has("slices") || has("dataStore");
+  return found;
+}
+
+}  // namespace
+
+Result<std::vector<DiskSource>> disk_sources(std::string_view xml) {
+  pugi::xml_document document;
+  BOOST_OUTCOME_TRY(auto domain, load(document, xml, Keep::meaning));
+  std::vector<DiskSource> disks;
+  for (const auto& disk : domain.child("devices").children("disk"))
+    disks.push_back(disk_source_of(disk));
+  return disks;
+}
+
+}  // namespace wardom::guestxml

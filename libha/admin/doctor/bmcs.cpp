@@ -1,0 +1,77 @@
+// The hosts' BMCs: that they answer, and that each is its host's own.
+#include <cstring>
+
+#include "libha/admin/doctor/checks.hpp"
+
+namespace wardom::doctor {
+namespace {
+
+constexpr int kAgentSaysOn = 0;
+constexpr int kAgentSaysOff = 2;
+// The agent knows the power by other means.
+constexpr const char* kNotByBmc = "its BMC does not tell: ";
+
+// Its last line, without the agent's preamble.
+std::string reason_in(std::string said) {
+  while (said.ends_with('\n')) said.pop_back();
+  said.erase(0, said.rfind('\n') + 1);
+  for (const std::string_view preamble : {"fence_wardom: ", " is unknown: ", kNotByBmc})
+    if (const auto at = said.find(preamble); at != std::string::npos)
+      said.erase(0, at + preamble.size());
+  return said;
+}
+
+void judge_probe(const BmcProbe& probe, CheckResult& result) {
+  const std::string remedy = "check the BMC, its network, and its entry in wardom.toml";
+  const auto& ran = probe.ran;
+  const bool by_bmc = ran.said.find(kNotByBmc) == std::string::npos;
+  if (by_bmc && ran.code == kAgentSaysOn) return;
+  if (by_bmc && ran.code == kAgentSaysOff) {
+    result.warn(probe.host, "its BMC reads off",
+                "power the host on; if it runs, correct its BMC address in wardom.toml");
+  } else if (ran.start_error != 0) {
+    result.fail(probe.host,
+                std::string("fence_wardom cannot be run: ") + std::strerror(ran.start_error),
+                "put /usr/sbin into PATH, or install Wardom again");
+  } else if (!ran.code) {
+    result.fail(probe.host, "its BMC did not answer in time", remedy);
+  } else {
+    auto finding = failure_from(reason_in(ran.said), remedy);
+    finding.where = probe.host;
+    if (!finding.what.starts_with("its BMC")) finding.what.insert(0, "its BMC cannot be read: ");
+    result.findings.push_back(finding);
+  }
+}
+
+}  // namespace
+
+CheckResult judge_bmcs(const Setup& setup, const DaemonView& daemon,
+                       const std::vector<BmcProbe>& probes) {
+  CheckResult result;
+  std::vector<std::string> without;
+  for (const auto* host : setup.config.members(setup.self.domain))
+    if (!host->bmc && host->outlets.empty()) without.push_back(host->name);
+  if (!without.empty())
+    result.warn(listed(without), "no BMC, so only a lease, a reboot or an operator proves a death",
+                "set `bmc` for the host in wardom.toml");
+  if (!daemon.answers()) {
+    result.summary = counted(probes.size(), "BMC") +
+                     " of other hosts asked directly: all read on, none is another machine's";
+    for (const auto& probe : probes) judge_probe(probe, result);
+    return result;
+  }
+  result.summary = "wardomd reports no BMC as silent, lying or another machine's";
+  // Only the decider is sure to poll them all.
+  if (daemon.decider != daemon.self) return result;
+  std::vector<std::string> unread;
+  for (const auto& host : daemon.hosts)
+    if (const auto* entry = setup.config.find_host(host.name);
+        entry != nullptr && entry->bmc && host.power.empty())
+      unread.push_back(host.name);
+  if (!unread.empty())
+    result.warn(listed(unread), "wardomd has no reading from the BMC just now",
+                "if that lasts, `wardomctl status` gives the reason");
+  return result;
+}
+
+}  // namespace wardom::doctor

@@ -1,0 +1,42 @@
+#include "libha/admin/doctor/daemon_view.hpp"
+
+#include <boost/json.hpp>
+
+#include "libha/admin/import/import_checks.hpp"
+#include "libha/base/json/lookup.hpp"
+
+namespace wardom::doctor {
+
+using json_lookup::list_at;
+using json_lookup::text_at;
+using json_lookup::value_at;
+
+DaemonView daemon_view(const boost::json::value& status, const boost::json::value& host_here) {
+  DaemonView view;
+  view.self = text_at(status, "/self");
+  view.decider = text_at(status, "/decider");
+  for (const auto& host : list_at(status, "/hosts"))
+    view.hosts.push_back({text_at(host, "/name"), text_at(host, "/state"),
+                          text_at(host, "/links/mgmt") == "up",
+                          text_at(host, "/links/storage") == "up", text_at(host, "/power")});
+  for (const auto& guest : list_at(status, "/guests")) {
+    ++view.guests;
+    if (text_at(guest, "/manager") == "pacemaker") ++view.pacemaker_guests;
+  }
+  for (const bool note : {false, true})
+    for (const auto& one : list_at(status, note ? "/notes" : "/problems")) {
+      const auto remedy = text_at(one, "/do");
+      view.problems.push_back({text_at(one, "/what"), text_at(one, "/where"),
+                               remedy.empty() ? "nothing needs to be done" : remedy, note});
+    }
+  view.encrypts_migrations =
+      value_at(status, "/migration_tls/required") == boost::json::value(true);
+  for (const auto& host : list_at(status, "/migration_tls/hosts"))
+    if (value_at(host, "/fault").is_null()) ++view.hosts_with_certificates;
+  view.has_keeper = value_at(host_here, "/keeper") == boost::json::value(true);
+  if (const auto proof = ctl::slowest_proof_in(status); !proof.assumed)
+    view.slowest_proof = proof.time;
+  return view;
+}
+
+}  // namespace wardom::doctor

@@ -1,0 +1,19 @@
+// What is wrong with the secrets, certificates and fence agents that a good configuration names.
+#pragma once
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "libha/config/config.hpp"
+
+namespace wardom::doctor {
+
+struct NamedFiles {
+  std::vector<ConfigProblem> problems;
+  std::set<std::string> skipped;  // this user may not read them
+};
+// Reads them as wardomd would.
+NamedFiles look_at_named_files(const Config& config);
+
+}  // namespace wardom::doctor

@@ -1,0 +1,66 @@
+#include "libha/admin/doctor/result.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace wardom::doctor {
+
+const char* to_text(Outcome outcome) {
+  switch (outcome) {
+    case Outcome::ok:
+      return "ok";
+    case Outcome::skipped:
+      return "skipped";
+    case Outcome::warning:
+      return "warning";
+    case Outcome::failed:
+      break;
+  }
+  return "failed";
+}
+
+void CheckResult::fail(std::string where, std::string what, std::string remedy) {
+  findings.push_back({Outcome::failed, std::move(where), std::move(what), std::move(remedy)});
+}
+
+void CheckResult::warn(std::string where, std::string what, std::string remedy) {
+  findings.push_back({Outcome::warning, std::move(where), std::move(what), std::move(remedy)});
+}
+
+Outcome CheckResult::outcome() const {
+  auto worst = skipped ? Outcome::skipped : Outcome::ok;
+  for (const auto& finding : findings) worst = std::max(worst, finding.severity);
+  return worst;
+}
+
+CheckResult skipped(std::string why) { return {std::move(why), true}; }
+
+CheckResult needs_root() { return skipped("needs root"); }
+
+CheckResult failed(std::string where, std::string what, std::string remedy) {
+  CheckResult result;
+  result.fail(std::move(where), std::move(what), std::move(remedy));
+  return result;
+}
+
+Finding failure_from(const std::string& message, const std::string& default_remedy) {
+  const auto at = message.find("; ");
+  if (at == std::string::npos) return {Outcome::failed, "", message, default_remedy};
+  return {Outcome::failed, "", message.substr(0, at), message.substr(at + 2)};
+}
+
+std::string counted(std::size_t number, const std::string& noun) {
+  return std::to_string(number) + " " + noun + (number == 1 ? "" : "s");
+}
+
+std::string listed(const std::vector<std::string>& names) {
+  constexpr std::size_t kMostListed = 5;
+  std::string text;
+  for (std::size_t i = 0; i < names.size() && i < kMostListed; ++i)
+    text += (i == 0 ? "" : ", ") + names[i];
+  if (names.size() > kMostListed)
+    text += " and " + std::to_string(names.size() - kMostListed) + " more";
+  return text;
+}
+
+}  // namespace wardom::doctor

@@ -1,0 +1,122 @@
+#include "libha/admin/setup/conclusion.hpp"
+
+#include <algorithm>
+#include <boost/json/value_from.hpp>
+#include <tuple>
+
+#include "libha/base/json/lookup.hpp"
+#include "libha/base/text/table.hpp"
+
+namespace wardom::setup {
+namespace {
+
+constexpr const char* kFailedCheck = "failed";
+
+// What follows from a watchdog that is left out, or not measured yet. The doctor's warning, or the
+// conclusion's last words, tell of that once.
+bool is_expected(const Finding& finding, bool has_watchdog, bool is_unmeasured) {
+  if (finding.check != "watchdog") return false;
+  if (finding.what.find("holds no lease") != std::string::npos)
+    return !has_watchdog || is_unmeasured;
+  return is_unmeasured && (finding.what.find("measure") != std::string::npos ||
+                           finding.remedy.find("measure-watchdog") != std::string::npos);
+}
+
+// A finding is about the host that it names, or else about the one that reports it.
+const std::string& subject_of(const Finding& finding, const std::string& reporter,
+                              const Cluster& cluster) {
+  const bool names_one =
+      cluster.any([&](const HostFacts& one) { return one.name == finding.where; });
+  return names_one ? finding.where : reporter;
+}
+
+void add_finding(Finding finding, const std::string& host, Conclusion& conclusion) {
+  if (finding.severity == kFailedCheck) conclusion.passed = false;
+  auto& all = conclusion.findings;
+  auto same = std::ranges::find_if(all, [&](const Finding& one) {
+    return std::tie(one.severity, one.check, one.where, one.what) ==
+           std::tie(finding.severity, finding.check, finding.where, finding.what);
+  });
+  if (same == all.end()) same = all.insert(all.end(), std::move(finding));
+  same->seen_on.push_back(host);
+}
+
+}  // namespace
+
+Conclusion conclude(const Cluster& cluster, const Goal& goal, const Plan& plan,
+                    const std::vector<Result<boost::json::value>>& reports) {
+  using json_lookup::list_at;
+  using json_lookup::text_at;
+  const bool has_watchdog = check_config(goal.config_text).config.watchdog.device.has_value();
+  Conclusion conclusion{{}, true, goal.pacemaker, plan.unmeasured};
+  for (std::size_t at = 0; at < reports.size(); ++at) {
+    const auto& host = cluster.members[at].name();
+    if (!reports[at]) {
+      add_finding({kFailedCheck,
+                   "doctor",
+                   {},
+                   "",
+                   reports[at].error().message,
+                   "run `wardomctl doctor` there"},
+                  host, conclusion);
+      continue;
+    }
+    for (const auto& check : list_at(reports[at].value(), "/checks"))
+      for (const auto& one : list_at(check, "/findings")) {
+        Finding finding{text_at(one, "/severity"), text_at(check, "/check"), {},
+                        text_at(one, "/where"),    text_at(one, "/what"),    text_at(one, "/do")};
+        const bool is_unmeasured =
+            std::ranges::count(plan.unmeasured, subject_of(finding, host, cluster)) > 0;
+        if (!is_expected(finding, has_watchdog, is_unmeasured))
+          add_finding(std::move(finding), host, conclusion);
+      }
+  }
+  std::ranges::stable_partition(conclusion.findings,
+                                [](const Finding& one) { return one.severity == kFailedCheck; });
+  return conclusion;
+}
+
+std::string Conclusion::next_command() const {
+  return pacemaker ? "pcs stonith create wardom fence_wardom power_timeout=75 "
+                     "pcmk_reboot_timeout=90s pcmk_off_timeout=90s"
+                   : "wardomctl guest protect GUEST";
+}
+
+std::string Conclusion::text() const {
+  std::string out;
+  for (const auto& one : findings)
+    out += "  " +
+           printable(one.severity + " (" + one.check + ", on " + joined(one.seen_on) +
+                     "): " + (one.where.empty() ? "" : one.where + ": ") + one.what) +
+           "\n    do: " + printable(one.remedy) + "\n";
+  out += passed ? "Wardom is set up.\n"
+                : "Wardom is set up, but checks have failed. Mend that, then: wardomctl doctor\n";
+  if (!unmeasured.empty())
+    out += "\nThe watchdog of " + joined(unmeasured) +
+           " is not measured. Until it is, the guests of a host that dies\n"
+           "together with its BMC wait for an operator. Measuring RESETS a host. On one host after "
+           "the other,\nwhile it runs no guest:\n"
+           "  systemctl stop wardomd wardom-keeper\n"
+           "  wardomctl host measure-watchdog\n"
+           "  wardomctl host measure-watchdog    # again, after the reboot\n";
+  return out +
+         (pacemaker ? "\nNext, if Pacemaker has no such fence device yet, step 4 of "
+                      "/usr/share/doc/wardom/docs/install.md:\n  "
+                    : "\nNext, for each guest:\n  ") +
+         next_command() + "\n";
+}
+
+boost::json::array Conclusion::findings_json() const {
+  boost::json::array list;
+  for (const auto& one : findings)
+    list.push_back(boost::json::object{
+        {"severity", one.severity},
+        {"check", one.check},
+        {"hosts", boost::json::value_from(one.seen_on)},
+        {"where", one.where.empty() ? boost::json::value() : boost::json::value(one.where)},
+        {"what", one.what},
+        {"do", one.remedy}});
+  return list;
+}
+
+}  // namespace wardom::setup

@@ -1,0 +1,71 @@
+#include "libha/admin/setup/host/bmc.hpp"
+
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstring>
+#include <future>
+
+#include "libha/adapters/power/host_power.hpp"
+#include "libha/base/proc/descriptor.hpp"
+#include "libha/config/config.hpp"
+
+namespace wardom::setup {
+namespace {
+
+constexpr int kBmcAttempts = 3;  // of a reading whose session was not ready in time
+
+// The adapters read files, and nothing may be written to a disk yet.
+Result<proc::Descriptor> file_in_memory(const std::string& content) {
+  proc::Descriptor file(::memfd_create("wardom-setup", MFD_CLOEXEC));
+  if (file.get() < 0 || ::fchmod(file.get(), S_IRUSR) != 0 ||
+      ::write(file.get(), content.data(), content.size()) != static_cast<ssize_t>(content.size()))
+    return failure(std::string("no file can be made in memory: ") + std::strerror(errno));
+  return file;
+}
+
+std::string path_of(const proc::Descriptor& file) {
+  return "/proc/self/fd/" + std::to_string(file.get());
+}
+
+// An adapter answers each request once, within its timeout, and tells the GUID before that.
+Result<port::PowerReading> read_once(const Timing& timing, const HostConfig& host, Bits128& guid) {
+  std::promise<port::PowerReading> answer;
+  const auto power = HostPower::create(
+      timing, {&host}, kNoHost,
+      {[&](port::PowerReading reading) { answer.set_value(std::move(reading)); },
+       [](const port::PowerOffSent&) {}, [&](const port::BmcIdentified& bmc) { guid = bmc.guid; }});
+  if (!power) return power.error();
+  auto answered = answer.get_future();
+  power.value()->ask(Ticket{}.next(), host.id);
+  return answered.get();
+}
+
+}  // namespace
+
+Result<BmcReading> read_bmc(const BmcQuery& query) {
+  const auto config = check_config(query.config).config;
+  const auto* configured = config.find_host(query.host);
+  if (configured == nullptr || !configured->bmc) return failure("the request names no BMC");
+  const auto password = file_in_memory(query.password + "\n");
+  const auto ca = file_in_memory(query.ca);
+  if (!password) return password.error();
+  if (!ca) return ca.error();
+  auto host = *configured;
+  host.bmc->password_file = path_of(password.value());
+  if (!host.bmc->ca_file.empty()) host.bmc->ca_file = path_of(ca.value());
+  for (int attempt = 1;; ++attempt) {
+    Bits128 guid;
+    const auto reading = read_once(config.timing, host, guid);
+    if (!reading) return BmcReading{.error = reading.error().message};
+    if (attempt < kBmcAttempts && HostPower::is_worth_repeating(reading.value())) continue;
+    auto error = reading.value().error;
+    if (const auto at = error.find(path_of(ca.value())); at != std::string::npos)
+      error.replace(at, path_of(ca.value()).size(), "the CA file");
+    return BmcReading{error, reading.value().state != port::PowerState::off, to_hex(guid)};
+  }
+}
+
+}  // namespace wardom::setup

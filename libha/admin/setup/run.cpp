@@ -1,0 +1,208 @@
+#include "libha/admin/setup/run.hpp"
+
+#include <sys/random.h>
+#include <unistd.h>
+
+#include <boost/json/serialize.hpp>
+#include <boost/json/value_from.hpp>
+#include <iostream>
+#include <thread>
+
+#include "libha/adapters/cluster/corosync_conf/device_file.hpp"
+#include "libha/admin/setup/conclusion.hpp"
+#include "libha/admin/setup/execution.hpp"
+#include "libha/admin/setup/interruption.hpp"
+#include "libha/admin/setup/ssh_hosts.hpp"
+#include "libha/config/rollout_lock.hpp"
+#include "libha/core/base/check.hpp"
+
+namespace wardom::setup {
+namespace {
+
+// Hosts that have just started need a moment to hear of each other's state.
+constexpr int kDoctorAttempts = 3;
+constexpr std::chrono::seconds kDoctorPause{2};
+constexpr std::chrono::minutes kDoctorTimeout{5};
+
+Bits128 random_bits() {
+  Bits128 bits;
+  WARDOM_CHECK(::getrandom(bits.bytes.data(), bits.bytes.size(), 0) ==
+               static_cast<ssize_t>(bits.bytes.size()));
+  return bits;
+}
+
+Outcome<Ring> own_ring() {
+  if (::geteuid() != 0) return stop(kRefused, "setup needs root; run it with sudo");
+  const auto text = corosync_conf::read_text(corosync_conf::kCorosyncConf);
+  if (!text) return stop(kUsage, text.error().message + "; install and configure corosync first");
+  auto ring = ring_of(text.value());
+  if (ring) return std::move(ring).value();
+  return stop(kUsage, std::string(corosync_conf::kCorosyncConf) + ": " + ring.error().message);
+}
+
+// An interruption also ends ssh, and what fails then says nothing about the hosts.
+int report_stop(const Stop& why) {
+  std::cerr << "wardomctl: " << (is_interrupted() ? "interrupted" : printable_lines(why.message))
+            << "\nNothing was changed.\n";
+  return is_interrupted() ? kFailed : why.code;
+}
+
+class SetupRun {
+ public:
+  SetupRun(const Options& options, const Ring& ring, const remote::Options& ssh)
+      : options_(options),
+        ring_(ring),
+        hosts_(ring, ssh),
+        dialogue_(remote::at_terminal() && !options.yes ? read_from_terminal : Dialogue::ReadLine(),
+                  std::cerr),
+        out_(options.as_json ? std::cerr : std::cout) {}
+
+  int run(const Record& record) {
+    catch_interruptions();
+    if (const auto planned = prepare(); !planned) return report_stop(planned.error());
+    if (is_interrupted()) return report_stop({});
+    Execution execution(cluster_, plan_);
+    if (!plan_.steps.empty() && !(options_.as_json && options_.dry_run)) show_config_if_new();
+    out_ << execution.plan_text() << std::flush;
+    if (options_.dry_run) {
+      out_ << "Dry run: nothing was changed.\n";
+      return finish(execution, nullptr, kDone);
+    }
+    if (!plan_.steps.empty()) {
+      if (const auto agreed = confirm(); !agreed) return report_stop(agreed.error());
+      carry_out(execution, record);
+    }
+    end_catching_interruptions();
+    if (!execution.is_complete()) return finish(execution, nullptr, kFailed);
+    const auto conclusion = consult_doctor();
+    out_ << conclusion.text();
+    return finish(execution, &conclusion, conclusion.passed ? kDone : kFailed);
+  }
+
+ private:
+  Outcome<void> examine() {
+    if (!hosts_.has_this_host())
+      return stop(kUsage, std::string(corosync_conf::kCorosyncConf) +
+                              ": no node has an address of this host; run setup on one that does");
+    std::vector<std::string> names;
+    std::vector<Call> calls;
+    for (const auto& node : ring_.nodes) {
+      const auto& next = ring_.nodes[(names.size() + 1) % ring_.nodes.size()];
+      FactsQuery query{{}, ring_.prefers_ipv4, next.name};
+      for (const auto& link : node.links) query.links.push_back(link.second);
+      calls.push_back({names.size(), "facts", boost::json::value_from(query)});
+      names.push_back(node.name);
+    }
+    out_ << "Examining " << joined(names) << " ...\n" << std::flush;
+    hosts_.connect();
+    auto cluster = cluster_of(ring_, hosts_.ask<HostFacts>(calls));
+    if (!cluster) return cluster.as_failure();
+    cluster_ = std::move(cluster).value();
+    return success();
+  }
+
+  // Changes nothing.
+  Outcome<void> prepare() {
+    if (auto examined = examine(); !examined) return examined;
+    auto goal = interview(options_, cluster_, hosts_, dialogue_, to_uuid(random_bits()));
+    if (!goal) return goal.as_failure();
+    goal_ = std::move(goal).value();
+    const auto files = hosts_.ask_all<FileContents>(
+        "files", boost::json::value_from(named_files(check_config(goal_.config_text).config)));
+    if (!files) return refusal({files.error().message});
+    auto plan = make_plan(cluster_, goal_, files.value(),
+                          to_hex(random_bits()) + to_hex(random_bits()) + "\n");
+    if (!plan) return plan.as_failure();
+    plan_ = std::move(plan).value();
+    return success();
+  }
+
+  void show_config_if_new() const {
+    if (!options_.dry_run &&
+        cluster_.any([&](const HostFacts& host) { return has_config(host, goal_.config_text); }))
+      return;
+    out_ << "\n" << kDefaultConfigFile << ":\n\n" << printable_lines(goal_.config_text) << "\n\n";
+  }
+
+  [[nodiscard]] Outcome<void> confirm() const {
+    if (options_.yes) return success();
+    if (!dialogue_.has_person())
+      return stop(kUsage, "--yes is missing, and there is nobody to agree to the plan");
+    const auto agreed = dialogue_.agrees("Carry this out?", false);
+    if (!agreed) return agreed.as_failure();
+    if (!agreed.value()) return stop(kFailed, "the plan was declined");
+    return success();
+  }
+
+  void carry_out(Execution& execution, const Record& record) {
+    std::vector<std::string> steps;
+    steps.reserve(plan_.steps.size());
+    for (const auto& step : plan_.steps) steps.push_back(step.name);
+    record(joined(steps), [&]() -> Result<void> {
+      execution.run(hosts_, out_, is_interrupted);
+      if (execution.is_complete()) return success();
+      return failure(execution.failure_line());
+    });
+    if (!execution.is_complete()) std::cerr << execution.failure_text() << "\n";
+  }
+
+  Conclusion consult_doctor() {
+    out_ << "Running `wardomctl doctor` on all hosts ...\n" << std::flush;
+    std::vector<Call> calls(hosts_.count());
+    for (std::size_t host = 0; host < calls.size(); ++host)
+      calls[host] = {host, "doctor", nullptr, kDoctorTimeout};
+    for (int attempt = 1;; ++attempt) {
+      auto conclusion = conclude(cluster_, goal_, plan_, hosts_.call(calls));
+      if (conclusion.passed || plan_.steps.empty() || attempt == kDoctorAttempts) return conclusion;
+      std::this_thread::sleep_for(kDoctorPause);
+    }
+  }
+
+  // `conclusion`: nullptr where the doctor has not run.
+  int finish(const Execution& execution, const Conclusion* conclusion, int code) const {
+    if (!options_.as_json) return code;
+    using boost::json::value_from;
+    boost::json::object result{
+        {"hosts", value_from(cluster_.names_of([](const HostFacts&) { return true; }))},
+        {"dry_run", options_.dry_run},
+        {"config", goal_.config_text},
+        {"steps", execution.steps_json()},
+        {"notes", value_from(plan_.notes)},
+        {"unmeasured", value_from(plan_.unmeasured)},
+        {"passed", nullptr},
+        {"findings", nullptr},
+        {"next", nullptr}};
+    if (conclusion != nullptr) {
+      result["passed"] = conclusion->passed;
+      result["findings"] = conclusion->findings_json();
+      result["next"] = conclusion->next_command();
+    }
+    std::cout << boost::json::serialize(result) << "\n";
+    return code;
+  }
+
+  const Options& options_;
+  const Ring& ring_;
+  SshHosts hosts_;
+  Dialogue dialogue_;
+  std::ostream& out_;
+  Cluster cluster_;
+  Goal goal_;
+  Plan plan_;
+};
+
+}  // namespace
+
+int run_setup(const Options& options, const remote::Options& ssh, const Record& record) {
+  const auto ring = own_ring();
+  if (!ring) return report_stop(ring.error());
+  proc::Descriptor lock;
+  if (!options.dry_run) {
+    auto taken = take_rollout_lock(RolloutLock::run, "setup", "root on " + own_name());
+    if (!taken) return report_stop({kRefused, taken.error().message});
+    lock = std::move(taken).value();
+  }
+  return SetupRun(options, ring.value(), ssh).run(record);
+}
+
+}  // namespace wardom::setup

@@ -1,0 +1,57 @@
+#include "libha/admin/setup/ssh_hosts.hpp"
+
+#include <algorithm>
+#include <boost/json/serialize.hpp>
+
+#include "libha/admin/remote/failure.hpp"
+#include "libha/admin/setup/host/agent.hpp"
+#include "libha/admin/setup/host/facts.hpp"
+#include "libha/admin/setup/host/services.hpp"
+#include "libha/base/json/lookup.hpp"
+
+namespace wardom::setup {
+
+SshHosts::SshHosts(const Ring& ring, const remote::Options& options) : transport_(options) {
+  for (const auto& node : ring.nodes) {
+    const bool is_this_host = std::ranges::any_of(node.links, [&](const auto& link) {
+      return !own_address(link.second, ring.prefers_ipv4).empty();
+    });
+    hosts_.push_back({node.name, node.links.begin()->second, is_this_host});
+  }
+}
+
+bool SshHosts::has_this_host() const { return std::ranges::any_of(hosts_, &remote::Host::local); }
+
+void SshHosts::connect() { connected_ = transport_.connect(hosts_); }
+
+std::vector<Result<boost::json::value>> SshHosts::call(const std::vector<Call>& calls) {
+  std::vector<Result<boost::json::value>> replies(calls.size(), failure(""));
+  transport_.for_each(calls.size(), [&](std::size_t at) { replies[at] = call_one(calls[at]); });
+  return replies;
+}
+
+// A reply may hold secrets, so no message quotes standard output.
+Result<boost::json::value> SshHosts::call_one(const Call& call) {
+  const auto& host = hosts_[call.host];
+  if (!connected_[call.host]) return failure(connected_[call.host].error().message);
+  const auto fault = [&](const std::string& what) {
+    return failure("host " + host.name + ": " + what);
+  };
+  const boost::json::object message{{"action", call.action}, {"request", call.request}};
+  const auto ran = transport_.run(host, {{host.local ? own_program() : "wardomctl", kHostCommand},
+                                         boost::json::serialize(message),
+                                         call.timeout});
+  if (!ran) return failure(ran.error().message);
+  const std::string upgrade = "; install this host's release, " WARDOM_VERSION ", there";
+  if (ran.value().code == kUsage) return fault("its wardomctl has no setup" + upgrade);
+  const auto reply = parse_message(ran.value().out);
+  if (!reply.is_object())
+    return fault("wardomctl has ended with status " + std::to_string(ran.value().code) +
+                 " and no reply (" + remote::last_words(ran.value().err) + "); try it there");
+  if (const auto version = json_lookup::text_at(reply, "/version"); version != WARDOM_VERSION)
+    return fault("it has Wardom " + version + upgrade);
+  if (reply.get_object().contains("error")) return fault(json_lookup::text_at(reply, "/error"));
+  return boost::outcome_v2::success(json_lookup::value_at(reply, "/reply"));
+}
+
+}  // namespace wardom::setup

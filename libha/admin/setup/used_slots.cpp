@@ -1,0 +1,104 @@
+#include "libha/admin/setup/used_slots.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <utility>
+
+#include "libha/base/input/text.hpp"
+#include "libha/core/model/guest_life.hpp"
+
+namespace wardom::setup {
+namespace {
+
+// The newest verdict on a host covers its earlier boots.
+bool has_verdict(const disk::Survey& records, HostId host, const Incarnation& incarnation) {
+  const auto covers = [&](const Verdict& verdict) {
+    return verdict.host == host &&
+           (verdict.incarnation == incarnation || verdict.incarnation.number > incarnation.number);
+  };
+  return std::ranges::any_of(records.decisions, [&](const auto& decision) {
+    return decision.record && std::ranges::any_of(decision.record->verdicts, covers);
+  });
+}
+
+// For each host the name of one guest that it holds, and that no host has claimed since. A
+// migration that has not arrived, or has failed, leaves the guest with its source.
+std::map<HostId, std::string> held_guests(const disk::Survey& records) {
+  std::map<GuestId, std::pair<HostId, const GuestEntry*>> newest;
+  for (const auto& table : records.tables)
+    if (table.record)
+      for (const auto& entry : table.record->guests) {
+        if (core::never_held(entry) || entry.phase == GuestPhase::claimed_incoming) continue;
+        if (auto& known = newest[entry.guest];
+            known.second == nullptr || core::recorded_by(*known.second) < core::recorded_by(entry))
+          known = {table.view.writer, &entry};
+      }
+  std::map<HostId, std::string> held;
+  for (const auto& [guest, known] : newest)
+    if (known.second->phase == GuestPhase::holding) held.emplace(known.first, known.second->name);
+  return held;
+}
+
+// Empty: the id stays with the host that has written the slot, or is another domain's business.
+std::string how_id_is_lost(const Config& config, const HostConfig& self, const UsedSlot& slot) {
+  const auto* heir = config.find_host(HostId{slot.id});
+  const bool is_here = slot.domain == 0 || slot.domain == self.domain.value;
+  if (heir == nullptr) return is_here ? "lacks its id" : "";
+  if (slot.domain != 0 && slot.domain != heir->domain.value)
+    return is_here || heir->domain == self.domain ? "has its id in another domain" : "";
+  // With a new name alone it is renamed, and with a new machine id alone reinstalled.
+  if (heir->id == self.id && !slot.name.empty() && slot.name != self.name && !slot.is_own)
+    return "gives its id to " + self.name + ", another machine";
+  return {};
+}
+
+}  // namespace
+
+std::vector<UsedSlot> used_slots_in(const disk::Survey& records, const Bits128& machine) {
+  auto guests = held_guests(records);
+  std::vector<UsedSlot> slots;
+  for (const auto& [view, record] : records.slots) {
+    auto& slot = slots.emplace_back();
+    slot.id = static_cast<std::uint16_t>(view.cell.index);
+    slot.domain = view.domain.value;
+    slot.guest = guests[HostId{slot.id}];
+    slot.is_unreadable = !record || std::ranges::any_of(records.tables, [&](const auto& table) {
+      return !table.record && table.view.cell.index == slot.id;
+    });
+    if (!record) continue;
+    slot.name = record->host_name;
+    slot.has_left = record->state == SlotState::left;
+    slot.is_dead = has_verdict(records, HostId{slot.id}, view.incarnation);
+    slot.is_own = record->machine_id == machine;
+  }
+  return slots;
+}
+
+std::string why_id_is_needed(const UsedSlot& slot) {
+  if (slot.is_unreadable) return "has records that cannot be read (see `wardomctl volume check`)";
+  if (!slot.guest.empty()) return "owns guest " + input::printable(slot.guest);
+  return slot.may_be_running() ? "has neither left nor been proved dead" : "";
+}
+
+std::vector<std::string> hosts_left_behind(const Config& config, const HostConfig& self,
+                                           const std::vector<UsedSlot>& slots) {
+  std::vector<std::string> refusals;
+  for (const auto& slot : slots) {
+    // One that was removed long ago still has the table with which it died.
+    if (slot.is_dead) continue;
+    const auto how = how_id_is_lost(config, self, slot);
+    const auto why = why_id_is_needed(slot);
+    if (how.empty() || why.empty()) continue;
+    refusals.push_back("by the state volume, host " + std::to_string(slot.id));
+    refusals.back()
+        .append(slot.name.empty() ? " " : " (" + input::printable(slot.name) + ") ")
+        .append(why)
+        .append(", but wardom.toml ")
+        .append(how)
+        .append("; put its entry back, and follow \"Remove a host\" in operations.md");
+  }
+  return refusals;
+}
+
+}  // namespace wardom::setup

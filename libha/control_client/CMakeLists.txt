@@ -1,1 +1,0 @@
-wardom_layer(control_client SOURCES control_client.cpp DEPENDS core json proc)

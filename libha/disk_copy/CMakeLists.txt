@@ -1,5 +1,0 @@
-# The images of a migration that copies storage: which they are, and their files at the target.
-pkg_check_modules(LIBVIRT REQUIRED IMPORTED_TARGET libvirt)
-wardom_layer(disk_copy SOURCES file_identity.cpp image_store.cpp left_images.cpp survey.cpp
-                               volumes.cpp
-             DEPENDS core guestxml libvirt needs proc LIBRARIES PkgConfig::LIBVIRT)

@@ -1,0 +1,47 @@
+// The merged view: the entries of all chains in a folder, newest first, a page at a time. Files are
+// read backwards from where the last page ended, so a page costs the same however long they are.
+#pragma once
+
+#include <boost/json/object.hpp>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "libha/core/base/result.hpp"
+#include "libha/features/audit/trail/entry.hpp"
+#include "libha/features/audit/trail/folder.hpp"
+
+namespace wardom::audit {
+
+inline constexpr std::size_t kDefaultLimit = 100;
+inline constexpr std::size_t kMaxLimit = 1000;
+// A page ends after so many lines were read, however few of them match.
+inline constexpr std::size_t kMaxLinesPerPage = 20000;
+
+// The lines of a chain before this place are still to be read.
+struct Place {
+  std::uint64_t segment{0};
+  std::uint64_t offset{0};
+};
+
+struct Query {
+  std::int64_t since{0};
+  std::int64_t until{kMaxNumber};
+  std::string host{};  // these match anything while empty
+  std::string user{};
+  std::string subject{};
+  std::string text{};  // in lower case
+  std::optional<Kind> kind{};
+  std::size_t limit{kDefaultLimit};
+  // By chain id; a chain that is not named has been read. Empty: the first page.
+  std::map<std::string, Place> cursor{};
+};
+
+// From the request "audit". Error: which argument is wrong, and what it takes.
+Result<Query> query_from(const boost::json::object& request);
+// That request's result.
+boost::json::object read_page(const Folder& folder, const Query& query);
+
+}  // namespace wardom::audit

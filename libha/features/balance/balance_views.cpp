@@ -1,0 +1,214 @@
+#include "libha/features/balance/balance_views.hpp"
+
+#include <algorithm>
+#include <boost/json.hpp>
+#include <cmath>
+#include <map>
+#include <utility>
+
+#include "libha/control/relay/request_fields.hpp"
+#include "libha/core/base/second_level.hpp"
+#include "libha/core/placement/capacity.hpp"
+#include "libha/features/health/health_views.hpp"
+#include "libha/features/status/wording.hpp"
+
+namespace wardom::daemon {
+namespace {
+
+namespace json = boost::json;
+using core::BalanceHold;
+
+constexpr std::size_t kMovesInNote = 4;
+
+core::BalanceView balance_now(const Sight& sight) {
+  return sight.loop.member().balance(sight.loop.now().at);
+}
+
+json::object move_object(const Names& names, const core::BalanceMove& move) {
+  const auto tenths = [](double value) { return std::round(value * 10) / 10; };
+  return {{"guest", move.name},
+          {"uuid", to_uuid(move.guest)},
+          {"from", names.host(move.from)},
+          {"to", names.host(move.to)},
+          {"reason", to_text(move.reason)},
+          {"why", names.in_text(move.why)},
+          {"gain_cpu_s", tenths(move.gain)},
+          {"cost_cpu_s", tenths(move.cost)},
+          {"time_ms", whole_ms(move.time)}};
+}
+
+json::object use_object(const core::HostUse& use) {
+  return {{"cpu_percent", (use.cpu + 5) / 10}, {"memory_percent", (use.memory + 5) / 10}};
+}
+
+json::object moves_and_conflicts(const Names& names, const core::BalancePlan& plan) {
+  json::array moves;
+  for (const auto& move : plan.moves) moves.push_back(move_object(names, move));
+  json::array conflicts;
+  for (const auto& conflict : plan.conflicts)
+    conflicts.push_back(json::object{{"guests", json::value_from(conflict.guests)},
+                                     {"what", names.in_text(conflict.what)}});
+  return {{"moves", std::move(moves)}, {"conflicts", std::move(conflicts)}};
+}
+
+// `collector`: the state of its wardom-health, as `wardomctl health` has it.
+std::string why_without_figures(const Sight& sight, const std::string& collector) {
+  const std::string start = "; start it there with `systemctl enable --now wardom-health`";
+  if (collector == "absent") return "wardom-health does not run, or [health] mode is off" + start;
+  if (collector == "silent") return "wardom-health has stopped reporting" + start;
+  if (sight.loop.member().level() < kSecondLevel)
+    return "hosts tell their figures from format level 2 on; upgrade all of them";
+  if (collector.empty()) return "its wardomd does not report; see `wardomctl status`";
+  return "none have come lately; the first take up to two intervals of " +
+         wardom::to_text(sight.config.balance.interval) + ", and need its libvirt to answer";
+}
+
+// Every host of the domain: also those that take no part, with the reason.
+json::array planned_hosts(const Sight& sight, const core::BalancePlan& plan) {
+  const Names names(sight.config, sight.loop.member());
+  std::map<std::string, std::string> collectors;
+  const auto health = domain_health(sight);
+  for (const auto& host : health.at("hosts").get_array())
+    collectors[text_of(host.get_object(), "name")] = text_of(host.get_object(), "collector");
+  json::array hosts;
+  for (const auto& view : sight.loop.member().hosts(sight.loop.now().at)) {
+    const auto name = names.host_text(view.host);
+    const auto planned = std::ranges::find(plan.hosts, view.host, &core::HostBalance::host);
+    const bool known = planned != plan.hosts.end() && planned->known;
+    json::object host{{"name", name},
+                      {"known", known},
+                      {"why", nullptr},
+                      {"before", nullptr},
+                      {"after", nullptr}};
+    if (known) {
+      host["before"] = use_object(planned->before);
+      host["after"] = use_object(planned->after);
+    } else if (planned != plan.hosts.end()) {
+      host["why"] = "no fresh figures: " + why_without_figures(sight, collectors[name]);
+    } else {
+      host["why"] = "takes no guests now (" + std::string(to_text(view.judged.state)) +
+                    "); see `wardomctl why " + name + "`";
+    }
+    hosts.push_back(std::move(host));
+  }
+  return hosts;
+}
+
+json::object mode_object(const Names& names, const core::BalanceView& view,
+                         const core::BalancePolicy& policy) {
+  json::value held;
+  if (view.hold != BalanceHold::none)
+    held = json::object{{"by", to_text(view.hold)}, {"why", names.in_text(view.why)}};
+  json::array round;
+  for (const auto& one : view.under_way) round.push_back(move_object(names, one.move));
+  return {{"mode", to_text(policy.mode)},
+          {"in_force", view.in_force},
+          {"kept_from_acting_by", names.host(view.cautious)},
+          {"goal", to_text(policy.goal)},
+          {"eagerness", policy.eagerness},
+          {"interval_ms", whole_ms(policy.interval)},
+          {"held", std::move(held)},
+          {"round", std::move(round)}};
+}
+
+bool any_host_tells_figures(const Sight& sight) {
+  const auto& member = sight.loop.member();
+  return std::ranges::any_of(member.evidence().members(), [&](HostId host) {
+    return member.capacity().demands().fresh(host, sight.loop.now().at) != nullptr;
+  });
+}
+
+std::string move_text(const Names& names, const core::BalanceMove& move) {
+  return move.name + " from " + names.host_text(move.from) + " to " + names.host_text(move.to);
+}
+
+core::Problem conflict_problem(const Names& names, const core::RuleConflict& conflict) {
+  const auto where = some_names(conflict.guests);
+  auto what = conflict.what;
+  if (what.starts_with(where + ": ")) what.erase(0, where.size() + 2);
+  return {"rules conflict: " + names.in_text(what), where,
+          "`wardomctl guest show GUEST` has the rules, and `wardomctl guest set` changes them",
+          false, core::Scope::domain};
+}
+
+core::Problem lately_note(const std::string& how, const std::vector<std::string>& moves,
+                          const std::string& where, core::Scope scope) {
+  return {"balanced " + how + "in the last hour: " + some_names(moves, kMovesInNote), where,
+          "nothing; `wardomctl balance status` says why", true, scope};
+}
+
+}  // namespace
+
+std::string apply_refusal(const core::BalanceView& view, bool outside_windows) {
+  if (view.hold == BalanceHold::figures) return view.why + " See `wardomctl balance plan`";
+  if (view.hold != BalanceHold::none && view.hold != BalanceHold::off &&
+      view.hold != BalanceHold::window)
+    return view.why + "; see `wardomctl status`";
+  if (!view.under_way.empty())
+    return "a round of balancing is under way; `wardomctl balance status` shows it";
+  if (view.hold == BalanceHold::window && !outside_windows)
+    return view.why + "; give --now to migrate all the same";
+  return {};
+}
+
+json::object balance_state(const Sight& sight) {
+  const Names names(sight.config, sight.loop.member());
+  const auto view = balance_now(sight);
+  auto state = mode_object(names, view, view.policy);
+  state["now_ms"] = sight.loop.now().wall.ms;
+  state["advice"] = nullptr;
+  if (view.advice) state["advice"] = moves_and_conflicts(names, view.advice->plan);
+  return state;
+}
+
+json::object shown_plan(const Sight& sight, const core::BalancePolicy& policy,
+                        const core::BalancePlan& plan) {
+  const Names names(sight.config, sight.loop.member());
+  auto shown = mode_object(names, balance_now(sight), policy);
+  for (auto& [key, value] : moves_and_conflicts(names, plan)) shown[key] = std::move(value);
+  shown["hosts"] = planned_hosts(sight, plan);
+  return shown;
+}
+
+void add_balance_problems(const Sight& sight, std::vector<core::Problem>& list) {
+  if (!any_host_tells_figures(sight)) return;
+  const Names names(sight.config, sight.loop.member());
+  const auto view = balance_now(sight);
+  const auto& domain = sight.config.find_domain(sight.self.domain)->name;
+  std::vector<std::string> made;
+  for (const auto& one : view.recent)
+    if (one.result == core::MoveResult::done &&
+        sight.loop.now().wall.ms - one.at.ms < whole_ms(kBalancedLately))
+      made.push_back(move_text(names, one.move));
+  if (!made.empty()) list.push_back(lately_note("", made, domain, core::Scope::domain));
+  if (view.cautious != kNoHost)
+    list.push_back({"[balance] mode is not \"act\" there, so balancing only advises",
+                    names.host_text(view.cautious),
+                    "give all hosts the same mode in wardom.toml, and restart wardomd", true,
+                    core::Scope::domain});
+  if (!view.advice || view.policy.mode == core::BalanceMode::off) return;
+  for (const auto& conflict : view.advice->plan.conflicts)
+    list.push_back(conflict_problem(names, conflict));
+  std::vector<std::string> advised;
+  advised.reserve(view.advice->plan.moves.size());
+  for (const auto& move : view.advice->plan.moves) advised.push_back(move_text(names, move));
+  if (!advised.empty() && !view.in_force)
+    list.push_back({"balancing would migrate " + some_names(advised, kMovesInNote), domain,
+                    "`wardomctl balance plan` says why, and `wardomctl balance apply` does it",
+                    true, core::Scope::domain});
+}
+
+std::optional<core::Problem> applied_note(
+    const std::vector<const history::MigrationRecord*>& records, const std::string& host,
+    WallTime now) {
+  std::vector<std::string> made;
+  for (const auto* record : records)
+    if (record->cause == core::MigrationCause::balance && !record->by.empty() &&
+        record->from == host && record->state == history::MigrationState::done &&
+        now.ms - record->ended_at.value_or(WallTime{}).ms < whole_ms(kBalancedLately))
+      made.push_back(record->name + " to " + record->to);
+  if (made.empty()) return std::nullopt;
+  return lately_note("by hand ", made, host, core::Scope::host);
+}
+
+}  // namespace wardom::daemon

@@ -1,0 +1,476 @@
+#include "libha/features/commands.hpp"
+
+#include <algorithm>
+#include <array>
+#include <boost/json.hpp>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "libha/control/relay/relay.hpp"
+#include "libha/control/relay/request_fields.hpp"
+#include "libha/control/single_answer.hpp"
+#include "libha/control/user_access.hpp"
+#include "libha/core/base/exit_codes.hpp"
+#include "libha/core/base/utf8.hpp"
+#include "libha/features/access/roles.hpp"
+#include "libha/features/audit/audit_desk.hpp"
+#include "libha/features/balance/balance_applier.hpp"
+#include "libha/features/balance/balance_desk.hpp"
+#include "libha/features/guests/definition_exchange.hpp"
+#include "libha/features/guests/guest_names.hpp"
+#include "libha/features/guests/guest_router.hpp"
+#include "libha/features/health/health_intake.hpp"
+#include "libha/features/health/health_views.hpp"
+#include "libha/features/health/history_requests.hpp"
+#include "libha/features/migration/image_check.hpp"
+#include "libha/features/migration/migration_tls.hpp"
+#include "libha/features/migration/migrations.hpp"
+#include "libha/features/pacemaker/pacemaker_desk.hpp"
+#include "libha/features/reports/report_desk.hpp"
+#include "libha/features/requests.hpp"
+#include "libha/features/service_client.hpp"
+#include "libha/features/status/live_views.hpp"
+#include "libha/features/status/views.hpp"
+#include "libha/features/status/what_if.hpp"
+#include "libha/features/timeline/timeline.hpp"
+#include "libha/features/timeline/why.hpp"
+
+namespace wardom::daemon {
+namespace {
+
+namespace json = boost::json;
+using View = Result<json::value>;
+
+// --- Views that take arguments from the request.
+
+View why_view(const Sight& sight, const json::object& request) {
+  return why(sight, text_of(request, "about"));
+}
+
+View timeline_view(const Sight& sight, const json::object& request) {
+  const auto id = text_of(request, "id");
+  return timeline(sight, id.empty() ? std::nullopt : std::optional(id));
+}
+
+View host_show_view(const Sight& sight, const json::object& request) {
+  return host_show(sight, text_of(request, "host"));
+}
+
+View own_health_view(const Sight& sight, const json::object& /*request*/) {
+  return own_health(sight, true);
+}
+
+View guest_list_view(const Sight& sight, const json::object& /*request*/) {
+  return guest_list(sight);
+}
+
+View guest_show_view(const Sight& sight, const json::object& request) {
+  return guest_show(sight, text_of(request, "guest"));
+}
+
+View guest_here_view(const Sight& sight, const json::object& request) {
+  return guest_here(sight, text_of(request, "guest"));
+}
+
+// --- The kinds of handler. A view only reads the daemon's state and answers at once.
+
+template <json::value (*render)(const Sight&)>
+void view(const CommandHandlers& handlers, const json::object& /*request*/,
+          const control::Answer& answer) {
+  answer(control::reply_with(render(handlers.sight())));
+}
+
+template <View (*render)(const Sight&, const json::object&)>
+void view(const CommandHandlers& handlers, const json::object& request,
+          const control::Answer& answer) {
+  auto shown = render(handlers.sight(), request);
+  answer(shown ? control::reply_with(std::move(shown).value())
+               : control::reply_error(kFailed, shown.error().message));
+}
+
+// A name that several protected guests have is refused, unless a host has it too.
+template <View (*render)(const Sight&, const json::object&)>
+void view_of_guest(const CommandHandlers& handlers, const json::object& request,
+                   const control::Answer& answer) {
+  const auto sight = handlers.sight();
+  const bool any_kind = request.contains("about");
+  const auto name = text_of(request, any_kind ? "about" : "guest");
+  if (!any_kind || member_called(sight, name) == nullptr)
+    if (const auto more = ambiguity(sight, name, recorded_as(sight, name)); !more.empty())
+      return answer(control::reply_error(kUsage, more));
+  view<render>(handlers, request, answer);
+}
+
+template <auto part, auto method, auto... leading_arguments>
+void action(const CommandHandlers& handlers, const json::object& request,
+            const control::Answer& answer) {
+  ((handlers.requests.*part).*method)(leading_arguments..., request, answer);
+}
+
+template <auto method>
+constexpr Command::Handler for_hosts = action<&Requests::hosts, method>;
+template <auto method>
+constexpr Command::Handler for_protection = action<&Requests::protection, method>;
+template <wire::DeviceStep step>
+constexpr Command::Handler for_quorum =
+    action<&Requests::quorum, &QuorumRequests::ask_devices, step>;
+template <core::GuestVerb verb>
+constexpr Command::Handler guest_verb = action<&Requests::guests, &GuestRequests::command, verb>;
+
+template <auto method>
+void for_pacemaker(const CommandHandlers& handlers, const json::object& request,
+                   const control::Answer& answer) {
+  (handlers.pacemaker.*method)(request, answer);
+}
+
+template <auto method>
+void for_tls(const CommandHandlers& handlers, const json::object& request,
+             const control::Answer& answer) {
+  if (handlers.tls == nullptr) return answer(control::reply_error(kFailed, "not served here"));
+  (handlers.tls->*method)(handlers.sight(), request, answer);
+}
+
+// For a part that may be missing.
+template <auto part, auto method>
+void if_served(const CommandHandlers& handlers, const json::object& request,
+               const control::Answer& answer) {
+  if (handlers.*part == nullptr) return answer(control::reply_error(kFailed, "not served here"));
+  ((handlers.*part)->*method)(request, answer);
+}
+
+template <auto method>
+constexpr Command::Handler for_balance = if_served<&CommandHandlers::balance, method>;
+template <auto method>
+constexpr Command::Handler live_view = if_served<&CommandHandlers::live, method>;
+
+void balance_status(const CommandHandlers& handlers, const json::object& request,
+                    const control::Answer& answer) {
+  auto applying = handlers.applier == nullptr ? json::value() : handlers.applier->shown();
+  for_balance<&BalanceDesk::status>(handlers, request,
+                                    with_field(answer, "applying", std::move(applying)));
+}
+
+template <auto method>
+constexpr Command::Handler for_audit = if_served<&CommandHandlers::audit, method>;
+
+template <auto method>
+void for_reports(const CommandHandlers& handlers, const json::object& request,
+                 const control::Answer& answer) {
+  (handlers.reports.*method)(request, answer);
+}
+
+template <auto part, auto method>
+void for_migrations(const CommandHandlers& handlers, const json::object& request,
+                    const control::Answer& answer) {
+  ((handlers.migrations->*part).*method)(request, answer);
+}
+
+template <auto method>
+constexpr Command::Handler for_desk = for_migrations<&Migrations::desk, method>;
+template <auto method>
+constexpr Command::Handler for_finder = for_migrations<&Migrations::finder, method>;
+
+void images_check(const CommandHandlers& handlers, const json::object& request,
+                  const control::Answer& answer) {
+  if (handlers.disk_copies == nullptr)
+    return answer(control::reply_error(kFailed, "this host takes no copied disks"));
+  check_images(*handlers.disk_copies, handlers.sight().loop.member(), request, answer);
+}
+
+void health_of_hosts(const CommandHandlers& handlers, const json::object& request,
+                     const control::Answer& answer) {
+  show_health(handlers.sight(), handlers.other_hosts, request, answer);
+}
+
+void health_report(const CommandHandlers& handlers, const json::object& request,
+                   const control::Answer& answer) {
+  if (handlers.health == nullptr) return answer(control::reply_error(kFailed, "not served here"));
+  handlers.health->take_report(handlers.sight(), request, answer);
+}
+
+void history_of_hosts(const CommandHandlers& handlers, const json::object& request,
+                      const control::Answer& answer) {
+  if (handlers.other_hosts == nullptr)
+    return answer(control::reply_error(kFailed, "not served here"));
+  gather_history(handlers.sight, *handlers.other_hosts, request, answer);
+}
+
+void own_history(const CommandHandlers& handlers, const json::object& request,
+                 const control::Answer& answer) {
+  if (handlers.history == nullptr) return answer(control::reply_error(kFailed, "not served here"));
+  history_here(*handlers.history, request, answer);
+}
+
+void for_volume(const CommandHandlers& handlers, const json::object& request,
+                const control::Answer& answer) {
+  constexpr std::size_t kLongestTime = 32;
+  if (handlers.volume == nullptr) return answer(control::reply_error(kFailed, "not served here"));
+  const auto* as_json = request.if_contains("json");
+  handlers.volume->ask({{"do", text_of(request, "do")},
+                        {"json", as_json != nullptr && *as_json == true},
+                        {"for", first_bytes(text_of(request, "for"), kLongestTime)}},
+                       answer);
+}
+
+void whoami(const CommandHandlers& handlers, const json::object& request,
+            const control::Answer& answer) {
+  const auto sight = handlers.sight();
+  const auto caller = control::caller_of(request);
+  auto result = control::to_json(caller);
+  result["host"] = sight.self.name;
+  result["domain"] = sight.config.find_domain(sight.self.domain)->name;
+  json::array may;
+  for (const auto& command : commands())
+    if (command.role <= caller.role) may.emplace_back(command.name);
+  result["may"] = std::move(may);
+  answer(control::reply_with(std::move(result)));
+}
+
+void roles(const CommandHandlers& handlers, const json::object& /*request*/,
+           const control::Answer& answer) {
+  answer(control::reply_with(role_table(handlers.sight().config.access)));
+}
+
+// --- The kinds of row.
+
+constexpr Command between_hosts(Command command) {
+  command.relayed = true;
+  return command;
+}
+
+// For a command without a handler, which no other host can be asked.
+constexpr Command routed_here(Command command, decltype(Command::route) route) {
+  command.route = route;
+  return command;
+}
+
+constexpr Command routed(Command command, decltype(Command::route) route) {
+  return between_hosts(routed_here(command, route));
+}
+
+constexpr Command for_alerts(Command command) {
+  command.on_alert_socket = true;
+  return command;
+}
+
+constexpr auto kAnybody = control::Role::none;
+constexpr auto kViewer = control::Role::viewer;
+constexpr auto kOperator = control::Role::operator_;
+constexpr auto kAdmin = control::Role::admin;
+constexpr auto kRoot = control::Role::root;
+constexpr auto kReads = Effect::reads;
+constexpr auto kInforms = Effect::informs;
+constexpr auto kChanges = Effect::changes;
+
+constexpr auto kCommands = std::to_array<Command>({
+    // The caller.
+    {"whoami", kAnybody, kReads, whoami},
+    {"roles", kAnybody, kReads, roles},
+
+    // The domain.
+    {"status", kViewer, kReads, view<status>},
+    {"why", kViewer, kReads, view_of_guest<why_view>},
+    {"timeline", kViewer, kReads, view<timeline_view>},
+    {"timeline-list", kViewer, kReads, view<timeline_list>},
+    {"whatif", kViewer, kReads, if_served<&CommandHandlers::what_if, &WhatIfDesk::ask>},
+    {"arm", kAdmin, kChanges, for_hosts<&HostRequests::arm>},
+    {"disarm", kAdmin, kChanges, for_hosts<&HostRequests::disarm>},
+
+    // Views that are polled.
+    {"domain", kViewer, kReads, live_view<&LiveViews::domain>},
+    {"site", kViewer, kReads, live_view<&LiveViews::whole_site>},
+    {"domain-list", kViewer, kReads, live_view<&LiveViews::domain_list>},
+
+    // Hosts.
+    {"host-list", kViewer, kReads, view<host_list>},
+    {"host-show", kViewer, kReads, view<host_show_view>},
+    {"host-here", kViewer, kReads, view<host_here>},
+    {"host-confirm-dead", kAdmin, kChanges, for_hosts<&HostRequests::confirm_dead>},
+    {"host-trust-bmc", kAdmin, kChanges, for_hosts<&HostRequests::trust_bmc>},
+    {"host-fence", kRoot, kChanges, for_hosts<&HostRequests::fence>},
+    {"host-maintenance", kOperator, kChanges, for_hosts<&HostRequests::maintain>},
+
+    // Health.
+    {"health", kViewer, kReads, health_of_hosts},
+    between_hosts({"health-here", kViewer, kReads, view<own_health_view>}),
+    {"health-report", kRoot, kInforms, health_report},
+    {"history", kViewer, kReads, history_of_hosts},
+    between_hosts({"history-here", kRoot, kReads, own_history}),
+    {"host-clear", kOperator, kChanges, for_hosts<&HostRequests::clear_health>},
+
+    // Balancing. Its migrations are asked for as any other.
+    {"balance-plan", kViewer, kReads, for_balance<&BalanceDesk::plan>},
+    {"balance-may-apply", kViewer, kReads, for_balance<&BalanceDesk::may_apply>},
+    {"balance-status", kViewer, kReads, balance_status},
+    {"balance-apply", kOperator, kChanges,
+     if_served<&CommandHandlers::applier, &BalanceApplier::apply>},
+    {"balance-wait", kOperator, kReads,
+     if_served<&CommandHandlers::applier, &BalanceApplier::wait>},
+    {"balance-stop", kOperator, kChanges,
+     if_served<&CommandHandlers::applier, &BalanceApplier::stop>},
+
+    // Guests.
+    {"guest-list", kViewer, kReads, view<guest_list_view>},
+    {"guest-show", kViewer, kReads, view_of_guest<guest_show_view>},
+    {"guest-here", kViewer, kReads, view<guest_here_view>},
+    between_hosts({"guest-find", kRoot, kReads, view<find_guests>}),
+    routed_here({"guest-list-unprotected", kViewer, kReads, nullptr},
+                &GuestRouter::list_unprotected),
+    routed({"guest-check", kOperator, kReads, for_protection<&ProtectionRequests::check>},
+           &GuestRouter::check),
+    routed({"guest-protect", kOperator, kChanges, for_protection<&ProtectionRequests::protect>},
+           &GuestRouter::protect),
+    // The core carries it to its host.
+    {"guest-set", kOperator, kChanges, for_protection<&ProtectionRequests::set>},
+    routed({"guest-unprotect", kOperator, kChanges, for_protection<&ProtectionRequests::unprotect>},
+           &GuestRouter::unprotect),
+    routed({"guest-power-on", kOperator, kChanges, guest_verb<core::GuestVerb::start>},
+           &GuestRouter::start),
+    routed({"guest-power-off", kOperator, kChanges, guest_verb<core::GuestVerb::stop>},
+           &GuestRouter::stop),
+    routed({"guest-retry", kOperator, kChanges, guest_verb<core::GuestVerb::retry>},
+           &GuestRouter::retry),
+    between_hosts({"guest-release", kRoot, kChanges, guest_verb<core::GuestVerb::release>}),
+    between_hosts({"guest-adopt", kRoot, kChanges, guest_verb<core::GuestVerb::adopt>}),
+    between_hosts({"guest-definition", kRoot, kInforms,
+                   if_served<&CommandHandlers::definitions, &DefinitionExchange::take>}),
+    between_hosts({"images-check", kRoot, kInforms, images_check}),
+    {"may-start", kRoot, kInforms, action<&Requests::hook, &HookRequests::may_start>},
+
+    // Migrations. An older wardomd refuses the second name, where it would ignore new fields.
+    routed({"guest-migrate", kOperator, kChanges, for_desk<&MigrationDesk::migrate>},
+           &GuestRouter::migrate),
+    routed({"migration-request", kOperator, kChanges, for_desk<&MigrationDesk::migrate>},
+           &GuestRouter::migrate),
+    {"migration-list", kViewer, kReads, for_finder<&MigrationFinder::list>},
+    {"migration-show", kViewer, kReads, for_finder<&MigrationFinder::show>},
+    {"migration-cancel", kOperator, kChanges, for_finder<&MigrationFinder::cancel>},
+    {"migration-wait", kOperator, kReads, for_finder<&MigrationFinder::wait>},
+    between_hosts({"migration-records", kRoot, kReads, for_finder<&MigrationFinder::records>}),
+    between_hosts({"migration-cancel-here", kRoot, kChanges, for_desk<&MigrationDesk::cancel>}),
+    between_hosts({"migration-wait-here", kRoot, kReads, for_desk<&MigrationDesk::wait>}),
+    between_hosts({"migration-copy", kRoot, kInforms,
+                   for_migrations<&Migrations::tracker, &MigrationTracker::take_copy>}),
+    between_hosts({"migration-probe", kRoot, kReads,
+                   for_migrations<&Migrations::verifier, &MigrationVerifier::probe>}),
+
+    // The cluster key.
+    {"key-status", kViewer, kReads, view<key_status>},
+    {"key-rotate", kAdmin, kChanges, action<&Requests::keys, &KeyRequests::change_key>},
+    {"key-give-up", kAdmin, kChanges, action<&Requests::keys, &KeyRequests::give_up_key>},
+
+    // The state volume.
+    {"volume-show", kAdmin, kReads, for_volume},
+    {"volume-check", kAdmin, kReads, for_volume},
+    {"volume-hold", kAdmin, kChanges, for_volume},
+    {"volume-resume", kAdmin, kChanges, for_volume},
+
+    // The certificates for migrations.
+    {"migration-tls-hosts", kRoot, kReads, for_tls<&MigrationTls::list_hosts>},
+    {"migration-tls-forward", kRoot, kChanges, for_tls<&MigrationTls::forward>},
+    between_hosts({"migration-tls-step", kRoot, kChanges, for_tls<&MigrationTls::step>}),
+
+    // The quorum device.
+    {"quorum-look", kRoot, kReads, for_quorum<wire::DeviceStep::look>},
+    {"quorum-try", kRoot, kReads, for_quorum<wire::DeviceStep::trial>},
+    {"quorum-write", kRoot, kChanges, for_quorum<wire::DeviceStep::write>},
+
+    // Reports.
+    {"report-list", kViewer, kReads, for_reports<&ReportDesk::list>},
+    {"report-test", kAdmin, kChanges, for_reports<&ReportDesk::test>},
+
+    // The audit trail.
+    {"audit", kViewer, kReads, for_audit<&AuditDesk::list>},
+    {"audit-verify", kViewer, kReads, for_audit<&AuditDesk::verify>},
+    between_hosts({"audit-offer", kRoot, kInforms, for_audit<&AuditDesk::offer>}),
+    between_hosts({"audit-heads", kRoot, kReads, for_audit<&AuditDesk::heads>}),
+    between_hosts({"audit-fetch", kRoot, kReads, for_audit<&AuditDesk::fetch>}),
+
+    // Pacemaker's agents.
+    {"guest-start", kRoot, kChanges, action<&Requests::pacemaker, &PacemakerRequests::start>},
+    {"guest-stop", kRoot, kChanges, action<&Requests::pacemaker, &PacemakerRequests::stop>},
+    {"guard", kRoot, kInforms, for_pacemaker<&PacemakerDesk::take_guard>},
+    for_alerts({"pacemaker-alert", kRoot, kInforms, for_pacemaker<&PacemakerDesk::take_alert>}),
+});
+
+std::optional<json::value> quota_refusal(const CommandWatch* watch, const Command& command,
+                                         const json::object& request) {
+  if (command.effect != kChanges || watch == nullptr || !watch->may_change) return std::nullopt;
+  const auto caller = control::caller_of(request);
+  if (caller.role == kRoot) return std::nullopt;
+  const auto allowed = watch->may_change({caller, {}, request});
+  if (allowed) return std::nullopt;
+  return control::reply_refused(control::Refused::rate, allowed.error().message);
+}
+
+control::Answer watched(const CommandHandlers& handlers, const Command& command, Socket socket,
+                        const json::object& request, const control::Answer& answer) {
+  if (command.effect != kChanges || handlers.watch == nullptr || !handlers.watch->on_change)
+    return answer;
+  const auto origin = socket == Socket::relay ? text_of(request, kFromHost) : std::string();
+  auto on_answer = handlers.watch->on_change({control::caller_of(request), origin, request});
+  if (!on_answer) return answer;
+  auto tell = control::answered_once(
+      [on_answer = std::move(on_answer),
+       watch = std::weak_ptr(handlers.watch->lifetime)](const json::value& reply) {
+        if (!watch.expired()) on_answer(reply);
+      });
+  return [tell = std::move(tell), answer](json::value reply) {
+    tell(reply);
+    answer(std::move(reply));
+  };
+}
+
+control::Answer with_ring_bytes(control::Answer answer, Relay::Meter meter) {
+  return [answer = std::move(answer), meter = std::move(meter)](json::value reply) {
+    if (*meter > 0) reply.as_object()[control::kRingBytesField] = *meter;
+    answer(std::move(reply));
+  };
+}
+
+}  // namespace
+
+std::span<const Command> commands() { return kCommands; }
+
+const Command* find_command(std::string_view name) {
+  const auto command = std::ranges::find(kCommands, name, &Command::name);
+  return command == kCommands.end() ? nullptr : &*command;
+}
+
+void dispatch(const CommandHandlers& handlers, Socket socket, const json::object& request,
+              const control::Answer& answer) {
+  const auto name = text_of(request, "do");
+  const auto* command = find_command(name);
+  const bool known = command != nullptr;
+  if (socket == Socket::alerts && !(known && command->on_alert_socket))
+    return answer(control::reply_error(kUsage, "only alerts of Pacemaker are taken here"));
+  if (socket == Socket::relay && !(known && command->relayed))
+    return answer(control::reply_error(kUsage, "\"" + name + "\" is not taken from other hosts"));
+  const bool routes =
+      known && socket == Socket::control && command->route != nullptr && handlers.router != nullptr;
+  if (!known || (!routes && command->handler == nullptr))
+    return answer(control::reply_error(
+        kUsage, "unknown request \"" + name + "\"; is wardomctl of another release?"));
+  // Only where a request enters: the steps that a host asks of others for it are root's.
+  const auto caller = control::caller_of(request);
+  const bool by_user = socket == Socket::control && caller.role != kRoot;
+  if (by_user)
+    if (auto refusal = role_refusal(handlers.sight().config.access, caller, request))
+      return answer(std::move(*refusal));
+  if (socket == Socket::control)
+    if (auto refusal = quota_refusal(handlers.watch, *command, request))
+      return answer(std::move(*refusal));
+  const auto run = [&](const control::Answer& to) {
+    const auto reply = watched(handlers, *command, socket, request, to);
+    if (routes) return (handlers.router->*command->route)(request, reply);
+    command->handler(handlers, request, reply);
+  };
+  if (!by_user || handlers.other_hosts == nullptr) return run(answer);
+  const auto meter = std::make_shared<std::uint64_t>(0);
+  handlers.other_hosts->metered(meter, [&] { run(with_ring_bytes(answer, meter)); });
+}
+
+}  // namespace wardom::daemon

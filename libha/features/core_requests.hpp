@@ -1,0 +1,61 @@
+// Hands checked requests to the core, and its replies back to whoever asked.
+#pragma once
+
+#include <boost/json/object.hpp>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+#include <utility>
+
+#include "libha/control/control_server.hpp"
+#include "libha/features/request_parts.hpp"
+
+namespace wardom::daemon {
+
+// Completes "GUEST ..." if another domain protects it, else empty. Error: that is not known.
+using OwnerFound = std::function<void(const Result<std::string>&)>;
+
+class CoreRequests {
+ public:
+  // submit: gives an input to the loop.
+  CoreRequests(SightSource sight, std::function<void(core::Input)> submit);
+
+  Sight sight() const { return sight_(); }
+  // Like no other, of the core or of an earlier run of the daemon.
+  Ticket ticket();
+  // An input that has no reply.
+  void tell(core::Input input) { submit_(std::move(input)); }
+  // Fills in the input's `request`.
+  template <class Input>
+  void submit(Input input, const control::Answer& answer) {
+    if (waiting_.size() >= kMaxPending) return answer(too_many());
+    input.request = ticket();
+    waiting_.emplace(input.request, answer);
+    submit_(std::move(input));
+  }
+  // Also fills in who asks.
+  void submit_for_domain(core::OperatorAsk ask, const boost::json::object& request,
+                         const control::Answer& answer);
+  void on_reply(const core::Reply& reply);
+
+  // For a cluster of several domains: the core knows only its own.
+  void search_owners_by(std::function<void(GuestId, OwnerFound)> search) {
+    search_ = std::move(search);
+  }
+  bool has_other_domains() const { return static_cast<bool>(search_); }
+  void find_foreign_owner(GuestId guest, OwnerFound then) const;
+  bool is_recorded_here(GuestId guest) const;
+  // Before a guest comes to be protected in this domain: `then`, or a refusal to `answer`.
+  void unless_owned_elsewhere(const GuestEntry& guest, const control::Answer& answer,
+                              std::function<void()> then) const;
+
+ private:
+  SightSource sight_;
+  std::function<void(core::Input)> submit_;
+  std::function<void(GuestId, OwnerFound)> search_;
+  std::map<Ticket, control::Answer> waiting_;
+  std::uint64_t last_;
+};
+
+}  // namespace wardom::daemon

@@ -1,0 +1,26 @@
+// One spelling for the many ways to name a disk. Pure; any thread.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "libha/features/guests/disks/guest_disks.hpp"
+
+namespace wardom::guestdisks {
+
+inline constexpr std::string_view kVolumePrefix = "volume:";
+// Keys by device and inode number hold on one host, and only until the next mount.
+inline constexpr std::string_view kInodePrefix = "inode:";
+
+// Without `//`, `.` and `..`.
+std::string path_key(const std::string& path);
+
+// "nbd://host:10809/export", "iscsi:IQN/LUN", "rbd:pool/image". An IQN is unique by itself, and a
+// Ceph cluster has many monitors, so their hosts are left out. An empty port is the default one.
+std::string network_key(const std::string& protocol, const std::string& host,
+                        const std::string& port, const std::string& name);
+
+// With the keys that follow from the text alone, such as the LUN behind /dev/disk/by-path.
+Disk disk_at(std::string source, Access access, bool qcow2);
+
+}  // namespace wardom::guestdisks

@@ -1,0 +1,103 @@
+#include "libha/features/guests/guest_names.hpp"
+
+#include <boost/json.hpp>
+#include <map>
+#include <set>
+
+#include "libha/control/relay/request_fields.hpp"
+#include "libha/core/model/local_guest.hpp"
+
+namespace wardom::daemon {
+namespace {
+
+namespace json = boost::json;
+
+// `guest`: empty for all.
+std::vector<FoundGuest> in_libvirt_as(const Sight& sight, const std::string& guest) {
+  const auto uuid = parse_bits(guest);
+  std::vector<FoundGuest> found;
+  for (const auto& [id, seen] : sight.loop.member().all_seen_here())
+    if ((seen.defined || core::runs(&seen)) &&
+        (guest.empty() || seen.name == guest || (uuid && GuestId{*uuid} == id)))
+      found.push_back({id, seen.name, sight.self.id, core::runs(&seen)});
+  return found;
+}
+
+}  // namespace
+
+Result<json::value> find_guests(const Sight& sight, const json::object& request) {
+  const auto& member = sight.loop.member();
+  if (!member.hypervisor_answers()) return failure("libvirt does not answer on " + sight.self.name);
+  const auto guest = text_of(request, "guest");
+  std::set<GuestId> left_out;
+  if (guest.empty())
+    for (const auto& id : member.protected_guests()) left_out.insert(id);
+  json::array list;
+  for (const auto& one : in_libvirt_as(sight, guest))
+    if (!left_out.contains(one.guest))
+      list.push_back(
+          json::object{{"uuid", to_uuid(one.guest)}, {"name", one.name}, {"runs", one.runs}});
+  return json::value(std::move(list));
+}
+
+std::vector<FoundGuest> read_found(HostId host, const json::value& result) {
+  std::vector<FoundGuest> found;
+  if (!result.is_array()) return found;
+  for (const auto& one : result.get_array()) {
+    const auto* fields = one.if_object();
+    const auto uuid = fields == nullptr ? std::nullopt : parse_bits(text_of(*fields, "uuid"));
+    if (!uuid) continue;
+    const auto* runs = fields->if_contains("runs");
+    found.push_back(
+        {GuestId{*uuid}, text_of(*fields, "name"), host, runs != nullptr && *runs == true});
+  }
+  return found;
+}
+
+std::vector<FoundGuest> recorded_as(const Sight& sight, const std::string& guest) {
+  const auto uuid = parse_bits(guest);
+  std::vector<FoundGuest> found;
+  for (const auto& view : sight.loop.member().guests())
+    if (view.entry.name == guest || (uuid && GuestId{*uuid} == view.entry.guest))
+      found.push_back({view.entry.guest, view.entry.name, view.recorded_on});
+  return found;
+}
+
+std::string ambiguity(const Sight& sight, const std::string& name,
+                      const std::vector<FoundGuest>& found) {
+  std::map<GuestId, HostId> distinct;
+  for (const auto& one : found) {
+    if (to_uuid(one.guest) == name) return {};
+    distinct.emplace(one.guest, one.host);
+  }
+  if (distinct.size() < 2) return {};
+  const Names names(sight.config, sight.loop.member());
+  std::string list;
+  for (const auto& [guest, host] : distinct)
+    list += (list.empty() ? "" : ", ") + to_uuid(guest) + " (on " + names.host_text(host) + ")";
+  return "the name is ambiguous: several guests are called " + name +
+         "; name one by its UUID: " + list;
+}
+
+std::string namesakes_here(const Sight& sight, const std::string& name) {
+  auto found = recorded_as(sight, name);
+  if (found.empty()) return {};
+  for (auto& one : in_libvirt_as(sight, name)) found.push_back(std::move(one));
+  return ambiguity(sight, name, found);
+}
+
+std::string unique_name(const Sight& sight, const core::GuestView& view) {
+  const auto& entry = view.entry;
+  return namesakes_here(sight, entry.name).empty() ? entry.name : to_uuid(entry.guest);
+}
+
+bool holder_has_rebooted(const Sight& sight, const core::GuestView& view) {
+  if (view.owner == kNoHost) return false;
+  const auto& member = sight.loop.member();
+  const auto* owner = member.evidence().find(view.owner);
+  if (owner == nullptr) return false;  // wardom.toml names it no more
+  const auto now = view.owner == sight.self.id ? member.incarnation() : owner->incarnation();
+  return now.number > view.entry.holder.number;
+}
+
+}  // namespace wardom::daemon

@@ -1,0 +1,41 @@
+// Which guest a name stands for, and which host has it. Pure.
+#pragma once
+
+#include <boost/json/object.hpp>
+#include <boost/json/value.hpp>
+#include <string>
+#include <vector>
+
+#include "libha/features/status/views.hpp"
+
+namespace wardom::daemon {
+
+// A guest that the libvirt of a host has, or that is recorded as a host's.
+struct FoundGuest {
+  GuestId guest;
+  std::string name;
+  HostId host;
+  bool runs{false};
+};
+
+// The view "guest-find": the guests of this host's libvirt that have the request's `guest` as
+// their name or UUID; without one, all that are not protected.
+Result<boost::json::value> find_guests(const Sight& sight, const boost::json::object& request);
+// Reads that view. What makes no sense is left out.
+std::vector<FoundGuest> read_found(HostId host, const boost::json::value& result);
+// The protected guests with that name or UUID.
+std::vector<FoundGuest> recorded_as(const Sight& sight, const std::string& guest);
+
+// Why the name is ambiguous, with the UUIDs; empty: these are all the same guest.
+std::string ambiguity(const Sight& sight, const std::string& name,
+                      const std::vector<FoundGuest>& found);
+// The same among the protected guests and those of this host's libvirt. Empty too if no protected
+// guest has that name.
+std::string namesakes_here(const Sight& sight, const std::string& name);
+// Its name, or its UUID if that is ambiguous here.
+std::string unique_name(const Sight& sight, const core::GuestView& view);
+
+// Its owner has booted since it wrote that record, and no verdict on the earlier boot stands yet.
+bool holder_has_rebooted(const Sight& sight, const core::GuestView& view);
+
+}  // namespace wardom::daemon

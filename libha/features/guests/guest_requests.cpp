@@ -1,0 +1,56 @@
+#include "libha/features/guests/guest_requests.hpp"
+
+#include <boost/json.hpp>
+#include <string>
+
+#include "libha/control/relay/request_fields.hpp"
+#include "libha/core/base/exit_codes.hpp"
+#include "libha/core/base/local_formats.hpp"
+
+namespace wardom::daemon {
+namespace {
+
+namespace json = boost::json;
+using control::reply_error;
+
+}  // namespace
+
+// `guest`: a UUID. The router has checked the command against what its own host knows.
+void GuestRequests::command(core::GuestVerb verb, const json::object& request,
+                            const control::Answer& answer) {
+  const auto timeout = time_of(request, "patience_ms", kMostGuestCommand, kUsualGuestCommand);
+  const auto shutdown = time_of(request, "shutdown_ms", kMostGuestCommand, Duration::zero());
+  if (!timeout || !shutdown) return answer(bad_times());
+  const auto sight = core_.sight();
+  const auto& member = sight.loop.member();
+  if (!has_read_all(member)) return answer(not_yet());
+  const auto guest = text_of(request, "guest");
+  const auto view = member.guest_called(guest);
+  if (!view) return answer(reply_error(kFailed, no_guest(guest)));
+  if (view->entry.manager == Manager::pacemaker &&
+      (verb != core::GuestVerb::adopt || view->entry.wanted == Wanted::running))
+    return answer(reply_error(kRefused, use_pcs(view->entry.name, verb)));
+  // A guest that is held here would be given up, and nobody would assign it.
+  const bool claims = verb != core::GuestVerb::stop || view->owner != sight.self.id;
+  if (claims && view->running != core::Running::yes &&
+      member.lock(sight.loop.now().at).decider == kNoHost)
+    return answer(reply_error(kNotYet, "no host decides now; see `wardomctl status`"));
+  core_.submit(
+      core::GuestCommand{{}, view->entry.guest, verb, *timeout, *shutdown, asker(sight, request)},
+      answer);
+}
+
+json::value bad_times() {
+  return reply_error(kUsage, "patience_ms and shutdown_ms are numbers from 0 to 3600000");
+}
+
+std::string use_pcs(const std::string& guest, core::GuestVerb verb) {
+  const std::string command = verb == core::GuestVerb::stop    ? "disable"
+                              : verb == core::GuestVerb::retry ? "cleanup"
+                              : verb == core::GuestVerb::adopt ? "delete"
+                                                               : "enable";
+  return guest + " is managed by Pacemaker: use `pcs resource " + command +
+         " RESOURCE`; `pcs resource config` shows which resource has it";
+}
+
+}  // namespace wardom::daemon

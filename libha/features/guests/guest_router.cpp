@@ -1,0 +1,503 @@
+#include "libha/features/guests/guest_router.hpp"
+
+#include <algorithm>
+#include <boost/json.hpp>
+#include <chrono>
+#include <map>
+
+#include "libha/base/text/join.hpp"
+#include "libha/control/relay/request_fields.hpp"
+#include "libha/core/base/exit_codes.hpp"
+#include "libha/core/base/local_formats.hpp"
+#include "libha/core/model/guest_life.hpp"
+#include "libha/core/model/local_disks.hpp"
+#include "libha/features/guests/admission.hpp"
+#include "libha/features/guests/guest_requests.hpp"
+#include "libha/features/migration/migration_request.hpp"
+
+namespace wardom::daemon {
+namespace {
+
+namespace json = boost::json;
+using control::reply_error;
+using control::reply_with;
+
+constexpr Duration kSearchTimeout = std::chrono::seconds{3};
+// For a request that names no time, and beyond the time that one names.
+constexpr Duration kPassTimeout = std::chrono::seconds{22};
+constexpr Duration kPassMargin = std::chrono::seconds{15};
+// A success waits so long for this host to read it, so that the next command here goes by it.
+constexpr Duration kSettleTimeout = std::chrono::seconds{2};
+
+bool succeeded(const json::value& reply) { return reply.at("ok") == true; }
+
+std::string name_of_host(const Sight& sight, HostId host) {
+  return Names(sight.config, sight.loop.member()).host_text(host);
+}
+
+// Of an unprotected guest: where it runs; else where it is defined. `first` wins among several.
+Result<HostId> host_of_definition(const Sight& sight, const std::vector<FoundGuest>& found,
+                                  HostId first) {
+  const bool runs = std::ranges::any_of(found, &FoundGuest::runs);
+  std::vector<std::string> hosts;
+  HostId host = kNoHost;
+  for (const auto& one : found) {
+    if (one.runs != runs) continue;
+    if (one.host == first) return one.host;
+    host = one.host;
+    hosts.push_back(name_of_host(sight, host));
+  }
+  if (hosts.size() == 1) return host;
+  return failure(found.front().name + (runs ? " runs on " : " is off, and defined on ") +
+                 joined(hosts, " and ") + "; choose one with --on HOST");
+}
+
+// A host may be running guests although its wardomd cannot say which.
+bool a_running_host_is_silent(const Sight& sight) {
+  using enum core::HostState;
+  return std::ranges::any_of(sight.loop.member().hosts(sight.loop.now().at), [](const auto& host) {
+    const auto state = host.judged.state;
+    return state == daemon_down || state == suspect || state == isolated || state == split;
+  });
+}
+
+// Protecting another copy would kill the one that runs. Empty: none runs on a host but `chosen`.
+std::string runs_elsewhere(const Sight& sight, const std::vector<FoundGuest>& found,
+                           HostId chosen) {
+  std::string why;
+  for (const auto& one : found) {
+    if (!one.runs) continue;
+    if (one.host == chosen) return {};
+    why = one.name + " runs on " + name_of_host(sight, one.host) +
+          "; leave out --on, or shut it down there first";
+  }
+  return why;
+}
+
+// Of a protected guest without an owner, the copies that may replace its record: one that runs, or
+// that of its last host. Else this host's, which the core refuses if it is from an earlier stay.
+std::vector<FoundGuest> current_copies(std::vector<FoundGuest> found, HostId last, HostId self) {
+  const bool on_last = std::ranges::find(found, last, &FoundGuest::host) != found.end();
+  std::erase_if(found, [&](const FoundGuest& one) {
+    return !one.runs && one.host != (on_last ? last : self);
+  });
+  return found;
+}
+
+// A guest stays at `home` unless that is in maintenance, or is being evacuated and not asked for.
+// `wanted`: kNoHost for any host.
+Result<HostId> host_to_start_on(const Sight& sight, const core::GuestView& view, HostId home,
+                                HostId wanted) {
+  const auto& member = sight.loop.member();
+  if (wanted == kNoHost) wanted = core::disk_host(view.entry);
+  if (const auto no = core::disks_elsewhere(view.entry, wanted); !no.empty())
+    return failure(view.entry.name + " is not started: " + Names(sight.config, member).in_text(no));
+  const auto in_maintenance = [&](HostId host) {
+    const auto& maintenance = member.maintenance(host);
+    return maintenance && maintenance->on;
+  };
+  const auto now = sight.loop.now().at;
+  const bool runs = view.entry.wanted == Wanted::running;
+  const bool may_stay =
+      home != kNoHost && (wanted == kNoHost || wanted == home) && (runs || !in_maintenance(home));
+  const auto evacuates_home = [&](const core::HealthView& host) {
+    return host.host == home && host.in_force && host.state == core::HealthState::evacuating;
+  };
+  if (may_stay &&
+      (runs || wanted == home || std::ranges::none_of(member.health(now).hosts, evacuates_home)))
+    return home;
+  const auto place = member.place_for(view.entry, wanted, now);
+  if (place.target != kNoHost) return place.target;
+  if (may_stay) return home;
+  const auto why = Names(sight.config, member).in_text(place.why);
+  if (wanted == kNoHost) return failure("no host can take " + view.entry.name + ": " + why);
+  return failure(name_of_host(sight, wanted) + " cannot take " + view.entry.name + ": " +
+                 (in_maintenance(wanted)   ? "it is in maintenance"
+                  : place.rejected.empty() ? "it is not fit for guests; see `wardomctl status`"
+                                           : why));
+}
+
+// For a guest that is off and has no host: its definition belongs with its disks.
+HostId host_to_adopt(const Sight& sight, const Relay& relay, const GuestEntry& guest) {
+  const HostId host = core::disk_host(guest);
+  return host != kNoHost && relay.why_unreachable(host).empty() ? host : sight.self.id;
+}
+
+// The record of which copy counts is enforced only while the guest is protected.
+control::Answer with_disk_warning(const Sight& sight, const GuestEntry& guest,
+                                  const control::Answer& answer) {
+  const HostId host = core::disk_host(guest);
+  if (host == kNoHost) return answer;
+  std::vector<std::string> stale;
+  stale.reserve(guest.local_disks.stale.size());
+  for (const auto& copy : guest.local_disks.stale) stale.push_back(name_of_host(sight, copy.host));
+  return with_field(
+      answer, "warning",
+      json::value("its current disks are on " + name_of_host(sight, host) + "; a copy on " +
+                  (stale.empty() ? "" : joined(stale) + " or ") +
+                  "any other host is stale or incomplete, and nothing keeps `virsh start` from " +
+                  "booting it now"));
+}
+
+// A start or a stop does no harm if it is repeated, and a silent host may just have died.
+control::Answer again_after_silence(control::Answer answer) {
+  return [answer = std::move(answer)](json::value reply) {
+    if (reply.as_object().contains("silent")) reply.as_object()["exit"] = kNotYet;
+    answer(std::move(reply));
+  };
+}
+
+auto runs_on(HostId host) {
+  return [host](const std::optional<core::GuestView>& view) {
+    return view && view->owner == host && view->entry.phase == GuestPhase::holding &&
+           view->entry.wanted == Wanted::running;
+  };
+}
+
+}  // namespace
+
+// ---- guests that need not be protected ----------------------------------------------------------
+
+void GuestRouter::search(const std::string& guest, std::function<void(const Search&)> then) {
+  relay_.ask_all({{"do", "guest-find"}, {"guest", guest}}, kSearchTimeout,
+                 [this, then = std::move(then)](Relay::Replies replies) {
+                   Search search;
+                   for (const auto& [host, reply] : replies.by_host) {
+                     if (!succeeded(reply))
+                       replies.silent[host] = text_of(reply.get_object(), "error");
+                     else
+                       for (auto& one : read_found(host, reply.at("result")))
+                         search.found.push_back(std::move(one));
+                   }
+                   for (const auto& [host, why] : replies.silent)
+                     search.unasked.push_back(name_of_host(sight_(), host) + " (" + why + ")");
+                   then(search);
+                 });
+}
+
+void GuestRouter::list_unprotected(const json::object& /*request*/, const control::Answer& answer) {
+  if (!has_read_all(sight_().loop.member())) return answer(not_yet());
+  search("", [this, answer](const Search& search) {
+    json::array running;
+    for (const auto& one : search.found)
+      if (one.runs)
+        running.push_back(
+            json::object{{"name", one.name}, {"host", name_of_host(sight_(), one.host)}});
+    std::map<GuestId, std::string> distinct;
+    for (const auto& one : search.found) distinct.emplace(one.guest, one.name);
+    json::array guests;
+    for (const auto& [guest, name] : distinct)
+      guests.push_back(json::object{{"uuid", to_uuid(guest)}, {"name", name}});
+    answer(reply_with(json::object{{"guests", std::move(guests)},
+                                   {"running", std::move(running)},
+                                   {"silent", json::value_from(search.unasked)}}));
+  });
+}
+
+void GuestRouter::check(const json::object& request, const control::Answer& answer) {
+  to_definition(request, false, answer);
+}
+
+void GuestRouter::protect(const json::object& request, const control::Answer& answer) {
+  to_definition(request, true, answer);
+}
+
+void GuestRouter::to_definition(const json::object& request, bool protects,
+                                const control::Answer& answer) {
+  const auto guest = text_of(request, "guest");
+  if (guest.empty()) return answer(reply_error(kUsage, "no guest is named"));
+  if (const auto on = text_of(request, "on"); !on.empty()) {
+    const auto* host = member_called(sight_(), on);
+    if (host == nullptr) return answer(no_host(on));
+    if (!protects) return relay_.ask(host->id, request, kPassTimeout, answer);
+    return search(guest, [this, request, answer, chosen = host->id](const Search& search) {
+      if (const auto why = runs_elsewhere(sight_(), search.found, chosen); !why.empty())
+        return answer(reply_error(kRefused, why));
+      relay_.ask(chosen, request, kPassTimeout, answer);
+    });
+  }
+  search(guest, [this, request, protects, answer](const Search& search) {
+    to_found(search, request, protects, answer);
+  });
+}
+
+void GuestRouter::to_found(const Search& search, json::object request, bool protects,
+                           const control::Answer& answer) {
+  const auto sight = sight_();
+  const auto name = text_of(request, "guest");
+  auto all = recorded_as(sight, name);
+  all.insert(all.end(), search.found.begin(), search.found.end());
+  if (const auto more = ambiguity(sight, name, all); !more.empty())
+    return answer(reply_error(kUsage, more));
+  // libvirt may not have told of a new guest yet, so it is asked.
+  if (all.empty()) {
+    const auto elsewhere =
+        search.unasked.empty()
+            ? "; no other host of the domain has it either"
+            : "; if it is on one of these, run the command there: " + joined(search.unasked);
+    return relay_.ask(sight.self.id, request, kPassTimeout, [answer, elsewhere](json::value reply) {
+      if (!succeeded(reply) && text_of(reply.get_object(), "error").starts_with("libvirt on "))
+        reply.at("error").as_string() += elsewhere;
+      answer(std::move(reply));
+    });
+  }
+  const GuestId guest = all.front().guest;
+  const auto view = sight.loop.member().guest_called(to_uuid(guest));
+  // Any host can check a protected guest by its record.
+  HostId host = sight.self.id;
+  const auto found =
+      view ? current_copies(search.found, view->last_held_on, sight.self.id) : search.found;
+  if (view && view->owner != kNoHost) {
+    const bool reachable = relay_.why_unreachable(view->owner).empty();
+    if (protects && !reachable && waits_for_owner(*view, answer)) return;
+    if (protects || reachable) host = view->owner;
+  } else if (!found.empty()) {
+    // Who names a guest here means this host's definition; `--all` says nothing of the kind.
+    const bool named = view || !request.contains("one_of_all");
+    const auto chosen = host_of_definition(sight, found, named ? sight.self.id : kNoHost);
+    if (!chosen) return answer(reply_error(kUsage, chosen.error().message));
+    host = chosen.value();
+    if (protects && !view && !search.unasked.empty() &&
+        (host != sight.self.id || a_running_host_is_silent(sight)) &&
+        std::ranges::none_of(found, &FoundGuest::runs))
+      return answer(reply_error(kRefused, name + " is off on " + name_of_host(sight, host) +
+                                              ", but may run on " + joined(search.unasked) +
+                                              "; if it does not, add --on " +
+                                              name_of_host(sight, host)));
+  } else if (protects) {
+    return answer(reply_error(kFailed, name + " is protected already, and no host has it now; " +
+                                           "use `wardomctl guest set` or `guest start`"));
+  }
+  if (!protects) return pass(host, guest, std::move(request), answer);
+  auto shown =
+      once_shown(guest, [host](const Record& now) { return now && now->owner == host; }, answer);
+  if (!view && found.size() > 1 && std::ranges::none_of(found, &FoundGuest::runs))
+    shown = with_field(shown, "warning",
+                       json::value("other hosts define it too, and the definition of " +
+                                   name_of_host(sight, host) +
+                                   " was taken; check its disks with `wardomctl guest show`"));
+  pass(host, guest, std::move(request), shown);
+}
+
+// ---- protected guests ---------------------------------------------------------------------------
+
+// nullopt: the request is answered.
+GuestRouter::Record GuestRouter::resolve(const json::object& request,
+                                         const control::Answer& answer) const {
+  const auto sight = sight_();
+  const auto& member = sight.loop.member();
+  const auto guest = text_of(request, "guest");
+  if (const auto more = namesakes_here(sight, guest); !more.empty()) {
+    answer(reply_error(kUsage, more));
+    return std::nullopt;
+  }
+  auto view = member.guest_called(guest);
+  if (!view) answer(has_read_all(member) ? reply_error(kFailed, no_guest(guest)) : not_yet());
+  return view;
+}
+
+// Its owner is gone, and not proved to be yet. true: the request is answered.
+bool GuestRouter::waits_for_owner(const core::GuestView& view,
+                                  const control::Answer& answer) const {
+  if (view.owner == kNoHost) return false;
+  const auto sight = sight_();
+  const auto& member = sight.loop.member();
+  const auto now = sight.loop.now().at;
+  const auto owner = name_of_host(sight, view.owner);
+  if (holder_has_rebooted(sight, view)) {
+    answer(reply_error(kNotYet, view.entry.name + " was on " + owner + " before its reboot, and " +
+                                    "that boot is not proved to be over yet"));
+    return true;
+  }
+  // NOLINTBEGIN(performance-inefficient-string-concatenation): at most once
+  for (const auto& host : member.hosts(now)) {
+    if (host.host != view.owner || host.host == sight.self.id) continue;
+    const auto state = host.judged.state;
+    // It may be on its way down, or up.
+    if (state == core::HostState::daemon_down || state == core::HostState::left) {
+      answer(reply_error(kNotYet, view.entry.name + " belongs to " + owner +
+                                      ", whose wardomd does not run and which is not proved dead" +
+                                      "; start wardomd, and run the command on " + owner +
+                                      ", or, if you have seen it off, run `wardomctl host " +
+                                      "confirm-dead " + owner + "`"));
+      return true;
+    }
+    if (!silent(state)) continue;
+    answer(reply_error(
+        kNotYet,
+        view.entry.name + " belongs to " + owner + ", which is silent and not proved " +
+            "dead yet (" + Names(sight.config, member).in_text(proof_text(sight, host, now)) +
+            "); if you have seen it off, run `wardomctl host confirm-dead " + owner + "`"));
+    return true;
+  }
+  // NOLINTEND(performance-inefficient-string-concatenation)
+  return false;
+}
+
+void GuestRouter::unprotect(const json::object& request, const control::Answer& answer) {
+  const auto view = resolve(request, answer);
+  if (!view) return;
+  const auto& entry = view->entry;
+  const auto done = once_shown(
+      entry.guest, [](const Record& now) { return !now; },
+      with_disk_warning(sight_(), entry, answer));
+  // A host can end the protection by its own record, even of an earlier boot.
+  const bool by_record = (core::is_active(entry.phase) || entry.manager == Manager::pacemaker) &&
+                         relay_.why_unreachable(view->recorded_on).empty();
+  if (!by_record && waits_for_owner(*view, answer)) return;
+  if (view->owner != kNoHost || by_record)
+    return pass(view->recorded_on, entry.guest, request, done);
+  auto timed = request;
+  timed["patience_ms"] = whole_ms(kPassTimeout);
+  const HostId host = host_to_adopt(sight_(), relay_, entry);
+  pass_after("guest-adopt", host, host, entry.guest, timed, done);
+}
+
+void GuestRouter::migrate(const json::object& request, const control::Answer& answer) {
+  const auto sight = sight_();
+  // Pacemaker asks the source itself, and relies on a failure anywhere else.
+  if (request.contains("to_node")) return relay_.ask(sight.self.id, request, {}, answer);
+  const auto view = resolve(request, answer);
+  if (!view) return;
+  const auto& entry = view->entry;
+  const auto to = text_of(request, "to");
+  const auto* target = member_called(sight, to);
+  if (target == nullptr && !to.empty()) return answer(no_host(to));
+  const auto host_word = to.empty() ? "HOST" : to;
+  if (view->owner == kNoHost)
+    return answer(reply_error(kFailed, entry.name + " runs on no host; `wardomctl guest start " +
+                                           entry.name + " --on " + host_word +
+                                           "` starts it there"));
+  if (target != nullptr && view->owner == target->id && entry.phase == GuestPhase::holding &&
+      (target->id != sight.self.id || request.contains("one_of_several")))
+    return answer(already_on(to));
+  // A retry may have taken it elsewhere, and a dry run or a detached migration nowhere yet.
+  control::Answer done = [this, guest = entry.guest, answer](json::value reply) {
+    const auto* result = succeeded(reply) ? reply.at("result").if_object() : nullptr;
+    const auto* host = result != nullptr && text_of(*result, "state") == "done"
+                           ? member_called(sight_(), text_of(*result, "to"))
+                           : nullptr;
+    (host == nullptr ? answer : once_shown(guest, runs_on(host->id), answer))(std::move(reply));
+  };
+  if (entry.manager == Manager::pacemaker)
+    done = with_field(done, "warning",
+                      json::value("Pacemaker manages it, and takes this for a failure; use "
+                                  "`pcs resource move RESOURCE " +
+                                  host_word + "`"));
+  auto timed = request;
+  timed.emplace("patience_ms", whole_ms(kUsualGuestCommand));
+  pass(view->owner, entry.guest, std::move(timed), done);
+}
+
+void GuestRouter::start(const json::object& request, const control::Answer& answer) {
+  const auto view = resolve(request, answer);
+  if (!view) return;
+  if (view->entry.manager == Manager::pacemaker)
+    return answer(reply_error(kRefused, use_pcs(view->entry.name, core::GuestVerb::start)));
+  bring_up(*view, request, answer);
+}
+
+void GuestRouter::retry(const json::object& request, const control::Answer& answer) {
+  const auto view = resolve(request, answer);
+  if (!view) return;
+  const auto& entry = view->entry;
+  if (entry.manager == Manager::pacemaker)
+    return answer(reply_error(kRefused, use_pcs(entry.name, core::GuestVerb::retry)));
+  if (entry.wanted == Wanted::stopped && entry.phase != GuestPhase::refused)
+    return answer(reply_with(json::object{
+        {"done", true},
+        {"host", nullptr},
+        {"how", "it is off on purpose; `wardomctl guest start " + entry.name + "` starts it"}}));
+  bring_up(*view, request, answer);
+}
+
+void GuestRouter::bring_up(const core::GuestView& view, const json::object& request,
+                           const control::Answer& answer) {
+  const auto sight = sight_();
+  const auto on = text_of(request, "on");
+  const auto* wanted = on.empty() ? nullptr : member_called(sight, on);
+  if (!on.empty() && wanted == nullptr) return answer(no_host(on));
+  if (waits_for_owner(view, answer)) return;
+  // Its last host takes back a guest that is off, with what libvirt has of it there.
+  const bool returns = view.owner == kNoHost && view.entry.wanted == Wanted::stopped &&
+                       relay_.why_unreachable(view.last_held_on).empty();
+  const HostId home = returns ? view.last_held_on : view.owner;
+  const auto chosen = host_to_start_on(sight, view, home, wanted == nullptr ? kNoHost : wanted->id);
+  if (!chosen) return answer(reply_error(kFailed, chosen.error().message));
+  const HostId host = chosen.value();
+  const GuestId guest = view.entry.guest;
+  const auto name = name_of_host(sight, host);
+  auto admitted = answer;
+  if (view.entry.wanted == Wanted::stopped &&
+      !admit_guest(sight, view.entry, kNoHost, host, admitted))
+    return;
+  const auto done = with_field(once_shown(guest, runs_on(host), again_after_silence(admitted)),
+                               "host", json::value(name));
+  auto timed = request;
+  timed.emplace("patience_ms", whole_ms(kUsualGuestCommand));
+  // A guest is not given up for a host that cannot be asked.
+  if (home == kNoHost || home == host || !relay_.why_unreachable(host).empty())
+    return pass(host, guest, std::move(timed), done);
+  pass_after("guest-release", home, host, guest, timed, done);
+}
+
+void GuestRouter::stop(const json::object& request, const control::Answer& answer) {
+  const auto view = resolve(request, answer);
+  if (!view) return;
+  const auto& entry = view->entry;
+  if (entry.manager == Manager::pacemaker)
+    return answer(reply_error(kRefused, use_pcs(entry.name, core::GuestVerb::stop)));
+  if (waits_for_owner(*view, answer)) return;
+  const auto off = [](const Record& now) {
+    return now && now->entry.wanted == Wanted::stopped && !now->entry.parting;
+  };
+  auto timed = request;
+  timed.emplace("patience_ms", whole_ms(kUsualGuestCommand));
+  pass(view->owner == kNoHost ? host_to_adopt(sight_(), relay_, entry) : view->owner, entry.guest,
+       std::move(timed), once_shown(entry.guest, off, again_after_silence(answer)));
+}
+
+// ---- passing on ---------------------------------------------------------------------------------
+
+// By its UUID: that host may know other guests by its name.
+void GuestRouter::pass(HostId host, GuestId guest, json::object request,
+                       const control::Answer& answer) {
+  const auto timeout = time_of(request, "patience_ms", kMostGuestCommand, Duration::zero());
+  if (!timeout) return answer(bad_times());
+  request["guest"] = to_uuid(guest);
+  relay_.ask(host, request, std::max(kPassTimeout, *timeout + kPassMargin), answer);
+}
+
+// The same, once the command `first` has succeeded on `first_host`.
+void GuestRouter::pass_after(const char* first, HostId first_host, HostId host, GuestId guest,
+                             const json::object& request, const control::Answer& answer) {
+  auto before = request;
+  before["do"] = first;
+  pass(first_host, guest, std::move(before),
+       [this, host, guest, request, answer](json::value reply) {
+         if (!succeeded(reply)) return answer(std::move(reply));
+         pass(host, guest, request, answer);
+       });
+}
+
+control::Answer GuestRouter::once_shown(GuestId guest, Shows shows, const control::Answer& answer) {
+  return [this, guest, shows = std::move(shows), answer](json::value reply) {
+    if (!succeeded(reply)) return answer(std::move(reply));
+    settling_.push_back({guest, shows, sight_().loop.now().at + kSettleTimeout,
+                         [answer, reply] { answer(reply); }});
+  };
+}
+
+void GuestRouter::tick() {
+  if (settling_.empty()) return;
+  const auto sight = sight_();
+  for (auto& one : std::exchange(settling_, {})) {
+    if (sight.loop.now().at >= one.until ||
+        one.shows(sight.loop.member().guest_called(to_uuid(one.guest))))
+      one.answer();
+    else
+      settling_.push_back(std::move(one));
+  }
+}
+
+}  // namespace wardom::daemon

@@ -1,0 +1,171 @@
+#include "libha/features/guests/needs/host_check.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <map>
+#include <set>
+
+#include "libha/core/model/needs.hpp"
+#include "libha/features/guests/needs/inspection.hpp"
+#include "libha/features/guests/needs/kernel_facts.hpp"
+#include "libha/features/guests/needs/libvirt_facts.hpp"
+#include "libha/features/guests/needs/path_probe.hpp"
+
+namespace wardom::needs {
+namespace {
+
+class HostLook {
+ public:
+  explicit HostLook(const Site& site, LibvirtAnswers libvirt = {})
+      : site_(site), libvirt_(std::move(libvirt)), probe_(site) {}
+
+  bool lacks(const std::string& need) {
+    const auto name = need.substr(need.find(':') + 1);
+    if (libvirt_.lacking.contains(need)) return true;
+    if (const auto bridge = libvirt_.bridges.find(need); bridge != libvirt_.bridges.end())
+      return !interface_works(site_, bridge->second);
+    if (const auto path = libvirt_.paths.find(need); path != libvirt_.paths.end())
+      return lacks_volume(path->second);
+    if (need.starts_with(need::kInterface)) return !interface_works(site_, name);
+    if (need.starts_with(need::kAddress)) return !can_listen_on(name);
+    if (need.starts_with(need::kHostCpu)) return !are_online(site_, "cpu", name);
+    if (need.starts_with(need::kNumaNode)) return !are_online(site_, "node", name);
+    if (const auto colon = name.find(':'); need.starts_with(need::kMounted))
+      return lacks_mount(name.substr(colon + 1), name.substr(0, colon));
+    if (!name.starts_with('/')) return false;
+    if (need.starts_with(need::kShared)) return lacks_mount(name);
+    if (need.starts_with(need::kNewState))
+      return probe_.look(std::filesystem::path(name).parent_path()).is_missing();
+    // A block device may come with its guest, unless need::kDevice says otherwise.
+    const bool file = need.starts_with(need::kDisk) && !name.starts_with("/dev/");
+    return (file || need.starts_with(need::kDevice) || need.starts_with(need::kState) ||
+            need.starts_with(need::kPath)) &&
+           probe_.look(name).is_missing();
+  }
+
+ private:
+  // `type`: a mount of that type will do as well, but for the host's root.
+  bool lacks_mount(const std::string& path, const std::string& type = {}) {
+    const auto facts = probe_.look(path);
+    if (facts.presence == Presence::no_answer) return true;
+    if (!type.empty() && facts.mount.type == type && facts.mount.point != "/") return false;
+    return !facts.mount.is_shared() && !probe_.is_declared_mount(path, facts) &&
+           !probe_.is_exported(facts);
+  }
+
+  bool lacks_volume(const std::string& path) {
+    const auto facts = probe_.look(path);
+    return facts.is_missing() || (!facts.mount.is_shared() && !probe_.is_declared(path, facts) &&
+                                  !probe_.is_exported(facts));
+  }
+
+  const Site& site_;
+  LibvirtAnswers libvirt_;
+  PathProbe probe_;
+};
+
+bool is_waived(const GuestEntry& guest, const std::string& id) {
+  return std::ranges::find(guest.waived, id) != guest.waived.end();
+}
+
+// All that the XML names, for a guest whose needs do not fit its record.
+need::Needs needs_beyond_record(const GuestEntry& guest, const guestxml::Bindings& bindings) {
+  auto all = bindings.guest.needs;
+  all.insert(all.end(), bindings.needs.begin(), bindings.needs.end());
+  const auto things = guestxml::host_local_things(guest.xml, {});
+  if (!things || !need::has_kind(guest.needs, need::kChecked)) return all;
+  for (const auto& thing : things.value()) {
+    if (thing.severity != guestxml::Severity::blocking || is_waived(guest, thing.name) ||
+        std::ranges::count(guest.needs, need::make(need::kAccepted, thing.name)) != 0)
+      continue;
+    if (thing.kind == guestxml::LocalKind::secret || thing.kind == guestxml::LocalKind::pool_volume)
+      all.push_back(thing.name);
+    else if (!thing.path.empty())
+      all.push_back(need::make(need::kPath, thing.path));
+  }
+  return all;
+}
+
+// A guest that Wardom recovers has run, and so has its state, unless a check has seen that there is
+// none yet: a TPM or UEFI that was added for the next boot.
+need::Needs needs_before_start(const GuestEntry& guest) {
+  need::Needs vital;
+  for (const auto& one : guest.needs)
+    if (one.starts_with(need::kShared) || one.starts_with(need::kMounted) ||
+        one.starts_with(need::kState))
+      vital.push_back(one);
+  const auto things = guestxml::host_local_things(guest.xml, {});
+  if (guest.manager != Manager::wardom || !things) return vital;
+  for (const auto& thing : things.value()) {
+    const bool state =
+        thing.kind == guestxml::LocalKind::vtpm || thing.kind == guestxml::LocalKind::nvram;
+    if (!state || thing.path.empty() || is_waived(guest, thing.name)) continue;
+    const auto unmade = need::make(need::kNewState, thing.path);
+    vital.push_back(std::ranges::count(guest.needs, unmade) != 0
+                        ? unmade
+                        : need::make(need::kState, thing.path));
+  }
+  return vital;
+}
+
+}  // namespace
+
+bool reads_xml(const GuestEntry& guest) {
+  return need::has_kind(guest.needs, need::kCpu) || need::has_kind(guest.needs, need::kRest);
+}
+
+std::vector<std::string> missing_needs(const Site& site, const std::vector<GuestEntry>& guests) {
+  std::map<std::string, std::set<std::string>> told_as;  // by need
+  std::vector<Wanted> wanted;
+  for (const auto& guest : guests) {
+    guestxml::Bindings bindings;
+    if (reads_xml(guest))
+      if (auto read = guestxml::read_bindings(guest.xml)) bindings = std::move(read).value();
+    const auto want = [&](const std::string& need, const std::string& as) {
+      // Until a changed definition is checked, its record has the need of the CPU that it had.
+      const bool cpu = need.starts_with(need::kCpu);
+      if (cpu && std::ranges::count(bindings.needs, need) == 0) return;
+      if (told_as[need].empty())
+        wanted.push_back({need, guest.name, cpu ? bindings.cpu : guestxml::CpuDefinition{}});
+      told_as[need].insert(as);
+    };
+    for (const auto& one : guest.needs) want(one, one);
+    if (need::has_kind(guest.needs, need::kRest))
+      for (const auto& one : needs_beyond_record(guest, bindings))
+        if (std::ranges::count(guest.needs, one) == 0)
+          want(one, need::make(need::kRest, to_uuid(guest.guest)));
+  }
+  if (wanted.empty()) return {};
+  HostLook host(site, ask_needs(site, wanted));
+  std::set<std::string> lacking;
+  for (const auto& [need, names] : told_as)
+    if (host.lacks(need)) lacking.insert(names.begin(), names.end());
+  std::vector<std::string> missing(lacking.begin(), lacking.end());
+  std::ranges::stable_partition(missing, [](const std::string& one) {
+    return !one.starts_with(need::kDisk) && !one.starts_with(need::kState);
+  });
+  missing.resize(std::min(missing.size(), kMaxMissing));
+  std::ranges::sort(missing);
+  return missing;
+}
+
+std::optional<std::string> start_refusal(const Site& site, const GuestEntry& guest, HostId self) {
+  if (need::suspended_on(guest.needs, self))
+    return "its recovery is suspended: its definition is unsafe on other hosts";
+  // Its host has died between a change of the definition and the check of that change.
+  auto checked = guest;
+  if (need::has_kind(guest.needs, need::kChecked) && !is_checked(guest.needs, guest.xml) &&
+      !need::has_kind(guest.needs, need::kSuspended)) {
+    const auto report = inspect(site, {guest.xml, guest.waived, guest.needs});
+    if (!report) return report.error().message;
+    if (const auto& refusals = report.value().refusals; !refusals.empty())
+      return "its last change is unsafe: " + refusals.front().id + ": " + refusals.front().why;
+    checked.needs = report.value().needs;
+  }
+  HostLook host(site);
+  for (const auto& one : needs_before_start(checked))
+    if (host.lacks(one)) return "this host " + need::lack_text(one, guest.name);
+  return std::nullopt;
+}
+
+}  // namespace wardom::needs

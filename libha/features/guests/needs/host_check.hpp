@@ -1,0 +1,26 @@
+// Whether this host meets the needs of guests that others hold. Both calls block for a few
+// Site::timeout at most, so they are not for the daemon's loop.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "libha/core/model/records.hpp"
+#include "libha/features/guests/needs/site.hpp"
+
+namespace wardom::needs {
+
+// For HostTable::missing: sorted, and at most kMaxMissing, of which single disks give way first.
+// What cannot be found out is not missing, but for storage that does not answer.
+std::vector<std::string> missing_needs(const Site& site, const std::vector<GuestEntry>& guests);
+
+// Whether missing_needs() reads the XML of that entry.
+bool reads_xml(const GuestEntry& guest);
+
+// Why the guest must not start on this host now; nullopt: it may. libvirt fails by itself on most
+// of what is missing. This looks for what it would take in silence: TPM state and NVRAM, which it
+// makes anew, and local files in the place of shared ones.
+std::optional<std::string> start_refusal(const Site& site, const GuestEntry& guest, HostId self);
+
+}  // namespace wardom::needs

@@ -1,0 +1,116 @@
+#include "libha/features/guests/needs/kernel_facts.hpp"
+
+#include <net/if.h>
+#include <netdb.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+
+#include "libha/adapters/libvirt/guestxml/cpu_list.hpp"
+#include "libha/core/model/needs.hpp"
+
+namespace wardom::needs {
+namespace {
+
+namespace fs = std::filesystem;
+
+std::string word_in(const fs::path& file) {
+  std::string word;
+  std::ifstream(file) >> word;
+  return word;
+}
+
+std::uint64_t number_in(const fs::path& file) {
+  return std::strtoull(word_in(file).c_str(), nullptr, 0);
+}
+
+bool is_there(const fs::path& path) {
+  std::error_code ignored;
+  return fs::exists(path, ignored);
+}
+
+// What vanishes meanwhile is no error.
+std::vector<std::string> names_in(const fs::path& folder) {
+  std::vector<std::string> names;
+  std::error_code error;
+  for (fs::directory_iterator at(folder, error), end; !error && at != end; at.increment(error))
+    names.push_back(at->path().filename());
+  return names;
+}
+
+std::string default_huge_page_size() {
+  std::ifstream meminfo("/proc/meminfo");
+  std::string word;
+  while (meminfo >> word)
+    if (word == "Hugepagesize:" && meminfo >> word) return word + "KiB";
+  return "none";
+}
+
+}  // namespace
+
+bool interface_works(const Site& site, const std::string& name) {
+  const auto all = fs::path(site.sysfs) / "class/net";
+  if (!is_there(all)) return true;
+  const auto own = all / name;
+  if (!is_there(own)) return false;
+  const auto has_carrier = [&](const std::string& one) {
+    return word_in(all / one / "carrier") == "1";
+  };
+  if (is_there(own / "bridge")) {
+    auto uplinks = names_in(own / "brif");
+    std::erase_if(uplinks, [&](const auto& port) { return is_there(all / port / "tun_flags"); });
+    return (number_in(own / "flags") & IFF_UP) != 0 &&
+           (uplinks.empty() || std::ranges::any_of(uplinks, has_carrier));
+  }
+  // The host's own port of an Open vSwitch bridge may be down while the bridge forwards.
+  const bool has_wire = is_there(own / "device") || is_there(own / "bonding") ||
+                        word_in(own / "iflink") != word_in(own / "ifindex");
+  return !has_wire || has_carrier(name);
+}
+
+bool can_listen_on(const std::string& address) {
+  addrinfo hints{};
+  hints.ai_flags = AI_NUMERICHOST;
+  hints.ai_socktype = SOCK_DGRAM;
+  addrinfo* found = nullptr;
+  if (::getaddrinfo(address.c_str(), nullptr, &hints, &found) != 0) return true;
+  const int socket = ::socket(found->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+  const bool foreign = (socket < 0 || ::bind(socket, found->ai_addr, found->ai_addrlen) != 0) &&
+                       (errno == EADDRNOTAVAIL || errno == EAFNOSUPPORT);
+  if (socket >= 0) ::close(socket);
+  ::freeaddrinfo(found);
+  return !foreign;
+}
+
+bool are_online(const Site& site, const std::string& kind, const std::string& list) {
+  const auto online =
+      guestxml::read_cpu_list(word_in(fs::path(site.sysfs) / "devices/system" / kind / "online"));
+  return online.empty() || std::ranges::includes(online, guestxml::read_cpu_list(list));
+}
+
+std::vector<std::string> huge_page_offers(const Site& site) {
+  constexpr std::string_view kPrefix = "hugepages-";
+  const auto sizes = fs::path(site.sysfs) / "kernel/mm/hugepages";
+  std::vector<std::string> offers{need::make(need::kDefaultHugePages, default_huge_page_size())};
+  for (const auto& name : names_in(sizes)) {
+    if (!name.starts_with(kPrefix)) continue;
+    const std::uint64_t kib = std::strtoull(name.c_str() + kPrefix.size(), nullptr, 10);
+    // Reserved pages count as free until their owner touches them. Surplus pages are made on
+    // demand.
+    const auto gross = number_in(sizes / name / "free_hugepages") +
+                       number_in(sizes / name / "nr_overcommit_hugepages");
+    const auto taken =
+        number_in(sizes / name / "resv_hugepages") + number_in(sizes / name / "surplus_hugepages");
+    if (gross > taken)
+      offers.push_back(need::make(need::kFreeHugePages, std::to_string(kib) + "KiB=") +
+                       std::to_string((gross - taken) * kib / 1024));
+  }
+  return offers;
+}
+
+}  // namespace wardom::needs

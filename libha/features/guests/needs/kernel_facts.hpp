@@ -1,0 +1,20 @@
+// What the kernel tells of this host. None of it waits for storage or a network.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "libha/features/guests/needs/site.hpp"
+
+namespace wardom::needs {
+
+// It exists; and a bridge is up and, if it has uplinks, one has a carrier; a NIC has a carrier.
+bool interface_works(const Site& site, const std::string& name);
+// False only for an IP address that cannot be bound here. Names are not looked up.
+bool can_listen_on(const std::string& address);
+// `kind`: "cpu" or "node". True where the kernel does not tell.
+bool are_online(const Site& site, const std::string& kind, const std::string& list);
+// need::kFreeHugePages and need::kDefaultHugePages, for HostTable::offers.
+std::vector<std::string> huge_page_offers(const Site& site);
+
+}  // namespace wardom::needs

@@ -1,0 +1,77 @@
+#include "libha/features/guests/probes/definition_audit.hpp"
+
+#include <set>
+
+#include "libha/core/model/local_disks.hpp"
+
+namespace wardom::daemon {
+namespace {
+
+// For what can change without the definition: storage answers again, is mounted, or gets its state.
+constexpr Duration kAuditAgain = std::chrono::seconds{10};
+// An operator's request waits behind so many at most.
+constexpr std::size_t kMaxWaitingAudits = 64;
+
+}  // namespace
+
+void DefinitionAudit::look(const core::Member& member, Instant now) {
+  if (!member.ready()) return;
+  std::set<GuestId> held;
+  for (const auto& entry : member.own_table().guests) {
+    if (entry.phase != GuestPhase::holding || entry.holder != member.incarnation() ||
+        entry.xml.empty())
+      continue;
+    held.insert(entry.guest);
+    auto& audited = audited_[entry.guest];
+    const auto& last = audited.subject;
+    const bool due = now >= audited.again || last.xml != entry.xml || last.waive != entry.waived ||
+                     last.recorded != entry.needs || audited.wanted != entry.wanted;
+    if (due && !audited.running && inspections_.waiting() < kMaxWaitingAudits)
+      begin(entry, audited, now);
+  }
+  std::erase_if(audited_,
+                [&](const auto& one) { return !one.second.running && !held.contains(one.first); });
+}
+
+// What was protected before there were checks stays so: the upgrade alone suspends nothing.
+void DefinitionAudit::begin(const GuestEntry& entry, Audited& audited, Instant now) {
+  const HostId bound = core::disk_host(entry);  // a guest that is off may be held anywhere
+  const bool checked = need::has_kind(entry.needs, need::kChecked);
+  audited = {
+      {entry.xml, entry.waived, entry.needs,
+       checked ? needs::Tolerance::none : needs::Tolerance::all, bound == kNoHost ? self_ : bound},
+      entry.wanted,
+      Instant::never(),
+      true};
+  inspections_.run(audited.subject, [this, guest = entry.guest, now](const auto& report) {
+    finish(guest, report, now);
+  });
+}
+
+void DefinitionAudit::finish(GuestId guest, const Result<needs::Report>& result, Instant began) {
+  auto& audited = audited_.at(guest);
+  audited.running = false;
+  if (!result) return;
+  const auto& report = result.value();
+  const bool unsafe = !report.refusals.empty();
+  if (unsafe || need::has_kind(report.needs, need::kNewState)) audited.again = began + kAuditAgain;
+  // Storage that hangs is when recovery is needed most; it is no fault of the definition.
+  if (report.incomplete) return;
+  auto& recorded = audited.subject.recorded;
+  auto found = unsafe ? needs::suspend(report, self_) : report.needs;
+  if (found == recorded) return;
+  if (unsafe != need::has_kind(recorded, need::kSuspended))
+    outputs_.tell({unsafe ? core::Severity::error : core::Severity::notice,
+                   "libvirt",
+                   self_,
+                   guest,
+                   {},
+                   {},
+                   unsafe ? report.name + ": recovery is suspended: " + report.refusals.front().id +
+                                ": " + report.refusals.front().why
+                          : report.name + ": recovery is no longer suspended"});
+  recorded = found;
+  outputs_.record({guest, report.name, audited.subject.xml, 0, 0, std::move(found)});
+}
+
+}  // namespace wardom::daemon

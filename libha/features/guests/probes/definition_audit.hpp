@@ -1,0 +1,42 @@
+// Checks the recorded definitions of this host's guests as `protect` does, after each change, and
+// has the result recorded as their needs (docs/internals/decisions/0033). The loop's thread calls.
+#pragma once
+
+#include <functional>
+#include <map>
+
+#include "libha/core/member/member.hpp"
+#include "libha/features/guests/probes/inspections.hpp"
+
+namespace wardom::daemon {
+
+class DefinitionAudit {
+ public:
+  struct Outputs {
+    std::function<void(core::GuestDefinition)> record;
+    std::function<void(core::Note)> tell;
+  };
+  DefinitionAudit(Inspections& inspections, HostId self, Outputs outputs)
+      : inspections_(inspections), self_(self), outputs_(std::move(outputs)) {}
+
+  // To be called each second.
+  void look(const core::Member& member, Instant now);
+
+ private:
+  struct Audited {
+    needs::Subject subject;  // with the needs that the record should have by now
+    Wanted wanted{Wanted::running};
+    Instant again{};
+    bool running{false};
+  };
+
+  void begin(const GuestEntry& entry, Audited& audited, Instant now);
+  void finish(GuestId guest, const Result<needs::Report>& report, Instant began);
+
+  Inspections& inspections_;
+  HostId self_;
+  Outputs outputs_;
+  std::map<GuestId, Audited> audited_;
+};
+
+}  // namespace wardom::daemon

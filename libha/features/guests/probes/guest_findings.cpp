@@ -1,0 +1,31 @@
+#include "libha/features/guests/probes/guest_findings.hpp"
+
+namespace wardom::daemon {
+namespace {
+
+std::optional<GuestEntry> held_here(const core::Member& member, HostId self, const GuestId& guest) {
+  auto view = member.guest_called(to_uuid(guest));
+  if (!view || view->owner != self || view->entry.phase != GuestPhase::holding) return std::nullopt;
+  return std::move(view->entry);
+}
+
+}  // namespace
+
+void add_guest_findings(const libvirt::LibvirtHypervisor& hypervisor, const core::Member& member,
+                        HostId self, std::vector<core::Problem>& problems) {
+  for (const auto& [guest, findings] : hypervisor.findings())
+    if (const auto entry = held_here(member, self, guest))
+      for (const auto& finding : findings)
+        problems.push_back(
+            {finding.what, entry->name, "on this host: " + finding.remedy, finding.note});
+}
+
+void restore_marks(libvirt::LibvirtHypervisor& hypervisor, const core::Member& member,
+                   HostId self) {
+  if (!member.ready()) return;
+  for (const auto& guest : hypervisor.take_unmarked())
+    if (const auto entry = held_here(member, self, guest); entry && !entry->hand_over)
+      hypervisor.restore_mark(guest, entry->generation);
+}
+
+}  // namespace wardom::daemon

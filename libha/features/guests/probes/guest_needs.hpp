@@ -1,0 +1,62 @@
+// Connects the checks of what guests need of their hosts (libha/features/guests/needs) to the
+// daemon's loop, whose thread makes every call but last_check().
+#pragma once
+
+#include <filesystem>
+#include <functional>
+
+#include "libha/config/config.hpp"
+#include "libha/features/guests/probes/definition_audit.hpp"
+#include "libha/features/guests/probes/inspections.hpp"
+#include "libha/features/guests/probes/need_sight.hpp"
+#include "libha/features/guests/probes/start_guard.hpp"
+#include "libha/features/migration/disk_copy/disk_copies.hpp"
+
+namespace wardom::daemon {
+
+class GuestNeeds {
+ public:
+  struct Outputs {
+    std::function<void(core::Input)> submit;
+    std::function<void(core::Note)> tell;
+  };
+  GuestNeeds(boost::asio::io_context& io, const Config& config, HostId self,
+             const std::string& libvirt_uri, const std::filesystem::path& state_dir,
+             Outputs outputs);
+
+  void every_second(const core::Member& member, const Geometry& geometry, Instant now);
+  void after_turn(const core::Member& member) {
+    guard_.look(member);
+    disk_copies_.after_turn(member);
+  }
+  // What libvirt offers; it goes on to the core with this host's free huge pages.
+  void on_offers(std::vector<std::string> offers);
+
+  std::optional<std::string> last_check(GuestId guest, const std::string& xml) {
+    if (auto no = disk_copies_.start_refusal(guest, xml)) return no;
+    return guard_.refusal(guest, xml);
+  }
+  std::vector<std::string> missing() const { return sight_.missing(); }
+  const needs::Site& site() const { return site_; }
+  Inspections& inspections() { return inspections_; }
+  DiskCopies& disk_copies() { return disk_copies_; }
+  const std::vector<core::Problem>& problems() const { return problems_; }
+
+ private:
+  void tell_offers();
+
+  const needs::Site site_;
+  Outputs outputs_;
+  NeedSight sight_;
+  StartGuard guard_;
+  Inspections inspections_;
+  DefinitionAudit audit_;
+  DiskCopies disk_copies_;
+  std::uint64_t revision_{0};  // of the board, when its guests were read
+  std::uint32_t l_late_ms_{0};
+  std::vector<core::Problem> problems_;
+  std::optional<std::vector<std::string>> libvirt_offers_;
+  std::vector<std::string> told_offers_;
+};
+
+}  // namespace wardom::daemon

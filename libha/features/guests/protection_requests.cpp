@@ -1,0 +1,221 @@
+#include "libha/features/guests/protection_requests.hpp"
+
+#include <boost/json.hpp>
+#include <utility>
+
+#include "libha/adapters/libvirt/running_disks.hpp"
+#include "libha/adapters/libvirt/states.hpp"
+#include "libha/control/relay/request_fields.hpp"
+#include "libha/core/base/exit_codes.hpp"
+#include "libha/core/guests/disk_record.hpp"
+#include "libha/core/model/needs.hpp"
+#include "libha/features/guests/admission.hpp"
+#include "libha/features/guests/guest_names.hpp"
+#include "libha/features/guests/guest_rules.hpp"
+#include "libha/features/guests/needs/report_json.hpp"
+
+namespace wardom::daemon {
+namespace {
+
+namespace json = boost::json;
+using control::reply_error;
+using control::reply_with;
+
+// A guest that was off when the host that has it died or was rebooted: nobody recovers what is not
+// wanted running, and who protects it anew goes on with what was recorded.
+std::optional<core::GuestView> off_with_its_host(const core::Member& member,
+                                                 const std::string& guest) {
+  auto view = member.guest_called(guest);
+  const bool off = view && view->owner == kNoHost && view->entry.phase != GuestPhase::refused &&
+                   view->entry.wanted == Wanted::stopped &&
+                   view->entry.manager == Manager::wardom && !view->entry.xml.empty();
+  return off ? std::move(view) : std::nullopt;
+}
+
+// A guest is checked anew, except that its local disks stay where they are recorded to be.
+needs::Subject subject_of(const Sight& sight, GuestId guest, const std::string& xml,
+                          const std::vector<std::string>& waive) {
+  needs::Subject subject{.xml = xml, .waive = waive, .host = sight.self.id};
+  const auto view = sight.loop.member().guest_called(to_uuid(guest));
+  if (!view || core::disk_host(view->entry) == kNoHost) return subject;
+  subject.host = core::disk_host(view->entry);
+  for (const auto& one : view->entry.needs)
+    if (one.starts_with(need::kLocalImage)) subject.recorded.push_back(one);
+  return subject;
+}
+
+}  // namespace
+
+void ProtectionRequests::protect(const json::object& request, const control::Answer& answer) {
+  Protecting protecting{answer, waives_of(request), {}};
+  const auto guest = text_of(request, "guest");
+  if (guest.empty()) return answer(reply_error(kUsage, "guest protect: no guest is named"));
+  const auto sight = core_.sight();
+  const auto& member = sight.loop.member();
+  const auto here = member.guest_here(guest);
+  // By its UUID: another guest may have its name by now.
+  const auto before = here ? off_with_its_host(member, to_uuid(here->guest)) : std::nullopt;
+  auto wishes = changed_wishes(
+      sight, guest, before ? static_cast<const GuestWishes&>(before->entry) : GuestWishes{},
+      request);
+  if (!wishes) return answer(reply_error(kUsage, "guest protect: " + wishes.error().message));
+  protecting.wishes = std::move(wishes).value();
+  const auto disks_on = text_of(request, "disks_on");
+  protecting.declares_disks = !disks_on.empty();
+  if (protecting.declares_disks && disks_on != sight.self.name)
+    return answer(reply_error(kUsage, "guest protect: it would be protected on " + sight.self.name +
+                                          ", which is not the host of --disks-on; stop it, " +
+                                          "unprotect it, and define it on that host"));
+  if (const auto view = core_.sight().loop.member().guest_called(guest);
+      view && view->entry.manager == Manager::pacemaker)
+    protecting.answer = with_field(
+        answer, "warning",
+        "it was Pacemaker's, and is so again with the next monitor unless its resource is "
+        "gone; `wardomctl guest set` changes its rules without that");
+  if (describing_.size() >= kMaxPending) return answer(too_many());
+  const auto asked = core_.ticket();
+  describing_.emplace(asked, std::move(protecting));
+  hypervisor_.describe(asked, guest);
+}
+
+void ProtectionRequests::check(const json::object& request, const control::Answer& answer) {
+  const auto guest = text_of(request, "guest");
+  if (guest.empty()) return answer(reply_error(kUsage, "guest check: no guest is named"));
+  if (describing_.size() >= kMaxPending) return answer(too_many());
+  const auto asked = core_.ticket();
+  describing_.emplace(asked, Protecting{answer, waives_of(request), {}, guest});
+  hypervisor_.describe(asked, guest);
+}
+
+void ProtectionRequests::on_described(const port::ActDone& done) {
+  const auto found = describing_.find(done.ticket);
+  if (found == describing_.end()) return;
+  auto protecting = std::move(found->second);
+  describing_.erase(found);
+  if (!protecting.checks.empty()) return answer_check(done, protecting);
+  if (!done.ok) {
+    protecting.answer(
+        reply_error(kFailed, "libvirt on " + core_.sight().self.name + ": " + done.error));
+    return;
+  }
+  check_protection(done, protecting);
+}
+
+// A protected guest that libvirt does not have on this host is checked as it is recorded.
+void ProtectionRequests::answer_check(const port::ActDone& done, const Protecting& checking) {
+  const auto& answer = checking.answer;
+  const auto view = core_.sight().loop.member().guest_called(checking.checks);
+  if (!done.ok && !view)
+    return answer(
+        reply_error(kFailed, "libvirt on " + core_.sight().self.name + ": " + done.error));
+  const auto xml = done.ok ? done.xml : view->entry.xml;
+  const auto guest = done.ok ? done.guest : view->entry.guest;
+  const auto subject = subject_of(core_.sight(), guest, xml, checking.waive);
+  inspect(inspections_, subject, answer, [this, xml, answer](needs::Report report) {
+    conflict_(xml, [answer, report = std::move(report)](std::optional<std::string> why) mutable {
+      if (why)
+        report.refusals.push_back(
+            {"disk-conflict", std::move(*why), "give it disks of its own; there is no waiver"});
+      answer(reply_with(needs::report_json(report)));
+    });
+  });
+}
+
+void ProtectionRequests::check_protection(const port::ActDone& done, const Protecting& protecting) {
+  // On its last host, a definition with a backing image is right after a commit.
+  const auto sight = core_.sight();
+  if (const auto view = sight.loop.member().guest_called(to_uuid(done.guest));
+      view && view->last_held_on != sight.self.id && libvirt::is_off(done.state) &&
+      libvirt::follow_record(done.xml, view->entry.xml, {}) != done.xml)
+    return protecting.answer(reply_error(
+        kRefused, done.name + " is protected already, and its definition on " + sight.self.name +
+                      " names a backing image of the disk that it last ran on; `wardomctl guest "
+                      "start` goes by the record. After a commit, `guest unprotect` it first"));
+  inspect(inspections_, subject_of(sight, done.guest, done.xml, protecting.waive),
+          protecting.answer, [this, done, protecting](const needs::Report& report) {
+            if (!report.refusals.empty()) return protecting.answer(refusal_of(report));
+            submit_protection(done, protecting, report);
+          });
+}
+
+// A guest is protected only if no protected guest shares a disk with it.
+void ProtectionRequests::submit_protection(const port::ActDone& done, Protecting protecting,
+                                           const needs::Report& report) {
+  core::Protect protect;
+  auto& entry = protect.entry;
+  static_cast<GuestWishes&>(entry) = std::move(protecting.wishes);
+  entry.guest = done.guest;
+  entry.name = done.name;
+  entry.needs = report.needs;
+  entry.memory_kib = done.memory_kib;
+  entry.vcpus = done.vcpus;
+  entry.waived = report.waived;
+  entry.xml = done.xml;
+  if (protecting.declares_disks) entry.local_disks = core::declared_on(core_.sight().self.id);
+  entry.wanted = libvirt::is_off(done.state) ? Wanted::stopped : Wanted::running;
+  auto answer = std::move(protecting.answer);
+  if (!report.remarks.empty())
+    answer = with_field(answer, "remarks", needs::findings_json(report.remarks));
+  const auto sight = core_.sight();
+  const auto view = sight.loop.member().guest_called(to_uuid(done.guest));
+  const bool counted = view && view->entry.wanted == Wanted::running;
+  if (entry.wanted == Wanted::running && !counted &&
+      !admit_guest(sight, entry, sight.self.id, sight.self.id, answer))
+    return;
+  conflict_(done.xml, [this, protect, answer](std::optional<std::string> why) {
+    if (why) return answer(reply_error(kRefused, std::move(*why)));
+    const bool known = core_.is_recorded_here(protect.entry.guest);
+    core_.unless_owned_elsewhere(protect.entry, answer, [this, protect, answer, known] {
+      core_.submit(protect, known ? answer : withdrawn_if_contested(protect.entry, answer));
+    });
+  });
+}
+
+// Another domain may have protected the guest in the same moment. Each looks again after its own
+// write, so at least one sees the other.
+control::Answer ProtectionRequests::withdrawn_if_contested(const GuestEntry& guest,
+                                                           const control::Answer& answer) {
+  return [this, id = guest.guest, name = guest.name, answer](const json::value& reply) {
+    if (reply.at("ok") != true) return answer(reply);
+    core_.find_foreign_owner(id, [this, id, name, answer, reply](const Result<std::string>& owner) {
+      if (owner && owner.value().empty()) return answer(reply);
+      const auto why = owner ? "another domain has protected " + name + " at the same time"
+                             : "another domain may protect " + name + ": " + owner.error().message;
+      core_.submit(core::Unprotect{{}, id}, [answer, why, name](const json::value& undone) {
+        const auto remedy = undone.at("ok") == true
+                                ? "protect it again, in one domain"
+                                : "run `wardomctl guest unprotect " + name + "`";
+        answer(reply_error(kRefused, why + "; " + remedy));
+      });
+    });
+  };
+}
+
+// What the request does not name stays as it is recorded.
+void ProtectionRequests::set(const json::object& request, const control::Answer& answer) {
+  const auto guest = text_of(request, "guest");
+  const auto sight = core_.sight();
+  const auto& member = sight.loop.member();
+  const auto view = member.guest_called(guest);
+  if (!view) return answer(reply_error(kFailed, no_guest(guest)));
+  if (auto more = namesakes_here(sight, guest); !more.empty())
+    return answer(reply_error(kUsage, "guest set: " + more));
+  auto wishes = changed_wishes(sight, guest, static_cast<const GuestWishes&>(view->entry), request);
+  if (!wishes) return answer(reply_error(kUsage, "guest set: " + wishes.error().message));
+  core::OperatorAsk ask;
+  ask.wish = core::Wish::set_guest;
+  ask.host = view->owner;  // it takes the change over, or, where there is none, who decides
+  ask.guest = view->entry.guest;
+  ask.change = {std::move(wishes).value(), named_parts(request)};
+  core_.submit_for_domain(std::move(ask), request, answer);
+}
+
+void ProtectionRequests::unprotect(const json::object& request, const control::Answer& answer) {
+  const auto guest = text_of(request, "guest");
+  const auto sight = core_.sight();
+  const auto view = sight.loop.member().guest_called(guest);
+  if (!view) return answer(reply_error(kFailed, no_guest(guest)));
+  core_.submit(core::Unprotect{{}, view->entry.guest}, answer);
+}
+
+}  // namespace wardom::daemon

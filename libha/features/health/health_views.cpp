@@ -1,0 +1,276 @@
+#include "libha/features/health/health_views.hpp"
+
+#include <algorithm>
+#include <boost/json.hpp>
+#include <chrono>
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "libha/control/relay/request_fields.hpp"
+#include "libha/features/health/health_intake.hpp"
+#include "libha/features/request_parts.hpp"
+#include "libha/features/status/overview.hpp"
+#include "libha/features/status/wording.hpp"
+
+namespace wardom::daemon {
+namespace {
+
+namespace json = boost::json;
+using core::HealthState;
+
+constexpr Duration kHealthAskTimeout = std::chrono::seconds{3};
+
+json::value text_or_null(const std::string& text) {
+  return text.empty() ? json::value(nullptr) : json::value(text);
+}
+
+const char* collector_word(wire::Collector collector) {
+  if (collector == wire::Collector::running) return "running";
+  return collector == wire::Collector::silent ? "silent" : "absent";
+}
+
+core::DomainHealth judged_health(const Sight& sight) {
+  return sight.loop.member().health(sight.loop.now().at);
+}
+
+// nullopt: that host's report is missing.
+std::optional<wire::HealthSummary> summary_of(const Sight& sight, HostId host) {
+  if (host == sight.self.id)
+    return sight.health == nullptr ? wire::HealthSummary{} : sight.health->summary();
+  if (sight.overview == nullptr) return std::nullopt;
+  const auto* report = sight.overview->report_of(sight.loop.member(), host, sight.loop.now().at);
+  return report == nullptr ? std::nullopt : std::optional(report->health);
+}
+
+core::HealthView view_of(const Sight& sight, HostId host) {
+  const auto hosts = judged_health(sight).hosts;
+  const auto found = std::ranges::find(hosts, host, &core::HealthView::host);
+  return found == hosts.end() ? core::HealthView{host} : *found;
+}
+
+json::array findings_list(const std::vector<core::Finding>& findings) {
+  json::array list;
+  for (const auto& finding : findings) {
+    auto object = health::to_json(finding);
+    object.erase("rule");  // only the host itself knows it
+    list.push_back(std::move(object));
+  }
+  return list;
+}
+
+// Where the guests would go of hosts whose evacuation is only advice. One placement for all of
+// them, and none unless somebody asks: it takes the loop's time.
+std::map<HostId, json::array> plans_of(const Sight& sight, const core::DomainHealth& judged) {
+  const Names names(sight.config, sight.loop.member());
+  std::vector<HostId> emptied;
+  for (const auto& view : judged.hosts)
+    if (view.state == HealthState::evacuating && !view.in_force) emptied.push_back(view.host);
+  std::map<HostId, json::array> plans;
+  if (emptied.empty()) return plans;
+  for (const auto& one : sight.loop.member().foresee(emptied, sight.loop.now().at))
+    plans[one.from].push_back(
+        json::object{{"guest", one.seeker.name}, {"to", names.host(one.place.target)}});
+  return plans;
+}
+
+json::object health_object(const Sight& sight, const core::HealthView& view) {
+  const Names names(sight.config, sight.loop.member());
+  const auto summary = summary_of(sight, view.host);
+  return {{"name", names.host(view.host)},
+          {"state", to_text(view.state)},
+          {"reported", to_text(view.reported)},
+          {"in_force", view.in_force},
+          {"latched", view.latched},
+          {"probation", view.probation},
+          {"sheds", view.sheds},
+          {"why", text_or_null(names.in_text(view.why))},
+          {"brake", text_or_null(names.in_text(view.brake))},
+          {"collector", summary ? json::value(collector_word(summary->collector)) : nullptr},
+          {"findings", findings_list(summary.value_or(wire::HealthSummary{}).findings)},
+          {"findings_omitted", summary ? summary->omitted : 0}};
+}
+
+// `only`: kNoHost for all hosts.
+json::object health_result(const Sight& sight, HostId only, bool with_plans = true) {
+  const Names names(sight.config, sight.loop.member());
+  const auto judged = judged_health(sight);
+  json::array hosts;
+  auto plans = with_plans ? plans_of(sight, judged) : std::map<HostId, json::array>{};
+  for (const auto& view : judged.hosts) {
+    if (only != kNoHost && view.host != only) continue;
+    hosts.push_back(health_object(sight, view));
+    hosts.back().get_object()["plan"] = std::move(plans[view.host]);
+  }
+  json::array shared;
+  for (const auto& cause : judged.shared) {
+    if (only != kNoHost && std::ranges::find(cause.hosts, only) == cause.hosts.end()) continue;
+    json::array which;
+    for (const HostId host : cause.hosts) which.push_back(names.host(host));
+    shared.push_back(json::object{{"component", to_text(cause.component)},
+                                  {"hosts", std::move(which)},
+                                  {"what", names.in_text(cause.what)}});
+  }
+  return {{"mode", to_text(sight.config.health.mode)},
+          {"armed", !sight.loop.member().disarmed()},
+          {"now_ms", sight.loop.now().wall.ms},
+          {"hosts", std::move(hosts)},
+          {"shared", std::move(shared)}};
+}
+
+// "; g1, g2 would migrate to n2; g3 would find no place"
+std::string plan_text(const json::array& plan) {
+  std::map<std::string, std::vector<std::string>> by_target;
+  for (const auto& move : plan)
+    by_target[text_of(move.get_object(), "to")].push_back(text_of(move.get_object(), "guest"));
+  std::vector<std::string> parts;
+  parts.reserve(by_target.size());
+  for (const auto& [to, guests] : by_target)
+    parts.push_back(some_names(guests, 4) +
+                    (to.empty() ? " would find no place" : " would migrate to " + to));
+  return parts.empty() ? "" : "; " + some_names(parts, 4);
+}
+
+std::string verdict_text(const core::HealthView& view) {
+  if (view.state == HealthState::evacuating)
+    return view.in_force ? "is being evacuated" : "would be evacuated";
+  if (view.state == HealthState::quarantined)
+    return view.in_force ? "is quarantined" : "would be quarantined";
+  return view.reported > view.state ? "looks ill" : "is worth a look";
+}
+
+std::string remedy_text(const Sight& sight, const core::HealthView& view, const std::string& name) {
+  const auto clear = "`wardomctl host clear " + name + "`";
+  if (view.probation && view.reported < HealthState::quarantined)
+    return "find out why it failed: `wardomctl why " + name + "`; " + clear + " ends the probation";
+  std::string remedy = "see `wardomctl health " + name + "`";
+  const auto& maintenance = sight.loop.member().maintenance(view.host);
+  const bool emptied =
+      (view.state == HealthState::evacuating && view.in_force) || (maintenance && maintenance->on);
+  if (view.reported == HealthState::evacuating && !emptied) {
+    remedy += "; `wardomctl host maintenance on " + name + "` empties it";
+    if (sight.config.health.mode == core::HealthMode::advise && view.state == view.reported)
+      remedy += ", as Wardom would with [health] mode = \"act\"";
+  }
+  return view.latched ? remedy + "; after the repair run " + clear : remedy;
+}
+
+std::string state_text(const core::HealthView& view) {
+  return verdict_text(view) + ": " + view.why + (view.brake.empty() ? "" : "; " + view.brake);
+}
+
+// Pacemaker stops a guest that no host of the right colour can take. So probation, which a power
+// cut gives to all hosts, does not count; nor does a state that a brake has lowered; and a host is
+// red only while two others could take its guests.
+HealthState state_for_pacemaker(const Sight& sight, const core::HealthView& own) {
+  if (!own.in_force || own.reported < HealthState::quarantined) return HealthState::unknown;
+  if (own.state != HealthState::evacuating)
+    return own.state < own.reported ? HealthState::unknown : own.state;
+  const auto judged = judged_health(sight).hosts;
+  const auto others =
+      std::ranges::count_if(sight.loop.member().hosts(sight.loop.now().at), [&](const auto& host) {
+        const auto view = std::ranges::find(judged, host.host, &core::HealthView::host);
+        return host.judged.state == core::HostState::alive && view != judged.end() &&
+               view->state != HealthState::evacuating;
+      });
+  return others >= 2 ? HealthState::evacuating : HealthState::quarantined;
+}
+
+}  // namespace
+
+json::value domain_health(const Sight& sight) { return health_result(sight, kNoHost, false); }
+
+json::value own_health(const Sight& sight, bool with_plan) {
+  auto result = health_result(sight, sight.self.id, with_plan);
+  if (sight.health == nullptr) return result;
+  auto& host = result.at("hosts").at(0).get_object();
+  host["findings"] = findings_list(sight.health->report().health.findings);
+  host["findings_omitted"] = 0;
+  json::array sources;
+  for (const auto& source : sight.health->report().sources)
+    sources.push_back(health::to_json(source));
+  host["sources"] = std::move(sources);
+  return result;
+}
+
+void show_health(const Sight& sight, Relay* relay, const json::object& request,
+                 const control::Answer& answer) {
+  const auto name = text_of(request, "host");
+  if (name.empty()) return answer(control::reply_with(health_result(sight, kNoHost)));
+  const auto* host = member_called(sight, name);
+  if (host == nullptr) return answer(no_host(name));
+  if (host->id == sight.self.id) return answer(control::reply_with(own_health(sight, true)));
+  auto known = control::reply_with(health_result(sight, host->id));
+  if (relay == nullptr || !relay->why_unreachable(host->id).empty()) return answer(known);
+  relay->ask(host->id, {{"do", "health-here"}}, kHealthAskTimeout,
+             [answer, known = std::move(known)](const json::value& reply) {
+               const auto* ok = reply.is_object() ? reply.get_object().if_contains("ok") : nullptr;
+               answer(ok != nullptr && *ok == true ? reply : known);
+             });
+}
+
+void add_health(const Sight& sight, std::span<json::value> hosts) {
+  const auto judged = judged_health(sight).hosts;
+  for (auto& host : hosts) {
+    const HostId id{host.at("id").to_number<std::uint16_t>()};
+    const auto view = std::ranges::find(judged, id, &core::HealthView::host);
+    if (view == judged.end()) continue;
+    host.get_object()["health"] = to_text(view->state);
+    host.get_object()["health_in_force"] = view->in_force;
+  }
+}
+
+json::object health_here(const Sight& sight) {
+  const auto view = view_of(sight, sight.self.id);
+  const auto& wanted = sight.config.health;
+  return {{"state", to_text(view.state)},
+          {"in_force", view.in_force},
+          {"for_pacemaker", to_text(state_for_pacemaker(sight, view))},
+          {"why", Names(sight.config, sight.loop.member()).in_text(view.why)},
+          {"collector", collector_word(sight.health == nullptr ? wire::Collector::absent
+                                                               : sight.health->collector())},
+          {"wanted", wanted.given && wanted.mode != core::HealthMode::off}};
+}
+
+void add_health_problems(const Sight& sight, std::vector<core::Problem>& list) {
+  const Names names(sight.config, sight.loop.member());
+  const auto judged = judged_health(sight);
+  auto plans = plans_of(sight, judged);
+  std::vector<HostId> explained;
+  for (const auto& cause : judged.shared) {
+    std::vector<std::string> hosts;
+    hosts.reserve(cause.hosts.size());
+    for (const HostId host : cause.hosts) hosts.push_back(names.host_text(host));
+    explained.insert(explained.end(), cause.hosts.begin(), cause.hosts.end());
+    list.push_back({"health: " + names.in_text(cause.what), some_names(hosts),
+                    "check what these hosts share; `wardomctl health` has the readings", false,
+                    core::Scope::domain});
+  }
+  for (auto view : judged.hosts) {
+    // The recorded reason keeps its first wording, and the host's report has the present figures.
+    if (const auto summary = summary_of(sight, view.host);
+        summary && !summary->findings.empty() && summary->state == view.reported && !view.probation)
+      view.why = summary->findings.front().what;
+    const bool ill = view.reported >= HealthState::quarantined;
+    const bool acted_on = view.state >= HealthState::quarantined;
+    const bool shares = std::ranges::find(explained, view.host) != explained.end();
+    if (std::max(view.state, view.reported) < HealthState::watch || (shares && !acted_on)) continue;
+    // Probation as mere advice would follow every recovery.
+    if (!ill && view.probation && !view.in_force && view.reported < HealthState::watch) continue;
+    const auto name = names.host_text(view.host);
+    list.push_back({"health: " + names.in_text(state_text(view)) + plan_text(plans[view.host]),
+                    name, remedy_text(sight, view, name), !ill, core::Scope::domain});
+  }
+}
+
+std::vector<std::string> health_facts(const Sight& sight, HostId host) {
+  const auto view = view_of(sight, host);
+  std::vector<std::string> facts;
+  if (const auto summary = summary_of(sight, host))
+    for (const auto& finding : summary->findings) facts.push_back("now: " + finding.what);
+  if (view.state >= HealthState::quarantined || view.reported > view.state)
+    facts.push_back("now: " + state_text(view));
+  return facts;
+}
+
+}  // namespace wardom::daemon

@@ -1,0 +1,132 @@
+#include "libha/features/hosts/host_requests.hpp"
+
+#include <algorithm>
+#include <boost/json.hpp>
+#include <chrono>
+#include <map>
+#include <string>
+#include <utility>
+
+#include "libha/control/relay/request_fields.hpp"
+#include "libha/core/base/exit_codes.hpp"
+#include "libha/features/guests/admission.hpp"
+
+namespace wardom::daemon {
+namespace {
+
+namespace json = boost::json;
+using control::reply_error;
+
+// Before the control socket gives the request up, with time left for the answer.
+constexpr std::int64_t kMaxFencingMs = 1000 * (control::kRequestPatienceSeconds - 5);
+
+}  // namespace
+
+// The operator types the incarnation as `host show` prints it: a host that has booted since is
+// another one.
+void HostRequests::confirm_dead(const json::object& request, const control::Answer& answer) {
+  const auto sight = core_.sight();
+  const auto name = text_of(request, "host");
+  const auto boot = text_of(request, "incarnation");
+  const auto* found = member_called(sight, name);
+  if (found == nullptr) return answer(no_host(name));
+  const auto boots = sight.loop.member().boots(found->id);
+  const auto named = std::find_if(boots.begin(), boots.end(),
+                                  [&](const Incarnation& one) { return to_text(one) == boot; });
+  if (named == boots.end())
+    return answer(reply_error(kRefused, name + " has no incarnation \"" + boot +
+                                            "\" that could be confirmed dead; `wardomctl host "
+                                            "show " +
+                                            name + "` prints them"));
+  core::OperatorAsk ask;
+  ask.wish = core::Wish::confirm_dead;
+  ask.host = found->id;
+  ask.incarnation = *named;
+  core_.submit_for_domain(std::move(ask), request, answer);
+}
+
+void HostRequests::trust_bmc(const json::object& request, const control::Answer& answer) {
+  ask_about_host(core::Wish::trust_bmc, request, answer);
+}
+
+void HostRequests::clear_health(const json::object& request, const control::Answer& answer) {
+  ask_about_host(core::Wish::clear_health, request, answer);
+}
+
+void HostRequests::ask_about_host(core::Wish wish, const json::object& request,
+                                  const control::Answer& answer) {
+  const auto sight = core_.sight();
+  const auto name = text_of(request, "host");
+  const auto* found = member_called(sight, name);
+  if (found == nullptr) return answer(no_host(name));
+  core::OperatorAsk ask;
+  ask.wish = wish;
+  ask.host = found->id;
+  core_.submit_for_domain(std::move(ask), request, answer);
+}
+
+// From fence_wardom. `split`: "off" or "wait"; `patience_ms`: for how long it waits for the proof.
+void HostRequests::fence(const json::object& request, const control::Answer& answer) {
+  const auto sight = core_.sight();
+  const auto name = text_of(request, "host");
+  const auto split = text_of(request, "split");
+  const auto* found = member_called(sight, name);
+  if (found == nullptr) return answer(no_host(name));
+  const auto* patience = request.if_contains("patience_ms");
+  const auto* ms = patience == nullptr ? nullptr : patience->if_int64();
+  if (ms == nullptr || *ms <= 0 || *ms > kMaxFencingMs)
+    return answer(reply_error(
+        kUsage, "host-fence: patience_ms is a number from 1 to " + std::to_string(kMaxFencingMs)));
+  if (split != "off" && split != "wait")
+    return answer(reply_error(kUsage, "host-fence: split is off or wait"));
+  core::OperatorAsk ask;
+  ask.wish = split == "off" ? core::Wish::fence : core::Wish::fence_unless_split;
+  ask.host = found->id;
+  ask.time = std::chrono::milliseconds{*ms};
+  core_.submit_for_domain(std::move(ask), request, answer);
+}
+
+// `change`: "on", "restart" (on, and guests that cannot go live may be shut down), "off" or
+// "return" (off, and its guests come home). Without a host: this one.
+void HostRequests::maintain(const json::object& request, const control::Answer& answer) {
+  const std::map<std::string, core::Wish> wishes{{"on", core::Wish::maintain},
+                                                 {"restart", core::Wish::maintain_by_restart},
+                                                 {"off", core::Wish::end_maintenance},
+                                                 {"return", core::Wish::bring_home}};
+  const auto sight = core_.sight();
+  const auto name = text_of(request, "host");
+  const auto* found = name.empty() ? &sight.self : member_called(sight, name);
+  if (found == nullptr) return answer(no_host(name));
+  const auto wish = wishes.find(text_of(request, "change"));
+  if (wish == wishes.end())
+    return answer(reply_error(kUsage, "host-maintenance: change is on, restart, off or return"));
+  core::OperatorAsk ask;
+  ask.wish = wish->second;
+  ask.host = found->id;
+  const bool begins =
+      ask.wish == core::Wish::maintain || ask.wish == core::Wish::maintain_by_restart;
+  const auto finding = begins ? Admission(sight).of_maintenance(found->id) : std::nullopt;
+  core_.submit_for_domain(
+      std::move(ask), request,
+      finding ? with_field(answer, "admission", admission_warning(*finding)) : answer);
+}
+
+void HostRequests::arm(const json::object& request, const control::Answer& answer) {
+  core::OperatorAsk ask;
+  ask.wish = core::Wish::arm;
+  core_.submit_for_domain(std::move(ask), request, answer);
+}
+
+void HostRequests::disarm(const json::object& request, const control::Answer& answer) {
+  core::OperatorAsk ask;
+  ask.wish = core::Wish::disarm;
+  if (const auto* time = request.if_contains("for_ms"); time != nullptr && !time->is_null()) {
+    const auto* ms = time->if_int64();
+    if (ms == nullptr || *ms <= 0 || static_cast<std::uint64_t>(*ms) > kMaxDisarmedMs)
+      return answer(reply_error(kUsage, "disarm: the time is more than 0 and at most a day"));
+    ask.time = std::chrono::milliseconds{*ms};
+  }
+  core_.submit_for_domain(std::move(ask), request, answer);
+}
+
+}  // namespace wardom::daemon

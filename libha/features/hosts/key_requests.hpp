@@ -1,0 +1,34 @@
+// An operator's requests about the cluster's key.
+#pragma once
+
+#include <boost/json/object.hpp>
+#include <functional>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "libha/control/control_server.hpp"
+#include "libha/features/request_parts.hpp"
+
+namespace wardom::daemon {
+
+// See runtime::KeyChange.
+struct KeyWishes {
+  std::function<Result<void>(const std::optional<wire::Secret>& drawn, const std::string& by)>
+      change;
+  std::function<Result<void>(const std::string& by)> give_up;
+};
+
+class KeyRequests {
+ public:
+  KeyRequests(SightSource sight, KeyWishes key) : sight_(std::move(sight)), key_(std::move(key)) {}
+
+  void change_key(const boost::json::object& request, const control::Answer& answer);
+  void give_up_key(const boost::json::object& request, const control::Answer& answer);
+
+ private:
+  SightSource sight_;
+  KeyWishes key_;
+};
+
+}  // namespace wardom::daemon

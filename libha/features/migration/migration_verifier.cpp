@@ -1,0 +1,150 @@
+#include "libha/features/migration/migration_verifier.hpp"
+
+#include <algorithm>
+#include <boost/json.hpp>
+#include <chrono>
+
+#include "libha/control/relay/request_fields.hpp"
+#include "libha/core/base/exit_codes.hpp"
+#include "libha/features/guests/guest_rules.hpp"
+
+namespace wardom::daemon {
+namespace {
+
+namespace json = boost::json;
+
+constexpr Duration kProbeAnswerTimeout = std::chrono::seconds{8};
+// Without a probe the answer adds only the pause, which is not worth a long wait.
+constexpr Duration kPauseAnswerTimeout = std::chrono::seconds{2};
+constexpr Duration kProbeInterval = std::chrono::milliseconds{200};
+
+bool has_probe(const UpWhen& when) {
+  return when.sign == UpSign::agent || when.sign == UpSign::port;
+}
+
+std::int64_t whole_us(Duration time) {
+  return std::chrono::duration_cast<std::chrono::microseconds>(time).count();
+}
+
+std::optional<history::Resumption> read_resumption(const json::object& result, Instant asked,
+                                                   core::Now now) {
+  const auto at = count_of(result, "resumed_at_ms");
+  const auto ago = count_of(result, "resumed_ago_us");
+  const auto held = count_of(result, "held_us");
+  if (!at || !ago || !held || *ago > whole_us(std::chrono::hours{2}) ||
+      *held > whole_us(now.at - asked))
+    return std::nullopt;
+  return history::Resumption{WallTime{*at}, std::chrono::microseconds{*ago},
+                             now.at - asked - std::chrono::microseconds{*held}, now.wall};
+}
+
+}  // namespace
+
+void MigrationVerifier::verify(GuestId guest, HostId to, std::optional<WallTime> paused_at,
+                               std::function<void(const Verification&)> then) {
+  const auto sight = sight_();
+  const auto view = sight.loop.member().guest_called(to_uuid(guest));
+  const bool probes = view && has_probe(view->entry.up_when);
+  const auto timeout = sight.config.migration ? sight.config.migration->verify_timeout
+                                              : core::MigrationPolicy{}.verify_timeout;
+  auto& pending = pending_.emplace_back(
+      Pending{guest, to, paused_at ? paused_at : pauses_.paused_at(guest),
+              probes ? to_text(view->entry.up_when) : "", view && view->entry.up,
+              sight.loop.now().at + timeout, std::move(then)});
+  const auto& own = sight.loop.member().own_table().guests;
+  if (const auto sent = std::ranges::find(own, guest, &GuestEntry::guest);
+      sent != own.end() && sent->hand_over && sent->hand_over->paused) {
+    pending.ended = true;
+    pending.outcome.why = "it was paused, and stays so";
+  } else if (const auto why = relay_.why_unreachable(to); !why.empty()) {
+    pending.ended = true;
+    if (probes) pending.outcome.why = "its probe " + pending.probe + " was not tried: " + why;
+  }
+}
+
+void MigrationVerifier::tick() {
+  if (pending_.empty()) return;
+  const auto now = sight_().loop.now().at;
+  for (auto at = pending_.begin(); at != pending_.end();) {
+    if (!at->ended && at->ask_at && now >= *at->ask_at) ask(*at);
+    if (!at->ended) {
+      ++at;
+      continue;
+    }
+    at->then(at->outcome);
+    at = pending_.erase(at);
+  }
+}
+
+void MigrationVerifier::ask(Pending& pending) {
+  pending.ask_at.reset();
+  const auto asked = sight_().loop.now().at;
+  relay_.ask(pending.to, {{"do", "migration-probe"}, {"guest", to_uuid(pending.guest)}},
+             pending.probe.empty() ? kPauseAnswerTimeout : kProbeAnswerTimeout,
+             [this, &pending, asked](const json::value& reply) { take(pending, reply, asked); });
+}
+
+void MigrationVerifier::take(Pending& pending, const json::value& reply, Instant asked) {
+  const auto sight = sight_();
+  const auto now = sight.loop.now();
+  const auto target = Names(sight.config, sight.loop.member()).host_text(pending.to);
+  const auto* result = reply.at("ok") == true ? reply.at("result").if_object() : nullptr;
+  const auto found = result == nullptr ? "" : text_of(*result, "found");
+  auto& outcome = pending.outcome;
+  if (result != nullptr && pending.paused_at)
+    if (const auto resumption = read_resumption(*result, asked, now))
+      if (const auto pause = history::pause_between(*pending.paused_at, *resumption);
+          pause && (!outcome.pause || pause->error < outcome.pause->error))
+        outcome.pause = pause;
+  // The target has recorded that it runs the guest, which without a probe is all that it takes.
+  if (found == "answers" || found == "runs" || (result == nullptr && pending.probe.empty())) {
+    if (found == "answers") outcome.answered = true;
+    pending.ended = true;
+    return;
+  }
+  if (found != "gone" && now.at < pending.deadline) {
+    pending.ask_at = now.at + kProbeInterval;
+    return;
+  }
+  pending.ended = true;
+  outcome.failed = true;
+  if (!pending.probe.empty() && result != nullptr) outcome.answered = false;
+  if (found == "gone")
+    outcome.why = "has arrived on " + target + ", and no longer runs there";
+  else if (found == "paused")
+    outcome.why = "has arrived on " + target + ", and is paused there";
+  else if (result == nullptr)
+    outcome.why = "has arrived on " + target + ", which has not said since whether its probe " +
+                  pending.probe + " answers";
+  else
+    outcome.why = "runs on " + target + " now, but its probe " + pending.probe +
+                  " has not answered there within migration.verify_timeout" +
+                  (pending.was_up ? "" : ", nor had it before the migration");
+}
+
+void MigrationVerifier::probe(const json::object& request, const control::Answer& answer) {
+  const auto sight = sight_();
+  const auto& member = sight.loop.member();
+  const auto id = parse_bits(text_of(request, "guest"));
+  if (!id) return answer(control::reply_error(kUsage, "`guest` is a UUID"));
+  const GuestId guest{*id};
+  const auto reply = [this, guest, answer, asked = sight.loop.now().at](const char* found) {
+    const auto now = sight_().loop.now().at;
+    json::object result{{"found", found}, {"held_us", whole_us(now - asked)}};
+    if (const auto resumed = pauses_.resumed_at(guest)) {
+      result["resumed_at_ms"] = resumed->wall.ms;
+      result["resumed_ago_us"] = whole_us(now - resumed->at);
+    }
+    answer(control::reply_with(std::move(result)));
+  };
+  const auto view = member.guest_called(to_uuid(guest));
+  if (!member.hypervisor_answers() || (!view && !has_read_all(member))) return answer(not_yet());
+  const auto* seen = member.seen_here(guest);
+  if (!core::runs(seen)) return reply("gone");
+  if (seen->running != core::Running::yes) return reply("paused");
+  if (!view || !has_probe(view->entry.up_when)) return reply("runs");
+  probe_(guest, view->entry.up_when,
+         [reply](bool answers) { reply(answers ? "answers" : "no answer"); });
+}
+
+}  // namespace wardom::daemon

@@ -1,0 +1,177 @@
+#include "libha/features/pacemaker/pacemaker_requests.hpp"
+
+#include <boost/json.hpp>
+#include <chrono>
+#include <utility>
+
+#include "libha/adapters/libvirt/guestxml/guest_xml.hpp"
+#include "libha/adapters/libvirt/running_disks.hpp"
+#include "libha/control/relay/request_fields.hpp"
+#include "libha/core/base/exit_codes.hpp"
+#include "libha/core/base/named_disk.hpp"
+#include "libha/core/model/guest_life.hpp"
+
+namespace wardom::daemon {
+namespace {
+
+namespace json = boost::json;
+using control::reply_error;
+
+// The agent asks again where its own deadline is later.
+constexpr Duration kMostPatience = std::chrono::seconds{50};
+
+}  // namespace
+
+// For ocf:wardom:Guest: with the XML that the guest is to have from now on, or, without one, as it
+// is recorded.
+void PacemakerRequests::start(const json::object& request, const control::Answer& answer) {
+  core::StartGuest start;
+  auto& entry = start.entry;
+  const auto patience = time_of(request, "patience_ms", kMostPatience, kMostPatience);
+  if (!patience)
+    return answer(reply_error(kUsage, "guest start: patience_ms is a number from 0 to 50000"));
+  start.patience = *patience;
+  if (const auto word = text_of(request, "isolation"); !word.empty()) {
+    entry.isolation = core::isolation_response(word);
+    if (!entry.isolation)
+      return answer(reply_error(kUsage, "guest start: isolation is leave, shutdown or kill"));
+  }
+  const auto guest = text_of(request, "guest");
+  if (const auto xml = text_of(request, "xml"); !xml.empty()) {
+    const auto summary = guestxml::summarize(xml);
+    if (!summary) return answer(reply_error(kUsage, "guest XML: " + summary.error().message));
+    if (summary.value().uuid.is_zero())
+      return answer(reply_error(kUsage, summary.value().name +
+                                            ": its XML has no <uuid>; "
+                                            "`virsh dumpxml --inactive` writes one"));
+    if (!guest.empty() && guest != summary.value().name && guest != to_uuid(summary.value().uuid))
+      return answer(reply_error(kUsage, "guest start: the XML is of " + summary.value().name +
+                                            ", and " + guest + " is asked for"));
+    entry.guest = summary.value().uuid;
+    entry.name = summary.value().name;
+    entry.memory_kib = summary.value().memory_kib;
+    entry.vcpus = summary.value().vcpus;
+    entry.xml = xml;
+    if (starts_.size() >= kMaxPending) return answer(too_many());
+    return check(add(std::move(start), request, answer));
+  }
+  const auto found = known_guest(guest);
+  // What libvirt has of it here may be an old definition.
+  if ((!found || !found->recorded) && !has_read_all(core_.sight().loop.member()))
+    return answer(not_yet());
+  if (!found)
+    return answer(reply_error(kUsage, "no guest called \"" + guest +
+                                          "\" is on record; name its "
+                                          "XML"));
+  entry.guest = found->guest;
+  entry.name = found->name;
+  if (found->recorded) return core_.submit(std::move(start), answer);
+  // By the definition that libvirt has of it on this host.
+  if (starts_.size() >= kMaxPending) return answer(too_many());
+  hypervisor_.describe(add(std::move(start), request, answer), to_uuid(found->guest));
+}
+
+Ticket PacemakerRequests::add(core::StartGuest start, const json::object& request,
+                              const control::Answer& answer) {
+  const auto ticket = core_.ticket();
+  starts_.emplace(ticket, Start{std::move(start), waives_of(request), answer});
+  return ticket;
+}
+
+// Unless a stop has answered it.
+void PacemakerRequests::fail(Ticket ticket, json::value error) {
+  if (const auto ended = starts_.extract(ticket)) ended.mapped().answer(std::move(error));
+}
+
+void PacemakerRequests::on_described(const port::ActDone& done) {
+  const auto found = starts_.find(done.ticket);
+  if (found == starts_.end()) return;
+  if (!done.ok)
+    return fail(done.ticket, reply_error(kFailed, "libvirt on this host: " + done.error));
+  auto& entry = found->second.input.entry;
+  entry.name = done.name;
+  entry.memory_kib = done.memory_kib;
+  entry.vcpus = done.vcpus;
+  entry.xml = done.xml;
+  check(done.ticket);
+}
+
+// Pacemaker names the definition with each start; what it started before there were such checks,
+// it still may.
+void PacemakerRequests::check(Ticket ticket) {
+  auto& start = starts_.at(ticket).input;
+  needs::Subject subject{start.entry.xml, starts_.at(ticket).waive};
+  if (const auto view = core_.sight().loop.member().guest_called(to_uuid(start.entry.guest))) {
+    if (const auto why = libvirt::why_undecided(view->entry.xml))
+      return fail(ticket, reply_error(kRefused, view->entry.name + ": " + *why));
+    subject.recorded = view->entry.needs;
+    if (!need::has_kind(subject.recorded, need::kChecked))
+      subject.tolerance = needs::Tolerance::beyond_xml;
+    // The file knows nothing of snapshots and block jobs since the last start.
+    subject.xml = libvirt::follow_record(start.entry.xml, view->entry.xml,
+                                         need::names(subject.recorded, need::kNamedDisk));
+  }
+  std::erase_if(subject.recorded,
+                [](const auto& one) { return one.starts_with(need::kNamedDisk); });
+  for (const auto& digest : libvirt::disk_digests(start.entry.xml))
+    subject.recorded.push_back(need::make(need::kNamedDisk, digest));
+  start.entry.xml = subject.xml;
+  const auto failed = [this, ticket](json::value error) { fail(ticket, std::move(error)); };
+  inspect(inspections_, std::move(subject), failed, [this, ticket, failed](needs::Report report) {
+    if (!report.refusals.empty()) return fail(ticket, refusal_of(report));
+    const auto checked = starts_.find(ticket);
+    if (checked == starts_.end()) return;
+    auto& entry = checked->second.input.entry;
+    entry.needs = std::move(report.needs);
+    entry.waived = std::move(report.waived);
+    core_.unless_owned_elsewhere(entry, failed, [this, ticket] {
+      if (const auto open = starts_.extract(ticket))
+        core_.submit(std::move(open.mapped().input), open.mapped().answer);
+    });
+  });
+}
+
+void PacemakerRequests::stop(const json::object& request, const control::Answer& answer) {
+  core::StopGuest stop;
+  const auto patience = time_of(request, "patience_ms", kMostPatience, kMostPatience);
+  const auto shutdown = time_of(request, "shutdown_ms", std::chrono::hours{1}, Duration::zero());
+  if (!patience || !shutdown)
+    return answer(reply_error(kUsage,
+                              "guest stop: patience_ms is a number from 0 to 50000, "
+                              "shutdown_ms one from 0 to 3600000"));
+  const auto found = known_guest(text_of(request, "guest"));
+  if (!found && !has_read_all(core_.sight().loop.member())) return answer(not_yet());
+  if (!found)
+    return answer(reply_error(kUsage, "no guest called \"" + text_of(request, "guest") +
+                                          "\" is known here; give its UUID"));
+  std::erase_if(starts_, [&](const auto& one) {
+    const bool same = one.second.input.entry.guest == found->guest;
+    if (same)
+      one.second.answer(
+          reply_error(kFailed, found->name + " was stopped while it was being checked"));
+    return same;
+  });
+  stop.guest = found->guest;
+  stop.name = found->name;
+  stop.patience = *patience;
+  stop.shutdown = *shutdown;
+  core_.submit(std::move(stop), answer);
+}
+
+// By name, as it is recorded or as libvirt has it here; a UUID always names one.
+std::optional<PacemakerRequests::Known> PacemakerRequests::known_guest(
+    const std::string& guest) const {
+  const auto sight = core_.sight();
+  const auto& member = sight.loop.member();
+  if (const auto view = member.guest_called(guest))
+    return Known{view->entry.guest, view->entry.name, true};
+  if (const auto here = member.guest_here(guest)) {
+    const bool recorded = member.guest_called(to_uuid(here->guest)).has_value();
+    return Known{here->guest, here->name, recorded};
+  }
+  if (const auto bits = parse_bits(guest); bits && guest.size() == 36)
+    return Known{GuestId{*bits}, guest, false};
+  return std::nullopt;
+}
+
+}  // namespace wardom::daemon

@@ -1,0 +1,50 @@
+// The starts and stops that ocf:wardom:Guest asks of this host.
+#pragma once
+
+#include <boost/json/object.hpp>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "libha/control/control_server.hpp"
+#include "libha/features/core_requests.hpp"
+#include "libha/port/hypervisor.hpp"
+
+namespace wardom::daemon {
+
+class PacemakerRequests {
+ public:
+  PacemakerRequests(CoreRequests& core, port::Hypervisor& hypervisor, Inspections& inspections)
+      : core_(core), hypervisor_(hypervisor), inspections_(inspections) {}
+
+  void start(const boost::json::object& request, const control::Answer& answer);
+  void stop(const boost::json::object& request, const control::Answer& answer);
+  void on_described(const port::ActDone& done);
+
+ private:
+  struct Known {
+    GuestId guest;
+    std::string name;
+    bool recorded{false};  // on the volume
+  };
+  struct Start {
+    core::StartGuest input;
+    std::vector<std::string> waive;
+    control::Answer answer;
+  };
+
+  Ticket add(core::StartGuest start, const boost::json::object& request,
+             const control::Answer& answer);
+  void check(Ticket ticket);
+  void fail(Ticket ticket, boost::json::value error);
+  std::optional<Known> known_guest(const std::string& guest) const;
+
+  CoreRequests& core_;
+  port::Hypervisor& hypervisor_;
+  Inspections& inspections_;
+  // Being described or inspected, and not with the core yet. A stop ends them.
+  std::map<Ticket, Start> starts_;
+};
+
+}  // namespace wardom::daemon

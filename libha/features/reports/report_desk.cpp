@@ -1,0 +1,110 @@
+#include "libha/features/reports/report_desk.hpp"
+
+#include <boost/json.hpp>
+#include <random>
+#include <utility>
+
+#include "libha/control/relay/request_fields.hpp"
+#include "libha/core/base/exit_codes.hpp"
+#include "libha/core/model/severity_text.hpp"
+
+namespace wardom::daemon {
+namespace {
+
+namespace json = boost::json;
+using control::reply_error;
+using control::reply_with;
+
+constexpr std::chrono::seconds kTroublePatience{30};
+
+Bits128 drawn() {
+  std::random_device device;
+  Bits128 bits;
+  for (auto& byte : bits.bytes) byte = static_cast<std::uint8_t>(device());
+  return bits;
+}
+
+// Whoever tells that of this boot gives it the same one.
+Bits128 id_of(core::Event event, const Incarnation& boot) {
+  if (boot.is_none()) return drawn();
+  Bits128 id = boot.id;
+  id.bytes.front() ^= static_cast<std::uint8_t>(event);
+  return id;
+}
+
+}  // namespace
+
+report::Report ReportDesk::new_report(core::Event event, core::Severity severity,
+                                      WallTime at) const {
+  report::Report report;
+  report.id = drawn();
+  report.at = at;
+  report.event = core::to_text(event);
+  report.severity = to_text(severity);
+  report.cluster = config_.cluster.name;
+  report.domain = config_.find_domain(self_.domain)->name;
+  report.teller = self_.name;
+  return report;
+}
+
+void ReportDesk::on_note(const core::Note& note, WallTime at, const Names& names) {
+  if (note.event == core::Event::none) return;
+  auto report = new_report(note.event, note.severity, at);
+  report.id = id_of(note.event, note.boot);
+  if (note.host != kNoHost) report.host = names.host_text(note.host);
+  if (!note.guest.is_zero()) report.guest = names.guest(note.guest);
+  report.guest_id = note.guest;
+  report.recovery = note.recovery;
+  report.text = names.in_text(note.text);
+  reporter_.add(report);
+}
+
+void ReportDesk::test(const json::object& request, const control::Answer& answer) {
+  if (config_.reports.empty())
+    return answer(reply_error(kUsage, "wardom.toml names nobody who is told: add a [[report]]"));
+  auto report = new_report(core::Event::test, core::Severity::notice, wall_());
+  report.host = self_.name;
+  report.text = "A test by " + text_of(request, "by") + " on " + self_.name + ": nothing happened.";
+  reporter_.add(report);
+  answer(reply_with(json::object{{"id", to_hex(report.id)}}));
+}
+
+void ReportDesk::list(const json::object& request, const control::Answer& answer) const {
+  json::array sinks;
+  for (const auto& view : reporter_.views())
+    sinks.push_back(json::object{
+        {"name", view.sink},
+        {"waiting", view.waiting},
+        {"delivered", view.delivered},
+        {"lost", view.lost},
+        {"failing_ms", view.failing ? json::value(view.failing->count()) : json::value(nullptr)},
+        {"why", view.why}});
+  json::array waits;
+  if (const auto id = parse_bits(text_of(request, "id")))
+    for (const auto& sink : reporter_.waits_for(*id)) waits.emplace_back(sink);
+  answer(reply_with(json::object{{"sinks", std::move(sinks)}, {"waits_for", std::move(waits)}}));
+}
+
+std::vector<std::string> ReportDesk::troubles() const {
+  std::vector<std::string> troubles;
+  for (const auto& view : reporter_.views())
+    if (view.failing && *view.failing >= kTroublePatience)
+      troubles.push_back("reports have not arrived at " + view.sink + " for " +
+                         std::to_string(view.failing->count() / 1000) + " s, and " +
+                         std::to_string(view.waiting) + " wait: " + view.why);
+  return troubles;
+}
+
+std::vector<core::Problem> ReportDesk::ignored() const {
+  std::vector<core::Problem> problems;
+  for (const auto& view : reporter_.views())
+    for (const auto& [host, why] : view.ignored)
+      problems.push_back(
+          {view.sink + " ignores reports about " + host + ", last " + why, self_.name,
+           "if " + host + " is down, see that its instances were evacuated. Once it is up, run "
+           "`openstack segment host update SEGMENT " + host + " --on_maintenance False` and see "
+           "that the segment is enabled; `wardomctl report test` here then clears this"});
+  return problems;
+}
+
+}  // namespace wardom::daemon

@@ -1,0 +1,89 @@
+#include "libha/features/request_parts.hpp"
+
+#include <algorithm>
+#include <boost/json.hpp>
+#include <utility>
+
+#include "libha/control/relay/relay.hpp"
+#include "libha/control/relay/request_fields.hpp"
+#include "libha/core/base/exit_codes.hpp"
+#include "libha/core/base/local_formats.hpp"
+#include "libha/features/guests/needs/report_json.hpp"
+
+namespace wardom::daemon {
+namespace {
+
+namespace json = boost::json;
+using control::reply_error;
+
+constexpr std::size_t kMaxWaives = 64;
+
+}  // namespace
+
+std::optional<Duration> time_of(const json::object& request, const char* key, Duration most,
+                                Duration otherwise) {
+  const auto* value = request.if_contains(key);
+  if (value == nullptr || value->is_null()) return otherwise;
+  const auto* ms = value->if_int64();
+  if (ms == nullptr || *ms < 0 || *ms > whole_ms(most)) return std::nullopt;
+  return std::chrono::milliseconds{*ms};
+}
+
+std::vector<std::string> waives_of(const json::object& request) {
+  std::vector<std::string> names;
+  if (const auto* waive = request.if_contains("waive"); waive != nullptr && waive->is_array())
+    for (const auto& thing : waive->get_array())
+      if (thing.is_string() && names.size() < kMaxWaives) names.emplace_back(thing.get_string());
+  return names;
+}
+
+std::string asker(const Sight& sight, const json::object& request) {
+  const auto by = text_of(request, "by");
+  const auto host = text_of(request, kFromHost);
+  return ((by.empty() ? "somebody" : by) + " on " + (host.empty() ? sight.self.name : host))
+      .substr(0, kMaxOperatorBytes);
+}
+
+const HostConfig* member_called(const Sight& sight, const std::string& name) {
+  const auto members = sight.config.members(sight.self.domain);
+  const auto found = std::find_if(members.begin(), members.end(),
+                                  [&](const HostConfig* host) { return host->name == name; });
+  return found == members.end() ? nullptr : *found;
+}
+
+bool has_read_all(const core::Member& member) { return member.ready() && member.reads_all(); }
+
+json::value not_yet() {
+  return reply_error(kNotYet, "wardomd has not read the state volume yet; see `wardomctl status`");
+}
+
+json::value too_many() { return reply_error(kFailed, "too many requests are waiting; try again"); }
+
+json::value no_host(const std::string& name) {
+  return reply_error(kUsage,
+                     "no host of this domain is called \"" + name + "\"; `wardomctl host list`");
+}
+
+// Storage or libvirt may answer the next time.
+json::value refusal_of(const needs::Report& report) {
+  return reply_error(report.incomplete ? kFailed : kRefused, needs::refusal_text(report));
+}
+
+control::Answer with_field(control::Answer answer, const char* key, json::value value) {
+  return [answer = std::move(answer), key, value = std::move(value)](json::value reply) {
+    if (auto* result = reply.as_object().if_contains("result"); result && result->is_object())
+      result->get_object()[key] = value;
+    answer(std::move(reply));
+  };
+}
+
+void inspect(Inspections& inspections, needs::Subject subject, const control::Answer& answer,
+             std::function<void(needs::Report)> then) {
+  if (inspections.waiting() >= kMaxPending) return answer(too_many());
+  inspections.run(std::move(subject), [answer, then = std::move(then)](auto report) {
+    if (!report) return answer(reply_error(kFailed, report.error().message));
+    then(std::move(report).value());
+  });
+}
+
+}  // namespace wardom::daemon

@@ -1,0 +1,232 @@
+#include "libha/features/status/domain_view.hpp"
+
+#include <algorithm>
+#include <boost/json.hpp>
+#include <string_view>
+#include <tuple>
+#include <utility>
+
+#include "libha/core/model/guest_life.hpp"
+#include "libha/features/access/redaction.hpp"
+#include "libha/features/health/health_views.hpp"
+#include "libha/features/status/host_problems.hpp"
+#include "libha/features/status/problem_kinds.hpp"
+#include "libha/features/status/site/site_json.hpp"
+
+namespace wardom::daemon {
+namespace {
+
+namespace json = boost::json;
+
+// Those that a problem's `where` lists: "a, b and 3 more".
+std::vector<std::string_view> names_in(std::string_view where) {
+  if (where.ends_with(" more")) where = where.substr(0, where.rfind(" and "));
+  std::vector<std::string_view> names;
+  for (auto comma = where.find(", "); comma != std::string_view::npos; comma = where.find(", ")) {
+    names.push_back(where.substr(0, comma));
+    where.remove_prefix(comma + 2);
+  }
+  names.push_back(where);
+  return names;
+}
+
+bool is_lost(core::HostState state) {
+  using core::HostState;
+  return state == HostState::dead || state == HostState::suspect || state == HostState::isolated ||
+         state == HostState::split || state == HostState::storage_cut;
+}
+
+json::value shown_load(const Load& load) {
+  if (load.memory_total_mib == 0) return nullptr;
+  const auto used = load.memory_total_mib - std::min(load.memory_free_mib, load.memory_total_mib);
+  return json::object{{"cpu_percent", (load.cpu_permille + 5) / 10},
+                      {"cpus", load.cpus},
+                      {"memory_percent", (used * 1000 / load.memory_total_mib + 5) / 10},
+                      {"memory_total_mib", load.memory_total_mib}};
+}
+
+json::value shown_maintenance(const std::optional<Maintenance>& word) {
+  if (!word) return nullptr;
+  return json::object{{"on", word->on},
+                      {"restart", word->restart},
+                      {"since_ms", word->since.ms},
+                      {"by", site::as_utf8(word->by)}};
+}
+
+json::value newest_recovery(const Sight& sight, const Names& names) {
+  const auto* recovery = sight.loop.book().last();
+  if (recovery == nullptr) return nullptr;
+  return json::object{{"id", to_hex(recovery->id)},
+                      {"host", names.host(recovery->victim())},
+                      {"finished", recovery->finished},
+                      {"steps", recovery->steps.size()}};
+}
+
+}  // namespace
+
+RenderedDomain DomainView::render(const Sight& sight) {
+  const auto now = sight.loop.now().at;
+  const auto& member = sight.loop.member();
+  const Names names(sight.config, member);
+  const auto hosts = member.hosts(now);
+  keep_guests(sight);
+  keep_loads(sight, hosts);
+  LostGuests lost;
+  const auto guests = guest_list(sight, lost);
+  auto found = domain_problems(sight);
+  lost.add_problems(sight, found);
+  RenderedDomain rendered;
+  for (auto& problem : found) rendered.problems.push_back(rated(sight, hosts, std::move(problem)));
+  std::ranges::stable_sort(rendered.problems, {}, &site::Problem::severity);
+  rendered.hold = std::ranges::any_of(rendered.problems, tells_of_hold, &site::Problem::what);
+  json::array problems;
+  for (const auto& problem : rendered.problems) problems.push_back(site::to_json(problem));
+  json::object fields{{"cluster", sight.config.cluster.name},
+                      {"domain", sight.config.find_domain(sight.self.domain)->name},
+                      {"self", sight.self.name},
+                      {"decider", names.host(member.lock(now).decider)},
+                      {"lock_version", member.version().value},
+                      {"level", member.level().value},
+                      {"armed", !member.disarmed().has_value()},
+                      {"disarmed", disarmed_object(member)},
+                      {"hold", rendered.hold},
+                      {"volume_read", member.ready()},
+                      {"split_groups", split_groups(names, member)},
+                      {"tolerate", sight.config.placement.policy.tolerate},
+                      {"tolerated", sight.tolerated ? json::value(*sight.tolerated) : nullptr},
+                      {"migrations", migrations_},
+                      {"recovery", newest_recovery(sight, names)}};
+  fields["hosts"] = host_list(sight, hosts);
+  fields["problems"] = std::move(problems);
+  const auto text = json::serialize(fields);
+  rendered.fields.reserve(text.size() + guests.size());
+  rendered.fields.append(text, 1, text.size() - 2).append(guests);
+  return rendered;
+}
+
+void DomainView::keep_guests(const Sight& sight) {
+  const auto& member = sight.loop.member();
+  if (std::exchange(board_revision_, member.board_revision()) == board_revision_) return;
+  const Names names(sight.config, member);
+  guests_.clear();
+  guest_counts_.clear();
+  migrations_.clear();
+  for (auto& view : guests_by_name(sight)) {
+    auto& entry = view.entry;
+    std::string().swap(entry.xml);
+    json::object guest{{"name", site::as_utf8(entry.name)}, {"uuid", to_uuid(entry.guest)}};
+    if (entry.hand_over && view.owner != kNoHost) {
+      const bool arrives = entry.phase == GuestPhase::claimed_incoming;
+      migrations_.push_back(
+          json::object{{"guest", guest.at("name")},
+                       {"uuid", guest.at("uuid")},
+                       {"from", names.host(arrives ? entry.hand_over->other : view.owner)},
+                       {"to", names.host(arrives ? view.owner : entry.hand_over->other)}});
+    }
+    guest["owner"] = names.host(view.owner);
+    guest["wanted"] = entry.wanted == Wanted::running ? "running" : "stopped";
+    guest["manager"] = entry.manager == Manager::pacemaker ? "pacemaker" : "wardom";
+    guest["memory_mib"] = entry.memory_kib / 1024;
+    guest["vcpus"] = entry.vcpus;
+    auto head = json::serialize(guest);
+    head.replace(head.size() - 1, 1, R"(,"state":")");
+    ++guest_counts_[view.owner];
+    guests_.push_back({std::move(view), std::move(head)});
+  }
+}
+
+void DomainView::keep_loads(const Sight& sight, const std::vector<core::HostView>& hosts) {
+  const auto now = sight.loop.now().at;
+  if (loads_read_ && now - *loads_read_ < kShownLoadInterval) return;
+  loads_read_ = now;
+  loads_.clear();
+  for (const auto& host : hosts) {
+    const auto& seen = sight.loop.member().evidence().of(host.host);
+    if (host.host == sight.self.id && seen.disk.slot && host.disk)
+      loads_[host.host] = seen.disk.slot->load;
+    else if (seen.beats.newest && (host.mgmt || host.storage))
+      loads_[host.host] = seen.beats.newest->load;
+  }
+}
+
+// As a field that follows others.
+std::string DomainView::guest_list(const Sight& sight, LostGuests& lost) {
+  std::string list = R"(,"guests":[)";
+  list.reserve(guests_.empty() ? 0 : guests_.size() * (guests_.front().head.size() + 32));
+  for (auto& guest : guests_) {
+    auto& view = guest.view;
+    if (view.recorded_on == sight.self.id) {
+      const auto* seen = sight.loop.member().seen_here(view.entry.guest);
+      view.running = seen == nullptr ? core::Running::unknown : seen->running;
+    }
+    auto state = guest_state(sight, view);
+    if (state == core::to_text(GuestPhase::claimed_incoming)) state = "migrating";
+    lost.note(view, state);
+    guest.down = view.entry.wanted == Wanted::running && state != "running" &&
+                 state != "migrating" && state != "unknown";
+    list.append(&guest == &guests_.front() ? "" : ",").append(guest.head);
+    list.append(state).append("\"}");
+  }
+  list += "]";
+  return list;
+}
+
+json::array DomainView::host_list(const Sight& sight,
+                                  const std::vector<core::HostView>& hosts) const {
+  const auto& member = sight.loop.member();
+  const Names names(sight.config, member);
+  json::array list;
+  for (const auto& view : hosts) {
+    const auto state = view.judged.state;
+    const bool well = state == core::HostState::alive || state == core::HostState::maintenance;
+    const auto load = loads_.find(view.host);
+    const auto guests = guest_counts_.find(view.host);
+    const bool heard = load != loads_.end() && (view.mgmt || view.storage);
+    list.push_back(json::object{{"name", names.host(view.host)},
+                                {"id", view.host.value},
+                                {"state", core::to_text(state)},
+                                {"because", well ? "" : names.in_text(view.judged.because())},
+                                {"links", json::object{{"mgmt", view.mgmt ? "up" : "down"},
+                                                       {"storage", view.storage ? "up" : "down"}}},
+                                {"disk", view.disk ? "ok" : "silent"},
+                                {"power", power_word(power_of(sight, view))},
+                                {"health", "unknown"},
+                                {"health_in_force", false},
+                                {"maintenance", shown_maintenance(member.maintenance(view.host))},
+                                {"load", heard ? shown_load(load->second) : nullptr},
+                                {"guests", guests == guest_counts_.end() ? 0 : guests->second}});
+  }
+  add_health(sight, {list.data(), list.size()});
+  return list;
+}
+
+site::Problem DomainView::rated(const Sight& sight, const std::vector<core::HostView>& hosts,
+                                core::Problem problem) const {
+  site::Problem shown;
+  bool critical = stops_recovery(problem);
+  for (const auto name : names_in(problem.where)) {
+    const auto guest = std::ranges::lower_bound(guests_, name, {}, [](const KeptGuest& one) {
+      return std::string_view(one.view.entry.name);
+    });
+    const auto* config = sight.config.find_host(name);
+    if (config != nullptr) {
+      shown.hosts.emplace_back(name);
+      const auto host = std::ranges::find(hosts, config->id, &core::HostView::host);
+      critical = critical || (host != hosts.end() && is_lost(host->judged.state) &&
+                              problem.what.starts_with(core::to_text(host->judged.state)));
+    } else if (guest != guests_.end() && guest->view.entry.name == name) {
+      shown.guests.emplace_back(name);
+      critical = critical || guest->down;
+    }
+  }
+  using site::Severity;
+  shown.severity = critical ? Severity::critical : Severity::warning;
+  if (problem.note) shown.severity = Severity::note;
+  shown.what = without_secrets(problem.what);
+  shown.where = std::move(problem.where);
+  shown.remedy = without_secrets(problem.remedy);
+  shown.domain = sight.config.find_domain(sight.self.domain)->name;
+  return shown;
+}
+
+}  // namespace wardom::daemon

@@ -1,0 +1,22 @@
+// What `status` says of a host's state, with the power reading of whichever host polls its BMC.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "libha/features/status/views.hpp"
+
+namespace wardom::daemon {
+
+core::Power power_of(const Sight& sight, const core::HostView& host);
+// What to do about a dead host. `runs`: it is heard all the same.
+const char* dead_host_remedy(Proof proof, core::Power power, bool runs);
+// The core's problem of the scope `judgement`, completed; nullopt: link_problems.hpp names it.
+std::optional<core::Problem> host_problem(const Sight& sight, const core::HostView& host,
+                                          core::Problem judged);
+// This host hears nobody, while corosync reaches the daemons of others. They may hear it, and so
+// have no problem of their own to show.
+std::optional<core::Problem> blocked_beats_problem(const Sight& sight,
+                                                   const std::vector<core::HostView>& hosts);
+
+}  // namespace wardom::daemon

@@ -1,0 +1,84 @@
+#include "libha/features/status/host_reports.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "libha/features/status/wording.hpp"
+
+namespace wardom::daemon {
+namespace {
+
+wire::HostReport timeless(wire::HostReport report) {
+  for (auto& problem : report.problems) {
+    problem.what = without_durations(problem.what);
+    problem.remedy = without_durations(problem.remedy);
+  }
+  for (auto& finding : report.health.findings) {
+    finding.what = without_durations(finding.what);
+    finding.within.reset();
+  }
+  return report;
+}
+
+}  // namespace
+
+void HostReports::on_ring(const port::RingMembers& members) {
+  // A host can leave and join in one change.
+  for (const auto* gone : {&members.gone_process, &members.gone_host})
+    for (const HostId host : *gone) {
+      std::erase(ring_, host);
+      reports_.erase(host);
+    }
+  wanted_ =
+      wanted_ || std::ranges::any_of(members.daemons, [&](HostId host) { return !in_ring(host); });
+  ring_ = members.daemons;
+  if (!in_ring(sent_.from)) {
+    ring_.clear();
+    awaits_echo_ = false;
+  }
+  std::erase_if(reports_, [&](const auto& one) { return !in_ring(one.first); });
+}
+
+void HostReports::on_report(const wire::HostReport& report) {
+  if (report.from == sent_.from) {
+    if (report.run == sent_.run && report.sequence == sent_.sequence) awaits_echo_ = false;
+    return;
+  }
+  const auto* known = of(report.from);
+  const bool old =
+      known != nullptr && known->run == report.run && known->sequence >= report.sequence;
+  if (old || !in_ring(report.from)) return;
+  const wire::Observation asks{sent_.from, wire::Sign::no_report};
+  if (std::ranges::find(report.observations, asks) != report.observations.end()) wanted_ = true;
+  reports_[report.from] = report;
+}
+
+std::optional<wire::HostReport> HostReports::offer(wire::HostReport content, Duration refresh,
+                                                   Instant now) {
+  const auto since = sent_at_ ? now - *sent_at_ : Duration::max();
+  if (!in_ring(sent_.from) || since < (awaits_echo_ ? kEchoTimeout : kMinInterval)) return {};
+  content.from = sent_.from;
+  content.run = sent_.run;
+  content.sequence = sent_.sequence;
+  wire::fit(content);
+  if (!wanted_ && !awaits_echo_ &&
+      (content == sent_ || (since < refresh && timeless(content) == timeless(sent_))))
+    return {};
+  sent_ = std::move(content);
+  ++sent_.sequence;
+  sent_at_ = now;
+  awaits_echo_ = true;
+  wanted_ = false;
+  return sent_;
+}
+
+const wire::HostReport* HostReports::of(HostId host) const {
+  const auto found = reports_.find(host);
+  return found == reports_.end() ? nullptr : &found->second;
+}
+
+bool HostReports::in_ring(HostId host) const {
+  return std::ranges::find(ring_, host) != ring_.end();
+}
+
+}  // namespace wardom::daemon

@@ -1,0 +1,312 @@
+#include "libha/features/status/metrics.hpp"
+
+#include <cstdio>
+
+#include "libha/wire/step_proof.hpp"
+
+namespace wardom::daemon {
+namespace {
+
+namespace json = boost::json;
+
+std::string number(double value) {
+  char text[32];
+  std::snprintf(text, sizeof text, "%.15g", value);
+  return text;
+}
+
+// As the format wants it inside quotes.
+std::string escaped(std::string_view text) {
+  std::string out;
+  for (const char c : text) {
+    if (c == '\\' || c == '"') out += '\\';
+    out += c == '\n' ? std::string("\\n") : std::string(1, c);
+  }
+  return out;
+}
+
+std::string head(const std::string& name, const char* type, const char* help) {
+  return "# HELP " + name + " " + help + "\n# TYPE " + name + " " + type + "\n";
+}
+
+std::string word(const json::object& object, const char* key) {
+  const auto* value = object.if_contains(key);
+  return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
+}
+
+std::string label(const char* name, const std::string& value) {
+  return std::string(name) + "=\"" + escaped(value) + "\"";
+}
+
+std::string one(const std::string& name, const char* help, double value) {
+  return head(name, "gauge", help) + name + " " + number(value) + "\n";
+}
+
+// One line for each host: `figure` gives the labels beside the host's name, and the value.
+template <class Figure>
+std::string each_host(const json::array& hosts, const std::string& name, const char* help,
+                      Figure figure) {
+  std::string text = head(name, "gauge", help);
+  for (const auto& host : hosts) {
+    const auto& object = host.get_object();
+    const auto line = [&](const std::string& labels, double value) {
+      text += name + "{" + label("host", word(object, "name")) + labels + "} " + number(value) +
+              "\n";
+    };
+    figure(object, line);
+  }
+  return text;
+}
+
+std::string hosts_text(const json::array& hosts) {
+  std::string text = each_host(hosts, "wardom_host_state", "1 for the state that a host is in.",
+                               [](const json::object& host, const auto& line) {
+                                 line("," + label("state", word(host, "state")), 1);
+                               });
+  text += each_host(hosts, "wardom_link_up", "Whether a host is heard on a link.",
+                    [](const json::object& host, const auto& line) {
+                      for (const char* link : {"mgmt", "storage"})
+                        line("," + label("link", link),
+                             word(host.at("links").get_object(), link) == "up" ? 1 : 0);
+                    });
+  text += each_host(hosts, "wardom_disk_heartbeat_up", "Whether a host's disk heartbeat moves.",
+                    [](const json::object& host, const auto& line) {
+                      line("", word(host, "disk") == "ok" ? 1 : 0);
+                    });
+  text += each_host(hosts, "wardom_last_seen_seconds", "Since a host's last sign of life.",
+                    [](const json::object& host, const auto& line) {
+                      const auto& seen = host.at("last_seen_ms");
+                      if (seen.is_number()) line("", seen.to_number<double>() / 1000);
+                    });
+  text += each_host(hosts, "wardom_slot_age_seconds",
+                    "Since a host's heartbeat on the state volume was seen to move.",
+                    [](const json::object& host, const auto& line) {
+                      const auto& age = host.at("slot_age_ms");
+                      if (age.is_number()) line("", age.to_number<double>() / 1000);
+                    });
+  text += each_host(hosts, "wardom_link_longest_gap_seconds",
+                    "Longest silence between two heartbeats of the last minute or two.",
+                    [](const json::object& host, const auto& line) {
+                      for (const char* link : {"mgmt", "storage"}) {
+                        const auto& gap = host.at("longest_gap_ms").get_object().at(link);
+                        if (gap.is_number())
+                          line("," + label("link", link), gap.to_number<double>() / 1000);
+                      }
+                    });
+  return text;
+}
+
+std::string guests_text(const json::array& guests) {
+  std::map<std::string, std::uint64_t> states;
+  std::uint64_t down = 0;
+  for (const auto& guest : guests) {
+    const auto state = word(guest.get_object(), "state");
+    ++states[state];
+    if (word(guest.get_object(), "wanted") == "running" && state != "running" &&
+        state != "migrating")
+      ++down;
+  }
+  std::string text = head("wardom_guests", "gauge", "Protected guests of the domain by state.");
+  for (const auto& [state, count] : states)
+    text += "wardom_guests{" + label("state", state) + "} " + std::to_string(count) + "\n";
+  return text + one("wardom_guests_down", "Protected guests that are to run, and do not.",
+                    static_cast<double>(down));
+}
+
+std::string tls_text(const json::object& status) {
+  const auto* tls = status.if_contains("migration_tls");
+  if (tls == nullptr || !tls->is_object()) return {};
+  return one("wardom_migration_tls_required", "Whether migrations must be encrypted.",
+             tls->at("required").get_bool() ? 1 : 0) +
+         each_host(tls->at("hosts").get_array(), "wardom_migration_certificate_expiry_seconds",
+                   "When a host's certificates for migration expire, since 1970.",
+                   [](const json::object& host, const auto& line) {
+                     const auto& expires = host.at("expires_ms");
+                     if (expires.is_number()) line("", expires.to_number<double>() / 1000);
+                   });
+}
+
+std::string unprotected_text(const json::object& status) {
+  const auto* list = status.if_contains("unprotected");
+  const bool known = list != nullptr && list->is_array();
+  return one("wardom_guests_unprotected_now",
+             "Guests that would find no place if their host died now.",
+             known ? static_cast<double>(list->get_array().size()) : 0);
+}
+
+std::string tolerance_text(const json::object& status) {
+  const auto* tolerated = status.if_contains("tolerated");
+  if (tolerated == nullptr || !tolerated->is_number()) return {};
+  return one("wardom_host_failures_to_tolerate", "placement.tolerate of wardom.toml.",
+             status.at("tolerate").to_number<double>()) +
+         one("wardom_host_failures_tolerated",
+             "Hosts that may die with room for all guests, up to placement.tolerate.",
+             tolerated->to_number<double>());
+}
+
+}  // namespace
+
+void Histogram::add(double seconds) {
+  for (std::size_t i = 0; i < kBounds.size(); ++i)
+    if (seconds <= bounds_[i]) ++within_[i];
+  ++count_;
+  sum_ += seconds;
+}
+
+std::string Histogram::text(const std::string& name) const {
+  std::string text;
+  for (std::size_t i = 0; i < kBounds.size(); ++i)
+    text += name + "_bucket{le=\"" + number(bounds_[i]) + "\"} " + std::to_string(within_[i]) +
+            "\n";
+  text += name + "_bucket{le=\"+Inf\"} " + std::to_string(count_) + "\n";
+  return text + name + "_sum " + number(sum_) + "\n" + name + "_count " + std::to_string(count_) +
+         "\n";
+}
+
+void Metrics::on_step(const wire::StepMessage& step, WallTime first_sign, HostId self) {
+  if (step.teller != self) return;
+  const double since = static_cast<double>(step.at.ms - first_sign.ms) / 1000;
+  if (step.step == core::Step::verdict) {
+    if (const auto proof = wire::proof_of(step); proof != Proof::none) ++recoveries_[proof.text()];
+    decided_.add(since);
+  }
+  if (step.step == core::Step::failed) ++restarted_;
+  if (step.step == core::Step::running) down_.add(since);
+}
+
+std::string Metrics::text(const json::value& status) const {
+  const auto& all = status.get_object();
+  // A series of its own: one more label on the others would break queries that match them with
+  // series of other exporters, such as `up`.
+  std::string text = head("wardom_domain_info", "gauge", "This host's detection domain.");
+  text += "wardom_domain_info{" + label("domain", word(all, "domain")) + "} 1\n";
+  text += one("wardom_decides", "Whether this host decides for its domain.",
+                         word(all, "decider") == word(all, "self") ? 1 : 0);
+  text += one("wardom_decider_known", "Whether any host decides.",
+              word(all, "decider").empty() ? 0 : 1);
+  text += one("wardom_lock_version", "How often the domain lock has changed hands.",
+              all.at("lock_version").to_number<double>());
+  text += one("wardom_armed", "0 while the domain only observes.",
+              all.at("armed").get_bool() ? 1 : 0);
+  text += one("wardom_problems", "What `wardomctl status` names on this host.",
+              static_cast<double>(all.at("problems").get_array().size()));
+  if (const auto& write = all.at("volume_write_ms"); write.is_number())
+    text += one("wardom_volume_write_seconds",
+                "Median of this host's newest heartbeats on the state volume.",
+                write.to_number<double>() / 1000);
+  text += head("wardom_reports_waiting", "gauge", "Reports that their sink has not taken yet.");
+  for (const auto& sink : all.at("reports_waiting").get_object())
+    text += "wardom_reports_waiting{" + label("sink", std::string(sink.key())) + "} " +
+            number(sink.value().to_number<double>()) + "\n";
+  text += hosts_text(all.at("hosts").get_array());
+  text += tls_text(all) + tolerance_text(all);
+  text += guests_text(all.at("guests").get_array()) + unprotected_text(all);
+  text += head("wardom_recoveries_total", "counter",
+               "Deaths that this host has decided, by proof.");
+  for (const auto& [proof, count] : recoveries_)
+    text += "wardom_recoveries_total{" + label("proof", proof) + "} " + std::to_string(count) +
+            "\n";
+  text += head("wardom_guest_failures_total", "counter",
+               "New starts of guests that had failed on this host while it lived.");
+  text += "wardom_guest_failures_total " + std::to_string(restarted_) + "\n";
+  text += head("wardom_decision_seconds", "histogram", "From a host's last sign to its verdict.");
+  text += decided_.text("wardom_decision_seconds");
+  text += head("wardom_guest_down_seconds", "histogram",
+               "From the first sign of a failure until a guest runs on this host.");
+  return text + down_.text("wardom_guest_down_seconds");
+}
+
+std::string health_metrics(const json::value& health, const json::value& own) {
+  const auto& hosts = health.at("hosts").get_array();
+  std::string text = head("wardom_health_mode", "gauge", "1 for this host's [health] mode.");
+  text += "wardom_health_mode{" + label("mode", word(health.get_object(), "mode")) + "} 1\n";
+  text += each_host(hosts, "wardom_host_health", "1 for the health state that a host is in.",
+                    [](const json::object& host, const auto& line) {
+                      line("," + label("state", word(host, "state")), 1);
+                    });
+  text += each_host(hosts, "wardom_host_health_in_force", "0 where that state is only advice.",
+                    [](const json::object& host, const auto& line) {
+                      line("", host.at("in_force").get_bool() ? 1 : 0);
+                    });
+  text += one("wardom_health_shared_causes", "Faults that many hosts show at once.",
+              static_cast<double>(health.at("shared").get_array().size()));
+  const auto& self = own.at("hosts").at(0).get_object();
+  text += one("wardom_health_collector_up", "Whether this host's wardom-health reports.",
+              word(self, "collector") == "running" ? 1 : 0);
+  std::map<std::string, unsigned> findings;
+  for (const auto& finding : self.at("findings").get_array())
+    ++findings[label("component", word(finding.get_object(), "component")) + "," +
+               label("calls_for", word(finding.get_object(), "calls_for"))];
+  text += head("wardom_health_findings", "gauge", "This host's findings.");
+  for (const auto& [labels, count] : findings)
+    text += "wardom_health_findings{" + labels + "} " + std::to_string(count) + "\n";
+  const auto* sources = self.if_contains("sources");
+  const auto each_source = [&](const std::string& name, const char* key, const char* help) {
+    text += head(name, "counter", help);
+    if (sources == nullptr) return;
+    for (const auto& source : sources->get_array())
+      text += name + "{" + label("source", word(source.get_object(), "name")) + "} " +
+              number(source.at(key).to_number<double>()) + "\n";
+  };
+  each_source("wardom_health_source_failures_total", "failures", "Readings that have failed.");
+  each_source("wardom_health_source_rejected_total", "rejected", "Input cut short or absurd.");
+  return text;
+}
+
+std::string balance_metrics(const json::object& state) {
+  std::string text = head("wardom_balance_mode", "gauge", "1 for this host's [balance] mode.");
+  text += "wardom_balance_mode{" + label("mode", word(state, "mode")) + "} 1\n";
+  text += one("wardom_balance_in_force", "0 where plans are only advice.",
+              state.at("in_force").get_bool() ? 1 : 0);
+  text += head("wardom_balance_held", "gauge", "1 for what holds balancing back.");
+  if (const auto* held = state.at("held").if_object())
+    text += "wardom_balance_held{" + label("by", word(*held, "by")) + "} 1\n";
+  const auto advised = [&](const char* key) {
+    const auto* advice = state.at("advice").if_object();
+    return advice == nullptr ? 0 : static_cast<double>(advice->at(key).get_array().size());
+  };
+  text += one("wardom_balance_planned_migrations", "In the decider's newest plan.",
+              advised("moves"));
+  text += one("wardom_balance_rule_conflicts", "Broken rules that no migration can mend.",
+              advised("conflicts"));
+  return text + one("wardom_balance_round_migrations", "Of the round under way.",
+                    static_cast<double>(state.at("round").get_array().size()));
+}
+
+void MigrationMetrics::on_ended(const history::MigrationRecord& record) {
+  if (record.cause == core::MigrationCause::balance &&
+      record.state == history::MigrationState::done)
+    ++balanced_;
+  ++results_[record.state];
+  const auto& figures = record.figures;
+  if (figures.pause_ms) pause_.add(static_cast<double>(*figures.pause_ms) / 1000);
+  if (record.state == history::MigrationState::done && figures.total_ms && figures.waited_ms)
+    duration_.add(static_cast<double>(*figures.total_ms - *figures.waited_ms) / 1000);
+}
+
+std::string MigrationMetrics::text(std::size_t running, std::size_t queued) const {
+  using State = history::MigrationState;
+  std::string text = one("wardom_migrations_running", "Migrations from this host in progress.",
+                         static_cast<double>(running));
+  text += one("wardom_migrations_queued", "Migrations from this host that wait for their turn.",
+              static_cast<double>(queued));
+  text += head("wardom_migrations_total", "counter", "Migrations from this host, by result.");
+  for (const auto result :
+       {State::done, State::failed, State::cancelled, State::unverified, State::interrupted})
+    text += "wardom_migrations_total{" + label("result", history::to_text(result)) + "} " +
+            std::to_string(results_.contains(result) ? results_.at(result) : 0) + "\n";
+  text += head("wardom_balance_migrations_total", "counter",
+               "Guests that have left this host for balance.");
+  text += "wardom_balance_migrations_total " + std::to_string(balanced_) + "\n";
+  text += head("wardom_migration_sent_bytes_total", "counter",
+               "Bytes that migrations from this host have sent.");
+  text += "wardom_migration_sent_bytes_total " + std::to_string(bytes_) + "\n";
+  text += head("wardom_migration_pause_seconds", "histogram",
+               "From a guest's stop on this host until it ran on its target.");
+  text += pause_.text("wardom_migration_pause_seconds");
+  text += head("wardom_migration_seconds", "histogram",
+               "From a migration's first attempt until it was done.");
+  return text + duration_.text("wardom_migration_seconds");
+}
+
+}  // namespace wardom::daemon

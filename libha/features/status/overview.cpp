@@ -1,0 +1,257 @@
+#include "libha/features/status/overview.hpp"
+
+#include <algorithm>
+#include <array>
+#include <set>
+#include <string>
+#include <variant>
+
+#include "libha/core/base/second_level.hpp"
+#include "libha/features/health/health_intake.hpp"
+#include "libha/features/migration/tls_views.hpp"
+#include "libha/features/status/problems.hpp"
+#include "libha/features/status/wording.hpp"
+
+namespace wardom::daemon {
+namespace {
+
+// A daemon that has just started lacks the volume and libvirt for a moment, which is no news.
+constexpr Duration kStartupTime = std::chrono::seconds{2};
+// Per host of the domain, between two reports that differ only in time spans.
+constexpr Duration kRefreshPerHost = std::chrono::milliseconds{250};
+
+constexpr std::array<std::pair<core::Running, wire::RunState>, 6> kRunStates{{
+    {core::Running::no, wire::RunState::stopped},
+    {core::Running::yes, wire::RunState::running},
+    {core::Running::paused, wire::RunState::paused},
+    {core::Running::io_error, wire::RunState::io_error},
+    {core::Running::crashed, wire::RunState::crashed},
+    {core::Running::unknown, wire::RunState::unknown},
+}};
+
+wire::RunState run_state_of(const core::GuestSeen* seen) {
+  for (const auto& [running, state] : kRunStates)
+    if (seen != nullptr && seen->running == running) return state;
+  return wire::RunState::unknown;
+}
+
+bool held_in_this_boot(const core::Member& member, const GuestEntry& entry) {
+  return entry.phase == GuestPhase::holding && entry.holder == member.incarnation();
+}
+
+bool polled_lately(const core::PowerEvidence& power, const Timing& timing, Instant now) {
+  return power.last_answered &&
+         now - *power.last_answered <= 3 * timing.power_poll + timing.bmc_timeout;
+}
+
+}  // namespace
+
+core::Running running_of(wire::RunState state) {
+  for (const auto& [running, one] : kRunStates)
+    if (one == state) return running;
+  return core::Running::yes;
+}
+
+void Overview::before_turn(std::span<const runtime::Arrival> arrivals, Instant now) {
+  flaps_.on_turn(arrivals, now);
+  for (const auto& arrival : arrivals) {
+    if (std::holds_alternative<port::RingLost>(arrival)) reports_.on_ring({});
+    if (const auto* members = std::get_if<port::RingMembers>(&arrival)) {
+      reports_.on_ring(*members);
+      due_ = true;
+    }
+  }
+}
+
+void Overview::on_report(const wire::HostReport& report) {
+  reports_.on_report(report);
+  // A ring that was forming may have held it back for seconds.
+  if (report.from == self_) due_ = true;
+}
+
+void Overview::every_second(const core::Member& member, Instant now) {
+  std::map<GuestId, std::int32_t> running;
+  for (const auto& entry : member.own_table().guests)
+    if (const auto* seen = member.seen_here(entry.guest);
+        held_in_this_boot(member, entry) && core::goes_on(seen) && seen->process.pid > 0)
+      running[entry.guest] = seen->process.pid;
+  qemus_.look(running, now);
+  std::map<HostId, Instant> missing;
+  if (member.level() >= kSecondLevel && reports_.in_ring(self_))
+    for (const HostId host : unreported(member, now))
+      missing[host] = unreported_since_.try_emplace(host, now).first->second;
+  unreported_since_ = std::move(missing);
+  due_ = true;
+}
+
+void Overview::publish(const Sight& sight) {
+  due_ = false;
+  const auto now = sight.loop.now().at;
+  const auto& member = sight.loop.member();
+  if (!started_) started_ = now;
+  const bool starting =
+      now - *started_ < kStartupTime && !(member.ready() && member.hypervisor_answers());
+  if (starting || member.level() < kSecondLevel) return;
+  const bool decides = member.lock(now).decider == self_;
+  const auto hosts = decides ? 1 : static_cast<int>(member.evidence().members().size());
+  if (const auto report = reports_.offer(own_report(sight, decides), hosts * kRefreshPerHost, now))
+    send_(*report);
+}
+
+// The decider adds what follows from the volume, for hosts that cannot read it.
+wire::HostReport Overview::own_report(const Sight& sight, bool decides) const {
+  const auto now = sight.loop.now().at;
+  const auto& member = sight.loop.member();
+  wire::HostReport report;
+  for (auto& problem : own_problems(sight))
+    if (problem.scope == core::Scope::host || (decides && problem.scope == core::Scope::domain))
+      report.problems.push_back(std::move(problem));
+  std::ranges::stable_sort(report.problems, {}, [](const core::Problem& problem) {
+    return std::pair{problem.scope, problem.note};
+  });
+  for (const auto& entry : member.own_table().guests) {
+    if (!held_in_this_boot(member, entry)) continue;
+    const auto state = qemus_.hung(entry.guest) != nullptr
+                           ? wire::RunState::hung
+                           : run_state_of(member.seen_here(entry.guest));
+    const auto wanted =
+        entry.wanted == Wanted::running ? wire::RunState::running : wire::RunState::stopped;
+    if (state != wanted) report.guests.push_back({entry.guest, entry.generation, state});
+  }
+  if (sight.tls != nullptr) report.tls = sight.tls->own;
+  if (sight.health != nullptr) report.health = sight.health->summary();
+  report.observations = flaps_.observations(now);
+  for (const HostId host : member.evidence().members()) {
+    const auto& power = member.evidence().of(host).power;
+    if (power.last != core::Power::unknown &&
+        (decides || polled_lately(power, sight.config.timing, now)))
+      report.observations.push_back(
+          {host, power.last == core::Power::on ? wire::Sign::power_on : wire::Sign::power_off});
+    if (overdue(host, now) && reports_.in_ring(host))
+      report.observations.push_back({host, wire::Sign::no_report});
+  }
+  return report;
+}
+
+// Beats tell within a second that a host is gone, where the ring may take many.
+const wire::HostReport* Overview::report_of(const core::Member& member, HostId host,
+                                            Instant now) const {
+  const auto* report = reports_.of(host);
+  const auto* peer = member.evidence().find(host);
+  const bool current = report != nullptr && peer != nullptr && peer->beats.run == report->run &&
+                       peer->heard(now, member.evidence().timing());
+  return current ? report : nullptr;
+}
+
+std::vector<HostId> Overview::unreported(const core::Member& member, Instant now) const {
+  const auto& evidence = member.evidence();
+  std::vector<HostId> hosts;
+  for (const HostId host : evidence.members())
+    if (host != self_ && evidence.of(host).heard(now, evidence.timing()) &&
+        report_of(member, host, now) == nullptr)
+      hosts.push_back(host);
+  return hosts;
+}
+
+bool Overview::overdue(HostId host, Instant now) const {
+  const auto found = unreported_since_.find(host);
+  return found != unreported_since_.end() && now - found->second >= kReportTimeout;
+}
+
+std::optional<wire::RunState> Overview::run_state(const Sight& sight,
+                                                  const core::GuestView& guest) const {
+  const auto& entry = guest.entry;
+  if (guest.owner == self_ && qemus_.hung(entry.guest) != nullptr) return wire::RunState::hung;
+  if (const auto* report = report_of(sight.loop.member(), guest.owner, sight.loop.now().at))
+    for (const auto& one : report->guests)
+      if (one.guest == entry.guest && one.generation == entry.generation) return one.state;
+  return std::nullopt;
+}
+
+std::optional<core::Power> Overview::power(const Sight& sight, HostId host) const {
+  const auto now = sight.loop.now().at;
+  const auto& member = sight.loop.member();
+  const auto& own = member.evidence().of(host).power;
+  if (own.last != core::Power::unknown && polled_lately(own, sight.config.timing, now))
+    return own.last;
+  if (member.lock(now).decider == self_) return std::nullopt;  // shows what it would decide by
+  for (const HostId observer : member.evidence().members())
+    if (const auto* report = report_of(member, observer, now))
+      for (const auto& seen : report->observations) {
+        if (seen.host != host) continue;
+        if (seen.sign == wire::Sign::power_on) return core::Power::on;
+        if (seen.sign == wire::Sign::power_off) return core::Power::off;
+      }
+  return std::nullopt;
+}
+
+std::vector<std::pair<HostId, wire::Observation>> Overview::faults_observed(
+    const core::Member& member, Instant now) const {
+  std::vector<std::pair<HostId, wire::Observation>> all;
+  const auto add = [&](HostId by, const std::vector<wire::Observation>& list) {
+    for (const auto& seen : list)
+      if (seen.sign != wire::Sign::power_on && seen.sign != wire::Sign::power_off &&
+          seen.host != by && member.evidence().has(seen.host))
+        all.emplace_back(by, seen);
+  };
+  add(self_, flaps_.observations(now));
+  for (const HostId host : member.evidence().members())
+    if (const auto* report = report_of(member, host, now)) add(host, report->observations);
+  return all;
+}
+
+void Overview::add_own_problems(const Sight& sight, std::vector<core::Problem>& list) const {
+  flaps_.add_problems(list, sight.self.name, sight.loop.now().at);
+  for (const auto& entry : sight.loop.member().own_table().guests) {
+    const auto* hung = qemus_.hung(entry.guest);
+    if (hung == nullptr) continue;
+    const auto pid = std::to_string(hung->pid);
+    list.push_back({"is hung: its QEMU on this host (pid " + pid +
+                        (hung->stopped ? ") is stopped by a signal or a debugger"
+                                       : ") is blocked in the kernel"),
+                    entry.name,
+                    hung->stopped ? "resume it with `kill -CONT " + pid + "` on this host"
+                                  : "check its storage on this host; `cat /proc/" + pid +
+                                        "/stack` there shows what it waits for"});
+  }
+}
+
+void Overview::add_observed_problems(const Sight& sight, std::vector<core::Problem>& list) const {
+  const Names names(sight.config, sight.loop.member());
+  std::set<HostId> crashing;
+  for (const auto& [by, seen] : faults_observed(sight.loop.member(), sight.loop.now().at))
+    if (seen.sign == wire::Sign::crashes) crashing.insert(seen.host);
+  for (const HostId host : crashing)
+    list.push_back({"wardomd keeps restarting: it crashed or was killed " + kInterruptions.text(),
+                    names.host_text(host), "see `journalctl -u wardomd` there" + clears_text(),
+                    false, core::Scope::viewpoint});
+  add_unreported(sight, list);
+}
+
+// One entry for all of them, and none where another problem says why.
+void Overview::add_unreported(const Sight& sight, std::vector<core::Problem>& list) const {
+  const auto now = sight.loop.now().at;
+  const auto& member = sight.loop.member();
+  if (!member.evidence().ring_up() || !member.ready()) return;
+  const Names names(sight.config, member);
+  std::vector<std::string> missing;
+  bool late = false;
+  for (const HostId host : unreported(member, now)) {
+    if (member.evidence().of(host).beats.newest->speaks.newest < member.level()) continue;
+    missing.push_back(names.host_text(host));
+    late = late || overdue(host, now);
+  }
+  if (missing.empty()) return;
+  const char* remedy =
+      member.level() < kSecondLevel
+          ? "run `wardomctl status` there too; hosts report to each other from format level 2 on, "
+            "once all of them are upgraded and have been started"
+      : late ? "`systemctl status corosync` there; `corosync-quorumtool` lists the ring's members"
+             : "nothing, if wardomd or corosync has just started";
+  list.push_back(
+      {"no report over corosync's ring: problems and guest states that are only known "
+       "there are not shown",
+       some_names(missing), remedy, !late, core::Scope::viewpoint});
+}
+
+}  // namespace wardom::daemon

@@ -1,0 +1,85 @@
+// What the daemon knows, as JSON: the shapes that `wardomctl --json` prints (interfaces of status,
+// hosts and guests). Reads the loop's state; changes nothing.
+#pragma once
+
+#include <boost/json/value.hpp>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "libha/features/pacemaker/pacemaker_desk.hpp"
+#include "libha/config/config.hpp"
+#include "libha/core/base/result.hpp"
+#include "libha/adapters/cluster/nodes/node_map.hpp"
+#include "libha/runtime/loop.hpp"
+
+namespace wardom::daemon {
+
+// The names that people use, for the ids that the core uses.
+class Names {
+ public:
+  Names(const Config& config, const core::Member& member) : config_(config), member_(member) {}
+  boost::json::value host(HostId id) const;  // null for no host
+  std::string host_text(HostId id) const;
+  std::string guest(const GuestId& id) const;
+  // Replaces "host 3" by the host's name, and stored phrases by those for people (wording.hpp).
+  std::string in_text(const std::string& text) const;
+
+ private:
+  const Config& config_;
+  const core::Member& member_;
+};
+
+class HealthIntake;
+class Overview;
+struct TlsState;
+
+struct Sight {
+  const Config& config;
+  const HostConfig& self;
+  const runtime::Loop& loop;
+  Geometry geometry;
+  std::string archive_trouble;  // empty: none
+  // Addresses that send heartbeats here, and that wardom.toml has for no host: "10.0.0.7 (mgmt)".
+  std::vector<std::string> strangers{};
+  const PacemakerDesk* pacemaker{nullptr};  // nullptr: nothing is known of it
+  std::map<HostId, std::vector<std::string>> unplaced{};  // Foresight
+  std::vector<std::string> report_troubles{};  // of [[report]]s that take nothing
+  std::map<std::string, std::size_t> reports_waiting{};  // by [[report]]
+  bool hook_absent{false};  // libvirt has started a guest without asking Wardom's hook
+  std::vector<core::Problem> problems{};  // and notes, of the daemon's other parts
+  const NodeMap* nodes{nullptr};          // corosync's; nullptr: nothing is known of them
+  const TlsState* tls{nullptr};           // of migrations; nullptr: nothing is known of it
+  const Overview* overview{nullptr};      // nullptr: only this host's own knowledge is shown
+  const HealthIntake* health{nullptr};    // nullptr: nothing is known of wardom-health
+  std::optional<unsigned> tolerated{};    // Foresight
+};
+
+boost::json::value power_word(core::Power power);
+std::vector<core::GuestView> guests_by_name(const Sight& sight);
+boost::json::array split_groups(const Names& names, const core::Member& member);
+boost::json::value disarmed_object(const core::Member& member);
+// One word for people, with what the guest's host reports of it.
+std::string guest_state(const Sight& sight, const core::GuestView& view);
+// For whoever acts on it: as libvirt says for own guests, as the tables say for others'.
+std::string state_known_here(const Sight& sight, const core::GuestView& view);
+// Nothing is heard of a host in this state, and no verdict stands.
+bool silent(core::HostState state);
+// Which proof of its death is waited for, or stands, while nothing is heard of a host.
+std::string proof_text(const Sight& sight, const core::HostView& view, Instant now);
+
+boost::json::value status(const Sight& sight);
+boost::json::value key_status(const Sight& sight);
+// What every host said of its corosync.conf, or that it did not.
+boost::json::value device_round(const Sight& sight, const runtime::DeviceRounds::Ended& ended);
+boost::json::value host_list(const Sight& sight);
+Result<boost::json::value> host_show(const Sight& sight, const std::string& host);
+Result<boost::json::value> guest_list(const Sight& sight);
+// Why nothing is shown or done: none is called so.
+std::string no_guest(const std::string& name);
+Result<boost::json::value> guest_show(const Sight& sight, const std::string& guest);
+boost::json::value guest_here(const Sight& sight, const std::string& guest);
+boost::json::value host_here(const Sight& sight);
+
+}  // namespace wardom::daemon

@@ -1,0 +1,142 @@
+// The table of commands: its names, what each socket accepts, and where a request ends up.
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "libha/core/base/exit_codes.hpp"
+#include "libha/features/guests/disks/disk_list.hpp"
+#include "test/unit/features/api_fixture.hpp"
+
+namespace wardom::daemon {
+
+TEST_CASE("released_commands_are_in_the_table_once") {
+  for (const std::string_view name : {"arm",
+                                      "disarm",
+                                      "guard",
+                                      "guest-check",
+                                      "guest-here",
+                                      "guest-list",
+                                      "guest-migrate",
+                                      "guest-protect",
+                                      "guest-set",
+                                      "guest-show",
+                                      "guest-start",
+                                      "guest-stop",
+                                      "guest-unprotect",
+                                      "host-confirm-dead",
+                                      "host-fence",
+                                      "host-here",
+                                      "host-list",
+                                      "host-maintenance",
+                                      "host-show",
+                                      "host-trust-bmc",
+                                      "key-give-up",
+                                      "key-rotate",
+                                      "key-status",
+                                      "may-start",
+                                      "pacemaker-alert",
+                                      "quorum-look",
+                                      "quorum-try",
+                                      "quorum-write",
+                                      "report-list",
+                                      "report-test",
+                                      "status",
+                                      "timeline",
+                                      "timeline-list",
+                                      "whatif",
+                                      "why"}) {
+    CAPTURE(std::string(name));
+    CHECK(std::ranges::count(commands(), name, &Command::name) == 1);
+  }
+}
+
+TEST_CASE_METHOD(ApiFixture, "unknown_command_is_a_usage_error") {
+  const auto answer = ask({{"do", "guest-clone"}});
+  CHECK(answer.at("exit") == kUsage);
+  CHECK(answer.at("error") == "unknown request \"guest-clone\"; is wardomctl of another release?");
+  CHECK(ask({{"do", 7}}).at("exit") == kUsage);
+  CHECK(ask({}).at("exit") == kUsage);
+}
+
+TEST_CASE_METHOD(ApiFixture, "alert_socket_accepts_only_alerts") {
+  for (const auto& command : commands()) {
+    const std::string name(command.name);
+    CAPTURE(name);
+    const auto answer = ask({{"do", name}, {"kind", "node"}, {"node", "n2"}}, Socket::alerts);
+    if (name == "pacemaker-alert")
+      CHECK(answer.at("ok") == true);
+    else
+      CHECK(answer.at("error") == "only alerts of Pacemaker are taken here");
+  }
+  CHECK(heard == 1);
+  CHECK(submitted.empty());
+}
+
+TEST_CASE_METHOD(ApiFixture, "other_hosts_may_ask_only_what_the_table_allows") {
+  for (const auto& command : commands()) {
+    if (command.relayed) continue;
+    const std::string name(command.name);
+    CHECK(ask({{"do", name}}, Socket::relay).at("error") ==
+          boost::json::value("\"" + name + "\" is not taken from other hosts"));
+  }
+  CHECK(submitted.empty());
+  CHECK(ask({{"do", "guest-find"}}, Socket::relay).at("result").as_array().empty());
+}
+
+TEST_CASE_METHOD(ApiFixture, "views_answer_at_once") {
+  CHECK(ask({{"do", "status"}}).at("result").at("hosts").as_array().size() == 2);
+  CHECK(ask({{"do", "why"}, {"about", "n2"}}).at("result").at("about") == "n2");
+  CHECK(ask({{"do", "host-show"}, {"host", "n2"}}).at("result").at("state") == "alive");
+  CHECK(ask({{"do", "host-show"}, {"host", "n7"}}).at("exit") == kFailed);
+  CHECK(ask({{"do", "report-list"}}).at("result").at("sinks").as_array().empty());
+  CHECK(submitted.empty());
+}
+
+TEST_CASE_METHOD(ApiFixture, "action_is_answered_when_the_core_replies") {
+  CHECK(ask({{"do", "host-trust-bmc"}, {"host", "n2"}, {"by", "root"}}).is_null());
+  REQUIRE(submitted.size() == 1);
+  const auto command = std::get<core::OperatorAsk>(submitted[0]);
+  CHECK(command.wish == core::Wish::trust_bmc);
+  CHECK(command.host == HostId{2});
+  CHECK(command.by == "root on n1");
+  requests.on_reply({command.request, false, kRefused, "host 2 is not distrusted"});
+  CHECK(last_answer.at("exit") == kRefused);
+  CHECK(last_answer.at("error") == "n2 is not distrusted");
+}
+
+TEST_CASE_METHOD(ApiFixture, "protect_reaches_the_core_only_without_a_disk_conflict") {
+  const auto image = storage.nfs + "/a.qcow2";
+  needs_test::Storage::write(image, needs_test::overlay_of(""));
+  auto xml = samples::guest(needs_test::disk(image));
+  xml.replace(xml.find("kvm"), 3, "test");
+  xml.replace(xml.find("x86_64"), 6, "i686");
+  const GuestId guest{*parse_bits(samples::kUuid)};
+  run_until([&] { return libvirt_up; });
+  hypervisor.define(Ticket{1}, guest, xml);
+  run_until([&] { return !acts.empty(); });
+  REQUIRE(acts[0].error == "");
+
+  const auto protect = [&] {
+    ask({{"do", "guest-protect"}, {"guest", "g1"}});
+    run_until([&] { return !submitted.empty() || !last_answer.is_null(); });
+  };
+  SECTION("its disk is its own") {
+    protect();
+    CAPTURE(last_answer);
+    REQUIRE(submitted.size() == 1);
+    CHECK(std::get<core::Protect>(submitted[0]).entry.guest == guest);
+  }
+  SECTION("a protected guest has the same disk") {
+    auto other = *guestdisks::disks_of(xml);
+    other.guest.bytes[0] ^= 1U;
+    other.name = "g2";
+    needs_test::Storage::write(disk_list_path(), guestdisks::encode_disk_list({&other, 1}));
+    protect();
+    CHECK(submitted.empty());
+    CHECK(last_answer.at("exit") == kRefused);
+    CHECK_THAT(std::string(last_answer.at("error").as_string()),
+               Catch::Contains("a disk of protected guest g2"));
+  }
+}
+
+}  // namespace wardom::daemon

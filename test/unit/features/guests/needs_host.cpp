@@ -1,0 +1,221 @@
+// What a host finds missing, what it refuses to start, and what placement and `status` make of it.
+#include "libha/core/placement/placement.hpp"
+#include "libha/features/guests/needs/host_check.hpp"
+#include "libha/features/guests/needs/kernel_facts.hpp"
+#include "libha/features/guests/probes/need_problems.hpp"
+#include "test/unit/features/guests/needs_fixture.hpp"
+
+using namespace wardom;
+using namespace needs_test;
+using samples::guest;
+namespace fs = std::filesystem;
+
+namespace {
+
+constexpr HostId kOwner{1};
+constexpr HostId kOther{2};
+constexpr std::uint64_t kGib = 1024;
+
+GuestEntry entry_of(const Storage& storage, const std::string& xml, const Words& waive = {}) {
+  const auto report = storage.inspect({xml, waive});
+  GuestEntry entry;
+  entry.guest = report.guest;
+  entry.name = report.name;
+  entry.xml = xml;
+  entry.waived = report.waived;
+  entry.needs = report.refusals.empty() ? report.needs : needs::suspend(report, kOwner);
+  return entry;
+}
+
+core::Candidate host_with(HostId id, std::uint64_t free_mib, const Words& offers = {}) {
+  core::Candidate host{};
+  host.host = id;
+  host.load = {0, 4, 256 * kGib, free_mib};
+  host.offers = offers;
+  return host;
+}
+
+core::Seeker seeker_with(const char* name, std::uint64_t mib, const Words& needs) {
+  core::Seeker seeker;
+  seeker.name = name;
+  seeker.memory_kib = mib * 1024;
+  seeker.needs = needs;
+  return seeker;
+}
+
+}  // namespace
+
+TEST_CASE_METHOD(Storage, "never_start_with_new_tpm_state_or_nvram") {
+  const auto state = nfs + "/tpm/tpm2-00.permall";
+  write(state);
+  write(nfs + "/vars");
+  const auto xml = guest(
+      "<tpm><backend type='emulator'><source type='dir' path='" + nfs + "/tpm'/></backend></tpm>",
+      "", "<nvram>" + nfs + "/vars</nvram>");
+  auto entry = entry_of(*this, xml);
+  const auto refusal = [&] { return needs::start_refusal(site, entry, kOther).value_or(""); };
+  CHECK(refusal().empty());
+  CHECK(needs::missing_needs(site, {entry}) == Words{});
+  SECTION("the mount is gone, and a local copy lies beneath it") {
+    unmount();
+    CHECK(needs::missing_needs(site, {entry}) == Words{"shared:" + nfs});
+    CHECK_THAT(refusal(), Catch::Contains("mounted"));
+    site.shared_paths = {nfs};
+    CHECK_THAT(refusal(), Catch::Contains("mounted"));
+    write(site.exports, nfs + "\t*(rw)\n");  // this host is the server
+    CHECK(refusal().empty());
+  }
+  SECTION("the state is gone") {
+    fs::remove(state);
+    CHECK(needs::missing_needs(site, {entry}) == Words{"state:" + state});
+    CHECK_THAT(refusal(), Catch::Contains(state));
+  }
+  SECTION("its record is of a release without checks") {
+    entry.needs.clear();
+    fs::remove(nfs + "/vars");
+    CHECK_THAT(refusal(), Catch::Contains(nfs + "/vars"));
+    entry.waived = {"nvram:" + nfs + "/vars"};
+    CHECK(refusal().empty());
+  }
+}
+
+TEST_CASE_METHOD(Storage, "recover_a_guest_whose_tpm_was_added_for_its_next_boot") {
+  const auto entry =
+      entry_of(*this, guest("<tpm><backend type='emulator'><source type='dir' path='" + nfs +
+                            "/tpm'/></backend></tpm>"));
+  REQUIRE(has(entry.needs, "new-state:" + nfs + "/tpm"));
+  CHECK(needs::start_refusal(site, entry, kOther).value_or("").empty());
+  unmount();
+  CHECK_THAT(needs::start_refusal(site, entry, kOther).value_or(""), Catch::Contains("mounted"));
+}
+
+TEST_CASE_METHOD(Storage, "check_a_change_before_the_start_if_its_host_died_first") {
+  auto entry = entry_of(*this, guest(disk(nfs + "/a")));
+  const auto change = [&](const std::string& path) {
+    entry.xml = guest(disk(path));
+    entry.needs = need::carry_over(entry.needs, {"disk:" + path}, entry.guest);
+    return needs::start_refusal(site, entry, kOther).value_or("");
+  };
+  CHECK(change(nfs + "/snapshot").empty());
+  CHECK_FALSE(has(entry.needs, "disk:" + nfs + "/a"));
+  CHECK_THAT(change(local + "/a"), Catch::Contains("file:" + local + "/a"));
+}
+
+TEST_CASE_METHOD(Storage, "keep_an_unsafe_definition_on_its_host") {
+  const auto entry = entry_of(*this, guest(disk(local + "/a")));
+  auto seeker = core::seeker_of(entry, entry);
+  const Words offers{"machine:"};
+  const auto away = core::place({seeker}, {host_with(kOther, 8 * kGib, offers)}, {}).front();
+  CHECK(away.target == kNoHost);
+  CHECK_THAT(away.why, Catch::Contains("suspended"));
+  CHECK(core::place({seeker}, {host_with(kOwner, 8 * kGib, offers)}, {}).front().target == kOwner);
+  CHECK(needs::start_refusal(site, entry, kOther).has_value());
+  CHECK_FALSE(needs::start_refusal(site, entry, kOwner).has_value());
+  CHECK(has(need::carry_over(entry.needs, {}, entry.guest), "machine:recovery-suspended"));
+  const auto problems = daemon::need_problems({{entry, kOwner}}, std::chrono::seconds{10});
+  REQUIRE(problems.size() == 1);
+  CHECK_FALSE(problems[0].note);
+  CHECK_THAT(problems[0].what, Catch::Contains("suspended") && Catch::Contains(local + "/a"));
+}
+
+TEST_CASE_METHOD(Storage, "name_a_late_write_bound_that_is_too_short_for_nfs") {
+  const std::vector<core::GuestView> guests{{entry_of(*this, guest(disk(nfs + "/a"))), kOwner}};
+  const auto too_short = daemon::need_problems(guests, std::chrono::seconds{10});
+  REQUIRE(too_short.size() == 2);
+  CHECK(too_short[0].note);  // the image lock
+  CHECK_FALSE(too_short[1].note);
+  CHECK_THAT(too_short[1].remedy, Catch::Contains("volume profile --l-late 30s"));
+  CHECK(daemon::need_problems(guests, std::chrono::seconds{30}).size() == 1);
+}
+
+TEST_CASE_METHOD(Storage, "drop_no_need_that_does_not_fit_the_record") {
+  std::string disks;
+  Words paths{nfs + "/" + std::string(200, 'x') + "/" + std::string(100, 'y')};
+  for (int i = 0; i < 80; ++i) paths.push_back(nfs + "/" + std::to_string(i));
+  for (const auto& path : paths) {
+    write(path);
+    disks += disk(path);
+  }
+  const auto entry = entry_of(*this, guest(disks));
+  CHECK(entry.needs.size() == kMaxNeeds);
+  CHECK(needs::missing_needs(site, {entry}) == Words{});
+  for (const auto& path : {paths.front(), paths[1], paths[10], paths.back()}) {
+    fs::remove(path);
+    const auto missing = needs::missing_needs(site, {entry});
+    REQUIRE_FALSE(missing.empty());
+    CHECK(has(entry.needs, missing[0]));
+    write(path);
+  }
+}
+
+TEST_CASE_METHOD(Storage, "miss_a_bridge_without_a_link") {
+  site.sysfs = root + "/sys";
+  const auto net = site.sysfs + "/class/net/";
+  write(net + "br0/bridge/stp_state");
+  write(net + "br0/flags", "0x1003");
+  write(net + "br0/brif/vnet0");
+  write(net + "vnet0/tun_flags");
+  write(net + "vnet0/carrier", "1");
+  CHECK(needs::interface_works(site, "br0"));  // for guests only
+  write(net + "br0/brif/eth0");
+  write(net + "eth0/device/vendor");
+  write(net + "eth0/carrier", "0");
+  CHECK_FALSE(needs::interface_works(site, "br0"));
+  CHECK_FALSE(needs::interface_works(site, "eth0"));
+  write(net + "eth0/carrier", "1");
+  CHECK(needs::interface_works(site, "br0"));
+  write(net + "br0/flags", "0x1002");
+  CHECK_FALSE(needs::interface_works(site, "br0"));
+  CHECK_FALSE(needs::interface_works(site, "br1"));
+}
+
+TEST_CASE_METHOD(Storage, "count_free_huge_pages_for_guests_that_use_them") {
+  site.sysfs = root + "/sys";
+  const auto pages = site.sysfs + "/kernel/mm/hugepages/hugepages-1048576kB/";
+  write(pages + "free_hugepages", "72");
+  write(pages + "resv_hugepages", "2");
+  CHECK(needs::huge_page_offers(site).back() == "free-hugepages:1048576KiB=71680");
+  const Words offers{"default-hugepages:1048576KiB", "free-hugepages:1048576KiB=71680"};
+  auto host = host_with(kOther, 4 * kGib, offers);
+  const Words huge{"hugepages:default=32768"};
+  const std::vector seekers{seeker_with("a", 32 * kGib, huge),
+                            seeker_with("b", 32 * kGib, huge),
+                            seeker_with("c", 32 * kGib, huge),
+                            seeker_with("d", 8 * kGib, {}),
+                            seeker_with("e", 2 * kGib, {"hugepages:2048KiB=2048"}),
+                            seeker_with("f", 2 * kGib, {})};
+  const auto placed = [&] {
+    std::string flags;
+    for (const auto& one : core::place(seekers, {host}, {}))
+      flags += one.target == kOther ? 'y' : 'n';
+    return flags;
+  };
+  CHECK(placed() == "yynnny");
+  GuestEntry coming;
+  coming.memory_kib = 32 * kGib * 1024;
+  coming.needs = huge;
+  core::promise_memory(host, coming);
+  CHECK(placed() == "ynnnny");
+  host = host_with(kOther, 40 * kGib);  // of a release that does not tell
+  CHECK(placed() == "ynnnyy");
+}
+
+TEST_CASE_METHOD(Storage, "never_start_on_a_file_beneath_a_declared_mount") {
+  const bool mounted_above = GENERATE(false, true);
+  site.shared_paths = {mounted_above ? nfs + "/images" : nfs};
+  mount("gpfs");
+  write(nfs + "/images/a");
+  const auto entry = entry_of(*this, guest(disk(nfs + "/images/a")));
+  CHECK(needs::start_refusal(site, entry, kOther).value_or("").empty());
+  unmount();
+  CHECK(needs::missing_needs(site, {entry}).size() == 1);
+  CHECK_THAT(needs::start_refusal(site, entry, kOther).value_or(""), Catch::Contains("mounted"));
+}
+
+TEST_CASE_METHOD(Storage, "need_the_folder_of_a_console_log") {
+  const auto entry =
+      entry_of(*this, guest("<serial type='file'><source path='" + local + "/g.log'/></serial>"));
+  CHECK(needs::missing_needs(site, {entry}) == Words{});
+  fs::remove(local);
+  CHECK(needs::missing_needs(site, {entry}) == Words{"path:" + local});
+}
