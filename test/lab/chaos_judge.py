@@ -261,6 +261,14 @@ def told(history: History, stops: Sequence[Stop], since_ms: int) -> list[dict]:
     return sorted(found, key=lambda entry: entry["t_ms"])
 
 
+def never_arrived(stop: Stop, history: History) -> bool:
+    """The QEMU that stopped was an incoming copy, and no later attempt has brought the guest."""
+    failed = history.said(stop.t_ms - ENDING_MS, stop.t_ms + NOTICED_MS,
+                          f" {stop.guest} does not arrive here", host=stop.host)
+    return failed is not None and not history.said(failed.t_ms + 1, stop.t_ms,
+                                                   f" {stop.guest} runs here", host=stop.host)
+
+
 def why_restarted(boot: Qemu, earlier: Sequence[Qemu], stops: Sequence[Stop],
                   history: History) -> Cause:
     """Beside operations, where QEMUs end with each migration. `earlier`: those of its guest."""
@@ -269,8 +277,7 @@ def why_restarted(boot: Qemu, earlier: Sequence[Qemu], stops: Sequence[Stop],
         return Cause(True, "stopped and started by the run's operator")
     # A copy that has not arrived may outlive the guest by far.
     ended = [stop for stop in stops if stop.guest == boot.guest and stop.t_ms <= boot.t_ms
-             and not history.said(stop.t_ms - ENDING_MS, stop.t_ms + NOTICED_MS,
-                                  f" {stop.guest} does not arrive here", host=stop.host)]
+             and not never_arrived(stop, history)]
     faults = dataclasses.replace(history, done=[
         done for done in history.done if done.fault.kind not in OPERATIONS])
     if not any(allowed(faults, stop.host, stop.t_ms) for stop in ended

@@ -308,6 +308,13 @@ class Judging(unittest.TestCase):
         self.fault("link", 85_000, 115_000, link="storage")
         self.assertTrue(cause().good, cause())
 
+    def test_a_guest_that_arrived_at_the_second_attempt_has_ended_there(self):
+        stop = Stop(117_000, "g1", "n3", 78)
+        self.word(110_000, "target: n3: g1 does not arrive here, and its QEMU", host="n3")
+        self.assertTrue(chaos_judge.never_arrived(stop, self.history))
+        self.word(113_000, "target: n3: g1 runs here", host="n3")
+        self.assertFalse(chaos_judge.never_arrived(stop, self.history))
+
 
 if __name__ == "__main__":
     unittest.main(argv=sys.argv[:1], verbosity=2)
