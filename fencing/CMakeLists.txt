@@ -1,7 +1,7 @@
 add_executable(fence_wardom main.cpp actions.cpp bmcs.cpp metadata.cpp parameters.cpp said.cpp
                             bmc_check.cpp slots.cpp)
 target_sources(fence_wardom PRIVATE outlets.cpp)
-target_link_libraries(fence_wardom PRIVATE wardom_fence_agent)
+target_link_libraries(fence_wardom PRIVATE wardom_catalogue wardom_fence_agent)
 # Only this folder, as cmake/layers.cmake does: libha is seen through the layers that are linked.
 set(root ${CMAKE_BINARY_DIR}/layers/fence_wardom)
 file(MAKE_DIRECTORY ${root})

@@ -21,6 +21,7 @@
 #include "libha/control/client/control_client.hpp"
 #include "libha/adapters/power/fence_agent/device_check.hpp"
 #include "libha/adapters/cluster/pacemaker/cluster_nodes.hpp"
+#include "libha/features/status/catalogue/speaker.hpp"
 
 namespace wardom::fencing {
 namespace {
@@ -174,8 +175,10 @@ bool Errand::off_without_daemon() {
     return gives_up("no wardomd runs here, so nothing tells whether it lives in another split "
                     "group; start wardomd, or set split=off");
   const HostOutlets outlets(config_, *host_);
-  for (const auto& open : fence_agent::unconfirmed_outlets(*host_))
+  for (const auto& problem : fence_agent::unconfirmed_outlets(*host_)) {
+    const auto open = catalogue::Speaker{config_}.show(problem);
     warned(host_->name + ": " + open.what + "; " + open.remedy);
+  }
   auto bmcs = Bmcs::create(config_.timing, {host_}, until_);
   if (!bmcs && outlets.empty())
     return gives_up("no wardomd runs here, and " + bmcs.error().message);

@@ -86,8 +86,7 @@ void add_planning_options(CLI::App& command, BalanceOptions& options) {
 
 void add_balance_commands(CLI::App& app, const std::string& socket, int& exit_code) {
   const auto options = std::make_shared<BalanceOptions>();
-  auto* balance =
-      app.add_subcommand("balance", "Live migrations by which guests get the time they ask for");
+  auto* balance = app.add_subcommand("balance", "Balance load across hosts");
   balance->require_subcommand(1);
 
   auto* plan = balance->add_subcommand("plan", "Which guests would migrate now, and why");
@@ -106,8 +105,8 @@ void add_balance_commands(CLI::App& app, const std::string& socket, int& exit_co
   apply->add_flag("--now", options->now, "Also outside the time windows of wardom.toml");
   apply->callback([options, &socket, &exit_code] { exit_code = apply_plan(socket, *options); });
 
-  auto* status =
-      balance->add_subcommand("status", "The mode, what holds it back, and what has migrated");
+  auto* status = balance->add_subcommand(
+      "status", "Show the mode, what blocks balancing, and recent migrations");
   add_json_flag(*status, options->as_json);
   status->callback([options, &socket, &exit_code] {
     exit_code = show(socket, options->as_json, {{"do", "balance-status"}}, print_balance_status,

@@ -11,6 +11,7 @@
 #include "libha/config/config.hpp"
 #include "libha/adapters/power/fence_agent/device_check.hpp"
 #include "libha/features/migration/resource/uris.hpp"
+#include "libha/features/status/catalogue/speaker.hpp"
 
 namespace wardom::ctl {
 namespace {
@@ -26,8 +27,10 @@ struct Findings {
 void note_what_is_allowed(Findings& findings) {
   const auto& config = findings.checked.config;
   for (const auto& host : config.hosts)
-    for (const auto& open : fence_agent::unconfirmed_outlets(host))
+    for (const auto& problem : fence_agent::unconfirmed_outlets(host)) {
+      const auto open = catalogue::Speaker{config}.show(problem);
       findings.notes.push_back("host " + host.name + ": " + open.what + "; " + open.remedy);
+    }
   for (const auto& host : config.hosts)
     if (!host.bmc && host.outlets.empty())
       findings.notes.push_back("host " + host.name +

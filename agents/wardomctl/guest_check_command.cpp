@@ -123,7 +123,8 @@ std::string print_remarks(const json::value& result, const Paint& paint) {
 
 void add_guest_check(CLI::App& guest, const std::string& socket, int& exit_code) {
   const auto options = std::make_shared<GuestCheckOptions>();
-  auto* check = guest.add_subcommand("check", "What protect would say of a guest; changes nothing");
+  auto* check =
+      guest.add_subcommand("check", "Check whether guests can be protected; changes nothing");
   auto* name = add_guest_choice(*check, options->guests, "Every guest of every host");
   auto* on = check->add_option("--on", options->on, "By the definition on this host");
   auto* xml = check

@@ -217,24 +217,23 @@ void add_protection_commands(GuestSubcommands& commands) {
       ->check(CLI::IsMember({"leave", "shutdown", "kill"}));
   add_wish_options(protect.command, protect.options.wishes);
 
-  const auto set =
-      commands.add("set", "Change what was said of protected guests; the rest stays as it is",
-                   "Every protected guest", set_guests);
+  const auto set = commands.add("set", "Change protected guests' priority and rules",
+                                "Every protected guest", set_guests);
   set.command
       .add_option("--isolation", set.options.wishes.isolation,
                   "As for protect; default: as isolation.response of wardom.toml says")
       ->check(CLI::IsMember({"leave", "shutdown", "kill", "default"}));
   add_wish_options(set.command, set.options.wishes);
 
-  commands.add("unprotect", "Leave guests alone from now on", "Every guest that Wardom manages",
-               unprotect_guests);
+  commands.add("unprotect", "Stop protecting guests; they keep running",
+               "Every guest that Wardom manages", unprotect_guests);
 }
 
 void add_power_commands(GuestSubcommands& commands) {
   constexpr const char* kAll = "Every guest that Wardom manages";
   for (const auto& made :
        {commands.add("start", "Start protected guests that are off", kAll, start_guests),
-        commands.add("retry", "Start guests now that were refused or given up", kAll,
+        commands.add("retry", "Try again to start guests that failed to start", kAll,
                      start_guests)}) {
     made.command.add_option("--on", made.options.on,
                             "The host; default: the one that has the guest, or else the best one");

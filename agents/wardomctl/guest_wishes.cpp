@@ -39,7 +39,7 @@ void add_rules(CLI::App& command, WishOptions& options) {
        "Hosts that it goes to before all others; these lists take the place "
        "of what was said before, and the word none empties one");
   list("--avoid", "avoid", "Hosts that it never goes to");
-  list("--apart", "apart", "Groups of guests of which no two are on one host");
+  list("--apart", "apart", "Anti-affinity groups: no two guests of one run on the same host");
   list("--label", "labels", "Labels that its host must have, by wardom.toml");
   list("--after", "after", "Guests that are to be up before it starts, when they start anew too");
   command.add_option("--up-when", options.up_when,
@@ -65,7 +65,7 @@ void add_migration_settings(CLI::App& command, WishOptions& options) {
                   "Whether it may migrate by post-copy; default: migration.post_copy of "
                   "wardom.toml")
       ->check(CLI::IsMember({"on", "off", "default"}));
-  command.add_option("--pinned", options.pinned, "Whether balancing leaves it where it is")
+  command.add_option("--pinned", options.pinned, "Keep balancing from migrating it")
       ->check(CLI::IsMember({"yes", "no"}));
 }
 

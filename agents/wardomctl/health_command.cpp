@@ -106,8 +106,8 @@ void add_health_command(CLI::App& app, const std::string& socket, int& exit_code
     bool as_json{false};
   };
   const auto asked = std::make_shared<Asked>();
-  auto* command =
-      app.add_subcommand("health", "Which hosts may fail soon, why, and what is done about it");
+  auto* command = app.add_subcommand(
+      "health", "Host health: signs of coming failures, and what Wardom does about them");
   add_json_flag(*command, asked->as_json);
   command->add_option("HOST", asked->host, "One host, with all its findings and its sources");
   command->callback([asked, &socket, &exit_code] {

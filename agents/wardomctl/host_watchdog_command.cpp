@@ -176,7 +176,9 @@ void add_measure_watchdog(CLI::App& host, int& exit_code) {
                           "after the reboot");
   command->add_option("--config", options->config, "The cluster's configuration")
       ->capture_default_str();
-  command->add_option("--file", options->file, "Where W is kept, on this host's own disk")
+  command
+      ->add_option("--file", options->file,
+                   "Where the measurement is kept, on this host's own disk")
       ->capture_default_str();
   command->add_flag("--yes", options->yes, "Do not ask");
   add_json_flag(*command, options->as_json);

@@ -205,7 +205,7 @@ int import(const ImportOptions& options, const std::string& socket) {
 void add_import_command(CLI::App& app, const std::string& socket, int& exit_code) {
   auto options = std::make_shared<ImportOptions>();
   auto* command = app.add_subcommand(
-      "import-virtualdomain", "Make Pacemaker's VirtualDomain resources resources of Wardom");
+      "import-virtualdomain", "Convert Pacemaker's VirtualDomain resources to ocf:wardom:Guest");
   command->add_option("FILE", options->file,
                       "A CIB; -: standard input; default: this cluster's, by cibadmin");
   auto* dry = command->add_flag("--dry-run", options->dry_run,

@@ -150,7 +150,7 @@ void add_key_commands(CLI::App& app, const std::string& socket, int& exit_code) 
   auto* key = app.add_subcommand("key", "The cluster's key");
   key->require_subcommand(1);
   auto* status =
-      key->add_subcommand("status", "Which key is in use, and how far a change of it is");
+      key->add_subcommand("status", "Show the key in use, and the progress of a rotation");
   add_json_flag(*status, options->as_json);
   status->callback([options] {
     options->exit_code =
@@ -169,7 +169,7 @@ void add_key_commands(CLI::App& app, const std::string& socket, int& exit_code) 
       ->excludes(prepared);
   rotate_
       ->add_option("--wait", options->wait_s,
-                   "Seconds to look on; the change goes on by itself after that")
+                   "Seconds to wait; the change continues by itself after that")
       ->check(CLI::Range(0, kKeyWaitMostSeconds))
       ->capture_default_str();
   rotate_->callback([options] { options->exit_code = rotate(*options); });

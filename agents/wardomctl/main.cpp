@@ -11,6 +11,7 @@
 #include "agents/wardomctl/config_command.hpp"
 #include "agents/wardomctl/doctor_command.hpp"
 #include "agents/wardomctl/domain_command.hpp"
+#include "agents/wardomctl/explain_command.hpp"
 #include "agents/wardomctl/fencer_facts.hpp"
 #include "agents/wardomctl/guest_commands.hpp"
 #include "agents/wardomctl/health_command.hpp"
@@ -29,6 +30,7 @@
 #include "agents/wardomctl/setup_command.hpp"
 #include "agents/wardomctl/tls_command.hpp"
 #include "agents/wardomctl/top/command.hpp"
+#include "agents/wardomctl/usage.hpp"
 #include "agents/wardomctl/volume_command.hpp"
 #include "libha/base/text/help.hpp"
 
@@ -43,6 +45,7 @@ struct Options {
   std::string socket{kDefaultSocket};
   bool as_json{false};
   bool all_domains{false};
+  bool verbose{false};
   bool all_recoveries{false};
   std::string subject;  // a host, a guest, a recovery or a file
   std::vector<std::string> hosts;
@@ -58,9 +61,14 @@ void add_views(CLI::App& app, Options& options, int& exit_code) {
   add_json_flag(*status, options.as_json);
   status->add_flag("--all", options.all_domains,
                    "All domains of the cluster, with their hosts and guests, by the state volume");
+  status->add_flag("-v,--verbose", options.verbose,
+                   "Also the lease times, the lock version, incarnations and generations");
   status->callback([&] {
+    const auto print = [&](const json::value& shown, const Paint& paint) {
+      return print_status(shown, options.verbose, paint);
+    };
     exit_code = options.all_domains ? show_all_domains(options.socket, options.as_json)
-                                    : view(options, {{"do", "status"}}, print_status);
+                                    : view(options, {{"do", "status"}}, print);
   });
 
   auto* why = app.add_subcommand("why", "The evidence behind the state of a host or guest");
@@ -120,7 +128,8 @@ void add_host_commands(CLI::App& app, const std::string& socket, int& exit_code)
 
 int main(int argc, char** argv) {
   std::signal(SIGPIPE, SIG_IGN);  // what a command has begun goes on, or is undone, unseen
-  CLI::App app("Shows and changes what Wardom does on this host", "wardomctl");
+  CLI::App app("Shows and controls Wardom, which restarts guests when their host dies",
+               "wardomctl");
   app.formatter(std::make_shared<wardom::HelpFormatter>());
   app.set_version_flag("--version", "wardomctl " WARDOM_VERSION);
   app.require_subcommand(1);
@@ -128,6 +137,7 @@ int main(int argc, char** argv) {
   int exit_code = kDone;
   app.add_option("--socket", options.socket, "Where wardomd listens")->capture_default_str();
   add_views(app, options, exit_code);
+  add_explain_command(app, exit_code);
   add_top_command(app, options.socket, exit_code);
   add_health_command(app, options.socket, exit_code);
   add_balance_commands(app, options.socket, exit_code);
@@ -151,11 +161,7 @@ int main(int argc, char** argv) {
   add_operator_commands(app, options.socket, exit_code);
   add_access_commands(app, options.socket, exit_code);
   app.parse_complete_callback([&app] { control::name_command(typed_command(app)); });
-  try {
-    app.parse(argc, argv);
-  } catch (const CLI::ParseError& error) {
-    return app.exit(error) == 0 ? kDone : kUsage;
-  }
+  if (const auto ended = parse_and_run(app, {argv + 1, argv + argc})) return *ended;
   if (exit_code != kDone) explain_need_of_root(app);
   if (!std::cout.flush()) {
     std::cerr << "wardomctl: standard output takes no more; the text above is not complete\n";

@@ -159,7 +159,7 @@ std::string print_migrated(const std::string& guest, const std::string& to,
 
 void add_guest_migrate(CLI::App& guest, const std::string& socket, int& exit_code) {
   const auto options = std::make_shared<MigrateOptions>();
-  auto* command = guest.add_subcommand("migrate", "Send running guests to another host, live");
+  auto* command = guest.add_subcommand("migrate", "Migrate running guests to another host");
   add_guest_choice(*command, options->guests, "Every running guest that Wardom manages")
       ->description("Guests, by name or UUID, and last the HOST; one guest alone: the best host");
   command
@@ -168,16 +168,16 @@ void add_guest_migrate(CLI::App& guest, const std::string& socket, int& exit_cod
       ->check(CLI::IsMember({"auto", "pre-copy", "post-copy"}))
       ->capture_default_str();
   command->add_option("--max-pause", options->max_pause,
-                      "How long the guest may stand still, such as 300ms");
+                      "The longest pause (downtime) of the guest, such as 300ms");
   command->add_option("--bandwidth", options->bandwidth,
-                      "At most so much a second, such as 200MiB");
+                      "Bandwidth limit per second, such as 200MiB");
   command->add_option("--timeout", options->timeout,
                       "It stays where it is if it takes longer; default: by the guest's size");
   command->add_flag("--copy-storage", options->copy_storage, "Copy the disks that are not shared");
   command->add_flag("--in-window", options->in_window, "Wait for a time window of wardom.toml");
   auto* dry_run =
       command->add_flag("--dry-run", options->dry_run,
-                        "Only tell whether it can go, where, how, and how long it takes");
+                        "Only check whether it can migrate, where to, and how long that takes");
   command->add_flag("--detach", options->detach, "Print the migration's id, and do not wait for it")
       ->excludes(dry_run);
   command->callback([options, command, &socket, &exit_code] {
@@ -206,7 +206,8 @@ void add_migration_commands(CLI::App& migration, const std::string& socket, int&
                  print_migration, kRecordsAnswerTimeout);
       });
 
-  add_about_one(migration, *choice, "cancel", "End a migration, unless its guest has switched")
+  add_about_one(migration, *choice, "cancel",
+                "Cancel a migration, unless its guest has switched hosts")
       ->callback([choice, &socket, &exit_code] {
         exit_code = show(
             socket, choice->as_json,

@@ -263,16 +263,16 @@ int maintain(const WordOptions& options) {
 void add_maintenance(CLI::App& host, const std::shared_ptr<WordOptions>& options) {
   auto* command = host.add_subcommand(
       "maintenance",
-      "Have a host's guests go elsewhere, live, and give it no new ones; or end that");
+      "Migrate a host's guests away and give it no new ones; or end that");
   add_json_flag(*command, options->as_json);
   command->add_option("on|off", options->change)
       ->required()
       ->check(CLI::IsMember({"on", "off"}));
   command->add_option("HOST", options->host, "Its name in wardom.toml; default: this host");
   command->add_flag("--restart", options->restart,
-                    "on: guests that cannot go live are shut down, and start elsewhere");
+                    "on: shut down guests that cannot migrate, and start them elsewhere");
   command->add_flag("--return", options->comes_home,
-                    "off: the guests that have left it for this come home");
+                    "off: migrate its guests back");
   command->add_flag("--no-wait", options->no_wait,
                     "on: do not wait until the host is without guests");
   command->callback([options] { options->exit_code = maintain(*options); });
@@ -294,17 +294,17 @@ void add_hosts(CLI::App& host, const std::shared_ptr<WordOptions>& options) {
         options->exit_code = show(options->socket, options->as_json,
                                   {{"do", "host-show"}, {"host", options->host}}, print_details);
       });
-  auto* dead = add("confirm-dead", "Say that a host was seen switched off; its guests then start "
-                                   "elsewhere", true);
+  auto* dead = add("confirm-dead",
+                   "Confirm that a host is switched off, so that its guests start elsewhere", true);
   dead->add_option("--yes-i-saw-it-off", options->seen_off,
                    "The incarnation that was seen off, as `host show` prints it; instead of the "
                    "typed confirmation");
   dead->callback([options] { options->exit_code = confirm_dead(*options); });
-  add("clear", "Say that a host is repaired: its lasting findings and its probation end", true)
+  add("clear", "Clear a repaired host's health findings and end its probation", true)
       ->callback([options] {
         options->exit_code = clear_health(*options);
       });
-  add("trust-bmc", "Say that the BMC of a host, which was seen to lie, is mended", true)
+  add("trust-bmc", "Trust a BMC again after it reported a wrong power state", true)
       ->callback([options] {
         options->exit_code = say(*options, {{"do", "host-trust-bmc"}, {"host", options->host}},
                                  "the BMC of " + options->host +
@@ -327,11 +327,12 @@ void add_operator_commands(CLI::App& app, const std::string& socket, int& exit_c
     add_json_flag(*command, options->as_json);
     return command;
   };
-  add("arm", "Let Wardom act again, in the whole domain")->callback([options] {
+  add("arm", "Resume fencing and recovery in the domain")->callback([options] {
     options->exit_code =
         say(*options, {{"do", "arm"}}, "armed: Wardom acts on what it sees");
   });
-  auto* off = add("disarm", "Observe and report, act on nothing, in the whole domain");
+  auto* off =
+      add("disarm", "Stop all fencing and recovery in the domain; problems are still reported");
   off->add_option("--for", options->time, "Arm again by itself after this time, such as 30m or 2h");
   off->callback([options] { options->exit_code = disarm(*options); });
 }

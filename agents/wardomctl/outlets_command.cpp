@@ -108,7 +108,7 @@ void print_confirmed(const OutletOptions& options, const HostConfig& host, const
   }
   std::cout << "outlets " << set.name << " of " << host.name << " are confirmed in " << options.file
             << (set.confirmed ? " already\n"
-                              : "\ncopy that file to all hosts, and restart wardomd on each\n");
+                              : "\nrun `wardomctl config push` to bring that to all hosts\n");
   if (open > 0) std::cout << "it has another set that is not confirmed: run this command again\n";
 }
 
@@ -166,7 +166,7 @@ void add_outlet_commands(CLI::App& host, const std::string& socket, int& exit_co
   add(true, "test-outlets",
       "Confirm a host's outlets by switching them off and on: it must fall silent, and no other",
       "--yes-cut-the-power");
-  add(false, "confirm-outlets", "Confirm a host's outlets by your word, without a test",
+  add(false, "confirm-outlets", "Confirm a host's outlets without a test",
       "--yes-i-traced-the-cables");
 }
 

@@ -1,6 +1,7 @@
 #include "agents/wardomctl/print.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <optional>
 
 #include "agents/wardomctl/command.hpp"
@@ -17,7 +18,9 @@ std::string findings(const json::array& list, const std::string& label, const Pa
   for (const auto& one : list) {
     out += label + "  ";
     if (find(one, {"where"}) != nullptr) out += text(one, {"where"}) + ": ";
-    out += text(one, {"what"}) + "\n";
+    out += text(one, {"what"});
+    if (find(one, {"id"}) != nullptr) out += paint(Colour::faint, " [" + text(one, {"id"}) + "]");
+    out += "\n";
     if (text(one, {"do"}) != "-")
       out += paint(Colour::strong, "     do") + "  " + text(one, {"do"}) + "\n";
   }
@@ -50,14 +53,15 @@ std::string disarmed_text(const json::value& status) {
          ": nothing is restarted";
 }
 
-std::string quorum_text(const json::value& status, const Paint& paint) {
+std::string quorum_text(const json::value& status, bool verbose, const Paint& paint) {
   const auto* casts = find(status, {"quorum_device", "casts"});
   if (casts == nullptr || !casts->is_bool()) return {};
-  const auto ring = ", ring " + text(status, {"quorum_device", "ring"});
+  const auto ring = verbose ? ", ring " + text(status, {"quorum_device", "ring"}) : "";
+  if (casts->get_bool() && !verbose) return "\nquorum device: votes";
   if (casts->get_bool())
-    return "\nquorum device: casts under lock version " +
+    return "\nquorum device: votes under lock version " +
            text(status, {"quorum_device", "lock_version"}) + ring;
-  return "\nquorum device: " + paint(Colour::warning, "casts nothing") + ring + ": " +
+  return "\nquorum device: " + paint(Colour::warning, "does not vote") + ring + ": " +
          text(status, {"quorum_device", "why"});
 }
 
@@ -74,32 +78,45 @@ std::string outage_text(const json::value& status) {
          wardom::to_text(std::chrono::milliseconds{limit->get_int64()});
 }
 
-std::string headline(const json::value& status, const Paint& paint) {
+std::string lease_text(const json::value& status, bool verbose) {
+  if (find(status, {"profile"}) == nullptr) return {};
+  if (verbose)
+    return "\nlease T_F " + in_seconds(status, "t_f_s") + ", W " + in_seconds(status, "w_s") +
+           ", D " + in_seconds(status, "d_s") + ", L_late " + in_seconds(status, "l_late_s");
+  const auto* lease = find(status, {"profile", "d_s"});
+  const auto* late_writes = find(status, {"profile", "l_late_s"});
+  if (lease == nullptr || late_writes == nullptr || !lease->is_number() ||
+      !late_writes->is_number())
+    return {};
+  const auto seconds = std::lround(lease->to_number<double>() + late_writes->to_number<double>());
+  return "\na dead host's guests restart as soon as its BMC reads off, or by its watchdog after " +
+         std::to_string(seconds) + " s";
+}
+
+std::string headline(const json::value& status, bool verbose, const Paint& paint) {
   if (without_volume(status))
     return "domain " + paint(Colour::strong, text(status, {"domain"})) +
            ", without the state volume: decider, lock and lease times are not known here" +
-           quorum_text(status, paint) + "\n";
+           quorum_text(status, verbose, paint) + "\n";
   const auto* armed = find(status, {"armed"});
   std::string out = "domain " + paint(Colour::strong, text(status, {"domain"})) + ", decider " +
-                    text(status, {"decider"}) + ", lock version " + text(status, {"lock_version"}) +
-                    ", ";
+                    text(status, {"decider"}) + ", ";
+  if (verbose) out += "lock version " + text(status, {"lock_version"}) + ", ";
   if (armed == nullptr || !armed->is_bool())
     out += "armed or not: unknown";
   else
     out += armed->get_bool() ? "armed" : paint(Colour::warning, disarmed_text(status));
-  if (find(status, {"profile"}) != nullptr)
-    out += "\nlease T_F " + in_seconds(status, "t_f_s") + ", W " + in_seconds(status, "w_s") +
-           ", D " + in_seconds(status, "d_s") + ", L_late " + in_seconds(status, "l_late_s");
-  return out + outage_text(status) + quorum_text(status, paint) + "\n";
+  out += lease_text(status, verbose);
+  return out + outage_text(status) + quorum_text(status, verbose, paint) + "\n";
 }
 
 // The column HEALTH is there only if something is known of it.
-TextTable host_table(const json::array& hosts, const json::value* self) {
+TextTable host_table(const json::array& hosts, const json::value* self, bool verbose) {
   const bool with_health = std::ranges::any_of(hosts, [](const json::value& host) {
     return field_text(host, "health", "unknown") != "unknown";
   });
-  std::vector<std::string> titles{"HOST", "STATE", "MGMT",      "STORAGE",
-                                  "DISK", "POWER", "LAST SEEN", "INCARNATION"};
+  std::vector<std::string> titles{"HOST", "STATE", "MGMT", "STORAGE", "DISK", "POWER", "LAST SEEN"};
+  if (verbose) titles.emplace_back("INCARNATION");
   if (with_health) titles.emplace_back("HEALTH");
   TextTable table(std::move(titles));
   for (const auto& host : hosts) {
@@ -110,8 +127,8 @@ TextTable host_table(const json::array& hosts, const json::value* self) {
                               signal_cell(host, {"links", "storage"}),
                               signal_cell(host, {"disk"}),
                               signal_cell(host, {"power"}),
-                              {span(host, "last_seen_ms"), Colour::none, true},
-                              {text(host, {"incarnation"}), Colour::faint}};
+                              {span(host, "last_seen_ms"), Colour::none, true}};
+    if (verbose) row.push_back({text(host, {"incarnation"}), Colour::faint});
     if (with_health)
       row.push_back(
           health_state_cell(text(host, {"health"}), text(host, {"health_in_force"}) == "yes"));
@@ -121,17 +138,19 @@ TextTable host_table(const json::array& hosts, const json::value* self) {
 }
 
 // With `all`, also the columns that only `guest list` has.
-TextTable guest_table(const json::array& guests, bool all) {
-  std::vector<std::string> titles = {"GUEST", "OWNER", "STATE", "WANTED", "GENERATION", "PRIORITY"};
+TextTable guest_table(const json::array& guests, bool verbose, bool all) {
+  std::vector<std::string> titles = {"GUEST", "OWNER", "STATE", "WANTED"};
+  if (verbose) titles.emplace_back("GENERATION");
+  titles.emplace_back("PRIORITY");
   if (all) titles.insert(titles.end(), {"ISOLATION", "VCPUS", "MEMORY", "REASON"});
   TextTable table(std::move(titles));
   for (const auto& guest : guests) {
     std::vector<TextCell> row = {{text(guest, {"name"})},
                                  {text(guest, {"owner"})},
                                  state_cell(text(guest, {"state"})),
-                                 {text(guest, {"wanted"})},
-                                 {text(guest, {"generation"}), Colour::none, true},
-                                 {text(guest, {"priority"}), Colour::none, true}};
+                                 {text(guest, {"wanted"})}};
+    if (verbose) row.push_back({text(guest, {"generation"}), Colour::none, true});
+    row.push_back({text(guest, {"priority"}), Colour::none, true});
     if (all) {
       row.push_back({text(guest, {"isolation"})});
       row.push_back({text(guest, {"vcpus"}), Colour::none, true});
@@ -146,11 +165,11 @@ TextTable guest_table(const json::array& guests, bool all) {
 
 }  // namespace
 
-std::string print_status(const json::value& status, const Paint& paint) {
-  std::string out = problems(status, paint) + "\n" + headline(status, paint);
-  const auto hosts = host_table(field_list(status, "hosts"), find(status, {"self"}));
+std::string print_status(const json::value& status, bool verbose, const Paint& paint) {
+  std::string out = problems(status, paint) + "\n" + headline(status, verbose, paint);
+  const auto hosts = host_table(field_list(status, "hosts"), find(status, {"self"}), verbose);
   if (!hosts.empty()) out += "\n" + hosts.print(paint);
-  const auto guests = guest_table(field_list(status, "guests"), false);
+  const auto guests = guest_table(field_list(status, "guests"), verbose, false);
   if (without_volume(status))
     return out + (guests.empty() ? "\nprotected guests: not known without the state volume\n"
                                  : "\nprotected guests, as last read from the state volume:\n" +
@@ -160,7 +179,7 @@ std::string print_status(const json::value& status, const Paint& paint) {
 
 std::string print_guests(const json::value& guests, const Paint& paint) {
   static const json::array kNone;
-  const auto table = guest_table(guests.is_array() ? guests.get_array() : kNone, true);
+  const auto table = guest_table(guests.is_array() ? guests.get_array() : kNone, true, true);
   return table.empty() ? "no protected guests; protect one with `wardomctl guest protect GUEST`\n"
                        : table.print(paint);
 }
@@ -199,7 +218,7 @@ std::string print_what_if(const json::value& foreseen, const Paint& paint) {
 
 std::string print_hosts(const json::value& hosts, const Paint& paint) {
   static const json::array kNone;
-  return host_table(hosts.is_array() ? hosts.get_array() : kNone, nullptr).print(paint);
+  return host_table(hosts.is_array() ? hosts.get_array() : kNone, nullptr, true).print(paint);
 }
 
 std::string print_plain(const json::value& value, const Paint& paint) {

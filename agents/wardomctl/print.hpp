@@ -9,7 +9,8 @@
 
 namespace wardom::ctl {
 
-std::string print_status(const boost::json::value& status, const Paint& paint);
+// `verbose`: also the lease times, and the numbers of lock, boots and starts.
+std::string print_status(const boost::json::value& status, bool verbose, const Paint& paint);
 std::string print_guests(const boost::json::value& guests, const Paint& paint);
 std::string print_what_if(const boost::json::value& foreseen, const Paint& paint);
 std::string print_hosts(const boost::json::value& hosts, const Paint& paint);

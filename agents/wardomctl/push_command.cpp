@@ -51,7 +51,7 @@ int serve_push_step() {
 void add_push_commands(CLI::App& config, int& exit_code) {
   const auto options = std::make_shared<push::PushOptions>();
   auto* command = config.add_subcommand(
-      "push", "Bring the file to all hosts over ssh, and restart them one after the other");
+      "push", "Copy the file to all hosts over ssh, and restart Wardom on one after the other");
   command->add_option("FILE", options->file, "The new wardom.toml")->capture_default_str();
   add_json_flag(*command, options->as_json);
   command->add_flag("--dry-run", options->dry_run, "Check it on all hosts, show the plan, and end");

@@ -163,13 +163,13 @@ void add_quorum_commands(CLI::App& app, const std::string& socket, int& exit_cod
     return std::pair(made, here);
   };
   const auto [set, set_here] =
-      command("setup", "Name Wardom in corosync.conf on all hosts, and reload corosync", setup);
+      command("setup", "Add the device to corosync.conf on all hosts, and reload corosync", setup);
   add_times(*set, options->times);
   set->add_option("--without", options->without,
                   "A host that does not answer and stays as it is for now; may be repeated")
       ->excludes(set_here);
   const auto [out, out_here] =
-      command("remove", "Take Wardom out of it on all hosts, and reload corosync", remove);
+      command("remove", "Remove the device on all hosts, and reload corosync", remove);
   for (auto* each : {set, out}) {
     each->add_flag("--print", options->print,
                    "Print what this host's file would be, and change nothing")
@@ -179,7 +179,7 @@ void add_quorum_commands(CLI::App& app, const std::string& socket, int& exit_cod
         ->check(CLI::Range(0, kWaitMostSeconds))
         ->capture_default_str();
   }
-  command("status", "What the files say, and what is in force", status);
+  command("status", "Compare every host's corosync.conf with what corosync uses", status);
 }
 
 }  // namespace wardom::ctl

@@ -88,18 +88,18 @@ int test(const ReportOptions& options) {
 
 void add_report_commands(CLI::App& app, const std::string& socket, int& exit_code) {
   const auto options = std::make_shared<ReportOptions>(ReportOptions{socket, exit_code});
-  auto* report = app.add_subcommand("report", "Who is told of what happens");
+  auto* report = app.add_subcommand("report", "Notifications: webhooks, commands, Masakari");
   report->require_subcommand(1);
   auto* all =
-      report->add_subcommand("list", "Every [[report]] of wardom.toml, as this host has it");
+      report->add_subcommand("list", "List the receivers in wardom.toml, and what waits for them");
   add_json_flag(*all, options->as_json);
   all->callback([options] {
     options->exit_code =
         show(options->socket, options->as_json, {{"do", "report-list"}}, print_reports);
   });
-  auto* test_ = report->add_subcommand("test", "Send a test to all of them, and see it arrive");
+  auto* test_ = report->add_subcommand("test", "Send a test notification to every receiver");
   add_json_flag(*test_, options->as_json);
-  test_->add_option("--wait", options->wait_s, "Seconds to look on")
+  test_->add_option("--wait", options->wait_s, "Seconds to wait for delivery")
       ->check(CLI::Range(0, kReportWaitMostSeconds))
       ->capture_default_str();
   test_->callback([options] { options->exit_code = test(*options); });

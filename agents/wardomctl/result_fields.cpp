@@ -88,8 +88,8 @@ TextCell health_state_cell(const std::string& state, bool in_force) {
   if (state == "healthy") return {state, Colour::good};
   if (state == "watch") return {state, Colour::warning};
   if (state != "quarantined" && state != "evacuating") return {state, Colour::faint};
-  return {in_force ? state : state + " (advice)",
-          state == "evacuating" ? Colour::bad : Colour::warning};
+  const char* advice = state == "evacuating" ? "would be evacuated" : "would be quarantined";
+  return {in_force ? state : advice, state == "evacuating" ? Colour::bad : Colour::warning};
 }
 
 }  // namespace wardom::ctl

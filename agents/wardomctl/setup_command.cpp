@@ -56,8 +56,9 @@ void record_setup(const std::string& steps, const std::function<Result<void>()>&
 void add_setup_commands(CLI::App& app, int& exit_code) {
   const auto options = std::make_shared<setup::Options>();
   const auto ssh = std::make_shared<remote::Options>();
-  auto* command = app.add_subcommand(
-      "setup", "Set Wardom up on all hosts of corosync.conf; asks for what the options leave open");
+  auto* command = app.add_subcommand("setup",
+                                     "Set Wardom up on all hosts of corosync.conf; asks for the "
+                                     "rest, and `?` explains a question");
   add_json_flag(*command, options->as_json);
   command->add_flag("--dry-run", options->dry_run, "Show the plan and the file; change nothing");
   command->add_flag("--yes", options->yes, "Ask nothing, and carry the plan out");

@@ -22,7 +22,7 @@ void add_format(CLI::App& command, VolumeOptions& options) {
       ->required()
       ->check(CLI::Range(1u, wire::kMaxDomains));
   command
-      .add_option("--profile", options.profile, "How patient leases are; default: timing.profile")
+      .add_option("--profile", options.profile, "The lease times; default: timing.profile")
       ->check(CLI::IsMember({"fast", "default", "tolerant"}));
   auto* table =
       command.add_option("--table-size", options.table_bytes, "One host's table (default 256KiB)");
@@ -50,7 +50,8 @@ void add_format(CLI::App& command, VolumeOptions& options) {
   command.add_flag("--force", options.force, "Format also what is not empty");
   command.add_flag("--destroy-living-cluster", options.destroy_living,
                    "With --force: format also a volume that a cluster is using now");
-  command.add_flag("--dry-run", options.dry_run, "Print the sizes and what stands in the way");
+  command.add_flag("--dry-run", options.dry_run,
+                   "Print the sizes, and what would prevent formatting");
   command.add_flag("--sparse", options.sparse,
                    "A file takes room only as it is written; it may then run out of it");
 }
@@ -166,7 +167,7 @@ void add_volume_commands(CLI::App& app, const std::string& socket, int& exit_cod
     });
     return command;
   };
-  subcommand("show", "What stands on it: geometry, times, slots, locks, decisions, tables", false,
+  subcommand("show", "Show its size, lease times, heartbeats, locks and guests", false,
              volume_show);
   subcommand("check", "Check every block; exit 1 when any is damaged", false, volume_check);
   add_dump(
@@ -175,14 +176,14 @@ void add_volume_commands(CLI::App& app, const std::string& socket, int& exit_cod
   add_repair(*subcommand("repair", "Rewrite a damaged cell of a dead or removed host", true,
                          volume_repair),
              *options);
-  add_restore(*subcommand("restore", "Put back what a rollback or a wipe has taken from it", false,
+  add_restore(*subcommand("restore", "Restore its contents after a rollback or a wipe", false,
                           volume_restore),
               *options);
 
   add_move(*subcommand("move", "Move it to another device or file, while guests run", false,
                        volume_move),
            *options);
-  add_profile(*subcommand("profile", "Other lease times: fast, default, tolerant, while guests run",
+  add_profile(*subcommand("profile", "Change the lease times while guests run",
                           false, volume_profile),
               *options);
   add_hold(*subcommand("hold", "Suspend all leases, for work on the storage or on Wardom itself",
@@ -191,7 +192,7 @@ void add_volume_commands(CLI::App& app, const std::string& socket, int& exit_cod
   add_resume(*subcommand("resume", "End a hold: guests are protected again", false, volume_resume),
              *options);
 
-  add_format(*subcommand("format", "Lay out a new state volume", true, volume_format), *options);
+  add_format(*subcommand("format", "Format a new state volume", true, volume_format), *options);
   // For wardom-volume@.service alone.
   auto* serve = volume->add_subcommand("serve")->group("");
   serve->callback([&exit_code] { exit_code = volume_serve(); });

@@ -72,7 +72,7 @@ void print_costs(const Geometry& g) {
     return ms == 0 ? std::string("at once") : span_text(ms) + " later";
   };
   table.add({{"power-off"},
-             {"about 0.5 s after a power cut that its BMC tells; 4 s if it hangs"},
+             {"0.5 s after a power cut; timing.power_off_after + 1 s if it hangs"},
              {later(g.l_late_after_off_ms)}});
   table.add({{"lease-expired"},
              {"after " + span_text(sums.d_ms) + " (D), if it held a lease"},

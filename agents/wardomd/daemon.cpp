@@ -383,10 +383,12 @@ Result<void> Daemon::Impl::open_adapters() {
 
 Sight Daemon::Impl::sight() {
   constexpr std::chrono::seconds kNow{5};
-  Sight sight{options_.config, self_, *loop_, geometry_, told_trouble_};
+  Sight sight{options_.config, self_, *loop_, geometry_};
+  const auto self = core::about(self_.id);
   for (const auto& one : beats_->strangers(kNow))
-    sight.strangers.push_back(one.address +
-                              (one.link == Link::mgmt ? " (mgmt)" : " (storage)"));
+    sight.problems.push_back(
+        {"unknown-sender"_problem, self,
+         {{"address", one.address + (one.link == Link::mgmt ? " (mgmt)" : " (storage)")}}});
   sight.pacemaker = &pacemaker_;
   sight.nodes = &nodes_;
   sight.overview = &overview_;
@@ -398,21 +400,22 @@ Sight Daemon::Impl::sight() {
       sight.problems.push_back(std::move(problem));
   for (const auto& note : migration_audit_.notes()) sight.problems.push_back(note);
   if (balance_) balance_->add_notes(sight.problems);
-  if (audit_) audit_->add_problems(sight.problems);
+  if (audit_) audit_->add_problems(self_.id, sight.problems);
   needs_.disk_copies().add_problems(loop_->member(), loop_->now().at, sight.problems);
   sight.unplaced = foresight_.unplaced();
   sight.tolerated = foresight_.tolerated();
-  sight.report_troubles = reports_->troubles();
-  for (auto& problem : reports_->ignored()) sight.problems.push_back(std::move(problem));
+  reports_->add_problems(sight.problems);
   for (const auto& sink : reports_->reporter().views())
     sight.reports_waiting[sink.sink] = sink.waiting;
-  if (const auto trouble = disk_guard_.trouble(); !trouble.empty())
-    sight.problems.push_back({"the libvirt hook does not know all protected disks: " + trouble,
-                              self_.name, "make room on that disk"});
-  if (const auto trouble = migrations_ ? migrations_->tracker.trouble() : ""; !trouble.empty())
-    sight.problems.push_back({"the records of migrations end with this wardomd: " + trouble,
-                              self_.name, "make room on that disk"});
-  sight.hook_absent = has_started_ && !requests_->hook_has_asked();
+  const auto unless_empty = [&](core::ProblemId id, const std::string& error) {
+    if (!error.empty()) sight.problems.push_back({id, self, {{"error", error}}});
+  };
+  unless_empty("host-disk-full"_problem, told_trouble_);
+  unless_empty("host-disk-full/hook"_problem, disk_guard_.trouble());
+  if (migrations_)
+    unless_empty("host-disk-full/migrations"_problem, migrations_->tracker.trouble());
+  if (has_started_ && !requests_->hook_has_asked())
+    sight.problems.push_back({"hook-not-called"_problem, self});
   add_guest_findings(*hypervisor_, loop_->member(), self_.id, sight.problems);
   return sight;
 }

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
+#include <utility>
+#include <vector>
 
 #include "libha/config/section.hpp"
 
@@ -27,7 +30,43 @@ toml::table only_key(const toml::table& root, std::string_view key) {
   return one;
 }
 
+// Each value that is no table, by its dotted key. An item of [[TABLE]] goes by its name.
+std::map<std::string, toml::table> values_by_key(std::string_view text) {
+  const auto root = toml_text::parse_document(text, "").root;
+  std::map<std::string, toml::table> values;
+  std::vector<std::pair<std::string, const toml::table*>> pending{{"", &root}};
+  while (!pending.empty()) {
+    const auto [prefix, table] = pending.back();
+    pending.pop_back();
+    for (const auto& [key, node] : *table) {
+      const auto path = prefix + std::string(key.str());
+      if (node.is_table()) {
+        pending.emplace_back(path + ".", node.as_table());
+      } else if (node.is_array_of_tables()) {
+        std::size_t number = 0;
+        for (const auto& item : *node.as_array()) {
+          const auto name = (*item.as_table())["name"].value_or(std::to_string(++number));
+          pending.emplace_back((path + ".").append(name).append("."), item.as_table());
+        }
+      } else {
+        values[path] = only_key(*table, key.str());
+      }
+    }
+  }
+  return values;
+}
+
 }  // namespace
+
+std::set<std::string> changed_keys(std::string_view before, std::string_view after) {
+  auto old_values = values_by_key(before);
+  std::set<std::string> changed;
+  for (const auto& [key, value] : values_by_key(after))
+    if (const auto old = old_values.extract(key); !old || old.mapped() != value)
+      changed.insert(key);
+  for (const auto& removed : old_values) changed.insert(removed.first);
+  return changed;
+}
 
 std::set<std::string> changed_tables(std::string_view before, std::string_view after,
                                      unsigned host_id) {

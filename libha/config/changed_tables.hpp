@@ -12,6 +12,9 @@ namespace wardom {
 std::set<std::string> changed_tables(std::string_view before, std::string_view after,
                                      unsigned host_id);
 
+// The keys that were added, removed or changed, such as "timing.profile" or "host.n2.bmc.address".
+std::set<std::string> changed_keys(std::string_view before, std::string_view after);
+
 // Whether wardom-health reads one of those tables.
 bool health_is_affected(const std::set<std::string>& tables);
 

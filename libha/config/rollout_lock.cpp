@@ -40,11 +40,16 @@ Result<proc::Descriptor> take_rollout_lock(RolloutLock lock, const std::string& 
     return failure(std::string(lock_path(lock)) + ": cannot be locked (" +
                    std::generic_category().message(errno) + "); check that /run is writable");
   }
-  // The name only serves a message, so a full /run does not matter.
+  // The file begins with the command. A full /run leaves it empty, and the lock holds all the same.
   const auto holder = command + " is under way, by " + by;
   [[maybe_unused]] const bool named =
       ::ftruncate(file.get(), 0) == 0 && ::write(file.get(), holder.data(), holder.size()) > 0;
   return file;
+}
+
+bool is_lock_of_push(RolloutLock lock) {
+  const auto holder = proc::read_file(lock_path(lock)).value_or("");
+  return holder.substr(0, holder.find(' ')) == "push";
 }
 
 Result<void> check_rollout_lock_free(RolloutLock lock) {

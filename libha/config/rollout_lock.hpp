@@ -20,8 +20,8 @@ enum class RolloutLock : std::uint8_t {
 // message that others get.
 Result<proc::Descriptor> take_rollout_lock(RolloutLock lock, const std::string& command,
                                            const std::string& by);
-// How the error begins if the holder is a push.
-inline constexpr const char* kAnotherPush = "another push is";
+// Whether it is a push that holds it, or held it last.
+bool is_lock_of_push(RolloutLock lock);
 // Error: another process holds it.
 Result<void> check_rollout_lock_free(RolloutLock lock);
 

@@ -12,6 +12,7 @@
 
 #include "libha/core/base/ids.hpp"
 #include "libha/core/base/time.hpp"
+#include "libha/core/base/volume_fault.hpp"
 #include "libha/core/model/records.hpp"
 
 namespace wardom::port {
@@ -119,6 +120,7 @@ struct KeeperTroubles {
 // itself, with back-off.
 struct VolumeLost {
   std::string reason;
+  VolumeFault fault{VolumeFault::other};
 };
 
 // What the daemon wants published with the next heartbeat.

@@ -204,7 +204,7 @@ void Loop::take(const Arrival& arrival, core::Now now, core::Orders& orders) {
           [&](const port::KeeperTroubles& told) { keeper_troubles_ = told.troubles; },
           [&](const port::VolumeLost& lost) {
             keeper_troubles_.clear();
-            step(core::VolumeLost{lost.reason});
+            step(core::VolumeLost{lost.reason, lost.fault});
           },
           [&](const port::Datagram& datagram) { take_datagram(datagram, now, orders); },
           [&](const port::PowerReading& reading) {

@@ -12,8 +12,41 @@ void shorten(std::string& text, std::size_t limit = kMaxProblemTextBytes) {
   text.resize(first_bytes(text, limit).size());
 }
 
-std::size_t text_bytes(const core::Problem& problem) {
-  return problem.what.size() + problem.where.size() + problem.remedy.size();
+constexpr std::size_t kMaxProblemIdBytes = 64;
+
+// What a problem takes of kMaxReportedTextBytes.
+std::size_t text_bytes(const ShownProblem& problem, bool with_ids) {
+  constexpr std::size_t kIdentityBytes = 13;  // beside its texts
+  auto bytes = problem.what.size() + problem.where.size() + problem.remedy.size();
+  if (!with_ids) return bytes;
+  for (const auto* names : {&problem.hosts, &problem.guests})
+    for (const auto& name : *names) bytes += sizeof(std::uint16_t) + name.size();
+  return bytes + kIdentityBytes + problem.id.size() + problem.check.size();
+}
+
+void write_identity(Writer& out, const ShownProblem& problem) {
+  out.text16(problem.id);
+  out.text16(problem.check);
+  out.flag(problem.severity == ProblemSeverity::critical);
+  for (const auto* names : {&problem.hosts, &problem.guests}) {
+    out.u16(static_cast<std::uint16_t>(names->size()));
+    for (const auto& name : *names) out.text16(name);
+  }
+  out.u32(problem.more_guests);
+}
+
+void read_identity(Reader& in, ShownProblem& problem) {
+  problem.id = in.text16(kMaxProblemIdBytes);
+  problem.check = in.text16(kMaxProblemIdBytes);
+  if (in.flag()) {
+    if (problem.is_note()) in.fail();
+    problem.severity = ProblemSeverity::critical;
+  }
+  for (auto* names : {&problem.hosts, &problem.guests}) {
+    names->resize(in.count16(kMaxNamedSubjects, sizeof(std::uint16_t)));
+    for (auto& name : *names) name = in.text16(kMaxProblemTextBytes);
+  }
+  problem.more_guests = in.u32();
 }
 
 void write_tls_report(Writer& out, const TlsReport& tls) {
@@ -53,10 +86,11 @@ void fit(HostReport& report) {
   std::size_t kept = 0;
   for (auto& problem : report.problems) {
     for (auto* text : {&problem.what, &problem.where, &problem.remedy}) shorten(*text);
-    bytes += text_bytes(problem);
+    for (auto& name : problem.guests) shorten(name);
+    bytes += text_bytes(problem, report.with_ids);
     if (bytes <= kMaxReportedTextBytes && kept < kMaxReportedProblems)
       ++kept;
-    else if (problem.scope == core::Scope::host && !problem.note)
+    else if (problem.scope == ProblemScope::host && !problem.is_note())
       ++report.omitted;
   }
   report.problems.resize(kept);
@@ -75,8 +109,9 @@ Bytes encode_host_report(const HostReport& report) {
     out.text16(problem.what);
     out.text16(problem.where);
     out.text16(problem.remedy);
-    out.flag(problem.note);
-    out.flag(problem.scope == core::Scope::domain);
+    out.flag(problem.is_note());
+    out.flag(problem.scope == ProblemScope::domain);
+    if (report.with_ids) write_identity(out, problem);
   }
   out.u32(report.omitted);
   out.u16(static_cast<std::uint16_t>(report.guests.size()));
@@ -95,11 +130,12 @@ Bytes encode_host_report(const HostReport& report) {
   return out.take();
 }
 
-HostReport read_host_report(Reader& in) {
+HostReport read_host_report(Reader& in, bool with_ids) {
   constexpr std::size_t kLeastProblemBytes = 8;
   constexpr std::size_t kGuestBytes = 25;
   constexpr std::size_t kObservationBytes = 3;
   HostReport report;
+  report.with_ids = with_ids;
   report.from = HostId{in.u16()};
   report.run = in.u64();
   report.sequence = in.u64();
@@ -109,9 +145,10 @@ HostReport read_host_report(Reader& in) {
     problem.what = in.text16(kMaxProblemTextBytes);
     problem.where = in.text16(kMaxProblemTextBytes);
     problem.remedy = in.text16(kMaxProblemTextBytes);
-    problem.note = in.flag();
-    problem.scope = in.flag() ? core::Scope::domain : core::Scope::host;
-    bytes += text_bytes(problem);
+    problem.severity = in.flag() ? ProblemSeverity::note : ProblemSeverity::warning;
+    problem.scope = in.flag() ? ProblemScope::domain : ProblemScope::host;
+    if (with_ids) read_identity(in, problem);
+    bytes += text_bytes(problem, with_ids);
   }
   if (bytes > kMaxReportedTextBytes) in.fail();
   report.omitted = in.u32();

@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "libha/core/base/ids.hpp"
-#include "libha/core/model/problem.hpp"
 #include "libha/wire/bytes.hpp"
 #include "libha/wire/health_summary.hpp"
+#include "libha/wire/shown_problem.hpp"
 #include "libha/wire/tls_report.hpp"
 
 namespace wardom::wire {
@@ -50,14 +50,15 @@ struct Observation {
 
 struct HostReport {
   HostId from;
-  std::uint64_t run{0};                   // of the sender's wardomd, as in its beats
-  std::uint64_t sequence{0};              // grows within a run
-  std::vector<core::Problem> problems{};  // of the scopes `host` and `domain`
-  std::uint32_t omitted{0};               // problems of the scope `host` that did not fit
-  std::vector<GuestRunState> guests{};    // only those that are not as the sender's table wants
+  std::uint64_t run{0};                  // of the sender's wardomd, as in its beats
+  std::uint64_t sequence{0};             // grows within a run
+  std::vector<ShownProblem> problems{};  // of the scopes `host` and `domain`
+  std::uint32_t omitted{0};              // problems of the scope `host` that did not fit
+  std::vector<GuestRunState> guests{};   // only those that are not as the sender's table wants
   std::vector<Observation> observations{};
   TlsReport tls{};
   HealthSummary health{};
+  bool with_ids{false};  // format level 3: its problems have more than their words
   friend bool operator==(const HostReport&, const HostReport&) = default;
 };
 
@@ -65,6 +66,6 @@ struct HostReport {
 void fit(HostReport& report);
 // Of a report within the limits.
 Bytes encode_host_report(const HostReport& report);
-HostReport read_host_report(Reader& in);
+HostReport read_host_report(Reader& in, bool with_ids);
 
 }  // namespace wardom::wire

@@ -5,6 +5,7 @@
 
 #include "libha/core/base/check.hpp"
 #include "libha/core/base/second_level.hpp"
+#include "libha/core/base/third_level.hpp"
 #include "libha/wire/balance_records.hpp"
 #include "libha/wire/wishes.hpp"
 
@@ -149,7 +150,9 @@ Bytes body(const core::BalanceAdvice& advice) {
 
 MessageKind kind_of(const core::HostDemand&) { return kHostDemandKind; }
 MessageKind kind_of(const core::BalanceAdvice&) { return kBalanceAdviceKind; }
-MessageKind kind_of(const HostReport&) { return kHostReportKind; }
+MessageKind kind_of(const HostReport& report) {
+  return report.with_ids ? kHostReportWithIdsKind : kHostReportKind;
+}
 MessageKind kind_of(const core::PleaseAssign& please) {
   return please.link ? kPleaseMigrateKind : kPleaseAssignKind;
 }
@@ -168,6 +171,7 @@ MessageKind kind_of(const RelayRequest&) { return kRelayRequestKind; }
 MessageKind kind_of(const RelayReply&) { return kRelayReplyKind; }
 
 Level first_level_of_kind(MessageKind kind) {
+  if (kind >= kHostReportWithIdsKind) return kThirdLevel;
   return kind <= kLastFirstLevelKind ? kFirstLevel : kSecondLevel;
 }
 
@@ -328,8 +332,8 @@ Result<RingMessage> decode_ring_message(const Key& key, View sealed) {
     message = read_please(in);
   else if (opened.value().kind == kPleaseMigrateKind)
     message = read_please_migrate(in);
-  else if (opened.value().kind == kHostReportKind)
-    message = read_host_report(in);
+  else if (opened.value().kind == kHostReportKind || opened.value().kind == kHostReportWithIdsKind)
+    message = read_host_report(in, opened.value().kind == kHostReportWithIdsKind);
   else if (opened.value().kind == kHostDemandKind)
     message = read_host_demand(in);
   else if (opened.value().kind == kBalanceAdviceKind)

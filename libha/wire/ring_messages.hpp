@@ -35,6 +35,8 @@ inline constexpr MessageKind kSecondOperatorAskKind{24};
 inline constexpr MessageKind kPleaseMigrateKind{17};  // a PleaseAssign with its link
 inline constexpr MessageKind kHostDemandKind{32};
 inline constexpr MessageKind kBalanceAdviceKind{33};
+// From format level 3 on.
+inline constexpr MessageKind kHostReportWithIdsKind{34};
 inline constexpr std::size_t kMaxStepNameBytes = 32;
 inline constexpr std::size_t kMaxStepTextBytes = 500;
 inline constexpr std::size_t kMaxAnswerBytes = 500;

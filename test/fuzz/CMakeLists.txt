@@ -1,7 +1,7 @@
 # Every decoder of bytes that come from elsewhere. With -DWARDOM_FUZZ=ON (clang) each target is a
 # libFuzzer program: bin/fuzz_NAME corpus/NAME. Else ctest replays the corpus and variants of it.
 add_executable(seed_corpus seed_corpus.cpp)
-target_include_directories(seed_corpus PRIVATE ${CMAKE_SOURCE_DIR}/test/unit)
+target_include_directories(seed_corpus PRIVATE ${CMAKE_SOURCE_DIR})
 target_link_libraries(seed_corpus PRIVATE wardom_wire)
 
 set(corpus ${CMAKE_CURRENT_BINARY_DIR}/corpus)

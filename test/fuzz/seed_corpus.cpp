@@ -3,7 +3,6 @@
 #include <filesystem>
 #include <fstream>
 
-#include "test/unit/wire/health_record_samples.hpp"
 #include "libha/wire/ballot.hpp"
 #include "libha/wire/beat.hpp"
 #include "libha/wire/decision.hpp"
@@ -14,6 +13,7 @@
 #include "libha/wire/slot.hpp"
 #include "libha/wire/superblock.hpp"
 #include "libha/wire/table.hpp"
+#include "test/unit/wire/health_record_samples.hpp"
 #include "test/unit/wire/wire_samples.hpp"
 
 using namespace wardom;
@@ -138,6 +138,10 @@ void seed_ring_messages() {
                                     {1, TlsCertificates{"fault", 5, 6, {7}, {7, 8}}},
                                     {Collector::running, core::HealthState::watch,
                                      {{.part = "sda", .what = "what", .risk = 0.5}}}});
+  const ShownProblem named{.what = "what", .id = "id", .check = "bmc", .hosts = {"n1"},
+                           .guests = {"g1"}, .more_guests = 2};
+  message("host-report-with-ids",
+          HostReport{.from = HostId{1}, .problems = {named}, .with_ids = true});
   message("report-ask", ReportAsk{HostId{1}, HostId{2}, Ticket{3}, "pager", "{}"});
   message("report-answer", ReportAnswer{HostId{2}, HostId{1}, Ticket{3}, false, "why"});
 }

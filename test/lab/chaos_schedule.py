@@ -81,7 +81,7 @@ class LabPlan:
 
     @property
     def d_s(self) -> float:
-        """How long an observer must see silence (docs/proofs.md, without its derivation)."""
+        """How long an observer must see silence (docs/reference/proofs.md has the derivation)."""
         return 1.01 * (self.t_f_s / 0.99 + self.w_s * 1.05 + 1.0)
 
     @property

@@ -47,7 +47,7 @@ class Pull(ScenarioCase):
 
         def wait_is_announced() -> None:
             self.await_problem(decider, victim, "silent everywhere for ", "lease expires in",
-                               "L_late")
+                               "then its guests start after another")
             eventually("`why` tells it too", lambda: any(
                 "lease expires in" in fact["what"]
                 for fact in self.cluster.ctl(decider, "why", victim)["chain"]), 5.0,

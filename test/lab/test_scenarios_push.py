@@ -169,6 +169,8 @@ class Push(PushCase):
         cluster.must(victim, "mv", "/usr/sbin/real/wardomd", "/usr/sbin/wardomd")
         self.assertEqual(self.push(text)["order"], [victim])
         self.assert_all_run_with(text)
+        applied = cluster.ctl(victim, "audit", "--host", victim, "--text", "keys: ")
+        self.assertIn("config-apply", [entry["action"] for entry in applied["entries"]])
         self.assert_harmless()
 
     def test_unsafe_changes_are_refused_with_their_procedure(self) -> None:

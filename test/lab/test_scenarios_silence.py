@@ -180,7 +180,7 @@ class WithoutWatchdog(SilenceCase):
                   if host == "n3"}
         self.assertEqual(len(frozen), len(guests))
         lab_hosts.resume(record, record.host("n3"), but=frozen)
-        self.await_problem("n3", "this host's incarnation was declared dead", "reboot it")
+        self.await_problem("n3", "declared this boot of this host dead", "reboot it")
         # libvirt waits ten seconds for a QEMU to end by itself, and then kills it.
         eventually("n3 has ended its guests", lambda: not any(
             "n3" in self.cluster.truth()[guest]["running_on"] for guest in guests),

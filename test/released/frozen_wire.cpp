@@ -148,7 +148,7 @@ HostReport frozen_report() {
   return {HostId{1},
           2,
           3,
-          {{"what", "where", "remedy", false, core::Scope::domain}},
+          {{"what", "where", "remedy", ProblemSeverity::warning, ProblemScope::domain}},
           4,
           {{GuestId{bits(1)}, Generation{5}, RunState::hung}},
           {{HostId{2}, Sign::no_report}},

@@ -34,7 +34,7 @@ endif()
 # Faults placed by hand.
 function(sim_scenarios name file patience_s)
   add_executable(sim-${name} ${file})
-  target_link_libraries(sim-${name} PRIVATE wardom_sim wardom_catch_main)
+  target_link_libraries(sim-${name} PRIVATE wardom_catalogue wardom_sim wardom_catch_main)
   add_test(NAME sim.${name} COMMAND sim-${name})
   set_tests_properties(sim.${name} PROPERTIES LABELS "sim;fast" TIMEOUT ${patience_s})
 endfunction()

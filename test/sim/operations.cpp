@@ -16,7 +16,7 @@ bool takes_commands(const Host& host) {
 
 bool has_libvirt(const Host& host) { return host.libvirt_up && !host.libvirt_hung && !host.frozen; }
 
-// An announcement comes too late for it (docs/limits.md).
+// An announcement comes too late for it (docs/reference/guests.md).
 bool has_claimed(const Host& host, GuestId guest) {
   return std::ranges::any_of(host.loop->member().own_table().guests, [&](const GuestEntry& own) {
     return own.guest == guest &&

@@ -8,6 +8,7 @@
 
 #include "test/sim/faults.hpp"
 #include "test/sim/run.hpp"
+#include "test/support/problem_words.hpp"
 
 namespace wardom::sim {
 
@@ -68,8 +69,8 @@ struct Site {
   bool tells(std::size_t host, const std::string& what, const std::string& where = {}) {
     const auto& loop = d.hosts[host]->loop;
     if (!loop) return false;
-    const auto problems = loop->member().problems(loop->now().at);
-    return std::any_of(problems.begin(), problems.end(), [&](const core::Problem& problem) {
+    const auto problems = in_words(loop->member().problems(loop->now().at), d.hosts[host]->id);
+    return std::any_of(problems.begin(), problems.end(), [&](const auto& problem) {
       return problem.what.find(what) != std::string::npos &&
              (where.empty() || problem.where == where);
     });

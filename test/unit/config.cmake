@@ -35,6 +35,10 @@ add_test(NAME tree.chaos COMMAND Python3::Interpreter
 add_test(NAME tree.areas COMMAND Python3::Interpreter
          ${CMAKE_SOURCE_DIR}/scripts/test-areas check ${CMAKE_BINARY_DIR})
 set_tests_properties(tree.layers tree.layers_can_fail tree.chaos tree.areas PROPERTIES LABELS "unit;fast" TIMEOUT 180)
+# The words of problems, and the commands that messages print.
+add_test(NAME golden.catalogue.wardomctl COMMAND Python3::Interpreter
+         ${CMAKE_CURRENT_SOURCE_DIR}/tree_catalogue.py $<TARGET_FILE:wardomctl>)
+set_tests_properties(golden.catalogue.wardomctl PROPERTIES LABELS "golden;fast" TIMEOUT 300)
 # The links and paths in the manual.
 add_test(NAME tree.docs COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/tree_docs.py)
 add_test(NAME tree.pipes COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/tree_pipes.py)

@@ -5,7 +5,7 @@ add_executable(unit-core core/core_bmc_identities.cpp core/core_evidence.cpp cor
                core/core_handed_back.cpp core/core_level.cpp core/core_outage.cpp
                core/core_quorum_vote.cpp core/core_telling.cpp core/core_waves.cpp)
 target_include_directories(unit-core PRIVATE ${CMAKE_CURRENT_LIST_DIR} ${CMAKE_SOURCE_DIR})
-target_link_libraries(unit-core PRIVATE wardom_core wardom_catch_main)
+target_link_libraries(unit-core PRIVATE wardom_catalogue wardom_catch_main)
 add_test(NAME unit.core COMMAND unit-core)
 set_tests_properties(unit.core PROPERTIES LABELS "unit;fast" TIMEOUT 180)
 
@@ -18,7 +18,7 @@ foreach(file ${class_tests})
   if(NOT TARGET ${suite})
     add_executable(${suite})
     target_include_directories(${suite} PRIVATE ${CMAKE_CURRENT_LIST_DIR} ${CMAKE_SOURCE_DIR})
-    target_link_libraries(${suite} PRIVATE wardom_core wardom_catch_main)
+    target_link_libraries(${suite} PRIVATE wardom_catalogue wardom_catch_main)
     add_test(NAME unit.core.${folder} COMMAND ${suite})
     set_tests_properties(unit.core.${folder} PROPERTIES LABELS "unit;fast" TIMEOUT 60)
   endif()

@@ -1,7 +1,7 @@
 # What guests need of their hosts: the check of a definition, and a host's answer to it.
 add_executable(unit-needs features/guests/needs_host.cpp features/guests/needs_inspection.cpp
                features/guests/needs_named_disks.cpp features/migration/migration_conditions.cpp)
-target_link_libraries(unit-needs PRIVATE wardom_needs wardom_libvirt wardom_guest_probes wardom_preflight wardom_catch_main)
+target_link_libraries(unit-needs PRIVATE wardom_needs wardom_libvirt wardom_catalogue wardom_guest_probes wardom_preflight wardom_catch_main)
 add_test(NAME unit.needs COMMAND unit-needs)
 set_tests_properties(unit.needs PROPERTIES LABELS "unit;fast" TIMEOUT 60)
 add_test(NAME unit.wardomctl.guest_check COMMAND Python3::Interpreter

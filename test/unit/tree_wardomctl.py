@@ -24,6 +24,7 @@ REWRITE = "--rewrite" in sys.argv
 # Golden file -> the command that leads to it and the request that it must send.
 VIEWS = {
     "status_healthy": (["status"], {"do": "status"}),
+    "status_verbose": (["status", "--verbose"], {"do": "status"}),
     "status_trouble": (["status"], {"do": "status"}),
     "status_no_volume": (["status"], {"do": "status"}),
     "status_unreported": (["status"], {"do": "status"}),
@@ -419,6 +420,38 @@ class Usage(unittest.TestCase):
                 self.assertEqual(result.returncode, 2)
                 self.assertEqual(result.stdout, "")
                 self.assertNotEqual(result.stderr, "")
+
+    def test_a_mistyped_command_gets_a_suggestion(self):
+        for line, meant in (("stauts", "status"), ("guest move g1 n2", "guest migrate"),
+                            ("maintenance on", "host maintenance"), ("host lst", "host list")):
+            with self.subTest(line):
+                result = run(line.split(), "/nonexistent")
+                self.assertEqual(result.returncode, 2)
+                self.assertIn(f"did you mean `wardomctl {meant}`?", result.stderr)
+        self.assertIn("list, show, check", run(["guest"], "/nonexistent").stderr)
+
+    def test_help_is_a_command(self):
+        for words in ([], ["guest", "migrate"]):
+            helped = subprocess.run([PROGRAM, "help", *words], capture_output=True, text=True)
+            self.assertEqual(helped.stdout, run([*words, "--help"], "/nonexistent").stdout)
+
+    def test_explain(self):
+        self.assertIn("watchdog resets", run(["explain", "[no-lease]"], "/nonexistent").stdout)
+        every = json.loads(run(["explain", "--json"], "/nonexistent").stdout)
+        self.assertIn(json.loads(run(["explain", "no-lease", "--json"], "/nonexistent").stdout), every)
+        unknown = run(["explain", "no-leese"], "/nonexistent")
+        self.assertEqual(unknown.returncode, 2)
+        self.assertIn("did you mean `no-lease`?", unknown.stderr)
+
+    def test_completion_keeps_hosts_and_guests_apart(self):
+        script = pathlib.Path(__file__).parents[2] / "packaging/completion/wardomctl"
+        for words, offered in (("host show", "n1 n2 n3"), ("guest show", "g1 g2 g3")):
+            shell = subprocess.run(
+                ["bash", "-c", f'. "$0"; reply=$1; wardomctl() {{ tr -d " \\n" <"$reply"; }}; '
+                 f'COMP_WORDS=(wardomctl {words} ""); COMP_CWORD=3; _wardomctl; echo "${{COMPREPLY[@]}}"',
+                 script, GOLDEN / "status_healthy.reply.json"], capture_output=True, text=True)
+            names = {word for word in shell.stdout.split() if not word.startswith("-")}
+            self.assertEqual(names, set(offered.split()), shell.stderr)
 
     def test_help_and_version(self):
         self.assertIn("status", run(["--help"], "/nonexistent").stdout)

@@ -1,5 +1,6 @@
 # What wardomd answers to wardomctl, about a loop of the simulator.
-add_executable(unit-views features/status/views_status.cpp features/status/views_pacemaker.cpp
+add_executable(unit-views features/status/catalogue_test.cpp
+               features/status/views_status.cpp features/status/views_pacemaker.cpp
                features/status/views_metrics.cpp features/status/views_placement.cpp
                features/status/views_overview.cpp features/migration/migration_targets_test.cpp
                features/status/views_flapping.cpp features/timeline/history_test.cpp
@@ -8,7 +9,7 @@ add_executable(unit-views features/status/views_status.cpp features/status/views
                control/relay_test.cpp features/timeline/level1_texts_test.cpp
                adapters/protected_list_test.cpp features/status/what_if_test.cpp)
 target_compile_definitions(unit-views PRIVATE MONITORING="${CMAKE_SOURCE_DIR}/packaging/monitoring/")
-target_link_libraries(unit-views PRIVATE wardom_features wardom_history wardom_ghosts wardom_sim wardom_catch_main)
+target_link_libraries(unit-views PRIVATE wardom_doctor wardom_features wardom_history wardom_ghosts wardom_sim wardom_catch_main)
 add_test(NAME unit.views COMMAND unit-views)
 set_tests_properties(unit.views PROPERTIES LABELS "unit;fast" TIMEOUT 60)
 

@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { IDLE_MS, migrationCue, waitAfter } from "../src/pages/migrations/pace";
 import { distinctName, withDoubts, withDown } from "../src/views/domain";
-import { unnamedGuests } from "../src/views/problems";
 
 test("guests of one name are told apart by their UUIDs", () => {
   const all = [["db", "aaaaaaaa-1"], ["web", "bbbbbbbb-1"], ["web", "cccccccc-1"], ["web", "cccccccc-2"]].map(([name = "", uuid = ""]) => ({ name, uuid }));
@@ -30,9 +29,4 @@ test("a guest's new host is a cue to ask, and a host's load is none", () => {
   };
   assert.equal(cue("n1", 1), cue("n1", 2));
   assert.notEqual(cue("n1", 1), cue("n2", 1));
-});
-
-test("guests that a problem does not name are counted", () => {
-  assert.equal(unnamedGuests({ where: "a, b and 92 more", guests: ["a", "b"] }), 92);
-  assert.equal(unnamedGuests({ where: "a, b and 2 more", guests: ["a", "b and 2 more"] }), 0);
 });

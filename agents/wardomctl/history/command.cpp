@@ -146,7 +146,7 @@ namespace wardom::ctl {
 void add_history_command(CLI::App& app, const std::string& socket, int& exit_code) {
   const auto given = std::make_shared<past::Arguments>();
   auto* command = app.add_subcommand(
-      "history", "The series and events of a host or guest; one series as a picture");
+      "history", "Recorded measurements and events of a host or guest, or a chart of one");
   command->add_option("HOST|GUEST", given->about, "Its name")->required();
   command->add_option("SERIES", given->series, "Its name, or a unique part of that");
   command->add_option("--since", given->since, "Such as 12h, 1y or 2026-12-24; default: 7d");

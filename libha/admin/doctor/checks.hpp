@@ -70,7 +70,7 @@ CheckResult judge_pacemaker(const proc::Ran& query, bool pacemaker_runs, const D
                             std::chrono::seconds slowest_proof);
 
 // status_problems.cpp. Each problem and note of `status` belongs to exactly one check.
-std::string_view check_of(const core::Problem& problem);
+Finding finding_of(const wire::ShownProblem& problem);
 void add_status_problems(std::string_view check, const DaemonView& daemon, CheckResult& result);
 
 }  // namespace wardom::doctor

@@ -4,6 +4,8 @@
 
 #include "libha/admin/import/import_checks.hpp"
 #include "libha/base/json/lookup.hpp"
+#include "libha/features/status/catalogue/catalogue.hpp"
+#include "libha/wire/released_text.hpp"
 
 namespace wardom::doctor {
 
@@ -26,8 +28,19 @@ DaemonView daemon_view(const boost::json::value& status, const boost::json::valu
   for (const bool note : {false, true})
     for (const auto& one : list_at(status, note ? "/notes" : "/problems")) {
       const auto remedy = text_at(one, "/do");
-      view.problems.push_back({text_at(one, "/what"), text_at(one, "/where"),
-                               remedy.empty() ? "nothing needs to be done" : remedy, note});
+      wire::ShownProblem problem{
+          .what = text_at(one, "/what"),
+          .where = text_at(one, "/where"),
+          .remedy = remedy.empty() ? "nothing needs to be done" : remedy,
+          .severity = note ? wire::ProblemSeverity::note : wire::ProblemSeverity::warning,
+          .id = text_at(one, "/id"),
+          .check = text_at(one, "/check")};
+      // A wardomd of an earlier release has only the words.
+      if (problem.id.empty())
+        problem = wire::identified(std::move(problem), [](auto) { return false; });
+      // A host of a later release may name a check that this one lacks.
+      if (catalogue::shipped().find(problem.id) == nullptr) problem.check = "domain";
+      view.problems.push_back(std::move(problem));
     }
   view.encrypts_migrations =
       value_at(status, "/migration_tls/required") == boost::json::value(true);

@@ -14,8 +14,8 @@
 #include "libha/adapters/volume/watchdog/measurement.hpp"
 #include "libha/base/proc/child.hpp"
 #include "libha/config/config.hpp"
-#include "libha/core/model/problem.hpp"
 #include "libha/features/guests/needs/path_probe.hpp"
+#include "libha/wire/shown_problem.hpp"
 
 namespace wardom::doctor {
 
@@ -57,7 +57,7 @@ struct DaemonView {
   std::vector<Host> hosts;
   std::size_t guests{0};
   std::size_t pacemaker_guests{0};
-  std::vector<core::Problem> problems;  // and notes
+  std::vector<wire::ShownProblem> problems;  // and notes
   bool has_keeper{false};
   std::chrono::seconds slowest_proof{0};  // D + L_late; 0: not known
   bool encrypts_migrations{false};

@@ -3,6 +3,7 @@
 #include <string>
 
 #include "libha/admin/doctor/checks.hpp"
+#include "libha/core/model/problem.hpp"
 
 namespace wardom::doctor {
 
@@ -12,8 +13,8 @@ CheckResult judge_health(const Setup& setup, const DaemonView& daemon, const Hea
   if (!wanted.given && !facts.collector_runs) return skipped("wardom.toml has no [health]");
   CheckResult result{std::string("wardom-health runs, in mode ") + to_text(wanted.mode)};
   const std::string missing = "wardom-health does not run";
-  const bool told = std::ranges::any_of(daemon.problems, [&](const core::Problem& problem) {
-    return problem.where == daemon.self && problem.what.find(missing) != std::string::npos;
+  const bool told = std::ranges::any_of(daemon.problems, [&](const wire::ShownProblem& problem) {
+    return problem.where == daemon.self && problem.id == ("health-collector-down"_problem).name;
   });
   if (!facts.collector_runs) result.summary = missing;
   if (!facts.collector_runs && !told)

@@ -27,9 +27,11 @@ CheckResult judge_libvirt(const needs::LibvirtState& state,
                           const core::MigrationPolicy& migration) {
   if (!state.answered)
     return failed("", "libvirt does not answer: its daemon hangs",
-                  "look for hung storage, then restart libvirtd or virtqemud; guests run on");
+                  "look for hung storage, then restart libvirtd or virtqemud; guests run on",
+                  "libvirt-silent"_problem);
   if (!state.error.empty())
-    return failed("", "libvirt does not answer:  " + state.error, "start libvirtd or virtqemud");
+    return failed("", "libvirt does not answer: " + state.error, "start libvirtd or virtqemud",
+                  "libvirt-silent"_problem);
   CheckResult result{"libvirt answers; it runs " +
                      counted(static_cast<std::size_t>(state.running_guests), "guest") + " here"};
   const core::HypervisorVersions versions{state.libvirt_version, state.qemu_version};

@@ -18,8 +18,8 @@ void judge_own_link(const std::string& network, const std::string& address, cons
 }
 
 bool status_names_link_of(const DaemonView& daemon, const std::string& host) {
-  return std::ranges::any_of(daemon.problems, [&](const core::Problem& problem) {
-    return problem.where == host && check_of(problem) == "links";
+  return std::ranges::any_of(daemon.problems, [&](const wire::ShownProblem& problem) {
+    return problem.where == host && problem.check == "links";
   });
 }
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <boost/json.hpp>
 
+#include "libha/base/json/lookup.hpp"
+
 namespace wardom::doctor {
 namespace {
 
@@ -81,11 +83,13 @@ std::string as_utf8(std::string text) {
 boost::json::array findings_json(const CheckResult& result) {
   boost::json::array findings;
   for (const auto& one : result.findings)
-    findings.push_back({{"severity", to_text(one.severity)},
-                        {"where", one.where.empty() ? boost::json::value()
-                                                    : boost::json::value(as_utf8(one.where))},
-                        {"what", as_utf8(one.what)},
-                        {"do", as_utf8(one.remedy)}});
+    findings.push_back(
+        {{"severity", to_text(one.severity)},
+         {"where",
+          one.where.empty() ? boost::json::value() : boost::json::value(as_utf8(one.where))},
+         {"what", as_utf8(one.what)},
+         {"do", as_utf8(one.remedy)},
+         {"id", one.id.empty() ? boost::json::value() : boost::json::value(one.id)}});
   return findings;
 }
 
@@ -148,7 +152,7 @@ CheckResult parse_result(const std::string& serialized) {
     result.findings.push_back(
         {one.at("severity").as_string() == "warning" ? Outcome::warning : Outcome::failed,
          where == nullptr ? "" : std::string(*where), std::string(one.at("what").as_string()),
-         std::string(one.at("do").as_string())});
+         std::string(one.at("do").as_string()), json_lookup::text_at(one, "/id")});
   }
   return result;
 }

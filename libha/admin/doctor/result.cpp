@@ -19,8 +19,10 @@ const char* to_text(Outcome outcome) {
   return "failed";
 }
 
-void CheckResult::fail(std::string where, std::string what, std::string remedy) {
-  findings.push_back({Outcome::failed, std::move(where), std::move(what), std::move(remedy)});
+void CheckResult::fail(std::string where, std::string what, std::string remedy,
+                       core::ProblemId id) {
+  findings.push_back({Outcome::failed, std::move(where), std::move(what), std::move(remedy),
+                      std::string(id.name)});
 }
 
 void CheckResult::warn(std::string where, std::string what, std::string remedy) {
@@ -37,9 +39,9 @@ CheckResult skipped(std::string why) { return {std::move(why), true}; }
 
 CheckResult needs_root() { return skipped("needs root"); }
 
-CheckResult failed(std::string where, std::string what, std::string remedy) {
+CheckResult failed(std::string where, std::string what, std::string remedy, core::ProblemId id) {
   CheckResult result;
-  result.fail(std::move(where), std::move(what), std::move(remedy));
+  result.fail(std::move(where), std::move(what), std::move(remedy), id);
   return result;
 }
 

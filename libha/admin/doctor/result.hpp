@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "libha/core/model/problem.hpp"
+
 namespace wardom::doctor {
 
 // From the best to the worst.
@@ -17,6 +19,7 @@ struct Finding {
   std::string where;                  // a host, a file or a resource; empty: this host
   std::string what;
   std::string remedy;
+  std::string id{};  // of the problem of `status` that it is, if any
 };
 
 struct CheckResult {
@@ -24,7 +27,7 @@ struct CheckResult {
   bool skipped{false};
   std::vector<Finding> findings{};
 
-  void fail(std::string where, std::string what, std::string remedy);
+  void fail(std::string where, std::string what, std::string remedy, core::ProblemId id = {});
   void warn(std::string where, std::string what, std::string remedy);
   [[nodiscard]] Outcome outcome() const;
 };
@@ -32,7 +35,8 @@ struct CheckResult {
 CheckResult skipped(std::string why);
 // Skipped: the user lacks the rights to look.
 CheckResult needs_root();
-CheckResult failed(std::string where, std::string what, std::string remedy);
+CheckResult failed(std::string where, std::string what, std::string remedy,
+                   core::ProblemId id = {});
 // From one of Wardom's messages of the form "what is wrong; what to do".
 Finding failure_from(const std::string& message, const std::string& default_remedy);
 

@@ -8,6 +8,7 @@
 #include "libha/adapters/cluster/corosync_conf/device_file.hpp"
 #include "libha/adapters/cluster/nodes/node_map.hpp"
 #include "libha/admin/doctor/checks.hpp"
+#include "libha/features/status/catalogue/speaker.hpp"
 
 namespace wardom::doctor {
 namespace {
@@ -44,11 +45,14 @@ void add_link_down(const std::string& key, RingFacts& ring) {
     ring.links_down[number_at(key, kNode.size())].insert(number_at(key, link + kLink.size()));
 }
 
-void add_node_findings(const NodeMap& map, const std::string& where, CheckResult& result) {
-  for (const auto& one : map.findings())
-    if (std::ranges::count(result.findings, one.what, &Finding::what) == 0)
-      result.findings.push_back(
-          {one.note ? Outcome::warning : Outcome::failed, where, one.what, one.remedy});
+void add_node_findings(const Setup& setup, const corosync_conf::NodeList& nodes,
+                       const std::string& where, CheckResult& result) {
+  for (const auto& problem : NodeMap(setup.config, setup.self, nodes).findings()) {
+    auto finding = finding_of(catalogue::Speaker{setup.config, setup.self.id}.show(problem));
+    finding.where = where;
+    if (std::ranges::count(result.findings, finding.what, &Finding::what) == 0)
+      result.findings.push_back(std::move(finding));
+  }
 }
 
 }  // namespace
@@ -133,13 +137,13 @@ CheckResult judge_names(const Setup& setup, const RingFacts& ring,
   CheckResult result{ring.nodes.empty()
                          ? "the nodes of corosync.conf match the hosts of wardom.toml"
                          : "corosync's nodes match the hosts of wardom.toml"};
-  add_node_findings(NodeMap(setup.config, setup.self, ring.nodes), "", result);
+  add_node_findings(setup, ring.nodes, "", result);
   if (!in_file) {
     result.findings.push_back(failure_from(in_file.error().message, install));
     return result;
   }
   if (in_file.value().empty()) result.fail(file, "has no nodelist", install);
-  add_node_findings(NodeMap(setup.config, setup.self, in_file.value()), file, result);
+  add_node_findings(setup, in_file.value(), file, result);
   if (!ring.nodes.empty() && node_descriptions(ring.nodes) != node_descriptions(in_file.value()))
     result.warn(
         file, "its nodelist is not that of the running corosync",

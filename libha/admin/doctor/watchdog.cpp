@@ -28,12 +28,12 @@ CheckResult judge_watchdog(const Config::Watchdog& wanted, const WatchdogFacts& 
   if (!facts.measurement_error.empty())
     result.fail(device,
                 "has no usable measurement: " + failure_from(facts.measurement_error, "").what,
-                measure);
+                measure, "watchdog-unmeasured"_problem);
   else if (facts.measurement.timeout > wanted.timeout)
     result.fail(device,
                 "was measured with a timeout of " + wardom::to_text(facts.measurement.timeout) +
                     ", and watchdog.timeout is " + wardom::to_text(wanted.timeout),
-                measure);
+                measure, "watchdog-unmeasured"_problem);
   else
     result.summary += "; W was measured as " + wardom::to_text(facts.measurement.worst);
   if (facts.may_sleep)

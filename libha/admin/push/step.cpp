@@ -13,6 +13,7 @@
 #include "libha/admin/push/local_host.hpp"
 #include "libha/base/input/toml_source.hpp"
 #include "libha/base/text/join.hpp"
+#include "libha/config/changed_tables.hpp"
 #include "libha/config/install_file.hpp"
 #include "libha/config/rollout_lock.hpp"
 
@@ -208,10 +209,16 @@ class Update {
   std::string rejected_note_;
 };
 
-// Not the difference: a webhook's address or an agent's parameter may be a secret.
+// Keys without their values: a webhook's address or an agent's parameter may be a secret.
 std::string audit_detail(const Payload& payload, const HostPlan& plan) {
+  constexpr std::size_t kMostKeys = 20;
+  // On the pushing host, wardom.toml itself may be the new file already.
+  auto before = plan.running ? content_of(running_copy(kDaemonUnit)) : std::nullopt;
+  if (!before) before = content_of(kDefaultConfigFile);
+  const auto keys = changed_keys(before.value_or(""), payload.text);
   return "by " + payload.by + "; push=" + payload.stamp + " writes=" + joined(plan.writes, ",") +
-         " restarts=" + joined(plan.restarts, ",");
+         " restarts=" + joined(plan.restarts, ",") +
+         (keys.empty() ? "" : "; keys: " + some_names({keys.begin(), keys.end()}, kMostKeys));
 }
 
 Reply refused_for(const std::string& why) {
@@ -230,7 +237,7 @@ Reply run_step(const Request& request, Recorder record) {
     // A push that comes later gives way by itself, so one that is changing hosts does not look.
     if (const auto free = check_rollout_lock_free(RolloutLock::run); !free && !request.origin) {
       auto reply = refused_for(free.error().message);
-      reply.plan.has_other_push = free.error().message.starts_with(kAnotherPush);
+      reply.plan.has_other_push = is_lock_of_push(RolloutLock::run);
       return reply;
     }
     if (const auto free = check_rollout_lock_free(RolloutLock::step); !free)

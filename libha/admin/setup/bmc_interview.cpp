@@ -164,7 +164,9 @@ class BmcInterview {
     if (vouched_.contains({host, address})) return boost::outcome_v2::success(true);
     dialogue_.say("  " + host + "=" + address + ": " + why);
     auto yes = dialogue_.agrees(
-        "Does " + address + " reach " + host + "? To check, " + kIdentifyHint, false);
+        "Does " + address + " reach " + host + "? To check, " + kIdentifyHint, false,
+        "Wardom cannot verify that this BMC belongs to that host. Answer yes only if you have "
+        "checked it: with a wrong address, Wardom would power off another machine.");
     if (yes && yes.value()) vouched_.emplace(host, address);
     return yes;
   }

@@ -6,6 +6,7 @@
 
 #include "libha/base/json/lookup.hpp"
 #include "libha/base/text/table.hpp"
+#include "libha/core/model/problem.hpp"
 
 namespace wardom::setup {
 namespace {
@@ -14,12 +15,9 @@ constexpr const char* kFailedCheck = "failed";
 
 // What follows from a watchdog that is left out, or not measured yet. The doctor's warning, or the
 // conclusion's last words, tell of that once.
-bool is_expected(const Finding& finding, bool has_watchdog, bool is_unmeasured) {
-  if (finding.check != "watchdog") return false;
-  if (finding.what.find("holds no lease") != std::string::npos)
-    return !has_watchdog || is_unmeasured;
-  return is_unmeasured && (finding.what.find("measure") != std::string::npos ||
-                           finding.remedy.find("measure-watchdog") != std::string::npos);
+bool is_expected(std::string_view id, bool has_watchdog, bool is_unmeasured) {
+  if (id == ("no-lease"_problem).name) return !has_watchdog || is_unmeasured;
+  return is_unmeasured && id == ("watchdog-unmeasured"_problem).name;
 }
 
 // A finding is about the host that it names, or else about the one that reports it.
@@ -67,7 +65,7 @@ Conclusion conclude(const Cluster& cluster, const Goal& goal, const Plan& plan,
                         text_at(one, "/where"),    text_at(one, "/what"),    text_at(one, "/do")};
         const bool is_unmeasured =
             std::ranges::count(plan.unmeasured, subject_of(finding, host, cluster)) > 0;
-        if (!is_expected(finding, has_watchdog, is_unmeasured))
+        if (!is_expected(text_at(one, "/id"), has_watchdog, is_unmeasured))
           add_finding(std::move(finding), host, conclusion);
       }
   }

@@ -7,8 +7,10 @@
 #include <algorithm>
 #include <iostream>
 
+#include "libha/admin/setup/explanations.hpp"
 #include "libha/admin/setup/interruption.hpp"
 #include "libha/base/input/text.hpp"
+#include "libha/base/text/table.hpp"
 
 namespace wardom::setup {
 namespace {
@@ -87,17 +89,24 @@ Outcome<void> Dialogue::settle(const Question& question, const Accept& accept) c
     }
     answer = read_(prompt_of(question), question.secret);
     if (!answer) return stop(kFailed, "the input has ended");
+    if (input::trim(*answer) == "?") {
+      const auto help = question.help.empty() ? explanation_of(question.flag) : question.help;
+      say(wrapped(std::string(help), kHelpColumns));
+      answer.reset();
+      continue;
+    }
     if (!question.secret) answer = std::string(input::trim(*answer));
     if (answer->empty()) answer = question.fallback;
     if (answer->empty()) answer.reset();
   }
 }
 
-Outcome<bool> Dialogue::agrees(const std::string& prompt, bool by_default) const {
+Outcome<bool> Dialogue::agrees(const std::string& prompt, bool by_default,
+                               std::string_view help) const {
   std::string word;
-  const auto settled =
-      settle({.flag = "--yes", .prompt = prompt, .fallback = by_default ? "yes" : "no"},
-             one_of({"yes", "no"}, word));
+  const auto settled = settle(
+      {.flag = "--yes", .prompt = prompt, .fallback = by_default ? "yes" : "no", .help = help},
+      one_of({"yes", "no"}, word));
   if (!settled) return settled.as_failure();
   return boost::outcome_v2::success(word == "yes");
 }

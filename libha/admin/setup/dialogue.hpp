@@ -5,6 +5,7 @@
 #include <iosfwd>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "libha/admin/setup/options.hpp"
@@ -19,6 +20,7 @@ struct Question {
   std::string fallback{};     // empty: there is no default
   bool offer_fallback{true};  // false: a good default is taken without a question
   bool secret{false};
+  std::string_view help{};  // the answer to `?`; empty: that of the flag (explanations.hpp)
 };
 
 // Takes the answer, or says why it is wrong.
@@ -40,7 +42,8 @@ class Dialogue {
   void say(const std::string& line) const;
   // Without a person, a missing or wrong value is a usage error that names the flag.
   [[nodiscard]] Outcome<void> settle(const Question& question, const Accept& accept) const;
-  [[nodiscard]] Outcome<bool> agrees(const std::string& prompt, bool by_default) const;
+  [[nodiscard]] Outcome<bool> agrees(const std::string& prompt, bool by_default,
+                                     std::string_view help) const;
 
  private:
   ReadLine read_;

@@ -131,7 +131,9 @@ class Interview {
                             "/dev/disk/by-id stays the same");
     while (dialogue_.has_person()) {
       dialogue_.say(summary());
-      const auto keep = dialogue_.agrees("Keep these settings?", true);
+      const auto keep = dialogue_.agrees("Keep these settings?", true,
+                                         "yes shows the plan; nothing is changed yet. no asks for "
+                                         "each setting, and `?` then explains it.");
       if (!keep) return keep.as_failure();
       if (keep.value()) break;
       if (auto asked = ask_the_rest(true); !asked) return asked;
@@ -318,7 +320,7 @@ class Interview {
   Outcome<void> ask_l_late(bool again) {
     auto insisted_on = again ? l_late_ : options_.l_late.value_or("");
     return dialogue_.settle(
-        question("--l-late", "L_late, 30s for guests on NFS and 10s on block devices",
+        question("--l-late", "Wait for late writes, 30s for guests on NFS and 10s on block devices",
                  options_.l_late, l_late_, again),
         [&](const std::string& answer) -> Result<void> {
           const auto time = parse_duration(answer);

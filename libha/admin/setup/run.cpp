@@ -128,7 +128,9 @@ class SetupRun {
     if (options_.yes) return success();
     if (!dialogue_.has_person())
       return stop(kUsage, "--yes is missing, and there is nobody to agree to the plan");
-    const auto agreed = dialogue_.agrees("Carry this out?", false);
+    const auto agreed = dialogue_.agrees(
+        "Carry this out?", false,
+        "yes carries out the plan above on all hosts. no ends setup, and changes nothing.");
     if (!agreed) return agreed.as_failure();
     if (!agreed.value()) return stop(kFailed, "the plan was declined");
     return success();

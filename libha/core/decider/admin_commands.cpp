@@ -5,6 +5,7 @@
 
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/host_text.hpp"
+#include "libha/core/model/host_note.hpp"
 
 namespace wardom::core {
 
@@ -109,8 +110,9 @@ void AdminCommands::count_down_disarm(Turn& turn) {
   if (passed >= disarmed->left) {
     cell_.change().disarmed.reset();
     scheduler_.request_round();
-    turn.note({Severity::notice, "operator", kNoHost, GuestId{}, RecoveryId{}, Step::none,
-               "the disarmed time is over: the domain is armed"});
+    turn.note(with_topic(NoteTopic::rearm,
+                         {Severity::notice, "operator", kNoHost, GuestId{}, RecoveryId{},
+                          Step::none, "the disarmed time is over: the domain is armed"}));
   } else if (passed >= kDisarmedRecord) {
     const auto whole = std::chrono::floor<std::chrono::milliseconds>(passed);
     cell_.change().disarmed->left -= whole;

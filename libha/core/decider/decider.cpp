@@ -280,14 +280,11 @@ Instant Decider::next_deadline() const {
 
 std::vector<Problem> Decider::problems(Instant now) const {
   std::vector<Problem> list;
-  if (newer_decisions_)
-    list.push_back({"decisions on the volume are newer than the domain lock: nothing is decided",
-                    "state volume", "it was used by another release: format it anew"});
+  if (newer_decisions_) list.push_back({"decisions-newer-than-lock"_problem});
   if (deciding())  // what a former decider remembers is out of date
     for (auto& problem : scheduler_.problems(armed())) list.push_back(std::move(problem));
   for (const auto& [domain, what] : guard_.waits())
-    list.push_back({what, "domain " + std::to_string(domain.value),
-                    "look at its hosts: `wardomctl status --all`"});
+    list.push_back({"takeover-waits"_problem, about(domain), {{"why", Phrase{what}}}});
   for (auto& problem : investigator_.problems(delays_.late_writes(), now))
     list.push_back(std::move(problem));
   return list;

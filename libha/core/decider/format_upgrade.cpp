@@ -4,6 +4,8 @@
 #include <string>
 #include <utility>
 
+#include "libha/core/model/host_note.hpp"
+
 namespace wardom::core {
 
 Level FormatUpgrade::initial_level() const {
@@ -34,10 +36,12 @@ void FormatUpgrade::raise(bool knows_all, Turn& turn) {
   const Level level = std::max(cell_.wanted().level, board_.level());
   if (highest > level && knows_all) {
     cell_.change().level = highest;
-    turn.note({Severity::notice, "decider", kNoHost, GuestId{}, RecoveryId{}, Step::none,
-               "every host speaks format level " + std::to_string(highest.value) +
-                   ": the domain goes on in it, and hosts of a release that does not speak it are "
-                   "refused from now on"});
+    turn.note(with_topic(
+        NoteTopic::format_upgrade,
+        {Severity::notice, "decider", kNoHost, GuestId{}, RecoveryId{}, Step::none,
+         "every host speaks format level " + std::to_string(highest.value) +
+             ": the domain goes on in it, and hosts of a release that does not speak it are "
+             "refused from now on"}));
   } else if (level > cell_.wanted().level) {
     cell_.change().level = level;
   }

@@ -378,21 +378,19 @@ std::vector<Problem> Investigator::problems(Duration late_writes, Instant now) c
     const auto* fence = fencing_.wish(host, state);
     if (fence != nullptr && state == HostState::dead) continue;
     const auto life = evidence_.of(host).last_life();
-    std::string what = fence != nullptr ? "is to be fenced, says " + fence->by
-                       : life           ? "silent everywhere for " + seconds_text(now - *life)
-                                        : "silent everywhere since wardomd started here";
-    if (!inquiry.held.empty()) what += "; " + inquiry.held;
-    if (!inquiry.outlets_held.empty() && inquiry.outlets_held != inquiry.held)
-      what += "; " + inquiry.outlets_held;
     const auto proof = proof_about(evidence_, host, evidence_.of(host).incarnation(), now);
-    what += proof.stands() ? "; proof " + std::string(to_text(proof.proof)) + " is at hand"
-                           : "; not proved dead; missing: " + proof.missing();
-    if (proof.lease_expires)
-      what += ", then its guests start after L_late " + wardom::to_text(late_writes);
-    if (const auto& error = evidence_.of(host).power.error; !error.empty())
-      what += "; its BMC: " + error;
-    list.push_back({what, host_text(host),
-                    "look at the host and at its BMC; its guests start elsewhere only on proof"});
+    const bool same_hold = inquiry.outlets_held == inquiry.held;
+    list.push_back({"host-not-proved-dead"_problem,
+                    about(host),
+                    {{"fenced_by", fence != nullptr ? fence->by : ""},
+                     {"silent_for", fence == nullptr && life ? seconds_text(now - *life) : ""},
+                     {"never_heard", Flag{fence == nullptr && !life}},
+                     {"held", Phrase{inquiry.held}},
+                     {"outlets_held", Phrase{same_hold ? "" : inquiry.outlets_held}},
+                     {"proof", proof.stands() ? to_text(proof.proof) : ""},
+                     {"missing", Phrase{proof.stands() ? "" : proof.missing()}},
+                     {"late_writes", proof.lease_expires ? wardom::to_text(late_writes) : ""},
+                     {"bmc_error", Phrase{evidence_.of(host).power.error}}}});
   }
   return list;
 }

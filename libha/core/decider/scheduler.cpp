@@ -444,35 +444,24 @@ std::vector<Problem> Scheduler::problems(bool acting) const {
     // A disarmed domain has no rounds, which forget a guest that has found a host.
     if (!acting && !liveness_.needs_host(facts->second)) continue;
     const auto refusals = refusals_text(facts->second);
-    list.push_back({"is down and fits nowhere: " + attempt.why + refusals, guest_text(guest),
-                    refusals.empty()
-                        ? "bring up a host that can run it, give one what it lacks, or change its "
-                          "rules with `wardomctl guest set`; it then starts by itself"
-                        : "remove the cause on one of these hosts; the start is tried again"});
+    list.push_back(
+        {refusals.empty() ? "guest-fits-nowhere"_problem : "guest-fits-nowhere/refused"_problem,
+         about_guest(guest_text(guest)),
+         {{"why", Phrase{attempt.why + refusals}}}});
   }
   for (const auto& [guest, facts] : board_.guests())
     if (acting && liveness_.needs_host(facts) && awaits_person(facts))
-      list.push_back({"is down, and waits: its record may be outdated, since " +
-                          host_text(facts.newest()->host) + " " + kUnrecordedDeath,
-                      guest_text(guest),
-                      "if `wardomctl guest show " + guest_text(guest) +
-                          "` names the disks that it used last, run `wardomctl guest start " +
-                          guest_text(guest) + "`"});
-  if (const auto name = host_text(doubted_); acting && doubted_ != kNoHost)
-    list.push_back({"guests wait: " + name + " may have power, and has not written this state " +
-                        "volume; this host may use a copy of the volume",
-                    "the whole domain",
-                    "nothing, if " + name + " is booting; else check this host's path to the " +
-                        "volume, and power " + name + " off or run `wardomctl host confirm-dead " +
-                        name + "`"});
+      list.push_back({"guest-record-outdated"_problem,
+                      about_guest(guest_text(guest)),
+                      {{"last_host", facts.newest()->host}}});
+  if (acting && doubted_ != kNoHost)
+    list.push_back({"guests-wait-for-host"_problem, {}, {{"other", doubted_}}});
   for (const auto& [guest, waiting] : waves_.waiting())
     if (!waiting.why.empty())
-      list.push_back({waiting.why, waiting.name,
-                      "nothing, unless what it waits for is stuck: see `wardomctl guest list`"});
+      list.push_back(
+          {"guest-waits"_problem, about_guest(waiting.name), {{"why", Phrase{waiting.why}}}});
   if (const auto priority = delays_.given_way_to(); priority && acting)
-    list.push_back({"guests wait for those of priority " + std::to_string(*priority) +
-                        ", whose last host is not proved dead yet, or not for L_late",
-                    "the whole domain", "nothing: they start by themselves"});
+    list.push_back({"guest-waits/priority"_problem, {}, {{"priority", *priority}}});
   return list;
 }
 

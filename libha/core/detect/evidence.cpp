@@ -191,9 +191,9 @@ void Evidence::weigh_anew(MemberEvidence& member) {
   each_device(member, [](PowerEvidence& device) { device.on_answered.reset(); });
 }
 
-// The proof `rebooted` (docs/proofs.md): a higher number of the same machine, and the earlier boot
-// silent for at least as long as the new one is up. Clocks of two hosts are not compared, only
-// durations; rates may differ by twice the clock error.
+// The proof `rebooted` (docs/reference/proofs.md): a higher number of the same machine, and the
+// earlier boot silent for at least as long as the new one is up. Clocks of two hosts are not
+// compared, only durations; rates may differ by twice the clock error.
 void Evidence::note_reboot(MemberEvidence& member, const CellSeen& cell, const Slot& slot,
                            Instant now) {
   const auto& old = *member.disk.slot;

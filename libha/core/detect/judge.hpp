@@ -42,7 +42,7 @@ inline constexpr Duration kRestartPatience = std::chrono::seconds{5};
 // volume_ok: this host's own reads of the volume complete.
 Judgement judge(const Evidence& evidence, HostId host, bool verdict, bool volume_ok, Instant now);
 
-// What is still missing for the proof `power-off` (docs/proofs.md, Proofs).
+// What is still missing for the proof `power-off` (docs/reference/proofs.md, Proofs).
 struct PowerProof {
   bool complete{false};
   bool credible{false};     // the BMC's word counts for this silence

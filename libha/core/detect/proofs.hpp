@@ -55,9 +55,9 @@ bool died_unrecorded(const Evidence& evidence, HostId host, const Incarnation& i
 
 const char* to_text(Proof proof);  // "power-off", "lease-expired", …
 
-// D as an observer counts it for the host that wrote `slot` (docs/proofs.md, the observer's side).
-// nullopt: the slot publishes no lease that could expire: no watchdog, `left`, or a feed window
-// that is not the one of this cluster's profile.
+// D as an observer counts it for the host that wrote `slot` (docs/reference/proofs.md, the
+// observer's side). nullopt: the slot publishes no lease that could expire: no watchdog, `left`, or
+// a feed window that is not the one of this cluster's profile.
 std::optional<Duration> published_lease(const Slot& slot, const Timing& timing);
 
 }  // namespace wardom::core

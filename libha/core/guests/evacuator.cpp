@@ -26,12 +26,8 @@ constexpr Duration kPauseAfterCancel = std::chrono::minutes{10};
 constexpr unsigned kMigrationsBeforeRestart = 2;
 constexpr Duration kPauseBeforeRestart = std::chrono::seconds{5};
 
-// The remedy for a guest that may have disks of this host's own.
-std::string by_copy(const GuestEntry& own) {
-  const auto is_file = [](const std::string& thing) { return thing.starts_with("file:"); };
-  if (std::ranges::none_of(own.waived, is_file)) return {};
-  return "; if its disks are not shared, run `wardomctl guest migrate " + own.name +
-         " --copy-storage`";
+bool may_have_local_disks(const GuestEntry& own) {
+  return std::ranges::any_of(own.waived, [](const auto& one) { return one.starts_with("file:"); });
 }
 
 Duration retry_pause(const EvacuationMove& move, unsigned failed_migrations = 0) {
@@ -41,48 +37,42 @@ Duration retry_pause(const EvacuationMove& move, unsigned failed_migrations = 0)
   return std::min(pause, kLongestHealthRetryPause);
 }
 
-std::string obstacle_remedy(const GuestEntry& own, const EvacuationMove& move,
-                            EvacuationObstacle kind) {
-  const auto migrate = "`wardomctl guest migrate " + own.name +
-                       (move.to == kNoHost ? "" : " " + host_text(move.to)) + "`";
+ProblemId remedy_for(EvacuationObstacle kind) {
   switch (kind) {
     case EvacuationObstacle::unconfigured:
-      return "add [migration] to wardom.toml on every host";
+      return "guest-cannot-leave/unconfigured"_problem;
     case EvacuationObstacle::not_running:
-      return "resume or start it, unless another problem of it says otherwise";
+      return "guest-cannot-leave/not-running"_problem;
     case EvacuationObstacle::cancelled:
-      return "it is tried again " + std::to_string(kPauseAfterCancel / std::chrono::minutes{1}) +
-             " min after the cancel, or at once by " + migrate;
+      return "guest-cannot-leave/cancelled"_problem;
     case EvacuationObstacle::failed:
-      return "mend that, and wait for the next attempt or run " + migrate;
+      return "guest-cannot-leave/failed"_problem;
     case EvacuationObstacle::came_back:
-      return "`wardomctl timeline` has the other hosts' reasons; mend that, and repeat the command";
+      return "guest-cannot-leave/came-back"_problem;
     case EvacuationObstacle::room:
       break;
   }
-  return move.to == kNoHost ? "make room for it" : "make room for it there";
+  return "guest-cannot-leave/room"_problem;
 }
 
-Problem stays_problem(const GuestEntry& own, const EvacuationMove& move, HostId self,
+Problem stays_problem(const GuestEntry& own, const EvacuationMove& move,
                       const std::string& obstacle, EvacuationObstacle kind) {
   const bool for_health = move.cause == MigrationCause::health;
-  const auto remedy = obstacle_remedy(own, move, kind);
-  if (move.to == kNoHost)
-    return {(for_health ? "is to leave " + host_text(self) + ", which is ill"
-                        : std::string("is to leave for maintenance")) +
-                ", and stays: " + obstacle,
-            own.name,
-            remedy +
-                (move.restart ? ""
-                              : "; or let it be shut down, to start elsewhere: `wardomctl host "
-                                "maintenance on " +
-                                    host_text(self) + " --restart`") +
-                by_copy(own)};
-  const auto what = "is to go home to " + host_text(move.to) + ", and stays: " + obstacle;
-  if (for_health) return {what, own.name, remedy + "; or leave it here", true};
-  return {what, own.name,
-          remedy + "; or `wardomctl host maintenance off " + host_text(move.to) +
-              "`, without --return, and it stays"};
+  const bool returns = move.to != kNoHost;
+  return {!returns     ? "guest-cannot-leave"_problem
+          : for_health ? "guest-cannot-return/health"_problem
+                       : "guest-cannot-return"_problem,
+          about_guest(own.name),
+          {{"obstacle", Phrase{obstacle}},
+           {"unhealthy", Flag{for_health}},
+           {"maintenance", Flag{!for_health}},
+           {"returns", Flag{returns}},
+           {"home", returns ? std::vector{move.to} : std::vector<HostId>{}},
+           {"pause", kPauseAfterCancel / std::chrono::minutes{1}},
+           {"may_restart", Flag{!move.restart}},
+           {"local_disks", Flag{may_have_local_disks(own)}}},
+          false,
+          {remedy_for(kind)}};
 }
 
 }  // namespace
@@ -293,8 +283,8 @@ void Evacuator::add_problems(std::vector<Problem>& list) const {
   for (const auto& [guest, attempt] : attempts_) {
     const auto* own = table_.find(guest);
     if (own == nullptr || attempt.obstacle.empty() || !has_to_go(*own)) continue;
-    list.push_back(stays_problem(*own, *evacuation_move(table_, *own), table_.self(),
-                                 attempt.obstacle, attempt.kind));
+    list.push_back(
+        stays_problem(*own, *evacuation_move(table_, *own), attempt.obstacle, attempt.kind));
   }
 }
 

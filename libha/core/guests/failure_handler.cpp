@@ -175,13 +175,15 @@ void FailureHandler::add_problems(std::vector<Problem>& list) const {
     if (!failure && seen->running != Running::no) continue;
     const auto found = watched_.find(own.guest);
     const bool left = failure && found != watched_.end() && found->second.left;
-    std::string what =
-        failure ? describe_failure(*failure) : "is off, and libvirt does not say why";
-    if (left) what += "; " + why_left(own, response_to(*failure, own, policy_));
-    list.push_back({std::move(what), own.name,
-                    failure == Failure::io_error
-                        ? "look at its disks' storage on this host"
-                        : "start it: `wardomctl guest retry " + own.name + "`"});
+    const bool by_response = left && response_to(*failure, own, policy_) == FailureResponse::leave;
+    list.push_back({!failure                        ? "guest-failed"_problem
+                    : *failure == Failure::crash    ? "guest-failed/crash"_problem
+                    : *failure == Failure::io_error ? "guest-failed/io-error"_problem
+                                                    : "guest-failed/shutdown"_problem,
+                    about_guest(own.name),
+                    {{"left", Flag{by_response}},
+                     {"restarts", left && !by_response ? std::to_string(own.failures) : ""},
+                     {"steady", policy_.steady}}});
   }
 }
 

@@ -24,20 +24,14 @@ void record_finding(OwnTable& table, GuestFinding finding) {
 void add_finding_problems(const Board& board, std::vector<Problem>& list) {
   for (const HostId host : board.members())
     for (const auto& finding : board.table(host).record.findings) {
-      const auto clear = "then run `wardomctl host clear " + host_text(host) + "`";
       if (finding.kind == GuestFinding::Kind::ran_twice)
-        list.push_back({"has run on " + host_text(host) + " and on " + host_text(finding.other) +
-                            " at once, so its disks may be damaged",
-                        finding.name, "check its file systems, or restore it; " + clear, false,
-                        Scope::domain});
+        list.push_back({"guest-ran-twice"_problem,
+                        about_guest(finding.name),
+                        {{"first", host}, {"second", finding.other}}});
       else
-        list.push_back({"was recovered on " + host_text(host) + " from a record that may be " +
-                            "outdated: " + host_text(finding.other) + " " + kUnrecordedDeath,
-                        finding.name,
-                        "if it got a snapshot or another disk there, stop it and correct its "
-                        "definition; " +
-                            clear,
-                        true, Scope::domain});
+        list.push_back({"guest-record-outdated/recovered"_problem,
+                        about_guest(finding.name),
+                        {{"new_host", host}, {"last_host", finding.other}}});
     }
 }
 

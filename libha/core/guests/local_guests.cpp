@@ -99,10 +99,8 @@ Instant LocalGuests::last_activity(GuestId guest) const {
 
 void LocalGuests::add_problems(std::vector<Problem>& list) const {
   if (!responsive())
-    list.push_back({"libvirt does not answer", host_text(self_),
-                    connected_
-                        ? "libvirtd (or virtqemud) hangs: restart it on this host; guests run on"
-                        : "libvirtd (or virtqemud) is stopped or hangs: restart it on this host"});
+    list.push_back(
+        {connected_ ? "libvirt-silent/connected"_problem : "libvirt-silent"_problem, about(self_)});
 }
 
 }  // namespace wardom::core

@@ -125,12 +125,7 @@ void OrphanReaper::on_libvirt_connected() {
 void OrphanReaper::add_problems(std::vector<Problem>& list) const {
   for (const auto& guest : unremovable_)
     if (const auto* seen = guests_.find(guest); seen != nullptr && seen->defined)
-      list.push_back(
-          {"its stale definition on " + host_text(table_.self()) + " could not be removed",
-           seen->name,
-           "`wardomctl why " + seen->name + "` there has libvirt's reason; remove it " +
-               "with `virsh undefine --keep-nvram --keep-tpm --snapshots-metadata " +
-               "--checkpoints-metadata " + seen->name + "`"});
+      list.push_back({"stale-definition"_problem, about_guest(seen->name)});
 }
 
 }  // namespace wardom::core

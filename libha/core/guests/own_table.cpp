@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "libha/core/base/host_text.hpp"
+#include "libha/core/model/host_note.hpp"
 
 namespace wardom::core {
 
@@ -81,8 +82,10 @@ void OwnTable::flush(Turn& turn) {
 void OwnTable::check_verdict(Turn& turn) {
   const bool verdict = board_.verdict_on(self(), me_.incarnation) != nullptr;
   if (verdict && !declared_dead_)
-    turn.note({Severity::error, "target", self(), GuestId{}, RecoveryId{}, Step::none,
-               "this host's incarnation was declared dead: its guests are ended, reboot it"});
+    turn.note(
+        with_topic(NoteTopic::self_fence,
+                   {Severity::error, "target", self(), GuestId{}, RecoveryId{}, Step::none,
+                    "this host's incarnation was declared dead: its guests are ended, reboot it"}));
   declared_dead_ = verdict;
 }
 
@@ -123,12 +126,8 @@ Instant OwnTable::next_deadline() const {
 }
 
 void OwnTable::add_problems(std::vector<Problem>& list) const {
-  if (declared_dead_)
-    list.push_back({"this host's incarnation was declared dead", host_text(self()),
-                    "reboot it: it comes back under a new incarnation", false, Scope::viewpoint});
-  if (load_failed_)
-    list.push_back({"its table on the state volume cannot be read", host_text(self()),
-                    "run `wardomctl volume check`"});
+  if (declared_dead_) list.push_back({"host-declared-dead"_problem, about(self())});
+  if (load_failed_) list.push_back({"volume-damaged/own-table"_problem, about(self())});
 }
 
 }  // namespace wardom::core

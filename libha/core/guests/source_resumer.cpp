@@ -69,15 +69,11 @@ void SourceResumer::add_problems(std::vector<Problem>& list) const {
     if (seen == nullptr || seen->running != Running::paused || !seen->paused_by_libvirt ||
         !idle_.is_idle(own))
       continue;
-    auto remedy =
-        "if it has run on no other host since, `virsh resume " + own.name + "` on this host; ";
-    if (const auto found = paused_.find(own.guest); found != paused_.end())
-      remedy += "or wait: it is resumed once wardomd on " + host_text(found->second.offer.other) +
-                " has ended the incoming copy";
-    else
-      remedy += "else `wardomctl guest stop --force " + own.name + "`, and start it";
-    list.push_back({"is paused by a migration or a failed call, and libvirt has not resumed it",
-                    own.name, remedy});
+    const auto found = paused_.find(own.guest);
+    list.push_back({"guest-left-paused"_problem,
+                    about_guest(own.name),
+                    {found == paused_.end() ? Argument{"unknown", Flag{true}}
+                                            : Argument{"target", found->second.offer.other}}});
   }
 }
 

@@ -331,8 +331,7 @@ void Stopper::add_problems(std::vector<Problem>& list) const {
   for (const auto& [guest, sequence] : sequences_) {
     const auto* own = table_.find(guest);
     if (own != nullptr && guests_.connected() && std::holds_alternative<Killing>(sequence.step))
-      list.push_back({"is to be stopped here, and libvirt has not ended it yet", own->name,
-                      "look at its QEMU: it may hang in storage that does not answer"});
+      list.push_back({"guest-not-ended"_problem, about_guest(own->name)});
   }
 }
 

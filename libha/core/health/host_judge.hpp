@@ -1,5 +1,5 @@
 // From the raw samples of one host to its findings. The rules and their thresholds stand in
-// docs/health.md, "How it is judged".
+// docs/reference/health.md, "How it is judged".
 #pragma once
 
 #include <cstddef>

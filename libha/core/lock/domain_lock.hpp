@@ -62,7 +62,8 @@ class DomainLock {
   std::optional<Instant> reading_since(Ticket ticket) const;
   std::string why_idle(const LockStanding& standing) const;  // for people
   // The highest version that this life has owned and will never act under again. Told with every
-  // beat, it is as good as RELEASED (docs/proofs.md): the word of a life that cannot write.
+  // beat, it is as good as RELEASED (docs/reference/proofs.md): the word of a life that cannot
+  // write.
   LockVersion given_up() const { return given_up_; }
   // Nothing of this host's is under way, or may still be completed by others, that makes other
   // hosts proposers than those of the highest version that it knows.

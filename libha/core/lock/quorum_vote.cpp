@@ -249,26 +249,20 @@ QuorumVoteView QuorumVote::view() const {
   return view;
 }
 
-std::vector<QuorumTrouble> QuorumVote::troubles() const {
-  std::vector<QuorumTrouble> list;
+std::vector<Problem> QuorumVote::problems() const {
+  std::vector<Problem> list;
   if (!device_) return list;
-  constexpr const char* kEverywhere =
-      "correct corosync.conf on all hosts, then `corosync-cfgtool -R`";
   if (auto why = refusal(); !why.empty())
-    list.push_back({"the quorum device is not served: " + std::move(why), kEverywhere});
+    list.push_back({"quorum-device-config"_problem, about(self_), {{"why", Phrase{why}}}});
   std::vector<HostId> missing;
   for (HostId host : members_)
     if (std::find(device_->nodes.begin(), device_->nodes.end(), host) == device_->nodes.end())
       missing.push_back(host);
   // Nobody is without quorum for that: such a host has the lock only where nobody else can.
   if (!missing.empty())
-    list.push_back({"corosync's nodelist is without " + hosts_text(missing) +
-                        ", which can be in no ring with the others",
-                    kEverywhere});
+    list.push_back({"quorum-device-config/nodelist"_problem, about(self_), {{"others", missing}}});
   if (device_->wait_for_all)
-    list.push_back({"corosync.conf sets wait_for_all: once this host has no quorum, it has none "
-                    "before every host was back",
-                    "set it to 0 in corosync.conf on all hosts, then restart corosync there"});
+    list.push_back({"quorum-device-config/wait-for-all"_problem, about(self_)});
   return list;
 }
 

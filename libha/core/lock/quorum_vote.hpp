@@ -28,6 +28,7 @@
 #include "libha/core/lock/stale_votes.hpp"
 #include "libha/core/lock/vote_declaration.hpp"
 #include "libha/core/model/board.hpp"
+#include "libha/core/model/problem.hpp"
 #include "libha/core/model/quorum_device.hpp"
 #include "libha/core/model/turn.hpp"
 
@@ -76,11 +77,6 @@ struct QuorumVoteView {
   RingId ring;
   LockVersion version;  // under which it casts, or would cast if corosync took the vote
 };
-// What corosync.conf has to say otherwise.
-struct QuorumTrouble {
-  std::string what;
-  std::string remedy;
-};
 
 class QuorumVote {
  public:
@@ -123,7 +119,7 @@ class QuorumVote {
   // Of what corosync.conf says, to be compared among hosts; 0: the device is not set up.
   std::uint64_t device_digest() const { return device_digest_; }
   QuorumVoteView view() const;
-  std::vector<QuorumTrouble> troubles() const;
+  std::vector<Problem> problems() const;
   Instant next_deadline() const { return deadline_; }
 
  private:

@@ -17,15 +17,12 @@ namespace {
 // A BMC may be slow, busy or restarting for so long before it is reported.
 constexpr Duration kBmcUnresponsiveAfter = std::chrono::seconds{10};
 
-std::string silenced_text(HostId witness) {
-  return host_text(witness) +
-         " fell silent when this host's BMC went off: the BMC address may be that of " +
-         host_text(witness) + ", so the reading proves nothing";
-}
-
 std::string silenced_text(const MemberEvidence& member, std::size_t device) {
   const HostId witness = member.readings_of(device).silenced;
-  if (device == 0) return silenced_text(witness);
+  if (device == 0)
+    return host_text(witness) +
+           " fell silent when this host's BMC went off: the BMC address may be that of " +
+           host_text(witness) + ", so the reading proves nothing";
   return host_text(witness) + " fell silent when this host's outlets " +
          member.outlets[device - 1].settings.name + " went off: they may feed " +
          host_text(witness) + ", so they are not switched again";
@@ -43,7 +40,6 @@ bool distrusted_in_known_boot(const MemberEvidence& member) {
 
 // The record of a lie names the host, and not the device.
 std::string lying_device_text(const MemberEvidence& member) {
-  if (member.outlets.empty()) return "its BMC read off beside a life sign and is distrusted";
   std::string devices = "its BMC";
   for (const auto& set : member.outlets) devices += " or its outlets " + set.settings.name;
   return devices + " read off beside a life sign, so all its power devices are distrusted";
@@ -60,9 +56,22 @@ std::string trust_change_text(const MemberEvidence& member, bool distrusted) {
                              "signs of life: distrusted";
 }
 
-std::string remedy_of(const MemberEvidence& member) {
-  const auto remedy = PowerError(member.power.error).remedy;
-  return remedy.empty() ? "look at the BMC and at its network" : std::string(remedy);
+std::string outlet_sets_of(const MemberEvidence& member) {
+  std::string names;
+  for (const auto& set : member.outlets) names += (names.empty() ? "" : " or ") + set.settings.name;
+  return names;
+}
+
+Problem unreachable_problem(const MemberEvidence& member, Duration duration) {
+  const PowerError error(member.power.error);
+  return {"bmc-unreachable"_problem,
+          about(member.host),
+          {{"silent", Flag{error.is_silence()}},
+           {"refuses", Flag{!error.is_silence()}},
+           {"seconds", whole_ms(duration) / 1000},
+           {"error", Phrase{std::string(error.cause)}},
+           {"advice", Phrase{std::string(error.remedy)}},
+           {"no_advice", Flag{error.remedy.empty()}}}};
 }
 
 std::string remedy_clause(const MemberEvidence& member) {
@@ -261,40 +270,32 @@ LyingBmc BmcPoller::unrecorded_liar(std::uint64_t beat_number) const {
 
 void BmcPoller::add_problems(std::vector<Problem>& list, const LockView& lock, Instant now) const {
   outlets_.add_problems(list, now);
-  for (HostId host : settings_.members)
-    if (distrusted_in_known_boot(evidence_.of(host)))
-      list.push_back({lying_device_text(evidence_.of(host)), host_text(host),
-                      std::string("mend the ") +
-                          (evidence_.of(host).outlets.empty() ? "BMC" : "device") +
-                          ", or name the right one in wardom.toml; then run `wardomctl host "
-                          "trust-bmc " +
-                          host_text(host) + "`, or boot that host anew",
-                      false, Scope::domain});
   for (HostId host : settings_.members) {
-    if (const auto witness = evidence_.of(host).power.silenced; witness != kNoHost)
-      list.push_back({silenced_text(witness), host_text(host),
-                      "check the BMC addresses of both hosts in wardom.toml, and restart wardomd "
-                      "on all hosts after a correction; if this host is really off, run "
-                      "`wardomctl host confirm-dead`"});
     const auto& member = evidence_.of(host);
+    if (distrusted_in_known_boot(member))
+      list.push_back(
+          {member.outlets.empty() ? "bmc-distrusted"_problem : "bmc-distrusted/outlets"_problem,
+           about(host),
+           {{"outlets", outlet_sets_of(member)}}});
+    if (const auto witness = member.power.silenced; witness != kNoHost)
+      list.push_back({"power-off-hit-another-host"_problem, about(host), {{"witness", witness}}});
     for (std::size_t device = 1; device <= member.outlets.size(); ++device)
-      if (member.readings_of(device).silenced != kNoHost)
-        list.push_back({silenced_text(member, device), host_text(host),
-                        "switch those outlets on again at the device, which Wardom does not do; "
-                        "trace the cables of both hosts, correct `outlets` in wardom.toml, and "
-                        "restart wardomd on all hosts; if this host is really off, run "
-                        "`wardomctl host confirm-dead`"});
+      if (const auto witness = member.readings_of(device).silenced; witness != kNoHost)
+        list.push_back(
+            {"power-off-hit-another-host/outlets"_problem,
+             about(host),
+             {{"witness", witness}, {"outlets", member.outlets[device - 1].settings.name}}});
     const auto state = evidence_.identities().of(host).state;
     if (state != BmcIdentity::State::mismatch && state != BmcIdentity::State::unknown) continue;
-    auto found = describe_identity(host);
-    list.push_back({std::move(found.what), host_text(host), std::move(found.remedy),
-                    state == BmcIdentity::State::unknown});
+    const auto found = describe_identity(host);
+    list.push_back({state == BmcIdentity::State::unknown ? "bmc-unverified"_problem
+                                                         : "bmc-of-another-host"_problem,
+                    about(host),
+                    {{"what", Phrase{found.what}}, {"remedy", Phrase{found.remedy}}}});
   }
   for (HostId host : settings_.with_bmc)
     if (const auto duration = unresponsive_for(host, lock, now))
-      list.push_back({unresponsive_text(host, *duration), host_text(host),
-                      remedy_of(evidence_.of(host)) +
-                          "; until then a death of this host is proved only by its lease"});
+      list.push_back(unreachable_problem(evidence_.of(host), *duration));
 }
 
 }  // namespace wardom::core

@@ -188,7 +188,7 @@ MemberSet Election::hosts_ahead(const Contention& candidates, const LockView& vi
 
 // A verdict names that life, or there is proof that nobody could pronounce yet, or its host's slot
 // shows a later life. The keeper begins a life only when nothing of the earlier one is left
-// (docs/proofs.md), so a later life is as good as the earlier one's own RELEASED.
+// (docs/reference/proofs.md), so a later life is as good as the earlier one's own RELEASED.
 bool Election::owner_gone(Instant now) const {
   const auto& owner = board_.lock().value.owner;
   if (owner.host == kNoHost || owner.host == settings_.self) return false;

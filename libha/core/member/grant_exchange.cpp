@@ -193,23 +193,15 @@ void GrantExchange::add_problems(std::vector<Problem>& list, Instant now) const 
     list.push_back(ride_out_problem(settings_, {now - *since, now - by_all, now - by_any}));
   }
   if (!outage_.asks()) return;
-  const auto where = host_text(settings_.self);
   const auto asking = whom_to_ask(now);
   const auto missing = outage_.missing(asking, now);
   const bool majority_grants =
       evidence_.majority_terms().timeout_ms != 0 &&
       2 * (asking.asked.size() + 1 - missing.size()) > evidence_.directory().size();
   if (asking.under.digest == 0)
-    list.push_back(
-        {"heartbeats are not written, and this host cannot ask the others to live on: "
-         "it does not know for certain who owns the domain lock",
-         where, "look at this host's path to the state volume: it is reset soon"});
+    list.push_back({"lease-not-extended/no-lock"_problem, about(settings_.self)});
   else if (!missing.empty() && !majority_grants)
-    list.push_back(
-        {"heartbeats are not written, and no grant to live on comes from " + hosts_text(missing),
-         where,
-         "look at this host's path to the state volume, and at its links: it is reset "
-         "soon. A host that can use the volume grants nothing"});
+    list.push_back({"lease-not-extended"_problem, about(settings_.self), {{"others", missing}}});
 }
 
 }  // namespace wardom::core

@@ -24,13 +24,11 @@ Instant IsolationTimer::next_deadline(Instant now) const {
 
 std::optional<Problem> IsolationTimer::problem(Instant now) const {
   if (!since_) return std::nullopt;
-  const std::string responses =
-      expired(now) ? "its guests' isolation responses are carried out"
-                   : "its guests' isolation responses begin " +
-                         wardom::to_text(evidence_.timing().isolation_delay) + " after it began";
-  return Problem{"cut off from the larger group of hosts, which decides: " + responses,
-                 host_text(evidence_.self()),
-                 "look at both networks of this host, and at its firewall"};
+  const auto delay =
+      expired(now) ? std::string() : wardom::to_text(evidence_.timing().isolation_delay);
+  return Problem{"host-cut-off"_problem,
+                 about(evidence_.self()),
+                 {{"delay", delay}, {"expired", Flag{delay.empty()}}}};
 }
 
 }  // namespace wardom::core

@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "libha/core/balance/planner.hpp"
+#include "libha/core/base/host_names.hpp"
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/base/second_level.hpp"
 #include "libha/core/decider/decider.hpp"
@@ -587,48 +588,32 @@ std::optional<Disarmed> Member::disarmed() const { return recorded_disarm(board_
 // This host's own problems first, then those of the domain, of other hosts, and of guests.
 std::vector<Problem> Member::problems(Instant now) const {
   std::vector<Problem> list;
-  const auto self = host_text(settings_.self);
-  const auto add_as = [&](Scope scope, const auto& add) {
-    const auto before = list.size();
-    add();
-    set_scope(std::span(list).subspan(before), scope);
-  };
-  add_as(Scope::viewpoint, [&] { add_level_problems(list, settings_, evidence_, *lease_); });
+  add_level_problems(list, settings_, evidence_, *lease_);
   if (auto problem = lease_->volume_problem())
     list.push_back(std::move(*problem));
   else if (!volume_->reads_ok(now) && !volume_->catching_up(now))
-    list.push_back({"reads of the state volume do not complete", self,
-                    "look at this host's storage network and at the volume's store"});
+    list.push_back({"volume-reads-stall"_problem, about(settings_.self)});
   grants_->add_problems(list, now);
   if (auto problem = lease_->release_problem()) list.push_back(std::move(*problem));
   // Without the volume, as during a hold, the slots that were read last are out of date.
-  if (uses_volume()) add_as(Scope::domain, [&] { add_lease_problems(list, evidence_); });
+  if (uses_volume()) add_lease_problems(list, evidence_);
   if (auto problem = isolation_->problem(now)) list.push_back(std::move(*problem));
   if (const auto cell = board_.unknown_cell();
       uses_volume() && volume_->reads_ok(now) && !volume_->doubt_may_pass() && !cell.empty())
-    list.push_back({"a cell of the state volume cannot be relied upon: " + cell, "state volume",
-                    std::string(board_.on_other_copy() == kNoHost
-                                    ? "run `wardomctl doctor` and `wardomctl volume check`"
-                                    : "on the host that has the copy, correct volume.path or the "
-                                      "storage behind it, and reboot that host; then restart "
-                                      "wardomd on the others") +
-                        "; nothing is assigned meanwhile"});
-  add_as(Scope::domain, [&] { add_domain_problems(list, board_); });
+    list.push_back({board_.on_other_copy() == kNoHost ? "volume-damaged"_problem
+                                                      : "volume-damaged/copy"_problem,
+                    {},
+                    {{"cell", Phrase{cell}}}});
+  add_domain_problems(list, board_);
   if (uses_volume() && lock(now).decider == kNoHost)
-    list.push_back({"nobody decides: " + election_->why_no_decider(candidacy(), now), "domain lock",
-                    "look at the links between the hosts, and at the lock's owner", false,
-                    Scope::viewpoint});
+    list.push_back(
+        {"no-decider"_problem, {}, {{"why", Phrase{election_->why_no_decider(candidacy(), now)}}}});
   add_quorum_problems(list, evidence_, quorum_, now);
   bmcs_->add_problems(list, election_->last_view(), now);
-  if (!evidence_.ring_up())
-    list.push_back({"no corosync ring here, so problems that only other hosts know are not shown",
-                    self, "`systemctl status corosync`; start it if it is stopped", false,
-                    Scope::viewpoint});
-  add_as(Scope::judgement, [&] { add_host_problems(list, hosts(now)); });
-  add_as(Scope::viewpoint, [&] {
-    election_->membership().add_file_problems(list);
-    if (uses_volume()) election_->membership().add_directory_problems(list, now);
-  });
+  if (!evidence_.ring_up()) list.push_back({"no-ring"_problem, about(settings_.self)});
+  add_host_problems(list, hosts(now));
+  election_->membership().add_file_problems(list);
+  if (uses_volume()) election_->membership().add_directory_problems(list, now);
   for (auto& problem : decider_->problems(now)) list.push_back(std::move(problem));
   for (auto& problem : target_->problems()) list.push_back(std::move(problem));
   add_left_behind_problems(list, board_, *target_);
@@ -674,6 +659,16 @@ std::vector<GuestView> Member::guests() const {
 
 std::optional<GuestView> Member::guest_called(const std::string& guest) const {
   return view_guest(guest, board_, *target_, settings_.self);
+}
+
+std::vector<std::string> Member::names_like_hosts() const {
+  std::vector<std::string> names;
+  for (const auto& [guest, facts] : board_.guests())
+    if (const auto* claim = facts.newest(); claim != nullptr && refers_to_host(claim->entry->name))
+      names.push_back(claim->entry->name);
+  for (const auto& [guest, seen] : target_->all_seen())
+    if (refers_to_host(seen.name)) names.push_back(seen.name);
+  return names;
 }
 
 std::vector<GuestId> Member::protected_guests() const { return protected_guest_ids(board_); }

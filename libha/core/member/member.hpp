@@ -143,6 +143,8 @@ class Member {
   std::optional<GuestView> guest_called(const std::string& guest) const;
   // Every protected guest of the domain that is known now.
   std::vector<GuestId> protected_guests() const;
+  // Of guests such as "ESXi host 2", which with_host_names() has to leave alone.
+  std::vector<std::string> names_like_hosts() const;
   // Grows when the answer of guests() and protected_guests() may have changed.
   std::uint64_t board_revision() const { return board_.revision(); }
   // All that the domain's guests need of their hosts (GuestEntry::needs).

@@ -10,34 +10,6 @@
 namespace wardom::core {
 namespace {
 
-const char* remedy_for(HostState state) {
-  switch (state) {
-    case HostState::dead:
-      return "repair it and see that it boots: it rejoins by itself, without its old guests";
-    case HostState::daemon_down:
-      return "its wardomd is stopped or hangs: run `systemctl restart wardomd` there";
-    case HostState::mgmt_lost:
-    case HostState::storage_lost:
-      return "look at its cable, port and switch of that network";
-    case HostState::isolated:
-    case HostState::split:
-      return "look at both networks between it and this host, and whether both have the same "
-             "wardom.toml";
-    case HostState::storage_cut:
-      return "look at wardom-keeper and at the storage path there, and whether volume.path "
-             "leads to the same storage on both hosts, not to a copy";
-    case HostState::suspect:
-      return "look at the host and at its BMC";
-    case HostState::unknown:
-      return "check that it is on, that wardomd and wardom-keeper run there, and both its networks";
-    case HostState::alive:
-    case HostState::maintenance:
-    case HostState::left:
-      break;
-  }
-  return "nothing to do";
-}
-
 // nullptr: the newest entry has no XML, so it is a tombstone or a protect that never completed.
 const Claim* protecting_claim(const GuestFacts& facts) {
   const auto* newest = facts.newest();
@@ -155,12 +127,9 @@ void add_left_behind_problems(std::vector<Problem>& list, const Board& board,
     if (!has_process(seen.running) ||
         (facts != board.guests().end() && protecting_claim(facts->second) != nullptr))
       continue;
-    list.push_back(
-        {std::string("is not protected, so the ") + (maintained ? "maintenance" : "evacuation") +
-             " of this host leaves it running here",
-         seen.name,
-         "`wardomctl guest protect " + seen.name + "`, and it leaves too; or shut it down" +
-             (maintained ? " before the work" : "")});
+    list.push_back({"unprotected-guest-stays"_problem,
+                    about_guest(seen.name),
+                    {{"maintenance", Flag{maintained}}, {"evacuation", Flag{!maintained}}}});
   }
 }
 
@@ -187,42 +156,57 @@ void add_lease_problems(std::vector<Problem>& list, const Evidence& evidence) {
   for (HostId host : evidence.members()) {
     const auto& slot = evidence.of(host).disk.slot;
     if (slot && in_planned_hold(*slot))
-      list.push_back({"has not come back from a planned hold: its guests are unprotected",
-                      host_text(host),
-                      "run `wardomctl volume resume` when the work is done; if the hold has ended, "
-                      "see `systemctl status wardom-keeper` there"});
+      list.push_back({"hold-not-ended"_problem, about(host)});
     else if (slot && slot->state == SlotState::up && slot->w_ms == 0 && !says(*slot, NoLease::idle))
-      list.push_back(
-          {"holds no lease, so its silence proves nothing: only a power-off, a reboot "
-           "or an operator's word does",
-           host_text(host),
-           slot->held != 0
-               ? "it holds for a change of the volume, which `wardomctl volume show` names; if "
-                 "that has ended, see `systemctl status wardom-keeper` there"
-               : "if wardom.toml has no [watchdog], add one; else `wardomctl status` on that host "
-                 "says why its watchdog is not used"});
+      list.push_back({slot->held != 0 ? "no-lease/held"_problem : "no-lease"_problem, about(host)});
   }
 }
 
 void add_domain_problems(std::vector<Problem>& list, const Board& board) {
   if (const auto off = recorded_disarm(board))
-    list.push_back({"disarmed by " + off->by + ": what happens is reported, nothing is acted on",
-                    "the whole domain", "run `wardomctl arm` when the work is done"});
+    list.push_back({"disarmed"_problem, {}, {{"by", off->by}}});
   if (const auto groups = recorded_split_groups(board); !groups.empty())
-    list.push_back({"the domain is split into " + std::to_string(groups.size()) + " groups; " +
-                        hosts_text(groups.front()) +
-                        (groups.front().size() == 1 ? " decides" : " decide") +
-                        ", the others keep their guests and start nothing",
-                    "the whole domain", "look at both networks between the groups"});
+    list.push_back({"domain-split"_problem,
+                    {},
+                    {{"groups", groups.size()},
+                     {"deciding", groups.front()},
+                     {"one", Flag{groups.front().size() == 1}}}});
+}
+
+std::optional<ProblemId> problem_of(HostState state) {
+  switch (state) {
+    case HostState::dead:
+      return "host-dead"_problem;
+    case HostState::daemon_down:
+      return "host-daemon-down"_problem;
+    case HostState::mgmt_lost:
+    case HostState::storage_lost:
+      return "link-down/judged"_problem;
+    case HostState::isolated:
+      return "host-isolated"_problem;
+    case HostState::split:
+      return "host-split"_problem;
+    case HostState::storage_cut:
+      return "host-storage-cut"_problem;
+    case HostState::suspect:
+      return "host-suspect"_problem;
+    case HostState::unknown:
+      return "host-unknown"_problem;
+    case HostState::alive:
+    case HostState::maintenance:
+    case HostState::left:
+      break;
+  }
+  return std::nullopt;
 }
 
 void add_host_problems(std::vector<Problem>& list, const std::vector<HostView>& hosts) {
-  for (const auto& view : hosts) {
-    const auto state = view.judged.state;
-    if (state != HostState::alive && state != HostState::left && state != HostState::maintenance)
-      list.push_back({std::string(to_text(state)) + ": " + view.judged.because(),
-                      host_text(view.host), remedy_for(state)});
-  }
+  for (const auto& view : hosts)
+    if (const auto id = problem_of(view.judged.state))
+      list.push_back(
+          {*id,
+           about(view.host),
+           {{"state", to_text(view.judged.state)}, {"because", Phrase{view.judged.because()}}}});
 }
 
 }  // namespace wardom::core

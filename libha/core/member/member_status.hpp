@@ -48,5 +48,7 @@ void add_lease_problems(std::vector<Problem>& list, const Evidence& evidence);
 void add_domain_problems(std::vector<Problem>& list, const Board& board);
 // Hosts that are not well.
 void add_host_problems(std::vector<Problem>& list, const std::vector<HostView>& hosts);
+// nullopt: that state is no problem.
+std::optional<ProblemId> problem_of(HostState state);
 
 }  // namespace wardom::core

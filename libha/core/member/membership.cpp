@@ -99,9 +99,8 @@ void Membership::add_file_problems(std::vector<Problem>& list) const {
   for (HostId host : settings_.members)
     if (has_other_file(host))
       list.push_back(
-          {has_other_members(host) ? kOtherMembers : kOtherFile, host_text(host),
-           "run `wardomctl config push`, which brings this host's file to all hosts, or names one "
-           "that has a newer file; after a change by hand, restart wardomd where it was made"});
+          {has_other_members(host) ? "config-differs/members"_problem : "config-differs"_problem,
+           about(host)});
 }
 
 void Membership::add_directory_problems(std::vector<Problem>& list, Instant now) const {
@@ -111,30 +110,18 @@ void Membership::add_directory_problems(std::vector<Problem>& list, Instant now)
   for (HostId host : settings_.members) {
     if (board_.in_directory(host)) continue;
     const bool heard = host == settings_.self || evidence_.of(host).heard(now, settings_.timing);
-    const std::string what = "may not own the domain lock yet, and is given no guest: ";
     if (!heard)
-      list.push_back({what + "it is not heard", host_text(host),
-                      "start wardom-keeper and wardomd there, with the same wardom.toml and key"});
+      list.push_back({"host-not-admitted"_problem, about(host)});
     else if (!unconfirmed.empty())
-      list.push_back({what + "silent, or with another wardom.toml: " + hosts_text(unconfirmed),
-                      host_text(host),
-                      "bring the same wardom.toml to all hosts with `wardomctl config push`; "
-                      "start the silent ones, or remove them"});
+      list.push_back(
+          {"host-not-admitted/unconfirmed"_problem, about(host), {{"others", unconfirmed}}});
     else if (lock.value.directory.size() >= kMaxProposers)
-      list.push_back({what + "the lock's directory is full with " + std::to_string(kMaxProposers) +
-                          " hosts, of which these were removed from wardom.toml: " +
-                          hosts_text(former_members()),
-                      host_text(host),
-                      "give it the id of a removed host that is gone for good, and start its "
-                      "wardom-keeper once with --replaces; or put it into another domain"});
+      list.push_back({"host-not-admitted/full"_problem,
+                      about(host),
+                      {{"most", kMaxProposers}, {"others", former_members()}}});
     else if (const auto former = former_members_that_may_run();
              !former.empty() && board_.verdicts().contains(lock.value.owner.host))  // asked_by_all
-      list.push_back(
-          {what + "the decider was once proved dead, and so takes nobody in while hosts " +
-               "that were removed from wardom.toml may still run: " + hosts_text(former),
-           host_text(host),
-           "name those in wardom.toml on every host again, and remove them once they are `left` or "
-           "`dead`; if they were, look for a damaged slot with `wardomctl volume check`"});
+      list.push_back({"host-not-admitted/removed"_problem, about(host), {{"others", former}}});
   }
   for (const auto& one : lock.value.directory) {
     if (evidence_.has(one.host)) continue;
@@ -143,11 +130,7 @@ void Membership::add_directory_problems(std::vector<Problem>& list, Instant now)
       if (is_active(entry.phase) && board_.verdict_on(one.host, entry.holder) == nullptr)
         names += (names.empty() ? "" : ", ") + entry.name;
     if (!names.empty())
-      list.push_back({"wardom.toml here names it no more, and it owns " + names +
-                          ": should it die, nobody here starts them",
-                      host_text(one.host),
-                      "name it in wardom.toml on every host again, until its guests are elsewhere "
-                      "or unprotected; then remove it"});
+      list.push_back({"removed-host-owns-guests"_problem, about(one.host), {{"names", names}}});
   }
 }
 

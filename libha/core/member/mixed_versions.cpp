@@ -43,29 +43,19 @@ std::optional<Levels> levels_supported_by(HostId host, const MemberSettings& set
 
 void add_level_problems(std::vector<Problem>& list, const MemberSettings& settings,
                         const Evidence& evidence, const OwnLease& lease) {
-  const auto text = [](Level level) { return std::to_string(level.value); };
   if (const auto unsupported = lease.unsupported_level())
-    list.push_back(
-        {"wardomd here is of an older release than the domain and takes no part: it "
-         "speaks format levels up to " +
-             text(settings.speaks.newest) + ", the domain is at " + text(*unsupported),
-         host_text(settings.self),
-         "install the release of the other hosts here, and restart wardom-keeper and "
-         "wardomd; guests run on"});
+    list.push_back({"older-release/self"_problem,
+                    about(settings.self),
+                    {{"supported", settings.speaks.newest.value}, {"level", unsupported->value}}});
   const Level level = lease.level();
   for (HostId host : settings.members) {
     const auto supported = levels_supported_by(host, settings, evidence);
     if (host == settings.self || !supported || supported->newest >= level) continue;
-    list.push_back(
-        {"runs an older release of Wardom, which takes no part: it speaks format levels "
-         "up to " +
-             text(supported->newest) + ", the domain is at " + text(level) +
-             (settings.ride_out ? "; it grants nothing, so no outage of the state "
-                                  "volume is lived through"
-                                : ""),
-         host_text(host),
-         "install the release of the other hosts there, and restart wardom-keeper and "
-         "wardomd; guests run on"});
+    list.push_back({"older-release"_problem,
+                    about(host),
+                    {{"supported", supported->newest.value},
+                     {"level", level.value},
+                     {"ride_out", Flag{settings.ride_out}}}});
   }
 }
 

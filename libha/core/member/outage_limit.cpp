@@ -40,54 +40,36 @@ bool serves_only_a_majority(const MemberEvidence& member) {
   return beat && beat->request != 0 && beat->request_under.version == LockVersion{};
 }
 
-void append(std::string& text, const std::string& clause) {
-  text += (text.empty() ? "" : "; ") + clause;
-}
-
 Problem cause_of(const OutageLimit& limit, const Evidence& evidence, bool ride_out) {
-  Problem problem{"", "state volume", "", false, Scope::viewpoint};
+  std::vector<HostId> removed;
+  std::vector<HostId> restarted;
   std::vector<HostId> silent;
   std::vector<HostId> dead;
-  std::vector<HostId> restarted;
   for (const HostId host : limit.absent) {
     const auto* member = evidence.find(host);
-    if (member != nullptr) {
-      auto& group = member->dead_since                ? dead
-                    : serves_only_a_majority(*member) ? restarted
-                                                      : silent;
-      group.push_back(host);
-      continue;
-    }
-    append(problem.what, host_text(host) +
-                             " is no longer a member, but still in the lock's "
-                             "directory");
-    append(problem.remedy, "if this stays once all hosts have the same wardom.toml, name " +
-                               host_text(host) + " there again");
+    auto& group = member == nullptr                 ? removed
+                  : member->dead_since              ? dead
+                  : serves_only_a_majority(*member) ? restarted
+                                                    : silent;
+    group.push_back(host);
   }
-  if (!restarted.empty()) {
-    append(problem.what, "wardomd on " + hosts_text(restarted) +
-                             " has not read the domain lock, and counts only towards a majority");
-    append(problem.remedy, "bring the volume's store back");
-  }
-  if (!silent.empty()) {
-    append(problem.what, hosts_text(silent) + " cannot grant");
-    append(problem.remedy,
-           "start Wardom there; if it is powered off and stays so, run `wardomctl "
-           "host confirm-dead` while the volume works, or remove it from "
-           "wardom.toml");
-  }
-  if (!dead.empty()) {
-    append(problem.what,
-           hosts_text(dead) + " cannot grant, and " +
-               (ride_out ? "at most " + std::to_string(kMaxUnasked) + " dead hosts are"
-                         : std::string("with a guardian no dead host is")) +
-               " left out");
-    append(problem.remedy, "start dead hosts again, or remove them from wardom.toml");
-  }
-  if (!limit.fencing.empty()) {
-    append(problem.what, "wardom.toml on " + hosts_text(limit.fencing) + " has `fence`");
-    append(problem.remedy, "give all hosts the same volume.outage");
-  }
+  Problem problem{"outage-is-limited"_problem,
+                  {},
+                  {{"longest", *limit.longest},
+                   {"one_removed", Flag{removed.size() == 1}},
+                   {"several_removed", Flag{removed.size() > 1}},
+                   {"most_dead", ride_out ? std::to_string(kMaxUnasked) : ""},
+                   {"guardian", Flag{!ride_out}}}};
+  const auto add = [&](ProblemId part, std::string_view name, const std::vector<HostId>& hosts) {
+    if (hosts.empty()) return;
+    problem.parts.push_back(part);
+    problem.arguments.emplace_back(name, hosts);
+  };
+  add("outage-is-limited/removed"_problem, "removed", removed);
+  add("outage-is-limited/restarted"_problem, "restarted", restarted);
+  add("outage-is-limited/silent"_problem, "silent", silent);
+  add("outage-is-limited/dead"_problem, "dead", dead);
+  add("outage-is-limited/fencing"_problem, "fencing", limit.fencing);
   return problem;
 }
 
@@ -125,24 +107,19 @@ OutageLimit outage_limit(const MemberSettings& settings, const Evidence& evidenc
 
 Problem ride_out_problem(const MemberSettings& settings, const RideOut& ride) {
   const auto seconds = [](Duration time) {
-    return std::to_string(whole_ms(std::max(time, Duration{})) / 1000) + " s";
+    return std::to_string(whole_ms(std::max(time, Duration{})) / 1000);
   };
   const auto lately = settings.timing.feed_window / 4;
   const auto grace = limit_without_grants(settings.timing);
   const bool all = settings.ride_out && ride.since_all <= lately;
-  auto what = std::string("the state volume is away") + (all ? " for every host" : "") +
-              ": the domain has lived on grants for " + seconds(ride.lasted) +
-              "; guests run on, nothing is started or decided";
-  if (ride.since_any > lately)
-    append(what, "grants extend the lease no more, so protected guests are killed in " +
-                     seconds(grace - ride.since_any));
-  else if (!all)
-    append(what, "not all hosts grant, so protected guests are killed in at most " +
-                     seconds(settings.majority_timeout + grace - ride.since_all));
-  return {std::move(what), "state volume",
-          "bring the volume's store back; until then a host that loses its links or its "
-          "wardom-keeper, or whose wardomd stays down, is reset",
-          false, Scope::domain};
+  const bool any = ride.since_any <= lately;
+  const auto by_majority = settings.majority_timeout + grace - ride.since_all;
+  return {"volume-outage"_problem,
+          {},
+          {{"for_all", Flag{all}},
+           {"lasted", seconds(ride.lasted)},
+           {"killed_in", any ? "" : seconds(grace - ride.since_any)},
+           {"killed_within", any && !all ? seconds(by_majority) : ""}}};
 }
 
 void add_outage_problems(std::vector<Problem>& list, const OutageLimit& limit,
@@ -152,12 +129,9 @@ void add_outage_problems(std::vector<Problem>& list, const OutageLimit& limit,
   auto problem = cause_of(limit, evidence, settings.ride_out);
   problem.note = *limit.longest >= intended && settings.majority_timeout != Duration{};
   if (evidence.majority_terms().timeout_ms == 0 && settings.majority_timeout != Duration{}) {
-    append(problem.what, "a majority's grants count only from format level 3 on");
-    append(problem.remedy, "upgrade every host of the domain");
+    problem.parts.push_back("outage-is-limited/old-level"_problem);
     problem.note = true;  // as in every upgrade
   }
-  problem.what += ": an outage of the volume of more than " + wardom::to_text(*limit.longest) +
-                  " kills all protected guests and resets their hosts";
   list.push_back(std::move(problem));
 }
 

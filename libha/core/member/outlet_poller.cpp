@@ -201,24 +201,17 @@ void OutletPoller::report(Set& set, const std::string& error, Turn& turn) {
 }
 
 void OutletPoller::add_problems(std::vector<Problem>& list, Instant now) const {
-  const auto self = host_text(evidence_.self());
-  const auto unread = ", polled from " + self + ", cannot be read: ";
   for (const auto& set : sets_) {
     if (!routine_ && !inquiries_.contains(set.host)) continue;
     const auto& seen = evidence_of(set);
     const auto since = seen.readings.unanswered_since;
-    const auto its = "its outlets " + seen.settings.name;
+    const Argument outlets{"outlets", seen.settings.name};
     if (seen.state == OutletState::partly_on && seen.readings.error.empty())
-      list.push_back({its + " are not all on, so reading off would prove nothing",
-                      host_text(set.host),
-                      "switch them all on (`fence_wardom --action on --plug " +
-                          host_text(set.host) + "`), or correct `outlets` in wardom.toml"});
+      list.push_back({"outlets-partly-on"_problem, about(set.host), {outlets}});
     else if (since && now - *since >= kOutletsUnreadAfter)
-      list.push_back({its + unread + seen.readings.error, host_text(set.host),
-                      "check the device and its network, and on " + self +
-                          " its parameters in wardom.toml and the password in the file that "
-                          "`secret_files` names (`wardomctl config check`); until then they "
-                          "prove nothing"});
+      list.push_back({"outlets-unreadable"_problem,
+                      about(set.host),
+                      {outlets, {"error", Phrase{seen.readings.error}}}});
   }
 }
 

@@ -22,21 +22,22 @@ const char* lease_change_text(LeaseState lease) {
   return "";
 }
 
-// By the reason that libha/adapters/volume/keeper_client gives. A keeper's own refusal shows that
-// it runs.
-const char* volume_remedy(const std::string& error) {
-  const auto says = [&](const char* words) { return error.find(words) != std::string::npos; };
-  if (says("held for planned work")) return "run `wardomctl volume resume` when the work is done";
-  if (says("is held while"))
-    return "wait for that command; `wardomctl volume show` has its state. If its host is dead for "
-           "certain, run `wardomctl volume move --abandon --other-is-gone`";
-  if (error.starts_with("cannot reach")) return "run `systemctl start wardom-keeper` on this host";
-  if (error.starts_with("wardom-keeper has ended"))
-    return "correct that, then run `systemctl restart wardom-keeper` on this host";
-  if (error.starts_with("wardom-keeper: no volume yet"))
-    return "wardom-keeper runs and keeps trying: check that volume.path of wardom.toml can be "
-           "read and written on this host";
-  return "see `systemctl status wardom-keeper` and `journalctl -u wardom-keeper` on this host";
+ProblemId problem_of(VolumeFault fault) {
+  switch (fault) {
+    case VolumeFault::no_keeper:
+      return "volume-unusable/no-keeper"_problem;
+    case VolumeFault::keeper_ended:
+      return "volume-unusable/keeper-ended"_problem;
+    case VolumeFault::not_opened:
+      return "volume-unusable/not-opened"_problem;
+    case VolumeFault::planned_hold:
+      return "volume-held"_problem;
+    case VolumeFault::change_hold:
+      return "volume-held/change"_problem;
+    case VolumeFault::other:
+      break;
+  }
+  return "volume-unusable"_problem;
 }
 
 }  // namespace
@@ -46,23 +47,25 @@ void OwnLease::on_ready(const VolumeReady& ready) {
   if (unsupported_level_) return;
   own_cells_level_ = std::max(own_cells_level_, ready.level);
   ready_ = true;
-  volume_error_.clear();
+  lost_ = {};
 }
 
 void OwnLease::on_lost(const VolumeLost& lost, Turn& turn) {
-  if (ready_ || volume_error_ != lost.reason)
+  if (ready_ || lost_.reason != lost.reason)
     turn.note(host_note(Severity::error, "disk", settings_.self,
                         "no use of the state volume: " + lost.reason));
   ready_ = false;
   rights_ = {};
-  volume_error_ = lost.reason;
+  lost_ = lost;
 }
 
 void OwnLease::on_rights(const Rights& rights, Turn& turn) {
   if (rights.lease != rights_.lease) {
     const bool bad = rights.lease != LeaseState::none && rights.lease != LeaseState::held;
-    turn.note(host_note(bad ? Severity::error : Severity::notice, "disk", settings_.self,
-                        lease_change_text(rights.lease)));
+    const bool fences = rights.lease == LeaseState::ending || rights.lease == LeaseState::ended;
+    turn.note(with_topic(fences ? NoteTopic::self_fence : NoteTopic::none,
+                         host_note(bad ? Severity::error : Severity::notice, "disk", settings_.self,
+                                   lease_change_text(rights.lease))));
   }
   rights_ = rights;
   // A release is irrevocable, whatever later rights say.
@@ -142,17 +145,14 @@ StartAnswer OwnLease::may_start(const StartRequest& request, Instant now) const 
 
 std::optional<Problem> OwnLease::volume_problem() const {
   if (ready_ || unsupported_level_) return std::nullopt;
-  return Problem{"no use of the state volume: " +
-                     (volume_error_.empty() ? "wardom-keeper does not answer" : volume_error_),
-                 host_text(settings_.self), volume_remedy(volume_error_)};
+  return Problem{problem_of(lost_.fault),
+                 about(settings_.self),
+                 {{"error", Phrase{lost_.reason}}, {"silent", Flag{lost_.reason.empty()}}}};
 }
 
 std::optional<Problem> OwnLease::release_problem() const {
   if (!released()) return std::nullopt;
-  return Problem{"its lease ended, and no protected guest runs here: incarnation " +
-                     to_text(released_) + " is released",
-                 host_text(settings_.self),
-                 "mend its path to the state volume; it goes on by itself"};
+  return Problem{"lease-ended"_problem, about(settings_.self), {{"boot", to_text(released_)}}};
 }
 
 }  // namespace wardom::core

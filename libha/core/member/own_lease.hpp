@@ -87,7 +87,7 @@ class OwnLease {
 
   VolumeReady joined_;
   bool ready_{false};
-  std::string volume_error_;
+  VolumeLost lost_;
   Level own_cells_level_{kFirstLevel};  // as the keeper has found it
   std::optional<Level> unsupported_level_;
   Rights rights_;

@@ -44,24 +44,16 @@ void add_other_votes(VoteStanding& standing, const Evidence& evidence, const Boa
 
 void add_quorum_problems(std::vector<Problem>& list, const Evidence& evidence,
                          const QuorumVote& quorum, Instant now) {
-  for (auto& trouble : quorum.troubles())
-    list.push_back(
-        {std::move(trouble.what), host_text(evidence.self()), std::move(trouble.remedy)});
+  for (auto& problem : quorum.problems()) list.push_back(std::move(problem));
   if (!quorum.is_set()) return;
   for (HostId host : evidence.members()) {
     const auto& member = evidence.of(host);
     if (host == evidence.self() || !member.heard(now, evidence.timing())) continue;
     const auto digest = member.beats.newest->device_digest;
     if (digest == 0)
-      list.push_back({"Wardom is corosync's quorum device here, and not there", host_text(host),
-                      "look at `wardomctl quorum status` and at corosync there", false,
-                      Scope::viewpoint});
+      list.push_back({"quorum-device-differs/absent"_problem, about(host)});
     else if (digest != quorum.device_digest())
-      list.push_back(
-          {"its corosync.conf says another thing of the quorum device or of the nodes "
-           "than this host's",
-           host_text(host), "make the files alike, then `corosync-cfgtool -R`", false,
-           Scope::viewpoint});
+      list.push_back({"quorum-device-differs"_problem, about(host)});
   }
 }
 

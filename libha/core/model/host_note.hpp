@@ -19,4 +19,9 @@ inline Note host_note(Severity severity, const char* source, HostId host, std::s
   return note;
 }
 
+inline Note with_topic(NoteTopic topic, Note note) {
+  note.topic = topic;
+  return note;
+}
+
 }  // namespace wardom::core

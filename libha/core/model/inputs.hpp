@@ -14,6 +14,7 @@
 #include "libha/core/base/ids.hpp"
 #include "libha/core/base/step.hpp"
 #include "libha/core/base/time.hpp"
+#include "libha/core/base/volume_fault.hpp"
 #include "libha/core/model/balance.hpp"
 #include "libha/core/model/balance_records.hpp"
 #include "libha/core/model/guest_change.hpp"
@@ -46,6 +47,7 @@ struct VolumeReady {
 };
 struct VolumeLost {
   std::string reason;
+  VolumeFault fault{VolumeFault::other};
 };
 // The keeper's own heartbeat was acknowledged.
 struct OwnHeartbeat {
@@ -490,6 +492,8 @@ enum class Severity : std::uint8_t { debug, info, notice, warning, error };
 
 // One fact for people: into the log, into `why` of the host or guest, and, with a recovery, into
 // the timeline.
+// What the audit trail has to tell apart among the notes of one source.
+enum class NoteTopic : std::uint8_t { none, rearm, self_fence, format_upgrade };
 struct Note {
   Severity severity{Severity::info};
   std::string source;  // beats, disk, power, ring, judge, decider, target, libvirt, operator
@@ -501,6 +505,7 @@ struct Note {
   WallTime at{};       // zero: now
   Event event{Event::none};
   Incarnation boot{};  // of the host, where the event can only be once about each: host_dead
+  NoteTopic topic{NoteTopic::none};
 };
 struct Reply {
   Ticket request;

@@ -1,31 +1,93 @@
-// An entry of `wardomctl status`: what is wrong, where, and what to do.
+// Something that is wrong, or worth knowing, as `wardomctl status` lists it. It has no words: those
+// are in libha/features/status/catalogue/problems.toml, under its id.
 #pragma once
 
+#include <algorithm>
+#include <concepts>
+#include <cstddef>
 #include <cstdint>
-#include <span>
 #include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "libha/core/base/ids.hpp"
+#include "libha/core/base/timing.hpp"
 
 namespace wardom::core {
 
-// Who knows of a problem, and so how it gets into the `status` of every host.
-enum class Scope : std::uint8_t {
-  host,       // perhaps only this host: it tells the others. "This host" and "here" become its name
-  domain,     // every host that reads the state volume finds it by itself
-  viewpoint,  // true only as seen from this host: it is not passed on
-  judgement,  // the state of the host in `where`, as judged here
+struct ProblemId {
+  std::string_view name;
+  std::string_view variant;  // the catalogue's case; empty: the usual one
+  friend bool operator==(const ProblemId&, const ProblemId&) = default;
+};
+
+// What a problem is about.
+struct Subjects {
+  std::vector<HostId> hosts{};
+  std::vector<std::string> guests{};  // by name
+  DomainId domain{};
+  friend bool operator==(const Subjects&, const Subjects&) = default;
+};
+inline Subjects about(HostId host) { return {{host}}; }
+inline Subjects about(DomainId domain) { return {{}, {}, domain}; }
+inline Subjects about_guest(std::string name) { return {{}, {std::move(name)}}; }
+inline Subjects about_guests(std::vector<std::string> names) { return {{}, std::move(names)}; }
+
+// Words that another part of Wardom has composed or stored. Its "this host" and "here" get a name.
+struct Phrase {
+  std::string text;
+  bool has_host_ids{true};  // and so does "host 3"
+};
+
+// Chooses among the optional clauses of a sentence.
+struct Flag {
+  bool set;
+};
+
+// A value for the sentences. One that is empty, or a flag that is not set, counts as not given.
+struct Argument {
+  enum class Kind : std::uint8_t { verbatim, phrase, phrase_with_host_ids, hosts, set_flag };
+
+  Argument(std::string_view its_name, std::string value) : name(its_name), text(std::move(value)) {}
+  Argument(std::string_view its_name, Duration time) : Argument(its_name, wardom::to_text(time)) {}
+  Argument(std::string_view its_name, std::integral auto number)
+      : Argument(its_name, std::to_string(number)) {}
+  Argument(std::string_view its_name, Phrase phrase)
+      : name(its_name),
+        kind(phrase.has_host_ids ? Kind::phrase_with_host_ids : Kind::phrase),
+        text(std::move(phrase.text)) {}
+  Argument(std::string_view its_name, std::vector<HostId> ids)
+      : name(its_name), kind(Kind::hosts), hosts(std::move(ids)) {}
+  Argument(std::string_view its_name, HostId host) : Argument(its_name, std::vector{host}) {}
+  Argument(std::string_view its_name, Flag flag)
+      : name(its_name), kind(flag.set ? Kind::set_flag : Kind::verbatim) {}
+
+  std::string_view name;  // a literal
+  Kind kind{Kind::verbatim};
+  std::string text{};
+  std::vector<HostId> hosts{};
+  friend bool operator==(const Argument&, const Argument&) = default;
 };
 
 struct Problem {
-  std::string what;
-  std::string where;
-  std::string remedy;
-  bool note{false};  // an accepted risk, or a fact worth knowing: nothing is broken
-  Scope scope{Scope::host};
+  ProblemId id;
+  Subjects about{};
+  std::vector<Argument> arguments{};
+  bool note{false};                // nothing is broken, whatever the id's usual severity
+  std::vector<ProblemId> parts{};  // cases whose sentences make up its own
   friend bool operator==(const Problem&, const Problem&) = default;
 };
 
-inline void set_scope(std::span<Problem> problems, Scope scope) {
-  for (auto& problem : problems) problem.scope = scope;
+}  // namespace wardom::core
+
+namespace wardom {
+
+// "ID"_problem, or "ID/CASE"_problem.
+constexpr core::ProblemId operator""_problem(const char* text, std::size_t size) {
+  const std::string_view whole(text, size);
+  const auto slash = std::min(whole.find('/'), size);
+  return {whole.substr(0, slash), whole.substr(std::min(slash + 1, size))};
 }
 
-}  // namespace wardom::core
+}  // namespace wardom

@@ -221,9 +221,10 @@ Place Planner::choose(Turn& turn) {
   }
   if (!best) return place;
   place.target = spots_[best->second].host->host;
-  place.why = why(best->first, spots_.size() - place.rejected.size());
-  if (turn.seeker->cpu && spots_[best->second].host->cpu_demand && policy_.cpu > 0 &&
-      place.why.starts_with("lowest"))
+  const auto able = spots_.size() - place.rejected.size();
+  place.why = why(best->first, able);
+  const bool by_cost = able != 1 && best->first.not_preferred;
+  if (by_cost && turn.seeker->cpu && spots_[best->second].host->cpu_demand && policy_.cpu > 0)
     place.why += ", by measured use";
   put(turn, best->second);
   return place;

@@ -2,7 +2,7 @@
 // it shares nothing with its caller, so it may run on any thread.
 //
 // A set of deaths is tolerated only if an arrangement of its guests has been found. Where there are
-// too many sets to try them all, the most severe ones are tried (docs/balancing.md).
+// too many sets to try them all, the most severe ones are tried (docs/reference/balancing.md).
 #pragma once
 
 #include <cstdint>

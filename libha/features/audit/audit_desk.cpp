@@ -184,17 +184,16 @@ void AuditDesk::flush(std::chrono::milliseconds timeout) {
   recorder_.flush(timeout);
 }
 
-void AuditDesk::add_problems(std::vector<core::Problem>& problems) const {
-  const auto add = [&](const char* what, const std::string& why) {
-    if (!why.empty())
-      problems.push_back({what + why, recorder_.host(), "make room on that disk, or repair it"});
+void AuditDesk::add_problems(HostId self, std::vector<core::Problem>& problems) const {
+  const auto add = [&](core::ProblemId id, const std::string& error) {
+    if (!error.empty())
+      problems.push_back({id, core::about(self), {{"error", core::Phrase{error, false}}}});
   };
-  if (const auto trouble = quota_.trouble(Clock::now()); !trouble.empty())
-    problems.push_back({trouble, recorder_.host(), "see `wardomctl audit`, and end what repeats"});
+  add("audit-flooded"_problem, quota_.trouble(Clock::now()));
   if (const auto trouble = recorder_.trouble(); !trouble.empty())
-    return add("the audit trail is not written: ", trouble);
-  add("other hosts' audit entries are not kept: ", collector_.trouble());
-  add("old audit entries are not removed: ", expiry_trouble_);
+    return add("audit-not-written"_problem, trouble);
+  add("audit-not-written/copies"_problem, collector_.trouble());
+  add("audit-not-written/expiry"_problem, expiry_trouble_);
 }
 
 // ---- reading ------------------------------------------------------------------------------------

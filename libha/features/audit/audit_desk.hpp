@@ -42,7 +42,7 @@ class AuditDesk {
   CommandWatch watch();
   void on_note(const core::Note& note);
   void every_second();
-  void add_problems(std::vector<core::Problem>& problems) const;
+  void add_problems(HostId self, std::vector<core::Problem>& problems) const;
   // Before the program ends.
   void flush(std::chrono::milliseconds timeout);
 

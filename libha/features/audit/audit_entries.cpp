@@ -57,14 +57,12 @@ const char* event_action(core::Event event) {
 
 const char* source_action(const core::Note& note) {
   const auto& source = note.source;
-  const auto says = [&](const char* words) { return note.text.find(words) != std::string::npos; };
-  if (source == "operator") return says("the disarmed time is over") ? "rearm" : "order";
+  if (note.topic == core::NoteTopic::rearm) return "rearm";
+  if (note.topic == core::NoteTopic::self_fence) return "self-fence";
+  if (note.topic == core::NoteTopic::format_upgrade) return "format-level";
+  if (source == "operator") return "order";
   if (source == "key") return "key-change";
   if (source == "guard") return "failover";
-  if (source == "disk" && (says("the lease ends") || says("the lease has ended")))
-    return "self-fence";
-  if (source == "target" && says("its guests are ended")) return "self-fence";
-  if (source == "decider" && says("speaks format level")) return "format-level";
   if (note.guest.is_zero()) return nullptr;
   if (source == "balance") return "balance";
   if (source == "health") return "health-action";

@@ -88,7 +88,7 @@ void BalanceDesk::status(const json::object& /*request*/, const control::Answer&
 
 void BalanceDesk::every_second() {
   const auto sight = sight_();
-  applied_ = applied_note(tracker_.all(), sight.self.name, sight.loop.now().wall);
+  applied_ = applied_note(tracker_.all(), sight.self, sight.loop.now().wall);
 }
 
 void BalanceDesk::add_notes(std::vector<core::Problem>& list) const {

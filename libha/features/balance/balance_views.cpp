@@ -6,11 +6,11 @@
 #include <map>
 #include <utility>
 
+#include "libha/base/text/join.hpp"
 #include "libha/control/relay/request_fields.hpp"
 #include "libha/core/base/second_level.hpp"
 #include "libha/core/placement/capacity.hpp"
 #include "libha/features/health/health_views.hpp"
-#include "libha/features/status/wording.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -122,19 +122,18 @@ std::string move_text(const Names& names, const core::BalanceMove& move) {
   return move.name + " from " + names.host_text(move.from) + " to " + names.host_text(move.to);
 }
 
-core::Problem conflict_problem(const Names& names, const core::RuleConflict& conflict) {
-  const auto where = some_names(conflict.guests);
+core::Problem conflict_problem(const core::RuleConflict& conflict) {
   auto what = conflict.what;
-  if (what.starts_with(where + ": ")) what.erase(0, where.size() + 2);
-  return {"rules conflict: " + names.in_text(what), where,
-          "`wardomctl guest show GUEST` has the rules, and `wardomctl guest set` changes them",
-          false, core::Scope::domain};
+  if (const auto names = some_names(conflict.guests) + ": "; what.starts_with(names))
+    what.erase(0, names.size());
+  return {"rules-conflict"_problem,
+          core::about_guests(conflict.guests),
+          {{"conflict", core::Phrase{what}}}};
 }
 
-core::Problem lately_note(const std::string& how, const std::vector<std::string>& moves,
-                          const std::string& where, core::Scope scope) {
-  return {"balanced " + how + "in the last hour: " + some_names(moves, kMovesInNote), where,
-          "nothing; `wardomctl balance status` says why", true, scope};
+core::Problem moves_note(core::ProblemId id, core::Subjects about,
+                         const std::vector<std::string>& moves) {
+  return {id, std::move(about), {{"moves", some_names(moves, kMovesInNote)}}};
 }
 
 }  // namespace
@@ -174,41 +173,36 @@ void add_balance_problems(const Sight& sight, std::vector<core::Problem>& list) 
   if (!any_host_tells_figures(sight)) return;
   const Names names(sight.config, sight.loop.member());
   const auto view = balance_now(sight);
-  const auto& domain = sight.config.find_domain(sight.self.domain)->name;
+  const auto domain = core::about(sight.self.domain);
   std::vector<std::string> made;
   for (const auto& one : view.recent)
     if (one.result == core::MoveResult::done &&
         sight.loop.now().wall.ms - one.at.ms < whole_ms(kBalancedLately))
       made.push_back(move_text(names, one.move));
-  if (!made.empty()) list.push_back(lately_note("", made, domain, core::Scope::domain));
+  if (!made.empty()) list.push_back(moves_note("balanced-lately"_problem, domain, made));
   if (view.cautious != kNoHost)
-    list.push_back({"[balance] mode is not \"act\" there, so balancing only advises",
-                    names.host_text(view.cautious),
-                    "give all hosts the same mode in wardom.toml, and restart wardomd", true,
-                    core::Scope::domain});
+    list.push_back({"balance-mode-differs"_problem, core::about(view.cautious)});
   if (!view.advice || view.policy.mode == core::BalanceMode::off) return;
   for (const auto& conflict : view.advice->plan.conflicts)
-    list.push_back(conflict_problem(names, conflict));
+    list.push_back(conflict_problem(conflict));
   std::vector<std::string> advised;
   advised.reserve(view.advice->plan.moves.size());
   for (const auto& move : view.advice->plan.moves) advised.push_back(move_text(names, move));
   if (!advised.empty() && !view.in_force)
-    list.push_back({"balancing would migrate " + some_names(advised, kMovesInNote), domain,
-                    "`wardomctl balance plan` says why, and `wardomctl balance apply` does it",
-                    true, core::Scope::domain});
+    list.push_back(moves_note("balance-advice"_problem, domain, advised));
 }
 
 std::optional<core::Problem> applied_note(
-    const std::vector<const history::MigrationRecord*>& records, const std::string& host,
+    const std::vector<const history::MigrationRecord*>& records, const HostConfig& host,
     WallTime now) {
   std::vector<std::string> made;
   for (const auto* record : records)
     if (record->cause == core::MigrationCause::balance && !record->by.empty() &&
-        record->from == host && record->state == history::MigrationState::done &&
+        record->from == host.name && record->state == history::MigrationState::done &&
         now.ms - record->ended_at.value_or(WallTime{}).ms < whole_ms(kBalancedLately))
       made.push_back(record->name + " to " + record->to);
   if (made.empty()) return std::nullopt;
-  return lately_note("by hand ", made, host, core::Scope::host);
+  return moves_note("balanced-lately/by-hand"_problem, core::about(host.id), made);
 }
 
 }  // namespace wardom::daemon

@@ -30,7 +30,7 @@ boost::json::object shown_plan(const Sight& sight, const core::BalancePolicy& po
 void add_balance_problems(const Sight& sight, std::vector<core::Problem>& list);
 // What `balance apply` has migrated from this host lately. `records`: the newest first.
 std::optional<core::Problem> applied_note(
-    const std::vector<const history::MigrationRecord*>& records, const std::string& host,
+    const std::vector<const history::MigrationRecord*>& records, const HostConfig& host,
     WallTime now);
 
 }  // namespace wardom::daemon

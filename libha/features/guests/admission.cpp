@@ -5,10 +5,10 @@
 #include <cstddef>
 #include <utility>
 
+#include "libha/base/text/join.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/placement/capacity.hpp"
 #include "libha/features/request_parts.hpp"
-#include "libha/features/status/wording.hpp"
 
 namespace wardom::daemon {
 namespace {

@@ -140,21 +140,22 @@ wire::HealthSummary HealthIntake::summary() const {
 void HealthIntake::add_problems(const Sight& sight, std::vector<core::Problem>& list) const {
   const auto& wanted = sight.config.health;
   if (wanted.mode == core::HealthMode::off) return;
-  const auto add = [&](const std::string& what, const std::string& remedy, bool note) {
-    list.push_back({"health: " + what, sight.self.name, remedy, note});
-  };
+  const auto self = core::about(sight.self.id);
   if (overdue_ && wanted.given)
-    add(collector_ == wire::Collector::silent
-            ? "wardom-health has stopped reporting, so no failure is foreseen; recovery goes on"
-            : "wardom-health does not run, so no failure is foreseen; recovery goes on",
-        "`systemctl enable --now wardom-health` here; `journalctl -u wardom-health` says why it "
-        "stopped",
-        false);
-  for (const auto& trouble : report_.troubles) add(trouble.what, trouble.remedy, trouble.note);
+    list.push_back({collector_ == wire::Collector::silent ? "health-collector-down/silent"_problem
+                                                          : "health-collector-down"_problem,
+                    self});
+  for (const auto& trouble : report_.troubles)
+    list.push_back({"health-collector-trouble"_problem,
+                    self,
+                    {{"what", core::Phrase{trouble.what, false}},
+                     {"remedy", core::Phrase{trouble.remedy, false}}},
+                    trouble.note});
   for (const auto& source : report_.sources)
     if (source.is == health::SourceState::Is::failed)
-      add("source " + source.name + " cannot be read: " + source.why,
-          "`wardom-health --once` here tries it again", true);
+      list.push_back({"health-source-failed"_problem,
+                      self,
+                      {{"source", source.name}, {"why", core::Phrase{source.why, false}}}});
 }
 
 }  // namespace wardom::daemon

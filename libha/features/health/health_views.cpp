@@ -7,11 +7,11 @@
 #include <optional>
 #include <utility>
 
+#include "libha/base/text/join.hpp"
 #include "libha/control/relay/request_fields.hpp"
 #include "libha/features/health/health_intake.hpp"
 #include "libha/features/request_parts.hpp"
 #include "libha/features/status/overview.hpp"
-#include "libha/features/status/wording.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -118,7 +118,7 @@ json::object health_result(const Sight& sight, HostId only, bool with_plans = tr
           {"shared", std::move(shared)}};
 }
 
-// "; g1, g2 would migrate to n2; g3 would find no place"
+// "g1, g2 would migrate to n2; g3 would find no place"
 std::string plan_text(const json::array& plan) {
   std::map<std::string, std::vector<std::string>> by_target;
   for (const auto& move : plan)
@@ -128,7 +128,7 @@ std::string plan_text(const json::array& plan) {
   for (const auto& [to, guests] : by_target)
     parts.push_back(some_names(guests, 4) +
                     (to.empty() ? " would find no place" : " would migrate to " + to));
-  return parts.empty() ? "" : "; " + some_names(parts, 4);
+  return some_names(parts, 4);
 }
 
 std::string verdict_text(const core::HealthView& view) {
@@ -136,27 +136,28 @@ std::string verdict_text(const core::HealthView& view) {
     return view.in_force ? "is being evacuated" : "would be evacuated";
   if (view.state == HealthState::quarantined)
     return view.in_force ? "is quarantined" : "would be quarantined";
-  return view.reported > view.state ? "looks ill" : "is worth a look";
+  return view.reported > view.state ? "looks unhealthy" : "is worth a look";
 }
 
-std::string remedy_text(const Sight& sight, const core::HealthView& view, const std::string& name) {
-  const auto clear = "`wardomctl host clear " + name + "`";
-  if (view.probation && view.reported < HealthState::quarantined)
-    return "find out why it failed: `wardomctl why " + name + "`; " + clear + " ends the probation";
-  std::string remedy = "see `wardomctl health " + name + "`";
+core::Problem unhealthy_problem(const Sight& sight, const core::HealthView& view,
+                                const json::array& plan) {
+  const bool ill = view.reported >= HealthState::quarantined;
   const auto& maintenance = sight.loop.member().maintenance(view.host);
   const bool emptied =
       (view.state == HealthState::evacuating && view.in_force) || (maintenance && maintenance->on);
-  if (view.reported == HealthState::evacuating && !emptied) {
-    remedy += "; `wardomctl host maintenance on " + name + "` empties it";
-    if (sight.config.health.mode == core::HealthMode::advise && view.state == view.reported)
-      remedy += ", as Wardom would with [health] mode = \"act\"";
-  }
-  return view.latched ? remedy + "; after the repair run " + clear : remedy;
-}
-
-std::string state_text(const core::HealthView& view) {
-  return verdict_text(view) + ": " + view.why + (view.brake.empty() ? "" : "; " + view.brake);
+  const bool may_empty = view.reported == HealthState::evacuating && !emptied;
+  const bool advised =
+      sight.config.health.mode == core::HealthMode::advise && view.state == view.reported;
+  return {view.probation && !ill ? "host-unhealthy/probation"_problem : "host-unhealthy"_problem,
+          core::about(view.host),
+          {{"verdict", verdict_text(view)},
+           {"why", core::Phrase{view.why}},
+           {"limit", core::Phrase{view.brake}},
+           {"plan", plan_text(plan)},
+           {"may_empty", core::Flag{may_empty}},
+           {"advised", core::Flag{may_empty && advised}},
+           {"latched", core::Flag{view.latched}}},
+          !ill};
 }
 
 // Pacemaker stops a guest that no host of the right colour can take. So probation, which a power
@@ -233,20 +234,19 @@ json::object health_here(const Sight& sight) {
 }
 
 void add_health_problems(const Sight& sight, std::vector<core::Problem>& list) {
-  const Names names(sight.config, sight.loop.member());
   const auto judged = judged_health(sight);
   auto plans = plans_of(sight, judged);
   std::vector<HostId> explained;
   for (const auto& cause : judged.shared) {
-    std::vector<std::string> hosts;
-    hosts.reserve(cause.hosts.size());
-    for (const HostId host : cause.hosts) hosts.push_back(names.host_text(host));
     explained.insert(explained.end(), cause.hosts.begin(), cause.hosts.end());
-    list.push_back({"health: " + names.in_text(cause.what), some_names(hosts),
-                    "check what these hosts share; `wardomctl health` has the readings", false,
-                    core::Scope::domain});
+    list.push_back(
+        {"shared-health-problem"_problem, {cause.hosts}, {{"cause", core::Phrase{cause.what}}}});
   }
+  const auto hosts = sight.loop.member().hosts(sight.loop.now().at);
   for (auto view : judged.hosts) {
+    // Its death is the problem, and there is nothing to evacuate.
+    const auto seen = std::ranges::find(hosts, view.host, &core::HostView::host);
+    if (seen != hosts.end() && seen->judged.state == core::HostState::dead) continue;
     // The recorded reason keeps its first wording, and the host's report has the present figures.
     if (const auto summary = summary_of(sight, view.host);
         summary && !summary->findings.empty() && summary->state == view.reported && !view.probation)
@@ -257,9 +257,7 @@ void add_health_problems(const Sight& sight, std::vector<core::Problem>& list) {
     if (std::max(view.state, view.reported) < HealthState::watch || (shares && !acted_on)) continue;
     // Probation as mere advice would follow every recovery.
     if (!ill && view.probation && !view.in_force && view.reported < HealthState::watch) continue;
-    const auto name = names.host_text(view.host);
-    list.push_back({"health: " + names.in_text(state_text(view)) + plan_text(plans[view.host]),
-                    name, remedy_text(sight, view, name), !ill, core::Scope::domain});
+    list.push_back(unhealthy_problem(sight, view, plans[view.host]));
   }
 }
 
@@ -269,7 +267,8 @@ std::vector<std::string> health_facts(const Sight& sight, HostId host) {
   if (const auto summary = summary_of(sight, host))
     for (const auto& finding : summary->findings) facts.push_back("now: " + finding.what);
   if (view.state >= HealthState::quarantined || view.reported > view.state)
-    facts.push_back("now: " + state_text(view));
+    facts.push_back("now: " + verdict_text(view) + ": " + view.why +
+                    (view.brake.empty() ? "" : "; " + view.brake));
   return facts;
 }
 

@@ -7,9 +7,9 @@
 #include <string>
 #include <utility>
 
+#include "libha/base/text/join.hpp"
 #include "libha/features/migration/migration_targets.hpp"
 #include "libha/features/migration/migration_terms.hpp"
-#include "libha/features/status/wording.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -189,8 +189,10 @@ void MigrationAudit::write_notes(const core::Member& member) {
   notes_.clear();
   for (auto& [obstacle, guests] : names) {
     std::ranges::sort(guests);
-    notes_.push_back({"could not leave this host live: " + obstacle.first, some_names(guests),
-                      obstacle.second, true});
+    notes_.push_back(
+        {"guest-could-not-migrate"_problem,
+         core::about_guests(guests),
+         {{"why", core::Phrase{obstacle.first}}, {"remedy", core::Phrase{obstacle.second}}}});
   }
 }
 

@@ -63,7 +63,7 @@ preflight::Finding finding_of(const Sight& sight, const core::Exclusion& no,
               name + " is " + core::to_text(no.state) + ", and migrations use that link",
               "repair the link (" + why + "), or set `link_fallback = true` in [migration]"};
     case certificates: {
-      const auto problem = tls_obstacle(sight, no.host).value_or(core::Problem{});
+      const auto problem = tls_obstacle(sight, no.host).value_or(wire::ShownProblem{});
       return {"certificates", problem.what, problem.remedy};
     }
     case not_in_directory:

@@ -27,7 +27,7 @@ struct TlsState {
 std::int64_t seconds_now(const Sight& sight);
 
 // Why no guest can be migrated from this host to `target` as encryption demands.
-std::optional<core::Problem> tls_obstacle(const Sight& sight, HostId target);
+std::optional<wire::ShownProblem> tls_obstacle(const Sight& sight, HostId target);
 void add_tls_problems(const Sight& sight, std::vector<core::Problem>& list);
 // null: no guest is migrated.
 boost::json::value tls_status(const Sight& sight);

@@ -85,26 +85,20 @@ void ReportDesk::list(const json::object& request, const control::Answer& answer
   answer(reply_with(json::object{{"sinks", std::move(sinks)}, {"waits_for", std::move(waits)}}));
 }
 
-std::vector<std::string> ReportDesk::troubles() const {
-  std::vector<std::string> troubles;
-  for (const auto& view : reporter_.views())
+void ReportDesk::add_problems(std::vector<core::Problem>& list) const {
+  const auto self = core::about(self_.id);
+  for (const auto& view : reporter_.views()) {
     if (view.failing && *view.failing >= kTroublePatience)
-      troubles.push_back("reports have not arrived at " + view.sink + " for " +
-                         std::to_string(view.failing->count() / 1000) + " s, and " +
-                         std::to_string(view.waiting) + " wait: " + view.why);
-  return troubles;
-}
-
-std::vector<core::Problem> ReportDesk::ignored() const {
-  std::vector<core::Problem> problems;
-  for (const auto& view : reporter_.views())
+      list.push_back({"reports-not-delivered"_problem,
+                      self,
+                      {{"sink", view.sink},
+                       {"seconds", view.failing->count() / 1000},
+                       {"waiting", view.waiting},
+                       {"why", core::Phrase{view.why, false}}}});
     for (const auto& [host, why] : view.ignored)
-      problems.push_back(
-          {view.sink + " ignores reports about " + host + ", last " + why, self_.name,
-           "if " + host + " is down, see that its instances were evacuated. Once it is up, run "
-           "`openstack segment host update SEGMENT " + host + " --on_maintenance False` and see "
-           "that the segment is enabled; `wardomctl report test` here then clears this"});
-  return problems;
+      list.push_back(
+          {"reports-ignored"_problem, self, {{"sink", view.sink}, {"name", host}, {"why", why}}});
+  }
 }
 
 }  // namespace wardom::daemon

@@ -27,10 +27,8 @@ class ReportDesk {
   // The handlers of commands (commands.cpp).
   void list(const boost::json::object& request, const control::Answer& answer) const;
   void test(const boost::json::object& request, const control::Answer& answer);
-  // Sinks that take nothing for a while, for `status`.
-  std::vector<std::string> troubles() const;
-  // Hosts whose reports a sink ignores, for `status`.
-  std::vector<core::Problem> ignored() const;
+  // Of sinks that take nothing, or ignore what they take.
+  void add_problems(std::vector<core::Problem>& list) const;
   report::Reporter& reporter() { return reporter_; }
 
  private:

@@ -10,31 +10,12 @@
 #include "libha/features/access/redaction.hpp"
 #include "libha/features/health/health_views.hpp"
 #include "libha/features/status/host_problems.hpp"
-#include "libha/features/status/problem_kinds.hpp"
 #include "libha/features/status/site/site_json.hpp"
 
 namespace wardom::daemon {
 namespace {
 
 namespace json = boost::json;
-
-// Those that a problem's `where` lists: "a, b and 3 more".
-std::vector<std::string_view> names_in(std::string_view where) {
-  if (where.ends_with(" more")) where = where.substr(0, where.rfind(" and "));
-  std::vector<std::string_view> names;
-  for (auto comma = where.find(", "); comma != std::string_view::npos; comma = where.find(", ")) {
-    names.push_back(where.substr(0, comma));
-    where.remove_prefix(comma + 2);
-  }
-  names.push_back(where);
-  return names;
-}
-
-bool is_lost(core::HostState state) {
-  using core::HostState;
-  return state == HostState::dead || state == HostState::suspect || state == HostState::isolated ||
-         state == HostState::split || state == HostState::storage_cut;
-}
 
 json::value shown_load(const Load& load) {
   if (load.memory_total_mib == 0) return nullptr;
@@ -76,9 +57,10 @@ RenderedDomain DomainView::render(const Sight& sight) {
   auto found = domain_problems(sight);
   lost.add_problems(sight, found);
   RenderedDomain rendered;
-  for (auto& problem : found) rendered.problems.push_back(rated(sight, hosts, std::move(problem)));
+  for (auto& problem : found) rendered.problems.push_back(rated(sight, std::move(problem)));
   std::ranges::stable_sort(rendered.problems, {}, &site::Problem::severity);
-  rendered.hold = std::ranges::any_of(rendered.problems, tells_of_hold, &site::Problem::what);
+  rendered.hold =
+      std::ranges::count(rendered.problems, ("volume-held"_problem).name, &site::Problem::id) > 0;
   json::array problems;
   for (const auto& problem : rendered.problems) problems.push_back(site::to_json(problem));
   json::object fields{{"cluster", sight.config.cluster.name},
@@ -200,33 +182,19 @@ json::array DomainView::host_list(const Sight& sight,
   return list;
 }
 
-site::Problem DomainView::rated(const Sight& sight, const std::vector<core::HostView>& hosts,
-                                core::Problem problem) const {
-  site::Problem shown;
-  bool critical = stops_recovery(problem);
-  for (const auto name : names_in(problem.where)) {
-    const auto guest = std::ranges::lower_bound(guests_, name, {}, [](const KeptGuest& one) {
-      return std::string_view(one.view.entry.name);
-    });
-    const auto* config = sight.config.find_host(name);
-    if (config != nullptr) {
-      shown.hosts.emplace_back(name);
-      const auto host = std::ranges::find(hosts, config->id, &core::HostView::host);
-      critical = critical || (host != hosts.end() && is_lost(host->judged.state) &&
-                              problem.what.starts_with(core::to_text(host->judged.state)));
-    } else if (guest != guests_.end() && guest->view.entry.name == name) {
-      shown.guests.emplace_back(name);
-      critical = critical || guest->down;
-    }
-  }
-  using site::Severity;
-  shown.severity = critical ? Severity::critical : Severity::warning;
-  if (problem.note) shown.severity = Severity::note;
-  shown.what = without_secrets(problem.what);
-  shown.where = std::move(problem.where);
-  shown.remedy = without_secrets(problem.remedy);
-  shown.domain = sight.config.find_domain(sight.self.domain)->name;
-  return shown;
+// A problem of a guest that is down is critical. The console has pages only for protected guests.
+site::Problem DomainView::rated(const Sight& sight, wire::ShownProblem problem) const {
+  std::erase_if(problem.guests, [&](const std::string& name) {
+    const auto guest = std::ranges::lower_bound(
+        guests_, std::string_view(name), {},
+        [](const KeptGuest& one) { return std::string_view(one.view.entry.name); });
+    if (guest == guests_.end() || guest->view.entry.name != name) return true;
+    if (guest->down && !problem.is_note()) problem.severity = site::Severity::critical;
+    return false;
+  });
+  problem.what = without_secrets(problem.what);
+  problem.remedy = without_secrets(problem.remedy);
+  return {std::move(problem), sight.config.find_domain(sight.self.domain)->name};
 }
 
 }  // namespace wardom::daemon

@@ -42,8 +42,7 @@ class DomainView {
   std::string guest_list(const Sight& sight, LostGuests& lost);
   [[nodiscard]] boost::json::array host_list(const Sight& sight,
                                              const std::vector<core::HostView>& hosts) const;
-  [[nodiscard]] site::Problem rated(const Sight& sight, const std::vector<core::HostView>& hosts,
-                                    core::Problem problem) const;
+  [[nodiscard]] site::Problem rated(const Sight& sight, wire::ShownProblem problem) const;
 
   // What changes only with the state volume's records.
   std::optional<std::uint64_t> board_revision_;

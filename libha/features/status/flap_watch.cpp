@@ -16,9 +16,7 @@ std::string FlapRule::text() const {
   return "at least " + std::to_string(times) + " times within " + minutes_text(within);
 }
 
-std::string clears_text() {
-  return "; this clears " + minutes_text(kQuietTime) + " after the last time";
-}
+core::Argument quiet_time() { return {"quiet_time", minutes_text(kQuietTime)}; }
 
 void Recurrence::add(const FlapRule& rule, Instant at) {
   if (times_.size() == rule.times) times_.erase(times_.begin());
@@ -46,8 +44,7 @@ void FlapWatch::on_arrival(const runtime::Arrival& arrival, Instant now) {
     last_write_ = now;
   } else if (const auto* lost = std::get_if<port::VolumeLost>(&arrival)) {
     last_write_.reset();
-    if (lost->reason.find("is held") != std::string::npos)
-      keeper_.was_up = false;  // by an operator
+    if (is_hold(lost->fault)) keeper_.was_up = false;  // by an operator
     keeper_.on_down();
   } else if (std::holds_alternative<port::VolumeReady>(arrival)) {
     keeper_.on_up(now);
@@ -105,20 +102,17 @@ std::vector<wire::Observation> FlapWatch::observations(Instant now) const {
   return list;
 }
 
-void FlapWatch::add_problems(std::vector<core::Problem>& list, const std::string& self,
-                             Instant now) const {
-  if (write_gaps_.recurs(now))
-    list.push_back({"its disk heartbeat is flapping: writes to the state volume stalled for over " +
-                        wardom::to_text(longest_write_gap()) + " " + kInterruptions.text(),
-                    self, "check this host's storage paths, and the storage" + clears_text()});
-  const auto add = [&](const Service& service, const std::string& name, const std::string& unit) {
-    if (service.returns.recurs(now))
-      list.push_back({name + " keeps restarting: wardomd lost it " + kInterruptions.text(), self,
-                      "see `journalctl -u " + unit + "` on this host" + clears_text()});
+void FlapWatch::add_problems(std::vector<core::Problem>& list, HostId self, Instant now) const {
+  const auto add = [&](const Recurrence& fault, core::ProblemId id, core::Argument detail) {
+    if (fault.recurs(now))
+      list.push_back({id,
+                      core::about(self),
+                      {std::move(detail), {"how_often", kInterruptions.text()}, quiet_time()}});
   };
-  add(keeper_, "wardom-keeper", "wardom-keeper");
-  add(libvirt_, "libvirt", "libvirtd -u virtqemud");
-  add(corosync_, "corosync", "corosync");
+  add(write_gaps_, "disk-heartbeat-flapping"_problem, {"gap", longest_write_gap()});
+  add(keeper_.returns, "service-restarts"_problem, {"service", "wardom-keeper"});
+  add(libvirt_.returns, "service-restarts/libvirt"_problem, {"service", "libvirt"});
+  add(corosync_.returns, "service-restarts/corosync"_problem, {"service", "corosync"});
 }
 
 }  // namespace wardom::daemon

@@ -28,8 +28,8 @@ inline constexpr Duration kQuietTime = std::chrono::minutes{5};
 inline constexpr FlapRule kLinkOutages{3, std::chrono::minutes{5}};
 inline constexpr FlapRule kLostBeats{10, std::chrono::minutes{1}};
 inline constexpr FlapRule kInterruptions{4, std::chrono::minutes{5}};
-// The end of each remedy.
-std::string clears_text();
+// For the end of each remedy.
+core::Argument quiet_time();
 
 class Recurrence {
  public:
@@ -52,7 +52,7 @@ class FlapWatch {
   // Of other hosts. Which end of a link is at fault takes all hosts' observations to tell.
   std::vector<wire::Observation> observations(Instant now) const;
   // Of this host.
-  void add_problems(std::vector<core::Problem>& list, const std::string& self, Instant now) const;
+  void add_problems(std::vector<core::Problem>& list, HostId self, Instant now) const;
 
  private:
   struct LinkState {

@@ -2,7 +2,6 @@
 
 #include <string>
 
-#include "libha/base/text/firewall.hpp"
 #include "libha/features/status/overview.hpp"
 
 namespace wardom::daemon {
@@ -17,11 +16,6 @@ bool is_in_ring(const Sight& sight, const core::HostView& host) {
   return sight.loop.member().evidence().of(host.host).daemon_in_ring;
 }
 
-std::string blocked_beats_remedy(const Sight& sight) {
-  return "corosync gets through, so " + open_beat_port_text(sight.config.beats.port) +
-         "; if it is open, compare the hosts' wardom.toml and key";
-}
-
 }  // namespace
 
 core::Power power_of(const Sight& sight, const core::HostView& host) {
@@ -31,21 +25,11 @@ core::Power power_of(const Sight& sight, const core::HostView& host) {
   return host.power_known ? host.power : core::Power::unknown;
 }
 
-const char* dead_host_remedy(Proof proof, core::Power power, bool runs) {
-  if (runs && proof == Proof::released)
-    return "restore its path to the state volume: it rejoins by itself, without its old guests";
+core::ProblemId dead_host_problem(Proof proof, core::Power power, bool runs) {
   if (runs)
-    return "it still runs, and may not run protected guests until it is rebooted: reboot it";
-  switch (power) {
-    case core::Power::on:
-      return "its power is on: if it is not booting, look at its console and reset it; it rejoins "
-             "by itself, without its old guests";
-    case core::Power::off:
-      return "repair it and power it on: it rejoins by itself, without its old guests";
-    case core::Power::unknown:
-      break;
-  }
-  return "repair it and see that it boots: it rejoins by itself, without its old guests";
+    return proof == Proof::released ? "host-dead/released"_problem : "host-dead/runs"_problem;
+  if (power == core::Power::unknown) return "host-dead"_problem;
+  return power == core::Power::on ? "host-dead/on"_problem : "host-dead/off"_problem;
 }
 
 std::optional<core::Problem> host_problem(const Sight& sight, const core::HostView& host,
@@ -54,28 +38,23 @@ std::optional<core::Problem> host_problem(const Sight& sight, const core::HostVi
   if (state == core::HostState::mgmt_lost || state == core::HostState::storage_lost) return {};
   const auto now = sight.loop.now().at;
   const auto& member = sight.loop.member();
-  judged.scope = core::Scope::viewpoint;
-  // The host itself cannot see that, and most others read its slot seldom.
+  judged.arguments.emplace_back("port", sight.config.beats.port);
   if (state == core::HostState::storage_cut && member.lock(now).decider == sight.self.id)
-    judged.scope = core::Scope::host;
+    judged.id = "host-storage-cut/decider"_problem;
   if (lives_unheard(host) && is_in_ring(sight, host))
-    judged.remedy = blocked_beats_remedy(sight);
-  else if (lives_unheard(host) || state == core::HostState::unknown)
-    judged.remedy += "; " + check_beat_port_text(sight.config.beats.port);
+    judged.id = state == core::HostState::split ? "host-split/in-ring"_problem
+                                                : "host-isolated/in-ring"_problem;
   if (state != core::HostState::dead) return judged;
-  judged.scope = core::Scope::domain;
-  if (host.proof != Proof::none)
-    judged.what += std::string(" (proof: ") + core::to_text(host.proof) + ")";
+  if (host.proof != Proof::none) judged.arguments.emplace_back("proof", core::to_text(host.proof));
   const auto& seen = member.evidence().of(host.host);
   auto power = power_of(sight, host);
   // Only the decider is sure to have read the power since it went off.
   if (host.proof == Proof::power_off && power == core::Power::on &&
       member.lock(now).decider != sight.self.id)
     power = core::Power::unknown;
-  judged.remedy = seen.heard_booting(now, sight.config.timing)
-                      ? "it has booted, and rejoins once its wardom-keeper has the state volume; "
-                        "if this lasts, run `wardomctl status` there"
-                      : dead_host_remedy(host.proof, power, host.mgmt || host.storage);
+  judged.id = seen.heard_booting(now, sight.config.timing)
+                  ? "host-dead/booting"_problem
+                  : dead_host_problem(host.proof, power, host.mgmt || host.storage);
   return judged;
 }
 
@@ -87,9 +66,9 @@ std::optional<core::Problem> blocked_beats_problem(const Sight& sight,
     blocked = blocked || (lives_unheard(host) && is_in_ring(sight, host));
   }
   if (!blocked) return std::nullopt;
-  return core::Problem{
-      "isolated: it hears no other host on either link, but is in a ring with them",
-      sight.self.name, blocked_beats_remedy(sight)};
+  return core::Problem{"heartbeats-blocked"_problem,
+                       core::about(sight.self.id),
+                       {{"port", sight.config.beats.port}}};
 }
 
 }  // namespace wardom::daemon

@@ -9,9 +9,9 @@
 namespace wardom::daemon {
 
 core::Power power_of(const Sight& sight, const core::HostView& host);
-// What to do about a dead host. `runs`: it is heard all the same.
-const char* dead_host_remedy(Proof proof, core::Power power, bool runs);
-// The core's problem of the scope `judgement`, completed; nullopt: link_problems.hpp names it.
+// The case that says what to do about a dead host. `runs`: it is heard all the same.
+core::ProblemId dead_host_problem(Proof proof, core::Power power, bool runs);
+// The core's problem about a host's state, completed; nullopt: link_problems.hpp names it.
 std::optional<core::Problem> host_problem(const Sight& sight, const core::HostView& host,
                                           core::Problem judged);
 // This host hears nobody, while corosync reaches the daemons of others. They may hear it, and so

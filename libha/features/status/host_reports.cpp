@@ -3,18 +3,18 @@
 #include <algorithm>
 #include <utility>
 
-#include "libha/features/status/wording.hpp"
+#include "libha/features/status/catalogue/wording.hpp"
 
 namespace wardom::daemon {
 namespace {
 
 wire::HostReport timeless(wire::HostReport report) {
   for (auto& problem : report.problems) {
-    problem.what = without_durations(problem.what);
-    problem.remedy = without_durations(problem.remedy);
+    problem.what = catalogue::without_durations(problem.what);
+    problem.remedy = catalogue::without_durations(problem.remedy);
   }
   for (auto& finding : report.health.findings) {
-    finding.what = without_durations(finding.what);
+    finding.what = catalogue::without_durations(finding.what);
     finding.within.reset();
   }
   return report;

@@ -4,10 +4,9 @@
 #include <map>
 #include <string>
 
-#include "libha/base/text/firewall.hpp"
+#include "libha/base/text/join.hpp"
 #include "libha/features/status/flap_watch.hpp"
 #include "libha/features/status/overview.hpp"
-#include "libha/features/status/wording.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -64,30 +63,24 @@ HostPairs lost_pairs(const std::vector<Hearing>& all, Link link) {
   return pairs;
 }
 
-struct FaultWords {
-  std::string before;
-  std::string after;
-  std::string remedy_ends;
-};
-
-core::Problem link_problem(const Names& names, const LinkFault& fault, const std::string& network,
-                           const FaultWords& words) {
-  const auto listed = [&](const std::vector<HostId>& hosts) {
-    std::vector<std::string> all;
-    all.reserve(hosts.size());
-    for (const HostId host : hosts) all.push_back(names.host_text(host));
-    return some_names(all);
-  };
-  const auto where = listed(fault.at);
-  const bool pair = fault.at.size() == 2;
-  const auto link = fault.at.size() == 1 ? "its " + network + " link to " + listed(fault.peers)
-                    : pair               ? "the " + network + " link between them"
-                                         : "the " + network + " network";
-  const auto remedy = fault.at.size() > 2
-                          ? "check that network's switches"
-                          : "check that link's cable, interface and switch port on " + where;
-  return {words.before + link + words.after, where, remedy + words.remedy_ends, false,
-          core::Scope::viewpoint};
+core::Problem link_problem(const Sight& sight, core::ProblemId id, Link link,
+                           const LinkFault& fault, const FlapRule& rule) {
+  const bool mgmt = link == Link::mgmt;
+  const Names names(sight);
+  std::vector<std::string> peers;
+  peers.reserve(fault.peers.size());
+  for (const HostId host : fault.peers) peers.push_back(names.host_text(host));
+  return {id,
+          {fault.at},
+          {{"network", mgmt ? "management" : "storage"},
+           {"state", mgmt ? "mgmt-lost" : "storage-lost"},
+           {"peers", some_names(peers)},
+           {"pair", core::Flag{fault.at.size() == 2}},
+           {"some", core::Flag{fault.at.size() <= 2}},
+           {"all", core::Flag{fault.at.size() > 2}},
+           {"port", sight.config.beats.port},
+           {"how_often", rule.text()},
+           quiet_time()}};
 }
 
 }  // namespace
@@ -114,7 +107,6 @@ std::vector<LinkFault> locate_faults(HostPairs pairs, std::size_t hosts) {
 void add_link_problems(const Sight& sight, std::vector<core::Problem>& list) {
   using wire::Sign;
   const auto now = sight.loop.now().at;
-  const Names names(sight.config, sight.loop.member());
   const auto hearing = hearing_of(sight, now);
   std::map<Sign, HostPairs> observed;
   if (sight.overview != nullptr)
@@ -122,18 +114,17 @@ void add_link_problems(const Sight& sight, std::vector<core::Problem>& list) {
       observed[seen.sign].insert(std::minmax(by, seen.host));
   for (const Link link : {Link::mgmt, Link::storage}) {
     const bool mgmt = link == Link::mgmt;
-    const auto add = [&](const HostPairs& pairs, const FaultWords& words) {
+    const auto add = [&](const HostPairs& pairs, core::ProblemId id, const FlapRule& rule) {
       const auto hosts = std::max(hearing.size(), neighbours_of(pairs).size());
       for (const auto& fault : locate_faults(pairs, hosts))
-        list.push_back(link_problem(names, fault, mgmt ? "management" : "storage", words));
+        list.push_back(link_problem(sight, id, link, fault, rule));
     };
-    add(lost_pairs(hearing, link), {mgmt ? "mgmt-lost: " : "storage-lost: ", " is down",
-                                    "; " + check_beat_port_text(sight.config.beats.port)});
+    add(lost_pairs(hearing, link), "link-down"_problem, {});
     const auto& flapping = observed[mgmt ? Sign::mgmt_flaps : Sign::storage_flaps];
-    add(flapping, {"", " is flapping: it went down " + kLinkOutages.text(), clears_text()});
+    add(flapping, "link-flapping"_problem, kLinkOutages);
     auto& lossy = observed[mgmt ? Sign::mgmt_lossy : Sign::storage_lossy];
     std::erase_if(lossy, [&](const auto& pair) { return flapping.contains(pair); });
-    add(lossy, {"", " loses packets: heartbeats were lost " + kLostBeats.text(), clears_text()});
+    add(lossy, "link-loses-packets"_problem, kLostBeats);
   }
 }
 

@@ -17,11 +17,6 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr const char* kUnreadableSite =
-    "other domains are not shown: the state volume cannot be read";
-constexpr const char* kUnreadableSiteRemedy =
-    "see `wardomctl status` and `systemctl status wardom-keeper` on this host, or ask another host";
-
 std::string stamp_of(const std::string& text) {
   return std::to_string(std::hash<std::string>{}(text));
 }
@@ -39,9 +34,15 @@ json::value stamped_reply(const json::object& request, json::object head,
   return control::reply_with_serialized(result.append(fields).append("}"));
 }
 
+wire::ShownProblem unreadable_site(const Config& config, HostId self, const std::string& error) {
+  return catalogue::Speaker{config, self}.show(
+      {"site-unreadable"_problem, core::about(self), {{"error", error}}});
+}
+
 std::string site_error(const SiteWatch::Seen& seen) {
-  return site::as_utf8("the state volume cannot be read: " + seen.error + "; " +
-                       kUnreadableSiteRemedy);
+  return site::as_utf8("the state volume cannot be read: " + seen.error +
+                       "; see `wardomctl status` and `systemctl status wardom-keeper` on this "
+                       "host, or ask another host");
 }
 
 const char* site_state(const SiteWatch::Seen& seen) {
@@ -79,7 +80,7 @@ void LiveViews::whole_site(const json::object& request, const control::Answer& a
   std::string places;
   std::string words = seen.error + (seen.site ? std::to_string(seen.site->digest) : "");
   for (const auto& problem : domain_.problems) {
-    places += problem.where + site::to_text(problem.severity);
+    places += problem.where + wire::to_text(problem.severity);
     words += problem.what + problem.remedy;
   }
   if (const auto troubles = std::hash<std::string>{}(places);
@@ -101,12 +102,7 @@ std::string LiveViews::site_fields(const SiteWatch::Seen& seen) const {
   const auto& site = seen.site ? *seen.site : kNothing;
   json::array problems;
   if (!seen.error.empty())
-    problems.push_back(site::to_json({site::Severity::critical,
-                                      std::string(kUnreadableSite) + ": " + seen.error,
-                                      self_.name,
-                                      kUnreadableSiteRemedy,
-                                      {},
-                                      {self_.name}}));
+    problems.push_back(site::to_json({unreadable_site(config_, self_.id, seen.error)}));
   std::vector<site::Problem> merged;
   std::ranges::merge(domain_.problems, site.problems, std::back_inserter(merged), {},
                      &site::Problem::severity, &site::Problem::severity);

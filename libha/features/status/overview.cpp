@@ -7,10 +7,10 @@
 #include <variant>
 
 #include "libha/core/base/second_level.hpp"
+#include "libha/core/base/third_level.hpp"
 #include "libha/features/health/health_intake.hpp"
 #include "libha/features/migration/tls_views.hpp"
 #include "libha/features/status/problems.hpp"
-#include "libha/features/status/wording.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -103,11 +103,13 @@ wire::HostReport Overview::own_report(const Sight& sight, bool decides) const {
   const auto now = sight.loop.now().at;
   const auto& member = sight.loop.member();
   wire::HostReport report;
+  report.with_ids = member.level() >= kThirdLevel;
   for (auto& problem : own_problems(sight))
-    if (problem.scope == core::Scope::host || (decides && problem.scope == core::Scope::domain))
+    if (problem.scope == wire::ProblemScope::host ||
+        (decides && problem.scope == wire::ProblemScope::domain))
       report.problems.push_back(std::move(problem));
-  std::ranges::stable_sort(report.problems, {}, [](const core::Problem& problem) {
-    return std::pair{problem.scope, problem.note};
+  std::ranges::stable_sort(report.problems, {}, [](const wire::ShownProblem& problem) {
+    return std::pair{problem.scope, problem.is_note()};
   });
   for (const auto& entry : member.own_table().guests) {
     if (!held_in_this_boot(member, entry)) continue;
@@ -201,30 +203,24 @@ std::vector<std::pair<HostId, wire::Observation>> Overview::faults_observed(
 }
 
 void Overview::add_own_problems(const Sight& sight, std::vector<core::Problem>& list) const {
-  flaps_.add_problems(list, sight.self.name, sight.loop.now().at);
+  flaps_.add_problems(list, sight.self.id, sight.loop.now().at);
   for (const auto& entry : sight.loop.member().own_table().guests) {
     const auto* hung = qemus_.hung(entry.guest);
     if (hung == nullptr) continue;
-    const auto pid = std::to_string(hung->pid);
-    list.push_back({"is hung: its QEMU on this host (pid " + pid +
-                        (hung->stopped ? ") is stopped by a signal or a debugger"
-                                       : ") is blocked in the kernel"),
-                    entry.name,
-                    hung->stopped ? "resume it with `kill -CONT " + pid + "` on this host"
-                                  : "check its storage on this host; `cat /proc/" + pid +
-                                        "/stack` there shows what it waits for"});
+    list.push_back({hung->stopped ? "guest-hung/stopped"_problem : "guest-hung"_problem,
+                    core::about_guest(entry.name),
+                    {{"pid", hung->pid}}});
   }
 }
 
 void Overview::add_observed_problems(const Sight& sight, std::vector<core::Problem>& list) const {
-  const Names names(sight.config, sight.loop.member());
   std::set<HostId> crashing;
   for (const auto& [by, seen] : faults_observed(sight.loop.member(), sight.loop.now().at))
     if (seen.sign == wire::Sign::crashes) crashing.insert(seen.host);
   for (const HostId host : crashing)
-    list.push_back({"wardomd keeps restarting: it crashed or was killed " + kInterruptions.text(),
-                    names.host_text(host), "see `journalctl -u wardomd` there" + clears_text(),
-                    false, core::Scope::viewpoint});
+    list.push_back({"service-restarts/wardomd"_problem,
+                    core::about(host),
+                    {{"how_often", kInterruptions.text()}, quiet_time()}});
   add_unreported(sight, list);
 }
 
@@ -233,25 +229,18 @@ void Overview::add_unreported(const Sight& sight, std::vector<core::Problem>& li
   const auto now = sight.loop.now().at;
   const auto& member = sight.loop.member();
   if (!member.evidence().ring_up() || !member.ready()) return;
-  const Names names(sight.config, member);
-  std::vector<std::string> missing;
+  std::vector<HostId> missing;
   bool late = false;
   for (const HostId host : unreported(member, now)) {
     if (member.evidence().of(host).beats.newest->speaks.newest < member.level()) continue;
-    missing.push_back(names.host_text(host));
+    missing.push_back(host);
     late = late || overdue(host, now);
   }
   if (missing.empty()) return;
-  const char* remedy =
-      member.level() < kSecondLevel
-          ? "run `wardomctl status` there too; hosts report to each other from format level 2 on, "
-            "once all of them are upgraded and have been started"
-      : late ? "`systemctl status corosync` there; `corosync-quorumtool` lists the ring's members"
-             : "nothing, if wardomd or corosync has just started";
-  list.push_back(
-      {"no report over corosync's ring: problems and guest states that are only known "
-       "there are not shown",
-       some_names(missing), remedy, !late, core::Scope::viewpoint});
+  list.push_back({member.level() < kSecondLevel ? "report-missing/first-level"_problem
+                  : late                        ? "report-missing"_problem
+                                                : "report-missing/starting"_problem,
+                  {missing}});
 }
 
 }  // namespace wardom::daemon

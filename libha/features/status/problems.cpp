@@ -7,81 +7,73 @@
 #include <tuple>
 #include <utility>
 
-#include "libha/base/input/text.hpp"
-#include "libha/core/base/host_text.hpp"
+#include "libha/base/text/join.hpp"
+#include "libha/core/base/third_level.hpp"
+#include "libha/core/member/member_status.hpp"
 #include "libha/features/balance/balance_views.hpp"
 #include "libha/features/health/health_intake.hpp"
 #include "libha/features/health/health_views.hpp"
 #include "libha/features/migration/tls_views.hpp"
+#include "libha/features/status/catalogue/wording.hpp"
 #include "libha/features/status/host_problems.hpp"
 #include "libha/features/status/link_problems.hpp"
 #include "libha/features/status/overview.hpp"
-#include "libha/features/status/wording.hpp"
+#include "libha/wire/released_text.hpp"
 
 namespace wardom::daemon {
 namespace {
 
-using core::Scope;
 using Problems = std::vector<core::Problem>;
+using wire::ProblemScope;
+using wire::ShownProblem;
 
-void add_core_problems(const Sight& sight, const std::vector<core::HostView>& hosts,
-                       Problems& list) {
-  for (auto& problem : sight.loop.member().problems(sight.loop.now().at)) {
-    for (const auto& domain : sight.config.domains)
-      if (problem.where == "domain " + std::to_string(domain.id.value))
-        problem.where = "domain " + domain.name;
-    if (problem.scope != Scope::judgement) {
+void add_core_problems(const Sight& sight, Problems& list) {
+  const auto now = sight.loop.now().at;
+  const auto hosts = sight.loop.member().hosts(now);
+  for (auto& problem : sight.loop.member().problems(now)) {
+    const auto host = std::ranges::find_if(hosts, [&](const core::HostView& one) {
+      return problem.id == core::problem_of(one.judged.state) &&
+             problem.about == core::about(one.host);
+    });
+    if (host == hosts.end())
       list.push_back(std::move(problem));
-      continue;
-    }
-    for (const auto& host : hosts)
-      if (core::host_text(host.host) == problem.where)
-        if (auto shown = host_problem(sight, host, problem)) list.push_back(std::move(*shown));
+    else if (auto shown = host_problem(sight, *host, std::move(problem)))
+      list.push_back(std::move(*shown));
   }
   if (auto blocked = blocked_beats_problem(sight, hosts)) list.push_back(std::move(*blocked));
 }
 
-void add_key_problems(const Sight& sight, const Names& names, Problems& list) {
+void add_key_problems(const Sight& sight, Problems& list) {
+  using Stage = runtime::KeyChange::Stage;
   const auto& keys = sight.loop.keys();
   if (!keys.trouble().empty())
-    list.push_back({"change of the cluster's key: " + keys.trouble(), sight.self.name,
-                    "correct that, or run `wardomctl key rotate --give-up`"});
-  const auto stage = keys.stage();
+    list.push_back({"key-change-stuck"_problem,
+                    core::about(sight.self.id),
+                    {{"error", core::Phrase{keys.trouble()}}}});
+  const Names names(sight);
   std::vector<std::string> waits;
   for (const HostId host : keys.waits_for()) waits.push_back(names.host_text(host));
   if (!waits.empty())
-    list.push_back({"the change of the cluster's key waits for " + some_names(waits), "cluster key",
-                    stage == runtime::KeyChange::Stage::sending
-                        ? "see that wardomd runs there, and that its beats arrive here"
-                        : "start wardomd there, with the same wardom.toml and release as here, or "
-                          "run `wardomctl key rotate --give-up`"});
-  else if (stage == runtime::KeyChange::Stage::waiting && !keys.most_in_ring())
-    list.push_back(
-        {"the change of the cluster's key waits for a ring with most of the domain's daemons",
-         "cluster key", "see that corosync and wardomd run on the other hosts"});
+    list.push_back({keys.stage() == Stage::sending ? "key-change-stuck/sending"_problem
+                                                   : "key-change-stuck/waiting"_problem,
+                    {},
+                    {{"others", some_names(waits)}}});
+  else if (keys.stage() == Stage::waiting && !keys.most_in_ring())
+    list.push_back({"key-change-stuck/no-ring"_problem});
 }
 
-// One line for each host whose guests would not all find a place.
-void add_unplaced(const Sight& sight, const Names& names, Problems& list) {
+void add_room_problems(const Sight& sight, Problems& list) {
   constexpr std::size_t kMostNamed = 5;
-  for (const auto& [host, guests] : sight.unplaced) {
-    const auto name = names.host_text(host);
-    list.push_back({"would find no place if this host died: " + some_names(guests, kMostNamed),
-                    name, "`wardomctl whatif --fail " + name + "` says why", false, Scope::domain});
-  }
-}
-
-void add_lost_tolerance(const Sight& sight, Problems& list) {
+  for (const auto& [host, guests] : sight.unplaced)
+    list.push_back({"no-room-after-failure"_problem,
+                    core::about(host),
+                    {{"names", some_names(guests, kMostNamed)}}});
   const auto wanted = sight.config.placement.policy.tolerate;
-  const auto present = sight.tolerated.value_or(wanted);
-  if (present >= wanted) return;
-  list.push_back({"tolerates the death of " + std::to_string(present) +
-                      (present == 1 ? " host" : " hosts") + ", and placement.tolerate is " +
-                      std::to_string(wanted),
-                  "the whole domain",
-                  "bring up another host, stop or shrink a guest, or lower `tolerate`; `wardomctl "
-                  "whatif --fail HOST` says what is missing",
-                  false, Scope::domain});
+  if (const auto present = sight.tolerated.value_or(wanted); present < wanted)
+    list.push_back(
+        {"tolerance-lost"_problem,
+         {},
+         {{"present", present}, {"several", core::Flag{present != 1}}, {"wanted", wanted}}});
 }
 
 // Each host tells of its own.
@@ -90,136 +82,122 @@ void add_clock_problem(const Sight& sight, Problems& list) {
   const auto lead = sight.loop.clocks().lead(sight.self.id, sight.loop.now());
   if (std::chrono::abs(lead) <= kMostClockError) return;
   const auto error = std::chrono::round<std::chrono::seconds>(std::chrono::abs(lead));
-  list.push_back({"its clock is " + std::to_string(error.count()) + " s " +
-                      (lead.count() > 0 ? "ahead of" : "behind") + " the other hosts'",
-                  sight.self.name,
-                  "see `timedatectl` on all hosts, and repair their time synchronisation; time "
-                  "windows, certificates and logs go by these clocks"});
+  list.push_back({"clock-differs"_problem,
+                  core::about(sight.self.id),
+                  {{"seconds", error.count()},
+                   {"ahead", core::Flag{lead.count() > 0}},
+                   {"behind", core::Flag{lead.count() < 0}}}});
 }
 
-// Of wardomd's own parts, and of the keeper.
-void add_daemon_problems(const Sight& sight, Problems& list) {
-  const auto add = [&](const std::string& what, const std::string& remedy) {
-    list.push_back({what, sight.self.name, remedy, remedy.empty()});
-  };
-  for (const auto& trouble : sight.loop.keeper_troubles()) add(trouble.what, trouble.remedy);
-  if (!sight.archive_trouble.empty())
-    add(sight.archive_trouble, "make room on that disk; recoveries go on");
-  if (sight.hook_absent)
-    add("libvirt starts guests without asking Wardom's hook: a protected guest could be started "
-        "here beside its own host",
-        "restart libvirtd (or virtqemud), which looks for hooks only when it starts; guests run "
-        "on. Its hook is /etc/libvirt/hooks/qemu.d/wardom");
-  for (const auto& trouble : sight.report_troubles)
-    add(trouble,
-        "see that it runs, and what [[report]] in wardom.toml says of it; `wardomctl report test`");
-  for (const auto& address : sight.strangers)
-    add("heartbeats come from " + address + ", which wardom.toml here has for no host",
-        "if one of the cluster's hosts is there: run `wardomctl config push` on a host that has "
-        "the right wardom.toml");
+void add_keeper_problems(const Sight& sight, Problems& list) {
+  const auto self = core::about(sight.self.id);
+  for (const auto& [what, remedy] : sight.loop.keeper_troubles())
+    list.push_back({wire::problem_of_trouble(what, remedy),
+                    self,
+                    {{"what", core::Phrase{what, false}}, {"remedy", core::Phrase{remedy, false}}},
+                    remedy.empty()});
   // A store that slows down is told before leases end by it.
   const auto& timing = sight.config.timing;
   if (const auto write = sight.loop.pace().volume_write(); write && *write > timing.disk_interval)
-    add("the state volume is slow: half of this host's heartbeats take " + wardom::to_text(*write) +
-            " or longer there",
-        "look at the volume's store and at this host's path to it; after " +
-            wardom::to_text(timing.feed_window) + " without a heartbeat the lease ends");
+    list.push_back({"volume-slow"_problem,
+                    self,
+                    {{"write_time", *write}, {"lease_time", timing.feed_window}}});
+}
+
+std::vector<ShownProblem> shown_problems(const Sight& sight, const Problems& list) {
+  const Names names(sight);
+  std::vector<ShownProblem> shown;
+  shown.reserve(list.size());
+  for (const auto& problem : list) shown.push_back(names.show(problem));
+  return shown;
+}
+
+Problems found_here(const Sight& sight) {
+  Problems list;
+  add_core_problems(sight, list);
+  list.insert(list.end(), sight.problems.begin(), sight.problems.end());
+  if (sight.nodes != nullptr)
+    for (auto& finding : sight.nodes->findings()) list.push_back(std::move(finding));
+  add_key_problems(sight, list);
+  add_clock_problem(sight, list);
+  add_tls_problems(sight, list);
+  add_room_problems(sight, list);
+  if (sight.overview != nullptr) sight.overview->add_own_problems(sight, list);
+  add_keeper_problems(sight, list);
+  if (sight.health != nullptr) sight.health->add_problems(sight, list);
+  return list;
 }
 
 // Each problem as the first host that has it words it.
 class Merge {
  public:
-  explicit Merge(const Config& config) : config_(config) {}
+  explicit Merge(const Sight& sight) : sight_(sight) {}
 
-  void add(const core::Problem& problem, HostId source) {
-    auto key = without_durations(problem.what);
-    // Two observers of a host agree on what is wrong, and seldom on the details after it.
-    if (config_.find_host(problem.where) != nullptr && !key.starts_with("health: "))
-      key.resize(std::min({key.find(": "), key.find("; "), key.size()}));
-    if (sources_.try_emplace({problem.where, std::move(key)}, source).first->second == source)
-      list_.push_back(problem);
+  void add(ShownProblem problem, HostId source) {
+    if (problem.id.empty())
+      problem = wire::identified(std::move(problem), [this](std::string_view name) {
+        return sight_.config.find_host(name) != nullptr;
+      });
+    if (sources_.try_emplace({problem.where, key_of(problem)}, source).first->second == source)
+      list_.push_back(std::move(problem));
   }
 
   // The domain as a whole, then hosts, then guests.
-  Problems sorted() && {
-    const auto rank = [&](const std::string& where) {
-      if (config_.find_host(where.substr(0, where.find(','))) != nullptr) return 1;
-      return where.substr(0, where.find(',')).find(' ') == std::string::npos ? 2 : 0;
-    };
-    std::map<std::string, int> ranks;
-    for (const auto& one : list_) ranks.emplace(one.where, rank(one.where));
-    std::ranges::sort(list_, {}, [&](const core::Problem& one) {
-      return std::tie(ranks.at(one.where), one.where, one.what, one.remedy);
+  std::vector<ShownProblem> sorted() && {
+    std::ranges::sort(list_, {}, [](const ShownProblem& one) {
+      const int rank = !one.guests.empty() ? 2 : static_cast<int>(!one.hosts.empty());
+      return std::tuple<int, std::string_view, std::string_view, std::string_view>(
+          rank, one.where, one.what, one.remedy);
     });
     return std::move(list_);
   }
 
  private:
-  const Config& config_;
+  // Two observers of a host agree on what is wrong, and seldom on the details.
+  [[nodiscard]] std::string key_of(const ShownProblem& problem) const {
+    const auto words = catalogue::without_durations(problem.what);
+    if (sight_.loop.member().level() < kThirdLevel)
+      return std::string(problem.hosts.size() == 1 ? wire::gist_of(words) : words);
+    const auto* entry = sight_.words->find(problem.id);
+    return entry == nullptr || entry->each_host ? problem.id + " " + words : problem.id;
+  }
+
+  const Sight& sight_;
   std::map<std::pair<std::string, std::string>, HostId> sources_;
-  Problems list_;
+  std::vector<ShownProblem> list_;
 };
 
 }  // namespace
 
-std::vector<core::Problem> own_problems(const Sight& sight) {
-  const auto now = sight.loop.now().at;
-  const auto& member = sight.loop.member();
-  const Names names(sight.config, member);
-  const auto hosts = member.hosts(now);
-  Problems list;
-  add_core_problems(sight, hosts, list);
-  list.insert(list.end(), sight.problems.begin(), sight.problems.end());
-  if (sight.nodes != nullptr)
-    for (auto& finding : sight.nodes->findings()) list.push_back(std::move(finding));
-  add_key_problems(sight, names, list);
-  add_clock_problem(sight, list);
-  add_tls_problems(sight, list);
-  add_unplaced(sight, names, list);
-  add_lost_tolerance(sight, list);
-  if (sight.overview != nullptr) sight.overview->add_own_problems(sight, list);
-  for (auto& problem : list)
-    for (auto* text : {&problem.what, &problem.where, &problem.remedy})
-      *text = names.in_text(*text);
-  add_daemon_problems(sight, list);  // where "host 3" is meant as a number
-  if (sight.health != nullptr) sight.health->add_problems(sight, list);
-  for (auto& problem : list) {
-    // libvirt's and the system's messages can hold any bytes, and JSON cannot.
-    for (auto* text : {&problem.what, &problem.where, &problem.remedy})
-      if (!input::is_utf8(*text)) *text = input::latin1_to_utf8(*text);
-    if (problem.scope != Scope::host) continue;
-    const bool of_host = sight.config.find_host(problem.where) != nullptr;
-    for (auto* text : {&problem.what, &problem.remedy})
-      *text = naming_hosts(*text, of_host ? problem.where : sight.self.name, sight.self.name);
-  }
-  return list;
+std::vector<ShownProblem> own_problems(const Sight& sight) {
+  return shown_problems(sight, found_here(sight));
 }
 
-std::vector<core::Problem> domain_problems(const Sight& sight) {
+std::vector<ShownProblem> domain_problems(const Sight& sight) {
   const auto now = sight.loop.now().at;
   const auto& member = sight.loop.member();
-  const Names names(sight.config, member);
-  auto own = own_problems(sight);
-  add_link_problems(sight, own);
-  add_health_problems(sight, own);
-  add_balance_problems(sight, own);
-  if (sight.overview != nullptr) sight.overview->add_observed_problems(sight, own);
-  Merge merge(sight.config);
+  auto found = found_here(sight);
+  add_link_problems(sight, found);
+  add_health_problems(sight, found);
+  add_balance_problems(sight, found);
+  if (sight.overview != nullptr) sight.overview->add_observed_problems(sight, found);
+  const auto own = shown_problems(sight, found);
+  Merge merge(sight);
   for (const auto& problem : own)
-    if (problem.scope != Scope::host) merge.add(problem, sight.self.id);
+    if (problem.scope != ProblemScope::host) merge.add(problem, sight.self.id);
   const bool reads_volume = member.ready() && member.reads_volume(now);
   for (const HostId host : member.evidence().members()) {
     const auto* report =
         sight.overview == nullptr ? nullptr : sight.overview->report_of(member, host, now);
     if (host == sight.self.id)
       for (const auto& problem : own)
-        if (problem.scope == Scope::host) merge.add(problem, host);
+        if (problem.scope == ProblemScope::host) merge.add(problem, host);
     if (report == nullptr) continue;
     for (const auto& problem : report->problems)
-      if (problem.scope == Scope::host || !reads_volume) merge.add(problem, host);
+      if (problem.scope == ProblemScope::host || !reads_volume) merge.add(problem, host);
     if (report->omitted > 0)
-      merge.add({"has " + std::to_string(report->omitted) + " more problems than its report holds",
-                 names.host_text(host), "run `wardomctl status` there"},
+      merge.add(Names(sight).show(
+                    {"report-truncated"_problem, core::about(host), {{"count", report->omitted}}}),
                 host);
   }
   return std::move(merge).sorted();
@@ -231,12 +209,12 @@ void LostGuests::note(const core::GuestView& view, std::string_view state) {
     names_[view.recorded_on].push_back(entry.name);
 }
 
-void LostGuests::add_problems(const Sight& sight, std::vector<core::Problem>& problems) const {
+void LostGuests::add_problems(const Sight& sight, std::vector<ShownProblem>& problems) const {
   if (names_.empty()) return;
   std::set<std::string> told;
   for (const auto& problem : problems)
-    if (!problem.note) told.insert(problem.where);
-  const Names names(sight.config, sight.loop.member());
+    if (!problem.is_note() && problem.guests.size() == 1) told.insert(problem.guests.front());
+  const Names names(sight);
   for (const auto& host : sight.loop.member().hosts(sight.loop.now().at)) {
     const auto state = host.judged.state;
     const bool well = state == core::HostState::alive || state == core::HostState::maintenance ||
@@ -246,13 +224,7 @@ void LostGuests::add_problems(const Sight& sight, std::vector<core::Problem>& pr
     std::erase_if(untold, [&](const std::string& name) { return told.contains(name); });
     if (untold.empty()) continue;
     problems.push_back(
-        {"lost: it ran in an earlier boot of " + names.host_text(host.host) +
-             ", and is not started again yet",
-         some_names(untold),
-         "an armed domain starts it once that boot is proved over; if this lasts, as for a boot "
-         "that published no lease, `wardomctl host show` lists the host's boots for `wardomctl "
-         "host confirm-dead`",
-         false, Scope::domain});
+        names.show({"guest-lost"_problem, core::about_guests(untold), {{"last_host", host.host}}}));
   }
 }
 

@@ -11,9 +11,9 @@
 namespace wardom::daemon {
 
 // What this host finds by itself.
-std::vector<core::Problem> own_problems(const Sight& sight);
+std::vector<wire::ShownProblem> own_problems(const Sight& sight);
 // With what the other hosts report: each problem once, and in the same order on every host.
-std::vector<core::Problem> domain_problems(const Sight& sight);
+std::vector<wire::ShownProblem> domain_problems(const Sight& sight);
 
 // Guests that Wardom is to run and whose state is `lost`, by the host whose boot is over.
 class LostGuests {
@@ -21,7 +21,7 @@ class LostGuests {
   void note(const core::GuestView& view, std::string_view state);
   // One problem for each host that is no problem any more, with those of its guests that
   // `problems` does not name.
-  void add_problems(const Sight& sight, std::vector<core::Problem>& problems) const;
+  void add_problems(const Sight& sight, std::vector<wire::ShownProblem>& problems) const;
 
  private:
   std::map<HostId, std::vector<std::string>> names_;

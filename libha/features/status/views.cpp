@@ -16,7 +16,7 @@
 #include "libha/features/status/overview.hpp"
 #include "libha/features/status/problems.hpp"
 #include "libha/features/migration/tls_views.hpp"
-#include "libha/features/status/wording.hpp"
+#include "libha/features/status/catalogue/wording.hpp"
 #include "libha/core/base/host_names.hpp"
 #include "libha/core/model/local_disks.hpp"
 #include "libha/core/model/guest_life.hpp"
@@ -29,13 +29,19 @@ namespace json = boost::json;
 double seconds(std::uint32_t ms) { return ms / 1000.0; }
 
 // Of the problems, or of the notes; of all, or of those about one host or guest.
-json::array problem_list(const std::vector<core::Problem>& all, bool notes,
+json::array problem_list(const std::vector<wire::ShownProblem>& all, bool notes,
                          const std::string& about = {}) {
   json::array list;
   for (const auto& one : all)
-    if (one.note == notes && (about.empty() || (", " + one.where + ",").find(", " + about + ",") !=
-                                                   std::string::npos))
-      list.push_back(json::object{{"what", one.what}, {"where", one.where}, {"do", one.remedy}});
+    if (one.is_note() == notes && (about.empty() || std::ranges::count(one.hosts, about) > 0 ||
+                                   std::ranges::count(one.guests, about) > 0))
+      list.push_back(json::object{{"id", one.id},
+                                  {"check", one.check},
+                                  {"what", one.what},
+                                  {"where", one.where},
+                                  {"do", one.remedy},
+                                  {"hosts", json::value_from(one.hosts)},
+                                  {"guests", json::value_from(one.guests)}});
   return list;
 }
 
@@ -318,12 +324,19 @@ std::string Names::guest(const GuestId& id) const {
   return view && view->entry.guest == id ? view->entry.name : to_uuid(id);
 }
 
-std::string Names::in_text(const std::string& text) const {
-  return core::with_host_names(reworded(text), [this](HostId id) {
-    const auto* host = config_.find_host(id);
-    return host == nullptr ? nullptr : &host->name;
-  });
+Names::Names(const Sight& sight)
+    : config_(sight.config), member_(sight.loop.member()), self_(sight.self.id),
+      words_(sight.words) {}
+
+catalogue::Speaker Names::speaker() const {
+  const auto like_hosts = [this]() -> const std::vector<std::string>& {
+    if (!names_like_hosts_) names_like_hosts_ = member_.names_like_hosts();
+    return *names_like_hosts_;
+  };
+  return {config_, self_, like_hosts, words_};
 }
+
+std::string Names::in_text(const std::string& text) const { return speaker().in_text(text); }
 
 json::value status(const Sight& sight) {
   const auto now = sight.loop.now();
@@ -583,14 +596,14 @@ json::value host_here(const Sight& sight) {
   constexpr std::size_t kMostBytes = 300;
   const auto now = sight.loop.now();
   const auto& member = sight.loop.member();
-  const Names names(sight.config, member);
+  const Names names(sight);
   json::array problems;
   const auto add = [&](const std::string& what) {
     if (problems.size() < kMostProblems) problems.emplace_back(what.substr(0, kMostBytes));
   };
   for (const auto& problem : member.problems(now.at))
-    if (!problem.note && names.in_text(problem.where) == sight.self.name)
-      add(names.in_text(problem.what));
+    if (problem.about == core::about(sight.self.id))
+      if (const auto shown = names.show(problem); !shown.is_note()) add(shown.what);
   json::array troubles;
   for (const auto& trouble : sight.loop.keeper_troubles())
     if (!trouble.remedy.empty() && troubles.size() < kMostProblems)

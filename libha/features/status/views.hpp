@@ -12,23 +12,33 @@
 #include "libha/config/config.hpp"
 #include "libha/core/base/result.hpp"
 #include "libha/adapters/cluster/nodes/node_map.hpp"
+#include "libha/features/status/catalogue/speaker.hpp"
 #include "libha/runtime/loop.hpp"
 
 namespace wardom::daemon {
+
+struct Sight;
 
 // The names that people use, for the ids that the core uses.
 class Names {
  public:
   Names(const Config& config, const core::Member& member) : config_(config), member_(member) {}
+  explicit Names(const Sight& sight);
   boost::json::value host(HostId id) const;  // null for no host
   std::string host_text(HostId id) const;
   std::string guest(const GuestId& id) const;
-  // Replaces "host 3" by the host's name, and stored phrases by those for people (wording.hpp).
+  // Replaces "host 3" by the host's name, and stored phrases by those for people.
   std::string in_text(const std::string& text) const;
+  wire::ShownProblem show(const core::Problem& problem) const { return speaker().show(problem); }
 
  private:
+  catalogue::Speaker speaker() const;
+
   const Config& config_;
   const core::Member& member_;
+  HostId self_{};
+  const catalogue::Catalogue* words_{&catalogue::shipped()};
+  mutable std::optional<std::vector<std::string>> names_like_hosts_;
 };
 
 class HealthIntake;
@@ -40,20 +50,16 @@ struct Sight {
   const HostConfig& self;
   const runtime::Loop& loop;
   Geometry geometry;
-  std::string archive_trouble;  // empty: none
-  // Addresses that send heartbeats here, and that wardom.toml has for no host: "10.0.0.7 (mgmt)".
-  std::vector<std::string> strangers{};
   const PacemakerDesk* pacemaker{nullptr};  // nullptr: nothing is known of it
   std::map<HostId, std::vector<std::string>> unplaced{};  // Foresight
-  std::vector<std::string> report_troubles{};  // of [[report]]s that take nothing
   std::map<std::string, std::size_t> reports_waiting{};  // by [[report]]
-  bool hook_absent{false};  // libvirt has started a guest without asking Wardom's hook
   std::vector<core::Problem> problems{};  // and notes, of the daemon's other parts
   const NodeMap* nodes{nullptr};          // corosync's; nullptr: nothing is known of them
   const TlsState* tls{nullptr};           // of migrations; nullptr: nothing is known of it
   const Overview* overview{nullptr};      // nullptr: only this host's own knowledge is shown
   const HealthIntake* health{nullptr};    // nullptr: nothing is known of wardom-health
   std::optional<unsigned> tolerated{};    // Foresight
+  const catalogue::Catalogue* words{&catalogue::shipped()};
 };
 
 boost::json::value power_word(core::Power power);

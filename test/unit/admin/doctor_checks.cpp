@@ -125,7 +125,10 @@ TEST_CASE_METHOD(Healthy, "the_collector_is_missed_only_where_it_is_wanted") {
   CHECK(judge_health(setup, daemon, {true, true}).outcome() == Outcome::ok);
   CHECK_THAT(told(judge_health(setup, daemon, {true, false})), is("warning", "smartmontools"));
   CHECK_THAT(told(judge_health(setup, daemon, {false, true})), is("failed", "does not run"));
-  daemon.problems = {{"health: wardom-health does not run", daemon.self, "start it"}};
+  daemon.problems = {{.what = "it is absent",
+                      .where = daemon.self,
+                      .id = "health-collector-down",
+                      .check = "health"}};
   auto result = judge_health(setup, daemon, {false, true});
   add_status_problems("health", daemon, result);
   CHECK(result.findings.size() == 1);
@@ -299,7 +302,7 @@ TEST_CASE("shared_paths_must_be_there_on_a_suitable_mount") {
   CHECK(judge_paths({}).outcome() == Outcome::skipped);
 }
 
-TEST_CASE_METHOD(Healthy, "every_problem_of_status_fails_a_check") {
+TEST_CASE_METHOD(Healthy, "every_problem_of_an_earlier_release_fails_a_check") {
   const auto [what, check] = GENERATE(table<std::string, std::string>(
       {{"mgmt-lost: heard on the storage link only", "links"},
        {"dead: by power-off: BMC read off 2 times", "domain"},
@@ -312,14 +315,15 @@ TEST_CASE_METHOD(Healthy, "every_problem_of_status_fails_a_check") {
        {"reads of the state volume do not complete", "volume"},
        {"is down and fits nowhere: each host is without the state volume", "domain"},
        {"something that a later release names", "domain"}}));
-  daemon.problems = {{what, "n2", "mend it"}};
+  const boost::json::object problem{{"what", what}, {"where", "n2"}, {"do", "mend it"}};
+  daemon.problems = daemon_view({{"problems", boost::json::array{problem}}}, nullptr).problems;
   CheckResult result;
   add_status_problems("secrets", daemon, result);
   CHECK(result.outcome() == Outcome::ok);
   add_status_problems(check, daemon, result);
   add_status_problems(check, daemon, result);
   CHECK(told(result) == "failed [n2|" + what + "|mend it]");
-  daemon.problems.front().note = true;
+  daemon.problems.front().severity = wire::ProblemSeverity::note;
   result = skipped("");
   add_status_problems(check, daemon, result);
   CHECK(result.outcome() == Outcome::warning);

@@ -48,8 +48,8 @@ TEST_CASE("programs_get_stable_keys") {
   CHECK(to_json("n1", mixed_results()) == boost::json::parse(R"json({"host": "n1", "passed": false,
     "checks": [{"check": "config", "outcome": "ok", "summary": "good", "findings": []},
       {"check": "links", "outcome": "failed", "summary": "n2: down (and 1 more)", "findings": [
-        {"severity": "warning", "where": null, "what": "slow", "do": "wait"},
-        {"severity": "failed", "where": "n2", "what": "down", "do": "plug it in"}]},
+        {"severity": "warning", "where": null, "what": "slow", "do": "wait", "id": null},
+        {"severity": "failed", "where": "n2", "what": "down", "do": "plug it in", "id": null}]},
       {"check": "paths", "outcome": "skipped", "summary": "none", "findings": []}]})json"));
 }
 

@@ -45,6 +45,16 @@ TEST_CASE("keeper_restarts_only_for_what_it_reads") {
   CHECK(affected(renamed));
 }
 
+TEST_CASE("changed_keys_are_named_without_their_values") {
+  using Keys = std::set<std::string>;
+  const auto tolerant = site_text("[placement]\ntolerate = 1\n");
+  CHECK(changed_keys(site_text(), site_text("# a comment\n")).empty());
+  CHECK(changed_keys(tolerant, site_text("[placement]\ntolerate = 2\n")) ==
+        Keys{"placement.tolerate"});
+  CHECK(changed_keys(tolerant, site_text() + "nova_host = \"compute3\"\n") ==
+        Keys{"host.n3.nova_host", "placement.tolerate"});
+}
+
 TEST_CASE("health_restarts_only_for_what_it_reads") {
   const auto affected = [](const std::string& after, unsigned host) {
     return health_is_affected(changed_tables(site_text(), after, host));

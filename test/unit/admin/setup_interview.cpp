@@ -109,6 +109,28 @@ TEST_CASE_METHOD(Session, "eight_answers_make_a_cluster") {
   CHECK_THAT(screen.str() + goal.value().config_text, !Contains("secret") && !Contains("/only/"));
 }
 
+TEST_CASE_METHOD(Session, "every_question_answers_a_question_mark") {
+  // The volume, the BMCs, their account; then "no" leads to all that has a default.
+  std::deque<std::string> answers{"1", "bmc1", "bmc2", "none", "", "admin", "secret", "no"};
+  std::vector<std::string> explained;
+  std::optional<std::size_t> asked_at;
+  const auto next = [&](const std::string& prompt, bool) -> std::optional<std::string> {
+    if (!asked_at) {
+      asked_at = screen.str().size();
+      return "?";
+    }
+    CAPTURE(prompt);
+    CHECK(screen.str().size() > *std::exchange(asked_at, {}) + 40);
+    explained.push_back(prompt);
+    const auto answer = answers.empty() ? "" : answers.front();
+    if (!answers.empty()) answers.pop_front();
+    return answer;
+  };
+  const auto config = config_in(interview(options, cluster, hosts, {next, screen}, kFreshUuid));
+  CHECK(config.find_host("n2")->bmc->address == "bmc2");
+  CHECK(explained.size() > 14);
+}
+
 TEST_CASE_METHOD(Session, "a_wrong_answer_is_asked_again_with_the_reason") {
   const auto goal = typing({"",         "sdb",  "/dev/sdb", kDisk,             // the volume
                             "http://a", "bmc2", "bmc0",     "gone",            // the addresses

@@ -167,13 +167,15 @@ TEST_CASE_METHOD(Situation, "a_failure_says_what_is_done_and_what_is_left") {
 }
 
 TEST_CASE_METHOD(Situation, "an_unmeasured_watchdog_is_the_next_thing_to_do_and_no_failure") {
-  const auto conclusion_of = [&](const std::string& check, const std::string& what) {
-    const auto report =
-        boost::json::parse(R"({"checks":[{"check":")" + check +
-                           R"(","findings":[{"severity":"failed","what":")" + what + R"("}]}]})");
+  const auto conclusion_of = [&](const std::string& check, const std::string& what,
+                                 const std::string& id = "") {
+    const auto report = boost::json::parse(R"({"checks":[{"check":")" + check +
+                                           R"(","findings":[{"severity":"failed","id":")" + id +
+                                           R"(","what":")" + what + R"("}]}]})");
     return conclude(cluster, goal, plan().value(), std::vector(3, reply_of(report)));
   };
-  const auto unmeasured = conclusion_of("watchdog", "has no usable measurement");
+  const auto unmeasured =
+      conclusion_of("watchdog", "has no usable measurement", "watchdog-unmeasured");
   CHECK(unmeasured.passed);
   CHECK_THAT(unmeasured.text(), Contains("RESETS") && Contains("wardomctl host measure-watchdog"));
   CHECK_FALSE(conclusion_of("watchdog", "systemd holds it").passed);
@@ -182,24 +184,24 @@ TEST_CASE_METHOD(Situation, "an_unmeasured_watchdog_is_the_next_thing_to_do_and_
   CHECK_THAT(broken.text(), Contains("failed (hook, on n1, n2, n3): is missing"));
 
   on_each(cluster, [](HostFacts& host) { host.watchdog_measured = true; });
-  CHECK_FALSE(conclusion_of("watchdog", "holds no lease").passed);
+  CHECK_FALSE(conclusion_of("watchdog", "holds no lease", "no-lease").passed);
   goal.config_text = config_text(cluster, {.volume = kDisk});
-  CHECK(conclusion_of("watchdog", "holds no lease").passed);
+  CHECK(conclusion_of("watchdog", "holds no lease", "no-lease").passed);
 }
 
 TEST_CASE_METHOD(Situation, "only_an_unmeasured_host_is_excused_for_its_watchdog") {
   facts_of(0).watchdog_measured = true;
-  const auto passes = [&](std::size_t reporter, const std::string& where, const std::string& what) {
+  const auto passes = [&](std::size_t reporter, const std::string& where, const std::string& id) {
     std::vector reports(3, reply_of(boost::json::value()));
     reports[reporter] = reply_of(boost::json::parse(
         R"({"checks":[{"check":"watchdog","findings":[{"severity":"failed","where":")" + where +
-        R"(","what":")" + what + R"("}]}]})"));
+        R"(","id":")" + id + R"("}]}]})"));
     return conclude(cluster, goal, plan().value(), reports).passed;
   };
-  CHECK_FALSE(passes(0, kDefaultWatchdog, "was measured with a timeout of 9s"));
-  CHECK_FALSE(passes(2, "n1", "holds no lease"));
-  CHECK(passes(2, kDefaultWatchdog, "has no usable measurement"));
-  CHECK(passes(0, "n3", "holds no lease"));
+  CHECK_FALSE(passes(0, kDefaultWatchdog, "watchdog-unmeasured"));
+  CHECK_FALSE(passes(2, "n1", "no-lease"));
+  CHECK(passes(2, kDefaultWatchdog, "watchdog-unmeasured"));
+  CHECK(passes(0, "n3", "no-lease"));
 }
 
 TEST_CASE_METHOD(Situation, "a_cluster_that_exists_gets_no_second_volume") {

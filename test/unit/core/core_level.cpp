@@ -2,6 +2,7 @@
 
 #include "core_samples.hpp"
 #include "libha/core/member/member.hpp"
+#include "test/support/problem_words.hpp"
 
 using namespace wardom;
 using namespace wardom::core;
@@ -85,8 +86,8 @@ struct Speaker {
     });
   }
   bool tells(const std::string& what, const std::string& where) const {
-    const auto list = member.problems(now);
-    return std::any_of(list.begin(), list.end(), [&](const Problem& problem) {
+    const auto list = in_words(member.problems(now));
+    return std::any_of(list.begin(), list.end(), [&](const auto& problem) {
       return problem.what.find(what) != std::string::npos && problem.where == where;
     });
   }
@@ -142,10 +143,10 @@ TEST_CASE("a_keeper_that_found_a_later_level_does_so_too") {
 TEST_CASE("a_decision_that_the_keeper_does_not_read_ends_it_until_another_keeper_is_there") {
   Speaker host;
   host.step(host.answer(Region::decision, kFirstLevel));
-  CHECK(host.tells("wardom-keeper here is of an older release", "host 1"));
+  CHECK(host.tells("wardom-keeper on host 1 is of an older release", "host 1"));
   CHECK_FALSE(host.tells("older release than the domain", "host 1"));
   host.ready();
-  CHECK_FALSE(host.tells("wardom-keeper here is of an older release", "host 1"));
+  CHECK_FALSE(host.tells("wardom-keeper on host 1 is of an older release", "host 1"));
 }
 
 // A host of this domain has decided in another one before: that is at a level of its own.
@@ -186,11 +187,11 @@ TEST_CASE("a_beat_of_an_earlier_level_ends_nothing_and_says_whose_it_is") {
   Member member(settings);
   Orders orders;
   member.step(Input{OtherLevel{kPeer, Level{2}, {Level{1}, Level{2}}}}, {at(0), {}}, orders);
-  const auto list = member.problems(at(10));
-  CHECK(std::any_of(list.begin(), list.end(), [](const Problem& problem) {
+  const auto list = in_words(member.problems(at(10)));
+  CHECK(std::any_of(list.begin(), list.end(), [](const auto& problem) {
     return problem.what.find("runs an older release") == 0 && problem.where == "host 2";
   }));
-  CHECK(std::none_of(list.begin(), list.end(), [](const Problem& problem) {
+  CHECK(std::none_of(list.begin(), list.end(), [](const auto& problem) {
     return problem.what.find("older release than the domain") != std::string::npos;
   }));
   // A stranger's word is nobody's.
@@ -208,8 +209,8 @@ TEST_CASE("a_beat_without_an_incarnation_tells_what_its_sender_speaks_and_nothin
   ready.level = kLater;
   member.step(Input{ready}, {at(0), {}}, orders);
   const auto tells = [&](std::int64_t ms) {
-    const auto list = member.problems(at(ms));
-    return std::any_of(list.begin(), list.end(), [](const Problem& problem) {
+    const auto list = in_words(member.problems(at(ms)));
+    return std::any_of(list.begin(), list.end(), [](const auto& problem) {
       return problem.what.find("runs an older release") == 0 && problem.where == "host 2";
     });
   };

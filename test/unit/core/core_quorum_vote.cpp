@@ -7,6 +7,7 @@
 
 #include "core_samples.hpp"
 #include "libha/core/lock/quorum_vote.hpp"
+#include "test/support/problem_words.hpp"
 
 using namespace wardom;
 using namespace wardom::core;
@@ -256,12 +257,12 @@ TEST_CASE("status_tells_what_corosync_has_taken", "[quorum]") {
 TEST_CASE("what_corosync_conf_should_not_say_is_told", "[quorum]") {
   Host host;
   const auto told = [&](const std::string& words) {
-    const auto troubles = host.quorum.troubles();
+    const auto troubles = in_words(host.quorum.problems());
     return std::any_of(troubles.begin(), troubles.end(), [&](const auto& one) {
       return one.what.find(words) != std::string::npos;
     });
   };
-  CHECK(host.quorum.troubles().empty());
+  CHECK(host.quorum.problems().empty());
   const auto alike = host.quorum.device_digest();
   DeviceSet device{seconds{4}, seconds{8}, host.members};
   SECTION("wait_for_all") {
@@ -279,7 +280,7 @@ TEST_CASE("what_corosync_conf_should_not_say_is_told", "[quorum]") {
     host.quorum.on_device(device);
     CHECK(told("not served"));
   }
-  CHECK(host.quorum.troubles().size() == 1);
+  CHECK(host.quorum.problems().size() == 1);
   CHECK(host.quorum.device_digest() != alike);
   host.form(kWhole, host.members);
   host.run(seconds{2});

@@ -45,7 +45,7 @@ struct ApiFixture {
       hosts->power_on();
       hosts->run(sim::ms(5000));
     }
-    return {config, self, *hosts->domain.hosts[0]->loop, {}, ""};
+    return {config, self, *hosts->domain.hosts[0]->loop, {}};
   }
 
   [[nodiscard]] std::string disk_list_path() const { return storage.root + "/protected-disks"; }

@@ -1,4 +1,4 @@
-// The ladder at every boundary, against the rules as docs/proofs.md states them.
+// The ladder at every boundary, against the rules as docs/reference/proofs.md states them.
 #include <catch2/catch.hpp>
 
 #include "keeper_times.hpp"

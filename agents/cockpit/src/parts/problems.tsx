@@ -1,6 +1,6 @@
 import { href } from "../router";
 import { count } from "../text/format";
-import { SEVERITIES, unnamedGuests, type Problem } from "../views/problems";
+import { SEVERITIES, type Problem } from "../views/problems";
 import { Section, Words } from "./layout";
 import { GuestLink, HostLink } from "./links";
 import { StateLabel } from "./state";
@@ -15,7 +15,7 @@ function About({ problem, own }: { problem: Problem; own: string }) {
     ...problem.guests.map((name, index) => <GuestLink key={`g${index}`} name={name} domain={domain} />),
   ];
   if (links.length === 0) return problem.where;
-  const more = Math.max(links.length - MAX_LINKS, 0) + unnamedGuests(problem);
+  const more = Math.max(links.length - MAX_LINKS, 0) + problem.more_guests;
   return <span className="wd-inline">{links.slice(0, MAX_LINKS)}{more > 0 && `and ${more} more`}</span>;
 }
 
@@ -40,7 +40,7 @@ export function Problems({ problems, own, withDomains, omitted = 0 }: Props) {
     { title: "Severity", value: (row) => row.severity, order: (row) => SEVERITIES.indexOf(row.severity), render: (row) => <StateLabel state={row.severity} /> },
     ...(withDomains ? [domain] : []),
     { title: "About", value: (row) => row.where, render: (row) => <About problem={row} own={own} /> },
-    { title: "Problem", value: (row) => row.what, render: (row) => <Words text={row.what} /> },
+    { title: "Problem", value: (row) => `${row.what} [${row.id}]`, render: (row) => <><Words text={row.what} /> <span className="wd-quiet" title={`wardomctl explain ${row.id}`}>[{row.id}]</span></> },
     { title: "Remedy", value: (row) => row.do, render: (row) => <Words text={row.do} /> },
   ];
   return (

@@ -2,6 +2,8 @@ export const SEVERITIES = ["critical", "warning", "note"] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
 export interface Problem {
+  /** What `wardomctl explain` takes. */
+  id: string;
   severity: Severity;
   what: string;
   where: string;
@@ -9,6 +11,8 @@ export interface Problem {
   domain: string | null;
   hosts: string[];
   guests: string[];
+  /** How many guests it is about beyond those in `guests`. */
+  more_guests: number;
 }
 
 /** wardomd's findings about a guest, a migration or a maintenance. */
@@ -16,10 +20,4 @@ export interface Finding {
   id: string;
   why: string;
   fix: string | null;
-}
-
-/** How many guests a problem is about beyond those in `guests`. Only the end of `where` tells. */
-export function unnamedGuests({ where, guests }: Pick<Problem, "where" | "guests">): number {
-  const named = guests.join(", ");
-  return where.startsWith(named) ? Number(/^ and (\d+) more$/.exec(where.slice(named.length))?.[1] ?? 0) : 0;
 }

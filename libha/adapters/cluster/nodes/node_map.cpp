@@ -207,45 +207,37 @@ std::string NodeMap::missing_hosts() const {
 
 std::vector<core::Problem> NodeMap::findings() const {
   if (matches_.empty()) return {};
-  const auto& here = self_->name;
-  const std::string not_domain = "corosync's ring is not this domain: ";
-  const std::string install =
-      "put the domain's corosync.conf on this host, then `corosync-cfgtool -R`";
+  const auto here = core::about(self_->id);
   if (!usable())
-    return {{not_domain + "it has only " + describe(matches_.front().node) +
-                 ", so its quorum means nothing",
-             here, "put the domain's corosync.conf on this host, and restart corosync"}};
+    return {
+        {"ring-is-not-domain/alone"_problem, here, {{"node", describe(matches_.front().node)}}}};
   std::vector<core::Problem> found;
   if (const auto missing = missing_hosts(); !missing.empty())
-    found.push_back({not_domain + "its nodelist lacks " + missing, here, install});
+    found.push_back({"ring-is-not-domain"_problem, here, {{"missing", missing}}});
   std::string foreign;
   std::string renamed;
   for (const auto& one : matches_) {
     if (!concerns_domain(one) || (one.host != nullptr && !is_member(one.host)))
       append(foreign, describe(one.node));
     else if (one.host == nullptr)
-      found.push_back({one.doubt + "; Pacemaker cannot fence it", here, kAlignNodes});
+      found.push_back({"node-mismatch"_problem, here, {{"doubt", one.doubt}}});
     else if (one.host != one.by_id)
-      found.push_back({describe(one.node) + " is " + one.host->name + ", whose id is " +
-                           std::to_string(one.host->id.value),
-                       here, kAlignNodes});
+      found.push_back(
+          {"node-mismatch/id"_problem,
+           here,
+           {{"node", describe(one.node)}, {"match", one.host->name}, {"id", one.host->id.value}}});
     else if (one.by_name != nullptr && one.by_name != one.host)
-      found.push_back({describe(one.node) + " has the name of " + one.by_name->name + ", but is " +
-                           one.host->name + " by its id and address",
-                       here, "correct the node's name in corosync.conf"});
+      found.push_back({"node-mismatch/name"_problem,
+                       here,
+                       {{"node", describe(one.node)},
+                        {"match", one.host->name},
+                        {"namesake", one.by_name->name}}});
     else if (!one.node.name.empty() && one.node.name != one.host->name)
       append(renamed, describe(one.node) + " is " + one.host->name);
   }
   if (!foreign.empty())
-    found.push_back(
-        {"corosync's ring has nodes outside this domain, which fence_wardom cannot "
-         "fence from here: " +
-             foreign,
-         here, "add them to the domain, or give them a fence device of their own", true});
-  if (!renamed.empty())
-    found.push_back({"node names differ from wardom.toml and are matched by node id: " + renamed,
-                     here, "use the host's name with wardomctl, and the node's with Pacemaker",
-                     true});
+    found.push_back({"nodes-outside-domain"_problem, here, {{"nodes", foreign}}});
+  if (!renamed.empty()) found.push_back({"node-names-differ"_problem, here, {{"nodes", renamed}}});
   return found;
 }
 

@@ -202,15 +202,8 @@ std::vector<core::Problem> unconfirmed_outlets(const HostConfig& host) {
   std::vector<core::Problem> list;
   for (const auto& set : host.outlets)
     if (!set.confirmed)
-      list.push_back({"its outlets " + set.name +
-                          " are not confirmed as they are configured now, so they are never "
-                          "switched and prove nothing",
-                      host.name,
-                      "run `wardomctl host test-outlets " + host.name +
-                          "` on another host, or `wardomctl host confirm-outlets " + host.name +
-                          "` if you have traced the cables; then run `wardomctl config push` on "
-                          "that host",
-                      false, core::Scope::domain});
+      list.push_back(
+          {"outlets-unconfirmed"_problem, core::about(host.id), {{"outlets", set.name}}});
   return list;
 }
 

@@ -22,6 +22,7 @@
 #include "libha/base/proc/replace_file.hpp"
 #include "libha/wire/keeper_protocol.hpp"
 #include "libha/wire/layout.hpp"
+#include "libha/wire/released_text.hpp"
 
 namespace wardom::keeper_client {
 namespace {
@@ -178,7 +179,7 @@ class KeeperClient::Worker {
     fd_ = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (fd_ < 0 || ::connect(fd_, reinterpret_cast<sockaddr*>(&address), sizeof address) != 0)
       return lose(std::string("cannot reach wardom-keeper at ") + socket_ + ": " +
-                  std::strerror(errno) + "; is it running?");
+                  std::strerror(errno) + "; is it running?", VolumeFault::no_keeper);
     queue(wire::Hello{static_cast<std::int32_t>(::getpid()), run_});
     flush();
   }
@@ -192,7 +193,7 @@ class KeeperClient::Worker {
     sent_ = 0;
   }
 
-  void lose(const std::string& reason) {
+  void lose(const std::string& reason, VolumeFault fault = VolumeFault::other) {
     disconnect();
     for (auto& [ticket, read] : std::exchange(reads_, {})) answer_unreadable(ticket, read, reason);
     for (auto& [ticket, write] : std::exchange(writes_, {}))
@@ -205,7 +206,7 @@ class KeeperClient::Worker {
         word ? "wardom-keeper has ended: " + word->substr(0, wire::kMaxErrorBytes) : reason;
     if (why == reason_) return;
     reason_ = why;
-    events_.lost({why});
+    events_.lost({why, word ? VolumeFault::keeper_ended : fault});
   }
 
   void receive() {
@@ -352,7 +353,9 @@ class KeeperClient::Worker {
     events_.troubles(std::move(told));
   }
 
-  void take(wire::RefusedMessage& m) { lose("wardom-keeper: " + m.reason); }
+  void take(wire::RefusedMessage& m) {
+    lose("wardom-keeper: " + m.reason, wire::fault_of_refusal(m.reason));
+  }
 
   // Completes what has come so far with `unreadable`.
   void answer_unreadable(std::uint64_t ticket, ReadTicket& read, const std::string& why) {

@@ -101,9 +101,7 @@ Result<Turn> take_turn() {
 
 Result<void> check_no_push() {
   for (const auto lock : {RolloutLock::run, RolloutLock::step})
-    if (auto free = check_rollout_lock_free(lock);
-        !free && free.error().message.starts_with(kAnotherPush))
-      return free;
+    if (auto free = check_rollout_lock_free(lock); !free && is_lock_of_push(lock)) return free;
   return success();
 }
 

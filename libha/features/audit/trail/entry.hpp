@@ -1,4 +1,4 @@
-// One entry of the audit trail (docs/audit.md), and its JSON form.
+// One entry of the audit trail (docs/reference/audit.md), and its JSON form.
 #pragma once
 
 #include <array>

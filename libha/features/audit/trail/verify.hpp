@@ -16,7 +16,7 @@ struct Witness {
   std::vector<Head> heads;
 };
 
-// The result of the request "audit-verify" (docs/audit.md).
+// The result of the request "audit-verify" (docs/reference/audit.md).
 boost::json::object verify(const Folder& folder, const std::vector<Witness>& witnesses);
 
 }  // namespace wardom::audit

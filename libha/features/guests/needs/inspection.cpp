@@ -10,6 +10,7 @@
 
 #include "libha/adapters/libvirt/guestxml/bindings.hpp"
 #include "libha/core/base/named_disk.hpp"
+#include "libha/core/model/needs.hpp"
 #include "libha/features/guests/needs/image_header.hpp"
 #include "libha/features/guests/needs/libvirt_facts.hpp"
 #include "libha/features/guests/needs/path_probe.hpp"

@@ -2,5 +2,5 @@
 wardom_layer(guest_probes
   SOURCES definition_audit.cpp disk_guard.cpp guest_findings.cpp guest_needs.cpp need_problems.cpp
           need_sight.cpp start_guard.cpp up_watch.cpp
-  DEPENDS config core disk_copy guestdisks host_probes libvirt needs port proc
+  DEPENDS config core disk_copy guestdisks host_probes libvirt needs port proc text
   LIBRARIES Threads::Threads)

@@ -2,7 +2,7 @@
 
 #include <map>
 
-#include "libha/core/base/host_text.hpp"
+#include "libha/base/text/join.hpp"
 #include "libha/core/model/local_disks.hpp"
 #include "libha/core/model/needs.hpp"
 #include "libha/features/guests/needs/inspection.hpp"
@@ -12,43 +12,21 @@ namespace {
 
 constexpr std::chrono::seconds kNetworkLateWrites{30};
 
-std::string some_of(const std::vector<std::string>& words) {
-  constexpr std::size_t kMostNamed = 8;
-  std::string text;
-  for (std::size_t i = 0; i < words.size() && i < kMostNamed; ++i)
-    text += (i == 0 ? "" : ", ") + words[i];
-  if (words.size() > kMostNamed)
-    text += " and " + std::to_string(words.size() - kMostNamed) + " more";
-  return text;
-}
-
 void add_of_guest(const core::GuestView& view, std::vector<core::Problem>& problems) {
   const auto& guest = view.entry;
-  const auto check = "`wardomctl guest check " + guest.name + "`";
-  const auto protect = "`wardomctl guest protect " + guest.name;
+  const auto subject = core::about_guest(guest.name);
   if (need::has_kind(guest.needs, need::kSuspended))
-    problems.push_back(
-        {"recovery is suspended: its changed definition names what is not shared: " +
-             some_of(need::names(guest.needs, need::kUnsafe)),
-         guest.name,
-         view.owner != kNoHost
-             ? check + " on its host says how to share it; or accept it there with " + protect +
-                   " --waive NAME`"
-             : "bring its host back; or take its XML from `wardomctl guest show`, correct it, "
-               "define it on another host, and run " +
-                   protect + "` there"});
+    problems.push_back({view.owner != kNoHost ? "recovery-suspended"_problem
+                                              : "recovery-suspended/no-host"_problem,
+                        subject,
+                        {{"things", some_names(need::names(guest.needs, need::kUnsafe))}}});
   if (!guest.waived.empty())
     problems.push_back(
-        {"may not start on another host, or with other data; waived: " + some_of(guest.waived),
-         guest.name, check + " on its host says how to share it", true});
+        {"guest-has-waivers"_problem, subject, {{"things", some_names(guest.waived)}}});
   if (const HostId host = core::disk_host(guest); host != kNoHost)
-    problems.push_back({"cannot be restarted after its host's death: its disks are on " +
-                            core::host_text(host) + " alone",
-                        guest.name, check + " on its host says how to share them", true});
+    problems.push_back({"guest-has-local-disks"_problem, subject, {{"disk_host", host}}});
   if (const auto accepted = need::names(guest.needs, need::kAccepted); !accepted.empty())
-    problems.push_back(
-        {"was protected before this was checked, and other hosts may lack it: " + some_of(accepted),
-         guest.name, check + " on its host, then " + protect + "` again", true});
+    problems.push_back({"guest-unchecked"_problem, subject, {{"things", some_names(accepted)}}});
 }
 
 }  // namespace
@@ -67,15 +45,15 @@ std::vector<core::Problem> need_problems(const std::vector<core::GuestView>& gue
   // Under NFSv3 the restart does not come at all while the host stays dead.
   for (const auto& [keeper, names] : locked) {
     const auto remark = needs::image_lock_remark(keeper);
-    problems.push_back({remark.why, some_of(names), remark.fix, keeper == "nfs4"});
+    problems.push_back({"nfs-image-locks"_problem,
+                        core::about_guests(names),
+                        {{"what", remark.why}, {"remedy", remark.fix}},
+                        keeper == "nfs4"});
   }
   if (!on_network.empty() && late_writes.count() > 0 && late_writes < kNetworkLateWrites)
-    problems.push_back(
-        {"disks are on a network file system, where a dead host's write may land up "
-         "to 30 s late, but L_late is " +
-             wardom::to_text(Duration{late_writes}),
-         some_of(on_network), "run `wardomctl volume profile --l-late 30s`"});
-  core::set_scope(problems, core::Scope::domain);
+    problems.push_back({"late-writes-too-short"_problem,
+                        core::about_guests(on_network),
+                        {{"late_writes", Duration{late_writes}}}});
   return problems;
 }
 

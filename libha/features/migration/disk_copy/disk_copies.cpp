@@ -276,18 +276,16 @@ void DiskCopies::add_problems(const core::Member& member, Instant now,
       continue;
     std::string files;
     for (const auto& path : stale.paths)
-      if (!used_by_another(member, guest, path)) files.append(" '").append(path).append("'");
+      if (!used_by_another(member, guest, path))
+        files.append(files.empty() ? "'" : " '").append(path).append("'");
     if (files.empty()) continue;
-    const auto here = core::host_text(self_);
     const HostId current = view->entry.local_disks.host;
-    std::string remedy = "once you no longer want them, run on " + here + ": rm";
-    if (!runs_on_current_images(*view, member, now))
-      remedy = "keep them while it is not seen to run on " + core::host_text(current) + ":";
-    else if (stale.confirmed_by != current)
-      remedy = "keep them, and check its images on " + core::host_text(current) +
-               ", which does not confirm that they are still the files it created:";
-    problems.push_back({"has left stale images on " + here + ", and cannot migrate back there",
-                        view->entry.name, remedy.append(files), true});
+    problems.push_back({!runs_on_current_images(*view, member, now)
+                            ? "stale-images/not-running"_problem
+                        : stale.confirmed_by != current ? "stale-images/unconfirmed"_problem
+                                                        : "stale-images"_problem,
+                        core::about_guest(view->entry.name),
+                        {{"current", current}, {"files", files}}});
   }
 }
 

@@ -1,24 +1,16 @@
 // A problem as the console shows it (docs/internals/console-views.md).
 #pragma once
 
-#include <cstdint>
 #include <string>
-#include <vector>
+
+#include "libha/wire/shown_problem.hpp"
 
 namespace wardom::site {
 
-// The worst first.
-enum class Severity : std::uint8_t { critical, warning, note };
+using Severity = wire::ProblemSeverity;
 
-struct Problem {
-  Severity severity{Severity::warning};
-  std::string what;
-  std::string where;
-  std::string remedy;
+struct Problem : wire::ShownProblem {
   std::string domain{};  // empty: of the whole site
-  std::vector<std::string> hosts{};
-  std::vector<std::string> guests{};
-  friend bool operator==(const Problem&, const Problem&) = default;
 };
 
 }  // namespace wardom::site

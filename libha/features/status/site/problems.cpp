@@ -5,18 +5,20 @@
 #include <string>
 #include <utility>
 
-#include "libha/base/text/join.hpp"
-#include "libha/core/base/host_names.hpp"
 #include "libha/core/detect/proofs.hpp"
 #include "libha/core/model/no_lease.hpp"
+#include "libha/features/status/catalogue/speaker.hpp"
 
 namespace wardom::site {
 namespace {
 
-constexpr std::size_t kMostNamedGuests = 8;
-
 bool has_daemon(const HostSeen& host) {
   return host.state == HostState::alive || host.state == HostState::maintenance;
+}
+
+const char* verdict_text(core::HealthState state, bool in_force) {
+  if (in_force || state < core::HealthState::quarantined) return core::to_text(state);
+  return state == core::HealthState::evacuating ? "would be evacuated" : "would be quarantined";
 }
 
 class DomainProblems {
@@ -27,8 +29,7 @@ class DomainProblems {
   std::vector<Problem> find(const Geometry& geometry) && {
     const bool any_lives = std::ranges::any_of(domain_.hosts, lives, &HostSeen::state);
     if (domain_.config->id.value > geometry.domains) {
-      add(Severity::critical, "the state volume has no room for this domain's id",
-          "move to a larger volume: `wardomctl volume move`");
+      add({"volume-too-small"_problem});
       return std::move(list_);
     }
     if (!any_lives) add_no_living_host();
@@ -36,8 +37,7 @@ class DomainProblems {
     for (std::size_t i = 0; i < domain_.hosts.size(); ++i) {
       const auto& host = domain_.hosts[i];
       if (host.config->id.value > geometry.hosts)
-        add(host, Severity::warning, "the state volume has no room for its id",
-            "give it a lower id, or move to a larger volume: `wardomctl volume move`");
+        add(host, "volume-too-small/host"_problem);
       else if (any_lives)
         add_state(host);
       add_cells(host);
@@ -51,28 +51,21 @@ class DomainProblems {
   }
 
  private:
-  void add(Severity severity, std::string what, std::string remedy) {
-    const auto& name = domain_.config->name;
-    list_.push_back({severity, std::move(what), "domain " + name, std::move(remedy), name});
+  void add(core::Problem problem) {
+    problem.about.domain = domain_.config->id;
+    problem.arguments.emplace_back("there", on_a_member());
+    list_.push_back({catalogue::Speaker{config_}.show(problem), domain_.config->name});
   }
-  void add(const HostSeen& host, Severity severity, std::string what, std::string remedy) {
-    add(severity, std::move(what), std::move(remedy));
-    list_.back().where = host.config->name;
-    list_.back().hosts = {host.config->name};
+  void add(const HostSeen& host, core::ProblemId id, std::vector<core::Argument> arguments = {},
+           bool note = false) {
+    add({id, core::about(host.config->id), std::move(arguments), note});
   }
 
   // Who can say more.
   [[nodiscard]] std::string on_a_member() const {
-    if (domain_.decider != nullptr) return " on " + domain_.decider->name;
+    if (domain_.decider != nullptr) return "on " + domain_.decider->name;
     const auto found = std::ranges::find_if(domain_.hosts, has_daemon);
-    return found == domain_.hosts.end() ? " on a host of its domain" : " on " + found->config->name;
-  }
-
-  [[nodiscard]] std::string with_names(const std::string& text) const {
-    return core::with_host_names(text, [this](HostId id) {
-      const auto* host = config_.find_host(id);
-      return host == nullptr ? nullptr : &host->name;
-    });
+    return found == domain_.hosts.end() ? "on a host of its domain" : "on " + found->config->name;
   }
 
   void add_no_living_host() {
@@ -83,67 +76,42 @@ class DomainProblems {
       for (const auto& guest : host.guests) down += guest.state == GuestState::stopped ? 0 : 1;
     }
     const auto* guardian = config_.find_domain(domain_.config->guardian);
-    add(failed || down > 0 ? Severity::critical : Severity::warning,
-        "none of its hosts writes a disk heartbeat" +
-            (down == 0 ? "" : "; guests without a living host: " + std::to_string(down)),
-        "check their power, wardom-keeper there, and their path to the state volume; " +
-            (guardian == nullptr ? "it has no guardian, so no other domain starts its guests"
-                                 : "domain " + guardian->name +
-                                       " starts its guests once all its hosts are proved dead"));
+    add({failed || down > 0 ? "domain-silent"_problem : "domain-silent/idle"_problem,
+         {},
+         {{"guests_down", down == 0 ? "" : std::to_string(down)},
+          {"no_guardian", core::Flag{guardian == nullptr}},
+          {"guardian", guardian == nullptr ? "" : guardian->name}}});
   }
 
   void add_decision() {
-    if (domain_.decider == nullptr)
-      add(Severity::critical, "nobody decides, so no guest would be recovered",
-          "if this lasts, `wardomctl status`" + on_a_member() + " says why");
+    if (domain_.decider == nullptr) add({"no-decider/site"_problem});
     const auto* decision = domain_.decision;
     if (decision == nullptr) return;
-    if (decision->disarmed)
-      add(Severity::critical,
-          "disarmed by " + decision->disarmed->by +
-              ": what happens is reported, nothing is acted on",
-          "run `wardomctl arm`" + on_a_member() + " when the work is done");
+    if (decision->disarmed) add({"disarmed/site"_problem, {}, {{"by", decision->disarmed->by}}});
     if (!decision->groups.empty())
-      add(Severity::critical,
-          "is split into " + std::to_string(decision->groups.size()) +
-              " groups; one decides, the others keep their guests and start nothing",
-          "look at both networks between the groups; `wardomctl status`" + on_a_member() +
-              " names them");
+      add({"domain-split/site"_problem, {}, {{"groups", decision->groups.size()}}});
   }
 
   void add_state(const HostSeen& host) {
-    const auto why = "`wardomctl why " + host.config->name + "`" + on_a_member();
     if (host.verdict != nullptr)
-      add(host, Severity::critical,
-          std::string("dead (proof: ") + core::to_text(host.verdict->proof) + ")",
-          "repair it and see that it boots: it rejoins by itself, without its old guests; " + why +
-              " has the evidence");
+      add(host, "host-dead/site"_problem, {{"proof", core::to_text(host.verdict->proof)}});
     else if (host.state == HostState::silent)
-      add(host, Severity::critical, "silent: its disk heartbeat has stopped, and no verdict stands",
-          "look at the host, its BMC and its path to the state volume; " + why +
-              " says which proof is missing");
+      add(host, "host-suspect/site"_problem);
     else if (host.state == HostState::daemon_down)
-      add(host, Severity::warning, "daemon-down: its disk heartbeat goes on without wardomd",
-          "run `systemctl restart wardomd` there");
+      add(host, "host-daemon-down/site"_problem);
     else if (host.state == HostState::never_seen)
-      add(host, Severity::warning, "has never written to the state volume",
-          "start wardom-keeper and wardomd there, with the same wardom.toml and key");
+      add(host, "host-unknown/site"_problem);
     else if (const auto& table = host.trace->table().record;
              host.state == HostState::maintenance && table && table->maintenance)
-      add(host, Severity::note, "is in maintenance, by " + table->maintenance->by,
-          "run `wardomctl host maintenance off " + host.config->name + "`" + on_a_member() +
-              " when the work is done");
+      add(host, "host-in-maintenance"_problem, {{"by", table->maintenance->by}});
   }
 
   void add_cells(const HostSeen& host) {
     const auto add_cell = [&](const auto& cell) {
       if (cell.state == wire::ExtentState::unknown_version)
-        add(host, Severity::warning, "writes a format level that this host does not speak",
-            "upgrade Wardom on this host");
+        add(host, "older-release/site"_problem);
       else if (!cell.fault.empty())
-        add(host, Severity::critical,
-            "a cell of the state volume cannot be relied upon: " + cell.fault,
-            "run `wardomctl volume check`; nothing is assigned in its domain meanwhile");
+        add(host, "volume-damaged/site"_problem, {{"cell", cell.fault}});
       return cell.fault.empty();
     };
     const auto& trace = *host.trace;
@@ -153,6 +121,7 @@ class DomainProblems {
 
   // One problem for the guests of a host that are down for the same reason.
   void add_guests(const HostSeen& host) {
+    const std::vector last_host{host.config->id};
     std::vector<std::string> unplaced;
     std::vector<std::string> lost;
     for (const auto& [record, state, held] : host.guests) {
@@ -163,30 +132,12 @@ class DomainProblems {
       else if (state == GuestState::lost)
         lost.push_back(record->name);
       else
-        add_down(
-            host, {record->name},
-            "down: given up by " + host.config->name +
-                (record->reason.empty() ? "" : ": " + with_names(record->reason)),
-            "if it does not start by itself, `wardomctl why GUEST`" + on_a_member() + " says why");
+        add({"guest-lost/site-given-up"_problem,
+             {last_host, {record->name}},
+             {{"reason", core::Phrase{record->reason}}}});
     }
-    add_down(host, unplaced, "down: no host of the domain can take it",
-             "bring up a host that can; `wardomctl why GUEST`" + on_a_member() +
-                 " says what is missing");
-    add_down(host, lost, "without a living host: the last one was " + host.config->name,
-             "Wardom starts guests elsewhere once their host is proved dead, if the domain is "
-             "armed; `wardomctl why GUEST`" +
-                 on_a_member() + " says what is waited for");
-  }
-
-  void add_down(const HostSeen& host, std::vector<std::string> guests, std::string what,
-                std::string remedy) {
-    if (guests.empty()) return;
-    const auto more = guests.size() - std::min(guests.size(), kMostNamedGuests);
-    guests.resize(guests.size() - more);
-    add(host, Severity::critical, std::move(what), std::move(remedy));
-    list_.back().where =
-        joined(guests) + (more == 0 ? "" : " and " + std::to_string(more) + " more");
-    list_.back().guests = std::move(guests);
+    if (!unplaced.empty()) add({"guest-fits-nowhere/site"_problem, {last_host, unplaced}});
+    if (!lost.empty()) add({"guest-lost/site"_problem, {last_host, lost}});
   }
 
   void add_links(const HostSeen& host, std::size_t index) {
@@ -201,46 +152,35 @@ class DomainProblems {
       storage = storage || slot->sees_storage.test(index);
     }
     if (!others || (mgmt && storage)) return;
-    if (!mgmt && !storage)
-      return add(host, Severity::critical, "isolated: no other host hears it on either network",
-                 "look at both its links, and whether it has the same wardom.toml and key");
-    add(host, Severity::warning,
-        mgmt ? "storage-lost: no other host hears it on the storage network"
-             : "mgmt-lost: no other host hears it on the management network",
-        "check that link's cable, interface and switch port on " + host.config->name);
+    if (!mgmt && !storage) return add(host, "host-isolated/site"_problem);
+    add(host, "link-down/site"_problem,
+        {{"state", mgmt ? "storage-lost" : "mgmt-lost"},
+         {"network", mgmt ? "storage" : "management"}});
   }
 
   void add_lease(const HostSeen& host) {
     const auto& slot = host.trace->slot().record;
     if (!slot) return;
     if (in_planned_hold(*slot))
-      add(host, Severity::critical,
-          "has not come back from a planned hold: its guests are unprotected",
-          "see `systemctl status wardom-keeper` there");
+      add(host, "hold-not-ended/site"_problem);
     else if (slot->state == SlotState::up && slot->w_ms == 0 && !says(*slot, NoLease::idle))
-      add(host, Severity::warning, "holds no lease, so its silence proves nothing",
-          slot->held != 0
-              ? "it holds for a change of the volume, which `wardomctl volume show` names"
-              : "if wardom.toml has no [watchdog], add one; else `wardomctl status` there says "
-                "why");
+      add(host, slot->held != 0 ? "no-lease/held"_problem : "no-lease"_problem);
   }
 
   void add_rulings(const HostSeen& host) {
     const auto* decision = domain_.decision;
     if (decision == nullptr) return;
-    const auto& name = host.config->name;
     for (const auto& bmc : decision->lying_bmcs)
       if (bmc.host == host.config->id && bmc.lies() &&
           bmc.boot == host.trace->slot().incarnation.number)
-        add(host, Severity::warning, "its BMC has read off while it ran, and proves nothing",
-            "mend the BMC, then run `wardomctl host trust-bmc " + name + "`" + on_a_member());
+        add(host, "bmc-distrusted/site"_problem);
     const auto* ruling = decision->health.find(host.config->id);
     const auto& table = host.trace->table().record;
     if (ruling == nullptr || ruling->called < core::HealthState::watch || !table) return;
-    add(host, ruling->called == core::HealthState::watch ? Severity::note : Severity::warning,
-        std::string("health: ") + core::to_text(ruling->state) +
-            (decision->health.in_force ? "" : " (advice)") + ": " + table->gravest_finding,
-        "see `wardomctl health " + name + "`" + on_a_member());
+    add(host, "host-unhealthy/site"_problem,
+        {{"verdict", verdict_text(ruling->state, decision->health.in_force)},
+         {"why", table->gravest_finding}},
+        ruling->called == core::HealthState::watch);
   }
 
   const DomainSeen& domain_;

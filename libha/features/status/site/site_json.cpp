@@ -99,15 +99,10 @@ std::string as_utf8(std::string_view text) {
   return input::is_utf8(text) ? std::string(text) : input::latin1_to_utf8(text);
 }
 
-const char* to_text(Severity severity) {
-  constexpr std::array kWords{"critical", "warning", "note"};
-  return kWords.at(static_cast<std::size_t>(severity));
-}
-
 json::object severity_counts(const std::vector<Problem>& problems) {
   json::object counts;
   for (const auto severity : {Severity::critical, Severity::warning, Severity::note})
-    counts[to_text(severity)] = std::ranges::count(problems, severity, &Problem::severity);
+    counts[wire::to_text(severity)] = std::ranges::count(problems, severity, &Problem::severity);
   return counts;
 }
 
@@ -163,13 +158,15 @@ std::string guest_rows(const Picture& picture) {
 }
 
 json::object to_json(const Problem& problem) {
-  return {{"severity", to_text(problem.severity)},
+  return {{"id", problem.id},
+          {"severity", wire::to_text(problem.severity)},
           {"what", as_utf8(problem.what)},
           {"where", as_utf8(problem.where)},
           {"do", as_utf8(problem.remedy)},
           {"domain", problem.domain.empty() ? json::value() : json::value(problem.domain)},
           {"hosts", utf8_list(problem.hosts)},
-          {"guests", utf8_list(problem.guests)}};
+          {"guests", utf8_list(problem.guests)},
+          {"more_guests", problem.more_guests}};
 }
 
 }  // namespace wardom::site

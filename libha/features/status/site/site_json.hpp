@@ -22,7 +22,6 @@ std::string host_rows(const Picture& picture);
 std::string guest_rows(const Picture& picture);
 boost::json::object to_json(const Problem& problem);
 boost::json::object severity_counts(const std::vector<Problem>& problems);
-const char* to_text(Severity severity);
 
 // The text itself if it is UTF-8, as JSON needs; else it is read as Latin-1.
 std::string as_utf8(std::string_view text);

@@ -1,11 +1,11 @@
 #include "libha/features/timeline/history/incident.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <string_view>
 
 #include "libha/features/timeline/history/observation.hpp"
+#include "libha/wire/released_text.hpp"
 #include "libha/wire/step_proof.hpp"
 
 namespace wardom::history {
@@ -58,26 +58,10 @@ void take_step(const wire::StepMessage& step, GuestSteps& guest) {
   }
 }
 
-// The time that follows these words in a yield's reason: "10.0 s", "400ms", "3s" or "2m".
-std::optional<std::int64_t> ms_after(std::string_view words, std::string_view text) {
-  constexpr double kLongest = 1e9;
-  const auto at = text.rfind(words);
-  if (at == std::string_view::npos) return std::nullopt;
-  text.remove_prefix(at + words.size());
-  double number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc{} || !(number >= 0 && number < kLongest)) return std::nullopt;
-  const std::string_view unit(end, text.data() + text.size());
-  const double scale = unit.starts_with("ms") ? 1 : unit.starts_with('m') ? 60'000 : 1000;
-  return static_cast<std::int64_t>(number * scale);
-}
-
 // An isolated host cannot tell when it stopped the guest. Its yield says how long it had been
 // isolated by then, and that began after it was last heard.
 WallTime stop_in_isolation(const wire::StepMessage& yield, WallTime last_heard) {
-  const auto isolated = ms_after(": isolated for ", yield.text);
-  const auto waited = isolated ? ms_after(", killed after ", yield.text) : std::nullopt;
-  return std::min(yield.at, WallTime{last_heard.ms + isolated.value_or(0) + waited.value_or(0)});
+  return std::min(yield.at, WallTime{last_heard.ms + wire::ms_until_isolated_stop(yield)});
 }
 
 // What the steps say about the host, for all of its guests.

@@ -1,11 +1,10 @@
 #include "libha/features/timeline/history/incident_cause.hpp"
 
 #include <algorithm>
-#include <array>
-#include <string_view>
 #include <utility>
 
 #include "libha/features/timeline/history/observation.hpp"
+#include "libha/wire/released_text.hpp"
 #include "libha/wire/step_proof.hpp"
 
 namespace wardom::history {
@@ -59,19 +58,26 @@ std::pair<const char*, const char*> words_of(Kind cause) {
   return {"unknown", "not on record"};
 }
 
-// Format level 1 has a yield's reason only as this text (core/guests/stopper.cpp).
-Kind cause_of_yield(std::string_view text) {
-  static constexpr auto kReasons = std::to_array<std::pair<std::string_view, Kind>>({
-      {": isolated ", Kind::isolation},
-      {": has crashed:", Kind::guest_crash},
-      {": is paused by an I/O error", Kind::guest_io_error},
-      {": has shut down by itself:", Kind::guest_shutdown},
-      {": its host shuts down:", Kind::host_shutdown},
-      {" for maintenance", Kind::maintenance},
-      {": killed when this host's lease ended", Kind::lease_end},
-  });
-  for (const auto& [words, cause] : kReasons)
-    if (text.find(words) != std::string_view::npos) return cause;
+Kind incident_of(wire::YieldCause cause) {
+  using enum wire::YieldCause;
+  switch (cause) {
+    case isolation:
+      return Kind::isolation;
+    case crash:
+      return Kind::guest_crash;
+    case io_error:
+      return Kind::guest_io_error;
+    case shutdown:
+      return Kind::guest_shutdown;
+    case host_shutdown:
+      return Kind::host_shutdown;
+    case maintenance:
+      return Kind::maintenance;
+    case lease_end:
+      return Kind::lease_end;
+    case unknown:
+      break;
+  }
   return Kind::unknown;
 }
 
@@ -86,10 +92,10 @@ Kind cause_of_silence(const Steps& steps, const wire::StepMessage& verdict) {
     if (is(*step, Observation::booted)) booted = true;
     // Outlets read on whether their host hangs or its cord is out.
     if (step->step == core::Step::power_off)
-      return on || step->text.find("outlets ") == std::string::npos ? Kind::hang : Kind::silence;
+      return on || !wire::switches_outlets(*step) ? Kind::hang : Kind::silence;
     if (step->step != core::Step::power || off) continue;
-    if (step->text.find(" reads off") != std::string::npos) off = step->at;
-    if (step->text.find(" reads on") != std::string::npos) on = true;
+    if (wire::reads_on(*step) == false) off = step->at;
+    if (wire::reads_on(*step) == true) on = true;
   }
   const auto proof = wire::proof_of(verdict);
   const bool off_at_once = off && last_sign && off->ms - last_sign->ms <= kOffAtOnceMs;
@@ -131,7 +137,7 @@ IncidentCause cause_of(const Steps& steps) {
   if (ground == steps.end()) return Kind::unknown;
   const auto storage = storage_story(steps);
   if (storage.killed) return storage.lost ? Kind::storage_loss : Kind::lease_end;
-  if ((*ground)->step == core::Step::yielded) return cause_of_yield((*ground)->text);
+  if ((*ground)->step == core::Step::yielded) return incident_of(wire::cause_of_yield(**ground));
   WallTime last_sign = (*ground)->at;
   for (auto at = steps.begin(); at != ground; ++at) {
     if ((*at)->step == core::Step::fence) return Kind::fencing;

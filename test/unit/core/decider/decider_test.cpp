@@ -101,7 +101,7 @@ TEST_CASE("a_former_decider_names_no_guest_that_it_could_not_place", "[decider]"
   const auto first = c.catch_up();
   c.decider.on_written({first.ticket, {}, true, Sequence{1}, ""}, c.turn(40));
   const auto unplaced = [&] {
-    return std::ranges::count(c.decider.problems(at(5000)), "vm1", &Problem::where);
+    return std::ranges::count(c.decider.problems(at(5000)), about_guest("vm1"), &Problem::about);
   };
   for (const int ms : {5000, 5010, 5020}) {  // the third host is no longer heard
     c.read_all(ms);
@@ -119,7 +119,7 @@ TEST_CASE("nothing_is_decided_on_a_volume_with_newer_decisions", "[decider]") {
   c.read_all(20);
   c.tick(20);
   CHECK_FALSE(c.decider.deciding());
-  CHECK(c.decider.problems(at(20)).at(0).where == "state volume");
+  CHECK(c.decider.problems(at(20)).at(0).id == "decisions-newer-than-lock"_problem);
 }
 
 TEST_CASE("a_decider_stops_without_the_lock_or_with_a_verdict_on_itself", "[decider]") {

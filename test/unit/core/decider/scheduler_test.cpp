@@ -3,6 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "core/decider_samples.hpp"
+#include "test/support/problem_words.hpp"
 
 using namespace wardom;
 using namespace wardom::core;
@@ -66,7 +67,7 @@ TEST_CASE("an_unplaced_guest_backs_off_until_a_host_becomes_fit", "[scheduler]")
   CHECK(c.scheduler.next_deadline() == at(100) + kPlacementPause);
   c.run_round(5100);
   CHECK(c.scheduler.next_deadline() == at(5100) + 2 * kPlacementPause);
-  CHECK(c.scheduler.problems(true).at(0).where == "vm1");
+  CHECK(in_words(c.scheduler.problems(true).at(0)).where == "vm1");
   c.hear(kThird, 6000);
   c.run_round(6000);
   CHECK(c.assignments.any_to(kThird));
@@ -102,7 +103,8 @@ TEST_CASE("a_guest_that_was_refused_is_named_with_the_reason", "[scheduler]") {
   refused.recovery = verdict_on(kPeer).recovery;
   c.give(kThird, refused, 90);
   c.run_round(100);
-  CHECK(c.scheduler.problems(true).at(0).what.ends_with("; host 3: Cannot access storage file"));
+  CHECK(in_words(c.scheduler.problems(true).at(0))
+            .what.ends_with("; host 3: Cannot access storage file"));
 }
 
 TEST_CASE("unplaced_guests_are_listed_by_priority", "[scheduler]") {

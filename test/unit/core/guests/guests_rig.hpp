@@ -10,6 +10,7 @@
 
 #include "libha/core/guests/guest_orders.hpp"
 #include "libha/core/guests/target.hpp"
+#include "test/support/problem_words.hpp"
 #include "test/unit/core/core_samples.hpp"
 
 namespace wardom::core::sample {
@@ -267,10 +268,10 @@ struct GuestsRig : GuestsWorld {
 };
 
 template <class Part>
-std::vector<Problem> problems_of(const Part& part) {
+std::vector<wire::ShownProblem> problems_of(const Part& part) {
   std::vector<Problem> list;
   part.add_problems(list);
-  return list;
+  return in_words(list);
 }
 
 }  // namespace wardom::core::sample

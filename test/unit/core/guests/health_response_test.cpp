@@ -80,7 +80,7 @@ TEST_CASE_METHOD(EvacuatingRig, "a_guest_that_cannot_leave_live_stays_and_is_nam
   CHECK(orders.asks.empty());
   const auto problems = problems_of(evacuator);
   REQUIRE(problems.size() == 1);
-  CHECK(mentions(problems[0].what, "which is ill, and stays"));
+  CHECK(mentions(problems[0].what, "which is unhealthy, and stays"));
   CHECK(mentions(problems[0].remedy, "--restart"));
 }
 
@@ -166,7 +166,7 @@ TEST_CASE_METHOD(EvacuatingRig, "the_remedy_fits_the_obstacle", "[health_respons
     return problems_of(evacuator).at(0).remedy;
   };
   CHECK(remedy({.guest = kWeb, .why = "memory", .no_target = true}).starts_with("make room"));
-  CHECK(remedy({kWeb, "libvirt: no", 1}).starts_with("mend that"));
+  CHECK(remedy({kWeb, "libvirt: no", 1}).starts_with("fix that"));
   CHECK(mentions(remedy({kWeb, "it was cancelled", 1, true}),
                  "10 min after the cancel, or at once by `wardomctl guest migrate"));
 }

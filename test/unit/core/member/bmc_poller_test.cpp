@@ -2,6 +2,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "test/support/problem_words.hpp"
 #include "test/unit/core/member/member_rig.hpp"
 
 namespace wardom::core::sample {
@@ -62,7 +63,7 @@ TEST_CASE("outlets_that_have_silenced_another_host_are_a_problem") {
   CHECK(evidence.of(kPeer).outlets[0].readings.silenced == kThird);
   std::vector<Problem> problems;
   rig.bmcs.add_problems(problems, as_decider(), at(8000));
-  CHECK(std::ranges::any_of(problems, [](const Problem& one) {
+  CHECK(std::ranges::any_of(in_words(problems), [](const auto& one) {
     return one.what.find("outlets a:2 went off") != std::string::npos &&
            one.remedy.starts_with("switch those outlets on again");
   }));
@@ -111,9 +112,10 @@ TEST_CASE("a_bmc_that_refuses_is_not_called_silent_and_has_its_own_remedy") {
                     rig.turn(0));
   std::vector<Problem> problems;
   rig.bmcs.add_problems(problems, as_decider(), at(12'000));
-  CHECK(problems.at(0).what == "its BMC has been unusable for 12 s: IPMI at b2: it refuses");
-  CHECK(problems.at(0).where == "host 2");
-  CHECK(problems.at(0).remedy.starts_with("correct it; until then"));
+  CHECK(in_words(problems.at(0)).what ==
+        "its BMC has been unusable for 12 s: IPMI at b2: it refuses");
+  CHECK(in_words(problems.at(0)).where == "host 2");
+  CHECK(in_words(problems.at(0)).remedy.starts_with("correct it; until then"));
 }
 
 TEST_CASE("a_host_without_a_bmc_has_none_that_does_not_answer") {

@@ -2,6 +2,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "test/support/problem_words.hpp"
 #include "test/unit/core/member/member_rig.hpp"
 
 namespace wardom::core::sample {
@@ -16,7 +17,7 @@ TEST_CASE("isolation_responses_begin_after_an_unbroken_delay") {
   timer.update(true, at(6000));
   CHECK(timer.next_deadline(at(6000)) == at(15'000));
   CHECK_FALSE(timer.expired(at(14'999)));
-  CHECK(mentions(timer.problem(at(14'999)).value().what, "begin 10s after"));
+  CHECK(mentions(in_words(timer.problem(at(14'999)).value()).what, "begin 10s after"));
   CHECK(timer.expired(at(16'000)) == seconds{11});
   CHECK(timer.next_deadline(at(16'000)) == Instant::never());
 }

@@ -3,6 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "core/decider_samples.hpp"
+#include "test/support/problem_words.hpp"
 #include "test/unit/core/member/member_rig.hpp"
 
 namespace wardom::core::sample {
@@ -63,7 +64,7 @@ TEST_CASE("a_change_of_a_peers_file_is_reported_once") {
   std::vector<Problem> problems;
   membership.add_file_problems(problems);
   REQUIRE(problems.size() == 1);
-  CHECK(mentions(problems[0].what, "both name the same hosts"));
+  CHECK(mentions(in_words(problems[0]).what, "both name the same hosts"));
 }
 
 TEST_CASE("a_new_host_waits_for_the_silent_hosts_of_the_directory") {
@@ -76,9 +77,10 @@ TEST_CASE("a_new_host_waits_for_the_silent_hosts_of_the_directory") {
     membership.add_directory_problems(problems, at(ms));
     return problems;
   };
-  CHECK(mentions(problems_at(0).at(0).what, "it is not heard"));
+  CHECK(mentions(in_words(problems_at(0).at(0)).what, "it is not heard"));
   rig.hear(kThird, 0);
-  CHECK(mentions(problems_at(0).at(0).what, "silent, or with another wardom.toml: host 2"));
+  CHECK(
+      mentions(in_words(problems_at(0).at(0)).what, "silent, or with another wardom.toml: host 2"));
   CHECK(membership.wanted_directory(rig.decider, at(0)).empty());
   rig.hear(kPeer, 0);
   CHECK(problems_at(0).empty());
@@ -89,9 +91,9 @@ TEST_CASE("a_new_host_waits_for_room_in_the_directory") {
   CHECK(c.membership.wanted_directory(c.decider, at(40)) == c.lock.value.directory);
   std::vector<Problem> problems;
   c.membership.add_directory_problems(problems, at(40));
-  CHECK(problems.at(0).where == "host 3");
-  CHECK(mentions(problems.at(0).what, "full with 128 hosts"));
-  CHECK(mentions(problems.at(0).what, "removed from wardom.toml: host 4, host 5"));
+  CHECK(in_words(problems.at(0)).where == "host 3");
+  CHECK(mentions(in_words(problems.at(0)).what, "full with 128 hosts"));
+  CHECK(mentions(in_words(problems.at(0)).what, "removed from wardom.toml: host 4, host 5"));
 
   c.tables[HostId{4}].guests.clear();
   c.read_all(50);

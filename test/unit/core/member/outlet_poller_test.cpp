@@ -4,6 +4,7 @@
 
 #include "core/decider_samples.hpp"
 #include "libha/core/base/host_text.hpp"
+#include "test/support/problem_words.hpp"
 
 using namespace wardom;
 using namespace wardom::core;
@@ -97,9 +98,10 @@ TEST_CASE("outlets_that_cannot_be_read_become_a_problem_after_a_while", "[outlet
   c.poller.add_problems(problems, at(10'000));
   REQUIRE(problems.size() == 1);
   const auto self = host_text(kSelf);
-  CHECK(problems[0].what ==
+  CHECK(in_words(problems[0]).what ==
         "its outlets a:2, polled from " + self + ", cannot be read: a:2: login refused");
-  CHECK_THAT(problems[0].remedy, Catch::Contains("on " + self) && Catch::Contains("secret_files"));
+  CHECK_THAT(in_words(problems[0]).remedy,
+             Catch::Contains("on " + self) && Catch::Contains("secret_files"));
 }
 
 TEST_CASE("a_power_off_is_withdrawn_once_when_its_reason_has_gone", "[outlets]") {

@@ -1,5 +1,4 @@
-// The audit trail and the console recognise some notes and problems by their words. Here the real
-// producers write them, so that a rewording fails.
+// What the audit trail and the console make of the notes and problems of the real producers.
 #include <algorithm>
 #include <catch2/catch.hpp>
 #include <chrono>
@@ -13,7 +12,7 @@
 #include "libha/core/member/member_status.hpp"
 #include "libha/core/model/no_lease.hpp"
 #include "libha/features/audit/audit_entries.hpp"
-#include "libha/features/status/problem_kinds.hpp"
+#include "test/support/problem_words.hpp"
 #include "test/unit/core/decider_samples.hpp"
 #include "test/unit/core/member/member_rig.hpp"
 
@@ -23,16 +22,17 @@ namespace {
 // The action of the only note; empty: it is not recorded.
 std::string audited_as(const Orders& orders) {
   REQUIRE(orders.notes.size() == 1);
-  const auto entry = daemon::note_entry(orders.notes.front());
+  auto note = orders.notes.front();
+  note.text = "nonsense";
+  const auto entry = daemon::note_entry(note);
   return entry ? entry->action : "";
 }
 
-void check_all_stop_recovery(std::vector<Problem> problems, std::size_t count) {
+void check_all_stop_recovery(const std::vector<Problem>& problems, std::size_t count) {
   CHECK(problems.size() == count);
-  for (auto& problem : problems) {
+  for (const auto& problem : in_words(problems)) {
     CAPTURE(problem.what);
-    problem.where.clear();
-    CHECK(daemon::stops_recovery(problem));
+    CHECK(problem.severity == wire::ProblemSeverity::critical);
   }
 }
 
@@ -100,10 +100,10 @@ TEST_CASE_METHOD(Cluster, "a_disarmed_or_split_domain_is_critical") {
 
 TEST_CASE_METHOD(MemberRig, "a_hold_is_critical_and_its_remedy_is_not_the_watchdog") {
   lease.on_lost({"no path"}, turn(0));
-  CHECK_FALSE(daemon::tells_of_hold(lease.volume_problem().value().what));
-  lease.on_lost({"/v: is held for planned work"}, turn(0));
+  CHECK(lease.volume_problem().value().id == "volume-unusable"_problem);
+  lease.on_lost({"/v: is held", VolumeFault::planned_hold}, turn(0));
   std::vector problems{lease.volume_problem().value()};
-  CHECK(daemon::tells_of_hold(problems.front().what));
+  CHECK(problems.front().id == "volume-held"_problem);
 
   const auto holds = [&](HostId host, NoLease reason) {
     auto seen = slot(host, 1);
@@ -115,9 +115,9 @@ TEST_CASE_METHOD(MemberRig, "a_hold_is_critical_and_its_remedy_is_not_the_watchd
   };
   holds(kPeer, NoLease::hold_acknowledged);
   check_all_stop_recovery(problems, 2);
-  CHECK(mentions(problems.back().remedy, "volume resume"));
+  CHECK(mentions(in_words(problems.back()).remedy, "volume resume"));
   holds(kThird, NoLease::unspecified);  // for a move
-  CHECK(mentions(problems.back().remedy, "volume show"));
+  CHECK(mentions(in_words(problems.back()).remedy, "volume show"));
 }
 
 TEST_CASE_METHOD(MemberRig, "an_outage_of_the_volume_is_critical") {

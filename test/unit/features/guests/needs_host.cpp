@@ -3,6 +3,7 @@
 #include "libha/features/guests/needs/host_check.hpp"
 #include "libha/features/guests/needs/kernel_facts.hpp"
 #include "libha/features/guests/probes/need_problems.hpp"
+#include "test/support/problem_words.hpp"
 #include "test/unit/features/guests/needs_fixture.hpp"
 
 using namespace wardom;
@@ -112,18 +113,19 @@ TEST_CASE_METHOD(Storage, "keep_an_unsafe_definition_on_its_host") {
   CHECK(needs::start_refusal(site, entry, kOther).has_value());
   CHECK_FALSE(needs::start_refusal(site, entry, kOwner).has_value());
   CHECK(has(need::carry_over(entry.needs, {}, entry.guest), "machine:recovery-suspended"));
-  const auto problems = daemon::need_problems({{entry, kOwner}}, std::chrono::seconds{10});
+  const auto problems =
+      in_words(daemon::need_problems({{entry, kOwner}}, std::chrono::seconds{10}));
   REQUIRE(problems.size() == 1);
-  CHECK_FALSE(problems[0].note);
+  CHECK_FALSE(problems[0].is_note());
   CHECK_THAT(problems[0].what, Catch::Contains("suspended") && Catch::Contains(local + "/a"));
 }
 
 TEST_CASE_METHOD(Storage, "name_a_late_write_bound_that_is_too_short_for_nfs") {
   const std::vector<core::GuestView> guests{{entry_of(*this, guest(disk(nfs + "/a"))), kOwner}};
-  const auto too_short = daemon::need_problems(guests, std::chrono::seconds{10});
+  const auto too_short = in_words(daemon::need_problems(guests, std::chrono::seconds{10}));
   REQUIRE(too_short.size() == 2);
-  CHECK(too_short[0].note);  // the image lock
-  CHECK_FALSE(too_short[1].note);
+  CHECK(too_short[0].is_note());  // the image lock
+  CHECK_FALSE(too_short[1].is_note());
   CHECK_THAT(too_short[1].remedy, Catch::Contains("volume profile --l-late 30s"));
   CHECK(daemon::need_problems(guests, std::chrono::seconds{30}).size() == 1);
 }

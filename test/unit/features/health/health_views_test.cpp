@@ -50,7 +50,7 @@ struct Examined {
   }
   sim::Host& host() { return *two.domain.hosts[0]; }
   Sight sight() {
-    Sight sight{config, *config.find_host(host().id), *host().loop, {}, ""};
+    Sight sight{config, *config.find_host(host().id), *host().loop, {}};
     sight.health = &intake;
     return sight;
   }
@@ -133,7 +133,7 @@ TEST_CASE_METHOD(Examined, "host_report_carries_the_gravest_findings") {
   CHECK(sent.health.omitted == core::kMaxFindings - wire::kMaxSummaryFindings);
   const auto bytes = wire::encode_host_report(sent);
   wire::Reader in(bytes);
-  CHECK(wire::read_host_report(in) == sent);
+  CHECK(wire::read_host_report(in, sent.with_ids) == sent);
   CHECK(own_health(sight()).at("hosts").at(0).at("findings").as_array().size() ==
         core::kMaxFindings);
 }

@@ -20,6 +20,7 @@
 #include "libha/features/migration/migration_targets.hpp"
 #include "libha/features/migration/migration_terms.hpp"
 #include "libha/features/migration/migrations.hpp"
+#include "test/support/problem_words.hpp"
 #include "test/unit/features/guests/needs_fixture.hpp"
 #include "test/unit/features/status/views_fixture.hpp"
 
@@ -176,7 +177,7 @@ struct MigrationRig final : RelayLink {
   json::value copy;  // the last that n2 has got
 
   CoreRequests requests{
-      [this] { return Sight{config, *config.find_host(kSource), *host.loop, {}, ""}; },
+      [this] { return Sight{config, *config.find_host(kSource), *host.loop, {}}; },
       [this](core::Input input) { inputs.push_back(std::move(input)); }};
   Relay relay{*this, [this](const json::object& request, const control::Answer& answer) {
                 if (request.at("do") == "migration-records")
@@ -252,9 +253,11 @@ TEST_CASE("applied_move_is_recorded_with_its_reason_and_told_for_an_hour") {
   CHECK(rig.result("moved").at(0).at("reason") == "n1 is crowded");
   const auto ended = rig.host.loop->now().wall.ms;
   const auto note = [&](Duration after) {
-    return applied_note(rig.parts->tracker.all(), "n1", WallTime{ended + whole_ms(after)});
+    return applied_note(rig.parts->tracker.all(), rig.config.hosts.front(),
+                        WallTime{ended + whole_ms(after)});
   };
-  CHECK_THAT(note({}).value_or(core::Problem{}).what, Contains(rig.guest.name + " to n2"));
+  CHECK_THAT(in_words(note({}).value_or(core::Problem{})).what,
+             Contains(rig.guest.name + " to n2"));
   CHECK_FALSE(note(kBalancedLately + std::chrono::minutes{1}));
 }
 

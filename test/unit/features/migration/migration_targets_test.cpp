@@ -23,7 +23,7 @@ struct Leaving {
     guest.name = "g";
     guest.memory_kib = 1024;
   }
-  Sight sight() { return {config, config.hosts.front(), *two.domain.hosts[0]->loop, {}, ""}; }
+  Sight sight() { return {config, config.hosts.front(), *two.domain.hosts[0]->loop, {}}; }
 
   // Ids: "!" before a refusal, "?" before a remark.
   static std::string ids(const preflight::Findings& findings) {

@@ -79,7 +79,7 @@ TEST_CASE("each_fault_of_another_domain_is_a_problem") {
   CHECK_THAT(site.problems(5), Contains("critical domain d6: nobody decides"));
   CHECK_THAT(site.problems(6), Contains("critical n26: a cell of the state volume cannot"));
   CHECK_THAT(site.problems(7),
-             Contains("warning n30: health: quarantined (advice): power supply 2 has failed") &&
+             Contains("warning n30: health: would be quarantined: power supply 2 has failed") &&
                  Contains("warning n31: mgmt-lost"));
   CHECK_THAT(site.problems(8), Contains("given up by n34: libvirt") && Contains("no host of the"));
   CHECK(site.problems(9) ==

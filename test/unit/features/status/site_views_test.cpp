@@ -34,7 +34,11 @@ struct LiveFixture {
   }
   Sight sight() {
     ++renderings;
-    return {config, config.hosts[0], *hosts.domain.hosts[0]->loop, {}, trouble};
+    Sight sight{config, config.hosts[0], *hosts.domain.hosts[0]->loop, {}};
+    if (!trouble.empty())
+      sight.problems = {
+          {"host-disk-full"_problem, core::about(sight.self.id), {{"error", trouble}}}};
+    return sight;
   }
   template <class Method>
   json::value ask(Method method, const json::object& request = {}) {

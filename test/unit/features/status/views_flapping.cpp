@@ -10,6 +10,7 @@
 #include "libha/adapters/host/probes/qemu_watch.hpp"
 #include "libha/features/status/flap_watch.hpp"
 #include "libha/features/status/link_problems.hpp"
+#include "test/support/problem_words.hpp"
 #include "test/unit/features/guests/needs_fixture.hpp"
 
 namespace wardom::daemon {
@@ -56,10 +57,10 @@ struct Flapping {
   }
   void take(const std::vector<runtime::Arrival>& arrivals) { watch.on_turn(arrivals, now); }
   Signs signs() const { return watch.observations(now); }
-  std::vector<core::Problem> problems() const {
+  std::vector<wire::ShownProblem> problems() const {
     std::vector<core::Problem> list;
-    watch.add_problems(list, "n1", now);
-    return list;
+    watch.add_problems(list, HostId{1}, now);
+    return in_words(list);
   }
 };
 
@@ -141,7 +142,7 @@ TEST_CASE("crashes_of_a_daemon_count_but_not_orderly_restarts_or_reboots") {
 TEST_CASE("a_service_that_keeps_restarting_is_named_but_not_a_hold_or_one_long_outage") {
   Flapping f;
   for (int i = 0; i < 6; ++i)
-    f.take({port::VolumeLost{"wardom-keeper: /v: is held for planned work"}, port::VolumeReady{},
+    f.take({port::VolumeLost{"held", VolumeFault::planned_hold}, port::VolumeReady{},
             port::RingLost{"gone"}});
   f.take({port::RingMembers{}});
   CHECK(f.problems().empty());

@@ -7,74 +7,21 @@
 
 #include "libha/base/input/text.hpp"
 #include "libha/core/base/second_level.hpp"
+#include "libha/core/base/third_level.hpp"
 #include "libha/features/migration/migration_tls.hpp"
+#include "libha/features/status/catalogue/wording.hpp"
 #include "libha/features/status/host_problems.hpp"
 #include "libha/features/status/overview.hpp"
 #include "libha/features/status/problems.hpp"
-#include "libha/features/status/wording.hpp"
+#include "libha/wire/released_text.hpp"
 #include "libha/wire/ring_messages.hpp"
-#include "test/unit/features/status/views_fixture.hpp"
+#include "test/support/problem_words.hpp"
+#include "test/unit/features/status/reporting_hosts.hpp"
 
 namespace wardom::daemon {
 namespace {
 
 using Catch::Contains;
-
-// The simulator's two loops, each with an Overview, and a ring between those.
-struct Reporting {
-  Config config = two_hosts();
-  TwoHosts two{1};
-  std::array<std::unique_ptr<Overview>, 2> overviews;
-  std::array<std::vector<core::Problem>, 2> local;
-  std::array<TlsState, 2> tls;
-  std::size_t messages{0};
-
-  Reporting() {
-    two.power_on();
-    two.run(sim::ms(5000));
-    two.domain.begin(*two.domain.hosts[0], two.domain.guests[0]);
-    two.run(sim::ms(3000));
-    two.domain.protect(*two.domain.hosts[0], two.domain.guests[0]);
-    two.run(sim::ms(3000));
-    for (std::size_t i = 0; i < 2; ++i)
-      overviews[i] =
-          std::make_unique<Overview>(id(i), loop(1 - i).member().evidence().of(id(i)).beats.run,
-                                     config.timing, [this](const wire::HostReport& report) {
-                                       ++messages;
-                                       for (const auto& each : overviews) each->on_report(report);
-                                     });
-    for (std::size_t i = 0; i < 2; ++i) ring(i, {id(0), id(1)});
-  }
-  HostId id(std::size_t i) const { return two.domain.hosts[i]->id; }
-  const runtime::Loop& loop(std::size_t i) const { return *two.domain.hosts[i]->loop; }
-  void ring(std::size_t i, const std::vector<HostId>& daemons) {
-    const std::vector<runtime::Arrival> arrivals{port::RingMembers{daemons, {}, {}}};
-    overviews[i]->before_turn(arrivals, loop(i).now().at);
-  }
-  Sight sight(std::size_t i) const {
-    Sight sight{config, *config.find_host(id(i)), loop(i), {}, ""};
-    sight.problems = local[i];
-    sight.tls = &tls[i];
-    sight.overview = overviews[i].get();
-    return sight;
-  }
-  void run(int seconds) {
-    for (; seconds > 0; --seconds) {
-      two.run(sim::ms(1000));
-      for (std::size_t i = 0; i < 2; ++i) {
-        overviews[i]->every_second(loop(i).member(), loop(i).now().at);
-        overviews[i]->publish(sight(i));
-      }
-    }
-  }
-  std::string shown(std::size_t i, const char* key = "problems") const {
-    return boost::json::serialize(status(sight(i)).at(key));
-  }
-  void tell(std::size_t i, const runtime::Arrival& arrival) {
-    two.domain.to_daemon(*two.domain.hosts[i], sim::us(10), arrival);
-    two.run(sim::ms(1));
-  }
-};
 
 wire::HostReport report_with(const std::string& what) {
   wire::HostReport report;
@@ -86,10 +33,25 @@ wire::HostReport report_with(const std::string& what) {
 
 TEST_CASE("both_hosts_tell_the_same_problems_once_and_by_name") {
   Reporting r;
-  r.local[0] = {{"its BMC has not answered for 12 s: timeout", "host 2", "check this host's BMC"},
-                {"is odd here", "g1", "look on this host"}};
-  r.local[1] = {{"its BMC has not answered for 11 s: refused", "host 2", "check this host's BMC"},
-                {"this host's disk is full", "host 2", "run `wardomctl x host 2`"}};
+  const auto n2 = core::about(r.id(1));
+  const auto unreachable = [&](int seconds, const char* error) {
+    return core::Problem{"bmc-unreachable"_problem,
+                         n2,
+                         {{"seconds", seconds},
+                          {"error", error},
+                          {"advice", core::Phrase{"check this host's BMC"}}}};
+  };
+  const auto phrased = [](core::ProblemId id, core::Subjects about, const char* what,
+                          const char* remedy) {
+    return core::Problem{
+        id, std::move(about), {{"what", core::Phrase{what}}, {"remedy", core::Phrase{remedy}}}};
+  };
+  r.local[0] = {unreachable(12, "timeout"),
+                phrased("guest-definition"_problem, core::about_guest("g1"), "is odd here",
+                        "look on this host")};
+  r.local[1] = {unreachable(11, "refused"),
+                phrased("keeper-trouble"_problem, n2, "this host's disk is full",
+                        "run `wardomctl x host 2`")};
   r.run(2);
   CHECK(r.shown(0) == r.shown(1));
   const auto all = r.shown(1);
@@ -106,8 +68,10 @@ TEST_CASE("both_hosts_tell_the_same_problems_once_and_by_name") {
 
 TEST_CASE("each_health_problem_of_a_host_is_shown_on_the_others") {
   Reporting r;
-  r.local[0] = {{"health: the room is warm", "n2", "look", true, core::Scope::domain}};
-  r.local[1] = {{"health: the history is damaged", "n2", "remove it", true}};
+  const auto n2 = core::about(r.id(1));
+  r.local[0] = {{"host-unhealthy"_problem, n2, {{"why", "the room is warm"}}, true}};
+  r.local[1] = {
+      {"health-collector-trouble"_problem, n2, {{"what", "the history is damaged"}}, true}};
   r.run(2);
   CHECK_THAT(r.shown(0, "notes"), Contains("room is warm") && Contains("history is damaged"));
 }
@@ -176,7 +140,7 @@ TEST_CASE("a_host_without_a_record_sends_nothing_in_clear_before_it_has_heard_a_
 
 TEST_CASE("a_quiet_domain_sends_no_reports") {
   Reporting r;
-  r.local[0] = {{"a lasting fault", "host 1", "repair it"}};
+  r.local[0] = {{"libvirt-silent"_problem, core::about(r.id(0))}};
   r.run(3);
   const auto before = r.messages;
   CHECK(before >= 2);
@@ -202,18 +166,18 @@ TEST_CASE("a_guests_state_is_the_same_on_both_hosts_but_agents_get_the_recorded_
 
 TEST_CASE("a_missing_report_is_named_once_and_asked_for") {
   Reporting r;
-  r.local[1] = {{"a fault", "host 2", "repair it"}};
+  r.local[1] = {{"libvirt-silent"_problem, core::about(r.id(1))}};
   r.run(2);
   CHECK(r.shown(0, "unreported") == "[]");
   r.ring(0, {r.id(0)});
   CHECK(r.shown(0, "unreported") == R"(["n2"])");
-  CHECK_THAT(r.shown(0), !Contains("a fault") && !Contains("no report"));
+  CHECK_THAT(r.shown(0), !Contains("libvirt-silent") && !Contains("no report"));
   CHECK_THAT(r.shown(0, "notes"), Contains("no report"));
   r.run(6);
   CHECK_THAT(r.shown(0), Contains("no report") && Contains("systemctl status corosync"));
   r.ring(0, {r.id(0), r.id(1)});  // n2 has noticed no change of the ring
   r.run(3);
-  CHECK_THAT(r.shown(0), Contains("a fault") && !Contains("no report"));
+  CHECK_THAT(r.shown(0), Contains("libvirt-silent") && !Contains("no report"));
 }
 
 TEST_CASE("the_report_of_a_silent_host_is_dropped_before_the_ring_notices") {
@@ -257,35 +221,47 @@ TEST_CASE("the_largest_report_fits_one_ring_message_and_counts_what_it_leaves_ou
   for (int i = 0; i < 2000; ++i) long_text += "ä";
   auto report = report_with(long_text);
   report.problems.resize(1000, {std::string(100, 'w'), "n1", "do"});
+  report.with_ids = GENERATE(false, true);
+  const auto level = report.with_ids ? kThirdLevel : kSecondLevel;
+  if (report.with_ids)
+    for (auto& problem : report.problems) {
+      problem.severity = wire::ProblemSeverity::critical;
+      problem.id = "host-dead";
+      problem.hosts = problem.guests = {"a", "b"};
+    }
   report.guests.resize(5000, {GuestId{}, Generation{3}, wire::RunState::hung});
   report.observations.resize(5000, {HostId{2}, wire::Sign::no_report});
   wire::fit(report);
   CHECK(report.omitted == 1000 - report.problems.size());
   CHECK(input::is_utf8(report.problems.at(0).what));
-  const auto sealed = wire::encode_ring_message(key, report, kSecondLevel);
+  const auto sealed = wire::encode_ring_message(key, report, level);
   CHECK(sealed.size() <= port::kMaxRingMessageBytes);
   CHECK(std::get<wire::HostReport>(wire::decode_ring_message(key, sealed).value()) == report);
-  CHECK(wire::first_level_of(report) == kSecondLevel);
+  CHECK(wire::first_level_of(report) == level);
   report.guests.emplace_back();
-  CHECK_FALSE(wire::decode_ring_message(key, wire::encode_ring_message(key, report)));
+  CHECK_FALSE(wire::decode_ring_message(key, wire::encode_ring_message(key, report, level)));
 }
 
 TEST_CASE("texts_name_hosts_and_leave_names_and_commands_alone") {
-  CHECK(naming_hosts("this host's log, here; from here. Not there, /a/here, `x here`", "n2",
-                     "n1") == "n2's log, on n1; from n1. Not there, /a/here, `x here`");
-  CHECK(without_durations("n2 at 10.0.0.7 for 3.5 s, 400ms, 5 starts") ==
+  CHECK(catalogue::naming_hosts("this host's log, here; from here. Not there, /a/here, `x here`",
+                                "n2",
+                                "n1") == "n2's log, on n1; from n1. Not there, /a/here, `x here`");
+  CHECK(catalogue::without_durations("n2 at 10.0.0.7 for 3.5 s, 400ms, 5 starts") ==
         "n2 at 10.0.0.7 for # s, #ms, 5 starts");
-  CHECK(reworded("dead: a stored verdict names its incarnation") ==
+  CHECK(catalogue::reworded("dead: a stored verdict names its incarnation") ==
         "dead: its last boot is proved to be over");
 }
 
 TEST_CASE("a_dead_host_is_to_be_powered_on_only_while_it_is_off") {
   using core::Power;
-  CHECK_THAT(dead_host_remedy(Proof::power_off, Power::off, false), Contains("power it on"));
-  CHECK_THAT(dead_host_remedy(Proof::lease_expired, Power::on, false), Contains("its console"));
-  CHECK_THAT(dead_host_remedy(Proof::lease_expired, Power::unknown, false), !Contains("power"));
-  CHECK_THAT(dead_host_remedy(Proof::operator_word, Power::on, true), Contains("reboot it"));
-  CHECK_THAT(dead_host_remedy(Proof::released, Power::on, true), Contains("state volume"));
+  const auto remedy = [](Proof proof, Power power, bool runs) {
+    return in_words(core::Problem{dead_host_problem(proof, power, runs)}).remedy;
+  };
+  CHECK_THAT(remedy(Proof::power_off, Power::off, false), Contains("power it on"));
+  CHECK_THAT(remedy(Proof::lease_expired, Power::on, false), Contains("its console"));
+  CHECK_THAT(remedy(Proof::lease_expired, Power::unknown, false), !Contains("power"));
+  CHECK_THAT(remedy(Proof::operator_word, Power::on, true), Contains("reboot it"));
+  CHECK_THAT(remedy(Proof::released, Power::on, true), Contains("state volume"));
 }
 
 TEST_CASE("without_the_volume_nobody_is_told_that_there_are_no_guests") {
@@ -294,7 +270,7 @@ TEST_CASE("without_the_volume_nobody_is_told_that_there_are_no_guests") {
   two.power_on();
   two.run(sim::ms(5000));
   auto& host = *two.domain.hosts[0];
-  const Sight sight{config, *config.find_host(host.id), *host.loop, {}, ""};
+  const Sight sight{config, *config.find_host(host.id), *host.loop, {}};
   CHECK(guest_list(sight).value().as_array().empty());
   two.domain.to_daemon(host, sim::us(10), port::VolumeLost{"the keeper is gone"});
   two.run(sim::ms(1));
@@ -304,9 +280,10 @@ TEST_CASE("without_the_volume_nobody_is_told_that_there_are_no_guests") {
 
 TEST_CASE("the_keeper_is_to_be_started_only_when_it_does_not_run") {
   Reporting r;
-  r.tell(0, port::VolumeLost{"cannot reach wardom-keeper at /k: No such file; is it running?"});
+  r.tell(0, port::VolumeLost{"cannot reach wardom-keeper at /k", VolumeFault::no_keeper});
   CHECK_THAT(r.shown(0), Contains("`systemctl start wardom-keeper` on n1"));
-  r.tell(0, port::VolumeLost{"wardom-keeper: no volume yet: /dev/san: No such device"});
+  r.tell(0, port::VolumeLost{"/dev/san: No such device",
+                             wire::fault_of_refusal("no volume yet: /dev/san")});
   CHECK_THAT(r.shown(0), Contains("wardom-keeper runs") && !Contains("start wardom-keeper"));
   const auto told = status(r.sight(0));
   CHECK(told.at("volume_read") == false);

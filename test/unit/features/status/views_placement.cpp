@@ -23,7 +23,7 @@ struct Guests {
     two.run(sim::ms(5000));
     two.protect_all_on(host);
   }
-  daemon::Sight sight() { return {config, *config.find_host(host.id), *host.loop, {}, ""}; }
+  daemon::Sight sight() { return {config, *config.find_host(host.id), *host.loop, {}}; }
   std::string name(std::size_t i) const { return two.domain.guests[i].name; }
 
   void set(std::size_t i, GuestRules rules) {
@@ -254,8 +254,10 @@ TEST_CASE("status_names_guests_that_would_find_no_place") {
   };
   CHECK(look().empty());
   g.set(1, {{}, {HostId{2}}, {}, {}});
-  CHECK(look() == R"({"what":"would find no place if this host died: )" + g.name(1) +
-                      R"(","where":"n1","do":"`wardomctl whatif --fail n1` says why"})");
+  CHECK(look() == R"({"id":"no-room-after-failure","check":"domain",)"
+                  R"("what":"would find no place if this host died: )" + g.name(1) +
+                      R"(","where":"n1","do":"`wardomctl whatif --fail n1` says why",)"
+                      R"("hosts":["n1"],"guests":[]})");
   g.set(1, {});
   CHECK(look().empty());
 }

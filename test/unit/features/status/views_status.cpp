@@ -3,7 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "libha/features/status/domain_view.hpp"
-#include "libha/features/status/problem_kinds.hpp"
+#include "test/support/problem_words.hpp"
 #include "test/unit/features/status/views_fixture.hpp"
 
 using namespace wardom;
@@ -28,11 +28,16 @@ TEST_CASE("status_lists_notes_apart_from_problems") {
   two.power_on();
   two.run(sim::ms(5000));
   const auto& host = *two.domain.hosts[0];
-  daemon::Sight sight{config, *config.find_host(host.id), *host.loop, {}, ""};
-  sight.problems = {{"a fault", "host 2", "mend it"}, {"a risk", "host 2", "know it", true}};
+  daemon::Sight sight{config, *config.find_host(host.id), *host.loop, {}};
+  const auto of_n2 = [](const char* what, bool note) {
+    return core::Problem{"keeper-trouble"_problem, core::about(HostId{2}),
+                         {{"what", what}, {"remedy", "know it"}}, note};
+  };
+  sight.problems = {of_n2("a fault", false), of_n2("a risk", true)};
   CHECK(problems(sight, "a fault").size() == 1);
   CHECK(problems(sight, "a risk").empty());
-  const boost::json::value note{{"what", "a risk"}, {"where", "n2"}, {"do", "know it"}};
+  const auto note = boost::json::parse(R"({"id": "keeper-trouble", "check": "services",
+      "what": "a risk", "where": "n2", "do": "know it", "hosts": ["n2"], "guests": []})");
   const auto notes = daemon::status(sight).at("notes").as_array();
   CHECK(std::count(notes.begin(), notes.end(), note) == 1);
 }
@@ -44,14 +49,8 @@ TEST_CASE("status_shows_what_the_keeper_has_for_an_operator") {
   two.run(sim::ms(5000));
   auto& d = two.domain;
   auto& host = *d.hosts[0];
-  daemon::Sight sight{config, *config.find_host(host.id), *host.loop, {},
-                      "the archive is full", {"10.0.0.7 (mgmt)"}};
-  CHECK(problems(sight, "without asking Wardom's hook").empty());
-  sight.hook_absent = true;
-  CHECK(problems(sight, "without asking Wardom's hook").size() == 1);
-  CHECK(problems(sight, "heartbeats come from 10.0.0.7 (mgmt), which").size() == 1);
+  daemon::Sight sight{config, *config.find_host(host.id), *host.loop, {}};
   CHECK(problems(sight, "a list is malformed").empty());
-  CHECK(problems(sight, "the archive is full").size() == 1);
   port::KeeperTroubles told;
   told.troubles.push_back({"a list is malformed", "remove it"});
   d.to_daemon(host, sim::us(10), told);
@@ -76,7 +75,7 @@ TEST_CASE("status_names_a_lost_guest_of_a_host_that_is_up_again") {
   two.run(sim::ms(5000));
   REQUIRE(hosts[0]->loop->member().guests().size() == 1);
   const auto sight = [&] {
-    return daemon::Sight{config, config.hosts[0], *hosts[0]->loop, {}, ""};
+    return daemon::Sight{config, config.hosts[0], *hosts[0]->loop, {}};
   };
   CHECK(problems(sight(), "lost: ").empty());
   for (auto& host : hosts) two.domain.power_off(*host, false, {});
@@ -101,12 +100,13 @@ TEST_CASE("status_does_not_judge_leases_by_old_slots_during_a_hold") {
   two.power_on();
   two.run(sim::ms(5000));
   auto& host = *two.domain.hosts[0];
-  const daemon::Sight sight{config, config.hosts[0], *host.loop, {}, ""};
+  const daemon::Sight sight{config, config.hosts[0], *host.loop, {}};
   CHECK(problems(sight, "holds no lease").size() == 2);
-  two.domain.to_daemon(host, sim::us(10), port::VolumeLost{"/v: is held for planned work"});
+  two.domain.to_daemon(host, sim::us(10),
+                       port::VolumeLost{"/v: is held for planned work", VolumeFault::planned_hold});
   two.run(sim::ms(100));
   for (const auto& problem : host.loop->member().problems(host.loop->now().at))
-    CHECK(problem.remedy.find("watchdog") == std::string::npos);
+    CHECK(in_words(problem).remedy.find("watchdog") == std::string::npos);
   CHECK(problems(sight, "is held").at(0).at("do").as_string().starts_with(
       "run `wardomctl volume resume`"));
 }
@@ -120,6 +120,6 @@ TEST_CASE("reads_that_do_not_complete_are_known_to_stop_recovery") {
   two.run(sim::ms(15'000));
   const auto found = host.loop->member().problems(host.loop->now().at);
   REQUIRE_FALSE(found.empty());
-  CHECK(found.front().what.find("reads") != std::string::npos);
-  CHECK(daemon::stops_recovery(found.front()));
+  CHECK(found.front().id == "volume-reads-stall"_problem);
+  CHECK(in_words(found.front()).severity == wire::ProblemSeverity::critical);
 }

@@ -5,14 +5,15 @@ import { StateLabel } from "../../parts/state";
 import { DataTable, type Column } from "../../parts/table";
 import { href } from "../../router";
 import { NONE } from "../../text/format";
-import { gravity } from "../../text/tones";
+import { gravity, toneOf } from "../../text/tones";
 import type { Domain, Host } from "../../views/domain";
 
 const MAX_GUEST_LINKS = 4;
+const ONLY_ADVISED: Record<string, string> = { quarantined: "would be quarantined", evacuating: "would be evacuated" };
 
 export function Health({ host }: { host: Pick<Host, "health" | "health_in_force"> }) {
-  const advice = !host.health_in_force && !["healthy", "unknown"].includes(host.health);
-  return <><StateLabel state={host.health} />{advice && <span className="wd-quiet"> (advice)</span>}</>;
+  const advice = host.health_in_force ? undefined : ONLY_ADVISED[host.health];
+  return <StateLabel state={advice ?? host.health} tone={toneOf(host.health)} />;
 }
 
 function GuestsOf({ host, domain }: { host: Host; domain: Domain }) {

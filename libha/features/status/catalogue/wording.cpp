@@ -1,11 +1,11 @@
-#include "libha/features/status/wording.hpp"
+#include "libha/features/status/catalogue/wording.hpp"
 
 #include <algorithm>
 #include <array>
 #include <cctype>
 #include <utility>
 
-namespace wardom::daemon {
+namespace wardom::catalogue {
 namespace {
 
 constexpr std::array<std::pair<std::string_view, std::string_view>, 3> kStoredPhrases{{
@@ -79,12 +79,4 @@ std::string without_durations(std::string_view text) {
   return out;
 }
 
-std::string some_names(const std::vector<std::string>& names, std::size_t most) {
-  std::string text;
-  for (std::size_t i = 0; i < names.size() && i < most; ++i)
-    text.append(i == 0 ? "" : ", ").append(names[i]);
-  if (names.size() > most) text += " and " + std::to_string(names.size() - most) + " more";
-  return text;
-}
-
-}  // namespace wardom::daemon
+}  // namespace wardom::catalogue
