@@ -1,4 +1,5 @@
-// Our renderings of other balancers' documented rules. docs/balancing.md gives each choice.
+// Our renderings of other balancers' documented rules.
+// docs/reference/balancing.md gives each choice.
 #pragma once
 
 #include <memory>
