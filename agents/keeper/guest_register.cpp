@@ -49,7 +49,7 @@ Result<void> GuestRegister::keep() const {
 Result<void> GuestRegister::list_start(GuestId guest, DaemonEpoch epoch) {
   const auto before = guests_;
   if (auto* listed = find(guest))
-    listed->start = epoch;
+    listed->start = listed->start.value_or(epoch);
   else if (guests_.size() < kMaxGuestsPerHost)
     guests_.push_back({guest, {}, epoch});
   else

@@ -23,6 +23,8 @@ class GuestRegister {
   // lists and keepers, since this host may run guests that only the lost one knew.
   explicit GuestRegister(std::string path);
 
+  // A start that is open keeps its epoch: a later daemon may go on with an earlier one's claim, and
+  // others take that claim for void unless a start of its epoch is open.
   // Error: not listed, and so not to be started.
   Result<void> list_start(GuestId guest, DaemonEpoch epoch);
   // Error: the file still says what it said before. This object goes on with the new word.

@@ -206,6 +206,24 @@ TEST_CASE("post_copy_survives_every_fault_at_every_step") {
 
 TEST_CASE("the_hybrid_survives_every_fault_at_every_step") { try_at_every_step(Method::hybrid, 2); }
 
+// The claim is of the earlier daemon, and stays so on the volume until `holding` is written.
+TEST_CASE("a_guest_that_a_restarted_wardomd_resumes_is_not_started_elsewhere") {
+  int resumed = 0;
+  for (std::size_t step = 0; step < 12; ++step) {
+    Migrating site(1, Method::pre_copy);
+    for (std::size_t done = 0; done < step; ++done) site.next_step();
+    if (!site.target.arrivals.contains(site.guest)) continue;
+    site.strike_now(FaultKind::daemon_kill, kTargetHost, ms(200));
+    if (!site.within(ms(30000), [&] { return site.target.qemus.contains(site.guest); })) continue;
+    ++resumed;
+    site.strike_now(FaultKind::daemon_hang, kTargetHost, ms(2500));
+    site.run_for(ms(5000));
+    site.await_settled();
+    CHECK(site.cold_starts() == 0);
+  }
+  CHECK(resumed > 0);
+}
+
 TEST_CASE("post_copy_that_has_switched_is_not_cancelled") {
   Migrating site(1, Method::post_copy);
   REQUIRE(site.within(ms(10000), [&] { return site.target.partial.contains(site.guest); }));

@@ -693,7 +693,7 @@ void Hands::list_start(Ticket ticket, GuestId guest) {
     if (may) {
       auto& listed = h.listed[guest];
       listed.guest = guest;
-      listed.start = h.epoch;
+      listed.start = listed.start.value_or(h.epoch);
     }
     d.to_daemon(h, us(20), port::StartListed{ticket, guest, may, may ? "" : "no rights"});
   };

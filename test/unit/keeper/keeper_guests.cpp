@@ -394,6 +394,17 @@ TEST_CASE("register_outlives_the_keeper_and_knows_whose_starts_are_open") {
   CHECK(again.start_open_before(DaemonEpoch{4}));
 }
 
+TEST_CASE("register_keeps_an_earlier_daemons_start_open_when_it_is_listed_again") {
+  const Directory directory;
+  GuestRegister guests(directory.list());
+  CHECK(guests.list_start(guest(1), DaemonEpoch{1}));
+  CHECK(guests.list_start(guest(1), DaemonEpoch{2}));  // to resume what has arrived
+  CHECK(guests.start_open_before(DaemonEpoch{2}));
+  CHECK(guests.settle_start(guest(1), {}));
+  CHECK(guests.list_start(guest(1), DaemonEpoch{2}));
+  CHECK_FALSE(guests.start_open_before(DaemonEpoch{2}));
+}
+
 TEST_CASE("register_that_cannot_be_read_or_kept_lets_nothing_pass") {
   const Directory directory;
   REQUIRE(replace_file(directory.list(), "nonsense"));
