@@ -5,8 +5,10 @@
 #include <filesystem>
 #include <fstream>
 #include <iostream>
+#include <limits>
 #include <iterator>
 
+#include "libha/base/proc/child.hpp"
 #include "libha/base/proc/replace_file.hpp"
 
 namespace wardom::split {
@@ -17,13 +19,6 @@ namespace fs = std::filesystem;
 std::string text_in(const fs::path& path) {
   std::ifstream file(path, std::ios::binary);
   return {std::istreambuf_iterator<char>(file), {}};
-}
-
-// One word for a shell.
-std::string in_shell(const std::string& text) {
-  std::string word = "'";
-  for (const char c : text) word += c == '\'' ? "'\\''" : std::string(1, c);
-  return word + "'";
 }
 
 }  // namespace
@@ -47,15 +42,14 @@ Result<void> write_files(const std::string& folder, const Files& files) {
 Result<void> show_changes(const std::string& folder, const Files& files) {
   for (const auto& file : files) {
     const auto path = (fs::path(folder) / file.name).native();
-    std::cout.flush();  // diff writes to the same place
-    const auto command = "diff -uN --label " + in_shell(path) + " --label " +
-                         in_shell(path + " (new)") + " -- " + in_shell(path) + " -";
-    auto* diff = ::popen(command.c_str(), "w");
-    if (diff == nullptr) return failure("diff cannot be run");
-    const bool given = std::fwrite(file.text.data(), 1, file.text.size(), diff) == file.text.size();
-    const int code = ::pclose(diff);
-    if (!given || code == -1 || (code >> 8) > 1)
-      return failure("diff has failed for " + path);
+    const auto ran = proc::run_child(
+        {"diff", "-uN", "--label", path, "--label", path + " (new)", "--", path, "-"},
+        std::chrono::seconds{60}, file.text,
+        {.max_output = std::numeric_limits<std::size_t>::max(), .separate_errors = true});
+    if (ran.start_error != 0) return failure("diff cannot be run; install diffutils");
+    if (!ran.code || *ran.code > 1)
+      return failure("diff has failed for " + path + ": " + ran.errors);
+    std::cout << ran.said;
   }
   return success();
 }

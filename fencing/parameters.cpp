@@ -2,13 +2,13 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <map>
 #include <optional>
 
 #include "libha/config/config.hpp"
 #include "libha/control/client/control_client.hpp"
 #include "libha/adapters/cluster/corosync_conf/device_file.hpp"
+#include "libha/core/base/number.hpp"
 
 namespace wardom::fencing {
 namespace {
@@ -47,11 +47,8 @@ std::string shown(std::string_view text) {
 }
 
 Result<std::chrono::seconds> seconds_of(std::string_view text) {
-  std::int64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  const std::chrono::seconds time{number};
-  const bool whole = error == std::errc{} && end == text.data() + text.size();
-  if (!whole || time < kPowerTimeoutMin || time > kPowerTimeoutMax)
+  const std::chrono::seconds time{number_from<std::int64_t>(text).value_or(0)};
+  if (time < kPowerTimeoutMin || time > kPowerTimeoutMax)
     return failure("power_timeout is " + shown(text) + "; give whole seconds, from " +
                    std::to_string(kPowerTimeoutMin.count()) + " to " +
                    std::to_string(kPowerTimeoutMax.count()));

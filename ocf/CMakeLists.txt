@@ -18,11 +18,11 @@ function(wardom_agent name)
 endfunction()
 
 wardom_agent(wardom-ocf-guest
-  SOURCES guest_main.cpp agent.cpp answer.cpp guest_agent.cpp guest_metadata.cpp
+  SOURCES guest_main.cpp agent.cpp guest_agent.cpp guest_metadata.cpp
           guest_migration.cpp guest_note.cpp metadata.cpp
   DEPENDS control_client guestxml proc resource_migration)
 wardom_agent(wardom-ocf-hostguard
-  SOURCES hostguard_main.cpp agent.cpp answer.cpp hostguard_agent.cpp
+  SOURCES hostguard_main.cpp agent.cpp hostguard_agent.cpp
           hostguard_metadata.cpp metadata.cpp supervisor.cpp
   DEPENDS config control_client proc)
 wardom_agent(wardom-alert SOURCES alert_main.cpp DEPENDS control_client)

@@ -2,16 +2,15 @@
 #pragma once
 
 #include <boost/json.hpp>
-#include <string>
 
+#include "libha/base/json/fields.hpp"
 #include "libha/control/client/control_client.hpp"
 
 namespace wardom::ocf {
 
 // nullptr: wardomd has not answered, or has answered with an error.
-const boost::json::object* shown_in(const control::Answer& answer);
-// Empty: there is no such text.
-std::string text_in(const boost::json::object& shown, const char* key);
-bool is_true(const boost::json::object& shown, const char* key);
+inline const boost::json::object* shown_in(const control::Answer& answer) {
+  return answer.exit_code == 0 ? answer.result.if_object() : nullptr;
+}
 
 }  // namespace wardom::ocf

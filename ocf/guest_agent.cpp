@@ -234,22 +234,22 @@ int monitor(const Call& call, const Named& named) {
   const auto answer = ask_here(call, named);
   const auto* shown = shown_in(answer);
   if (shown == nullptr) return look_for_process(call, named, answer.error);
-  const auto here = text_in(*shown, "here");
+  const auto here = text_of(*shown, "here");
   const auto process = process_in(*shown);
-  if (here != "stopped" && process.pid > 0) remember(call, text_in(*shown, "uuid"), process);
+  if (here != "stopped" && process.pid > 0) remember(call, text_of(*shown, "uuid"), process);
   // Pacemaker has found it running: from now on Wardom's recovery leaves it to Pacemaker.
-  if (here == "running" && !call.probe && is_true(*shown, "to_adopt"))
-    ask({{"do", "guest-start"}, {"guest", text_in(*shown, "uuid")}, {"patience_ms", 1000}},
+  if (here == "running" && !call.probe && flag_of(*shown, "to_adopt"))
+    ask({{"do", "guest-start"}, {"guest", text_of(*shown, "uuid")}, {"patience_ms", 1000}},
         std::min(kMonitorPatience, call.left()));
   if (here == "running") return success;
   if (here == "stopped") return not_running;
   // It is on its way here, live, and its source still has it.
-  if (here == "paused" && call.probe && text_in(*shown, "owner") != text_in(*shown, "host"))
+  if (here == "paused" && call.probe && text_of(*shown, "owner") != text_of(*shown, "host"))
     return not_running;
   for (const auto& one : kStandstills)
     if (here == one.here) return one.tell();
   Named known = named;
-  if (known.uuid.empty()) known.uuid = text_in(*shown, "uuid");
+  if (known.uuid.empty()) known.uuid = text_of(*shown, "uuid");
   if (process.pid > 0 && lives(process)) return success;
   return look_for_process(call, known, "libvirt does not answer on this host");
 }
@@ -299,7 +299,7 @@ int start(const Call& call, const Named& named) {
   // Recorded for a monitor or a stop while wardomd is away.
   const auto here = ask_here(call, named);
   if (const auto* shown = shown_in(here))
-    remember(call, text_in(*shown, "uuid"), process_in(*shown));
+    remember(call, text_of(*shown, "uuid"), process_in(*shown));
   return success;
 }
 
@@ -315,7 +315,7 @@ json::object stop_request(const Call& call, const Named& named, milliseconds pat
 
 // wardomd knows that it does not run here, and all that is recorded of it.
 bool is_known_stopped(const json::object& shown) {
-  return text_in(shown, "here") == "stopped" && is_true(shown, "recorded");
+  return text_of(shown, "here") == "stopped" && flag_of(shown, "recorded");
 }
 
 // The guest that a stop is about. wardomd is asked about it once at most: a silent one costs each
@@ -333,7 +333,7 @@ class StopTarget {
   bool is_surely_not_here() {
     if (!named_.uuid.empty() && !has_qemu(named_.uuid)) return true;
     if (shown() != nullptr && is_known_stopped(*shown())) return true;
-    const auto here = shown() == nullptr ? "unknown" : text_in(*shown(), "here");
+    const auto here = shown() == nullptr ? "unknown" : text_of(*shown(), "here");
     return named_.uuid.empty() && (here == "unknown" || here == "stopped") &&
            !runs_by_name(named_.guest) && !has_qemu_called(named_.guest);
   }
@@ -355,7 +355,7 @@ class StopTarget {
     return shown_in(*answer_);
   }
   std::string uuid() {
-    return named_.uuid.empty() && shown() != nullptr ? text_in(*shown(), "uuid") : named_.uuid;
+    return named_.uuid.empty() && shown() != nullptr ? text_of(*shown(), "uuid") : named_.uuid;
   }
 
   const Call& call_;
@@ -407,7 +407,7 @@ int stop(const Call& call, const Named& named, const std::optional<Fault>& fault
 }
 
 bool is_on(const json::object& shown, const std::string& host) {
-  return text_in(shown, "owner") == host && text_in(shown, "state") == "running";
+  return text_of(shown, "owner") == host && text_of(shown, "state") == "running";
 }
 
 // Where `config` alone names the guest, the target of a migration may lack that file. It could then
@@ -469,8 +469,8 @@ int migrate_to(const Call& call, const Named& named) {
       const auto here = ask_here(call, named);
       const auto* shown = shown_in(here);
       // The target's host may be called otherwise than its node; migrate_from checks it there.
-      const auto owner = shown == nullptr ? "" : text_in(*shown, "owner");
-      if (!owner.empty() && owner != text_in(*shown, "host") && is_on(*shown, owner))
+      const auto owner = shown == nullptr ? "" : text_of(*shown, "owner");
+      if (!owner.empty() && owner != text_of(*shown, "host") && is_on(*shown, owner))
         return success;
     } else {
       const auto time = call.left() - reserve;
@@ -496,14 +496,14 @@ int migrate_from(const Call& call, const Named& named) {
   while (call.left() > milliseconds{0}) {
     const auto answer = ask_here(call, named);
     const auto* shown = shown_in(answer);
-    if (shown != nullptr && text_in(*shown, "here") == "running" &&
-        is_on(*shown, text_in(*shown, "host"))) {
-      remember(call, text_in(*shown, "uuid"), process_in(*shown));
+    if (shown != nullptr && text_of(*shown, "here") == "running" &&
+        is_on(*shown, text_of(*shown, "host"))) {
+      remember(call, text_of(*shown, "uuid"), process_in(*shown));
       return success;
     }
     why = shown == nullptr ? answer.error
-                           : "it is " + text_in(*shown, "here") + " here, and belongs to " +
-                                 text_in(*shown, "owner");
+                           : "it is " + text_of(*shown, "here") + " here, and belongs to " +
+                                 text_of(*shown, "owner");
     std::this_thread::sleep_for(std::min(kLookAgain, call.left()));
   }
   return fail(failed, "it did not arrive: " + why);

@@ -13,6 +13,7 @@
 #include <thread>
 #include <utility>
 
+#include "libha/base/proc/clock.hpp"
 #include "libha/config/config.hpp"
 #include "libha/control/client/control_client.hpp"
 #include "libha/base/proc/child.hpp"
@@ -91,11 +92,7 @@ bool keep(const Call& call, const Note& note) {
   return proc::replace_file(note_path(call, kAgent), text.str()).has_value();
 }
 
-std::int64_t boot_ms() {
-  timespec time{};
-  ::clock_gettime(CLOCK_BOOTTIME, &time);
-  return time.tv_sec * 1000LL + time.tv_nsec / 1'000'000;
-}
+std::int64_t boot_ms() { return whole_ms(proc::read_clock(CLOCK_BOOTTIME)); }
 
 // 0, or the exit code of what is wrong; the reason has been told then.
 int read_parameters(Settings& settings) {
@@ -188,7 +185,7 @@ void look_without_keeper(Note& note, Seen& seen, const std::string& why) {
 
 // lease: what it is, while the keeper is there.
 void look_at_lease(const json::object& shown, Note& note, Seen& seen) {
-  const auto lease = text_in(shown, "lease");
+  const auto lease = text_of(shown, "lease");
   note.leased = lease == "held";
   if (const auto* window = shown.if_contains("t_f_ms"); window != nullptr && window->is_int64())
     note.window_ms = window->get_int64();
@@ -199,7 +196,7 @@ void look_at_lease(const json::object& shown, Note& note, Seen& seen) {
                                     first_of(shown, "problems"));
   if (lease == "released")
     seen.add(Colour::red, true, "its lease has ended: its guests are gone, and start elsewhere");
-  if (lease == "none" && is_true(shown, "wants_lease"))
+  if (lease == "none" && flag_of(shown, "wants_lease"))
     seen.add(Colour::yellow, false, "holds no lease although wardom.toml names a watchdog; see "
                                     "wardom-keeper's log");
 }
@@ -211,11 +208,11 @@ void look_at_health(const json::object& shown, Note& note, Seen& seen) {
   const auto* given = shown.if_contains("health");
   if (given == nullptr || !given->is_object()) return;
   const auto& health = given->get_object();
-  const auto state = text_in(health, "for_pacemaker");
+  const auto state = text_of(health, "for_pacemaker");
   if (state == "quarantined") note.health = Colour::yellow;
   if (state == "evacuating") note.health = Colour::red;
-  seen.health_wanted = is_true(health, "wanted");
-  const auto collector = text_in(health, "collector");
+  seen.health_wanted = flag_of(health, "wanted");
+  const auto collector = text_of(health, "collector");
   if (!*seen.health_wanted || collector == "running") return;
   // A wardomd that has just started has had no report yet.
   if (!process_called("wardom-health"))
@@ -241,10 +238,10 @@ Seen look(const Settings& settings, const Call& call, Note& note) {
     }
     return seen;
   }
-  seen.guard_told = is_true(*shown, "guard");
-  seen.state = text_in(*shown, "state");
+  seen.guard_told = flag_of(*shown, "guard");
+  seen.state = text_of(*shown, "state");
   look_at_health(*shown, note, seen);
-  if (!is_true(*shown, "keeper")) {
+  if (!flag_of(*shown, "keeper")) {
     look_without_keeper(note, seen, first_of(*shown, "problems"));
     return seen;
   }
@@ -252,11 +249,11 @@ Seen look(const Settings& settings, const Call& call, Note& note) {
   look_at_lease(*shown, note, seen);
   if (seen.state == "dead")
     seen.add(Colour::red, true, "this host's incarnation was declared dead: reboot it");
-  if (!is_true(*shown, "reads_volume"))
+  if (!flag_of(*shown, "reads_volume"))
     seen.add(Colour::yellow, false, "reads of the state volume do not complete");
-  if (!is_true(*shown, "libvirt"))
+  if (!flag_of(*shown, "libvirt"))
     seen.add(Colour::yellow, false, "libvirt does not answer: guests run on, none starts here");
-  if (!is_true(*shown, "ring"))
+  if (!flag_of(*shown, "ring"))
     seen.add(Colour::yellow, false, "no corosync ring here");
   const bool fine = seen.state == "alive" || seen.state == "left" || seen.state == "maintenance";
   if (!fine) seen.add(Colour::yellow, false, seen.state + ": " + first_of(*shown, "problems"));

@@ -7,15 +7,10 @@
 #include <cerrno>
 #include <cstring>
 
+#include "libha/base/proc/clock.hpp"
+
 namespace wardom::keeper {
 namespace {
-
-Duration read(clockid_t clock) {
-  timespec now{};
-  ::clock_gettime(clock, &now);
-  return std::chrono::seconds{now.tv_sec} + std::chrono::nanoseconds{now.tv_nsec};
-}
-Instant raw() { return Instant{read(CLOCK_MONOTONIC_RAW)}; }
 
 // A tenth of the timeout: several feeds may fail before the host is lost by that.
 Duration pause_of(const port::Watchdog& watchdog) {
@@ -42,7 +37,7 @@ bool was_suspended(const Clocks& before, const Clocks& now) {
 
 Result<void> Feeder::start(Instant feed_until, std::string& warning) {
   feed_until_ = feed_until.since_boot.count();
-  last_fed_ = raw().since_boot.count();  // to open the watchdog was to feed it
+  last_fed_ = proc::raw_now().since_boot.count();  // to open the watchdog was to feed it
   pthread_attr_t attributes;
   pthread_attr_init(&attributes);
   pthread_attr_setstacksize(&attributes, kFeederStackBytes);
@@ -71,7 +66,7 @@ bool Feeder::extend(Instant feed_until) {
   const Instant old{Duration{feed_until_.load()}};
   if (lapse_ != Lapse::none) return false;
   if (feed_until > old) feed_until_ = feed_until.since_boot.count();
-  if (raw() < old) return true;
+  if (proc::raw_now() < old) return true;
   stop(Lapse::window_ended);
   return false;
 }
@@ -92,7 +87,7 @@ void* Feeder::serve(void* raw_self) {
   const auto pause = pause_of(self->watchdog_);
   const timespec nap{static_cast<time_t>(pause / std::chrono::seconds{1}),
                      static_cast<long>((pause % std::chrono::seconds{1}).count())};
-  Clocks before{raw(), read(CLOCK_BOOTTIME)};
+  Clocks before{proc::raw_now(), proc::read_clock(CLOCK_BOOTTIME)};
   while (self->lapse_.load() == Lapse::none) {
     self->cycle(before);
     ::clock_nanosleep(CLOCK_MONOTONIC, 0, &nap, nullptr);
@@ -101,17 +96,17 @@ void* Feeder::serve(void* raw_self) {
 }
 
 void Feeder::cycle(Clocks& before) {
-  const Clocks now{raw(), read(CLOCK_BOOTTIME)};
+  const Clocks now{proc::raw_now(), proc::read_clock(CLOCK_BOOTTIME)};
   if (was_suspended(before, now)) return stop(Lapse::suspended);
   before = now;
   // Read anew just before the call, and again after it: what lies between the two is the only time
   // by which a feed can come too late.
-  const auto ahead = raw();
+  const auto ahead = proc::raw_now();
   if (ahead.since_boot.count() >= feed_until_.load()) return stop(Lapse::window_ended);
   if (lapse_.load() != Lapse::none) return;
   feeding_since_ = ahead.since_boot.count();
   const bool fed = watchdog_.feed();
-  const auto after = raw();
+  const auto after = proc::raw_now();
   feeding_since_ = 0;
   slow_ = after - ahead > kClockGranularity;
   if (fed)

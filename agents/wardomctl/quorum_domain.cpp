@@ -4,12 +4,13 @@
 #include <algorithm>
 #include <boost/json.hpp>
 #include <chrono>
-#include <cstdio>
+#include <cstring>
 #include <iostream>
 #include <thread>
 
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/quorum_command.hpp"
+#include "libha/base/proc/child.hpp"
 
 namespace wardom::ctl {
 namespace {
@@ -189,11 +190,11 @@ class DeviceChange {
 
   // Makes corosync on all hosts of its ring read the file.
   static int reload() {
-    std::string said;
-    FILE* const tool = ::popen("corosync-cfgtool -R 2>&1", "re");
-    char part[256];
-    while (tool != nullptr && std::fgets(part, sizeof part, tool) != nullptr) said += part;
-    if (tool != nullptr && ::pclose(tool) == 0) return kDone;
+    const auto ran = proc::run_child({"corosync-cfgtool", "-R"}, std::chrono::seconds{60});
+    if (ran.code == 0) return kDone;
+    const auto said = ran.timed_out          ? "it did not end within a minute"
+                      : ran.start_error != 0 ? std::strerror(ran.start_error)
+                                             : ran.said;
     return fail(kFailed, "the files are written, but not in force: `corosync-cfgtool -R` failed: " +
                              printable(said) + "; run this again once it can");
   }

@@ -7,6 +7,7 @@
 #include <charconv>
 
 #include "libha/config/config.hpp"
+#include "libha/core/base/number.hpp"
 
 namespace wardom {
 namespace {
@@ -35,11 +36,8 @@ bool is_alnum(char c) {
 }
 
 std::optional<std::uint16_t> parse_port(std::string_view text) {
-  std::uint16_t port = 0;
-  const auto* end = text.data() + text.size();
-  const auto [stop, error] = std::from_chars(text.data(), end, port);
-  if (error != std::errc{} || stop != end || port == 0) return std::nullopt;
-  return port;
+  const auto port = number_from<std::uint16_t>(text);
+  return port == 0 ? std::nullopt : port;
 }
 
 std::size_t edit_distance(std::string_view a, std::string_view b) {

@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "libha/base/json/fields.hpp"
 #include "libha/base/proc/thread_priority.hpp"
 #include "libha/control/refusal_tally.hpp"
 #include "libha/control/request_line.hpp"
@@ -56,11 +57,6 @@ nanoseconds thread_time() {
 }
 
 SteadyTime steady_now() { return std::chrono::steady_clock::now(); }
-
-std::string text_in(const json::object& object, const char* key) {
-  const auto* value = object.if_contains(key);
-  return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
-}
 
 json::value rate_refusal(const Caller& caller, const UserLimiter::Excess& excess) {
   auto reply = reply_refused(Refused::rate, caller.user + " " + excess.what + "; try again");
@@ -211,7 +207,7 @@ class UserServer::Impl {
     if (!reason || !access_.on_refusal) return;
     const bool was_empty = tally_.empty();
     if (auto single =
-            tally_.add({caller, *reason, std::move(request), text_in(reply.get_object(), "error")},
+            tally_.add({caller, *reason, std::move(request), text_of(reply.get_object(), "error")},
                        steady_now()))
       report(std::move(*single));
     if (was_empty) report_counts_later();
@@ -253,7 +249,7 @@ class UserServer::Impl {
     if (terms.refusal) return refuse(client, *terms.refusal, std::move(read.request));
     const auto id = ++last_id_;
     limiter_.enqueue(
-        {id, client.account(), text_in(read.request, "do"), terms.at_once, terms.needs});
+        {id, client.account(), text_of(read.request, "do"), terms.at_once, terms.needs});
     pending_.emplace(id, Pending{client, std::move(read.request), line.size(), std::move(terms)});
     client.connection->after(access_.timeouts.queue,
                              [this, id] { turn_away(id, limiter_.withdraw(id, steady_now())); });

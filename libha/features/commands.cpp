@@ -9,8 +9,8 @@
 #include <string>
 #include <utility>
 
+#include "libha/base/json/fields.hpp"
 #include "libha/control/relay/relay.hpp"
-#include "libha/control/relay/request_fields.hpp"
 #include "libha/control/single_answer.hpp"
 #include "libha/control/user_access.hpp"
 #include "libha/core/base/exit_codes.hpp"

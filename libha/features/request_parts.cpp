@@ -4,8 +4,8 @@
 #include <boost/json.hpp>
 #include <utility>
 
+#include "libha/base/json/fields.hpp"
 #include "libha/control/relay/relay.hpp"
-#include "libha/control/relay/request_fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/local_formats.hpp"
 #include "libha/features/guests/needs/report_json.hpp"

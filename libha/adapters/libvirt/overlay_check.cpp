@@ -1,9 +1,7 @@
 #include "libha/adapters/libvirt/overlay_check.hpp"
 
 #include <algorithm>
-#include <array>
 #include <filesystem>
-#include <fstream>
 #include <future>
 #include <string_view>
 #include <vector>
@@ -11,6 +9,7 @@
 #include "libha/adapters/libvirt/limits.hpp"
 #include "libha/adapters/libvirt/storage_pools.hpp"
 #include "libha/adapters/libvirt/xml_facts.hpp"
+#include "libha/base/proc/image_header.hpp"
 
 namespace wardom::libvirt {
 namespace {
@@ -31,28 +30,6 @@ struct Scan {
       failure = error;
   }
 };
-
-std::uint64_t big_endian(std::string_view bytes) {
-  std::uint64_t value = 0;
-  for (const char byte : bytes) value = value << 8U | static_cast<unsigned char>(byte);
-  return value;
-}
-
-// By the header in QEMU's docs/interop/qcow2.txt. Empty: no qcow2, or none. nullopt: unreadable.
-std::optional<std::string> backing_file_of(const fs::path& path) {
-  constexpr std::uint64_t kMaxNameBytes = 1023;
-  std::ifstream file(path, std::ios::binary);
-  if (!file) return std::nullopt;
-  std::array<char, 20> bytes{};
-  const std::string_view header(bytes.data(), bytes.size());
-  if (!file.read(bytes.data(), bytes.size()) || !header.starts_with("QFI\xfb")) return "";
-  const auto offset = big_endian(header.substr(8, 8));
-  std::string name(std::min(big_endian(header.substr(16, 4)), kMaxNameBytes), '\0');
-  if (offset == 0 || !file.seekg(static_cast<std::streamoff>(offset)) ||
-      !file.read(name.data(), static_cast<std::streamsize>(name.size())))
-    return "";
-  return name;
-}
 
 // As web.snap, which is libvirt's choice, or web-snap.qcow2 for web.qcow2.
 bool named_after(const fs::path& file, const fs::path& image) {
@@ -82,7 +59,7 @@ void find_overlay(Scan& scan) {
                        fs::last_write_time(file, error) > written + kOverlayNewerBy;
     if (likely) scan.note(error);
     if (!newer) continue;
-    const auto backing = backing_file_of(file);
+    const auto backing = proc::read_backing_name(file);
     if (!backing && likely) scan.unreadable.push_back(file);
     if (backing && !backing->empty() && fs::equivalent(file.parent_path() / *backing, image, error))
       scan.overlay = file;

@@ -11,6 +11,8 @@
 #include <sstream>
 #include <string_view>
 
+#include "libha/core/base/number.hpp"
+
 namespace wardom::proc {
 namespace {
 
@@ -38,13 +40,6 @@ std::string own_cgroup(const std::string& cgroup_file) {
   return {};
 }
 
-std::optional<std::int32_t> pid_of(std::string_view name) {
-  std::int32_t pid = 0;
-  const auto parsed = std::from_chars(name.data(), name.data() + name.size(), pid);
-  if (parsed.ec != std::errc{} || parsed.ptr != name.data() + name.size()) return std::nullopt;
-  return pid;
-}
-
 }  // namespace
 
 std::optional<std::string> read_file(const std::string& path) {
@@ -66,7 +61,8 @@ std::optional<std::vector<std::int32_t>> all_pids(const std::string& proc) {
   if (!directory) return std::nullopt;
   errno = 0;
   while (const auto* entry = ::readdir(directory.get()))
-    if (const auto pid = pid_of(entry->d_name); pid && *pid > 1) pids.push_back(*pid);
+    if (const auto pid = number_from<std::int32_t>(entry->d_name); pid && *pid > 1)
+      pids.push_back(*pid);
   if (errno != 0) return std::nullopt;
   return pids;
 }

@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
+#include "libha/base/json/fields.hpp"
 #include "libha/base/text/join.hpp"
-#include "libha/control/relay/request_fields.hpp"
 #include "libha/control/user_access.hpp"
 #include "libha/features/access/redaction.hpp"
 

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "libha/control/relay/request_fields.hpp"
+#include "libha/base/json/fields.hpp"
 #include "libha/core/base/utf8.hpp"
 #include "libha/features/audit/trail/entry.hpp"
 

@@ -5,8 +5,8 @@
 #include <boost/json.hpp>
 #include <string>
 
+#include "libha/base/json/fields.hpp"
 #include "libha/base/json/lookup.hpp"
-#include "libha/control/relay/request_fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/features/audit/audit_arguments.hpp"
 #include "libha/features/commands.hpp"

@@ -5,8 +5,8 @@
 #include <memory>
 #include <utility>
 
+#include "libha/base/json/fields.hpp"
 #include "libha/base/json/lookup.hpp"
-#include "libha/control/relay/request_fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/features/audit/trail/chain.hpp"
 

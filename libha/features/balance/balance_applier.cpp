@@ -7,10 +7,10 @@
 #include <random>
 #include <set>
 
+#include "libha/base/json/fields.hpp"
 #include "libha/base/json/lookup.hpp"
 #include "libha/control/caller.hpp"
 #include "libha/control/client/migration_requests.hpp"
-#include "libha/control/relay/request_fields.hpp"
 #include "libha/control/single_answer.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/migration_id.hpp"

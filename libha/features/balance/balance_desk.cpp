@@ -4,9 +4,9 @@
 #include <boost/json.hpp>
 #include <utility>
 
+#include "libha/base/json/fields.hpp"
 #include "libha/base/proc/thread_priority.hpp"
 #include "libha/control/caller.hpp"
-#include "libha/control/relay/request_fields.hpp"
 #include "libha/core/balance/planner.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/features/balance/balance_views.hpp"

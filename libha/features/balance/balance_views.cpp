@@ -6,8 +6,8 @@
 #include <map>
 #include <utility>
 
+#include "libha/base/json/fields.hpp"
 #include "libha/base/text/join.hpp"
-#include "libha/control/relay/request_fields.hpp"
 #include "libha/core/base/second_level.hpp"
 #include "libha/core/placement/capacity.hpp"
 #include "libha/features/health/health_views.hpp"

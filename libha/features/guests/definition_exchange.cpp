@@ -8,9 +8,9 @@
 #include <tuple>
 #include <utility>
 
+#include "libha/base/json/fields.hpp"
 #include "libha/base/proc/process.hpp"
 #include "libha/base/proc/replace_file.hpp"
-#include "libha/control/relay/request_fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/model/needs.hpp"
 #include "libha/core/model/unrecorded.hpp"

@@ -4,7 +4,7 @@
 #include <map>
 #include <set>
 
-#include "libha/control/relay/request_fields.hpp"
+#include "libha/base/json/fields.hpp"
 #include "libha/core/model/local_guest.hpp"
 
 namespace wardom::daemon {

@@ -5,8 +5,8 @@
 #include <chrono>
 #include <map>
 
+#include "libha/base/json/fields.hpp"
 #include "libha/base/text/join.hpp"
-#include "libha/control/relay/request_fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/local_formats.hpp"
 #include "libha/core/model/guest_life.hpp"

@@ -4,9 +4,9 @@
 #include <boost/json.hpp>
 #include <boost/outcome/try.hpp>
 
+#include "libha/base/json/fields.hpp"
 #include "libha/features/guests/guest_names.hpp"
 #include "libha/features/migration/migration_settings.hpp"
-#include "libha/control/relay/request_fields.hpp"
 #include "libha/config/values.hpp"
 #include "libha/core/base/second_level.hpp"
 #include "libha/core/model/failures.hpp"

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "libha/control/relay/request_fields.hpp"
+#include "libha/base/json/fields.hpp"
 #include "libha/features/guests/guest_names.hpp"
 
 namespace wardom::daemon {

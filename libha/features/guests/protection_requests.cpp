@@ -5,7 +5,7 @@
 
 #include "libha/adapters/libvirt/running_disks.hpp"
 #include "libha/adapters/libvirt/states.hpp"
-#include "libha/control/relay/request_fields.hpp"
+#include "libha/base/json/fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/guests/disk_record.hpp"
 #include "libha/core/model/needs.hpp"

@@ -7,8 +7,8 @@
 #include <optional>
 #include <utility>
 
+#include "libha/base/json/fields.hpp"
 #include "libha/base/text/join.hpp"
-#include "libha/control/relay/request_fields.hpp"
 #include "libha/features/health/health_intake.hpp"
 #include "libha/features/request_parts.hpp"
 #include "libha/features/status/overview.hpp"

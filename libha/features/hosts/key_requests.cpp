@@ -3,7 +3,7 @@
 #include <boost/json.hpp>
 
 #include "libha/adapters/host/files/key_files.hpp"
-#include "libha/control/relay/request_fields.hpp"
+#include "libha/base/json/fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
 
 namespace wardom::daemon {

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "libha/adapters/cluster/corosync_conf/device_section.hpp"
-#include "libha/control/relay/request_fields.hpp"
+#include "libha/base/json/fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
 
 namespace wardom::daemon {

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "libha/control/relay/request_fields.hpp"
+#include "libha/base/json/fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/features/migration/disk_copy/volumes.hpp"
 #include "libha/features/migration/preflight/exchange.hpp"

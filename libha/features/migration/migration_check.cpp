@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "libha/control/relay/request_fields.hpp"
+#include "libha/base/json/fields.hpp"
 #include "libha/core/migration/budget.hpp"
 #include "libha/core/model/local_disks.hpp"
 #include "libha/features/guests/admission.hpp"

@@ -5,7 +5,7 @@
 #include <random>
 #include <utility>
 
-#include "libha/control/relay/request_fields.hpp"
+#include "libha/base/json/fields.hpp"
 #include "libha/core/base/migration_id.hpp"
 #include "libha/core/migration/planner.hpp"
 #include "libha/features/guests/admission.hpp"

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <tuple>
 
+#include "libha/base/json/fields.hpp"
 #include "libha/control/caller.hpp"
-#include "libha/control/relay/request_fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/features/guests/guest_requests.hpp"
 #include "libha/features/migration/migration_desk.hpp"

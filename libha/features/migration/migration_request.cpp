@@ -4,7 +4,7 @@
 #include <boost/json.hpp>
 #include <utility>
 
-#include "libha/control/relay/request_fields.hpp"
+#include "libha/base/json/fields.hpp"
 #include "libha/core/base/migration_id.hpp"
 #include "libha/features/guests/guest_requests.hpp"
 #include "libha/features/migration/log/migration_record.hpp"

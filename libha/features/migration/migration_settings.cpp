@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
+#include "libha/base/json/fields.hpp"
 #include "libha/config/values.hpp"
-#include "libha/control/relay/request_fields.hpp"
 #include "libha/core/base/second_level.hpp"
 #include "libha/core/model/migration.hpp"
 

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "libha/base/input/text.hpp"
-#include "libha/control/relay/request_fields.hpp"
+#include "libha/base/json/fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/second_level.hpp"
 #include "libha/features/migration/tls/setup_host.hpp"

@@ -7,7 +7,7 @@
 #include <set>
 #include <utility>
 
-#include "libha/control/relay/request_fields.hpp"
+#include "libha/base/json/fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/migration_id.hpp"
 

@@ -4,7 +4,7 @@
 #include <boost/json.hpp>
 #include <chrono>
 
-#include "libha/control/relay/request_fields.hpp"
+#include "libha/base/json/fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/features/guests/guest_rules.hpp"
 

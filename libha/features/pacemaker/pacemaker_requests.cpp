@@ -6,7 +6,7 @@
 
 #include "libha/adapters/libvirt/guestxml/guest_xml.hpp"
 #include "libha/adapters/libvirt/running_disks.hpp"
-#include "libha/control/relay/request_fields.hpp"
+#include "libha/base/json/fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/named_disk.hpp"
 #include "libha/core/model/guest_life.hpp"

@@ -4,7 +4,7 @@
 #include <random>
 #include <utility>
 
-#include "libha/control/relay/request_fields.hpp"
+#include "libha/base/json/fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/model/severity_text.hpp"
 

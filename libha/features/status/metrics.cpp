@@ -2,6 +2,7 @@
 
 #include <cstdio>
 
+#include "libha/base/json/fields.hpp"
 #include "libha/wire/step_proof.hpp"
 
 namespace wardom::daemon {
@@ -29,11 +30,6 @@ std::string head(const std::string& name, const char* type, const char* help) {
   return "# HELP " + name + " " + help + "\n# TYPE " + name + " " + type + "\n";
 }
 
-std::string word(const json::object& object, const char* key) {
-  const auto* value = object.if_contains(key);
-  return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
-}
-
 std::string label(const char* name, const std::string& value) {
   return std::string(name) + "=\"" + escaped(value) + "\"";
 }
@@ -50,7 +46,7 @@ std::string each_host(const json::array& hosts, const std::string& name, const c
   for (const auto& host : hosts) {
     const auto& object = host.get_object();
     const auto line = [&](const std::string& labels, double value) {
-      text += name + "{" + label("host", word(object, "name")) + labels + "} " + number(value) +
+      text += name + "{" + label("host", text_of(object, "name")) + labels + "} " + number(value) +
               "\n";
     };
     figure(object, line);
@@ -61,17 +57,17 @@ std::string each_host(const json::array& hosts, const std::string& name, const c
 std::string hosts_text(const json::array& hosts) {
   std::string text = each_host(hosts, "wardom_host_state", "1 for the state that a host is in.",
                                [](const json::object& host, const auto& line) {
-                                 line("," + label("state", word(host, "state")), 1);
+                                 line("," + label("state", text_of(host, "state")), 1);
                                });
   text += each_host(hosts, "wardom_link_up", "Whether a host is heard on a link.",
                     [](const json::object& host, const auto& line) {
                       for (const char* link : {"mgmt", "storage"})
                         line("," + label("link", link),
-                             word(host.at("links").get_object(), link) == "up" ? 1 : 0);
+                             text_of(host.at("links").get_object(), link) == "up" ? 1 : 0);
                     });
   text += each_host(hosts, "wardom_disk_heartbeat_up", "Whether a host's disk heartbeat moves.",
                     [](const json::object& host, const auto& line) {
-                      line("", word(host, "disk") == "ok" ? 1 : 0);
+                      line("", text_of(host, "disk") == "ok" ? 1 : 0);
                     });
   text += each_host(hosts, "wardom_last_seen_seconds", "Since a host's last sign of life.",
                     [](const json::object& host, const auto& line) {
@@ -100,9 +96,9 @@ std::string guests_text(const json::array& guests) {
   std::map<std::string, std::uint64_t> states;
   std::uint64_t down = 0;
   for (const auto& guest : guests) {
-    const auto state = word(guest.get_object(), "state");
+    const auto state = text_of(guest.get_object(), "state");
     ++states[state];
-    if (word(guest.get_object(), "wanted") == "running" && state != "running" &&
+    if (text_of(guest.get_object(), "wanted") == "running" && state != "running" &&
         state != "migrating")
       ++down;
   }
@@ -179,11 +175,11 @@ std::string Metrics::text(const json::value& status) const {
   // A series of its own: one more label on the others would break queries that match them with
   // series of other exporters, such as `up`.
   std::string text = head("wardom_domain_info", "gauge", "This host's detection domain.");
-  text += "wardom_domain_info{" + label("domain", word(all, "domain")) + "} 1\n";
+  text += "wardom_domain_info{" + label("domain", text_of(all, "domain")) + "} 1\n";
   text += one("wardom_decides", "Whether this host decides for its domain.",
-                         word(all, "decider") == word(all, "self") ? 1 : 0);
+                         text_of(all, "decider") == text_of(all, "self") ? 1 : 0);
   text += one("wardom_decider_known", "Whether any host decides.",
-              word(all, "decider").empty() ? 0 : 1);
+              text_of(all, "decider").empty() ? 0 : 1);
   text += one("wardom_lock_version", "How often the domain lock has changed hands.",
               all.at("lock_version").to_number<double>());
   text += one("wardom_armed", "0 while the domain only observes.",
@@ -219,10 +215,10 @@ std::string Metrics::text(const json::value& status) const {
 std::string health_metrics(const json::value& health, const json::value& own) {
   const auto& hosts = health.at("hosts").get_array();
   std::string text = head("wardom_health_mode", "gauge", "1 for this host's [health] mode.");
-  text += "wardom_health_mode{" + label("mode", word(health.get_object(), "mode")) + "} 1\n";
+  text += "wardom_health_mode{" + label("mode", text_of(health.get_object(), "mode")) + "} 1\n";
   text += each_host(hosts, "wardom_host_health", "1 for the health state that a host is in.",
                     [](const json::object& host, const auto& line) {
-                      line("," + label("state", word(host, "state")), 1);
+                      line("," + label("state", text_of(host, "state")), 1);
                     });
   text += each_host(hosts, "wardom_host_health_in_force", "0 where that state is only advice.",
                     [](const json::object& host, const auto& line) {
@@ -232,11 +228,11 @@ std::string health_metrics(const json::value& health, const json::value& own) {
               static_cast<double>(health.at("shared").get_array().size()));
   const auto& self = own.at("hosts").at(0).get_object();
   text += one("wardom_health_collector_up", "Whether this host's wardom-health reports.",
-              word(self, "collector") == "running" ? 1 : 0);
+              text_of(self, "collector") == "running" ? 1 : 0);
   std::map<std::string, unsigned> findings;
   for (const auto& finding : self.at("findings").get_array())
-    ++findings[label("component", word(finding.get_object(), "component")) + "," +
-               label("calls_for", word(finding.get_object(), "calls_for"))];
+    ++findings[label("component", text_of(finding.get_object(), "component")) + "," +
+               label("calls_for", text_of(finding.get_object(), "calls_for"))];
   text += head("wardom_health_findings", "gauge", "This host's findings.");
   for (const auto& [labels, count] : findings)
     text += "wardom_health_findings{" + labels + "} " + std::to_string(count) + "\n";
@@ -245,7 +241,7 @@ std::string health_metrics(const json::value& health, const json::value& own) {
     text += head(name, "counter", help);
     if (sources == nullptr) return;
     for (const auto& source : sources->get_array())
-      text += name + "{" + label("source", word(source.get_object(), "name")) + "} " +
+      text += name + "{" + label("source", text_of(source.get_object(), "name")) + "} " +
               number(source.at(key).to_number<double>()) + "\n";
   };
   each_source("wardom_health_source_failures_total", "failures", "Readings that have failed.");
@@ -255,12 +251,12 @@ std::string health_metrics(const json::value& health, const json::value& own) {
 
 std::string balance_metrics(const json::object& state) {
   std::string text = head("wardom_balance_mode", "gauge", "1 for this host's [balance] mode.");
-  text += "wardom_balance_mode{" + label("mode", word(state, "mode")) + "} 1\n";
+  text += "wardom_balance_mode{" + label("mode", text_of(state, "mode")) + "} 1\n";
   text += one("wardom_balance_in_force", "0 where plans are only advice.",
               state.at("in_force").get_bool() ? 1 : 0);
   text += head("wardom_balance_held", "gauge", "1 for what holds balancing back.");
   if (const auto* held = state.at("held").if_object())
-    text += "wardom_balance_held{" + label("by", word(*held, "by")) + "} 1\n";
+    text += "wardom_balance_held{" + label("by", text_of(*held, "by")) + "} 1\n";
   const auto advised = [&](const char* key) {
     const auto* advice = state.at("advice").if_object();
     return advice == nullptr ? 0 : static_cast<double>(advice->at(key).get_array().size());

@@ -20,6 +20,7 @@
 
 #include "libha/adapters/cluster/corosync/adapter_thread.hpp"
 #include "libha/adapters/cluster/corosync/device_registrar.hpp"
+#include "libha/base/proc/clock.hpp"
 
 namespace wardom {
 namespace {
@@ -110,12 +111,6 @@ int process_behind(int connection) {
 bool has_ended(int process) {
   pollfd waiting{process, POLLIN, 0};
   return process >= 0 && ::poll(&waiting, 1, static_cast<int>(kEnds.count())) == 1;
-}
-
-Instant clock_now() {
-  timespec time{};
-  ::clock_gettime(CLOCK_MONOTONIC_RAW, &time);
-  return {std::chrono::seconds{time.tv_sec} + std::chrono::nanoseconds{time.tv_nsec}};
 }
 
 }  // namespace
@@ -406,7 +401,7 @@ bool VotequorumDevice::Impl::give(const core::Vote& vote, std::string* reason) {
   bool lives = true;
   if (!registered_) {
     answer.error = "the device is not registered";
-  } else if (vote.cast && clock_now() >= vote.until) {
+  } else if (vote.cast && proc::raw_now() >= vote.until) {
     answer.error = "it came too late";
   } else {
     const auto error = votequorum_qdevice_poll(

@@ -12,6 +12,7 @@
 #include <cerrno>
 #include <cstring>
 
+#include "libha/base/proc/clock.hpp"
 #include "libha/core/base/check.hpp"
 #include "libha/base/proc/descriptor.hpp"
 
@@ -112,10 +113,6 @@ Result<std::unique_ptr<BlockIo>> open_direct(const std::string& path, Access acc
       std::make_unique<DirectFile>(path, std::move(file), size.value()));
 }
 
-Instant raw_now() {
-  timespec now{};
-  WARDOM_CHECK(::clock_gettime(CLOCK_MONOTONIC_RAW, &now) == 0);
-  return Instant{std::chrono::seconds{now.tv_sec} + std::chrono::nanoseconds{now.tv_nsec}};
-}
+Instant raw_now() { return proc::raw_now(); }
 
 }  // namespace wardom::disk

@@ -4,11 +4,11 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <cstring>
 #include <sstream>
 
 #include "libha/base/proc/replace_file.hpp"
+#include "libha/core/base/number.hpp"
 
 namespace wardom::disk {
 namespace {
@@ -16,11 +16,9 @@ namespace {
 // false: neither "-" nor a number.
 bool parse_until(const std::string& text, std::optional<Instant>& until) {
   if (text == "-") return true;
-  std::int64_t ns = 0;
-  const auto* end = text.data() + text.size();
-  const auto parsed = std::from_chars(text.data(), end, ns);
+  const auto ns = number_from<std::int64_t>(text).value_or(-1);
   until = Instant{Duration{ns}};
-  return parsed.ec == std::errc{} && parsed.ptr == end && ns >= 0;
+  return ns >= 0;
 }
 
 }  // namespace

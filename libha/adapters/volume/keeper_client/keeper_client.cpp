@@ -17,6 +17,7 @@
 #include <thread>
 #include <utility>
 
+#include "libha/base/proc/clock.hpp"
 #include "libha/core/base/check.hpp"
 #include "libha/base/proc/process.hpp"
 #include "libha/base/proc/replace_file.hpp"
@@ -28,12 +29,6 @@ namespace wardom::keeper_client {
 namespace {
 
 constexpr std::size_t kReceiveBytes = 64 * 1024;
-
-Instant now_raw() {
-  timespec now{};
-  WARDOM_CHECK(::clock_gettime(CLOCK_MONOTONIC_RAW, &now) == 0);
-  return Instant{std::chrono::seconds{now.tv_sec} + std::chrono::nanoseconds{now.tv_nsec}};
-}
 
 port::CellStatus status_of(wire::ExtentState state) {
   switch (state) {
@@ -135,7 +130,7 @@ class KeeperClient::Worker {
 
   void serve() {
     while (true) {
-      const auto now = now_raw();
+      const auto now = proc::raw_now();
       if (fd_ < 0 && now >= next_connect_) connect(now);
       expire(now);
       wait();
@@ -156,7 +151,7 @@ class KeeperClient::Worker {
     for (const auto& [ticket, write] : writes_) until = std::min(until, write.deadline);
     for (const auto& [ticket, list] : lists_) until = std::min(until, list.deadline);
     const auto left =
-        std::clamp(until - now_raw(), Duration::zero(), Duration{std::chrono::hours{1}});
+        std::clamp(until - proc::raw_now(), Duration::zero(), Duration{std::chrono::hours{1}});
     const timespec timeout{static_cast<time_t>(left / std::chrono::seconds{1}),
                            static_cast<long>((left % std::chrono::seconds{1}).count())};
     const short wanted = static_cast<short>(POLLIN | (sent_ < outbox_.size() ? POLLOUT : 0));
@@ -265,7 +260,7 @@ class KeeperClient::Worker {
   }
 
   void take(wire::ReadRequest request) {
-    ReadTicket ticket{request.cells, {}, now_raw() + patience_};
+    ReadTicket ticket{request.cells, {}, proc::raw_now() + patience_};
     const auto why = request.cells.size() > wire::kMaxReadCells ? "too many cells" : unable();
     if (!why.empty()) return answer_unreadable(request.ticket.value, ticket, why);
     if (request.cells.empty()) return events_.read_done({request.ticket, {}});
@@ -277,7 +272,7 @@ class KeeperClient::Worker {
     const bool too_long = request.payload.size() > wire::extent_payload(wire::kMaxTableBlocks);
     const auto why = too_long ? "larger than any extent" : unable();
     if (!why.empty()) return events_.write_done({request.ticket, request.cell, false, {}, why});
-    const WriteTicket ticket{request.cell, now_raw() + patience_};
+    const WriteTicket ticket{request.cell, proc::raw_now() + patience_};
     WARDOM_CHECK(writes_.emplace(request.ticket.value, ticket).second);
     queue(std::move(request));
   }
@@ -285,7 +280,7 @@ class KeeperClient::Worker {
   void take(wire::ListStartRequest request) {
     if (const auto why = unable(); !why.empty())
       return events_.start_listed({request.ticket, request.guest, false, why});
-    const ListTicket ticket{request.guest, now_raw() + patience_};
+    const ListTicket ticket{request.guest, proc::raw_now() + patience_};
     WARDOM_CHECK(lists_.emplace(request.ticket.value, ticket).second);
     queue(request);
   }

@@ -3,12 +3,12 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include <charconv>
 #include <cstdlib>
 #include <cstring>
 #include <string_view>
 
 #include "libha/base/proc/notify.hpp"
+#include "libha/core/base/number.hpp"
 
 namespace wardom::watchdog {
 namespace {
@@ -17,12 +17,7 @@ constexpr int kFirstKept = 3;  // SD_LISTEN_FDS_START
 
 std::optional<int> number_in(const char* variable) {
   const char* text = std::getenv(variable);
-  if (text == nullptr) return std::nullopt;
-  int value = 0;
-  const auto* end = text + std::strlen(text);
-  const auto parsed = std::from_chars(text, end, value);
-  if (parsed.ec != std::errc{} || parsed.ptr != end) return std::nullopt;
-  return value;
+  return text == nullptr ? std::nullopt : number_from<int>(text);
 }
 
 }  // namespace

@@ -90,24 +90,7 @@ Result<Measurement> load_measurement(const std::string& path) {
 }
 
 Result<void> save_measurement(const std::string& path, const Measurement& measured) {
-  const auto text = to_json(measured);
-  const auto fresh = path + ".new";
-  const int fd = ::open(fresh.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-  const bool written =
-      fd >= 0 && ::write(fd, text.data(), text.size()) == static_cast<ssize_t>(text.size()) &&
-      ::fsync(fd) == 0;
-  const std::string why = std::strerror(errno);
-  if (fd >= 0) ::close(fd);
-  if (!written) return failure(fresh + ": " + why);
-  if (::rename(fresh.c_str(), path.c_str()) != 0)
-    return failure(path + ": " + std::strerror(errno));
-  const auto directory = path.substr(0, path.find_last_of('/') + 1);
-  const int parent = ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (parent >= 0) {
-    ::fsync(parent);
-    ::close(parent);
-  }
-  return success();
+  return proc::replace_file(path, to_json(measured), proc::Flush::all);
 }
 
 bool same_hardware(const std::string& path, const Measurement& measured, std::uint64_t hardware) {

@@ -1,6 +1,5 @@
 #include "libha/features/guests/disks/resolve.hpp"
 
-#include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -15,7 +14,7 @@
 #include <thread>
 #include <utility>
 
-#include "libha/base/proc/descriptor.hpp"
+#include "libha/base/proc/image_header.hpp"
 #include "libha/base/proc/process.hpp"
 #include "libha/features/guests/disks/disk_keys.hpp"
 
@@ -80,28 +79,6 @@ void add_addresses(Disk& disk, const std::string& hosts) {
   }
 }
 
-// QEMU's docs/interop/qcow2: the magic, the version, then the offset and size of the backing
-// file's name, big-endian. Empty: none.
-std::string backing_name(const std::string& path) {
-  constexpr std::size_t kHeaderBytes = 20;
-  constexpr std::size_t kMaxNameBytes = 1023;
-  const proc::Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
-  const auto read_at = [&](std::uint64_t offset, std::size_t size) {
-    std::string bytes(size, '\0');
-    const auto got = ::pread(file.get(), bytes.data(), size, static_cast<off_t>(offset));
-    return got == static_cast<ssize_t>(size) ? bytes : std::string();
-  };
-  const auto header = read_at(0, kHeaderBytes);
-  if (!header.starts_with("QFI\xfb")) return {};
-  const auto number = [&](std::size_t at, std::size_t size) {
-    std::uint64_t value = 0;
-    for (const char c : header.substr(at, size)) value = value << 8U | static_cast<std::uint8_t>(c);
-    return value;
-  };
-  if (number(8, 8) == 0 || number(16, 4) > kMaxNameBytes) return {};
-  return read_at(number(8, 8), number(16, 4));
-}
-
 // The image at `path` and those behind it; empty: there is none. May hang.
 std::vector<Disk> chain_at(std::string path, bool qcow2) {
   std::vector<Disk> chain;
@@ -119,7 +96,7 @@ std::vector<Disk> chain_at(std::string path, bool qcow2) {
                            ? std::to_string(file.st_rdev)
                            : std::to_string(file.st_dev) + ":" + std::to_string(file.st_ino)));
     chain.push_back(std::move(disk));
-    const auto backing = qcow2 ? backing_name(path) : "";
+    const auto backing = qcow2 ? proc::read_backing_name(path).value_or("") : "";
     // "nbd:…", "json:{…}" and the like are no paths.
     if (backing.empty() || backing.find(':') < backing.find('/')) break;
     path = fs::path(path).parent_path() / backing;

@@ -9,9 +9,10 @@
 #include <sstream>
 
 #include "libha/adapters/libvirt/guestxml/bindings.hpp"
+#include "libha/base/proc/image_header.hpp"
 #include "libha/core/base/named_disk.hpp"
+#include "libha/core/base/utf8.hpp"
 #include "libha/core/model/needs.hpp"
-#include "libha/features/guests/needs/image_header.hpp"
 #include "libha/features/guests/needs/libvirt_facts.hpp"
 #include "libha/features/guests/needs/path_probe.hpp"
 
@@ -32,10 +33,7 @@ std::string folder_of(const std::string& path) { return std::filesystem::path(pa
 
 // An id as a need of that kind, cut to fit.
 std::string fact(std::string_view kind, const std::string& id) {
-  const auto whole = need::make(kind, id);
-  auto size = std::min(whole.size(), kMaxOfferBytes);
-  while ((static_cast<unsigned char>(whole[size]) & 0xc0U) == 0x80) --size;  // inside a character
-  return whole.substr(0, size);
+  return std::string(first_bytes(need::make(kind, id), kMaxOfferBytes));
 }
 
 std::string checked_need(const std::string& xml) {
@@ -312,15 +310,15 @@ class Inspector {
   }
 
   // The header comes before libvirt's pool, which knows the chain as of its last refresh.
-  std::optional<ImageHeader> header_of(const std::string& path, const std::string& format) {
-    if (format == "raw" || format == "iso") return ImageHeader{};
-    const auto facts = probe_.look(path, kImageHeaderBytes);
-    if (facts.is_missing()) return ImageHeader{};  // judge_path() has said so
+  std::optional<proc::ImageHeader> header_of(const std::string& path, const std::string& format) {
+    if (format == "raw" || format == "iso") return proc::ImageHeader{};
+    const auto facts = probe_.look(path, proc::kImageHeaderBytes);
+    if (facts.is_missing()) return proc::ImageHeader{};  // judge_path() has said so
     if (!facts.head.empty() && (format.empty() || format.starts_with("qcow")))
-      return read_image_header(facts.head);
+      return proc::read_image_header(facts.head);
     const auto backing = ask_backing(site_, path);
     if (!backing) return std::nullopt;
-    return ImageHeader{backing->path, backing->format, {}};
+    return proc::ImageHeader{backing->path, backing->format, {}};
   }
 
   // libvirt puts the chain into the XML of a running guest only, and a data file not even there.
@@ -339,11 +337,11 @@ class Inspector {
       const auto header = header_of(path, format);
       if (!header && !image.open_end) return;
       if (!header) break;
-      if (const auto data = referred_path(path, header->data_file); !data.empty()) {
+      if (const auto data = proc::referred_path(path, header->data_file); !data.empty()) {
         beneath(data, "data file");
         if (image.written && seen.size() == 1) written_.insert("file:" + data);
       }
-      const auto next = referred_path(path, header->backing);
+      const auto next = proc::referred_path(path, header->backing);
       if (next.empty() || !image.open_end) return;
       beneath(next, "backing file");
       path = next;

@@ -2,13 +2,13 @@
 
 #include <algorithm>
 #include <boost/json.hpp>
-#include <charconv>
 #include <initializer_list>
 #include <set>
 #include <utility>
 
 #include "libha/adapters/power/redfish/documents.hpp"
 #include "libha/base/input/text.hpp"
+#include "libha/core/base/number.hpp"
 #include "libha/features/health/bmc/parts.hpp"
 
 namespace wardom::health_bmc {
@@ -32,11 +32,7 @@ std::string first_text(std::initializer_list<std::string> choices) {
 // Some firmware sends numbers as strings.
 std::optional<double> number_of(const Json& value) {
   if (value.is_number()) return value.to_number<double>();
-  const auto text = string_of(value);
-  double number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (text.empty() || error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return number;
+  return number_from<double>(string_of(value));
 }
 
 std::optional<double> first_number(const Json& first, const Json& second) {

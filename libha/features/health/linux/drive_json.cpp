@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <array>
 #include <boost/json/serialize.hpp>
-#include <charconv>
 #include <cmath>
 #include <utility>
 
 #include "libha/base/input/text.hpp"
+#include "libha/core/base/number.hpp"
 #include "libha/features/health/linux/fields.hpp"
 
 namespace wardom::health_linux {
@@ -28,10 +28,7 @@ std::optional<double> number_in(std::string_view text) {
                                    [](auto group) { return group.size() == kGroup; });
   std::string digits(text);
   if (grouped) std::erase_if(digits, [](char c) { return contains(",.' ", {&c, 1}); });
-  double value = 0;
-  const auto* end = digits.data() + digits.size();
-  const auto [stop, error] = std::from_chars(digits.data(), end, value);
-  return error == std::errc{} && stop == end ? std::optional(value) : std::nullopt;
+  return number_from<double>(digits);
 }
 
 std::ptrdiff_t gravity(core::Condition condition) {

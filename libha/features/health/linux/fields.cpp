@@ -1,10 +1,10 @@
 #include "libha/features/health/linux/fields.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include "libha/base/input/text.hpp"
+#include "libha/core/base/number.hpp"
 #include "libha/features/health/protocol/fields.hpp"
 
 namespace wardom::health_linux {
@@ -20,11 +20,7 @@ std::vector<std::string_view> split(std::string_view text, std::string_view at) 
 }
 
 std::optional<std::uint64_t> to_count(std::string_view text, int base) {
-  std::uint64_t count = 0;
-  const auto* end = text.data() + text.size();
-  const auto [stop, error] = std::from_chars(text.data(), end, count, base);
-  if (error != std::errc{} || stop != end) return std::nullopt;
-  return count;
+  return number_from<std::uint64_t>(text, base);
 }
 
 bool contains(std::string_view text, std::string_view piece) {

@@ -16,6 +16,7 @@
 #include "libha/base/input/text.hpp"
 #include "libha/core/base/check.hpp"
 #include "libha/core/base/digest.hpp"
+#include "libha/core/base/number.hpp"
 
 namespace wardom::health_model {
 namespace {
@@ -35,11 +36,8 @@ std::string shortest(Number number) {
 
 template <class Number>
 std::optional<Number> number_in(std::string_view text) {
-  Number number{};
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc{} || end != text.data() + text.size() || !std::isfinite(number))
-    return std::nullopt;
-  return number;
+  const auto number = number_from<Number>(text);
+  return number && std::isfinite(*number) ? number : std::nullopt;
 }
 
 // Takes what stands before the first `separator` off `text`, with the separator.

@@ -4,15 +4,14 @@
 #include <xxhash.h>
 
 #include "libha/base/input/text.hpp"
+#include "libha/core/base/utf8.hpp"
 
 namespace wardom::health_store {
 
 std::string stored_text(std::string_view text, std::size_t most) {
   const auto valid = input::is_utf8(text) ? std::string(text) : input::latin1_to_utf8(text);
   const auto byte = [&](std::size_t at) { return static_cast<unsigned char>(valid[at]); };
-  std::size_t end = valid.size();
-  if (end > most)
-    for (end = most; end > 0 && (byte(end) & 0xc0U) == 0x80;) --end;
+  const auto end = first_bytes(valid, most).size();
   std::string kept;
   for (std::size_t at = 0; at < end; ++at) {
     const bool c1_control = byte(at) == 0xc2 && byte(at + 1) < 0xa0;

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "libha/adapters/libvirt/handles.hpp"
-#include "libha/features/guests/needs/image_header.hpp"
+#include "libha/base/proc/image_header.hpp"
 #include "libha/features/guests/needs/path_probe.hpp"
 #include "libha/features/guests/needs/within.hpp"
 
@@ -91,13 +91,13 @@ Result<DiskImage> describe_image(const needs::Site& site, const guestxml::DiskSo
     return failure("disk " + disk.target + " (" + disk.source + ") is not shared, and " + why);
   };
   if (const auto why = xml_objection(disk); !why.empty()) return refusal(why);
-  const auto facts = needs::PathProbe(site).look(disk.source, needs::kImageHeaderBytes);
+  const auto facts = needs::PathProbe(site).look(disk.source, proc::kImageHeaderBytes);
   struct stat file{};
   if (facts.presence != needs::Presence::present || ::stat(disk.source.c_str(), &file) != 0 ||
       !S_ISREG(file.st_mode))
     return refusal("wardomd finds no regular file there; it does not see /tmp and /var/tmp");
   const bool qcow2 = disk.format == "qcow2";
-  const auto header = qcow2 ? needs::read_image_header(facts.head) : needs::ImageHeader{};
+  const auto header = qcow2 ? proc::read_image_header(facts.head) : proc::ImageHeader{};
   if (!header || (qcow2 && facts.head.empty())) return refusal("its header cannot be read");
   if (disk.has_backing || !header->backing.empty())
     return refusal("has a backing file; merge that into it with `virsh blockpull`");

@@ -1,11 +1,12 @@
 // Inside this layer: values that parameters and virsh's options have in common.
 #pragma once
 
-#include <charconv>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
+
+#include "libha/core/base/number.hpp"
 
 namespace wardom::resource {
 
@@ -13,11 +14,8 @@ inline constexpr std::uint64_t kMostBandwidthMib = std::uint64_t{1} << 20U;
 
 inline std::optional<std::uint64_t> number_within(std::string_view text, std::uint64_t least,
                                                   std::uint64_t most) {
-  std::uint64_t number = 0;
-  const auto* end = text.data() + text.size();
-  const auto [stop, error] = std::from_chars(text.data(), end, number);
-  if (error != std::errc{} || stop != end || number < least || number > most) return std::nullopt;
-  return number;
+  const auto number = number_from<std::uint64_t>(text);
+  return number >= least && number <= most ? number : std::nullopt;
 }
 
 inline std::string with_node(std::string text, const std::string& node) {

@@ -10,13 +10,13 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <charconv>
 #include <cstdlib>
 #include <optional>
 #include <system_error>
 
 #include "libha/base/proc/descriptor.hpp"
 #include "libha/base/proc/replace_file.hpp"
+#include "libha/core/base/number.hpp"
 #include "libha/features/migration/tls/small_file.hpp"
 #include "libha/features/migration/tls/validity.hpp"
 
@@ -52,10 +52,7 @@ auto write_failure(const fs::path& path) {
 // As libvirt spells an id: "+7", or "7" where no account has that name.
 std::optional<unsigned> numeric_id(std::string_view text) {
   if (text.starts_with('+')) text.remove_prefix(1);
-  unsigned id = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), id);
-  return error == std::errc{} && end == text.data() + text.size() ? std::optional(id)
-                                                                  : std::nullopt;
+  return number_from<unsigned>(text);
 }
 
 struct Account {

@@ -4,7 +4,7 @@
 #include <boost/json.hpp>
 #include <utility>
 
-#include "libha/features/migration/tls/setup_fields.hpp"
+#include "libha/base/json/fields.hpp"
 #include "libha/features/migration/tls/validity.hpp"
 
 namespace wardom::tls {
@@ -59,8 +59,8 @@ HostState SetupHost::refresh(wire::TlsEpoch learned) {
 }
 
 SetupHost::Reply SetupHost::step(const json::object& request, std::int64_t now) {
-  const auto step = text_field(request, "step");
-  if (step == "switch") return switch_to(number_field<wire::TlsEpoch>(request, "epoch"));
+  const auto step = text_of(request, "step");
+  if (step == "switch") return switch_to(number_of<wire::TlsEpoch>(request, "epoch"));
   const auto opened = CertificateStore::open(settings_.qemu_conf);
   if (!opened) return opened.error();
   const auto& store = opened.value();
@@ -68,7 +68,7 @@ SetupHost::Reply SetupHost::step(const json::object& request, std::int64_t now) 
   if (!files) return files.error();
   if (step == "look") return look(request, store, files.value());
   if (step == "begin") return begin(request, store, files.value());
-  if (!run_ || run_->id != text_field(request, "run"))
+  if (!run_ || run_->id != text_of(request, "run"))
     return failure("another tls-setup has begun since, or wardomd was restarted");
   if (step == "trust") return trust(request, store, std::move(files).value(), now);
   if (step == "install" && !run_->authority.empty())
@@ -84,7 +84,7 @@ SetupHost::Reply SetupHost::look(const json::object& request, const CertificateS
     return failure(settings_.qemu_conf.string() +
                    " lets QEMU accept a migration from anybody; set migrate_tls_x509_verify = 1 "
                    "there, and restart libvirtd or virtqemud");
-  if (auto allowed = may_replace(store, files, flag_field(request, "replace")); !allowed)
+  if (auto allowed = may_replace(store, files, flag_of(request, "replace")); !allowed)
     return allowed.error();
   if (const auto why = store.why_unreadable({}); !why.empty())
     return failure(why + "; open it with `chmod o+x`");
@@ -97,7 +97,7 @@ SetupHost::Reply SetupHost::begin(const json::object& request, const Certificate
   if (!reply) return reply;
   auto made = make_key();
   if (!made) return made.error();
-  run_ = Run{text_field(request, "run"), flag_field(request, "replace"), made.value().key};
+  run_ = Run{text_of(request, "run"), flag_of(request, "replace"), made.value().key};
   reply.value()["request"] = made.value().request;
   reply.value()["issuers"] = json::value_from(examine(files, settings_.name).issuers);
   return reply;
@@ -106,13 +106,13 @@ SetupHost::Reply SetupHost::begin(const json::object& request, const Certificate
 // Trusts the new CA beside those of "keep", which some host's present certificate needs.
 SetupHost::Reply SetupHost::trust(const json::object& request, const CertificateStore& store,
                                   Files files, std::int64_t now) {
-  const auto offered = read_certificates(text_field(request, "authority"));
+  const auto offered = read_certificates(text_of(request, "authority"));
   if (offered.size() != 1) return failure("the request holds no CA");
   const auto& authority = offered.front();
   if (now < authority.not_before || now >= authority.not_after)
     return failure("its clock says " + time_text(now) +
                    ", when the new CA is not valid; set the clocks of all hosts");
-  const auto keep = list_field(request, "keep");
+  const auto keep = list_of(request, "keep");
   auto bundle = authority.pem;
   std::size_t count = 1;
   for (const auto& old : read_certificates(files.contains(kCaFile) ? files[kCaFile] : "")) {
@@ -137,7 +137,7 @@ SetupHost::Reply SetupHost::install(const json::object& request, const Certifica
                                     Files files, std::int64_t now) {
   Files fresh{{kCaFile, run_->authority}};
   for (const auto& pair : kPairFiles) {
-    fresh[pair.certificate] = text_field(request, "certificate");
+    fresh[pair.certificate] = text_of(request, "certificate");
     fresh[pair.key] = run_->key;
   }
   if (const auto why = why_unusable(examine(fresh, settings_.name), now); !why.empty())

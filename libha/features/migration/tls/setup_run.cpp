@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <utility>
 
-#include "libha/features/migration/tls/setup_fields.hpp"
+#include "libha/base/json/fields.hpp"
 
 namespace wardom::tls {
 namespace {
@@ -38,7 +38,7 @@ auto same_for_all(Object request) {
 wire::TlsEpoch highest_epoch(const Replies& replies) {
   wire::TlsEpoch highest = 0;
   for (const auto& reply : replies)
-    highest = std::max(highest, number_field<wire::TlsEpoch>(reply, "epoch"));
+    highest = std::max(highest, number_of<wire::TlsEpoch>(reply, "epoch"));
   return highest;
 }
 
@@ -77,7 +77,7 @@ Result<void> check_hosts(const SetupLink& link, const SetupWishes& wishes) {
 boost::json::array issuers_in_use(const Replies& begun) {
   boost::json::array all;
   for (const auto& reply : begun)
-    for (const auto& id : list_field(reply, "issuers"))
+    for (const auto& id : list_of(reply, "issuers"))
       if (std::ranges::count(all, id) == 0) all.push_back(id);
   return all;
 }
@@ -100,7 +100,7 @@ Result<std::vector<HostSetUp>> set_up(const SetupLink& link, const SetupWishes& 
   if (!begun) return begun.error();
   std::vector<std::string> certificates;
   for (std::size_t i = 0; i < hosts.size(); ++i) {
-    auto issued = authority.issue(text_field(begun.value()[i], "request"), hosts[i]);
+    auto issued = authority.issue(text_of(begun.value()[i], "request"), hosts[i]);
     if (!issued) return issued.error();
     certificates.push_back(std::move(issued).value());
   }
@@ -132,9 +132,9 @@ Result<std::vector<HostSetUp>> set_up(const SetupLink& link, const SetupWishes& 
   std::vector<HostSetUp> result;
   result.reserve(hosts.size());
   for (std::size_t i = 0; i < hosts.size(); ++i)
-    result.push_back({hosts[i].name, text_field(begun.value()[i], "directory"),
-                      text_field(trusted.value()[i], "backup"),
-                      number_field<std::int64_t>(finished.value()[i], "not_after")});
+    result.push_back({hosts[i].name, text_of(begun.value()[i], "directory"),
+                      text_of(trusted.value()[i], "backup"),
+                      number_of<std::int64_t>(finished.value()[i], "not_after")});
   return result;
 }
 
@@ -144,7 +144,7 @@ Result<void> disable(const SetupLink& link, const std::vector<HostNames>& hosts)
       on_each(link, hosts, same_for_all({{"step", "switch"}, {"epoch", 0}}), kUnchanged);
   if (!present) return present.error();
   for (std::size_t i = 0; i < hosts.size(); ++i)
-    if (flag_field(present.value()[i], "configured"))
+    if (flag_of(present.value()[i], "configured"))
       return failure("wardom.toml of " + hosts[i].name +
                      " has `tls = true` in [migration]; remove that on every host and restart "
                      "wardomd there, then run the command again");

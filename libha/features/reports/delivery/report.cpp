@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <ctime>
 
+#include "libha/base/json/fields.hpp"
 #include "libha/core/base/utf8.hpp"
 #include "libha/wire/ring_messages.hpp"
 
@@ -38,11 +39,6 @@ std::string serialized(const Report& report, const std::string& text) {
 
 // Half of it, and no half of a character of UTF-8.
 void halve(std::string& text) { text.resize(first_bytes(text, text.size() / 2).size()); }
-
-std::string text_of(const json::object& fields, const char* key) {
-  const auto* value = fields.if_contains(key);
-  return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
-}
 
 Bits128 bits_of(const json::object& fields, const char* key) {
   return parse_bits(text_of(fields, key)).value_or(Bits128{});

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "libha/control/relay/request_fields.hpp"
+#include "libha/base/json/fields.hpp"
 #include "libha/core/balance/planner.hpp"
 #include "libha/features/status/metrics.hpp"
 #include "test/unit/features/api_fixture.hpp"

@@ -1,8 +1,8 @@
 // What the check of a definition accepts, refuses and records.
 #include "libha/adapters/libvirt/guestxml/bindings.hpp"
+#include "libha/base/proc/image_header.hpp"
 #include "libha/base/proc/mounts.hpp"
 #include "libha/core/model/local_disks.hpp"
-#include "libha/features/guests/needs/image_header.hpp"
 #include "test/unit/features/guests/needs_fixture.hpp"
 
 using namespace wardom;
@@ -123,12 +123,12 @@ TEST_CASE_METHOD(Storage, "a_waived_local_disk_binds_its_guest_while_it_is_waive
 }
 
 TEST_CASE("read_references_of_images") {
-  CHECK(needs::referred_path("/a/b", R"(json:{"file":{"filename": "/c"}})") == "/c");
-  CHECK(needs::referred_path("/a/b", "nbd://s/x").empty());
-  CHECK(needs::referred_path("/a/b", "/c:d") == "/c:d");
+  CHECK(proc::referred_path("/a/b", R"(json:{"file":{"filename": "/c"}})") == "/c");
+  CHECK(proc::referred_path("/a/b", "nbd://s/x").empty());
+  CHECK(proc::referred_path("/a/b", "/c:d") == "/c:d");
   const auto whole = overlay_of("base");
   for (std::size_t size = 4; size < whole.size(); ++size)
-    CHECK_FALSE(needs::read_image_header(whole.substr(0, size)));
+    CHECK_FALSE(proc::read_image_header(whole.substr(0, size)));
 }
 
 TEST_CASE_METHOD(Storage, "foretell_image_locks_by_the_mount") {

@@ -13,7 +13,7 @@
 #include <variant>
 #include <vector>
 
-#include "libha/control/relay/request_fields.hpp"
+#include "libha/base/json/fields.hpp"
 #include "libha/core/base/second_level.hpp"
 #include "libha/features/balance/balance_desk.hpp"
 #include "libha/features/balance/balance_views.hpp"

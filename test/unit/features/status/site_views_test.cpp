@@ -8,8 +8,8 @@
 #include <thread>
 #include <vector>
 
+#include "libha/base/json/fields.hpp"
 #include "libha/control/caller.hpp"
-#include "libha/control/relay/request_fields.hpp"
 #include "libha/control/serialized_reply.hpp"
 #include "libha/features/access/redaction.hpp"
 #include "libha/features/balance/balance_applier.hpp"

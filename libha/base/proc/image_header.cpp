@@ -1,9 +1,14 @@
-#include "libha/features/guests/needs/image_header.hpp"
+#include "libha/base/proc/image_header.hpp"
+
+#include <fcntl.h>
+#include <unistd.h>
 
 #include <cstdint>
 #include <filesystem>
 
-namespace wardom::needs {
+#include "libha/base/proc/descriptor.hpp"
+
+namespace wardom::proc {
 namespace {
 
 constexpr std::string_view kQcowMagic = "QFI\xfb";
@@ -52,6 +57,22 @@ std::optional<ImageHeader> read_image_header(std::string_view head) {
   return header;
 }
 
+std::optional<std::string> read_backing_name(const std::string& image) {
+  constexpr std::size_t kMaxNameBytes = 1023;
+  const Descriptor file(::open(image.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+  if (file.get() < 0) return std::nullopt;
+  const auto read_at = [&](std::uint64_t offset, std::size_t size) {
+    std::string bytes(size, '\0');
+    const auto got = ::pread(file.get(), bytes.data(), size, static_cast<off_t>(offset));
+    return got == static_cast<ssize_t>(size) ? bytes : std::string();
+  };
+  const auto head = read_at(0, kBackingSizeAt + 4);
+  const auto offset = big_endian(head, kBackingOffsetAt, 8);
+  const auto size = big_endian(head, kBackingSizeAt, 4);
+  if (!head.starts_with(kQcowMagic) || offset == 0 || size > kMaxNameBytes) return "";
+  return read_at(offset, size);
+}
+
 std::string referred_path(const std::string& image, const std::string& reference) {
   std::string name = reference;
   if (name.starts_with("json:")) {
@@ -66,4 +87,4 @@ std::string referred_path(const std::string& image, const std::string& reference
   return std::filesystem::path(image).parent_path() / name;
 }
 
-}  // namespace wardom::needs
+}  // namespace wardom::proc

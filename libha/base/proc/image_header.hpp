@@ -1,4 +1,4 @@
-// What a qcow2 image refers to, by its header (QEMU's docs/interop/qcow2). Pure.
+// What a qcow2 image refers to, by its header (QEMU's docs/interop/qcow2).
 #pragma once
 
 #include <cstddef>
@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-namespace wardom::needs {
+namespace wardom::proc {
 
 inline constexpr std::size_t kImageHeaderBytes = 64 * 1024;
 
@@ -21,7 +21,11 @@ struct ImageHeader {
 // longer than `head`.
 std::optional<ImageHeader> read_image_header(std::string_view head);
 
+// The backing file's name, as it is written there. It reads no more of the image than that, and may
+// hang with its storage. Empty: it has none, or is no qcow2. nullopt: it cannot be opened.
+std::optional<std::string> read_backing_name(const std::string& image);
+
 // The file that such a reference in the image at `image` means; empty: it is on the network.
 std::string referred_path(const std::string& image, const std::string& reference);
 
-}  // namespace wardom::needs
+}  // namespace wardom::proc
