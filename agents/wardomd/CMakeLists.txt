@@ -1,6 +1,8 @@
 find_package(CLI11 REQUIRED)
 
-add_executable(wardomd main.cpp balance_worker.cpp daemon.cpp journal.cpp settings.cpp)
+add_executable(wardomd main.cpp adapters.cpp balance_worker.cpp cluster_files.cpp daemon.cpp
+               guests_feature.cpp handlers.cpp journal.cpp lifecycle.cpp migration_feature.cpp
+               settings.cpp status_feature.cpp timeline_feature.cpp)
 set(root ${CMAKE_BINARY_DIR}/layers/wardomd)
 file(MAKE_DIRECTORY ${root}/agents)
 file(CREATE_LINK ${CMAKE_CURRENT_SOURCE_DIR} ${root}/agents/wardomd SYMBOLIC)

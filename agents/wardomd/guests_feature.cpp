@@ -1,0 +1,70 @@
+#include "agents/wardomd/guests_feature.hpp"
+
+#include <utility>
+
+#include "libha/base/proc/abort_start.hpp"
+#include "libha/core/base/local_formats.hpp"
+#include "libha/features/guests/disks/disk_list.hpp"
+#include "libha/features/guests/probes/guest_findings.hpp"
+#include "libha/features/migration/image_check.hpp"
+
+namespace wardom::daemon {
+
+GuestsFeature::GuestsFeature(const Context& context)
+    : context_(context),
+      needs_(context.io, context.config, context.self.id, context.options.libvirt_uri,
+             context.state_dir(), {context.arrives<core::Input>(), context.teller()}),
+      disk_guard_(context.options.protected_list + guestdisks::kDiskListSuffix,
+                  proc::kLibvirtPidDir),
+      up_watch_(context.io, {[this](GuestId guest) {
+                               context_.ask_agent(guest, [this, guest](bool answers) {
+                                 up_watch_.on_agent(guest, answers);
+                               });
+                             },
+                             context.is_input<core::GuestUp>()}),
+      protected_list_(context.options.protected_list, context.run_dir() / kListedInBoot,
+                      needs_.site().shared_paths) {
+  needs_.disk_copies().set_confirmer([this](HostId host, GuestId guest, const auto& done) {
+    context_.relay->ask(host, images_confirm_request(guest), kRelayAcceptTimeout,
+                        [done](const boost::json::value& reply) { done(images_confirmed(reply)); });
+  });
+}
+
+ConflictCheck GuestsFeature::conflict_check() {
+  return [this](const std::string& xml, const auto& answer) {
+    disk_guard_.check(xml, [this, answer](const auto& why) {
+      boost::asio::post(context_.io, [answer, why] { answer(why); });
+    });
+  };
+}
+
+void GuestsFeature::write_protected(const std::vector<GuestId>& guests) {
+  disk_guard_.look(context_.member());
+  if (const auto error = protected_list_.write(guests, context_.member().reads_all()))
+    context_.journal.write(core::Severity::error, *error);
+}
+
+void GuestsFeature::every_second(const Geometry& geometry) {
+  const auto& member = context_.member();
+  up_watch_.look(member, read_clocks().at);
+  disk_guard_.look(member);
+  needs_.every_second(member, geometry, read_clocks().at);
+  if (auto missing = disk_guard_.with_conflicts(needs_.missing()); missing != reported_missing_) {
+    reported_missing_ = missing;
+    context_.inbox.put(core::Input{core::HostMisses{std::move(missing)}});
+  }
+  restore_marks(*context_.hypervisor, member, context_.self.id);
+  if (member.ready() && protected_list_.needs_rewrite(member.reads_all()))
+    write_protected(member.protected_guests());
+}
+
+void GuestsFeature::add_problems(std::vector<core::Problem>& problems) {
+  problems.insert(problems.end(), needs_.problems().begin(), needs_.problems().end());
+  needs_.disk_copies().add_problems(context_.member(), context_.loop->now().at, problems);
+  if (const auto error = disk_guard_.trouble(); !error.empty())
+    problems.push_back(
+        {"host-disk-full/hook"_problem, core::about(context_.self.id), {{"error", error}}});
+  add_guest_findings(*context_.hypervisor, context_.member(), context_.self.id, problems);
+}
+
+}  // namespace wardom::daemon

@@ -1,0 +1,38 @@
+// What wardomd keeps about guests beside the core: what they need of this host, whether they are
+// up, and the lists by which libvirt's hook guards them.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "agents/wardomd/context.hpp"
+#include "libha/adapters/host/files/protected_list.hpp"
+#include "libha/features/guests/probes/disk_guard.hpp"
+#include "libha/features/guests/probes/guest_needs.hpp"
+#include "libha/features/guests/probes/up_watch.hpp"
+#include "libha/features/guests/protection_requests.hpp"
+
+namespace wardom::daemon {
+
+class GuestsFeature {
+ public:
+  explicit GuestsFeature(const Context& context);
+
+  GuestNeeds& needs() { return needs_; }
+  ConflictCheck conflict_check();
+
+  void write_protected(const std::vector<GuestId>& guests);
+  void every_second(const Geometry& geometry);
+  void add_problems(std::vector<core::Problem>& problems);
+
+ private:
+  const Context& context_;
+  GuestNeeds needs_;
+  DiskGuard disk_guard_;
+  std::optional<std::vector<std::string>> reported_missing_;
+  UpWatch up_watch_;
+  ProtectedList protected_list_;
+};
+
+}  // namespace wardom::daemon

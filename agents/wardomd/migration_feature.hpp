@@ -1,0 +1,46 @@
+// Live migration beside the core: certificates, the checks before a migration and in the
+// background, and the handlers that take, follow and record one.
+#pragma once
+
+#include <boost/asio/thread_pool.hpp>
+#include <memory>
+#include <vector>
+
+#include "agents/wardomd/context.hpp"
+#include "libha/features/guests/needs/site.hpp"
+#include "libha/features/migration/migration_audit.hpp"
+#include "libha/features/migration/migration_check.hpp"
+#include "libha/features/migration/migration_tls.hpp"
+#include "libha/features/migration/migrations.hpp"
+#include "libha/features/migration/preflight/migration_conditions.hpp"
+
+namespace wardom::daemon {
+
+class MigrationFeature {
+ public:
+  MigrationFeature(const Context& context, const needs::Site& site);
+  void open(CoreRequests& core);
+
+  MigrationTls& tls() { return tls_; }
+  Migrations& migrations() { return *migrations_; }
+
+  void on_event(const core::MigrationEvent& event);
+  void on_progress(const core::MigrationProgress& progress);
+  void every_second();
+  void add_problems(std::vector<core::Problem>& problems) const;
+
+ private:
+  MigrationTls::Hands tls_hands();
+
+  const Context& context_;
+  MigrationConditionsWatch conditions_{context_.self.mgmt, context_.self.storage};
+  MigrationTls tls_{context_.config, context_.self, context_.state_dir(), tls_hands()};
+  MigrationCheck check_;
+  MigrationAudit audit_;
+  std::unique_ptr<Migrations> migrations_;
+  // The last: their work uses what is above.
+  boost::asio::thread_pool reads_conditions_{1};
+  boost::asio::thread_pool keeps_certificates_{1};
+};
+
+}  // namespace wardom::daemon

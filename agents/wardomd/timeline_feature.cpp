@@ -1,0 +1,33 @@
+#include "agents/wardomd/timeline_feature.hpp"
+
+#include <utility>
+
+namespace wardom::daemon {
+
+void TimelineFeature::open() {
+  auto last_run = last_run_.found();
+  if (const auto& watchdog = context_.config.watchdog; watchdog.device && !watchdog.lab)
+    last_run.watchdog_reset = history::watchdog_caused_boot(*watchdog.device);
+  recorder_.emplace(*context_.loop, last_run, [this](GuestId guest) {
+    context_.hypervisor->count_disk_requests(guest, [this, guest](auto completed) {
+      boost::asio::post(context_.io,
+                        [this, guest, completed] { recorder_->on_requests(guest, completed); });
+    });
+  });
+  last_run_.keep_current();
+}
+
+void TimelineFeature::every_second() {
+  auto trouble = archive_.trouble();
+  if (trouble == logged_trouble_) return;
+  logged_trouble_ = std::move(trouble);
+  if (!logged_trouble_.empty()) context_.journal.write(core::Severity::error, logged_trouble_);
+}
+
+void TimelineFeature::add_problems(std::vector<core::Problem>& problems) const {
+  if (logged_trouble_.empty()) return;
+  problems.push_back(
+      {"host-disk-full"_problem, core::about(context_.self.id), {{"error", logged_trouble_}}});
+}
+
+}  // namespace wardom::daemon
