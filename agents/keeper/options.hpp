@@ -11,7 +11,7 @@
 
 namespace wardom::keeper {
 
-// The volume is held, to be moved there (keeper_hold.cpp).
+// The volume is held, to be moved there (hold_watch.cpp).
 struct HeldFor {
   std::string path;
   Bits128 uuid;

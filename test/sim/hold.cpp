@@ -120,7 +120,7 @@ void Domain::look_at_use(Host& host, bool after_first_beat) {
       host.hold = seen;
       return drop_daemon(host);
     }
-    if (host.flying > 0) {  // it serves nobody from now on (agents/keeper/keeper_hold.cpp)
+    if (host.flying > 0) {  // it serves nobody from now on (agents/keeper/hold_watch.cpp)
       host.may_serve = false;
       return drop_daemon(host);
     }

@@ -1,13 +1,14 @@
-// The keeper's part that stops it: what becomes of the lease then.
-#include <signal.h>
+#include "agents/keeper/stop_sequence.hpp"
+
 #include <sys/signalfd.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <utility>
 
-#include "agents/keeper/keeper.hpp"
 #include "libha/base/proc/child.hpp"
 #include "libha/base/proc/process.hpp"
+#include "libha/core/base/check.hpp"
 
 namespace wardom::keeper {
 
@@ -25,28 +26,43 @@ std::string reset_text(const Lease::Reset& reset) {
 
 }  // namespace
 
-void Keeper::take_signal() {
+sigset_t stop_signals() {
+  sigset_t set;
+  sigemptyset(&set);
+  for (const int number : {SIGTERM, SIGINT}) sigaddset(&set, number);
+  return set;
+}
+
+StopSequence::StopSequence(Lease& lease, DaemonService& daemon, const OwnCells& cells,
+                           Actions actions)
+    : lease_(lease), daemon_(daemon), cells_(cells), actions_(std::move(actions)) {
+  const auto set = stop_signals();
+  signals_ = proc::Descriptor(::signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK));
+  WARDOM_CHECK(signals_.get() >= 0);
+}
+
+void StopSequence::take_signal() {
   signalfd_siginfo info{};
-  [[maybe_unused]] const auto got = ::read(signals_, &info, sizeof info);
+  [[maybe_unused]] const auto got = ::read(signals_.get(), &info, sizeof info);
   // Its end could close the watchdog, and closing feeds: the hardware has the word now.
   if (lease_.ended())
-    return log(Severity::error, "does not stop: the feed window has ended, the watchdog resets "
-                                "this host");
-  if (leaving_until_ || stops_by_) return;
-  if (running_) watch_daemon(raw_now());  // it may have ended just now
-  if (may_leave()) {
+    return log(Severity::error,
+               "does not stop: the feed window has ended, the watchdog resets this host");
+  if (begun()) return;
+  const auto* volume = cells_.volume();
+  if (volume != nullptr) daemon_.watch(raw_now());  // it may have ended just now
+  if (volume != nullptr && may_leave()) {
     log(Severity::notice, "stopped by a signal; this host has no guest, and leaves");
-    leaving_until_ = raw_now() + running_->patience;
-    running_->next_beat = raw_now();
-    return;
+    leaves_by_ = raw_now() + volume->timeout;
+    return actions_.beat_now();
   }
   if (lease_.rests()) return stop_under_hold();
   const bool shutdown = !lease_.idle() && shuts_down();
   // What is cut off in its midst keeps a successor from its cells until L_late. A lease is fed, and
   // the heart beats, until then.
-  if (running_ && !shutdown) {
-    server_.drop_daemon("this keeper stops");
-    stops_by_ = raw_now() + 4 * running_->patience;
+  if (volume != nullptr && !shutdown) {
+    daemon_.drop("this keeper stops");
+    stops_by_ = raw_now() + 4 * volume->timeout;
   } else {
     exit_code_ = 0;
   }
@@ -56,12 +72,13 @@ void Keeper::take_signal() {
   lease_.await_shutdown();
 }
 
-void Keeper::tell_stop() const {
+void StopSequence::tell_stop() const {
   if (lease_.idle()) return log(Severity::notice, "stopped by a signal; this host is idle");
   const auto reset = lease_.reset_after();
   if (!reset)
-    return log(Severity::notice, "stopped by a signal; no watchdog is armed, the slot stays as it "
-                                 "is, guests are not touched");
+    return log(Severity::notice,
+               "stopped by a signal; no watchdog is armed, the slot stays as it is, guests are not "
+               "touched");
   log(Severity::warning,
       "stopped by a signal while its watchdog is armed: " + reset_text(*reset) +
           ", unless wardom-keeper is started again at once, as in a restart. To stop it safely, "
@@ -70,45 +87,42 @@ void Keeper::tell_stop() const {
 }
 
 // The acknowledged slot publishes no lease, so nobody counts on a reset (decision 0038).
-void Keeper::stop_under_hold() {
-  server_.drop_daemon("this keeper stops");
-  if (running_)
-    stops_by_ = raw_now() + running_->patience;
+void StopSequence::stop_under_hold() {
+  daemon_.drop("this keeper stops");
+  if (const auto* volume = cells_.volume())
+    stops_by_ = raw_now() + volume->timeout;
   else
     exit_code_ = 0;
-  log(Severity::notice, "stopped by a signal while the volume is held; guests run on, unprotected "
-                        "until wardom-keeper runs again");
+  log(Severity::notice,
+      "stopped by a signal while the volume is held; guests run on, unprotected until "
+      "wardom-keeper runs again");
   disarm();
 }
 
-void Keeper::disarm() {
+void StopSequence::disarm() {
   lease_.stop_unleased();
   if (const auto reset = lease_.reset_after())
-    return log(Severity::error, "the watchdog cannot be disarmed (nowayout?): " +
-                                    reset_text(*reset) +
-                                    ", unless wardom-keeper is started again before that");
+    return log(Severity::error,
+               "the watchdog cannot be disarmed (nowayout?): " + reset_text(*reset) +
+                   ", unless wardom-keeper is started again before that");
   log(Severity::notice, "the watchdog is disarmed");
 }
 
 // No guest, no start, no claim of this host: nothing depends on its lease. A claim of a daemon that
 // is gone counts until its epoch is.
-bool Keeper::may_leave() const {
-  return running_ && !held() && !running_->contested_until &&
-         running_->acknowledged != Sequence{} && !lease_.released() && !server_.session() &&
-         !daemon_.owes_an_epoch() && !expiry_.writing() &&
-         guests_.guests().empty() &&
-         guests_.trouble().empty() && own_writes_settled();
+bool StopSequence::may_leave() const {
+  return actions_.slot_is_steady() && !lease_.released() && !daemon_.connected() &&
+         !daemon_.life().owes_an_epoch() && daemon_.holds_nothing();
 }
 
 // By systemd's word; wardomd and libvirt have stopped before (the units' order). Only where no
 // guest has run in this boot: what one has left in the kernel may go to its disk at any time, and
 // others count on a reset in time.
-bool Keeper::shuts_down() const {
-  if (server_.session() || !proc::system_stops(std::chrono::seconds{2}).value_or(false))
+bool StopSequence::shuts_down() const {
+  if (daemon_.connected() || !proc::system_stops(std::chrono::seconds{2}).value_or(false))
     return false;
-  const auto& guests = guests_.guests();
-  return guests_.trouble().empty() &&
-         std::all_of(guests.begin(), guests.end(), [](const ListedGuest& one) {
+  return daemon_.guests().trouble().empty() &&
+         std::ranges::all_of(daemon_.guests().guests(), [](const ListedGuest& one) {
            return !one.start && one.process.pid == 0 && proc::left_of(one.guest).why.empty();
          });
 }
