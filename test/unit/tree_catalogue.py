@@ -69,7 +69,8 @@ class Catalogue(unittest.TestCase):
             for argument in ARGUMENT.findall(" ".join(wording.get(key, "") for key in SENTENCES)):
                 with self.subTest(name=name, argument=argument):
                     # flap_watch.cpp makes this one for all who need it.
-                    self.assertTrue(argument in SUBJECTS | {"quiet_time"} or f'"{argument}"' in users)
+                    implicit = SUBJECTS | {"quiet_time"}
+                    self.assertTrue(argument in implicit or f'"{argument}"' in users)
 
     def test_each_entry_is_whole(self):
         checks = re.findall(r'\(\s*"(\w+)"', SOURCES[ROOT / "libha/admin/doctor/examination.cpp"])
@@ -98,7 +99,8 @@ class PrintedCommands(unittest.TestCase):
 
     def test_each_command_of_the_catalogue_parses_as_printed(self):
         for name, wording in cases():
-            for pattern in COMMAND.findall(f"{wording.get('remedy', '')} {wording.get('more', '')}"):
+            advice = f"{wording.get('remedy', '')} {wording.get('more', '')}"
+            for pattern in COMMAND.findall(advice):
                 filled = ARGUMENT.sub("n1", pattern)
                 for command in {re.sub(r"{\?(.*?)}", kept, filled) for kept in ("", r"\1")}:
                     with self.subTest(name=name, command=command):
