@@ -78,7 +78,7 @@ class DryRun(DryRunCase):
         self.cluster.ctl("n1", "host", "maintenance", "off", "n3")
         named = self.cluster.ctl("n1", "guest", "migrate", "g1", "n2")
         self.assertEqual(named["to"], "n2")
-        self.assertIn("guest set g1 --apart", named["warning"])
+        self.assertIn("guest set g1 --apart none`", named["warning"])
         self.cluster.ctl("n2", "guest", "migrate", "g1", "n1")
         for guest in ("g1", "g2"):
             self.cluster.ctl("n1", "guest", "set", guest, "--apart", "none")

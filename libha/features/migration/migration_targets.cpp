@@ -15,7 +15,7 @@ preflight::Finding placement_finding(const core::Exclusion& no, const GuestEntry
                                      const std::string& host, bool overridden) {
   const auto why = host + " " + no.text;
   const auto change = std::string(overridden ? "migrate it again, or " : "") +
-                      "change that with `wardomctl guest set " + guest.name;
+                      "lift that rule with `wardomctl guest set " + guest.name;
   switch (no.obstacle) {
     case Obstacle::memory:
       return {
@@ -28,11 +28,11 @@ preflight::Finding placement_finding(const core::Exclusion& no, const GuestEntry
       return {"huge-pages", why + ", which is too few",
               "reserve more there, or choose another host"};
     case Obstacle::avoided:
-      return {"avoided", guest.name + " is to avoid " + host, change + " --avoid`"};
+      return {"avoided", guest.name + " is to avoid " + host, change + " --avoid none`"};
     case Obstacle::apart:
-      return {"apart", why + ", from which it is to stay apart", change + " --apart`"};
+      return {"apart", why + ", from which it is to stay apart", change + " --apart none`"};
     case Obstacle::label:
-      return {"label", why, change + " --label`"};
+      return {"label", why, change + " --label none`"};
     case Obstacle::suspended:
       return {"suspended", why, "`wardomctl guest check " + guest.name + "` says why"};
     case Obstacle::disks:
