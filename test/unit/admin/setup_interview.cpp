@@ -122,7 +122,7 @@ TEST_CASE_METHOD(Session, "every_question_answers_a_question_mark") {
     CAPTURE(prompt);
     CHECK(screen.str().size() > *std::exchange(asked_at, {}) + 40);
     explained.push_back(prompt);
-    const auto answer = answers.empty() ? "" : answers.front();
+    auto answer = answers.empty() ? "" : answers.front();
     if (!answers.empty()) answers.pop_front();
     return answer;
   };

@@ -36,6 +36,7 @@ class Sentences {
 
   [[nodiscard]] std::string text_of(const Wording& wording, std::string Wording::* field) {
     std::vector<std::string> parts;
+    parts.reserve(problem_.parts.size());
     for (const auto part : problem_.parts)
       parts.push_back(fill(speaker_.words->wording(part).*field, false).text);
     parts_ = joined(parts, "; ");
