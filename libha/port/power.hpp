@@ -8,6 +8,7 @@
 #include <string>
 
 #include "libha/core/base/ids.hpp"
+#include "libha/core/base/power_fault.hpp"
 
 namespace wardom::port {
 
@@ -18,8 +19,9 @@ struct PowerReading {
   Ticket ticket;
   HostId host;
   PowerState state{PowerState::unknown};
-  // For people, as "DEVICE: CAUSE; REMEDY", where silence is "no answer". Empty: it was read.
+  // For people, as "DEVICE: CAUSE; REMEDY". Empty: it was read.
   std::string error;
+  PowerFault fault{PowerFault::other};
 };
 
 // How a power-off request was taken. Acceptance proves nothing: read the state until it is off.

@@ -19,9 +19,6 @@ struct Overload : Ts... {
 template <class... Ts>
 Overload(Ts...) -> Overload<Ts...>;
 
-// The core's tickets count from 1, operators' have the highest bit set: these meet neither.
-constexpr std::uint64_t kDescriptionTickets = std::uint64_t{1} << 62;
-
 core::CellHealth health_of(port::CellStatus status) {
   switch (status) {
     case port::CellStatus::valid: return core::CellHealth::valid;
@@ -115,7 +112,7 @@ core::Act act_of(port::Act act) {
     case port::Act::resume_source: return core::Act::resume_source;
     case port::Act::describe: break;
   }
-  return core::Act::define;  // the core never orders a description
+  return core::Act::describe;
 }
 
 core::Input input_of(const port::HypervisorUp& up) {
@@ -209,7 +206,7 @@ void Loop::take(const Arrival& arrival, core::Now now, core::Orders& orders) {
           [&](const port::Datagram& datagram) { take_datagram(datagram, now, orders); },
           [&](const port::PowerReading& reading) {
             step(core::PowerSeen{reading.ticket, reading.host, power_of(reading.state),
-                                 reading.error});
+                                 reading.error, reading.fault});
           },
           [&](const port::PowerOffSent& sent) {
             step(core::PowerOffTaken{sent.ticket, sent.host, sent.accepted, sent.error});
@@ -228,15 +225,8 @@ void Loop::take(const Arrival& arrival, core::Now now, core::Orders& orders) {
             devices_.on_ring({});
             step(core::RingLost{lost.reason});
           },
-          [&](const port::HypervisorUp& up) {
-            hypervisor_up_ = true;
-            described_ = false;
-            step(input_of(up));
-          },
-          [&](const port::HypervisorDown& down) {
-            hypervisor_up_ = false;
-            step(core::HypervisorDown{down.reason});
-          },
+          [&](const port::HypervisorUp& up) { step(input_of(up)); },
+          [&](const port::HypervisorDown& down) { step(core::HypervisorDown{down.reason}); },
           [&](const port::HypervisorSilent& is) { step(core::HypervisorSilent{is.silent}); },
           [&](const port::GuestChanged& changed) { step(seen_of(changed.now)); },
           [&](const port::GuestDefined& defined) {
@@ -249,14 +239,13 @@ void Loop::take(const Arrival& arrival, core::Now now, core::Orders& orders) {
           },
           [&](const port::HostOffers& offers) { step(core::HostOffers{offers.names}); },
           [&](const port::ActDone& done) {
-            if (acts_.erase(done.ticket) > 0) {
-              step(input_of(done));
-              if (const auto absent = left_undefined(member_, done)) step(*absent);
-            } else if (descriptions_.erase(done.ticket) > 0) {
-              take_description(done, now, orders);
-            } else {
-              events_.described(done);
-            }
+            if (acts_.erase(done.ticket) == 0) return events_.described(done);
+            // Of a guest that is gone, libvirt's list has said so.
+            if (done.act == port::Act::describe && done.ok && !done.xml.empty())
+              step(core::GuestDefinition{done.guest, done.name, done.xml, done.memory_kib,
+                                         done.vcpus, done.needs});
+            step(input_of(done));
+            if (const auto absent = left_undefined(member_, done)) step(*absent);
           },
           [&](const core::Input& input) { step(input); }},
       arrival);
@@ -481,6 +470,7 @@ void Loop::act(const core::GuestAct& act) {
     case core::Act::abort_start: ports_.aborter.abort_start(act.ticket, act.guest, act.name); break;
     case core::Act::resume: hypervisor.resume(act.ticket, act.guest); break;
     case core::Act::resume_source: hypervisor.resume_source(act.ticket, act.guest); break;
+    case core::Act::describe: hypervisor.describe(act.ticket, to_uuid(act.guest)); break;
   }
 }
 
@@ -520,25 +510,6 @@ void Loop::ask_about_devices(core::Now now) {
   const auto news = devices_.tick(now.at);
   for (const auto& ask : news.asks) send_to_ring(ask);
   for (const auto& ended : news.ended) events_.device_round(ended);
-}
-
-void Loop::take_description(const port::ActDone& done, core::Now now, core::Orders& orders) {
-  if (!done.ok || done.xml.empty()) return;  // gone: libvirt's list has said so
-  member_.step(core::GuestDefinition{done.guest, done.name, done.xml, done.memory_kib, done.vcpus,
-                                     done.needs},
-               now, orders);
-}
-
-void Loop::describe_own() {
-  if (!member_.ready()) described_ = false;  // the core records no definition meanwhile
-  if (described_ || !hypervisor_up_ || !member_.ready()) return;
-  described_ = true;
-  for (const auto& view : member_.guests()) {
-    if (view.owner != options_.member.self) continue;
-    const Ticket ticket{kDescriptionTickets | ++last_description_};
-    descriptions_.insert(ticket);
-    ports_.hypervisor.describe(ticket, to_uuid(view.entry.guest));
-  }
 }
 
 // Durable writes first, then beats, power requests, reads, guests, words to peers and people. What
@@ -600,7 +571,6 @@ void Loop::carry_out(core::Orders& orders, core::Now now) {
   for (const auto& one : orders.acts) act(one);
   for (const auto& one : orders.migration_limits)
     ports_.hypervisor.limit_migration(one.guest, one.rate_mib);
-  describe_own();
   for (const auto& please : orders.asks) send_to_ring(please);
   for (const auto& ask : orders.operator_asks) send_to_ring(ask);
   for (const auto& answer : orders.operator_answers) send_to_ring(answer);

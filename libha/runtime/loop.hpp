@@ -141,8 +141,6 @@ class Loop {
   void send_beat(const Beat& beat, const std::vector<BeatWord>& words, WallTime now);
   void act(const core::GuestAct& act);
   void tell(const core::Note& note, core::Now now);
-  void take_description(const port::ActDone& done, core::Now now, core::Orders& orders);
-  void describe_own();
   void change_keys(core::Now now);
   void ask_about_devices(core::Now now);
   void send_to_ring(const wire::RingMessage& message);
@@ -170,12 +168,6 @@ class Loop {
   std::uint64_t progress_{0};
   std::uint64_t ring_dropped_{0};
   std::set<Ticket> acts_;  // of the core; other ActDone answers belong to operators' requests
-  // Definitions that changed while libvirt or this daemon was away bring no event: each own guest
-  // is described once after every (re)connection.
-  bool described_{false};
-  bool hypervisor_up_{false};
-  std::uint64_t last_description_{0};
-  std::set<Ticket> descriptions_;
   std::vector<core::Input> own_inputs_;  // what the loop itself has to tell the core next turn
   std::optional<std::vector<GuestId>> protected_;  // as told last
   std::uint64_t listed_{0};  // the board's revision from which the list was made

@@ -37,7 +37,7 @@ void Hands::ask(Ticket ticket, HostId to) {
   if (!peer.bmc.powered || !peer.bmc.reachable)
     return d.to_daemon(h, d.options.timing.bmc_timeout,
                        port::PowerReading{ticket, to, d.bend(h, peer, port::PowerState::unknown),
-                                          "no answer"});
+                                          "no answer", PowerFault::silence});
   const auto life = h.daemon_life;
   d.on_host(h, peer.bmc.latency / 2, [&d, &h, &peer, ticket, to, life] {
     if (h.daemon_life != life) return;
@@ -314,8 +314,8 @@ void Hands::describe(Ticket ticket, std::string name) {
     done.name = domain.truth(done.guest)->name;
     done.memory_kib = domain.options.guest_gib * 1024 * 1024;
     done.vcpus = 1;
-    done.state = domain.state_of(host, done.guest).state;
   }
+  if (host.libvirt_up) done.state = domain.state_of(host, done.guest).state;
   domain.from_libvirt(host, ms(3), done);  // a later definition is read behind it, in one queue
 }
 

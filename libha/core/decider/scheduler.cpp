@@ -50,6 +50,10 @@ HostId user_of_other_copy(const Evidence& evidence, Instant now) {
   return kNoHost;
 }
 
+bool is_handed_over(const GuestEntry& entry) {
+  return entry.phase == GuestPhase::yielded && entry.hand_over && entry.hand_over->done;
+}
+
 }  // namespace
 
 void Scheduler::on_takeover() {
@@ -257,13 +261,15 @@ void Scheduler::assign(const std::vector<Seeker>& requests, const std::vector<Ca
       chosen.target = old.host;
       chosen.why = "no other host can take it, and it had room there until it failed";
     }
-    const RecoveryId recovery = recovery_of(old);
+    RecoveryId recovery = recovery_of(old);
     if (chosen.target == kNoHost) {
       back_off(chosen.guest, old.entry->name, chosen.why, recovery, turn);
       continue;
     }
     if (assignments_.full()) break;  // the rest next round
     if (held_back(*old.entry, chosen.target, recovery, turn)) continue;
+    const bool lost_on_arrival = recovery.is_zero() && is_handed_over(*old.entry);
+    if (lost_on_arrival) recovery = RecoveryId{turn.random.bits()};
     auto assignment = assignments_.draft(chosen.guest, &facts, cause_of(*old.entry));
     assignments_.set_target(assignment, chosen.target);
     const auto& record = *facts.record();
@@ -275,7 +281,8 @@ void Scheduler::assign(const std::vector<Seeker>& requests, const std::vector<Ca
     if (!recovery.is_zero()) open_recoveries_.try_emplace(recovery, old.host);
     assignments_.add(assignment);
     // The former host may have been unable to report this.
-    if (assignment.cause == Cause::yielded && facts.top == old.entry->generation)
+    if (lost_on_arrival ||
+        (assignment.cause == Cause::yielded && facts.top == old.entry->generation))
       turn.note(
           {Severity::notice, "decider", old.host, chosen.guest, recovery, Step::yielded,
            old.entry->name + " was yielded by " + host_text(old.host) + ": " + old.entry->reason,
@@ -346,9 +353,16 @@ bool Scheduler::failed_in_this_boot(const Claim& newest) const {
   return host != nullptr && entry.holder == host->incarnation();
 }
 
+// A guest that was handed over belongs to the recovery of a destination that has died with it.
 RecoveryId Scheduler::recovery_of(const Claim& claim) const {
+  const Claim* last = &claim;
+  if (is_handed_over(*claim.entry)) {
+    const auto& way = *claim.entry->hand_over;
+    for (const auto& other : board_.guests().at(claim.entry->guest).claims)
+      if (other.host == way.other && other.entry->generation == way.generation) last = &other;
+  }
   const auto* verdict =
-      is_active(claim.entry->phase) ? board_.verdict_on(claim.host, claim.entry->holder) : nullptr;
+      is_active(last->entry->phase) ? board_.verdict_on(last->host, last->entry->holder) : nullptr;
   return verdict != nullptr ? verdict->recovery : claim.entry->recovery;
 }
 

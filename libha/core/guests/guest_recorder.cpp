@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "libha/core/guests/board_queries.hpp"
+#include "libha/core/guests/guest_orders.hpp"
 #include "libha/core/model/needs.hpp"
 #include "libha/core/model/unrecorded.hpp"
 
@@ -105,6 +106,36 @@ void GuestRecorder::record_up(const GuestUp& up) {
   const auto* own = table_.loaded() ? table_.find_held(up.guest) : nullptr;
   if (own != nullptr && !own->up && own->generation == up.generation)
     table_.change(up.guest)->up = true;
+}
+
+bool GuestRecorder::awaits_definition(GuestId guest) const {
+  return guests_.responsive() && (reads_all_ || unread_.contains(guest));
+}
+
+void GuestRecorder::tick(Turn& turn) {
+  if (!guests_.connected()) return;
+  if (std::exchange(reads_all_, false))
+    for (const auto& own : table_.entries()) read_definition(own.guest);
+  std::erase_if(unread_, [&](const auto& one) { return table_.find_held(one.first) == nullptr; });
+  if (turn.now.at < next_read_) return;
+  for (auto& [guest, asked] : unread_)
+    if (!asked) asked = order_act(Act::describe, *table_.find(guest), turn).ticket;
+}
+
+// The definition itself has come just before.
+void GuestRecorder::on_described(const ActDone& done, Instant now) {
+  const auto found = unread_.find(done.guest);
+  if (found == unread_.end() || found->second != done.ticket) return;
+  found->second.reset();
+  if (done.ok || done.running != Running::unknown)
+    unread_.erase(found);
+  else
+    next_read_ = now + kActRetryPause;
+}
+
+Instant GuestRecorder::next_deadline() const {
+  const bool due = std::ranges::any_of(unread_, [](const auto& one) { return !one.second; });
+  return due && guests_.connected() ? next_read_ : Instant::never();
 }
 
 bool GuestRecorder::can_resume() const {

@@ -29,6 +29,15 @@ class GuestRecorder {
   // The definitions in the own table that are newer than the stored ones.
   std::vector<UnrecordedDefinition> unrecorded() const;
 
+  // A definition brings no event if it changes while the guest is not held, or while libvirt or
+  // this daemon is away. So it is read after each of these, and the guest is not yielded meanwhile.
+  void read_definition(GuestId guest) { unread_[guest].reset(); }
+  void read_all_definitions() { reads_all_ = true; }
+  bool awaits_definition(GuestId guest) const;
+  void tick(Turn& turn);
+  void on_described(const ActDone& done, Instant now);
+  Instant next_deadline() const;
+
   // Once the table is loaded, a stop cannot be interpreted until it is known whether a verdict
   // names this host. No state is recorded until the decisions have been read after `now`.
   void suspend(Instant now) { suspended_since_ = now; }
@@ -48,6 +57,9 @@ class GuestRecorder {
   // The last change of each held guest. Loading the table drops what was not written, and libvirt
   // does not report it again.
   std::map<GuestId, UnrecordedDefinition> changes_;
+  bool reads_all_{false};
+  std::map<GuestId, std::optional<Ticket>> unread_;  // with the call that is under way
+  Instant next_read_{};
 };
 
 }  // namespace wardom::core

@@ -244,6 +244,7 @@ Migrator::Outcome Migrator::on_done(const ActDone& done, Turn& turn) {
     *locating = {std::nullopt, turn.now.at + kActRetryPause};
     if (done.would_repeat) migration.not_resumable = done.error;
     if ((!done.ok && done.act == Act::abort_migration) || !known) return {};
+    if (done.sent_as != Running::unknown) migration.sent_as = done.sent_as;
     if (migration.failure.empty()) migration.failure = "its migration was ended";
     return conclude(done, false, turn);
   }

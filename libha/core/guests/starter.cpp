@@ -280,6 +280,7 @@ void Starter::check(GuestId guest, PendingStart& pending, Turn& turn) {
   }
   if (protect) {
     hold(guest, turn);
+    recorder_.read_definition(guest);
     if (const auto* seen = guests_.find(guest)) recorder_.record_state(*seen, turn);
     return;
   }
@@ -305,12 +306,14 @@ void Starter::check_inherited(GuestId guest, PendingStart& pending, Turn& turn) 
   // An incoming guest that is paused has only arrived, and must not count as running.
   if (own->phase == GuestPhase::claimed_incoming)
     return check_inherited_arrival(guest, pending, turn);
-  if (runs(guests_.find(guest)))
+  if (runs(guests_.find(guest))) {
     hold(guest, turn);
-  else if (own->wanted == Wanted::stopped)
+    recorder_.read_definition(guest);
+  } else if (own->wanted == Wanted::stopped) {
     withdraw_protection(guest, "wardomd was restarted in the middle of it", turn);
-  else
+  } else {
     refuse(guest, pending, "wardomd was restarted in the middle of the start", turn);
+  }
 }
 
 // ---- starting -----------------------------------------------------------------------------------

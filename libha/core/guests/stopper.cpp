@@ -160,7 +160,8 @@ bool Stopper::advance(GuestId guest, StopSequence& sequence, bool isolated, Turn
       step->asked = order_act(Act::kill, *table_.find(guest), turn).ticket;
   }
   auto* step = std::get_if<Draining>(&sequence.step);
-  return step != nullptr && late_writes_.drained(step->drain, plan.writes_late, now) &&
+  return step != nullptr && !recorder_.awaits_definition(guest) &&
+         late_writes_.drained(step->drain, plan.writes_late, now) &&
          finish(guest, plan, step->how, turn);
 }
 
@@ -322,7 +323,7 @@ Instant Stopper::next_deadline() const {
     if (const auto* step = std::get_if<Killing>(&sequence.step))
       if (guests_.connected() && !step->asked) next = std::min(next, step->next);
     if (const auto* step = std::get_if<Draining>(&sequence.step))
-      next = std::min(next, step->drain.next);
+      if (!recorder_.awaits_definition(guest)) next = std::min(next, step->drain.next);
   }
   return next;
 }

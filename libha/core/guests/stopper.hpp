@@ -23,6 +23,7 @@
 #include <vector>
 
 #include "libha/core/base/timing.hpp"
+#include "libha/core/guests/guest_recorder.hpp"
 #include "libha/core/guests/late_writes.hpp"
 #include "libha/core/guests/local_guests.hpp"
 #include "libha/core/guests/own_table.hpp"
@@ -50,13 +51,15 @@ class Stopper {
  public:
   // `default_response`: for guests whose entry names no isolation response.
   Stopper(const Timing& timing, const Board& board, OwnTable& table, const LocalGuests& guests,
-          const LateWrites& late_writes, const Starter& starter, IsolationResponse default_response)
+          const LateWrites& late_writes, const Starter& starter, const GuestRecorder& recorder,
+          IsolationResponse default_response)
       : timing_(timing),
         board_(board),
         table_(table),
         guests_(guests),
         late_writes_(late_writes),
         starter_(starter),
+        recorder_(recorder),
         default_response_(default_response) {}
 
   // Marks a held guest as parting, and replaces any sequence of it. What the caller changes in the
@@ -137,6 +140,7 @@ class Stopper {
   const LocalGuests& guests_;
   const LateWrites& late_writes_;
   const Starter& starter_;
+  const GuestRecorder& recorder_;
   const IsolationResponse default_response_;
   std::map<GuestId, StopSequence> sequences_;
   std::map<GuestId, CalledOff> asked_to_shut_down_;

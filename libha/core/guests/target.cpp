@@ -19,7 +19,7 @@ Target::Target(const Evidence& evidence, Board& board, const Capacity& capacity,
       requests_(board, table_, guests_),
       starter_(evidence, board, table_, guests_, kill_list_, late_writes_, recorder_, requests_,
                settings.parallel_starts),
-      stopper_(evidence.timing(), board, table_, guests_, late_writes_, starter_,
+      stopper_(evidence.timing(), board, table_, guests_, late_writes_, starter_, recorder_,
                settings.isolation),
       pacemaker_(table_, guests_, late_writes_, requests_, starter_, stopper_),
       migrator_(board, table_, guests_, starter_, pacemaker_),
@@ -85,6 +85,7 @@ void Target::manage_guests(std::optional<Duration> isolated, Turn& turn) {
   // Pacemaker's requests follow the claims, so that a stop also cancels a claim of this tick, and
   // they precede the migrations, which give way to a stop.
   pacemaker_.on_gone(starter_.tick(turn));
+  recorder_.tick(turn);
   pacemaker_.tick(turn);
   operator_.tick(turn);
   requests_.reply_to_fulfilled(turn);
@@ -139,6 +140,7 @@ bool Target::ensure_loaded(Turn& turn) {
   commands_.fail_unwritten(why, turn);
   starter_.on_table_loaded(turn.now.at);
   recorder_.suspend(turn.now.at);
+  recorder_.read_all_definitions();
   health_.own.on_table_loaded(turn);
   return true;
 }
@@ -171,7 +173,8 @@ Instant Target::next_deadline() const {
   next = std::min({next, starter_.listing_deadline(), stopper_.next_deadline(),
                    pacemaker_.next_deadline(), migrator_.next_deadline(), failures_.next_deadline(),
                    moves_.evacuator.next_deadline(), reclaimer_.next_deadline(),
-                   starter_.next_deadline(), queue_.next_deadline(), resumer_.next_deadline()});
+                   starter_.next_deadline(), queue_.next_deadline(), resumer_.next_deadline(),
+                   recorder_.next_deadline()});
   // libvirt's return is an input.
   return guests_.connected() ? std::min(next, reaper_.next_deadline()) : next;
 }
@@ -207,6 +210,7 @@ void Target::on_hypervisor_up(const HypervisorUp& up, Turn& turn) {
   guests_.on_connected();
   starter_.on_libvirt_back(turn.now.at);
   reaper_.on_libvirt_connected();
+  recorder_.read_all_definitions();
   for (const auto& guest : up.guests) on_guest(guest, turn);
   turn.note({Severity::info, "libvirt", table_.self(), GuestId{}, RecoveryId{}, Step::none,
              "libvirt answers: " + std::to_string(up.guests.size()) + " guests defined"});
@@ -236,6 +240,7 @@ void Target::on_definition(const GuestDefinition& definition, Turn& turn) {
 
 // Each part recognises the answers to its own calls by their tickets.
 void Target::on_done(const ActDone& done, Turn& turn) {
+  if (done.act == Act::describe) return recorder_.on_described(done, turn.now.at);
   guests_.on_call_answered();
   if (done.act == Act::abort_start) return starter_.on_cancel_done(done, turn);
   if (failures_.on_resume_done(done, turn)) return;

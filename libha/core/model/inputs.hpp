@@ -12,6 +12,7 @@
 
 #include "libha/core/base/event.hpp"
 #include "libha/core/base/ids.hpp"
+#include "libha/core/base/power_fault.hpp"
 #include "libha/core/base/step.hpp"
 #include "libha/core/base/time.hpp"
 #include "libha/core/base/volume_fault.hpp"
@@ -124,6 +125,7 @@ struct PowerSeen {
   HostId host;
   Power power{Power::unknown};
   std::string error;
+  PowerFault fault{PowerFault::other};
 };
 // port::BmcIdentified
 struct BmcIdentified {
@@ -216,7 +218,7 @@ struct HostMisses {
 };
 enum class Act : std::uint8_t {
   define, start, shutdown, kill, undefine, mark, unmark, migrate, abort_migration, resume,
-  abort_start, resume_source
+  abort_start, resume_source, describe
 };
 struct ActDone {
   Ticket ticket;

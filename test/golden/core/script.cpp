@@ -332,7 +332,8 @@ void Script::carry_out(core::Orders orders) {
     const auto& peer = peers_.at(ask.host);
     answers_.push_back(core::PowerSeen{ask.ticket, ask.host,
                                        peer.bmc_answers ? peer.bmc : core::Power::unknown,
-                                       peer.bmc_answers ? "" : "no answer"});
+                                       peer.bmc_answers ? "" : "no answer",
+ peer.bmc_answers ? PowerFault::other : PowerFault::silence});
   }
   for (const auto& read : orders.reads) {
     core::CellsRead done{read.ticket, {}};
@@ -367,6 +368,9 @@ void Script::carry_out(core::Orders orders) {
       say("-> libvirt presses the power button of " + act.name);
       answers_.push_back(core::ActDone{act.ticket, act.act, act.guest, true, true,
                                        core::Running::yes, core::Stopped::none, ""});
+    } else if (act.act == core::Act::describe) {  // nothing has changed unseen
+      answers_.push_back(core::ActDone{act.ticket, act.act, act.guest, true, true,
+                                       core::Running::unknown, core::Stopped::none, ""});
     } else if (act.act == core::Act::kill) {
       say("-> libvirt kills " + act.name);
       answers_.push_back(core::ActDone{act.ticket, act.act, act.guest, true, true,

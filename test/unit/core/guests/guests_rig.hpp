@@ -205,7 +205,8 @@ struct GuestsRig : GuestsWorld {
   GuestRecorder recorder{board, table, guests, policy};
   ClaimRequests requests{board, table, guests};
   Starter starter{evidence, board, table, guests, kill_list, late_writes, recorder, requests, 1};
-  Stopper stopper{timing, board, table, guests, late_writes, starter, IsolationResponse::kill};
+  Stopper stopper{timing,      board,   table,    guests,
+                  late_writes, starter, recorder, IsolationResponse::kill};
   PacemakerGuests pacemaker{table, guests, late_writes, requests, starter, stopper};
   Migrator migrator{board, table, guests, starter, pacemaker};
   MigrationQueue queue;

@@ -9,12 +9,27 @@ namespace {
 struct TargetRig : GuestsWorld {
   Target target{evidence, board, capacity, {}};
 
+  std::vector<ActDone> descriptions;  // answers that libvirt has not given yet
+
   void begin(std::vector<GuestEntry> entries, const GuestSeen& seen) {
+    begin_undescribed(std::move(entries), seen);
+    describe();
+  }
+  void describe() {
+    for (const auto& done : std::exchange(descriptions, {})) target.on_done(done, turn);
+  }
+  void begin_undescribed(std::vector<GuestEntry> entries, const GuestSeen& seen) {
     stored[kSelf].guests = std::move(entries);
     target.on_ready(ready, now());
     target.on_hypervisor_up({{seen}}, turn);
     read();
     tick();
+    std::erase_if(orders.acts, [&](const GuestAct& order) {
+      if (order.act != Act::describe) return false;
+      descriptions.push_back(
+          {order.ticket, order.act, order.guest, true, true, seen.running, Stopped::none, ""});
+      return true;
+    });
   }
   void tick() { target.tick(true, std::nullopt, turn); }
 };
@@ -61,6 +76,26 @@ TEST_CASE_METHOD(TargetRig, "guest_lost_in_a_migration_is_killed_and_yielded", "
   tick();
   CHECK(target.table().guests.at(0).phase == GuestPhase::yielded);
   CHECK_FALSE(target.table().guests.at(0).hand_over);
+}
+
+TEST_CASE_METHOD(TargetRig, "guest_is_not_yielded_before_its_definition_is_read", "[target]") {
+  auto own = held_entry();
+  own.hand_over = HandOver{kPeer, Generation{4}};
+  begin_undescribed({own}, seen_as(Running::no));
+  target.on_done(finish(Act::abort_migration, Running::no), turn);
+  tick();
+  target.on_done(finish(Act::kill, Running::no), turn);
+  pass(milliseconds{250});
+  tick();
+  CHECK(target.table().guests.at(0).phase == GuestPhase::holding);
+  CHECK(target.next_deadline() > now());
+  target.on_definition({kWeb, "g1", "<domain>after a snapshot</domain>"}, turn);
+  describe();
+  tick();
+  pass(milliseconds{250});
+  tick();
+  CHECK(target.table().guests.at(0).phase == GuestPhase::yielded);
+  CHECK(target.table().guests.at(0).xml == "<domain>after a snapshot</domain>");
 }
 
 TEST_CASE_METHOD(TargetRig, "no_deadline_stays_in_the_past_while_nothing_can_be_done", "[target]") {
