@@ -83,6 +83,7 @@ void Adapters::open_libvirt(GuestNeeds& needs, MigrationTls& tls) {
   };
   options.migration = migration_of(context_.config, context_.self);
   options.migration.encrypts = tls.encrypts();
+  options.migration.marker_dir = context_.run_dir();
   options.give_up_after = libvirt::give_up_after(context_.config.timing.feed_window);
   options.start_within = options.give_up_after;
   options.last_runs_dir = context_.state_dir() / "last-runs";

@@ -3,6 +3,7 @@ said. Two runners or two writers end the run at that moment."""
 
 from __future__ import annotations
 
+import contextlib
 import json
 import re
 import threading
@@ -20,11 +21,22 @@ LATE_S = 0.5
 LOGS = ("wardomd", "keeper")
 # Where own faults alone are made, a guest that stands still for so long was harmed.
 STILL_MS = 5000
+LOADING_SLICES = 50
 
 
 def data_version(text: str) -> int | None:
     """The newest image of a guest's data disk that a text names (chaos_operations.py)."""
     return max(map(int, re.findall(r"-data(\d+)", text)), default=None)
+
+
+def has_run(pid: int) -> bool:
+    """Loading a migration's state schedules a QEMU's processors only a few times."""
+    slices = 0
+    with contextlib.suppress(OSError):
+        for thread in Path(f"/proc/{pid}/task").iterdir():
+            if "CPU" in (thread / "comm").read_text():
+                slices += int((thread / "schedstat").read_text().split()[2])
+    return slices > LOADING_SLICES
 
 
 class Tail:
@@ -110,6 +122,13 @@ class Watch(threading.Thread):
             if len(started) > 1 and all(procs.lives(pid) for _, pid in started):
                 self.violate(f"two runners of {guest}: {started}")
             now = {(host, pid) for host, pid, _ in found}
+            # A guest that has arrived is a runner too, once it has run there.
+            arrived = [(host, pid) for host, pid, incoming in found
+                       if incoming and (host, pid) in self.running.get(guest, ())]
+            for booted in set(started) - self.running.get(guest, set()):
+                for other in arrived:
+                    if has_run(other[1]) and procs.lives(other[1]) and procs.lives(booted[1]):
+                        self.violate(f"two runners of {guest}: {[other, booted]}")
             for host, pid in sorted(self.running.get(guest, set()) - now):
                 self.stops.append(Stop(t_ms, guest, host, pid))
                 if self.guests_never_stop:

@@ -16,6 +16,13 @@ BACKUP = """<domainbackup mode='pull'>
   <server transport='unix' socket='/tmp/g1-backup.sock'/>
   <disks><disk name='hda' type='file'><scratch file='/tmp/g1-scratch'/></disk></disks>
 </domainbackup>"""
+HOOK = "/etc/libvirt/hooks/qemu.d/refuses-late"
+REFUSES_LATE = """#!/bin/sh
+[ "$2" = prepare ] || exit 0
+touch /tmp/preparing
+sleep 4
+exit 1
+"""
 
 
 class StateCase(MemoryCase):
@@ -84,6 +91,38 @@ class Paused(StateCase):
         self.await_held_on(self.source)
         self.quiet_watch(1.0)  # libvirt resumes it, and Wardom pauses it again
         self.assert_paused_and_resume(self.source)
+
+    def test_a_guest_that_is_paused_while_its_target_is_prepared_stays_paused(self) -> None:
+        self.cluster.must(self.target, "sh", "-ec", f"cat >{HOOK}; chmod +x {HOOK}",
+                          stdin=REFUSES_LATE)
+        self.addCleanup(self.cluster.run, self.target, "rm", "-f", HOOK, "/tmp/preparing")
+        self.cluster.ctl(self.source, "guest", "migrate", "g1", self.target, "--detach")
+        eventually("the target is being prepared", lambda: self.cluster.run(
+            self.target, "test", "-e", "/tmp/preparing").returncode == 0)
+        self.virsh(self.source, "suspend", "g1")
+        self.cluster.ctl(self.source, "migration", "cancel", "g1")
+        self.quiet_watch(1.0)
+        self.assert_paused_and_resume(self.source)
+
+    def test_a_pause_outlasts_a_restart_of_the_daemon(self) -> None:
+        self.begin_slow_migration()
+        self.virsh(self.source, "suspend", "g1")
+        self.cluster.ask_manager(self.source, "stop", "wardomd")
+        self.cluster.ask_manager(self.source, "start", "wardomd")
+        self.await_held_on(self.source)
+        self.quiet_watch(1.0)
+        self.assert_paused_and_resume(self.source)
+
+    def test_a_paused_guest_that_arrives_while_the_daemon_is_down_stays_paused(self) -> None:
+        self.cluster.ctl(self.source, "guest", "migrate", "g1", self.target,
+                         "--bandwidth", "5MiB", "--detach")
+        eventually("its job has begun",
+                   lambda: "Unbounded" in self.virsh(self.source, "domjobinfo", "g1"))
+        self.virsh(self.source, "suspend", "g1")
+        self.cluster.ask_manager(self.source, "stop", "wardomd")
+        eventually("it has left", lambda: self.qemu_hosts("g1") == [self.target], TIMEOUT_S)
+        self.cluster.ask_manager(self.source, "start", "wardomd")
+        self.assert_paused_and_resume(self.await_held_on(self.target))
 
     def test_a_paused_guest_leaves_for_a_maintenance(self) -> None:
         self.virsh(self.source, "suspend", "g1")

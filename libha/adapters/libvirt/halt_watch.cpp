@@ -3,8 +3,12 @@
 #include <libvirt/libvirt-qemu.h>
 
 #include <algorithm>
+#include <filesystem>
+#include <fstream>
 #include <initializer_list>
 #include <string>
+#include <system_error>
+#include <utility>
 
 namespace wardom::libvirt {
 namespace {
@@ -13,6 +17,24 @@ constexpr const char* kHaltEvents =
     "^(STOP|RESUME|MIGRATION|MIGRATION_PASS|GUEST_PANICKED|WATCHDOG|BLOCK_IO_ERROR)$";
 // A job that fails so long after a stop, and has not come to its switch, did not make that stop.
 constexpr std::chrono::seconds kSwitchFollowsStop{1};
+// A guest that libvirt has resumed unseen is not paused again later: people may rely on it by then.
+constexpr std::chrono::minutes kPauseRestoredWithin{5};
+
+std::string marker_of(const std::string& marker_dir, const GuestId& guest) {
+  return marker_dir.empty() ? "" : marker_dir + "/paused-" + to_uuid(guest);
+}
+
+bool is_recent(const std::string& marker) {
+  std::error_code missing;
+  const auto written = std::filesystem::last_write_time(marker, missing);
+  return !missing && std::filesystem::file_time_type::clock::now() - written < kPauseRestoredWithin;
+}
+
+bool may_have_been_sent(virDomainPtr guest) {
+  virDomainJobInfo job{};
+  return virDomainGetJobInfo(guest, &job) != 0 || job.type != VIR_DOMAIN_JOB_UNBOUNDED ||
+         job.memProcessed > 0;
+}
 
 bool names_any(std::string_view json, std::initializer_list<const char*> values) {
   return std::ranges::any_of(values, [&](const char* value) {
@@ -28,6 +50,7 @@ void on_monitor_event(virConnectPtr /*connection*/, virDomainPtr /*guest*/, cons
   const std::lock_guard lock(shared.mutex);
   shared.events.on_event(event, details == nullptr ? "" : details,
                          std::chrono::seconds{seconds} + std::chrono::microseconds{micros});
+  shared.update_marker();
 }
 
 void release_halt(void* opaque) { delete static_cast<SharedHalt*>(opaque); }
@@ -39,11 +62,14 @@ void release_halt(void* opaque) { delete static_cast<SharedHalt*>(opaque); }
 void HaltEvents::on_event(std::string_view event, std::string_view details,
                           std::chrono::microseconds at) {
   if (decided_) return;  // libvirt resumes the guest after a failure
+  if (event.starts_with("MIGRATION")) sending_ = true;
   if (event == "MIGRATION") {
     on_status(details, at);
   } else if (event == "STOP") {
     stopped_at_ = at;
+    if (!sending_) on_foreign_stop();  // the target is still being prepared
   } else if (event == "RESUME") {
+    resumed_ = true;
     stopped_at_.reset();
     state_ = port::RunState::running;
   } else if (event == "MIGRATION_PASS") {
@@ -76,20 +102,72 @@ port::RunState HaltWatch::Shared::state() {
   return events.state();
 }
 
-HaltWatch::HaltWatch(virDomainPtr guest) : connection_(virDomainGetConnect(guest)) {
+void HaltWatch::Shared::update_marker() const {
+  if (marker.empty()) return;
+  std::error_code ignored;
+  if (events.state() == port::RunState::paused)
+    std::ofstream(marker) << "paused\n";
+  else
+    std::filesystem::remove(marker, ignored);
+}
+
+HaltWatch::HaltWatch(virDomainPtr guest, const std::string& marker_dir, Job job)
+    : connection_(virDomainGetConnect(guest)) {
+  const auto marker = marker_of(marker_dir, id_of(guest));
+  const bool taken_over = job == Job::is_taken_over;
+  const bool sending = taken_over && may_have_been_sent(guest);
   auto* opaque = new SharedHalt(shared_);
   callback_ = virConnectDomainQemuMonitorEventRegister(
       connection_, guest, kHaltEvents, on_monitor_event, opaque, release_halt,
       VIR_CONNECT_DOMAIN_QEMU_MONITOR_EVENT_REGISTER_REGEX);
   if (callback_ < 0) delete opaque;
   int state = VIR_DOMAIN_NOSTATE;
-  if (virDomainGetState(guest, &state, nullptr, 0) != 0 || state != VIR_DOMAIN_PAUSED) return;
+  int reason = 0;
+  virDomainGetState(guest, &state, &reason, 0);
   const std::lock_guard lock(shared_->mutex);
-  shared_->events.on_paused();
+  auto& events = shared_->events;
+  const auto now = std::chrono::duration_cast<std::chrono::microseconds>(
+      std::chrono::system_clock::now().time_since_epoch());
+  std::error_code ignored;
+  if (state == VIR_DOMAIN_RUNNING) {
+    if (taken_over && is_recent(marker))
+      events.on_event("RESUME", "", now);
+    else if (sending)
+      events.on_sending();
+  } else if (taken_over ? std::filesystem::exists(marker, ignored) : state == VIR_DOMAIN_PAUSED) {
+    events.on_paused();
+  } else if (sending && state == VIR_DOMAIN_PAUSED && reason == VIR_DOMAIN_PAUSED_MIGRATION) {
+    events.on_sending();
+    events.on_event("STOP", "", now);  // whose, the next events tell
+  }
+  shared_->marker = marker;
+  shared_->update_marker();
+}
+
+void HaltWatch::restore_pause(virDomainPtr guest) {
+  int state = VIR_DOMAIN_NOSTATE;
+  int reason = 0;
+  virDomainGetState(guest, &state, &reason, 0);
+  std::unique_lock lock(shared_->mutex);
+  shared_->update_marker();
+  if (state != VIR_DOMAIN_RUNNING && state != VIR_DOMAIN_PAUSED) return;  // not known, or gone
+  const bool by_libvirt =
+      state == VIR_DOMAIN_RUNNING && reason == VIR_DOMAIN_RUNNING_MIGRATION_CANCELED;
+  const bool paused = shared_->events.state() == port::RunState::paused ||
+                      (by_libvirt && shared_->events.resumed_unsent());
+  const auto marker = std::exchange(shared_->marker, {});
+  lock.unlock();
+  std::error_code ignored;
+  if (!paused || virDomainSuspend(guest) == 0) std::filesystem::remove(marker, ignored);
 }
 
 HaltWatch::~HaltWatch() {
   if (callback_ >= 0) virConnectDomainQemuMonitorEventDeregister(connection_, callback_);
+}
+
+bool left_paused(const std::string& marker_dir, const GuestId& guest) {
+  std::error_code ignored;
+  return std::filesystem::exists(marker_of(marker_dir, guest), ignored);
 }
 
 }  // namespace wardom::libvirt

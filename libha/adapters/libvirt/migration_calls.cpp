@@ -160,11 +160,10 @@ ActDone migrate_guest(virConnectPtr conn, MigrationJob& job, bool encrypted,
   const auto plan = plan_migration(spec, job.policy(), job.way(), facts);
   if (spec.method == core::MigrationMethod::post_copy)
     return run_post_copy(conn, found.guest.get(), job, plan);
-  const HaltWatch halt(found.guest.get());
+  HaltWatch halt(found.guest.get(), job.surroundings().marker_dir, HaltWatch::Job::is_new);
   if (const auto failure = run_pre_copy(found.guest.get(), job, plan, halt)) {
     resume_if_left_paused(conn, guest);
-    // libvirt resumes a guest that was paused during the job.
-    if (halt.state() == RunState::paused) virDomainSuspend(found.guest.get());
+    halt.restore_pause(found.guest.get());
     ActDone answer = failed(conn, guest, failure->error);
     answer.not_converging = failure->not_converging;
     answer.would_repeat = failure->would_repeat || (failure->not_converging && no_post_copy);
@@ -202,14 +201,20 @@ std::optional<std::string> end_outgoing_job(virConnectPtr conn, GuestId guest,
   }
 }
 
-ActDone abort_migration(virConnectPtr conn, GuestId guest, const std::function<bool()>& expected,
-                        const std::function<bool()>& wait) {
+ActDone abort_migration(virConnectPtr conn, GuestId guest, const std::string& marker_dir,
+                        const std::function<bool()>& expected, const std::function<bool()>& wait) {
+  const Found before = find(conn, guest);
+  std::optional<HaltWatch> halt;
+  if (before.guest && !expected())
+    halt.emplace(before.guest.get(), marker_dir, HaltWatch::Job::is_taken_over);
   if (const auto error = end_outgoing_job(conn, guest, expected, wait)) {
     ActDone answer = failed(conn, guest, *error);
     answer.settled = false;
     return answer;
   }
+  if (halt) halt->restore_pause(before.guest.get());
   ActDone answer = state_now(conn, guest);
+  if (is_off(answer.state) && left_paused(marker_dir, guest)) answer.sent_as = RunState::paused;
   // A libvirtd that is told to stop finishes the job first, and the next one knows no reason.
   if (answer.state == RunState::shut_off && answer.cause == StopCause::unknown)
     if (const Found found = find(conn, guest);

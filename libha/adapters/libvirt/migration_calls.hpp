@@ -33,8 +33,8 @@ std::optional<std::string> end_outgoing_job(virConnectPtr conn, GuestId guest,
                                             const std::function<bool()>& expected,
                                             const std::function<bool()>& wait,
                                             bool (*abortable)(const Condition&) = nullptr);
-// The same for a pre-copy job.
-port::ActDone abort_migration(virConnectPtr conn, GuestId guest,
+// The same for a pre-copy job, whose guest stays paused if it was (HaltWatch).
+port::ActDone abort_migration(virConnectPtr conn, GuestId guest, const std::string& marker_dir,
                               const std::function<bool()>& expected,
                               const std::function<bool()>& wait);
 

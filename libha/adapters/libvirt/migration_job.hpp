@@ -32,6 +32,7 @@ class MigrationJob : public std::enable_shared_from_this<MigrationJob> {
     // For DepartureWatch: libvirtd's status files, and who is told. Empty: nothing is watched.
     std::string pid_dir{};
     std::function<void(port::RunState sent_as)> departed{};
+    std::string marker_dir{};  // for HaltWatch
   };
   MigrationJob(GuestId guest, core::MigrationSpec spec, MigrationWay way,
                core::MigrationPolicy policy, Surroundings surroundings);

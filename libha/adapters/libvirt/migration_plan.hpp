@@ -27,7 +27,8 @@ struct MigrationOptions {
   core::MigrationPolicy policy{};                        // for what a spec leaves unset
   // Asked at each job's begin, in its thread. A job that is to be encrypted and cannot be fails.
   std::function<bool()> encrypts{};
-  std::string pid_dir{};  // the hypervisor's
+  std::string pid_dir{};     // the hypervisor's
+  std::string marker_dir{};  // for HaltWatch
 };
 
 // What is found out at a job's begin.

@@ -134,7 +134,8 @@ void Migrations::migrate(Ticket ticket, const GuestId& guest, HostId to,
       guest, spec, overridden(way->second, spec.overrides),
       overridden(options_.policy, spec.overrides),
       MigrationJob::Surroundings{[self] { return self->connect(); }, report, options_.pid_dir,
-                                 [tell, guest](auto sent_as) { tell(departed(guest, sent_as)); }});
+                                 [tell, guest](auto sent_as) { tell(departed(guest, sent_as)); },
+ options_.marker_dir});
   {
     const std::lock_guard lock(mutex_);
     std::erase_if(jobs_, [](const auto& one) { return one.second.expired(); });
@@ -180,17 +181,19 @@ void Migrations::abort(Ticket ticket, const GuestId& guest) {
   outgoing_->drop(guest);
   if (const auto job = job_of(guest)) job->note_aborted();
   std::unique_lock lock(mutex_);
-  const auto end = by_post_copy_.contains(guest) ? abort_post_copy : abort_migration;
+  const bool post_copy = by_post_copy_.contains(guest);
   lock.unlock();
   submit(ends_, answer_once(Act::abort_migration, ticket), guest,
-         [self = shared_from_this(), guest, end](virConnectPtr conn) {
+         [self = shared_from_this(), guest, post_copy](virConnectPtr conn) {
            if (const auto job = self->job_of(guest); job && !job->spec().copy_images.empty())
              if (const Found found = find(conn, guest); found.guest)
                cut_disk_copies(found.guest.get(), job->spec());
            const auto latest = Clock::now() + kMigrationEndsWithin;
-           return end(
-               conn, guest, [&] { return self->busy(guest); },
-               [&] { return self->pause() && Clock::now() < latest; });
+           const auto expected = [&] { return self->busy(guest); };
+           const auto wait = [&] { return self->pause() && Clock::now() < latest; };
+           return post_copy
+                      ? abort_post_copy(conn, guest, expected, wait)
+                      : abort_migration(conn, guest, self->options_.marker_dir, expected, wait);
          });
 }
 

@@ -45,6 +45,17 @@ TEST_CASE("a_stop_that_outlasts_the_cancellation_is_a_pause") {
   CHECK(state_after({kPass, kStop, kSwitch, kCancelling, kCancelled}) == RunState::running);
 }
 
+TEST_CASE("a_stop_before_qemu_sends_is_a_pause") {
+  CHECK(state_after({kStop}) == RunState::paused);
+  HaltEvents halt;
+  halt.on_event("STOP", "", {});
+  halt.on_event("RESUME", "", {});
+  CHECK(halt.resumed_unsent());
+  halt.on_event(kPass.first, kPass.second, {});  // as after a snapshot that came before the job
+  CHECK_FALSE(halt.resumed_unsent());
+  CHECK(halt.state() == RunState::running);
+}
+
 TEST_CASE("another_stop_is_kept_with_its_cause") {
   CHECK(state_after({kStop, kPass, kSwitch}) == RunState::paused);
   CHECK(state_after({kStop, kFailure, kResume}, std::chrono::seconds{2}) == RunState::paused);
