@@ -112,7 +112,7 @@ std::map<HostId, port::PowerReading> Bmcs::read(const std::vector<HostId>& hosts
 }
 port::PowerReading Bmcs::read(HostId host) {
   auto reading = impl_->read({host}).at(host);
-  for (int i = 0; i < kRepeats && HostPower::is_worth_repeating(reading); ++i) {
+  for (int i = 0; i < kRepeats && reading.fault == PowerFault::slow_session; ++i) {
     auto again = impl_->read({host}).at(host);
     if (again.error == kOutOfTime) break;
     reading = std::move(again);

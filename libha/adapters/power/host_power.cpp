@@ -79,9 +79,4 @@ void HostPower::power_on(Ticket ticket, HostId host, const Bits128& guid) {
 
 void HostPower::release(HostId host) { adapter_of(host).release(host); }
 
-bool HostPower::is_worth_repeating(const port::PowerReading& reading) {
-  return reading.error.find(kGuidUnanswered) != std::string::npos ||
-         reading.error.ends_with(redfish::kSlowLogin);
-}
-
 }  // namespace wardom

@@ -26,9 +26,6 @@ class HostPower final : public port::PowerAdapter {
   void power_on(Ticket ticket, HostId host, const Bits128& guid) override;
   void release(HostId host) override;
 
-  // The BMC lives, but the session was not ready in time: another try may succeed.
-  static bool is_worth_repeating(const port::PowerReading& reading);
-
  private:
   HostPower() = default;
   port::PowerAdapter& adapter_of(HostId host) const;

@@ -48,18 +48,6 @@ std::string content_after(const Request& request, const HostPlan& plan, const st
   return content_of(path).value_or("");
 }
 
-// A busy BMC misses a request now and then. A refused login is not repeated: it may lock the
-// account.
-setup::BmcReading read_until_answered(const setup::BmcQuery& query) {
-  constexpr int kAttempts = 3;
-  for (int attempt = 1;; ++attempt) {
-    const auto reading = setup::read_bmc(query);
-    if (!reading) return {.error = reading.error().message};
-    if (attempt == kAttempts || reading.value().error.find("no answer") == std::string::npos)
-      return reading.value();
-  }
-}
-
 }  // namespace
 
 std::vector<const HostConfig*> bmcs_to_read(const Config* before, const Config& after,
@@ -115,10 +103,10 @@ void try_bmcs(const Request& request, const Config& config,
   for (const auto* host : hosts) {
     if (!host->bmc) continue;
     const auto reading =
-        read_until_answered({.config = request.payload.text,
-                             .host = host->name,
-                             .password = content_after(request, plan, host->bmc->password_file),
-                             .ca = content_after(request, plan, host->bmc->ca_file)});
+        setup::read_busy_bmc({.config = request.payload.text,
+                              .host = host->name,
+                              .password = content_after(request, plan, host->bmc->password_file),
+                              .ca = content_after(request, plan, host->bmc->ca_file)});
     judge_bmc(config, *host, !is_skipped(request.exceptions, *host), reading, identities, plan);
   }
 }

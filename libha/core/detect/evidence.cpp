@@ -519,9 +519,10 @@ const FormerSlot* Evidence::former_slot(HostId host) const {
 }
 
 void Evidence::on_power(HostId host, Power power, const std::string& error, Instant asked,
-                        Instant now) {
+                        Instant now, PowerFault fault) {
   if (!has(host)) return;
   auto& member = at(host);
+  member.power.silent = fault != PowerFault::other;
   note_answer(member.power, power, error, asked, now);
   if (identities_.of(host).disabled()) return forget_disabled_bmcs();
   weigh_answer(member.power, member.last_life(), asked, now);
@@ -562,6 +563,7 @@ void Evidence::on_bmc_released(HostId host) {
   power.on_answered = on_answered;
   power.last_answered.reset();
   power.error.clear();
+  power.silent = false;
 }
 
 void Evidence::on_bmc_guid(HostId host, const Bits128& guid) {
@@ -579,6 +581,7 @@ void Evidence::forget_disabled_bmcs() {
     if (!identities_.of(member.host).disabled()) continue;
     forget_readings(member.power);
     member.power.error = "it is another machine's";
+    member.power.silent = false;
   }
 }
 

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "libha/core/base/ids.hpp"
+#include "libha/core/base/power_fault.hpp"
 #include "libha/core/base/timing.hpp"
 #include "libha/core/detect/abstention.hpp"
 #include "libha/core/detect/announced_heartbeats.hpp"
@@ -132,6 +133,7 @@ struct PowerEvidence {
   std::uint64_t lied_in{0};
   std::uint16_t turn{0};
   std::string error;
+  bool silent{false};  // the error is no refusal
 };
 
 // One outlet set. Its readings are never mixed with another device's. What PowerEvidence says of
@@ -260,7 +262,8 @@ class Evidence {
   SlotNews on_slot(const CellSeen& cell, Instant issued, Instant now);
   // One read of the slots, for those of former members: it replaces all that earlier ones showed.
   void on_former_slots(const std::vector<CellSeen>& slots);
-  void on_power(HostId host, Power power, const std::string& error, Instant asked, Instant now);
+  void on_power(HostId host, Power power, const std::string& error, Instant asked, Instant now,
+                PowerFault fault = PowerFault::other);
   void expect_outlets(HostId host, const std::vector<OutletSetSettings>& sets);
   void on_outlets(HostId host, std::size_t set, const OutletAnswer& answer, Instant asked,
                   Instant now);

@@ -9,8 +9,6 @@ struct PowerError {
   explicit PowerError(std::string_view text) : cause(text.substr(0, text.rfind(kBeforeRemedy))) {
     if (cause.size() < text.size()) remedy = text.substr(cause.size() + kBeforeRemedy.size());
   }
-  // The device was silent, as opposed to refusing or being refused.
-  bool is_silence() const { return cause.find("no answer") != std::string_view::npos; }
 
   static constexpr std::string_view kBeforeRemedy = "; ";
   std::string_view cause;

@@ -66,8 +66,8 @@ Problem unreachable_problem(const MemberEvidence& member, Duration duration) {
   const PowerError error(member.power.error);
   return {"bmc-unreachable"_problem,
           about(member.host),
-          {{"silent", Flag{error.is_silence()}},
-           {"refuses", Flag{!error.is_silence()}},
+          {{"silent", Flag{member.power.silent}},
+           {"refuses", Flag{!member.power.silent}},
            {"seconds", whole_ms(duration) / 1000},
            {"error", Phrase{std::string(error.cause)}},
            {"advice", Phrase{std::string(error.remedy)}},
@@ -98,7 +98,7 @@ void BmcPoller::on_power(const PowerSeen& answer, Turn& turn) {
   const auto [host, sent] = found->second;
   pending_.erase(found);
   if (evidence_.has(host)) failed_[evidence_.index_of(host)] = answer.power == Power::unknown;
-  evidence_.on_power(host, answer.power, answer.error, sent, turn.now.at);
+  evidence_.on_power(host, answer.power, answer.error, sent, turn.now.at, answer.fault);
   const auto& accepted = evidence_.of(host).power;
   decider_.on_power({answer.ticket, host, accepted.last, accepted.error}, sent, turn);
 }
@@ -250,8 +250,9 @@ std::optional<Duration> BmcPoller::unresponsive_for(HostId host, const LockView&
 }
 
 std::string BmcPoller::unresponsive_text(HostId host, Duration duration) const {
-  const PowerError error(evidence_.of(host).power.error);
-  return (error.is_silence() ? "its BMC has not answered for " : "its BMC has been unusable for ") +
+  const auto& power = evidence_.of(host).power;
+  const PowerError error(power.error);
+  return (power.silent ? "its BMC has not answered for " : "its BMC has been unusable for ") +
          std::to_string(whole_ms(duration) / 1000) + " s: " + std::string(error.cause);
 }
 

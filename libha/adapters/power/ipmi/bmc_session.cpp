@@ -60,7 +60,6 @@ bool is_silence(int error) {
 // "CAUSE; REMEDY". FreeIPMI's own texts, such as "password invalid", name no remedy.
 std::string explain(ipmi_ctx_t context) {
   const int error = ipmi_ctx_errnum(context);
-  if (is_silence(error)) return no_answer();
   switch (error) {
     case IPMI_ERR_USERNAME_INVALID:
       return "it does not know the user; correct `user` in wardom.toml and restart wardomd, or "
@@ -89,6 +88,7 @@ std::string explain(ipmi_ctx_t context) {
 }
 
 BmcFailure failure_of(ipmi_ctx_t context) {
+  if (is_silence(ipmi_ctx_errnum(context))) return no_answer();
   return {kind_of(ipmi_ctx_errnum(context)), explain(context)};
 }
 
@@ -98,6 +98,7 @@ BmcFailure no_common_suite(const BmcAccess& access, BmcFailure last) {
     suites += (suites.empty() ? "" : " or ") + std::to_string(suite);
   last.message = "it opens no session with cipher suite " + suites +
                  "; set bmc.cipher_suite to one that `ipmitool lan print` lists on that host";
+  last.fault = PowerFault::other;
   return last;
 }
 
@@ -118,9 +119,11 @@ class Response {
 
 }  // namespace
 
-std::string no_answer() {
-  return "no answer in time; check the BMC's power, address and network, and that IPMI over LAN is "
-         "enabled";
+BmcFailure no_answer() {
+  return {BmcFailure::Kind::session,
+          "no answer in time; check the BMC's power, address and network, and that IPMI over LAN "
+          "is enabled",
+          PowerFault::silence};
 }
 
 struct BmcSession::Context {

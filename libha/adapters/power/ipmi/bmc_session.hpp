@@ -28,10 +28,11 @@ struct BmcFailure {
   };
   Kind kind{Kind::session};
   std::string message;
+  PowerFault fault{PowerFault::other};
 };
 
-// What is said of a BMC that is silent.
-std::string no_answer();
+// Of a BMC that is silent.
+BmcFailure no_answer();
 
 struct SessionTimes {
   std::chrono::milliseconds idle_timeout{0};    // see above: longer than the longest idle time

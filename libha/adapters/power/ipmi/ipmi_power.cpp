@@ -59,6 +59,12 @@ struct Answer {
   port::PowerState state{port::PowerState::unknown};
   bool accepted{false};
   std::string error{};
+  PowerFault fault{PowerFault::other};
+
+  void fail(const BmcFailure& failure) {
+    error = failure.message;
+    fault = failure.fault;
+  }
 };
 
 pthread_t start_thread(void* (*body)(void*), void* argument) {
@@ -99,7 +105,7 @@ class IpmiPower::Impl {
     milliseconds reopen_after{kPowerReopenMin};
     milliseconds hold_for{kPowerHoldMin};
     Clock::time_point held_until;
-    std::string why_closed;  // why the last session could not be opened
+    BmcFailure why_closed;  // why the last session could not be opened
     Bits128 guid;  // as told last
     int guid_unanswered{0};
     CipherChoice cipher;
@@ -140,7 +146,7 @@ class IpmiPower::Impl {
   void run(Worker& worker);
   Answer serve(Worker& worker, const Request& request);
   bool attempt(Worker& worker, const Request& request, Clock::time_point until, Answer* answer);
-  bool open_session(Worker& worker, Clock::time_point until, std::string* error);
+  bool open_session(Worker& worker, Clock::time_point until, Answer* answer);
   bool identify(Worker& worker);
   void tend(Worker& worker);
   static void drop_session(Worker& worker);
@@ -288,7 +294,7 @@ Answer IpmiPower::Impl::serve(Worker& worker, const Request& request) {
     if (attempt(worker, request, std::min(patience, request.limit), &answer)) return answer;
     close_spent(worker);  // a BMC that is only slow would hold both sessions
   }
-  if (!open_session(worker, request.limit, &answer.error)) return answer;
+  if (!open_session(worker, request.limit, &answer)) return answer;
   attempt(worker, request, request.limit, &answer);
   return answer;
 }
@@ -297,7 +303,7 @@ Answer IpmiPower::Impl::serve(Worker& worker, const Request& request) {
 bool IpmiPower::Impl::attempt(Worker& worker, const Request& request, Clock::time_point until,
                               Answer* answer) {
   if (Clock::now() >= request.limit) {
-    answer->error = no_answer();
+    answer->fail(no_answer());
     return true;
   }
   if (request.want != Want::read && request.guid != worker.guid) {
@@ -319,22 +325,22 @@ bool IpmiPower::Impl::attempt(Worker& worker, const Request& request, Clock::tim
     }
   }
   worker.tend_at = Clock::now() + options_.keep_alive;
-  answer->error = answered ? std::string() : failure.message;
+  answer->fail(answered ? BmcFailure{} : failure);
   if (answered || failure.kind == BmcFailure::Kind::refused) return true;
   drop_session(worker);
   return false;
 }
 
-bool IpmiPower::Impl::open_session(Worker& worker, Clock::time_point until, std::string* error) {
+bool IpmiPower::Impl::open_session(Worker& worker, Clock::time_point until, Answer* answer) {
   const auto now = Clock::now();
   if (now < worker.held_until) {
     const auto left = std::chrono::ceil<std::chrono::seconds>(worker.held_until - now);
-    *error =
-        "left alone for " + std::to_string(left.count()) + " s more, since " + worker.why_closed;
+    answer->fail({.message = "left alone for " + std::to_string(left.count()) + " s more, since " +
+                             worker.why_closed.message});
     return false;
   }
   if (now >= until) {
-    *error = worker.why_closed.empty() ? no_answer() : worker.why_closed;
+    answer->fail(worker.why_closed.message.empty() ? no_answer() : worker.why_closed);
     return false;
   }
   BmcFailure failure;
@@ -348,17 +354,19 @@ bool IpmiPower::Impl::open_session(Worker& worker, Clock::time_point until, std:
   if (worker.session && !identify(worker)) {
     drop_session(worker);
     failure = {BmcFailure::Kind::session,
-               std::string(kGuidUnanswered) + "; if that lasts, restart the BMC"};
+               "no answer to Get System GUID; if that lasts, restart the BMC",
+               PowerFault::slow_session};
   }
   if (worker.session) {
     ++worker.opened;
-    worker.why_closed.clear();
+    worker.why_closed = {};
     worker.reopen_after = kPowerReopenMin;
     worker.hold_for = kPowerHoldMin;
     worker.tend_at = Clock::now() + options_.keep_alive;
     return true;
   }
-  *error = worker.why_closed = failure.message;
+  worker.why_closed = failure;
+  answer->fail(failure);
   if (failure.kind == BmcFailure::Kind::credentials) {
     worker.held_until = Clock::now() + worker.hold_for;
     worker.hold_for = std::min(2 * worker.hold_for, kPowerHoldMax);
@@ -389,11 +397,10 @@ bool IpmiPower::Impl::identify(Worker& worker) {
 // matters finds it standing.
 void IpmiPower::Impl::tend(Worker& worker) {
   const auto until = Clock::now() + options_.session_timeout / 2;
-  std::string error;
+  Answer unasked;
   if (!worker.session) {
-    open_session(worker, until, &error);
+    open_session(worker, until, &unasked);
   } else {
-    Answer unasked;
     unasked.request.limit = until;
     attempt(worker, unasked.request, until, &unasked);
     if (!worker.session) worker.tend_at = Clock::now();  // open another at once
@@ -448,7 +455,8 @@ Clock::time_point IpmiPower::Impl::look_after(Worker& worker, Clock::time_point 
       return false;
     }
     Answer answer{request};
-    answer.error = workers_ended_ ? "the power adapter was stopped" : no_answer();
+    answer.fail(workers_ended_ ? BmcFailure{.message = "the power adapter was stopped"}
+                               : no_answer());
     late->push_back(std::move(answer));
     return true;
   };
@@ -469,7 +477,7 @@ void IpmiPower::Impl::deliver(const Answer& answer) {
     if (!error.empty() && worker->access.host == request.host)
       error = "IPMI at " + worker->access.address + ": " + error;
   if (request.want == Want::read)
-    events_.reading({request.ticket, request.host, answer.state, std::move(error)});
+    events_.reading({request.ticket, request.host, answer.state, std::move(error), answer.fault});
   else
     events_.off_sent({request.ticket, request.host, answer.accepted, std::move(error)});
 }

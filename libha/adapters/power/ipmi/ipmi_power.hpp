@@ -41,9 +41,6 @@ inline constexpr std::chrono::milliseconds kPowerHoldMax{60'000};
 // BMCs end a session after 60 s without a packet (IPMI 2.0, section 6.12.15).
 inline constexpr std::chrono::milliseconds kPowerKeepAliveMax{50'000};
 inline constexpr int kGuidTries = 2;
-// In the error of a request whose session was given up for that.
-inline constexpr std::string_view kGuidUnanswered = "no answer to Get System GUID";
-
 struct IpmiOptions {
   std::vector<BmcAccess> bmcs;
   std::chrono::milliseconds session_timeout{2000};  // 200 ms .. 30 s: the limit of one request

@@ -136,6 +136,8 @@ class HttpsClient::Impl {
     easy_.reset(curl_easy_init());
   }
 
+  bool has_timed_out() const { return timed_out_; }
+
   Result<HttpsResponse> follow(HttpsRequest& request) {
     for (int redirects = 0;; ++redirects) {
       auto response = exchange(request);
@@ -160,7 +162,8 @@ class HttpsClient::Impl {
   Result<HttpsResponse> exchange(const HttpsRequest& request) {
     if (!multi_ || !easy_) return failure("libcurl has no memory");
     const long connect_ms = milliseconds_until(request.connect_by);
-    if (connect_ms <= 0 || must_end(request)) return failure(explain(CURLE_OPERATION_TIMEDOUT));
+    timed_out_ = connect_ms <= 0 || must_end(request);
+    if (timed_out_) return failure(explain(CURLE_OPERATION_TIMEDOUT));
     CURL* const easy = easy_.get();
     curl_easy_reset(easy);
     if (!set_trust())
@@ -195,6 +198,7 @@ class HttpsClient::Impl {
     const CURLcode code = perform(request);
     curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &download.response.status);
     curl_easy_reset(easy);  // it points into this frame
+    timed_out_ = code == CURLE_OPERATION_TIMEDOUT || code == CURLE_ABORTED_BY_CALLBACK;
     if (code != CURLE_OK) return failure(explain(code));
     return std::move(download.response);
   }
@@ -277,6 +281,7 @@ class HttpsClient::Impl {
   const Origin origin_;
   const std::filesystem::path ca_file_;
   Pin pin_;
+  bool timed_out_{false};
   const Shutdown& shutdown_;
   std::array<char, CURL_ERROR_SIZE> detail_{};
   std::unique_ptr<CURLM, CURLMcode (*)(CURLM*)> multi_{nullptr, curl_multi_cleanup};
@@ -288,5 +293,6 @@ HttpsClient::HttpsClient(Origin origin, Trust trust, const Shutdown& shutdown)
 HttpsClient::~HttpsClient() = default;
 
 Result<HttpsResponse> HttpsClient::send(HttpsRequest request) { return impl_->follow(request); }
+bool HttpsClient::has_timed_out() const { return impl_->has_timed_out(); }
 
 }  // namespace wardom::redfish

@@ -57,6 +57,8 @@ class HttpsClient {
 
   // Error: there is no complete response; says what to do.
   Result<HttpsResponse> send(HttpsRequest request);
+  // Of the last request.
+  bool has_timed_out() const;
 
  private:
   class Impl;

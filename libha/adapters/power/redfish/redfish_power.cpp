@@ -31,12 +31,15 @@ struct Request {
 struct Outcome {
   port::PowerState state{port::PowerState::unknown};
   std::string error{};  // empty: read, or accepted
+  PowerFault fault{PowerFault::other};
 };
 
 Outcome carry_out(Session& session, const Request& request) {
   if (request.task == Task::read) {
     const auto power = session.read_power();
-    return power ? Outcome{power.value()} : Outcome{.error = power.error().message};
+    if (power) return {power.value()};
+    return {.error = power.error().message,
+            .fault = session.has_timed_out() ? PowerFault::silence : PowerFault::other};
   }
   const auto sent =
       session.switch_power(request.task == Task::power_on, request.guid, request.deadline);
@@ -175,19 +178,21 @@ class RedfishPower::Impl {
       }
       open_.erase(open_.begin());
       lock.unlock();
-      deliver(oldest, {.error = why_overdue(oldest)});
+      deliver(oldest, overdue(oldest));
       lock.lock();
     }
   }
 
-  std::string why_overdue(const Request& request) const {
+  Outcome overdue(const Request& request) const {
     const auto found = bmcs_.find(request.host);
-    if (found == bmcs_.end()) return "no BMC is configured for this host";
-    if (shutdown_.begun()) return "the power adapter was stopped";
+    if (found == bmcs_.end()) return {.error = "no BMC is configured for this host"};
+    if (shutdown_.begun()) return {.error = "the power adapter was stopped"};
     const auto late = "no answer within " + std::to_string(timeout_.count()) + " ms";
-    if (found->second.logging_in) return late + ": " + std::string(kSlowLogin);
-    return late + (request.task == Task::read ? "; " : ", but it may still switch; ") +
-           kNoAnswerRemedy;
+    if (found->second.logging_in)
+      return {.error = late + ": " + std::string(kSlowLogin), .fault = PowerFault::slow_session};
+    return {.error = late + (request.task == Task::read ? "; " : ", but it may still switch; ") +
+                     kNoAnswerRemedy,
+            .fault = PowerFault::silence};
   }
 
   void deliver(const Request& request, Outcome outcome) const {
@@ -195,7 +200,8 @@ class RedfishPower::Impl {
     if (const auto found = bmcs_.find(request.host); !good && found != bmcs_.end())
       outcome.error = "Redfish at " + found->second.url + ": " + outcome.error;
     if (request.task == Task::read)
-      events_.reading({request.ticket, request.host, outcome.state, std::move(outcome.error)});
+      events_.reading(
+          {request.ticket, request.host, outcome.state, std::move(outcome.error), outcome.fault});
     else
       events_.off_sent({request.ticket, request.host, good, std::move(outcome.error)});
   }

@@ -40,6 +40,7 @@ class Session {
   // As read(), but Off is what the system's own chassis reads. OpenBMC asks the host whether it
   // runs, and after its own restart calls one Off that is frozen. Error: neither on nor off.
   Result<port::PowerState> read_power();
+  bool has_timed_out() const { return client_.has_timed_out(); }
   // Learns whether the chassis has a PowerState, which a BMC leaves out while it starts. For after
   // a reading is answered; asks once in a session, and only until it has seen one.
   void survey_chassis();

@@ -15,7 +15,7 @@
 namespace wardom::setup {
 namespace {
 
-constexpr int kBmcAttempts = 3;  // of a reading whose session was not ready in time
+constexpr int kBmcAttempts = 3;
 
 // The adapters read files, and nothing may be written to a disk yet.
 Result<proc::Descriptor> file_in_memory(const std::string& content) {
@@ -43,9 +43,8 @@ Result<port::PowerReading> read_once(const Timing& timing, const HostConfig& hos
   return answered.get();
 }
 
-}  // namespace
-
-Result<BmcReading> read_bmc(const BmcQuery& query) {
+// A refused login is not repeated: it may lock the account.
+Result<BmcReading> read_repeatedly(const BmcQuery& query, bool repeats_silence) {
   const auto config = check_config(query.config).config;
   const auto* configured = config.find_host(query.host);
   if (configured == nullptr || !configured->bmc) return failure("the request names no BMC");
@@ -60,12 +59,24 @@ Result<BmcReading> read_bmc(const BmcQuery& query) {
     Bits128 guid;
     const auto reading = read_once(config.timing, host, guid);
     if (!reading) return BmcReading{.error = reading.error().message};
-    if (attempt < kBmcAttempts && HostPower::is_worth_repeating(reading.value())) continue;
+    const auto fault = reading.value().fault;
+    if (attempt < kBmcAttempts &&
+        (fault == PowerFault::slow_session || (repeats_silence && fault == PowerFault::silence)))
+      continue;
     auto error = reading.value().error;
     if (const auto at = error.find(path_of(ca.value())); at != std::string::npos)
       error.replace(at, path_of(ca.value()).size(), "the CA file");
     return BmcReading{error, reading.value().state != port::PowerState::off, to_hex(guid)};
   }
+}
+
+}  // namespace
+
+Result<BmcReading> read_bmc(const BmcQuery& query) { return read_repeatedly(query, false); }
+
+BmcReading read_busy_bmc(const BmcQuery& query) {
+  const auto reading = read_repeatedly(query, true);
+  return reading ? reading.value() : BmcReading{.error = reading.error().message};
 }
 
 }  // namespace wardom::setup
