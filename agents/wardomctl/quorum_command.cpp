@@ -115,7 +115,7 @@ void update_qdevice_unit() {
 
 int apply_wish(const QuorumOptions& options, const corosync_conf::Wish& wish) {
   const int code =
-      options.alone() ? change_here(options, wish) : change_quorum_on_all(options, !wish);
+      options.alone() ? change_here(options, wish) : change_quorum_on_all(options, wish);
   if (code == kDone && !options.print && !options.one_file) update_qdevice_unit();
   return code;
 }

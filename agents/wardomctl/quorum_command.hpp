@@ -26,7 +26,7 @@ struct QuorumOptions {
 };
 
 // On all hosts, by their wardomds. Return the exit code.
-int change_quorum_on_all(const QuorumOptions& options, bool remove);
+int change_quorum_on_all(const QuorumOptions& options, const corosync_conf::Wish& wish);
 int show_quorum_of_all(const QuorumOptions& options);
 
 void add_quorum_commands(CLI::App& app, const std::string& socket, int& exit_code);

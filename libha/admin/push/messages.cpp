@@ -3,17 +3,14 @@
 #include <boost/json.hpp>
 #include <utility>
 
+#include "libha/admin/remote/request.hpp"
+
 namespace wardom::push {
 namespace {
 
 template <class Message>
-Result<Message> decode_message(std::string_view text) {
-  boost::json::parse_options options;
-  options.allow_invalid_utf8 = true;  // files travel byte for byte
-  boost::system::error_code error;
-  const auto value = boost::json::parse(text, error, {}, options);
-  if (!error)
-    if (auto message = boost::json::try_value_to<Message>(value)) return std::move(*message);
+Result<Message> decode_message(const boost::json::value& value) {
+  if (auto message = boost::json::try_value_to<Message>(value)) return std::move(*message);
   return failure(
       "its wardomctl and the pushing host's do not understand each other; install the same "
       "release of Wardom on both");
@@ -29,8 +26,10 @@ std::string encode(const Reply& reply) {
   return boost::json::serialize(boost::json::value_from(reply));
 }
 
-Result<Request> decode_request(std::string_view text) { return decode_message<Request>(text); }
+Result<Request> decode_request(std::string_view text) {
+  return decode_message<Request>(remote::parse_message(text));
+}
 
-Result<Reply> decode_reply(std::string_view text) { return decode_message<Reply>(text); }
+Result<Reply> decode_reply(const boost::json::value& reply) { return decode_message<Reply>(reply); }
 
 }  // namespace wardom::push

@@ -4,6 +4,7 @@
 
 #include <boost/describe/class.hpp>
 #include <boost/describe/enum.hpp>
+#include <boost/json/value.hpp>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -101,6 +102,6 @@ BOOST_DESCRIBE_STRUCT(Reply, (), (plan, outcome, why))
 std::string encode(const Request& request);
 std::string encode(const Reply& reply);
 Result<Request> decode_request(std::string_view text);
-Result<Reply> decode_reply(std::string_view text);
+Result<Reply> decode_reply(const boost::json::value& reply);
 
 }  // namespace wardom::push

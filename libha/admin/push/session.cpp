@@ -15,7 +15,7 @@
 #include "libha/admin/push/local_host.hpp"
 #include "libha/admin/push/report.hpp"
 #include "libha/admin/push/rollout.hpp"
-#include "libha/admin/remote/failure.hpp"
+#include "libha/admin/remote/request.hpp"
 #include "libha/base/input/text.hpp"
 #include "libha/base/input/toml_source.hpp"
 #include "libha/config/install_file.hpp"
@@ -179,15 +179,16 @@ class Session {
     request.host = host.name;
     request.origin = &host == self_ && !options_.dry_run;
     const std::chrono::seconds more{request.apply ? kTimeoutsPerStep * payload_.timeout_s : 0};
-    const auto ran = transport_.run(remote_host(host), {{"wardomctl", "config", "push-step"},
-                                                        encode(request),
-                                                        kExamineTimeout + more,
-                                                        kMaxReplyBytes});
-    if (!ran) return failure(ran.error().message);
-    auto reply = decode_reply(ran.value().out);
-    if (reply) return reply;
-    return failure("host " + host.name + ": " + reply.error().message + " (" +
-                   remote::last_words(ran.value().err) + ")");
+    const auto answer = remote::request_step(transport_, remote_host(host),
+                                             {{"wardomctl", "config", "push-step"},
+                                              encode(request),
+                                              kExamineTimeout + more,
+                                              kMaxReplyBytes},
+                                             "config push");
+    if (!answer) return failure(answer.error().message);
+    auto reply = decode_reply(answer.value());
+    if (!reply) return failure("host " + host.name + ": " + reply.error().message);
+    return reply;
   }
 
   Surroundings surroundings() {

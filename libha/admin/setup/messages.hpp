@@ -11,6 +11,8 @@
 #include <string>
 #include <vector>
 
+#include "libha/admin/remote/request.hpp"
+
 namespace wardom::setup {
 
 inline constexpr const char* kDefaultWatchdog = "/dev/watchdog0";
@@ -27,13 +29,7 @@ inline constexpr const char* kDaemon = "wardomd";
 inline constexpr const char* kHealth = "wardom-health";
 }  // namespace unit
 
-// Files and passwords need not be UTF-8. Null: not JSON.
-inline boost::json::value parse_message(const std::string& text) {
-  boost::json::parse_options any_bytes;
-  any_bytes.allow_invalid_utf8 = true;
-  boost::system::error_code error;
-  return boost::json::parse(text, error, {}, any_bytes);
-}
+using remote::parse_message;
 
 struct UnitState {
   bool enabled{false};

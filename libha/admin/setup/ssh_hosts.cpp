@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <boost/json/serialize.hpp>
 
-#include "libha/admin/remote/failure.hpp"
+#include "libha/admin/remote/request.hpp"
 #include "libha/admin/setup/host/agent.hpp"
 #include "libha/admin/setup/host/facts.hpp"
 #include "libha/admin/setup/host/services.hpp"
@@ -30,7 +30,6 @@ std::vector<Result<boost::json::value>> SshHosts::call(const std::vector<Call>& 
   return replies;
 }
 
-// A reply may hold secrets, so no message quotes standard output.
 Result<boost::json::value> SshHosts::call_one(const Call& call) {
   const auto& host = hosts_[call.host];
   if (!connected_[call.host]) return failure(connected_[call.host].error().message);
@@ -38,18 +37,17 @@ Result<boost::json::value> SshHosts::call_one(const Call& call) {
     return failure("host " + host.name + ": " + what);
   };
   const boost::json::object message{{"action", call.action}, {"request", call.request}};
-  const auto ran = transport_.run(host, {{host.local ? own_program() : "wardomctl", kHostCommand},
-                                         boost::json::serialize(message),
-                                         call.timeout});
-  if (!ran) return failure(ran.error().message);
-  const std::string upgrade = "; install this host's release, " WARDOM_VERSION ", there";
-  if (ran.value().code == kUsage) return fault("its wardomctl has no setup" + upgrade);
-  const auto reply = parse_message(ran.value().out);
-  if (!reply.is_object())
-    return fault("wardomctl has ended with status " + std::to_string(ran.value().code) +
-                 " and no reply (" + remote::last_words(ran.value().err) + "); try it there");
+  const auto answer =
+      remote::request_step(transport_, host,
+                           {{host.local ? own_program() : "wardomctl", kHostCommand},
+                            boost::json::serialize(message),
+                            call.timeout},
+                           "setup");
+  if (!answer) return failure(answer.error().message);
+  const auto& reply = answer.value();
   if (const auto version = json_lookup::text_at(reply, "/version"); version != WARDOM_VERSION)
-    return fault("it has Wardom " + version + upgrade);
+    return fault("it has Wardom " + version +
+                 "; install this host's release, " WARDOM_VERSION ", there");
   if (reply.get_object().contains("error")) return fault(json_lookup::text_at(reply, "/error"));
   return boost::outcome_v2::success(json_lookup::value_at(reply, "/reply"));
 }

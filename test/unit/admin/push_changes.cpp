@@ -4,6 +4,7 @@
 #include <string>
 
 #include "libha/admin/push/changes.hpp"
+#include "libha/admin/remote/request.hpp"
 #include "libha/base/text/join.hpp"
 #include "libha/config/changed_tables.hpp"
 #include "push_samples.hpp"
@@ -133,5 +134,5 @@ TEST_CASE("requests_carry_any_bytes_and_nothing_else_is_taken_for_one") {
   for (std::size_t size = 0; size < sent.size(); ++size)
     CHECK_FALSE(decode_request(sent.substr(0, size)));
   CHECK_FALSE(decode_request("{}"));
-  CHECK_FALSE(decode_reply(sent));
+  CHECK_FALSE(decode_reply(remote::parse_message(sent)));
 }

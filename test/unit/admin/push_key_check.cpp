@@ -6,6 +6,7 @@
 
 #include "libha/admin/push/report.hpp"
 #include "libha/admin/push/rollout.hpp"
+#include "libha/admin/remote/request.hpp"
 #include "libha/base/text/join.hpp"
 #include "push_samples.hpp"
 
@@ -29,7 +30,7 @@ std::string said_of_keys(std::uint64_t brought, const std::vector<KeyFacts>& key
     reply.plan.keys = keys[host.id.value - 1U];
     reply.plan.keys.path = "key";
     reply.plan.keys.brought = brought;
-    return decode_reply(encode(reply));
+    return decode_reply(remote::parse_message(encode(reply)));
   };
   const auto in_turn = [](std::size_t count, const auto& work) {
     for (std::size_t at = 0; at < count; ++at) work(at);
