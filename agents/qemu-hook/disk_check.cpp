@@ -1,20 +1,11 @@
 #include "disk_check.hpp"
 
-#include <fcntl.h>
-#include <poll.h>
-#include <unistd.h>
-
 #include <algorithm>
-#include <array>
-#include <cerrno>
-#include <climits>
-#include <csignal>
 #include <fstream>
 #include <sstream>
 #include <vector>
 
 #include "libha/adapters/libvirt/guestxml/guest_xml.hpp"
-#include "libha/base/proc/descriptor.hpp"
 #include "libha/base/proc/forked.hpp"
 #include "libha/base/proc/mounts.hpp"
 #include "libha/base/proc/process.hpp"
@@ -54,26 +45,12 @@ std::optional<std::string> resolved_conflict(const GuestDisks& guest, std::vecto
 std::optional<std::string> conflict_by_child(const GuestDisks& guest,
                                              const std::vector<GuestDisks>& owners,
                                              std::chrono::milliseconds timeout) {
-  std::array<int, 2> ends{};
-  if (::pipe2(ends.data(), O_CLOEXEC) != 0) return resolved_conflict(guest, owners, timeout);
-  const proc::Descriptor from_child(ends[0]);
-  const proc::Descriptor to_parent(ends[1]);
-  const pid_t child = ::fork();
-  if (child < 0) return resolved_conflict(guest, owners, timeout);
-  if (child == 0) {
-    // libvirtd reads these until they are closed.
-    for (const int inherited : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) ::close(inherited);
-    const auto line =
-        resolved_conflict(guest, owners, timeout).value_or("").substr(0, PIPE_BUF - 1);
-    ::_exit(::write(to_parent.get(), line.c_str(), line.size() + 1) > 0 ? 0 : 1);
-  }
-  std::array<char, PIPE_BUF + 1> line{};
-  pollfd answer{from_child.get(), POLLIN, 0};
-  const bool answered =
-      ::poll(&answer, 1, static_cast<int>((timeout + kChildSlack).count())) == 1 &&
-      ::read(from_child.get(), line.data(), PIPE_BUF) > 0;
-  if (!answered) ::kill(child, SIGKILL);
-  return line[0] == '\0' ? std::nullopt : std::optional<std::string>(line.data());
+  const auto ran =
+      proc::run_forked([&] { return "=" + resolved_conflict(guest, owners, timeout).value_or(""); },
+                       timeout + kChildSlack);
+  if (ran.timed_out || ran.text.size() == 1) return std::nullopt;
+  if (ran.text.empty()) return resolved_conflict(guest, owners, timeout);  // there was no child
+  return ran.text.substr(1);
 }
 
 // Resolved keys name the disk by each of its paths, or as a network disk.

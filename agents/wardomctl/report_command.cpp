@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "agents/wardomctl/command.hpp"
+#include "agents/wardomctl/result_fields.hpp"
 
 namespace wardom::ctl {
 namespace {
@@ -23,15 +24,10 @@ struct ReportOptions {
   bool as_json{false};
 };
 
-const json::value* field(const json::value& of, const char* key) {
-  const auto* object = of.if_object();
-  return object == nullptr ? nullptr : object->if_contains(key);
-}
-
 std::string shown(const json::value& of, const char* key) { return field_text(of, key, "-"); }
 
 TextCell state_of(const json::value& sink) {
-  const auto* failing = field(sink, "failing_ms");
+  const auto* failing = find(sink, {"failing_ms"});
   if (failing == nullptr || !failing->is_int64()) return {"good", Colour::good};
   return {"failing for " + span_text(failing->get_int64()) + ": " + shown(sink, "why"),
           Colour::bad};

@@ -322,7 +322,8 @@ Sums sums_of(const Geometry& g) {
   timing.feed_window = std::chrono::milliseconds{g.t_f_ms};
   timing.watchdog = std::chrono::milliseconds{g.w_ms};
   const auto d = std::chrono::ceil<std::chrono::milliseconds>(lease_silence(timing)).count();
-  return {d, d + g.l_late_ms, g.t_f_ms * 3 / 4, std::int64_t{g.t_f_ms} + g.w_ms};
+  return {d, d + g.l_late_ms, whole_ms(self_fence_after(timing.feed_window)),
+          std::int64_t{g.t_f_ms} + g.w_ms};
 }
 
 json::object use_json(const VolumeState& state) {

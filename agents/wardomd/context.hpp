@@ -30,6 +30,7 @@ struct Context {
   runtime::Inbox& inbox;
   Journal& journal;
   SightSource sight;
+  StatusSource status;
   std::function<void()> turn;  // of the loop, at once
   // These are set while wardomd starts, before the first turn.
   libvirt::LibvirtHypervisor* hypervisor{nullptr};

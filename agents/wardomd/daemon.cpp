@@ -58,13 +58,21 @@ class Daemon::Impl {
   void make_loop(const ClusterKey& key);
   void open_alerts();
   Sight sight();
+  StatusContext status_context();
 
   DaemonOptions options_;
   asio::io_context io_{1};
   runtime::Inbox inbox_{[this] { asio::post(io_, [this] { turn(); }); }};
   Journal journal_;
-  Context context_{options_, options_.config, *options_.config.find_host(options_.host), io_,
-                   inbox_, journal_, [this] { return sight(); }, [this] { turn(); }};
+  Context context_{options_,
+                   options_.config,
+                   *options_.config.find_host(options_.host),
+                   io_,
+                   inbox_,
+                   journal_,
+                   [this] { return sight(); },
+                   [this] { return status_context(); },
+                   [this] { turn(); }};
   asio::steady_timer timer_{io_};
   asio::steady_timer load_timer_{io_};
   Lifecycle lifecycle_{context_};
@@ -91,27 +99,33 @@ class Daemon::Impl {
 };
 
 Sight Daemon::Impl::sight() {
-  const auto self = context_.self.id;
   Sight sight{options_.config, context_.self, *loop_, adapters_.geometry()};
   sight.pacemaker = &pacemaker_;
   sight.nodes = &adapters_.nodes();
   sight.health = &health_;
   sight.tls = &migration_.tls().state();
-  status_.add_to(sight);
-  for (const auto& sink : reports_->reporter().views())
-    sight.reports_waiting[sink.sink] = sink.waiting;
-  adapters_.add_problems(sight.problems);
-  migration_.add_problems(sight.problems);
-  timeline_.add_problems(sight.problems);
-  reports_->add_problems(sight.problems);
-  if (handlers_) {
-    if (handlers_->balance) handlers_->balance->add_notes(sight.problems);
-    handlers_->audit.add_problems(self, sight.problems);
-    if (adapters_.has_started_a_guest() && !handlers_->requests.hook_has_asked())
-      sight.problems.push_back({"hook-not-called"_problem, core::about(self)});
-  }
-  guests_.add_problems(sight.problems);  // the last: there may be too many for a host's report
+  sight.overview = &status_.overview();
   return sight;
+}
+
+StatusContext Daemon::Impl::status_context() {
+  const auto self = context_.self.id;
+  StatusContext status{sight()};
+  status_.add_to(status);
+  for (const auto& sink : reports_->reporter().views())
+    status.reports_waiting[sink.sink] = sink.waiting;
+  adapters_.add_problems(status.problems);
+  migration_.add_problems(status.problems);
+  timeline_.add_problems(status.problems);
+  reports_->add_problems(status.problems);
+  if (handlers_) {
+    if (handlers_->balance) handlers_->balance->add_notes(status.problems);
+    handlers_->audit.add_problems(self, status.problems);
+    if (adapters_.has_started_a_guest() && !handlers_->requests.hook_has_asked())
+      status.problems.push_back({"hook-not-called"_problem, core::about(self)});
+  }
+  guests_.add_problems(status.problems);  // the last: there may be too many for a host's report
+  return status;
 }
 
 void Daemon::Impl::make_loop(const ClusterKey& key) {
@@ -168,7 +182,7 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
 control::Handler Daemon::Impl::serve(Socket socket) {
   return [this, socket](const boost::json::object& request, const control::Answer& answer) {
     auto& h = *handlers_;
-    dispatch({context_.sight, h.requests, pacemaker_, *reports_, &h.router,
+    dispatch({context_.sight, context_.status, h.requests, pacemaker_, *reports_, &h.router,
               &migration_.migrations(), &migration_.tls(), &guests_.needs().disk_copies(), &health_,
               &h.relay, &h.history, h.balance.get(), &h.audit, &h.applier, &h.live, &watch_,
               &h.volume_service, &h.what_if, &h.definitions},
@@ -252,7 +266,7 @@ void Daemon::Impl::turn() {
   migration_.migrations().verifier.before_turn(arrivals, read_clocks());
   loop_->turn(arrivals);
   migration_.tls().after_turn(loop_->member(), overview, read_clocks().at);
-  if (overview.due()) overview.publish(sight());
+  if (overview.due()) overview.publish(status_context());
   guests_.needs().after_turn(loop_->member());
   handlers_->relay.tick();
   migration_.migrations().tick();

@@ -19,7 +19,7 @@ void StatusFeature::serve_metrics(const MigrationTracker& migrations) {
   const auto& wanted = context_.config.metrics;
   if (!wanted) return;
   const auto text = [this, &migrations] {
-    const auto now = context_.sight();
+    const auto now = context_.status();
     return metrics_.text(status(now)) + migrations.metrics() +
            health_metrics(domain_health(now), own_health(now)) +
            balance_metrics(balance_state(now));
@@ -67,10 +67,9 @@ void StatusFeature::check_watchdog() {
                        core::Event::watchdog_missing});
 }
 
-void StatusFeature::add_to(Sight& sight) const {
-  sight.overview = &overview_;
-  sight.unplaced = failover_check_.unplaced();
-  sight.tolerated = failover_check_.tolerated();
+void StatusFeature::add_to(StatusContext& status) const {
+  status.unplaced = failover_check_.unplaced();
+  status.tolerated = failover_check_.tolerated();
 }
 
 }  // namespace wardom::daemon

@@ -22,7 +22,7 @@ class StatusFeature {
   Overview& overview() { return overview_; }
   void on_step(const wire::StepMessage& step);
   void every_second();
-  void add_to(Sight& sight) const;
+  void add_to(StatusContext& status) const;
 
  private:
   void check_watchdog();

@@ -55,7 +55,7 @@ View timeline_view(const Sight& sight, const json::object& request) {
   return timeline(sight, id.empty() ? std::nullopt : std::optional(id));
 }
 
-View host_show_view(const Sight& sight, const json::object& request) {
+View host_show_view(const StatusContext& sight, const json::object& request) {
   return host_show(sight, text_of(request, "host"));
 }
 
@@ -67,7 +67,7 @@ View guest_list_view(const Sight& sight, const json::object& /*request*/) {
   return guest_list(sight);
 }
 
-View guest_show_view(const Sight& sight, const json::object& request) {
+View guest_show_view(const StatusContext& sight, const json::object& request) {
   return guest_show(sight, text_of(request, "guest"));
 }
 
@@ -77,22 +77,29 @@ View guest_here_view(const Sight& sight, const json::object& request) {
 
 // --- The kinds of handler. A view only reads the daemon's state and answers at once.
 
-template <json::value (*render)(const Sight&)>
-void view(const CommandHandlers& handlers, const json::object& /*request*/,
-          const control::Answer& answer) {
-  answer(control::reply_with(render(handlers.sight())));
+// Problems are collected only for a view that takes them.
+template <auto render, class... Request>
+auto rendered(const CommandHandlers& handlers, const Request&... request) {
+  if constexpr (std::is_invocable_v<decltype(render), Sight, Request...>)
+    return render(handlers.sight(), request...);
+  else
+    return render(handlers.status(), request...);
 }
 
-template <View (*render)(const Sight&, const json::object&)>
-void view(const CommandHandlers& handlers, const json::object& request,
+template <auto render>
+void view(const CommandHandlers& handlers, [[maybe_unused]] const json::object& request,
           const control::Answer& answer) {
-  auto shown = render(handlers.sight(), request);
-  answer(shown ? control::reply_with(std::move(shown).value())
-               : control::reply_error(kFailed, shown.error().message));
+  if constexpr (std::is_invocable_v<decltype(render), StatusContext>) {
+    answer(control::reply_with(rendered<render>(handlers)));
+  } else {
+    auto shown = rendered<render>(handlers, request);
+    answer(shown ? control::reply_with(std::move(shown).value())
+                 : control::reply_error(kFailed, shown.error().message));
+  }
 }
 
 // A name that several protected guests have is refused, unless a host has it too.
-template <View (*render)(const Sight&, const json::object&)>
+template <auto render>
 void view_of_guest(const CommandHandlers& handlers, const json::object& request,
                    const control::Answer& answer) {
   const auto sight = handlers.sight();

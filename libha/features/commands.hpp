@@ -36,6 +36,7 @@ class WhatIfDesk;
 struct Migrations;
 struct Requests;
 struct Sight;
+struct StatusContext;
 
 enum class Socket : std::uint8_t {
   control,  // accepts every command that the caller's role allows
@@ -68,6 +69,7 @@ struct CommandWatch {
 // The objects that carry commands out. They are used on the loop's thread only.
 struct CommandHandlers {
   std::function<Sight()> sight;
+  std::function<StatusContext()> status;
   Requests& requests;
   PacemakerDesk& pacemaker;
   ReportDesk& reports;

@@ -16,6 +16,7 @@
 namespace wardom::daemon {
 
 using SightSource = std::function<Sight()>;
+using StatusSource = std::function<StatusContext()>;
 
 // Of each kind of request that waits for something.
 inline constexpr std::size_t kMaxPending = 256;

@@ -65,7 +65,7 @@ int main(int argc, char** argv) {
 
   const auto config = ghosts::numbered_hosts(1, static_cast<unsigned>(options.hosts));
   const daemon::Overview overview(HostId{1}, 1, options.timing, {});
-  daemon::Sight sight{config, config.hosts[0], *domain.hosts[0]->loop, {}};
+  daemon::StatusContext sight{config, config.hosts[0], *domain.hosts[0]->loop, {}};
   sight.overview = &overview;
   core::Now now{};
   daemon::LiveViews views(config, config.hosts[0], [&] { return sight; }, [&] { return now; }, {});

@@ -19,10 +19,10 @@
 #include "libha/admin/doctor/daemon_view.hpp"
 #include "libha/admin/import/cib.hpp"
 #include "libha/base/proc/process.hpp"
+#include "libha/base/proc/within.hpp"
 #include "libha/control/client/control_client.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/features/guests/needs/kernel_facts.hpp"
-#include "libha/features/guests/needs/within.hpp"
 
 namespace wardom::doctor {
 namespace {
@@ -68,7 +68,7 @@ SharedPath probe_path(const std::string& path, Timeout timeout) {
   if (one.facts.presence != needs::Presence::present) return one;
   one.exported = probe.is_exported(one.facts);
   // The look may have come from a cache; statvfs(3) asks the server.
-  const auto answers = needs::within(site.timeout, [path] {
+  const auto answers = proc::within(site.timeout, [path] {
     struct statvfs usage{};
     return ::statvfs(path.c_str(), &usage) == 0;
   });

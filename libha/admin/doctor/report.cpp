@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/json.hpp>
 
+#include "libha/base/input/text.hpp"
 #include "libha/base/json/lookup.hpp"
 
 namespace wardom::doctor {
@@ -72,23 +73,15 @@ std::string paragraph(const std::string& text) {
   return lines + "\n";
 }
 
-// JSON is UTF-8, which a path or a program's message need not be.
-std::string as_utf8(std::string text) {
-  boost::system::error_code error;
-  boost::json::parse(boost::json::serialize(boost::json::string(text)), error);
-  if (error) std::ranges::replace_if(text, [](char c) { return (c & 0x80) != 0; }, '?');
-  return text;
-}
-
 boost::json::array findings_json(const CheckResult& result) {
   boost::json::array findings;
   for (const auto& one : result.findings)
     findings.push_back(
         {{"severity", to_text(one.severity)},
          {"where",
-          one.where.empty() ? boost::json::value() : boost::json::value(as_utf8(one.where))},
-         {"what", as_utf8(one.what)},
-         {"do", as_utf8(one.remedy)},
+          one.where.empty() ? boost::json::value() : boost::json::value(input::as_utf8(one.where))},
+         {"what", input::as_utf8(one.what)},
+         {"do", input::as_utf8(one.remedy)},
          {"id", one.id.empty() ? boost::json::value() : boost::json::value(one.id)}});
   return findings;
 }
@@ -131,7 +124,7 @@ boost::json::object to_json(const std::string& host, const Results& results) {
   for (const auto& [check, result] : results)
     checks.push_back({{"check", check},
                       {"outcome", to_text(result.outcome())},
-                      {"summary", as_utf8(headline(result, std::string::npos))},
+                      {"summary", input::as_utf8(headline(result, std::string::npos))},
                       {"findings", findings_json(result)}});
   return {{"host", host.empty() ? boost::json::value() : boost::json::value(host)},
           {"passed", has_passed(results)},
@@ -139,7 +132,7 @@ boost::json::object to_json(const std::string& host, const Results& results) {
 }
 
 std::string serialize_result(const CheckResult& result) {
-  return boost::json::serialize(boost::json::object{{"summary", as_utf8(result.summary)},
+  return boost::json::serialize(boost::json::object{{"summary", input::as_utf8(result.summary)},
                                                     {"skipped", result.skipped},
                                                     {"findings", findings_json(result)}});
 }

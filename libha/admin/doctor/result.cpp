@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "libha/base/text/join.hpp"
+
 namespace wardom::doctor {
 
 const char* to_text(Outcome outcome) {
@@ -57,12 +59,7 @@ std::string counted(std::size_t number, const std::string& noun) {
 
 std::string listed(const std::vector<std::string>& names) {
   constexpr std::size_t kMostListed = 5;
-  std::string text;
-  for (std::size_t i = 0; i < names.size() && i < kMostListed; ++i)
-    text += (i == 0 ? "" : ", ") + names[i];
-  if (names.size() > kMostListed)
-    text += " and " + std::to_string(names.size() - kMostListed) + " more";
-  return text;
+  return some_names(names, kMostListed);
 }
 
 }  // namespace wardom::doctor

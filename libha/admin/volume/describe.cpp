@@ -5,12 +5,6 @@
 
 namespace wardom::volume_admin {
 
-std::string comma_list(const std::vector<std::string>& items) {
-  std::string list;
-  for (const auto& item : items) list += (list.empty() ? "" : ", ") + item;
-  return list;
-}
-
 std::string host_label(const disk::Holder& host) {
   const auto id = std::to_string(host.host.value);
   return (host.name.empty() ? "host " + id : printable(host.name)) + " (slot " + id + ")";

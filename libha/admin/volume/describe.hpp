@@ -8,7 +8,6 @@
 
 namespace wardom::volume_admin {
 
-std::string comma_list(const std::vector<std::string>& items);
 // "n3 (slot 3)"
 std::string host_label(const disk::Holder& host);
 // Of a held volume: "for the move to /dev/sdb"

@@ -6,6 +6,7 @@
 
 #include "libha/admin/volume/describe.hpp"
 #include "libha/admin/volume/polling.hpp"
+#include "libha/base/text/join.hpp"
 
 namespace wardom::volume_admin {
 namespace {
@@ -45,7 +46,7 @@ Result<void> HostWaiter::await_heartbeats(const disk::VolumeFile& volume, bool f
     if (silent.empty()) break;
     if (cancelled_()) return failure("interrupted; nothing was changed");
     if (timed_out)
-      return failure(comma_list(silent) +
+      return failure(joined(silent) +
                      ": no heartbeat, and not proved dead. Wait until the domain "
                      "has decided about that host (`wardomctl status`), bring it back, or say "
                      "--gone with its id if it is gone for good; nothing was changed");
@@ -88,7 +89,7 @@ std::optional<HostWaiter::HoldFailure> HostWaiter::await_holding(const disk::Vol
     }
     const auto status = std::to_string(expected - missing.size()) + " of " +
                         std::to_string(expected) + " hosts hold" +
-                        (missing.empty() ? "" : "; waits for " + comma_list(missing));
+                        (missing.empty() ? "" : "; waits for " + joined(missing));
     if (status != std::exchange(reported, status)) progress_(Notice::status, status);
     if (missing.empty()) return std::nullopt;
     if (cancelled_()) return HoldFailure{"interrupted"};
@@ -98,7 +99,7 @@ std::optional<HostWaiter::HoldFailure> HostWaiter::await_holding(const disk::Vol
           path + ": somebody else has changed it meanwhile: " + describe_use(now.value().state),
           true};
     if (disk::raw_now() >= until)
-      return HoldFailure{"not all hosts hold: " + comma_list(missing) +
+      return HoldFailure{"not all hosts hold: " + joined(missing) +
                          "; see `wardomctl status` and wardom-keeper's log there"};
   }
 }
@@ -115,7 +116,7 @@ Result<void> HostWaiter::confirm_holding(const disk::VolumeFile& volume, std::ui
     }
     if (silent.empty()) return success();
     if (cancelled_()) return failure("interrupted");
-    if (disk::raw_now() >= until) return failure(comma_list(silent) + ": no heartbeat any more");
+    if (disk::raw_now() >= until) return failure(joined(silent) + ": no heartbeat any more");
   }
 }
 
@@ -143,7 +144,7 @@ void HostWaiter::await_leases(const disk::VolumeFile& volume, std::uint64_t chan
     }
   } while (!missing.empty() && disk::raw_now() < until && !cancelled_());
   if (!missing.empty())
-    progress_(Notice::status, comma_list(missing) +
+    progress_(Notice::status, joined(missing) +
                                   ": not back yet; what runs there is without protection until "
                                   "then. See wardom-keeper's log there");
 }

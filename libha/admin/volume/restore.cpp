@@ -13,6 +13,7 @@
 #include "libha/adapters/volume/disk/format.hpp"
 #include "libha/admin/volume/describe.hpp"
 #include "libha/admin/volume/polling.hpp"
+#include "libha/base/text/join.hpp"
 #include "libha/core/model/no_lease.hpp"
 #include "libha/wire/slot.hpp"
 
@@ -167,7 +168,7 @@ Outcome<RestoreResult> restore_volume(const RestoreRequest& request, const Audit
     if (auto done = restorer.write(lost); !done) return done;
     const auto left = restorer.await_owners();
     if (left.empty()) return success();
-    return failure("still lost: " + comma_list(left) +
+    return failure("still lost: " + joined(left) +
                    ". A host that has booted since, or runs an older wardom-keeper, does not write "
                    "its records again, and nobody else may while it beats. Once it has no "
                    "protected guest, stop wardomd and wardom-keeper there, and run this again");

@@ -33,6 +33,10 @@ std::string with_line_ends_of(std::string_view original, std::string text);
 
 bool is_utf8(std::string_view text);
 std::string latin1_to_utf8(std::string_view text);
+// For JSON, of a path or another program's message: the text if it is UTF-8, else read as Latin-1.
+inline std::string as_utf8(std::string_view text) {
+  return is_utf8(text) ? std::string(text) : latin1_to_utf8(text);
+}
 
 // Without blanks at either end, including the no-break and zero-width spaces of pasted text.
 std::string_view trim(std::string_view text);

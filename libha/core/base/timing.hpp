@@ -121,6 +121,8 @@ constexpr Duration power_off_wait(const Timing& t) {
 }
 // While a member is suspect its slot is read and its BMC is asked this often.
 constexpr Duration inquiry_interval(const Timing& t) { return t.beat_interval / 2; }
+// A host under a lease kills its guests so long after its last heartbeat that was acknowledged.
+constexpr Duration self_fence_after(Duration feed_window) { return feed_window * 3 / 4; }
 // How long a request to the volume may stay unanswered before it counts as failed.
 constexpr Duration volume_patience(const Timing& t) { return t.feed_window / 4; }
 

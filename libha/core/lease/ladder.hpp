@@ -31,6 +31,7 @@
 #include <optional>
 
 #include "libha/core/base/time.hpp"
+#include "libha/core/base/timing.hpp"
 #include "libha/core/model/records.hpp"
 
 namespace wardom::keeper {
@@ -196,7 +197,9 @@ class Ladder {
   Instant act_until() const {
     return !submitted_ || rests_ || killing_ || ended_ ? Instant{} : *submitted_ + t_f_ / 2;
   }
-  Instant kill_at() const { return submitted_ ? base() + t_f_ * 3 / 4 : Instant::never(); }
+  Instant kill_at() const {
+    return submitted_ ? base() + self_fence_after(t_f_) : Instant::never();
+  }
   Instant feed_until() const { return ended_ ? Instant{} : window_end().value_or(Instant{}); }
   bool has_lease() const { return lease_; }
   LeaseState state() const {

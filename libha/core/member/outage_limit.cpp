@@ -13,7 +13,7 @@ namespace wardom::core {
 namespace {
 
 // By the ladder alone.
-Duration limit_without_grants(const Timing& timing) { return timing.feed_window * 3 / 4; }
+Duration limit_without_grants(const Timing& timing) { return self_fence_after(timing.feed_window); }
 
 // A short silence is told by other problems, and a slot may have been read some time ago.
 bool is_present(const MemberEvidence& member, const Evidence& evidence, const Board& board,

@@ -12,15 +12,10 @@ namespace {
 
 namespace json = boost::json;
 
-// libvirt's messages can hold any bytes, and JSON cannot.
-std::string as_utf8(const std::string& text) {
-  return input::is_utf8(text) ? text : input::latin1_to_utf8(text);
-}
-
 json::object finding_object(const preflight::Finding& finding) {
   return {{"id", finding.id},
-          {"why", as_utf8(finding.why)},
-          {"fix", finding.fix.empty() ? json::value() : json::value(as_utf8(finding.fix))}};
+          {"why", input::as_utf8(finding.why)},
+          {"fix", finding.fix.empty() ? json::value() : json::value(input::as_utf8(finding.fix))}};
 }
 
 json::array finding_list(const std::vector<preflight::Finding>& findings) {
@@ -105,7 +100,7 @@ std::string refusal_text(const MigrationPlan& plan) {
   for (const auto& refusal : plan.findings.refusals) add(refusal);
   if (plan.targets.empty())
     for (const auto& host : plan.excluded) add(host.finding);
-  return as_utf8(text);
+  return input::as_utf8(text);
 }
 
 std::string remark_text(const MigrationPlan& plan) {
@@ -114,7 +109,7 @@ std::string remark_text(const MigrationPlan& plan) {
     if (remark.id == kToleranceFinding) continue;
     text += (text.empty() ? "" : ". ") + remark.why + (remark.fix.empty() ? "" : "; " + remark.fix);
   }
-  return as_utf8(text);
+  return input::as_utf8(text);
 }
 
 }  // namespace wardom::daemon

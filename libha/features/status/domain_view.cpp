@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "libha/base/input/text.hpp"
 #include "libha/core/model/guest_life.hpp"
 #include "libha/features/access/redaction.hpp"
 #include "libha/features/health/health_views.hpp"
@@ -31,7 +32,7 @@ json::value shown_maintenance(const std::optional<Maintenance>& word) {
   return json::object{{"on", word->on},
                       {"restart", word->restart},
                       {"since_ms", word->since.ms},
-                      {"by", site::as_utf8(word->by)}};
+                      {"by", input::as_utf8(word->by)}};
 }
 
 json::value newest_recovery(const Sight& sight, const Names& names) {
@@ -45,7 +46,7 @@ json::value newest_recovery(const Sight& sight, const Names& names) {
 
 }  // namespace
 
-RenderedDomain DomainView::render(const Sight& sight) {
+RenderedDomain DomainView::render(const StatusContext& sight) {
   const auto now = sight.loop.now().at;
   const auto& member = sight.loop.member();
   const Names names(sight.config, member);
@@ -96,7 +97,7 @@ void DomainView::keep_guests(const Sight& sight) {
   for (auto& view : guests_by_name(sight)) {
     auto& entry = view.entry;
     std::string().swap(entry.xml);
-    json::object guest{{"name", site::as_utf8(entry.name)}, {"uuid", to_uuid(entry.guest)}};
+    json::object guest{{"name", input::as_utf8(entry.name)}, {"uuid", to_uuid(entry.guest)}};
     if (entry.hand_over && view.owner != kNoHost) {
       const bool arrives = entry.phase == GuestPhase::claimed_incoming;
       migrations_.push_back(

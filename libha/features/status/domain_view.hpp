@@ -28,7 +28,7 @@ struct RenderedDomain {
 
 class DomainView {
  public:
-  RenderedDomain render(const Sight& sight);
+  RenderedDomain render(const StatusContext& sight);
 
  private:
   struct KeptGuest {

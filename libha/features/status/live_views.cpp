@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "libha/base/input/text.hpp"
 #include "libha/base/json/fields.hpp"
 #include "libha/control/serialized_reply.hpp"
 #include "libha/core/base/exit_codes.hpp"
@@ -40,9 +41,9 @@ wire::ShownProblem unreadable_site(const Config& config, HostId self, const std:
 }
 
 std::string site_error(const SiteWatch::Seen& seen) {
-  return site::as_utf8("the state volume cannot be read: " + seen.error +
-                       "; see `wardomctl status` and `systemctl status wardom-keeper` on this "
-                       "host, or ask another host");
+  return input::as_utf8("the state volume cannot be read: " + seen.error +
+                        "; see `wardomctl status` and `systemctl status wardom-keeper` on this "
+                        "host, or ask another host");
 }
 
 const char* site_state(const SiteWatch::Seen& seen) {
@@ -52,11 +53,11 @@ const char* site_state(const SiteWatch::Seen& seen) {
 
 }  // namespace
 
-LiveViews::LiveViews(const Config& config, const HostConfig& self, SightSource sight,
+LiveViews::LiveViews(const Config& config, const HostConfig& self, StatusSource status,
                      std::function<core::Now()> clock, site::OpenSource open)
     : config_(config),
       self_(self),
-      sight_(std::move(sight)),
+      status_(std::move(status)),
       clock_(std::move(clock)),
       watch_(config, self.domain, std::move(open), [this] { return clock_().at; }) {}
 
@@ -64,7 +65,7 @@ void LiveViews::renew_domain() {
   const auto now = clock_().at;
   if (rendered_at_ && now - *rendered_at_ < kDomainRenderingLife) return;
   rendered_at_ = now;
-  domain_ = view_.render(sight_());
+  domain_ = view_.render(status_());
   domain_stamp_ = stamp_of(domain_.fields);
 }
 

@@ -21,7 +21,7 @@ inline constexpr Duration kDomainRenderingLife = std::chrono::milliseconds{400};
 class LiveViews {
  public:
   // `clock` is also called on another thread, as `open` is.
-  LiveViews(const Config& config, const HostConfig& self, SightSource sight,
+  LiveViews(const Config& config, const HostConfig& self, StatusSource status,
             std::function<core::Now()> clock, site::OpenSource open);
 
   void domain(const boost::json::object& request, const control::Answer& answer);
@@ -34,7 +34,7 @@ class LiveViews {
 
   const Config& config_;
   const HostConfig& self_;
-  SightSource sight_;
+  StatusSource status_;
   std::function<core::Now()> clock_;
 
   DomainView view_;

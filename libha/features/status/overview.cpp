@@ -84,7 +84,7 @@ void Overview::every_second(const core::Member& member, Instant now) {
   due_ = true;
 }
 
-void Overview::publish(const Sight& sight) {
+void Overview::publish(const StatusContext& sight) {
   due_ = false;
   const auto now = sight.loop.now().at;
   const auto& member = sight.loop.member();
@@ -99,7 +99,7 @@ void Overview::publish(const Sight& sight) {
 }
 
 // The decider adds what follows from the volume, for hosts that cannot read it.
-wire::HostReport Overview::own_report(const Sight& sight, bool decides) const {
+wire::HostReport Overview::own_report(const StatusContext& sight, bool decides) const {
   const auto now = sight.loop.now().at;
   const auto& member = sight.loop.member();
   wire::HostReport report;

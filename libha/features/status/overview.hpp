@@ -39,7 +39,7 @@ class Overview {
   // publish() is to follow the next turn.
   bool due() const { return due_; }
   // Sends the own report, if it has changed or somebody lacks it.
-  void publish(const Sight& sight);
+  void publish(const StatusContext& sight);
 
   // nullptr: none of the wardomd that is heard there now.
   const wire::HostReport* report_of(const core::Member& member, HostId host, Instant now) const;
@@ -58,7 +58,7 @@ class Overview {
   void add_observed_problems(const Sight& sight, std::vector<core::Problem>& list) const;
 
  private:
-  wire::HostReport own_report(const Sight& sight, bool decides) const;
+  wire::HostReport own_report(const StatusContext& sight, bool decides) const;
   bool overdue(HostId host, Instant now) const;
   void add_unreported(const Sight& sight, std::vector<core::Problem>& list) const;
 

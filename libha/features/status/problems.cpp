@@ -62,7 +62,7 @@ void add_key_problems(const Sight& sight, Problems& list) {
     list.push_back({"key-change-stuck/no-ring"_problem});
 }
 
-void add_room_problems(const Sight& sight, Problems& list) {
+void add_room_problems(const StatusContext& sight, Problems& list) {
   constexpr std::size_t kMostNamed = 5;
   for (const auto& [host, guests] : sight.unplaced)
     list.push_back({"no-room-after-failure"_problem,
@@ -112,7 +112,7 @@ std::vector<ShownProblem> shown_problems(const Sight& sight, const Problems& lis
   return shown;
 }
 
-Problems found_here(const Sight& sight) {
+Problems found_here(const StatusContext& sight) {
   Problems list;
   add_core_problems(sight, list);
   list.insert(list.end(), sight.problems.begin(), sight.problems.end());
@@ -169,11 +169,11 @@ class Merge {
 
 }  // namespace
 
-std::vector<ShownProblem> own_problems(const Sight& sight) {
+std::vector<ShownProblem> own_problems(const StatusContext& sight) {
   return shown_problems(sight, found_here(sight));
 }
 
-std::vector<ShownProblem> domain_problems(const Sight& sight) {
+std::vector<ShownProblem> domain_problems(const StatusContext& sight) {
   const auto now = sight.loop.now().at;
   const auto& member = sight.loop.member();
   auto found = found_here(sight);

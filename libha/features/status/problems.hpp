@@ -11,9 +11,9 @@
 namespace wardom::daemon {
 
 // What this host finds by itself.
-std::vector<wire::ShownProblem> own_problems(const Sight& sight);
+std::vector<wire::ShownProblem> own_problems(const StatusContext& sight);
 // With what the other hosts report: each problem once, and in the same order on every host.
-std::vector<wire::ShownProblem> domain_problems(const Sight& sight);
+std::vector<wire::ShownProblem> domain_problems(const StatusContext& sight);
 
 // Guests that Wardom is to run and whose state is `lost`, by the host whose boot is over.
 class LostGuests {

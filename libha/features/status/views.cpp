@@ -182,7 +182,7 @@ const char* stage_word(runtime::KeyChange::Stage stage) {
 }
 
 // Guests that would find no place if their host died now.
-json::array unprotected(const Sight& sight) {
+json::array unprotected(const StatusContext& sight) {
   std::set<std::string> names;
   for (const auto& [host, guests] : sight.unplaced) names.insert(guests.begin(), guests.end());
   json::array list;
@@ -338,7 +338,7 @@ catalogue::Speaker Names::speaker() const {
 
 std::string Names::in_text(const std::string& text) const { return speaker().in_text(text); }
 
-json::value status(const Sight& sight) {
+json::value status(const StatusContext& sight) {
   const auto now = sight.loop.now();
   const auto& member = sight.loop.member();
   const Names names(sight.config, member);
@@ -480,7 +480,7 @@ json::value maintenance_object(const Sight& sight, HostId host) {
 
 }  // namespace
 
-Result<json::value> host_show(const Sight& sight, const std::string& host) {
+Result<json::value> host_show(const StatusContext& sight, const std::string& host) {
   const auto now = sight.loop.now();
   const auto& member = sight.loop.member();
   const Names names(sight.config, member);
@@ -527,7 +527,7 @@ std::string no_guest(const std::string& name) {
   return "no protected guest is called \"" + name + "\"; `wardomctl guest list`";
 }
 
-Result<json::value> guest_show(const Sight& sight, const std::string& guest) {
+Result<json::value> guest_show(const StatusContext& sight, const std::string& guest) {
   const Names names(sight.config, sight.loop.member());
   if (const auto view = sight.loop.member().guest_called(guest)) {
     const auto& entry = view->entry;

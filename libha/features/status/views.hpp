@@ -45,21 +45,26 @@ class HealthIntake;
 class Overview;
 struct TlsState;
 
+// References to the daemon's parts, which cost nothing to take.
 struct Sight {
   const Config& config;
   const HostConfig& self;
   const runtime::Loop& loop;
   Geometry geometry;
   const PacemakerDesk* pacemaker{nullptr};  // nullptr: nothing is known of it
-  std::map<HostId, std::vector<std::string>> unplaced{};  // Foresight
-  std::map<std::string, std::size_t> reports_waiting{};  // by [[report]]
-  std::vector<core::Problem> problems{};  // and notes, of the daemon's other parts
-  const NodeMap* nodes{nullptr};          // corosync's; nullptr: nothing is known of them
-  const TlsState* tls{nullptr};           // of migrations; nullptr: nothing is known of it
-  const Overview* overview{nullptr};      // nullptr: only this host's own knowledge is shown
-  const HealthIntake* health{nullptr};    // nullptr: nothing is known of wardom-health
-  std::optional<unsigned> tolerated{};    // Foresight
+  const NodeMap* nodes{nullptr};            // corosync's; nullptr: nothing is known of them
+  const TlsState* tls{nullptr};             // of migrations; nullptr: nothing is known of it
+  const Overview* overview{nullptr};        // nullptr: only this host's own knowledge is shown
+  const HealthIntake* health{nullptr};      // nullptr: nothing is known of wardom-health
   const catalogue::Catalogue* words{&catalogue::shipped()};
+};
+
+// With what is collected from all features, for the views that list problems.
+struct StatusContext : Sight {
+  std::vector<core::Problem> problems{};                  // and notes
+  std::map<HostId, std::vector<std::string>> unplaced{};  // Foresight
+  std::optional<unsigned> tolerated{};                    // Foresight
+  std::map<std::string, std::size_t> reports_waiting{};   // by [[report]]
 };
 
 boost::json::value power_word(core::Power power);
@@ -75,16 +80,16 @@ bool silent(core::HostState state);
 // Which proof of its death is waited for, or stands, while nothing is heard of a host.
 std::string proof_text(const Sight& sight, const core::HostView& view, Instant now);
 
-boost::json::value status(const Sight& sight);
+boost::json::value status(const StatusContext& sight);
 boost::json::value key_status(const Sight& sight);
 // What every host said of its corosync.conf, or that it did not.
 boost::json::value device_round(const Sight& sight, const runtime::DeviceRounds::Ended& ended);
 boost::json::value host_list(const Sight& sight);
-Result<boost::json::value> host_show(const Sight& sight, const std::string& host);
+Result<boost::json::value> host_show(const StatusContext& sight, const std::string& host);
 Result<boost::json::value> guest_list(const Sight& sight);
 // Why nothing is shown or done: none is called so.
 std::string no_guest(const std::string& name);
-Result<boost::json::value> guest_show(const Sight& sight, const std::string& guest);
+Result<boost::json::value> guest_show(const StatusContext& sight, const std::string& guest);
 boost::json::value guest_here(const Sight& sight, const std::string& guest);
 boost::json::value host_here(const Sight& sight);
 

@@ -63,7 +63,7 @@ TEST_CASE("results_survive_the_way_between_processes") {
   for (const auto& one : mixed_results())
     CHECK(told(parse_result(serialize_result(one.result))) == told(one.result));
   CHECK(told(parse_result(serialize_result(failed("/srv/\xff", "größe", "x")))) ==
-        "failed [/srv/?|größe|x]");
+        "failed [/srv/ÿ|größe|x]");
 }
 
 TEST_CASE("foreign_text_cannot_steer_the_terminal") {

@@ -25,7 +25,8 @@ struct ApiFixture {
   // The answer, or null if it does not come at once.
   boost::json::value ask(const boost::json::object& request, Socket socket = Socket::control) {
     last_answer = nullptr;
-    CommandHandlers handlers{[this] { return sight(); }, requests, desk, reports};
+    CommandHandlers handlers{[this] { return sight(); }, [this] { return sight(); }, requests, desk,
+                             reports};
     handlers.watch = &watch;
     dispatch(handlers, socket, request,
              [this](boost::json::value answer) { last_answer = std::move(answer); });
@@ -39,7 +40,7 @@ struct ApiFixture {
   }
 
   // The domain starts when a command first needs it.
-  Sight sight() {
+  StatusContext sight() {
     if (!hosts) {
       hosts.emplace(0);
       hosts->power_on();

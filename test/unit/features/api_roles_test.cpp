@@ -182,7 +182,8 @@ TEST_CASE_METHOD(ApiFixture, "every_view_answers_once_whatever_its_fields_are") 
   hosts->run(sim::ms(5000));
   auto& host = *hosts->domain.hosts[0];
   hosts->protect_all_on(host);
-  CommandHandlers handlers{[this] { return sight(); }, requests, desk, reports};
+  CommandHandlers handlers{[this] { return sight(); }, [this] { return sight(); }, requests, desk,
+                           reports};
   LoneLink link;
   Relay relay(link, [&](const auto& request, const auto& answer) {
     dispatch(handlers, Socket::relay, request, answer);
@@ -196,7 +197,7 @@ TEST_CASE_METHOD(ApiFixture, "every_view_answers_once_whatever_its_fields_are") 
                   {storage.root + "/audit", storage.root, storage.root + "/wardom.toml"});
   std::atomic<std::int64_t> clock_ms{1000};
   LiveViews live(
-      config, self, handlers.sight, [&] { return core::Now{{sim::ms(clock_ms)}, {clock_ms}}; },
+      config, self, handlers.status, [&] { return core::Now{{sim::ms(clock_ms)}, {clock_ms}}; },
       [](const auto& /*stop*/) -> Result<std::unique_ptr<site::CellSource>> {
         return std::unique_ptr<site::CellSource>(std::make_unique<site::GhostVolume>(2, 8));
       });
@@ -271,8 +272,9 @@ TEST_CASE_METHOD(ApiFixture, "the_watch_sees_an_end_of_a_change_whose_handler_th
   watch.on_change = [&](const CommandCall& /*call*/) {
     return [&](const boost::json::value& answer) { seen.push_back(answer.at("exit")); };
   };
-  CommandHandlers handlers{[]() -> Sight { throw std::runtime_error("planted"); }, requests, desk,
-                           reports};
+  CommandHandlers handlers{[]() -> Sight { throw std::runtime_error("planted"); },
+                           []() -> StatusContext { throw std::runtime_error("planted"); }, requests,
+                           desk, reports};
   LoneLink link;
   Relay relay(link, {});
   GuestRouter router(handlers.sight, relay);

@@ -3,7 +3,7 @@
 #include <crm/common/ipc_controld.h>
 #include <crm/common/results.h>
 
-#include "libha/adapters/cluster/pacemaker/in_time.hpp"
+#include "libha/base/proc/within.hpp"
 
 namespace wardom::pacemaker {
 namespace {
@@ -45,6 +45,10 @@ NodeNames ask_controller(std::chrono::milliseconds timeout) {
 
 }  // namespace
 
-NodeNames node_names(std::chrono::milliseconds timeout) { return in_time(ask_controller, timeout); }
+NodeNames node_names(
+    std::chrono::milliseconds timeout) {  // The client blocks for as long as the daemon does.
+  auto answer = proc::within(timeout, [timeout] { return ask_controller(timeout); });
+  return answer.value_or(decltype(answer)::value_type{});
+}
 
 }  // namespace wardom::pacemaker

@@ -1,7 +1,7 @@
 #include "libha/adapters/cluster/pacemaker/fencer.hpp"
 
-#include "libha/adapters/cluster/pacemaker/in_time.hpp"
 #include "libha/adapters/cluster/pacemaker/stonith_api.hpp"
+#include "libha/base/proc/within.hpp"
 
 namespace wardom::pacemaker {
 namespace {
@@ -45,7 +45,9 @@ std::vector<Fencing> ask_fencer(std::chrono::milliseconds timeout) {
 }  // namespace
 
 std::vector<Fencing> fencing_history(std::chrono::milliseconds timeout) {
-  return in_time(ask_fencer, timeout);
+  // The client blocks for as long as the daemon does.
+  auto answer = proc::within(timeout, [timeout] { return ask_fencer(timeout); });
+  return answer.value_or(decltype(answer)::value_type{});
 }
 
 }  // namespace wardom::pacemaker

@@ -12,8 +12,8 @@
 #include <sstream>
 
 #include "libha/base/proc/process.hpp"
+#include "libha/base/proc/within.hpp"
 #include "libha/core/model/needs.hpp"
-#include "libha/features/guests/needs/within.hpp"
 
 namespace wardom::needs {
 namespace {
@@ -46,14 +46,15 @@ auto exchange(const Site& site, bool read_only, Question question)
     --open_exchanges;
     return std::nullopt;
   }
-  return within(site.timeout, [uri = site.libvirt_uri, read_only, question = std::move(question)] {
-    auto connection = owned<virConnectClose>(read_only ? virConnectOpenReadOnly(uri.c_str())
-                                                       : virConnectOpen(uri.c_str()));
-    auto answer = question(connection.get());
-    connection.reset();
-    --open_exchanges;
-    return answer;
-  });
+  return proc::within(
+      site.timeout, [uri = site.libvirt_uri, read_only, question = std::move(question)] {
+        auto connection = owned<virConnectClose>(read_only ? virConnectOpenReadOnly(uri.c_str())
+                                                           : virConnectOpen(uri.c_str()));
+        auto answer = question(connection.get());
+        connection.reset();
+        --open_exchanges;
+        return answer;
+      });
 }
 
 class NeedFinder {

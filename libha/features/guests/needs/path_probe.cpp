@@ -14,7 +14,7 @@
 #include <sstream>
 
 #include "libha/adapters/libvirt/guestxml/guest_xml.hpp"
-#include "libha/features/guests/needs/within.hpp"
+#include "libha/base/proc/within.hpp"
 
 namespace wardom::needs {
 namespace {
@@ -136,7 +136,7 @@ void PathProbe::read_mounts() {
 
 PathFacts PathProbe::look(const std::string& path, std::size_t head_bytes) {
   const auto walk = std::make_shared<Walk>(mounts_);
-  auto facts = within(site_.timeout, [=] { return walk->run(path, head_bytes); });
+  auto facts = proc::within(site_.timeout, [=] { return walk->run(path, head_bytes); });
   if (!facts) return {Presence::no_answer, path, walk->abandon(), {}};
   if (facts->mount.type == "autofs") {
     read_mounts();

@@ -4,22 +4,11 @@
 #include <charconv>
 #include <cstddef>
 
+#include "libha/base/proc/mounts.hpp"
 #include "libha/features/health/linux/fields.hpp"
 
 namespace wardom::health_linux {
 namespace {
-
-// The kernel writes a blank in a path as \040.
-std::string unescaped(std::string_view text) {
-  std::string out;
-  for (std::size_t at = 0; at < text.size(); ++at) {
-    const bool escape = text[at] == '\\' && at + 3 < text.size();
-    const auto code = escape ? to_count(text.substr(at + 1, 3), 8) : std::nullopt;
-    out += code ? static_cast<char>(*code) : text[at];
-    if (code) at += 3;
-  }
-  return out;
-}
 
 bool has_option(std::string_view options, std::string_view option) {
   const auto all = split(options, ",");
@@ -49,9 +38,9 @@ std::optional<Mount> parse_mount(const std::vector<std::string_view>& words) {
   const bool stopped =
       has_option(words.back(), "emergency_ro") || has_option(words.back(), "shutdown");
   return Mount{.device_number = std::string(words[2]),
-               .point = unescaped(words[4]),
+               .point = proc::unescaped(words[4]),
                .type = std::string(dash[1]),
-               .source = words.end() - dash > 3 ? unescaped(dash[2]) : "",
+               .source = words.end() - dash > 3 ? proc::unescaped(dash[2]) : "",
                .mounted_read_only = has_option(words[5], "ro"),
                .read_only = stopped || has_option(words.back(), "ro")};
 }
@@ -87,7 +76,7 @@ const Mount* mount_of(const std::vector<Mount>& mounts, std::string_view path) {
 std::vector<std::string> parse_swaps(std::string_view text) {
   std::vector<std::string> paths;
   for (const auto line : split(text, "\n"))
-    if (line.starts_with('/')) paths.push_back(unescaped(split(line).front()));
+    if (line.starts_with('/')) paths.push_back(proc::unescaped(split(line).front()));
   return paths;
 }
 

@@ -13,8 +13,8 @@
 
 #include "libha/adapters/libvirt/handles.hpp"
 #include "libha/base/proc/image_header.hpp"
+#include "libha/base/proc/within.hpp"
 #include "libha/features/guests/needs/path_probe.hpp"
-#include "libha/features/guests/needs/within.hpp"
 
 namespace wardom::disk_copy {
 namespace {
@@ -120,7 +120,7 @@ Result<std::vector<DiskImage>> survey(const needs::Site& site, GuestId guest,
   if (targets.size() > kMaxCopiedDisks)
     return failure("more than " + std::to_string(kMaxCopiedDisks) +
                    " of its disks are not shared; move some to shared storage");
-  auto images = needs::within(2 * site.timeout, [=] { return read_images(site, guest, targets); });
+  auto images = proc::within(2 * site.timeout, [=] { return read_images(site, guest, targets); });
   if (!images) return failure("libvirtd or its storage does not answer about its disks");
   return std::move(*images);
 }

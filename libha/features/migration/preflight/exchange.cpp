@@ -5,8 +5,8 @@
 
 #include "libha/adapters/libvirt/quiet_signals.hpp"
 #include "libha/adapters/libvirt/session.hpp"
+#include "libha/base/proc/within.hpp"
 #include "libha/core/base/timing.hpp"
-#include "libha/features/guests/needs/within.hpp"
 
 namespace wardom::preflight {
 namespace {
@@ -46,7 +46,7 @@ std::optional<libvirt::Fault> converse(const std::string& uri, std::chrono::mill
       return libvirt::Fault{VIR_ERR_RPC, VIR_FROM_RPC, "the connection broke"};
     return std::nullopt;
   };
-  return needs::within(timeout, std::move(work)).value_or(silence);
+  return proc::within(timeout, std::move(work)).value_or(silence);
 }
 
 }  // namespace wardom::preflight

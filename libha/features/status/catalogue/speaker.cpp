@@ -14,11 +14,6 @@
 namespace wardom::catalogue {
 namespace {
 
-// libvirt's and the system's messages can hold any bytes, and JSON cannot.
-std::string valid_utf8(std::string text) {
-  return input::is_utf8(text) ? std::move(text) : input::latin1_to_utf8(text);
-}
-
 // Where the brace at the start of `text` closes.
 std::size_t end_of_braces(std::string_view text) {
   int depth = 0;
@@ -40,7 +35,7 @@ class Sentences {
     for (const auto part : problem_.parts)
       parts.push_back(fill(speaker_.words->wording(part).*field, false).text);
     parts_ = joined(parts, "; ");
-    return valid_utf8(fill(wording.*field, false).text);
+    return input::as_utf8(fill(wording.*field, false).text);
   }
 
  private:
@@ -143,7 +138,8 @@ wire::ShownProblem Speaker::show(const core::Problem& problem) const {
   for (const HostId host : about.hosts)
     if (shown.hosts.size() < wire::kMaxNamedSubjects) shown.hosts.push_back(host_name(host));
   for (const auto& guest : about.guests)
-    if (shown.guests.size() < wire::kMaxNamedSubjects) shown.guests.push_back(valid_utf8(guest));
+    if (shown.guests.size() < wire::kMaxNamedSubjects)
+      shown.guests.push_back(input::as_utf8(guest));
   shown.more_guests = static_cast<std::uint32_t>(about.guests.size() - shown.guests.size());
   if (wording.where.empty()) wording.where = about.guests.empty() ? "{host}" : "{guest}";
   Sentences sentences(*this, problem, shown);

@@ -18,12 +18,12 @@ namespace json = boost::json;
 std::string json_string(const std::string& text) {
   const bool plain = std::ranges::all_of(
       text, [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; });
-  return plain ? '"' + text + '"' : json::serialize(json::string(as_utf8(text)));
+  return plain ? '"' + text + '"' : json::serialize(json::string(input::as_utf8(text)));
 }
 
 json::array utf8_list(const std::vector<std::string>& texts) {
   json::array list;
-  for (const auto& text : texts) list.emplace_back(as_utf8(text));
+  for (const auto& text : texts) list.emplace_back(input::as_utf8(text));
   return list;
 }
 
@@ -66,7 +66,7 @@ json::object listed_domain(const DomainSeen& domain) {
     json::array guests;
     for (const auto& guest : host.guests)
       if (guest.held)
-        guests.emplace_back(as_utf8(guest.record->name));
+        guests.emplace_back(input::as_utf8(guest.record->name));
       else if (guest.record->wanted == Wanted::running)
         without_host.push_back(guest.record->name);
     alive += lives(host.state) ? 1 : 0;
@@ -94,10 +94,6 @@ void begin_row(std::string& rows, const std::string& name, std::size_t index, co
 }
 
 }  // namespace
-
-std::string as_utf8(std::string_view text) {
-  return input::is_utf8(text) ? std::string(text) : input::latin1_to_utf8(text);
-}
 
 json::object severity_counts(const std::vector<Problem>& problems) {
   json::object counts;
@@ -160,9 +156,9 @@ std::string guest_rows(const Picture& picture) {
 json::object to_json(const Problem& problem) {
   return {{"id", problem.id},
           {"severity", wire::to_text(problem.severity)},
-          {"what", as_utf8(problem.what)},
-          {"where", as_utf8(problem.where)},
-          {"do", as_utf8(problem.remedy)},
+          {"what", input::as_utf8(problem.what)},
+          {"where", input::as_utf8(problem.where)},
+          {"do", input::as_utf8(problem.remedy)},
           {"domain", problem.domain.empty() ? json::value() : json::value(problem.domain)},
           {"hosts", utf8_list(problem.hosts)},
           {"guests", utf8_list(problem.guests)},

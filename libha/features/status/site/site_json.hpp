@@ -23,7 +23,4 @@ std::string guest_rows(const Picture& picture);
 boost::json::object to_json(const Problem& problem);
 boost::json::object severity_counts(const std::vector<Problem>& problems);
 
-// The text itself if it is UTF-8, as JSON needs; else it is read as Latin-1.
-std::string as_utf8(std::string_view text);
-
 }  // namespace wardom::site

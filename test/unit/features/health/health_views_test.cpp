@@ -49,8 +49,8 @@ struct Examined {
     two.protect_all_on(host());
   }
   sim::Host& host() { return *two.domain.hosts[0]; }
-  Sight sight() {
-    Sight sight{config, *config.find_host(host().id), *host().loop, {}};
+  StatusContext sight() {
+    StatusContext sight{config, *config.find_host(host().id), *host().loop, {}};
     sight.health = &intake;
     return sight;
   }

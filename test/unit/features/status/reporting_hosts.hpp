@@ -48,8 +48,8 @@ struct Reporting {
     const std::vector<runtime::Arrival> arrivals{port::RingMembers{daemons, {}, {}}};
     overviews[i]->before_turn(arrivals, loop(i).now().at);
   }
-  Sight sight(std::size_t i) const {
-    Sight sight{config, *config.find_host(id(i)), loop(i), {}};
+  StatusContext sight(std::size_t i) const {
+    StatusContext sight{config, *config.find_host(id(i)), loop(i), {}};
     sight.problems = local[i];
     sight.words = words;
     sight.tls = &tls[i];

@@ -32,9 +32,9 @@ struct LiveFixture {
     for (auto& guest : hosts.domain.guests) hosts.domain.protect(n2, guest);
     hosts.run(sim::ms(5000));
   }
-  Sight sight() {
+  StatusContext sight() {
     ++renderings;
-    Sight sight{config, config.hosts[0], *hosts.domain.hosts[0]->loop, {}};
+    StatusContext sight{config, config.hosts[0], *hosts.domain.hosts[0]->loop, {}};
     if (!trouble.empty())
       sight.problems = {
           {"host-disk-full"_problem, core::about(sight.self.id), {{"error", trouble}}}};

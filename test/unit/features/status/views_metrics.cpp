@@ -36,7 +36,7 @@ std::string told() {
   two.run(sim::ms(100));
   two.domain.protect(host, guest);
   two.run(sim::ms(10'000));  // the pace of the volume is told after some writes
-  daemon::Sight sight{config, *config.find_host(host.id), *host.loop, {}};
+  daemon::StatusContext sight{config, *config.find_host(host.id), *host.loop, {}};
   sight.reports_waiting["pager"] = 3;
   daemon::Metrics metrics;
   const WallTime first{1000};

@@ -270,7 +270,7 @@ TEST_CASE("without_the_volume_nobody_is_told_that_there_are_no_guests") {
   two.power_on();
   two.run(sim::ms(5000));
   auto& host = *two.domain.hosts[0];
-  const Sight sight{config, *config.find_host(host.id), *host.loop, {}};
+  const StatusContext sight{config, *config.find_host(host.id), *host.loop, {}};
   CHECK(guest_list(sight).value().as_array().empty());
   two.domain.to_daemon(host, sim::us(10), port::VolumeLost{"the keeper is gone"});
   two.run(sim::ms(1));

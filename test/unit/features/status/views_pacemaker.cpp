@@ -123,7 +123,7 @@ TEST_CASE("fencing_by_others_is_shown_and_starts_nothing") {
   two.power_on();
   two.run(sim::ms(5000));
   auto& host = *two.domain.hosts[0];
-  daemon::Sight sight{d.config, *d.config.find_host(host.id), *host.loop, {}};
+  daemon::StatusContext sight{d.config, *d.config.find_host(host.id), *host.loop, {}};
   sight.pacemaker = &d.desk;
   const auto before = daemon::status(sight);
   for (const char* node : {"n1", "n2"}) CHECK(d.ask(fencing(node)).at("ok") == true);
@@ -149,7 +149,7 @@ TEST_CASE("host_here_says_what_is_known_of_this_host") {
   two.power_on();
   two.run(sim::ms(5000));
   auto& host = *two.domain.hosts[0];
-  const daemon::Sight sight{d.config, *d.config.find_host(host.id), *host.loop, {}};
+  const daemon::StatusContext sight{d.config, *d.config.find_host(host.id), *host.loop, {}};
   auto here = daemon::host_here(sight);
   CHECK(here.at("self") == "n1");
   CHECK(here.at("state") == "alive");
@@ -170,7 +170,7 @@ TEST_CASE("timeline_shows_what_pacemaker_said_of_the_victim_meanwhile") {
   two.domain.power_on(*two.domain.hosts[0], sim::ms(100));
   two.run(sim::ms(1000));
   auto& loop = *two.domain.hosts[0]->loop;
-  daemon::Sight sight{d.config, *d.config.find_host(HostId{1}), loop, {}};
+  daemon::StatusContext sight{d.config, *d.config.find_host(HostId{1}), loop, {}};
   sight.pacemaker = &d.desk;
   wire::StepMessage step;
   step.teller = HostId{1};

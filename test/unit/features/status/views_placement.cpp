@@ -23,7 +23,7 @@ struct Guests {
     two.run(sim::ms(5000));
     two.protect_all_on(host);
   }
-  daemon::Sight sight() { return {config, *config.find_host(host.id), *host.loop, {}}; }
+  daemon::StatusContext sight() { return {config, *config.find_host(host.id), *host.loop, {}}; }
   std::string name(std::size_t i) const { return two.domain.guests[i].name; }
 
   void set(std::size_t i, GuestRules rules) {

@@ -11,7 +11,8 @@ using namespace wardom;
 namespace {
 
 // The problems with this text in `what`.
-std::vector<boost::json::object> problems(const daemon::Sight& sight, const std::string& text) {
+std::vector<boost::json::object> problems(const daemon::StatusContext& sight,
+                                          const std::string& text) {
   std::vector<boost::json::object> found;
   const auto status = daemon::status(sight);
   for (const auto& one : status.at("problems").as_array())
@@ -28,7 +29,7 @@ TEST_CASE("status_lists_notes_apart_from_problems") {
   two.power_on();
   two.run(sim::ms(5000));
   const auto& host = *two.domain.hosts[0];
-  daemon::Sight sight{config, *config.find_host(host.id), *host.loop, {}};
+  daemon::StatusContext sight{config, *config.find_host(host.id), *host.loop, {}};
   const auto of_n2 = [](const char* what, bool note) {
     return core::Problem{"keeper-trouble"_problem, core::about(HostId{2}),
                          {{"what", what}, {"remedy", "know it"}}, note};
@@ -49,7 +50,7 @@ TEST_CASE("status_shows_what_the_keeper_has_for_an_operator") {
   two.run(sim::ms(5000));
   auto& d = two.domain;
   auto& host = *d.hosts[0];
-  daemon::Sight sight{config, *config.find_host(host.id), *host.loop, {}};
+  daemon::StatusContext sight{config, *config.find_host(host.id), *host.loop, {}};
   CHECK(problems(sight, "a list is malformed").empty());
   port::KeeperTroubles told;
   told.troubles.push_back({"a list is malformed", "remove it"});
@@ -75,7 +76,7 @@ TEST_CASE("status_names_a_lost_guest_of_a_host_that_is_up_again") {
   two.run(sim::ms(5000));
   REQUIRE(hosts[0]->loop->member().guests().size() == 1);
   const auto sight = [&] {
-    return daemon::Sight{config, config.hosts[0], *hosts[0]->loop, {}};
+    return daemon::StatusContext{config, config.hosts[0], *hosts[0]->loop, {}};
   };
   CHECK(problems(sight(), "lost: ").empty());
   for (auto& host : hosts) two.domain.power_off(*host, false, {});
@@ -100,7 +101,7 @@ TEST_CASE("status_does_not_judge_leases_by_old_slots_during_a_hold") {
   two.power_on();
   two.run(sim::ms(5000));
   auto& host = *two.domain.hosts[0];
-  const daemon::Sight sight{config, config.hosts[0], *host.loop, {}};
+  const daemon::StatusContext sight{config, config.hosts[0], *host.loop, {}};
   CHECK(problems(sight, "holds no lease").size() == 2);
   two.domain.to_daemon(host, sim::us(10),
                        port::VolumeLost{"/v: is held for planned work", VolumeFault::planned_hold});

@@ -11,7 +11,7 @@
 #include <type_traits>
 #include <utility>
 
-namespace wardom::needs {
+namespace wardom::proc {
 
 // What `work` returns; nullopt: not in time. It then goes on alone, so it must own all that it
 // uses.
@@ -30,4 +30,4 @@ std::optional<std::invoke_result_t<Work>> within(std::chrono::milliseconds timeo
   return result.get();
 }
 
-}  // namespace wardom::needs
+}  // namespace wardom::proc
