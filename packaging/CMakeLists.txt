@@ -27,6 +27,8 @@ install(FILES wardom.toml.example DESTINATION /usr/share/doc/wardom)
 # The manual keeps the repository's layout, so that its links work.
 install(FILES ../README.md ../CHANGELOG.md ../HACKING.md DESTINATION /usr/share/doc/wardom)
 install(DIRECTORY ../docs DESTINATION /usr/share/doc/wardom)
+install(DIRECTORY ansible/ansible_collections DESTINATION /usr/share/ansible/collections
+        PATTERN __pycache__ EXCLUDE)
 install(FILES monitoring/wardom.rules.yml monitoring/wardom-dashboard.json
         DESTINATION /usr/share/wardom/monitoring)
 install(FILES systemd/wardom-keeper.service systemd/wardomd.service systemd/wardom-health.service

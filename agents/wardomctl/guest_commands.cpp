@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -11,9 +12,12 @@
 #include "agents/wardomctl/guest_batch.hpp"
 #include "agents/wardomctl/guest_check_command.hpp"
 #include "agents/wardomctl/guest_wishes.hpp"
+#include "agents/wardomctl/kept_rules.hpp"
 #include "agents/wardomctl/migration_commands.hpp"
 #include "agents/wardomctl/print.hpp"
 #include "agents/wardomctl/print_details.hpp"
+#include "agents/wardomctl/rules_commands.hpp"
+#include "libha/admin/remote/transport.hpp"
 #include "libha/config/values.hpp"
 
 namespace wardom::ctl {
@@ -33,6 +37,8 @@ struct GuestOptions {
   std::string disks_on;  // a host
   std::string time;
   bool force{false};
+  bool keep{false};
+  bool yes{false};
 };
 
 // Makes the subcommands of `guest`.
@@ -92,14 +98,34 @@ GuestAction change_of_guest(json::object request, const char* done) {
   return {std::move(request),
           [done](const std::string& guest, const json::value& result, const Paint& paint) {
             auto plain = result;
+            std::string dropped;
             if (auto* fields = plain.if_object()) {
+              if (const auto* rules = fields->if_contains("dropped"))
+                dropped = "dropped: " + rules_line(rules->as_object()) + "\n";
+              fields->erase("dropped");
               fields->erase("remarks");
               fields->erase("done");
               fields->erase("admission");
             }
-            return "guest " + guest + " is " + done + "\n" + print_plain(plain, paint) +
+            return "guest " + guest + " is " + done + "\n" + dropped + print_plain(plain, paint) +
                    print_remarks(result, paint);
           }};
+}
+
+std::string print_unprotected(const json::value& result, const Paint& paint) {
+  std::map<std::string, std::vector<std::string>> runs_on;
+  for (const auto& guest : field_list(result, "running"))
+    runs_on[field_text(guest, "name")].push_back(field_text(guest, "host"));
+  std::multimap<std::string, std::string> uuids;
+  for (const auto& guest : field_list(result, "guests"))
+    uuids.emplace(field_text(guest, "name"), field_text(guest, "uuid"));
+  TextTable table({"GUEST", "RUNS ON", "UUID"});
+  for (const auto& [name, uuid] : uuids)
+    table.add({{name}, {runs_on.contains(name) ? joined(runs_on[name]) : "-"}, {uuid}});
+  auto text = table.empty() ? "no unprotected guest was found\n" : table.print(paint);
+  for (const auto& host : field_list(result, "silent"))
+    text += "not listed are the guests of " + printable(host.as_string()) + "\n";
+  return text;
 }
 
 int show_guests(const std::string& socket, const CLI::App& /*command*/, GuestOptions& options) {
@@ -128,6 +154,9 @@ int protect_guests(const std::string& socket, const CLI::App& command, GuestOpti
   put_wishes(command, options.wishes, request);
   auto action = change_of_guest(std::move(request), "protected");
   action.all = AllGuests::unprotected;
+  if (!options.guests.all)
+    action.send = protect_minding_rules(
+        socket, options.keep, !options.yes && !options.guests.as_json && remote::at_terminal());
   return for_each_guest(socket, options.guests, action);
 }
 
@@ -206,6 +235,11 @@ void add_protection_commands(GuestSubcommands& commands) {
                   "As --on, and that host's copies of the guest's local disks count from now on, "
                   "in the place of those that a migration has left current")
       ->excludes("--on");
+  auto* keep = protect.command.add_flag(
+      "--keep", protect.options.keep,
+      "If it is protected already, keep the rules and waivers that it has");
+  protect.command.add_flag("--yes", protect.options.yes, "Reset them without asking")
+      ->excludes(keep);
   protect.command.add_option("--waive", protect.options.waived,
                              "Accept a host-local thing that the guest needs, by the name that the "
                              "refusal gives it; may be repeated");
@@ -255,14 +289,20 @@ void add_guest_commands(CLI::App& app, const std::string& socket, int& exit_code
   const auto as_json = std::make_shared<bool>(false);
   auto* list = guest->add_subcommand("list", "Every protected guest of the domain");
   add_json_flag(*list, *as_json);
-  list->callback([as_json, &socket, &exit_code] {
-    exit_code = show(socket, *as_json, {{"do", "guest-list"}}, print_guests);
+  const auto unprotected = std::make_shared<bool>(false);
+  list->add_flag("--unprotected", *unprotected,
+                 "The guests of the domain's hosts that are not protected");
+  list->callback([as_json, unprotected, &socket, &exit_code] {
+    exit_code = *unprotected ? show(socket, *as_json, {{"do", "guest-list-unprotected"}},
+                                    print_unprotected, kProtectPatience)
+                             : show(socket, *as_json, {{"do", "guest-list"}}, print_guests);
   });
 
   GuestSubcommands commands(*guest, socket, exit_code);
   commands.add("show", "All that is recorded about guests", "Every protected guest", show_guests);
   add_guest_check(*guest, socket, exit_code);
   add_protection_commands(commands);
+  add_rules_commands(*guest, socket, exit_code);
   add_power_commands(commands);
   add_guest_migrate(*guest, socket, exit_code);
 }

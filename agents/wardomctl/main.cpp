@@ -6,6 +6,7 @@
 
 #include "agents/wardomctl/access_commands.hpp"
 #include "agents/wardomctl/audit_command.hpp"
+#include "agents/wardomctl/backup_commands.hpp"
 #include "agents/wardomctl/balance_command.hpp"
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/config_command.hpp"
@@ -115,6 +116,7 @@ void add_config_commands(CLI::App& app, Options& options, int& exit_code) {
                     "Default: /etc/wardom/wardom.toml with the key and password files it names");
   check->callback([&] { exit_code = check_config_file(options.subject, options.as_json); });
   add_push_commands(*config, exit_code);
+  add_backup_commands(*config, options.socket, exit_code);
 }
 
 void add_host_commands(CLI::App& app, const std::string& socket, int& exit_code) {

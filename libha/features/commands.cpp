@@ -22,6 +22,7 @@
 #include "libha/features/guests/definition_exchange.hpp"
 #include "libha/features/guests/guest_names.hpp"
 #include "libha/features/guests/guest_router.hpp"
+#include "libha/features/guests/rules_plan.hpp"
 #include "libha/features/health/health_intake.hpp"
 #include "libha/features/health/health_views.hpp"
 #include "libha/features/health/history_requests.hpp"
@@ -109,6 +110,15 @@ void view_of_guest(const CommandHandlers& handlers, const json::object& request,
     if (const auto more = ambiguity(sight, name, recorded_as(sight, name)); !more.empty())
       return answer(control::reply_error(kUsage, more));
   view<render>(handlers, request, answer);
+}
+
+// An answer by some of the guests would pass for one by all.
+template <json::value (*render)(const Sight&, const json::object&)>
+void view_of_all_guests(const CommandHandlers& handlers, const json::object& request,
+                        const control::Answer& answer) {
+  const auto sight = handlers.sight();
+  answer(has_read_all(sight.loop.member()) ? control::reply_with(render(sight, request))
+                                           : not_yet());
 }
 
 template <auto part, auto method, auto... leading_arguments>
@@ -322,6 +332,8 @@ constexpr auto kCommands = std::to_array<Command>({
     // Guests.
     {"guest-list", kViewer, kReads, view<guest_list_view>},
     {"guest-show", kViewer, kReads, view_of_guest<guest_show_view>},
+    {"guest-export", kViewer, kReads, view_of_all_guests<export_rules>},
+    {"guest-plan", kViewer, kReads, view_of_all_guests<plan_rules>},
     {"guest-here", kViewer, kReads, view<guest_here_view>},
     between_hosts({"guest-find", kRoot, kReads, view<find_guests>}),
     routed_here({"guest-list-unprotected", kViewer, kReads, nullptr},

@@ -191,6 +191,7 @@ fi
 %{_datadir}/bash-completion/completions/wardomctl
 %{_datadir}/bash-completion/completions/wardom-predict
 %{_datadir}/wardom
+%{_datadir}/ansible
 %doc %{_docdir}/wardom/*
 %dir %{_docdir}/wardom
 

@@ -50,17 +50,6 @@ bool interrupt_is_pending() {
   return ::sigpending(&signals) == 0 && ::sigismember(&signals, SIGINT) == 1;
 }
 
-bool person_agrees(bool risk_quorum) {
-  std::cout.flush();
-  std::cerr << (risk_quorum ? "Pacemaker stops the guests of a host that loses quorum."
-                            : "Guests keep running.")
-            << " Go ahead? [y/N] " << std::flush;
-  std::string typed;
-  std::getline(std::cin, typed);
-  const auto answer = input::lower_case(input::trim(typed));
-  return answer == "y" || answer == "yes";
-}
-
 class Session {
  public:
   Session(const PushOptions& options, Fail fail)
@@ -92,7 +81,10 @@ class Session {
       return end(kDone, "unchanged", {});
     }
     if (options_.dry_run) return end(kDone, "planned", {});
-    if (!options_.yes && !person_agrees(options_.risk_quorum))
+    if (!options_.yes &&
+        !remote::person_agrees(options_.risk_quorum
+                                   ? "Pacemaker stops the guests of a host that loses quorum."
+                                   : "Guests keep running."))
       return end(kRefused, "refused", {"not confirmed"});
     return carry_out(*rollout);
   }

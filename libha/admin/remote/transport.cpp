@@ -6,6 +6,7 @@
 #include <atomic>
 #include <cstdlib>
 #include <filesystem>
+#include <iostream>
 #include <map>
 #include <mutex>
 #include <sstream>
@@ -16,6 +17,7 @@
 
 #include "libha/admin/remote/failure.hpp"
 #include "libha/admin/remote/shell.hpp"
+#include "libha/base/input/text.hpp"
 #include "libha/base/proc/child.hpp"
 #include "libha/base/text/table.hpp"
 
@@ -291,5 +293,14 @@ std::vector<Result<Output>> Transport::run_on(const std::vector<Host>& hosts,
 }
 
 bool at_terminal() { return ::isatty(STDIN_FILENO) == 1 && ::isatty(STDERR_FILENO) == 1; }
+
+bool person_agrees(const std::string& warning) {
+  std::cout.flush();
+  std::cerr << warning << " Go ahead? [y/N] " << std::flush;
+  std::string typed;
+  std::getline(std::cin, typed);
+  const auto answer = input::lower_case(input::trim(typed));
+  return answer == "y" || answer == "yes";
+}
 
 }  // namespace wardom::remote

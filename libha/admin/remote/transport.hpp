@@ -84,5 +84,7 @@ class Transport {
 
 // Standard input and standard error are a terminal.
 bool at_terminal();
+// Prints the warning, and asks at the terminal whether to go ahead.
+bool person_agrees(const std::string& warning);
 
 }  // namespace wardom::remote

@@ -113,7 +113,8 @@ control::RequestTerms terms_of(const Config::Access& access, const control::Call
   if (terms.needs.ring && !terms.needs.changes) terms.at_once = 2;
   // Each keeps a processor or the storage busy for a while.
   if (command->name == "balance-plan" || command->name == "audit-verify" ||
-      command->name == "whatif" || command->name.starts_with("volume-")) {
+      command->name == "whatif" || command->name == "guest-export" ||
+      command->name == "guest-plan" || command->name.starts_with("volume-")) {
     terms.at_once = 1;
     terms.surcharge = std::chrono::milliseconds{50};
   }

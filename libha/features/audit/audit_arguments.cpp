@@ -23,7 +23,7 @@ constexpr std::string_view kMigrationFields =
     "id";
 constexpr std::string_view kGuestFields =
     "disks_on on priority isolation on_crash on_io_error on_shutdown pinned prefer avoid apart "
-    "labels after up_when max_pause post_copy shutdown_ms to";
+    "labels after up_when max_pause post_copy shutdown_ms to drops";
 constexpr std::string_view kOtherFields =
     "change confirm eagerness epoch for for_ms goal gone id incarnation now prepared replace split "
     "step sync_timeout_ms timeout_ms";

@@ -97,9 +97,7 @@ std::string overfull_group(const Sight& sight, const std::string& guest, const G
       const bool itself = entry.name == guest || to_uuid(entry.guest) == guest;
       if (!itself && has(entry.rules.apart, group)) ++guests;
     }
-    if (guests > hosts)
-      return "would be one of " + std::to_string(guests) + " guests of group " + group +
-             ", and the domain has " + std::to_string(hosts) + " hosts to keep them apart on";
+    if (guests > hosts) return overfull_group_text(group, guests, hosts);
   }
   return {};
 }
@@ -161,15 +159,30 @@ std::vector<std::string> circle(const core::Member& member, GuestId first, Guest
   return {};
 }
 
+Result<void> change_up_when(const json::object& request, GuestWishes& wishes) {
+  const auto word = text_of(request, "up_when");
+  if (word.empty()) return success();
+  const auto when = parse_up_when(word);
+  if (!when)
+    return failure("up_when is started, agent, a time such as 30s, or tcp:ADDRESS:PORT, with an "
+                   "IP address");
+  wishes.up_when = *when;
+  return success();
+}
+
+Result<void> change_placement(const Sight& sight, const std::string& guest, GuestRules& rules,
+                              const json::object& request) {
+  BOOST_OUTCOME_TRY(change_hosts(sight, request, "prefer", rules.prefer));
+  BOOST_OUTCOME_TRY(change_hosts(sight, request, "avoid", rules.avoid));
+  BOOST_OUTCOME_TRY(change_words(request, "apart", rules.apart));
+  BOOST_OUTCOME_TRY(change_words(request, "labels", rules.labels));
+  if (const auto fault = contradiction(sight, rules); !fault.empty())
+    return failure(guest + " " + fault);
+  return success();
+}
+
 Result<void> change_order(const Sight& sight, const std::string& guest, GuestWishes& wishes,
                           const json::object& request) {
-  if (const auto word = text_of(request, "up_when"); !word.empty()) {
-    const auto when = parse_up_when(word);
-    if (!when)
-      return failure("up_when is started, agent, a time such as 30s, or tcp:ADDRESS:PORT, with an "
-                     "IP address");
-    wishes.up_when = *when;
-  }
   const auto* list = request.if_contains("after");
   if (list == nullptr || list->is_null()) return success();
   if (!list->is_array()) return failure("after is a list of guests");
@@ -232,27 +245,28 @@ std::optional<UpWhen> parse_up_when(std::string_view text) {
   return UpWhen{UpSign::lasts, static_cast<std::uint16_t>(whole_ms(*time) / 1000), {}};
 }
 
-Result<GuestWishes> changed_wishes(const Sight& sight, const std::string& guest, GuestWishes wishes,
-                                   const json::object& request) {
+std::string overfull_group_text(const std::string& group, std::size_t guests, std::size_t hosts) {
+  return "would be one of " + std::to_string(guests) + " guests of group " + group +
+         ", and the domain has " + std::to_string(hosts) + " hosts to keep them apart on";
+}
+
+Result<GuestWishes> changed_own_wishes(const Sight& sight, const std::string& guest,
+                                       GuestWishes wishes, const json::object& request) {
   BOOST_OUTCOME_TRY(change_standing(request, wishes));
-  BOOST_OUTCOME_TRY(auto rules, changed_rules(sight, guest, wishes.rules, request));
-  wishes.rules = std::move(rules);
-  BOOST_OUTCOME_TRY(change_order(sight, guest, wishes, request));
+  BOOST_OUTCOME_TRY(change_placement(sight, guest, wishes.rules, request));
+  BOOST_OUTCOME_TRY(change_up_when(request, wishes));
   BOOST_OUTCOME_TRY(change_migration(request, sight.loop.member().level(), wishes.migration));
   BOOST_OUTCOME_TRY(change_pinned(request, sight.loop.member().level(), wishes));
   return wishes;
 }
 
-Result<GuestRules> changed_rules(const Sight& sight, const std::string& guest, GuestRules rules,
-                                 const json::object& request) {
-  BOOST_OUTCOME_TRY(change_hosts(sight, request, "prefer", rules.prefer));
-  BOOST_OUTCOME_TRY(change_hosts(sight, request, "avoid", rules.avoid));
-  BOOST_OUTCOME_TRY(change_words(request, "apart", rules.apart));
-  BOOST_OUTCOME_TRY(change_words(request, "labels", rules.labels));
-  auto fault = contradiction(sight, rules);
-  if (fault.empty()) fault = overfull_group(sight, guest, rules);
-  if (!fault.empty()) return failure(guest + " " + fault);
-  return rules;
+Result<GuestWishes> changed_wishes(const Sight& sight, const std::string& guest, GuestWishes wishes,
+                                   const json::object& request) {
+  BOOST_OUTCOME_TRY(auto changed, changed_own_wishes(sight, guest, std::move(wishes), request));
+  if (const auto fault = overfull_group(sight, guest, changed.rules); !fault.empty())
+    return failure(guest + " " + fault);
+  BOOST_OUTCOME_TRY(change_order(sight, guest, changed, request));
+  return changed;
 }
 
 std::bitset<core::GuestChange::kParts> named_parts(const json::object& request) {

@@ -9,17 +9,17 @@
 
 namespace wardom::daemon {
 
-// `rules` with what the request names in their place: prefer, avoid, apart, labels, each a list.
-// Error: a host that there is not, or rules by which the guest could never run; and why. `guest`:
-// its name or UUID.
-Result<GuestRules> changed_rules(const Sight& sight, const std::string& guest, GuestRules rules,
-                                 const boost::json::object& request);
-
-// The same of all that may be said of a guest; beside the rules: priority, isolation, the responses
-// to failures by their keys in wardom.toml, after (names of guests), up_when, max_pause,
-// post_copy and pinned.
+// `wishes` with what the request names in their place: prefer, avoid, apart, labels and after, each
+// a list; priority, isolation, the responses to failures by their keys in wardom.toml, up_when,
+// max_pause, post_copy and pinned. Error: a host that there is not, or rules by which the guest
+// could never run; and why. `guest`: its name or UUID.
 Result<GuestWishes> changed_wishes(const Sight& sight, const std::string& guest, GuestWishes wishes,
                                    const boost::json::object& request);
+
+// Without `after`, and without the checks against other guests.
+Result<GuestWishes> changed_own_wishes(const Sight& sight, const std::string& guest,
+                                       GuestWishes wishes, const boost::json::object& request);
+std::string overfull_group_text(const std::string& group, std::size_t guests, std::size_t hosts);
 
 // Which of them the request names.
 std::bitset<core::GuestChange::kParts> named_parts(const boost::json::object& request);

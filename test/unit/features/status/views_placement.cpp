@@ -51,8 +51,16 @@ struct Guests {
   std::uint64_t asked{0};
 };
 
+Result<GuestRules> changed_rules(Guests& g, GuestRules before, const json::object& request) {
+  GuestWishes wishes;
+  wishes.rules = std::move(before);
+  const auto changed = daemon::changed_wishes(g.sight(), g.name(0), wishes, request);
+  if (!changed) return changed.error();
+  return changed.value().rules;
+}
+
 std::string fault(Guests& g, const json::object& request, GuestRules before = {}) {
-  const auto rules = daemon::changed_rules(g.sight(), g.name(0), std::move(before), request);
+  const auto rules = changed_rules(g, std::move(before), request);
   return rules ? "" : rules.error().message;
 }
 
@@ -61,12 +69,11 @@ std::string fault(Guests& g, const json::object& request, GuestRules before = {}
 TEST_CASE("rules_change_what_is_named_and_keep_the_rest") {
   Guests g;
   const GuestRules before{{HostId{1}}, {}, {"db"}, {}};
-  const auto rules = daemon::changed_rules(
-      g.sight(), g.name(0), before,
+  const auto rules = changed_rules(g, before,
       {{"prefer", json::array{"n2"}}, {"apart", json::array{}}, {"labels", json::array{"ssd"}}});
   REQUIRE(rules.has_value());
   CHECK(rules.value() == GuestRules{{HostId{2}}, {}, {}, {"ssd"}});
-  CHECK(daemon::changed_rules(g.sight(), g.name(0), before, {}).value() == before);
+  CHECK(changed_rules(g, before, {}).value() == before);
 }
 
 TEST_CASE("rules_that_make_no_sense_are_refused_with_the_reason") {

@@ -1,0 +1,160 @@
+#include "agents/wardomctl/backup_commands.hpp"
+
+#include <unistd.h>
+
+#include <boost/json.hpp>
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+#include <fstream>
+#include <iostream>
+#include <map>
+#include <memory>
+
+#include "agents/wardomctl/audit_record.hpp"
+#include "agents/wardomctl/command.hpp"
+#include "agents/wardomctl/rules_commands.hpp"
+#include "libha/admin/backup/restore.hpp"
+#include "libha/base/input/text.hpp"
+#include "libha/config/install_file.hpp"
+#include "libha/config/running_copy.hpp"
+
+namespace wardom::ctl {
+namespace {
+
+namespace json = boost::json;
+
+struct BackupOptions {
+  std::string file;
+  std::string missing{"refuse"};
+  bool with_secrets{false};
+  bool dry_run{false};
+  bool as_json{false};
+};
+
+Result<backup::Backup> read_backup(const std::string& file) {
+  std::ifstream stream(file, std::ios::binary);
+  if (!stream) return failure(std::strerror(errno));
+  const auto bytes = input::read_bytes(stream, backup::kMaxBackupBytes);
+  if (!bytes) return bytes.error();
+  return backup::parse_backup(bytes.value());
+}
+
+int write_backup(const std::string& socket, const BackupOptions& options) {
+  const auto name = printable(options.file);
+  std::error_code unknown;
+  const auto path = std::filesystem::absolute(options.file, unknown);
+  if (std::filesystem::exists(path, unknown) &&
+      (!std::filesystem::is_regular_file(path, unknown) ||
+       (!std::filesystem::is_empty(path, unknown) && !read_backup(path))))
+    return fail(kRefused, name + " exists, and is no backup; give the name of a new file");
+  const auto made = backup::make_backup(rules::asking(socket), options.with_secrets);
+  if (!made) return fail(kFailed, made.error().message);
+  if (const auto written = install_secret(path, backup::backup_text(made.value())); !written)
+    return fail(kFailed, written.error().message);
+  json::array files;
+  for (const auto& file : made.value().files) files.emplace_back(file.path);
+  if (options.as_json)
+    std::cout << json::object{{"file", input::as_utf8(options.file)},
+                              {"domain", made.value().domain},
+                              {"guests", made.value().guests.size()},
+                              {"files", files},
+                              {"secrets", options.with_secrets}}
+              << "\n";
+  else
+    std::cout << name << ": " << files.size() << " files, and the guests of domain "
+              << made.value().domain << ": " << made.value().guests.size() << "\n"
+              << (options.with_secrets
+                      ? "It holds keys and passwords: keep it where only root reads it\n"
+                      : "It holds no key or password; --with-secrets adds them\n");
+  return kDone;
+}
+
+int restore_backup(const std::string& socket, const BackupOptions& options) {
+  const std::map<std::string, backup::Missing> choices{{"refuse", backup::Missing::refuse},
+                                                       {"skip", backup::Missing::skip},
+                                                       {"define", backup::Missing::define}};
+  const auto name = printable(options.file);
+  const auto saved = read_backup(options.file);
+  if (!saved) return fail(kUsage, name + ": " + saved.error().message);
+  const auto restored =
+      backup::restore(saved.value(), {name, choices.at(options.missing), options.dry_run},
+                      rules::asking(socket), progress_on_stderr());
+  if (options.as_json) {
+    auto result = changes_json(restored.changes, options.dry_run);
+    result["written"] = json::value_from(restored.written);
+    result["defined"] = json::value_from(restored.defined);
+    result["notes"] = json::value_from(restored.notes);
+    std::cout << result << "\n";
+    return print_errors(restored.outcome);
+  }
+  for (const auto& path : restored.written)
+    std::cout << (options.dry_run ? "would write " : "wrote ") << path << "\n";
+  for (const auto& guest : restored.defined)
+    std::cout << (options.dry_run ? "would define " : "defined ") << guest << "\n";
+  std::cout << changes_text(restored.changes);
+  if (restored.outcome.code == kDone)
+    std::cout << "backup of " << printable(saved.value().made) << ": " << restored.changes.size()
+              << " of its " << saved.value().guests.size() << " guests"
+              << (options.dry_run ? " would change\n" : " changed\n");
+  for (const auto& note : restored.notes) std::cout << "note: " << note << "\n";
+  std::cout.flush();
+  return print_errors(restored.outcome);
+}
+
+int show_config(const std::string& socket, const BackupOptions& options) {
+  const bool runs = ask(socket, {{"do", "whoami"}}, kAskPatience).heard != control::Heard::nobody;
+  const auto on_disk = read_config_file(kDefaultConfigFile);
+  const auto in_use =
+      read_config_file(std::filesystem::path(socket).replace_filename(kDaemonConfigCopy));
+  const bool shows_running = runs && in_use;
+  const auto& text = shows_running ? in_use : on_disk;
+  if (!text) return fail(kFailed, text.error().message);
+  const bool differs = shows_running && (!on_disk || on_disk.value() != in_use.value());
+  if (options.as_json)
+    std::cout << json::object{{"running", shows_running},
+                              {"file_differs", differs},
+                              {"text", input::as_utf8(text.value())}}
+              << "\n";
+  else
+    std::cout << text.value() << std::flush;
+  if (differs)
+    std::cerr << "wardomctl: wardomd runs with this, and " << kDefaultConfigFile
+              << " differs; `wardomctl config push --dry-run` shows how\n";
+  return kDone;
+}
+
+}  // namespace
+
+void add_backup_commands(CLI::App& config, const std::string& socket, int& exit_code) {
+  const auto options = std::make_shared<BackupOptions>();
+  const auto add = [&](const char* name, const char* help,
+                       int (*run)(const std::string&, const BackupOptions&)) {
+    auto* command = config.add_subcommand(name, help);
+    add_json_flag(*command, options->as_json);
+    command->callback([options, command, run, &socket, &exit_code] {
+      if (::geteuid() != 0)
+        exit_code =
+            fail(kRefused, "`config " + command->get_name() + "` needs root: run it with sudo");
+      else if (run == show_config)
+        exit_code = run(socket, *options);
+      else
+        exit_code = audited(*command, [&] { return run(socket, *options); });
+    });
+    return command;
+  };
+  add("show", "Print the wardom.toml that wardomd runs with", show_config);
+  auto* save = add("backup", "Save the configuration, and this domain's guests with their rules",
+                   write_backup);
+  save->add_flag("--with-secrets", options->with_secrets, "Also save keys and passwords");
+  save->add_option("FILE", options->file, "A new file, or an earlier backup")->required();
+  auto* load =
+      add("restore", "Bring back missing files and guests' rules from a backup", restore_backup);
+  load->add_flag("--dry-run", options->dry_run, "Show what would change; change nothing");
+  load->add_option("--missing", options->missing, "What to do about a guest that no host has")
+      ->check(CLI::IsMember({"refuse", "skip", "define"}))
+      ->capture_default_str();
+  load->add_option("FILE", options->file, "Of `config backup`")->required();
+}
+
+}  // namespace wardom::ctl

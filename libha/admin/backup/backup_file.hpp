@@ -1,0 +1,43 @@
+// What is needed to build a domain again on a new state volume, as one JSON file
+// (docs/automation.md). A file that is not UTF-8 is stored as "hex", any other as "text".
+#pragma once
+
+#include <boost/json/array.hpp>
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "libha/admin/rules/apply.hpp"
+#include "libha/config/named_files.hpp"
+#include "libha/core/base/result.hpp"
+
+namespace wardom::backup {
+
+inline constexpr std::size_t kMaxBackupBytes = 256 * 1024 * 1024;
+
+struct SavedFile {
+  std::string path;
+  std::string content;
+  bool secret{false};
+};
+
+struct Backup {
+  std::string made;  // as 20250131T120000Z
+  std::string cluster;
+  std::string domain;
+  std::vector<SavedFile> files;  // wardom.toml is the first
+  boost::json::array guests;     // as "guest-export" has them, each with its "xml"
+};
+
+// Besides wardom.toml. No other file is saved, or taken from a backup.
+std::vector<ConfigFileEntry> files_to_save(const Config& config);
+
+// Of this host's files and its domain's guests.
+Result<Backup> make_backup(const rules::Ask& ask, bool with_secrets);
+
+std::string backup_text(const Backup& backup);
+// Error: without the file's name.
+Result<Backup> parse_backup(std::string_view bytes);
+
+}  // namespace wardom::backup

@@ -1,0 +1,214 @@
+#include "libha/admin/backup/restore.hpp"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <boost/json.hpp>
+#include <chrono>
+#include <filesystem>
+#include <set>
+#include <utility>
+
+#include "libha/base/input/text.hpp"
+#include "libha/base/json/lookup.hpp"
+#include "libha/base/proc/child.hpp"
+#include "libha/base/text/join.hpp"
+#include "libha/config/install_file.hpp"
+
+namespace wardom::backup {
+namespace {
+
+namespace json = boost::json;
+using json_lookup::list_at;
+using json_lookup::text_at;
+
+bool is_missing(const std::string& path) {
+  std::error_code unknown;
+  return std::filesystem::symlink_status(path, unknown).type() ==
+         std::filesystem::file_type::not_found;
+}
+
+std::set<std::string> uuids_in(const json::value& listing) {
+  std::set<std::string> uuids;
+  for (const auto& guest : list_at(listing, "/guests")) uuids.insert(text_at(guest, "/uuid"));
+  return uuids;
+}
+
+class Restorer {
+ public:
+  Restorer(const Backup& backup, const RestoreOptions& options, const rules::Ask& ask)
+      : backup_(backup), options_(options), ask_(ask) {}
+
+  Restored run(const rules::Progress& progress) {
+    const auto exported = ask_({{"do", "guest-export"}});
+    if (!check_cluster(exported)) return result_;
+    if (exported.heard == control::Heard::nobody) {
+      if (write_files())
+        end(kFailed,
+            "no guest is restored yet, since wardomd does not run here: run `wardomctl setup`, "
+            "which uses these files, and then this again. If the state volume is lost, first make "
+            "one with `wardomctl volume format`, and set volume.uuid in wardom.toml");
+      return result_;
+    }
+    if (!choose_guests(exported.result) || !define_guests()) return result_;
+    auto plan = rules::plan_rules(ask_, listed_, options_.file);
+    result_.outcome = std::move(plan.outcome);
+    if (result_.outcome.code != kDone || !write_files()) return result_;
+    if (!options_.dry_run) result_.outcome = rules::apply_rules(ask_, plan.changes, progress);
+    if (result_.outcome.code == kDone) result_.changes = std::move(plan.changes);
+    note_guests_that_are_off();
+    return result_;
+  }
+
+ private:
+  bool end(int code, std::string error) {
+    result_.outcome = {code, {std::move(error)}};
+    return false;
+  }
+
+  bool check_cluster(const control::Answer& exported) {
+    if (exported.exit_code != kDone && exported.heard != control::Heard::nobody)
+      return end(kFailed, exported.error);
+    auto cluster = text_at(exported.result, "/cluster");
+    if (const auto text = read_config_file(kDefaultConfigFile); text && cluster.empty())
+      cluster = check_config(text.value()).config.cluster.name;
+    if (!cluster.empty() && cluster != backup_.cluster)
+      return end(kRefused, options_.file + " is a backup of cluster " + backup_.cluster +
+                               ", and this host belongs to " + cluster + "; give one of " +
+                               cluster);
+    if (const auto domain = text_at(exported.result, "/domain");
+        !domain.empty() && domain != backup_.domain)
+      return end(kRefused, options_.file + " has the guests of domain " +
+                               input::printable(backup_.domain) + ", and this host belongs to " +
+                               domain + "; run this on a host of that domain");
+    return true;
+  }
+
+  bool write_files() {
+    for (const auto& file : backup_.files) {
+      if (!is_missing(file.path)) {
+        if (const auto text = read_config_file(file.path); !text || text.value() != file.content)
+          result_.notes.push_back(file.path + " differs from the backup's, and stays as it is");
+        continue;
+      }
+      const bool is_private = file.secret || file.path == kDefaultConfigFile;
+      const auto written = options_.dry_run ? success()
+                           : is_private     ? install_secret(file.path, file.content)
+                                            : install_file(file.path, file.content,
+                                                           S_IRUSR | S_IWUSR | S_IRGRP | S_IROTH);
+      if (!written) return end(kFailed, written.error().message);
+      result_.written.push_back(file.path);
+    }
+    for (const auto& file : files_to_save(check_config(backup_.files.front().content).config))
+      if (is_missing(file.path) && std::ranges::count(result_.written, file.path) == 0)
+        result_.notes.push_back(file.path + " is missing, and the backup does not hold it");
+    return true;
+  }
+
+  bool choose_guests(const json::value& exported) {
+    const auto others = ask_({{"do", "guest-list-unprotected"}});
+    if (others.exit_code != kDone) return end(kFailed, others.error);
+    for (const auto& guest : list_at(others.result, "/running"))
+      running_.insert(text_at(guest, "/name"));
+    const auto recorded = uuids_in(exported);
+    const auto defined = uuids_in(others.result);
+    std::set<std::string> left_out;
+    std::vector<std::string> missing;
+    for (const auto& entry : backup_.guests) {
+      auto guest = rules::exported_guest(entry.get_object());
+      const bool is_pacemakers = text_at(entry, "/manager") == "pacemaker";
+      const bool is_gone = !recorded.contains(guest.uuid) && !defined.contains(guest.uuid);
+      if (is_pacemakers && !recorded.contains(guest.uuid)) {
+        result_.notes.push_back(input::printable(guest.name) + " is Pacemaker's; run this again " +
+                                "once Pacemaker has started it, to restore its rules");
+      } else if (!is_gone || (options_.missing == Missing::define && !options_.dry_run)) {
+        if (is_gone) to_define_.push_back(&entry);
+        listed_.push_back(std::move(guest));
+        continue;
+      } else {
+        missing.push_back(input::printable(guest.name));
+      }
+      left_out.insert({guest.name, guest.uuid});
+    }
+    for (auto& guest : listed_) forget(left_out, guest.rules);
+    const bool all_answer = list_at(others.result, "/silent").empty();
+    if (!all_answer && options_.missing == Missing::define &&
+        !(missing.empty() && to_define_.empty()))
+      return end(kRefused,
+                 "a host does not answer, and may have the guests that would be defined; start it, "
+                 "or give --missing skip");
+    return account_for(missing);
+  }
+
+  static void forget(const std::set<std::string>& names, json::object& rules) {
+    auto* after = rules.if_contains("after");
+    if (after == nullptr || !after->is_array()) return;
+    auto& list = after->get_array();
+    const auto gone = std::ranges::remove_if(
+        list, [&](const json::value& name) { return names.contains(text_at(name, "")); });
+    list.erase(gone.begin(), gone.end());
+  }
+
+  bool account_for(const std::vector<std::string>& missing) {
+    if (missing.empty()) return true;
+    if (options_.missing == Missing::refuse)
+      return end(kRefused, "no host that answers has " + some_names(missing) +
+                               "; give --missing skip to leave them out, or --missing define to "
+                               "define them on this host as they were at the backup");
+    if (options_.missing == Missing::define)
+      result_.defined = missing;
+    else
+      result_.notes.push_back("left out, since no host has them: " + some_names(missing));
+    return true;
+  }
+
+  bool define_guests() {
+    constexpr std::chrono::seconds kDefineTimeout{60};
+    for (const auto* guest : to_define_) {
+      const auto name = input::printable(text_at(*guest, "/name"));
+      const auto ran = proc::run_child({"virsh", "-c", "qemu:///system", "define", "/dev/stdin"},
+                                       kDefineTimeout, text_at(*guest, "/xml"));
+      if (ran.code != 0)
+        return end(kFailed, "libvirt does not define " + name + ": " +
+                                input::printable(input::trim(ran.said)));
+      result_.defined.push_back(name);
+    }
+    if (!result_.defined.empty())
+      result_.notes.emplace_back(
+          "a guest that was defined has the disks of the backup's time; check for newer snapshots "
+          "before you start it");
+    return true;
+  }
+
+  void note_guests_that_are_off() {
+    std::set<std::string> ran;
+    for (const auto& guest : backup_.guests)
+      if (text_at(guest, "/wanted") == "running" && !running_.contains(text_at(guest, "/name")))
+        ran.insert(text_at(guest, "/uuid"));
+    std::vector<std::string> off;
+    for (const auto& change : result_.changes)
+      if (change.protects && ran.contains(change.uuid)) off.push_back(shell_word(change.name));
+    if (!off.empty())
+      result_.notes.push_back(
+          "guests that ran at the backup are off; to start them: wardomctl "
+          "guest start " +
+          joined(off, " "));
+  }
+
+  const Backup& backup_;
+  const RestoreOptions& options_;
+  const rules::Ask& ask_;
+  std::vector<rules::ListedGuest> listed_;
+  std::vector<const json::value*> to_define_;
+  std::set<std::string> running_;  // names of guests that are not protected
+  Restored result_;
+};
+
+}  // namespace
+
+Restored restore(const Backup& backup, const RestoreOptions& options, const rules::Ask& ask,
+                 const rules::Progress& progress) {
+  return Restorer(backup, options, ask).run(progress);
+}
+
+}  // namespace wardom::backup

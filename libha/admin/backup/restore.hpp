@@ -1,0 +1,35 @@
+// Puts a backup's files on this host where they are missing, and gives its guests their protection
+// and their rules. It replaces no file, and starts no guest.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "libha/admin/backup/backup_file.hpp"
+#include "libha/admin/rules/apply.hpp"
+
+namespace wardom::backup {
+
+// What becomes of a guest that no host has.
+enum class Missing : std::uint8_t { refuse, skip, define };
+
+struct RestoreOptions {
+  std::string file;  // for messages
+  Missing missing{Missing::refuse};
+  bool dry_run{false};
+};
+
+// With `dry_run`: what would be done.
+struct Restored {
+  rules::Outcome outcome{};
+  std::vector<std::string> written{};  // files
+  std::vector<std::string> defined{};  // guests
+  std::vector<rules::GuestChange> changes{};
+  std::vector<std::string> notes{};
+};
+
+Restored restore(const Backup& backup, const RestoreOptions& options, const rules::Ask& ask,
+                 const rules::Progress& progress);
+
+}  // namespace wardom::backup

@@ -1,0 +1,288 @@
+#include "libha/admin/rules/apply.hpp"
+
+#include <algorithm>
+#include <boost/json.hpp>
+#include <chrono>
+#include <iterator>
+#include <mutex>
+#include <thread>
+#include <utility>
+
+#include "libha/base/input/text.hpp"
+#include "libha/base/json/fields.hpp"
+#include "libha/base/json/lookup.hpp"
+#include "libha/base/text/join.hpp"
+#include "libha/control/client/client.hpp"
+
+namespace wardom::rules {
+namespace {
+
+namespace json = boost::json;
+using Clock = std::chrono::steady_clock;
+using json_lookup::list_at;
+using json_lookup::text_at;
+using json_lookup::value_at;
+
+using Requests = std::vector<std::pair<std::string, json::object>>;
+
+constexpr std::size_t kRequestsAtOnce = 16;
+constexpr std::chrono::milliseconds kPollInterval{100};
+// A change that its host has stored shows on the others within this time.
+constexpr std::chrono::seconds kVisibleWithin{10};
+
+Outcome outcome_of(const control::Answer& answer) {
+  if (answer.exit_code == kDone) return {};
+  return {answer.not_yet ? kFailed : answer.exit_code, {answer.error}};
+}
+
+json::object object_at(const json::value& root, const char* pointer) {
+  const auto* object = value_at(root, pointer).if_object();
+  return object == nullptr ? json::object() : *object;
+}
+
+// Each with the name of its guest. If it `stops`, none is begun after one has failed.
+Outcome send_all(const Ask& ask, const Requests& requests, const Progress& progress, bool stops) {
+  Outcome outcome;
+  std::mutex mutex;
+  std::size_t next = 0;
+  std::size_t done = 0;
+  const auto work = [&] {
+    std::unique_lock lock(mutex);
+    while (next < requests.size() && !(stops && outcome.code != kDone)) {
+      const auto& [name, request] = requests[next++];
+      lock.unlock();
+      const auto answer = ask(request);
+      lock.lock();
+      if (progress) progress(++done, requests.size());
+      if (answer.exit_code == kDone) continue;
+      outcome.code = outcome_of(answer).code;
+      outcome.errors.push_back("guest " + input::printable(name) + ": " + answer.error);
+    }
+  };
+  std::vector<std::jthread> workers(std::min(kRequestsAtOnce, requests.size()));
+  for (auto& worker : workers) worker = std::jthread(work);
+  workers.clear();
+  return outcome;
+}
+
+json::object request_for(const char* command, const GuestChange& guest, json::object fields = {}) {
+  fields["do"] = command;
+  fields["guest"] = guest.uuid;
+  fields["one_of_several"] = true;
+  fields["by"] = ctl::who();
+  return fields;
+}
+
+// As `guest protect --all`: the host where the command is typed has no preference.
+json::object protection_request(const char* command, const GuestChange& guest,
+                                json::object fields = {}) {
+  fields["waive"] = json::value_from(guest.waive);
+  fields["one_of_all"] = true;
+  return request_for(command, guest, std::move(fields));
+}
+
+Outcome check_protections(const Ask& ask, const std::vector<GuestChange>& changes) {
+  Outcome outcome;
+  for (const auto& guest : changes) {
+    if (!guest.protects) continue;
+    const auto answer = ask(protection_request("guest-check", guest));
+    const auto about = "guest " + input::printable(guest.name) + " cannot be protected: ";
+    if (answer.exit_code != kDone) outcome.errors.push_back(about + answer.error);
+    for (const auto& refusal : list_at(answer.result, "/refusals"))
+      outcome.errors.push_back(about + input::printable(text_at(refusal, "/id")) + ": " +
+                               input::printable(text_at(refusal, "/why")) +
+                               "; see `wardomctl guest check " + shell_word(guest.name) + "`");
+  }
+  if (!outcome.errors.empty()) outcome.code = kRefused;
+  return outcome;
+}
+
+// wardomd checks `apart` and `after` against the other guests as they are at that moment. What both
+// sides have in common is valid beside any mix of the two.
+json::object common_ground(json::object rules, const json::object& other) {
+  for (const char* key : {"apart", "after"}) {
+    const auto theirs = list_of(other, key);
+    json::array common;
+    for (const auto& name : list_of(rules, key))
+      if (std::ranges::count(theirs, name) > 0) common.push_back(name);
+    rules[key] = std::move(common);
+  }
+  return rules;
+}
+
+class Applier {
+ public:
+  Applier(const Ask& ask, const std::vector<GuestChange>& changes, const Progress& progress)
+      : ask_(ask), changes_(changes), progress_(progress) {}
+
+  Outcome forward() {
+    Requests requests;
+    for (const auto& guest : changes_)
+      if (guest.protects)
+        requests.emplace_back(
+            guest.name,
+            protection_request("guest-protect", guest, difference(guest.before, between(guest))));
+    auto outcome = send_all(ask_, requests, progress_, true);
+    if (outcome.code == kDone) outcome = reach(changes_, between, true);
+    if (outcome.code != kDone) return outcome;
+    return reach(changes_, [](const GuestChange& guest) { return guest.after; }, true);
+  }
+
+  Outcome backward() {
+    std::vector<GuestChange> known;
+    std::ranges::remove_copy_if(changes_, std::back_inserter(known), &GuestChange::protects);
+    const auto exported = ask_({{"do", "guest-export"}});
+    if (exported.exit_code != kDone) return outcome_of(exported);
+    Requests requests;
+    for (const auto& guest : changes_)
+      if (guest.protects &&
+          std::ranges::any_of(list_at(exported.result, "/guests"), [&](const json::value& one) {
+            return text_at(one, "/uuid") == guest.uuid;
+          }))
+        requests.emplace_back(guest.name, request_for("guest-unprotect", guest));
+    auto outcome = send_all(ask_, requests, {}, false);
+    const auto before = [](const GuestChange& guest) { return guest.before; };
+    // Directly at first, so that a guest that was never touched gets no request.
+    auto restored = reach(known, before, false);
+    if (restored.code != kDone) restored = reach(known, between, false);
+    if (restored.code == kDone) restored = reach(known, before, false);
+    if (restored.code != kDone) outcome.code = restored.code;
+    outcome.errors.insert(outcome.errors.end(), restored.errors.begin(), restored.errors.end());
+    return outcome;
+  }
+
+ private:
+  using Target = json::object (*)(const GuestChange&);
+
+  static json::object between(const GuestChange& guest) {
+    return guest.protects ? common_ground(guest.after, guest.before)
+                          : common_ground(guest.before, guest.after);
+  }
+
+  // The requests that are still needed. Error: some guest is not protected, or wardomd cannot say.
+  Result<Requests> missing(const std::vector<GuestChange>& guests, Target target) const {
+    json::array listed;
+    for (const auto& guest : guests)
+      listed.push_back(json::object{{"uuid", guest.uuid}, {"rules", target(guest)}});
+    const auto answer = ask_({{"do", "guest-plan"}, {"guests", std::move(listed)}});
+    if (answer.exit_code != kDone) return failure(answer.error);
+    if (const auto& faults = list_at(answer.result, "/faults"); !faults.empty())
+      return failure(text_at(faults.front(), "/what"));
+    Requests requests;
+    const auto& planned = list_at(answer.result, "/guests");
+    for (std::size_t at = 0; at < std::min(planned.size(), guests.size()); ++at)
+      if (auto keys =
+              difference(object_at(planned[at], "/before"), object_at(planned[at], "/after"));
+          !keys.empty())
+        requests.emplace_back(guests[at].name,
+                              request_for("guest-set", guests[at], std::move(keys)));
+    return requests;
+  }
+
+  // Sends what is missing once, and waits until this host sees all of it.
+  Outcome reach(const std::vector<GuestChange>& guests, Target target, bool stops) const {
+    bool sent = false;
+    for (auto until = Clock::now() + kVisibleWithin;;) {
+      const auto requests = missing(guests, target);
+      if (requests && requests.value().empty()) return {};
+      if (requests && !std::exchange(sent, true)) {
+        if (auto outcome = send_all(ask_, requests.value(), progress_, stops);
+            outcome.code != kDone)
+          return outcome;
+        until = Clock::now() + kVisibleWithin;
+      } else if (Clock::now() < until) {
+        std::this_thread::sleep_for(kPollInterval);
+      } else if (requests) {
+        return {kFailed,
+                {"guest " + input::printable(requests.value().front().first) +
+                 " does not show its new rules; is somebody else changing them?"}};
+      } else {
+        return {kFailed, {requests.error().message}};
+      }
+    }
+  }
+
+  const Ask& ask_;
+  const std::vector<GuestChange>& changes_;
+  const Progress& progress_;
+};
+
+}  // namespace
+
+Ask asking(const std::string& socket) {
+  return [socket](const json::object& request) {
+    constexpr std::chrono::minutes kLongestPacing{5};
+    const auto began = Clock::now();
+    for (;;) {
+      auto answer = control::ask(socket, request, ctl::kProtectPatience);
+      const auto waited = Clock::now() - began;
+      if (!(answer.retry_after && waited < kLongestPacing) &&
+          !(answer.not_yet && waited < kVisibleWithin))
+        return answer;
+      std::this_thread::sleep_for(kPollInterval);
+    }
+  };
+}
+
+json::object difference(const json::object& present, const json::object& wanted) {
+  json::object keys;
+  for (const auto& [key, value] : wanted)
+    if (const auto* now = present.if_contains(key); now == nullptr || *now != value)
+      keys[key] = value;
+  return keys;
+}
+
+Plan plan_rules(const Ask& ask, const std::vector<ListedGuest>& guests, const std::string& file) {
+  json::array listed;
+  for (const auto& guest : guests)
+    listed.push_back(
+        json::object{{"name", guest.name}, {"uuid", guest.uuid}, {"rules", guest.rules}});
+  json::object request{{"do", "guest-plan"}, {"guests", std::move(listed)}};
+  auto answer = ask(request);
+  // Only now are all hosts asked for their guests.
+  if (!list_at(answer.result, "/faults").empty()) {
+    const auto others = ask({{"do", "guest-list-unprotected"}});
+    if (others.exit_code != kDone) return {outcome_of(others)};
+    request["unprotected"] = list_at(others.result, "/guests");
+    answer = ask(request);
+  }
+  Plan plan{outcome_of(answer)};
+  for (const auto& fault : list_at(answer.result, "/faults")) {
+    const auto index = number_of<std::size_t>(object_at(fault, ""), "index");
+    const auto problem =
+        problem_at(guests.at(index), text_at(fault, "/key"), text_at(fault, "/what"));
+    plan.outcome.code = kUsage;
+    plan.outcome.errors.push_back(to_text(problem, file));
+  }
+  const auto& planned = list_at(answer.result, "/guests");
+  for (std::size_t at = 0; at < std::min(planned.size(), guests.size()); ++at) {
+    GuestChange change{text_at(planned[at], "/name"),
+                       text_at(planned[at], "/uuid"),
+                       value_at(planned[at], "/protected") != true,
+                       guests[at].waive,
+                       object_at(planned[at], "/before"),
+                       object_at(planned[at], "/after")};
+    if (change.protects || change.before != change.after) plan.changes.push_back(std::move(change));
+  }
+  if (plan.outcome.code == kDone) plan.outcome = check_protections(ask, plan.changes);
+  return plan;
+}
+
+Outcome apply_rules(const Ask& ask, const std::vector<GuestChange>& changes,
+                    const Progress& progress) {
+  Applier applier(ask, changes, progress);
+  auto outcome = applier.forward();
+  if (outcome.code == kDone) return outcome;
+  const auto undone = applier.backward();
+  if (undone.code == kDone) {
+    outcome.errors.emplace_back("all guests are as they were before");
+    return outcome;
+  }
+  for (const auto& error : undone.errors) outcome.errors.push_back("not put back: " + error);
+  outcome.errors.emplace_back(
+      "some guests may have their new rules; run this again to complete it");
+  outcome.code = kFailed;
+  return outcome;
+}
+
+}  // namespace wardom::rules

@@ -1,0 +1,282 @@
+#include "libha/features/guests/rules_plan.hpp"
+
+#include <algorithm>
+#include <boost/json.hpp>
+#include <cstddef>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "libha/base/input/text.hpp"
+#include "libha/base/json/fields.hpp"
+#include "libha/core/model/failures.hpp"
+#include "libha/core/model/guest_life.hpp"
+#include "libha/features/guests/guest_rules.hpp"
+
+namespace wardom::daemon {
+namespace {
+
+namespace json = boost::json;
+
+// The guests that rules may name.
+class GuestDirectory {
+ public:
+  struct Guest {
+    std::string name;
+    GuestWishes policy{};
+    bool is_protected{false};
+  };
+
+  void add(GuestId id, Guest guest) {
+    const auto [added, is_new] = guests_.emplace(id, std::move(guest));
+    if (is_new) by_name_.emplace(added->second.name, id);
+  }
+
+  Result<GuestId> find(const std::string& name_or_uuid) const {
+    if (const auto bits = parse_bits(name_or_uuid); bits && guests_.contains(GuestId{*bits}))
+      return GuestId{*bits};
+    const auto count = by_name_.count(name_or_uuid);
+    if (count == 1) return by_name_.find(name_or_uuid)->second;
+    return failure(count == 0
+                       ? "no host of this domain has a guest " + input::printable(name_or_uuid) +
+                             "; see `wardomctl guest list`, and `guest list --unprotected`"
+                       : "several guests are called " + input::printable(name_or_uuid) +
+                             "; give the UUID");
+  }
+
+  std::string unique_name(GuestId id) const {
+    const auto& name = guests_.at(id).name;
+    return by_name_.count(name) == 1 && input::is_utf8(name) ? name : to_uuid(id);
+  }
+
+  std::map<GuestId, Guest>& all() { return guests_; }
+  const std::map<GuestId, Guest>& all() const { return guests_; }
+
+ private:
+  std::map<GuestId, Guest> guests_;
+  std::multimap<std::string, GuestId> by_name_;
+};
+
+GuestDirectory directory_of(const std::vector<core::GuestView>& views) {
+  GuestDirectory directory;
+  for (const auto& view : views)
+    directory.add(view.entry.guest,
+                  {view.entry.name, static_cast<const GuestWishes&>(view.entry), true});
+  return directory;
+}
+
+// Hosts and guests that are gone are left out: no request can name them.
+json::object rules_json(const Sight& sight, const GuestDirectory& directory,
+                        const GuestWishes& policy) {
+  const auto hosts = [&](const std::vector<HostId>& ids) {
+    json::array names;
+    for (const HostId id : ids)
+      if (const auto* host = sight.config.find_host(id);
+          host != nullptr && host->domain == sight.self.domain)
+        names.emplace_back(host->name);
+    return names;
+  };
+  json::array after;
+  for (const auto& id : policy.after)
+    if (directory.all().contains(id)) after.emplace_back(directory.unique_name(id));
+  const auto& migration = policy.migration;
+  json::object rules{
+      {"priority", policy.priority},
+      {"isolation", policy.isolation ? core::to_text(*policy.isolation) : "default"}};
+  for (const auto kind : core::kFailureKinds) {
+    const auto& response = policy.on_failure[static_cast<std::size_t>(kind)];
+    rules[core::key_of(kind)] = response ? core::to_text(*response) : "default";
+  }
+  rules["prefer"] = hosts(policy.rules.prefer);
+  rules["avoid"] = hosts(policy.rules.avoid);
+  rules["apart"] = json::value_from(policy.rules.apart);
+  rules["labels"] = json::value_from(policy.rules.labels);
+  rules["after"] = std::move(after);
+  rules["up_when"] = to_text(policy.up_when);
+  rules["max_pause"] = migration.max_pause ? wardom::to_text(*migration.max_pause) : "default";
+  rules["post_copy"] = "default";
+  if (migration.post_copy) rules["post_copy"] = *migration.post_copy ? "on" : "off";
+  rules["pinned"] = policy.pinned;
+  return rules;
+}
+
+class RulesPlanner {
+ public:
+  RulesPlanner(const Sight& sight, const json::object& request)
+      : sight_(sight), directory_(directory_of(sight.loop.member().guests())) {
+    for (const auto& one : list_of(request, "unprotected"))
+      if (const auto* guest = one.if_object())
+        if (const auto bits = parse_bits(text_of(*guest, "uuid")))
+          directory_.add(GuestId{*bits}, {text_of(*guest, "name")});
+  }
+
+  json::object plan(const json::array& listed) {
+    const json::object nothing;
+    const auto entry = [&](std::size_t index) -> const json::object& {
+      return listed[index].is_object() ? listed[index].get_object() : nothing;
+    };
+    for (std::size_t index = 0; index < listed.size(); ++index) identify(index, entry(index));
+    json::array guests;
+    for (const auto& [index, id] : in_order_) {
+      auto& guest = directory_.all().at(id);
+      const auto* rules = entry(index).if_contains("rules");
+      auto before = rules_json(sight_, directory_, guest.policy);
+      guest.policy = policy_of(
+          index, id, rules != nullptr && rules->is_object() ? rules->get_object() : nothing);
+      guests.push_back(json::object{{"name", directory_.unique_name(id)},
+                                    {"uuid", to_uuid(id)},
+                                    {"protected", guest.is_protected},
+                                    {"before", std::move(before)},
+                                    {"after", rules_json(sight_, directory_, guest.policy)}});
+    }
+    check_groups();
+    check_start_order();
+    if (!faults_.empty()) return {{"faults", std::move(faults_)}};
+    return {{"guests", std::move(guests)}};
+  }
+
+ private:
+  void report(std::size_t index, std::string_view key, const std::string& what) {
+    if (faults_.size() < kMaxConfigProblems)
+      faults_.push_back(
+          json::object{{"index", index}, {"key", key}, {"what", input::as_utf8(what)}});
+  }
+
+  void identify(std::size_t index, const json::object& entry) {
+    const char* key = text_of(entry, "uuid").empty() ? "name" : "uuid";
+    const auto id = directory_.find(text_of(entry, key));
+    if (!id) return report(index, key, id.error().message);
+    if (!indexes_.emplace(id.value(), index).second)
+      return report(index, key, "this guest is listed twice; merge the two entries");
+    in_order_.emplace_back(index, id.value());
+  }
+
+  // Key by key, so that a fault has its place.
+  GuestWishes policy_of(std::size_t index, GuestId id, const json::object& rules) {
+    const auto defaults = rules_json(sight_, directory_, {});
+    GuestWishes policy;
+    for (const auto& [key, value] : rules) {
+      if (const auto* usual = defaults.if_contains(key); usual != nullptr && *usual == value)
+        continue;
+      if (key == "after" && value.is_array()) {
+        take_after(index, id, value.get_array(), policy);
+        continue;
+      }
+      auto changed = changed_own_wishes(sight_, directory_.unique_name(id), policy, {{key, value}});
+      if (changed)
+        policy = std::move(changed).value();
+      else
+        report(index, key, changed.error().message);
+    }
+    return policy;
+  }
+
+  void take_after(std::size_t index, GuestId id, const json::array& names, GuestWishes& policy) {
+    if (names.size() > kMaxAfter)
+      return report(index, "after", "has more than " + std::to_string(kMaxAfter) + " guests");
+    for (const auto& name : names) {
+      const auto other = directory_.find(name.is_string() ? std::string(name.get_string()) : "");
+      if (!other)
+        report(index, "after", other.error().message);
+      else if (other.value() == id)
+        report(index, "after", "names the guest itself; take it out");
+      else if (!directory_.all().at(other.value()).is_protected &&
+               !indexes_.contains(other.value()))
+        report(index, "after",
+               directory_.unique_name(other.value()) + " is not protected; list it too");
+      else if (std::ranges::count(policy.after, other.value()) == 0)
+        policy.after.push_back(other.value());
+    }
+  }
+
+  void check_groups() {
+    const auto hosts = sight_.config.members(sight_.self.domain).size();
+    std::map<std::string, std::size_t> sizes;
+    for (const auto& [id, guest] : directory_.all())
+      for (const auto& group : guest.policy.rules.apart) ++sizes[group];
+    for (const auto& [index, id] : in_order_)
+      for (const auto& group : directory_.all().at(id).policy.rules.apart)
+        if (const auto size = std::exchange(sizes[group], 0); size > hosts)
+          report(index, "apart", overfull_group_text(group, size, hosts));
+  }
+
+  // Depth first and without recursion: a chain may be as long as the file.
+  void check_start_order() {
+    std::set<GuestId> cleared;
+    for (const auto& [index, first] : in_order_) {
+      std::vector<std::pair<GuestId, std::size_t>> way{{first, 0}};
+      std::set<GuestId> on_way{first};
+      while (!way.empty()) {
+        const GuestId guest = way.back().first;
+        const auto& after = directory_.all().at(guest).policy.after;
+        if (way.back().second == after.size()) {
+          cleared.insert(guest);
+          on_way.erase(guest);
+          way.pop_back();
+          continue;
+        }
+        const GuestId next = after[way.back().second++];
+        if (cleared.contains(next) || !directory_.all().contains(next)) continue;
+        if (!on_way.insert(next).second) return report_circle(index, way, next);
+        way.emplace_back(next, 0);
+      }
+    }
+  }
+
+  void report_circle(std::size_t index, const std::vector<std::pair<GuestId, std::size_t>>& way,
+                     GuestId again) {
+    constexpr std::size_t kMostNamed = 20;
+    std::string text;
+    std::size_t named = 0;
+    for (auto at = std::ranges::find(way, again, &std::pair<GuestId, std::size_t>::first);
+         at != way.end(); ++at) {
+      if (indexes_.contains(at->first)) index = indexes_.at(at->first);
+      if (++named <= kMostNamed) text += directory_.unique_name(at->first) + " after ";
+    }
+    report(index, "after",
+           "these guests would wait for each other: " + text +
+               (named > kMostNamed ? "... after " : "") + directory_.unique_name(again) +
+               "; take one of these out");
+  }
+
+  const Sight& sight_;
+  GuestDirectory directory_;
+  std::map<GuestId, std::size_t> indexes_;  // of the listed guests, in the request
+  std::vector<std::pair<std::size_t, GuestId>> in_order_;
+  json::array faults_;
+};
+
+}  // namespace
+
+json::value export_rules(const Sight& sight, const json::object& /*request*/) {
+  const auto views = guests_by_name(sight);
+  const auto directory = directory_of(views);
+  const auto defaults = rules_json(sight, directory, {});
+  json::array guests;
+  for (const auto& view : views) {
+    const auto& entry = view.entry;
+    json::object rules;
+    for (const auto& [key, value] :
+         rules_json(sight, directory, directory.all().at(entry.guest).policy))
+      if (value != defaults.at(key)) rules[key] = value;
+    guests.push_back(
+        json::object{{"name", input::as_utf8(entry.name)},
+                     {"uuid", to_uuid(entry.guest)},
+                     {"manager", entry.manager == Manager::pacemaker ? "pacemaker" : "wardom"},
+                     {"wanted", entry.wanted == Wanted::running ? "running" : "stopped"},
+                     {"has_owner", view.owner != kNoHost},
+                     {"waive", json::value_from(entry.waived)},
+                     {"rules", std::move(rules)}});
+  }
+  return json::object{{"cluster", sight.config.cluster.name},
+                      {"domain", sight.config.find_domain(sight.self.domain)->name},
+                      {"guests", std::move(guests)}};
+}
+
+json::value plan_rules(const Sight& sight, const json::object& request) {
+  return RulesPlanner(sight, request).plan(list_of(request, "guests"));
+}
+
+}  // namespace wardom::daemon

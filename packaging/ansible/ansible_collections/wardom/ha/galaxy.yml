@@ -1,0 +1,7 @@
+namespace: wardom
+name: ha
+version: 0.2.0
+readme: README.md
+description: Set Wardom up, and keep guests' rules
+authors:
+  - The Wardom maintainers

@@ -1,0 +1,14 @@
+- name: Install Wardom
+  ansible.builtin.package:
+    name: "{{ wardom_packages }}"
+  when: wardom_packages | length > 0
+
+# One host sets all up, over its own ssh to the others.
+- name: Set Wardom up on all hosts of corosync.conf
+  ansible.builtin.command:
+    argv: "{{ ['wardomctl', 'setup', '--json', '--dry-run' if ansible_check_mode else '--yes']
+              + wardom_setup_options }}"
+  run_once: true
+  check_mode: false
+  register: wardom_setup
+  changed_when: wardom_setup.rc == 0 and (wardom_setup.stdout | from_json).steps | length > 0
