@@ -171,13 +171,14 @@ class BuiltAgain(BareCase):
             f'name = \\"{name}\\"', 'name = \\"other\\"')))
 
         # The volume is lost, and so are the files.
-        cluster.ctl("n1", "guest", "stop", "g1", "--force")
-        for service in ("health", "wardomd", "keeper"):
-            each(lambda host, service=service: cluster.ask_manager(host, "stop", service), HOSTS)
         each(lambda host: self.sh(host, "rm /etc/wardom/wardom.toml /etc/wardom/key"), HOSTS)
+        each(lambda host: cluster.lab("cut", host), HOSTS)
         volume = cluster.record.disks / "volume" / "volume"
         with volume.open("r+b") as file:
             file.write(bytes(volume.stat().st_size))
+        cluster.lab("heal")
+        eventually("the hosts have booted", cluster.managers_answer)
+        self.sh("n1", "cat >/tmp/whole", whole)
         self.assertIn("run `wardomctl setup`",
                       self.stops(1, "wardomctl", "config", "restore", "/tmp/whole"))
         formatted = self.sh(

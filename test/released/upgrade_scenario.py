@@ -40,6 +40,8 @@ class Upgrade(ScenarioCase):
 
         self.cut("n3", decider="n1")
         self.upgrade("n1")
+        self.share_problem("n2", told="n1")
+        self.share_problem("n1", told="n2")
         self.stall_storage()
         self.cut("n1", decider="n2")  # released hosts read what the new one stored
         self.cut("n2", decider="n1")  # and follow a new decider
@@ -115,6 +117,26 @@ class Upgrade(ScenarioCase):
         self.cluster.heal()
         self.expected_starts += guests
         self.boot_ids[host] = self.read_boot_ids()[host]
+        self.end_step()
+
+    def share_problem(self, host, told):
+        """Hosts of different releases show each other's problems; this one names their hosts."""
+        if self.released_level == 1:
+            return  # it sends no reports
+        self.begin_step(host)
+        self.cluster.ask_manager(host, "stop", "health")
+
+        def shown():
+            status = self.cluster.status(told)
+            return [one for one in status["problems"] + status["notes"]
+                    if "wardom-health has stopped reporting" in one["what"] and host in one["where"]]
+
+        problem, = eventually(f"{told} shows the problem of {host}", shown, 90.0,
+                              self.cluster.picture)
+        if told in self.upgraded:
+            self.assertEqual((problem["id"], problem["hosts"]), ("unidentified", [host]))
+        self.cluster.heal()
+        eventually("it has ended", lambda: not shown(), 60.0, self.cluster.picture)
         self.end_step()
 
     def stall_storage(self):
