@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cmath>
 #include <functional>
+#include <future>
 #include <iostream>
 
 #include "agents/wardomctl/command.hpp"
@@ -91,6 +92,17 @@ void print_change(const VolumeOptions& options, const std::string& path,
     std::cout << path << ": " << end_text(result.end) << "\n";
 }
 
+// Opening reads the volume, which lasts for as long as its storage is paused.
+auto open_or_say_why(const std::string& path) {
+  constexpr std::chrono::seconds kUsualTime{3};
+  auto opening = std::async(std::launch::async, [&] {
+    return disk::VolumeFile::open(path, disk::Access::read_write, {});
+  });
+  if (opening.wait_for(kUsualTime) != std::future_status::ready)
+    std::cerr << "wardomctl: " << path << " does not answer; waiting until its storage is back\n";
+  return opening.get();
+}
+
 using ChangeProtocol =
     std::function<volume_admin::Outcome<ChangeResult>(VolumeChange&, const Config&)>;
 
@@ -102,7 +114,7 @@ int run_change(const VolumeOptions& options, const std::string& named_path,
   const auto path = named_path.empty() ? config.value().volume.path.string() : named_path;
   const auto lock = volume_admin::ChangeLock::acquire(volume_admin::kChangeLockFile);
   if (!lock) return fail_with(lock.error());
-  auto volume = disk::VolumeFile::open(path, disk::Access::read_write, {});
+  auto volume = open_or_say_why(path);
   if (!volume) return fail(kFailed, volume.error().message);
   volume_admin::Assurances assurances{{}, options.other_is_gone};
   for (const auto id : options.gone) assurances.gone_hosts.insert(HostId{id});

@@ -18,7 +18,7 @@ foreach(target ballot beat cell config decision envelope guest_list guest_xml ho
                health_drives health_kernel
                corosync_conf inventory redfish ring_message slot superblock table time_window
                health_model health_tables
-               migration_record qemu_conf redfish_health resource_migration volume_dump)
+               migration_record qemu_conf redfish_health resource_migration rules_file volume_dump)
   add_executable(fuzz_${target} fuzz_${target}.cpp)
   target_link_libraries(fuzz_${target} PRIVATE wardom_wire)
   add_dependencies(fuzz_${target} fuzz_corpus)
@@ -49,6 +49,7 @@ target_include_directories(fuzz_balance_trace PRIVATE ${CMAKE_SOURCE_DIR})
 target_link_libraries(fuzz_balance_trace PRIVATE wardom_input)
 target_link_libraries(fuzz_qemu_conf PRIVATE wardom_tls)
 target_link_libraries(fuzz_resource_migration PRIVATE wardom_resource_migration)
+target_link_libraries(fuzz_rules_file PRIVATE wardom_backup)
 target_link_libraries(fuzz_redfish PRIVATE wardom_redfish)
 target_link_libraries(fuzz_redfish_health PRIVATE wardom_health_bmc)
 target_sources(fuzz_volume_dump PRIVATE ${CMAKE_SOURCE_DIR}/agents/wardomctl/volume_json.cpp)
@@ -62,7 +63,7 @@ if(WARDOM_FUZZ)
                   wardom_control wardom_health_model wardom_disk_learning
                   wardom_audit wardom_health_query wardom_health_store
                   wardom_corosync_conf wardom_migration_log wardom_input wardom_redfish wardom_split
-                  wardom_health_bmc wardom_resource_migration wardom_tls)
+                  wardom_health_bmc wardom_resource_migration wardom_tls wardom_rules wardom_backup)
     target_compile_options(${library} PRIVATE -fsanitize=fuzzer-no-link,address,undefined)
     target_link_options(${library} PUBLIC -fsanitize=address,undefined)
   endforeach()

@@ -306,6 +306,15 @@ int main(int argc, char** argv) {
   seed_ring_messages();
   const std::string window = "Mon-Wed,Sat 22:00-06:00";
   seed("time_window", "nights", Bytes(window.begin(), window.end()));
+  const std::string rules =
+      "[[guest]]\nname = \"g1\"\npriority = -3\napart = [\"db\"]\npost_copy = true\n"
+      "waive = [\"pci:0000:03:00.0\"]\n";
+  seed("rules_file", "rules", Bytes(rules.begin(), rules.end()));
+  const std::string backup =
+      R"({"format":"wardom-backup","version":1,"cluster":"c","guests":[{"rules":{},)"
+      R"("uuid":"78e7203d-d2d5-57cb-a36f-af4d30c397d9"}],"files":[{"hex":"23E9",)"
+      R"("path":"/etc/wardom/wardom.toml"}]})";
+  seed("rules_file", "backup", Bytes(backup.begin(), backup.end()));
   const auto list = encode_guest_list({{GuestId{samples::bits(1)}, {4711, 12, "/a/qemu"}, {}},
                                        {GuestId{samples::bits(2)}, {}, DaemonEpoch{3}}});
   seed("guest_list", "two", Bytes(list.begin(), list.end()));

@@ -104,6 +104,15 @@ class Paused(StateCase):
         self.quiet_watch(1.0)
         self.assert_paused_and_resume(self.source)
 
+    def test_a_resume_that_has_waited_for_a_cancelled_migration_stands(self) -> None:
+        self.virsh(self.source, "suspend", "g1")
+        self.begin_slow_migration()
+        self.cluster.must(self.source, "sh", "-ec",
+                          "virsh resume g1 & sleep 1; wardomctl migration cancel g1; wait $!")
+        self.await_held_on(self.source)
+        self.quiet_watch(2.0)
+        self.assertEqual(self.virsh(self.source, "domstate", "g1"), "running")
+
     def test_a_pause_outlasts_a_restart_of_the_daemon(self) -> None:
         self.begin_slow_migration()
         self.virsh(self.source, "suspend", "g1")

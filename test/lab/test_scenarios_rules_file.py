@@ -92,6 +92,23 @@ class RulesFile(ScenarioCase):
         self.assertIn("all guests are as they were before", said)
         self.cluster.heal()
 
+    def test_a_copy_is_not_protected_while_a_host_cannot_say_what_it_runs(self) -> None:
+        guest, host = next((guest, one["running_on"][0]) for guest, one in self.before.items()
+                           if one["running_on"] != ["n1"])
+        self.cluster.ctl("n1", "guest", "unprotect", guest)
+        xml = self.cluster.must(host, "virsh", "dumpxml", "--inactive", guest)
+        self.cluster.must("n1", "virsh", "define", "/dev/stdin", stdin=xml)
+        self.cluster.ask_manager(host, "stop", "libvirtd")
+        self.await_problem("n1", host, "libvirt does not answer")
+        self.assertIn(f"may run on {host}", self.refused(3, f'[[guest]]\nname = "{guest}"\n'))
+        for words in ((guest,), ("--all",)):
+            done = self.cluster.run("n1", "wardomctl", "guest", "protect", *words)
+            self.assertIn(f"may run on {host}", done.stderr)
+        self.cluster.must("n1", "virsh", "undefine", guest)
+        self.cluster.heal()
+        self.await_no_problem("n1", "libvirt does not answer")
+        self.assertEqual(self.cluster.truth()[guest]["boot"], self.before[guest]["boot"])
+
     def test_an_unprotected_guest_is_listed_and_then_protected(self) -> None:
         self.cluster.ctl("n1", "guest", "unprotect", "g2")
         eventually("it is listed", lambda: re.search(

@@ -4,3 +4,8 @@ add_executable(unit-push admin/push_bmc_check.cpp admin/push_changes.cpp admin/p
 target_link_libraries(unit-push PRIVATE wardom_push wardom_catch_main)
 add_test(NAME unit.push COMMAND unit-push)
 set_tests_properties(unit.push PROPERTIES LABELS "unit;fast" TIMEOUT 120)
+
+add_executable(unit-rules admin/rules_apply.cpp)
+target_link_libraries(unit-rules PRIVATE wardom_rules wardom_catch_main)
+add_test(NAME unit.rules COMMAND unit-rules)
+set_tests_properties(unit.rules PROPERTIES LABELS "unit;fast" TIMEOUT 120)

@@ -144,7 +144,7 @@ HaltWatch::HaltWatch(virDomainPtr guest, const std::string& marker_dir, Job job)
   shared_->update_marker();
 }
 
-void HaltWatch::restore_pause(virDomainPtr guest) {
+void HaltWatch::restore_pause(virDomainPtr guest, bool resumed) {
   int state = VIR_DOMAIN_NOSTATE;
   int reason = 0;
   virDomainGetState(guest, &state, &reason, 0);
@@ -153,7 +153,9 @@ void HaltWatch::restore_pause(virDomainPtr guest) {
   if (state != VIR_DOMAIN_RUNNING && state != VIR_DOMAIN_PAUSED) return;  // not known, or gone
   const bool by_libvirt =
       state == VIR_DOMAIN_RUNNING && reason == VIR_DOMAIN_RUNNING_MIGRATION_CANCELED;
-  const bool paused = shared_->events.state() == port::RunState::paused ||
+  const bool by_person =
+      state == VIR_DOMAIN_RUNNING && reason == VIR_DOMAIN_RUNNING_UNPAUSED && !resumed;
+  const bool paused = (!by_person && shared_->events.state() == port::RunState::paused) ||
                       (by_libvirt && shared_->events.resumed_unsent());
   const auto marker = std::exchange(shared_->marker, {});
   lock.unlock();

@@ -63,8 +63,9 @@ class HaltWatch {
   // For those who may outlive the watch.
   const std::shared_ptr<Shared>& shared() const { return shared_; }
   port::RunState state() const { return shared_->state(); }
-  // After a job that has failed: libvirt resumes a guest that was paused during it.
-  void restore_pause(virDomainPtr guest);
+  // After a job that has failed: libvirt resumes a guest that was paused during it. A person's
+  // resume stands. `resumed`: the caller has just resumed it, in libvirt's place.
+  void restore_pause(virDomainPtr guest, bool resumed);
 
  private:
   std::shared_ptr<Shared> shared_{std::make_shared<Shared>()};

@@ -46,10 +46,11 @@ Job job_of(virDomainPtr guest) {
 // libvirt stops the guest for a migration's last moments, and lets it run again when that fails;
 // but not always. At the end of a job this only repeats libvirt's own attempt; any later resume is
 // the core's decision. A guest that libvirt reports as paused for another reason stays paused.
-void resume_if_left_paused(virConnectPtr conn, const GuestId& guest) {
-  if (!condition_of(conn, guest).now.paused_by_libvirt) return;
+bool resume_if_left_paused(virConnectPtr conn, const GuestId& guest) {
+  if (!condition_of(conn, guest).now.paused_by_libvirt) return false;
   const Found found = find(conn, guest);
-  if (found.guest && job_of(found.guest.get()) == Job::none) virDomainResume(found.guest.get());
+  return found.guest && job_of(found.guest.get()) == Job::none &&
+         virDomainResume(found.guest.get()) == 0;
 }
 
 // What the state tells is what a call has come to: without it, nothing is known.
@@ -162,8 +163,7 @@ ActDone migrate_guest(virConnectPtr conn, MigrationJob& job, bool encrypted,
     return run_post_copy(conn, found.guest.get(), job, plan);
   HaltWatch halt(found.guest.get(), job.surroundings().marker_dir, HaltWatch::Job::is_new);
   if (const auto failure = run_pre_copy(found.guest.get(), job, plan, halt)) {
-    resume_if_left_paused(conn, guest);
-    halt.restore_pause(found.guest.get());
+    halt.restore_pause(found.guest.get(), resume_if_left_paused(conn, guest));
     ActDone answer = failed(conn, guest, failure->error);
     answer.not_converging = failure->not_converging;
     answer.would_repeat = failure->would_repeat || (failure->not_converging && no_post_copy);
@@ -212,7 +212,7 @@ ActDone abort_migration(virConnectPtr conn, GuestId guest, const std::string& ma
     answer.settled = false;
     return answer;
   }
-  if (halt) halt->restore_pause(before.guest.get());
+  if (halt) halt->restore_pause(before.guest.get(), false);
   ActDone answer = state_now(conn, guest);
   if (is_off(answer.state) && left_paused(marker_dir, guest)) answer.sent_as = RunState::paused;
   // A libvirtd that is told to stop finishes the job first, and the next one knows no reason.

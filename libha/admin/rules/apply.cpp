@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <boost/json.hpp>
 #include <chrono>
-#include <iterator>
+#include <map>
 #include <mutex>
 #include <thread>
 #include <utility>
@@ -23,7 +23,7 @@ using json_lookup::list_at;
 using json_lookup::text_at;
 using json_lookup::value_at;
 
-using Requests = std::vector<std::pair<std::string, json::object>>;
+using Requests = std::vector<std::pair<const GuestChange*, json::object>>;
 
 constexpr std::size_t kRequestsAtOnce = 16;
 constexpr std::chrono::milliseconds kPollInterval{100};
@@ -40,8 +40,9 @@ json::object object_at(const json::value& root, const char* pointer) {
   return object == nullptr ? json::object() : *object;
 }
 
-// Each with the name of its guest. If it `stops`, none is begun after one has failed.
-Outcome send_all(const Ask& ask, const Requests& requests, const Progress& progress, bool stops) {
+// If it `stops`, none is begun after one has failed. `accepted` is told of each success.
+Outcome send_all(const Ask& ask, const Requests& requests, const Progress& progress, bool stops,
+                 const std::function<void(const GuestChange&)>& accepted) {
   Outcome outcome;
   std::mutex mutex;
   std::size_t next = 0;
@@ -49,14 +50,17 @@ Outcome send_all(const Ask& ask, const Requests& requests, const Progress& progr
   const auto work = [&] {
     std::unique_lock lock(mutex);
     while (next < requests.size() && !(stops && outcome.code != kDone)) {
-      const auto& [name, request] = requests[next++];
+      const auto& [guest, request] = requests[next++];
       lock.unlock();
       const auto answer = ask(request);
       lock.lock();
       if (progress) progress(++done, requests.size());
-      if (answer.exit_code == kDone) continue;
+      if (answer.exit_code == kDone) {
+        accepted(*guest);
+        continue;
+      }
       outcome.code = outcome_of(answer).code;
-      outcome.errors.push_back("guest " + input::printable(name) + ": " + answer.error);
+      outcome.errors.push_back("guest " + input::printable(guest->name) + ": " + answer.error);
     }
   };
   std::vector<std::jthread> workers(std::min(kRequestsAtOnce, requests.size()));
@@ -87,7 +91,9 @@ Outcome check_protections(const Ask& ask, const std::vector<GuestChange>& change
     if (!guest.protects) continue;
     const auto answer = ask(protection_request("guest-check", guest));
     const auto about = "guest " + input::printable(guest.name) + " cannot be protected: ";
-    if (answer.exit_code != kDone) outcome.errors.push_back(about + answer.error);
+    if (answer.exit_code != kDone)
+      outcome.errors.push_back(about + answer.error +
+                               "; protect it with `wardomctl guest protect` first");
     for (const auto& refusal : list_at(answer.result, "/refusals"))
       outcome.errors.push_back(about + input::printable(text_at(refusal, "/id")) + ": " +
                                input::printable(text_at(refusal, "/why")) +
@@ -110,60 +116,71 @@ json::object common_ground(json::object rules, const json::object& other) {
   return rules;
 }
 
+json::object rules_before(const GuestChange& guest) { return guest.before; }
+json::object rules_after(const GuestChange& guest) { return guest.after; }
+json::object rules_between(const GuestChange& guest) {
+  return guest.protects ? common_ground(guest.after, guest.before)
+                        : common_ground(guest.before, guest.after);
+}
+
 class Applier {
  public:
   Applier(const Ask& ask, const std::vector<GuestChange>& changes, const Progress& progress)
       : ask_(ask), changes_(changes), progress_(progress) {}
 
   Outcome forward() {
-    Requests requests;
-    for (const auto& guest : changes_)
+    Guests all;
+    Requests protections;
+    for (const auto& guest : changes_) {
+      all.push_back(&guest);
       if (guest.protects)
-        requests.emplace_back(
-            guest.name,
-            protection_request("guest-protect", guest, difference(guest.before, between(guest))));
-    auto outcome = send_all(ask_, requests, progress_, true);
-    if (outcome.code == kDone) outcome = reach(changes_, between, true);
-    if (outcome.code != kDone) return outcome;
-    return reach(changes_, [](const GuestChange& guest) { return guest.after; }, true);
+        protections.emplace_back(
+            &guest, protection_request("guest-protect", guest,
+                                       difference(guest.before, rules_between(guest))));
+    }
+    auto outcome = send(protections, rules_between, true);
+    if (outcome.code == kDone) outcome = reach(all, rules_between, true);
+    return outcome.code == kDone ? reach(all, rules_after, true) : outcome;
   }
 
   Outcome backward() {
-    std::vector<GuestChange> known;
-    std::ranges::remove_copy_if(changes_, std::back_inserter(known), &GuestChange::protects);
-    const auto exported = ask_({{"do", "guest-export"}});
-    if (exported.exit_code != kDone) return outcome_of(exported);
+    // What is put back goes by this host's view, which has to show all that was accepted.
+    Guests accepted;
+    for (const auto& [guest, rules] : accepted_) accepted.push_back(guest);
+    auto outcome =
+        await(accepted, [&](const GuestChange& guest) { return accepted_.at(&guest)(guest); });
+    Guests known;
     Requests requests;
     for (const auto& guest : changes_)
-      if (guest.protects &&
-          std::ranges::any_of(list_at(exported.result, "/guests"), [&](const json::value& one) {
-            return text_at(one, "/uuid") == guest.uuid;
-          }))
-        requests.emplace_back(guest.name, request_for("guest-unprotect", guest));
-    auto outcome = send_all(ask_, requests, {}, false);
-    const auto before = [](const GuestChange& guest) { return guest.before; };
+      if (!guest.protects)
+        known.push_back(&guest);
+      else if (accepted_.contains(&guest))
+        requests.emplace_back(&guest, request_for("guest-unprotect", guest));
     // Directly at first, so that a guest that was never touched gets no request.
-    auto restored = reach(known, before, false);
-    if (restored.code != kDone) restored = reach(known, between, false);
-    if (restored.code == kDone) restored = reach(known, before, false);
-    if (restored.code != kDone) outcome.code = restored.code;
-    outcome.errors.insert(outcome.errors.end(), restored.errors.begin(), restored.errors.end());
+    auto restored = reach(known, rules_before, false);
+    if (restored.code != kDone) restored = reach(known, rules_between, false);
+    if (restored.code == kDone) restored = reach(known, rules_before, false);
+    for (const auto& more : {restored, send(requests, rules_before, false)}) {
+      if (more.code != kDone) outcome.code = more.code;
+      outcome.errors.insert(outcome.errors.end(), more.errors.begin(), more.errors.end());
+    }
     return outcome;
   }
 
  private:
-  using Target = json::object (*)(const GuestChange&);
+  using Guests = std::vector<const GuestChange*>;
+  using Target = std::function<json::object(const GuestChange&)>;
 
-  static json::object between(const GuestChange& guest) {
-    return guest.protects ? common_ground(guest.after, guest.before)
-                          : common_ground(guest.before, guest.after);
+  Outcome send(const Requests& requests, const Target& target, bool stops) {
+    return send_all(ask_, requests, progress_, stops,
+                    [&](const GuestChange& guest) { accepted_[&guest] = target; });
   }
 
   // The requests that are still needed. Error: some guest is not protected, or wardomd cannot say.
-  Result<Requests> missing(const std::vector<GuestChange>& guests, Target target) const {
+  Result<Requests> missing(const Guests& guests, const Target& target) const {
     json::array listed;
-    for (const auto& guest : guests)
-      listed.push_back(json::object{{"uuid", guest.uuid}, {"rules", target(guest)}});
+    for (const auto* guest : guests)
+      listed.push_back(json::object{{"uuid", guest->uuid}, {"rules", target(*guest)}});
     const auto answer = ask_({{"do", "guest-plan"}, {"guests", std::move(listed)}});
     if (answer.exit_code != kDone) return failure(answer.error);
     if (const auto& faults = list_at(answer.result, "/faults"); !faults.empty())
@@ -174,37 +191,41 @@ class Applier {
       if (auto keys =
               difference(object_at(planned[at], "/before"), object_at(planned[at], "/after"));
           !keys.empty())
-        requests.emplace_back(guests[at].name,
-                              request_for("guest-set", guests[at], std::move(keys)));
+        requests.emplace_back(guests[at], request_for("guest-set", *guests[at], std::move(keys)));
     return requests;
   }
 
-  // Sends what is missing once, and waits until this host sees all of it.
-  Outcome reach(const std::vector<GuestChange>& guests, Target target, bool stops) const {
-    bool sent = false;
-    for (auto until = Clock::now() + kVisibleWithin;;) {
+  // Until this host sees the guests with these rules.
+  Outcome await(const Guests& guests, const Target& target) const {
+    for (const auto until = Clock::now() + kVisibleWithin;;
+         std::this_thread::sleep_for(kPollInterval)) {
       const auto requests = missing(guests, target);
       if (requests && requests.value().empty()) return {};
-      if (requests && !std::exchange(sent, true)) {
-        if (auto outcome = send_all(ask_, requests.value(), progress_, stops);
-            outcome.code != kDone)
-          return outcome;
-        until = Clock::now() + kVisibleWithin;
-      } else if (Clock::now() < until) {
-        std::this_thread::sleep_for(kPollInterval);
-      } else if (requests) {
-        return {kFailed,
-                {"guest " + input::printable(requests.value().front().first) +
-                 " does not show its new rules; is somebody else changing them?"}};
-      } else {
-        return {kFailed, {requests.error().message}};
-      }
+      if (Clock::now() < until) continue;
+      if (!requests) return {kFailed, {requests.error().message}};
+      return {kFailed,
+              {"guest " + input::printable(requests.value().front().first->name) +
+               " does not show its new rules; is somebody else changing them?"}};
     }
+  }
+
+  Outcome reach(const Guests& guests, const Target& target, bool stops) {
+    auto requests = missing(guests, target);
+    // A guest that has just been protected may not show yet.
+    for (const auto until = Clock::now() + kVisibleWithin; !requests && Clock::now() < until;) {
+      std::this_thread::sleep_for(kPollInterval);
+      requests = missing(guests, target);
+    }
+    if (!requests) return {kFailed, {requests.error().message}};
+    if (requests.value().empty()) return {};
+    const auto outcome = send(requests.value(), target, stops);
+    return outcome.code == kDone ? await(guests, target) : outcome;
   }
 
   const Ask& ask_;
   const std::vector<GuestChange>& changes_;
   const Progress& progress_;
+  std::map<const GuestChange*, Target> accepted_;  // the rules that each has been given last
 };
 
 }  // namespace

@@ -52,12 +52,16 @@ Result<HostId> host_of_definition(const Sight& sight, const std::vector<FoundGue
                  joined(hosts, " and ") + "; choose one with --on HOST");
 }
 
-// A host may be running guests although its wardomd cannot say which.
-bool a_running_host_is_silent(const Sight& sight) {
+// A host may be running guests although it cannot say which. One of format level 1 never can.
+bool a_running_host_is_silent(const Sight& sight, const std::vector<HostId>& unasked) {
   using enum core::HostState;
-  return std::ranges::any_of(sight.loop.member().hosts(sight.loop.now().at), [](const auto& host) {
+  return std::ranges::any_of(sight.loop.member().hosts(sight.loop.now().at), [&](const auto& host) {
     const auto state = host.judged.state;
-    return state == daemon_down || state == suspect || state == isolated || state == split;
+    if (state == daemon_down || state == suspect || state == isolated || state == split)
+      return true;
+    return state != dead && state != unknown && state != left &&
+           std::ranges::count(unasked, host.host) > 0 && host.speaks &&
+           host.speaks->newest > kFirstLevel;
   });
 }
 
@@ -169,8 +173,10 @@ void GuestRouter::search(const std::string& guest, std::function<void(const Sear
                        for (auto& one : read_found(host, reply.at("result")))
                          search.found.push_back(std::move(one));
                    }
-                   for (const auto& [host, why] : replies.silent)
+                   for (const auto& [host, why] : replies.silent) {
                      search.unasked.push_back(name_of_host(sight_(), host) + " (" + why + ")");
+                     search.unasked_ids.push_back(host);
+                   }
                    then(search);
                  });
 }
@@ -258,7 +264,7 @@ void GuestRouter::to_found(const Search& search, json::object request, bool prot
     if (!chosen) return answer(reply_error(kUsage, chosen.error().message));
     host = chosen.value();
     if (protects && !view && !search.unasked.empty() &&
-        (host != sight.self.id || a_running_host_is_silent(sight)) &&
+        (host != sight.self.id || a_running_host_is_silent(sight, search.unasked_ids)) &&
         std::ranges::none_of(found, &FoundGuest::runs))
       return answer(reply_error(kRefused, name + " is off on " + name_of_host(sight, host) +
                                               ", but may run on " + joined(search.unasked) +

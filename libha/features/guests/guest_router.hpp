@@ -37,6 +37,7 @@ class GuestRouter {
   struct Search {
     std::vector<FoundGuest> found;
     std::vector<std::string> unasked;  // for each host that could not say: its name, and why
+    std::vector<HostId> unasked_ids;
   };
   using Record = std::optional<core::GuestView>;  // nullopt: not protected
   using Shows = std::function<bool(const Record&)>;
