@@ -111,8 +111,8 @@ class RulesFile(ScenarioCase):
 
     def test_an_unprotected_guest_is_listed_and_then_protected(self) -> None:
         self.cluster.ctl("n1", "guest", "unprotect", "g2")
-        eventually("it is listed", lambda: re.search(
-            r"^g2 +n\d", self.cluster.must("n1", "wardomctl", "guest", "list", "--unprotected"), re.M))
+        eventually("it is listed", lambda: re.search(r"(?m)^g2 +n\d", self.cluster.must(
+            "n1", "wardomctl", "guest", "list", "--unprotected")))
         self.assertEqual(self.apply(RULES), ["g1", "g2"])
         self.assertEqual(rules_of(self.cluster)["g2"], {"prefer": ["n2"], "max_pause": "300ms"})
 

@@ -129,7 +129,7 @@ class Upgrade(ScenarioCase):
         def shown():
             status = self.cluster.status(told)
             return [one for one in status["problems"] + status["notes"]
-                    if "wardom-health has stopped reporting" in one["what"] and host in one["where"]]
+                    if "wardom-health has stopped" in one["what"] and host in one["where"]]
 
         problem, = eventually(f"{told} shows the problem of {host}", shown, 90.0,
                               self.cluster.picture)

@@ -93,7 +93,7 @@ def helps(*command):
 
 
 class FakeDaemon:
-    """Answers one connection with fixed bytes and keeps the request."""
+    """Answers one request with fixed bytes and keeps it. It has no guests to export."""
 
     def __init__(self, reply, *, answer=True):
         self.folder = tempfile.TemporaryDirectory(prefix="wardomctl-test-")
@@ -114,6 +114,11 @@ class FakeDaemon:
                 if not part:
                     return
                 self.request += part
+            if b'"guest-export"' in self.request:
+                connection.sendall(b'{"ok":true,"result":{"guests":[]}}\n')
+                connection.close()
+                self.request = b""
+                return self.serve()
             try:
                 # Without an answer: wait until the client gives up.
                 connection.sendall(self.reply) if self.answer else connection.recv(1)
