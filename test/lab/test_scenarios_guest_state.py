@@ -9,8 +9,9 @@ from __future__ import annotations
 
 import unittest
 
+from chaos_watch import has_run
 from migration_support import TIMEOUT_S, MemoryCase, add_overlay
-from scenario_support import eventually, slow
+from scenario_support import eventually, slow, views
 
 BACKUP = """<domainbackup mode='pull'>
   <server transport='unix' socket='/tmp/g1-backup.sock'/>
@@ -82,7 +83,11 @@ class Paused(StateCase):
     def test_a_guest_that_is_paused_on_its_way_arrives_paused(self) -> None:
         self.begin_slow_migration()
         self.virsh(self.source, "suspend", "g1")
-        self.assert_paused_and_resume(self.await_held_on(self.target))
+        self.await_held_on(self.target)
+        (_, qemu, _), = views.qemu_processes(self.cluster.record)["g1"]
+        self.assertFalse(has_run(qemu), "the chaos would take it for a runner")
+        self.assert_paused_and_resume(self.target)
+        eventually("the chaos takes it for a runner", lambda: has_run(qemu), 5.0)
 
     def test_a_guest_that_is_paused_just_before_a_cancellation_stays_paused(self) -> None:
         self.begin_slow_migration()
