@@ -246,7 +246,13 @@ class Operators:
                     self.virsh(guest, "resume", guest, hosts=hosts)
             return self.counts(guest)
 
-        self.until(f"{guest} runs again", resumed)
+        def stays_resumed() -> bool:
+            if not resumed():
+                return False
+            time.sleep(2)  # it may be libvirt's resume, after a migration that has failed just now
+            return self.counts(guest)
+
+        self.until(f"{guest} runs again", stays_resumed)
         return ""
 
     def stop(self, fault: Fault) -> str:

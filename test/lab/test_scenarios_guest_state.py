@@ -145,6 +145,25 @@ class Paused(StateCase):
 
 
 @slow
+class Arrival(StateCase):
+    def test_a_guest_that_has_arrived_waits_for_the_targets_libvirtd(self) -> None:
+        self.cluster.ctl(self.source, "guest", "migrate", "g1", self.target,
+                         "--bandwidth", "5MiB", "--detach")
+        eventually("its job has begun",
+                   lambda: "Unbounded" in self.virsh(self.source, "domjobinfo", "g1"))
+        self.cluster.ask_manager(self.source, "stop", "wardomd")  # which holds the hand-over up
+        eventually("it has left", lambda: self.qemu_hosts("g1") == [self.target], TIMEOUT_S)
+        self.cluster.ask_manager(self.target, "stop", "libvirtd")
+        self.cluster.ask_manager(self.source, "start", "wardomd")
+        log = self.cluster.log_path(self.target, "wardomd")
+        eventually("the target tries to resume it", lambda: "libvirt resumes it" in log.read_text())
+        self.cluster.ask_manager(self.target, "start", "libvirtd")
+        self.await_held_on(self.target)
+        self.before["g1"]["running_on"] = [self.target]
+        self.assert_intact("g1")
+
+
+@slow
 class Panic(StateCase):
     def test_a_guest_that_panics_on_its_way_is_restarted(self) -> None:
         self.add_to_definition("<features><acpi/></features>", "<panic model='isa'/>")

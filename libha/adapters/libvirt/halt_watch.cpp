@@ -70,10 +70,13 @@ void HaltEvents::on_event(std::string_view event, std::string_view details,
     if (!sending_) on_foreign_stop();  // the target is still being prepared
   } else if (event == "RESUME") {
     resumed_ = true;
+    stop_unseen_ = passed_since_unseen_stop_ = false;
     stopped_at_.reset();
     state_ = port::RunState::running;
   } else if (event == "MIGRATION_PASS") {
-    if (stopped_at_) on_foreign_stop();
+    // The switch has a last pass of its own.
+    passed_since_unseen_stop_ = stopped_at_ && stop_unseen_;
+    if (stopped_at_ && !stop_unseen_) on_foreign_stop();
   } else if (event == "BLOCK_IO_ERROR") {
     if (names_any(details, {"stop"})) state_ = port::RunState::paused_io_error;
   } else if (names_any(details, {"pause"})) {
@@ -85,12 +88,18 @@ void HaltEvents::on_status(std::string_view details, std::chrono::microseconds a
   const bool cancelling = names_any(details, {"cancelling"});
   const bool cancelled = names_any(details, {"cancelled"});
   const bool failed = names_any(details, {"failed"});
+  if (passed_since_unseen_stop_ && names_any(details, {"pre-switchover"})) on_foreign_stop();
   // QEMU undoes a stop of its own before it reports "cancelled", but after it reports "failed".
   if (stopped_at_ &&
       (cancelled || ((cancelling || failed) && at - *stopped_at_ > kSwitchFollowsStop)))
     on_foreign_stop();
   decided_ = cancelled || failed || (cancelling && state_ != port::RunState::running) ||
              names_any(details, {"pre-switchover", "device", "completed"});
+}
+
+void HaltEvents::on_unseen_stop(std::chrono::microseconds at) {
+  sending_ = stop_unseen_ = true;
+  stopped_at_ = at;
 }
 
 void HaltEvents::on_foreign_stop() {
@@ -137,8 +146,7 @@ HaltWatch::HaltWatch(virDomainPtr guest, const std::string& marker_dir, Job job)
   } else if (taken_over ? std::filesystem::exists(marker, ignored) : state == VIR_DOMAIN_PAUSED) {
     events.on_paused();
   } else if (sending && state == VIR_DOMAIN_PAUSED && reason == VIR_DOMAIN_PAUSED_MIGRATION) {
-    events.on_sending();
-    events.on_event("STOP", "", now);  // whose, the next events tell
+    events.on_unseen_stop(now);  // whose, the next events tell
   }
   shared_->marker = marker;
   shared_->update_marker();

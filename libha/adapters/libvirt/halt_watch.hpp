@@ -24,6 +24,8 @@ class HaltEvents {
   void on_paused() { state_ = port::RunState::paused; }
   // QEMU was sending the guest before the first event.
   void on_sending() { sending_ = true; }
+  // And had stopped it, maybe for a switch that has begun too.
+  void on_unseen_stop(std::chrono::microseconds at);
   // running, paused, paused_io_error or crashed.
   port::RunState state() const { return state_; }
   // QEMU has never sent the guest, and it was paused and resumed: before the job, or by its
@@ -36,6 +38,8 @@ class HaltEvents {
 
   bool sending_{false};
   bool resumed_{false};
+  bool stop_unseen_{false};
+  bool passed_since_unseen_stop_{false};
   bool decided_{false};  // the job has come to its switch, or has failed
   std::optional<std::chrono::microseconds> stopped_at_;
   port::RunState state_{port::RunState::running};

@@ -26,6 +26,12 @@ bool is_defined_first(const std::string& xml) {
   return xml.find("<tpm") != std::string::npos || xml.find(" pool=") != std::string::npos;
 }
 
+// Its QEMU here may then hold the only copy of the guest's memory.
+bool may_have_arrived(const GuestEntry* claim) {
+  return claim != nullptr && claim->phase == GuestPhase::claimed_incoming && claim->hand_over &&
+         claim->hand_over->done;
+}
+
 }  // namespace
 
 Starter::Starter(const Evidence& evidence, Board& board, OwnTable& table, LocalGuests& guests,
@@ -249,8 +255,9 @@ void Starter::check(GuestId guest, PendingStart& pending, Turn& turn) {
     return refuse(guest, pending, kInMaintenance, turn);
   // While the lock changes hands no decision leads, which says nothing against this claim. After
   // any wait the cells are read again.
-  const bool waits =
-      board_.leading_decision() == nullptr || (cold && !has_turn(pending, turn.now.at));
+  const bool waits = board_.leading_decision() == nullptr ||
+                     (cold && !has_turn(pending, turn.now.at)) ||
+                     (may_have_arrived(table_.find(guest)) && !guests_.responsive());
   if (std::exchange(checking.waited, waits) && !waits) {
     checking.since = turn.now.at;
     return board_.want_all();

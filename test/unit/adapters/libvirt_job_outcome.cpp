@@ -56,6 +56,19 @@ TEST_CASE("a_stop_before_qemu_sends_is_a_pause") {
   CHECK(halt.state() == RunState::running);
 }
 
+TEST_CASE("a_job_that_is_taken_over_in_its_switch_has_no_pause") {
+  const auto state = [](std::initializer_list<Event> events) {
+    HaltEvents halt;
+    halt.on_unseen_stop({});
+    for (const auto& [name, details] : events) halt.on_event(name, details, {});
+    return halt.state();
+  };
+  CHECK(state({kPass, {"MIGRATION", R"({"status":"completed"})"}}) == RunState::running);
+  CHECK(state({kSwitch, kPass}) == RunState::running);
+  CHECK(state({kPass, kSwitch}) == RunState::paused);
+  CHECK(state({kCancelling, kCancelled, kResume}) == RunState::paused);
+}
+
 TEST_CASE("another_stop_is_kept_with_its_cause") {
   CHECK(state_after({kStop, kPass, kSwitch}) == RunState::paused);
   CHECK(state_after({kStop, kFailure, kResume}, std::chrono::seconds{2}) == RunState::paused);
