@@ -15,21 +15,21 @@ using quorum::Rows;
 
 // Returns what became of the hosts' files.
 json::array report_written(const Rows& tried, const Rows& wrote, bool as_json) {
- json::array hosts;
-    for (const auto& row : tried)
-      if (!row.text.empty()) std::cerr << "wardomctl: " << row.name << ": " << row.text << "\n";
-    for (const auto& row : wrote)
-      hosts.push_back(json::object{{"name", row.name},
-                                    {"left_out", !row.answers()},
-                                    {"changed", row.answers() && row.changes}});
-    if (as_json) return hosts;
-    const auto changed = names(wrote, [](const Row& row) { return row.answers() && row.changes; });
-    const auto left = names(wrote, [](const Row& row) { return !row.answers(); });
-    std::cout << (changed.empty() ? "all files say so already\n" : "changed on " + changed + "\n");
-    if (!left.empty())
-      std::cout << "left as it was: " << left << "; run this again once it is back\n";
-return hosts;
-  }
+  json::array hosts;
+  for (const auto& row : tried)
+    if (!row.text.empty()) std::cerr << "wardomctl: " << row.name << ": " << row.text << "\n";
+  for (const auto& row : wrote)
+    hosts.push_back(json::object{{"name", row.name},
+                                 {"left_out", !row.answers()},
+                                 {"changed", row.answers() && row.changes}});
+  if (as_json) return hosts;
+  const auto changed = names(wrote, [](const Row& row) { return row.answers() && row.changes; });
+  const auto left = names(wrote, [](const Row& row) { return !row.answers(); });
+  std::cout << (changed.empty() ? "all files say so already\n" : "changed on " + changed + "\n");
+  if (!left.empty())
+    std::cout << "left as it was: " << left << "; run this again once it is back\n";
+  return hosts;
+}
 
 TextCell device_cell(const Row& row) {
   if (!row.answers()) return {"?", Colour::warning};

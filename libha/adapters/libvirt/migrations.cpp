@@ -135,7 +135,7 @@ void Migrations::migrate(Ticket ticket, const GuestId& guest, HostId to,
       overridden(options_.policy, spec.overrides),
       MigrationJob::Surroundings{[self] { return self->connect(); }, report, options_.pid_dir,
                                  [tell, guest](auto sent_as) { tell(departed(guest, sent_as)); },
- options_.marker_dir});
+                                 options_.marker_dir});
   {
     const std::lock_guard lock(mutex_);
     std::erase_if(jobs_, [](const auto& one) { return one.second.expired(); });

@@ -13,7 +13,8 @@
 
 namespace wardom::rules {
 
-inline constexpr std::size_t kMaxListedGuests = 4000;
+// All of their rules have to fit into one request.
+inline constexpr std::size_t kMaxListedGuests = 2000;
 
 struct ListedGuest {
   std::string name{};

@@ -120,6 +120,39 @@ TEST_CASE_METHOD(GuestsRig, "incoming_guest_is_resumed_only_after_its_source_has
   CHECK(entry().up);
 }
 
+TEST_CASE_METHOD(GuestsRig, "arrived_guest_outlasts_a_libvirtd_that_ends_in_its_resume",
+                 "[starter]") {
+  auto& source = stored[kPeer].guests.emplace_back(held_entry());
+  source.hand_over = HandOver{kSelf, Generation{4}};
+  decision.assignments = {assigned(Cause::migrate)};
+  load();
+  starter.tick(turn);
+  starter.on_start_listed(grant_listing(), turn);
+  check_claims();
+  write();
+  see(Running::paused);
+  source.phase = GuestPhase::yielded;
+  source.hand_over->done = true;
+  read();
+  starter.tick(turn);
+  starter.on_start_listed(grant_listing(), turn);
+  auto failed = finish(Act::resume, Running::unknown);
+  failed.ok = false;
+  starter.on_start_done(failed, turn);
+  guests.on_disconnected("libvirtd closed the connection", turn);
+  read();
+  starter.tick(turn);
+  guests.on_connected();
+  see(Running::paused);
+  starter.tick(turn);
+  read();
+  starter.tick(turn);
+  REQUIRE(orders.acts.empty());
+  starter.on_start_listed(grant_listing(), turn);
+  starter.on_start_done(finish(Act::resume, Running::yes), turn);
+  CHECK(entry().phase == GuestPhase::holding);
+}
+
 TEST_CASE_METHOD(GuestsRig, "refused_arrival_records_whether_its_copy_has_run", "[starter]") {
   auto& source = stored[kPeer].guests.emplace_back(held_entry());
   source.hand_over = HandOver{kSelf, Generation{4}};
