@@ -333,7 +333,7 @@ void Script::carry_out(core::Orders orders) {
     answers_.push_back(core::PowerSeen{ask.ticket, ask.host,
                                        peer.bmc_answers ? peer.bmc : core::Power::unknown,
                                        peer.bmc_answers ? "" : "no answer",
- peer.bmc_answers ? PowerFault::other : PowerFault::silence});
+                                       peer.bmc_answers ? PowerFault::other : PowerFault::silence});
   }
   for (const auto& read : orders.reads) {
     core::CellsRead done{read.ticket, {}};
