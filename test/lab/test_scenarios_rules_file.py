@@ -195,6 +195,8 @@ class BuiltAgain(BareCase):
             file.write(bytes(volume.stat().st_size))
         cluster.lab("heal")
         eventually("the hosts have booted", cluster.managers_answer)
+        for service in ("health", "wardomd", "keeper"):  # as if they were disabled
+            each(lambda host, service=service: cluster.ask_manager(host, "stop", service), HOSTS)
         self.sh("n1", "cat >/tmp/whole", whole)
         self.assertIn("run `wardomctl setup`",
                       self.stops(1, "wardomctl", "config", "restore", "/tmp/whole"))
