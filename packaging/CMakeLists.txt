@@ -37,6 +37,8 @@ install(FILES systemd/wardom-qdevice-unit.service systemd/wardom-qdevice-unit.pa
         DESTINATION /usr/lib/systemd/system)
 install(FILES systemd/wardom-volume.socket systemd/wardom-volume@.service
         DESTINATION /usr/lib/systemd/system)
+install(FILES systemd/wardom-update.service systemd/wardom-renew.service systemd/wardom-renew.timer
+        DESTINATION /usr/lib/systemd/system)
 install(FILES systemd/wardom.sysusers DESTINATION /usr/lib/sysusers.d RENAME wardom.conf)
 install(PROGRAMS systemd/wardom-qdevice-unit DESTINATION /usr/libexec/wardom)
 install(FILES man/wardomd.8 man/wardom-keeper.8 man/wardomctl.8 man/fence_wardom.8

@@ -13,5 +13,6 @@ file(CREATE_LINK ${CMAKE_CURRENT_SOURCE_DIR} ${root}/agents/wardomctl SYMBOLIC)
 target_include_directories(wardomctl PRIVATE ${root})
 target_compile_definitions(wardomctl PRIVATE WARDOM_VERSION="${PROJECT_VERSION}")
 target_link_libraries(wardomctl PRIVATE wardom_audit wardom_backup wardom_doctor wardom_health_store
-                      wardom_import wardom_outlets wardom_push wardom_quorum_rollout wardom_setup
-                      wardom_site wardom_tls wardom_volume_admin CLI11::CLI11 ${ncursesw_LIBRARIES})
+                      wardom_host_admin wardom_import wardom_outlets wardom_push wardom_quorum_rollout
+                      wardom_setup wardom_site wardom_tls wardom_volume_admin
+                      CLI11::CLI11 ${ncursesw_LIBRARIES})

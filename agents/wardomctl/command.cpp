@@ -43,6 +43,17 @@ std::optional<Duration> parse_up_to_a_day(const std::string& time) {
   return parsed == Duration::zero() ? std::nullopt : parsed;
 }
 
+void add_time_option(CLI::App& command, const std::string& name, Duration& target,
+                     const std::string& help) {
+  const auto take = [name, &target](const std::string& text) {
+    const auto time = parse_up_to_a_day(text);
+    if (!time) throw CLI::ValidationError(name, "give a time of up to a day, such as 90s or 30m");
+    target = *time;
+  };
+  command.add_option_function<std::string>(name, take, help + "; default: " + to_text(target))
+      ->type_name("TIME");
+}
+
 std::string field_text(const boost::json::value& of, const char* key, const char* none) {
   const auto* value = of.is_object() ? of.get_object().if_contains(key) : nullptr;
   if (value == nullptr || value->is_null()) return none;
@@ -58,7 +69,7 @@ const boost::json::array& field_list(const boost::json::value& of, const char* k
 
 int show(const std::string& socket, bool as_json, const boost::json::object& request,
          const Printer& print, std::chrono::milliseconds patience,
-         void (*amend)(boost::json::value&)) {
+         const std::function<void(boost::json::value&)>& amend) {
   auto answer = ask(socket, request, patience);
   if (answer.exit_code != kDone) return fail(answer.exit_code, answer.error);
   if (amend != nullptr) amend(answer.result);

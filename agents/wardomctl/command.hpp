@@ -29,6 +29,9 @@ const std::string& last_failure();
 
 // "90s", "30m" or "2h". nullopt: anything else, also zero or more than a day.
 std::optional<Duration> parse_up_to_a_day(const std::string& time);
+// An option for such a time. `target` has the default.
+void add_time_option(CLI::App& command, const std::string& name, Duration& target,
+                     const std::string& help);
 
 // A field of a result of wardomd, fit for a terminal. `none`: where it is missing or null.
 std::string field_text(const boost::json::value& of, const char* key, const char* none = "");
@@ -42,6 +45,6 @@ using Printer = std::function<std::string(const boost::json::value&, const Paint
 // amend: adds to the result what wardomd does not know.
 int show(const std::string& socket, bool as_json, const boost::json::object& request,
          const Printer& print, std::chrono::milliseconds patience = kAskPatience,
-         void (*amend)(boost::json::value&) = nullptr);
+         const std::function<void(boost::json::value&)>& amend = nullptr);
 
 }  // namespace wardom::ctl

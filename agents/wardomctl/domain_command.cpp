@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "agents/wardomctl/command.hpp"
+#include "agents/wardomctl/host_commands.hpp"
 #include "agents/wardomctl/volume_common.hpp"
 #include "libha/adapters/volume/disk/cell_reader.hpp"
 #include "libha/features/status/site/site_json.hpp"
@@ -138,6 +139,7 @@ void add_domain_commands(CLI::App& app, const std::string& socket, int& exit_cod
   add_json_flag(*all, *as_json);
   all->callback(
       [&socket, &exit_code, as_json] { exit_code = show_domains(socket, *as_json, false); });
+  add_shutdown_command(*domain, exit_code);
 }
 
 }  // namespace wardom::ctl

@@ -169,8 +169,7 @@ int set_guests(const std::string& socket, const CLI::App& command, GuestOptions&
     action.print = [](const std::string& guest, const json::value&, const Paint&) {
       return "guest " + guest +
              ": nothing was changed; give --priority, --isolation, --on-crash, --on-io-error, "
-             "--on-shutdown, --prefer, --avoid, --apart, --label, --after, --up-when, "
-             "--max-pause or --post-copy\n";
+             "--on-shutdown, --prefer, --avoid, --apart, or another option of --help\n";
     };
   return for_each_guest(socket, options.guests, action);
 }

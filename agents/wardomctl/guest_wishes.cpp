@@ -22,6 +22,11 @@ void add_failure_options(CLI::App& command, WishOptions& options) {
   add(Failure::crash, "--on-crash", "When it crashes while its host lives");
   add(Failure::io_error, "--on-io-error", "When a disk fails and QEMU has paused it");
   add(Failure::shutdown, "--on-shutdown", "When it shuts down from inside");
+  command.add_option("--alive-when", options.words["alive_when"],
+                     "It hangs when this stops answering, and its disks and network are idle: "
+                     "agent, tcp:ADDRESS:PORT, or none");
+  command.add_option("--on-hang", options.words["on_hang"], "When it hangs; default: restart")
+      ->check(CLI::IsMember({"restart", "elsewhere", "leave"}));
 }
 
 void put_failures(const WishOptions& options, json::object& request) {
@@ -40,6 +45,17 @@ void add_rules(CLI::App& command, WishOptions& options) {
        "of what was said before, and the word none empties one");
   list("--avoid", "avoid", "Hosts that it never goes to");
   list("--apart", "apart", "Anti-affinity groups: no two guests of one run on the same host");
+  command.add_flag("--soft,!--hard", options.soft,
+                   "Whether it runs beside its --apart groups where it would otherwise wait");
+  command
+      .add_option("--apart-by", options.words["apart_by"],
+                  "Keep it apart not only by host, but by the hosts' labels that begin so, "
+                  "such as rack-; or none")
+      ->type_name("PREFIX");
+  command
+      .add_option("--together", options.words["together"],
+                  "An affinity group, whose guests share a host where there is room; or none")
+      ->type_name("GROUP");
   list("--label", "labels", "Labels that its host must have, by wardom.toml");
   list("--after", "after", "Guests that are to be up before it starts, when they start anew too");
   command.add_option("--up-when", options.up_when,
@@ -54,6 +70,9 @@ void put_rules(const CLI::App& command, const WishOptions& options, json::object
     request[key] = none ? json::array() : json::value_from(words);
   }
   if (!options.up_when.empty()) request["up_when"] = options.up_when;
+  if (command.count("--soft") != 0) request["soft"] = options.soft;
+  for (const auto& [key, word] : options.words)
+    if (!word.empty()) request[key] = word;
 }
 
 void add_migration_settings(CLI::App& command, WishOptions& options) {

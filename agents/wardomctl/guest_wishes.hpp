@@ -19,9 +19,11 @@ struct WishOptions {
   std::array<std::string, kFailures> on_failure;          // by Failure; empty: not given
   std::map<std::string, std::vector<std::string>> rules;  // by their key in the request
   std::string up_when;                                    // empty: not given
-  std::string max_pause;                                  // empty: not given
-  std::string post_copy;                                  // empty: not given
-  std::string pinned;                                     // empty: not given
+  std::map<std::string, std::string> words;               // likewise by key; empty: not given
+  bool soft{false};
+  std::string max_pause;  // empty: not given
+  std::string post_copy;  // empty: not given
+  std::string pinned;     // empty: not given
 };
 
 // All but --isolation, whose words differ.

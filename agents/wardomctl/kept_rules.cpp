@@ -45,6 +45,9 @@ std::function<control::Answer(const json::object&)> protect_minding_rules(const 
     const auto exported = ask(socket, {{"do", "guest-export"}}, kAskPatience);
     if (keep && exported.exit_code != kDone)
       return refusal(kFailed, "--keep cannot read its rules: " + exported.error);
+    if (exported.not_yet)
+      std::cerr << "wardomctl: warning: if it is protected already, its rules are reset; they "
+                << "cannot be read just now\n";
     const auto name = text_of(request, "guest");
     const auto recorded = recorded_guest(exported.result, name);
     const auto before = rules::exported_guest(recorded);

@@ -1,6 +1,7 @@
 // wardomctl: what administrators see and say. Composes requests and prints answers; wardomd
 // decides.
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <csignal>
 #include <iostream>
 
@@ -17,6 +18,7 @@
 #include "agents/wardomctl/guest_commands.hpp"
 #include "agents/wardomctl/health_command.hpp"
 #include "agents/wardomctl/history/command.hpp"
+#include "agents/wardomctl/host_commands.hpp"
 #include "agents/wardomctl/host_watchdog_command.hpp"
 #include "agents/wardomctl/import_command.hpp"
 #include "agents/wardomctl/key_command.hpp"
@@ -56,6 +58,16 @@ int view(const Options& options, const json::object& request, const Printer& pri
   return show(options.socket, options.as_json, request, print);
 }
 
+// The guests that run on the failing hosts, and that nobody would restart. Null: not known.
+void add_unprotected(const Options& options, json::value& foreseen) {
+  if (!foreseen.is_object()) return;
+  const auto found = ask(options.socket, {{"do", "guest-list-unprotected"}}, kAskPatience);
+  json::array lost;
+  for (const auto& guest : field_list(found.result, "running"))
+    if (std::ranges::count(options.hosts, field_text(guest, "host")) != 0) lost.push_back(guest);
+  foreseen.get_object()["unprotected"] = found.exit_code == kDone ? json::value(lost) : nullptr;
+}
+
 void add_views(CLI::App& app, Options& options, int& exit_code) {
   auto* status =
       app.add_subcommand("status", "The domain, its hosts and guests, and what is wrong");
@@ -88,8 +100,9 @@ void add_views(CLI::App& app, Options& options, int& exit_code) {
       ->allow_extra_args(false)
       ->required();
   whatif->callback([&] {
-    exit_code = view(options, {{"do", "whatif"}, {"fail", json::value_from(options.hosts)}},
-                     print_what_if);
+    exit_code = show(options.socket, options.as_json,
+                     {{"do", "whatif"}, {"fail", json::value_from(options.hosts)}}, print_what_if,
+                     kAskPatience, [&](json::value& shown) { add_unprotected(options, shown); });
   });
 
   auto* timeline = app.add_subcommand("timeline", "One recovery, step by step; default: the last");
@@ -122,6 +135,7 @@ void add_config_commands(CLI::App& app, Options& options, int& exit_code) {
 void add_host_commands(CLI::App& app, const std::string& socket, int& exit_code) {
   auto* host = app.add_subcommand("host", "The hosts of the domain");
   host->require_subcommand(1);
+  add_host_admin_commands(*host, socket, exit_code);
   add_measure_watchdog(*host, exit_code);
   add_outlet_commands(*host, socket, exit_code);
 }

@@ -246,6 +246,17 @@ int maintain(const WordOptions& options) {
   const auto answer = ask(options.socket, request, kOperatorPatience);
   if (answer.exit_code != kDone) return fail(answer.exit_code, answer.error);
   warn_of_admission(answer.result);
+  const auto shown = on && !options.no_wait
+                         ? ask(options.socket, {{"do", "host-show"}, {"host", host}}, kAskPatience)
+                         : control::Answer{};
+  const auto state = field_text(shown.result, "state");
+  if (state == "dead" || state == "left" || state == "unknown") {
+    if (options.as_json)
+      std::cout << shown.result << "\n";
+    else
+      std::cout << "host " << host << " is " << state << ", and will come back in maintenance\n";
+    return kDone;
+  }
   if (on && !options.no_wait) return wait_until_left(options, host, answer.result);
   const auto behind = on ? std::optional(LeftBehind(options.socket, host)) : std::nullopt;
   if (options.as_json)

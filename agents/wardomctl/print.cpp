@@ -191,6 +191,10 @@ std::string print_what_if(const json::value& foreseen, const Paint& paint) {
                  "the domain is disarmed: nothing is restarted before `wardomctl arm`") + "\n";
   for (const auto& name : field_list(foreseen, "placed_by_pacemaker"))
     out += "guest " + scalar(name) + " is placed by Pacemaker\n";
+  const auto& unprotected = field_list(foreseen, "unprotected");
+  for (const auto& guest : unprotected)
+    out += paint(Colour::bad, "guest " + text(guest, {"name"}) + " on " + text(guest, {"host"}) +
+                                  " is not protected, and would stay down") + "\n";
   TextTable table({"GUEST", "FROM", "TO", "WHY", "NOT TO"});
   const auto& guests = field_list(foreseen, "guests");
   std::size_t unplaced = 0;
@@ -211,7 +215,8 @@ std::string print_what_if(const json::value& foreseen, const Paint& paint) {
   if (table.empty()) return out + "no guest that Wardom recovers is there\n";
   const auto total = std::to_string(guests.size());
   return out + table.print(paint) + "\n" +
-         (unplaced == 0 ? "all " + total + " would find a place\n"
+         (unplaced == 0 ? "all " + total + (unprotected.empty() ? "" : " protected guests") +
+                              " would find a place\n"
                         : paint(Colour::bad, std::to_string(unplaced) + " of " + total +
                                                  " would find no place") + "\n");
 }

@@ -17,17 +17,6 @@
 namespace wardom::ctl {
 namespace {
 
-void add_push_time(CLI::App& command, const std::string& name, Duration& target,
-                   const std::string& help) {
-  const auto take = [name, &target](const std::string& text) {
-    const auto time = parse_up_to_a_day(text);
-    if (!time) throw CLI::ValidationError(name, "give a time of up to a day, such as 90s or 30m");
-    target = *time;
-  };
-  command.add_option_function<std::string>(name, take, help + "; default: " + to_text(target))
-      ->type_name("TIME");
-}
-
 void record_push_step(const std::string& host, const std::string& detail,
                       const std::function<Result<void>()>& change) {
   audited("config-apply", host, detail, [&] {
@@ -65,10 +54,10 @@ void add_push_commands(CLI::App& config, int& exit_code) {
                     "Do not try the BMCs whose settings or password change");
   command->add_flag("--risk-quorum", options->risk_quorum,
                     "Restart hosts even if their quorum depends on Wardom's vote");
-  add_push_time(*command, "--wait", options->wait,
-                "Before each host, for recoveries and migrations to end");
-  add_push_time(*command, "--timeout", options->timeout,
-                "For a restarted host to be healthy, before it gets its old file again");
+  add_time_option(*command, "--wait", options->wait,
+                  "Before each host, for recoveries and migrations to end");
+  add_time_option(*command, "--timeout", options->timeout,
+                  "For a restarted host to be healthy, before it gets its old file again");
   remote::add_ssh_flags(*command, options->ssh);
   command->callback([options, command, &exit_code] {
     options->user = who();

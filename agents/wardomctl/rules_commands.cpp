@@ -57,6 +57,23 @@ int export_guests(const std::string& socket, const GuestChoice& choice) {
   return kDone;
 }
 
+std::string print_rules(const json::value& rules, const Paint& paint) {
+  TextTable table({"RULE", "GUESTS", "STATE"});
+  for (const auto& rule : rules.as_array()) {
+    std::vector<std::string> guests;
+    for (const auto& guest : field_list(rule, "guests"))
+      guests.push_back(field_text(guest, "name") + " (" + field_text(guest, "host", "off") + ")");
+    const auto by = field_text(rule, "apart_by");
+    const auto why = field_text(rule, "why");
+    table.add(
+        {{field_text(rule, "kind") + " " + field_text(rule, "name") +
+          (by.empty() ? "" : ", by " + by) + (rule.at("soft") == true ? ", soft" : "")},
+         {wardom::some_names(guests)},
+         why.empty() ? TextCell{"holds", Colour::good} : TextCell{"broken: " + why, Colour::bad}});
+  }
+  return table.empty() ? "no guest has a placement rule\n" : table.print(paint);
+}
+
 struct ApplyOptions {
   std::string file;
   bool dry_run{false};
@@ -138,6 +155,12 @@ int print_errors(const rules::Outcome& outcome) {
 
 void add_rules_commands(CLI::App& guest, const std::string& socket, int& exit_code) {
   const auto choice = std::make_shared<GuestChoice>();
+  auto* listed = guest.add_subcommand("rules", "The placement rules, and which are broken");
+  add_json_flag(*listed, choice->as_json);
+  listed->callback([choice, &socket, &exit_code] {
+    exit_code = show(socket, choice->as_json, {{"do", "guest-rules"}}, print_rules);
+  });
+
   auto* exports = guest.add_subcommand("export", "Print guests' rules as a file for `guest apply`");
   add_guest_choice(*exports, *choice, "Every protected guest; the default");
   exports->callback([choice, &socket, &exit_code] { exit_code = export_guests(socket, *choice); });

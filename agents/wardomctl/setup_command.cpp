@@ -21,6 +21,13 @@ void add_setup_answers(CLI::App& command, setup::Options& options) {
             flag, [&value](const std::string& typed) { value = typed; }, help)
         ->type_name(type);
   };
+  command
+      .add_option(
+          "--host", options.hosts,
+          "Where there is no corosync.conf yet: each host, with its address on both networks")
+      ->type_name("NAME=MGMT,STORAGE")
+      ->allow_extra_args(false);
+  add("--cluster", "NAME", options.cluster, "With --host: the cluster's name; default: wardom");
   add("--volume", "PATH", options.volume, "The state volume: an empty shared block device or file");
   command.add_option("--bmc", options.bmcs, "Each host's BMC: HOST=ADDRESS[,...], or none")
       ->type_name("BMCS")

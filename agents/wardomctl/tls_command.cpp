@@ -11,6 +11,7 @@
 #include "agents/wardomctl/audit_record.hpp"
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/json_text.hpp"
+#include "libha/base/json/lookup.hpp"
 #include "libha/features/migration/tls/setup_run.hpp"
 #include "libha/features/migration/tls/validity.hpp"
 
@@ -27,6 +28,7 @@ struct TlsOptions {
   int days{kDefaultCertificateDays};
   bool replace{false};
   bool disable{false};
+  bool if_due{false};
   std::vector<std::string> skip;
   bool as_json{false};
 };
@@ -136,6 +138,43 @@ int tls_setup(const std::string& socket, const TlsOptions& options) {
   return print_set_up(done.value(), options);
 }
 
+// For wardom-renew.timer, which runs on every host: the decider renews certificates that tls-setup
+// has made once a third of their lifetime is left, or 45 days. false: nothing is due.
+bool plan_renewal(const boost::json::value& status, TlsOptions& options) {
+  using json_lookup::value_at;
+  using std::chrono::days;
+  using std::chrono::milliseconds;
+  constexpr days kRenewWithin{45};
+  constexpr days kWithoutMissingHostsWithin{7};
+  if (value_at(status, "/migration_tls/by_setup") != true ||
+      value_at(status, "/decider") != value_at(status, "/self"))
+    return false;
+  const auto time_at = [](const boost::json::value& of, const char* pointer) {
+    const auto* ms = value_at(of, pointer).if_int64();
+    return milliseconds{ms == nullptr ? 0 : *ms};
+  };
+  auto left = milliseconds::max();
+  auto lifetime = milliseconds::zero();
+  for (const auto& host : json_lookup::list_at(status, "/migration_tls/hosts")) {
+    if (value_at(host, "/expires_ms").is_null()) continue;
+    left = std::min(left, time_at(host, "/expires_ms") - time_at(status, "/now_ms"));
+    lifetime = std::max(lifetime, time_at(host, "/expires_ms") - time_at(host, "/issued_ms"));
+  }
+  if (lifetime > lifetime.zero())
+    options.days = std::clamp(static_cast<int>((lifetime - tls::kBackdating) / days{1}), 1,
+                              kMaxCertificateDays);
+  for (const auto& host : field_list(status, "hosts"))
+    if (const auto state = field_text(host, "state");
+        left < kWithoutMissingHostsWithin && state != "alive" && state != "maintenance")
+      options.skip.push_back(field_text(host, "name"));
+  // As of a host that has missed a renewal.
+  const auto unusable = [](const boost::json::value& problem) {
+    return field_text(problem, "id") == "certificates-unusable";
+  };
+  return left <= std::min<milliseconds>(kRenewWithin, milliseconds{days{options.days}} / 3) ||
+         std::ranges::any_of(field_list(status, "problems"), unusable);
+}
+
 }  // namespace
 
 void add_tls_command(CLI::App& migration, const std::string& socket, int& exit_code) {
@@ -155,7 +194,20 @@ void add_tls_command(CLI::App& migration, const std::string& socket, int& exit_c
   setup->add_flag("--disable", options->disable, "Stop encrypting migrations, on all hosts")
       ->excludes(days)
       ->excludes(replace);
+  setup->add_flag("--if-due", options->if_due, "Only renew, and only if that is due; for a timer")
+      ->excludes(days)
+      ->excludes(replace)
+      ->excludes("--disable");
   setup->callback([options, setup, &socket, &exit_code] {
+    if (options->if_due) {
+      const auto status = ask(socket, {{"do", "status"}}, kAskPatience);
+      if (status.exit_code != kDone) exit_code = fail(status.exit_code, status.error);
+      if (status.exit_code != kDone) return;
+      if (!plan_renewal(status.result, *options)) {
+        std::cout << (options->as_json ? R"({"due":false})" : "no renewal is due here") << "\n";
+        return;
+      }
+    }
     exit_code = audited(*setup, [&] { return tls_setup(socket, *options); });
   });
 }

@@ -135,7 +135,8 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
     journal_.write(note, names);
     reports_->on_note(note, at, names);
     if (handlers_) handlers_->audit.on_note(note);
-    history::record_health(*loop_, note, at);
+    history::record_lasting(*loop_, note, at);
+    guests_.on_note(note, at);
   };
   events.step = [this](const wire::StepMessage& step) {
     timeline_.archive().add(step);

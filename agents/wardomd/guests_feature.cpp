@@ -3,10 +3,12 @@
 #include <utility>
 
 #include "libha/base/proc/abort_start.hpp"
+#include "libha/core/base/host_text.hpp"
 #include "libha/core/base/local_formats.hpp"
 #include "libha/features/guests/disks/disk_list.hpp"
 #include "libha/features/guests/probes/guest_findings.hpp"
 #include "libha/features/migration/image_check.hpp"
+#include "libha/features/timeline/history/observation.hpp"
 
 namespace wardom::daemon {
 
@@ -22,6 +24,8 @@ GuestsFeature::GuestsFeature(const Context& context)
                                });
                              },
                              context.is_input<core::GuestUp>()}),
+      hang_watch_(context.io, context.config.guests.failures, context.history_dir() / "screenshots",
+                  context.is_input<core::GuestProbed>()),
       protected_list_(context.options.protected_list, context.run_dir() / kListedInBoot,
                       needs_.site().shared_paths) {
   needs_.disk_copies().set_confirmer([this](HostId host, GuestId guest, const auto& done) {
@@ -44,9 +48,21 @@ void GuestsFeature::write_protected(const std::vector<GuestId>& guests) {
     context_.journal.write(core::Severity::error, *error);
 }
 
+void GuestsFeature::on_note(const core::Note& note, WallTime at) {
+  if (note.step != core::Step::hung) return;
+  const history::Subject subject{note.host, note.guest, note.recovery};
+  hang_watch_.keep_screenshot(*context_.hypervisor, note.guest, at, [this, subject](auto file) {
+    history::record(
+        *context_.loop, history::Observation::screenshot, subject, context_.loop->now().wall,
+        file ? "its screen is kept on " + core::host_text(subject.host) + " in " + file.value()
+             : "no picture of its screen was kept: " + file.error().message);
+  });
+}
+
 void GuestsFeature::every_second(const Geometry& geometry) {
   const auto& member = context_.member();
   up_watch_.look(member, read_clocks().at);
+  hang_watch_.every_second(*context_.hypervisor, member, read_clocks().at);
   disk_guard_.look(member);
   needs_.every_second(member, geometry, read_clocks().at);
   if (auto missing = disk_guard_.with_conflicts(needs_.missing()); missing != reported_missing_) {

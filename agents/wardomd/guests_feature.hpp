@@ -1,5 +1,5 @@
 // What wardomd keeps about guests beside the core: what they need of this host, whether they are
-// up, and the lists by which libvirt's hook guards them.
+// up or hang, and the lists by which libvirt's hook guards them.
 #pragma once
 
 #include <optional>
@@ -10,6 +10,7 @@
 #include "libha/adapters/host/files/protected_list.hpp"
 #include "libha/features/guests/probes/disk_guard.hpp"
 #include "libha/features/guests/probes/guest_needs.hpp"
+#include "libha/features/guests/probes/hang_watch.hpp"
 #include "libha/features/guests/probes/up_watch.hpp"
 #include "libha/features/guests/protection_requests.hpp"
 
@@ -23,6 +24,7 @@ class GuestsFeature {
   ConflictCheck conflict_check();
 
   void write_protected(const std::vector<GuestId>& guests);
+  void on_note(const core::Note& note, WallTime at);
   void every_second(const Geometry& geometry);
   void add_problems(std::vector<core::Problem>& problems);
 
@@ -32,6 +34,7 @@ class GuestsFeature {
   DiskGuard disk_guard_;
   std::optional<std::vector<std::string>> reported_missing_;
   UpWatch up_watch_;
+  HangWatch hang_watch_;
   ProtectedList protected_list_;
 };
 

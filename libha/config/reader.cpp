@@ -306,6 +306,16 @@ class Reader {
       s.report(*within, "restarts_within",
                "is " + to_text(policy.steady) + "; give a time from " + to_text(core::kSteadyMin) +
                    " to " + to_text(core::kSteadyMax));
+    const auto hang_time = [&](const char* key, Duration& time, Duration least) {
+      const auto* given = s.get(key);
+      s.duration(key, time);
+      if (time < least || time > core::kHangTimeMax)
+        s.report(*given, key,
+                 "is " + to_text(time) + "; give a time from " + to_text(least) + " to " +
+                     to_text(core::kHangTimeMax));
+    };
+    hang_time("hang_after", policy.hang_after, core::kHangAfterMin);
+    hang_time("hang_grace", policy.hang_grace, core::kHangAfterMin);
   }
 
   void read_isolation(Section s) {

@@ -22,6 +22,7 @@
 #include "libha/features/guests/definition_exchange.hpp"
 #include "libha/features/guests/guest_names.hpp"
 #include "libha/features/guests/guest_router.hpp"
+#include "libha/features/guests/rule_status.hpp"
 #include "libha/features/guests/rules_plan.hpp"
 #include "libha/features/health/health_intake.hpp"
 #include "libha/features/health/health_views.hpp"
@@ -109,6 +110,9 @@ void view_of_guest(const CommandHandlers& handlers, const json::object& request,
   if (!any_kind || member_called(sight, name) == nullptr)
     if (const auto more = ambiguity(sight, name, recorded_as(sight, name)); !more.empty())
       return answer(control::reply_error(kUsage, more));
+  if (any_kind && member_called(sight, name) == nullptr && recorded_as(sight, name).empty() &&
+      !has_read_all(sight.loop.member()))
+    return answer(not_yet());
   view<render>(handlers, request, answer);
 }
 
@@ -295,6 +299,10 @@ constexpr auto kCommands = std::to_array<Command>({
     {"whatif", kViewer, kReads, if_served<&CommandHandlers::what_if, &WhatIfDesk::ask>},
     {"arm", kAdmin, kChanges, for_hosts<&HostRequests::arm>},
     {"disarm", kAdmin, kChanges, for_hosts<&HostRequests::disarm>},
+    {"domain-shutdown", kAdmin, kChanges, for_hosts<&HostRequests::shut_down_domain>},
+    routed(
+        {"domain-stop-guests", kAdmin, kChanges, action<&Requests::guests, &GuestRequests::park>},
+        &GuestRouter::to_host),
 
     // Views that are polled.
     {"domain", kViewer, kReads, live_view<&LiveViews::domain>},
@@ -308,6 +316,7 @@ constexpr auto kCommands = std::to_array<Command>({
     {"host-confirm-dead", kAdmin, kChanges, for_hosts<&HostRequests::confirm_dead>},
     {"host-trust-bmc", kAdmin, kChanges, for_hosts<&HostRequests::trust_bmc>},
     {"host-fence", kRoot, kChanges, for_hosts<&HostRequests::fence>},
+    {"host-power", kAdmin, kChanges, for_hosts<&HostRequests::power>},
     {"host-maintenance", kOperator, kChanges, for_hosts<&HostRequests::maintain>},
 
     // Health.
@@ -333,6 +342,7 @@ constexpr auto kCommands = std::to_array<Command>({
     {"guest-list", kViewer, kReads, view<guest_list_view>},
     {"guest-show", kViewer, kReads, view_of_guest<guest_show_view>},
     {"guest-export", kViewer, kReads, view_of_all_guests<export_rules>},
+    {"guest-rules", kViewer, kReads, view_of_all_guests<rule_list>},
     {"guest-plan", kViewer, kReads, view_of_all_guests<plan_rules>},
     {"guest-here", kViewer, kReads, view<guest_here_view>},
     between_hosts({"guest-find", kRoot, kReads, view<find_guests>}),

@@ -43,6 +43,7 @@ struct GuestState {
   bool in_post_copy{false};  // its post-copy job has switched, and is not over; at both hosts
   // For the switch of a migration, or since libvirt could not resume it.
   bool paused_by_libvirt{false};
+  bool asleep{false};  // paused, since it has suspended itself to RAM
 };
 
 // Lifecycle change, or the result of the resynchronisation after a (re)connect.

@@ -79,6 +79,7 @@ core::GuestSeen seen_of(const port::GuestState& state) {
   seen.process = state.process;
   seen.in_post_copy = state.in_post_copy;
   seen.paused_by_libvirt = state.paused_by_libvirt;
+  seen.asleep = state.asleep;
   return seen;
 }
 

@@ -308,6 +308,31 @@ std::vector<CededGuest> read_ceded(Reader& in) {
   return list;
 }
 
+// Level 3.
+void write_planned_work(Writer& out, const Decision& decision) {
+  if (decision.disarmed) {
+    out.u16(static_cast<std::uint16_t>(decision.disarmed->boots.size()));
+    for (const auto& boot : decision.disarmed->boots) {
+      out.u16(boot.host.value);
+      out.u64(boot.number);
+    }
+  }
+  out.u16(static_cast<std::uint16_t>(decision.maintenances.size()));
+  for (const auto& one : decision.maintenances) {
+    out.u16(one.host.value);
+    write(out, one.maintenance);
+  }
+}
+
+void read_planned_work(Reader& in, Decision& decision) {
+  if (decision.disarmed) {
+    decision.disarmed->boots.resize(in.count16(kMaxDomainHosts, 2 + 8));
+    for (auto& boot : decision.disarmed->boots) boot = {HostId{in.u16()}, in.u64()};
+  }
+  decision.maintenances.resize(in.count16(kMaxDomainHosts, 2 + 1 + 1 + 8 + 1));
+  for (auto& one : decision.maintenances) one = {HostId{in.u16()}, read_maintenance(in)};
+}
+
 std::string too_many(const char* what, std::size_t count, std::size_t limit) {
   return "decision: " + std::to_string(count) + " " + what + "; the limit is " +
          std::to_string(limit);
@@ -351,6 +376,9 @@ Result<Bytes> encode_decision(const Decision& decision, std::size_t capacity) {
     return failure(too_many("guests without a place", decision.seeks.size(), kMaxSought));
   if (decision.bids.size() > kMaxBids)
     return failure(too_many("bids", decision.bids.size(), kMaxBids));
+  if (decision.maintenances.size() > kMaxDomainHosts ||
+      (decision.disarmed && decision.disarmed->boots.size() > kMaxDomainHosts))
+    return failure("decision: a maintenance or a shutdown of more hosts than a domain has");
   Writer out;
   out.u64(decision.version.value);
   out.u16(decision.domain.value);
@@ -371,6 +399,7 @@ Result<Bytes> encode_decision(const Decision& decision, std::size_t capacity) {
   write(out, decision.seeks);
   write(out, decision.bids);
   if (decision.level >= kSecondLevel) write_links(out, decision.assignments);
+  if (decision.level >= kThirdLevel) write_planned_work(out, decision);
   if (decision.level >= kSecondLevel) {
     Writer ruling;
     write_health_ruling(ruling, decision.health);
@@ -416,6 +445,7 @@ Result<Decision> decode_decision(View payload, Level level) {
   decision.seeks = read_sought(in);
   decision.bids = read_bids(in);
   if (level >= kSecondLevel) read_links(in, decision.assignments);
+  if (level >= kThirdLevel) read_planned_work(in, decision);
   if (level >= kSecondLevel) decision.balance = read_recorded_moves(in);
   if (level >= kSecondLevel) decision.health = read_health_ruling(in);
   if (!in.complete()) return failure("decision: malformed");

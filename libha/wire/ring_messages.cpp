@@ -40,6 +40,12 @@ Bytes body(const StepMessage& step) {
   return out.take();
 }
 
+Level level_of(const core::OperatorAsk& ask) {
+  if (ask.change.needs_third_level() || ask.wish > core::Wish::clear_health) return kThirdLevel;
+  const bool second = ask.change.needs_second_level() || ask.wish == core::Wish::clear_health;
+  return second ? kSecondLevel : kFirstLevel;
+}
+
 Bytes body(const core::OperatorAsk& ask) {
   Writer out;
   out.u16(ask.from.value);
@@ -51,8 +57,12 @@ Bytes body(const core::OperatorAsk& ask) {
   out.text8(cut(ask.by, kMaxOperatorBytes));
   if (ask.wish == core::Wish::set_guest) {
     out.bits(ask.guest);
-    out.u16(static_cast<std::uint16_t>(ask.change.named.to_ulong()));
-    write(out, ask.change.to, ask.change.needs_second_level() ? kSecondLevel : kFirstLevel);
+    const auto named = static_cast<std::uint32_t>(ask.change.named.to_ulong());
+    if (level_of(ask) >= kThirdLevel)
+      out.u32(named);
+    else
+      out.u16(static_cast<std::uint16_t>(named));
+    write(out, ask.change.to, level_of(ask));
   }
   return out.take();
 }
@@ -158,8 +168,8 @@ MessageKind kind_of(const core::PleaseAssign& please) {
 }
 MessageKind kind_of(const StepMessage&) { return kStepKind; }
 MessageKind kind_of(const core::OperatorAsk& ask) {
-  const bool second = ask.change.needs_second_level() || ask.wish == core::Wish::clear_health;
-  return second ? kSecondOperatorAskKind : kOperatorAskKind;
+  if (level_of(ask) == kThirdLevel) return kThirdOperatorAskKind;
+  return level_of(ask) == kSecondLevel ? kSecondOperatorAskKind : kOperatorAskKind;
 }
 MessageKind kind_of(const core::OperatorAnswer&) { return kOperatorAnswerKind; }
 MessageKind kind_of(const KeyWord&) { return kKeyWordKind; }
@@ -210,7 +220,7 @@ core::OperatorAsk read_ask(Reader& in, MessageKind kind) {
   core::OperatorAsk ask;
   ask.from = HostId{in.u16()};
   ask.request = Ticket{in.u64()};
-  ask.wish = in.enumeration(core::Wish::clear_health);
+  ask.wish = in.enumeration(core::Wish::power_on);
   ask.host = HostId{in.u16()};
   ask.incarnation = in.incarnation();
   const auto time = in.u64();
@@ -219,7 +229,7 @@ core::OperatorAsk read_ask(Reader& in, MessageKind kind) {
   ask.by = in.text8(kMaxOperatorBytes);
   if (ask.wish == core::Wish::set_guest) {
     ask.guest = GuestId{in.bits()};
-    const auto named = in.u16();
+    const std::uint32_t named = kind == kThirdOperatorAskKind ? in.u32() : in.u16();
     if (named >> core::GuestChange::kParts != 0) in.fail();
     ask.change.named = named;
     ask.change.to = read_wishes(in, first_level_of_kind(kind));
@@ -340,7 +350,9 @@ Result<RingMessage> decode_ring_message(const Key& key, View sealed) {
     message = read_balance_advice(in);
   else if (opened.value().kind == kStepKind)
     message = read_step(in);
-  else if (opened.value().kind == kOperatorAskKind || opened.value().kind == kSecondOperatorAskKind)
+  else if (opened.value().kind == kOperatorAskKind ||
+           opened.value().kind == kSecondOperatorAskKind ||
+           opened.value().kind == kThirdOperatorAskKind)
     message = read_ask(in, opened.value().kind);
   else if (opened.value().kind == kOperatorAnswerKind)
     message = read_operator_answer(in);

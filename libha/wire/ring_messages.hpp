@@ -37,6 +37,8 @@ inline constexpr MessageKind kHostDemandKind{32};
 inline constexpr MessageKind kBalanceAdviceKind{33};
 // From format level 3 on.
 inline constexpr MessageKind kHostReportWithIdsKind{34};
+// An OperatorAsk with a command or a rule of this level.
+inline constexpr MessageKind kThirdOperatorAskKind{35};
 inline constexpr std::size_t kMaxStepNameBytes = 32;
 inline constexpr std::size_t kMaxStepTextBytes = 500;
 inline constexpr std::size_t kMaxAnswerBytes = 500;

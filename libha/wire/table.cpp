@@ -133,25 +133,6 @@ std::vector<GuestFinding> read_findings(Reader& in) {
   return findings;
 }
 
-void write(Writer& out, const std::optional<Maintenance>& maintenance) {
-  out.flag(maintenance.has_value());
-  if (!maintenance) return;
-  out.flag(maintenance->on);
-  out.flag(maintenance->restart);
-  out.i64(maintenance->since.ms);
-  out.text8(std::string_view(maintenance->by).substr(0, kMaxOperatorBytes));
-}
-
-std::optional<Maintenance> read_maintenance(Reader& in) {
-  if (!in.flag()) return std::nullopt;
-  Maintenance maintenance;
-  maintenance.on = in.flag();
-  maintenance.restart = in.flag();
-  maintenance.since = WallTime{in.i64()};
-  maintenance.by = in.text8(kMaxOperatorBytes);
-  return maintenance;
-}
-
 // Empty: the guest may be recorded.
 std::string fault_of(const GuestEntry& g) {
   if (g.guest.is_zero()) return "has no UUID";
@@ -223,13 +204,19 @@ Result<Bytes> pack_table(ZSTD_CCtx* packer, const HostTable& table,
     return failure("host table: more than " + std::to_string(kMaxMissing) +
                    " missing things, or one whose name exceeds 255 bytes");
   write_words(plain, table.missing);
-  write(plain, table.maintenance);
+  plain.flag(table.maintenance.has_value());
+  if (table.maintenance) write(plain, *table.maintenance);
   if (level >= kSecondLevel)
     for (const auto rate : table.link_mib) plain.u32(rate);
   if (level >= kSecondLevel) write_abandoned_moves(plain, abandoned);
   if (level >= kSecondLevel) write_health_record(plain, health);
   if (table.findings.size() > kMaxGuestFindings) return failure("host table: too many findings");
   if (level >= kThirdLevel) write(plain, table.findings);
+  if (table.silences.size() > kMaxSilences) return failure("host table: too many silent guests");
+  if (level >= kThirdLevel) {
+    plain.u16(static_cast<std::uint16_t>(table.silences.size()));
+    for (const auto since : table.silences) plain.i64(since.ms);
+  }
   if (plain.size() > kMaxTableBytes)
     return failure("host table: " + text_of(plain.size()) + " unpacked; the limit is " +
                    text_of(kMaxTableBytes));
@@ -281,12 +268,14 @@ Result<HostTable> TablePacker::decode(View payload, Level level) {
     table.guests.push_back(read_guest(in, level));
   table.offers = read_words(in, kMaxOffers, kMaxOfferBytes);
   table.missing = read_words(in, kMaxMissing, kMaxOfferBytes);
-  table.maintenance = read_maintenance(in);
+  if (in.flag()) table.maintenance = read_maintenance(in);
   if (level >= kSecondLevel)
     for (auto& rate : table.link_mib) rate = in.u32();
   if (level >= kSecondLevel) table.abandoned_moves = read_abandoned_moves(in);
   if (level >= kSecondLevel) table.health = read_health_record(in);
   if (level >= kThirdLevel) table.findings = read_findings(in);
+  if (level >= kThirdLevel) table.silences.resize(in.count16(kMaxSilences, 8));
+  for (auto& since : table.silences) since = WallTime{in.i64()};
   if (!in.complete()) return failure("host table: malformed");
   return table;
 }

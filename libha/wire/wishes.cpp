@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "libha/core/base/second_level.hpp"
+#include "libha/core/base/third_level.hpp"
 #include "libha/core/model/migration.hpp"
 
 namespace wardom::wire {
@@ -46,6 +47,24 @@ MigrationSettings read_migration(Reader& in) {
   return settings;
 }
 
+void write_sign(Writer& out, const UpWhen& when) {
+  out.u8(static_cast<std::uint8_t>(when.sign));
+  out.u16(when.number);
+  out.text8(when.address);
+}
+UpWhen read_sign(Reader& in) {
+  UpWhen when;
+  when.sign = in.enumeration(UpSign::port);
+  when.number = in.u16();
+  when.address = in.text8(kMaxAddressBytes);
+  return when;
+}
+
+bool is_valid(const HangRule& rule) {
+  return rule.alive_when.sign != UpSign::lasts && rule.response != FailureResponse::resume &&
+         rule.alive_when.address.size() <= kMaxAddressBytes;
+}
+
 }  // namespace
 
 void write_words(Writer& out, const std::vector<std::string>& words) {
@@ -75,11 +94,15 @@ void write(Writer& out, const GuestWishes& wishes, Level level) {
   write_words(out, wishes.rules.labels);
   out.u16(static_cast<std::uint16_t>(wishes.after.size()));
   for (const auto& guest : wishes.after) out.bits(guest);
-  out.u8(static_cast<std::uint8_t>(wishes.up_when.sign));
-  out.u16(wishes.up_when.number);
-  out.text8(wishes.up_when.address);
+  write_sign(out, wishes.up_when);
   if (level >= kSecondLevel) write_migration(out, wishes.migration);
   if (level >= kSecondLevel) out.flag(wishes.pinned);
+  if (level < kThirdLevel) return;
+  out.flag(wishes.rules.apart_soft);
+  out.text8(wishes.rules.apart_by);
+  out.text8(wishes.rules.together);
+  write_sign(out, wishes.hang.alive_when);
+  out.u8(static_cast<std::uint8_t>(wishes.hang.response));
 }
 
 GuestWishes read_wishes(Reader& in, Level level) {
@@ -95,12 +118,33 @@ GuestWishes read_wishes(Reader& in, Level level) {
   wishes.rules.labels = read_words(in, kMaxRuleWords, kMaxWordBytes);
   wishes.after.resize(in.count16(kMaxAfter, kGuestIdBytes));
   for (auto& guest : wishes.after) guest = GuestId{in.bits()};
-  wishes.up_when.sign = in.enumeration(UpSign::port);
-  wishes.up_when.number = in.u16();
-  wishes.up_when.address = in.text8(kMaxAddressBytes);
+  wishes.up_when = read_sign(in);
   if (level >= kSecondLevel) wishes.migration = read_migration(in);
   if (level >= kSecondLevel) wishes.pinned = in.flag();
+  if (level < kThirdLevel) return wishes;
+  wishes.rules.apart_soft = in.flag();
+  wishes.rules.apart_by = in.text8(kMaxWordBytes);
+  wishes.rules.together = in.text8(kMaxWordBytes);
+  wishes.hang.alive_when = read_sign(in);
+  wishes.hang.response = in.enumeration(FailureResponse::elsewhere);
+  if (!is_valid(wishes.hang)) in.fail();
   return wishes;
+}
+
+void write(Writer& out, const Maintenance& maintenance) {
+  out.flag(maintenance.on);
+  out.flag(maintenance.restart);
+  out.i64(maintenance.since.ms);
+  out.text8(std::string_view(maintenance.by).substr(0, kMaxOperatorBytes));
+}
+
+Maintenance read_maintenance(Reader& in) {
+  Maintenance maintenance;
+  maintenance.on = in.flag();
+  maintenance.restart = in.flag();
+  maintenance.since = WallTime{in.i64()};
+  maintenance.by = in.text8(kMaxOperatorBytes);
+  return maintenance;
 }
 
 std::string fault_of(const GuestWishes& wishes) {
@@ -110,11 +154,13 @@ std::string fault_of(const GuestWishes& wishes) {
   if (rules.prefer.size() > kMaxDomainHosts || rules.avoid.size() > kMaxDomainHosts)
     return "prefers or avoids more than 128 hosts";
   if (!within(rules.apart, kMaxRuleWords, kMaxWordBytes) ||
-      !within(rules.labels, kMaxRuleWords, kMaxWordBytes))
+      !within(rules.labels, kMaxRuleWords, kMaxWordBytes) ||
+      std::max(rules.apart_by.size(), rules.together.size()) > kMaxWordBytes)
     return "has more than 16 groups or labels, or one of more than 64 bytes";
   if (wishes.after.size() > kMaxAfter) return "starts after more than 16 guests";
   if (wishes.up_when.address.size() > kMaxAddressBytes) return "is up by no IP address";
   if (!within_limits(wishes.migration)) return "has a pause budget outside 10 ms to 60 s";
+  if (!is_valid(wishes.hang)) return "has a rule for hangs that makes no sense";
   return {};
 }
 

@@ -1,5 +1,5 @@
-// What an operator has said of a guest, as it stands in host tables, in decisions and in requests
-// that go over the ring.
+// What an operator has said of a guest or a host, as it stands in host tables, in decisions and in
+// requests that go over the ring.
 #pragma once
 
 #include <string>
@@ -18,6 +18,9 @@ void write(Writer& out, const GuestWishes& wishes, Level level);
 GuestWishes read_wishes(Reader& in, Level level);
 // Which limit they exceed, as the rest of a sentence; empty: none.
 std::string fault_of(const GuestWishes& wishes);
+
+void write(Writer& out, const Maintenance& maintenance);
+Maintenance read_maintenance(Reader& in);
 
 // Lists of short words, of which needs and offers are made too.
 void write_words(Writer& out, const std::vector<std::string>& words);

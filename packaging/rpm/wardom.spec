@@ -180,7 +180,9 @@ fi
 %{_unitdir}/wardomd.service
 %{_unitdir}/wardom-health.service
 %{_unitdir}/wardom-qdevice-unit.*
+%{_unitdir}/wardom-renew.*
 %{_unitdir}/wardom-retrain.*
+%{_unitdir}/wardom-update.service
 %{_unitdir}/wardom-volume.socket
 %{_unitdir}/wardom-volume@.service
 %{_sysusersdir}/wardom.conf

@@ -11,13 +11,14 @@ import json
 import os
 import shutil
 import signal
+import socket
 import socketserver
 import subprocess
 import threading
 import time
 from pathlib import Path
 
-from .layout import HOST_LAB_DIR, VOLUME_PATH
+from .layout import HOST_LAB_DIR, VOLUME_PATH, WATCHDOG_SOCKET
 from .run import CLEAN_ENV, put_ahead
 
 RESTART_S = 0.3
@@ -25,6 +26,8 @@ STOP_LIMIT_S = 10.0
 # As systemd's After=: a service starts when what it follows is ready, or has had this long.
 AFTER_LIMIT_S = 5.0
 PROBE_S = 0.02
+STOP_ORDER = ("pacemaker", "health", "wardomd", "keeper", "libvirtd", "corosync")
+UPDATE_MARK = Path("/var/lib/wardom/update.resume")  # the condition of wardom-update.service
 
 
 def mounted(path: str) -> bool:
@@ -172,12 +175,28 @@ class Supervisor:
             self.services[name].start()
             if name == "wardomd":  # its unit's Wants=
                 self.services["keeper"].start()
+        if UPDATE_MARK.exists():
+            Service("update", ["wardomctl", "host", "update", "--resume"], ["wardomd"], False, {},
+                    0).start()
+
+    def shut_down(self, how: str) -> None:
+        """As `systemctl reboot` or `poweroff`. The watchdog's process switches the power."""
+        Path("/run/systemd/system").mkdir(parents=True, exist_ok=True)
+        Path("/run/nologin").touch()
+        for name in STOP_ORDER:
+            if name in self.services:
+                self.services[name].stop()
+        with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as power:
+            power.sendto(how.encode(), str(HOST_LAB_DIR / WATCHDOG_SOCKET))
 
     def request(self, asked: dict) -> dict:
         """Carry out one request; errors become {"error": text}."""
         verb = asked.get("verb")
         if verb == "status":
             return {name: service.describe() for name, service in self.services.items()}
+        if verb in ("reboot", "poweroff"):
+            threading.Thread(target=self.shut_down, args=(verb,)).start()
+            return {}
         service = self.services.get(asked.get("service", ""))
         if service is None:
             raise ValueError(f"this host has no service {asked.get('service')!r}, only "

@@ -11,6 +11,7 @@ import json
 import socket
 import sys
 import time
+from pathlib import Path
 from typing import Any
 
 from .layout import HOST_LAB_DIR
@@ -112,7 +113,8 @@ def main(argv: list[str]) -> int:
     parser.add_argument("-p", "--property", action="append", default=[])
     parser.add_argument("verb", choices=(
         "start", "stop", "restart", "try-restart", "enable", "disable", "is-active", "is-enabled",
-        "status", "show", "is-system-running", "daemon-reload", "reset-failed"))
+        "status", "show", "is-system-running", "daemon-reload", "reset-failed", "reboot",
+        "poweroff"))
     parser.add_argument("units", nargs="*")
     options = parser.parse_intermixed_args(argv)
     units = [unit.removesuffix(".service") for unit in options.units]
@@ -120,7 +122,11 @@ def main(argv: list[str]) -> int:
         if options.verb in ("is-active", "is-enabled", "status", "show"):
             return report(options.verb, units, options)
         if options.verb == "is-system-running":
-            print("running")
+            stops = Path("/run/nologin").exists()
+            print("stopping" if stops else "running")
+            return FAILED if stops else 0
+        if options.verb in ("reboot", "poweroff"):
+            supervise(options.verb)
         elif options.verb not in ("daemon-reload", "reset-failed"):  # it keeps neither state
             for unit in units:
                 change(options.verb, unit, options)

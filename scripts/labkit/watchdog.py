@@ -52,6 +52,9 @@ class Watchdog:
             self.due = time.monotonic() + self.timeout_s
         elif words == ["disarm"]:
             self.due = None
+        elif words in (["reboot"], ["poweroff"]):  # the last step of the host's own shutdown
+            button = "watchdog" if words == ["reboot"] else "cut"
+            threading.Thread(target=hosts.chassis, args=(self.lab, self.host, button)).start()
 
     def current_boot(self) -> str:
         try:

@@ -157,6 +157,42 @@ def migrate(cluster: Cluster) -> None:
                 f"the migration has ended as {migration}")
 
 
+def update(cluster: Cluster) -> cases.Times:
+    """Both hosts reboot, the one where the command is typed last, while g2 runs."""
+    first = cluster.hosts[0]
+    first.run("wardomctl guest stop g1 --force")  # it cannot migrate
+    # libvirt logs each start of a QEMU, and one that receives a migration has -incoming.
+    cold_starts = ("log=/var/log/libvirt/qemu/g2.log; "
+                   "echo $(( $(grep -c ': starting up' $log) - $(grep -c '^-incoming' $log) ))")
+    starts = [host.run(cold_starts) for host in cluster.hosts]
+    home = next(host for host in cluster.hosts if "g2" in host.run("virsh list --name").split())
+    boots, since = [host.boots() for host in cluster.hosts], first.run("date +%s").strip()
+    boot_id, began = first.boot_id(), time.monotonic()
+    done = first.attempt("wardomctl host update --all --reboot --ssh-timeout 60 "
+                         "--run 'touch /root/updated'", timeout_s=1800)
+    print(done.stdout + done.stderr, flush=True)
+    require(f"{first}: rebooting" in done.stderr, "the update has not come to its own host")
+    first.wait_for_boot(boot_id)
+
+    def has_ended() -> bool:
+        shown = json.loads(first.run("wardomctl host update --status --json"))
+        require(shown["error"] is None, f"the update has stopped: {shown['error']}")
+        return bool(shown["complete"])
+
+    wait_for("the update has ended", has_ended, 900)
+    times = {"host update --all --reboot": time.monotonic() - began}
+    require([host.boots() - 1 for host in cluster.hosts] == boots, "a host has not booted once")
+    require([host.run(cold_starts) for host in cluster.hosts] == starts, "g2 was restarted")
+    require("g2" in home.run("virsh list --name").split(), f"g2 is not back on {home}")
+    for host in cluster.hosts:
+        host.run("test -e /root/updated && systemctl is-active wardom-renew.timer")
+        incidents = json.loads(host.run("wardomctl timeline --list --json"))
+        causes = {one["cause"] for one in incidents if one["first_sign"] >= int(since) * 1000}
+        require(causes <= {"planned-reboot"}, f"{host} has recorded {causes}")
+    first.run("systemctl start wardom-renew.service")
+    return times
+
+
 def require_audit(host: Machine) -> None:
     def has(**wanted: str) -> bool:
         entries = json.loads(host.run("wardomctl audit --limit 1000 --json"))["entries"]
@@ -204,4 +240,4 @@ def run(cluster: Cluster, package: Path) -> cases.Times:
     console = console_beside(package)
     assert console
     require_console(first, console)
-    return times
+    return times | update(cluster)

@@ -111,5 +111,25 @@ class Needs(ScenarioCase):
         self.assertEqual(self.await_recovery("n1", 90), {"g1": "n3"})
 
 
+class LostNetwork(ScenarioCase):
+    up_words = ("--hosts", "3", "--guests", "1")
+
+    def test_a_guest_leaves_a_host_whose_bridge_has_lost_its_link(self):
+        for host in self.cluster.host_names:
+            self.cluster.must(host, "sh", "-c", BRIDGE)
+        self.cluster.ctl("n1", "guest", "stop", "g1", "--force")
+        self.cluster.must("n1", "virsh", "attach-interface", "g1", "bridge", "br0", "--config")
+        self.cluster.ctl("n1", "guest", "start", "g1", "--on", "n1")
+        boot = eventually("g1 has booted", lambda: (one := self.cluster.truth()["g1"])["counting"]
+                          and one["boot"])
+        for host in ("n1", "n2"):
+            self.cluster.must(host, "ip", "link", "set", "sw0", "down")
+        eventually("g1 is on n3", lambda: self.cluster.truth()["g1"]["running_on"] == ["n3"], 180,
+                   self.cluster.picture)
+        self.assertEqual(self.cluster.truth()["g1"]["boot"], boot)
+        eventually("`why` says why", lambda: "network" in self.cluster.must(
+            "n2", "wardomctl", "why", "g1"))
+
+
 if __name__ == "__main__":
     unittest.main()

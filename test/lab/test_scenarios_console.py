@@ -28,6 +28,9 @@ const observer = new MutationObserver(() => {
 });
 observer.observe(document.body, {subtree: true, childList: true, characterData: true});"""
 # libvirt allows no slash in a name.
+CUT_OFF = """return [...document.querySelectorAll(".wd-table")]
+    .filter((one) => one.scrollWidth > one.clientWidth)
+    .map((one) => one.querySelector("table").ariaLabel)"""
 ODD_GUEST = """=<img id="planted" src=x>, 'g' & "h\""""
 # wardomd quotes an unknown name in its reason.
 ODD_REASON = """=1+1, <b id="planted">"why" isn't</b>"""
@@ -218,6 +221,7 @@ class Pages(ConsoleCase):
                      stdin=xml.replace("<name>g1<", f"<name>{escape(ODD_GUEST)}<"))
         cluster.must("n3", "virsh", "start", "--domain", ODD_GUEST)
         cluster.must("n3", "wardomctl", "guest", "protect", ODD_GUEST)
+        cluster.must("n1", "wardomctl", "guest", "set", "g1", "--avoid", "n3")
         cluster.lab("ail", "n2", "markup")
         cluster.lab("cut", "n3")
 
@@ -235,6 +239,8 @@ class Pages(ConsoleCase):
     def test_every_page_is_accessible_and_keeps_text_as_text(self) -> None:
         self.make_history()
         browser = self.browser
+        browser.width = 1200
+        browser.resize(900)
         self.log_in("admin1", "/")
         reason = self.send({"do": "guest-set", "guest": "g1", "avoid": [ODD_REASON]})["error"]
         self.assertIn('<b id=', reason)
@@ -248,11 +254,13 @@ class Pages(ConsoleCase):
                 browser.wait_text(text)
             self.assertEqual(browser.script("return document.querySelectorAll('#planted')"), [])
             faults.extend(f"{place}, {fault}" for fault in self.violations())
+            faults.extend(f"{place}: {table} is cut off" for table in browser.script(CUT_OFF))
 
         for page, heading, *texts in (
                 ("/site", "Site", hardware.MARKUP_NAME),
                 ("/domain", "Domain d1", ODD_GUEST),
                 (f"/host?name={owner}", f"Host {owner}", ODD_GUEST),
+                ("/rules", "Rules", "avoid"),
                 ("/recovery", "Recovery", ODD_GUEST),
                 (f"/whatif?fail={owner}", "What if", ODD_GUEST),
                 ("/migrations", "Migrations", ODD_GUEST),

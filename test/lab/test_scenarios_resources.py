@@ -79,7 +79,7 @@ exit 1
 """
 
 
-class GuestResources(ScenarioCase):
+class ResourceCase(ScenarioCase):
     up_words = ("--hosts", "3", "--guests", "2", "--profile", "default", "--pacemaker")
 
     def setUp(self) -> None:
@@ -145,6 +145,8 @@ class GuestResources(ScenarioCase):
                           lambda: self.where(guest) if self.where(guest) in hosts else None,
                           LIMIT_S, self.explain)
 
+
+class GuestResources(ResourceCase):
     def test_moved_by_pacemaker(self) -> None:
         first = self.manage("g1")
         target = self.cluster.others(first)[0]

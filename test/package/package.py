@@ -38,6 +38,9 @@ INSTALLED = {
     "usr/libexec/wardom/wardom-qdevice-unit": 0o755,
     "usr/lib/systemd/system/wardom-qdevice-unit.path": 0o644,
     "usr/lib/systemd/system/wardom-qdevice-unit.service": 0o644,
+    "usr/lib/systemd/system/wardom-renew.service": 0o644,
+    "usr/lib/systemd/system/wardom-renew.timer": 0o644,
+    "usr/lib/systemd/system/wardom-update.service": 0o644,
     "usr/lib/systemd/system/wardom-volume.socket": 0o644,
     "usr/lib/systemd/system/wardom-volume@.service": 0o644,
     "usr/lib/sysusers.d/wardom.conf": 0o644,
@@ -193,8 +196,9 @@ class Package(unittest.TestCase):
     def test_units_are_sound(self) -> None:
         with scratch.Machine(systemd=False) as machine:
             machine.install(self.package)
-            paths = [f"/usr/lib/systemd/system/{name}" for name in (*UNITS, "wardom-retrain.service")]
-            paths.append("/usr/lib/systemd/system/wardom-volume@.service")
+            paths = [f"/usr/lib/systemd/system/{name}" for name in (
+                *UNITS, "wardom-retrain.service", "wardom-volume@.service", "wardom-update.service",
+                "wardom-renew.service", "wardom-renew.timer")]
             said = machine.run("systemd-analyze", "verify", "--recursive-errors=no", "--man=no",
                                *paths, "/usr/lib/systemd/system/wardom-volume.socket", code=None)
             # Of systemd 254; what older ones do without it stands in the unit.

@@ -9,3 +9,8 @@ add_executable(unit-rules admin/rules_apply.cpp)
 target_link_libraries(unit-rules PRIVATE wardom_rules wardom_catch_main)
 add_test(NAME unit.rules COMMAND unit-rules)
 set_tests_properties(unit.rules PROPERTIES LABELS "unit;fast" TIMEOUT 120)
+
+add_executable(unit-host-admin admin/host_admin.cpp)
+target_link_libraries(unit-host-admin PRIVATE wardom_host_admin wardom_catch_main)
+add_test(NAME unit.host_admin COMMAND unit-host-admin)
+set_tests_properties(unit.host_admin PROPERTIES LABELS "unit;fast" TIMEOUT 60)

@@ -54,7 +54,7 @@ def module_bytes(path: Path) -> bytes:
     return lzma.decompress(path.read_bytes()) if path.suffix == ".xz" else path.read_bytes()
 
 
-def modules_in_order(root: Path) -> list[Path]:
+def modules_in_order(root: Path, wanted: tuple[str, ...] = MODULES) -> list[Path]:
     """The wanted modules with all that they depend on, dependencies first."""
     known = {path.name.split(".")[0].replace("-", "_"): path for path in root.rglob("*.ko*")}
     ordered: list[Path] = []
@@ -69,7 +69,7 @@ def modules_in_order(root: Path) -> list[Path]:
                 add(below.replace("-", "_"))
         ordered.append(path)
 
-    for name in MODULES:
+    for name in wanted:
         add(name)
     return ordered
 

@@ -10,6 +10,7 @@ import { HealthPage } from "./pages/health";
 import { HostPage } from "./pages/host";
 import { MigrationsPage } from "./pages/migrations";
 import { RecoveryPage } from "./pages/recovery";
+import { RulesPage } from "./pages/rules";
 import { SitePage } from "./pages/site";
 import { WhatIfPage } from "./pages/whatif";
 import { closeDialog, Dialogs } from "./parts/action";
@@ -25,6 +26,7 @@ const PAGES: { name: PageName; Content: ComponentType; label?: string; under?: P
   { name: "domain", Content: DomainPage, label: "Domain" },
   { name: "host", Content: HostPage, under: "domain" },
   { name: "guest", Content: GuestPage, under: "domain" },
+  { name: "rules", Content: RulesPage, label: "Rules" },
   { name: "recovery", Content: RecoveryPage, label: "Recovery" },
   { name: "whatif", Content: WhatIfPage, label: "What if" },
   { name: "migrations", Content: MigrationsPage, label: "Migrations" },

@@ -6,7 +6,7 @@ const before = formOf({
   name: "web", uuid: "", since_ms: 0, reason: "", failures: 0, home: null, disks_on: null, waived: [], priority: 5,
   prefer: ["n1", "n2"], avoid: [], apart: ["a", "b"], labels: [], after: ["db"], up_when: "30s", isolation: "kill",
   isolation_from: "wardom.toml", on_crash: "restart", on_io_error: "resume", on_shutdown: "leave", max_pause_ms: null,
-  post_copy: null, pinned: false,
+  post_copy: null, pinned: false, soft: false, apart_by: null, together: "shop", alive_when: "none", on_hang: "restart",
 });
 const sent = (edits: Partial<RuleForm>) => changesOf(before, { ...before, ...edits }).map(({ rule, to }) => [rule, to]);
 
@@ -16,6 +16,7 @@ test("another spelling or order is no change", () => {
 
 test("only what was changed is sent, and an emptied rule is taken back", () => {
   assert.deepEqual(sent({ priority: "-7", apart: "", after: [], up_when: "" }), [["priority", -7], ["apart", []], ["after", []], ["up_when", "started"]]);
+  assert.deepEqual(sent({ together: " ", alive_when: "" }), [["together", "none"]]);
   assert.deepEqual(sent({ isolation: "kill", pinned: true }), [["isolation", "kill"], ["pinned", true]]);
 });
 

@@ -14,6 +14,7 @@
 #include "libha/adapters/libvirt/definition_reader.hpp"
 #include "libha/adapters/libvirt/dump_watch.hpp"
 #include "libha/adapters/libvirt/guest_calls.hpp"
+#include "libha/adapters/libvirt/life_signs.hpp"
 #include "libha/adapters/libvirt/limits.hpp"
 #include "libha/adapters/libvirt/migration_calls.hpp"
 #include "libha/adapters/libvirt/migrations.hpp"
@@ -82,8 +83,8 @@ class LibvirtHypervisor::Impl : public std::enable_shared_from_this<Impl> {
   void start(Ticket ticket, const GuestId& guest, std::string xml);
   void submit_killable(Act act, Ticket ticket, const GuestId& guest,
                        std::function<ActDone(virConnectPtr)> call);
-  void ask_agent(GuestId guest, std::function<void(bool)> answer);
-  void count_disk_requests(GuestId guest, RequestCount answer);
+  // `call` is given nullptr if there is no connection. Calls of one lane wait for one another.
+  void in_lane(const std::string& lane, std::function<void(virConnectPtr)> call);
   void kill(Ticket ticket, const GuestId& guest);
   Migrations& migrations() { return *migrations_; }
   DefinitionReader& reader() { return *reader_; }
@@ -394,6 +395,7 @@ void LibvirtHypervisor::Impl::apply(const Early& event) {
   state.cause = meaning->cause;
   state.in_post_copy = meaning->in_post_copy;
   state.paused_by_libvirt = meaning->paused_by_libvirt;
+  state.asleep = meaning->asleep;
   // A guest without a definition is gone when it stops.
   const bool gone = state.state == RunState::shut_off && !state.persistent;
   if (gone) state.state = RunState::absent;
@@ -596,22 +598,14 @@ void LibvirtHypervisor::Impl::submit_killable(Act act, Ticket ticket, const Gues
          });
 }
 
-// One after another, beside the other calls: nothing else waits for agents that do not answer.
-void LibvirtHypervisor::Impl::ask_agent(GuestId guest, std::function<void(bool)> answer) {
-  const auto session = current();
-  const bool taken = pool_->add("agents", [session, guest, answer](bool stopping) {
-    answer(!stopping && session && agent_answers(session->calls(), guest));
+// Agents that do not answer, and QEMUs that hang in their storage, hold up one thread for each
+// lane.
+void LibvirtHypervisor::Impl::in_lane(const std::string& lane,
+                                      std::function<void(virConnectPtr)> call) {
+  const bool taken = pool_->add(lane, [session = current(), call](bool stopping) {
+    call(stopping || !session ? nullptr : session->calls());
   });
-  if (!taken) answer(false);
-}
-
-// Likewise: QEMUs that hang in their storage hold up one thread in all.
-void LibvirtHypervisor::Impl::count_disk_requests(GuestId guest, RequestCount answer) {
-  const auto session = current();
-  const bool taken = pool_->add("disk requests", [session, guest, answer](bool stopping) {
-    answer(stopping || !session ? std::nullopt : disk_requests(session->calls(), guest));
-  });
-  if (!taken) answer(std::nullopt);
+  if (!taken) call(nullptr);
 }
 
 void LibvirtHypervisor::Impl::kill(Ticket ticket, const GuestId& guest) {
@@ -742,10 +736,27 @@ void LibvirtHypervisor::resume(Ticket ticket, GuestId guest) {
                          [guest](virConnectPtr conn) { return resume_guest(conn, guest); });
 }
 void LibvirtHypervisor::ask_agent(GuestId guest, std::function<void(bool)> answer) {
-  impl_->ask_agent(guest, std::move(answer));
+  impl_->in_lane("agents", [guest, answer = std::move(answer)](virConnectPtr conn) {
+    answer(conn != nullptr && agent_answers(conn, guest));
+  });
 }
 void LibvirtHypervisor::count_disk_requests(GuestId guest, RequestCount answer) {
-  impl_->count_disk_requests(guest, std::move(answer));
+  impl_->in_lane("disk requests", [guest, answer = std::move(answer)](virConnectPtr conn) {
+    answer(conn == nullptr ? std::nullopt : disk_requests(conn, guest));
+  });
+}
+void LibvirtHypervisor::read_life_signs(GuestId guest, std::function<void(LifeReading)> answer) {
+  impl_->in_lane("life signs", [guest, answer = std::move(answer)](virConnectPtr conn) {
+    answer(conn == nullptr ? LifeReading{} : libvirt::read_life_signs(conn, guest));
+  });
+}
+void LibvirtHypervisor::save_screenshot(GuestId guest, std::string stem,
+                                        std::function<void(Result<std::string>)> answer) {
+  impl_->in_lane("screenshots",
+                 [guest, stem = std::move(stem), answer = std::move(answer)](virConnectPtr conn) {
+                   if (conn == nullptr) return answer(failure("libvirt does not answer"));
+                   answer(libvirt::save_screenshot(conn, guest, stem));
+                 });
 }
 std::map<GuestId, std::vector<Finding>> LibvirtHypervisor::findings() const {
   return impl_->findings();

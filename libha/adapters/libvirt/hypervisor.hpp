@@ -36,8 +36,10 @@
 #include <string>
 #include <vector>
 
+#include "libha/adapters/libvirt/life_reading.hpp"
 #include "libha/adapters/libvirt/migrations.hpp"
 #include "libha/adapters/libvirt/running_disks.hpp"
+#include "libha/core/base/result.hpp"
 #include "libha/port/hypervisor.hpp"
 
 namespace wardom::libvirt {
@@ -90,6 +92,10 @@ class LibvirtHypervisor final : public port::Hypervisor {
   // How many disk requests the running guest has completed; nullopt: unknown. `answer` as above.
   using RequestCount = std::function<void(std::optional<std::uint64_t>)>;
   void count_disk_requests(GuestId guest, RequestCount answer);
+  // life_signs.hpp. `answer` as above.
+  void read_life_signs(GuestId guest, std::function<void(LifeReading)> answer);
+  void save_screenshot(GuestId guest, std::string stem,
+                       std::function<void(Result<std::string>)> answer);
   // Where a guest differs from what is reported of it, or dumps core; of protected guests and
   // others.
   std::map<GuestId, std::vector<Finding>> findings() const;

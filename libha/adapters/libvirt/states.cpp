@@ -51,7 +51,7 @@ StateAndCause from_state(int state, int reason) {
                   reason == VIR_DOMAIN_RUNNING_POSTCOPY_FAILED};
     case VIR_DOMAIN_BLOCKED: return {RunState::running, StopCause::none};
     case VIR_DOMAIN_PAUSED: return paused(reason);
-    case VIR_DOMAIN_PMSUSPENDED: return {RunState::paused, StopCause::none};
+    case VIR_DOMAIN_PMSUSPENDED: return {.state = RunState::paused, .asleep = true};
     case VIR_DOMAIN_SHUTDOWN: return {RunState::in_shutdown, StopCause::none};
     case VIR_DOMAIN_SHUTOFF: return {RunState::shut_off, shut_off_cause(reason)};
     case VIR_DOMAIN_CRASHED: return {RunState::crashed, StopCause::crashed};
@@ -115,7 +115,7 @@ std::optional<StateAndCause> LifecycleTable::on_event(const GuestId& guest, int 
       return paused(detail == VIR_DOMAIN_EVENT_SUSPENDED_IOERROR    ? VIR_DOMAIN_PAUSED_IOERROR
                     : detail == VIR_DOMAIN_EVENT_SUSPENDED_WATCHDOG ? VIR_DOMAIN_PAUSED_WATCHDOG
                                                                     : VIR_DOMAIN_PAUSED_UNKNOWN);
-    case VIR_DOMAIN_EVENT_PMSUSPENDED: return StateAndCause{RunState::paused, StopCause::none};
+    case VIR_DOMAIN_EVENT_PMSUSPENDED: return from_state(VIR_DOMAIN_PMSUSPENDED, 0);
     case VIR_DOMAIN_EVENT_SHUTDOWN:
       shutdown_detail_[guest] = detail;
       return StateAndCause{RunState::in_shutdown, StopCause::none};

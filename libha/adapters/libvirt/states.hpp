@@ -13,6 +13,7 @@ struct StateAndCause {
   port::StopCause cause{port::StopCause::none};
   bool in_post_copy{false};
   bool paused_by_libvirt{false};
+  bool asleep{false};
   friend bool operator==(const StateAndCause&, const StateAndCause&) = default;
 };
 

@@ -1,4 +1,5 @@
 // The hosts' BMCs: that they answer, and that each is its host's own.
+#include <algorithm>
 #include <cstring>
 
 #include "libha/admin/doctor/checks.hpp"
@@ -43,6 +44,20 @@ void judge_probe(const BmcProbe& probe, CheckResult& result) {
   }
 }
 
+// wardomd's sessions outlast a change of the password. Its next login would not.
+void judge_new_login(const BmcProbe& probe, const DaemonView& daemon, CheckResult& result) {
+  const auto host =
+      std::ranges::find_if(daemon.hosts, [&](const auto& one) { return one.name == probe.host; });
+  // What wardomd cannot read either is among its own problems.
+  if (host == daemon.hosts.end() || host->power.empty() || probe.ran.start_error != 0) return;
+  const bool reads = probe.ran.code == kAgentSaysOn || probe.ran.code == kAgentSaysOff;
+  if (reads && probe.ran.said.find(kNotByBmc) == std::string::npos) return;
+  result.fail(probe.host,
+              "its BMC answers wardomd, but a new login fails: " +
+                  (probe.ran.code ? reason_in(probe.ran.said) : "no answer in time"),
+              "if its password has changed, see \"Change the BMCs' password\" in hosts.md");
+}
+
 }  // namespace
 
 CheckResult judge_bmcs(const Setup& setup, const DaemonView& daemon,
@@ -61,6 +76,7 @@ CheckResult judge_bmcs(const Setup& setup, const DaemonView& daemon,
     return result;
   }
   result.summary = "wardomd reports no BMC as silent, lying or another machine's";
+  for (const auto& probe : probes) judge_new_login(probe, daemon, result);
   // Only the decider is sure to poll them all.
   if (daemon.decider != daemon.self) return result;
   std::vector<std::string> unread;

@@ -58,9 +58,9 @@ class Examination {
       return judge_watchdog(wanted, probe_watchdog(wanted), volume_.leased);
     });
     check_with_setup("bmc", [&](const Setup& setup) {
-      if (daemon_.answers()) return judge_bmcs(setup, daemon_, {});
-      if (!config_.root) return needs_root();
-      return judge_bmcs(setup, daemon_, probe_bmcs(setup, request_.config_file, timeout));
+      if (!config_.root) return daemon_.answers() ? judge_bmcs(setup, daemon_, {}) : needs_root();
+      return judge_bmcs(setup, daemon_,
+                        probe_bmcs(setup, request_.config_file, timeout, daemon_.answers()));
     });
     check("libvirt", [&] {
       const auto migration = config_.self == nullptr ? std::nullopt : setup().config.migration;

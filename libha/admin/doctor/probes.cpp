@@ -146,9 +146,14 @@ Result<corosync_conf::NodeList> probe_corosync_conf() {
 }
 
 std::vector<BmcProbe> probe_bmcs(const Setup& setup, const std::string& config_file,
-                                 Timeout timeout) {
+                                 Timeout timeout, bool only_next) {
   auto hosts = setup.peers();
   std::erase_if(hosts, [](const HostConfig* host) { return !host->bmc; });
+  if (only_next && !hosts.empty()) {
+    const auto next = std::ranges::find_if(
+        hosts, [&](const HostConfig* host) { return host->id > setup.self.id; });
+    hosts = {next == hosts.end() ? hosts.front() : *next};
+  }
   return in_parallel(hosts, [&](const HostConfig* host) {
     // With no wardomd at its socket, the agent goes by the BMC alone.
     return BmcProbe{host->name,

@@ -21,9 +21,10 @@ OwnLinks probe_links(const HostConfig& self);
 // `with_health`: also its links and its quorum.
 RingFacts probe_ring(Timeout timeout, bool with_health);
 Result<corosync_conf::NodeList> probe_corosync_conf();
-// Opens one session with the BMC of each other host.
+// Opens one session with the BMC of each other host; or only with that of the next one, so that
+// the doctors of all hosts try each BMC once.
 std::vector<BmcProbe> probe_bmcs(const Setup& setup, const std::string& config_file,
-                                 Timeout timeout);
+                                 Timeout timeout, bool only_next);
 // Never opens the device.
 WatchdogFacts probe_watchdog(const Config::Watchdog& wanted);
 HookFacts probe_hook();

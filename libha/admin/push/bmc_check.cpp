@@ -75,7 +75,8 @@ void judge_bmc(const Config& config, const HostConfig& host, bool runs,
     return plan.notes.push_back(bmc + " cannot be read: " + reading.error);
   if (!reading.error.empty())
     return plan.refusals.push_back(bmc + " cannot be read: " + reading.error +
-                                   "; correct its settings or the password file" + unchecked);
+                                   "; correct its settings or the password file, which " +
+                                   "--replace-files brings from the pushing host" + unchecked);
   const auto guid = parse_bits(reading.guid).value_or(Bits128{});
   if (host.bmc->guid) identities.set_configured(host.id, *host.bmc->guid);
   identities.set_reported(host.id, guid);

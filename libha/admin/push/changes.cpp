@@ -46,14 +46,14 @@ void judge_address(const HostConfig& before, const HostConfig& after, bool is_se
   if ((mgmt && storage) || (!plan.changing_link.empty() && plan.changing_link != link)) {
     plan.refusals.emplace_back(
         "addresses change on both networks, which would isolate a host; push one network at a "
-        "time: see \"Change a host's address\" in operations.md");
+        "time: see \"Change a host's address\" in hosts.md");
     return;
   }
   plan.changing_link = link;
   if (!is_self) return;
   plan.readdressed = true;
   plan.notes.emplace_back(
-      "corosync.conf needs the new address too: see \"Change a host's address\" in operations.md");
+      "corosync.conf needs the new address too: see \"Change a host's address\" in hosts.md");
 }
 
 }  // namespace
@@ -82,7 +82,7 @@ void judge_keeper_change(const Config& before, const Config& after, bool has_wat
   if (has_watchdog && other_device)
     plan.refusals.emplace_back(
         "watchdog.device changes while the old one may be armed, which could reset the host; see "
-        "\"Change the watchdog\" in operations.md");
+        "\"Change the watchdog\" in hosts.md");
   else if (wanted.device && !wanted.lab && (other_device || old.timeout != wanted.timeout))
     plan.notes.emplace_back(
         "the new watchdog settings give no lease until `wardomctl host measure-watchdog` has "

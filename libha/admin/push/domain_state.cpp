@@ -166,7 +166,7 @@ std::vector<std::string> membership_refusals(const Json& status, const Config& a
         .append(after.find_host(name) == nullptr ? " is removed" : " gets another id")
         .append(", but still ")
         .append(still)
-        .append("; first follow \"Remove a host\" in operations.md");
+        .append("; first follow \"Remove a host\" in hosts.md");
   }
   return refusals;
 }

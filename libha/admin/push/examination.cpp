@@ -146,7 +146,7 @@ class Examination {
       const bool differs = content_of(file.path) != file.content;
       if (!path_exists(file.path) || (differs && !is_key && request_.payload.replace_files))
         plan_.writes.push_back(file.path);
-      else if (differs && !is_key)
+      else if (differs && !is_key && kept_files_.insert(file.path).second)
         plan_.notes.push_back(
             file.path + " differs from the pushing host's, and stays; --replace-files replaces it");
     }
@@ -284,8 +284,11 @@ class Examination {
     if (request_.apply || !request_.payload.check_bmcs || !plan_.faults.empty() ||
         !plan_.refusals.empty())
       return;
-    const auto hosts = bmcs_to_read(before ? &*before : nullptr, config_, self_,
-                                    request_.exceptions, changed_files(kDaemonUnit));
+    // A password that stays beside another one on the pushing host may be out of date.
+    auto in_doubt = changed_files(kDaemonUnit);
+    in_doubt.insert(kept_files_.begin(), kept_files_.end());
+    const auto hosts =
+        bmcs_to_read(before ? &*before : nullptr, config_, self_, request_.exceptions, in_doubt);
     try_bmcs(request_, config_, hosts, plan_);
   }
 
@@ -294,6 +297,7 @@ class Examination {
   const HostConfig& self_;
   HostPlan plan_;
   std::optional<Config> keepers_config_;
+  std::set<std::string> kept_files_;  // that differ from the pushing host's
 };
 
 }  // namespace

@@ -116,7 +116,7 @@ void judge_by_records(const Config& before, const Config& after, const HostConfi
           .append(after.find_host(old->name) == nullptr ? " is removed" : " gets another id")
           .append(", but by the state volume it ")
           .append(why)
-          .append("; start wardomd, and follow \"Remove a host\" in operations.md");
+          .append("; start wardomd, and follow \"Remove a host\" in hosts.md");
     } else if (old != nullptr && host != nullptr && host->domain == self.domain &&
                old->domain != host->domain) {
       plan.refusals.push_back("host " + host->name +

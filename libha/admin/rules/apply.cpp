@@ -5,6 +5,7 @@
 #include <chrono>
 #include <map>
 #include <mutex>
+#include <set>
 #include <thread>
 #include <utility>
 
@@ -103,7 +104,7 @@ Outcome check_protections(const Ask& ask, const std::vector<GuestChange>& change
   return outcome;
 }
 
-// wardomd checks `apart` and `after` against the other guests as they are at that moment. What both
+// wardomd checks groups and `after` against the other guests as they are at that moment. What both
 // sides have in common is valid beside any mix of the two.
 json::object common_ground(json::object rules, const json::object& other) {
   for (const char* key : {"apart", "after"}) {
@@ -113,6 +114,9 @@ json::object common_ground(json::object rules, const json::object& other) {
       if (std::ranges::count(theirs, name) > 0) common.push_back(name);
     rules[key] = std::move(common);
   }
+  for (const char* key : {"together", "apart_by"})
+    if (rules.contains(key) && text_of(rules, key) != text_of(other, key)) rules[key] = "none";
+  if (flag_of(other, "soft")) rules["soft"] = true;
   return rules;
 }
 
@@ -151,10 +155,15 @@ class Applier {
         await(accepted, [&](const GuestChange& guest) { return accepted_.at(&guest)(guest); });
     Guests known;
     Requests requests;
+    // A protection whose answer was lost, or came too late, may have landed all the same.
+    std::set<std::string> protected_now;
+    const auto listed = ask_({{"do", "guest-list"}});
+    for (const auto& guest : list_at(listed.result, ""))
+      protected_now.insert(text_at(guest, "/uuid"));
     for (const auto& guest : changes_)
       if (!guest.protects)
         known.push_back(&guest);
-      else if (accepted_.contains(&guest))
+      else if (accepted_.contains(&guest) || protected_now.contains(guest.uuid))
         requests.emplace_back(&guest, request_for("guest-unprotect", guest));
     // Directly at first, so that a guest that was never touched gets no request.
     auto restored = reach(known, rules_before, false);

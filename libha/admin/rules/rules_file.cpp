@@ -17,8 +17,9 @@ void read_rules(Section& section, boost::json::object& rules) {
   if (const auto number =
           section.number(section.get("priority"), "priority", -kMaxPriority, kMaxPriority))
     rules["priority"] = *number;
-  for (const char* key : {"isolation", "on_crash", "on_io_error", "on_shutdown", "up_when",
-                          "max_pause", "post_copy"}) {
+  for (const char* key :
+       {"isolation", "on_crash", "on_io_error", "on_shutdown", "up_when", "max_pause", "post_copy",
+        "apart_by", "together", "alive_when", "on_hang"}) {
     const auto* node = section.get(key);
     if (node != nullptr && node->is_boolean() && std::string_view(key) == "post_copy") {
       rules[key] = node->as_boolean()->get() ? "on" : "off";
@@ -33,7 +34,8 @@ void read_rules(Section& section, boost::json::object& rules) {
     if (section.strings(key, [&](const auto&, const auto& name) { names.emplace_back(name); }))
       rules[key] = std::move(names);
   }
-  if (const auto pinned = section.flag("pinned")) rules["pinned"] = *pinned;
+  for (const char* key : {"pinned", "soft"})
+    if (const auto set = section.flag(key)) rules[key] = *set;
 }
 
 ListedGuest read_guest(const toml::table& table, toml_text::Problems& problems) {

@@ -10,6 +10,8 @@ namespace wardom::setup {
 using Given = std::optional<std::string>;
 
 struct Options {
+  std::vector<std::string> hosts{};  // "NAME=MGMT,STORAGE", for a new corosync.conf
+  Given cluster{};
   Given volume{};
   std::vector<std::string> bmcs{};  // "HOST=ADDRESS" or "none"
   Given bmc_protocol{};

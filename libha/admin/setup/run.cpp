@@ -11,7 +11,9 @@
 #include "libha/adapters/cluster/corosync_conf/device_file.hpp"
 #include "libha/admin/setup/conclusion.hpp"
 #include "libha/admin/setup/execution.hpp"
+#include "libha/admin/setup/host/files.hpp"
 #include "libha/admin/setup/interruption.hpp"
+#include "libha/admin/setup/new_ring.hpp"
 #include "libha/admin/setup/ssh_hosts.hpp"
 #include "libha/config/rollout_lock.hpp"
 #include "libha/core/base/check.hpp"
@@ -31,13 +33,35 @@ Bits128 random_bits() {
   return bits;
 }
 
-Outcome<Ring> own_ring() {
+// Corosync wants at least 128 bytes.
+std::string random_ring_key() {
+  std::string key;
+  while (key.size() < 256) key += to_hex(random_bits());
+  return key;
+}
+
+Outcome<Ring> own_ring(const Options& options) {
   if (::geteuid() != 0) return stop(kRefused, "setup needs root; run it with sudo");
-  const auto text = corosync_conf::read_text(corosync_conf::kCorosyncConf);
-  if (!text) return stop(kUsage, text.error().message + "; install and configure corosync first");
+  const std::string path = corosync_conf::kCorosyncConf;
+  auto text = read_as(path, FileKind::plain);
+  if (!text) return stop(kUsage, text.error().message);
+  const bool has_none = is_unconfigured(text.value());
+  if (has_none && options.hosts.empty())
+    return stop(kUsage, path +
+                            (text.value().empty() ? " is missing" : " has fewer than two nodes") +
+                            "; name each host with --host NAME=MGMT,STORAGE, and setup writes it");
+  if (!options.hosts.empty()) {
+    const auto made = new_corosync_conf(options);
+    if (!made) return stop(kUsage, made.error().message);
+    const auto bare = corosync_conf::without_device(text.value());
+    if (has_none)
+      text = made;
+    else if (!bare || bare.value() != made.value())
+      return stop(kUsage, path + " lists hosts already; leave out --host, and setup takes those");
+  }
   auto ring = ring_of(text.value());
   if (ring) return std::move(ring).value();
-  return stop(kUsage, std::string(corosync_conf::kCorosyncConf) + ": " + ring.error().message);
+  return stop(kUsage, path + ": " + ring.error().message);
 }
 
 // An interruption also ends ssh, and what fails then says nothing about the hosts.
@@ -95,7 +119,14 @@ class SetupRun {
     }
     out_ << "Examining " << joined(names) << " ...\n" << std::flush;
     hosts_.connect();
-    auto cluster = cluster_of(ring_, hosts_.ask<HostFacts>(calls));
+    auto facts = hosts_.ask<HostFacts>(calls);
+    if (!options_.hosts.empty()) {
+      const auto keys = hosts_.ask_all<FileContents>(
+          "files", boost::json::value_from(FileKinds{{kRingKeyFile, FileKind::plain}}));
+      if (!keys) return refusal({keys.error().message});
+      ring_step_ = adopt_ring(ring_, keys.value(), random_ring_key(), facts);
+    }
+    auto cluster = cluster_of(ring_, facts);
     if (!cluster) return cluster.as_failure();
     cluster_ = std::move(cluster).value();
     return success();
@@ -114,6 +145,7 @@ class SetupRun {
                           to_hex(random_bits()) + to_hex(random_bits()) + "\n");
     if (!plan) return plan.as_failure();
     plan_ = std::move(plan).value();
+    if (!ring_step_.calls.empty()) plan_.steps.insert(plan_.steps.begin(), ring_step_);
     return success();
   }
 
@@ -190,13 +222,14 @@ class SetupRun {
   std::ostream& out_;
   Cluster cluster_;
   Goal goal_;
+  Step ring_step_;
   Plan plan_;
 };
 
 }  // namespace
 
 int run_setup(const Options& options, const remote::Options& ssh, const Record& record) {
-  const auto ring = own_ring();
+  const auto ring = own_ring(options);
   if (!ring) return report_stop(ring.error());
   proc::Descriptor lock;
   if (!options.dry_run) {

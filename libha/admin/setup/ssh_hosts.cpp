@@ -31,14 +31,18 @@ std::vector<Result<boost::json::value>> SshHosts::call(const std::vector<Call>& 
 }
 
 Result<boost::json::value> SshHosts::call_one(const Call& call) {
-  const auto& host = hosts_[call.host];
   if (!connected_[call.host]) return failure(connected_[call.host].error().message);
+  return call_host(transport_, hosts_[call.host], call);
+}
+
+Result<boost::json::value> call_host(remote::Transport& transport, const remote::Host& host,
+                                     const Call& call) {
   const auto fault = [&](const std::string& what) {
     return failure("host " + host.name + ": " + what);
   };
   const boost::json::object message{{"action", call.action}, {"request", call.request}};
   const auto answer =
-      remote::request_step(transport_, host,
+      remote::request_step(transport, host,
                            {{host.local ? own_program() : "wardomctl", kHostCommand},
                             boost::json::serialize(message),
                             call.timeout},

@@ -9,6 +9,10 @@
 
 namespace wardom::setup {
 
+// One call, whatever its `host` says.
+Result<boost::json::value> call_host(remote::Transport& transport, const remote::Host& host,
+                                     const Call& call);
+
 class SshHosts final : public Hosts {
  public:
   SshHosts(const Ring& ring, const remote::Options& options);

@@ -96,7 +96,7 @@ std::vector<std::string> hosts_left_behind(const Config& config, const HostConfi
         .append(why)
         .append(", but wardom.toml ")
         .append(how)
-        .append("; put its entry back, and follow \"Remove a host\" in operations.md");
+        .append("; put its entry back, and follow \"Remove a host\" in hosts.md");
   }
   return refusals;
 }

@@ -121,7 +121,7 @@ class Restarts {
  private:
   bool meets_group(Index guest, Index host) const {
     const auto& groups = layout_.guest(guest).groups;
-    if (groups.empty()) return false;
+    if (groups.empty() || layout_.guest(guest).seeker().rules.apart_soft) return false;
     if (layout_.meets_group(guest, host)) return true;
     layout_.spend(placed_.size());
     return std::ranges::any_of(placed_, [&](const auto& other) {

@@ -155,6 +155,31 @@ bool Layout::has_memory_for(const Guest& guest, const Host& host) const {
   return take(guest);
 }
 
+std::size_t Layout::companions_on(Index guest, Index host) const {
+  return static_cast<std::size_t>(
+      std::ranges::count(guests_[guest].seeker().companions, hosts_[host].id(), &Peer::host));
+}
+
+// Zones and companions are known as the round began, so one guest of such a group migrates in it. A
+// guest with companions only joins more of them.
+bool Layout::suits_groups(Index guest, Index host) const {
+  const auto& one = guests_[guest];
+  const auto& rules = one.seeker().rules;
+  if (rules.apart_by.empty() && one.seeker().companions.empty()) return true;
+  const auto is_peer = [&](Index other) {
+    const auto& theirs = guests_[other].seeker().rules;
+    return (!rules.together.empty() && theirs.together == rules.together) ||
+           (!rules.apart_by.empty() &&
+            std::ranges::find_first_of(rules.apart, theirs.apart) != rules.apart.end());
+  };
+  spend(hosts_.size());
+  const auto gets_peer = [&](const Host& any) { return std::ranges::any_of(any.arrived, is_peer); };
+  return std::ranges::none_of(hosts_, gets_peer) &&
+         !zone_clash(one.seeker(), hosts_[host].scene->candidate) &&
+         (one.seeker().companions.empty() ||
+          companions_on(guest, host) > companions_on(guest, one.host));
+}
+
 bool Layout::fits(Index guest, Index host) const {
   const auto& one = guests_[guest];
   const auto& to = hosts_[host];
@@ -163,7 +188,7 @@ bool Layout::fits(Index guest, Index host) const {
   };
   return to.open && host != one.host && !meets_group(guest, host) &&
          std::ranges::none_of(to.departed, of_its_group) && has_memory_for(one, to) &&
-         allowed(guest, host);
+         allowed(guest, host) && suits_groups(guest, host);
 }
 
 void Layout::count(Index guest, Index host, int sign) {

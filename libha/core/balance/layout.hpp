@@ -65,6 +65,8 @@ class Layout {
   bool allowed(Index guest, Index host) const;
   // A host other than its own has a guest of one of its groups.
   bool meets_group(Index guest, Index host) const;
+  // How many of its companions (GuestRules::together) the host had when the round began.
+  std::size_t companions_on(Index guest, Index host) const;
   // The memory that is left for guests.
   std::uint64_t room(Index host, Margin margin = Margin::none) const;
   // The host can take the guest whether or not those that are to leave it do.
@@ -87,6 +89,7 @@ class Layout {
   void add_guests();
   void number_groups();
   void count(Index guest, Index host, int sign);
+  bool suits_groups(Index guest, Index host) const;
   bool has_memory_for(const Guest& guest, const Host& host) const;
 
   const BalanceScene& scene_;

@@ -34,6 +34,17 @@ std::optional<std::uint32_t> crowded_group(const Layout& layout, Index guest) {
   return std::nullopt;
 }
 
+// What is wrong with its zone, or with where its companions are; empty: nothing.
+std::string peer_breach(const Layout& layout, Index guest) {
+  const auto& one = layout.guest(guest);
+  const auto& host = layout.host(one.host);
+  if (const auto clash = zone_clash(one.seeker(), host.scene->candidate))
+    return name_of(host) + " " + to_text(*clash, one.seeker());
+  if (layout.companions_on(guest, one.host) < one.seeker().companions.size())
+    return "it is to be with the other guests of group " + one.seeker().rules.together;
+  return {};
+}
+
 // What is wrong with its host; empty: nothing.
 std::string breach(const Layout& layout, Index guest) {
   const auto& one = layout.guest(guest);
@@ -42,7 +53,7 @@ std::string breach(const Layout& layout, Index guest) {
   if (const auto group = crowded_group(layout, guest))
     return name_of(host) + " has " + std::to_string(layout.members(*group, one.host)) +
            " guests of group " + layout.group_name(*group) + ", which are to be apart";
-  return {};
+  return peer_breach(layout, guest);
 }
 
 // Of guests that are to be apart, one that must leave anyway goes first, and the last to go is one
@@ -53,7 +64,7 @@ std::vector<Index> offenders(const Draft& draft) {
   for (Index guest = 0; guest < layout.guests().size(); ++guest) {
     const auto& one = layout.guest(guest);
     const bool must_leave = ruled_out(layout, guest, one.host).has_value();
-    if (must_leave || crowded_group(layout, guest))
+    if (must_leave || crowded_group(layout, guest) || !peer_breach(layout, guest).empty())
       ranked.emplace_back(!must_leave, draft.prefers(guest, one.host), one.mib, guest);
   }
   std::ranges::sort(ranked);
@@ -104,7 +115,11 @@ bool make_way(Draft& draft, Index guest, Index host) {
 void make_way_for_one(Draft& draft, const std::vector<Index>& guests) {
   const auto& layout = draft.layout();
   for (const Index guest : guests) {
-    if (!draft.movable(guest) || layout.guest(guest).huge) continue;
+    const auto& one = layout.guest(guest);
+    // Others make way only where follows() can tell that it helps, and only for a hard rule.
+    if (!draft.movable(guest) || one.huge || one.seeker().rules.apart_soft ||
+        !one.seeker().companions.empty())
+      continue;
     for (Index host = 0; host < layout.hosts().size() && !draft.done(); ++host)
       if (host != layout.guest(guest).host && layout.host(host).open &&
           layout.allowed(guest, host) && make_way(draft, guest, host))
@@ -261,7 +276,8 @@ void name_conflicts(Draft& draft) {
       if (const auto why = hindrance(draft, guest); why != Hindrance::passing)
         conflict = conflict_of(layout, {guest}, breach(layout, guest) + ", but " + remedy(why));
     } else if (const auto group = crowded_group(layout, guest)) {
-      if (groups.insert(*group).second) conflict = group_conflict(draft, guest, *group);
+      if (!layout.guest(guest).seeker().rules.apart_soft && groups.insert(*group).second)
+        conflict = group_conflict(draft, guest, *group);
     } else {
       conflict = preference_conflict(draft, guest);
     }

@@ -205,6 +205,7 @@ BalanceScene BalanceSurvey::scene(Instant now) const {
     const auto& entry = *newest->entry;
     if (entry.phase != GuestPhase::holding || entry.wanted != Wanted::running) continue;
     SceneGuest one{seeker_of(entry, entry), newest->host};
+    capacity_.groups().introduce(one.seeker, capacity_.settings().labels);
     one.movable = why_it_stays(entry) == nullptr && !entry.hand_over && facts.standing.empty();
     if (const auto told = capacity_.demands().fresh(guest, one.host, now)) {
       one.demand = told->demand;

@@ -54,6 +54,8 @@ const char* to_text(Event event) {
       return "host-healthy";
     case Event::health_action:
       return "health-action";
+    case Event::host_rebooted:
+      return "host-rebooted";
     case Event::test:
       return "test";
   }
@@ -61,7 +63,8 @@ const char* to_text(Event event) {
 }
 
 bool is_routine(std::string_view event) {
-  return event == to_text(Event::migration_began) || event == to_text(Event::migration_done);
+  return event == to_text(Event::migration_began) || event == to_text(Event::migration_done) ||
+         event == to_text(Event::host_rebooted);
 }
 
 }  // namespace wardom::core

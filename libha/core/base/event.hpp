@@ -33,6 +33,7 @@ enum class Event : std::uint8_t {
   host_ill,  // its health state has become `watch` or graver
   host_healthy,
   health_action,  // a quarantine, an evacuation or a lesser remedy begins or ends
+  host_rebooted,  // as planned, and without guests
   test,  // an operator tries how reports arrive
 };
 

@@ -60,6 +60,10 @@ const char* to_text(Step step) {
       return "finished";
     case Step::guard_started:
       return "guard-started";
+    case Step::planned:
+      return "planned";
+    case Step::hung:
+      return "hung";
     case Step::guard_stopped:
       return "guard-stopped";
   }

@@ -47,6 +47,9 @@ enum class Step : std::uint8_t {
   // Pacemaker started or stopped ocf:wardom:HostGuard on a host.
   guard_started,
   guard_stopped,
+
+  planned,  // the boot that the next verdict names has ended as planned
+  hung,     // the guest that fails next has stopped answering
 };
 
 // "last-sign": the spelling in logs, ring messages, the archive and JSON. Empty for `none`.

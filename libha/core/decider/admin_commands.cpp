@@ -13,6 +13,7 @@ void AdminCommands::on_command(const OperatorAsk& command, bool deciding, Turn& 
   if (asks_to_fence(command)) return on_fence(command, deciding, turn);
   if (!deciding) return;
   if (command.wish == Wish::set_guest) return set_guest_policy(command, turn);
+  if (command.wish == Wish::power_on) return power_on(command, turn);
   if (pending_.size() >= kMaxPending) return;
   pending_.push_back({command, turn.now.at + kOperatorPatience});
   const auto note = [&](HostId host, const RecoveryId& recovery, Step step, std::string text) {
@@ -45,16 +46,73 @@ void AdminCommands::on_command(const OperatorAsk& command, bool deciding, Turn& 
                                             ? std::string("until somebody arms it")
                                             : "for " + wardom::to_text(Duration{command.time})));
       return;
+    case Wish::shut_down:
+      cell_.change().disarmed = Disarmed{command.time, turn.now.wall, command.by, present_boots()};
+      disarm_recorded_at_ = turn.now.at;
+      note(kNoHost, {}, {}, "the domain shuts down, and is disarmed until its hosts boot again");
+      return;
+    case Wish::maintain:
+    case Wish::maintain_by_restart:
+    case Wish::end_maintenance:
+      return defer_maintenance(command, turn);
     case Wish::fence:
     case Wish::fence_unless_split:  // on_fence()
     case Wish::set_guest:           // set_guest_policy()
-    case Wish::maintain:            // this and the rest: for the host concerned
-    case Wish::maintain_by_restart:
-    case Wish::end_maintenance:
-    case Wish::bring_home:
+    case Wish::power_on:            // power_on()
+    case Wish::bring_home:          // these two: for the host concerned
     case Wish::clear_health:
       return;
   }
+}
+
+// Not while a proof is sought: its guests would wait for the whole boot.
+void AdminCommands::power_on(const OperatorAsk& command, Turn& turn) {
+  if (!investigator_.inquiries().contains(command.host))
+    return investigator_.power_on(command, turn);
+  turn.orders.operator_answers.push_back(
+      {command.from, command.request, kRefused,
+       host_text(command.host) + " is being investigated or fenced; try again once `wardomctl " +
+           "status` shows it dead"});
+}
+
+void AdminCommands::defer_maintenance(const OperatorAsk& command, Turn& turn) {
+  auto& list = cell_.change().maintenances;
+  std::erase_if(list, [&](const auto& one) { return one.host == command.host; });
+  const bool begins = command.wish != Wish::end_maintenance;
+  if (begins)
+    list.push_back({command.host,
+                    {true, command.wish == Wish::maintain_by_restart, turn.now.wall, command.by}});
+  turn.note(host_note(Severity::notice, "operator", command.host,
+                      std::string(begins ? "is" : "is no longer") +
+                          " to come back in maintenance, says " + command.by));
+}
+
+void AdminCommands::drop_adopted_maintenances() {
+  const auto adopted = [&](const DeferredMaintenance& one) {
+    if (!evidence_.has(one.host)) return true;
+    const auto& own = board_.table(one.host).record.maintenance;
+    return own && own->on && own->restart == one.maintenance.restart;
+  };
+  if (std::ranges::any_of(cell_.wanted().maintenances, adopted))
+    std::erase_if(cell_.change().maintenances, adopted);
+}
+
+std::vector<Disarmed::Boot> AdminCommands::present_boots() const {
+  std::vector<Disarmed::Boot> boots;
+  for (const HostId host : evidence_.members())
+    boots.push_back({host, liveness_.newest_boot(host).number});
+  return boots;
+}
+
+// No boot from before the shutdown is heard. A host that reboots while the others are still going
+// down must not start guests.
+bool AdminCommands::is_back_from_shutdown(const Disarmed& disarmed, Instant now) const {
+  return disarmed.is_shutdown() && std::ranges::none_of(disarmed.boots, [&](const auto& boot) {
+           return evidence_.has(boot.host) &&
+                  liveness_.newest_boot(boot.host).number <= boot.number &&
+                  (boot.host == evidence_.self() ||
+                   evidence_.of(boot.host).heard(now, evidence_.timing()));
+         });
 }
 
 // The guest's host is gone, and with it the only table that held its policy. The new policy waits
@@ -107,12 +165,15 @@ void AdminCommands::count_down_disarm(Turn& turn) {
   const auto& disarmed = cell_.wanted().disarmed;
   if (!disarmed || disarmed->left == disarmed->left.zero()) return;
   const auto passed = turn.now.at - disarm_recorded_at_;
-  if (passed >= disarmed->left) {
+  const bool back = is_back_from_shutdown(*disarmed, turn.now.at);
+  if (back || passed >= disarmed->left) {
     cell_.change().disarmed.reset();
     scheduler_.request_round();
-    turn.note(with_topic(NoteTopic::rearm,
-                         {Severity::notice, "operator", kNoHost, GuestId{}, RecoveryId{},
-                          Step::none, "the disarmed time is over: the domain is armed"}));
+    turn.note(
+        with_topic(NoteTopic::rearm,
+                   {Severity::notice, "operator", kNoHost, GuestId{}, RecoveryId{}, Step::none,
+                    back ? "the hosts are back from their shutdown: the domain is armed"
+                         : "the disarmed time is over: the domain is armed"}));
   } else if (passed >= kDisarmedRecord) {
     const auto whole = std::chrono::floor<std::chrono::milliseconds>(passed);
     cell_.change().disarmed->left -= whole;

@@ -1,6 +1,6 @@
-// The decider's side of commands to the whole domain: arm and disarm, confirm-dead, trust-bmc,
-// fence, and a new policy for a guest without a host. A command is answered once its effect is on
-// the volume. One thread, pure.
+// The decider's side of commands to the whole domain: arm, disarm and shutdown, confirm-dead,
+// trust-bmc, fence and power-on, a new policy for a guest without a host, and the maintenance of a
+// host that is away. A command is answered once its effect is on the volume. One thread, pure.
 #pragma once
 
 #include <string>
@@ -44,6 +44,8 @@ class AdminCommands {
   void answer_pending(Turn& turn);
   // Drops stored guest policies that a new holder has taken into its own table.
   void drop_adopted_policies();
+  // The same for deferred maintenances.
+  void drop_adopted_maintenances();
   Instant next_deadline() const;
 
  private:
@@ -55,6 +57,10 @@ class AdminCommands {
 
   void on_fence(const OperatorAsk& command, bool deciding, Turn& turn);
   void set_guest_policy(const OperatorAsk& command, Turn& turn);
+  void power_on(const OperatorAsk& command, Turn& turn);
+  void defer_maintenance(const OperatorAsk& command, Turn& turn);
+  std::vector<Disarmed::Boot> present_boots() const;
+  bool is_back_from_shutdown(const Disarmed& disarmed, Instant now) const;
   std::string why_not_fenced(const OperatorAsk& command, Instant now) const;
 
   const Evidence& evidence_;

@@ -84,9 +84,7 @@ void ColdStart::queue_guests() {
 }
 
 bool ColdStart::is_awaited(HostId host, Instant now) const {
-  const auto& maintenance = board_.table(host).record.maintenance;
-  if (has_been_fit_.test(evidence_.index_of(host)) || (maintenance && maintenance->on))
-    return false;
+  if (has_been_fit_.test(evidence_.index_of(host)) || board_.in_maintenance(host)) return false;
   if (placing_.cold_start.awaits_all || host == evidence_.self()) return true;
   const auto& member = evidence_.of(host);
   const auto& timing = evidence_.timing();

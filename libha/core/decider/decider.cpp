@@ -91,6 +91,7 @@ void Decider::tick(const LockView& lock, bool volume_ok, bool hypervisor_ok, Tur
     // Nothing is assigned until it is known which guests the guardian domain has taken over.
     watch_other_domains(turn);
     if (!cell_.wanted().looks_back) reconcile(turn);
+    commands_.drop_adopted_maintenances();
     // After all the above, which it must not hold back.
     health_.tick(cell_.revision() != revision, investigator_.urgent(turn.now.at), turn);
     balance_.tick(cell_.revision() != revision, turn);
@@ -223,6 +224,7 @@ Decision Decider::inherited_decision(LockVersion version, const Lead& last) cons
     mine.bids = before.bids;
     mine.health = before.health;
     mine.balance = before.balance;
+    mine.maintenances = before.maintenances;
     // A takeover that was only requested is requested again, on this host's own evidence.
     for (const auto& one : before.takeovers)
       if (one.stands) mine.takeovers.push_back(one);

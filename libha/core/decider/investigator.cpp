@@ -257,6 +257,21 @@ void Investigator::consider_outlets(HostId host, Inquiry& inquiry, const Operato
                  ", no proof by a BMC: switching " + outlets + " off"});
 }
 
+// The host has booted again, and its earlier boot had no guest to lose. It had said that it leaves,
+// or was in maintenance.
+bool Investigator::ended_as_planned(HostId host, const Incarnation& boot, Proof proof) const {
+  const auto& member = evidence_.of(host);
+  const auto& table = board_.table(host);
+  const auto ran_there = [&](const GuestEntry& entry) {
+    return is_active(entry.phase) && entry.holder == boot && entry.wanted == Wanted::running;
+  };
+  if (boot.number >= liveness_.newest_boot(host).number || table.in_doubt() ||
+      std::ranges::any_of(table.record.guests, ran_there))
+    return false;
+  const auto& maintenance = table.record.maintenance;
+  return member.left == boot || (proof == Proof::rebooted && maintenance && maintenance->on);
+}
+
 Investigator::Death Investigator::pronounce(HostId host, const Incarnation& incarnation,
                                             const ProofAbout& proof, const Inquiry* inquiry,
                                             Turn& turn) {
@@ -275,8 +290,14 @@ Investigator::Death Investigator::pronounce(HostId host, const Incarnation& inca
   // The newest verdict on a host covers its earlier boots (board.hpp).
   std::erase_if(decision.verdicts, [&](const Verdict& v) { return v.host == host; });
   decision.verdicts.push_back(verdict);
-  turn.note({Severity::warning, "decider", host, GuestId{}, verdict.recovery, Step::verdict,
-             verdict_text(proof.proof, verdict.detail), WallTime{}, Event::host_dead, incarnation});
+  const bool planned = ended_as_planned(host, incarnation, proof.proof);
+  if (planned)
+    turn.note({Severity::notice, "decider", host, GuestId{}, verdict.recovery, Step::planned,
+               "has rebooted as planned, with no protected guest running", WallTime{},
+               Event::host_rebooted, incarnation});
+  turn.note({planned ? Severity::info : Severity::warning, "decider", host, GuestId{},
+             verdict.recovery, Step::verdict, verdict_text(proof.proof, verdict.detail), WallTime{},
+             planned ? Event::none : Event::host_dead, incarnation});
   if (inquiry != nullptr && !inquiry->fence_requested) {
     const bool by_bmc = inquiry->off_tries > 0 && evidence_.of(host).power.last == Power::off;
     if ((by_bmc || !inquiry->outlet_tries.empty()) &&

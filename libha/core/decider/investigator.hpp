@@ -49,6 +49,7 @@ class Investigator {
   [[nodiscard]] std::vector<Death> pronounce_ended_boots(bool armed, Turn& turn);
   // Copies the distrusted BMCs into the decision.
   void record_lying_bmcs();
+  void power_on(const OperatorAsk& command, Turn& turn) { restorer_.on_command(command, turn); }
   void drop_inquiries() { inquiries_.clear(); }
 
   const std::map<HostId, Inquiry>& inquiries() const { return inquiries_; }
@@ -79,6 +80,7 @@ class Investigator {
                         const Authority& authority, Turn& turn);
   Death pronounce(HostId host, const Incarnation& incarnation, const ProofAbout& proof,
                   const Inquiry* inquiry, Turn& turn);
+  bool ended_as_planned(HostId host, const Incarnation& boot, Proof proof) const;
   Duration bmc_reply_timeout() const;
 
   const Evidence& evidence_;

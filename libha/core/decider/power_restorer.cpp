@@ -4,6 +4,8 @@
 #include <string>
 #include <utility>
 
+#include "libha/core/base/exit_codes.hpp"
+#include "libha/core/base/host_text.hpp"
 #include "libha/core/model/host_note.hpp"
 
 namespace wardom::core {
@@ -20,7 +22,33 @@ void PowerRestorer::on_verdict(const Verdict& verdict, Turn& turn) {
   pending_.insert_or_assign(verdict.host, Pending{verdict.incarnation, now, now + kPowerOnDelay});
 }
 
+void PowerRestorer::on_command(const OperatorAsk& command, Turn& turn) {
+  const HostId host = command.host;
+  auto& commanded = commanded_[host] = {command, turn.ticket()};
+  const auto& sets = evidence_.of(host).outlets;
+  for (std::size_t set = 0; set < sets.size(); ++set) {
+    if (sets[set].readings.last == Power::on) continue;
+    turn.orders.outlets.push_back({turn.ticket(), host, set, OutletAction::on});
+    commanded.by_outlets = true;
+  }
+  turn.orders.switch_on.push_back({commanded.sent, host, evidence_.identities().reported(host)});
+  turn.note(
+      host_note(Severity::notice, "operator", host, "is to be powered on, says " + command.by));
+}
+
 bool PowerRestorer::on_answer(const PowerOffTaken& answer, Turn& turn) {
+  if (const auto asked = commanded_.find(answer.host);
+      asked != commanded_.end() && asked->second.sent == answer.ticket) {
+    const auto& [command, sent, by_outlets] = asked->second;
+    const auto refusal =
+        "the BMC of " + host_text(answer.host) + " did not take the power-on: " + answer.error +
+        (by_outlets ? "; its outlets are being switched on, so try again if it does not boot" : "");
+    turn.orders.operator_answers.push_back({command.from, command.request,
+                                            answer.accepted ? kDone : kFailed,
+                                            answer.accepted ? std::string() : refusal});
+    commanded_.erase(asked);
+    return true;
+  }
   const auto found = pending_.find(answer.host);
   if (found == pending_.end() || found->second.sent != answer.ticket) return false;
   if (answer.accepted) {

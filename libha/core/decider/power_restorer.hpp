@@ -1,5 +1,5 @@
-// Powers a host on again that was powered off for its silence, once its verdict stands. One thread,
-// pure.
+// Powers a host on again that was powered off for its silence, once its verdict stands, and any
+// host that an operator names. One thread, pure.
 #pragma once
 
 #include <chrono>
@@ -25,6 +25,8 @@ class PowerRestorer {
 
   // This host has powered that one off without a fence request, and now issues the verdict.
   void on_verdict(const Verdict& verdict, Turn& turn);
+  // Answered by the BMC's reply.
+  void on_command(const OperatorAsk& command, Turn& turn);
   // false: that is not the answer to a power-on.
   bool on_answer(const PowerOffTaken& answer, Turn& turn);
   // While this host decides.
@@ -48,6 +50,12 @@ class PowerRestorer {
   const Board& board_;
   std::map<HostId, Pending> pending_;
   std::map<HostId, Instant> last_verdict_;
+  struct Commanded {
+    OperatorAsk command;
+    Ticket sent;
+    bool by_outlets{false};
+  };
+  std::map<HostId, Commanded> commanded_;
 };
 
 }  // namespace wardom::core

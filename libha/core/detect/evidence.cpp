@@ -394,6 +394,10 @@ BeatNews Evidence::on_beat(const Beat& beat, Instant now) {
   if (!same && beats.newest && beats.newest->run == beat.run)
     note_lost_hosts(*beats.newest, beat, now);
   beats.newest = beat;
+  if (beat.leaving)
+    member.left = beat.incarnation;
+  else if (member.left == beat.incarnation)
+    member.left.reset();
   if (beat.incarnation.number >= member.disk.incarnation.number &&
       beat.slot_sequence > member.disk.sequence)
     member.announced.on_announced(beat.slot_sequence, now);

@@ -172,6 +172,8 @@ struct MemberEvidence {
   // The newest incarnation that its own host has called released, by beat or slot. Nothing voids
   // it.
   std::optional<Incarnation> released;
+  // The boot whose last beat said that it leaves.
+  std::optional<Incarnation> left;
   // As its newest beat has said, where that cannot be read or names no boot; nothing else counts.
   std::optional<Levels> foreign_speaks;
   // When a wardomd there was heard last that has no keeper yet: the host runs, in whichever boot.

@@ -29,6 +29,14 @@ inline bool disarmed_or_undecided(const Board& board) {
   return leading == nullptr || leading->disarmed;
 }
 
+// `domain shutdown` is under way.
+inline bool shuts_down(const Board& board) {
+  const HostId decider = board.newest_decision().host;
+  if (decider == kNoHost) return false;
+  const auto& disarmed = board.decision(decider).record.disarmed;
+  return disarmed && disarmed->is_shutdown();
+}
+
 inline const Claim* find_claim(const Board& board, GuestId guest, HostId host,
                                Generation generation) {
   const auto* facts = find_guest_facts(board, guest);

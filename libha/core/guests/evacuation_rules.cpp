@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "libha/core/guests/board_queries.hpp"
 #include "libha/core/guests/maintenance_rules.hpp"
 #include "libha/core/health/health_view.hpp"
 
@@ -44,6 +45,8 @@ std::optional<EvacuationMove> evacuation_move(const OwnTable& table, const Guest
   if (planned && planned->to == kNoHost)
     return EvacuationMove{MigrationCause::maintenance, kNoHost, planned->restart};
   if (leaves_for_health(table, own) != nullptr) return EvacuationMove{MigrationCause::health};
+  if (table.lost_network(own) != nullptr && !own.pinned && !disarmed_or_undecided(table.board()))
+    return EvacuationMove{MigrationCause::network};
   if (planned &&
       standing_ruling(table.board()).state_in_force(planned->to) != HealthState::evacuating)
     return EvacuationMove{MigrationCause::maintenance, planned->to};
@@ -52,6 +55,7 @@ std::optional<EvacuationMove> evacuation_move(const OwnTable& table, const Guest
 }
 
 std::string evacuation_over_text(MigrationCause cause) {
+  if (cause == MigrationCause::network) return "its network is no reason to leave any more";
   return cause == MigrationCause::health ? "no host's health calls for it any more"
                                          : "the maintenance is over";
 }
@@ -66,7 +70,7 @@ bool any_guest_away(const OwnTable& table, const Home& home) {
   return std::ranges::any_of(table.board().guests(), [&](const auto& one) {
     const auto* newest = one.second.newest();
     if (newest == nullptr || newest->entry->wanted != Wanted::running ||
-        newest->entry->home != home)
+        newest->entry->manager != Manager::wardom || newest->entry->home != home)
       return false;
     const auto* own = table.find_held(one.first);
     return own == nullptr || own->parting || own->hand_over.has_value();

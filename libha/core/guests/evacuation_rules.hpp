@@ -1,5 +1,5 @@
-// Which guests have to leave this host or go home, for a maintenance or for a host's health. It
-// follows from the tables alone. Where both apply, the operator's maintenance goes first.
+// Which guests have to leave this host or go home, for a maintenance, for a host's health, or
+// since their network is down here. Where several apply, the operator's maintenance goes first.
 #pragma once
 
 #include <optional>

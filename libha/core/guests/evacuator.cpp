@@ -18,7 +18,8 @@ namespace {
 constexpr Duration kEvacuationRetryPause = std::chrono::seconds{30};
 // The same on a host that may not have long.
 constexpr Duration kIllHostRetryPause = std::chrono::seconds{10};
-// For health it doubles with each failed migration, which may have throttled the guest.
+// Except for a maintenance it doubles with each failed migration, which may have throttled the
+// guest.
 constexpr Duration kLongestHealthRetryPause = std::chrono::hours{1};
 // A guest whose migration was cancelled stays so long, or until the maintenance is begun anew.
 constexpr Duration kPauseAfterCancel = std::chrono::minutes{10};
@@ -31,7 +32,7 @@ bool may_have_local_disks(const GuestEntry& own) {
 }
 
 Duration retry_pause(const EvacuationMove& move, unsigned failed_migrations = 0) {
-  if (move.cause != MigrationCause::health) return kEvacuationRetryPause;
+  if (move.cause == MigrationCause::maintenance) return kEvacuationRetryPause;
   auto pause = move.to == kNoHost ? kIllHostRetryPause : kEvacuationRetryPause;
   for (unsigned i = 1; i < failed_migrations && pause < kLongestHealthRetryPause; ++i) pause *= 2;
   return std::min(pause, kLongestHealthRetryPause);
@@ -58,6 +59,7 @@ ProblemId remedy_for(EvacuationObstacle kind) {
 Problem stays_problem(const GuestEntry& own, const EvacuationMove& move,
                       const std::string& obstacle, EvacuationObstacle kind) {
   const bool for_health = move.cause == MigrationCause::health;
+  const bool for_network = move.cause == MigrationCause::network;
   const bool returns = move.to != kNoHost;
   return {!returns     ? "guest-cannot-leave"_problem
           : for_health ? "guest-cannot-return/health"_problem
@@ -65,11 +67,12 @@ Problem stays_problem(const GuestEntry& own, const EvacuationMove& move,
           about_guest(own.name),
           {{"obstacle", Phrase{obstacle}},
            {"unhealthy", Flag{for_health}},
-           {"maintenance", Flag{!for_health}},
+           {"network", Flag{for_network}},
+           {"maintenance", Flag{!for_health && !for_network}},
            {"returns", Flag{returns}},
            {"home", returns ? std::vector{move.to} : std::vector<HostId>{}},
            {"pause", kPauseAfterCancel / std::chrono::minutes{1}},
-           {"may_restart", Flag{!move.restart}},
+           {"may_restart", Flag{!move.restart && !for_network}},
            {"local_disks", Flag{may_have_local_disks(own)}}},
           false,
           {remedy_for(kind)}};
@@ -121,7 +124,8 @@ void Evacuator::forget_other_moves() {
     const auto* own = table_.find(guest);
     const auto move = own == nullptr ? std::nullopt : evacuation_move(table_, *own);
     if (move && *move != attempt.move &&
-        (move->cause == MigrationCause::health || attempt.move.cause == MigrationCause::health))
+        (move->cause != MigrationCause::maintenance ||
+         attempt.move.cause != MigrationCause::maintenance))
       attempt = {.move = *move};
   }
 }

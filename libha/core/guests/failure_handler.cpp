@@ -16,6 +16,8 @@ constexpr Duration kRestartPauseAtMost = std::chrono::minutes{5};
 constexpr Duration kResumePause = std::chrono::seconds{5};
 // libvirt may have its own response to a crash, and reports the result a moment later.
 constexpr Duration kCrashSettles = std::chrono::seconds{2};
+// Should a silent guest still obey its power button, its file systems stay clean.
+constexpr Duration kHungShutdown = std::chrono::seconds{20};
 
 Duration pause_before_restart(unsigned failures) {
   Duration pause = failures == 0 ? Duration::zero() : kRestartPause;
@@ -38,6 +40,7 @@ const char* describe_failure(Failure failure) {
 }  // namespace
 
 void FailureHandler::tick(Turn& turn) {
+  check_hangs(turn);
   if (!guests_.connected()) return;
   const auto revisions = input_revisions(board_, table_, guests_);
   if (revisions == scanned_ && turn.now.at < next_deadline()) return;
@@ -128,6 +131,63 @@ void FailureHandler::restart(const GuestEntry& own, Failure failure, FailureResp
              WallTime{}, reported ? Event::none : Event::guest_failed});
 }
 
+// A guest that waits for its storage or its network is silent too.
+void FailureHandler::check_hangs(Turn& turn) {
+  hangs_.tick(turn.now.at);
+  for (const GuestId guest : hangs_.silent_guests()) {
+    const auto& own = *table_.find(guest);
+    const auto* seen = guests_.find(guest);
+    if (!guests_.responsive() || seen == nullptr || seen->running != Running::yes ||
+        !idle_.is_supervised(own) || late_writes_.possible(guest, turn.now.at) ||
+        late_writes_.storage_failed_within(policy_.hang_after, turn.now.at) ||
+        table_.lost_network(own) != nullptr || disarmed_or_undecided(board_))
+      hangs_.excuse(guest);
+    else if (hangs_.state_of(guest) == HangDetector::State::hung && !left_hung_.contains(guest))
+      respond_to_hang(own, turn);
+  }
+  std::erase_if(left_hung_,
+                [&](GuestId guest) { return hangs_.state_of(guest) != HangDetector::State::hung; });
+}
+
+void FailureHandler::respond_to_hang(const GuestEntry& own, Turn& turn) {
+  const auto response = own.hang.response;
+  const auto what = own.name + " hangs: for " + wardom::to_text(policy_.hang_after) +
+                    " it has not answered, used a disk or sent a packet";
+  if (response == FailureResponse::leave || own.failures >= policy_.restarts) {
+    left_hung_.insert(own.guest);
+    return turn.note({Severity::error, "target", table_.self(), own.guest, RecoveryId{}, Step::hung,
+                      what + "; it is left so: " + why_left(own, response), WallTime{},
+                      Event::guest_failed});
+  }
+  const RecoveryId recovery{turn.random.bits()};
+  auto& changed = stopper_.begin(own.guest, {"hung", recovery, kHungShutdown});
+  changed.anew = response == FailureResponse::elsewhere ? Anew::elsewhere : Anew::anywhere;
+  ++changed.failures;
+  hangs_.excuse(own.guest);
+  watched_.erase(own.guest);
+  turn.note({Severity::warning, "target", table_.self(), own.guest, recovery, Step::hung, what,
+             WallTime{}, Event::guest_failed});
+  turn.note({Severity::warning, "target", table_.self(), own.guest, recovery, Step::failed,
+             own.name + " starts anew" +
+                 (changed.anew == Anew::elsewhere ? ", on another host if one is fit" : "")});
+}
+
+void FailureHandler::add_hang_problems(std::vector<Problem>& list) const {
+  for (const GuestId guest : hangs_.silent_guests()) {
+    const auto* own = table_.find(guest);
+    const auto state = hangs_.state_of(guest);
+    if (own == nullptr || state == HangDetector::State::well) continue;
+    list.push_back({state == HangDetector::State::never_answered ? "guest-silent/never"_problem
+                    : state == HangDetector::State::hung         ? "guest-silent"_problem
+                                                                 : "guest-silent/together"_problem,
+                    about_guest(own->name),
+                    {{"agent", Flag{own->hang.alive_when.sign == UpSign::agent}},
+                     {"port", Flag{own->hang.alive_when.sign == UpSign::port}},
+                     {"why_left", left_hung_.contains(guest) ? why_left(*own, own->hang.response)
+                                                             : std::string()}}});
+  }
+}
+
 std::string FailureHandler::why_left(const GuestEntry& own, FailureResponse response) const {
   if (response == FailureResponse::leave) return "so its response to that says";
   return "it has started anew " + std::to_string(own.failures) + " times, and has not run for " +
@@ -168,6 +228,7 @@ Instant FailureHandler::next_deadline() const {
 }
 
 void FailureHandler::add_problems(std::vector<Problem>& list) const {
+  add_hang_problems(list);
   for (const auto& own : table_.entries()) {
     const auto* seen = guests_.find(own.guest);
     if (!guests_.connected() || !idle_.is_supervised(own) || seen == nullptr) continue;

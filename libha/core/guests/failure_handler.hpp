@@ -6,9 +6,11 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
+#include "libha/core/guests/hang_detector.hpp"
 #include "libha/core/guests/idle_guests.hpp"
 #include "libha/core/guests/input_revisions.hpp"
 #include "libha/core/guests/late_writes.hpp"
@@ -35,9 +37,11 @@ class FailureHandler {
         late_writes_(late_writes),
         stopper_(stopper),
         idle_(idle),
-        policy_(policy) {}
+        policy_(policy),
+        hangs_(table, policy) {}
 
   void tick(Turn& turn);
+  void on_probed(const GuestProbed& probed, Now now) { hangs_.on_probed(probed, now); }
   // true: it was the answer to a resume that this class has ordered.
   bool on_resume_done(const ActDone& done, Turn& turn);
   void on_libvirt_disconnected();
@@ -63,6 +67,9 @@ class FailureHandler {
   Instant response_time(const GuestEntry& own, std::optional<Failure> failure, Instant now) const;
   void respond(const GuestEntry& own, Watched& watched, Turn& turn);
   void restart(const GuestEntry& own, Failure failure, FailureResponse response, Turn& turn);
+  void check_hangs(Turn& turn);
+  void respond_to_hang(const GuestEntry& own, Turn& turn);
+  void add_hang_problems(std::vector<Problem>& list) const;
   std::string why_left(const GuestEntry& own, FailureResponse response) const;
 
   const Board& board_;
@@ -75,6 +82,8 @@ class FailureHandler {
   const FailurePolicy policy_;
   std::map<GuestId, Watched> watched_;
   InputRevisions scanned_;
+  HangDetector hangs_;
+  std::set<GuestId> left_hung_;
 };
 
 }  // namespace wardom::core

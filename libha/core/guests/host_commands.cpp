@@ -33,10 +33,24 @@ void HostCommands::on_command(const OperatorAsk& command, Turn& turn) {
       return reject("health.mode is \"off\" on " + self + ", so there is nothing to clear");
     if (table_.settled())  // below format level 2 nothing is stored
       return turn.orders.operator_answers.push_back({command.from, command.request, 0, done});
+  } else if (command.wish >= Wish::end_maintenance &&
+             table_.board().deferred_maintenance(table_.self()) != nullptr) {
+    return reject(self + " has just come back into maintenance; try again");
   } else if (!evacuator_.set_maintenance(command, turn)) {
     return reject(self + " is not in maintenance");
   }
   unwritten_.push_back({command.from, command.request, table_.revision(), done});
+}
+
+void HostCommands::adopt_maintenance(Turn& turn) {
+  const auto* deferred = table_.board().deferred_maintenance(table_.self());
+  if (deferred == nullptr ||
+      (table_.in_maintenance() && table_.content().maintenance->restart == deferred->restart))
+    return;
+  OperatorAsk command;
+  command.wish = deferred->restart ? Wish::maintain_by_restart : Wish::maintain;
+  command.by = deferred->by;
+  evacuator_.set_maintenance(command, turn);
 }
 
 void HostCommands::on_table_written(Turn& turn) {

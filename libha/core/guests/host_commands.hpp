@@ -20,6 +20,8 @@ class HostCommands {
       : table_(table), evacuator_(evacuator), health_(health) {}
 
   void on_command(const OperatorAsk& command, Turn& turn);
+  // Begins the maintenance that was ordered while this host was away.
+  void adopt_maintenance(Turn& turn);
   void on_table_written(Turn& turn);
   // The table was loaded again, so changes that were not acknowledged may be lost.
   void fail_unwritten(const std::string& why, Turn& turn);

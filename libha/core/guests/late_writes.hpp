@@ -27,6 +27,9 @@ class LateWrites {
 
   // The volume does not serve this host, so the guests' storage may not either.
   void on_storage_failed(Instant now) { storage_failed_ = now; }
+  bool storage_failed_within(Duration time, Instant now) const {
+    return storage_failed_ && now - *storage_failed_ < time;
+  }
 
   // This host may still write for the guest after its end: one of its disks has failed, or the
   // keeper killed it while this host's heartbeats were late.

@@ -92,6 +92,9 @@ bool OperatorGuests::advance(Pending& pending, Turn& turn) {
     case GuestVerb::release:
       step = release(pending, turn);
       break;
+    case GuestVerb::park:
+      step = park(pending, turn);
+      break;
   }
   if (step)
     turn.orders.replies.push_back(
@@ -126,8 +129,10 @@ OperatorGuests::Progress OperatorGuests::start_held(Pending& pending, const Gues
       return Outcome{kFailed, own.name + " is paused by a migration or a failed call; see its " +
                                   "problem in `wardomctl status` on " + host_text(table_.self())};
     if (seen->running == Running::paused)
-      return Outcome{kFailed, own.name + " is paused; run `virsh resume " + own.name + "` on " +
-                                  host_text(table_.self())};
+      return Outcome{kFailed, own.name +
+                                  (seen->asleep ? " sleeps; run `virsh dompmwakeup "
+                                                : " is paused; run `virsh resume ") +
+                                  own.name + "` on " + host_text(table_.self())};
     if (retries && own.failures > 0) table_.change(own.guest)->failures = 0;
     return Outcome{kDone, "it runs already"};
   }
@@ -235,6 +240,25 @@ OperatorGuests::Progress OperatorGuests::release(Pending& pending, Turn& turn) {
   return std::nullopt;
 }
 
+// The disarmed domain starts the guest nowhere, and the armed one after the shutdown does.
+OperatorGuests::Progress OperatorGuests::park(Pending& pending, Turn& turn) {
+  const auto& command = pending.command;
+  if (starter_.contains(command.guest)) return std::nullopt;
+  const auto* own = table_.find_held(command.guest);
+  if (own == nullptr) {
+    if (auto taken = taken_elsewhere(command.guest)) return taken;
+    return table_.settled() ? Progress{Outcome{}} : std::nullopt;
+  }
+  if (own->parting) {
+    if (!pending.stopping) stopper_.hurry(own->guest, turn.now.at + command.shutdown, turn.now.at);
+    return std::nullopt;
+  }
+  if (own->wanted != Wanted::running) return Outcome{};
+  if (shuts_down(board_) && idle_.is_idle(*own) && state_known(own->guest))
+    begin_stop(pending, "is to stop for the shutdown of the domain", turn);
+  return std::nullopt;
+}
+
 void OperatorGuests::begin_stop(Pending& pending, const std::string& why, Turn& turn) {
   const auto& command = pending.command;
   StopPlan plan{why + ", says " + command.by};
@@ -301,7 +325,8 @@ std::string OperatorGuests::why_late(GuestId guest) const {
 std::map<GuestId, std::string> OperatorGuests::waiting_stops() const {
   std::map<GuestId, std::string> stops;
   for (const auto& [guest, pending] : pending_)
-    if (pending.command.verb == GuestVerb::stop && !pending.stopping)
+    if (const auto verb = pending.command.verb;
+        (verb == GuestVerb::stop || verb == GuestVerb::park) && !pending.stopping)
       stops.emplace(guest, pending.command.by);
   return stops;
 }

@@ -71,6 +71,7 @@ class OperatorGuests {
   Progress stop_unheld(Pending& pending, Turn& turn);
   Progress replace_stale_definition(Pending& pending, const GuestEntry& record, Turn& turn);
   Progress release(Pending& pending, Turn& turn);
+  Progress park(Pending& pending, Turn& turn);
   void begin_stop(Pending& pending, const std::string& why, Turn& turn);
   Progress why_not_yielded(const GuestEntry& own) const;
   Progress taken_elsewhere(GuestId guest) const;

@@ -4,8 +4,15 @@
 
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/model/host_note.hpp"
+#include "libha/core/model/needs.hpp"
 
 namespace wardom::core {
+namespace {
+
+// Longer than a change of spanning tree, or a restart of a bridge.
+constexpr Duration kNetworkDownFor = std::chrono::seconds{40};
+
+}  // namespace
 
 void mark_yielded(GuestEntry& entry, const std::string& why, WallTime now) {
   entry.phase = GuestPhase::yielded;
@@ -59,6 +66,25 @@ bool OwnTable::on_written(const CellWritten& written, Turn& turn) {
   }
   board_.want_table(self());  // the board shows only what was read from the volume
   return true;
+}
+
+void OwnTable::on_missing(const HostMisses& misses, Instant now) {
+  missing_ = misses.names;
+  std::erase_if(networks_down_,
+                [&](const auto& one) { return std::ranges::count(misses.names, one.first) == 0; });
+  for (const auto& name : misses.names)
+    if (name.starts_with(need::kInterface) || name.starts_with(need::kNetwork))
+      networks_down_.try_emplace(name, NetworkDown{now});
+}
+
+void OwnTable::age_missing(Instant now) {
+  for (auto& [name, down] : networks_down_) down.lasts = now - down.since >= kNetworkDownFor;
+}
+
+const std::string* OwnTable::lost_network(const GuestEntry& entry) const {
+  for (const auto& [name, down] : networks_down_)
+    if (down.lasts && std::ranges::count(entry.needs, name) != 0) return &name;
+  return nullptr;
 }
 
 void OwnTable::record_resources() {

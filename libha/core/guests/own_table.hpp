@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -44,10 +45,14 @@ class OwnTable {
   // true: a write of this table was acknowledged.
   bool on_written(const CellWritten& written, Turn& turn);
   void on_offers(const HostOffers& offers) { offers_ = offers.names; }
-  void on_missing(const HostMisses& misses) { missing_ = misses.names; }
+  void on_missing(const HostMisses& misses, Instant now);
   void on_link_rates(const LinkRates& rates) { link_mib_ = rates; }
   // Copies what these three have reported into the table.
   void record_resources();
+  // Updates lost_network().
+  void age_missing(Instant now);
+  // A network of the guest that has been down on this host for some time; nullptr: none.
+  const std::string* lost_network(const GuestEntry& entry) const;
   // Rewrites, once, a table that is stored in a format level below the domain's.
   void keep_level(Level level);
   // Orders a write if the table has changed and none is in flight.
@@ -110,6 +115,11 @@ class OwnTable {
   std::optional<std::vector<std::string>> offers_;
   std::optional<std::vector<std::string>> missing_;
   std::optional<LinkRates> link_mib_;
+  struct NetworkDown {
+    Instant since;
+    bool lasts{false};
+  };
+  std::map<std::string, NetworkDown> networks_down_;  // by need
 };
 
 }  // namespace wardom::core

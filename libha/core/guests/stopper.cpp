@@ -194,10 +194,18 @@ void Stopper::choose_first_step(GuestId guest, StopSequence& sequence, bool isol
 void Stopper::confirm_failure(GuestId guest, StopSequence& sequence, Turn& turn) {
   const auto* seen = guests_.find(guest);
   if (!guests_.connected() || (seen != nullptr && seen->running == Running::unknown)) return;
-  if (goes_on(seen)) return call_off(guest, sequence, "it runs again", turn);
+  if (goes_on(seen)) {
+    // The earlier daemon may have pressed its power button: for a hang, or the domain's shutdown.
+    if (sequence.inherited && (table_.find(guest)->hang.watches() || shuts_down(board_))) {
+      auto plan = sequence.plan;
+      plan.shutdown_timeout = Duration::zero();
+      asked_to_shut_down_[guest] = {std::move(plan), turn.now.at + kLateShutdown};
+    }
+    return call_off(guest, sequence, "it runs again", turn);
+  }
   // After an earlier daemon's kill nothing would show the failure any more.
   const bool killed = sequence.inherited && !guests_.failure_of(guest);
-  if (disarmed_or_undecided(board_) && !killed)
+  if (disarmed_or_undecided(board_) && !killed && !shuts_down(board_))
     return call_off(guest, sequence, "the domain is disarmed, or nobody decides", turn);
   sequence.step = Killing{"ended", std::nullopt, turn.now.at};
 }

@@ -78,6 +78,9 @@ void Target::follow_health(Turn& turn) {
 }
 
 void Target::manage_guests(std::optional<Duration> isolated, Turn& turn) {
+  commands_.adopt_maintenance(turn);
+  table_.age_missing(turn.now.at);
+
   // Before the claims: an unprotect is refused for a guest whose claim is in progress.
   protection_.tick(turn);
   reclaimer_.tick(relinquisher_.machine_stops(), turn);

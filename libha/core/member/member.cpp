@@ -481,7 +481,10 @@ void Member::take(const GuestDefinition& definition, Turn& turn) {
 }
 void Member::take(const UnrecordedDefinition& told, Turn&) { target_->on_unrecorded(told); }
 void Member::take(const HostOffers& offers, Turn&) { target_->on_offers(offers); }
-void Member::take(const HostMisses& misses, Turn&) { target_->on_missing(misses); }
+void Member::take(const HostMisses& misses, Turn& turn) {
+  target_->on_missing(misses, turn.now.at);
+}
+void Member::take(const GuestProbed& probed, Turn& turn) { target_->on_probed(probed, turn.now); }
 void Member::take(const GuestUp& up, Turn&) { target_->on_up(up); }
 void Member::take(const ImagesCreated& created, Turn& turn) { target_->on_images(created, turn); }
 void Member::take(const ActDone& done, Turn& turn) { target_->on_done(done, turn); }

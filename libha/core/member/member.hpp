@@ -115,9 +115,7 @@ class Member {
   std::vector<HostView> hosts(Instant now) const;
   const Evidence& evidence() const { return evidence_; }
   // nullopt: the host is in service, and no guest is to return to it.
-  const std::optional<Maintenance>& maintenance(HostId host) const {
-    return board_.table(host).record.maintenance;
-  }
+  std::optional<Maintenance> maintenance(HostId host) const { return board_.maintenance(host); }
   DomainHealth health(Instant now) const;
   // The incarnations that an operator may confirm dead, newest first.
   std::vector<Incarnation> boots(HostId host) const;
@@ -208,6 +206,7 @@ class Member {
   void take(const HostOffers& offers, Turn& turn);
   void take(const HostMisses& misses, Turn& turn);
   void take(const GuestUp& up, Turn& turn);
+  void take(const GuestProbed& probed, Turn& turn);
   void take(const ImagesCreated& created, Turn& turn);
   void take(const ActDone& done, Turn& turn);
   void take(const HookAllowed& allowed, Turn& turn);

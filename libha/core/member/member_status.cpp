@@ -61,8 +61,7 @@ std::vector<HostView> view_hosts(const MemberSettings& settings, const Evidence&
     HostView view;
     view.host = host;
     view.judged = judge_member(host, evidence, board, lease, reads_ok, now);
-    const auto& maintenance = board.table(host).record.maintenance;
-    if (view.judged.state == HostState::alive && maintenance && maintenance->on)
+    if (view.judged.state == HostState::alive && board.in_maintenance(host))
       view.judged.state = HostState::maintenance;
     view.incarnation = self ? lease.incarnation() : member.incarnation();
     if (const auto* verdict = board.verdict_on(host, view.incarnation)) view.proof = verdict->proof;
@@ -164,7 +163,9 @@ void add_lease_problems(std::vector<Problem>& list, const Evidence& evidence) {
 
 void add_domain_problems(std::vector<Problem>& list, const Board& board) {
   if (const auto off = recorded_disarm(board))
-    list.push_back({"disarmed"_problem, {}, {{"by", off->by}}});
+    list.push_back({off->is_shutdown() ? "disarmed/shutdown"_problem : "disarmed"_problem,
+                    {},
+                    {{"by", off->by}}});
   if (const auto groups = recorded_split_groups(board); !groups.empty())
     list.push_back({"domain-split"_problem,
                     {},

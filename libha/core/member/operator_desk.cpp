@@ -5,6 +5,7 @@
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/base/second_level.hpp"
+#include "libha/core/base/third_level.hpp"
 #include "libha/core/detect/proofs.hpp"
 
 namespace wardom::core {
@@ -38,6 +39,10 @@ std::string OperatorDesk::objection(const OperatorAsk& ask, Instant now) const {
                ? std::string{}
                : "the BMC of " + host_text(ask.host) + " is not distrusted";
   if (asks_to_fence(ask)) return why_not_to_fence(ask.host);
+  if (ask.wish >= Wish::shut_down && board_.level() < kThirdLevel)
+    return "this needs format level 3, to which the domain rises once all hosts run this release";
+  if (ask.wish == Wish::power_on && !evidence_.has(ask.host))
+    return host_text(ask.host) + " is no member of this domain";
   if (ask.wish != Wish::confirm_dead) return {};
   const auto known = boots(ask.host);
   if (std::find(known.begin(), known.end(), ask.incarnation) == known.end())
@@ -109,19 +114,30 @@ void OperatorDesk::on_ask(const OperatorAsk& ask, Turn& turn) {
   decider_.on_operator(ask, turn);
 }
 
+// The decider keeps the maintenance of a host that is not heard, and can take that back.
+bool OperatorDesk::is_deferred(const OperatorAsk& ask, Instant now) const {
+  if (!evidence_.has(ask.host) || why_not_told(ask.host, now).empty()) return false;
+  if (ask.wish == Wish::end_maintenance) return board_.deferred_maintenance(ask.host) != nullptr;
+  return (ask.wish == Wish::maintain || ask.wish == Wish::maintain_by_restart) &&
+         board_.level() >= kThirdLevel;
+}
+
 void OperatorDesk::tell_host(const OperatorAsk& ask, Turn& turn) {
+  const bool deferred = is_deferred(ask, turn.now.at);
   if (ask.from == evidence_.self()) {
-    auto why = why_not_told(ask.host, turn.now.at);
+    auto why = deferred ? std::string() : why_not_told(ask.host, turn.now.at);
     if (ask.wish == Wish::clear_health && ask.host != ask.from && board_.level() < kSecondLevel)
       why = "until the domain has risen to format level 2, run this on " + host_text(ask.host);
     if (!why.empty()) {
       turn.orders.replies.push_back({ask.request, false, kFailed, why});
       return;
     }
-    waiting_[ask.request] = {turn.now.at + kOperatorPatience, kOperatorPatience, ask.host};
+    waiting_[ask.request] = {turn.now.at + kOperatorPatience, kOperatorPatience,
+                             deferred ? kNoHost : ask.host};
     if (ask.host != evidence_.self()) turn.orders.operator_asks.push_back(ask);
   }
   if (ask.host == evidence_.self()) target_.on_operator(ask, turn);
+  if (deferred) decider_.on_operator(ask, turn);
 }
 
 void OperatorDesk::on_answer(const OperatorAnswer& answer, Turn& turn) {

@@ -42,6 +42,7 @@ class OperatorDesk {
   };
   std::string why_not_to_fence(HostId host) const;
   std::string why_not_told(HostId host, Instant now) const;
+  bool is_deferred(const OperatorAsk& ask, Instant now) const;
   void tell_host(const OperatorAsk& ask, Turn& turn);
   std::string objection(const OperatorAsk& ask, Instant now) const;
   bool about_silent_owner(const OperatorAsk& ask) const;

@@ -6,6 +6,7 @@ namespace wardom::core {
 namespace {
 
 Event suspected(Presence& told) {
+  if (told == Presence::left) return Event::none;
   return std::exchange(told, Presence::gone) == Presence::unknown ? Event::none
                                                                   : Event::host_suspected;
 }
@@ -18,6 +19,7 @@ Event there(Presence& told) {
       return Event::daemon_back;
     case Presence::unknown:
     case Presence::there:
+    case Presence::left:
       break;
   }
   return Event::none;
@@ -47,13 +49,13 @@ Event tell(Presence& told, HostState state, bool lasts) {
       told = Presence::gone;
       return Event::none;
     case HostState::left:
-      told = Presence::unknown;
+      told = Presence::left;
       return Event::none;
     case HostState::daemon_down:
       break;
   }
   // While a host boots, its keeper is there before its wardomd.
-  if (told == Presence::gone) return Event::none;
+  if (told == Presence::gone || told == Presence::left) return Event::none;
   const auto before = std::exchange(told, Presence::unwatched);
   return before == Presence::there ? Event::daemon_lost : Event::none;
 }

@@ -11,6 +11,7 @@ enum class Presence : std::uint8_t {
   there,
   unwatched,  // it lives, its wardomd does not
   gone,
+  left,  // in good order, so its return is no news
 };
 
 // Nothing is heard of it. At first it may be its wardomd alone that has stopped.

@@ -28,7 +28,11 @@ bool lift_obstacle(const Rejection& no, Seeker& seeker) {
     case Obstacle::label:
       return erase(seeker.rules.labels);
     case Obstacle::apart:
+      seeker.taken_zones.clear();  // those that matter were named before
       return erase(seeker.rules.apart);
+    case Obstacle::zone:
+      return std::erase_if(seeker.taken_zones,
+                           [&](const TakenZone& zone) { return zone.group == no.detail; }) != 0;
     case Obstacle::need:
     case Obstacle::link_down:
       return erase(seeker.needs);
@@ -50,7 +54,7 @@ bool is_overridden(Obstacle obstacle, MigrationCause cause) {
   if (cause != MigrationCause::command) return cause == MigrationCause::pacemaker;
   return obstacle == Obstacle::avoided || obstacle == Obstacle::apart ||
          obstacle == Obstacle::label || obstacle == Obstacle::suspended ||
-         obstacle == Obstacle::link_down;
+         obstacle == Obstacle::link_down || obstacle == Obstacle::zone;
 }
 
 }  // namespace
@@ -84,8 +88,7 @@ std::optional<Exclusion> MigrationPlanner::exclusion(HostId from, HostId to, Mig
                                                      const std::vector<Candidate>& fit,
                                                      Instant now) const {
   if (!evidence_.has(to) || to == from) return {{to, Reason::unknown_host}};
-  if (const auto& record = board_.table(to).record.maintenance; record && record->on)
-    return {{to, Reason::maintenance}};
+  if (board_.in_maintenance(to)) return {{to, Reason::maintenance}};
   const auto state = capacity_.state_of(to, now);
   if (state == HostState::mgmt_lost || state == HostState::storage_lost) {
     // An evacuation tries such a host last: its name may lead over the other link.
@@ -126,6 +129,8 @@ TargetPlan MigrationPlanner::plan(const TargetQuery& query, std::vector<Candidat
       if (to == candidate.host && other->guest != query.guest.guest)
         capacity_.promise(candidate, *other);
   auto seeker = capacity_.seeker(query.guest, query.guest);
+  for (const auto& [other, to] : query.coming)
+    if (other->guest != seeker.guest) add_peer(seeker, *other, to, capacity_.settings().labels);
   if (query.copies_disks) seeker.disks_on = kNoHost;
   if (query.to != kNoHost && !open.empty()) {
     judge_named(std::move(seeker), query, open.front(), plan);

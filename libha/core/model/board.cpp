@@ -465,6 +465,23 @@ const Decision* Board::leading_decision() const {
   return kept->record.version == lock_.version && same_life ? &kept->record : nullptr;
 }
 
+const Maintenance* Board::deferred_maintenance(HostId host) const {
+  if (const auto* leading = leading_decision())
+    for (const auto& one : leading->maintenances)
+      if (one.host == host) return &one.maintenance;
+  return nullptr;
+}
+
+std::optional<Maintenance> Board::maintenance(HostId host) const {
+  const auto* deferred = deferred_maintenance(host);
+  return deferred != nullptr ? *deferred : table(host).record.maintenance;
+}
+
+bool Board::in_maintenance(HostId host) const {
+  const auto& own = table(host).record.maintenance;
+  return (own && own->on) || deferred_maintenance(host) != nullptr;
+}
+
 const GuestWishes& Board::wishes_of(const GuestEntry& entry) const {
   if (const auto* leading = leading_decision())
     for (const auto& one : leading->wishes)

@@ -161,6 +161,11 @@ class Board {
   const Decision* leading_decision() const;
   // The newest word on a guest that no living host has: the leading decision's, else its record's.
   const GuestWishes& wishes_of(const GuestEntry& entry) const;
+  // The maintenance that the leading decision keeps for a host that could not be told.
+  const Maintenance* deferred_maintenance(HostId host) const;
+  // That one, or else the one in the host's table.
+  std::optional<Maintenance> maintenance(HostId host) const;
+  bool in_maintenance(HostId host) const;
   // Under which version and by whom the newest decision was written, whoever leads now.
   Lead newest_decision() const;
   // Grows when what stands on the board has changed.

@@ -21,7 +21,15 @@ struct FailurePolicy {
       FailureResponse::restart, FailureResponse::resume, FailureResponse::leave};  // by Failure
   unsigned restarts{3};                       // in a row; then it is left as it is
   Duration steady{std::chrono::minutes{10}};  // one that has run so long begins a new row
+  Duration hang_after{std::chrono::minutes{1}};  // of silence without disk or network activity
+  Duration hang_grace{std::chrono::minutes{5}};  // after a start, no guest counts as hung
 };
+inline constexpr Duration kHangAfterMin = std::chrono::seconds{10};
+inline constexpr Duration kHangTimeMax = std::chrono::hours{1};
+// How often a watched guest is probed.
+constexpr Duration hang_probe_interval(const FailurePolicy& policy) {
+  return policy.hang_after / 6;
+}
 inline constexpr unsigned kMaxRestarts = 100;
 inline constexpr Duration kSteadyMin = std::chrono::minutes{1};
 inline constexpr Duration kSteadyMax = std::chrono::hours{24};

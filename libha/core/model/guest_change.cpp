@@ -19,6 +19,11 @@ void GuestChange::make(GuestWishes& wishes) const {
   take(kMaxPause, wishes.migration.max_pause, to.migration.max_pause);
   take(kPostCopy, wishes.migration.post_copy, to.migration.post_copy);
   take(kPinned, wishes.pinned, to.pinned);
+  take(kApartSoft, wishes.rules.apart_soft, to.rules.apart_soft);
+  take(kApartBy, wishes.rules.apart_by, to.rules.apart_by);
+  take(kTogether, wishes.rules.together, to.rules.together);
+  take(kAliveWhen, wishes.hang.alive_when, to.hang.alive_when);
+  take(kOnHang, wishes.hang.response, to.hang.response);
 }
 
 }  // namespace wardom::core

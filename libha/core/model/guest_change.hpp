@@ -24,6 +24,11 @@ struct GuestChange {
     kMaxPause,  // this and the next ones need format level 2
     kPostCopy,
     kPinned,
+    kApartSoft,  // this and the next ones need format level 3
+    kApartBy,
+    kTogether,
+    kAliveWhen,
+    kOnHang,
     kParts,
   };
   GuestWishes to;
@@ -32,6 +37,7 @@ struct GuestChange {
   // All of them.
   static GuestChange whole(GuestWishes to) { return {std::move(to), std::bitset<kParts>().set()}; }
   bool needs_second_level() const { return (named >> kMaxPause).any(); }
+  bool needs_third_level() const { return (named >> kApartSoft).any(); }
   void make(GuestWishes& wishes) const;
 };
 

@@ -177,6 +177,7 @@ struct GuestSeen {
   GuestProcess process{};
   bool in_post_copy{false};       // only a part of it is here
   bool paused_by_libvirt{false};  // for a migration, or since libvirt could not resume it
+  bool asleep{false};             // paused, since it has suspended itself to RAM
 };
 // The guest's post-copy job has sent more of its memory.
 struct PostCopyAdvanced {
@@ -253,6 +254,19 @@ struct GuestUp {
   Generation generation;
 };
 
+// One probe of a guest of this host that has a hang rule (guests/hang_detector.hpp).
+struct GuestProbed {
+  enum class Result : std::uint8_t {
+    answers,  // its agent or its port
+    silent,
+    excused,  // it is paused, frozen or has a job, or libvirt could not tell
+  };
+  GuestId guest;
+  Generation generation;
+  Result result{Result::excused};
+  std::uint64_t activity{0};  // disk requests completed and packets sent, so far
+};
+
 // This host has created the images for an incoming guest that it claims by that generation.
 struct ImagesCreated {
   GuestId guest;
@@ -283,6 +297,7 @@ enum class GuestVerb : std::uint8_t {
   stop,     // it is to be off, and to stay so
   release,  // it is off, and is given up so that another host can start it
   adopt,    // no host has it: it is to be this host's, and off
+  park,     // in a shutdown of the domain: it is shut down and given up, and stays wanted running
 };
 struct GuestCommand {
   Ticket request;
@@ -352,6 +367,9 @@ enum class Wish : std::uint8_t {
   set_guest = 10,
   // To that host, from format level 2 on: its latched findings and its probation end.
   clear_health = 11,
+  // From format level 3 on.
+  shut_down = 12,  // disarms the domain for `time`, or until its hosts have booted again
+  power_on = 13,   // this host is to be powered on
 };
 constexpr bool is_for_one_host(Wish wish) {
   return wish >= Wish::maintain && wish <= Wish::clear_health;
@@ -401,7 +419,7 @@ using Input =
                  OperatorAnswer, DeviceSet, DeviceLost, RingFormed, VoteTaken, MachineStops,
                  BmcIdentified, OutletAnswer, ImagesCreated,
                  HypervisorSilent, PostCopyAdvanced, HostHealth, HostDemand, BalanceAdvice,
-                 BalancePlanned, Leaving, UnrecordedDefinition>;
+                 BalancePlanned, Leaving, UnrecordedDefinition, GuestProbed>;
 
 // ---- orders -------------------------------------------------------------------------------------
 

@@ -18,10 +18,18 @@ namespace wardom::core {
 // post-copy it runs at the target first, and needs both hosts until its last page has arrived.
 enum class MigrationMethod : std::uint8_t { pre_copy, post_copy };
 
-enum class MigrationCause : std::uint8_t { command, pacemaker, maintenance, health, balance };
+enum class MigrationCause : std::uint8_t {
+  command,
+  pacemaker,
+  maintenance,
+  health,
+  balance,
+  network  // one of the guest's networks is down on its host
+};
 // Nobody has asked for this very migration: a host is emptied, or a guest goes home afterwards.
 constexpr bool is_evacuation(MigrationCause cause) {
-  return cause == MigrationCause::maintenance || cause == MigrationCause::health;
+  return cause == MigrationCause::maintenance || cause == MigrationCause::health ||
+         cause == MigrationCause::network;
 }
 
 enum class MigrationCompression : std::uint8_t { automatic, none, xbzrle, zstd };

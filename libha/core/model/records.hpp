@@ -302,6 +302,15 @@ struct Disarmed {
   std::chrono::milliseconds left{0};  // 0: until somebody arms
   WallTime since;
   std::string by;  // for people, at most 100 bytes
+  // Of `domain shutdown`, from format level 3 on: the hosts' boots at that time. The domain arms
+  // itself once none of them is left. Empty: it is no shutdown.
+  struct Boot {
+    HostId host;
+    std::uint64_t number{0};
+    friend bool operator==(const Boot&, const Boot&) = default;
+  };
+  std::vector<Boot> boots{};
+  bool is_shutdown() const { return !boots.empty(); }
   friend bool operator==(const Disarmed&, const Disarmed&) = default;
 };
 
@@ -311,6 +320,10 @@ struct GuestRules {
   std::vector<HostId> avoid;        // never there
   std::vector<std::string> apart;   // never beside another guest of one of these groups
   std::vector<std::string> labels;  // only on hosts that have all of these
+  // From format level 3 on.
+  bool apart_soft{false};  // `apart` gives way where the guest would otherwise not run
+  std::string apart_by{};  // nor on two hosts that share a label with this prefix
+  std::string together{};  // with the other guests of this group, where there is room
   friend bool operator==(const GuestRules&, const GuestRules&) = default;
 };
 
@@ -352,6 +365,14 @@ struct MigrationSettings {
   friend bool operator==(const MigrationSettings&, const MigrationSettings&) = default;
 };
 
+// When a guest counts as hung, and what becomes of it (core/guests/hang_detector.hpp). Level 3.
+struct HangRule {
+  UpWhen alive_when{};  // `agent` or `port`; `started`: it is not watched
+  FailureResponse response{FailureResponse::restart};
+  bool watches() const { return alive_when.sign != UpSign::started; }
+  friend bool operator==(const HangRule&, const HangRule&) = default;
+};
+
 // What its operator has said of a guest.
 struct GuestWishes {
   std::int32_t priority{0};                    // higher starts first; -1000..1000
@@ -362,6 +383,7 @@ struct GuestWishes {
   UpWhen up_when;
   MigrationSettings migration{};
   bool pinned{false};  // balancing leaves it where it is; level 2
+  HangRule hang{};
   friend bool operator==(const GuestWishes&, const GuestWishes&) = default;
 };
 
@@ -417,6 +439,22 @@ struct CededGuest {
   friend bool operator==(const CededGuest&, const CededGuest&) = default;
 };
 
+// A host that is to be without guests for a while, by its operator's word (evacuator.hpp).
+struct Maintenance {
+  bool on{true};        // else it is over, and the guests that went for it are to come home
+  bool restart{false};  // those that cannot go live may be shut down, and start elsewhere
+  WallTime since;
+  std::string by;       // for people, at most 100 bytes
+  friend bool operator==(const Maintenance&, const Maintenance&) = default;
+};
+
+// A maintenance of a host that could not be told. That host adopts it when it is back. Level 3.
+struct DeferredMaintenance {
+  HostId host;
+  Maintenance maintenance;
+  friend bool operator==(const DeferredMaintenance&, const DeferredMaintenance&) = default;
+};
+
 // What a host has decided while it was decider.
 struct Decision {
   LockVersion version;
@@ -442,6 +480,7 @@ struct Decision {
   core::HealthRuling health{};  // from format level 2 on
   // Likewise: the round under way and the moves before it, the oldest first.
   std::vector<core::RecordedMove> balance{};
+  std::vector<DeferredMaintenance> maintenances{};  // each host once
   friend bool operator==(const Decision&, const Decision&) = default;
 };
 
@@ -618,15 +657,6 @@ struct ListedGuest {
   friend bool operator==(const ListedGuest&, const ListedGuest&) = default;
 };
 
-// A host that is to be without guests for a while, by its operator's word (evacuator.hpp).
-struct Maintenance {
-  bool on{true};        // else it is over, and the guests that went for it are to come home
-  bool restart{false};  // those that cannot go live may be shut down, and start elsewhere
-  WallTime since;
-  std::string by;       // for people, at most 100 bytes
-  friend bool operator==(const Maintenance&, const Maintenance&) = default;
-};
-
 // core/guests/guest_findings.hpp. Level 3.
 struct GuestFinding {
   enum class Kind : std::uint8_t { ran_twice = 0, old_record = 1 };
@@ -637,6 +667,7 @@ struct GuestFinding {
   friend bool operator==(const GuestFinding&, const GuestFinding&) = default;
 };
 inline constexpr std::size_t kMaxGuestFindings = 64;  // of one host
+inline constexpr std::size_t kMaxSilences = 64;       // of one host
 
 // Everything that a host owns or has claimed. The incarnation stands in the cell's header.
 struct HostTable {
@@ -652,6 +683,8 @@ struct HostTable {
   std::optional<core::HealthRecord> health{};
   std::vector<core::AbandonedMove> abandoned_moves{};  // likewise; of one round of balancing
   std::vector<GuestFinding> findings{};
+  // When each of its guests fell silent that may hang, the newest first. Level 3.
+  std::vector<WallTime> silences{};
   friend bool operator==(const HostTable&, const HostTable&) = default;
 };
 

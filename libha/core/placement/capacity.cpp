@@ -4,6 +4,8 @@
 #include <map>
 #include <set>
 
+#include "libha/core/model/guest_life.hpp"
+
 namespace wardom::core {
 namespace {
 
@@ -29,8 +31,7 @@ std::vector<Candidate> Capacity::fit_hosts(Instant now, bool include_maintenance
       (deciding_ ? cell_.wanted() : board_.decision(board_.newest_decision().host).record).health;
   for (HostId host : evidence_.members()) {
     if (!board_.in_directory(host)) continue;
-    const auto& maintenance = board_.table(host).record.maintenance;
-    if (maintenance && maintenance->on && !include_maintenance) continue;
+    if (!include_maintenance && board_.in_maintenance(host)) continue;
     Candidate candidate{};
     candidate.host = host;
     if (host == evidence_.self()) {
@@ -121,8 +122,28 @@ void Capacity::promise(Candidate& host, const GuestEntry& entry) const {
   add_cpu(host, expected_cpu(entry.vcpus, measured_cpu(entry.guest)));
 }
 
+const GuestGroups& Capacity::groups() const {
+  const std::tuple revisions{board_.revision(), cell_.revision(), deciding_};
+  if (std::exchange(groups_of_, revisions) == revisions) return groups_;
+  groups_ = {};
+  std::map<GuestId, HostId> targets;
+  for (const auto& assignment : open_assignments()) targets[assignment.guest] = assignment.target;
+  for (const auto& [guest, facts] : board_.guests()) {
+    const auto* newest = facts.newest();
+    if (newest == nullptr || newest->entry->xml.empty()) continue;
+    const auto& entry = *newest->entry;
+    const bool owned = is_active(entry.phase) && !liveness_.ended(*newest);
+    const auto target = targets.find(guest);
+    groups_.add(entry, owned ? entry.rules : board_.wishes_of(entry).rules,
+                owned ? newest->host : kNoHost, target == targets.end() ? kNoHost : target->second);
+  }
+  return groups_;
+}
+
 Seeker Capacity::seeker(const GuestEntry& entry, const GuestWishes& wishes) const {
   auto seeker = seeker_of(entry, wishes);
+  if (!wishes.rules.apart_by.empty() || !wishes.rules.together.empty())
+    groups().introduce(seeker, placing_.labels);
   seeker.cpu = measured_cpu(entry.guest);
   return seeker;
 }
@@ -146,9 +167,7 @@ Occupancy Capacity::occupancy(const std::vector<HostId>& emptied, Instant now) c
   std::erase_if(occupancy.hosts, [&](const Candidate& one) { return hosts.contains(one.host); });
   for (const auto& one : occupancy.hosts) hosts.insert(one.host);
   for (const HostId host : evidence_.members())
-    if (const auto& maintenance = board_.table(host).record.maintenance;
-        maintenance && maintenance->on)
-      hosts.insert(host);
+    if (board_.in_maintenance(host)) hosts.insert(host);
   std::map<GuestId, HostId> targets;
   for (const auto& assignment : open_assignments()) targets[assignment.guest] = assignment.target;
   occupancy.guests.reserve(board_.guests().size());
@@ -158,7 +177,7 @@ Occupancy Capacity::occupancy(const std::vector<HostId>& emptied, Instant now) c
     const auto target = targets.find(guest);
     const HostId host = target == targets.end() ? newest.host : target->second;
     if (hosts.contains(host) && (target != targets.end() || !liveness_.ended(newest)))
-      occupancy.guests.push_back({seeker_of(*newest.entry, *newest.entry), host});
+      occupancy.guests.push_back({seeker(*newest.entry, *newest.entry), host});
   }
   return occupancy;
 }
@@ -174,12 +193,14 @@ RecoveryScene Capacity::recovery_scene(const std::vector<HostId>& lost, Instant 
   const auto gone = [&](HostId host) { return std::ranges::count(lost, host) != 0; };
   RecoveryScene scene{.hosts = candidates(now), .policy = placing_.policy};
   std::erase_if(scene.hosts, [&](const Candidate& host) { return gone(host.host); });
+  auto groups_left = groups();
+  groups_left.lose(lost);
   for (const auto& [guest, facts] : board_.guests()) {
     const auto* newest = facts.newest();
     if (newest == nullptr || !gone(newest->host) || liveness_.ended(*newest) ||
         newest->entry->wanted != Wanted::running || newest->entry->manager != Manager::wardom)
       continue;
-    scene.guests.push_back(recovery_seeker(facts));
+    groups_left.introduce(scene.guests.emplace_back(recovery_seeker(facts)), placing_.labels);
     scene.from[guest] = newest->host;
   }
   return scene;

@@ -6,12 +6,14 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <tuple>
 #include <utility>
 #include <vector>
 
 #include "libha/core/detect/liveness.hpp"
 #include "libha/core/placement/arrivals.hpp"
 #include "libha/core/placement/demand_book.hpp"
+#include "libha/core/placement/groups.hpp"
 #include "libha/core/placement/placing.hpp"
 #include "libha/core/placement/tolerance.hpp"
 
@@ -52,7 +54,10 @@ class Capacity {
   std::vector<Candidate> fit_hosts(Instant now, bool include_maintenance = false) const;
   // The same hosts with everything that placement considers.
   std::vector<Candidate> candidates(Instant now) const;
-  // A guest with what it has used lately. `wishes`: as for seeker_of().
+  // Valid until the board or this host's decision changes.
+  const GuestGroups& groups() const;
+  // A guest with what it has used lately, and where its groups are.
+  // `wishes`: as for seeker_of().
   Seeker seeker(const GuestEntry& entry, const GuestWishes& wishes) const;
   // A guest that has lost its host, as both a recovery and foresee() place it.
   Seeker recovery_seeker(const GuestFacts& facts) const;
@@ -90,6 +95,8 @@ class Capacity {
   Arrivals arrivals_;
   bool hypervisor_ok_{false};
   bool deciding_{false};
+  mutable GuestGroups groups_;
+  mutable std::optional<std::tuple<std::uint64_t, std::uint64_t, bool>> groups_of_;  // revisions
 };
 
 }  // namespace wardom::core

@@ -17,6 +17,20 @@ bool lacks(const Candidate& host, const std::string& need) {
 
 }  // namespace
 
+std::string_view zone_of(const std::vector<std::string>& labels, const std::string& prefix) {
+  for (const auto& label : labels)
+    if (!prefix.empty() && label.starts_with(prefix)) return label;
+  return {};
+}
+
+std::optional<Rejection> zone_clash(const Seeker& seeker, const Candidate& host) {
+  if (seeker.taken_zones.empty()) return std::nullopt;
+  const auto zone = zone_of(host.labels, seeker.rules.apart_by);
+  for (const auto& taken : seeker.taken_zones)
+    if (taken.label == zone) return Rejection{host.host, Obstacle::zone, taken.group};
+  return std::nullopt;
+}
+
 std::optional<Rejection> barred(const Seeker& seeker, const Candidate& host) {
   if (seeker.disks_on != kNoHost && seeker.disks_on != host.host)
     return Rejection{host.host, Obstacle::disks};
@@ -31,7 +45,7 @@ std::optional<Rejection> barred(const Seeker& seeker, const Candidate& host) {
     const bool down = wanted.starts_with(need::kInterface) && has(host.offers, wanted);
     return Rejection{host.host, down ? Obstacle::link_down : Obstacle::need, i};
   }
-  return std::nullopt;
+  return seeker.rules.apart_soft ? std::nullopt : zone_clash(seeker, host);
 }
 
 Footprint footprint_on(const Candidate& host, std::uint64_t memory_kib, const need::Needs& needs) {

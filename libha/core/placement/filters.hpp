@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <string_view>
 #include <tuple>
 
 #include "libha/core/model/needs.hpp"
@@ -19,7 +20,12 @@ bool has(const List& list, const Value& value) {
   return std::find(list.begin(), list.end(), value) != list.end();
 }
 
-// What the rules of a guest, and what it needs, say about a host, whoever else is there.
+// The first of the labels that begins with `prefix`, such as a host's rack; empty: none.
+std::string_view zone_of(const std::vector<std::string>& labels, const std::string& prefix);
+// The host shares its zone with another guest of one of the guest's groups, soft or not.
+std::optional<Rejection> zone_clash(const Seeker& seeker, const Candidate& host);
+
+// What the rules of a guest, and what it needs, say about a host, whoever else is on that one.
 std::optional<Rejection> barred(const Seeker& seeker, const Candidate& host);
 
 // An order in which guests are equal if the same hosts are barred for them, and they are of the
@@ -27,7 +33,8 @@ std::optional<Rejection> barred(const Seeker& seeker, const Candidate& host);
 struct SameKind {
   bool operator()(const Seeker* a, const Seeker* b) const {
     const auto fields = [](const Seeker& s) {
-      return std::tie(s.rules.avoid, s.rules.apart, s.rules.labels, s.tried, s.needs, s.disks_on);
+      return std::tie(s.rules.avoid, s.rules.apart, s.rules.labels, s.tried, s.needs, s.disks_on,
+                      s.rules.apart_soft, s.rules.apart_by, s.taken_zones);
     };
     return fields(*a) < fields(*b);
   }

@@ -40,6 +40,7 @@ struct Spot {
   std::uint32_t guests{0};
   bool kept_free{false};
   need::HugePages huge{};  // free, and not promised
+  std::map<GuestId, std::uint64_t> awaited{};  // the need of guests whose companion has come here
 };
 
 // The lowest is the best.
@@ -48,6 +49,11 @@ struct Rank {
   bool failed_there{false};
   bool being_emptied{false};
   bool quarantined{false};
+  bool beside_its_group{false};  // these two against a soft `apart`
+  bool in_zone_of_its_group{false};
+  std::size_t companions_elsewhere{0};
+  bool no_room_for_companions{false};
+  bool takes_room_of_a_group{false};
   bool not_preferred{false};
   bool kept_free{false};
   std::uint64_t cost{0};
@@ -68,7 +74,12 @@ class Planner {
     bool placed{false};
     bool huge{false};  // it has huge pages, which packing does not know: once placed it stays
 
-    bool movable() const { return placed && !huge; }
+    // Nor does packing know soft groups, zones and companions.
+    bool fixed() const {
+      const auto& rules = seeker->rules;
+      return huge || rules.apart_soft || !rules.apart_by.empty() || !rules.together.empty();
+    }
+    bool movable() const { return placed && !fixed(); }
     Footprint on(const Spot& spot) const {
       return huge ? footprint_on(*spot.host, seeker->memory_kib, seeker->needs)
                   : Footprint{item.size};
@@ -80,10 +91,14 @@ class Planner {
   void keep_free();
   Kind* kind_of(const Seeker& seeker);
   std::optional<Rejection> obstacle(const Turn& turn, std::size_t spot) const;
+  std::optional<std::size_t> group_on_host(const Turn& turn, const Spot& spot) const;
+  std::optional<std::size_t> group_in_zone(const Turn& turn, const Spot& spot) const;
   std::uint64_t cpu_load(const Spot& spot, const Seeker& seeker) const;
-  Rank rank(const Turn& turn, const Spot& spot) const;
+  void rank_by_groups(const Turn& turn, std::size_t spot, Rank& rank) const;
+  Rank rank(const Turn& turn, std::size_t spot) const;
   Place choose(Turn& turn);
   std::string why(const Rank& rank, std::size_t able) const;
+  static std::string why_by_groups(const Seeker& seeker, const Rank& rank);
   std::string why_nowhere(const Turn& turn, const std::vector<Rejection>& rejected) const;
   void put(Turn& turn, std::size_t spot);
   void take(Turn& turn);
@@ -95,6 +110,7 @@ class Planner {
   std::vector<Spot> spots_;
   std::map<std::string, std::uint32_t> groups_;
   std::map<const Seeker*, Kind, SameKind> kinds_;
+  std::map<GuestId, const Turn*> together_;  // of the guests of this plan that have companions
   std::uint64_t all_guests_{0};
   std::uint64_t steps_;
 };
@@ -115,6 +131,7 @@ Planner::Planner(const std::vector<Seeker>& seekers, const std::vector<Candidate
     turn.huge = need::has_kind(turn.seeker->needs, need::kHugePages);
     turn.item.allowed = &turn.kind->allowed;
     turn.item.apart = &turn.kind->apart;
+    if (!turn.seeker->companions.empty()) together_[turn.seeker->guest] = &turn;
   }
 }
 
@@ -166,12 +183,38 @@ Kind* Planner::kind_of(const Seeker& seeker) {
   return &kind;
 }
 
+// The index of one of its groups that has a guest there.
+std::optional<std::size_t> Planner::group_on_host(const Turn& turn, const Spot& spot) const {
+  for (std::size_t i = 0; i < turn.kind->apart.size(); ++i)
+    if (spot.now.apart[turn.kind->apart[i]]) return i;
+  return std::nullopt;
+}
+
+// The same for the other hosts of its zone, with the guests of this plan. What the hosts had before
+// is left to zone_clash(), since their lists may count the guest itself.
+std::optional<std::size_t> Planner::group_in_zone(const Turn& turn, const Spot& spot) const {
+  const auto& rules = turn.seeker->rules;
+  const auto zone = zone_of(spot.host->labels, rules.apart_by);
+  if (zone.empty()) return std::nullopt;
+  if (const auto clash = zone_clash(*turn.seeker, *spot.host)) return clash->detail;
+  for (const auto& other : spots_) {
+    if (zone_of(other.host->labels, rules.apart_by) != zone) continue;
+    for (std::size_t i = 0; i < rules.apart.size(); ++i)
+      if (other.now.apart[turn.kind->apart[i]] && !has(other.host->apart, rules.apart[i])) return i;
+  }
+  return std::nullopt;
+}
+
 std::optional<Rejection> Planner::obstacle(const Turn& turn, std::size_t at) const {
   const auto& kind = *turn.kind;
   if (!kind.allowed[at]) return kind.barred[at];
   const auto& spot = spots_[at];
-  for (std::size_t i = 0; i < kind.apart.size(); ++i)
-    if (spot.now.apart[kind.apart[i]]) return Rejection{spot.host->host, Obstacle::apart, i};
+  if (!turn.seeker->rules.apart_soft) {
+    if (const auto group = group_on_host(turn, spot))
+      return Rejection{spot.host->host, Obstacle::apart, *group};
+    if (const auto group = group_in_zone(turn, spot))
+      return Rejection{spot.host->host, Obstacle::zone, *group};
+  }
   const auto demand = turn.on(spot);
   for (const auto& [size, mib] : demand.huge) {
     const auto found = spot.huge.find(size);
@@ -195,7 +238,34 @@ std::uint64_t Planner::cpu_load(const Spot& spot, const Seeker& seeker) const {
   return std::max(by_demand, (by_demand + by_load) / 2);
 }
 
-Rank Planner::rank(const Turn& turn, const Spot& spot) const {
+// Companions that are elsewhere have to follow, so the host should have room for them too.
+void Planner::rank_by_groups(const Turn& turn, std::size_t at, Rank& rank) const {
+  const auto& seeker = *turn.seeker;
+  const auto& spot = spots_[at];
+  if (seeker.rules.apart_soft) {
+    rank.beside_its_group = group_on_host(turn, spot).has_value();
+    rank.in_zone_of_its_group = group_in_zone(turn, spot).has_value();
+  }
+  auto left = spot.now.room - turn.on(spot).mib;
+  for (const auto& companion : seeker.companions) {
+    const auto found = together_.find(companion.guest);
+    const Turn* planned = found == together_.end() ? nullptr : found->second;
+    const bool there = planned != nullptr ? planned->placed && planned->item.bin == at
+                                          : companion.host == spot.host->host;
+    if (there) continue;
+    ++rank.companions_elsewhere;
+    if (left < companion.mib || (planned != nullptr && !planned->kind->allowed[at]))
+      rank.no_room_for_companions = true;
+    left -= std::min(left, companion.mib);
+  }
+  if (spot.awaited.contains(seeker.guest)) return;
+  std::uint64_t awaited = 0;
+  for (const auto& [guest, mib] : spot.awaited) awaited += mib;
+  rank.takes_room_of_a_group = left < awaited;
+}
+
+Rank Planner::rank(const Turn& turn, std::size_t at) const {
+  const auto& spot = spots_[at];
   const auto& seeker = *turn.seeker;
   const auto memory = std::max<std::uint64_t>(spot.host->load.memory_total_mib, 1);
   const auto left =
@@ -204,8 +274,15 @@ Rank Planner::rank(const Turn& turn, const Spot& spot) const {
   cost += policy_.memory * (kWhole - left) + policy_.pack * left;
   cost += policy_.spread * ((spot.guests + 1) * kWhole / all_guests_);
   if (!has(seeker.previous, spot.host->host)) cost += policy_.previous * kWhole;
-  return {spot.host->last_choice, spot.host->host == seeker.failed_on, spot.host->being_emptied,
-          spot.host->quarantined, !has(seeker.rules.prefer, spot.host->host), spot.kept_free, cost};
+  Rank rank{.last_choice = spot.host->last_choice,
+            .failed_there = spot.host->host == seeker.failed_on,
+            .being_emptied = spot.host->being_emptied,
+            .quarantined = spot.host->quarantined,
+            .not_preferred = !has(seeker.rules.prefer, spot.host->host),
+            .kept_free = spot.kept_free,
+            .cost = cost};
+  rank_by_groups(turn, at, rank);
+  return rank;
 }
 
 Place Planner::choose(Turn& turn) {
@@ -216,7 +293,7 @@ Place Planner::choose(Turn& turn) {
       place.rejected.push_back(*no);
       continue;
     }
-    const std::pair one{rank(turn, spots_[at]), at};
+    const std::pair one{rank(turn, at), at};
     if (!best || one < *best) best = one;
   }
   if (!best) return place;
@@ -226,6 +303,7 @@ Place Planner::choose(Turn& turn) {
   const bool by_cost = able != 1 && best->first.not_preferred;
   if (by_cost && turn.seeker->cpu && spots_[best->second].host->cpu_demand && policy_.cpu > 0)
     place.why += ", by measured use";
+  if (auto why = why_by_groups(*turn.seeker, best->first); !why.empty()) place.why = std::move(why);
   put(turn, best->second);
   return place;
 }
@@ -241,6 +319,18 @@ std::string Planner::why(const Rank& rank, std::size_t able) const {
          of_these;
 }
 
+// Empty: its groups have decided nothing.
+std::string Planner::why_by_groups(const Seeker& seeker, const Rank& rank) {
+  if (rank.beside_its_group || rank.in_zone_of_its_group)
+    return "no better host keeps it apart from its group, and its rule is soft";
+  if (seeker.companions.empty()) return {};
+  if (rank.companions_elsewhere < seeker.companions.size())
+    return "it has guests of group " + seeker.rules.together;
+  return rank.no_room_for_companions
+             ? "no better host has room for all of group " + seeker.rules.together
+             : "it has room for all of group " + seeker.rules.together;
+}
+
 std::string Planner::why_nowhere(const Turn& turn, const std::vector<Rejection>& rejected) const {
   if (spots_.empty()) return "no host is fit to take it";
   if (std::all_of(rejected.begin(), rejected.end(),
@@ -252,7 +342,10 @@ std::string Planner::why_nowhere(const Turn& turn, const std::vector<Rejection>&
     return "its disks are on " + host_text(turn.seeker->disks_on) +
            " alone; while it runs, `wardomctl guest migrate " + turn.seeker->name +
            " --copy-storage` takes them along";
-  std::string why = "needs " + std::to_string(turn.item.size) + " MiB";
+  const bool lacks_memory =
+      std::ranges::count(rejected, Obstacle::memory, &Rejection::obstacle) > 0;
+  std::string why = lacks_memory ? "needs " + std::to_string(turn.item.size) + " MiB"
+                                 : "no host qualifies";
   for (std::size_t i = 0; i < rejected.size() && i < kMostNamed; ++i)
     why += "; " + host_text(rejected[i].host) + " " + to_text(rejected[i], *turn.seeker);
   if (rejected.size() > kMostNamed)
@@ -267,7 +360,14 @@ void Planner::put(Turn& turn, std::size_t at) {
   const auto demand = turn.on(spot);
   spot.now.room -= demand.mib;
   for (const auto group : turn.kind->apart) spot.now.apart[group] = true;
-  if (turn.huge) {
+  if (!turn.seeker->companions.empty()) {
+    for (auto& other : spots_) other.awaited.erase(turn.seeker->guest);
+    for (const auto& companion : turn.seeker->companions)
+      if (const auto found = together_.find(companion.guest);
+          found != together_.end() && found->second > &turn)
+        spot.awaited[companion.guest] = companion.mib;
+  }
+  if (turn.fixed()) {
     spot.before.room -= demand.mib;
     for (const auto group : turn.kind->apart) spot.before.apart[group] = true;
     for (const auto& [size, mib] : demand.huge) spot.huge[size] -= mib;
@@ -280,7 +380,7 @@ void Planner::take(Turn& turn) {
   auto& spot = spots_[turn.item.bin];
   turn.placed = false;
   spot.now.room += turn.item.size;
-  for (const auto group : turn.kind->apart) spot.now.apart[group] = false;
+  for (const auto group : turn.kind->apart) spot.now.apart[group] = spot.before.apart[group];
   spot.cpu -= expected_cpu(turn.seeker->vcpus, turn.seeker->cpu);
   --spot.guests;
 }
@@ -289,6 +389,12 @@ void Planner::take(Turn& turn) {
 bool Planner::make_room(Turn& turn, std::vector<Place>& places) {
   auto& too_much = turn.kind->too_much;
   if (turn.huge || turn.item.size >= too_much) return false;
+  const std::vector<std::uint32_t> no_groups;
+  auto allowed = turn.kind->allowed;
+  PackItem newcomer{turn.item.size, &allowed, turn.item.apart};
+  if (turn.seeker->rules.apart_soft) newcomer.apart = &no_groups;
+  for (std::size_t at = 0; at < spots_.size() && !turn.seeker->rules.apart_soft; ++at)
+    if (group_in_zone(turn, spots_[at])) allowed[at] = false;
   std::vector<PackItem> items;
   for (const auto& before : turns_)
     if (before.movable()) items.push_back(before.item);
@@ -298,7 +404,7 @@ bool Planner::make_room(Turn& turn, std::vector<Place>& places) {
   for (const auto& spot : spots_) bins.push_back(spot.before);
   auto patience = std::min(steps_, kStepsForOne);
   const auto given = patience;
-  const bool found = pack(turn.item, movable, bins, patience);
+  const bool found = pack(newcomer, movable, bins, patience);
   steps_ -= given - patience;
   if (!found) {
     too_much = turn.item.size;
@@ -313,7 +419,7 @@ bool Planner::make_room(Turn& turn, std::vector<Place>& places) {
     put(turns_[i], to);
     set_target(places[i], to, "so that " + turn.seeker->name + " finds room as well");
   }
-  put(turn, turn.item.bin);
+  put(turn, newcomer.bin);
   return true;
 }
 
@@ -370,6 +476,9 @@ std::string to_text(const Rejection& rejection, const Seeker& seeker) {
       return "has " + std::to_string(rejection.detail) + " MiB of free huge pages";
     case Obstacle::apart:
       return "has a guest of group " + seeker.rules.apart[rejection.detail];
+    case Obstacle::zone:
+      return "shares its label " + seeker.rules.apart_by + "* with a guest of group " +
+             seeker.rules.apart[rejection.detail];
     case Obstacle::memory: return "has " + std::to_string(rejection.detail) + " MiB";
   }
   return "?";

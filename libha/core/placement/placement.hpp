@@ -63,6 +63,19 @@ std::uint32_t expected_cpu(std::uint32_t vcpus, std::optional<std::uint32_t> mea
 // Counts a guest that is assigned to the host, and does not run yet, against its memory.
 void promise_memory(Candidate& host, const GuestEntry& entry);
 
+// Another guest of one of a guest's groups, and where it is or is about to be (groups.hpp).
+struct Peer {
+  GuestId guest;
+  HostId host;
+  std::uint64_t mib{0};
+};
+// A label of hosts that have a guest of the group with that index in GuestRules::apart.
+struct TakenZone {
+  std::string label;
+  std::size_t group{0};
+  friend auto operator<=>(const TakenZone&, const TakenZone&) = default;
+};
+
 struct Seeker {
   GuestId guest;
   std::string name;
@@ -76,13 +89,15 @@ struct Seeker {
   HostId failed_on{};  // this host has it only for want of others
   HostId disks_on{};   // no other host can start it (local_disks.hpp)
   std::optional<std::uint32_t> cpu{};  // Demand::cpu; nullopt: not known
+  std::vector<TakenZone> taken_zones{};  // by GuestRules::apart_by
+  std::vector<Peer> companions{};        // by GuestRules::together
 };
 
 // `wishes`: the newest word on it, which may be newer than its record.
 Seeker seeker_of(const GuestEntry& entry, const GuestWishes& wishes);
 
 enum class Obstacle : std::uint8_t {
-  tried, avoided, label, need, apart, memory, suspended, link_down, huge_pages, disks
+  tried, avoided, label, need, apart, memory, suspended, link_down, huge_pages, disks, zone
 };
 
 // Why a host could not take a guest when that had its turn.

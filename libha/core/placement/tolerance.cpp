@@ -126,6 +126,7 @@ const MemberSet& DeathTrials::all_barred(Guest& guest) const {
 MemberSet DeathTrials::closed_to(const Guest& guest, const DeadHosts& dead,
                                  const Rooms& rooms) const {
   auto closed = dead | guest.barred;
+  if (guest.seeker->rules.apart_soft) return closed;
   for (const auto group : guest.groups) {
     closed |= group_hosts_[group];
     if (const auto found = rooms.groups.find(group); found != rooms.groups.end())

@@ -17,16 +17,17 @@ namespace {
 constexpr std::string_view kUnrecordedFields =
     "by caller do dry_run from_host json one_of_all one_of_several patience_ms typed version";
 // Only the name is recorded: the value is large, or may hold a secret.
-constexpr std::string_view kNamedFields = "moves overrides passes xml";
+constexpr std::string_view kNamedFields = "guests moves overrides passes xml";
 constexpr std::string_view kMigrationFields =
     "to to_node copy_storage mode bandwidth_mib max_pause_ms timeout_ms detach in_window balance "
     "id";
 constexpr std::string_view kGuestFields =
     "disks_on on priority isolation on_crash on_io_error on_shutdown pinned prefer avoid apart "
-    "labels after up_when max_pause post_copy shutdown_ms to drops";
+    "soft apart_by together labels after up_when alive_when on_hang max_pause post_copy "
+    "shutdown_ms to drops";
 constexpr std::string_view kOtherFields =
-    "change confirm eagerness epoch for for_ms goal gone id incarnation now prepared replace split "
-    "step sync_timeout_ms timeout_ms";
+    "change confirm eagerness epoch for for_ms force goal gone id incarnation now prepared replace "
+    "split step sync_timeout_ms timeout_ms";
 // redact_reply() hides all that follows this, which a waiver may hold: so that field comes last.
 constexpr std::string_view kRedactedFrom = "argument:";
 constexpr std::string_view kWaiveField = "waive";

@@ -1,7 +1,9 @@
 #include "libha/features/guests/guest_requests.hpp"
 
 #include <boost/json.hpp>
+#include <set>
 #include <string>
+#include <vector>
 
 #include "libha/base/json/fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
@@ -38,6 +40,24 @@ void GuestRequests::command(core::GuestVerb verb, const json::object& request,
   core_.submit(
       core::GuestCommand{{}, view->entry.guest, verb, *timeout, *shutdown, asker(sight, request)},
       answer);
+}
+
+void GuestRequests::park(const json::object& request, const control::Answer& answer) {
+  constexpr Duration kTimeToBegin = std::chrono::seconds{5};
+  const auto shutdown = time_of(request, "shutdown_ms", kMostGuestCommand, Duration::zero());
+  if (!shutdown) return answer(bad_times());
+  const auto sight = core_.sight();
+  std::set<std::string> named;
+  for (const auto& one : list_of(request, "guests"))
+    if (one.is_string()) named.emplace(one.get_string());
+  std::vector<GuestId> guests;
+  for (const auto& own : sight.loop.member().own_table().guests)
+    if (own.manager == Manager::wardom && named.contains(to_uuid(own.guest)))
+      guests.push_back(own.guest);
+  for (const GuestId guest : guests)
+    core_.tell(core::GuestCommand{core_.ticket(), guest, core::GuestVerb::park, kTimeToBegin,
+                                  *shutdown, asker(sight, request)});
+  answer(control::reply_with(json::object{{"done", true}}));
 }
 
 json::value bad_times() {

@@ -465,6 +465,13 @@ void GuestRouter::stop(const json::object& request, const control::Answer& answe
 
 // ---- passing on ---------------------------------------------------------------------------------
 
+void GuestRouter::to_host(const json::object& request, const control::Answer& answer) {
+  const auto name = text_of(request, "host");
+  const auto* host = member_called(sight_(), name);
+  if (host == nullptr) return answer(no_host(name));
+  relay_.ask(host->id, request, kSearchTimeout, answer);
+}
+
 // By its UUID: that host may know other guests by its name.
 void GuestRouter::pass(HostId host, GuestId guest, json::object request,
                        const control::Answer& answer) {

@@ -3,8 +3,12 @@
 #include <algorithm>
 #include <boost/json.hpp>
 #include <boost/outcome/try.hpp>
+#include <set>
 
 #include "libha/base/json/fields.hpp"
+#include "libha/core/base/third_level.hpp"
+#include "libha/core/placement/capacity.hpp"
+#include "libha/core/placement/filters.hpp"
 #include "libha/features/guests/guest_names.hpp"
 #include "libha/features/migration/migration_settings.hpp"
 #include "libha/config/values.hpp"
@@ -20,10 +24,7 @@ namespace json = boost::json;
 
 constexpr std::int64_t kMaxPriority = 1000;
 
-template <class List, class Value>
-bool has(const List& list, const Value& value) {
-  return std::find(list.begin(), list.end(), value) != list.end();
-}
+using core::has;
 
 // none: the request says nothing of it.
 Result<std::optional<std::vector<std::string>>> words_of(const json::object& request,
@@ -66,6 +67,12 @@ Result<void> change_hosts(const Sight& sight, const json::object& request, const
   return success();
 }
 
+bool has_zones(const Sight& sight, const GuestRules& rules) {
+  return std::ranges::any_of(sight.config.members(sight.self.domain), [&](const auto* host) {
+    return !core::zone_of(host->labels, rules.apart_by).empty();
+  });
+}
+
 // What is wrong with the rules whoever else there is; empty: nothing.
 std::string contradiction(const Sight& sight, const GuestRules& rules) {
   std::vector<std::string> open;  // hosts that it may go to, but for their labels
@@ -81,23 +88,31 @@ std::string contradiction(const Sight& sight, const GuestRules& rules) {
     if (!avoided) open.push_back(host->name);
     possible = possible || (!avoided && lacking == rules.labels.end());
   }
+  if (possible && !rules.apart_by.empty() && !has_zones(sight, rules))
+    return "is to be apart by the label prefix " + rules.apart_by +
+           ", and no host of this domain has such a label; give each one a label such as " +
+           rules.apart_by + "1 in wardom.toml";
+  if (!rules.together.empty() && has(rules.apart, rules.together))
+    return "is to be both with and apart from group " + rules.together + "; take one back";
   if (possible) return {};
   if (open.empty()) return "avoids every host of the domain";
   return "wants a host with the label " + joined(rules.labels) + ", and by wardom.toml none of " +
          joined(open) + " has it";
 }
 
-// Guests of a group that are more than there are hosts can never all run.
-std::string overfull_group(const Sight& sight, const std::string& guest, const GuestRules& rules) {
-  const auto hosts = sight.config.members(sight.self.domain).size();
+// What is wrong with its rules beside those of the other guests; empty: nothing.
+std::string group_fault(const Sight& sight, const std::string& guest, const GuestRules& rules) {
+  const auto& groups = sight.loop.member().capacity().groups();
   for (const auto& group : rules.apart) {
     std::size_t guests = 1;
-    for (const auto& view : sight.loop.member().guests()) {
-      const auto& entry = view.entry;
-      const bool itself = entry.name == guest || to_uuid(entry.guest) == guest;
-      if (!itself && has(entry.rules.apart, group)) ++guests;
-    }
-    if (guests > hosts) return overfull_group_text(group, guests, hosts);
+    if (const auto found = groups.apart().find(group); found != groups.apart().end())
+      for (const auto& other : found->second) {
+        if (other.name == guest || to_uuid(other.guest) == guest) continue;
+        if (!rules.together.empty() && other.rules.together == rules.together)
+          return with_and_apart_text(other.name, rules.together, group);
+        ++guests;
+      }
+    if (auto fault = overfull_group(sight, group, guests, rules); !fault.empty()) return fault;
   }
   return {};
 }
@@ -170,12 +185,45 @@ Result<void> change_up_when(const json::object& request, GuestWishes& wishes) {
   return success();
 }
 
+// "none" stands for no name.
+Result<void> change_name(const json::object& request, const char* key, std::string& target) {
+  const auto word = text_of(request, key);
+  if (word.empty()) return success();
+  if (!is_name(word, true))
+    return failure(std::string(key) + " is \"" + word +
+                   "\"; give none, or 1 to 64 of A-Z a-z 0-9 " +
+                   ". -, with a letter or digit first");
+  target = word == "none" ? "" : word;
+  return success();
+}
+
+Result<void> change_hang_rule(const json::object& request, HangRule& rule) {
+  if (const auto word = text_of(request, "alive_when"); !word.empty()) {
+    const auto when = word == "none" ? UpWhen{} : parse_up_when(word);
+    if (word != "none" && (!when || (when->sign != UpSign::agent && when->sign != UpSign::port)))
+      return failure("alive_when is none, agent, or tcp:ADDRESS:PORT, with an IP address");
+    rule.alive_when = when.value_or(UpWhen{});
+  }
+  if (const auto word = text_of(request, "on_hang"); !word.empty()) {
+    const auto response = core::failure_response(Failure::crash, word);
+    if (!response) return failure("on_hang is restart, elsewhere or leave");
+    rule.response = *response;
+  }
+  return success();
+}
+
 Result<void> change_placement(const Sight& sight, const std::string& guest, GuestRules& rules,
                               const json::object& request) {
   BOOST_OUTCOME_TRY(change_hosts(sight, request, "prefer", rules.prefer));
   BOOST_OUTCOME_TRY(change_hosts(sight, request, "avoid", rules.avoid));
   BOOST_OUTCOME_TRY(change_words(request, "apart", rules.apart));
   BOOST_OUTCOME_TRY(change_words(request, "labels", rules.labels));
+  BOOST_OUTCOME_TRY(change_name(request, "apart_by", rules.apart_by));
+  BOOST_OUTCOME_TRY(change_name(request, "together", rules.together));
+  if (const auto* soft = request.if_contains("soft"); soft != nullptr && !soft->is_null()) {
+    if (!soft->is_bool()) return failure("soft is true or false");
+    rules.apart_soft = soft->get_bool();
+  }
   if (const auto fault = contradiction(sight, rules); !fault.empty())
     return failure(guest + " " + fault);
   return success();
@@ -245,9 +293,28 @@ std::optional<UpWhen> parse_up_when(std::string_view text) {
   return UpWhen{UpSign::lasts, static_cast<std::uint16_t>(whole_ms(*time) / 1000), {}};
 }
 
-std::string overfull_group_text(const std::string& group, std::size_t guests, std::size_t hosts) {
+std::string overfull_group(const Sight& sight, const std::string& group, std::size_t guests,
+                           const GuestRules& rules) {
+  std::set<std::string_view> places;
+  for (const auto* host : sight.config.members(sight.self.domain)) {
+    const auto zone = core::zone_of(host->labels, rules.apart_by);
+    places.insert(zone.empty() ? host->name : zone);
+  }
+  if (rules.apart_soft || guests <= places.size()) return {};
   return "would be one of " + std::to_string(guests) + " guests of group " + group +
-         ", and the domain has " + std::to_string(hosts) + " hosts to keep them apart on";
+         ", and the domain has " + std::to_string(places.size()) +
+         (rules.apart_by.empty() ? " hosts" : " sets of hosts by the label " + rules.apart_by) +
+         " to keep them apart on; a soft rule lets them share";
+}
+
+std::string with_and_apart_text(const std::string& other, const std::string& together,
+                                const std::string& apart) {
+  return "would be with " + other + " by group " + together + ", and apart from it by group " +
+         apart + "; take one of the two out of a group";
+}
+
+std::string alive_when_text(const HangRule& rule) {
+  return rule.watches() ? to_text(rule.alive_when) : "none";
 }
 
 Result<GuestWishes> changed_own_wishes(const Sight& sight, const std::string& guest,
@@ -257,19 +324,27 @@ Result<GuestWishes> changed_own_wishes(const Sight& sight, const std::string& gu
   BOOST_OUTCOME_TRY(change_up_when(request, wishes));
   BOOST_OUTCOME_TRY(change_migration(request, sight.loop.member().level(), wishes.migration));
   BOOST_OUTCOME_TRY(change_pinned(request, sight.loop.member().level(), wishes));
+  BOOST_OUTCOME_TRY(change_hang_rule(request, wishes.hang));
+  const auto& rules = wishes.rules;
+  if (sight.loop.member().level() < kThirdLevel &&
+      (rules.apart_soft || !rules.apart_by.empty() || !rules.together.empty() ||
+       wishes.hang != HangRule{}))
+    return failure(
+        "together, soft, apart_by, alive_when and on_hang need format level 3, to which the domain "
+        "rises once all hosts run this release");
   return wishes;
 }
 
 Result<GuestWishes> changed_wishes(const Sight& sight, const std::string& guest, GuestWishes wishes,
                                    const json::object& request) {
   BOOST_OUTCOME_TRY(auto changed, changed_own_wishes(sight, guest, std::move(wishes), request));
-  if (const auto fault = overfull_group(sight, guest, changed.rules); !fault.empty())
+  if (const auto fault = group_fault(sight, guest, changed.rules); !fault.empty())
     return failure(guest + " " + fault);
   BOOST_OUTCOME_TRY(change_order(sight, guest, changed, request));
   return changed;
 }
 
-std::bitset<core::GuestChange::kParts> named_parts(const json::object& request) {
+std::bitset<core::GuestChange::kParts> named_parts(const json::object& request, Level level) {
   using core::GuestChange;
   std::bitset<GuestChange::kParts> named;
   const auto look = [&](std::size_t part, const char* key) {
@@ -291,6 +366,12 @@ std::bitset<core::GuestChange::kParts> named_parts(const json::object& request) 
   look(GuestChange::kMaxPause, "max_pause");
   look(GuestChange::kPostCopy, "post_copy");
   look(GuestChange::kPinned, "pinned");
+  if (level < kThirdLevel) return named;  // where they have their defaults anyway
+  look(GuestChange::kApartSoft, "soft");
+  look(GuestChange::kApartBy, "apart_by");
+  look(GuestChange::kTogether, "together");
+  look(GuestChange::kAliveWhen, "alive_when");
+  look(GuestChange::kOnHang, "on_hang");
   return named;
 }
 
@@ -303,6 +384,9 @@ json::object rules_object(const Names& names, const GuestRules& rules) {
   return {{"prefer", hosts(rules.prefer)},
           {"avoid", hosts(rules.avoid)},
           {"apart", json::value_from(rules.apart)},
+          {"soft", rules.apart_soft},
+          {"apart_by", rules.apart_by.empty() ? json::value() : json::value(rules.apart_by)},
+          {"together", rules.together.empty() ? json::value() : json::value(rules.together)},
           {"labels", json::value_from(rules.labels)}};
 }
 

@@ -13,6 +13,7 @@
 #include "libha/features/guests/guest_names.hpp"
 #include "libha/features/guests/guest_rules.hpp"
 #include "libha/features/guests/needs/report_json.hpp"
+#include "libha/features/guests/rule_status.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -206,8 +207,12 @@ void ProtectionRequests::set(const json::object& request, const control::Answer&
   ask.wish = core::Wish::set_guest;
   ask.host = view->owner;  // it takes the change over, or, where there is none, who decides
   ask.guest = view->entry.guest;
-  ask.change = {std::move(wishes).value(), named_parts(request)};
-  core_.submit_for_domain(std::move(ask), request, answer);
+  const auto doubt = request.contains("apart") || request.contains("together")
+                         ? doubt_about_groups(sight, view->entry.guest, wishes.value().rules)
+                         : "";
+  ask.change = {std::move(wishes).value(), named_parts(request, member.level())};
+  core_.submit_for_domain(std::move(ask), request,
+                          doubt.empty() ? answer : with_field(answer, "warning", doubt.c_str()));
 }
 
 void ProtectionRequests::unprotect(const json::object& request, const control::Answer& answer) {

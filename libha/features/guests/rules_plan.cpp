@@ -92,9 +92,14 @@ json::object rules_json(const Sight& sight, const GuestDirectory& directory,
   rules["prefer"] = hosts(policy.rules.prefer);
   rules["avoid"] = hosts(policy.rules.avoid);
   rules["apart"] = json::value_from(policy.rules.apart);
+  rules["soft"] = policy.rules.apart_soft;
+  rules["apart_by"] = policy.rules.apart_by.empty() ? "none" : policy.rules.apart_by;
+  rules["together"] = policy.rules.together.empty() ? "none" : policy.rules.together;
   rules["labels"] = json::value_from(policy.rules.labels);
   rules["after"] = std::move(after);
   rules["up_when"] = to_text(policy.up_when);
+  rules["alive_when"] = alive_when_text(policy.hang);
+  rules["on_hang"] = core::to_text(policy.hang.response);
   rules["max_pause"] = migration.max_pause ? wardom::to_text(*migration.max_pause) : "default";
   rules["post_copy"] = "default";
   if (migration.post_copy) rules["post_copy"] = *migration.post_copy ? "on" : "off";
@@ -192,14 +197,25 @@ class RulesPlanner {
   }
 
   void check_groups() {
-    const auto hosts = sight_.config.members(sight_.self.domain).size();
     std::map<std::string, std::size_t> sizes;
+    std::map<std::pair<std::string, std::string>, std::vector<GuestId>> in_both;
     for (const auto& [id, guest] : directory_.all())
-      for (const auto& group : guest.policy.rules.apart) ++sizes[group];
+      for (const auto& rules = guest.policy.rules; const auto& group : rules.apart) {
+        ++sizes[group];
+        if (!rules.together.empty()) in_both[{rules.together, group}].push_back(id);
+      }
     for (const auto& [index, id] : in_order_)
-      for (const auto& group : directory_.all().at(id).policy.rules.apart)
-        if (const auto size = std::exchange(sizes[group], 0); size > hosts)
-          report(index, "apart", overfull_group_text(group, size, hosts));
+      for (const auto& rules = directory_.all().at(id).policy.rules;
+           const auto& group : rules.apart) {
+        if (const auto fault = overfull_group(sight_, group, sizes[group], rules); !fault.empty()) {
+          report(index, "apart", fault);
+          sizes[group] = 0;
+        }
+        if (const auto both = std::exchange(in_both[{rules.together, group}], {}); both.size() > 1)
+          report(index, "together",
+                 with_and_apart_text(directory_.unique_name(both[both[0] == id ? 1 : 0]),
+                                     rules.together, group));
+      }
   }
 
   // Depth first and without recursion: a chain may be as long as the file.

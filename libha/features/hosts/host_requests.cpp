@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "libha/base/json/fields.hpp"
+#include "libha/base/text/join.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/features/guests/admission.hpp"
 
@@ -19,6 +20,23 @@ using control::reply_error;
 
 // Before the control socket gives the request up, with time left for the answer.
 constexpr std::int64_t kMaxFencingMs = 1000 * (control::kRequestPatienceSeconds - 5);
+
+// A power-off ends whatever runs there. Empty: nothing speaks against it.
+std::string why_not_off(const Sight& sight, const HostConfig& host) {
+  const auto& member = sight.loop.member();
+  const auto hosts = member.hosts(sight.loop.now().at);
+  const auto state = std::ranges::find(hosts, host.id, &core::HostView::host)->judged.state;
+  if (state == core::HostState::dead || state == core::HostState::suspect) return {};
+  std::vector<std::string> running;
+  for (const auto& guest : guests_by_name(sight))
+    if (guest.owner == host.id && guest.entry.wanted == Wanted::running)
+      running.push_back(guest.entry.name);
+  const auto maintenance = member.maintenance(host.id);
+  if (running.empty() && maintenance && maintenance->on) return {};
+  return host.name + (running.empty() ? " is not in maintenance" : " runs " + some_names(running)) +
+         "; run `wardomctl host maintenance on " + host.name +
+         "` first, or add --force, and its guests lose their memory";
+}
 
 }  // namespace
 
@@ -83,6 +101,39 @@ void HostRequests::fence(const json::object& request, const control::Answer& ans
   ask.wish = split == "off" ? core::Wish::fence : core::Wish::fence_unless_split;
   ask.host = found->id;
   ask.time = std::chrono::milliseconds{*ms};
+  core_.submit_for_domain(std::move(ask), request, answer);
+}
+
+// `change`: "on" or "off". Off is a fencing, which is answered once there is proof.
+void HostRequests::power(const json::object& request, const control::Answer& answer) {
+  const auto sight = core_.sight();
+  const auto name = text_of(request, "host");
+  const auto change = text_of(request, "change");
+  const auto* found = member_called(sight, name);
+  if (found == nullptr) return answer(no_host(name));
+  if (change != "on" && change != "off")
+    return answer(reply_error(kUsage, "host-power: change is on or off"));
+  if (!found->bmc && found->outlets.empty())
+    return answer(reply_error(kRefused, name + " has no BMC and no outlets in wardom.toml"));
+  if (found->id == sight.self.id)
+    return answer(reply_error(kRefused, name + " is this host; run the command on another one"));
+  if (change == "on") return ask_about_host(core::Wish::power_on, request, answer);
+  if (const auto why = flag_of(request, "force") ? "" : why_not_off(sight, *found); !why.empty())
+    return answer(reply_error(kRefused, why));
+  auto fencing = request;
+  fencing["split"] = "off";
+  fencing["patience_ms"] = kMaxFencingMs;
+  fence(fencing, answer);
+}
+
+// `for_ms`: the domain arms itself after this time if its hosts have not booted again.
+void HostRequests::shut_down_domain(const json::object& request, const control::Answer& answer) {
+  const auto time = time_of(request, "for_ms", std::chrono::hours{24}, Duration::zero());
+  if (!time || *time == Duration::zero())
+    return answer(reply_error(kUsage, "domain-shutdown: for_ms is more than 0 and at most a day"));
+  core::OperatorAsk ask;
+  ask.wish = core::Wish::shut_down;
+  ask.time = std::chrono::ceil<std::chrono::milliseconds>(*time);
   core_.submit_for_domain(std::move(ask), request, answer);
 }
 

@@ -17,6 +17,8 @@ class HostRequests {
   void trust_bmc(const boost::json::object& request, const control::Answer& answer);
   void clear_health(const boost::json::object& request, const control::Answer& answer);
   void fence(const boost::json::object& request, const control::Answer& answer);
+  void power(const boost::json::object& request, const control::Answer& answer);
+  void shut_down_domain(const boost::json::object& request, const control::Answer& answer);
   void maintain(const boost::json::object& request, const control::Answer& answer);
   void arm(const boost::json::object& request, const control::Answer& answer);
   void disarm(const boost::json::object& request, const control::Answer& answer);

@@ -38,6 +38,8 @@ std::size_t digest_of_guest(const GuestEntry& guest, std::size_t digest) {
   boost::hash_combine(digest, guest.xml.size());
   boost::hash_combine(digest, guest.needs);
   boost::hash_combine(digest, guest.rules.apart);
+  boost::hash_combine(digest, guest.rules.apart_soft);
+  boost::hash_combine(digest, guest.rules.apart_by);
   boost::hash_combine(digest, guest.rules.labels);
   for (const HostId host : guest.rules.avoid) boost::hash_combine(digest, host.value);
   return digest;

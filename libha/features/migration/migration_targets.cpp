@@ -30,6 +30,7 @@ preflight::Finding placement_finding(const core::Exclusion& no, const GuestEntry
     case Obstacle::avoided:
       return {"avoided", guest.name + " is to avoid " + host, change + " --avoid none`"};
     case Obstacle::apart:
+    case Obstacle::zone:
       return {"apart", why + ", from which it is to stay apart", change + " --apart none`"};
     case Obstacle::label:
       return {"label", why, change + " --label none`"};

@@ -50,6 +50,7 @@ std::string asker_text(const history::MigrationRecord& record) {
   if (record.cause == core::MigrationCause::pacemaker) return "for Pacemaker";
   if (record.cause == core::MigrationCause::maintenance) return "for maintenance";
   if (record.cause == core::MigrationCause::health) return "for a host's health";
+  if (record.cause == core::MigrationCause::network) return "since its network is down there";
   if (record.cause == core::MigrationCause::balance)
     return "for balance" + (record.by.empty() ? "" : ", asked by " + record.by) + ": " +
            record.reason;
@@ -327,9 +328,9 @@ void MigrationTracker::conclude(Record& record) {
   save(record);
   metrics_.on_ended(record);
   if (record.state == MigrationState::done)
-    return report(
-        record, core::Event::migration_done, core::Severity::notice,
-        "is done: " + figures_text(record.figures) + (record.why.empty() ? "" : "; " + record.why));
+    return report(record, core::Event::migration_done, core::Severity::notice,
+                  "is done: " + figures_text(record.figures) + "; " + asker_text(record) +
+                      (record.why.empty() ? "" : "; " + record.why));
   const bool told =
       !record.attempts.empty() || (record.state == MigrationState::failed && !nobody_asked(record));
   const auto severity = record.state == MigrationState::cancelled    ? core::Severity::notice

@@ -117,9 +117,12 @@ boost::json::value tls_status(const Sight& sight) {
     hosts.push_back(boost::json::object{
         {"name", host->name},
         {"expires_ms", found->fault.empty() ? boost::json::value(found->not_after * 1000) : none},
+        {"issued_ms", found->fault.empty() ? boost::json::value(found->not_before * 1000) : none},
         {"fault", why.empty() ? none : boost::json::value(why)}});
   }
-  return boost::json::object{{"required", sight.tls->required()}, {"hosts", std::move(hosts)}};
+  return boost::json::object{{"required", sight.tls->required()},
+                             {"by_setup", wire::requires_tls(sight.tls->own.epoch)},
+                             {"hosts", std::move(hosts)}};
 }
 
 }  // namespace wardom::daemon

@@ -11,6 +11,7 @@
 #include "libha/core/base/third_level.hpp"
 #include "libha/core/member/member_status.hpp"
 #include "libha/features/balance/balance_views.hpp"
+#include "libha/features/guests/rule_status.hpp"
 #include "libha/features/health/health_intake.hpp"
 #include "libha/features/health/health_views.hpp"
 #include "libha/features/migration/tls_views.hpp"
@@ -180,6 +181,7 @@ std::vector<ShownProblem> domain_problems(const StatusContext& sight) {
   add_link_problems(sight, found);
   add_health_problems(sight, found);
   add_balance_problems(sight, found);
+  add_rule_problems(sight, found);
   if (sight.overview != nullptr) sight.overview->add_observed_problems(sight, found);
   const auto own = shown_problems(sight, found);
   Merge merge(sight);

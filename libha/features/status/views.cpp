@@ -249,7 +249,8 @@ json::value disarmed_object(const core::Member& member) {
   if (!off) return nullptr;
   json::value left = nullptr;
   if (off->left != off->left.zero()) left = off->left.count();
-  return json::object{{"by", off->by}, {"since_ms", off->since.ms}, {"left_ms", left}};
+  return json::object{{"by", off->by}, {"since_ms", off->since.ms}, {"left_ms", left},
+                      {"shutdown", off->is_shutdown()}};
 }
 
 std::string guest_state(const Sight& sight, const core::GuestView& view) {
@@ -547,6 +548,8 @@ Result<json::value> guest_show(const StatusContext& sight, const std::string& gu
     shown["after"] = after;
     shown["up_when"] = to_text(entry.up_when);
     shown["up"] = entry.up;
+    shown["alive_when"] = alive_when_text(entry.hang);
+    shown["on_hang"] = core::to_text(entry.hang.response);
     show_migration(entry.migration, shown);
     shown["pinned"] = entry.pinned;
     shown["disks_on"] = names.host(core::disk_host(entry));

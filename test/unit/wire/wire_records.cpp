@@ -573,3 +573,34 @@ TEST_CASE("what_guards_data_is_stored_from_level_3") {
   verdict.unrecorded = true;
   CHECK(decode_decision(encode_decision(decision, kRoom).value()).value() == decision);
 }
+
+TEST_CASE("groups_hangs_and_planned_work_are_stored_from_level_3") {
+  HostTable plain;
+  plain.guests = {samples::guest(1)};
+  auto table = plain;
+  auto& guest = table.guests[0];
+  guest.rules.apart_soft = true;
+  guest.rules.apart_by = "rack";
+  guest.rules.together = "shop";
+  guest.hang = {{UpSign::port, 22, "192.0.2.1"}, FailureResponse::elsewhere};
+  table.silences = {WallTime{7}};
+  CHECK(decode_table(encode_table(table, kRoom).value()).value() == table);
+  CHECK(encode_table(table, kRoom, Level{2}).value() ==
+        encode_table(plain, kRoom, Level{2}).value());
+
+  Decision decision;
+  decision.level = spoken_levels().newest;
+  decision.disarmed.emplace().boots = {{HostId{2}, 5}};
+  decision.maintenances = {{HostId{3}, {true, true, WallTime{9}, "root"}}};
+  CHECK(decode_decision(encode_decision(decision, kRoom).value()).value() == decision);
+
+  const Key key(std::array<std::uint8_t, kKeyBytes>{7, 7});
+  core::OperatorAsk ask;
+  ask.wish = core::Wish::set_guest;
+  ask.change.to.hang = guest.hang;
+  ask.change.named.set(core::GuestChange::kOnHang);
+  CHECK(first_level_of(ask) == Level{3});
+  const auto asked = decode_ring_message(key, encode_ring_message(key, ask));
+  CHECK(std::get<core::OperatorAsk>(asked.value()).change.to == ask.change.to);
+  CHECK(std::get<core::OperatorAsk>(asked.value()).change.named == ask.change.named);
+}

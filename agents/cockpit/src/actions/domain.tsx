@@ -30,8 +30,8 @@ function ArmDialog({ name }: { name: string }) {
   );
 }
 
-export function ArmButton({ domain: { domain: name, armed } }: { domain: Domain }) {
+export function ArmButton({ domain: { domain: name, armed }, asRemedy }: { domain: Domain; asRemedy?: boolean }) {
   return armed
     ? <ActionButton label="Disarm" command="disarm" isDanger dialog={<DisarmDialog name={name} />} />
-    : <ActionButton label="Arm" command="arm" variant="primary" dialog={<ArmDialog name={name} />} />;
+    : <ActionButton label="Arm" command="arm" variant="primary" dialog={<ArmDialog name={name} />} remedy={asRemedy ? { labels: ["Arm"], subject: name } : undefined} />;
 }

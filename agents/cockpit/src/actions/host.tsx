@@ -80,15 +80,51 @@ export function ClearHealth({ name }: { name: string }) {
   );
 }
 
-export function HostActions({ host }: { host: Host }) {
+// wardomd answers a power-off once it has proof, and gives up after a minute.
+const POWER_TIMEOUT_MS = 70_000;
+
+function PowerOff({ host: { name, state } }: { host: Host }) {
+  const [force, setForce] = useState(false);
+  const inService = !["maintenance", "dead", "suspect"].includes(state);
+  return (
+    <Confirm title={`Power off ${name}?`} confirm="Power off" isDanger typed={name} ready={force || !inService} timeoutMs={POWER_TIMEOUT_MS}
+      action={{ do: "host-power", host: name, change: "off", force }} done={told(`${name} is off`)}>
+      <p>Its BMC or its outlets cut the power, without a shutdown. Whatever runs there ends.</p>
+      {inService && (
+        <>
+          <Alert isInline variant="warning" component="p" title={`${name} is not in maintenance; start that first, and its guests leave live`} />
+          <Placement host={name} />
+          <CheckField label="Power it off all the same" help="Its guests lose their memory, and restart on other hosts." value={force} onChange={setForce} />
+        </>
+      )}
+    </Confirm>
+  );
+}
+
+function PowerOn({ name }: { name: string }) {
+  return (
+    <Confirm title={`Power on ${name}?`} confirm="Power on" timeoutMs={POWER_TIMEOUT_MS} action={{ do: "host-power", host: name, change: "on" }} done={`${name} is being powered on`}>
+      <p>It boots, and rejoins without its old guests. To keep new ones away from it, start its maintenance first.</p>
+    </Confirm>
+  );
+}
+
+/** `self`: the host that serves this console. `remedies`: only the buttons with these labels. */
+export function HostActions({ host, self, remedies }: { host: Host; self: string; remedies?: string[] }) {
   const { name } = host;
+  const remedy = remedies && { labels: remedies, subject: name };
+  const cannotSwitch = name === self ? `${name} serves this console; use that of another host.` : undefined;
+  const mayBeOff = host.power === "off" || (host.power === null && ["dead", "left", "unknown"].includes(host.state));
   return (
     <>
       {host.maintenance?.on
-        ? <ActionButton label="End maintenance" command="host-maintenance" variant="primary" dialog={<EndMaintenance name={name} />} />
-        : <ActionButton label="Start maintenance" command="host-maintenance" dialog={<BeginMaintenance name={name} />} />}
-      <ActionButton label="Clear health" command="host-clear" dialog={<ClearHealth name={name} />} />
-      <ActionButton label="Confirm dead" command="host-confirm-dead" isDanger dialog={<ConfirmDead name={name} />} disabled={certainty(host)} />
+        ? <ActionButton label="End maintenance" command="host-maintenance" variant="primary" remedy={remedy} dialog={<EndMaintenance name={name} />} />
+        : <ActionButton label="Start maintenance" command="host-maintenance" remedy={remedy} dialog={<BeginMaintenance name={name} />} />}
+      <ActionButton label="Clear health" command="host-clear" remedy={remedy} dialog={<ClearHealth name={name} />} />
+      {mayBeOff
+        ? <ActionButton label="Power on" command="host-power" remedy={remedy} dialog={<PowerOn name={name} />} disabled={cannotSwitch} />
+        : <ActionButton label="Power off" command="host-power" isDanger remedy={remedy} dialog={<PowerOff host={host} />} disabled={cannotSwitch} />}
+      <ActionButton label="Confirm dead" command="host-confirm-dead" isDanger remedy={remedy} dialog={<ConfirmDead name={name} />} disabled={certainty(host)} />
     </>
   );
 }

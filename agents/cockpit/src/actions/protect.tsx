@@ -20,8 +20,8 @@ interface Unprotected {
   silent: string[];
 }
 
-export function useUnprotected(): Poll<Unprotected> {
-  return usePoll({ do: "guest-list-unprotected" }, 0, SEARCH_TIMEOUT_MS);
+export function useUnprotected(everyMs = 0, cue?: string): Poll<Unprotected> {
+  return usePoll({ do: "guest-list-unprotected" }, everyMs, SEARCH_TIMEOUT_MS, { cue });
 }
 
 function ProtectDialog({ hosts, preset }: { hosts: string[]; preset?: string }) {
@@ -83,6 +83,10 @@ function ProtectDialog({ hosts, preset }: { hosts: string[]; preset?: string }) 
   );
 }
 
-export function ProtectButton({ domain, preset }: { domain: Domain; preset?: string }) {
-  return <ActionButton label="Protect a guest" command="guest-protect" dialog={<ProtectDialog hosts={domain.hosts.map(({ name }) => name)} preset={preset} />} />;
+/** `name`: for one in a table. */
+export function ProtectButton({ domain, preset, name }: { domain: Domain; preset?: string; name?: string }) {
+  return (
+    <ActionButton label={name ? "Protect" : "Protect a guest"} name={name} small={name !== undefined} command="guest-protect"
+      dialog={<ProtectDialog hosts={domain.hosts.map((host) => host.name)} preset={preset} />} />
+  );
 }

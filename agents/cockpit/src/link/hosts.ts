@@ -30,10 +30,20 @@ type Origin = Pick<Location, "protocol" | "hostname" | "port">;
  * by name or by name in a DNS domain, with the same scheme and port. `hash` is from href().
  */
 export function consoleUrl(peer: Peer, self: string | undefined, hash = "", here: Origin = window.location): string {
+  return `${cockpitOn(peer, self, here)}/wardom${hash}`;
+}
+
+/** The guest's screen in cockpit-machines on its host. */
+export function screenUrl(guest: string, host: string, self: string, here: Origin = window.location): string {
+  const origin = host === self ? "" : cockpitOn(rememberedHosts().find(({ name }) => name === host) ?? { name: host }, self, here);
+  return `${origin}/machines#/vm/console?name=${encodeURIComponent(guest)}&connection=system`;
+}
+
+function cockpitOn(peer: Peer, self: string | undefined, here: Origin): string {
   let host = encodeURIComponent(peer.name);
   if (/^[\d.]+$|^\[/.test(here.hostname) && peer.address && /^[\da-f.:]+$/i.test(peer.address))
     host = peer.address.includes(":") ? `[${peer.address}]` : peer.address;
   else if (self && !host.includes(".") && here.hostname.startsWith(`${self}.`))
     host += here.hostname.slice(self.length);
-  return `${here.protocol}//${host}${here.port && `:${here.port}`}/wardom${hash}`;
+  return `${here.protocol}//${host}${here.port && `:${here.port}`}`;
 }

@@ -50,12 +50,19 @@ interface ButtonFacts {
   variant?: ButtonProps["variant"];
   isDanger?: boolean;
   small?: boolean;
+  /** It stands beside a problem: shown only if `labels` has its label, and then with its subject. */
+  remedy?: { labels: string[]; subject: string };
 }
 
 /** A disabled one can still be focused, and says why it is disabled. */
-export function ActionButton({ label, name, command, dialog, disabled, variant = "secondary", isDanger, small }: ButtonFacts) {
+export function ActionButton(facts: ButtonFacts) {
+  const { command, dialog, disabled, variant = "secondary", isDanger, remedy } = facts;
   const why = obstacle(useSession(), command) ?? disabled;
   const ref = useRef<HTMLButtonElement>(null);
+  if (remedy && !remedy.labels.includes(facts.label)) return null;
+  const label = remedy ? `${facts.label}: ${remedy.subject}` : facts.label;
+  const name = remedy ? `Remedy: ${label}` : facts.name;
+  const small = facts.small || remedy !== undefined;
   return (
     <>
       <Button ref={ref} variant={variant} isDanger={isDanger} size={small ? "sm" : undefined} aria-label={name}

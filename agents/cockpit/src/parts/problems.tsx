@@ -1,5 +1,7 @@
+import { hasButtons, RemedyButtons } from "../actions/remedies";
 import { href } from "../router";
 import { count } from "../text/format";
+import { useDomain, type Domain } from "../views/domain";
 import { SEVERITIES, type Problem } from "../views/problems";
 import { Section, Words } from "./layout";
 import { GuestLink, HostLink } from "./links";
@@ -24,12 +26,17 @@ interface Props {
   problems: Problem[];
   /** This host's domain. */
   own: string;
+  /** That domain, if the page has it anyway. */
+  live?: Domain;
   withDomains?: boolean;
   omitted?: number;
 }
 
 /** Nothing, if there is no problem. */
-export function Problems({ problems, own, withDomains, omitted = 0 }: Props) {
+export function Problems({ problems, own, live, withDomains, omitted = 0 }: Props) {
+  const canAct = (problem: Problem) => problem.domain === own && hasButtons(problem);
+  const polled = useDomain(!live && problems.some(canAct)).data;
+  const ownDomain = live ?? polled;
   if (problems.length === 0) return null;
   const domain: Column<Problem> = {
     title: "Domain",
@@ -41,7 +48,11 @@ export function Problems({ problems, own, withDomains, omitted = 0 }: Props) {
     ...(withDomains ? [domain] : []),
     { title: "About", value: (row) => row.where, render: (row) => <About problem={row} own={own} /> },
     { title: "Problem", value: (row) => `${row.what} [${row.id}]`, render: (row) => <><Words text={row.what} /> <span className="wd-quiet" title={`wardomctl explain ${row.id}`}>[{row.id}]</span></> },
-    { title: "Remedy", value: (row) => row.do, render: (row) => <Words text={row.do} /> },
+    {
+      title: "Remedy",
+      value: (row) => row.do,
+      render: (row) => <><Words text={row.do} />{ownDomain && canAct(row) && <RemedyButtons problem={row} domain={ownDomain} />}</>,
+    },
   ];
   return (
     <Section title="Problems">

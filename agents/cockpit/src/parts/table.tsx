@@ -1,6 +1,6 @@
-import { Button, Pagination, SearchInput } from "@patternfly/react-core";
+import { Button, Checkbox, Pagination, SearchInput } from "@patternfly/react-core";
 import { Table, Tbody, Td, Th, Thead, Tr } from "@patternfly/react-table";
-import { useState, type ReactNode } from "react";
+import { useId, useState, type ReactNode } from "react";
 import { downloadCsv, type Cell } from "../text/csv";
 import { NONE } from "../text/format";
 import { compare, filterRows } from "../text/rows";
@@ -35,13 +35,17 @@ interface Props<Row> {
   toolbar?: ReactNode;
   /** For rows that are the result of a search already. */
   withoutFilter?: boolean;
+  /** Gives each row a checkbox. `actions` gets the chosen rows that match the filter. */
+  selection?: { nameOf: (row: Row) => string; actions: (chosen: Row[]) => ReactNode };
 }
 
 // A shorter table is read faster than filtered.
 const FILTER_FROM_ROWS = 8;
 
 export function DataTable<Row>(props: Props<Row>) {
-  const { label, columns, rows, rowKey, empty, csv, toolbar } = props;
+  const { label, columns, rows, rowKey, empty, csv, toolbar, selection } = props;
+  const id = useId();
+  const [keys, setKeys] = useState<ReadonlySet<string>>(new Set());
   const [filter, setFilter] = useState("");
   const [sort, setSort] = useState({ title: props.sortBy, descending: props.descending ?? false });
   const [perPage, setPerPage] = useState(props.perPage ?? 20);
@@ -54,6 +58,14 @@ export function DataTable<Row>(props: Props<Row>) {
   const found = [...filterRows(rows, filter, (row) => cells(row).join("\n"))];
   if (order) found.sort((a, b) => compare(order(a), order(b)) * (sort.descending ? -1 : 1));
   const page = Math.max(1, Math.min(wantedPage, Math.ceil(found.length / perPage)));
+
+  const chosen = keys.size === 0 ? [] : found.filter((row) => keys.has(rowKey(row)));
+  const checkbox = (key: string, name: string, some: Row[]) => (
+    <Checkbox id={`${id}${key}`} aria-label={`Select ${name}`} isChecked={some.every((row) => keys.has(rowKey(row)))} onChange={(_event, checked) => {
+      const changed = new Set(some.map(rowKey));
+      setKeys(new Set(checked ? [...keys, ...changed] : [...keys].filter((one) => !changed.has(one))));
+    }} />
+  );
 
   const filtered = (rows.length >= FILTER_FROM_ROWS && !props.withoutFilter) || filter !== "";
   const paged = rows.length > Math.min(perPage, props.perPage ?? 20);
@@ -87,14 +99,16 @@ export function DataTable<Row>(props: Props<Row>) {
         <Table aria-label={label} variant="compact" role="table">
           <Thead>
             <Tr>
+              {selection && <Td className="wd-select">{checkbox("", `all ${found.length} of ${label}`, found)}</Td>}
               {columns.map((column, index) => column.isActions
                 ? <Th key={column.title} screenReaderText={column.title} />
-                : <Th key={column.title} modifier="nowrap" sort={column.value || column.order ? sortOf(column, index) : undefined}>{column.title}</Th>)}
+                : <Th key={column.title} modifier="wrap" sort={column.value || column.order ? sortOf(column, index) : undefined}>{column.title}</Th>)}
             </Tr>
           </Thead>
           <Tbody>
             {found.slice((page - 1) * perPage, page * perPage).map((row) => (
               <Tr key={rowKey(row)}>
+                {selection && <Td className="wd-select">{checkbox(rowKey(row), selection.nameOf(row), [row])}</Td>}
                 {columns.map((column) => (
                   <Td key={column.title} dataLabel={column.isActions ? undefined : column.title} className={column.isActions ? "wd-actions" : undefined}>
                     <div>{column.render ? column.render(row) : String(column.value?.(row) ?? NONE)}</div>
@@ -105,6 +119,7 @@ export function DataTable<Row>(props: Props<Row>) {
           </Tbody>
         </Table>
       )}
+      {selection && chosen.length > 0 && <div className="wd-row wd-chosen">{chosen.length} selected {selection.actions(chosen)}</div>}
       {csv !== undefined && found.length > 0 && (
         <div className="wd-row wd-download">
           <Button variant="link" size="sm" onClick={() => downloadCsv(csv, [valued.map((column) => column.title), ...found.map(cells)])}>

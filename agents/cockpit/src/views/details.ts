@@ -24,11 +24,16 @@ export interface GuestDetails {
   prefer: string[];
   avoid: string[];
   apart: string[];
+  soft: boolean;
+  apart_by: string | null;
+  together: string | null;
   labels: string[];
   after: string[];
   up_when: string;
   isolation: string;
   isolation_from: string;
+  alive_when: string;
+  on_hang: string;
   on_crash: string;
   on_io_error: string;
   on_shutdown: string;

@@ -76,8 +76,8 @@ export function distinctName({ name, uuid }: Pick<Guest, "name" | "uuid">, all: 
   return `${name} (${namesakes.some((other) => other.uuid.startsWith(start)) ? uuid : start})`;
 }
 
-export function useDomain(): Poll<Domain> {
-  const poll = usePoll<Domain>({ do: "domain" }, EVERY_MS);
+export function useDomain(needed = true): Poll<Domain> {
+  const poll = usePoll<Domain>(needed ? { do: "domain" } : null, EVERY_MS);
   const hosts = poll.data?.hosts;
   useEffect(() => {
     if (hosts) rememberHosts(hosts);

@@ -18,7 +18,8 @@ constexpr std::array kMigrationStates{"checking",    "queued", "running",   "ver
                                       "done",        "failed", "cancelled", "unverified",
                                       "interrupted", "unknown"};
 constexpr std::array kMigrationMethods{"pre-copy", "post-copy"};
-constexpr std::array kMigrationCauses{"command", "pacemaker", "maintenance", "health", "balance"};
+constexpr std::array kMigrationCauses{"command", "pacemaker", "maintenance",
+                                      "health",  "balance",   "network"};
 
 constexpr auto kCountedFigures =
     std::to_array<std::pair<const char*, std::optional<std::int64_t> MigrationFigures::*>>(

@@ -16,7 +16,6 @@ namespace wardom::tls {
 namespace {
 
 constexpr const char* kOrganization = "Wardom migration";
-constexpr std::int64_t kBackdating = 24 * 3600;
 // QEMU refuses all of ca-cert.pem if one CA in it has expired, and a renewal has two there.
 constexpr std::int64_t kAuthorityOutlives = 365 * 24 * 3600;
 constexpr int kSerialBits = 127;
@@ -222,7 +221,7 @@ Authority::Authority(std::shared_ptr<const State> state) : state_(std::move(stat
 
 Result<Authority> Authority::create(std::int64_t now, std::chrono::seconds lifetime) {
   auto state = std::make_shared<State>();
-  state->not_before = now - kBackdating;
+  state->not_before = now - kBackdating.count();
   state->not_after = now + lifetime.count();
   state->key = new_key();
   state->cert =

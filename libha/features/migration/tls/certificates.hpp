@@ -25,6 +25,9 @@ struct PairFiles {
 inline constexpr std::array<PairFiles, 2> kPairFiles{
     {{"server-cert.pem", "server-key.pem", true}, {"client-cert.pem", "client-key.pem", false}}};
 
+// A certificate is valid from this long before it is made, for hosts whose clocks are behind.
+inline constexpr std::chrono::seconds kBackdating = std::chrono::days{1};
+
 // Contents by file name.
 using Files = std::map<std::string, std::string>;
 

@@ -54,6 +54,10 @@ std::pair<const char*, const char*> words_of(Kind cause) {
       return {"host-shutdown", "the host was shut down"};
     case Kind::maintenance:
       return {"maintenance", "the host was put into maintenance"};
+    case Kind::planned_reboot:
+      return {"planned-reboot", "the host was rebooted as planned, without guests"};
+    case Kind::guest_hang:
+      return {"guest-hang", "the guest hung"};
   }
   return {"unknown", "not on record"};
 }
@@ -135,6 +139,10 @@ StorageStory storage_story(const Steps& steps) {
 IncidentCause cause_of(const Steps& steps) {
   const auto ground = std::ranges::find_if(steps, is_ground);
   if (ground == steps.end()) return Kind::unknown;
+  for (const auto* step : steps) {
+    if (step->step == core::Step::planned) return Kind::planned_reboot;
+    if (step->step == core::Step::hung) return Kind::guest_hang;
+  }
   const auto storage = storage_story(steps);
   if (storage.killed) return storage.lost ? Kind::storage_loss : Kind::lease_end;
   if ((*ground)->step == core::Step::yielded) return incident_of(wire::cause_of_yield(**ground));

@@ -26,6 +26,8 @@ enum class IncidentCause : std::uint8_t {
   guest_shutdown,
   host_shutdown,
   maintenance,
+  planned_reboot,
+  guest_hang,
 };
 
 // "storage-loss"

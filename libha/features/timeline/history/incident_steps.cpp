@@ -70,7 +70,9 @@ void add_events(const RecordBook& book, const Recovery& recovery, bool dead, Ste
   Steps events;
   for (const auto& event : book.events(recovery.victim())) {
     if (event.at.ms < first.ms - kLeadMs || is(event, Observation::last_alive)) continue;
-    if (is(event, Observation::health) || is(event, Observation::health_action)) continue;
+    if (is(event, Observation::health) || is(event, Observation::health_action) ||
+        is(event, Observation::migrated) || is(event, Observation::screenshot))
+      continue;
     const bool booted = is(event, Observation::booted);
     if (booted && event.at < first) {
       events.clear();

@@ -35,6 +35,10 @@ Spelling spelling_of(Observation observation) {
       return {"health", "health"};
     case Observation::health_action:
       return {"health-action", "health"};
+    case Observation::migrated:
+      return {"migrated", "target"};
+    case Observation::screenshot:
+      return {"screenshot", "libvirt"};
     case Observation::guest_down:
       return {"guest-down", "libvirt"};
     case Observation::guest_seen:
@@ -62,7 +66,9 @@ void record(runtime::Loop& loop, Observation observation, const Subject& subject
                source, core::StepName(name), std::move(text)});
 }
 
-void record_health(runtime::Loop& loop, const core::Note& note, WallTime at) {
+void record_lasting(runtime::Loop& loop, const core::Note& note, WallTime at) {
+  if (note.event == core::Event::migration_done)
+    return record(loop, Observation::migrated, {note.host, note.guest}, at, note.text);
   const bool acts = note.event == core::Event::health_action;
   if (acts || note.event == core::Event::host_ill || note.event == core::Event::host_healthy)
     record(loop, acts ? Observation::health_action : Observation::health, {note.host}, at,

@@ -24,6 +24,7 @@ enum class Observation : std::uint8_t {
   booted,
   health,         // its health state has changed; also told by the decider
   health_action,  // what is done about that
+  migrated,       // one of its guests has gone to another host
 
   // Within a recovery.
   guest_down,   // libvirt reported that the guest has stopped
@@ -32,6 +33,7 @@ enum class Observation : std::uint8_t {
   last_heard,   // the last beat of a host that lives on in isolation
   heard_again,  // a suspect is alive
   unwatched,    // the teller's previous wardomd ended, and this one has never heard the host
+  screenshot,   // where the screen of a hung guest is kept; without a recovery if it is left so
 };
 
 // "storage-lost": the spelling in ring messages, the archive and JSON.
@@ -55,8 +57,9 @@ struct Subject {
 void record(runtime::Loop& loop, Observation observation, const Subject& subject, WallTime at,
             std::string text);
 
-// Records a note if it tells of a host's health, so that `why` and the history keep it.
-void record_health(runtime::Loop& loop, const core::Note& note, WallTime at);
+// Records a note if it tells of a host's health or of a migration that is done, so that `why` has
+// it on every host, also after a restart.
+void record_lasting(runtime::Loop& loop, const core::Note& note, WallTime at);
 
 // Rounded to the earlier millisecond.
 WallTime wall_time(Instant at, core::Now now);

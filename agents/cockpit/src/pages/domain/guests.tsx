@@ -1,4 +1,5 @@
 import { GuestActions } from "../../actions/guest";
+import { SeveralActions } from "../../actions/several";
 import { GuestLink, HostLink } from "../../parts/links";
 import { StateLabel } from "../../parts/state";
 import { DataTable, type Column } from "../../parts/table";
@@ -32,6 +33,7 @@ export function GuestTable({ domain, host }: { domain: Domain; host?: string }) 
   ];
   return (
     <DataTable label="Guests" columns={columns} rows={rows} rowKey={(guest) => guest.uuid} sortBy={rows.length > 20 ? "State" : "Guest"}
+      selection={{ nameOf: (guest) => guest.name, actions: (chosen) => <SeveralActions chosen={chosen} domain={domain} /> }}
       csv={host === undefined ? "guests.csv" : undefined}
       empty={domain.volume_read ? "No protected guests." : `${domain.self} has not read the state volume, so the guests are not known.`} />
   );

@@ -14,6 +14,7 @@ import { tally } from "../../views/site";
 import { HereOrElsewhere } from "../site/elsewhere";
 import { GuestTable } from "./guests";
 import { HostTable } from "./hosts";
+import { UnprotectedGuests } from "./unprotected";
 
 function Conditions({ domain: { disarmed, hold, split_groups: groups, recovery } }: { domain: Domain }) {
   return (
@@ -71,9 +72,10 @@ function OwnDomain({ name }: { name: string }) {
           <>
             <Conditions domain={domain} />
             <Summary domain={domain} />
-            <Problems problems={domain.problems} own={domain.domain} />
+            <Problems problems={domain.problems} own={domain.domain} live={domain} />
             <Section title="Hosts"><HostTable domain={domain} /></Section>
             <Section title="Guests"><GuestTable domain={domain} /></Section>
+            <UnprotectedGuests domain={domain} />
           </>
         )}
       </View>

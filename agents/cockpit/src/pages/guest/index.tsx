@@ -1,7 +1,8 @@
-import { GuestActions } from "../../actions/guest";
+import { canMigrate, GuestActions } from "../../actions/guest";
 import { ProtectButton } from "../../actions/protect";
 import { History } from "../../history/history";
 import { TIMEOUT_MS } from "../../link/daemon";
+import { screenUrl } from "../../link/hosts";
 import { usePoll } from "../../link/poll";
 import { Facts, Page, Section, Words } from "../../parts/layout";
 import { GuestLink, HostLink } from "../../parts/links";
@@ -27,6 +28,9 @@ function Details({ guest, domain }: { guest: Guest; domain: Domain }) {
       <Section title="Overview">
         <Facts facts={[
           ["Host", <Whereabouts key="" guest={guest} domain={domain} />],
+          ["Screen", guest.owner && canMigrate(guest) && (
+            <a href={screenUrl(guest.name, guest.owner, domain.self)} target="_blank" rel="noreferrer">Open it in cockpit-machines on {guest.owner}</a>
+          )],
           ["Doubt", guest.state === "unconfirmed" && "It ran when its host was last heard."],
           ["Since", details && formatTime(details.since_ms)],
           ["Reason", details?.reason && <Words text={details.reason} />],
@@ -81,7 +85,7 @@ function OwnGuest({ name }: { name: string }) {
           if (!guest) return <Missing name={name} namesakes={matches(domain)} domain={domain} />;
           return (
             <>
-              <Problems problems={domain.problems.filter(({ guests }) => guests.includes(guest.name))} own={domain.domain} />
+              <Problems problems={domain.problems.filter(({ guests }) => guests.includes(guest.name))} own={domain.domain} live={domain} />
               <Details guest={guest} domain={domain} />
               <Why about={guest.uuid} state={`${guest.state} ${guest.owner}`} />
               <History about={guest.uuid} usual={SERIES} />

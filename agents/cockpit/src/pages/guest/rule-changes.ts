@@ -2,10 +2,12 @@
 import type { GuestDetails } from "../../views/details";
 
 export function formOf(guest: GuestDetails) {
-  const { prefer, avoid, after, up_when, on_crash, on_io_error, on_shutdown, pinned } = guest;
+  const { prefer, avoid, after, up_when, on_crash, on_io_error, on_shutdown, pinned, soft, alive_when, on_hang } = guest;
   return {
     priority: String(guest.priority),
-    prefer, avoid, after, up_when, on_crash, on_io_error, on_shutdown, pinned,
+    prefer, avoid, after, up_when, on_crash, on_io_error, on_shutdown, pinned, soft, alive_when, on_hang,
+    apart_by: guest.apart_by ?? "",
+    together: guest.together ?? "",
     apart: guest.apart.join(", "),
     labels: guest.labels.join(", "),
     isolation: guest.isolation_from === "guest" ? guest.isolation : "default",
@@ -23,9 +25,14 @@ export const TITLES: Record<Rule, string> = {
   prefer: "Prefer",
   avoid: "Avoid",
   apart: "Apart",
+  soft: "Apart only if possible",
+  apart_by: "Apart by label",
+  together: "Together",
   labels: "Host labels",
   after: "Start after",
   up_when: "Up when",
+  alive_when: "Alive when",
+  on_hang: "On hang",
   on_crash: "On crash",
   on_io_error: "On I/O error",
   on_shutdown: "On shutdown",
@@ -48,6 +55,9 @@ function valuesOf(form: RuleForm): Record<Rule, Value> {
     apart: words(form.apart),
     labels: words(form.labels),
     up_when: form.up_when.trim() || "started",
+    alive_when: form.alive_when.trim() || "none",
+    apart_by: form.apart_by.trim() || "none",
+    together: form.together.trim() || "none",
     max_pause: form.max_pause.trim() || "default",
   };
 }

@@ -16,8 +16,12 @@ export function RuleFacts({ guest }: { guest: GuestDetails }) {
   return (
     <Facts facts={[
       ...(["priority", "prefer", "avoid", "apart", "after"] as const).map(fact),
+      ...unusual("soft", false),
+      ...unusual("apart_by", ""),
+      ...unusual("together", ""),
       ...unusual("labels", ""),
       ...unusual("up_when", "started"),
+      ...(form.alive_when === "none" ? [] : [fact("alive_when"), fact("on_hang")]),
       ...(["on_crash", "on_io_error", "on_shutdown"] as const).map(fact),
       [TITLES.isolation, guest.isolation],
       ...unusual("max_pause", "default"),
@@ -66,6 +70,11 @@ function RulesDialog({ guest, domain }: { guest: GuestDetails; domain: Domain })
       <NamesField {...field("after")} names={others} labelOf={labelOf} help="When they start anew too, these guests are up before it starts." />
       <ExpandableSection toggleText="More rules">
         <div className="wd-fields">
+          <TextField {...field("together")} help="A group of guests that share a host where there is room." />
+          <TextField {...field("apart_by")} help="A prefix of host labels, such as rack: its groups keep to different racks." />
+          <CheckField {...field("soft")} help="It runs beside its group rather than waits." />
+          <TextField {...field("alive_when")} help="none, agent or tcp:ADDRESS:PORT. Silent there and idle, it counts as hung." />
+          <SelectField {...field("on_hang")} choices={["restart", "elsewhere", "leave"]} />
           <TextField {...field("labels")} help="Labels that its host must have, with commas between." />
           <TextField {...field("up_when")} help="started, agent, tcp:ADDRESS:PORT, or a time such as 30s." />
           <SelectField {...field("on_crash")} choices={["leave", "restart", "elsewhere", usual]} />

@@ -14,6 +14,7 @@ import type { HostDetails } from "../../views/details";
 import { useDomain, type Domain, type Host } from "../../views/domain";
 import { GuestTable } from "../domain/guests";
 import { Health } from "../domain/hosts";
+import { UnprotectedGuests } from "../domain/unprotected";
 import { HereOrElsewhere } from "../site/elsewhere";
 
 const SERIES: [string, string][] = [
@@ -59,16 +60,18 @@ function OwnHost({ name }: { name: string }) {
   const find = (domain?: Domain) => domain?.hosts.find((host) => host.name === name);
   const live = find(poll.data);
   return (
-    <Page title={`Host ${name}`} beside={live && <span role="status" aria-label="State"><StateLabel state={live.state} /></span>} actions={live && <HostActions host={live} />}>
+    <Page title={`Host ${name}`} beside={live && <span role="status" aria-label="State"><StateLabel state={live.state} /></span>}
+      actions={live && poll.data && <HostActions host={live} self={poll.data.self} />}>
       <View poll={poll}>
         {(domain) => {
           const host = find(domain);
           if (!host) return <Empty>No host of {domain.domain} has this name. <a href={href("site", { find: name })}>Search the site</a></Empty>;
           return (
             <>
-              <Problems problems={domain.problems.filter(({ hosts }) => hosts.includes(name))} own={domain.domain} />
+              <Problems problems={domain.problems.filter(({ hosts }) => hosts.includes(name))} own={domain.domain} live={domain} />
               <Overview host={host} domain={domain} />
               <Section title="Guests"><GuestTable domain={domain} host={name} /></Section>
+              <UnprotectedGuests domain={domain} host={name} />
               <Why about={name} state={host.state} />
               <History about={name} usual={SERIES} />
             </>

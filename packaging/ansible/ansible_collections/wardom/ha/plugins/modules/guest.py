@@ -31,9 +31,14 @@ options:
   prefer: {description: Hosts that it goes to first., type: list, elements: str}
   avoid: {description: Hosts that it never goes to., type: list, elements: str}
   apart: {description: Anti-affinity groups., type: list, elements: str}
+  soft: {description: Whether it runs beside its apart groups rather than wait., type: bool}
+  apart_by: {description: A prefix of host labels to keep it apart by., type: str}
+  together: {description: The group that it shares a host with., type: str}
   labels: {description: Labels that its host must have., type: list, elements: str}
   after: {description: Protected guests that start before it., type: list, elements: str}
   up_when: {description: When it counts as up., type: str}
+  alive_when: {description: What shows that it does not hang., type: str}
+  on_hang: {description: What happens when it hangs., type: str}
   max_pause: {description: The longest pause that a migration aims for., type: str}
   post_copy: {description: Whether it may migrate by post-copy., type: bool}
   pinned: {description: Whether balancing leaves it where it is., type: bool}
@@ -52,10 +57,11 @@ EXAMPLES = """
 RULES: dict[str, dict[str, str]] = {
     "priority": {"type": "int"},
     **{key: {"type": "str"} for key in (
-        "isolation", "on_crash", "on_io_error", "on_shutdown", "up_when", "max_pause")},
+        "isolation", "on_crash", "on_io_error", "on_shutdown", "up_when", "max_pause",
+        "apart_by", "together", "alive_when", "on_hang")},
     **{key: {"type": "list", "elements": "str"} for key in (
         "prefer", "avoid", "apart", "labels", "after", "waive")},
-    **{key: {"type": "bool"} for key in ("post_copy", "pinned")},
+    **{key: {"type": "bool"} for key in ("post_copy", "pinned", "soft")},
 }
 
 

@@ -1,0 +1,82 @@
+// One action on several guests.
+import { useRef, useState } from "react";
+import { ask, asFailure, type Request } from "../link/daemon";
+import { untilReady, USUAL_WAIT_MS } from "../link/not-yet";
+import { ActionButton, Confirm } from "../parts/action";
+import { SelectField } from "../parts/fields";
+import { GuestLinks } from "../parts/links";
+import { count } from "../text/format";
+import { distinctName, type Domain, type Guest } from "../views/domain";
+import { canMigrate, canStop, isOff, LONGEST_MS, startRequest, stopRequest } from "./guest";
+
+const AT_ONCE = 4;
+
+interface Kind {
+  verb: string;
+  command: string;
+  fits: (guest: Guest) => boolean;
+  request: (guest: Guest, host: string) => Request;
+  effect: string;
+  done: string;
+  takesHost?: boolean;
+}
+
+const KINDS: Kind[] = [
+  {
+    verb: "Start", command: "guest-power-on", fits: isOff, request: startRequest, takesHost: true,
+    effect: "They start, and Wardom keeps them running.", done: "Started",
+  },
+  {
+    verb: "Migrate", command: "migration-request", fits: canMigrate, takesHost: true,
+    request: ({ uuid }, to) => ({ do: "migration-request", guest: uuid, to: to || null, timeout_ms: "auto", detach: true }),
+    effect: "They are queued, and keep running while their memory is copied.", done: "Queued the migration of",
+  },
+  {
+    verb: "Stop", command: "guest-power-off", fits: canStop, request: (guest) => stopRequest(guest, false),
+    effect: "Each is asked to shut down, and killed if it has not done so after 2 minutes. They stay off until someone starts them.", done: "Stopped",
+  },
+];
+
+function SeveralDialog({ kind, guests, hosts }: { kind: Kind; guests: Guest[]; hosts: string[] }) {
+  const [host, setHost] = useState("");
+  // A second try leaves out those that have succeeded.
+  const succeeded = useRef(new Set<string>());
+  const run = async () => {
+    const waiting = guests.filter(({ uuid }) => !succeeded.current.has(uuid));
+    const failures: string[] = [];
+    const work = async () => {
+      for (let guest = waiting.shift(); guest; guest = waiting.shift()) {
+        const request = kind.request(guest, host);
+        try {
+          await untilReady(() => ask(request, LONGEST_MS), USUAL_WAIT_MS, () => undefined);
+          succeeded.current.add(guest.uuid);
+        } catch (thrown) {
+          failures.push(`${guest.name}: ${asFailure(thrown).message}`);
+        }
+      }
+    };
+    await Promise.all(Array.from({ length: AT_ONCE }, work));
+    if (failures.length > 0) throw new Error([`${succeeded.current.size} of ${guests.length} are done.`, ...failures].join("\n"));
+  };
+  const many = count(guests.length, "guest");
+  return (
+    <Confirm title={`${kind.verb} ${many}?`} confirm={kind.verb} isDanger={!kind.takesHost} action={run} done={`${kind.done} ${many}`}>
+      <p><GuestLinks names={guests.map(({ name }) => name)} /></p>
+      <p>{kind.effect} Keep the console open until this dialog closes.</p>
+      {kind.takesHost && <SelectField label="Host" value={host} onChange={setHost} choices={[["", "The best host for each"], ...hosts]} />}
+    </Confirm>
+  );
+}
+
+/** Each button acts on those of the chosen guests whose state allows it. */
+export function SeveralActions({ chosen, domain }: { chosen: Guest[]; domain: Domain }) {
+  const hosts = domain.hosts.filter(({ state }) => state === "alive").map(({ name }) => name);
+  return KINDS.map((kind) => {
+    const guests = chosen.filter((guest) => guest.manager !== "pacemaker" && kind.fits(guest))
+      .map((guest) => ({ ...guest, name: distinctName(guest, domain.guests) }));
+    return guests.length > 0 && (
+      <ActionButton key={kind.verb} small label={`${kind.verb} ${count(guests.length, "guest")}`} command={kind.command}
+        dialog={<SeveralDialog kind={kind} guests={guests} hosts={hosts} />} />
+    );
+  });
+}

@@ -1,0 +1,283 @@
+#include "agents/wardomctl/host_commands.hpp"
+
+#include <unistd.h>
+
+#include <boost/describe/enum_to_string.hpp>
+#include <boost/json.hpp>
+#include <csignal>
+#include <iostream>
+#include <memory>
+#include <vector>
+
+#include "agents/wardomctl/audit_record.hpp"
+#include "agents/wardomctl/command.hpp"
+#include "agents/wardomctl/json_text.hpp"
+#include "libha/admin/hosts/membership.hpp"
+#include "libha/admin/hosts/shutdown.hpp"
+#include "libha/admin/hosts/update.hpp"
+#include "libha/admin/remote/flags.hpp"
+#include "libha/admin/setup/execution.hpp"
+
+namespace wardom::ctl {
+namespace {
+
+namespace json = boost::json;
+
+void add_common_flags(CLI::App& command, host_admin::CommonOptions& options, bool& as_json) {
+  add_json_flag(command, as_json);
+  command.add_flag("--dry-run", options.dry_run, "Check all that can be checked; change nothing");
+  command.add_flag("--yes", options.yes, "Do not ask");
+  remote::add_ssh_flags(command, options.ssh);
+}
+
+int fail_at_stop(const setup::Stop& why) {
+  return fail(why.code, setup::printable_lines(why.message));
+}
+
+// ---- update -------------------------------------------------------------------------------------
+
+struct UpdateWords : host_admin::UpdateOptions {
+  bool all{false};
+  bool status{false};
+  bool as_json{false};
+};
+
+void print_update(const host_admin::UpdateRecord& record, bool as_json) {
+  json::array hosts;
+  TextTable table({"HOST", "STAGE"});
+  for (const auto& host : record.hosts) {
+    const char* stage = boost::describe::enum_to_string(host.stage, "?");
+    hosts.push_back(json::object{{"name", host.name}, {"stage", stage}});
+    table.add({{host.name}, {stage}});
+  }
+  if (as_json)
+    std::cout << json_text(json::object{
+                     {"complete", !record.hosts.empty() && record.is_complete()},
+                     {"hosts", std::move(hosts)},
+                     {"error", record.error.empty() ? json::value() : json::value(record.error)}})
+              << "\n";
+  else if (!table.empty())
+    std::cout << table.print(Paint(stdout_takes_colours()));
+}
+
+int show_update(bool as_json) {
+  if (::geteuid() != 0) return fail(kRefused, "host update --status needs root; run it with sudo");
+  const auto record = host_admin::load_update();
+  if (!record) return fail(kFailed, "no update was run on this host; ask where it was typed");
+  print_update(*record, as_json);
+  if (!as_json && !record->error.empty())
+    std::cout << "stopped at " << setup::printable_lines(record->error) << "\n";
+  return kDone;
+}
+
+int update(const UpdateWords& words) {
+  if (words.status) return show_update(words.as_json);
+  if (!words.resume && words.all == !words.hosts.empty())
+    return fail(kUsage,
+                words.all ? "name hosts or give --all, not both" : "name a host, or give --all");
+  if (!words.resume && words.command.empty() && !words.reboot)
+    return fail(kUsage, "host update: give --run COMMAND, --reboot, or both");
+  const auto run = [&] {
+    host_admin::UpdateRecord record;
+    const auto updated = host_admin::update_hosts(words, record);
+    if (updated || words.as_json) print_update(record, words.as_json);
+    return updated ? kDone : fail_at_stop(updated.error());
+  };
+  if (words.dry_run) return run();
+  std::signal(SIGHUP, SIG_IGN);  // the person's connection may not last as long
+  // Not the command, which may hold a secret.
+  return audited("host-update", joined(words.hosts, ","),
+                 words.resume   ? "goes on after the reboot"
+                 : words.reboot ? "reboot"
+                                : "",
+                 run);
+}
+
+void add_update(CLI::App& host, int& exit_code) {
+  const auto words = std::make_shared<UpdateWords>();
+  auto* command = host.add_subcommand(
+      "update", "Patch hosts one after the other, while their guests run on the others");
+  auto* hosts = command->add_option("HOST", words->hosts, "Their names in wardom.toml");
+  auto* all = command->add_flag("--all", words->all, "All hosts of the domain");
+  command->add_option("--run", words->command, "What to run on each, as root, by sh")
+      ->type_name("COMMAND");
+  command->add_flag("--reboot", words->reboot, "Reboot each after that");
+  command->add_flag("--restart", words->restart,
+                    "Shut down guests that cannot migrate, and start them elsewhere");
+  command->add_flag("--stop-unprotected", words->stop_unprotected,
+                    "Reboot a host even if guests run there that are not protected");
+  add_time_option(*command, "--timeout", words->timeout,
+                  "For a host's migrations, its command, and its reboot");
+  command->add_flag("--status", words->status, "Show how far the last update has come")
+      ->excludes(hosts)
+      ->excludes(all);
+  command->add_flag("--resume", words->resume)->group("");
+  add_common_flags(*command, *words, words->as_json);
+  command->callback([words, &exit_code] { exit_code = update(*words); });
+}
+
+// ---- add and remove -----------------------------------------------------------------------------
+
+struct MembershipWords : host_admin::CommonOptions {
+  host_admin::HostEntry entry{};
+  bool restart{false};
+  bool as_json{false};
+};
+
+int print_membership(const MembershipWords& words, const char* done,
+                     const setup::Outcome<host_admin::MembershipResult>& outcome) {
+  if (!outcome) return fail_at_stop(outcome.error());
+  const auto& [id, notes] = outcome.value();
+  if (words.as_json) {
+    std::cout << json_text(json::object{{"host", words.entry.name},
+                                        {"id", id},
+                                        {"dry_run", words.dry_run},
+                                        {"notes", json::value_from(notes)}})
+              << "\n";
+    return kDone;
+  }
+  std::cout << "host " << words.entry.name << " (id " << id << ") "
+            << (words.dry_run ? "can be " : "is ") << done << "\n";
+  for (const auto& note : notes) std::cout << "note: " << printable(note) << "\n";
+  return kDone;
+}
+
+void add_membership(CLI::App& host, int& exit_code) {
+  const auto words = std::make_shared<MembershipWords>();
+  auto& entry = words->entry;
+  auto* add = host.add_subcommand("add", "Add a machine that has the package to this domain");
+  add->add_option("NAME", entry.name, "As `uname -n` says there")->required();
+  add->add_option("--mgmt", entry.mgmt, "Its IP address on the management network")->required();
+  add->add_option("--storage", entry.storage, "Its IP address on the storage network")->required();
+  add->add_option("--bmc", entry.bmc, "The address of its BMC");
+  add->add_option("--label", entry.labels, "Its labels, such as rack-2")
+      ->delimiter(',')
+      ->allow_extra_args(false);
+  add->add_option("--id", entry.id, "Default: the lowest one that was never used")
+      ->check(CLI::Range(1U, unsigned{kMaxHostId}));
+  add_common_flags(*add, *words, words->as_json);
+  add->callback([words, add, &exit_code] {
+    exit_code = audited(*add, [&] {
+      return print_membership(*words, "added", host_admin::add_host(*words, words->entry));
+    });
+  });
+
+  auto* remove = host.add_subcommand("remove", "Empty a host, and take it out of the cluster");
+  remove->add_option("HOST", entry.name, "Its name in wardom.toml")->required();
+  remove->add_flag("--restart", words->restart,
+                   "Shut down guests that cannot migrate, and start them elsewhere");
+  add_common_flags(*remove, *words, words->as_json);
+  remove->callback([words, remove, &exit_code] {
+    exit_code = audited(*remove, [&] {
+      return print_membership(*words, "removed",
+                              host_admin::remove_host(*words, words->entry.name, words->restart));
+    });
+  });
+}
+
+// ---- power --------------------------------------------------------------------------------------
+
+struct PowerWords {
+  std::string change;
+  std::string host;
+  bool force{false};
+  bool as_json{false};
+};
+
+int switch_power(const std::string& socket, const PowerWords& words) {
+  constexpr std::chrono::seconds kPowerTimeout{70};
+  for (const std::string change : {"off", "on"}) {
+    if (words.change != change && words.change != "cycle") continue;
+    const auto answer = ask(socket,
+                            {{"do", "host-power"},
+                             {"host", words.host},
+                             {"change", change},
+                             {"force", words.force},
+                             {"by", who()}},
+                            kPowerTimeout);
+    if (answer.exit_code != kDone) return fail(answer.exit_code, answer.error);
+    if (!words.as_json)
+      std::cout << "host " << words.host
+                << (change == "on" ? " is being powered on"
+                                   : " is off, by " + field_text(answer.result, "how"))
+                << "\n"
+                << std::flush;
+  }
+  if (words.as_json)
+    std::cout << json::object{{"host", words.host}, {"power", words.change == "off" ? "off" : "on"}}
+              << "\n";
+  return kDone;
+}
+
+void add_power(CLI::App& host, const std::string& socket, int& exit_code) {
+  const auto words = std::make_shared<PowerWords>();
+  auto* command = host.add_subcommand("power", "Switch a host by its BMC or its outlets");
+  add_json_flag(*command, words->as_json);
+  command->add_option("on|off|cycle", words->change)
+      ->required()
+      ->check(CLI::IsMember({"on", "off", "cycle"}));
+  command->add_option("HOST", words->host, "Its name in wardom.toml")->required();
+  command->add_flag("--force", words->force,
+                    "Cut the power even if the host is in service; its guests restart elsewhere");
+  command->callback([words, &socket, &exit_code] { exit_code = switch_power(socket, *words); });
+}
+
+// ---- shutdown -----------------------------------------------------------------------------------
+
+struct ShutdownWords : host_admin::ShutdownOptions {
+  bool as_json{false};
+};
+
+int shut_down(const ShutdownWords& words) {
+  if (words.deadline < std::chrono::seconds{10} || words.deadline > std::chrono::hours{1})
+    return fail(kUsage, "--deadline: give a time from 10s to 1h");
+  std::signal(SIGHUP, SIG_IGN);
+  const auto outcome = host_admin::shut_down_domain(words);
+  if (!outcome) return fail_at_stop(outcome.error());
+  const auto& [waves, hosts, errors] = outcome.value();
+  json::array order;
+  std::string text;
+  for (const auto& wave : waves) {
+    std::vector<std::string> names;
+    names.reserve(wave.size());
+    for (const auto& guest : wave) names.push_back(guest.name);
+    order.push_back(json::value_from(names));
+    text += std::to_string(order.size()) + ". shut down " + printable(joined(names)) + "\n";
+  }
+  if (!hosts.empty())
+    text += std::to_string(order.size() + 1) + ". power off " + joined(hosts) + "\n";
+  if (words.as_json)
+    std::cout << json_text(json::object{{"dry_run", words.dry_run},
+                                        {"guests", std::move(order)},
+                                        {"hosts", json::value_from(hosts)},
+                                        {"errors", json::value_from(errors)}})
+              << "\n";
+  else if (words.dry_run)
+    std::cout << text;
+  else if (errors.empty())
+    std::cout << "the guests are off, and start again when the hosts have booted, or after "
+                 "`wardomctl arm`\n";
+  for (const auto& error : errors) fail(kFailed, setup::printable_lines(error));
+  return errors.empty() ? kDone : kFailed;
+}
+
+}  // namespace
+
+void add_host_admin_commands(CLI::App& host, const std::string& socket, int& exit_code) {
+  add_update(host, exit_code);
+  add_membership(host, exit_code);
+  add_power(host, socket, exit_code);
+}
+
+void add_shutdown_command(CLI::App& domain, int& exit_code) {
+  const auto words = std::make_shared<ShutdownWords>();
+  auto* command = domain.add_subcommand(
+      "shutdown", "Shut down all guests and then all hosts; they come back with the power");
+  add_time_option(*command, "--deadline", words->deadline,
+                  "By then the guests are off or killed, and the hosts are told to power off");
+  command->add_flag("--guests-only", words->guests_only, "Leave the hosts running; needs no ssh");
+  add_common_flags(*command, *words, words->as_json);
+  command->callback([words, &exit_code] { exit_code = shut_down(*words); });
+}
+
+}  // namespace wardom::ctl

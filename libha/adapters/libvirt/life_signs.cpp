@@ -1,0 +1,120 @@
+#include "libha/adapters/libvirt/life_signs.hpp"
+
+#include <libvirt/libvirt-qemu.h>
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <fstream>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "libha/adapters/libvirt/guest_answers.hpp"
+
+namespace wardom::libvirt {
+namespace {
+
+constexpr int kAgentTimeoutS = 5;
+// VIR_ERR_AGENT_COMMAND_TIMEOUT, which libvirt has since 11.2.
+constexpr int kAgentCommandTimeout = 112;
+constexpr std::size_t kMaxScreenshotBytes = 64U << 20U;
+
+struct Counters {
+  std::uint64_t activity{0};
+  std::vector<std::string> disks{};  // that have a medium
+};
+
+// Received packets do not count: broadcasts reach a guest that hangs, too.
+std::optional<Counters> read_counters(virDomainPtr guest) {
+  std::array<virDomainPtr, 2> guests{guest, nullptr};
+  virDomainStatsRecordPtr* records = nullptr;
+  if (virDomainListGetStats(guests.data(), VIR_DOMAIN_STATS_BLOCK | VIR_DOMAIN_STATS_INTERFACE,
+                            &records, 0) < 0)
+    return std::nullopt;
+  const std::unique_ptr<virDomainStatsRecordPtr, void (*)(virDomainStatsRecordPtr*)> owner(
+      records, virDomainStatsRecordListFree);
+  if (*records == nullptr) return std::nullopt;
+  Counters counters;
+  std::string disk;
+  bool has_disks = false;
+  for (const auto& one :
+       std::span((*records)->params, static_cast<std::size_t>((*records)->nparams))) {
+    const std::string_view field = one.field;
+    if (field.starts_with("block.") && field.ends_with(".name")) disk = one.value.s;
+    has_disks = has_disks || field.ends_with(".path");
+    if (field.ends_with(".rd.reqs")) counters.disks.push_back(disk);
+    if (one.type == VIR_TYPED_PARAM_ULLONG &&
+        (field.ends_with(".reqs") || field.ends_with(".tx.pkts")))
+      counters.activity += one.value.ul;
+  }
+  // libvirt leaves the disks' counters out if it cannot ask QEMU.
+  return has_disks && counters.disks.empty() ? std::nullopt : std::optional(counters);
+}
+
+// A backup, a snapshot, a dump or a migration; or that is not known.
+bool may_have_job(virDomainPtr guest) {
+  virDomainJobInfo job{};
+  return virDomainGetJobInfo(guest, &job) != 0 || job.type != VIR_DOMAIN_JOB_NONE;
+}
+
+bool has_block_job(virDomainPtr guest, const std::vector<std::string>& disks) {
+  return std::ranges::any_of(disks, [&](const std::string& disk) {
+    virDomainBlockJobInfo job{};
+    return virDomainGetBlockJobInfo(guest, disk.c_str(), &job, 0) > 0;
+  });
+}
+
+// Only this call has a timeout of its own; libvirt's other questions wait for a hung guest for
+// ever. It marks the guest as tainted by "custom-ga-command", which changes nothing.
+// nullopt: libvirt has not asked the agent, as while a freeze is in progress.
+std::optional<bool> ping_agent(virDomainPtr guest) {
+  if (const CText reply(
+          virDomainQemuAgentCommand(guest, R"({"execute":"guest-ping"})", kAgentTimeoutS, 0));
+      reply)
+    return true;
+  const int code = last_fault().code;
+  if (code == VIR_ERR_AGENT_UNRESPONSIVE || code == kAgentCommandTimeout ||
+      code == VIR_ERR_ARGUMENT_UNSUPPORTED)
+    return false;
+  return std::nullopt;
+}
+
+}  // namespace
+
+LifeReading read_life_signs(virConnectPtr conn, GuestId guest) {
+  const Found found = find(conn, guest);
+  if (!found.guest || state_of(conn, guest) != port::RunState::running ||
+      may_have_job(found.guest.get()))
+    return {};
+  const auto answers = ping_agent(found.guest.get());
+  const auto counters = read_counters(found.guest.get());
+  if (!answers || !counters || (!*answers && has_block_job(found.guest.get(), counters->disks)))
+    return {};
+  return {false, *answers, counters->activity};
+}
+
+Result<std::string> save_screenshot(virConnectPtr conn, GuestId guest, const std::string& stem) {
+  const Found found = find(conn, guest);
+  if (!found.guest) return failure(found.fault.text);
+  const std::unique_ptr<virStream, int (*)(virStreamPtr)> stream(virStreamNew(conn, 0),
+                                                                 virStreamFree);
+  const CText type(stream ? virDomainScreenshot(found.guest.get(), stream.get(), 0, 0) : nullptr);
+  if (!type) return failure(last_fault().text);
+  std::string image;
+  const auto take = [](virStreamPtr, const char* bytes, std::size_t count, void* into) {
+    auto& all = *static_cast<std::string*>(into);
+    all.append(bytes, count);
+    return all.size() > kMaxScreenshotBytes ? -1 : static_cast<int>(count);
+  };
+  if (virStreamRecvAll(stream.get(), take, &image) != 0 || virStreamFinish(stream.get()) != 0)
+    return failure(last_fault().text);
+  const auto name = stem + (std::string_view(type.get()) == "image/png" ? ".png" : ".ppm");
+  if (std::ofstream file(name, std::ios::binary); !(file << image << std::flush))
+    return failure(name + " cannot be written");
+  return name;
+}
+
+}  // namespace wardom::libvirt

@@ -1,0 +1,6 @@
+# The commands that work on whole hosts over ssh: `host update`, `add` and `remove`, and
+# `domain shutdown`.
+file(GLOB sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cpp)
+wardom_layer(host_admin
+  SOURCES ${sources}
+  DEPENDS config control_client corosync_conf input json proc push remote setup text)

@@ -1,0 +1,180 @@
+#include "libha/admin/hosts/local_domain.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <boost/outcome/try.hpp>
+#include <iostream>
+#include <thread>
+
+#include "libha/admin/setup/host/services.hpp"
+#include "libha/base/json/lookup.hpp"
+#include "libha/base/proc/child.hpp"
+#include "libha/base/proc/replace_file.hpp"
+#include "libha/base/text/table.hpp"
+#include "libha/control/client/client.hpp"
+
+namespace wardom::host_admin {
+namespace {
+
+using json_lookup::list_at;
+using json_lookup::text_at;
+using json_lookup::value_at;
+
+constexpr std::chrono::milliseconds kPollPause{500};
+constexpr std::chrono::seconds kDaemonReturnsWithin{30};
+constexpr std::chrono::hours kPushTimeout{12};
+
+}  // namespace
+
+void tell(const std::string& line) { std::cerr << printable(line) << "\n"; }
+
+Outcome<void> await(Duration timeout, const std::function<Outcome<std::string>()>& obstacle) {
+  for (const auto until = std::chrono::steady_clock::now() + timeout;;
+       std::this_thread::sleep_for(kPollPause)) {
+    BOOST_OUTCOME_TRY(const auto why, obstacle());
+    if (why.empty()) return success();
+    if (std::chrono::steady_clock::now() >= until)
+      return stop(kFailed, "after " + to_text(timeout) + ", " + why);
+  }
+}
+
+const Json& host_in(const Json& status, const std::string& name) {
+  static const Json kNobody;
+  for (const auto& host : list_at(status, "/hosts"))
+    if (text_at(host, "/name") == name) return host;
+  return kNobody;
+}
+
+bool is_in_service_or_maintenance(const Json& host) {
+  const auto state = text_at(host, "/state");
+  return state == "alive" || state == "maintenance";
+}
+
+bool is_down(const Json& host) {
+  const auto state = text_at(host, "/state");
+  return state == "dead" || state == "left" || state == "unknown";
+}
+
+Outcome<std::unique_ptr<LocalDomain>> LocalDomain::open(const std::string& command,
+                                                        const CommonOptions& options) {
+  if (::geteuid() != 0) return stop(kRefused, command + " needs root; run it with sudo");
+  BOOST_OUTCOME_TRY(auto text, or_failure(read_config_file(kDefaultConfigFile)));
+  BOOST_OUTCOME_TRY(auto config, or_failure(parse_config(text, kDefaultConfigFile)));
+  if (own_host(config, own_name()) == nullptr)
+    return stop(kUsage, std::string(kDefaultConfigFile) + " has no [[host]] for this machine, " +
+                            own_name() + "; run the command on one of its hosts");
+  return std::make_unique<LocalDomain>(std::move(text), std::move(config), options);
+}
+
+LocalDomain::LocalDomain(std::string text, Config config, const CommonOptions& options)
+    : text_(std::move(text)),
+      config_(std::move(config)),
+      self_(own_host(config_, own_name())),
+      options_(options),
+      program_(setup::own_program()),
+      transport_(options.ssh) {}
+
+Outcome<const HostConfig*> LocalDomain::member(const std::string& name) const {
+  const auto* host = config_.find_host(name);
+  if (host != nullptr && host->domain == self_->domain) return host;
+  return stop(kUsage, "no host of this domain is called \"" + printable(name) +
+                          "\"; see `wardomctl host list`");
+}
+
+Outcome<Json> LocalDomain::ask(boost::json::object request) {
+  request["by"] = ctl::who();
+  for (const auto until = std::chrono::steady_clock::now() + kDaemonReturnsWithin;;
+       std::this_thread::sleep_for(kPollPause)) {
+    auto answer = control::ask(control::kDefaultSocket, request, ctl::kProtectPatience);
+    if (answer.exit_code == kDone) return boost::outcome_v2::success(std::move(answer.result));
+    const bool passes = answer.not_yet || answer.heard != control::Heard::answer;
+    if (!passes || std::chrono::steady_clock::now() >= until)
+      return stop(passes ? kFailed : answer.exit_code, answer.error);
+  }
+}
+
+Outcome<void> LocalDomain::wardomctl(std::vector<std::string> words, Duration timeout) const {
+  const auto command = "`wardomctl " + words[0] + " " + words[1] + "`";
+  words.insert(words.begin(), program_);
+  const auto ran = proc::run_child(words, std::chrono::ceil<std::chrono::milliseconds>(timeout), {},
+                                   {.inherit = true});
+  if (ran.code == kDone) return success();
+  if (ran.timed_out) return stop(kFailed, command + " has not ended within " + to_text(timeout));
+  return stop(ran.code.value_or(kFailed), command + " has failed, as it says above");
+}
+
+Outcome<void> LocalDomain::push(const std::string& text, bool dry_run) const {
+  const auto draft = "/run/wardom/wardom.toml." + std::to_string(::getpid());
+  BOOST_OUTCOME_TRY(or_failure(proc::replace_file(draft, text)));
+  const auto& ssh = options_.ssh;
+  std::vector<std::string> words{"config", "push", draft, dry_run ? "--dry-run" : "--yes"};
+  words.insert(words.end(), {"--ssh-user=" + ssh.user, "--parallel=" + std::to_string(ssh.parallel),
+                             "--ssh-timeout=" + std::to_string(ssh.connect_timeout_s)});
+  if (!ssh.config_file.empty()) words.push_back("--ssh-config=" + ssh.config_file);
+  auto pushed = wardomctl(std::move(words), kPushTimeout);
+  ::unlink(draft.c_str());
+  return pushed;
+}
+
+Outcome<void> LocalDomain::confirm(const std::string& what) const {
+  if (options_.yes) return success();
+  if (!remote::at_terminal())
+    return stop(kUsage, "there is no terminal to ask at; add --yes, or --dry-run");
+  if (remote::person_agrees(what)) return success();
+  return stop(kRefused, "not confirmed; nothing was changed");
+}
+
+Outcome<void> LocalDomain::connect(const std::vector<const HostConfig*>& hosts) {
+  std::vector<remote::Host> remotes;
+  remotes.reserve(hosts.size());
+  for (const auto* host : hosts) remotes.push_back(remote(*host));
+  std::vector<std::string> errors;
+  for (const auto& connected : transport_.connect(remotes))
+    if (!connected) errors.push_back(connected.error().message);
+  if (errors.empty()) return success();
+  return stop(kRefused, joined(errors, "\n  "));
+}
+
+Outcome<std::string> LocalDomain::run(const HostConfig& host, std::vector<std::string> words,
+                                      std::chrono::seconds timeout) {
+  return or_failure(transport_.output_of(remote(host), {std::move(words), {}, timeout}));
+}
+
+Outcome<bool> LocalDomain::runs_pacemaker(const HostConfig& host) {
+  BOOST_OUTCOME_TRY(const auto ran, or_failure(transport_.run(
+                                        remote(host), {{"systemctl", "is-active", "pacemaker"}})));
+  return ran.code == 0;
+}
+
+Outcome<void> LocalDomain::empty(const HostConfig& host, bool restart, Duration timeout) const {
+  std::vector<std::string> words{"host", "maintenance", "on", host.name};
+  if (restart) words.emplace_back("--restart");
+  return wardomctl(std::move(words), timeout);
+}
+
+Outcome<void> LocalDomain::stand_by(const HostConfig& host, Duration timeout) {
+  const auto seconds = std::chrono::ceil<std::chrono::seconds>(timeout);
+  BOOST_OUTCOME_TRY(run(host, {"crm_standby", "--update", "on"}));
+  BOOST_OUTCOME_TRY(run(host, {"crm_resource", "--wait"}, seconds));
+  BOOST_OUTCOME_TRY(const auto shown, ask({{"do", "host-show"}, {"host", host.name}}));
+  std::vector<std::string> left;
+  for (const auto& guest : list_at(shown, "/maintenance/leaving"))
+    left.push_back(text_at(guest, "/name"));
+  if (left.empty()) return success();
+  return stop(kFailed, "Pacemaker has left " + some_names(left) + " on " + host.name +
+                           " in spite of its standby; see `pcs status`");
+}
+
+Outcome<void> LocalDomain::check_room(const HostConfig& host) {
+  BOOST_OUTCOME_TRY(const auto foreseen,
+                    ask({{"do", "whatif"}, {"fail", boost::json::array{host.name.c_str()}}}));
+  for (const auto& guest : list_at(foreseen, "/guests"))
+    if (value_at(guest, "/to").is_null())
+      return stop(kRefused, "guest " + text_at(guest, "/name") + " of " + host.name +
+                                " would find no other host: " + text_at(guest, "/why") +
+                                "; make room, or stop guests meanwhile");
+  return success();
+}
+
+}  // namespace wardom::host_admin

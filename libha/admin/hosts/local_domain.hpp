@@ -1,0 +1,105 @@
+// The domain of the host on which a command is typed: its hosts, its wardomd, and ssh to the
+// others.
+#pragma once
+
+#include <boost/json/object.hpp>
+#include <boost/json/value.hpp>
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <string>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+#include "libha/admin/remote/transport.hpp"
+#include "libha/admin/setup/stop.hpp"
+#include "libha/config/config.hpp"
+
+namespace wardom::host_admin {
+
+using setup::Outcome;
+using setup::stop;
+using Json = boost::json::value;
+
+// What all these commands take.
+struct CommonOptions {
+  bool dry_run{false};
+  bool yes{false};
+  remote::Options ssh{};
+};
+
+// A line of progress, on standard error.
+void tell(const std::string& line);
+
+// Polls until `obstacle` is empty or an error. After `timeout` the last obstacle is the error.
+Outcome<void> await(Duration timeout, const std::function<Outcome<std::string>()>& obstacle);
+
+template <class T>
+Outcome<T> or_failure(Result<T> result) {
+  if (!result) return stop(kFailed, result.error().message);
+  if constexpr (std::is_void_v<T>)
+    return success();
+  else
+    return boost::outcome_v2::success(std::move(result).value());
+}
+
+// Of a result of `status`; null: there is no such host.
+const Json& host_in(const Json& status, const std::string& name);
+bool is_in_service_or_maintenance(const Json& host);
+// Dead, left or never heard.
+bool is_down(const Json& host);
+
+class LocalDomain {
+ public:
+  // `command`: for messages. Only root can do this.
+  static Outcome<std::unique_ptr<LocalDomain>> open(const std::string& command,
+                                                    const CommonOptions& options);
+  LocalDomain(std::string text, Config config, const CommonOptions& options);
+
+  [[nodiscard]] const std::string& config_text() const { return text_; }
+  [[nodiscard]] const Config& config() const { return config_; }
+  [[nodiscard]] const HostConfig& self() const { return *self_; }
+  [[nodiscard]] Outcome<const HostConfig*> member(const std::string& name) const;
+  [[nodiscard]] std::vector<const HostConfig*> members() const {
+    return config_.members(self_->domain);
+  }
+
+  // Waits some seconds for a wardomd that restarts.
+  [[nodiscard]] static Outcome<Json> ask(boost::json::object request);
+  [[nodiscard]] static Outcome<Json> status() { return ask({{"do", "status"}}); }
+  // Runs this program with these words. It prints its own progress and errors.
+  [[nodiscard]] Outcome<void> wardomctl(std::vector<std::string> words, Duration timeout) const;
+  // `config push` of that text.
+  [[nodiscard]] Outcome<void> push(const std::string& text, bool dry_run) const;
+  // Asks at a terminal, unless --yes was given.
+  [[nodiscard]] Outcome<void> confirm(const std::string& what) const;
+
+  remote::Transport& ssh() { return transport_; }
+  [[nodiscard]] remote::Host remote(const HostConfig& host) const {
+    return {host.name, host.mgmt, host.name == self_->name};
+  }
+  Outcome<void> connect(const std::vector<const HostConfig*>& hosts);
+  // Its standard output.
+  Outcome<std::string> run(const HostConfig& host, std::vector<std::string> words,
+                           std::chrono::seconds timeout = std::chrono::minutes{5});
+  Outcome<bool> runs_pacemaker(const HostConfig& host);
+
+  // Puts the host into maintenance, and waits until Wardom's guests have left it. `restart`: as for
+  // `host maintenance on`.
+  Outcome<void> empty(const HostConfig& host, bool restart, Duration timeout) const;
+  // The same for Pacemaker's guests.
+  Outcome<void> stand_by(const HostConfig& host, Duration timeout);
+  // Error: a guest of that host would find no other.
+  [[nodiscard]] static Outcome<void> check_room(const HostConfig& host);
+
+ private:
+  std::string text_;
+  Config config_;
+  const HostConfig* self_;
+  CommonOptions options_;
+  std::string program_;  // an upgrade replaces the file, after which /proc/self/exe names none
+  remote::Transport transport_;
+};
+
+}  // namespace wardom::host_admin

@@ -1,0 +1,172 @@
+#include <algorithm>
+#include <boost/outcome/try.hpp>
+#include <utility>
+
+#include "libha/admin/hosts/membership.hpp"
+#include "libha/admin/hosts/ring_file.hpp"
+#include "libha/base/json/lookup.hpp"
+#include "libha/config/install_file.hpp"
+
+namespace wardom::host_admin {
+namespace {
+
+constexpr Duration kEmptiedWithin = std::chrono::hours{12};
+constexpr Duration kLeftWithin = std::chrono::minutes{2};
+
+class Removal {
+ public:
+  Removal(LocalDomain& domain, const HostConfig& host) : domain_(domain), host_(host) {}
+
+  // Changes nothing.
+  Outcome<void> prepare() {
+    using json_lookup::text_at;
+    if (&host_ == &domain_.self())
+      return stop(kRefused, host_.name + " is this host; run the command on one that stays");
+    others_ = domain_.members();
+    std::erase(others_, &host_);
+    if (others_.size() < 2) return stop(kRefused, "a domain needs two hosts; add another first");
+    BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
+    const auto& seen = host_in(status, host_.name);
+    runs_ = !is_down(seen);
+    for (const auto* host : domain_.members())
+      if (const auto& one = host_in(status, host->name);
+          !is_in_service_or_maintenance(one) && (host != &host_ || runs_))
+        return stop(kRefused, "host " + host->name + " is " + text_at(one, "/state") +
+                                  "; see `wardomctl why " + host->name + "`, and repair it first");
+    BOOST_OUTCOME_TRY(check_guests(status));
+    BOOST_OUTCOME_TRY(text_, or_failure(without_host(domain_.config_text(), host_.name)));
+    BOOST_OUTCOME_TRY(const auto ring, own_ring());
+    BOOST_OUTCOME_TRY(ring_text_,
+                      or_failure(corosync_conf::without_node(ring.text, host_.id.value)));
+    for (const auto& node : ring.nodes)
+      if (node.id == host_.id.value) node_name_ = node.name;
+    BOOST_OUTCOME_TRY(domain_.connect(others_));
+    const auto reached = domain_.connect({&host_});
+    if (!reached && runs_) return reached;
+    is_reached_ = reached.has_value();
+    BOOST_OUTCOME_TRY(uses_pacemaker_, domain_.runs_pacemaker(domain_.self()));
+    return check_ring_files(domain_, others_, ring.text, ring_text_);
+  }
+
+  Outcome<void> run(bool restart) {
+    tell("1/4 migrating the guests of " + host_.name + " away");
+    if (runs_) {
+      BOOST_OUTCOME_TRY(empty(restart));
+    }
+    tell("2/4 stopping its services");
+    if (is_reached_) {
+      BOOST_OUTCOME_TRY(stop_services());
+    }
+    tell("3/4 taking it out of Corosync's ring");
+    BOOST_OUTCOME_TRY(change_ring(domain_, others_, ring_text_));
+    if (uses_pacemaker_) {
+      BOOST_OUTCOME_TRY(
+          domain_.run(domain_.self(), {"crm_node", "--force", "--remove", node_name_}));
+    }
+    // Before the push, after which this command no longer knows the host.
+    if (is_reached_) {
+      BOOST_OUTCOME_TRY(clear_files());
+    }
+    tell("4/4 giving all hosts the new wardom.toml");
+    return domain_.push(text_, false);
+  }
+
+  [[nodiscard]] MembershipResult result() const {
+    MembershipResult result{host_.id.value};
+    if (!is_reached_)
+      result.notes.emplace_back(
+          "it was not reached, so it keeps its files and the cluster key; disable wardomd, "
+          "wardom-keeper and corosync before it joins the network again, or run `wardomctl key "
+          "rotate`");
+    if (uses_pacemaker_ && others_.size() == 2 && !setup::has_wardom_device(ring_text_))
+      result.notes.emplace_back(
+          "with two nodes Pacemaker has no quorum once one dies; run `wardomctl quorum setup`");
+    return result;
+  }
+
+ private:
+  // Only a running guest can migrate, and nobody takes over from a host that has left.
+  [[nodiscard]] Outcome<void> check_guests(const Json& status) const {
+    using json_lookup::text_at;
+    for (const auto& guest : json_lookup::list_at(status, "/guests")) {
+      const auto name = text_at(guest, "/name");
+      if (text_at(guest, "/owner") != host_.name) continue;
+      if (!runs_)
+        return guest_stays(name,
+                           "if it is off for good, run `wardomctl host "
+                           "confirm-dead " +
+                               host_.name + "`");
+      if (text_at(guest, "/wanted") != "running")
+        return guest_stays(name, "it is off, so start it elsewhere with `wardomctl guest start " +
+                                     shell_word(name) + " --on HOST`, or unprotect it");
+    }
+    return runs_ ? LocalDomain::check_room(host_) : success();
+  }
+
+  [[nodiscard]] Outcome<void> guest_stays(const std::string& guest,
+                                          const std::string& remedy) const {
+    return stop(kRefused, "guest " + guest + " belongs to " + host_.name + "; " + remedy);
+  }
+
+  Outcome<void> empty(bool restart) {
+    BOOST_OUTCOME_TRY(domain_.empty(host_, restart, kEmptiedWithin));
+    BOOST_OUTCOME_TRY(const bool pacemaker, domain_.runs_pacemaker(host_));
+    if (pacemaker) {
+      BOOST_OUTCOME_TRY(domain_.stand_by(host_, kEmptiedWithin));
+    }
+    // One may have been stopped there meanwhile.
+    BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
+    return check_guests(status);
+  }
+
+  // One by one, in this order. Some of them may not be installed.
+  Outcome<void> stop_services() {
+    constexpr const char* kScript =
+        R"(for unit; do if systemctl is-active -q "$unit" || systemctl is-enabled -q "$unit"; )"
+        R"(then systemctl disable --now "$unit" || exit; fi; done)";
+    BOOST_OUTCOME_TRY(domain_.run(host_, {"sh", "-c", kScript, "sh", "pacemaker", "wardom-health",
+                                          "wardomd", "wardom-keeper", "corosync"}));
+    return await(kLeftWithin, [&]() -> Outcome<std::string> {
+      BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
+      const auto& seen = host_in(status, host_.name);
+      return is_down(seen) ? "" : host_.name + " is still " + json_lookup::text_at(seen, "/state");
+    });
+  }
+
+  // So that it cannot rejoin by accident.
+  Outcome<void> clear_files() {
+    constexpr const char* kScript = R"(rm -f -- "$1" && { [ ! -e "$2" ] || mv -- "$2" "$2.$3"; })";
+    BOOST_OUTCOME_TRY(
+        domain_.run(host_, {"sh", "-c", kScript, "sh", domain_.config().cluster.key_file.string(),
+                            kDefaultConfigFile, copy_stamp()}));
+    return success();
+  }
+
+  LocalDomain& domain_;
+  const HostConfig& host_;
+  std::vector<const HostConfig*> others_;
+  std::string node_name_{host_.name};
+  bool runs_{false};
+  bool is_reached_{false};
+  bool uses_pacemaker_{false};
+  std::string text_;       // of the new wardom.toml
+  std::string ring_text_;  // and corosync.conf
+};
+
+}  // namespace
+
+Outcome<MembershipResult> remove_host(const CommonOptions& options, const std::string& name,
+                                      bool restart) {
+  BOOST_OUTCOME_TRY(const auto domain, LocalDomain::open("host remove", options));
+  BOOST_OUTCOME_TRY(const auto* host, domain->member(name));
+  Removal removal(*domain, *host);
+  BOOST_OUTCOME_TRY(removal.prepare());
+  if (options.dry_run) return removal.result();
+  BOOST_OUTCOME_TRY(domain->confirm(name + " is emptied and leaves the cluster. wardomd restarts " +
+                                    "on each host; guests keep running."));
+  if (const auto removed = removal.run(restart); !removed)
+    return stop(kFailed, removed.error().message + "\nRun the command again to go on.");
+  return removal.result();
+}
+
+}  // namespace wardom::host_admin

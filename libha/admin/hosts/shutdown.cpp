@@ -1,0 +1,203 @@
+#include "libha/admin/hosts/shutdown.hpp"
+
+#include <algorithm>
+#include <boost/json.hpp>
+#include <boost/outcome/try.hpp>
+#include <map>
+#include <optional>
+#include <set>
+#include <thread>
+#include <utility>
+
+#include "libha/base/json/lookup.hpp"
+#include "libha/control/client/client.hpp"
+
+namespace wardom::host_admin {
+namespace {
+
+using SteadyClock = std::chrono::steady_clock;
+
+// If the hosts never go down, the domain arms itself and starts its guests so much later.
+constexpr Duration kArmsAfterDeadline = std::chrono::minutes{15};
+constexpr Duration kRepeatStopsAfter = std::chrono::seconds{3};
+constexpr std::size_t kGuestsInRequest = 200;
+
+control::Answer ask_once(boost::json::object request) {
+  request["by"] = ctl::who();
+  return control::ask(control::kDefaultSocket, request, ctl::kAskPatience);
+}
+
+Outcome<std::vector<StoppedGuest>> running_guests() {
+  using json_lookup::text_at;
+  BOOST_OUTCOME_TRY(const auto exported, LocalDomain::ask({{"do", "guest-export"}}));
+  std::vector<StoppedGuest> guests;
+  for (const auto& one : json_lookup::list_at(exported, "/guests")) {
+    if (text_at(one, "/manager") != "wardom" || text_at(one, "/wanted") != "running") continue;
+    auto& guest = guests.emplace_back(StoppedGuest{text_at(one, "/name"), text_at(one, "/uuid")});
+    if (const auto* priority = json_lookup::value_at(one, "/rules/priority").if_int64())
+      guest.priority = *priority;
+    for (const auto& other : json_lookup::list_at(one, "/rules/after"))
+      guest.after.emplace_back(other.as_string());
+  }
+  return guests;
+}
+
+// Each wave has its share of the time to itself, and no guest is killed before `kill_at`.
+class GuestStops {
+ public:
+  GuestStops(SteadyClock::time_point kill_at, SteadyClock::time_point deadline)
+      : kill_at_(kill_at), deadline_(deadline) {}
+
+  // Returns the guests that still have a host at the deadline.
+  std::vector<std::string> run(const StopWaves& waves) {
+    for (std::size_t at = 0; at < waves.size(); ++at) {
+      std::vector<std::string> names;
+      for (const auto& guest : waves[at]) {
+        names.push_back(guest.name);
+        asked_.insert(guest.uuid);
+      }
+      tell("shutting down " + some_names(names));
+      const auto now = SteadyClock::now();
+      const auto left = static_cast<std::int64_t>(waves.size() - at);
+      await_off(left == 1 ? deadline_ : now + (kill_at_ - now) / left);
+    }
+    return running_;
+  }
+
+ private:
+  void await_off(SteadyClock::time_point until) {
+    for (auto repeat_at = SteadyClock::now();;
+         std::this_thread::sleep_for(std::chrono::milliseconds{200})) {
+      const auto by_host = look();
+      if (by_host && by_host->empty()) return;
+      if (by_host && SteadyClock::now() >= repeat_at) {
+        send(*by_host);
+        repeat_at = SteadyClock::now() + kRepeatStopsAfter;
+      }
+      if (SteadyClock::now() >= until) return;
+    }
+  }
+
+  using ByHost = std::map<std::string, std::vector<std::string>>;
+
+  // The UUIDs of the guests that were asked for and still have a host; nullopt: not known.
+  std::optional<ByHost> look() {
+    using json_lookup::text_at;
+    const auto listed = ask_once({{"do", "guest-list"}});
+    if (listed.exit_code != kDone) return std::nullopt;
+    ByHost by_host;
+    running_.clear();
+    for (const auto& guest : json_lookup::list_at(listed.result, "")) {
+      if (!asked_.contains(text_at(guest, "/uuid")) || text_at(guest, "/owner").empty() ||
+          text_at(guest, "/wanted") != "running")
+        continue;
+      by_host[text_at(guest, "/owner")].push_back(text_at(guest, "/uuid"));
+      running_.push_back(text_at(guest, "/name"));
+    }
+    return by_host;
+  }
+
+  // A host that does not answer must not hold up the others.
+  void send(const ByHost& by_host) const {
+    const auto time = std::max<Duration>(kill_at_ - SteadyClock::now(), Duration::zero());
+    std::vector<std::jthread> senders;
+    for (const auto& [host, guests] : by_host)
+      senders.emplace_back([time, &host = host, &guests = guests] {
+        boost::json::array some;
+        for (const auto& guest : guests) {
+          some.emplace_back(guest);
+          if (some.size() == kGuestsInRequest || &guest == &guests.back())
+            ask_once({{"do", "domain-stop-guests"},
+                      {"host", host},
+                      {"guests", std::exchange(some, {})},
+                      {"shutdown_ms", whole_ms(time)}});
+        }
+      });
+  }
+
+  const SteadyClock::time_point kill_at_;
+  const SteadyClock::time_point deadline_;
+  std::set<std::string> asked_;
+  std::vector<std::string> running_;
+};
+
+// This host last.
+std::vector<const HostConfig*> hosts_that_run(const LocalDomain& domain) {
+  const auto status = ask_once({{"do", "status"}});
+  auto hosts = domain.members();
+  std::erase_if(hosts, [&](const HostConfig* host) {
+    const auto state = json_lookup::text_at(host_in(status.result, host->name), "/state");
+    return host == &domain.self() || state == "dead";
+  });
+  hosts.push_back(&domain.self());
+  return hosts;
+}
+
+void power_off(LocalDomain& domain, const std::vector<const HostConfig*>& hosts,
+               std::vector<std::string>& errors) {
+  // In the background, since the connection would end before the command does.
+  const remote::Command command{
+      {"sh", "-c", "(sleep 1; systemctl poweroff) </dev/null >/dev/null 2>&1 &"}};
+  std::vector<remote::Host> others;
+  for (const auto* host : hosts)
+    if (host != &domain.self()) others.push_back(domain.remote(*host));
+  for (const auto& ran : domain.ssh().run_on(others, command))
+    if (!ran) errors.push_back(ran.error().message);
+  if (const auto ran = domain.ssh().run(domain.remote(domain.self()), command); !ran)
+    errors.push_back(ran.error().message);
+}
+
+}  // namespace
+
+StopWaves stop_waves(std::vector<StoppedGuest> guests) {
+  StopWaves waves;
+  while (!guests.empty()) {
+    std::set<std::string> needed;
+    for (const auto& guest : guests) needed.insert(guest.after.begin(), guest.after.end());
+    const auto rank = [&](const StoppedGuest& guest) {
+      return std::pair(needed.contains(guest.name) || needed.contains(guest.uuid), guest.priority);
+    };
+    const auto lowest = rank(*std::ranges::min_element(guests, {}, rank));
+    const auto next = std::ranges::stable_partition(
+        guests, [&](const StoppedGuest& guest) { return rank(guest) != lowest; });
+    waves.emplace_back(next.begin(), next.end());
+    guests.erase(next.begin(), next.end());
+  }
+  return waves;
+}
+
+Outcome<ShutdownResult> shut_down_domain(const ShutdownOptions& options) {
+  const auto began = SteadyClock::now();
+  BOOST_OUTCOME_TRY(const auto domain, LocalDomain::open("domain shutdown", options));
+  ShutdownResult result;
+  const auto note = [&](const auto& outcome) {
+    if (!outcome) result.errors.push_back(outcome.error().message);
+    return outcome.has_value();
+  };
+  if (const auto guests = running_guests(); note(guests)) result.waves = stop_waves(guests.value());
+  const auto hosts =
+      options.guests_only ? std::vector<const HostConfig*>{} : hosts_that_run(*domain);
+  for (const auto* host : hosts) result.hosts.push_back(host->name);
+  if (options.dry_run) {
+    note(domain->connect(hosts));
+    return result;
+  }
+  const auto asked = SteadyClock::now();
+  BOOST_OUTCOME_TRY(domain->confirm(options.guests_only
+                                        ? "All guests of the domain are shut down."
+                                        : "All guests and hosts of the domain are shut down."));
+  const auto deadline = began + (SteadyClock::now() - asked) + options.deadline;
+  if (note(LocalDomain::ask({{"do", "domain-shutdown"},
+                             {"for_ms", whole_ms(options.deadline + kArmsAfterDeadline)}}))) {
+    // The last tenth is for the kills.
+    const auto left = GuestStops(deadline - options.deadline / 10, deadline).run(result.waves);
+    if (!left.empty())
+      result.errors.push_back(some_names(left) + " did not stop in time; see `wardomctl status`");
+  }
+  if (options.guests_only) return result;
+  tell("powering off " + some_names(result.hosts));
+  power_off(*domain, hosts, result.errors);
+  return result;
+}
+
+}  // namespace wardom::host_admin

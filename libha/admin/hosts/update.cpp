@@ -1,0 +1,430 @@
+#include "libha/admin/hosts/update.hpp"
+
+#include <algorithm>
+#include <boost/outcome/try.hpp>
+#include <map>
+#include <utility>
+
+#include "libha/admin/push/local_host.hpp"
+#include "libha/admin/remote/failure.hpp"
+#include "libha/admin/remote/request.hpp"
+#include "libha/base/input/text.hpp"
+#include "libha/base/json/lookup.hpp"
+#include "libha/config/rollout_lock.hpp"
+#include "libha/control/client/client.hpp"
+#include "libha/core/base/ocf_boolean.hpp"
+
+namespace wardom::host_admin {
+namespace {
+
+using json_lookup::list_at;
+using json_lookup::text_at;
+using json_lookup::value_at;
+
+constexpr Duration kCalmWithin = std::chrono::minutes{10};
+constexpr Duration kHealthyWithin = std::chrono::minutes{5};
+
+// Notices what happens to the other hosts while one is updated.
+class Bystanders {
+ public:
+  // Takes the hosts as they are now for the usual state.
+  Outcome<void> note() {
+    BOOST_OUTCOME_TRY(status_, LocalDomain::status());
+    return success();
+  }
+
+  [[nodiscard]] std::vector<unsigned> down_ids() const {
+    std::vector<unsigned> ids;
+    for (const HostId host : push::down_hosts(status_)) ids.push_back(host.value);
+    return ids;
+  }
+
+  // Error: a host other than `updated` has died, booted or entered maintenance since.
+  [[nodiscard]] Outcome<void> check(const std::string& updated) const {
+    BOOST_OUTCOME_TRY(const auto now, LocalDomain::status());
+    for (const auto& before : list_at(status_, "/hosts")) {
+      const auto name = text_at(before, "/name");
+      const auto& host = host_in(now, name);
+      const auto state = text_at(host, "/state");
+      // A wardomd that has just started has heard of nobody.
+      if (name == updated || is_down(before) || state == "unknown") continue;
+      if (state == "dead" || state == "left" ||
+          (state == "maintenance" && text_at(before, "/state") != state))
+        return changed(name, "is " + state + " now");
+      if (value_at(host, "/incarnation") != value_at(before, "/incarnation"))
+        return changed(name, "has restarted");
+    }
+    return success();
+  }
+
+ private:
+  static Outcome<void> changed(const std::string& name, const std::string& how) {
+    return stop(kFailed, "host " + name + " " + how + "; see `wardomctl why " + name + "`");
+  }
+
+  Json status_;
+};
+
+class Update {
+ public:
+  Update(LocalDomain& domain, const UpdateOptions& options, UpdateRecord& record)
+      : domain_(domain), options_(options), record_(record) {}
+
+  Outcome<void> plan() {
+    BOOST_OUTCOME_TRY(auto hosts, chosen_hosts());
+    take_up_record(hosts);
+    std::erase_if(hosts, [&](const HostConfig* host) {
+      return std::ranges::find(record_.hosts, host->name, &HostUpdate::name)->stage !=
+             UpdateStage::waiting;
+    });
+    BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
+    for (const auto* host : hosts)
+      if (const auto& seen = host_in(status, host->name); !is_in_service_or_maintenance(seen))
+        return stop(kRefused, "host " + host->name + " is " + text_at(seen, "/state") +
+                                  "; repair it first, or name only the other hosts");
+    BOOST_OUTCOME_TRY(domain_.connect(hosts));
+    // While one host is half done, the others lack the room that it will give back.
+    const bool one_is_under_way = std::ranges::any_of(record_.hosts, [](const auto& one) {
+      return one.stage != UpdateStage::waiting && one.stage != UpdateStage::done;
+    });
+    for (const auto* host : one_is_under_way ? decltype(hosts){} : hosts) {
+      BOOST_OUTCOME_TRY(check_can_leave(*host));
+    }
+    return success();
+  }
+
+  Outcome<void> run() {
+    record_.error.clear();
+    BOOST_OUTCOME_TRY(bystanders_.note());
+    for (auto& host : record_.hosts) {
+      if (host.stage == UpdateStage::done) continue;
+      auto updated = update(host);
+      if (!updated) {
+        record_.error = "host " + host.name + ": " + updated.error().message;
+        static_cast<void>(store_update(record_));
+        return stop(kFailed, record_.error + "\n" + what_is_left(host));
+      }
+      if (host.stage != UpdateStage::done) break;  // this host reboots
+    }
+    return success();
+  }
+
+ private:
+  [[nodiscard]] Duration timeout() const { return std::chrono::seconds{record_.timeout_s}; }
+
+  // This host last.
+  [[nodiscard]] Outcome<std::vector<const HostConfig*>> chosen_hosts() const {
+    auto hosts = options_.hosts.empty() ? domain_.members() : std::vector<const HostConfig*>{};
+    for (const auto& name : options_.hosts) {
+      BOOST_OUTCOME_TRY(const auto* host, domain_.member(name));
+      if (std::ranges::count(hosts, host) == 0) hosts.push_back(host);
+    }
+    std::ranges::stable_partition(hosts, [&](const auto* one) { return one != &domain_.self(); });
+    return hosts;
+  }
+
+  // The same command goes on where it has stopped. With another one, a host that is half done is
+  // begun again, and still ends as it was before the first.
+  void take_up_record(const std::vector<const HostConfig*>& hosts) {
+    auto earlier = load_update().value_or(UpdateRecord{});
+    if (earlier.is_complete()) earlier = {};
+    record_ = {options_.command, options_.reboot,
+               std::chrono::ceil<std::chrono::seconds>(options_.timeout).count()};
+    const bool same = earlier.command == record_.command && earlier.reboot == record_.reboot;
+    for (const auto* host : hosts) {
+      const auto found = std::ranges::find(earlier.hosts, host->name, &HostUpdate::name);
+      auto& one = record_.hosts.emplace_back(found == earlier.hosts.end() ? HostUpdate{host->name}
+                                                                          : *found);
+      if (one.stage == UpdateStage::done && !same) one = {host->name};
+      // It may have got guests since.
+      if (one.stage != UpdateStage::waiting && (!same || one.stage == UpdateStage::running))
+        one.stage = UpdateStage::emptying;
+    }
+    std::ranges::stable_partition(
+        record_.hosts, [](const HostUpdate& one) { return one.stage != UpdateStage::waiting; });
+  }
+
+  Outcome<void> check_can_leave(const HostConfig& host) {
+    BOOST_OUTCOME_TRY(LocalDomain::check_room(host));
+    return check_no_unprotected_guest(host);
+  }
+
+  [[nodiscard]] Outcome<void> check_no_unprotected_guest(const HostConfig& host) const {
+    if (!record_.reboot || options_.stop_unprotected) return success();
+    BOOST_OUTCOME_TRY(const auto found, LocalDomain::ask({{"do", "guest-list-unprotected"}}));
+    std::vector<std::string> running;
+    for (const auto& guest : list_at(found, "/running"))
+      if (text_at(guest, "/host") == host.name) running.push_back(text_at(guest, "/name"));
+    if (running.empty()) return success();
+    return stop(kRefused, "the reboot of " + host.name + " would end " + some_names(running) +
+                              ", which Wardom does not protect; protect them, or add " +
+                              "--stop-unprotected");
+  }
+
+  void tell_of(const HostUpdate& host, const std::string& what) const {
+    tell("[" + std::to_string(&host - record_.hosts.data() + 1) + "/" +
+         std::to_string(record_.hosts.size()) + "] " + host.name + ": " + what);
+  }
+
+  Outcome<void> update(HostUpdate& progress) {
+    BOOST_OUTCOME_TRY(const auto* host, domain_.member(progress.name));
+    const auto reach = [&](UpdateStage stage) {
+      progress.stage = stage;
+      return or_failure(store_update(record_));
+    };
+    if (progress.stage == UpdateStage::waiting) {
+      BOOST_OUTCOME_TRY(prepare(*host, progress));
+      BOOST_OUTCOME_TRY(reach(UpdateStage::emptying));
+    }
+    if (progress.stage == UpdateStage::emptying) {
+      if (auto emptied = empty(*host, progress); !emptied) {
+        // Nothing was done to it yet, and the domain may need its room.
+        if (put_into_service(*host, progress)) progress = {progress.name};
+        return emptied;
+      }
+      BOOST_OUTCOME_TRY(reach(UpdateStage::running));
+    }
+    if (progress.stage == UpdateStage::running) {
+      BOOST_OUTCOME_TRY(run_command(*host, progress));
+      BOOST_OUTCOME_TRY(progress.boot_id, boot_id_of(*host));
+      BOOST_OUTCOME_TRY(reach(record_.reboot ? UpdateStage::rebooting : UpdateStage::checking));
+    }
+    if (progress.stage == UpdateStage::rebooting) {
+      BOOST_OUTCOME_TRY(const bool rebooted, reboot(*host, progress));
+      if (!rebooted) return success();
+      BOOST_OUTCOME_TRY(reach(UpdateStage::checking));
+    }
+    if (progress.stage == UpdateStage::checking) {
+      BOOST_OUTCOME_TRY(await_health(*host, progress));
+      BOOST_OUTCOME_TRY(reach(UpdateStage::returning));
+    }
+    BOOST_OUTCOME_TRY(put_into_service(*host, progress));
+    BOOST_OUTCOME_TRY(await_guests(*host, progress));
+    BOOST_OUTCOME_TRY(reach(UpdateStage::done));
+    tell_of(progress, "done");
+    BOOST_OUTCOME_TRY(bystanders_.check(host->name));
+    return bystanders_.note();
+  }
+
+  Outcome<void> prepare(const HostConfig& host, HostUpdate& progress) {
+    const push::Exceptions exceptions{.skipped = bystanders_.down_ids()};
+    std::string told;
+    BOOST_OUTCOME_TRY(await(kCalmWithin, [&]() -> Outcome<std::string> {
+      BOOST_OUTCOME_TRY(bystanders_.check(""));
+      const auto state = push::read_domain_state(true);
+      auto why = state ? push::why_wait(state.value(), domain_.config(), exceptions)
+                       : state.error().message;
+      if (!why.empty() && std::exchange(told, why) != why) tell_of(progress, "waits: " + why);
+      return why;
+    }));
+    BOOST_OUTCOME_TRY(check_can_leave(host));
+    BOOST_OUTCOME_TRY(const bool pacemaker, domain_.runs_pacemaker(host));
+    if (pacemaker && !exceptions.skipped.empty())
+      return stop(kRefused,
+                  "another host is down, so Pacemaker could lose its quorum and stop "
+                  "all guests; start that host first");
+    BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
+    progress.was_in_maintenance = text_at(host_in(status, host.name), "/state") == "maintenance";
+    if (!pacemaker) return success();
+    BOOST_OUTCOME_TRY(const auto standby, domain_.run(host, {"crm_standby", "--query", "--quiet"}));
+    progress.ends_standby = !ocf_boolean(input::trim(standby)).value_or(false);
+    return success();
+  }
+
+  Outcome<void> empty(const HostConfig& host, HostUpdate& progress) {
+    tell_of(progress, "migrating its guests away");
+    BOOST_OUTCOME_TRY(domain_.empty(host, options_.restart, timeout()));
+    BOOST_OUTCOME_TRY(const bool pacemaker, domain_.runs_pacemaker(host));
+    if (pacemaker) {
+      BOOST_OUTCOME_TRY(domain_.stand_by(host, timeout()));
+    }
+    if (progress.boot_id.empty()) {  // else an earlier command has run there, and caused them
+      BOOST_OUTCOME_TRY(const auto faults, faults_of(host));
+      progress.known_faults.clear();
+      for (const auto& [key, text] : faults) progress.known_faults.push_back(key);
+    }
+    BOOST_OUTCOME_TRY(progress.boot_id, boot_id_of(host));
+    return bystanders_.check(host.name);
+  }
+
+  Outcome<void> run_command(const HostConfig& host, const HostUpdate& progress) {
+    if (record_.command.empty()) return success();
+    tell_of(progress, "running the command");
+    BOOST_OUTCOME_TRY(const auto ran,
+                      or_failure(domain_.ssh().run(domain_.remote(host),
+                                                   {{"sh", "-c", "exec 2>&1\n" + record_.command},
+                                                    {},
+                                                    std::chrono::seconds{record_.timeout_s}})));
+    if (ran.code == 0) return success();
+    return stop(kFailed, "the command has failed with exit code " + std::to_string(ran.code) +
+                             ": " + remote::last_words(ran.out + ran.err));
+  }
+
+  Outcome<std::string> boot_id_of(const HostConfig& host) {
+    return domain_.run(host, {"cat", "/proc/sys/kernel/random/boot_id"}, std::chrono::seconds{20});
+  }
+
+  // A person may have ended the maintenance, or started a guest there, while the command ran.
+  [[nodiscard]] Outcome<void> check_is_empty(const HostConfig& host) const {
+    BOOST_OUTCOME_TRY(const auto shown,
+                      LocalDomain::ask({{"do", "host-show"}, {"host", host.name}}));
+    if (value_at(shown, "/maintenance/on") == true &&
+        list_at(shown, "/maintenance/leaving").empty())
+      return check_no_unprotected_guest(host);
+    return stop(kFailed,
+                "it is not rebooted, since it has guests again or is not in maintenance; "
+                "run `wardomctl host maintenance on " +
+                    host.name + "`");
+  }
+
+  // false: this host is going down, and wardom-update.service does the rest.
+  Outcome<bool> reboot(const HostConfig& host, const HostUpdate& progress) {
+    const bool own = &host == &domain_.self();
+    if (const auto boot = boot_id_of(host); boot && boot.value() == progress.boot_id) {
+      BOOST_OUTCOME_TRY(check_is_empty(host));
+      tell_of(progress, own ? "rebooting; the update goes on after the boot, and `wardomctl host "
+                              "update --status` then shows it"
+                            : "rebooting");
+      if (own) {
+        BOOST_OUTCOME_TRY(or_failure(resume_update_at_boot(true)));
+      }
+      // The connection may end before the command does.
+      const auto ran = domain_.ssh().run(domain_.remote(host), {{"systemctl", "reboot"}});
+      if (ran && ran.value().code != 0 && !ran.value().err.empty()) {
+        static_cast<void>(resume_update_at_boot(false));
+        return stop(kFailed, "`systemctl reboot` fails: " + remote::last_words(ran.value().err));
+      }
+      if (own) return false;
+    }
+    BOOST_OUTCOME_TRY(await(timeout(), [&]() -> Outcome<std::string> {
+      BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
+      if (const auto& seen = host_in(status, host.name); !is_in_service_or_maintenance(seen))
+        return "it is still " + text_at(seen, "/state") + "; look at its console";
+      const auto boot = boot_id_of(host);
+      if (!boot) return boot.error().message;
+      return std::string(boot.value() == progress.boot_id ? "it has not rebooted" : "");
+    }));
+    return true;
+  }
+
+  // The failed findings of its doctor: their words, by what tells them apart.
+  Outcome<std::map<std::string, std::string>> faults_of(const HostConfig& host) {
+    BOOST_OUTCOME_TRY(
+        const auto ran,
+        or_failure(domain_.ssh().run(
+            domain_.remote(host),
+            {{"wardomctl", "doctor", "--json", "--timeout", "45"}, {}, std::chrono::minutes{10}})));
+    const auto report = remote::parse_message(ran.out);
+    if (!report.is_object())
+      return stop(kFailed, "`wardomctl doctor` gives no report: " + remote::last_words(ran.err));
+    std::map<std::string, std::string> faults;
+    for (const auto& check : list_at(report, "/checks"))
+      for (const auto& finding : list_at(check, "/findings")) {
+        const auto where = text_at(finding, "/where");
+        const auto* about = domain_.config().find_host(where);
+        // What happens to another host is for Bystanders.
+        if (text_at(finding, "/severity") != "failed" ||
+            (about != nullptr && about != &host && !text_at(finding, "/id").empty()))
+          continue;
+        faults[text_at(check, "/check") + " " + text_at(finding, "/id") + " " + where] =
+            (where.empty() ? "" : where + ": ") + text_at(finding, "/what") + "; " +
+            text_at(finding, "/do");
+      }
+    return faults;
+  }
+
+  Outcome<void> await_health(const HostConfig& host, const HostUpdate& progress) {
+    tell_of(progress, "waiting for `wardomctl doctor`");
+    return await(std::min(kHealthyWithin, timeout()), [&]() -> Outcome<std::string> {
+      BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
+      if (const auto& seen = host_in(status, host.name); !is_in_service_or_maintenance(seen))
+        return "it is " + text_at(seen, "/state");
+      const auto faults = faults_of(host);
+      if (!faults) return faults.error().message;
+      for (const auto& [key, text] : faults.value())
+        if (std::ranges::count(progress.known_faults, key) == 0) return "its doctor finds: " + text;
+      if (!progress.ends_standby) return std::string();
+      const auto node = domain_.run(host, {"crm_standby", "--query", "--quiet"});
+      return node ? "" : "Pacemaker does not answer there; run `systemctl start pacemaker`";
+    });
+  }
+
+  Outcome<void> put_into_service(const HostConfig& host, const HostUpdate& progress) {
+    if (!progress.was_in_maintenance) {
+      BOOST_OUTCOME_TRY(const auto shown,
+                        LocalDomain::ask({{"do", "host-show"}, {"host", host.name}}));
+      // A host that is away can only have its maintenance taken back.
+      const char* change = is_down(shown) ? "off" : "return";
+      if (value_at(shown, "/maintenance/on") == true) {
+        BOOST_OUTCOME_TRY(LocalDomain::ask(
+            {{"do", "host-maintenance"}, {"host", host.name}, {"change", change}}));
+      }
+    }
+    if (progress.ends_standby) {
+      BOOST_OUTCOME_TRY(domain_.run(host, {"crm_standby", "--delete"}));
+    }
+    return success();
+  }
+
+  // A guest that does not come back runs all the same, so that is no failure.
+  Outcome<void> await_guests(const HostConfig& host, const HostUpdate& progress) {
+    if (progress.was_in_maintenance) return success();
+    tell_of(progress, "migrating its guests back");
+    const auto back = await(std::min(kCalmWithin, timeout()), [&]() -> Outcome<std::string> {
+      BOOST_OUTCOME_TRY(bystanders_.check(host.name));
+      BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
+      for (const auto& problem : list_at(status, "/problems"))
+        if (text_at(problem, "/id") == "guest-cannot-return")
+          return stop(kFailed, text_at(problem, "/where") + " " + text_at(problem, "/what"));
+      BOOST_OUTCOME_TRY(const auto shown,
+                        LocalDomain::ask({{"do", "host-show"}, {"host", host.name}}));
+      return std::string(value_at(shown, "/maintenance").is_null() ? "" : "some are still away");
+    });
+    if (!back) tell_of(progress, "not all its guests are back: " + back.error().message);
+    if (progress.ends_standby) {
+      BOOST_OUTCOME_TRY(
+          domain_.run(host, {"crm_resource", "--wait"}, std::chrono::seconds{record_.timeout_s}));
+    }
+    return success();
+  }
+
+  static std::string what_is_left(const HostUpdate& host) {
+    const bool is_held = host.stage != UpdateStage::waiting && host.stage != UpdateStage::done;
+    return "The update has stopped" +
+           (is_held ? ", and " + host.name + " stays in maintenance" : "") +
+           ". Run the command again to go on.";
+  }
+
+  LocalDomain& domain_;
+  const UpdateOptions& options_;
+  UpdateRecord& record_;
+  Bystanders bystanders_;
+};
+
+}  // namespace
+
+Outcome<void> update_hosts(const UpdateOptions& options, UpdateRecord& record) {
+  BOOST_OUTCOME_TRY(const auto domain, LocalDomain::open("host update", options));
+  Update update(*domain, options, record);
+  if (options.dry_run) return update.plan();
+  const auto lock =
+      take_rollout_lock(RolloutLock::run, "host update", ctl::who() + " on " + domain->self().name);
+  if (!lock) return stop(kRefused, lock.error().message);
+  static_cast<void>(resume_update_at_boot(false));
+  if (options.resume) {
+    record = load_update().value_or(UpdateRecord{});
+    return update.run();
+  }
+  BOOST_OUTCOME_TRY(update.plan());
+  std::vector<std::string> left;
+  for (const auto& host : record.hosts)
+    if (host.stage != UpdateStage::done) left.push_back(host.name);
+  if (remote::at_terminal()) {
+    BOOST_OUTCOME_TRY(domain->confirm(joined(left) + ": each is emptied, " +
+                                      (options.reboot ? "updated and rebooted" : "and updated") +
+                                      " in turn. Guests keep running."));
+  }
+  return update.run();
+}
+
+}  // namespace wardom::host_admin

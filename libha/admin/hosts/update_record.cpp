@@ -1,0 +1,42 @@
+#include "libha/admin/hosts/update_record.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <boost/json.hpp>
+
+#include "libha/admin/remote/request.hpp"
+#include "libha/base/proc/replace_file.hpp"
+#include "libha/config/config.hpp"
+
+namespace wardom::host_admin {
+namespace {
+
+constexpr const char* kUpdateFile = "/var/lib/wardom/update.json";
+constexpr const char* kResumeMark = "/var/lib/wardom/update.resume";  // the unit's condition
+
+}  // namespace
+
+bool UpdateRecord::is_complete() const {
+  return std::ranges::all_of(hosts, [](const auto& one) { return one.stage == UpdateStage::done; });
+}
+
+std::optional<UpdateRecord> load_update() {
+  const auto text = read_config_file(kUpdateFile);
+  auto record =
+      boost::json::try_value_to<UpdateRecord>(remote::parse_message(text ? text.value() : ""));
+  return record ? std::optional(std::move(*record)) : std::nullopt;
+}
+
+Result<void> store_update(const UpdateRecord& record) {
+  return proc::replace_file(kUpdateFile, boost::json::serialize(boost::json::value_from(record)),
+                            proc::Flush::all);
+}
+
+Result<void> resume_update_at_boot(bool resumes) {
+  if (resumes) return proc::replace_file(kResumeMark, "", proc::Flush::all);
+  ::unlink(kResumeMark);
+  return success();
+}
+
+}  // namespace wardom::host_admin

@@ -1,0 +1,47 @@
+// Probes this host's guests that have a hang rule, for core/guests/hang_detector.hpp, and keeps a
+// picture of the screen of one that hangs. The loop's thread.
+#pragma once
+
+#include <boost/asio/io_context.hpp>
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <string>
+#include <utility>
+
+#include "libha/adapters/libvirt/hypervisor.hpp"
+#include "libha/core/member/member.hpp"
+
+namespace wardom::daemon {
+
+class HangWatch {
+ public:
+  HangWatch(boost::asio::io_context& io, const core::FailurePolicy& policy,
+            std::filesystem::path screenshots, std::function<void(core::GuestProbed)> tell)
+      : io_(io),
+        interval_(core::hang_probe_interval(policy)),
+        screenshots_(std::move(screenshots)),
+        tell_(std::move(tell)) {}
+
+  void every_second(libvirt::LibvirtHypervisor& hypervisor, const core::Member& member,
+                    Instant now);
+  // `then` is given the file's name.
+  void keep_screenshot(libvirt::LibvirtHypervisor& hypervisor, GuestId guest, WallTime at,
+                       std::function<void(Result<std::string>)> then);
+
+ private:
+  struct Probing {
+    Instant next;
+    bool under_way{false};
+  };
+  void on_reading(core::GuestProbed probed, const UpWhen& sign, const libvirt::LifeReading& read);
+  void finish(const core::GuestProbed& probed);
+
+  boost::asio::io_context& io_;
+  const Duration interval_;
+  const std::filesystem::path screenshots_;
+  const std::function<void(core::GuestProbed)> tell_;
+  std::map<GuestId, Probing> probing_;
+};
+
+}  // namespace wardom::daemon

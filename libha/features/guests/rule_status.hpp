@@ -1,0 +1,20 @@
+// Which placement rules the domain's guests have, and which of them are broken now.
+#pragma once
+
+#include <boost/json/value.hpp>
+#include <string>
+#include <vector>
+
+#include "libha/features/status/views.hpp"
+
+namespace wardom::daemon {
+
+// For `guest rules`.
+boost::json::value rule_list(const Sight& sight, const boost::json::object& request);
+void add_rule_problems(const Sight& sight, std::vector<core::Problem>& list);
+
+// A group of which the guest would be the only member, and that is called like a guest, was
+// probably meant as that guest. Empty: there is none.
+std::string doubt_about_groups(const Sight& sight, GuestId guest, const GuestRules& rules);
+
+}  // namespace wardom::daemon

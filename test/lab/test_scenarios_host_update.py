@@ -1,0 +1,138 @@
+#!/usr/bin/python3
+"""`wardomctl host update` and `host power`, and the maintenance of a host that is down.
+
+Run as root: /usr/bin/python3 test/lab/test_scenarios_host_update.py
+"""
+
+from __future__ import annotations
+
+import unittest
+
+from admin_support import AdminCase
+from scenario_support import eventually, slow
+from test_scenarios_resources import ResourceCase
+
+COUNT = ("--run", "echo 'a $b; \"c\"' >>/var/lib/updated")
+BOOT_ID = "/proc/sys/kernel/random/boot_id"
+
+
+class UpdateCase(AdminCase):
+    def reset(self) -> None:
+        for host in self.cluster.host_names:
+            self.cluster.run("n1", "wardomctl", "host", "maintenance", "off", host)
+        super().reset()
+        for host in self.cluster.host_names:
+            self.cluster.must(host, "rm", "-f", "/var/lib/updated", "/var/lib/wardom/update.json")
+
+    def runs(self) -> list[int]:
+        """How often each host has run COUNT."""
+        return [self.cluster.run(host, "cat", "/var/lib/updated").stdout.count('a $b; "c"\n')
+                for host in self.cluster.host_names]
+
+    def boots(self) -> set[str]:
+        return {self.cluster.must(host, "cat", BOOT_ID) for host in self.cluster.host_names}
+
+
+class Update(UpdateCase):
+    def test_all_hosts_reboot_and_no_guest_notices(self) -> None:
+        boots = self.boots()
+        self.ctl("n1", "host", "update", "--all", "--reboot", "--dry-run", *COUNT)
+        self.assertEqual(self.runs(), [0, 0, 0])
+        said = self.ctl("n1", "host", "update", "--all", "--reboot", *COUNT)
+        self.assertIn("[3/3] n1: rebooting", said)
+        self.assertIsNone(self.await_update("n1")["error"])
+        self.assertEqual(self.boots() & boots, set())
+        self.assertEqual(self.runs(), [1, 1, 1])
+        self.assert_all_untouched()
+        self.assertLessEqual(self.reports(), {"lock-moved"})
+        for host in self.cluster.host_names:
+            self.assertNotIn("unannounced", self.ctl(host, "timeline", "--list"))
+        self.assertIn("planned", self.ctl("n2", "timeline", "--list"))
+
+    @slow
+    def test_a_host_that_dies_meanwhile_is_recovered_and_stops_it(self) -> None:
+        words = ("host", "update", "--all", "--run",
+                 f"{COUNT[1]}; until [ -e /var/lib/go-on ]; do sleep 0.1; done")
+        update = self.start("n1", *words)
+        eventually("n2 runs the command", lambda: self.runs()[1], 90.0)
+        victims = [guest for guest, hosts in self.where().items() if hosts == ["n3"]]
+        self.cluster.lab("cut", "n3")
+        self.await_started_once(victims, [])
+        self.cluster.must("n2", "touch", "/var/lib/go-on")
+        self.assertIn("host n3 is dead now", self.ended(update, 1))
+        self.assertIn("host-dead", self.reports())
+        self.assertIn("host n3 is dead", self.ctl("n1", *words, code=3))
+        self.cluster.heal()
+        for host in ("n1", "n3"):
+            self.cluster.must(host, "touch", "/var/lib/go-on")
+        self.ctl("n1", *words)
+        self.assertEqual(self.runs(), [1, 1, 1])
+
+    @slow
+    def test_a_command_that_fails_stops_it_and_is_run_again(self) -> None:
+        words = ("host", "update", "n2", "n3", "--run",
+                 f"[ -e /run/mended ] || {{ echo no space left; exit 7; }}; {COUNT[1]}")
+        self.cluster.must("n2", "touch", "/run/mended")
+        said = self.ctl("n1", *words, code=1)
+        self.assertIn("host n3: the command has failed with exit code 7: no space left", said)
+        self.assertEqual(self.cluster.state("n1", "n3"), "maintenance")
+        self.cluster.must("n3", "touch", "/run/mended")
+        self.ctl("n1", *words)
+        self.assertEqual(self.runs(), [0, 1, 1])
+        self.assert_all_untouched()
+
+    @slow
+    def test_it_does_not_begin_where_a_guest_would_suffer(self) -> None:
+        self.ctl("n1", "guest", "set", "g2", "--avoid", "n1,n3")
+        self.assertIn("guest g2 of n2 would find no other host",
+                      self.ctl("n1", "host", "update", "--all", *COUNT, code=3))
+        self.ctl("n1", "guest", "unprotect", "g2")
+        eventually("n1 knows it", lambda: "g2" in self.ctl("n1", "guest", "list", "--unprotected"))
+        self.assertIn("the reboot of n2 would end g2",
+                      self.ctl("n1", "host", "update", "--all", "--reboot", code=3))
+        self.assertEqual(self.runs(), [0, 0, 0])
+        self.assert_all_untouched()
+
+
+@slow
+class Power(UpdateCase):
+    def test_only_an_empty_host_is_switched_off_without_force(self) -> None:
+        self.assertIn("n2 runs g2", self.ctl("n1", "host", "power", "off", "n2", code=3))
+        self.ctl("n1", "host", "maintenance", "on", "n2")
+        self.ctl("n1", "host", "power", "off", "n2")
+        self.assertFalse(self.cluster.is_powered("n2"))
+        self.ctl("n3", "host", "power", "on", "n2")
+        self.await_state("n2", "maintenance", "n1", "n3")
+        self.assert_none_restarted()
+
+    def test_a_forced_cycle_recovers_the_guests(self) -> None:
+        self.ctl("n1", "host", "power", "cycle", "n3", "--force")
+        self.await_started_once(["g3"], [])
+        self.await_state("n3", "alive", "n1")
+
+    def test_a_dead_host_boots_into_maintenance(self) -> None:
+        self.cluster.lab("cut", "n3")
+        self.await_recovery("n3")
+        self.ctl("n1", "host", "maintenance", "on", "n3")
+        self.ctl("n1", "host", "power", "on", "n3")
+        self.await_state("n3", "maintenance", "n1", "n2", "n3")
+        self.ctl("n1", "host", "maintenance", "off", "n3")
+        self.await_state("n3", "alive", "n1", "n2", "n3")
+
+
+@slow
+class UnderPacemaker(ResourceCase, UpdateCase):
+    up_words = ("--ssh", *ResourceCase.up_words)
+
+    def test_its_guests_leave_by_standby(self) -> None:
+        host = self.manage("g2", live=True)
+        asked = self.cluster.others(host)[0]
+        self.ctl(asked, "host", "update", host, "--reboot", "--run",
+                 '[ -z "$(virsh list --name)" ] && crm_standby --query --quiet | grep -qx on')
+        self.assertNotIn("standby", self.cluster.must(asked, "crm_mon", "--one-shot"))
+        self.assert_none_restarted()
+        self.assertNotIn("host-dead", self.reports())
+
+
+if __name__ == "__main__":
+    unittest.main()

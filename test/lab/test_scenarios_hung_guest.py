@@ -1,0 +1,108 @@
+#!/usr/bin/python3
+"""Real Linux guests with the real guest agent: one that hangs is restarted, and no other.
+
+Run as root: /usr/bin/python3 test/lab/test_scenarios_hung_guest.py
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import time
+import unittest
+
+import linux_guest
+from admin_support import AdminCase
+from scenario_support import eventually, slow
+
+# isort: split
+from labkit import disk_files
+
+HANG_AFTER_S = 10
+BOOT_S = 180.0
+PANIC = "sleep 1; echo c >/proc/sysrq-trigger"
+BUSY = ("killall -STOP qemu-ga; "
+        "while :; do dd if=/dev/vda of=/dev/null iflag=direct bs=4k count=1; sleep 1; done")
+HOMES = {"g1": "n1", "g2": "n2"}
+
+
+@slow
+class HungGuest(AdminCase):
+    up_words = ("--ssh", "--guests", "2", "--disks", "files", "--profile", "default")
+
+    @classmethod
+    def edit_config(cls, text: str) -> str:
+        return (super().edit_config(text) + '[guests]\nshared_paths = ["/srv/guests"]\n'
+                f'hang_after = "{HANG_AFTER_S}s"\nhang_grace = "10s"\n')
+
+    def setUp(self) -> None:
+        super().setUp()
+        linux_guest.write(disk_files.folder(self.cluster.record) / "linux")
+        for guest, host in HOMES.items():
+            self.ctl(host, "guest", "unprotect", guest)
+            for one in self.cluster.host_names:
+                self.cluster.run(one, "sh", "-c", f"virsh destroy {guest}; virsh undefine {guest}")
+            self.cluster.must(host, "sh", "-c", f"virsh define /dev/stdin && virsh start {guest}",
+                              stdin=linux_guest.XML.format(name=guest))
+        for guest, host in HOMES.items():
+            self.await_agent(guest)
+            self.ctl(host, "guest", "protect", guest, "--alive-when", "agent", "--prefer", host)
+        self.pids = self.qemus()
+        self.keeps_running(4.0)  # until Wardom has heard each agent
+
+    def tearDown(self) -> None:
+        self.assertEqual(self.where(), {guest: [host] for guest, host in HOMES.items()})
+
+    def agent(self, guest: str, command: str, **arguments: object) -> bool:
+        return self.cluster.run(HOMES[guest], "virsh", "qemu-agent-command", guest, "--timeout=5",
+                                json.dumps({"execute": command, "arguments": arguments})
+                                ).returncode == 0
+
+    def await_agent(self, guest: str) -> None:
+        eventually(f"the agent of {guest} answers", lambda: self.agent(guest, "guest-ping"), BOOT_S)
+
+    def inside(self, guest: str, script: str) -> None:
+        self.assertTrue(self.agent(guest, "guest-exec", path="/bin/sh",
+                                   arg=["-c", f"sleep 0.5; {script}"]))
+
+    def qemus(self) -> dict[str, str]:
+        return {guest: self.cluster.run(host, "cat", f"/run/libvirt/qemu/{guest}.pid").stdout
+                for guest, host in HOMES.items()}
+
+    def keeps_running(self, seconds: float) -> None:
+        for _ in range(int(seconds)):
+            self.assertEqual(self.qemus(), self.pids)
+            time.sleep(1)
+
+    def test_one_that_hangs_is_restarted_and_a_busy_one_without_its_agent_is_not(self) -> None:
+        self.inside("g2", BUSY)
+        self.inside("g1", PANIC)
+        eventually("g1 is restarted", lambda: self.qemus()["g1"] not in ("", self.pids["g1"]), 120.0,
+                   self.cluster.picture)
+        self.await_agent("g1")
+        self.assertFalse(self.agent("g2", "guest-ping"))
+        self.assertEqual(self.qemus()["g2"], self.pids["g2"])
+        self.assertEqual(self.cluster.ctl("n1", "timeline")["cause"], "guest-hang")
+        self.assertIn("guest-failed", self.reports())
+        picture = re.search(r"/var/lib/wardom/\S+\.(png|ppm)", self.ctl("n1", "why", "g1"))
+        self.cluster.must("n1", "test", "-s", picture[0])
+
+    def test_guests_that_fall_silent_together_are_left_alone(self) -> None:
+        for guest in HOMES:
+            self.inside(guest, PANIC)
+        for guest in HOMES:
+            eventually(f"{guest} is held back", lambda guest=guest: any(
+                guest in one and "at the same time" in one for one in self.cluster.problems("n3")),
+                90.0, self.cluster.picture)
+        self.keeps_running(3 * HANG_AFTER_S)
+        self.assertNotIn("guest-failed", self.reports())
+
+    def test_a_paused_or_frozen_guest_is_left_alone(self) -> None:
+        self.cluster.must("n1", "virsh", "suspend", "g1")
+        self.cluster.must("n2", "virsh", "domfsfreeze", "g2")
+        self.keeps_running(4 * HANG_AFTER_S)
+        self.assertNotIn("guest-failed", self.reports())
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,108 @@
+#!/usr/bin/python3
+"""`wardomctl host add` and `host remove`, the renewal of certificates, and a first corosync.conf.
+
+Run as root: /usr/bin/python3 test/lab/test_scenarios_membership.py
+"""
+
+from __future__ import annotations
+
+import unittest
+
+from admin_support import TOML, AdminCase
+from scenario_support import eventually, lab_hosts, slow
+from test_scenarios_setup import HOSTS, SETUP, BareCase
+
+RING = "/etc/corosync/corosync.conf"
+ADD = ("host", "add", "n4", "--mgmt", "10.77.0.4", "--storage", "10.78.0.4", "--bmc", "10.77.0.104",
+       "--yes")
+
+
+class Membership(AdminCase):
+    up_words = ("--ssh", "--guests", "3", "--spares", "1")
+
+    def boot_new_machine(self) -> None:
+        record = self.cluster.record
+        disk = record.host_dir(record.host("n4")) / "disk"
+        for file in (*(disk / "etc/wardom").iterdir(), disk / RING[1:]):
+            file.unlink()
+        lab_hosts.power_on(record, record.host("n4"))
+        eventually("n4 takes logins",
+                   lambda: self.cluster.run("n1", "ssh", "n4", "virsh list").returncode == 0)
+
+    def test_a_fourth_host_comes_and_goes(self) -> None:
+        cluster = self.cluster
+        self.ctl("n1", "migration", "tls-setup")
+        self.boot_new_machine()
+        toml = cluster.must("n2", "cat", TOML)
+        self.assertIn("10.77.0.2", self.ctl("n1", *ADD[:4], "10.77.0.2", *ADD[5:], code=2))
+        self.assertIn("can be added", self.ctl("n1", *ADD, "--dry-run"))
+        self.assertEqual(cluster.must("n2", "cat", TOML), toml)
+
+        self.assertIn("host n4 (id 4) is added", self.ctl("n1", *ADD))
+        self.await_state("n4", "alive", "n1", "n2", "n3", "n4")
+        self.assertTrue(cluster.ctl("n2", "guest", "migrate", "g2", "n4")["encrypted"])
+        self.assertEqual(self.where()["g2"], ["n4"])
+
+        self.assertIn("is removed", self.ctl("n3", "host", "remove", "n4", "--yes"))
+        for host in cluster.host_names:
+            self.assertEqual(cluster.must(host, "cat", TOML), toml)
+            self.assertNotIn("10.77.0.4", cluster.must(host, "corosync-cmapctl", "nodelist"))
+            eventually(f"{host} has no problem", lambda host=host: not cluster.problems(host),
+                       explain=cluster.picture)
+        self.assertNotIn("n4", self.where()["g2"])
+        self.assertEqual(cluster.run("n4", "test", "-e", "/etc/wardom/key").returncode, 1)
+        self.assert_none_restarted()
+        self.assertNotIn("host-dead", self.reports())
+
+    @slow
+    def test_certificates_are_renewed_only_when_due(self) -> None:
+        def certificate() -> str:
+            return self.cluster.must("n2", "cat", "/etc/pki/qemu/server-cert.pem")
+
+        def timers() -> None:
+            for host in self.cluster.host_names:
+                self.ctl(host, "migration", "tls-setup", "--if-due")
+
+        self.ctl("n1", "migration", "tls-setup", "--days", "100")
+        first = certificate()
+        timers()
+        self.assertEqual(certificate(), first)
+        self.cluster.must("n2", "rm", "/etc/pki/qemu/client-cert.pem")
+        self.await_problem(self.await_decider(), "n2", "certificate")
+        timers()
+        self.assertNotEqual(certificate(), first)
+        self.assertTrue(self.cluster.ctl("n2", "guest", "migrate", "g2", "n3")["encrypted"])
+
+
+@slow
+class DeadMember(AdminCase):
+    def tearDown(self) -> None:
+        self.assert_no_two_writers()
+
+    def test_a_dead_host_is_removed(self) -> None:
+        self.cluster.lab("cut", "n3")
+        self.await_recovery("n3")
+        self.assertIn("it was not reached",
+                      self.ctl("n1", "host", "remove", "n3", "--yes", "--ssh-timeout", "2"))
+        self.assertEqual([one["name"] for one in self.cluster.status("n2")["hosts"]], ["n1", "n2"])
+        self.assert_untouched(["g1", "g2"])
+        self.assertIn("a domain needs two hosts",
+                      self.ctl("n1", "host", "remove", "n2", "--yes", code=3))
+
+
+@slow
+class NoRingYet(BareCase):
+    def test_setup_writes_corosync_conf(self) -> None:
+        for host in HOSTS:
+            self.sh(host, f"systemctl stop corosync; rm {RING}")
+        self.assertIn("--host", self.stops(2, *SETUP, "--yes"))
+        words = (*SETUP, "--yes", *(f"--host=n{i}=10.77.0.{i},10.78.0.{i}" for i in (1, 2, 3)))
+        self.cluster.must("n1", *words)
+        self.assert_set_up()
+        self.assertEqual(len({self.sh(host, f"cat {RING} /etc/corosync/authkey | cksum")
+                              for host in HOSTS}), 1)
+        self.assertEqual(self.cluster.ctl("n2", *words[1:])["steps"], [])
+
+
+if __name__ == "__main__":
+    unittest.main()
