@@ -50,8 +50,6 @@ class DayToDay(ConsoleCase):
         link = self.browser.find("link", "Open it in cockpit-machines on n1")
         self.assertEqual(link.get_attribute("href"),
                          f"{self.browser.origin}/machines#/vm/console?name=g1&connection=system")
-        for guest in ("g1", "g4"):
-            self.cluster.ctl("n1", "guest", "set", guest, "--apart", "none")
 
     def test_a_host_is_powered_off_and_on(self) -> None:
         self.log_in("admin1", "/host?name=n3")

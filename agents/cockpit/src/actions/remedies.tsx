@@ -1,4 +1,5 @@
 // The buttons that carry out a problem's remedy, by the problem's id.
+import { href } from "../router";
 import type { Domain } from "../views/domain";
 import type { Problem } from "../views/problems";
 import { ArmButton } from "./domain";
@@ -24,7 +25,7 @@ const OF_GUEST = new Map([
 const MOST_GUESTS = 2;
 
 export function hasButtons({ id }: Problem): boolean {
-  return OF_HOST.has(id) || OF_GUEST.has(id) || id === "disarmed" || id === "unprotected-guest-stays";
+  return OF_HOST.has(id) || OF_GUEST.has(id) || ["disarmed", "unprotected-guest-stays", "no-room-after-failure"].includes(id);
 }
 
 export function RemedyButtons({ problem, domain }: { problem: Problem; domain: Domain }) {
@@ -35,6 +36,7 @@ export function RemedyButtons({ problem, domain }: { problem: Problem; domain: D
     <div className="wd-row wd-remedies">
       {id === "disarmed" && !domain.armed && <ArmButton domain={domain} asRemedy />}
       {id === "unprotected-guest-stays" && <ProtectButton domain={domain} preset={problem.guests[0]} name={`Remedy: Protect ${problem.guests[0]}`} />}
+      {id === "no-room-after-failure" && <a href={href("whatif", { fail: problem.hosts })}>See where its guests would go</a>}
       {hosts.map((host) => <HostActions key={host.name} host={host} self={domain.self} remedies={OF_HOST.get(id)} />)}
       {guests.map((guest) => <GuestActions key={guest.uuid} guest={guest} domain={domain} inRow remedies={OF_GUEST.get(id)} />)}
     </div>

@@ -35,7 +35,8 @@ std::vector<int> targets(const std::vector<Seeker>& guests, const std::vector<Ca
 }  // namespace
 
 TEST_CASE("soft_group_shares_a_host_only_for_want_of_another", "[groups]") {
-  GuestRules rules{.apart = {"db"}};
+  GuestRules rules;
+  rules.apart = {"db"};
   const std::vector hosts{host(1, 9000), host(2, 9000)};
   CHECK(targets({member(1, rules), member(2, rules), member(3, rules)}, hosts) ==
         std::vector{1, 2, 0});
@@ -45,7 +46,9 @@ TEST_CASE("soft_group_shares_a_host_only_for_want_of_another", "[groups]") {
 }
 
 TEST_CASE("group_is_kept_apart_by_label", "[groups]") {
-  const GuestRules rules{.apart = {"db"}, .apart_by = "rack"};
+  GuestRules rules;
+  rules.apart = {"db"};
+  rules.apart_by = "rack";
   const std::vector hosts{host(1, 9000, "rack-a"), host(2, 9000, "rack-a"),
                           host(3, 9000, "rack-b")};
   CHECK(targets({member(1, rules), member(2, rules), member(3, rules)}, hosts) ==
@@ -56,7 +59,9 @@ TEST_CASE("group_is_kept_apart_by_label", "[groups]") {
 }
 
 TEST_CASE("companions_go_where_all_have_room_and_part_rather_than_wait", "[groups]") {
-  std::vector pair{member(1, {.together = "shop"}), member(2, {.together = "shop"})};
+  GuestRules rules;
+  rules.together = "shop";
+  std::vector pair{member(1, rules), member(2, rules)};
   pair[0].companions = {{pair[1].guest, HostId{9}, 1064}};
   pair[1].companions = {{pair[0].guest, HostId{9}, 1064}};
   CHECK(targets(pair, {host(1, 1500), host(2, 2500)}) == std::vector{2, 2});

@@ -2,6 +2,7 @@
 #include <boost/json.hpp>
 #include <catch2/catch.hpp>
 
+#include "libha/core/base/third_level.hpp"
 #include "libha/features/status/foresight.hpp"
 #include "libha/features/guests/guest_rules.hpp"
 #include "libha/features/status/metrics.hpp"
@@ -132,7 +133,7 @@ TEST_CASE("migration_settings_are_recorded_shown_and_reset") {
   const auto set = [&](const json::object& request) {
     const auto wishes = daemon::changed_wishes(g.sight(), g.name(0), {}, request);
     REQUIRE(wishes.has_value());
-    g.change(0, {wishes.value(), daemon::named_parts(request)});
+    g.change(0, {wishes.value(), daemon::named_parts(request, kThirdLevel)});
     g.two.run(sim::ms(1000));
     const auto shown = daemon::guest_show(g.sight(), g.name(0)).value();
     return json::array{shown.at("max_pause_ms"), shown.at("post_copy")};
@@ -147,7 +148,7 @@ TEST_CASE("pin_is_recorded_shown_and_kept_by_other_changes") {
   Guests g;
   const auto pinned_after = [&](const json::object& request) {
     const auto wishes = daemon::changed_wishes(g.sight(), g.name(0), {}, request);
-    g.change(0, {wishes.value(), daemon::named_parts(request)});
+    g.change(0, {wishes.value(), daemon::named_parts(request, kThirdLevel)});
     g.two.run(sim::ms(1000));
     return daemon::guest_show(g.sight(), g.name(0)).value().at("pinned") == true;
   };
@@ -176,7 +177,7 @@ TEST_CASE("of_two_changes_at_a_time_both_come_to_stand") {
   const auto change = [&](const json::object& request) {
     const auto wishes = daemon::changed_wishes(g.sight(), g.name(0), {}, request);
     REQUIRE(wishes.has_value());
-    g.change(0, {wishes.value(), daemon::named_parts(request)});
+    g.change(0, {wishes.value(), daemon::named_parts(request, kThirdLevel)});
   };
   change({{"priority", 7}, {"isolation", "kill"}});
   change({{"avoid", json::array{"n2"}}, {"on_crash", "leave"}, {"after", nullptr}});
