@@ -229,7 +229,7 @@ struct ShutdownWords : host_admin::ShutdownOptions {
 };
 
 int shut_down(const ShutdownWords& words) {
-  if (words.deadline < std::chrono::seconds{10} || words.deadline > std::chrono::hours{1})
+  if (words.deadline < host_admin::kShortestShutdown || words.deadline > std::chrono::hours{1})
     return fail(kUsage, "--deadline: give a time from 10s to 1h");
   std::signal(SIGHUP, SIG_IGN);
   const auto outcome = host_admin::shut_down_domain(words);

@@ -58,14 +58,14 @@ int view(const Options& options, const json::object& request, const Printer& pri
   return show(options.socket, options.as_json, request, print);
 }
 
-// The guests that run on the failing hosts, and that nobody would restart. Null: not known.
+// The guests that run on the failing hosts, and that nobody would restart. Left out if not known.
 void add_unprotected(const Options& options, json::value& foreseen) {
   if (!foreseen.is_object()) return;
   const auto found = ask(options.socket, {{"do", "guest-list-unprotected"}}, kAskPatience);
   json::array lost;
   for (const auto& guest : field_list(found.result, "running"))
     if (std::ranges::count(options.hosts, field_text(guest, "host")) != 0) lost.push_back(guest);
-  foreseen.get_object()["unprotected"] = found.exit_code == kDone ? json::value(lost) : nullptr;
+  if (found.exit_code == kDone) foreseen.get_object()["unprotected"] = std::move(lost);
 }
 
 void add_views(CLI::App& app, Options& options, int& exit_code) {

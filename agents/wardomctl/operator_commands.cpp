@@ -153,8 +153,8 @@ struct LeftBehind {
   LeftBehind(const std::string& socket, const std::string& host) {
     const auto answer = ask(socket, {{"do", "guest-list-unprotected"}}, kOperatorPatience);
     if (answer.exit_code != kDone) return;
-    for (const auto& silent : field_list(answer.result, "silent"))
-      if (silent.is_string() && silent.get_string().starts_with(host + " (")) return;
+    for (const auto& silent : field_list(answer.result, "silent_hosts"))
+      if (silent == json::value(host)) return;
     names.emplace();
     for (const auto& guest : field_list(answer.result, "running"))
       if (field_text(guest, "host") == host) names->push_back(field_text(guest, "name"));

@@ -131,6 +131,18 @@ void action(const CommandHandlers& handlers, const json::object& request,
   ((handlers.requests.*part).*method)(leading_arguments..., request, answer);
 }
 
+// Only the hosts' libvirts know of unprotected guests, which a power-off would end too.
+void switch_power(const CommandHandlers& handlers, const json::object& request,
+                  const control::Answer& answer) {
+  auto& hosts = handlers.requests.hosts;
+  if (handlers.router == nullptr || text_of(request, "change") != "off" ||
+      flag_of(request, "force"))
+    return hosts.power(nullptr, request, answer);
+  handlers.router->list_unprotected(request, [&hosts, request, answer](const json::value& found) {
+    hosts.power(found, request, answer);
+  });
+}
+
 template <auto method>
 constexpr Command::Handler for_hosts = action<&Requests::hosts, method>;
 template <auto method>
@@ -316,7 +328,7 @@ constexpr auto kCommands = std::to_array<Command>({
     {"host-confirm-dead", kAdmin, kChanges, for_hosts<&HostRequests::confirm_dead>},
     {"host-trust-bmc", kAdmin, kChanges, for_hosts<&HostRequests::trust_bmc>},
     {"host-fence", kRoot, kChanges, for_hosts<&HostRequests::fence>},
-    {"host-power", kAdmin, kChanges, for_hosts<&HostRequests::power>},
+    {"host-power", kAdmin, kChanges, switch_power},
     {"host-maintenance", kOperator, kChanges, for_hosts<&HostRequests::maintain>},
 
     // Health.

@@ -36,7 +36,8 @@ XML = """\
     <cmdline>quiet mitigations=off</cmdline></os>
   <features><acpi/></features>
   <devices>
-    <disk type='file'><driver type='raw' cache='none'/><source file='/srv/guests/{name}/disk'/>
+    <disk type='network'><driver type='raw' cache='none'/>
+      <source protocol='nbd' name='{name}'><host name='10.78.0.200' port='10809'/></source>
       <target dev='vda' bus='virtio'/></disk>
     <channel type='unix'><target type='virtio' name='org.qemu.guest_agent.0'/></channel>
     <graphics type='vnc'><listen type='none'/></graphics> <video><model type='vga'/></video>

@@ -13,6 +13,8 @@ from scenario_support import eventually, slow
 from test_scenarios_resources import ResourceCase
 
 COUNT = ("--run", "echo 'a $b; \"c\"' >>/var/lib/updated")
+UNPROTECTED = ("<domain type='qemu'><name>u1</name><memory unit='MiB'>16</memory>"
+               "<os><type>hvm</type></os></domain>")
 BOOT_ID = "/proc/sys/kernel/random/boot_id"
 
 
@@ -82,6 +84,23 @@ class Update(UpdateCase):
         self.assert_all_untouched()
 
     @slow
+    def test_no_host_reboots_while_another_update_or_its_command_runs(self) -> None:
+        first = self.start("n1", "host", "update", "n2", "--run",
+                           f"{COUNT[1]}; until [ -e /run/go-on ]; do sleep 0.1; done; {COUNT[1]}")
+        eventually("n2 runs the command", lambda: self.runs()[1], 90.0)
+        for words in (("update", "n2", "--reboot"), ("remove", "n2", "--yes")):
+            self.assertIn("another host update is under way, by root on n1",
+                          self.ctl("n3", "host", *words, code=3))
+        self.cluster.must("n1", "pkill", "-KILL", "-f", "^wardomctl host update")
+        first.communicate()
+        second = self.start("n3", "host", "update", "n2", "--reboot")
+        eventually("the second one waits for the command", lambda: self.cluster.run(
+            "n2", "pgrep", "-f", "^flock .* true").returncode == 0, 90.0)
+        self.cluster.must("n2", "touch", "/run/go-on")
+        self.ended(second)
+        self.assertEqual(self.runs(), [0, 2, 0])
+
+    @slow
     def test_it_does_not_begin_where_a_guest_would_suffer(self) -> None:
         self.ctl("n1", "guest", "set", "g2", "--avoid", "n1,n3")
         self.assertIn("guest g2 of n2 would find no other host",
@@ -99,6 +118,11 @@ class Power(UpdateCase):
     def test_only_an_empty_host_is_switched_off_without_force(self) -> None:
         self.assertIn("n2 runs g2", self.ctl("n1", "host", "power", "off", "n2", code=3))
         self.ctl("n1", "host", "maintenance", "on", "n2")
+        self.cluster.must("n2", "virsh", "create", "/dev/stdin", stdin=UNPROTECTED)
+        eventually("n2 knows it", lambda: "u1" in self.ctl("n1", "guest", "list", "--unprotected"))
+        self.assertIn("n2 runs u1", self.ctl("n1", "host", "power", "off", "n2", code=3))
+        self.cluster.must("n2", "virsh", "destroy", "u1")
+        eventually("u1 is gone", lambda: "u1" not in self.ctl("n1", "guest", "list", "--unprotected"))
         self.ctl("n1", "host", "power", "off", "n2")
         self.assertFalse(self.cluster.is_powered("n2"))
         self.ctl("n3", "host", "power", "on", "n2")

@@ -7,7 +7,9 @@ Run as root: /usr/bin/python3 test/lab/test_scenarios_hung_guest.py
 from __future__ import annotations
 
 import json
+import os
 import re
+import signal
 import time
 import unittest
 
@@ -95,6 +97,25 @@ class HungGuest(AdminCase):
                 guest in one and "at the same time" in one for one in self.cluster.problems("n3")),
                 90.0, self.cluster.picture)
         self.keeps_running(3 * HANG_AFTER_S)
+        self.assertNotIn("guest-failed", self.reports())
+
+    def test_one_that_waits_for_its_disk_is_left_alone(self) -> None:
+        """Killed, it would leave a write in flight that can land under its successor."""
+        server = int((self.cluster.record.dir / "storage-guests.pid").read_text())
+        self.inside("g1", BUSY)
+        eventually("its agent is stopped", lambda: not self.agent("g1", "guest-ping"))
+        os.kill(server, signal.SIGSTOP)
+        try:
+            self.keeps_running(4 * HANG_AFTER_S)
+        finally:
+            os.kill(server, signal.SIGCONT)
+        self.keeps_running(HANG_AFTER_S)
+        self.assertNotIn("guest-failed", self.reports())
+
+    def test_an_idle_one_whose_agent_has_exited_is_named_and_left_alone(self) -> None:
+        self.inside("g1", "killall qemu-ga")
+        self.await_problem("n3", "g1", "guest agent does not run")
+        self.keeps_running(2 * HANG_AFTER_S)
         self.assertNotIn("guest-failed", self.reports())
 
     def test_a_paused_or_frozen_guest_is_left_alone(self) -> None:

@@ -9,7 +9,7 @@ from __future__ import annotations
 import unittest
 
 from admin_support import TOML, AdminCase
-from scenario_support import eventually, lab_hosts, slow
+from scenario_support import eventually, lab_hosts, layout, slow
 from test_scenarios_setup import HOSTS, SETUP, BareCase
 
 RING = "/etc/corosync/corosync.conf"
@@ -88,6 +88,23 @@ class DeadMember(AdminCase):
         self.assert_untouched(["g1", "g2"])
         self.assertIn("a domain needs two hosts",
                       self.ctl("n1", "host", "remove", "n2", "--yes", code=3))
+
+
+@slow
+class BmcPassword(AdminCase):
+    def test_a_changed_password_is_noticed_and_the_procedure_mends_it(self) -> None:
+        cluster = self.cluster
+        for host in cluster.record.hosts:
+            cluster.must("n1", "ipmitool", "-I", "lanplus", "-C", "3", "-H", host.bmc, "-U", "admin",
+                         "-P", layout.BMC_PASSWORD, "user", "set", "password", "2", "another")
+        self.assertIn("a new login fails", self.ctl("n1", "doctor", code=1))
+        cluster.must("n1", "sh", "-c", "echo another >/etc/wardom/bmc-password")
+        self.assertIn("--replace-files", self.ctl("n1", "config", "push", "--yes", code=3))
+        self.ctl("n1", "config", "push", "--yes", "--replace-files")
+        self.assertNotIn("login", cluster.run("n2", "wardomctl", "doctor").stdout)
+        cluster.lab("cut", "n3")
+        self.await_recovery("n3")
+        self.await_proof("n3", "power-off")
 
 
 @slow

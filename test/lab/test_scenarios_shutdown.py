@@ -9,7 +9,7 @@ from __future__ import annotations
 import unittest
 
 from admin_support import AdminCase
-from scenario_support import eventually, slow
+from scenario_support import eventually, run, slow
 
 # The lab's guests ignore their power button, so each is killed at nine tenths of this.
 SHUTDOWN = ("domain", "shutdown", "--yes", "--deadline", "20s")
@@ -17,6 +17,14 @@ SHUTDOWN = ("domain", "shutdown", "--yes", "--deadline", "20s")
 
 @slow
 class Shutdown(AdminCase):
+    def reset(self) -> None:
+        self.cluster.heal()
+        eventually("the domain is armed", lambda: self.cluster.status("n1")["armed"])
+        eventually("all guests run", lambda: self.cluster.run(
+            "n1", "wardomctl", "guest", "start", "--all").returncode == 0)
+        self.ctl("n1", "guest", "set", "--all", "--after", "none", "--priority", "0")
+        super().reset()
+
     def test_all_goes_down_in_order_and_comes_back_with_the_power(self) -> None:
         cluster = self.cluster
         self.ctl("n1", "guest", "set", "g1", "--after", "g2")
@@ -24,7 +32,7 @@ class Shutdown(AdminCase):
         self.assertEqual(cluster.ctl("n2", *SHUTDOWN, "--dry-run")["guests"], [["g1"], ["g2"]])
         self.assert_untouched(["g1", "g2"])
         self.ctl("n2", *SHUTDOWN)
-        eventually("all hosts are off", lambda: not any(map(cluster.is_powered, cluster.host_names)))
+        self.await_hosts_off("n1", "n2", "n3")
         self.assertEqual(cluster.events(self.began_ms, "watchdog resets"), [])
         self.assertEqual(cluster.starts(self.began_ms), [])
         cluster.heal()
@@ -40,6 +48,51 @@ class Shutdown(AdminCase):
         self.quiet_watch(3.0)
         self.ctl("n3", "arm")
         self.await_started_once(self.before, [])
+
+    def await_hosts_off(self, *hosts: str) -> None:
+        eventually(f"{hosts} are off", lambda: not any(map(self.cluster.is_powered, hosts)))
+
+    def test_a_host_that_boots_meanwhile_starts_no_guest(self) -> None:
+        self.cluster.lab("cut", "n3")
+        self.await_recovery("n3")
+        since_ms = run.now_ms()
+        shutdown = self.start("n1", *SHUTDOWN)
+        self.await_problem("n2", "shut down by")
+        self.cluster.lab("power", "n3", "on")
+        self.ended(shutdown)
+        self.await_hosts_off("n1", "n2", "n3")
+        self.assertEqual(self.cluster.starts(since_ms), [])
+
+    def test_one_host_that_misses_it_keeps_no_guest_down(self) -> None:
+        self.cluster.ask_manager("n3", "stop", "sshd")
+        self.ctl("n1", *SHUTDOWN, code=1)
+        self.await_hosts_off("n1", "n2")
+        self.assertFalse(any(self.where().values()))
+        self.cluster.heal()
+        self.await_started_once(self.before, [], 90.0)
+
+    def test_it_works_without_its_own_wardomd_and_keeps_a_disarm(self) -> None:
+        self.ctl("n1", "guest", "migrate", "g1", "n2")
+        self.ctl("n1", "disarm")
+        self.cluster.ask_manager("n1", "stop", "wardomd")
+        self.assertIn("shutting the guests down from n2", self.ctl("n1", *SHUTDOWN))
+        self.await_hosts_off("n1", "n2", "n3")
+        self.cluster.heal()
+        self.await_problem("n1", "disarmed by")
+        self.assertFalse(any(self.where().values()))
+        self.ctl("n1", "arm")
+        self.await_started_once(self.before, [], 90.0, known_there=True)
+
+    def test_arming_the_domain_ends_it(self) -> None:
+        self.ctl("n1", "guest", "set", "g1", "--priority", "9")
+        shutdown = self.start("n1", *SHUTDOWN)
+        self.assertIn("shutting down g2, g3", shutdown.stdout.readline())
+        eventually("g2 is asked to stop", lambda: self.cluster.guest_view("n1", "g2")["state"]
+                   != "running", explain=self.cluster.picture)
+        self.ctl("n2", "arm")
+        self.assertIn("the hosts stay on", self.ended(shutdown, 3))
+        self.assert_untouched(["g1"])
+        self.await_started_once(["g2", "g3"], [], 90.0)
 
 
 if __name__ == "__main__":

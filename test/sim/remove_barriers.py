@@ -71,8 +71,8 @@ BARRIERS = {
     ],
     "core/guests/stopper.cpp": [
         ("restart_is_allowed",
-         "  if (goes_on(seen)) return call_off(guest, sequence, \"it runs again\"",
-         "  if (!{removed} && goes_on(seen)) return call_off(guest, sequence, \"it runs again\""),
+         "  if (goes_on(seen)) {\n    // The earlier",
+         "  if (!{removed} && goes_on(seen)) {\n    // The earlier"),
     ],
     "core/guests/guest_recorder.cpp": [
         ("definition_recorded",

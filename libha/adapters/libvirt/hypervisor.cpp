@@ -85,6 +85,10 @@ class LibvirtHypervisor::Impl : public std::enable_shared_from_this<Impl> {
                        std::function<ActDone(virConnectPtr)> call);
   // `call` is given nullptr if there is no connection. Calls of one lane wait for one another.
   void in_lane(const std::string& lane, std::function<void(virConnectPtr)> call);
+  std::uint64_t count_resets(const GuestId& guest, std::uint64_t more) {
+    const std::lock_guard lock(mutex_);
+    return resets_[guest] += more;
+  }
   void kill(Ticket ticket, const GuestId& guest);
   Migrations& migrations() { return *migrations_; }
   DefinitionReader& reader() { return *reader_; }
@@ -156,6 +160,7 @@ class LibvirtHypervisor::Impl : public std::enable_shared_from_this<Impl> {
   std::optional<std::string> closed_;   // why that session is over
   std::map<GuestId, Tell> refreshing_;  // a refresh waits in the pool
   std::vector<GuestId> sweep_;          // still to be read; the last one is asked for
+  std::map<GuestId, std::uint64_t> resets_;
   std::set<GuestId> dumping_;
   std::set<GuestId> unmarked_;  // by order
   std::map<GuestId, std::uint64_t> kills_;
@@ -293,6 +298,9 @@ SessionEvents LibvirtHypervisor::Impl::session_events(std::uint64_t number) {
   };
   events.definition_touched = [weak](const GuestId& guest) {
     if (const auto self = weak.lock()) self->refresh(guest);
+  };
+  events.reset = [weak](const GuestId& guest) {
+    if (const auto self = weak.lock()) self->count_resets(guest, 1);
   };
   events.file_touched = [weak](const std::string& name) {
     if (const auto self = weak.lock()) self->on_file(name);
@@ -746,8 +754,16 @@ void LibvirtHypervisor::count_disk_requests(GuestId guest, RequestCount answer) 
   });
 }
 void LibvirtHypervisor::read_life_signs(GuestId guest, std::function<void(LifeReading)> answer) {
-  impl_->in_lane("life signs", [guest, answer = std::move(answer)](virConnectPtr conn) {
-    answer(conn == nullptr ? LifeReading{} : libvirt::read_life_signs(conn, guest));
+  impl_->in_lane("life signs", [guest, resets = impl_->count_resets(guest, 0),
+                                answer = std::move(answer)](virConnectPtr conn) {
+    auto read = conn == nullptr ? LifeReading{} : libvirt::read_life_signs(conn, guest);
+    read.resets = resets;
+    answer(read);
+  });
+}
+void LibvirtHypervisor::drain_disks(GuestId guest, RequestCount answer) {
+  impl_->in_lane("drains", [guest, answer = std::move(answer)](virConnectPtr conn) {
+    answer(conn == nullptr ? std::nullopt : drained_activity(conn, guest));
   });
 }
 void LibvirtHypervisor::save_screenshot(GuestId guest, std::string stem,

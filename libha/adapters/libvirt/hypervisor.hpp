@@ -94,6 +94,7 @@ class LibvirtHypervisor final : public port::Hypervisor {
   void count_disk_requests(GuestId guest, RequestCount answer);
   // life_signs.hpp. `answer` as above.
   void read_life_signs(GuestId guest, std::function<void(LifeReading)> answer);
+  void drain_disks(GuestId guest, RequestCount answer);
   void save_screenshot(GuestId guest, std::string stem,
                        std::function<void(Result<std::string>)> answer);
   // Where a guest differs from what is reported of it, or dumps core; of protected guests and

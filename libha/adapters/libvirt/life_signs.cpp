@@ -8,6 +8,7 @@
 #include <fstream>
 #include <memory>
 #include <optional>
+#include <pugixml.hpp>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -82,7 +83,35 @@ std::optional<bool> ping_agent(virDomainPtr guest) {
   return std::nullopt;
 }
 
+// A kernel that hangs leaves the channel open. An agent that exits, and a reset, close it.
+bool has_closed_agent(virDomainPtr guest) {
+  const CText xml(virDomainGetXMLDesc(guest, 0));
+  pugi::xml_document document;
+  return !xml || !document.load_string(xml.get()) ||
+         !document
+              .select_node(
+                  "/domain/devices/channel/"
+                  "target[@name='org.qemu.guest_agent.0'][@state='disconnected']")
+              .node()
+              .empty();
+}
+
 }  // namespace
+
+// QEMU completes all requests before a transaction, also before one without actions. libvirt marks
+// the guest as tainted by `custom-monitor`.
+std::optional<std::uint64_t> drained_activity(virConnectPtr conn, GuestId guest) {
+  const Found found = find(conn, guest);
+  if (!found.guest) return std::nullopt;
+  char* answer = nullptr;
+  const int result = virDomainQemuMonitorCommand(
+      found.guest.get(), R"({"execute":"transaction","arguments":{"actions":[]}})", &answer, 0);
+  const CText reply(answer);
+  if (result != 0 || !reply || !std::string_view(reply.get()).starts_with(R"({"return")"))
+    return std::nullopt;
+  const auto counters = read_counters(found.guest.get());
+  return counters ? std::optional(counters->activity) : std::nullopt;
+}
 
 LifeReading read_life_signs(virConnectPtr conn, GuestId guest) {
   const Found found = find(conn, guest);
@@ -93,7 +122,10 @@ LifeReading read_life_signs(virConnectPtr conn, GuestId guest) {
   const auto counters = read_counters(found.guest.get());
   if (!answers || !counters || (!*answers && has_block_job(found.guest.get(), counters->disks)))
     return {};
-  return {false, *answers, counters->activity};
+  return {.excused = false,
+          .agent_answers = *answers,
+          .agent_closed = !*answers && has_closed_agent(found.guest.get()),
+          .activity = counters->activity};
 }
 
 Result<std::string> save_screenshot(virConnectPtr conn, GuestId guest, const std::string& stem) {

@@ -33,6 +33,9 @@ void on_device(virConnectPtr, virDomainPtr guest, const char*, void* opaque) {
 void on_metadata(virConnectPtr, virDomainPtr guest, int, const char*, void* opaque) {
   held(opaque).definition_touched(id_of(guest));
 }
+void on_reboot(virConnectPtr, virDomainPtr guest, void* opaque) {
+  held(opaque).reset(id_of(guest));
+}
 
 void on_close(virConnectPtr, int reason, void* opaque) {
   const char* text = "the connection to libvirtd was lost";
@@ -120,6 +123,7 @@ bool Session::watch(virConnectPtr conn, std::chrono::milliseconds give_up_after)
 bool Session::subscribe() {
   const std::pair<int, virConnectDomainEventGenericCallback> wanted[] = {
       {VIR_DOMAIN_EVENT_ID_LIFECYCLE, VIR_DOMAIN_EVENT_CALLBACK(on_lifecycle)},
+      {VIR_DOMAIN_EVENT_ID_REBOOT, VIR_DOMAIN_EVENT_CALLBACK(on_reboot)},
       {VIR_DOMAIN_EVENT_ID_DEVICE_ADDED, VIR_DOMAIN_EVENT_CALLBACK(on_device)},
       {VIR_DOMAIN_EVENT_ID_DEVICE_REMOVED, VIR_DOMAIN_EVENT_CALLBACK(on_device)},
       {VIR_DOMAIN_EVENT_ID_METADATA_CHANGE, VIR_DOMAIN_EVENT_CALLBACK(on_metadata)},

@@ -24,6 +24,7 @@ namespace wardom::libvirt {
 struct SessionEvents {
   std::function<void(const GuestId&, const std::string& name, int event, int detail)> lifecycle;
   std::function<void(const GuestId&)> definition_touched;
+  std::function<void(const GuestId&)> reset;
   std::function<void(const std::string& name)> file_touched;
   std::function<void(std::string reason)> closed;
 };

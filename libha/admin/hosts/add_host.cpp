@@ -261,6 +261,7 @@ Outcome<MembershipResult> add_host(const CommonOptions& options, HostEntry entry
   if (options.dry_run) return addition.result();
   BOOST_OUTCOME_TRY(domain->confirm(name + " becomes host " + std::to_string(addition.result().id) +
                                     ". wardomd restarts on each host; guests keep running."));
+  BOOST_OUTCOME_TRY(domain->lock());
   if (const auto added = addition.run(); !added)
     return stop(kFailed, added.error().message + "\nRun the command again to go on.");
   return addition.result();

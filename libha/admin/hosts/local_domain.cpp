@@ -8,10 +8,12 @@
 #include <thread>
 
 #include "libha/admin/setup/host/services.hpp"
+#include "libha/admin/setup/ssh_hosts.hpp"
 #include "libha/base/json/lookup.hpp"
 #include "libha/base/proc/child.hpp"
 #include "libha/base/proc/replace_file.hpp"
 #include "libha/base/text/table.hpp"
+#include "libha/config/rollout_lock.hpp"
 #include "libha/control/client/client.hpp"
 
 namespace wardom::host_admin {
@@ -22,7 +24,6 @@ using json_lookup::text_at;
 using json_lookup::value_at;
 
 constexpr std::chrono::milliseconds kPollPause{500};
-constexpr std::chrono::seconds kDaemonReturnsWithin{30};
 constexpr std::chrono::hours kPushTimeout{12};
 
 }  // namespace
@@ -64,11 +65,13 @@ Outcome<std::unique_ptr<LocalDomain>> LocalDomain::open(const std::string& comma
   if (own_host(config, own_name()) == nullptr)
     return stop(kUsage, std::string(kDefaultConfigFile) + " has no [[host]] for this machine, " +
                             own_name() + "; run the command on one of its hosts");
-  return std::make_unique<LocalDomain>(std::move(text), std::move(config), options);
+  return std::make_unique<LocalDomain>(command, std::move(text), std::move(config), options);
 }
 
-LocalDomain::LocalDomain(std::string text, Config config, const CommonOptions& options)
-    : text_(std::move(text)),
+LocalDomain::LocalDomain(std::string command, std::string text, Config config,
+                         const CommonOptions& options)
+    : command_(std::move(command)),
+      text_(std::move(text)),
       config_(std::move(config)),
       self_(own_host(config_, own_name())),
       options_(options),
@@ -82,9 +85,9 @@ Outcome<const HostConfig*> LocalDomain::member(const std::string& name) const {
                           "\"; see `wardomctl host list`");
 }
 
-Outcome<Json> LocalDomain::ask(boost::json::object request) {
+Outcome<Json> LocalDomain::ask(boost::json::object request, Duration within) {
   request["by"] = ctl::who();
-  for (const auto until = std::chrono::steady_clock::now() + kDaemonReturnsWithin;;
+  for (const auto until = std::chrono::steady_clock::now() + within;;
        std::this_thread::sleep_for(kPollPause)) {
     auto answer = control::ask(control::kDefaultSocket, request, ctl::kProtectPatience);
     if (answer.exit_code == kDone) return boost::outcome_v2::success(std::move(answer.result));
@@ -104,7 +107,22 @@ Outcome<void> LocalDomain::wardomctl(std::vector<std::string> words, Duration ti
   return stop(ran.code.value_or(kFailed), command + " has failed, as it says above");
 }
 
-Outcome<void> LocalDomain::push(const std::string& text, bool dry_run) const {
+// A host that cannot say, as one of another release, holds nothing up.
+Outcome<void> LocalDomain::lock() {
+  auto taken = take_rollout_lock(RolloutLock::run, command_, ctl::who() + " on " + self_->name);
+  if (!taken) return stop(kRefused, taken.error().message);
+  lock_ = std::move(taken).value();
+  BOOST_OUTCOME_TRY(const auto now, status());
+  for (const auto* host : members()) {
+    if (host == self_ || is_down(host_in(now, host->name))) continue;
+    const auto other = setup::call_host(transport_, remote(*host), {0, "other-run"});
+    if (const auto said = other ? text_at(other.value(), "") : ""; !said.empty())
+      return stop(kRefused, said);
+  }
+  return success();
+}
+
+Outcome<void> LocalDomain::push(const std::string& text, bool dry_run) {
   const auto draft = "/run/wardom/wardom.toml." + std::to_string(::getpid());
   BOOST_OUTCOME_TRY(or_failure(proc::replace_file(draft, text)));
   const auto& ssh = options_.ssh;
@@ -112,9 +130,10 @@ Outcome<void> LocalDomain::push(const std::string& text, bool dry_run) const {
   words.insert(words.end(), {"--ssh-user=" + ssh.user, "--parallel=" + std::to_string(ssh.parallel),
                              "--ssh-timeout=" + std::to_string(ssh.connect_timeout_s)});
   if (!ssh.config_file.empty()) words.push_back("--ssh-config=" + ssh.config_file);
+  const bool was_locked = std::exchange(lock_, {}).get() >= 0;
   auto pushed = wardomctl(std::move(words), kPushTimeout);
   ::unlink(draft.c_str());
-  return pushed;
+  return pushed && was_locked ? lock() : pushed;
 }
 
 Outcome<void> LocalDomain::confirm(const std::string& what) const {

@@ -14,6 +14,7 @@
 
 #include "libha/admin/remote/transport.hpp"
 #include "libha/admin/setup/stop.hpp"
+#include "libha/base/proc/descriptor.hpp"
 #include "libha/config/config.hpp"
 
 namespace wardom::host_admin {
@@ -55,7 +56,7 @@ class LocalDomain {
   // `command`: for messages. Only root can do this.
   static Outcome<std::unique_ptr<LocalDomain>> open(const std::string& command,
                                                     const CommonOptions& options);
-  LocalDomain(std::string text, Config config, const CommonOptions& options);
+  LocalDomain(std::string command, std::string text, Config config, const CommonOptions& options);
 
   [[nodiscard]] const std::string& config_text() const { return text_; }
   [[nodiscard]] const Config& config() const { return config_; }
@@ -66,12 +67,16 @@ class LocalDomain {
   }
 
   // Waits some seconds for a wardomd that restarts.
-  [[nodiscard]] static Outcome<Json> ask(boost::json::object request);
+  [[nodiscard]] static Outcome<Json> ask(boost::json::object request,
+                                         Duration within = std::chrono::seconds{30});
   [[nodiscard]] static Outcome<Json> status() { return ask({{"do", "status"}}); }
   // Runs this program with these words. It prints its own progress and errors.
   [[nodiscard]] Outcome<void> wardomctl(std::vector<std::string> words, Duration timeout) const;
-  // `config push` of that text.
-  [[nodiscard]] Outcome<void> push(const std::string& text, bool dry_run) const;
+  // Keeps every other update, addition, removal and push of the domain away, until this object
+  // ends.
+  Outcome<void> lock();
+  // `config push` of that text, which has the lock meanwhile.
+  [[nodiscard]] Outcome<void> push(const std::string& text, bool dry_run);
   // Asks at a terminal, unless --yes was given.
   [[nodiscard]] Outcome<void> confirm(const std::string& what) const;
 
@@ -94,6 +99,8 @@ class LocalDomain {
   [[nodiscard]] static Outcome<void> check_room(const HostConfig& host);
 
  private:
+  std::string command_;
+  proc::Descriptor lock_;
   std::string text_;
   Config config_;
   const HostConfig* self_;

@@ -164,6 +164,7 @@ Outcome<MembershipResult> remove_host(const CommonOptions& options, const std::s
   if (options.dry_run) return removal.result();
   BOOST_OUTCOME_TRY(domain->confirm(name + " is emptied and leaves the cluster. wardomd restarts " +
                                     "on each host; guests keep running."));
+  BOOST_OUTCOME_TRY(domain->lock());
   if (const auto removed = removal.run(restart); !removed)
     return stop(kFailed, removed.error().message + "\nRun the command again to go on.");
   return removal.result();

@@ -20,6 +20,7 @@ using SteadyClock = std::chrono::steady_clock;
 // If the hosts never go down, the domain arms itself and starts its guests so much later.
 constexpr Duration kArmsAfterDeadline = std::chrono::minutes{15};
 constexpr Duration kRepeatStopsAfter = std::chrono::seconds{3};
+constexpr Duration kDaemonAnswersWithin = std::chrono::seconds{3};
 constexpr std::size_t kGuestsInRequest = 200;
 
 control::Answer ask_once(boost::json::object request) {
@@ -29,7 +30,8 @@ control::Answer ask_once(boost::json::object request) {
 
 Outcome<std::vector<StoppedGuest>> running_guests() {
   using json_lookup::text_at;
-  BOOST_OUTCOME_TRY(const auto exported, LocalDomain::ask({{"do", "guest-export"}}));
+  BOOST_OUTCOME_TRY(const auto exported,
+                    LocalDomain::ask({{"do", "guest-export"}}, kDaemonAnswersWithin));
   std::vector<StoppedGuest> guests;
   for (const auto& one : json_lookup::list_at(exported, "/guests")) {
     if (text_at(one, "/manager") != "wardom" || text_at(one, "/wanted") != "running") continue;
@@ -50,7 +52,10 @@ class GuestStops {
 
   // Returns the guests that still have a host at the deadline.
   std::vector<std::string> run(const StopWaves& waves) {
-    for (std::size_t at = 0; at < waves.size(); ++at) {
+    static_cast<void>(await(std::chrono::seconds{2}, [&]() -> Outcome<std::string> {
+      return std::string(is_cancelled() || was_disarmed_ ? "" : "this host has not read it yet");
+    }));
+    for (std::size_t at = 0; at < waves.size() && !is_cancelled(); ++at) {
       std::vector<std::string> names;
       for (const auto& guest : waves[at]) {
         names.push_back(guest.name);
@@ -64,6 +69,14 @@ class GuestStops {
     return running_;
   }
 
+  // Somebody has armed the domain. A host that has lost the state volume never sees it disarmed.
+  bool is_cancelled() {
+    const auto status = ask_once({{"do", "status"}}).result;
+    const auto& armed = json_lookup::value_at(status, "/armed");
+    was_disarmed_ = was_disarmed_ || armed == false;
+    return was_disarmed_ && armed == true && !json_lookup::value_at(status, "/decider").is_null();
+  }
+
  private:
   void await_off(SteadyClock::time_point until) {
     for (auto repeat_at = SteadyClock::now();;
@@ -74,7 +87,7 @@ class GuestStops {
         send(*by_host);
         repeat_at = SteadyClock::now() + kRepeatStopsAfter;
       }
-      if (SteadyClock::now() >= until) return;
+      if (SteadyClock::now() >= until || is_cancelled()) return;
     }
   }
 
@@ -119,7 +132,45 @@ class GuestStops {
   const SteadyClock::time_point deadline_;
   std::set<std::string> asked_;
   std::vector<std::string> running_;
+  bool was_disarmed_{false};
 };
+
+Outcome<void> cancelled() {
+  return stop(kRefused,
+              "somebody has armed the domain, which ends the shutdown; the hosts stay on");
+}
+
+// Only the error kRefused keeps the hosts from being powered off.
+Outcome<void> stop_guests(const StopWaves& waves, Duration time, SteadyClock::time_point deadline) {
+  const auto recorded = LocalDomain::ask(
+      {{"do", "domain-shutdown"}, {"for_ms", whole_ms(time + kArmsAfterDeadline)}}, time / 4);
+  if (!recorded) return stop(kFailed, recorded.error().message);
+  // The last tenth is for the kills.
+  GuestStops stops(deadline - time / 10, deadline);
+  const auto left = stops.run(waves);
+  if (stops.is_cancelled()) return cancelled();
+  if (left.empty()) return success();
+  return stop(kFailed, some_names(left) + " did not stop in time; see `wardomctl status`");
+}
+
+// For when this host's wardomd does not answer.
+Outcome<void> stop_guests_from_elsewhere(LocalDomain& domain, SteadyClock::time_point deadline) {
+  using std::chrono::seconds;
+  for (const auto* host : domain.members()) {
+    const auto left = std::chrono::ceil<seconds>(deadline - SteadyClock::now());
+    if (host == &domain.self() || left <= seconds{0}) continue;
+    tell("wardomd does not answer here; shutting the guests down from " + host->name);
+    const auto time = std::max(left, kShortestShutdown);
+    const auto ran = domain.ssh().run(domain.remote(*host),
+                                      {{"wardomctl", "domain", "shutdown", "--guests-only", "--yes",
+                                        "--deadline", std::to_string(time.count()) + "s"},
+                                       {},
+                                       time + seconds{5}});
+    if (ran && ran.value().code == kDone) return success();
+    if (ran && ran.value().code == kRefused) return cancelled();
+  }
+  return stop(kFailed, "no host's wardomd has stopped the guests, so they stop with their hosts");
+}
 
 // This host last.
 std::vector<const HostConfig*> hosts_that_run(const LocalDomain& domain) {
@@ -170,16 +221,18 @@ Outcome<ShutdownResult> shut_down_domain(const ShutdownOptions& options) {
   const auto began = SteadyClock::now();
   BOOST_OUTCOME_TRY(const auto domain, LocalDomain::open("domain shutdown", options));
   ShutdownResult result;
-  const auto note = [&](const auto& outcome) {
-    if (!outcome) result.errors.push_back(outcome.error().message);
-    return outcome.has_value();
+  const auto guests = running_guests();
+  if (guests) result.waves = stop_waves(guests.value());
+  const auto list_hosts = [&] {
+    auto hosts = options.guests_only ? std::vector<const HostConfig*>{} : hosts_that_run(*domain);
+    result.hosts.clear();
+    for (const auto* host : hosts) result.hosts.push_back(host->name);
+    return hosts;
   };
-  if (const auto guests = running_guests(); note(guests)) result.waves = stop_waves(guests.value());
-  const auto hosts =
-      options.guests_only ? std::vector<const HostConfig*>{} : hosts_that_run(*domain);
-  for (const auto* host : hosts) result.hosts.push_back(host->name);
   if (options.dry_run) {
-    note(domain->connect(hosts));
+    if (!guests) result.errors.push_back(guests.error().message);
+    if (const auto reached = domain->connect(list_hosts()); !reached)
+      result.errors.push_back(reached.error().message);
     return result;
   }
   const auto asked = SteadyClock::now();
@@ -187,14 +240,13 @@ Outcome<ShutdownResult> shut_down_domain(const ShutdownOptions& options) {
                                         ? "All guests of the domain are shut down."
                                         : "All guests and hosts of the domain are shut down."));
   const auto deadline = began + (SteadyClock::now() - asked) + options.deadline;
-  if (note(LocalDomain::ask({{"do", "domain-shutdown"},
-                             {"for_ms", whole_ms(options.deadline + kArmsAfterDeadline)}}))) {
-    // The last tenth is for the kills.
-    const auto left = GuestStops(deadline - options.deadline / 10, deadline).run(result.waves);
-    if (!left.empty())
-      result.errors.push_back(some_names(left) + " did not stop in time; see `wardomctl status`");
-  }
+  Outcome<void> stopped = guests ? stop_guests(result.waves, options.deadline, deadline)
+                                 : Outcome<void>(stop(kFailed, guests.error().message));
+  if (!guests && !options.guests_only) stopped = stop_guests_from_elsewhere(*domain, deadline);
+  if (!stopped && stopped.error().code == kRefused) return stopped.error();
+  if (!stopped) result.errors.push_back(stopped.error().message);
   if (options.guests_only) return result;
+  const auto hosts = list_hosts();  // one may have booted meanwhile
   tell("powering off " + some_names(result.hosts));
   power_off(*domain, hosts, result.errors);
   return result;

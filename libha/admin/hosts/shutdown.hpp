@@ -10,6 +10,8 @@
 
 namespace wardom::host_admin {
 
+inline constexpr std::chrono::seconds kShortestShutdown{10};
+
 struct ShutdownOptions : CommonOptions {
   Duration deadline{std::chrono::minutes{5}};  // for the order to power off
   bool guests_only{false};

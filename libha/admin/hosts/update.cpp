@@ -10,8 +10,6 @@
 #include "libha/admin/remote/request.hpp"
 #include "libha/base/input/text.hpp"
 #include "libha/base/json/lookup.hpp"
-#include "libha/config/rollout_lock.hpp"
-#include "libha/control/client/client.hpp"
 #include "libha/core/base/ocf_boolean.hpp"
 
 namespace wardom::host_admin {
@@ -23,6 +21,8 @@ using json_lookup::value_at;
 
 constexpr Duration kCalmWithin = std::chrono::minutes{10};
 constexpr Duration kHealthyWithin = std::chrono::minutes{5};
+// A person's command holds it on its host, and may outlive the update that has started it.
+constexpr const char* kCommandLock = "/run/wardom-update.lock";
 
 // Notices what happens to the other hosts while one is updated.
 class Bystanders {
@@ -97,7 +97,10 @@ class Update {
     record_.error.clear();
     BOOST_OUTCOME_TRY(bystanders_.note());
     for (auto& host : record_.hosts) {
-      if (host.stage == UpdateStage::done) continue;
+      if (host.stage == UpdateStage::done) {
+        tell_of(host, "was done before");
+        continue;
+      }
       auto updated = update(host);
       if (!updated) {
         record_.error = "host " + host.name + ": " + updated.error().message;
@@ -123,14 +126,15 @@ class Update {
     return hosts;
   }
 
-  // The same command goes on where it has stopped. With another one, a host that is half done is
+  // The same command soon after goes on where it has stopped. Otherwise a host that is half done is
   // begun again, and still ends as it was before the first.
   void take_up_record(const std::vector<const HostConfig*>& hosts) {
     auto earlier = load_update().value_or(UpdateRecord{});
     if (earlier.is_complete()) earlier = {};
     record_ = {options_.command, options_.reboot,
                std::chrono::ceil<std::chrono::seconds>(options_.timeout).count()};
-    const bool same = earlier.command == record_.command && earlier.reboot == record_.reboot;
+    const bool same = is_update_recent() && earlier.command == record_.command &&
+                      earlier.reboot == record_.reboot;
     for (const auto* host : hosts) {
       const auto found = std::ranges::find(earlier.hosts, host->name, &HostUpdate::name);
       auto& one = record_.hosts.emplace_back(found == earlier.hosts.end() ? HostUpdate{host->name}
@@ -152,6 +156,9 @@ class Update {
   [[nodiscard]] Outcome<void> check_no_unprotected_guest(const HostConfig& host) const {
     if (!record_.reboot || options_.stop_unprotected) return success();
     BOOST_OUTCOME_TRY(const auto found, LocalDomain::ask({{"do", "guest-list-unprotected"}}));
+    if (std::ranges::count(list_at(found, "/silent_hosts"), Json(host.name)) != 0)
+      return stop(kRefused, host.name + " does not say whether unprotected guests run there; see " +
+                                "`wardomctl status`, or add --stop-unprotected");
     std::vector<std::string> running;
     for (const auto& guest : list_at(found, "/running"))
       if (text_at(guest, "/host") == host.name) running.push_back(text_at(guest, "/name"));
@@ -252,7 +259,8 @@ class Update {
     tell_of(progress, "running the command");
     BOOST_OUTCOME_TRY(const auto ran,
                       or_failure(domain_.ssh().run(domain_.remote(host),
-                                                   {{"sh", "-c", "exec 2>&1\n" + record_.command},
+                                                   {{"flock", "--close", kCommandLock, "sh", "-c",
+                                                     "exec 2>&1\n" + record_.command},
                                                     {},
                                                     std::chrono::seconds{record_.timeout_s}})));
     if (ran.code == 0) return success();
@@ -281,6 +289,8 @@ class Update {
   Outcome<bool> reboot(const HostConfig& host, const HostUpdate& progress) {
     const bool own = &host == &domain_.self();
     if (const auto boot = boot_id_of(host); boot && boot.value() == progress.boot_id) {
+      BOOST_OUTCOME_TRY(domain_.run(host, {"flock", kCommandLock, "true"},
+                                    std::chrono::seconds{record_.timeout_s}));
       BOOST_OUTCOME_TRY(check_is_empty(host));
       tell_of(progress, own ? "rebooting; the update goes on after the boot, and `wardomctl host "
                               "update --status` then shows it"
@@ -407,10 +417,8 @@ Outcome<void> update_hosts(const UpdateOptions& options, UpdateRecord& record) {
   BOOST_OUTCOME_TRY(const auto domain, LocalDomain::open("host update", options));
   Update update(*domain, options, record);
   if (options.dry_run) return update.plan();
-  const auto lock =
-      take_rollout_lock(RolloutLock::run, "host update", ctl::who() + " on " + domain->self().name);
-  if (!lock) return stop(kRefused, lock.error().message);
-  static_cast<void>(resume_update_at_boot(false));
+  if (options.resume) static_cast<void>(resume_update_at_boot(false));
+  BOOST_OUTCOME_TRY(domain->lock());
   if (options.resume) {
     record = load_update().value_or(UpdateRecord{});
     return update.run();

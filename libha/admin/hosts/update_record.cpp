@@ -4,6 +4,9 @@
 
 #include <algorithm>
 #include <boost/json.hpp>
+#include <chrono>
+#include <filesystem>
+#include <system_error>
 
 #include "libha/admin/remote/request.hpp"
 #include "libha/base/proc/replace_file.hpp"
@@ -26,6 +29,12 @@ std::optional<UpdateRecord> load_update() {
   auto record =
       boost::json::try_value_to<UpdateRecord>(remote::parse_message(text ? text.value() : ""));
   return record ? std::optional(std::move(*record)) : std::nullopt;
+}
+
+bool is_update_recent() {
+  std::error_code error;
+  const auto stored = std::filesystem::last_write_time(kUpdateFile, error);
+  return !error && std::filesystem::file_time_type::clock::now() - stored < std::chrono::days{1};
 }
 
 Result<void> store_update(const UpdateRecord& record) {

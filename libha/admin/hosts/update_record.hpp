@@ -41,6 +41,8 @@ BOOST_DESCRIBE_STRUCT(UpdateRecord, (), (command, reboot, timeout_s, hosts, erro
 
 // nullopt: there is none that this release can read.
 std::optional<UpdateRecord> load_update();
+// It was stored within a day. After that the same command may bring newer packages.
+bool is_update_recent();
 Result<void> store_update(const UpdateRecord& record);
 // Whether wardom-update.service is to go on with it at the next boot.
 Result<void> resume_update_at_boot(bool resumes);

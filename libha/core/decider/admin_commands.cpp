@@ -39,7 +39,8 @@ void AdminCommands::on_command(const OperatorAsk& command, bool deciding, Turn& 
       note(kNoHost, {}, {}, "the domain is armed");
       return;
     case Wish::disarm:
-      cell_.change().disarmed = Disarmed{command.time, turn.now.wall, command.by};
+      cell_.change().disarmed = Disarmed{command.time, turn.now.wall, command.by,
+                                         cell_.wanted().disarmed.value_or(Disarmed{}).boots};
       disarm_recorded_at_ = turn.now.at;
       note(kNoHost, {}, {},
            "the domain is disarmed " + (command.time == command.time.zero()
@@ -47,7 +48,10 @@ void AdminCommands::on_command(const OperatorAsk& command, bool deciding, Turn& 
                                             : "for " + wardom::to_text(Duration{command.time})));
       return;
     case Wish::shut_down:
-      cell_.change().disarmed = Disarmed{command.time, turn.now.wall, command.by, present_boots()};
+      // A disarm without an end outlasts the shutdown.
+      if (const auto& before = cell_.wanted().disarmed; !before || before->left.count() != 0)
+        cell_.change().disarmed = Disarmed{command.time, turn.now.wall, command.by};
+      cell_.change().disarmed->boots = present_boots(turn.now.at);
       disarm_recorded_at_ = turn.now.at;
       note(kNoHost, {}, {}, "the domain shuts down, and is disarmed until its hosts boot again");
       return;
@@ -97,22 +101,21 @@ void AdminCommands::drop_adopted_maintenances() {
     std::erase_if(cell_.change().maintenances, adopted);
 }
 
-std::vector<Disarmed::Boot> AdminCommands::present_boots() const {
+std::vector<Disarmed::Boot> AdminCommands::present_boots(Instant now) const {
   std::vector<Disarmed::Boot> boots;
   for (const HostId host : evidence_.members())
-    boots.push_back({host, liveness_.newest_boot(host).number});
+    if (host == evidence_.self() || evidence_.of(host).heard(now, evidence_.timing()))
+      boots.push_back({host, liveness_.newest_boot(host).number});
   return boots;
 }
 
-// No boot from before the shutdown is heard. A host that reboots while the others are still going
-// down must not start guests.
-bool AdminCommands::is_back_from_shutdown(const Disarmed& disarmed, Instant now) const {
-  return disarmed.is_shutdown() && std::ranges::none_of(disarmed.boots, [&](const auto& boot) {
-           return evidence_.has(boot.host) &&
-                  liveness_.newest_boot(boot.host).number <= boot.number &&
-                  (boot.host == evidence_.self() ||
-                   evidence_.of(boot.host).heard(now, evidence_.timing()));
-         });
+// Most hosts that ran have booted again. One that reboots while the others go down must not start
+// their guests, and one that has missed the order must not keep them off.
+bool AdminCommands::is_back_from_shutdown(const Disarmed& disarmed) const {
+  const auto rebooted = std::ranges::count_if(disarmed.boots, [&](const auto& boot) {
+    return evidence_.has(boot.host) && liveness_.newest_boot(boot.host).number > boot.number;
+  });
+  return 2 * rebooted > std::ssize(disarmed.boots);
 }
 
 // The guest's host is gone, and with it the only table that held its policy. The new policy waits
@@ -163,9 +166,13 @@ void AdminCommands::drop_adopted_policies() {
 // Counts on this host's own clock.
 void AdminCommands::count_down_disarm(Turn& turn) {
   const auto& disarmed = cell_.wanted().disarmed;
-  if (!disarmed || disarmed->left == disarmed->left.zero()) return;
+  if (!disarmed) return;
+  const bool back = is_back_from_shutdown(*disarmed);
+  if (disarmed->left == disarmed->left.zero()) {
+    if (back) cell_.change().disarmed->boots.clear();
+    return;
+  }
   const auto passed = turn.now.at - disarm_recorded_at_;
-  const bool back = is_back_from_shutdown(*disarmed, turn.now.at);
   if (back || passed >= disarmed->left) {
     cell_.change().disarmed.reset();
     scheduler_.request_round();

@@ -59,8 +59,8 @@ class AdminCommands {
   void set_guest_policy(const OperatorAsk& command, Turn& turn);
   void power_on(const OperatorAsk& command, Turn& turn);
   void defer_maintenance(const OperatorAsk& command, Turn& turn);
-  std::vector<Disarmed::Boot> present_boots() const;
-  bool is_back_from_shutdown(const Disarmed& disarmed, Instant now) const;
+  std::vector<Disarmed::Boot> present_boots(Instant now) const;
+  bool is_back_from_shutdown(const Disarmed& disarmed) const;
   std::string why_not_fenced(const OperatorAsk& command, Instant now) const;
 
   const Evidence& evidence_;

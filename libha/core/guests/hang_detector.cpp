@@ -12,9 +12,10 @@ void HangDetector::on_probed(const GuestProbed& probed, Now now) {
   const Watched fresh{own->generation, own->hang.alive_when, now.at};
   auto& watched = watched_.try_emplace(probed.guest, fresh).first->second;
   if (watched.generation != fresh.generation || watched.sign != fresh.sign) watched = fresh;
-  // Counters that fall are those of a QEMU that somebody has started anew.
+  // Counters that fall are those of a QEMU that somebody has started anew, or of a guest that has
+  // rebooted or closed its agent.
   if (probed.result != GuestProbed::Result::excused && probed.activity < watched.activity)
-    watched.since = now.at;
+    watched = fresh;
   if (probed.result != GuestProbed::Result::silent)
     watched.silent_since.reset();
   else if (!watched.silent_since || probed.activity != watched.activity ||

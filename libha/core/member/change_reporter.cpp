@@ -51,11 +51,15 @@ void ChangeReporter::report_hosts(Turn& turn) {
 // The event that this host has to raise now about a member in that state.
 Event ChangeReporter::event_for(ReportedHost& reported, HostState state, Instant now) const {
   const auto& timing = settings_.timing;
-  if (!is_silent(state))
+  // From the start of a keeper until that of its wardomd, which waits for the network and libvirt.
+  constexpr Duration kBootEndsWithin = std::chrono::minutes{5};
+  const bool boots = reported.presence == Presence::left && state == HostState::daemon_down;
+  if (!is_silent(state) && !boots)
     reported.silent_since.reset();
   else if (!reported.silent_since)
     reported.silent_since = now;
-  const auto confirmed_after = timing.suspect_after + disk_silent_after(timing);
+  const auto confirmed_after =
+      boots ? kBootEndsWithin : timing.suspect_after + disk_silent_after(timing);
   const bool lasts = reported.silent_since && now - *reported.silent_since >= confirmed_after;
   const Event event = tell(reported.presence, state, lasts);
   return event != Event::none && raises_host_events(now) ? event : Event::none;

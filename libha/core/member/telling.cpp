@@ -55,9 +55,9 @@ Event tell(Presence& told, HostState state, bool lasts) {
       break;
   }
   // While a host boots, its keeper is there before its wardomd.
-  if (told == Presence::gone || told == Presence::left) return Event::none;
+  if (told == Presence::gone || (told == Presence::left && !lasts)) return Event::none;
   const auto before = std::exchange(told, Presence::unwatched);
-  return before == Presence::there ? Event::daemon_lost : Event::none;
+  return before == Presence::there || before == Presence::left ? Event::daemon_lost : Event::none;
 }
 
 }  // namespace wardom::core

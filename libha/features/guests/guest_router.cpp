@@ -194,7 +194,11 @@ void GuestRouter::list_unprotected(const json::object& /*request*/, const contro
     json::array guests;
     for (const auto& [guest, name] : distinct)
       guests.push_back(json::object{{"uuid", to_uuid(guest)}, {"name", name}});
+    json::array silent_hosts;
+    for (const HostId host : search.unasked_ids)
+      silent_hosts.emplace_back(name_of_host(sight_(), host));
     answer(reply_with(json::object{{"guests", std::move(guests)},
+                                   {"silent_hosts", std::move(silent_hosts)},
                                    {"running", std::move(running)},
                                    {"silent", json::value_from(search.unasked)}}));
   });

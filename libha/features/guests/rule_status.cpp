@@ -155,7 +155,10 @@ void add_rule_problems(const Sight& sight, std::vector<core::Problem>& list) {
       if (guests.size() == 1 && guests.front().name != group && groups.has_guest_called(group))
         list.push_back({"rule-has-no-effect"_problem,
                         core::about_guest(guests.front().name),
-                        {{"kind", kind}, {"group", group}}});
+                        {{"kind", kind},
+                         {"group", group},
+                         {"apart", core::Flag{by_name == &groups.apart()}},
+                         {"together", core::Flag{by_name != &groups.apart()}}}});
 }
 
 std::string doubt_about_groups(const Sight& sight, GuestId guest, const GuestRules& rules) {
@@ -168,14 +171,13 @@ std::string doubt_about_groups(const Sight& sight, GuestId guest, const GuestRul
               return one.guest == guest;
             }));
   };
-  const auto text = [](const char* kind, const std::string& group) {
-    return std::string("--") + kind + " names a group, not a guest, and no other guest is in " +
-           "group " + group + "; put " + group + " into it too: `wardomctl guest set " + group +
-           " --" + kind + " " + group + "`";
+  const auto text = [](const std::string& option, const std::string& group) {
+    return option + " names a group, not a guest, and no other guest is in group " + group +
+           "; give " + group + " the same option, " + option + " " + group;
   };
   for (const auto& group : rules.apart)
-    if (is_doubtful(group, groups.apart())) return text("apart", group);
-  return is_doubtful(rules.together, groups.together()) ? text("together", rules.together) : "";
+    if (is_doubtful(group, groups.apart())) return text("--apart", group);
+  return is_doubtful(rules.together, groups.together()) ? text("--together", rules.together) : "";
 }
 
 }  // namespace wardom::daemon

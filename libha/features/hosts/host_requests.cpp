@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "libha/base/json/fields.hpp"
+#include "libha/base/json/lookup.hpp"
 #include "libha/base/text/join.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/features/guests/admission.hpp"
@@ -22,20 +23,33 @@ using control::reply_error;
 constexpr std::int64_t kMaxFencingMs = 1000 * (control::kRequestPatienceSeconds - 5);
 
 // A power-off ends whatever runs there. Empty: nothing speaks against it.
-std::string why_not_off(const Sight& sight, const HostConfig& host) {
+std::string why_not_off(const Sight& sight, const HostConfig& host,
+                        const json::value& unprotected) {
   const auto& member = sight.loop.member();
   const auto hosts = member.hosts(sight.loop.now().at);
   const auto state = std::ranges::find(hosts, host.id, &core::HostView::host)->judged.state;
-  if (state == core::HostState::dead || state == core::HostState::suspect) return {};
+  if (state == core::HostState::dead) return {};
   std::vector<std::string> running;
   for (const auto& guest : guests_by_name(sight))
     if (guest.owner == host.id && guest.entry.wanted == Wanted::running)
       running.push_back(guest.entry.name);
   const auto maintenance = member.maintenance(host.id);
-  if (running.empty() && maintenance && maintenance->on) return {};
-  return host.name + (running.empty() ? " is not in maintenance" : " runs " + some_names(running)) +
-         "; run `wardomctl host maintenance on " + host.name +
-         "` first, or add --force, and its guests lose their memory";
+  const std::string or_force = "or add --force, and its guests lose their memory";
+  if (!running.empty() || !maintenance || !maintenance->on)
+    return host.name +
+           (running.empty() ? " is not in maintenance" : " runs " + some_names(running)) +
+           "; run `wardomctl host maintenance on " + host.name + "` first, " + or_force;
+  for (const auto& guest : json_lookup::list_at(unprotected, "/result/running"))
+    if (json_lookup::text_at(guest, "/host") == host.name)
+      running.push_back(json_lookup::text_at(guest, "/name"));
+  if (!running.empty())
+    return host.name + " runs " + some_names(running) + " without protection; stop that, " +
+           or_force;
+  const auto& silent = json_lookup::list_at(unprotected, "/result/silent_hosts");
+  if (json_lookup::value_at(unprotected, "/ok") == true &&
+      (state == core::HostState::left || std::ranges::count(silent, json::value(host.name)) == 0))
+    return {};
+  return host.name + " does not say whether unprotected guests run there; look, " + or_force;
 }
 
 }  // namespace
@@ -105,7 +119,8 @@ void HostRequests::fence(const json::object& request, const control::Answer& ans
 }
 
 // `change`: "on" or "off". Off is a fencing, which is answered once there is proof.
-void HostRequests::power(const json::object& request, const control::Answer& answer) {
+void HostRequests::power(const json::value& unprotected, const json::object& request,
+                         const control::Answer& answer) {
   const auto sight = core_.sight();
   const auto name = text_of(request, "host");
   const auto change = text_of(request, "change");
@@ -118,7 +133,8 @@ void HostRequests::power(const json::object& request, const control::Answer& ans
   if (found->id == sight.self.id)
     return answer(reply_error(kRefused, name + " is this host; run the command on another one"));
   if (change == "on") return ask_about_host(core::Wish::power_on, request, answer);
-  if (const auto why = flag_of(request, "force") ? "" : why_not_off(sight, *found); !why.empty())
+  if (const auto why = flag_of(request, "force") ? "" : why_not_off(sight, *found, unprotected);
+      !why.empty())
     return answer(reply_error(kRefused, why));
   auto fencing = request;
   fencing["split"] = "off";

@@ -17,7 +17,9 @@ class HostRequests {
   void trust_bmc(const boost::json::object& request, const control::Answer& answer);
   void clear_health(const boost::json::object& request, const control::Answer& answer);
   void fence(const boost::json::object& request, const control::Answer& answer);
-  void power(const boost::json::object& request, const control::Answer& answer);
+  // `unprotected`: the reply to `guest-list-unprotected`, or null.
+  void power(const boost::json::value& unprotected, const boost::json::object& request,
+             const control::Answer& answer);
   void shut_down_domain(const boost::json::object& request, const control::Answer& answer);
   void maintain(const boost::json::object& request, const control::Answer& answer);
   void arm(const boost::json::object& request, const control::Answer& answer);

@@ -123,9 +123,10 @@ TEST_CASE("place_keeps_to_what_is_said_of_hosts", "[placement]") {
         "1 refused it or did not answer; 2 is to be avoided; 3 has no label ssd; "
         "4 has no bridge:br0; 5 has a guest of group db; ");
   hosts.pop_back();
-  CHECK(place({picky}, hosts, reserve(0))[0].why ==
-        "needs 164 MiB; host 1 refused it or did not answer; host 2 is to be avoided; host 3 has "
-        "no label ssd; host 4 has no bridge:br0; host 5 has a guest of group db");
+  CHECK(
+      place({picky}, hosts, reserve(0))[0].why ==
+      "no host qualifies; host 1 refused it or did not answer; host 2 is to be avoided; host 3 has "
+      "no label ssd; host 4 has no bridge:br0; host 5 has a guest of group db");
 }
 
 TEST_CASE("place_apart_what_is_to_be_apart", "[placement]") {

@@ -66,3 +66,10 @@ TEST_CASE("events_have_names_of_their_own") {
     names.push_back(name);
   }
 }
+
+TEST_CASE("a_host_that_boots_without_its_daemon_is_told_once_that_lasts") {
+  auto presence = Presence::left;
+  CHECK(tell(presence, HostState::daemon_down, false) == Event::none);
+  CHECK(tell(presence, HostState::daemon_down, true) == Event::daemon_lost);
+  CHECK(tell(presence, HostState::alive, false) == Event::daemon_back);
+}

@@ -85,7 +85,7 @@ const POWER_TIMEOUT_MS = 70_000;
 
 function PowerOff({ host: { name, state } }: { host: Host }) {
   const [force, setForce] = useState(false);
-  const inService = !["maintenance", "dead", "suspect"].includes(state);
+  const inService = !["maintenance", "dead"].includes(state);
   return (
     <Confirm title={`Power off ${name}?`} confirm="Power off" isDanger typed={name} ready={force || !inService} timeoutMs={POWER_TIMEOUT_MS}
       action={{ do: "host-power", host: name, change: "off", force }} done={told(`${name} is off`)}>

@@ -18,6 +18,7 @@
 #include "libha/admin/setup/host/volume.hpp"
 #include "libha/base/input/text.hpp"
 #include "libha/base/json/lookup.hpp"
+#include "libha/config/rollout_lock.hpp"
 
 namespace wardom::setup {
 namespace {
@@ -63,9 +64,16 @@ Result<HostFacts> facts_unless_pushing(const FactsQuery& query) {
   return host_facts(query);
 }
 
+// Empty, or which other command that changes hosts was typed on this one.
+Result<std::string> other_run() {
+  const auto free = check_rollout_lock_free(RolloutLock::run);
+  return free ? std::string() : free.error().message;
+}
+
 Result<boost::json::value> reply_to(const boost::json::value& message) {
   const std::map<std::string, Handler> handlers{
       {"facts", handler_of(facts_unless_pushing)},
+      {"other-run", handler_of(other_run)},
       {"disks", handler_of(empty_disks)},
       {"volume", handler_of(view_volume)},
       {"zeros", handler_of(check_room_is_zeros)},

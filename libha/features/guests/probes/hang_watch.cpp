@@ -30,36 +30,67 @@ void drop_old_screenshots(const std::filesystem::path& folder) {
 
 void HangWatch::every_second(libvirt::LibvirtHypervisor& hypervisor, const core::Member& member,
                              Instant now) {
-  std::erase_if(probing_,
-                [&](const auto& one) { return !one.second.under_way && now >= one.second.next; });
   for (const auto& own : member.own_table().guests) {
     if (!own.hang.watches() || own.phase != GuestPhase::holding || own.parting ||
         own.holder != member.incarnation() || own.wanted != Wanted::running ||
-        own.manager != Manager::wardom ||
-        !probing_.try_emplace(own.guest, Probing{now + interval_, true}).second)
+        own.manager != Manager::wardom)
       continue;
-    const core::GuestProbed probed{own.guest, own.generation};
-    hypervisor.read_life_signs(own.guest, [this, probed, sign = own.hang.alive_when](auto read) {
-      boost::asio::post(io_, [this, probed, sign, read] { on_reading(probed, sign, read); });
+    auto& probing = probing_[own.guest];
+    if (probing.under_way || now < probing.next) continue;
+    probing.under_way = true;
+    probing.next = now + interval_;
+    const Probe probe{&hypervisor, {own.guest, own.generation}};
+    hypervisor.read_life_signs(own.guest, [this, probe, sign = own.hang.alive_when](auto read) {
+      boost::asio::post(io_, [this, probe, sign, read] { on_reading(probe, sign, read); });
     });
   }
+  // One that is still watched has just been asked.
+  std::erase_if(probing_,
+                [&](const auto& one) { return !one.second.under_way && now >= one.second.next; });
 }
 
 // A guest whose agent answers does not hang, whatever its port does: it may be frozen for a backup.
-void HangWatch::on_reading(core::GuestProbed probed, const UpWhen& sign,
-                           const libvirt::LifeReading& read) {
+// An activity that falls, here to 0, tells the core that the guest has to answer anew.
+void HangWatch::on_reading(Probe probe, const UpWhen& sign, const libvirt::LifeReading& read) {
+  auto& probed = probe.probed;
   if (read.excused) return finish(probed);
-  probed.activity = read.activity;
+  auto& probing = probing_[probed.guest];
+  const bool was_reset = std::exchange(probing.resets, read.resets) != read.resets;
   probed.result = read.agent_answers ? Probed::answers : Probed::silent;
-  if (read.agent_answers || sign.sign != UpSign::port) return finish(probed);
-  probe_port(io_, sign, [this, probed](bool answers) mutable {
-    if (answers) probed.result = Probed::answers;
-    finish(probed);
+  if (was_reset || (read.agent_closed && sign.sign == UpSign::agent)) return finish(probed);
+  probed.activity = read.activity + 1;
+  if (read.agent_answers) return finish(probed);
+  if (sign.sign != UpSign::port) return on_silence(probe);
+  probe_port(io_, sign, [this, probe](bool answers) mutable {
+    if (!answers) return on_silence(probe);
+    probe.probed.result = Probed::answers;
+    finish(probe.probed);
   });
 }
 
+// A guest that waits for its storage is silent and idle too. So well before the core could take it
+// for hung, a probe ends only once QEMU has completed all its requests.
+void HangWatch::on_silence(Probe probe) {
+  const auto& probing = probing_[probe.probed.guest];
+  if (!probing.idle_since || probing.activity != probe.probed.activity ||
+      std::chrono::steady_clock::now() - *probing.idle_since < drain_after_)
+    return finish(probe.probed);
+  probe.hypervisor->drain_disks(probe.probed.guest,
+                                [this, probed = probe.probed](auto count) mutable {
+                                  if (!count || *count + 1 != probed.activity)
+                                    probed.result = Probed::excused;
+                                  boost::asio::post(io_, [this, probed] { finish(probed); });
+                                });
+}
+
 void HangWatch::finish(const core::GuestProbed& probed) {
-  probing_[probed.guest].under_way = false;
+  auto& probing = probing_[probed.guest];
+  probing.under_way = false;
+  if (probed.result != Probed::silent)
+    probing.idle_since.reset();
+  else if (!probing.idle_since || probing.activity != probed.activity)
+    probing.idle_since = std::chrono::steady_clock::now();
+  probing.activity = probed.activity;
   tell_(probed);
 }
 

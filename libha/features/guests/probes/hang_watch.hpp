@@ -3,9 +3,12 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
+#include <chrono>
+#include <cstdint>
 #include <filesystem>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -20,6 +23,7 @@ class HangWatch {
             std::filesystem::path screenshots, std::function<void(core::GuestProbed)> tell)
       : io_(io),
         interval_(core::hang_probe_interval(policy)),
+        drain_after_(policy.hang_after / 4),
         screenshots_(std::move(screenshots)),
         tell_(std::move(tell)) {}
 
@@ -31,14 +35,23 @@ class HangWatch {
 
  private:
   struct Probing {
-    Instant next;
+    Instant next{};
     bool under_way{false};
+    std::uint64_t resets{0};
+    std::uint64_t activity{0};
+    std::optional<std::chrono::steady_clock::time_point> idle_since{};  // and silent
   };
-  void on_reading(core::GuestProbed probed, const UpWhen& sign, const libvirt::LifeReading& read);
+  struct Probe {
+    libvirt::LibvirtHypervisor* hypervisor;
+    core::GuestProbed probed;
+  };
+  void on_reading(Probe probe, const UpWhen& sign, const libvirt::LifeReading& read);
+  void on_silence(Probe probe);
   void finish(const core::GuestProbed& probed);
 
   boost::asio::io_context& io_;
   const Duration interval_;
+  const Duration drain_after_;
   const std::filesystem::path screenshots_;
   const std::function<void(core::GuestProbed)> tell_;
   std::map<GuestId, Probing> probing_;

@@ -69,6 +69,12 @@ TEST_CASE("guest_that_never_answered_is_named_and_not_restarted", "[hang_detecto
   CHECK(mentions(problems_of(rig.handler).at(0).what, "has not answered"));
 }
 
+TEST_CASE_METHOD(HangRig, "guest_that_reboots_has_to_answer_anew", "[hang_detector]") {
+  activity = 0;
+  probe(minutes{20}, Probed::silent);
+  CHECK_FALSE(entry().parting);
+}
+
 TEST_CASE("no_guest_hangs_within_the_grace", "[hang_detector]") {
   HangRig rig(Probed::answers, seconds{10});
   rig.probe(minutes{4}, Probed::silent);

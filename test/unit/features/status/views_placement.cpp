@@ -104,7 +104,7 @@ TEST_CASE("a_group_is_refused_more_guests_than_there_are_hosts") {
   CHECK(fault(g, db).empty());
   g.config.hosts.pop_back();
   CHECK(fault(g, db) == g.name(0) + " would be one of 2 guests of group db, and the domain has 1 "
-                                    "hosts to keep them apart on");
+                                    "hosts to keep them apart on; a soft rule lets them share");
 }
 
 TEST_CASE("guests_start_after_others_and_never_in_a_circle") {
@@ -235,7 +235,7 @@ TEST_CASE("what_if_tells_each_guests_place_and_why_not_elsewhere") {
   REQUIRE(guests.size() == 2);  // the higher priority first
   CHECK(guests[0].at("name") == json::value(g.name(1)));
   CHECK(guests[0].at("to").is_null());
-  CHECK(guests[0].at("why") == "needs 1088 MiB; n2 is to be avoided");
+  CHECK(guests[0].at("why") == "no host qualifies; n2 is to be avoided");
   CHECK(guests[0].at("rejected") ==
         json::array{json::object{{"host", "n2"}, {"why", "is to be avoided"}}});
   CHECK(guests[1].at("from") == "n1");
