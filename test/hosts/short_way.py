@@ -166,7 +166,9 @@ def update(cluster: Cluster) -> cases.Times:
                    "echo $(( $(grep -c ': starting up' $log) - $(grep -c '^-incoming' $log) ))")
     starts = [host.run(cold_starts) for host in cluster.hosts]
     home = next(host for host in cluster.hosts if "g2" in host.run("virsh list --name").split())
-    boots, since = [host.boots() for host in cluster.hosts], first.run("date +%s").strip()
+    count_boots = "journalctl --list-boots --quiet | wc -l"
+    boots = [int(host.run(count_boots)) + 1 for host in cluster.hosts]
+    since = first.run("date +%s").strip()
     boot_id, began = first.boot_id(), time.monotonic()
     done = first.attempt("wardomctl host update --all --reboot --ssh-timeout 60 "
                          "--run 'touch /root/updated'", timeout_s=1800)
@@ -181,14 +183,15 @@ def update(cluster: Cluster) -> cases.Times:
 
     wait_for("the update has ended", has_ended, 900)
     times = {"host update --all --reboot": time.monotonic() - began}
-    require([host.boots() - 1 for host in cluster.hosts] == boots, "a host has not booted once")
+    require([int(host.run(count_boots)) for host in cluster.hosts] == boots,
+            "a host has not booted exactly once")
     require([host.run(cold_starts) for host in cluster.hosts] == starts, "g2 was restarted")
     require("g2" in home.run("virsh list --name").split(), f"g2 is not back on {home}")
     for host in cluster.hosts:
         host.run("test -e /root/updated && systemctl is-active wardom-renew.timer")
         incidents = json.loads(host.run("wardomctl timeline --list --json"))
         causes = {one["cause"] for one in incidents if one["first_sign"] >= int(since) * 1000}
-        require(causes <= {"planned-reboot"}, f"{host} has recorded {causes}")
+        require(causes == {"planned-reboot"}, f"{host} has recorded {causes}")
     first.run("systemctl start wardom-renew.service")
     return times
 

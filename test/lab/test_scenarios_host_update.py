@@ -122,7 +122,8 @@ class Power(UpdateCase):
         eventually("n2 knows it", lambda: "u1" in self.ctl("n1", "guest", "list", "--unprotected"))
         self.assertIn("n2 runs u1", self.ctl("n1", "host", "power", "off", "n2", code=3))
         self.cluster.must("n2", "virsh", "destroy", "u1")
-        eventually("u1 is gone", lambda: "u1" not in self.ctl("n1", "guest", "list", "--unprotected"))
+        eventually("u1 is gone",
+                   lambda: "u1" not in self.ctl("n1", "guest", "list", "--unprotected"))
         self.ctl("n1", "host", "power", "off", "n2")
         self.assertFalse(self.cluster.is_powered("n2"))
         self.ctl("n3", "host", "power", "on", "n2")

@@ -79,8 +79,8 @@ class HungGuest(AdminCase):
     def test_one_that_hangs_is_restarted_and_a_busy_one_without_its_agent_is_not(self) -> None:
         self.inside("g2", BUSY)
         self.inside("g1", PANIC)
-        eventually("g1 is restarted", lambda: self.qemus()["g1"] not in ("", self.pids["g1"]), 120.0,
-                   self.cluster.picture)
+        eventually("g1 is restarted", lambda: self.qemus()["g1"] not in ("", self.pids["g1"]),
+                   120.0, self.cluster.picture)
         self.await_agent("g1")
         self.assertFalse(self.agent("g2", "guest-ping"))
         self.assertEqual(self.qemus()["g2"], self.pids["g2"])

@@ -95,8 +95,9 @@ class BmcPassword(AdminCase):
     def test_a_changed_password_is_noticed_and_the_procedure_mends_it(self) -> None:
         cluster = self.cluster
         for host in cluster.record.hosts:
-            cluster.must("n1", "ipmitool", "-I", "lanplus", "-C", "3", "-H", host.bmc, "-U", "admin",
-                         "-P", layout.BMC_PASSWORD, "user", "set", "password", "2", "another")
+            cluster.must("n1", "ipmitool", "-I", "lanplus", "-C", "3", "-H", host.bmc,
+                         "-U", "admin", "-P", layout.BMC_PASSWORD,
+                         "user", "set", "password", "2", "another")
         self.assertIn("a new login fails", self.ctl("n1", "doctor", code=1))
         cluster.must("n1", "sh", "-c", "echo another >/etc/wardom/bmc-password")
         self.assertIn("--replace-files", self.ctl("n1", "config", "push", "--yes", code=3))

@@ -41,7 +41,7 @@ class Removal {
     for (const auto& node : ring.nodes)
       if (node.id == host_.id.value) node_name_ = node.name;
     BOOST_OUTCOME_TRY(domain_.connect(others_));
-    const auto reached = domain_.connect({&host_});
+    auto reached = domain_.connect({&host_});
     if (!reached && runs_) return reached;
     is_reached_ = reached.has_value();
     BOOST_OUTCOME_TRY(uses_pacemaker_, domain_.runs_pacemaker(domain_.self()));
