@@ -197,10 +197,11 @@ class Package(unittest.TestCase):
         with scratch.Machine(systemd=False) as machine:
             machine.install(self.package)
             paths = [f"/usr/lib/systemd/system/{name}" for name in (
-                *UNITS, "wardom-retrain.service", "wardom-volume@.service", "wardom-update.service",
-                "wardom-renew.service", "wardom-renew.timer")]
+                *UNITS, "wardom-retrain.service", "wardom-volume@.service", "wardom-renew.service")]
+            others = [f"/usr/lib/systemd/system/{name}" for name in (
+                "wardom-volume.socket", "wardom-renew.timer", "wardom-update.service")]
             said = machine.run("systemd-analyze", "verify", "--recursive-errors=no", "--man=no",
-                               *paths, "/usr/lib/systemd/system/wardom-volume.socket", code=None)
+                               *paths, *others, code=None)
             # Of systemd 254; what older ones do without it stands in the unit.
             self.assertEqual([line for line in said.splitlines() if "wardom" in line
                               and "FileDescriptorStorePreserve" not in line], [])
