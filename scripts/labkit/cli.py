@@ -19,7 +19,7 @@ from . import (bmc, errors, fabric, flight, hardware, host as hosts, layout, mem
 from .layout import Lab
 
 SERVICES = ("corosync", "libvirtd", "keeper", "wardomd", "pacemaker", "volume", "health", "sshd",
-            "virtproxyd", "virtstoraged")
+            "virtproxyd", "virtstoraged", "ceph-mon", "ceph-osd")
 
 
 class Parser(argparse.ArgumentParser):
@@ -95,6 +95,11 @@ def parser() -> Parser:
                        help="all guests begin on the first host")
     start.add_argument("--disks", choices=("nbd", "files"), default="nbd",
                        help="files: guests' disks are shared files, which QEMU locks")
+    start.add_argument("--ceph", nargs="?", choices=("beside", "hosts"), const="beside", default="",
+                       help="guests' disks and the state volume are RBD images, of a Ceph beside "
+                       "the hosts or with a monitor and an OSD on each")
+    start.add_argument("--storage-fence", action="store_true",
+                       help="with --ceph: Wardom fences hung hosts by Ceph's blocklist")
     start.add_argument("--slow-guests", action="store_true",
                        help="they count every 3.5 s instead of every 55 ms")
     start.add_argument("--guest-memory", type=int, metavar="MiB",
@@ -148,6 +153,8 @@ def parser() -> Parser:
     store = add("storage", "all shared storage at once: pause, resume, error on, error off")
     store.add_argument("action", choices=("pause", "resume", "error"))
     store.add_argument("switch", nargs="?", choices=("on", "off"))
+    add("ceph", "part the OSD or the hosts from the monitor beside them, or join them again"
+        ).add_argument("action", choices=("cut-osd", "cut-hosts", "join"))
     add("heal", "all cables up, no split, storage running without errors")
     service = add("service", "one service of a host", "host")
     service.add_argument("service", choices=SERVICES)
@@ -174,7 +181,7 @@ def parser() -> Parser:
     add("down", "end the lab; leaves nothing; also after a crash")
     for name in ("_init", "_boot"):
         commands.add_parser(name).add_argument("host")
-    for name in ("_record", "_supervise", "_watchdogs", "_pdu", "_hardware"):
+    for name in ("_record", "_supervise", "_watchdogs", "_pdu", "_hardware", "_ceph"):
         commands.add_parser(name)
     commands.add_parser("_load").add_argument("busy_guests", nargs="*")
     return top
@@ -217,6 +224,17 @@ def take_ssh_options(lab: Lab, arguments: argparse.Namespace) -> None:
     if lab.bare and (lab.health or lab.pacemaker or lab.pdu):
         raise errors.usage("bare hosts have no wardom.toml", "--bare",
                            "leave out --health, --balance, --pacemaker and --pdu")
+
+
+def take_ceph_options(lab: Lab, arguments: argparse.Namespace) -> None:
+    lab.ceph, lab.storage_fence = arguments.ceph, arguments.storage_fence
+    if lab.storage_fence and (not lab.ceph or lab.stack != "wardom"):
+        raise errors.usage("there is nothing to fence with", "--storage-fence",
+                           "it goes with --ceph and --stack wardom")
+    if lab.ceph and (lab.disk_files or lab.guest_memory_mib or lab.log_volume or lab.ghost_hosts):
+        raise errors.usage("disks and volume are not on the NBD servers", "--ceph",
+                           "leave out --disks, --guest-memory, --dirty, --log-volume and "
+                           "--ghost-hosts")
 
 
 def do_up(arguments: argparse.Namespace) -> int:
@@ -266,6 +284,7 @@ def do_up(arguments: argparse.Namespace) -> int:
     lab.health, lab.health_keys = arguments.health, arguments.health_key
     take_ssh_options(lab, arguments)
     ghosts.take_options(lab, arguments.ghost_hosts, arguments.ghost_guests)
+    take_ceph_options(lab, arguments)
     lab.one_home = arguments.one_home
     lab.watchdog = lab.stack == "wardom" and not arguments.no_watchdog
     began = time.monotonic()
@@ -416,6 +435,14 @@ def do_storage(lab: Lab, arguments: argparse.Namespace) -> int:
     return say(arguments, storage.describe(lab), "")
 
 
+def do_ceph(lab: Lab, arguments: argparse.Namespace) -> int:
+    from . import ceph
+    if lab.ceph != "beside":
+        raise errors.usage("no Ceph runs beside the hosts", f"lab '{lab.name}'", "`lab up --ceph`")
+    ceph.cut(lab, arguments.action.partition("-")[2] or None)
+    return say(arguments, {"ceph": arguments.action}, "")
+
+
 def do_heal(lab: Lab, arguments: argparse.Namespace) -> int:
     storage.set_errors(lab, False)
     storage.control(lab, "resume")
@@ -488,7 +515,7 @@ CHANGING_ONE_HOST: dict[str, Command] = {
     "cut": do_cut, "pull": do_cut, "power": do_power, "hang": do_hang, "resume": do_resume,
     "bmc": do_bmc, "pdu": do_pdu, "service": do_service, "storage": do_storage, "dirty": do_dirty}
 CHANGING_FABRIC: dict[str, Command] = {"link": do_link, "split": do_split, "heal": do_heal,
-                                       "ail": do_ail}
+                                       "ail": do_ail, "ceph": do_ceph}
 
 
 def internal(lab: Lab, arguments: argparse.Namespace) -> int:
@@ -505,6 +532,9 @@ def internal(lab: Lab, arguments: argparse.Namespace) -> int:
     elif arguments.command == "_pdu":
         from . import pdu
         pdu.serve(lab)
+    elif arguments.command == "_ceph":
+        from . import ceph
+        ceph.serve(lab)
     elif arguments.command == "_hardware":
         from . import ail
         ail.drive(lab)

@@ -12,7 +12,7 @@ import shutil
 import uuid
 from pathlib import Path
 
-from . import ghosts, guest, pdu_config
+from . import ceph_config, ghosts, guest, pdu_config
 from .layout import (BMC_CIPHER_SUITE, BMC_PASSWORD, BMC_PORT, BMC_USER, HOST_BIN_DIR,
                      HOST_LAB_DIR, LINKS, PDU_PASSWORD, VOLUME_PATH, WATCHDOG_SOCKET, Host, Lab)
 
@@ -105,6 +105,8 @@ def write_host(lab: Lab, host: Host) -> None:
     for name in lab.guests:
         put(disk / GUEST_XML_DIR[1:] / f"{name}.xml", guest.xml(lab, name))
     put(disk / VOLUME_PATH[1:], "")
+    for path, text in ceph_config.secret_files(lab).items() if lab.ceph else ():
+        put(disk / path, text, 0o600)
     write_pacemaker_directories(disk / "var/lib/pacemaker")
     if lab.stack == "wardom":
         write_wardom(lab, disk, upper)
@@ -280,6 +282,8 @@ workarounds = ["opensesspriv"]
             text += 'ca_file = "/etc/wardom/bmc-ca.pem"\n'
     if lab.pdu:
         text += pdu_config.device_tables()
+    if lab.storage_fence:
+        text += ceph_config.wardom_table(lab)
     if lab.confirmed_outlets.exists():
         text += lab.confirmed_outlets.read_text()
     names = list(lab.domains())

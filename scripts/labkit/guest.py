@@ -7,7 +7,7 @@ import struct
 import uuid
 from typing import NamedTuple
 
-from . import boot_sector, disk_files, memory_guest
+from . import boot_sector, ceph_config, disk_files, memory_guest
 from .layout import GUEST_DISK_BYTES, GUEST_PORT, STORAGE_SERVER, Lab
 
 MEMORY_MIB = 16
@@ -48,6 +48,7 @@ class Sample(NamedTuple):
 def xml(lab: Lab, name: str) -> str:
     """The same text on every host of the lab, and in every lab of that name."""
     source = (f"<source file='{disk_files.on_host(name)}'/>" if lab.disk_files else
+              ceph_config.disk_source(lab, name) if lab.ceph else
               f"<source protocol='nbd' name='{name}'>"
               f"<host name='{STORAGE_SERVER}' port='{GUEST_PORT}'/></source>")
     return XML.format(name=name, uuid=uuid.uuid5(NAMESPACE, f"{lab.name}/{name}"),

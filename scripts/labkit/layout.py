@@ -108,6 +108,8 @@ class Lab:
     guarded: bool = False  # each domain is the guardian of the one before it
     one_home: bool = False  # all guests begin on the first host
     disk_files: bool = False  # guests' disks are shared files with locks, not NBD exports
+    ceph: str = ""  # "beside" or "hosts": guests' disks and the state volume are RBD images
+    storage_fence: bool = False  # wardom.toml has [ceph], with fence = true
     modular: bool = False  # libvirt is virtqemud and its fellows, not libvirtd
     slow_guests: bool = False  # they count every few seconds: many go on little processor time
     guest_memory_mib: int = 0  # that each guest fills and checks; 0: they only count

@@ -6,7 +6,7 @@ import json
 import socket
 from collections.abc import Sequence
 
-from . import errors, host as hosts, run
+from . import ceph_config, errors, host as hosts, run
 from .layout import (HOST_CODE_DIR, HOST_HEALTH_ROOT, HOST_SMARTCTL, STORAGE_SERVER, VOLUME_PATH,
                      VOLUME_PORT, Host, Lab)
 
@@ -19,7 +19,8 @@ OF_STACK = {"none": (), "wardom": ("keeper", "wardomd"), "stock": ("pacemaker",)
 
 def base(lab: Lab) -> tuple[str, ...]:
     return (*BASE, *(("virtproxyd", "virtstoraged") if lab.modular else ()),
-            *(("sshd",) if lab.ssh else ()))
+            *(("sshd",) if lab.ssh else ()),
+            *(("ceph-mon", "ceph-osd") if lab.ceph == "hosts" else ()))
 
 
 def of_stack(lab: Lab) -> tuple[str, ...]:
@@ -29,7 +30,7 @@ def of_stack(lab: Lab) -> tuple[str, ...]:
             *(("pacemaker",) if lab.pacemaker else ()))
 
 
-def specification(lab: Lab) -> dict[str, dict]:
+def specification(lab: Lab, host: Host) -> dict[str, dict]:
     """argv, what it starts after, whether it is restarted when it dies, and how nice it is."""
     def service(argv: Sequence[str], after: Sequence[str] = (), restart: bool = False,
                 env: dict[str, str] | None = None, nice: int = 0) -> dict:
@@ -56,6 +57,12 @@ def specification(lab: Lab) -> dict[str, dict]:
             "PCMK_logfile": "/var/log/lab/pacemaker-detail.log", "PCMK_logpriority": "notice"}),
         "sshd": service(["sh", "-c", "mkdir -p /run/sshd && exec /usr/sbin/sshd -D -e"]),
     }
+    if lab.ceph:
+        known["volume"]["argv"] = ceph_config.volume_command()
+    for kind in ("mon", "osd") if lab.ceph == "hosts" else ():
+        known[f"ceph-{kind}"] = service(
+            ceph_config.daemon_command(kind, ceph_config.HOST_DIR, host.id - 1,
+                                       host.address("storage")), restart=True, nice=run.AHEAD)
     if lab.health or lab.ssh:
         known["health"] = service([*unit_command(lab, "wardom-health"),
                                    "--root", str(HOST_HEALTH_ROOT),
@@ -89,7 +96,7 @@ def unit_says(lab: Lab, program: str, key: str) -> str:
 def write(lab: Lab, host: Host) -> None:
     """At its first boot a host starts only the base; `up` enables the stack when all is ready."""
     directory = lab.host_dir(host)
-    (directory / "services.json").write_text(json.dumps(specification(lab)))
+    (directory / "services.json").write_text(json.dumps(specification(lab, host)))
     (directory / "enabled.json").write_text(json.dumps(base(lab)))
 
 

@@ -57,6 +57,8 @@ PROBES = {
     "virtproxyd": lambda: listening("/run/libvirt/libvirt-sock"),
     "virtstoraged": lambda: listening("/run/libvirt/virtstoraged-sock"),
     "keeper": lambda: True,
+    "ceph-mon": lambda: True,
+    "ceph-osd": lambda: True,
     "wardomd": lambda: listening("/run/wardom/wardomd.sock"),
     "health": lambda: True,
     "load": lambda: mounted("/proc/stat"),

@@ -9,7 +9,7 @@ import shutil
 from collections.abc import Callable, Iterable
 from pathlib import Path
 
-from . import (ail, bmc, capabilities, disk_files, down, errors, fabric, flight, ghosts,
+from . import (ail, bmc, capabilities, ceph, disk_files, down, errors, fabric, flight, ghosts,
                host as hosts, layout, pacemaker, pdu, pdu_config, recorder, run, services, ssh,
                stack_stock, stack_wardom, storage, watchdog)
 from .configs import GUEST_XML_DIR, wardom_toml
@@ -43,13 +43,13 @@ def check_machine(lab: Lab) -> None:
     needed = [*PROGRAMS, *PROGRAMS_OF_STACK[lab.stack], *(PROGRAMS_OF_BMC if lab.bmc else ()),
               *(("openssl", "fence_redfish") if lab.bmc_protocol != "ipmi" else ()),
               *((pdu_config.AGENT, "telnet") if lab.pdu else ()),
-              *(ssh.PROGRAMS if lab.ssh else ()),
+              *(ssh.PROGRAMS if lab.ssh else ()), *(ceph.PROGRAMS if lab.ceph else ()),
               *(("as", "ld") if lab.guest_memory_mib else ()),
               *(("pacemakerd", "crm_mon") if lab.pacemaker else ())]
     missing = [name for name in needed if not shutil.which(name, path=run.CLEAN_ENV["PATH"])]
     if missing:
         raise errors.LabError(f"programs are missing: {', '.join(missing)}", "this machine",
-                              "run `scripts/install-deps lab scenarios`")
+                              "run `scripts/install-deps lab scenarios ceph`")
     if not os.path.exists("/dev/fuse"):
         raise errors.LabError("/dev/fuse is missing", "this machine", "modprobe fuse")
     if lab.stack == "wardom":
@@ -79,6 +79,8 @@ def up(lab: Lab, progress: Progress) -> None:
     if lab.ghost_hosts:
         ghosts.start(lab, wardom_toml(lab))
     storage.start(lab)
+    if lab.ceph:
+        ceph.start(lab)
     if lab.disk_files:
         disk_files.mount(lab)
     flight.note(lab, "up", stack=lab.stack, hosts=[host.name for host in lab.hosts])
@@ -92,6 +94,8 @@ def up(lab: Lab, progress: Progress) -> None:
         if lab.bmc:
             bmc.configure(lab, host)
             bmc.start(lab, host)
+    if lab.ceph:
+        each(lab.machines, lambda host: ceph.create_host(lab, host))
     if lab.ssh:
         ssh.write(lab)
     if lab.health or lab.bare:
@@ -106,6 +110,9 @@ def up(lab: Lab, progress: Progress) -> None:
     if lab.watchdog:
         watchdog.start(lab)
     each(lab.hosts, lambda host: hosts.power_on(lab, host))
+    if lab.ceph:
+        progress("Ceph")
+        ceph.wait_ready(lab)
     progress("corosync, libvirtd and the state volume on every host")
     each(lab.hosts, lambda host: base_ready(lab, host))
     STACKS["none" if lab.bare else lab.stack](lab, progress)
