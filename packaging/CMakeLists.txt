@@ -53,3 +53,12 @@ install(FILES systemd/wardom-retrain.service systemd/wardom-retrain.timer
         DESTINATION /usr/lib/systemd/system)
 install(FILES man/wardom-predict.8 DESTINATION /usr/share/man/man8)
 install(FILES completion/wardom-predict DESTINATION /usr/share/bash-completion/completions)
+
+# The package wardom-ceph: `cmake --install --component ceph`.
+if(TARGET wardom-ceph)
+  add_dependencies(installed wardom-ceph)
+  install(PROGRAMS $<TARGET_FILE:wardom-ceph> DESTINATION /usr/libexec/wardom
+          COMPONENT ceph EXCLUDE_FROM_ALL)
+  install(FILES systemd/wardom-ceph-map.service DESTINATION /usr/lib/systemd/system
+          COMPONENT ceph EXCLUDE_FROM_ALL)
+endif()

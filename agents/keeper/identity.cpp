@@ -20,13 +20,6 @@ namespace {
 
 constexpr const char* kStaysUp = "stays-up";
 
-std::optional<Bits128> bits_in(const std::string& path) {
-  std::ifstream file(path);
-  std::string word;
-  if (!(file >> word)) return std::nullopt;
-  return parse_bits(word);
-}
-
 std::string kept_path(const std::string& run_dir) { return run_dir + "/incarnation"; }
 
 std::string cannot(const std::string& what, const std::string& path) {
@@ -34,16 +27,6 @@ std::string cannot(const std::string& what, const std::string& path) {
 }
 
 }  // namespace
-
-Result<Identity> read_identity() {
-  Identity identity;
-  const auto boot = bits_in("/proc/sys/kernel/random/boot_id");
-  if (!boot) return failure("cannot read /proc/sys/kernel/random/boot_id; is /proc mounted?");
-  identity.boot_id = *boot;
-  identity.machine_id = bits_in("/etc/machine-id").value_or(Bits128{});
-  identity.dmi_uuid = bits_in("/sys/class/dmi/id/product_uuid").value_or(Bits128{});
-  return identity;
-}
 
 std::optional<KeptIncarnation> load_incarnation(const std::string& run_dir,
                                                 const Bits128& boot_id) {

@@ -1,20 +1,14 @@
-// Who this boot of this machine is, and what of it is kept in the run directory.
+// What is kept of this boot in the run directory.
 #pragma once
 
 #include <optional>
 #include <string>
 
+#include "libha/base/proc/identity.hpp"
 #include "libha/core/base/ids.hpp"
 #include "libha/core/base/result.hpp"
 
 namespace wardom::keeper {
-
-struct Identity {
-  Bits128 boot_id;     // /proc/sys/kernel/random/boot_id
-  Bits128 machine_id;  // /etc/machine-id; zero where there is none
-  Bits128 dmi_uuid;    // /sys/class/dmi/id/product_uuid; zero where there is none
-};
-Result<Identity> read_identity();
 
 // The incarnation as kept over restarts of the keeper within one boot.
 struct KeptIncarnation {

@@ -37,7 +37,7 @@ int main(int argc, char** argv) {
   if (!locked && options.watchdog_device)
     log(Severity::warning, "cannot lock its memory (CAP_IPC_LOCK, LimitMEMLOCK=infinity): a host "
                            "that swaps may be reset");
-  const auto identity = read_identity();
+  const auto identity = wardom::proc::read_identity();
   const auto claimed = claim_run_dir(options.run_dir);
   if (!identity || !claimed) {
     log(Severity::error, !identity ? identity.error().message : claimed.error().message);

@@ -92,7 +92,7 @@ Result<Options> configured(const Arguments& arguments, const std::string& file,
 // As which host an earlier keeper of this boot has left a lease; none: it has not, and nobody is
 // reset if no keeper starts.
 std::optional<HostId> host_with_lease(const std::string& run_dir) {
-  const auto identity = read_identity();
+  const auto identity = proc::read_identity();
   const auto text = proc::read_file(run_dir + "/window");
   if (!identity || !text) return std::nullopt;
   const auto window = decode_window(*text, identity.value().boot_id);

@@ -34,22 +34,24 @@ std::optional<std::vector<GuestDisks>> read_disk_list(const std::string& path) {
 // A protected guest was compared in depth when it was protected, and its recovery is not to wait
 // for the storage of all others: only its own disks are looked at.
 std::optional<std::string> resolved_conflict(const GuestDisks& guest, std::vector<GuestDisks> all,
+                                             const guestdisks::Clusters& clusters,
                                              std::chrono::milliseconds timeout) {
   const bool is_protected =
       std::ranges::any_of(all, [&](const GuestDisks& one) { return one.guest == guest.guest; });
   all.insert(all.begin(), guest);
   guestdisks::resolve(std::span(all).first(is_protected ? 1 : all.size()), timeout);
-  return guestdisks::conflict(all.front(), std::span(all).subspan(1));
+  return guestdisks::conflict(all.front(), std::span(all).subspan(1), clusters);
 }
 
 std::optional<std::string> conflict_by_child(const GuestDisks& guest,
                                              const std::vector<GuestDisks>& owners,
+                                             const guestdisks::Clusters& clusters,
                                              std::chrono::milliseconds timeout) {
+  const auto find = [&] { return resolved_conflict(guest, owners, clusters, timeout); };
   const auto ran =
-      proc::run_forked([&] { return "=" + resolved_conflict(guest, owners, timeout).value_or(""); },
-                       timeout + kChildSlack);
+      proc::run_forked([&] { return "=" + find().value_or(""); }, timeout + kChildSlack);
   if (ran.timed_out || ran.text.size() == 1) return std::nullopt;
-  if (ran.text.empty()) return resolved_conflict(guest, owners, timeout);  // there was no child
+  if (ran.text.empty()) return find();  // there was no child
   return ran.text.substr(1);
 }
 
@@ -99,12 +101,19 @@ std::optional<std::string> disk_refusal(const std::string& list_path, std::strin
   if (!owners)
     return "guest " + guest->name + " may write a protected guest's disk: " + list_path +
            " cannot be read. Restart wardomd ('systemctl restart wardomd'), which writes it anew";
-  auto found = guestdisks::conflict(*guest, *owners);
-  if (!found && !owners->empty()) found = conflict_by_child(*guest, *owners, timeout);
+  const auto clusters = guestdisks::decode_clusters(
+      proc::read_file(list_path + guestdisks::kClusterListSuffix).value_or(""));
+  auto found = guestdisks::conflict(*guest, *owners, clusters);
+  if (!found && !owners->empty()) found = conflict_by_child(*guest, *owners, clusters, timeout);
   if (!found) return std::nullopt;
+  const bool on_ceph = std::ranges::any_of(
+      guest->disks, [](const guestdisks::Disk& disk) { return disk.source.starts_with("rbd:"); });
   return "Wardom refuses guest " + guest->name + ": it would write " + *found +
          ", which may be running on any host. Give it a disk of its own, or make this one "
-         "<readonly/>; if both are meant to write it, declare it <shareable/> in both";
+         "<readonly/>; if both are meant to write it, declare it <shareable/> in both" +
+         (on_ceph ? ". If it is in another Ceph cluster, `wardomctl guest check " + guest->name +
+                        "` finds that out"
+                  : "");
 }
 
 }  // namespace wardom::hook

@@ -95,6 +95,10 @@ void add_wish_options(CLI::App& command, WishOptions& options) {
   command.add_option("--priority", options.priority, "Higher starts first")
       ->check(CLI::Range(-kPriorityLimit, kPriorityLimit));
   add_failure_options(command, options);
+  command
+      .add_option("--storage-fence", options.storage_fence,
+                  "Whether it may restart once Ceph bars its host, which may still run it")
+      ->check(CLI::IsMember({"yes", "no"}));
   add_rules(command, options);
   add_migration_settings(command, options);
 }
@@ -107,6 +111,7 @@ void put_wishes(const CLI::App& command, const WishOptions& options, json::objec
   if (!options.max_pause.empty()) request["max_pause"] = options.max_pause;
   if (!options.post_copy.empty()) request["post_copy"] = options.post_copy;
   if (!options.pinned.empty()) request["pinned"] = options.pinned == "yes";
+  if (!options.storage_fence.empty()) request["storage_fence"] = options.storage_fence == "yes";
 }
 
 }  // namespace wardom::ctl

@@ -21,9 +21,10 @@ struct WishOptions {
   std::string up_when;                                    // empty: not given
   std::map<std::string, std::string> words;               // likewise by key; empty: not given
   bool soft{false};
-  std::string max_pause;  // empty: not given
-  std::string post_copy;  // empty: not given
-  std::string pinned;     // empty: not given
+  std::string max_pause;      // empty: not given
+  std::string post_copy;      // empty: not given
+  std::string pinned;         // empty: not given
+  std::string storage_fence;  // empty: not given
 };
 
 // All but --isolation, whose words differ.

@@ -11,6 +11,7 @@
 #include "agents/wardomctl/guest_batch.hpp"
 #include "agents/wardomctl/print.hpp"
 #include "agents/wardomctl/print_details.hpp"
+#include "libha/base/json/lookup.hpp"
 #include "libha/config/values.hpp"
 
 namespace wardom::ctl {
@@ -250,7 +251,9 @@ int maintain(const WordOptions& options) {
                          ? ask(options.socket, {{"do", "host-show"}, {"host", host}}, kAskPatience)
                          : control::Answer{};
   const auto state = field_text(shown.result, "state");
-  if (state == "dead" || state == "left" || state == "unknown") {
+  // A living host is `unknown` too, to a wardomd that has just started.
+  const bool deferred = json_lookup::value_at(shown.result, "/maintenance/deferred") == true;
+  if (state == "dead" || state == "left" || deferred) {
     if (options.as_json)
       std::cout << shown.result << "\n";
     else

@@ -44,6 +44,10 @@ void add_setup_answers(CLI::App& command, setup::Options& options) {
   add("--storage-link", "N", options.storage_link, "Corosync's link on the storage network");
   add("--health", "advise|act|off", options.health, "The health collector; default: advise");
   add("--migration-uri", "URI|none", options.migration_uri, "How hosts reach each other's libvirt");
+  add("--ceph-key-file", "FILE", options.ceph_key_file,
+      "With a volume in /dev/rbd: the keyring of Wardom's Ceph user");
+  add("--storage-fence", "yes|no", options.storage_fence,
+      "Whether Ceph may bar a silent host; default: no");
   add("--pacemaker", "yes|no", options.pacemaker,
       "Whether Pacemaker manages the guests; default: yes if it is in use");
   command.add_option("--set", options.settings, "Another key of wardom.toml: TABLE.KEY=VALUE")

@@ -50,6 +50,8 @@ const char* cause_text(Cause cause) {
       return "start";
     case Cause::migrate:
       return "migrate";
+    case Cause::fenced:
+      return "storage-fenced";
   }
   return "?";
 }
@@ -142,6 +144,21 @@ json::object ballot_json(const Ballot& b) {
           {"proposed", value_json(b.input, b.bal != BallotNumber{})}};
 }
 
+json::array fences_json(const std::vector<StorageFence>& fences) {
+  json::array out;
+  for (const auto& fence : fences) {
+    json::object stores;
+    for (const auto& one : fence.stores) stores[one.store] = json::value_from(one.keys);
+    out.push_back({{"host", fence.host.value},
+                   {"number", fence.number},
+                   {"stage", to_text(fence.stage)},
+                   {"incarnation", to_text(fence.boot)},
+                   {"recovery", recovery_json(fence.recovery)},
+                   {"stores", std::move(stores)}});
+  }
+  return out;
+}
+
 json::object decision_json(const Decision& d) {
   json::array verdicts, assignments;
   for (const auto& v : d.verdicts) verdicts.push_back(verdict_json(v));
@@ -206,6 +223,7 @@ json::object decision_json(const Decision& d) {
           {"split_groups", std::move(groups)},
           {"disarmed", std::move(disarmed)},
           {"verdicts", std::move(verdicts)},
+          {"storage_fences", fences_json(d.fences)},
           {"assignments", std::move(assignments)}};
 }
 

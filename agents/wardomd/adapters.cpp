@@ -22,6 +22,9 @@ Result<void> Adapters::open(GuestNeeds& needs, MigrationTls& tls, ReportDesk& re
   if (auto opened = open_cluster(reports); !opened) return opened.error();
   open_libvirt(needs, tls);
   open_volume();
+  if (const auto& ceph = context_.config.ceph)
+    stores_ = std::make_unique<ceph::CephStores>(
+        *ceph, [this] { return geometry_.volume_uuid; }, context_.is_input<core::StoreAnswer>());
   return success();
 }
 
@@ -120,8 +123,8 @@ void Adapters::open_volume() {
 }
 
 runtime::Ports Adapters::ports() {
-  return {*volume_, *beats_,  *power_,        *ring_,          *hypervisor_,
-          *quorum_, aborter_, outlets_.get(), &balance_worker_};
+  return {*volume_, *beats_,  *power_,        *ring_,           *hypervisor_,
+          *quorum_, aborter_, outlets_.get(), &balance_worker_, stores_.get()};
 }
 
 void Adapters::add_problems(std::vector<core::Problem>& problems) const {

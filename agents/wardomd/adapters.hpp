@@ -7,6 +7,7 @@
 
 #include "agents/wardomd/balance_worker.hpp"
 #include "agents/wardomd/context.hpp"
+#include "libha/adapters/ceph/ceph_stores.hpp"
 #include "libha/adapters/cluster/corosync/corosync_ring.hpp"
 #include "libha/adapters/cluster/corosync/node_list_watch.hpp"
 #include "libha/adapters/cluster/corosync/votequorum_device.hpp"
@@ -55,6 +56,7 @@ class Adapters {
   std::unique_ptr<UdpBeats> beats_;
   std::unique_ptr<HostPower> power_;
   std::unique_ptr<fence_agent::AgentOutlets> outlets_;
+  std::unique_ptr<ceph::CephStores> stores_;
   std::unique_ptr<CorosyncRing> ring_;
   std::unique_ptr<VotequorumDevice> quorum_;
   NodeMap nodes_{context_.config, context_.self, {}};

@@ -6,6 +6,7 @@
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/base/local_formats.hpp"
 #include "libha/features/guests/disks/disk_list.hpp"
+#include "libha/features/guests/needs/ceph_facts.hpp"
 #include "libha/features/guests/probes/guest_findings.hpp"
 #include "libha/features/migration/image_check.hpp"
 #include "libha/features/timeline/history/observation.hpp"
@@ -36,6 +37,7 @@ GuestsFeature::GuestsFeature(const Context& context)
 
 ConflictCheck GuestsFeature::conflict_check() {
   return [this](const std::string& xml, const auto& answer) {
+    disk_guard_.learn(needs_.site().ceph->clusters());
     disk_guard_.check(xml, [this, answer](const auto& why) {
       boost::asio::post(context_.io, [answer, why] { answer(why); });
     });
@@ -64,6 +66,7 @@ void GuestsFeature::every_second(const Geometry& geometry) {
   up_watch_.look(member, read_clocks().at);
   hang_watch_.every_second(*context_.hypervisor, member, read_clocks().at);
   disk_guard_.look(member);
+  disk_guard_.learn(needs_.site().ceph->clusters());
   needs_.every_second(member, geometry, read_clocks().at);
   if (auto missing = disk_guard_.with_conflicts(needs_.missing()); missing != reported_missing_) {
     reported_missing_ = missing;
@@ -75,7 +78,7 @@ void GuestsFeature::every_second(const Geometry& geometry) {
 }
 
 void GuestsFeature::add_problems(std::vector<core::Problem>& problems) {
-  problems.insert(problems.end(), needs_.problems().begin(), needs_.problems().end());
+  needs_.add_problems(context_.self.id, problems);
   needs_.disk_copies().add_problems(context_.member(), context_.loop->now().at, problems);
   if (const auto error = disk_guard_.trouble(); !error.empty())
     problems.push_back(

@@ -4,6 +4,7 @@
 
 #include "libha/adapters/power/bmc_name.hpp"
 #include "libha/adapters/power/fence_agent/device_check.hpp"
+#include "libha/base/proc/identity.hpp"
 #include "libha/wire/level.hpp"
 
 namespace wardom::daemon {
@@ -83,6 +84,7 @@ core::MemberSettings settings_of(const Config& config, const HostConfig& self) {
   settings.majority_timeout = config.volume.majority_timeout;
   settings.speaks = wire::spoken_levels();
   settings.seed = draw();
+  if (const auto identity = proc::read_identity()) settings.identity = identity.value();
   return settings;
 }
 

@@ -197,6 +197,15 @@ struct Config {
     Duration timeout{std::chrono::seconds{30}};  // of one request
   };
 
+  // The Ceph cluster that holds the state volume (docs/ceph.md).
+  struct Ceph {
+    std::vector<std::string> monitors{};  // empty: as /etc/ceph/ceph.conf says
+    std::string user{"wardom"};           // without "client."
+    std::filesystem::path key_file{};     // read with load_ceph_key()
+    std::string volume{};                 // POOL/IMAGE, or POOL/NAMESPACE/IMAGE
+    bool fence{false};                    // the proof `storage-fenced` is allowed
+  };
+
   // What becomes of guests for which nobody has said otherwise. Delay and patience are in Timing.
   struct Isolation {
     IsolationResponse response{IsolationResponse::leave};
@@ -229,6 +238,7 @@ struct Config {
   Access access;
   Audit audit;
   std::optional<Nova> nova;
+  std::optional<Ceph> ceph;
   std::optional<Metrics> metrics;
   std::vector<ReportSink> reports;    // as they stand in the file
   std::vector<PowerDevice> power_devices;
@@ -294,5 +304,7 @@ Result<std::string> load_bmc_password(const BmcConfig& bmc);
 Result<void> check_ca_file(const BmcConfig& bmc);
 // What a webhook's reports are signed with: the file's first line, 1..255 bytes, the same way.
 Result<std::string> load_secret(const std::filesystem::path& path);
+// A cephx key as `ceph auth get-key` prints it, the same way.
+Result<std::string> load_ceph_key(const std::filesystem::path& path);
 
 }  // namespace wardom

@@ -26,6 +26,7 @@ std::vector<ConfigFileEntry> files_named_by(const Config& config) {
     add(config.nova->password_file, true);
     add(config.nova->ca_file, false);
   }
+  if (config.ceph) add(config.ceph->key_file, true);
   std::vector<ConfigFileEntry> files;
   files.reserve(secret.size());
   for (const auto& [path, is_secret] : secret) files.push_back({path.string(), is_secret});

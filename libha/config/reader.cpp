@@ -11,6 +11,7 @@
 
 #include "libha/config/access_keys.hpp"
 #include "libha/config/balance_keys.hpp"
+#include "libha/config/ceph_keys.hpp"
 #include "libha/config/health_keys.hpp"
 #include "libha/config/migration_keys.hpp"
 #include "libha/config/nova_keys.hpp"
@@ -66,6 +67,7 @@ class Reader {
     read_migration(section(top, root, "migration", false));
     read_health(section(top, root, "health", false));
     read_nova(section(top, root, "nova", false));
+    read_ceph(section(top, root, "ceph", false));
     read_balance(section(top, root, "balance", false));
     read_access(section(top, root, "access", false));
     read_audit(section(top, root, "audit", false));
@@ -348,6 +350,7 @@ class Reader {
   void read_audit(Section s) { config_.audit = read_audit_keys(s); }
   void read_health(Section s) { config_.health = read_health_keys(s); }
   void read_nova(Section s) { config_.nova = read_nova_keys(s); }
+  void read_ceph(Section s) { config_.ceph = read_ceph_keys(s); }
 
   // Each has one of three keys, which says where its reports go.
   void read_report(Section& s) {

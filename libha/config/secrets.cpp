@@ -7,6 +7,7 @@
 #include <cstring>
 
 #include "libha/config/config.hpp"
+#include "libha/config/values.hpp"
 #include "libha/base/input/text.hpp"
 #include "libha/base/proc/descriptor.hpp"
 
@@ -102,6 +103,14 @@ Result<std::string> load_secret(const std::filesystem::path& path) {
                    std::to_string(kMaxSecretBytes - 1) +
                    " bytes; make a secret with `openssl rand -hex 32`");
   return text;
+}
+
+Result<std::string> load_ceph_key(const std::filesystem::path& path) {
+  auto key = load_secret(path);
+  if (!key || is_ceph_key(key.value())) return key;
+  return failure(path.string() +
+                 ": its first line is no cephx key; write the key alone, not a keyring, with "
+                 "`ceph auth get-key client.USER`");
 }
 
 }  // namespace wardom

@@ -153,4 +153,11 @@ std::optional<std::string> nearest(std::string_view word, const std::vector<std:
   return best;
 }
 
+bool is_ceph_key(std::string_view text) {
+  constexpr std::size_t kShortest = 40;  // 12 bytes of header and 16 of key, in Base64
+  constexpr std::string_view kBase64 =
+      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/=";
+  return text.size() >= kShortest && text.find_first_not_of(kBase64) == std::string_view::npos;
+}
+
 }  // namespace wardom

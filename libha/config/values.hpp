@@ -38,4 +38,7 @@ bool is_http_url(std::string_view text);
 // The word of `known` that `word` was probably meant to be. nullopt: none is near enough.
 std::optional<std::string> nearest(std::string_view word, const std::vector<std::string>& known);
 
+// As `ceph auth get-key` prints it.
+bool is_ceph_key(std::string_view text);
+
 }  // namespace wardom

@@ -556,6 +556,13 @@ void Loop::carry_out(core::Orders& orders, core::Now now) {
   // After the withdrawals of this turn.
   if (ports_.outlets != nullptr)
     ports_.outlets->allow_power_offs(member_.act_until() - clock_.now().at);
+  for (const auto& order : orders.stores) {
+    if (ports_.stores == nullptr)
+      own_inputs_.push_back(core::StoreAnswer{order.ticket, core::StoreState::unknown,
+                                              "wardom.toml of this host has no [ceph] table"});
+    else
+      ports_.stores->submit(order, member_.act_until() - clock_.now().at);
+  }
   for (auto& read : orders.reads) ports_.volume.read(read.ticket, std::move(read.cells));
   // A guest must be on the list that the hook falls back to before it can be started here.
   if (member_.ready() && listed_ != member_.board_revision()) {

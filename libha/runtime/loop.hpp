@@ -19,6 +19,7 @@
 #include "libha/port/balance_planner.hpp"
 #include "libha/port/outlets.hpp"
 #include "libha/port/start_aborter.hpp"
+#include "libha/port/stores.hpp"
 #include "libha/runtime/device_rounds.hpp"
 #include "libha/runtime/inbox.hpp"
 #include "libha/runtime/key_change.hpp"
@@ -46,6 +47,7 @@ struct Ports {
   port::StartAborter& aborter;
   port::Outlets* outlets{nullptr};         // needed if a member has any
   port::BalancePlanner* planner{nullptr};  // without one, nothing is balanced
+  port::Stores* stores{nullptr};           // without them, no storage is fenced
 };
 
 struct LoopEvents {

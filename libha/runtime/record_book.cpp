@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "libha/wire/step_proof.hpp"
+
 namespace wardom::runtime {
 namespace {
 
@@ -15,11 +17,6 @@ void push(std::deque<Fact>& chain, Fact fact) {
 }
 
 const std::deque<Fact> kNothing;
-
-// What guests are moved upon.
-bool is_ground(const wire::StepMessage& step) {
-  return step.step == core::Step::verdict || step.step == core::Step::yielded;
-}
 
 // In the order of time. A step that has come back over the ring has its text cut.
 template <class Steps>
@@ -38,7 +35,7 @@ bool insert_once(Steps& steps, const wire::StepMessage& step) {
 
 HostId Recovery::victim() const {
   for (const auto& step : steps)
-    if (step.step == core::Step::last_sign || is_ground(step)) return step.host;
+    if (step.step == core::Step::last_sign || wire::is_ground(step)) return step.host;
   return kNoHost;
 }
 
@@ -76,8 +73,9 @@ bool RecordBook::add(const wire::StepMessage& step) {
   }
   if (recovery.steps.size() >= kMaxSteps || !insert_once(recovery.steps, step)) return false;
   if (step.step == core::Step::finished) recovery.finished = true;
-  if (is_ground(step)) recovery.grounded = std::min(step.at, recovery.grounded.value_or(step.at));
-  if (recoveries_.size() > kMaxRecoveries && (fresh || is_ground(step))) drop_oldest();
+  if (wire::is_ground(step))
+    recovery.grounded = std::min(step.at, recovery.grounded.value_or(step.at));
+  if (recoveries_.size() > kMaxRecoveries && (fresh || wire::is_ground(step))) drop_oldest();
   return true;
 }
 

@@ -15,13 +15,14 @@ constexpr std::uint8_t kRestarting = 16;
 constexpr std::uint8_t kAllFlags =
     kVolumeOk | kHypervisorOk | kLeaving | kReleased | kRestarting;
 constexpr std::size_t kBmcSessionsBytes = 51;
+constexpr std::size_t kThirdLevelBytes = 8 + 8 + 32 + 24;
 constexpr std::size_t kBeatLevelAt = 4;
 constexpr std::size_t kBeatHeadBytes = 12;  // what is the same in every level
 
 // A field that a level adds to the beat is counted here.
 std::size_t beat_bytes(Level level) {
   return kBeatBytes + (level >= kSecondLevel ? kBmcSessionsBytes : 0) +
-         (level >= kThirdLevel ? sizeof(Beat::grants_given) + sizeof(WallTime::ms) : 0);
+         (level >= kThirdLevel ? kThirdLevelBytes : 0);
 }
 
 void write(FixedWriter& out, const DirectoryWord& word) {
@@ -67,6 +68,24 @@ BeatWord read_word(Reader& in) {
   word.granted = in.u64();
   word.granted_under = read_directory(in);
   return word;
+}
+
+void write_third_level(FixedWriter& out, const Beat& beat) {
+  out.u64(beat.grants_given);
+  out.u64(static_cast<std::uint64_t>(beat.sent.ms));
+  out.u64(beat.word.fence.token);
+  out.u64(beat.word.fence.boot);
+  out.bits(beat.word.fence.guest);
+  out.u64(beat.word.fence_reply.token);
+  out.u64(beat.word.fence_reply.boot);
+  out.u64(beat.word.fence_reply.machine);
+}
+
+void read_third_level(Reader& in, Beat& beat) {
+  beat.grants_given = in.u64();
+  beat.sent = {static_cast<std::int64_t>(in.u64())};
+  beat.word.fence = {in.u64(), in.u64(), GuestId{in.bits()}};
+  beat.word.fence_reply = {in.u64(), in.u64(), in.u64()};
 }
 
 Beat read_body(Reader& in, Link link, std::uint8_t flags) {
@@ -162,8 +181,7 @@ Bytes encode_beat(const Key& key, const Beat& beat, Bytes room) {
   out.u16(beat.lying_bmc.turn);
   write_word(out, beat.word);
   if (beat.level >= kSecondLevel) write(out, beat.bmcs);
-  if (beat.level >= kThirdLevel) out.u64(beat.grants_given);
-  if (beat.level >= kThirdLevel) out.u64(static_cast<std::uint64_t>(beat.sent.ms));
+  if (beat.level >= kThirdLevel) write_third_level(out, beat);
   out.bytes(key.beat_hash(out.view()));
   WARDOM_CHECK(out.size() == beat_bytes(beat.level));
   return room;
@@ -217,8 +235,7 @@ BeatResult<Beat> decode_beat(const Key& key, View datagram, HostId self, Link li
   beat.from = head.value().from;
   beat.word.to = self;
   if (beat.level >= kSecondLevel && !read_bmc_sessions(in, beat.bmcs)) return BeatError::malformed;
-  if (beat.level >= kThirdLevel) beat.grants_given = in.u64();
-  if (beat.level >= kThirdLevel) beat.sent = {static_cast<std::int64_t>(in.u64())};
+  if (beat.level >= kThirdLevel) read_third_level(in, beat);
   const bool in_range = (flags & ~kAllFlags) == 0 && beat.from != kNoHost &&
                         !(beat.released && beat.incarnation.is_none()) &&
                         (beat.lying_bmc.host == kNoHost) == (beat.lying_bmc.boot == 0) &&

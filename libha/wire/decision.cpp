@@ -8,6 +8,7 @@
 #include "libha/core/base/third_level.hpp"
 #include "libha/wire/balance_records.hpp"
 #include "libha/wire/health_records.hpp"
+#include "libha/wire/storage_fence.hpp"
 #include "libha/wire/wishes.hpp"
 
 namespace wardom::wire {
@@ -66,7 +67,7 @@ void write(Writer& out, const Assignment& a) {
   }
 }
 
-Assignment read_assignment(Reader& in) {
+Assignment read_assignment(Reader& in, Level level) {
   Assignment a;
   a.guest = GuestId{in.bits()};
   a.generation = Generation{in.u64()};
@@ -74,7 +75,7 @@ Assignment read_assignment(Reader& in) {
   a.target_incarnation = in.incarnation();
   a.target_epoch = DaemonEpoch{in.u32()};
   a.version = LockVersion{in.u64()};
-  a.cause = in.enumeration(Cause::migrate);
+  a.cause = in.enumeration(level >= kThirdLevel ? Cause::fenced : Cause::migrate);
   a.from = HostId{in.u16()};
   a.from_incarnation = in.incarnation();
   a.recovery = RecoveryId{in.bits()};
@@ -379,6 +380,9 @@ Result<Bytes> encode_decision(const Decision& decision, std::size_t capacity) {
   if (decision.maintenances.size() > kMaxDomainHosts ||
       (decision.disarmed && decision.disarmed->boots.size() > kMaxDomainHosts))
     return failure("decision: a maintenance or a shutdown of more hosts than a domain has");
+  if (decision.fences.size() > (decision.level >= kThirdLevel ? kMaxVerdicts : 0) ||
+      !std::ranges::all_of(decision.fences, [](const auto& one) { return fits(one.stores); }))
+    return failure("decision: storage fences exceed their limits, or need format level 3");
   Writer out;
   out.u64(decision.version.value);
   out.u16(decision.domain.value);
@@ -400,6 +404,8 @@ Result<Bytes> encode_decision(const Decision& decision, std::size_t capacity) {
   write(out, decision.bids);
   if (decision.level >= kSecondLevel) write_links(out, decision.assignments);
   if (decision.level >= kThirdLevel) write_planned_work(out, decision);
+  if (decision.level >= kThirdLevel) out.u16(static_cast<std::uint16_t>(decision.fences.size()));
+  for (const auto& fence : decision.fences) write(out, fence);
   if (decision.level >= kSecondLevel) {
     Writer ruling;
     write_health_ruling(ruling, decision.health);
@@ -430,7 +436,7 @@ Result<Decision> decode_decision(View payload, Level level) {
   for (std::size_t i = 0; i < verdicts && !in.failed(); ++i)
     decision.verdicts.push_back(read_verdict(in, level));
   for (std::size_t i = 0; i < assignments && !in.failed(); ++i)
-    decision.assignments.push_back(read_assignment(in));
+    decision.assignments.push_back(read_assignment(in, level));
   if (in.enumeration(Arming::disarmed) == Arming::disarmed) decision.disarmed = read_disarmed(in);
   const std::size_t groups = in.u8();
   if (groups > kMaxDomainHosts) in.fail();
@@ -446,6 +452,8 @@ Result<Decision> decode_decision(View payload, Level level) {
   decision.bids = read_bids(in);
   if (level >= kSecondLevel) read_links(in, decision.assignments);
   if (level >= kThirdLevel) read_planned_work(in, decision);
+  if (level >= kThirdLevel) decision.fences.resize(in.count16(kMaxVerdicts, kFenceLeast));
+  for (auto& fence : decision.fences) fence = read_fence(in);
   if (level >= kSecondLevel) decision.balance = read_recorded_moves(in);
   if (level >= kSecondLevel) decision.health = read_health_ruling(in);
   if (!in.complete()) return failure("decision: malformed");

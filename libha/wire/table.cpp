@@ -12,6 +12,7 @@
 #include "libha/wire/balance_records.hpp"
 #include "libha/wire/health_records.hpp"
 #include "libha/wire/local_disks.hpp"
+#include "libha/wire/storage_fence.hpp"
 #include "libha/wire/wishes.hpp"
 
 namespace wardom::wire {
@@ -216,6 +217,12 @@ Result<Bytes> pack_table(ZSTD_CCtx* packer, const HostTable& table,
   if (level >= kThirdLevel) {
     plain.u16(static_cast<std::uint16_t>(table.silences.size()));
     for (const auto since : table.silences) plain.i64(since.ms);
+    if (!fits(table.access.stores) || (table.owner_fence && !fits(table.owner_fence->stores)))
+      return failure("host table: too many stores or addresses for storage fencing");
+    write(plain, table.access);
+    plain.incarnation(table.access_of);
+    plain.flag(table.owner_fence.has_value());
+    if (table.owner_fence) write(plain, *table.owner_fence);
   }
   if (plain.size() > kMaxTableBytes)
     return failure("host table: " + text_of(plain.size()) + " unpacked; the limit is " +
@@ -276,6 +283,11 @@ Result<HostTable> TablePacker::decode(View payload, Level level) {
   if (level >= kThirdLevel) table.findings = read_findings(in);
   if (level >= kThirdLevel) table.silences.resize(in.count16(kMaxSilences, 8));
   for (auto& since : table.silences) since = WallTime{in.i64()};
+  if (level >= kThirdLevel) {
+    table.access = read_access(in);
+    table.access_of = in.incarnation();
+    if (in.flag()) table.owner_fence = read_fence(in);
+  }
   if (!in.complete()) return failure("host table: malformed");
   return table;
 }

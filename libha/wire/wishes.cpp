@@ -103,6 +103,7 @@ void write(Writer& out, const GuestWishes& wishes, Level level) {
   out.text8(wishes.rules.together);
   write_sign(out, wishes.hang.alive_when);
   out.u8(static_cast<std::uint8_t>(wishes.hang.response));
+  out.flag(wishes.storage_fence);
 }
 
 GuestWishes read_wishes(Reader& in, Level level) {
@@ -128,6 +129,7 @@ GuestWishes read_wishes(Reader& in, Level level) {
   wishes.hang.alive_when = read_sign(in);
   wishes.hang.response = in.enumeration(FailureResponse::elsewhere);
   if (!is_valid(wishes.hang)) in.fail();
+  wishes.storage_fence = in.flag();
   return wishes;
 }
 

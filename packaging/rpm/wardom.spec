@@ -4,6 +4,8 @@
 # `--with console` also makes cockpit-wardom. npm then fetches the console's libraries, so that build
 # needs the network.
 %bcond_with console
+# `--with ceph` also makes wardom-ceph.
+%bcond_with ceph
 
 # RHEL 9 and EPEL 9 have no Boost that is new enough. Only its headers are needed: unpack a release,
 # and add `--define 'boost_include DIR'`.
@@ -77,6 +79,19 @@ Shows a Wardom site's hosts, guests, recoveries, migrations, health and audit
 trail, and lets operators act on them, each within their role.
 %endif
 
+%if %{with ceph}
+%package ceph
+Summary:        Ceph support for Wardom
+BuildRequires:  librados-devel
+BuildRequires:  librbd-devel
+Requires:       ceph-common
+Requires:       wardom = %{version}-%{release}
+
+%description ceph
+Breaks a dead host's locks on RBD images, maps a state volume that is an RBD
+image, and by choice has Ceph bar a silent host.
+%endif
+
 %prep
 %autosetup
 
@@ -89,6 +104,9 @@ scripts/build-console
 
 %install
 %cmake_install
+%if %{with ceph}
+%cmake_install --component ceph
+%endif
 # needrestart is Debian's.
 rm -r %{buildroot}%{_sysconfdir}/needrestart
 %if %{with console}
@@ -172,7 +190,8 @@ fi
 %dir %{_prefix}/lib/ocf/resource.d/wardom
 %{_prefix}/lib/ocf/resource.d/wardom/*
 %dir %{_prefix}/libexec/wardom
-%{_prefix}/libexec/wardom/*
+%{_prefix}/libexec/wardom/wardom-alert
+%{_prefix}/libexec/wardom/wardom-qdevice-unit
 %config(noreplace) %{_sysconfdir}/libvirt/hooks/qemu.d/wardom
 %dir %attr(0700,root,root) %{_sysconfdir}/wardom
 %dir %attr(0700,root,root) %{_sharedstatedir}/wardom
@@ -201,6 +220,12 @@ fi
 %files -n cockpit-wardom
 %license LICENSE build/console/LICENSES.txt
 %{_datadir}/cockpit/wardom
+%endif
+
+%if %{with ceph}
+%files ceph
+%{_prefix}/libexec/wardom/wardom-ceph
+%{_unitdir}/wardom-ceph-map.service
 %endif
 
 %changelog

@@ -216,6 +216,7 @@ def write_wardom(lab: Lab, disk: Path, upper: Path) -> None:
     alerts = upper / "usr/libexec/wardom"
     alerts.mkdir(parents=True)
     (alerts / "wardom-alert").symlink_to(HOST_BIN_DIR / "wardom-alert")
+    (alerts / "wardom-ceph").symlink_to(HOST_BIN_DIR / "wardom-ceph")
     hooks = disk / "etc/libvirt/hooks/qemu.d"
     hooks.mkdir(parents=True)
     (hooks / "wardom").symlink_to(HOST_BIN_DIR / "wardom-qemu-hook")

@@ -4,6 +4,7 @@
 
 #include "libha/core/base/check.hpp"
 #include "libha/adapters/libvirt/guestxml/guest_xml.hpp"
+#include "libha/adapters/libvirt/guestxml/rbd_disks.hpp"
 #include "targets.hpp"
 
 using namespace wardom;
@@ -16,6 +17,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto things = host_local_things(xml, shared);
   const auto hash = definition_hash(xml);
   is_marked_protected(xml);
+  (void)rbd_disks(xml);
   const auto marked = mark_protected(xml, Generation{7});
   if (!marked || !summary) return 0;
   const auto again = summarize(marked.value());

@@ -5,9 +5,10 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-GUIDE = Path(__file__).resolve().parents[2] / "docs/install.md"
+DOCS = Path(__file__).resolve().parents[2] / "docs"
 BLOCK = re.compile(r"^```sh hosts:([a-z-]+)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
-BLOCKS = {name: text.splitlines() for name, text in BLOCK.findall(GUIDE.read_text())}
+BLOCKS = {name: text.splitlines() for name, text in BLOCK.findall(
+    (DOCS / "install.md").read_text() + (DOCS / "ceph.md").read_text())}
 
 _used: set[str] = set()
 

@@ -1,5 +1,5 @@
 add_library(wardom_sim STATIC
-  ailments.cpp balancing.cpp clone.cpp operations.cpp outlets.cpp post_copy.cpp ring.cpp
+  ailments.cpp balancing.cpp ceph.cpp clone.cpp operations.cpp outlets.cpp post_copy.cpp ring.cpp
   bmc_sessions.cpp idle.cpp no_harm.cpp orphaned_move.cpp planned_hold.cpp site_events.cpp
   check.cpp faults.cpp hold.cpp lease.cpp maintenance.cpp migration.cpp pacemaker.cpp planted.cpp
   hung_libvirt.cpp ports.cpp quorum.cpp rollback.cpp run.cpp shutdown.cpp storage.cpp wiring.cpp world.cpp)
@@ -69,6 +69,7 @@ sim_scenarios(health health_scenarios.cpp 300)
 sim_scenarios(balance balance_scenarios.cpp 300)
 sim_scenarios(planner planner_scenarios.cpp 300)
 sim_scenarios(shutdown shutdown_scenarios.cpp 60)
+sim_scenarios(storage_fence storage_fence_scenarios.cpp 120)
 
 # Where no product could do better, and the checks once said that it must.
 function(sim_no_alarm name seed)
@@ -105,6 +106,7 @@ add_test(NAME sim.many_hosts COMMAND wardom-sim --seeds 1..100000 --hosts 24 --s
 add_test(NAME sim.rollouts COMMAND wardom-sim --rollouts --seeds 1..100000 --seconds 15)
 add_test(NAME sim.upgrades COMMAND wardom-sim --upgrades --seeds 1..100000 --seconds 10)
 add_test(NAME sim.operations COMMAND wardom-sim --operations --seeds 1..100000 --seconds 15)
+add_test(NAME sim.ceph COMMAND wardom-sim --ceph --seeds 1..100000 --seconds 15)
 add_test(NAME sim.long COMMAND wardom-sim --seeds 1..100000 --hours 0.17 --seconds 20)
 add_test(NAME sim.domains COMMAND wardom-sim --domains --seeds 1..100000 --hours 0.17 --seconds 15)
 add_test(NAME sim.replay COMMAND wardom-sim --replay ${SEEDS})
@@ -114,4 +116,4 @@ add_test(NAME sim.replay_operations COMMAND wardom-sim --operations
          --replay ${CMAKE_CURRENT_SOURCE_DIR}/seeds_operations.txt)
 add_test(NAME sim.planted COMMAND wardom-sim-planted --planted)
 set_tests_properties(sim.seeds sim.five_hosts sim.many_hosts sim.rollouts sim.upgrades sim.long sim.domains sim.replay sim.replay_long sim.planted
-                     sim.operations sim.replay_operations PROPERTIES LABELS "sim;fast" TIMEOUT 300)
+                     sim.ceph sim.operations sim.replay_operations PROPERTIES LABELS "sim;fast" TIMEOUT 300)

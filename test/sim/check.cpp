@@ -129,6 +129,7 @@ void Domain::check_landed(Host& host, const Flight& flight) {
       ordered.erase(ordered.begin(), it + 1);
     const auto table = packer.decode(payload, level);
     if (!table) return fail(129, "a table that cannot be read was written");
+    if (const auto& fence = table.value().owner_fence) ceph.check_landed(*fence);
     for (const auto& entry : table.value().guests) {
       // The answer that tells of it may be lost.
       if (core::is_tombstone(entry) && core::recorded_by(entry) > held[entry.guest] &&
@@ -159,6 +160,7 @@ void Domain::check_landed(Host& host, const Flight& flight) {
   check_one_acts(host);
   const auto decision = wire::decode_decision(payload, level);
   if (!decision) return fail(129, "a decision that cannot be read was written");
+  for (const auto& fence : decision.value().fences) ceph.check_landed(fence);
   for (const auto& verdict : decision.value().verdicts) {
     if (!verdicts.insert({verdict.host, verdict.incarnation}).second) continue;
     ++marks[std::string("verdicts by ") + core::to_text(verdict.proof)];
@@ -375,7 +377,7 @@ std::string Domain::unsettled_guests() {
       if (gone && (!is_member(*host) || !leased(host->id, entry.holder)))
         awaited.insert(entry.guest);
       if (rank < top.first) continue;
-      const bool proved = verdict_seen(host->id, entry.holder);
+      const bool proved = verdict_seen(host->id, entry.holder) || ceph.frees(host->id, entry);
       const bool must = proved || !core::is_active(entry.phase) ||
                         (is_member(*host) && (live || leased(host->id, entry.holder)));
       // Started again by hand, but its host died before the volume could be told: it stays off.
@@ -389,6 +391,7 @@ std::string Domain::unsettled_guests() {
   bool unproved_lock = false;
   for (std::size_t at = 0; at < hosts.size(); at += hosts.size() / options.domains)
     unproved_lock = unproved_lock || lock_unproved(hosts[at]->domain);
+  if (auto barred = ceph.unsettled(); !barred.empty() && !unproved_lock) return barred;
   for (const auto& guest : guests) {
     const auto found = owner.find(guest.id);
     if (!guest.is_protected || !guest.wanted || found == owner.end()) continue;

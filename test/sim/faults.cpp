@@ -21,7 +21,7 @@ constexpr const char* kNames[] = {
     "libvirt-hang", "image-lock",
     "bmcs-swapped", "daemon-stalls", "clock-leap",
     "volume-rollback",
-    "volume-hold", "keeper-stop", "volume-clone"};
+    "volume-hold", "keeper-stop", "volume-clone", "osd-cut"};
 static_assert(std::size(kNames) == kFaultKinds);
 
 // Boundary lengths mixed with uniform ones: bugs sit on the timeouts.
@@ -174,6 +174,7 @@ void strike_storage(Domain& d, Host& h, const Fault& fault) {
     case FaultKind::reads_fail:
       h.reads_fail = true;
       return d.clock.in(fault.lasts, [&h] { h.reads_fail = false; });
+    case FaultKind::osd_cut: return d.ceph.cut_osd(fault.lasts);
     case FaultKind::volume_clone: return d.boot_on_clone(h, fault.lasts);
     case FaultKind::volume_rollback: return d.rollbacks.strike(fault.lasts);
     case FaultKind::volume_move:
@@ -290,6 +291,21 @@ void draw_stalls(const Options& options, std::size_t round, std::vector<Fault>& 
   const auto stalls = draw.chance(600) ? 0 : draw.below(options.hosts);
   faults.push_back({round, whole_us(at + draw.between(ms(0), ms(8000))), FaultKind::daemon_stalls,
                     stalls, stalls, whole_us(draw.between(ms(1000), ms(15000)))});
+}
+
+// Hosts hang or die where no BMC answers, and the OSD may not hear of their fence.
+void draw_ceph_faults(const Options& options, std::size_t round, std::vector<Fault>& faults) {
+  Stream draw(options.seed, 1000 * round + 47);
+  for (auto times = options.ceph ? 1 + draw.below(2) : 0; times > 0; --times) {
+    const auto host = draw.chance(400) ? 0 : draw.below(options.hosts);
+    const auto at = whole_us(draw.between(Time{0}, kFaultsLast / 2));
+    faults.push_back({round, at, FaultKind::bmc_unreachable, host, host, ms(30000)});
+    faults.push_back({round, at, draw.chance(750) ? FaultKind::hang : FaultKind::pull, host, host,
+                      whole_us(draw.between(ms(2500), ms(22000)))});
+    if (draw.chance(300))
+      faults.push_back({round, at + whole_us(draw.between(ms(0), ms(4000))), FaultKind::osd_cut, 0,
+                        0, whole_us(draw.between(ms(500), ms(15000)))});
+  }
 }
 
 std::vector<Fault> drawn(const Options& options, std::size_t round) {
@@ -443,6 +459,7 @@ std::vector<Fault> drawn(const Options& options, std::size_t round) {
   }
   draw_site_event(options, round, faults);
   draw_stalls(options, round, faults);
+  draw_ceph_faults(options, round, faults);
   draw_swapped_bmcs(options, round, faults);
   Stream planned(options.seed, 1000 + 1000 * round + 38);
   for (const auto kind : {FaultKind::volume_hold, FaultKind::keeper_stop}) {

@@ -82,7 +82,7 @@ void Domain::look_at_quiet(Host& host, bool none, Instant now) {
   if (ladder.released()) {
     const bool unasked = options.planted == Planted::unyielded && bent();
     if (host.renew || (unasked && host.released == host.incarnation && host.storage_ok &&
-                       !host.io_errors))
+                       !host.io_fails()))
       renew(host);
     return;
   }
@@ -129,7 +129,7 @@ void Domain::read_back(Host& host) {
   const bool first_beat = host.beaten != Sequence{};
   on_host(host, disk.between(us(150), ms(4)) + host.storage_slow,
           [this, &host, keeper, issued, first_beat] {
-    if (host.keeper_life != keeper || !host.storage_ok || host.io_errors) return;
+    if (host.keeper_life != keeper || !host.storage_ok || host.io_fails()) return;
     const auto* newest = store_of(host).cell({Region::slot, host.id.value}).newest();
     host.ladder->read_back(newest != nullptr && newest->incarnation == host.incarnation, issued);
     look_at_use(host, first_beat);

@@ -101,6 +101,9 @@ const char* to_text(Planted planted) {
     case Planted::maintenance_restarts: return "a maintenance restarts guests unasked";
     case Planted::announcement_ignored: return "an announced definition is ignored";
     case Planted::clone_believed: return "silence on a clone of the volume is proof";
+    case Planted::no_barrier: return "a storage fence without the barrier";
+    case Planted::fence_expires: return "a storage fence that expires";
+    case Planted::duel_unread: return "a duel: the owner's lifting of its own fence is not read";
     case Planted::idle_ungated: return "an idle host claims without its lease";
   }
   return "?";
@@ -255,6 +258,7 @@ Removed removed_for(Planted planted) {
     case Planted::maintenance_restarts: return {Barrier::restart_is_allowed, {}};
     case Planted::announcement_ignored: return {Barrier::announcement_taken, {}};
     case Planted::clone_believed: return {Barrier::other_copy_doubted, {}};
+    case Planted::duel_unread: return {Barrier::own_lift_read, {}};
     default: return {};
   }
 }
@@ -336,6 +340,17 @@ Options planted_options(Planted planted, std::uint64_t seed) {
     case Planted::maintenance_restarts:
     case Planted::announcement_ignored:
       draw_operations(options);
+      break;
+    case Planted::no_barrier:
+    case Planted::fence_expires:
+    case Planted::duel_unread:
+      options.ceph = true;
+      options.duels = planted == Planted::duel_unread;
+      options.lease = options.stays_up = options.pacemaker = options.migrates = false;
+      options.focus = {from(ms(0), FaultKind::bmc_unreachable, 0, ms(30000)),
+                       from(ms(500), FaultKind::hang, 0, ms(20000))};
+      if (planted == Planted::no_barrier)
+        options.focus.push_back(from(ms(0), FaultKind::osd_cut, 0, ms(15000)));
       break;
     case Planted::clone_believed:
       options = with_majority(options, 3, ms(0),

@@ -99,8 +99,11 @@ enum class Planted : std::uint8_t {
   maintenance_restarts,    // a maintenance restarts guests without --restart
   announcement_ignored,    // a start ignores a definition that could not be recorded
   clone_believed,          // silence on a clone of the volume counts as proof
+  no_barrier,              // the monitors' word is taken for a storage fence
+  fence_expires,           // a blocklist entry expires
+  duel_unread,             // a fencer does not read that the lock's owner lifts its own fence
 };
-inline constexpr int kPlanted = static_cast<int>(Planted::clone_believed) + 1;
+inline constexpr int kPlanted = static_cast<int>(Planted::duel_unread) + 1;
 const char* to_text(Planted planted);
 
 }  // namespace wardom::sim

@@ -314,6 +314,7 @@ void Hands::describe(Ticket ticket, std::string name) {
     done.name = domain.truth(done.guest)->name;
     done.memory_kib = domain.options.guest_gib * 1024 * 1024;
     done.vcpus = 1;
+    done.needs = domain.ceph.needs_of(done.guest);
   }
   if (host.libvirt_up) done.state = domain.state_of(host, done.guest).state;
   domain.from_libvirt(host, ms(3), done);  // a later definition is read behind it, in one queue

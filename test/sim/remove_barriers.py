@@ -55,6 +55,10 @@ BARRIERS = {
          "  if ({removed}) return members_;\n"),
     ],
     "core/model/board.cpp": [
+        ("own_lift_read",
+         "    for (const auto& fence : kept.record.fences) note_fence(fence);\n",
+         "    for (const auto& fence : kept.record.fences)\n"
+         "      if (!{removed} || fence.host != host) note_fence(fence);\n"),
         ("highest_version",
          "      if (&kept.record == leading) facts",
          "      if (&kept.record == leading || {removed}) facts"),

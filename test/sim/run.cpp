@@ -219,6 +219,21 @@ void draw_operations(Options& options) {
   options.migrates = options.pacemaker = false;  // these have operators of their own
 }
 
+void draw_ceph(Options& options) {
+  Stream draw(options.seed, 74);
+  options.ceph = true;
+  options.hosts = 3 + draw.below(3);
+  options.guests = 2 + draw.below(5);
+  options.duels = draw.chance(500);
+  if (draw.chance(400)) options.off_ceph.insert("g" + std::to_string(draw.below(options.guests)));
+  if (draw.chance(400)) {
+    options.lease = options.ride_out = options.grants_always = false;
+    options.majority = {};
+  }
+  // The first needs another volume, and the other a schedule with one silent host.
+  options.moves = options.swaps_bmcs = false;
+}
+
 Outcome run(const Options& options) {
   removed_barriers.reset();
   Domain d(options);

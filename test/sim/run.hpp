@@ -25,6 +25,8 @@ void draw_rollout(Options& options);
 void draw_domains(Options& options);
 // Of operators who do everything at once (operations.hpp), with health and balancing at `act`.
 void draw_operations(Options& options);
+// Of a domain on Ceph, which may fence hosts (ceph.hpp).
+void draw_ceph(Options& options);
 // A schedule that needs the barrier which the planted bug takes away.
 Options planted_options(Planted planted, std::uint64_t seed);
 // The same schedule for a core that has the barrier, and none of those that stand behind it.

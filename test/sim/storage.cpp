@@ -49,7 +49,7 @@ void Domain::start_keeper(Host& host) {
   if (host.keeper_up || !host.powered) return;
   // The run directory's lock is held until the last I/O of the predecessor has ended.
   const bool forgets = options.planted == Planted::keeper_forgets && bent();
-  if ((host.flying > 0 && !forgets) || !host.storage_ok || host.io_errors)
+  if ((host.flying > 0 && !forgets) || !host.storage_ok || host.io_fails())
     return on_host(host, ms(50), [this, &host] { start_keeper(host); });
   // Nobody can say what an earlier boot had in flight: it is waited for (agents/keeper/join.cpp).
   const auto settled = when(host, Instant{counted_by_clock(kLate)});
@@ -329,8 +329,8 @@ void Domain::look_at_slot(Host& host) {
                first_beat = host.beaten != Sequence{}] {
     if (host.keeper_life != keeper) return;
     --host.looks;
-    host.pulse->read(!host.io_errors, issued, {local(host, clock.now())});
-    if (!host.io_errors) look_at_use(host, first_beat);
+    host.pulse->read(!host.io_fails(), issued, {local(host, clock.now())});
+    if (!host.io_fails()) look_at_use(host, first_beat);
     if (host.keeper_life != keeper) return;
     beat_if_overdue(host);
   };
@@ -410,7 +410,7 @@ void Domain::arrive(Host& host, const std::shared_ptr<Flight>& flight, bool ack_
   if (host.life != flight->life)
     return clock.in(disk.chance(500) ? us(1) : disk.between(us(1), kLate),
                     [this, &host, flight] { land_late(host, *flight); });
-  if (host.io_errors) {
+  if (host.io_fails()) {
     end_write(host, *flight, disk.between(us(50), ms(1)), false);
     // The path has given it up, whatever still holds it has not.
     if (disk.chance(500))
@@ -504,7 +504,7 @@ void Domain::settle_doubts(Host& host) {
     if (!at || *at > issued) continue;
     on_host(host, disk.between(kIoMin, kIoMax),
             [this, &host, region = region, issued, keeper = host.keeper_life] {
-              if (host.keeper_life != keeper || !host.storage_ok || host.io_errors) return;
+              if (host.keeper_life != keeper || !host.storage_ok || host.io_fails()) return;
               ++marks["failed write settled"];
               settle_cell(host, region, issued);
             });
@@ -533,6 +533,7 @@ std::array<wire::Extent, 2> Domain::extents_of(const Host& host, Region region) 
 }
 
 void Domain::land(Host& host, const Flight& flight) {
+  if (host.barred) return;
   if (flight.volume < volumes) {
     ++marks["write lands on the volume that was moved"];
     return;
@@ -560,7 +561,7 @@ void Domain::land(Host& host, const Flight& flight) {
 
 // Its host's power is gone. Within its time it may land whole, or torn, or not at all.
 void Domain::land_late(Host& host, const Flight& flight) {
-  if (flight.life != host.ended_life || flight.clone || disk.chance(400)) return;
+  if (flight.life != host.ended_life || flight.clone || host.barred || disk.chance(400)) return;
   const auto region = flight.cell.region;
   // What fits its head lands whole or not at all. (So do small decisions and tables; here they
   // stand for large ones.)
@@ -650,7 +651,7 @@ void Hands::read(Ticket ticket, std::vector<Cell> cells) {
       reading->early.push_back(d.store_of(h).read(reading->cells[i]));
     const auto patience = d.options.timing.feed_window / 4;
     d.on_host(h, stuck ? patience : latency, [&d, &h, answer, stuck, patience] {
-      if (h.storage_ok && h.keeper_up && !stuck && !h.io_errors) return answer(true);
+      if (h.storage_ok && h.keeper_up && !stuck && !h.io_fails()) return answer(true);
       d.on_host(h, stuck ? us(1) : patience, [answer] { answer(false); });
     });
   });

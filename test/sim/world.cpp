@@ -296,6 +296,9 @@ void Domain::start_daemon(Host& host) {
   member.placing.cold_start = options.cold_start;
   member.seed = ids.next();
   member.speaks = host.speaks;
+  member.identity.boot_id = boot_id_of(host);
+  member.identity.machine_id.bytes[0] = member.identity.dmi_uuid.bytes[1] =
+      static_cast<std::uint8_t>(host.id.value);
   runtime::LoopEvents events;
   events.note = [this, &host](const core::Note& note, WallTime) {
     ++notes;
@@ -343,11 +346,13 @@ void Domain::start_daemon(Host& host) {
                           host.wall_off_ms}};
       }},
       runtime::Ports{*host.hands, *host.hands, *host.hands, *host.hands, *host.hands,
-                     *host.hands, *host.hands, host.hands.get(), host.hands.get()},
+                     *host.hands, *host.hands, host.hands.get(), host.hands.get(),
+                     host.hands.get()},
       std::move(events));
   host.last_now = Duration{0};
   if (hooks) hooks->started(host);
   operations.on_daemon_start(host);
+  ceph.on_daemon_start(host);
   greet(host);
   if (host.libvirt_up) {
     const auto life = host.libvirt_life;
@@ -469,7 +474,7 @@ const GuestTruth* Domain::truth(GuestId guest) const {
 
 Host* Domain::runner(GuestId guest) {
   for (auto& host : hosts)
-    if (host->qemus.contains(guest)) return host.get();
+    if (host->qemus.contains(guest) && !ceph.is_stale(*host, guest)) return host.get();
   return nullptr;
 }
 
@@ -524,8 +529,9 @@ std::vector<port::GuestState> Domain::guests_of(const Host& host) const {
 
 // The one place where a guest begins to run, and so the place to look for a second runner.
 void Domain::run_qemu(Host& host, GuestId guest, std::uint32_t version, const char* by) {
+  if (ceph.overtakes(host, guest)) return void(host.qemus[guest] = Qemu{version, ++qemus_started});
   for (auto& other : hosts)
-    if (other->qemus.contains(guest))
+    if (other->qemus.contains(guest) && !ceph.overtakes(*other, guest))
       return fail(129, "OneRunner: " + truth(guest)->name + " starts on host " +
                            std::to_string(host.id.value) + " by " + by + ", and runs on host " +
                            std::to_string(other->id.value) + (other->frozen ? " (frozen)" : ""));
@@ -534,7 +540,8 @@ void Domain::run_qemu(Host& host, GuestId guest, std::uint32_t version, const ch
                          std::to_string(version) + ", recorded was " +
                          std::to_string(known->second));
   if (const auto last = written_until.find(guest);
-      last != written_until.end() && clock.now() < last->second.until)
+      last != written_until.end() && clock.now() < last->second.until &&
+      !ceph.overtakes(*hosts[last->second.from.value - 1u], guest))
     return fail(129, "OneRunner: " + truth(guest)->name + " starts on host " +
                          std::to_string(host.id.value) +
                          " while a write of its dead runner is under way");
@@ -614,6 +621,7 @@ void Domain::protect(Host& host, GuestTruth& guest) {
   protect.entry.vcpus = 1;
   protect.entry.priority = guest.priority;
   protect.entry.isolation = guest.isolation;
+  protect.entry.needs = ceph.needs_of(guest.id);
   protect.entry.wanted = host.qemus.contains(guest.id) ? Wanted::running : Wanted::stopped;
   protect.entry.xml = xml_of(guest.id, host.definitions.contains(guest.id)
                                            ? host.definitions.at(guest.id)
@@ -677,7 +685,8 @@ void Domain::redefine(GuestTruth& guest) {
   if (host == nullptr || host->frozen || !host->libvirt_up) return;
   host->definitions[guest.id] = ++guest.version;
   from_libvirt(*host, us(300), port::GuestDefined{guest.id, guest.name,
-                                               xml_of(guest.id, guest.version), 1024 * 1024, 1});
+                                               xml_of(guest.id, guest.version), 1024 * 1024, 1,
+                                               ceph.needs_of(guest.id)});
 }
 
 void Domain::fence(Host& host, Host& victim, Duration patience, bool wait, bool switches_on) {
@@ -754,6 +763,7 @@ void Domain::heal() {
   loss.clear();
   miswired.clear();
   orphaned_move.on_heal();
+  ceph.on_heal();
   abandon_hold(use.change);
   for (auto& host : hosts) {
     thaw(*host);

@@ -21,6 +21,7 @@
 #include "test/sim/ailments.hpp"
 #include "test/sim/balancing.hpp"
 #include "test/sim/barriers.hpp"
+#include "test/sim/ceph.hpp"
 #include "test/sim/clockwork.hpp"
 #include "test/sim/no_harm.hpp"
 #include "test/sim/no_lease.hpp"
@@ -49,7 +50,7 @@ enum class FaultKind : std::uint8_t {
   volume_move, fence, guest_crash, shutdown,
   libvirt_hang, image_lock,
   bmcs_swapped, daemon_stalls, clock_leap, volume_rollback,
-  volume_hold, keeper_stop, volume_clone
+  volume_hold, keeper_stop, volume_clone, osd_cut
 };
 
 // Of libvirtd's work on a start.
@@ -162,6 +163,7 @@ struct Hands final : port::Volume,
                      port::Ring,
                      port::Hypervisor,
                      port::StartAborter,
+                     port::Stores,
                      port::QuorumDevice {
   Hands(Domain& d, Host& h) : domain(d), host(h) {}
   virtual ~Hands() = default;
@@ -179,6 +181,7 @@ struct Hands final : port::Volume,
   void power_on(Ticket ticket, HostId to, const Bits128& guid) override;
   void submit(const core::OutletOrder& order) override;
   void allow_power_offs(Duration) override {}  // no agent waits for another here
+  void submit(const core::StoreOrder& order, Duration within) override;
   void release(HostId address) override;
   void open_session(HostId address);
   void identify(HostId address, const Host& machine, Duration delay);
@@ -301,6 +304,8 @@ struct Host {
   std::uint64_t acks_lost{1};  // permille
   bool reads_fail{false};      // of the daemon; heartbeats go on
   bool io_errors{false};       // every request ends in an error; a write may land all the same
+  bool barred{false};          // the same by Ceph's blocklist, and none lands
+  bool io_fails() const { return io_errors || barred; }
   Time answers_held{0};        // writes land, and nothing is answered before
   std::vector<std::function<void()>> stalled;  // I/O waiting for the storage path
   // keeper
@@ -510,6 +515,9 @@ struct Options {
   bool taken_back{false};
   bool swaps_bmcs{false};      // BMC addresses reach other machines at times
   bool outlets{false};  // each host has a set of them
+  bool ceph{false};     // the volume and the guests are on it, and it may fence hosts
+  std::set<std::string> off_ceph;  // but for these guests
+  bool duels{false};    // hosts wake as they are fenced, and the monitors are slow
   OutletFault outlet_fault{OutletFault::none};
   bool anonymous_bmcs{false};  // no BMC has a GUID
   bool stalls{false};          // daemons stall again and again
@@ -768,6 +776,7 @@ struct Domain {
   Ailments ailments{*this};
   Balancing balancing{*this};
   Operations operations{*this};
+  Ceph ceph{*this};
   VolumeState use;             // as the superblocks of the present volume say
   std::uint64_t changes{0};
   std::uint64_t volumes{0};    // so many times it was moved

@@ -71,12 +71,13 @@ std::vector<std::vector<TextCell>> event_rows(const json::array& events) {
       const auto id = text_at(event, "ref");
       const auto step = text_at(field_at(event, "record"), "step");
       what += " (wardomctl timeline " + id.substr(0, kShortIdBytes) + ")";
-      const auto [known, is_new] = recoveries.try_emplace(id, rows.size(), step == "verdict");
+      const bool proves = step == "verdict" || step == "storage-fenced";
+      const auto [known, is_new] = recoveries.try_emplace(id, rows.size(), proves);
       auto& [row, has_verdict] = known->second;
       if (!is_new) {
-        if (!has_verdict && (step == "verdict" || step == "running" || step == "unplaced"))
+        if (!has_verdict && (proves || step == "running" || step == "unplaced"))
           rows[row].back().text = printable(what);
-        has_verdict = has_verdict || step == "verdict";
+        has_verdict = has_verdict || proves;
         continue;
       }
     }

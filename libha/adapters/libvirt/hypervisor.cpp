@@ -92,6 +92,7 @@ class LibvirtHypervisor::Impl : public std::enable_shared_from_this<Impl> {
   void kill(Ticket ticket, const GuestId& guest);
   Migrations& migrations() { return *migrations_; }
   DefinitionReader& reader() { return *reader_; }
+  IoErrors& io_errors() { return io_errors_; }
   const HypervisorOptions& options() const { return options_; }
   std::map<GuestId, std::vector<Finding>> findings();
   void note_mark(const GuestId& guest, bool marked);
@@ -162,6 +163,7 @@ class LibvirtHypervisor::Impl : public std::enable_shared_from_this<Impl> {
   std::vector<GuestId> sweep_;          // still to be read; the last one is asked for
   std::map<GuestId, std::uint64_t> resets_;
   std::set<GuestId> dumping_;
+  IoErrors io_errors_;
   std::set<GuestId> unmarked_;  // by order
   std::map<GuestId, std::uint64_t> kills_;
   std::set<GuestId> may_hang_;                 // a call of submit_killable() is under way
@@ -301,6 +303,10 @@ SessionEvents LibvirtHypervisor::Impl::session_events(std::uint64_t number) {
   };
   events.reset = [weak](const GuestId& guest) {
     if (const auto self = weak.lock()) self->count_resets(guest, 1);
+    if (const auto self = weak.lock()) self->io_errors_.forget(guest);
+  };
+  events.io_error = [weak](const GuestId& guest, const std::string& disk) {
+    if (const auto self = weak.lock()) self->io_errors_.add(guest, disk);
   };
   events.file_touched = [weak](const std::string& name) {
     if (const auto self = weak.lock()) self->on_file(name);
@@ -360,6 +366,7 @@ void LibvirtHypervisor::Impl::on_lifecycle(std::uint64_t number, Early event) {
 
 void LibvirtHypervisor::Impl::emit(GuestState& state) {
   note_process(state);
+  if (is_off(state.state)) io_errors_.forget(state.guest);
   GuestState told = state;
   {
     const std::lock_guard lock(mutex_);
@@ -776,6 +783,9 @@ void LibvirtHypervisor::save_screenshot(GuestId guest, std::string stem,
 }
 std::map<GuestId, std::vector<Finding>> LibvirtHypervisor::findings() const {
   return impl_->findings();
+}
+std::map<GuestId, IoErrors::Seen> LibvirtHypervisor::io_errors() const {
+  return impl_->io_errors().recent();
 }
 std::set<GuestId> LibvirtHypervisor::take_unmarked() { return impl_->reader().take_unmarked(); }
 void LibvirtHypervisor::restore_mark(GuestId guest, Generation generation) {

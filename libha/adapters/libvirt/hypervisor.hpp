@@ -36,6 +36,7 @@
 #include <string>
 #include <vector>
 
+#include "libha/adapters/libvirt/io_errors.hpp"
 #include "libha/adapters/libvirt/life_reading.hpp"
 #include "libha/adapters/libvirt/migrations.hpp"
 #include "libha/adapters/libvirt/running_disks.hpp"
@@ -100,6 +101,7 @@ class LibvirtHypervisor final : public port::Hypervisor {
   // Where a guest differs from what is reported of it, or dumps core; of protected guests and
   // others.
   std::map<GuestId, std::vector<Finding>> findings() const;
+  std::map<GuestId, IoErrors::Seen> io_errors() const;
   // Guests that were seen without their mark since the last call. An older XML or a snapshot takes
   // it away.
   std::set<GuestId> take_unmarked();

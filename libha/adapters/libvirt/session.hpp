@@ -25,6 +25,8 @@ struct SessionEvents {
   std::function<void(const GuestId&, const std::string& name, int event, int detail)> lifecycle;
   std::function<void(const GuestId&)> definition_touched;
   std::function<void(const GuestId&)> reset;
+  // QEMU has passed an error of that disk on to the guest.
+  std::function<void(const GuestId&, const std::string& disk)> io_error;
   std::function<void(const std::string& name)> file_touched;
   std::function<void(std::string reason)> closed;
 };

@@ -49,6 +49,9 @@ CheckResult judge_watchdog(const Config::Watchdog& wanted, const WatchdogFacts& 
 // volume.cpp
 CheckResult judge_volume(const Setup& setup, const VolumeFacts& facts);
 
+// ceph.cpp
+CheckResult judge_ceph(const Setup& setup, const CephFacts& facts);
+
 // libvirt.cpp
 CheckResult judge_libvirt(const needs::LibvirtState& state,
                           const core::MigrationPolicy& migration = {});

@@ -50,6 +50,10 @@ class Examination {
       return judge_names(setup, probe_ring(timeout, false), probe_corosync_conf());
     });
     check_here("volume", [&] { return read_state_volume(); });
+    check_with_setup("ceph", [&](const Setup& setup) {
+      if (setup.config.ceph && is_denied(setup.config.ceph->key_file)) return needs_root();
+      return judge_ceph(setup, probe_ceph(setup, timeout));
+    });
     check_with_setup("watchdog", [&](const Setup& setup) {
       const auto& wanted = setup.config.watchdog;
       if (wanted.device && !wanted.lab && is_denied(watchdog::kDefaultMeasurement))

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "libha/adapters/ceph/mapped_image.hpp"
 #include "libha/adapters/cluster/corosync_conf/node_list.hpp"
 #include "libha/adapters/volume/watchdog/holder.hpp"
 #include "libha/adapters/volume/watchdog/measurement.hpp"
@@ -40,6 +41,11 @@ struct ConfigFacts {
   const HostConfig* self{nullptr};  // in `checked`; nullptr also where that has problems
   bool root{true};                  // who asks
   bool denied{false};               // it is unreadable because that is not root
+};
+
+struct CephFacts {
+  std::optional<ceph::MappedImage> mapped;  // as the state volume
+  std::string obstacle;                     // to what [ceph] is there for
 };
 
 // What the local wardomd tells.

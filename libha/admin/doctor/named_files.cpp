@@ -35,6 +35,8 @@ NamedFiles look_at_named_files(const Config& config) {
   for (const auto& sink : config.reports)
     for (const auto& file : {sink.secret_file.value_or(""), sink.password_file})
       if (!file.empty() && !skips(file)) check("report." + sink.name, load_secret(file));
+  if (config.ceph && !skips(config.ceph->key_file))
+    check("ceph.key_file", load_ceph_key(config.ceph->key_file));
   return {std::move(problems), std::move(skipped)};
 }
 

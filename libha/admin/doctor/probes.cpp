@@ -13,6 +13,7 @@
 #include <cstring>
 #include <future>
 
+#include "libha/adapters/ceph/own_access.hpp"
 #include "libha/adapters/cluster/corosync_conf/device_file.hpp"
 #include "libha/adapters/volume/watchdog/suspend.hpp"
 #include "libha/admin/doctor/checks.hpp"
@@ -178,6 +179,18 @@ WatchdogFacts probe_watchdog(const Config::Watchdog& wanted) {
     facts.measurement_error = measured.error().message;
   facts.may_sleep = !watchdog::suspend_is_excluded();
   facts.holder = watchdog::find_holder(wanted.device->string());
+  return facts;
+}
+
+CephFacts probe_ceph(const Setup& setup, Timeout timeout) {
+  const auto& config = setup.config;
+  CephFacts facts{ceph::mapped_image(config.volume.path), ""};
+  if (config.ceph)
+    facts.obstacle =
+        ceph::examine_access({*config.ceph, setup.self, config.volume.path,
+                              config.volume.uuid.value_or(Bits128{}), config.ceph->fence},
+                             timeout)
+            .access.obstacle;
   return facts;
 }
 

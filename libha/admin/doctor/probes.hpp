@@ -28,6 +28,7 @@ std::vector<BmcProbe> probe_bmcs(const Setup& setup, const std::string& config_f
 // Never opens the device.
 WatchdogFacts probe_watchdog(const Config::Watchdog& wanted);
 HookFacts probe_hook();
+CephFacts probe_ceph(const Setup& setup, Timeout timeout);
 std::vector<SharedPath> probe_paths(const Config& config, Timeout timeout);
 proc::Ran probe_cib(Timeout timeout);
 

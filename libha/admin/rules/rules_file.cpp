@@ -34,7 +34,7 @@ void read_rules(Section& section, boost::json::object& rules) {
     if (section.strings(key, [&](const auto&, const auto& name) { names.emplace_back(name); }))
       rules[key] = std::move(names);
   }
-  for (const char* key : {"pinned", "soft"})
+  for (const char* key : {"pinned", "soft", "storage_fence"})
     if (const auto set = section.flag(key)) rules[key] = *set;
 }
 

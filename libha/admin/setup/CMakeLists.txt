@@ -2,6 +2,6 @@
 file(GLOB_RECURSE sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cpp)
 wardom_layer(setup
   SOURCES ${sources}
-  DEPENDS config corosync_conf disk doctor guestdisks input json power remote resource_migration
+  DEPENDS ceph config corosync_conf disk doctor guestdisks input json power remote resource_migration
           text tls wire)
 target_compile_definitions(wardom_setup PRIVATE WARDOM_VERSION="${PROJECT_VERSION}")

@@ -82,6 +82,13 @@ std::vector<Setting> common_settings(const Cluster& cluster, const Choices& choi
     add("bmc", "password_file", kBmcPasswordFile, "mode 0600, root's");
     if (!choices.bmc_ca.empty()) add("bmc", "ca_file", kBmcCaFile, "verifies the BMCs");
   }
+  if (!choices.ceph_user.empty()) {
+    add("ceph", "volume", choices.ceph_image(), "is mapped at each boot");
+    add("ceph", "user", choices.ceph_user, "");
+    add("ceph", "key_file", kCephKeyFile, "mode 0600, root's");
+    all.push_back({"ceph", "fence", choices.storage_fence == "yes" ? "true" : "false",
+                   "Ceph may bar a silent host"});
+  }
   add("health", "mode", choices.health, "advise | act | off");
   if (choices.migration_uri != kNone)
     add("migration", "uri", choices.migration_uri, "how hosts reach each other's libvirt");

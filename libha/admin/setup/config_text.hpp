@@ -13,6 +13,7 @@ namespace wardom::setup {
 inline constexpr const char* kNone = "none";
 inline constexpr const char* kBmcPasswordFile = "/etc/wardom/bmc-password";
 inline constexpr const char* kBmcCaFile = "/etc/wardom/bmc-ca.pem";
+inline constexpr const char* kCephKeyFile = "/etc/wardom/ceph-key";
 
 // One line of the file.
 struct Setting {
@@ -41,8 +42,16 @@ struct Choices {
   unsigned storage_link{1};
   std::string health{"advise"};
   std::string migration_uri{kNone};
+  std::string ceph_user{};  // empty: the volume is no RBD image
+  std::string ceph_key{};
+  std::string storage_fence{"no"};
   std::vector<Setting> settings{};
 
+  // POOL/IMAGE, by udev's name of the volume; empty: it is no RBD image.
+  [[nodiscard]] std::string ceph_image() const {
+    const std::string folder = "/dev/rbd/";
+    return volume.starts_with(folder) ? volume.substr(folder.size()) : "";
+  }
   [[nodiscard]] bool has_bmc(const std::string& host) const {
     return bmcs.contains(host) && bmcs.at(host) != kNone;
   }

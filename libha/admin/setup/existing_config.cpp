@@ -113,6 +113,8 @@ Outcome<void> check_flags_agree(const Options& options, const std::vector<Settin
   compare("--profile", options.profile, to_text(config.timing.profile));
   compare("--watchdog", options.watchdog, config.watchdog.device.value_or(kNone));
   compare("--health", options.health, config.health.given ? to_text(config.health.mode) : "off");
+  compare("--storage-fence", options.storage_fence,
+          config.ceph && config.ceph->fence ? "yes" : "no");
   compare("--migration-uri", options.migration_uri,
           config.migration ? config.migration->uri : kNone);
   for (const auto& member : cluster.members) {

@@ -45,6 +45,14 @@ constexpr auto kExplanations = std::to_array<std::pair<std::string_view, std::st
     {"--migration-uri",
      "How libvirt on one host reaches libvirt on another, such as qemu+ssh://{name}/system. With "
      "none, guests are still recovered, but do not migrate live."},
+    {"--ceph-key-file",
+     "The keyring of the Ceph user with which Wardom maps the state volume at each boot, as `ceph "
+     "auth get client.wardom` prints it. Its key is stored on every host, for root alone."},
+    {"--storage-fence",
+     "yes: a silent host is put on Ceph's blocklist, and its guests restart within seconds even "
+     "if no BMC answers. The price: a host that only hangs may wake and run old copies, with the "
+     "same MAC and IP addresses, until they are ended. They cannot write to Ceph, but can to "
+     "storage that they mount themselves. The host then needs a reboot."},
     {"--pacemaker",
      "yes: Pacemaker starts and places the guests, and Wardom fences for it. no: Wardom manages "
      "the guests by itself, and needs only corosync."},

@@ -6,6 +6,7 @@
 #include <iterator>
 
 #include "libha/admin/setup/bmc_interview.hpp"
+#include "libha/admin/setup/ceph_interview.hpp"
 #include "libha/admin/setup/config_text.hpp"
 #include "libha/admin/setup/existing_config.hpp"
 #include "libha/admin/setup/volume_copy.hpp"
@@ -122,6 +123,7 @@ class Interview {
     pacemaker_ = uses_pacemaker() ? "yes" : "no";
 
     if (auto asked = ask_volume(); !asked) return asked;
+    if (auto asked = ask_for_ceph(options_, dialogue_, choices_); !asked) return asked;
     if (auto asked = ask_the_rest(false); !asked) return asked;
     const auto doubts = ask_for_bmcs(options_, cluster_, hosts_, dialogue_, choices_);
     if (!doubts) return doubts.as_failure();
@@ -143,6 +145,7 @@ class Interview {
     if (!choices_.bmc_password.empty())
       goal_.given_files[kBmcPasswordFile] = choices_.bmc_password + "\n";
     if (!choices_.bmc_ca.empty()) goal_.given_files[kBmcCaFile] = choices_.bmc_ca;
+    if (!choices_.ceph_key.empty()) goal_.given_files[kCephKeyFile] = choices_.ceph_key + "\n";
     return success();
   }
 

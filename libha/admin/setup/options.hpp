@@ -26,6 +26,8 @@ struct Options {
   Given health{};
   Given migration_uri{};
   Given pacemaker{};
+  Given ceph_key_file{};
+  Given storage_fence{};
   std::vector<std::string> settings{};  // "TABLE.KEY=VALUE"
   bool overwrite{false};
   bool dry_run{false};

@@ -56,6 +56,8 @@ const char* to_text(Event event) {
       return "health-action";
     case Event::host_rebooted:
       return "host-rebooted";
+    case Event::host_storage_fenced:
+      return "host-storage-fenced";
     case Event::test:
       return "test";
   }

@@ -64,6 +64,12 @@ const char* to_text(Step step) {
       return "planned";
     case Step::hung:
       return "hung";
+    case Step::storage_fence:
+      return "storage-fence";
+    case Step::storage_fenced:
+      return "storage-fenced";
+    case Step::unfenced:
+      return "unfenced";
     case Step::guard_stopped:
       return "guard-stopped";
   }

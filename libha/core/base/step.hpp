@@ -50,6 +50,10 @@ enum class Step : std::uint8_t {
 
   planned,  // the boot that the next verdict names has ended as planned
   hung,     // the guest that fails next has stopped answering
+
+  storage_fence,   // the storage is asked to bar a silent host
+  storage_fenced,  // it does: guests that write only there may start elsewhere
+  unfenced,        // it does no more
 };
 
 // "last-sign": the spelling in logs, ring messages, the archive and JSON. Empty for `none`.

@@ -76,15 +76,21 @@ Assignments::Retired Assignments::retire(Turn& turn) {
       for (const auto& claim : found->second.claims)
         if (claim.host == assignment.target && claim.entry->generation >= assignment.generation)
           entry = claim.entry;
+    const bool fenced =
+        entry != nullptr
+            ? board_.fence_over({assignment.target, entry}) != nullptr
+            : board_.decided_fence(assignment.target, assignment.target_incarnation) != nullptr;
     const bool dead =
-        board_.verdict_on(assignment.target, assignment.target_incarnation) != nullptr;
+        fenced || board_.verdict_on(assignment.target, assignment.target_incarnation) != nullptr;
     const bool answered = entry != nullptr && (entry->phase == GuestPhase::holding ||
                                                entry->phase == GuestPhase::refused ||
                                                entry->phase == GuestPhase::yielded);
     if (entry != nullptr) unanswered_since_.erase(assignment.guest);
     // The source of the migration is dead: the guest is recovered instead.
-    const auto* ended = board_.verdict_on(assignment.from, assignment.from_incarnation);
-    const bool orphaned = assignment.cause == Cause::migrate && ended != nullptr;
+    const bool orphaned =
+        assignment.cause == Cause::migrate &&
+        (board_.verdict_on(assignment.from, assignment.from_incarnation) != nullptr ||
+         board_.decided_fence(assignment.from, assignment.from_incarnation) != nullptr);
     const bool silent =
         !dead && entry == nullptr && (orphaned || unanswered(assignment, turn.now.at));
     const bool handed_back =

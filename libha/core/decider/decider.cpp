@@ -13,7 +13,9 @@ Decider::Decider(const Evidence& evidence, Board& board, Placing placing, Levels
       capacity_(evidence, board, cell_, liveness_, std::move(placing)),
       upgrade_(evidence, board, cell_, supported_levels),
       fencing_(evidence, board, stay_up),
-      investigator_(evidence, board, cell_, liveness_, fencing_, capacity_.settings().labels),
+      storage_(evidence, board, cell_, liveness_),
+      investigator_(evidence, board, cell_, liveness_, fencing_, storage_,
+                    capacity_.settings().labels),
       assignments_(evidence, board, cell_, liveness_),
       delays_(evidence, board, liveness_),
       requests_(evidence, board, cell_, liveness_, capacity_, assignments_, delays_,
@@ -30,6 +32,7 @@ void Decider::on_ready(const VolumeReady& ready, DomainId domain) {
   liveness_.on_ready(ready);
   upgrade_.on_ready();
   fencing_.on_ready(ready);
+  storage_.on_ready(ready);
   delays_.on_ready(ready);
   guard_.on_ready(ready);
 }
@@ -73,6 +76,7 @@ void Decider::tick(const LockView& lock, bool volume_ok, bool hypervisor_ok, Tur
     guard_.wait_to_resume(turn.now.at);
     if (volume_ok) upgrade_.rewrite_old_decision(domain_, lock.version, turn);
     investigator_.investigate_owner(lock, authority, turn);
+    if (volume_ok) storage_.tick_as_candidate(lock, authority.armed, turn);
     return;
   }
 
@@ -86,6 +90,7 @@ void Decider::tick(const LockView& lock, bool volume_ok, bool hypervisor_ok, Tur
     record_groups(lock, turn);
     if (upgrade_.can_rise()) upgrade_.raise(knows_all(lock.version), turn);
     open_recoveries(investigator_.pronounce_ended_boots(armed(), turn));
+    storage_.tick(armed(), turn);
     // Before the steps that keep the cell busy during a recovery.
     commands_.answer_pending(turn);
     // Nothing is assigned until it is known which guests the guardian domain has taken over.
@@ -140,7 +145,12 @@ void Decider::watch_other_domains(Turn& turn) {
 }
 
 void Decider::open_recoveries(const std::vector<Investigator::Death>& deaths) {
-  for (const auto& death : deaths) scheduler_.open_recovery(death.recovery, death.host);
+  for (const auto& death : deaths) {
+    // That one has been open for as long as any of its guests waited.
+    const auto* fence = board_.fence_on(death.host);
+    if (fence == nullptr || fence->recovery != death.recovery || fence->stage != FenceStage::fenced)
+      scheduler_.open_recovery(death.recovery, death.host);
+  }
 }
 
 void Decider::record_groups(const LockView& lock, Turn& turn) {
@@ -197,6 +207,7 @@ void Decider::start_deciding(LockVersion version, Turn& turn) {
   cell_.saw(board_.decision(evidence_.self()).sequence);
   state_ = Deciding{turn.now.at};
   assignments_.on_takeover();
+  storage_.restart();
   scheduler_.on_takeover();
   commands_.on_takeover(turn.now.at);
   health_.on_takeover();
@@ -233,6 +244,7 @@ Decision Decider::inherited_decision(LockVersion version, const Lead& last) cons
     if (mine.looks_back) mine.guardian = before.guardian;
   }
   for (const auto& [host, verdict] : board_.verdicts()) mine.verdicts.push_back(verdict);
+  for (const auto& [host, fence] : board_.fences()) mine.fences.push_back(fence);
   for (const auto& verdict : cell_.wanted().verdicts)  // issued, but perhaps not yet readable
     if (board_.verdict_on(verdict.host, verdict.incarnation) == nullptr) {
       std::erase_if(mine.verdicts, [&](const Verdict& v) { return v.host == verdict.host; });
@@ -245,6 +257,7 @@ void Decider::stop_deciding(Turn& turn) {
   if (std::holds_alternative<Idle>(state_)) return;
   state_ = Idle{};
   investigator_.drop_inquiries();
+  storage_.restart();
   requests_.clear();
   commands_.drop_pending();
   scheduler_.cancel_round();
@@ -289,6 +302,7 @@ std::vector<Problem> Decider::problems(Instant now) const {
     list.push_back({"takeover-waits"_problem, about(domain), {{"why", Phrase{what}}}});
   for (auto& problem : investigator_.problems(delays_.late_writes(), now))
     list.push_back(std::move(problem));
+  storage_.add_problems(list);
   return list;
 }
 

@@ -42,6 +42,7 @@ class Decider {
   void on_power_off(const PowerOffTaken& taken, Turn& turn) {
     investigator_.on_power_off(taken, turn);
   }
+  void on_store(const StoreAnswer& answer, Turn& turn) { storage_.on_answer(answer, turn); }
   void on_please(const PleaseAssign& request, Turn& turn);
   void on_demand(const HostDemand& demand, Instant now) { capacity_.on_demand(demand, now); }
   // The command has been validated. Fence requests are kept even while another host decides.
@@ -80,6 +81,7 @@ class Decider {
     return investigator_.boots_that_hold_guests();
   }
 
+  const StorageFencer& storage() const { return storage_; }
   BalanceRounds& balance() { return balance_; }
   const Capacity& capacity() const { return capacity_; }
   std::vector<Foreseen> foresee(const std::vector<HostId>& lost, Instant now) const {
@@ -120,6 +122,7 @@ class Decider {
   Capacity capacity_;
   FormatUpgrade upgrade_;
   Fencing fencing_;
+  StorageFencer storage_;
   Investigator investigator_;
   Assignments assignments_;
   StartDelays delays_;

@@ -45,6 +45,8 @@ struct Inquiry {
   Instant outlets_from;                             // none is switched before
   std::string outlets_held;
   bool outlets_barred{false};  // in this tick; a power-off that is under way is withdrawn
+
+  std::string storage_held;  // why its storage is not fenced; for people
 };
 
 }  // namespace wardom::core

@@ -6,6 +6,8 @@
 #include "libha/core/base/check.hpp"
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/decider/outlet_choice.hpp"
+#include "libha/core/detect/fenceable.hpp"
+#include "libha/core/detect/hang.hpp"
 #include "libha/core/detect/verdict_text.hpp"
 #include "libha/core/model/guest_life.hpp"
 #include "libha/core/model/no_lease.hpp"
@@ -157,6 +159,7 @@ std::optional<Investigator::Death> Investigator::inquire(HostId host, const Oper
   // A proof that only waits for the lock or a write needs no further device. A fencing may.
   if (!proof.stands() || (fence != nullptr && proof.proof != Proof::power_off))
     consider_outlets(host, inquiry, fence, authority, turn);
+  if (!proof.stands()) consider_storage_fence(host, inquiry, authority, turn);
   return std::nullopt;
 }
 
@@ -170,6 +173,10 @@ void Investigator::open_inquiry(HostId host, Inquiry& inquiry, const OperatorAsk
   inquiry.next_ask = turn.now.at;
   if (liveness_.declared_dead(host, evidence_.of(host).incarnation()))
     return;  // no recovery of its own
+  if (const auto* barred = storage_.find(host, evidence_.of(host).incarnation())) {
+    inquiry.recovery = barred->recovery;
+    return;
+  }
   inquiry.recovery = RecoveryId{turn.random.bits()};
   if (life)
     turn.note({Severity::info, "judge", host, GuestId{}, inquiry.recovery, Step::last_sign,
@@ -257,6 +264,32 @@ void Investigator::consider_outlets(HostId host, Inquiry& inquiry, const Operato
                  ", no proof by a BMC: switching " + outlets + " off"});
 }
 
+// A power-off comes first: it is a proof for all guests, and leaves no copy running.
+void Investigator::consider_storage_fence(HostId host, Inquiry& inquiry, const Authority& authority,
+                                          Turn& turn) {
+  const Instant now = turn.now.at;
+  const bool is_owner = host == authority.awaited_owner;
+  if (!offers_fence(board_, host) || now < inquiry.outlets_from ||
+      (!authority.deciding && !is_owner) ||
+      storage_.find(host, evidence_.of(host).incarnation()) != nullptr ||
+      !why_not_due(evidence_, host, now).empty())
+    return;
+  const auto is_recent = [&](const auto& tries) {
+    return now - tries.second.first < kPowerOffPause;
+  };
+  if ((inquiry.off_tries == 1 && now - inquiry.off_asked_at < kPowerOffPause) ||
+      std::ranges::any_of(inquiry.outlet_tries, is_recent))
+    return;
+  auto held = policy_.hang_objection(host, inquiry, authority, now);
+  if (held.empty()) held = storage_.objection(host, inquiry.since, is_owner);
+  if (std::exchange(inquiry.storage_held, held) != held && !held.empty())
+    turn.note({Severity::notice, "decider", host, GuestId{}, inquiry.recovery, Step::held,
+               "no storage fence yet: " + held});
+  if (!held.empty()) return;
+  policy_.count_power_off(host, now);
+  storage_.begin(host, inquiry.recovery, authority.deciding, turn);
+}
+
 // The host has booted again, and its earlier boot had no guest to lose. It had said that it leaves,
 // or was in maintenance.
 bool Investigator::ended_as_planned(HostId host, const Incarnation& boot, Proof proof) const {
@@ -282,6 +315,7 @@ Investigator::Death Investigator::pronounce(HostId host, const Incarnation& inca
   verdict.proof = proof.proof;
   verdict.version = cell_.wanted().version;
   verdict.recovery = inquiry != nullptr ? inquiry->recovery : RecoveryId{turn.random.bits()};
+  if (const auto* barred = storage_.find(host, incarnation)) verdict.recovery = barred->recovery;
   verdict.first_sign = inquiry != nullptr ? inquiry->first_sign : turn.now.wall;
   verdict.judged = turn.now.wall;
   verdict.detail = proof.detail;
@@ -324,6 +358,8 @@ std::vector<Investigator::Death> Investigator::pronounce_ended_boots(bool armed,
     const auto& member = evidence_.of(host);
     if (member.disk.rebooted) consider(host, *member.disk.rebooted);
     if (member.released) consider(host, *member.released);
+    if (member.successor && !liveness_.declared_dead(host, member.successor->of))
+      boots.emplace(host, member.successor->of);
     // An idle host whose keeper is stopped is still heard, so there is no inquiry about it.
     const auto& disk = member.disk;
     if (disk.slot && says(*disk.slot, NoLease::idle) && !inquiries_.contains(host) &&
@@ -408,6 +444,7 @@ std::vector<Problem> Investigator::problems(Duration late_writes, Instant now) c
                      {"never_heard", Flag{fence == nullptr && !life}},
                      {"held", Phrase{inquiry.held}},
                      {"outlets_held", Phrase{same_hold ? "" : inquiry.outlets_held}},
+                     {"storage_held", Phrase{inquiry.storage_held}},
                      {"proof", proof.stands() ? to_text(proof.proof) : ""},
                      {"missing", Phrase{proof.stands() ? "" : proof.missing()}},
                      {"late_writes", proof.lease_expires ? wardom::to_text(late_writes) : ""},

@@ -11,6 +11,7 @@
 #include "libha/core/decider/fencing.hpp"
 #include "libha/core/decider/power_off_policy.hpp"
 #include "libha/core/decider/power_restorer.hpp"
+#include "libha/core/decider/storage_fencer.hpp"
 #include "libha/core/detect/proofs.hpp"
 #include "libha/core/lock/lock.hpp"
 #include "libha/core/model/problem.hpp"
@@ -27,12 +28,14 @@ class Investigator {
   using Boots = std::set<std::pair<HostId, Incarnation>>;
 
   Investigator(const Evidence& evidence, Board& board, OwnCell<Decision>& cell,
-               const Liveness& liveness, const Fencing& fencing, PowerOffPolicy::HostLabels labels)
+               const Liveness& liveness, const Fencing& fencing, StorageFencer& storage,
+               PowerOffPolicy::HostLabels labels)
       : evidence_(evidence),
         board_(board),
         cell_(cell),
         liveness_(liveness),
         fencing_(fencing),
+        storage_(storage),
         policy_(evidence, board, cell, liveness, std::move(labels)),
         restorer_(evidence, board) {}
 
@@ -78,6 +81,8 @@ class Investigator {
                           const Authority& authority, Turn& turn);
   void consider_outlets(HostId host, Inquiry& inquiry, const OperatorAsk* fence,
                         const Authority& authority, Turn& turn);
+  void consider_storage_fence(HostId host, Inquiry& inquiry, const Authority& authority,
+                              Turn& turn);
   Death pronounce(HostId host, const Incarnation& incarnation, const ProofAbout& proof,
                   const Inquiry* inquiry, Turn& turn);
   bool ended_as_planned(HostId host, const Incarnation& boot, Proof proof) const;
@@ -88,6 +93,7 @@ class Investigator {
   OwnCell<Decision>& cell_;
   const Liveness& liveness_;
   const Fencing& fencing_;
+  StorageFencer& storage_;
   PowerOffPolicy policy_;
   PowerRestorer restorer_;
   std::map<HostId, Inquiry> inquiries_;

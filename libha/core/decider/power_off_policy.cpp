@@ -13,10 +13,7 @@ namespace wardom::core {
 std::string PowerOffPolicy::objection(HostId host, const Inquiry& inquiry, bool requested,
                                       const Authority& authority, Instant now,
                                       bool at_outlets) const {
-  if (!authority.armed) return "the domain is disarmed";
-  if (!board_.words_read_since(inquiry.since)) return "reading what others have decided";
-  if (const auto unknown = board_.unknown_word(); !unknown.empty())
-    return "a cell of the state volume cannot be relied upon: " + unknown;
+  if (auto why = own_objection(inquiry, authority); !why.empty()) return why;
   if (auto why = wrong_bmc_objection(host, requested); !at_outlets && !why.empty()) return why;
   if (at_outlets && !requested)
     for (HostId other : evidence_.members())
@@ -34,6 +31,21 @@ std::string PowerOffPolicy::objection(HostId host, const Inquiry& inquiry, bool 
   // Last, so that people learn at once of an objection that will outlast the wait.
   if (auto why = why_not_due(evidence_, host, now); !why.empty()) return why;
   return why_no_consent(evidence_, host, now);
+}
+
+std::string PowerOffPolicy::hang_objection(HostId host, const Inquiry& inquiry,
+                                           const Authority& authority, Instant now) const {
+  if (auto why = own_objection(inquiry, authority); !why.empty()) return why;
+  if (auto why = silence_objection(host, inquiry, authority, now); !why.empty()) return why;
+  return why_no_consent(evidence_, host, now);
+}
+
+std::string PowerOffPolicy::own_objection(const Inquiry& inquiry,
+                                          const Authority& authority) const {
+  if (!authority.armed) return "the domain is disarmed";
+  if (!board_.words_read_since(inquiry.since)) return "reading what others have decided";
+  const auto unknown = board_.unknown_word();
+  return unknown.empty() ? unknown : "a cell of the state volume cannot be relied upon: " + unknown;
 }
 
 // Why a power-off might hit another machine; empty: nothing suggests that.

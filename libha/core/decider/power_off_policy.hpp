@@ -48,12 +48,16 @@ class PowerOffPolicy {
   std::string objection(HostId host, const Inquiry& inquiry, bool requested,
                         const Authority& authority, Instant now, bool at_outlets = false) const;
   std::string wrong_bmc_objection(HostId host, bool requested) const;
+  // Those objections that concern no power device, once why_not_due() has none.
+  std::string hang_objection(HostId host, const Inquiry& inquiry, const Authority& authority,
+                             Instant now) const;
   // Counts a power-off that nobody requested against kPowerOffsAtMost.
   void count_power_off(HostId host, Instant now) { powered_off_[host] = now; }
   // The lock or a guest waits for this host's death.
   bool death_awaited(HostId host, const Authority& authority) const;
 
  private:
+  std::string own_objection(const Inquiry& inquiry, const Authority& authority) const;
   std::string silence_objection(HostId host, const Inquiry& inquiry, const Authority& authority,
                                 Instant now) const;
   std::string storm_objection(HostId host, const Inquiry& inquiry, Instant now) const;

@@ -10,9 +10,12 @@
 namespace wardom::core {
 namespace {
 
-// Why a guest with this newest entry needs a host.
-Cause cause_of(const GuestEntry& entry) {
-  if (is_active(entry.phase)) return Cause::verdict;
+// Why a guest with this newest claim needs a host.
+Cause cause_of(const Board& board, const Claim& claim) {
+  const auto& entry = *claim.entry;
+  const bool only_fenced =
+      board.fence_over(claim) != nullptr && board.verdict_on(claim.host, entry.holder) == nullptr;
+  if (is_active(entry.phase)) return only_fenced ? Cause::fenced : Cause::verdict;
   return entry.phase == GuestPhase::yielded ? Cause::yielded : Cause::retry;
 }
 
@@ -160,6 +163,13 @@ std::vector<Seeker> Scheduler::placement_requests(const std::vector<Candidate>& 
       if (!liveness_.owned(facts)) delays_.writes_may_land(facts, turn.now.at);
       if (const auto* source = dead_migration_source(facts))
         unfinished_.insert(recovery_of(*source));
+      // On a fenced host, it waits for the verdict.
+      const auto* held = kept_running_by_wardom(facts) ? facts.newest() : nullptr;
+      if (held != nullptr && !liveness_.ended(*held))
+        if (const auto* fence = board_.decided_fence(held->host, held->entry->holder)) {
+          open_recoveries_.try_emplace(fence->recovery, held->host);
+          unfinished_.insert(fence->recovery);
+        }
       continue;
     }
     if (awaits_person(facts)) continue;
@@ -270,7 +280,7 @@ void Scheduler::assign(const std::vector<Seeker>& requests, const std::vector<Ca
     if (held_back(*old.entry, chosen.target, recovery, turn)) continue;
     const bool lost_on_arrival = recovery.is_zero() && is_handed_over(*old.entry);
     if (lost_on_arrival) recovery = RecoveryId{turn.random.bits()};
-    auto assignment = assignments_.draft(chosen.guest, &facts, cause_of(*old.entry));
+    auto assignment = assignments_.draft(chosen.guest, &facts, cause_of(board_, old));
     assignments_.set_target(assignment, chosen.target);
     const auto& record = *facts.record();
     assignment.from = record.host;
@@ -361,8 +371,9 @@ RecoveryId Scheduler::recovery_of(const Claim& claim) const {
     for (const auto& other : board_.guests().at(claim.entry->guest).claims)
       if (other.host == way.other && other.entry->generation == way.generation) last = &other;
   }
-  const auto* verdict =
-      is_active(last->entry->phase) ? board_.verdict_on(last->host, last->entry->holder) : nullptr;
+  if (!is_active(last->entry->phase)) return claim.entry->recovery;
+  if (const auto* fence = board_.fence_over(*last)) return fence->recovery;
+  const auto* verdict = board_.verdict_on(last->host, last->entry->holder);
   return verdict != nullptr ? verdict->recovery : claim.entry->recovery;
 }
 

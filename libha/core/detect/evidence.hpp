@@ -172,6 +172,12 @@ struct MemberEvidence {
   // The newest incarnation that its own host has called released, by beat or slot. Nothing voids
   // it.
   std::optional<Incarnation> released;
+  // Another boot has answered a word about the storage fence of this one (fence_exchange.hpp).
+  struct Successor {
+    Incarnation of;
+    bool same_machine{false};
+  };
+  std::optional<Successor> successor;
   // The boot whose last beat said that it leaves.
   std::optional<Incarnation> left;
   // As its newest beat has said, where that cannot be read or names no boot; nothing else counts.
@@ -296,6 +302,7 @@ class Evidence {
   // What counts of BMCs that have lied in the present boot of their hosts, by host id.
   std::vector<LyingBmc> lying_bmcs() const;
   void on_operator(HostId host, const Incarnation& incarnation, std::string by);
+  void on_successor(HostId host, const MemberEvidence::Successor& one) { at(host).successor = one; }
   void on_ring_members(const std::vector<HostId>& daemons);
   void on_quorum(bool quorate, const std::vector<HostId>& nodes);
   void on_ring_lost();

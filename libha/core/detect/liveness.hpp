@@ -35,7 +35,7 @@ class Liveness {
   // As far as is known here, the host still runs this boot and this daemon.
   bool is_current(HostId host, const Incarnation& incarnation, DaemonEpoch epoch) const;
 
-  // The claim has no effect any more, whatever its host does. Only stored verdicts count.
+  // The claim has no effect any more, whatever its host does. Only what is stored counts.
   bool ended(const Claim& claim) const;
   // The claim ended because its daemon exited before it started the guest.
   bool handed_back(const Claim& claim) const { return handed_back_.over(board_, claim); }

@@ -159,6 +159,12 @@ std::optional<ProofAbout> without_waiting(const MemberEvidence& member,
                    ", booted after the last sign of " + to_text(*disk.rebooted);
     return about;
   }
+  if (const auto& next = member.successor;
+      next && next->same_machine && incarnation.number <= next->of.number) {
+    about.proof = Proof::rebooted;
+    about.detail = "the same machine answers from another boot than that of " + to_text(next->of);
+    return about;
+  }
   if (incarnation.number <= member.incarnation().number && power.complete) {
     about.proof = Proof::power_off;
     about.detail = power_detail(member, power);

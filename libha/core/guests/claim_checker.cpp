@@ -4,6 +4,7 @@
 
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/guests/board_queries.hpp"
+#include "libha/core/model/needs.hpp"
 
 namespace wardom::core {
 namespace {
@@ -38,6 +39,15 @@ std::string ClaimChecker::objection(const Assignment& assignment) const {
              std::to_string(claim.entry->generation.value) + " that nothing has ended";
   }
   return {};
+}
+
+std::string ClaimChecker::fence_objection(const Assignment& assignment) const {
+  if (assignment.cause != Cause::fenced) return {};
+  const auto* own = table_.find(assignment.guest);
+  const auto* fence = board_.fence_on(assignment.from);
+  if (own != nullptr && fence != nullptr && need::is_within(own->needs, *fence)) return {};
+  return "its newest definition may write to storage from which " + host_text(assignment.from) +
+         " is not barred";
 }
 
 MigrationOffer ClaimChecker::offer(const GuestFacts& facts, HostId source, Generation held_by,

@@ -33,6 +33,8 @@ class ClaimChecker {
 
   // Why the claim must not become a start; empty: nothing speaks against it.
   std::string objection(const Assignment& assignment) const;
+  // The same for the definition that is about to start, where only a storage fence allows that.
+  std::string fence_objection(const Assignment& assignment) const;
   // The offer of `source`, which has the guest by generation `held_by`, for this host's claim of
   // generation `claimed_by`.
   MigrationOffer offer(const GuestFacts& facts, HostId source, Generation held_by,

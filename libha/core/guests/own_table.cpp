@@ -1,8 +1,10 @@
 #include "libha/core/guests/own_table.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "libha/core/base/host_text.hpp"
+#include "libha/core/base/third_level.hpp"
 #include "libha/core/model/host_note.hpp"
 #include "libha/core/model/needs.hpp"
 
@@ -11,6 +13,22 @@ namespace {
 
 // Longer than a change of spanning tree, or a restart of a bridge.
 constexpr Duration kNetworkDownFor = std::chrono::seconds{40};
+
+// A guest that has connected under a key goes on to use it.
+void keep_keys(StoreAccess& access, const StoreAccess& before) {
+  if (access.stores.empty() && access.obstacle.empty() && !before.stores.empty())
+    access.obstacle = "storage fencing is switched off";
+  for (const auto& old : before.stores) {
+    auto store = std::ranges::find(access.stores, old.store, &StoreKeys::store);
+    if (store == access.stores.end()) store = access.stores.insert(store, {old.store, {}});
+    std::set keys(old.keys.begin(), old.keys.end());
+    keys.insert(store->keys.begin(), store->keys.end());
+    store->keys.assign(keys.begin(), keys.end());
+  }
+  const auto too_many = [](const StoreKeys& store) { return store.keys.size() > kMaxStoreKeys; };
+  if (access.stores.size() > kMaxStores || std::ranges::any_of(access.stores, too_many))
+    access = {before.stores, "it has had too many stores or addresses since it booted"};
+}
 
 }  // namespace
 
@@ -91,6 +109,15 @@ void OwnTable::record_resources() {
   if (offers_ && *offers_ != cell_.wanted().offers) cell_.change().offers = *offers_;
   if (missing_ && *missing_ != cell_.wanted().missing) cell_.change().missing = *missing_;
   if (link_mib_ && *link_mib_ != cell_.wanted().link_mib) cell_.change().link_mib = *link_mib_;
+  if (owner_fence_ && owner_fence_ != content().owner_fence)
+    cell_.change().owner_fence = owner_fence_;
+  if (!access_ || board_.level() < kThirdLevel) return;
+  auto access = *access_;
+  if (content().access_of == me_.incarnation) keep_keys(access, content().access);
+  const auto of = access == StoreAccess{} ? Incarnation{} : me_.incarnation;
+  if (access == content().access && of == content().access_of) return;
+  cell_.change().access = std::move(access);
+  cell_.change().access_of = of;
 }
 
 void OwnTable::keep_level(Level level) {

@@ -47,7 +47,9 @@ class OwnTable {
   void on_offers(const HostOffers& offers) { offers_ = offers.names; }
   void on_missing(const HostMisses& misses, Instant now);
   void on_link_rates(const LinkRates& rates) { link_mib_ = rates; }
-  // Copies what these three have reported into the table.
+  void on_access(const StoreAccess& access) { access_ = access; }
+  void on_owner_fence(const StorageFence& fence) { owner_fence_ = fence; }
+  // Copies what these have reported into the table.
   void record_resources();
   // Updates lost_network().
   void age_missing(Instant now);
@@ -115,6 +117,8 @@ class OwnTable {
   std::optional<std::vector<std::string>> offers_;
   std::optional<std::vector<std::string>> missing_;
   std::optional<LinkRates> link_mib_;
+  std::optional<StoreAccess> access_;
+  std::optional<StorageFence> owner_fence_;
   struct NetworkDown {
     Instant since;
     bool lasts{false};

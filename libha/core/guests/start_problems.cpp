@@ -1,6 +1,7 @@
 #include "libha/core/guests/start_problems.hpp"
 
 #include "libha/core/base/host_text.hpp"
+#include "libha/core/guests/board_queries.hpp"
 #include "libha/core/guests/start_watch.hpp"
 
 namespace wardom::core {
@@ -25,7 +26,7 @@ void add_start_problems(const Board& board, const Evidence& evidence, std::vecto
     for (const auto& claim : facts.claims) {
       const auto& entry = *claim.entry;
       if (entry.phase != GuestPhase::claimed || entry.reason.empty() ||
-          board.verdict_on(claim.host, entry.holder) != nullptr)
+          holder_is_dead(board, claim))
         continue;
       list.push_back({is_image_lock_reason(entry.reason) ? "guest-start-delayed/image-lock"_problem
                                                          : "guest-start-delayed"_problem,

@@ -303,6 +303,8 @@ void Starter::check(GuestId guest, PendingStart& pending, Turn& turn) {
   const bool brings_xml = request != nullptr && !request->entry.xml.empty();
   if (cause != Cause::start || !brings_xml)
     writer_.refresh_definition(pending.assignment, facts, turn);
+  if (const auto no = checker_.fence_objection(pending.assignment); !no.empty())
+    return refuse(guest, pending, no, turn);
   request_listing(guest, pending, false, turn);
 }
 

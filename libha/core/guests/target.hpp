@@ -73,6 +73,8 @@ class Target {
   void on_post_copy_advanced(GuestId guest, Instant now) { migrator_.on_advanced(guest, now); }
   void on_hook(const HookAllowed& allowed, Turn& turn) { starter_.on_hook(allowed, turn.now.at); }
   void on_offers(const HostOffers& offers) { table_.on_offers(offers); }
+  void on_access(const StoreAccess& access) { table_.on_access(access); }
+  void on_owner_fence(const StorageFence& fence) { table_.on_owner_fence(fence); }
   void on_missing(const HostMisses& misses, Instant now) { table_.on_missing(misses, now); }
   void on_probed(const GuestProbed& probed, Now now) { failures_.on_probed(probed, now); }
   void on_up(const GuestUp& up) { recorder_.record_up(up); }

@@ -186,13 +186,18 @@ MemberSet Election::hosts_ahead(const Contention& candidates, const LockView& vi
   return ahead;
 }
 
-// A verdict names that life, or there is proof that nobody could pronounce yet, or its host's slot
-// shows a later life. The keeper begins a life only when nothing of the earlier one is left
-// (docs/reference/proofs.md), so a later life is as good as the earlier one's own RELEASED.
+// A verdict names that life, or a candidate has fenced it, or there is proof that nobody could
+// pronounce yet, or its host's slot shows a later life. The keeper begins a life only when nothing
+// of the earlier one is left (docs/reference/proofs.md), so a later life is as good as the earlier
+// one's own RELEASED.
 bool Election::owner_gone(Instant now) const {
   const auto& owner = board_.lock().value.owner;
   if (owner.host == kNoHost || owner.host == settings_.self) return false;
   if (board_.verdict_on(owner.host, owner.incarnation) != nullptr) return true;
+  if (const auto* fence = board_.fence_on(owner.host);
+      fence != nullptr && fence->stage == FenceStage::fenced && fence->boot == owner.incarnation &&
+      fence->version == board_.lock().version)
+    return true;
   const auto* member = evidence_.find(owner.host);
   if (member == nullptr) return false;
   const auto& disk = member->disk;

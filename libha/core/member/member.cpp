@@ -8,6 +8,7 @@
 #include "libha/core/base/host_names.hpp"
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/base/second_level.hpp"
+#include "libha/core/base/third_level.hpp"
 #include "libha/core/decider/decider.hpp"
 #include "libha/core/decider/fencing.hpp"
 #include "libha/core/detect/apart.hpp"
@@ -18,6 +19,7 @@
 #include "libha/core/member/bmc_poller.hpp"
 #include "libha/core/member/change_reporter.hpp"
 #include "libha/core/member/election.hpp"
+#include "libha/core/member/fence_exchange.hpp"
 #include "libha/core/member/grant_exchange.hpp"
 #include "libha/core/member/isolation_timer.hpp"
 #include "libha/core/member/member_status.hpp"
@@ -58,6 +60,7 @@ Member::Member(MemberSettings settings)
       reporter_(std::make_unique<ChangeReporter>(settings_, evidence_, board_, *lease_, *volume_,
                                                  *election_)),
       grants_(std::make_unique<GrantExchange>(settings_, evidence_, board_, domain_lock_, *lease_)),
+      fences_(std::make_unique<FenceExchange>(settings_, evidence_, board_, *lease_, *target_)),
       beats_(std::make_unique<BeatSender>(settings_.timing)) {
   for (const auto& [host, guid] : settings_.bmc_guids) evidence_.expect_bmc_guid(host, guid);
 }
@@ -156,6 +159,7 @@ void Member::run_guests(const Groups& groups, bool acting, Turn& turn) {
   // A disarmed domain assigns nothing elsewhere, so nothing is given up here.
   isolation_->update(stands_apart(evidence_, groups, own, now) && !disarmed(), now);
   target_->keep_level(level());
+  if (const auto& fence = decider_->storage().owner_fence()) target_->on_owner_fence(*fence);
   if (lease_->released())
     target_->give_all_up(lease_->may_relinquish(now) && volume_->reads_ok(now), turn);
   else
@@ -202,11 +206,13 @@ void Member::report(Turn& turn) {
 }
 
 void Member::send_beat(Turn& turn) {
-  const Beat beat = make_beat(turn.now.at);
+  Beat beat = make_beat(turn.now.at);
   const auto due = beats_->take_due(beat, quorum_.states(), turn.now.at);
   if (due.slot) turn.orders.publish.push_back(make_slot_content(beat, turn.now.at));
   if (!due.beat) return;
   turn.orders.words = grants_->replies(turn.now.at);
+  // A host that has booted behind a fence cannot read the domain's level.
+  if (fences_->add_words(turn.orders.words, turn)) beat.level = std::max(beat.level, kThirdLevel);
   beats_->send(beat, turn);
 }
 
@@ -265,7 +271,8 @@ bool Member::calm(const Groups& groups, Instant now) const {
   const bool usual_pace = (lock.mine || lock.backup) == volume_->watching();
   return !shutdown_->leaving() && usual_pace && lock.decider != kNoHost && !groups.split() &&
          !isolation_->running() && !election_->outside_ring() && !quorum_.waits_for_slots() &&
-         !any_peer_silent(evidence_, board_, now) && !target_->busy() && !grants_->active();
+         !any_peer_silent(evidence_, board_, now) && !target_->busy() && !grants_->active() &&
+         !decider_->storage().busy();
 }
 
 // When everything has to be evaluated again if no input asks for it. Unless this host acts and the
@@ -411,6 +418,10 @@ void Member::take(const CellWritten& written, Turn& turn) {
 void Member::take(const BeatSeen& seen, Turn& turn) {
   const Beat& beat = seen.beat;
   BeatNews news = BeatNews::none;
+  if (beat.word.fence.token != 0 || beat.word.fence_reply.token != 0) {
+    fences_->on_beat(beat, turn);
+    scheduler_->mark_dirty();
+  }
   if (same_members(beat.config_digest, settings_.config_digest)) {
     news = evidence_.on_beat(beat, turn.now.at);
   } else {  // its bits may mean other hosts
@@ -448,6 +459,8 @@ void Member::take(const Load& load, Turn&) { beats_->on_load(load); }
 
 void Member::take(const BmcIdentified& bmc, Turn& turn) { bmcs_->on_identified(bmc, turn.now.at); }
 void Member::take(const OutletAnswer& answer, Turn& turn) { bmcs_->on_outlets(answer, turn); }
+void Member::take(const StoreAccess& access, Turn&) { target_->on_access(access); }
+void Member::take(const StoreAnswer& answer, Turn& turn) { decider_->on_store(answer, turn); }
 void Member::take(const PowerSeen& answer, Turn& turn) { bmcs_->on_power(answer, turn); }
 void Member::take(const PowerOffTaken& taken, Turn& turn) { decider_->on_power_off(taken, turn); }
 
@@ -592,6 +605,7 @@ std::optional<Disarmed> Member::disarmed() const { return recorded_disarm(board_
 std::vector<Problem> Member::problems(Instant now) const {
   std::vector<Problem> list;
   add_level_problems(list, settings_, evidence_, *lease_);
+  fences_->add_problems(list, now);
   if (auto problem = lease_->volume_problem())
     list.push_back(std::move(*problem));
   else if (!volume_->reads_ok(now) && !volume_->catching_up(now))
@@ -630,6 +644,10 @@ std::vector<HostView> Member::hosts(Instant now) const {
 DomainHealth Member::health(Instant now) const {
   return view_health(board_, settings_.self, settings_.guests.health.mode, target_->health(),
                      [&](HostId host) { return evidence_.of(host).heard(now, settings_.timing); });
+}
+
+std::vector<EndedHolder> Member::ended_holders(GuestId guest) const {
+  return view_ended_holders(board_, guest);
 }
 
 std::vector<Incarnation> Member::boots(HostId host) const { return desk_->boots(host); }

@@ -35,6 +35,7 @@ class Capacity;
 class ChangeReporter;
 class Decider;
 class Election;
+class FenceExchange;
 class GrantExchange;
 class IsolationTimer;
 class MigrationPlanner;
@@ -116,6 +117,14 @@ class Member {
   const Evidence& evidence() const { return evidence_; }
   // nullopt: the host is in service, and no guest is to return to it.
   std::optional<Maintenance> maintenance(HostId host) const { return board_.maintenance(host); }
+  // The host could not be told of its maintenance, so the decider keeps that for it.
+  bool maintenance_is_deferred(HostId host) const {
+    return board_.deferred_maintenance(host) != nullptr;
+  }
+  const std::vector<std::string>& offers(HostId host) const {
+    return board_.table(host).record.offers;
+  }
+  std::vector<EndedHolder> ended_holders(GuestId guest) const;
   DomainHealth health(Instant now) const;
   // The incarnations that an operator may confirm dead, newest first.
   std::vector<Incarnation> boots(HostId host) const;
@@ -188,6 +197,8 @@ class Member {
   void take(const Load& load, Turn& turn);
   void take(const BmcIdentified& bmc, Turn& turn);
   void take(const OutletAnswer& answer, Turn& turn);
+  void take(const StoreAccess& access, Turn& turn);
+  void take(const StoreAnswer& answer, Turn& turn);
   void take(const PowerSeen& answer, Turn& turn);
   void take(const PowerOffTaken& taken, Turn& turn);
   void take(const RingMembers& members, Turn& turn);
@@ -278,6 +289,7 @@ class Member {
   const std::unique_ptr<RingControl> ring_;
   const std::unique_ptr<ChangeReporter> reporter_;
   const std::unique_ptr<GrantExchange> grants_;
+  const std::unique_ptr<FenceExchange> fences_;
   const std::unique_ptr<BeatSender> beats_;
 };
 

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "libha/core/base/identity.hpp"
 #include "libha/core/base/ids.hpp"
 #include "libha/core/base/level.hpp"
 #include "libha/core/base/timing.hpp"
@@ -36,6 +37,7 @@ struct MemberSettings {
   TargetSettings guests;
   Levels speaks;          // the format levels that this daemon reads and writes
   std::uint64_t seed{0};  // of the ids drawn
+  Identity identity{};
 };
 
 }  // namespace wardom::core

@@ -1,6 +1,8 @@
 #include "libha/core/member/member_status.hpp"
 
 #include "libha/core/base/host_text.hpp"
+#include "libha/core/detect/fenceable.hpp"
+#include "libha/core/guests/board_queries.hpp"
 #include "libha/core/guests/target.hpp"
 #include "libha/core/member/mixed_versions.hpp"
 #include "libha/core/member/peers.hpp"
@@ -21,15 +23,13 @@ GuestView view_claim(const Claim& claim, const Board& board, const Target& targe
   view.entry = *claim.entry;
   view.recorded_on = claim.host;
   view.last_held_on = board.guests().at(claim.entry->guest).record()->host;
-  const bool dead = board.verdict_on(claim.host, claim.entry->holder) != nullptr;
-  if (is_active(claim.entry->phase) && !dead)
+  if (is_active(claim.entry->phase) && !holder_is_dead(board, claim))
     view.owner = claim.host;
   else
     static_cast<GuestWishes&>(view.entry) = board.wishes_of(*claim.entry);
   for (const auto& other : board.guests().at(claim.entry->guest).claims) {
     const auto& entry = *other.entry;
-    if (entry.phase == GuestPhase::claimed_incoming &&
-        board.verdict_on(other.host, entry.holder) == nullptr)
+    if (entry.phase == GuestPhase::claimed_incoming && !holder_is_dead(board, other))
       view.arrives_on = other.host;
     if (entry.phase == GuestPhase::refused && view.owner == kNoHost &&
         entry.recovery == claim.entry->recovery && entry.generation >= recorded_by(*claim.entry))
@@ -65,6 +65,10 @@ std::vector<HostView> view_hosts(const MemberSettings& settings, const Evidence&
       view.judged.state = HostState::maintenance;
     view.incarnation = self ? lease.incarnation() : member.incarnation();
     if (const auto* verdict = board.verdict_on(host, view.incarnation)) view.proof = verdict->proof;
+    if (const auto* fence = board.fence_on(host); fence != nullptr && fence->may_bar())
+      view.fence = fence->stage;
+    view.fenceable =
+        offers_fence(board, host) && fence_obstacle(board, host, view.incarnation).empty();
     view.mgmt = self || member.link_fresh(Link::mgmt, now, settings.timing);
     view.storage = self || member.link_fresh(Link::storage, now, settings.timing);
     view.disk = disk.test(evidence.index_of(host));
@@ -105,6 +109,21 @@ std::optional<GuestView> view_guest(const std::string& guest, const Board& board
   }
   if (named == nullptr) return std::nullopt;
   return view_claim(*named, board, target, self);
+}
+
+std::vector<EndedHolder> view_ended_holders(const Board& board, GuestId guest) {
+  std::vector<EndedHolder> holders;
+  const auto* facts = find_guest_facts(board, guest);
+  if (facts == nullptr) return holders;
+  for (const auto& claim : facts->claims) {
+    if (claim.entry->phase == GuestPhase::yielded) holders.push_back({claim.host, true, {}});
+    if (!is_active(claim.entry->phase)) continue;
+    if (board.verdict_on(claim.host, claim.entry->holder) != nullptr)
+      holders.push_back({claim.host, false, {}});
+    else if (const auto* fence = board.fence_over(claim))
+      holders.push_back({claim.host, false, *fence});
+  }
+  return holders;
 }
 
 std::vector<GuestId> protected_guest_ids(const Board& board) {

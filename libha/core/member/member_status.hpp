@@ -31,6 +31,7 @@ std::vector<GuestView> view_guests(const Board& board, const Target& target, Hos
 // By UUID or name. Of several with that name, this host's comes first.
 std::optional<GuestView> view_guest(const std::string& guest, const Board& board,
                                     const Target& target, HostId self);
+std::vector<EndedHolder> view_ended_holders(const Board& board, GuestId guest);
 std::vector<GuestId> protected_guest_ids(const Board& board);
 // Guests that are not protected, and run on this host during its maintenance.
 void add_left_behind_problems(std::vector<Problem>& list, const Board& board, const Target& target);

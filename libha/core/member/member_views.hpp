@@ -20,8 +20,17 @@ struct HostView {
   Power power{Power::unknown};
   bool power_known{false};  // this host polls that BMC
   std::optional<Duration> since_life;
-  std::optional<Levels> speaks;  // the format levels of its keeper and wardomd, as far as known
-  Proof proof{Proof::none};      // of the verdict on its incarnation
+  std::optional<Levels> speaks;     // the format levels of its keeper and wardomd, as far as known
+  Proof proof{Proof::none};         // of the verdict on its incarnation
+  std::optional<FenceStage> fence;  // of a storage fence that is not being lifted
+  bool fenceable{false};            // it can take part in storage fencing
+};
+
+// A host that has yielded a guest, or had it when it was proved dead or was fenced.
+struct EndedHolder {
+  HostId host;
+  bool yielded{false};
+  std::optional<StorageFence> fence;  // where there is no verdict
 };
 
 // One line of `status` about a guest.

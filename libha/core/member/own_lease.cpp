@@ -111,6 +111,7 @@ bool OwnLease::may_relinquish(Instant now) const {
 
 // Other hosts may have taken over the guests of this host's table, or may be about to.
 std::string OwnLease::why_no_change(bool table_loaded, Instant now) const {
+  if (storage_fenced_) return "this host is barred from its storage: reboot it";
   if (released())
     return "this host's lease has ended, and its guests are given up: try again when it goes on";
   if (table_loaded && now >= act_until())
@@ -122,6 +123,8 @@ StartAnswer OwnLease::may_start(const StartRequest& request, Instant now) const 
   const auto& [name, answer, in_own_table, killed] = request;
   if (released() && in_own_table)
     return {false, true, name + ": this host's lease has ended; nothing of its table starts here"};
+  if (storage_fenced_ && answer.known)
+    return {false, true, name + ": this host is barred from its storage; reboot it"};
   if (!answer.allowed) return answer;
   const auto unread = [&](HostId host) { return board_.table(host).behind(); };
   if (volume_may_be_old(now) && std::ranges::any_of(board_.proposers(), unread))

@@ -27,6 +27,8 @@ class OwnLease {
   void on_lost(const VolumeLost& lost, Turn& turn);
   void on_rights(const Rights& rights, Turn& turn);
   void on_heartbeat(const OwnHeartbeat& heartbeat, Instant now);
+  // This boot is barred from its storage, and acts no more.
+  void on_storage_fenced() { storage_fenced_ = true; }
   // The domain is at a format level above those of this daemon. All hosts supported that level when
   // it was raised, so an older release has been installed here since. What this host has written
   // stands, and nothing is added. The level never falls, so this lasts as long as the daemon.
@@ -49,7 +51,10 @@ class OwnLease {
   }
   // Nothing is decided and no guest is started at or after this: half of T_F after the newest
   // acknowledged heartbeat was submitted.
-  Instant act_until() const { return ready_ && !released() ? rights_.act_until : Instant{}; }
+  Instant act_until() const {
+    return ready_ && !released() && !storage_fenced_ ? rights_.act_until : Instant{};
+  }
+  bool storage_fenced() const { return storage_fenced_; }
   // These rights only prolong a right to act that has not run out.
   bool only_prolongs(const Rights& rights, Instant now) const;
 
@@ -94,6 +99,7 @@ class OwnLease {
   Incarnation released_;                   // the newest one that the keeper has reported as such
   std::optional<Instant> writes_resumed_;  // the first acknowledged heartbeat since then
   Sequence slot_sequence_;
+  bool storage_fenced_{false};
 };
 
 }  // namespace wardom::core

@@ -312,9 +312,13 @@ void Board::on_read(const CellSeen& cell, Instant issued) {
     if (kept.record.domain != domain_) kept.record = {};
     level_ = std::max(level_, kept.record.level);
     if (changed) find_sources();
+    for (const auto& fence : kept.record.fences) note_fence(fence);
   }
-  if (cell.cell.region == Region::table && tables_.contains(host))
+  if (cell.cell.region == Region::table && tables_.contains(host)) {
     changed = keep(tables_[host], cell, issued);
+    const auto& fence = tables_[host].record.owner_fence;
+    if (fence && decisions_.contains(host)) note_fence(*fence);
+  }
   if (changed) ++revision_;
 }
 
@@ -353,6 +357,26 @@ void Board::note_verdicts(const Decision& decision) {
     if (known == nullptr || known->incarnation.number < verdict.incarnation.number)
       verdicts_[verdict.host] = verdict;
   }
+}
+
+void Board::note_fence(const StorageFence& fence) {
+  const auto* known = fences_.find(fence.host);
+  if (known == nullptr || fence.follows(*known)) fences_[fence.host] = fence;
+}
+
+const StorageFence* Board::decided_fence(HostId host, const Incarnation& boot) const {
+  const auto* said = fences_.contains(host) ? last_said() : nullptr;
+  if (said != nullptr)
+    for (const auto& fence : said->fences)
+      if (fence.host == host && fence.boot == boot && fence.stage == FenceStage::fenced)
+        return &fence;
+  return nullptr;
+}
+
+// By the claim's own entry, which cannot change any more.
+const StorageFence* Board::fence_over(const Claim& claim) const {
+  const auto* fence = decided_fence(claim.host, claim.entry->holder);
+  return fence != nullptr && is_ended_by(*claim.entry, *fence) ? fence : nullptr;
 }
 
 Level Board::oldest_level(Level most) const {

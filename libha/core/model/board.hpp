@@ -181,6 +181,14 @@ class Board {
   }
   // The newest verdict on each host, for the next decider to hand on.
   const ByHost<Verdict>& verdicts() const { return verdicts_; }
+  // The record that holds of each host's storage fence, whoever has written it. Once seen it is
+  // kept, as a verdict is.
+  const ByHost<StorageFence>& fences() const { return fences_; }
+  const StorageFence* fence_on(HostId host) const { return fences_.find(host); }
+  // The last decider says that this boot is fenced; nullptr: it does not.
+  const StorageFence* decided_fence(HostId host, const Incarnation& boot) const;
+  // The same, if that fence ends this claim.
+  const StorageFence* fence_over(const Claim& claim) const;
   // The newest that is known of some guest stands in this host's table, or may stand there.
   bool has_last_word(HostId host) const;
   // Of a claim as guests() has it, which may be of a guest that was taken over from another domain.
@@ -190,6 +198,7 @@ class Board {
 
  private:
   void note_verdicts(const Decision& decision);
+  void note_fence(const StorageFence& fence);
   bool keep_ballot(HostId host, const CellSeen& cell, Instant issued);
   LockWord find_lock() const;
   std::string conflict() const;
@@ -221,6 +230,7 @@ class Board {
   std::vector<HostId> proposers_;
   std::set<HostId> sources_;  // of other domains, whose tables have guests that were taken over
   ByHost<Verdict> verdicts_;
+  ByHost<StorageFence> fences_;
   std::set<Cell> wanted_;
   std::uint64_t revision_{1};
   // Gathered anew only after a change: the guests are asked for on every beat.

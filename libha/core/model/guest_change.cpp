@@ -24,6 +24,7 @@ void GuestChange::make(GuestWishes& wishes) const {
   take(kTogether, wishes.rules.together, to.rules.together);
   take(kAliveWhen, wishes.hang.alive_when, to.hang.alive_when);
   take(kOnHang, wishes.hang.response, to.hang.response);
+  take(kStorageFence, wishes.storage_fence, to.storage_fence);
 }
 
 }  // namespace wardom::core

@@ -29,6 +29,7 @@ struct GuestChange {
     kTogether,
     kAliveWhen,
     kOnHang,
+    kStorageFence,
     kParts,
   };
   GuestWishes to;

@@ -1,6 +1,13 @@
 #include "libha/core/model/guest_life.hpp"
 
+#include "libha/core/model/needs.hpp"
+
 namespace wardom::core {
+
+bool is_ended_by(const GuestEntry& entry, const StorageFence& fence) {
+  return entry.manager == Manager::wardom && entry.storage_fence &&
+         need::is_within(entry.needs, fence);
+}
 
 const char* to_text(IsolationResponse response) {
   switch (response) {

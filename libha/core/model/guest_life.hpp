@@ -93,6 +93,9 @@ inline bool is_tombstone(const GuestEntry& entry) {
   return records_nothing(entry) && !never_held(entry);
 }
 
+// Such a fence of its holder lets the guest start elsewhere. Pacemaker's guests need a verdict.
+bool is_ended_by(const GuestEntry& entry, const StorageFence& fence);
+
 const char* to_text(GuestPhase phase);
 const char* to_text(IsolationResponse response);
 // nullopt: no such word.

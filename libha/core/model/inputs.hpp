@@ -419,7 +419,8 @@ using Input =
                  OperatorAnswer, DeviceSet, DeviceLost, RingFormed, VoteTaken, MachineStops,
                  BmcIdentified, OutletAnswer, ImagesCreated,
                  HypervisorSilent, PostCopyAdvanced, HostHealth, HostDemand, BalanceAdvice,
-                 BalancePlanned, Leaving, UnrecordedDefinition, GuestProbed>;
+                 BalancePlanned, Leaving, UnrecordedDefinition, GuestProbed, StoreAccess,
+                 StoreAnswer>;
 
 // ---- orders -------------------------------------------------------------------------------------
 
@@ -550,6 +551,7 @@ struct Orders {
   std::vector<SwitchOn> switch_on;
   std::vector<AskPower> ask_power;
   std::vector<OutletOrder> outlets;
+  std::vector<StoreOrder> stores;
   std::vector<HostId> release_bmcs;
   std::vector<ReadCells> reads;
   std::vector<ListStart> list_starts;
@@ -584,6 +586,7 @@ struct Orders {
     visit(switch_on);
     visit(ask_power);
     visit(outlets);
+    visit(stores);
     visit(release_bmcs);
     visit(reads);
     visit(list_starts);

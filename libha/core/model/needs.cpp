@@ -60,7 +60,7 @@ Needs carry_over(const Needs& recorded, const Needs& of_xml, GuestId guest) {
   if (!has_kind(recorded, kChecked)) return of_xml;
   Needs wanted;
   for (const auto& need : recorded)
-    if (!is_of_xml(need)) wanted.push_back(need);
+    if (!is_of_xml(need) && !need.starts_with(kFenceable)) wanted.push_back(need);
   const bool compares_cpu = has_kind(recorded, kCpu);
   for (const auto& need : of_xml)
     if (!compares_cpu || !need.starts_with(kCpuModel)) wanted.push_back(need);
@@ -71,6 +71,13 @@ bool suspended_on(const Needs& needs, HostId host) {
   return std::ranges::any_of(needs, [&](const std::string& need) {
     return need.starts_with(kSuspended) && need != make(kSuspended, std::to_string(host.value));
   });
+}
+
+// With kRest, some of its stores may have been left out.
+bool is_within(const Needs& needs, const StorageFence& fence) {
+  const auto stores = names(needs, kFenceable);
+  return !stores.empty() && (stores.size() == 1 || !has_kind(needs, kRest)) &&
+         std::ranges::all_of(stores, [&](const auto& store) { return fence.has_store(store); });
 }
 
 std::optional<HugePages> free_huge_pages(const std::vector<std::string>& offers) {
@@ -100,6 +107,7 @@ std::string lack_text(const std::string& need, const std::string& guest_name) {
   if (need.starts_with(kName)) return "has another guest called " + guest_name;
   if (need.starts_with(kCpu))
     return "cannot provide its CPU (" + name.substr(0, name.find('/')) + "), says libvirt";
+  if (need.starts_with(kCeph)) return "cannot open Ceph's cluster/pool/user " + name;
   if (need.starts_with(kRest)) return "lacks something that it needs; `wardomctl guest check`";
   return "has no " + need;
 }

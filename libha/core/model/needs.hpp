@@ -44,6 +44,7 @@ inline constexpr std::string_view kCpu = "cpu-definition:";   // MODEL/DIGEST of
 inline constexpr std::string_view kHostCpu = "host-cpu:";     // a CPU list that must be online
 inline constexpr std::string_view kNumaNode = "numa-node:";   // the same of NUMA nodes
 inline constexpr std::string_view kSupport = "support:";      // efi|swtpm/TYPE/ARCH/MACHINE
+inline constexpr std::string_view kCeph = "ceph:";            // FSID/POOL/USER: it can be opened
 inline constexpr std::string_view kHugePages = "hugepages:";  // SIZE=MIB; SIZE: 2048KiB or default
 
 // Facts, which no host lacks.
@@ -52,6 +53,10 @@ inline constexpr std::string_view kUnsafe = "unsafe:";          // id of a refus
 inline constexpr std::string_view kAccepted = "accepted:";      // the same, predating the check
 inline constexpr std::string_view kFileSystem = "filesystem:";  // a disk is on this network one
 inline constexpr std::string_view kImageLock = "image-lock:";   // nfs3 or nfs4
+// A store as in StoreKeys. Everything that the guest writes is on the stores named so.
+inline constexpr std::string_view kFenceable = "fenceable:";
+inline constexpr std::string_view kUnfenceable = "unfenceable:";  // why, although it uses Ceph
+inline constexpr std::string_view kCephLock = "ceph-lock:";       // USER, who cannot break it
 
 // HOST ID: it writes to a file that only that host has (core/model/local_disks.hpp).
 inline constexpr std::string_view kBound = "bound:";
@@ -67,6 +72,8 @@ inline constexpr std::string_view kSuspendedForOld = "machine:recovery-suspended
 // Offers: SIZE=MIB for each size that the host has, and the SIZE that "default" stands for.
 inline constexpr std::string_view kFreeHugePages = "free-hugepages:";
 inline constexpr std::string_view kDefaultHugePages = "default-hugepages:";
+// Offers: an address by which a Ceph cluster has seen the host.
+inline constexpr std::string_view kCephClient = "ceph-client:";
 
 using Needs = std::vector<std::string>;
 
@@ -80,11 +87,14 @@ bool has_kind(const Needs& needs, std::string_view kind);
 Needs fit(const Needs& wanted, GuestId guest);
 
 // The needs of a changed definition until it is checked: those of its XML, and what the last check
-// added.
+// added, but for kFenceable.
 Needs carry_over(const Needs& recorded, const Needs& of_xml, GuestId guest);
 
 // Whether recovery of the guest on that host is suspended.
 bool suspended_on(const Needs& needs, HostId host);
+
+// Everything that the guest writes is on the stores of this fence.
+bool is_within(const Needs& needs, const StorageFence& fence);
 
 // MiB by page size.
 using HugePages = std::map<std::string, std::uint64_t>;

@@ -14,6 +14,7 @@
 #include "libha/core/base/time.hpp"
 #include "libha/core/model/balance_records.hpp"
 #include "libha/core/model/health_records.hpp"
+#include "libha/core/model/storage_fence.hpp"
 
 namespace wardom {
 
@@ -102,6 +103,8 @@ struct BeatWord {
   Incarnation granted_to;
   std::uint64_t granted{0};       // the request's own number
   DirectoryWord granted_under;
+  FenceWord fence{};  // this and the reply from format level 3 on
+  FenceReply fence_reply{};
   friend bool operator==(const BeatWord&, const BeatWord&) = default;
 };
 
@@ -263,7 +266,8 @@ inline constexpr const char* kUnrecordedDeath =
 
 enum class Cause : std::uint8_t {
   protect = 0, verdict = 1, retry = 2, operator_word = 3, yielded = 4, start = 5,
-  migrate = 6  // `from` holds it, and hands it over live
+  migrate = 6,  // `from` holds it, and hands it over live
+  fenced = 7    // no verdict: a storage fence has ended the claim of `from`; level 3
 };
 // The guest is started from its record, and nobody on the target has asked for that.
 constexpr bool is_recovery(Cause cause) {
@@ -303,7 +307,7 @@ struct Disarmed {
   WallTime since;
   std::string by;  // for people, at most 100 bytes
   // Of `domain shutdown`, from format level 3 on: the hosts' boots at that time. The domain arms
-  // itself once none of them is left. Empty: it is no shutdown.
+  // itself once more than half of these hosts have booted again. Empty: it is no shutdown.
   struct Boot {
     HostId host;
     std::uint64_t number{0};
@@ -384,6 +388,7 @@ struct GuestWishes {
   MigrationSettings migration{};
   bool pinned{false};  // balancing leaves it where it is; level 2
   HangRule hang{};
+  bool storage_fence{true};  // a storage fence is proof enough to start it elsewhere; level 3
   friend bool operator==(const GuestWishes&, const GuestWishes&) = default;
 };
 
@@ -481,6 +486,7 @@ struct Decision {
   // Likewise: the round under way and the moves before it, the oldest first.
   std::vector<core::RecordedMove> balance{};
   std::vector<DeferredMaintenance> maintenances{};  // each host once
+  std::vector<StorageFence> fences{};               // the newest of each host
   friend bool operator==(const Decision&, const Decision&) = default;
 };
 
@@ -685,6 +691,11 @@ struct HostTable {
   std::vector<GuestFinding> findings{};
   // When each of its guests fell silent that may hang, the newest first. Level 3.
   std::vector<WallTime> silences{};
+  // Level 3, as the rest.
+  StoreAccess access{};
+  Incarnation access_of{};  // which has published that
+  // Of the lock's owner, by a host that has no decision to write it in.
+  std::optional<StorageFence> owner_fence{};
   friend bool operator==(const HostTable&, const HostTable&) = default;
 };
 

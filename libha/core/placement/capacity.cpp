@@ -32,6 +32,7 @@ std::vector<Candidate> Capacity::fit_hosts(Instant now, bool include_maintenance
   for (HostId host : evidence_.members()) {
     if (!board_.in_directory(host)) continue;
     if (!include_maintenance && board_.in_maintenance(host)) continue;
+    if (const auto* fence = board_.fence_on(host); fence != nullptr && fence->may_bar()) continue;
     Candidate candidate{};
     candidate.host = host;
     if (host == evidence_.self()) {

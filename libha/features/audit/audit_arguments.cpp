@@ -24,7 +24,7 @@ constexpr std::string_view kMigrationFields =
 constexpr std::string_view kGuestFields =
     "disks_on on priority isolation on_crash on_io_error on_shutdown pinned prefer avoid apart "
     "soft apart_by together labels after up_when alive_when on_hang max_pause post_copy "
-    "shutdown_ms to drops";
+    "shutdown_ms to drops storage_fence";
 constexpr std::string_view kOtherFields =
     "change confirm eagerness epoch for for_ms force goal gone id incarnation now prepared replace "
     "split step sync_timeout_ms timeout_ms";

@@ -39,11 +39,12 @@ audit::Entry entry_of_call(const control::Caller& caller, const boost::json::obj
 
 const char* step_action(core::Step step) {
   using core::Step;
-  constexpr std::array kActs{Step::fence,    Step::power_off, Step::confirm_dead, Step::verdict,
-                             Step::failed,   Step::parting,   Step::stays,        Step::yielded,
-                             Step::unplaced, Step::given,     Step::assigned,     Step::withdrawn,
-                             Step::starting, Step::timeout,   Step::aborted,      Step::refused,
-                             Step::running};
+  constexpr std::array kActs{
+      Step::fence,    Step::power_off, Step::confirm_dead,  Step::verdict,
+      Step::failed,   Step::parting,   Step::stays,         Step::yielded,
+      Step::unplaced, Step::given,     Step::assigned,      Step::withdrawn,
+      Step::starting, Step::timeout,   Step::aborted,       Step::refused,
+      Step::running,  Step::unfenced,  Step::storage_fence, Step::storage_fenced};
   return std::ranges::find(kActs, step) == kActs.end() ? nullptr : to_text(step);
 }
 

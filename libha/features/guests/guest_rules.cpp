@@ -325,13 +325,18 @@ Result<GuestWishes> changed_own_wishes(const Sight& sight, const std::string& gu
   BOOST_OUTCOME_TRY(change_migration(request, sight.loop.member().level(), wishes.migration));
   BOOST_OUTCOME_TRY(change_pinned(request, sight.loop.member().level(), wishes));
   BOOST_OUTCOME_TRY(change_hang_rule(request, wishes.hang));
+  const auto* fence = request.if_contains("storage_fence");
+  if (fence != nullptr && !fence->is_null()) {
+    if (!fence->is_bool()) return failure("storage_fence is true or false");
+    wishes.storage_fence = fence->get_bool();
+  }
   const auto& rules = wishes.rules;
   if (sight.loop.member().level() < kThirdLevel &&
       (rules.apart_soft || !rules.apart_by.empty() || !rules.together.empty() ||
-       wishes.hang != HangRule{}))
+       wishes.hang != HangRule{} || !wishes.storage_fence))
     return failure(
-        "together, soft, apart_by, alive_when and on_hang need format level 3, to which the domain "
-        "rises once all hosts run this release");
+        "together, soft, apart_by, alive_when, on_hang and storage_fence need format level 3, to "
+        "which the domain rises once all hosts run this release");
   return wishes;
 }
 
@@ -372,6 +377,7 @@ std::bitset<core::GuestChange::kParts> named_parts(const json::object& request, 
   look(GuestChange::kTogether, "together");
   look(GuestChange::kAliveWhen, "alive_when");
   look(GuestChange::kOnHang, "on_hang");
+  look(GuestChange::kStorageFence, "storage_fence");
   return named;
 }
 

@@ -104,6 +104,7 @@ json::object rules_json(const Sight& sight, const GuestDirectory& directory,
   rules["post_copy"] = "default";
   if (migration.post_copy) rules["post_copy"] = *migration.post_copy ? "on" : "off";
   rules["pinned"] = policy.pinned;
+  rules["storage_fence"] = policy.storage_fence;
   return rules;
 }
 

@@ -160,9 +160,14 @@ std::string Histogram::text(const std::string& name) const {
 }
 
 void Metrics::on_step(const wire::StepMessage& step, WallTime first_sign, HostId self) {
-  if (step.teller != self) return;
+  // The verdict that follows a storage fence is no further recovery.
+  if (step.step == core::Step::storage_fenced) fenced_[step.host] = step.recovery;
+  const auto fenced = fenced_.find(step.host);
+  if (step.teller != self || (step.step == core::Step::verdict && fenced != fenced_.end() &&
+                              fenced->second == step.recovery))
+    return;
   const double since = static_cast<double>(step.at.ms - first_sign.ms) / 1000;
-  if (step.step == core::Step::verdict) {
+  if (wire::is_proof(step)) {
     if (const auto proof = wire::proof_of(step); proof != Proof::none) ++recoveries_[proof.text()];
     decided_.add(since);
   }

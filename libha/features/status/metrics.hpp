@@ -45,6 +45,7 @@ class Metrics {
 
  private:
   std::map<std::string, std::uint64_t> recoveries_;  // by proof
+  std::map<HostId, RecoveryId> fenced_;
   std::uint64_t restarted_{0};                       // guests that had failed by themselves
   Histogram decided_;
   Histogram down_;

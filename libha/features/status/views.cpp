@@ -127,6 +127,8 @@ json::object host_object(const Sight& sight, const Names& names, const core::Hos
           {"links", json::object{{"mgmt", view.mgmt ? "up" : "down"},
                                  {"storage", view.storage ? "up" : "down"}}},
           {"disk", view.disk ? "ok" : "silent"},
+          {"can_fence_storage", view.fenceable},
+          {"storage_fence", view.fence ? json::value(to_text(*view.fence)) : nullptr},
           {"power", power_word(power_of(sight, view))},
           {"newest_level", speaks},
           {"guard", guard ? json::value(guard->runs ? "started" : "stopped") : nullptr},
@@ -283,7 +285,10 @@ std::string proof_text(const Sight& sight, const core::HostView& view, Instant n
   const auto& member = sight.loop.member();
   const auto proof = member.proof(view.host, now);
   if (proof.stands()) return std::string(core::to_text(proof.proof)) + ": " + proof.detail;
-  std::string text = proof.missing();
+  std::string text = view.fence == FenceStage::fenced
+                         ? "storage-fenced: it cannot write to Ceph. That it is dead lacks " +
+                               proof.missing()
+                         : proof.missing();
   if (proof.lease_expires)
     text += ", then its guests start after L_late " +
             wardom::to_text(Duration{std::chrono::milliseconds{sight.geometry.l_late_ms}});
@@ -476,6 +481,7 @@ json::value maintenance_object(const Sight& sight, HostId host) {
                       {"restart", word->restart},
                       {"since_ms", word->since.ms},
                       {"by", word->by},
+                      {"deferred", member.maintenance_is_deferred(host)},
                       {"leaving", std::move(leaving)}};
 }
 
@@ -552,6 +558,7 @@ Result<json::value> guest_show(const StatusContext& sight, const std::string& gu
     shown["on_hang"] = core::to_text(entry.hang.response);
     show_migration(entry.migration, shown);
     shown["pinned"] = entry.pinned;
+    shown["storage_fence"] = entry.storage_fence;
     shown["disks_on"] = names.host(core::disk_host(entry));
     shown["home"] = names.host(entry.home.host);
     shown["needs"] = json::value_from(entry.needs);

@@ -11,6 +11,7 @@
 #include "libha/features/timeline/history/incident.hpp"
 #include "libha/features/timeline/history/observation.hpp"
 #include "libha/features/timeline/history/plain_words.hpp"
+#include "libha/wire/step_proof.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -56,7 +57,7 @@ Facts facts_about(const Sight& sight, HostId host) {
 bool concerns_guests(const wire::StepMessage& step) {
   using enum history::Observation;
   const auto any_of = [&](auto... kinds) { return (history::is(step, kinds) || ...); };
-  return step.step == core::Step::last_sign || step.step == core::Step::verdict ||
+  return step.step == core::Step::last_sign || wire::is_proof(step) ||
          any_of(storage_lost, storage_back, no_volume, kill, reset, last_write, last_heard);
 }
 

@@ -50,10 +50,14 @@ TEST_CASE("a_beat_has_grants_and_its_time_from_level_3_on") {
   auto beat = samples::beat();
   beat.grants_given = 12;
   beat.sent = {1234};
+  beat.word.fence = {1, 2, samples::guest(1).guest};
+  beat.word.fence_reply = {3, 4, 5};
   beat.level = beat.speaks.newest = Level{GENERATE(std::uint8_t{2}, std::uint8_t{3})};
   const auto back = decode_beat(key(1), encode_beat(key(1), beat), kTo, beat.link).value();
   CHECK(back.grants_given == (beat.level == Level{3} ? 12 : 0));
   CHECK(back.sent.ms == (beat.level == Level{3} ? 1234 : 0));
+  CHECK(back.word.fence == (beat.level == Level{3} ? beat.word.fence : FenceWord{}));
+  CHECK(back.word.fence_reply == (beat.level == Level{3} ? beat.word.fence_reply : FenceReply{}));
 }
 
 TEST_CASE("beat_round_trip_keeps_every_field") {

@@ -604,3 +604,26 @@ TEST_CASE("groups_hangs_and_planned_work_are_stored_from_level_3") {
   CHECK(std::get<core::OperatorAsk>(asked.value()).change.to == ask.change.to);
   CHECK(std::get<core::OperatorAsk>(asked.value()).change.named == ask.change.named);
 }
+
+TEST_CASE("storage_fences_are_stored_from_level_3") {
+  const Incarnation boot = samples::guest(1).holder;
+  const std::vector<StoreKeys> stores{{"ceph:1", {"192.0.2.1", "192.0.2.2"}, true}};
+  const StorageFence fence{HostId{2}, 3, FenceStage::fenced, boot, LockVersion{4}, {}, stores};
+  HostTable plain;
+  plain.guests = {samples::guest(1)};
+  auto table = plain;
+  table.guests[0].storage_fence = false;
+  table.access = {stores, "no key"};
+  table.access_of = boot;
+  table.owner_fence = fence;
+  CHECK(decode_table(encode_table(table, kRoom).value()).value() == table);
+  CHECK(encode_table(table, kRoom, Level{2}).value() ==
+        encode_table(plain, kRoom, Level{2}).value());
+
+  Decision decision;
+  decision.level = spoken_levels().newest;
+  decision.fences = {fence};
+  CHECK(decode_decision(encode_decision(decision, kRoom).value()).value() == decision);
+  decision.level = Level{2};
+  CHECK_FALSE(encode_decision(decision, kRoom));
+}

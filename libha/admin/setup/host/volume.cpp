@@ -12,6 +12,7 @@
 #include <string_view>
 #include <thread>
 
+#include "libha/adapters/ceph/mapped_image.hpp"
 #include "libha/adapters/volume/disk/format.hpp"
 #include "libha/adapters/volume/disk/survey.hpp"
 #include "libha/admin/setup/host/files.hpp"
@@ -58,6 +59,8 @@ void describe_device(dev_t number, VolumeView& view) {
 }
 
 Result<void> describe_content(const std::string& path, VolumeView& view) {
+  if (const auto image = ceph::mapped_image(path))
+    if (auto why = ceph::why_unsafe(*image); !why.empty()) return failure(std::move(why));
   auto opened = disk::open_direct(path, disk::Access::read_only);
   if (!opened) return opened.error();
   view.bytes = opened.value()->size();

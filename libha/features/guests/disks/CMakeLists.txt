@@ -5,4 +5,4 @@ if(TARGET pugixml::static)
   set(pugixml pugixml::static)
 endif()
 wardom_layer(guestdisks SOURCES disk_keys.cpp disk_list.cpp guest_disks.cpp resolve.cpp
-             DEPENDS core proc LIBRARIES ${pugixml} Threads::Threads)
+             DEPENDS core guestxml proc LIBRARIES ${pugixml} Threads::Threads)

@@ -79,4 +79,23 @@ std::optional<std::vector<GuestDisks>> decode_disk_list(const std::string& text)
   return guests;
 }
 
+std::string encode_clusters(const Clusters& clusters) {
+  std::string text;
+  for (const auto& [route, fsid] : clusters) {
+    text += fsid;
+    append_field(text, route);
+    text += '\n';
+  }
+  return text;
+}
+
+Clusters decode_clusters(const std::string& text) {
+  Clusters clusters;
+  std::istringstream lines(text);
+  for (std::string line; std::getline(lines, line) && !lines.eof();)
+    if (const auto fields = fields_of(line); fields.size() == 2 && parse_bits(fields[0]))
+      clusters[fields[1]] = fields[0];
+  return clusters;
+}
+
 }  // namespace wardom::guestdisks

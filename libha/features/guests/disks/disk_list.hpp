@@ -22,4 +22,10 @@ std::string encode_disk_list(std::span<const GuestDisks> guests);
 // nullopt: damaged, or of another version. An empty file, which a crash may leave, lists nothing.
 std::optional<std::vector<GuestDisks>> decode_disk_list(const std::string& text);
 
+// Another file, with this behind the list's path, has a line for each route: its fsid, a tab, and
+// the route. What is damaged in it is not known.
+inline constexpr const char* kClusterListSuffix = "-ceph";
+std::string encode_clusters(const Clusters& clusters);
+Clusters decode_clusters(const std::string& text);
+
 }  // namespace wardom::guestdisks

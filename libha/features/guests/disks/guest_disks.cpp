@@ -3,10 +3,14 @@
 #include <algorithm>
 #include <pugixml.hpp>
 
+#include "libha/adapters/libvirt/guestxml/rbd_disks.hpp"
 #include "libha/features/guests/disks/disk_keys.hpp"
 
 namespace wardom::guestdisks {
 namespace {
+
+// In a further key of an RBD image, before the route to its cluster.
+constexpr std::string_view kVia = " via ";
 
 std::string network_source(pugi::xml_node source) {
   const auto host = source.child("host");
@@ -33,6 +37,10 @@ void add_source(pugi::xml_node holder, Access access, std::vector<Disk>& disks) 
   const auto format = holder.child(holder.child("format") ? "format" : "driver");
   disks.push_back(disk_at(std::move(source), access,
                           std::string_view(format.attribute("type").value()) == "qcow2"));
+  auto& disk = disks.back();
+  if (const auto node = holder.child("source");
+      node.attribute("protocol").value() == std::string("rbd"))
+    disk.keys.push_back(disk.source + std::string(kVia) + guestxml::rbd_source(node).route());
 }
 
 void add_chain(pugi::xml_node top, Access access, std::vector<Disk>& disks) {
@@ -50,18 +58,32 @@ Access access_of(pugi::xml_node disk) {
   return disk.child("shareable") ? Access::shares : Access::writes;
 }
 
-bool same_disk(const Disk& a, const Disk& b) {
-  return std::ranges::find_first_of(a.keys, b.keys) != a.keys.end();
+// Empty: not known.
+std::string cluster_of(const Disk& disk, const Clusters& clusters) {
+  const auto prefix = disk.source + std::string(kVia);
+  for (const auto& key : disk.keys)
+    if (key.starts_with(prefix))
+      if (const auto known = clusters.find(key.substr(prefix.size())); known != clusters.end())
+        return known->second;
+  return {};
+}
+
+bool same_disk(const Disk& a, const Disk& b, const Clusters& clusters) {
+  if (std::ranges::find_first_of(a.keys, b.keys) == a.keys.end()) return false;
+  const auto first = cluster_of(a, clusters);
+  const auto second = cluster_of(b, clusters);
+  return first.empty() || second.empty() || first == second;
 }
 
 bool is_written(const Disk& disk) {
   return disk.access == Access::writes || disk.access == Access::shares;
 }
 
-bool is_recorded_for(GuestId guest, const Disk& disk, std::span<const GuestDisks> owners) {
+bool is_recorded_for(GuestId guest, const Disk& disk, std::span<const GuestDisks> owners,
+                     const Clusters& clusters) {
   const auto own = std::ranges::find(owners, guest, &GuestDisks::guest);
   return own != owners.end() && std::ranges::any_of(own->disks, [&](const Disk& recorded) {
-           return is_written(recorded) && same_disk(recorded, disk);
+           return is_written(recorded) && same_disk(recorded, disk, clusters);
          });
 }
 
@@ -90,15 +112,17 @@ std::optional<GuestDisks> disks_of(std::string_view xml) {
 
 bool writes_any(const GuestDisks& guest) { return std::ranges::any_of(guest.disks, is_written); }
 
-std::optional<std::string> conflict(const GuestDisks& writer, std::span<const GuestDisks> owners) {
+std::optional<std::string> conflict(const GuestDisks& writer, std::span<const GuestDisks> owners,
+                                    const Clusters& clusters) {
   for (const auto& written : writer.disks) {
     if (!is_written(written)) continue;
     for (const auto& owner : owners)
       for (const auto& used : owner.disks) {
         if (owner.guest == writer.guest || used.access == Access::shares ||
-            !same_disk(written, used))
+            !same_disk(written, used, clusters))
           continue;
-        if (used.access == Access::views && is_recorded_for(writer.guest, written, owners))
+        if (used.access == Access::views &&
+            is_recorded_for(writer.guest, written, owners, clusters))
           continue;
         return written.source + ", " +
                (is_written(used) ? "a disk" : "a backing image or read-only disk") +

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -35,6 +36,9 @@ struct GuestDisks {
   friend bool operator==(const GuestDisks&, const GuestDisks&) = default;
 };
 
+// The fsid of the Ceph cluster behind each guestxml::RbdSource::route() that is known.
+using Clusters = std::map<std::string, std::string>;
+
 // From a <domain>, or from libvirt's <domstatus> of a running one. nullopt: it is neither.
 std::optional<GuestDisks> disks_of(std::string_view xml);
 
@@ -43,6 +47,8 @@ bool writes_any(const GuestDisks& guest);
 // The first disk that `writer` writes and that one of `owners` uses without declaring it shareable,
 // as "SOURCE, a disk of protected guest NAME". An owner with the writer's UUID is passed over.
 // A disk that this owner writes stays its own when another attaches it read-only.
-std::optional<std::string> conflict(const GuestDisks& writer, std::span<const GuestDisks> owners);
+// RBD images of one name are one, unless they are known to be in different clusters.
+std::optional<std::string> conflict(const GuestDisks& writer, std::span<const GuestDisks> owners,
+                                    const Clusters& clusters = {});
 
 }  // namespace wardom::guestdisks

@@ -1,4 +1,4 @@
 pkg_check_modules(LIBVIRT REQUIRED IMPORTED_TARGET libvirt)
-wardom_layer(needs SOURCES host_check.cpp inspection.cpp kernel_facts.cpp
+wardom_layer(needs SOURCES ceph_disks.cpp ceph_facts.cpp host_check.cpp inspection.cpp kernel_facts.cpp
                    libvirt_facts.cpp path_probe.cpp report_json.cpp
-             DEPENDS guestxml json proc LIBRARIES PkgConfig::LIBVIRT Threads::Threads)
+             DEPENDS ceph guestxml json proc text LIBRARIES PkgConfig::LIBVIRT Threads::Threads)

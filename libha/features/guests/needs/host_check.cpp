@@ -6,6 +6,7 @@
 #include <set>
 
 #include "libha/core/model/needs.hpp"
+#include "libha/features/guests/needs/ceph_disks.hpp"
 #include "libha/features/guests/needs/inspection.hpp"
 #include "libha/features/guests/needs/kernel_facts.hpp"
 #include "libha/features/guests/needs/libvirt_facts.hpp"
@@ -111,15 +112,21 @@ need::Needs needs_before_start(const GuestEntry& guest) {
 }  // namespace
 
 bool reads_xml(const GuestEntry& guest) {
-  return need::has_kind(guest.needs, need::kCpu) || need::has_kind(guest.needs, need::kRest);
+  return need::has_kind(guest.needs, need::kCpu) || need::has_kind(guest.needs, need::kRest) ||
+         need::has_kind(guest.needs, need::kCeph);
 }
 
 std::vector<std::string> missing_needs(const Site& site, const std::vector<GuestEntry>& guests) {
   std::map<std::string, std::set<std::string>> told_as;  // by need
   std::vector<Wanted> wanted;
+  std::set<std::string> lacking;
   for (const auto& guest : guests) {
+    for (const auto& one : guest.needs)
+      if (one.starts_with(need::kCeph) && !told_as.contains(one) &&
+          lacks_ceph(site, guest.xml, one))
+        lacking.insert(one);
     guestxml::Bindings bindings;
-    if (reads_xml(guest))
+    if (need::has_kind(guest.needs, need::kCpu) || need::has_kind(guest.needs, need::kRest))
       if (auto read = guestxml::read_bindings(guest.xml)) bindings = std::move(read).value();
     const auto want = [&](const std::string& need, const std::string& as) {
       // Until a changed definition is checked, its record has the need of the CPU that it had.
@@ -137,7 +144,6 @@ std::vector<std::string> missing_needs(const Site& site, const std::vector<Guest
   }
   if (wanted.empty()) return {};
   HostLook host(site, ask_needs(site, wanted));
-  std::set<std::string> lacking;
   for (const auto& [need, names] : told_as)
     if (host.lacks(need)) lacking.insert(names.begin(), names.end());
   std::vector<std::string> missing(lacking.begin(), lacking.end());

@@ -13,6 +13,7 @@
 #include "libha/core/base/named_disk.hpp"
 #include "libha/core/base/utf8.hpp"
 #include "libha/core/model/needs.hpp"
+#include "libha/features/guests/needs/ceph_disks.hpp"
 #include "libha/features/guests/needs/libvirt_facts.hpp"
 #include "libha/features/guests/needs/path_probe.hpp"
 
@@ -76,6 +77,7 @@ class Inspector {
     for (const auto& thing : bindings_.things) judge(thing, true);
     for (const auto& image : bindings_.images) follow(image);
     if (subject_.host != kNoHost) bind_to_local_images();
+    judge_ceph();
     collect_needs();
     return std::move(report_);
   }
@@ -267,6 +269,21 @@ class Inspector {
     }
     if (thing.severity == guestxml::Severity::blocking && !waives(thing.name))
       more_.push_back(thing.name);
+  }
+
+  // A guest that is protected already is not suspended for its user's rights.
+  void judge_ceph() {
+    auto check = check_ceph_disks(site_, subject_);
+    vital_.insert(vital_.end(), check.needs.begin(), check.needs.end());
+    for (auto& one : check.remarks) remark(std::move(one));
+    const bool is_new = subject_.tolerance == Tolerance::none && subject_.recorded.empty();
+    for (const auto& one : check.stuck_locks)
+      if (is_new && !waives(one.id))
+        report_.refusals.push_back(one);
+      else
+        remark(one);
+    if (check.unanswered || !check.needs.empty())
+      report_.again = std::chrono::seconds{check.unanswered ? 10 : 60};
   }
 
   // ---- images

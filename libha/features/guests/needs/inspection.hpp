@@ -3,6 +3,7 @@
 // Site::timeout at most, so it is not for the daemon's loop.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -44,6 +45,8 @@ struct Report {
   std::vector<std::string> waived;  // those of Subject::waive that had an effect
   need::Needs needs;                // for the record
   bool incomplete{false};           // some refusal is only that storage or libvirtd did not answer
+  // What was found out about Ceph may change without the definition: check it again after this.
+  std::optional<Duration> again{};
 };
 
 // Error: the XML is not a guest's.

@@ -5,6 +5,7 @@
 
 #include <array>
 #include <atomic>
+#include <boost/beast/core/detail/base64.hpp>
 #include <cstdlib>
 #include <cstring>
 #include <memory>
@@ -213,6 +214,27 @@ std::optional<guestxml::Backing> ask_backing(const Site& site, const std::string
     return guestxml::backing_of_volume(xml);
   };
   return exchange(site, true, question).value_or(std::nullopt);
+}
+
+Result<std::string> ask_ceph_key(const Site& site, const std::string& secret) {
+  const auto question = [secret](virConnectPtr connection) -> std::string {
+    if (connection == nullptr) return {};
+    auto found = owned<virSecretFree>(virSecretLookupByUUIDString(connection, secret.c_str()));
+    if (!found)
+      found.reset(virSecretLookupByUsage(connection, VIR_SECRET_USAGE_TYPE_CEPH, secret.c_str()));
+    std::size_t size = 0;
+    auto* value = found ? virSecretGetValue(found.get(), &size, 0) : nullptr;
+    if (value == nullptr) return {};
+    namespace base64 = boost::beast::detail::base64;
+    std::string key(base64::encoded_size(size), '\0');
+    base64::encode(key.data(), value, size);
+    std::free(value);
+    return key;
+  };
+  auto key = exchange(site, false, question).value_or("");
+  if (!key.empty()) return key;
+  return failure("libvirt does not give the value of secret " + secret +
+                 ", which must be defined, and not private");
 }
 
 LibvirtAnswers ask_needs(const Site& site, const std::vector<Wanted>& wanted) {

@@ -34,6 +34,9 @@ PoolAnswer ask_pool(const Site& site, const std::string& name);
 // What libvirt knows to be beneath the image; nullopt: it is in no pool, or there is no answer.
 std::optional<guestxml::Backing> ask_backing(const Site& site, const std::string& path);
 
+// The value of a secret for Ceph, by its UUID or usage, in Base64.
+Result<std::string> ask_ceph_key(const Site& site, const std::string& secret);
+
 // One need (libha/core/model/needs.hpp), with what else it takes to look for it.
 struct Wanted {
   std::string need;

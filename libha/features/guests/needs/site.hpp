@@ -2,10 +2,14 @@
 #pragma once
 
 #include <chrono>
+#include <memory>
 #include <string>
 #include <vector>
 
 namespace wardom::needs {
+
+class CephFacts;
+std::shared_ptr<CephFacts> make_ceph_facts();
 
 struct Site {
   std::vector<std::string> shared_paths{};  // guests.shared_paths
@@ -15,6 +19,7 @@ struct Site {
   std::string exports{"/var/lib/nfs/etab"};        // what this host's NFS server exports
   std::string pool_files{"/etc/libvirt/storage"};  // read where no libvirtd runs
   std::string sysfs{"/sys"};
+  std::shared_ptr<CephFacts> ceph{make_ceph_facts()};  // one for all copies of this site
 };
 
 }  // namespace wardom::needs

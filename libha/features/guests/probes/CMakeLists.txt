@@ -1,6 +1,6 @@
 # What wardomd finds out about the guests of its own host, beside the loop.
 wardom_layer(guest_probes
-  SOURCES definition_audit.cpp disk_guard.cpp guest_findings.cpp guest_needs.cpp hang_watch.cpp
+  SOURCES ceph_watch.cpp definition_audit.cpp disk_guard.cpp guest_findings.cpp guest_needs.cpp hang_watch.cpp
           need_problems.cpp need_sight.cpp start_guard.cpp up_watch.cpp
-  DEPENDS config core disk_copy guestdisks host_probes libvirt needs port proc text
+  DEPENDS ceph config core disk_copy guestdisks host_probes libvirt needs port proc text
   LIBRARIES Threads::Threads)

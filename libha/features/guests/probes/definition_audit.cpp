@@ -54,6 +54,7 @@ void DefinitionAudit::finish(GuestId guest, const Result<needs::Report>& result,
   if (!result) return;
   const auto& report = result.value();
   const bool unsafe = !report.refusals.empty();
+  if (report.again) audited.again = began + *report.again;
   if (unsafe || need::has_kind(report.needs, need::kNewState)) audited.again = began + kAuditAgain;
   // Storage that hangs is when recovery is needed most; it is no fault of the definition.
   if (report.incomplete) return;

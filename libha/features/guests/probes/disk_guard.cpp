@@ -57,11 +57,12 @@ std::vector<GuestDisks> running_guests(const std::string& status_dir) {
 }
 
 std::vector<std::string> conflicts_of(std::vector<GuestDisks> running,
-                                      const std::vector<GuestDisks>& owners) {
+                                      const std::vector<GuestDisks>& owners,
+                                      const guestdisks::Clusters& clusters) {
   guestdisks::resolve(running, kResolveTimeout);
   std::vector<std::string> conflicts;
   for (const auto& guest : running) {
-    const auto found = guestdisks::conflict(guest, owners);
+    const auto found = guestdisks::conflict(guest, owners, clusters);
     if (!found || conflicts.size() >= kMaxConflicts) continue;
     conflicts.push_back(
         (std::string(core::kDiskConflict) + "running guest " + guest.name + " writes " + *found)
@@ -70,15 +71,16 @@ std::vector<std::string> conflicts_of(std::vector<GuestDisks> running,
   return conflicts;
 }
 
-std::optional<std::string> why_not_protected(const GuestDisks& guest, std::vector<GuestDisks> all) {
+std::optional<std::string> why_not_protected(const GuestDisks& guest, std::vector<GuestDisks> all,
+                                             const guestdisks::Clusters& clusters) {
   all.insert(all.begin(), guest);
   guestdisks::resolve(all, kResolveTimeout);
   const std::string remedy =
       "; give each guest disks of its own, or declare the disk <shareable/> in both";
-  if (const auto found = guestdisks::conflict(all.front(), std::span(all).subspan(1)))
+  if (const auto found = guestdisks::conflict(all.front(), std::span(all).subspan(1), clusters))
     return guest.name + " writes " + *found + remedy;
   for (const auto& other : all)
-    if (const auto found = guestdisks::conflict(other, std::span(all).first(1)))
+    if (const auto found = guestdisks::conflict(other, std::span(all).first(1), clusters))
       return "protected guest " + other.name + " writes " + *found + ", were that protected" +
              remedy;
   return std::nullopt;
@@ -100,6 +102,7 @@ struct DiskGuard::Shared {
   DisksByGuest declared;  // as the recorded XML says
   DisksByGuest known;     // the list; from an earlier daemon until the volume is read
   std::optional<std::string> written;
+  guestdisks::Clusters clusters;
   std::string trouble;
   std::vector<std::string> conflicts;
 };
@@ -141,8 +144,9 @@ void DiskGuard::Shared::work() {
     if (all || running != scanned) {
       scanned = running;
       owners = listed(known);
+      const auto fsids = clusters;
       lock.unlock();
-      auto found = conflicts_of(running, owners);
+      auto found = conflicts_of(running, owners, fsids);
       lock.lock();
       conflicts = std::move(found);
     }
@@ -155,6 +159,8 @@ DiskGuard::DiskGuard(std::string list_path, std::string status_dir)
   const auto earlier = guestdisks::decode_disk_list(proc::read_file(list_path).value_or(""));
   for (const auto& guest : earlier.value_or(std::vector<GuestDisks>{}))
     shared_->known[guest.guest] = guest;
+  shared_->clusters = guestdisks::decode_clusters(
+      proc::read_file(list_path + guestdisks::kClusterListSuffix).value_or(""));
   shared_->list_path = std::move(list_path);
   shared_->status_dir = std::move(status_dir);
   std::thread([shared = shared_] { shared->work(); }).detach();
@@ -197,6 +203,18 @@ void DiskGuard::look(const core::Member& member) {
   shared_->store();
 }
 
+// If the file cannot be written, the hook takes images of one name for one, as it is safe to.
+void DiskGuard::learn(const guestdisks::Clusters& clusters) {
+  const std::lock_guard lock(shared_->mutex);
+  auto all = clusters;
+  all.insert(shared_->clusters.begin(), shared_->clusters.end());
+  if (all == shared_->clusters) return;
+  shared_->clusters = std::move(all);
+  shared_->changed = true;
+  (void)proc::replace_file(shared_->list_path + guestdisks::kClusterListSuffix,
+                           guestdisks::encode_clusters(shared_->clusters));
+}
+
 std::vector<std::string> DiskGuard::with_conflicts(std::vector<std::string> missing) const {
   const std::lock_guard lock(shared_->mutex);
   missing.resize(std::min(missing.size(), kMaxMissing - shared_->conflicts.size()));
@@ -210,9 +228,10 @@ void DiskGuard::check(const std::string& xml,
   std::thread([shared = shared_, xml, answer = std::move(answer)] {
     std::unique_lock lock(shared->mutex);
     auto owners = listed(shared->known);
+    const auto clusters = shared->clusters;
     lock.unlock();
     const auto guest = guestdisks::disks_of(xml);
-    auto why = guest ? why_not_protected(*guest, std::move(owners)) : std::nullopt;
+    auto why = guest ? why_not_protected(*guest, std::move(owners), clusters) : std::nullopt;
     lock.lock();
     if (!shared->over) answer(std::move(why));
   }).detach();

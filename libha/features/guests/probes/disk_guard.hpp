@@ -26,6 +26,8 @@ class DiskGuard {
 
   // Brings the list up to date with the domain's guests, before it returns.
   void look(const core::Member& member);
+  // Adds to what is known of Ceph clusters.
+  void learn(const guestdisks::Clusters& clusters);
   // Items for HostTable::missing (core::kDiskConflict), added in order to that sorted list.
   std::vector<std::string> with_conflicts(std::vector<std::string> missing) const;
   // Why the guest cannot be protected; nullopt: it can. `answer` is called from another thread, and

@@ -21,6 +21,10 @@ void add_guest_findings(const libvirt::LibvirtHypervisor& hypervisor, const core
                             {{"what", core::Phrase{finding.what, false}},
                              {"remedy", core::Phrase{finding.remedy, false}}},
                             finding.note});
+  for (const auto& [guest, errors] : hypervisor.io_errors())
+    if (const auto entry = held_here(member, self, guest))
+      problems.push_back(
+          {"guest-io-errors"_problem, core::about_guest(entry->name), {{"disk", errors.disk}}});
 }
 
 void restore_marks(libvirt::LibvirtHypervisor& hypervisor, const core::Member& member,

@@ -1,7 +1,9 @@
 #include "libha/features/guests/probes/guest_needs.hpp"
 
 #include <algorithm>
+#include <boost/asio/post.hpp>
 
+#include "libha/features/guests/needs/ceph_facts.hpp"
 #include "libha/features/guests/needs/kernel_facts.hpp"
 #include "libha/features/guests/probes/need_problems.hpp"
 
@@ -20,7 +22,11 @@ GuestNeeds::GuestNeeds(boost::asio::io_context& io, const Config& config, HostId
     : site_(site_of(config, libvirt_uri)),
       outputs_(std::move(outputs)),
       sight_(site_),
-      guard_(site_, self),
+      guard_(site_, config, self,
+             [&io, tell = outputs_.tell](const core::Note& note) {
+               boost::asio::post(io, [tell, note] { tell(note); });
+             }),
+      ceph_(config, *config.find_host(self)),
       inspections_(io, site_),
       audit_(inspections_, self,
              {[this](core::GuestDefinition checked) { outputs_.submit(std::move(checked)); },
@@ -28,17 +34,27 @@ GuestNeeds::GuestNeeds(boost::asio::io_context& io, const Config& config, HostId
       disk_copies_(io, site_, state_dir / "disk-copies", self, {outputs_.submit, outputs_.tell}) {}
 
 void GuestNeeds::every_second(const core::Member& member, const Geometry& geometry, Instant now) {
+  if (auto access = ceph_.every_second(geometry, now)) {
+    outputs_.submit(std::move(*access));
+    revision_ = 0;
+  }
   if (member.ready() &&
       (member.board_revision() != revision_ || geometry.l_late_ms != l_late_ms_)) {
     revision_ = member.board_revision();
     l_late_ms_ = geometry.l_late_ms;
     const auto guests = member.guests();
     sight_.watch(guests);
-    problems_ = need_problems(guests, std::chrono::milliseconds{l_late_ms_});
+    problems_ = need_problems(guests, std::chrono::milliseconds{l_late_ms_}, ceph_.store());
   }
   audit_.look(member, now);
   disk_copies_.every_second(member, now);
   tell_offers();
+}
+
+void GuestNeeds::add_problems(HostId self, std::vector<core::Problem>& problems) const {
+  problems.insert(problems.end(), problems_.begin(), problems_.end());
+  for (const auto& error : site_.ceph->troubles())
+    problems.push_back({"ceph-unusable"_problem, core::about(self), {{"error", error}}});
 }
 
 void GuestNeeds::on_offers(std::vector<std::string> offers) {
@@ -51,6 +67,8 @@ void GuestNeeds::tell_offers() {
   auto offers = *libvirt_offers_;
   if (const auto pages = needs::huge_page_offers(site_); offers.size() + pages.size() <= kMaxOffers)
     offers.insert(offers.end(), pages.begin(), pages.end());
+  for (const auto& address : site_.ceph->addresses())
+    if (offers.size() < kMaxOffers) offers.push_back(need::make(need::kCephClient, address));
   std::ranges::sort(offers);
   if (offers == told_offers_) return;
   told_offers_ = offers;

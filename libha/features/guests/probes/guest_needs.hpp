@@ -6,6 +6,7 @@
 #include <functional>
 
 #include "libha/config/config.hpp"
+#include "libha/features/guests/probes/ceph_watch.hpp"
 #include "libha/features/guests/probes/definition_audit.hpp"
 #include "libha/features/guests/probes/inspections.hpp"
 #include "libha/features/guests/probes/need_sight.hpp"
@@ -40,7 +41,7 @@ class GuestNeeds {
   const needs::Site& site() const { return site_; }
   Inspections& inspections() { return inspections_; }
   DiskCopies& disk_copies() { return disk_copies_; }
-  const std::vector<core::Problem>& problems() const { return problems_; }
+  void add_problems(HostId self, std::vector<core::Problem>& problems) const;
 
  private:
   void tell_offers();
@@ -49,6 +50,7 @@ class GuestNeeds {
   Outputs outputs_;
   NeedSight sight_;
   StartGuard guard_;
+  CephWatch ceph_;
   Inspections inspections_;
   DefinitionAudit audit_;
   DiskCopies disk_copies_;

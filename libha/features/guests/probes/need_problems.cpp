@@ -29,19 +29,42 @@ void add_of_guest(const core::GuestView& view, std::vector<core::Problem>& probl
     problems.push_back({"guest-unchecked"_problem, subject, {{"things", some_names(accepted)}}});
 }
 
+// Empty: a fence by that store is a proof for the guest, or is not meant to be.
+std::string why_not_fenceable(const GuestEntry& guest, const std::string& store) {
+  if (store.empty() || !guest.storage_fence || !need::has_kind(guest.needs, need::kChecked))
+    return {};
+  if (guest.manager == Manager::pacemaker) return "Pacemaker manages it";
+  if (const auto why = need::names(guest.needs, need::kUnfenceable); !why.empty())
+    return why.front();
+  const auto stores = need::names(guest.needs, need::kFenceable);
+  if (stores.empty()) return "no disk of it is known to be on Ceph";
+  return stores == std::vector{store} ? "" : "it writes to another Ceph than the state volume's";
+}
+
 }  // namespace
 
 std::vector<core::Problem> need_problems(const std::vector<core::GuestView>& guests,
-                                         std::chrono::milliseconds late_writes) {
+                                         std::chrono::milliseconds late_writes,
+                                         const std::string& fenced_store) {
   std::vector<core::Problem> problems;
   std::map<std::string, std::vector<std::string>> locked;
+  std::map<std::string, std::vector<std::string>> not_fenceable;  // by reason
+  std::map<std::string, std::vector<std::string>> weak_users;
   std::vector<std::string> on_network;
   for (const auto& view : guests) {
     add_of_guest(view, problems);
+    if (const auto why = why_not_fenceable(view.entry, fenced_store); !why.empty())
+      not_fenceable[why].push_back(view.entry.name);
+    for (const auto& user : need::names(view.entry.needs, need::kCephLock))
+      weak_users[user].push_back(view.entry.name);
     for (const auto& keeper : need::names(view.entry.needs, need::kImageLock))
       locked[keeper].push_back(view.entry.name);
     if (need::has_kind(view.entry.needs, need::kFileSystem)) on_network.push_back(view.entry.name);
   }
+  for (const auto& [why, names] : not_fenceable)
+    problems.push_back({"guest-not-fenceable"_problem, core::about_guests(names), {{"why", why}}});
+  for (const auto& [user, names] : weak_users)
+    problems.push_back({"ceph-user-rights"_problem, core::about_guests(names), {{"user", user}}});
   // Under NFSv3 the restart does not come at all while the host stays dead.
   for (const auto& [keeper, names] : locked) {
     const auto remark = needs::image_lock_remark(keeper);

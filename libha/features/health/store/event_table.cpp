@@ -135,7 +135,8 @@ json::value record_of(std::string_view body) {
 
 std::string event_text(std::string_view kind, const json::value& record) {
   if (kind == "migration") return stored_text(migration_text(record));
-  if (kind == "recovery" && text_at(record, "step") == "verdict")
+  if (const auto step = text_at(record, "step");
+      kind == "recovery" && (step == "verdict" || step == "storage-fenced"))
     return stored_text("host " + std::to_string(whole_at(record, "host")) + ": " +
                        text_at(record, "text"));
   if (kind == "recovery" || kind == "event") return stored_text(text_at(record, "text"));

@@ -118,8 +118,11 @@ Incident by_itself(const runtime::RecordBook& book, const runtime::Recovery& rec
   incident.cause = cause_of(incident.steps);
   std::map<GuestId, GuestSteps> guests;
   std::vector<GuestId> order;
+  bool fenced = false;
   for (const auto* step : incident.steps) {
-    if (step->step == Step::verdict) incident.proof = wire::proof_of(*step).text();
+    // A verdict follows a storage fence sooner or later.
+    if (wire::is_proof(*step) && !fenced) incident.proof = wire::proof_of(*step).text();
+    fenced = fenced || step->step == Step::storage_fenced;
     if (step->step == Step::yielded) incident.proof = "yielded";
     if (step->guest.is_zero()) continue;
     auto& guest = guests[step->guest];

@@ -108,9 +108,7 @@ Kind cause_of_silence(const Steps& steps, const wire::StepMessage& verdict) {
   return on ? Kind::hang : Kind::silence;
 }
 
-bool is_ground(const wire::StepMessage* step) {
-  return step->step == core::Step::verdict || step->step == core::Step::yielded;
-}
+bool is_ground(const wire::StepMessage* step) { return wire::is_ground(*step); }
 
 }  // namespace
 

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "libha/features/timeline/history/observation.hpp"
+#include "libha/wire/step_proof.hpp"
 
 namespace wardom::history {
 namespace {
@@ -105,7 +106,7 @@ Steps steps_around(const RecordBook& book, const Recovery& recovery) {
   Steps steps;
   for (const auto& step : recovery.steps) steps.push_back(&step);
   if (steps.empty()) return steps;
-  const bool dead = contains(recovery, core::Step::verdict);
+  const bool dead = std::ranges::any_of(recovery.steps, wire::is_proof);
   if (dead) {
     add_inquiries(book, recovery, steps);
     add_last_known(book, recovery, steps);

@@ -74,7 +74,8 @@ void PeerSigns::amend(core::Note& note, core::Now now) {
   const auto& evidence = loop_.member().evidence();
   if (!evidence.has(note.host)) return;
   if (note.host != evidence.self()) update(note.host);
-  if (note.step == core::Step::verdict) return explain_verdict(note, now);
+  if (note.step == core::Step::verdict || note.step == core::Step::storage_fenced)
+    return explain_verdict(note, now);
   auto& peer = peers_[note.host];
   if (peer.boots.empty()) return;
   const auto& [number, boot] = *peer.boots.rbegin();

@@ -103,7 +103,7 @@ void Recorder::amend(core::Note& note) {
     if (relinquishes || note.step == Step::yielded) guests_.forget(note.guest);
   }
   if (note.step == Step::last_sign || note.step == Step::suspect || note.step == Step::verdict ||
-      note.step == Step::yielded)
+      note.step == Step::storage_fenced || note.step == Step::yielded)
     peers_.amend(note, now);
 }
 

@@ -50,7 +50,7 @@ const ABOUT_A_GUEST = new Set([
 ]);
 
 function kindOf(step: Step): MarkKind {
-  if (step.what === "verdict" || step.what === "yielded") return "proof";
+  if (["verdict", "storage-fenced", "yielded"].includes(step.what)) return "proof";
   if (step.what === "running") return "running";
   return TROUBLE.has(step.what) ? "trouble" : "step";
 }

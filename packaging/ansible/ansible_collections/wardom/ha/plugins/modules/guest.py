@@ -42,6 +42,7 @@ options:
   max_pause: {description: The longest pause that a migration aims for., type: str}
   post_copy: {description: Whether it may migrate by post-copy., type: bool}
   pinned: {description: Whether balancing leaves it where it is., type: bool}
+  storage_fence: {description: Whether it may restart once Ceph bars its host., type: bool}
   waive: {description: Obstacles to accept when it is first protected., type: list, elements: str}
 author: The Wardom maintainers
 """
@@ -61,7 +62,7 @@ RULES: dict[str, dict[str, str]] = {
         "apart_by", "together", "alive_when", "on_hang")},
     **{key: {"type": "list", "elements": "str"} for key in (
         "prefer", "avoid", "apart", "labels", "after", "waive")},
-    **{key: {"type": "bool"} for key in ("post_copy", "pinned", "soft")},
+    **{key: {"type": "bool"} for key in ("post_copy", "pinned", "soft", "storage_fence")},
 }
 
 

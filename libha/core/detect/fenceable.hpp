@@ -1,0 +1,19 @@
+// Whether a host can take part in storage fencing, by what all hosts have published. Pure.
+#pragma once
+
+#include <string>
+
+#include "libha/core/model/board.hpp"
+
+namespace wardom::core {
+
+// Storage fencing is switched on there.
+bool offers_fence(const Board& board, HostId host);
+
+// Why that boot can neither be fenced nor fence another, as a sentence; empty: it can.
+std::string fence_obstacle(const Board& board, HostId host, const Incarnation& boot);
+
+// Every key under which the host may write to the fence's stores is one of the fence's.
+bool bars_all_keys(const Board& board, const StorageFence& fence);
+
+}  // namespace wardom::core

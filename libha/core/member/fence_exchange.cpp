@@ -1,0 +1,115 @@
+#include "libha/core/member/fence_exchange.hpp"
+
+#include <algorithm>
+#include <initializer_list>
+
+#include "libha/core/base/digest.hpp"
+#include "libha/core/base/host_text.hpp"
+#include "libha/core/base/machine_guid.hpp"
+#include "libha/core/detect/fenceable.hpp"
+#include "libha/core/guests/guest_orders.hpp"
+#include "libha/core/guests/target.hpp"
+#include "libha/core/member/own_lease.hpp"
+#include "libha/core/model/host_note.hpp"
+
+namespace wardom::core {
+namespace {
+
+constexpr Duration kWordLasts = std::chrono::seconds{5};
+
+std::uint64_t digest_of_ids(std::initializer_list<Bits128> ids) {
+  Digest digest;
+  for (const auto& id : ids)
+    for (const auto byte : id.bytes) digest.byte(byte);
+  return digest.value();
+}
+
+}  // namespace
+
+void FenceExchange::on_beat(const Beat& beat, Turn& turn) {
+  if (!evidence_.has(beat.from) || beat.from == settings_.self) return;
+  if (beat.word.fence.token != 0) on_word(beat.from, beat.word.fence, turn);
+  if (beat.word.fence_reply.token != 0) on_reply(beat.from, beat.word.fence_reply);
+}
+
+void FenceExchange::on_word(HostId from, const FenceWord& word, Turn& turn) {
+  const auto& own = settings_.identity;
+  if (own.boot_id.is_zero()) return;
+  told_[from] = {word.token, turn.now.at};
+  if (word.boot != digest_of_ids({own.boot_id})) return;
+  if (!lease_.storage_fenced())
+    turn.note(with_topic(NoteTopic::self_fence,
+                         host_note(Severity::error, "beats", settings_.self,
+                                   "this host is barred from its storage, says " + host_text(from) +
+                                       ": guests that may run elsewhere are ended; reboot it")));
+  lease_.on_storage_fenced();
+  const auto* seen = target_.seen(word.guest);
+  if (seen == nullptr || !has_process(seen->running) || turn.now.at < next_kill_[word.guest])
+    return;
+  next_kill_[word.guest] = turn.now.at + kActRetryPause;
+  order_act(Act::kill, word.guest, seen->name, turn);
+  turn.note({Severity::error, "target", settings_.self, word.guest, RecoveryId{}, Step::none,
+             seen->name + " is ended here: this host is barred from its disks"});
+}
+
+// The reply was made after the fenced boot had begun. A machine runs one boot at a time.
+void FenceExchange::on_reply(HostId from, const FenceReply& reply) {
+  const auto asked = questions_.find(from);
+  if (asked == questions_.end() || asked->second.token != reply.token) return;
+  const auto* slot = slot_of(from, asked->second.boot);
+  if (slot == nullptr || reply.boot == digest_of_ids({slot->boot_id})) return;
+  const bool same_machine = !slot->machine_id.is_zero() && !is_placeholder_guid(slot->dmi_uuid) &&
+                            reply.machine == digest_of_ids({slot->machine_id, slot->dmi_uuid});
+  evidence_.on_successor(from, {asked->second.boot, same_machine});
+}
+
+const Slot* FenceExchange::slot_of(HostId host, const Incarnation& boot) const {
+  const auto& disk = evidence_.of(host).disk;
+  return disk.slot && disk.incarnation == boot ? &*disk.slot : nullptr;
+}
+
+FenceWord FenceExchange::word_for(HostId host, Turn& turn) {
+  const auto* recorded = board_.fence_on(host);
+  const auto* fence = recorded == nullptr ? nullptr : board_.decided_fence(host, recorded->boot);
+  const auto* slot = fence == nullptr ? nullptr : slot_of(host, fence->boot);
+  if (slot == nullptr) return {};
+  auto& question = questions_[host];
+  if (question.boot != fence->boot) question = {fence->boot, turn.random.next() | 1};
+  std::vector<GuestId> ended;
+  for (const auto& entry : board_.table(host).record.guests)
+    if (is_active(entry.phase) && board_.fence_over({host, &entry}) != nullptr)
+      ended.push_back(entry.guest);
+  return {question.token, digest_of_ids({slot->boot_id}),
+          ended.empty() ? GuestId{} : ended[question.turn++ % ended.size()]};
+}
+
+bool FenceExchange::add_words(std::vector<BeatWord>& words, Turn& turn) {
+  const auto& own = settings_.identity;
+  std::erase_if(told_, [&](const auto& one) { return turn.now.at - one.second.at > kWordLasts; });
+  for (auto& word : words) {
+    word.fence = word_for(word.to, turn);
+    if (const auto told = told_.find(word.to); told != told_.end())
+      word.fence_reply = {told->second.token, digest_of_ids({own.boot_id}),
+                          digest_of_ids({own.machine_id, own.dmi_uuid})};
+  }
+  return !told_.empty();
+}
+
+void FenceExchange::add_problems(std::vector<Problem>& list, Instant now) const {
+  const HostId self = settings_.self;
+  const auto is_recent = [&](const auto& told) { return now - told.second.at <= kWordLasts; };
+  if (lease_.storage_fenced())
+    list.push_back({"host-storage-fenced"_problem, about(self)});
+  else if (std::ranges::any_of(told_, is_recent))
+    list.push_back({"host-storage-fenced/rebooted"_problem, about(self)});
+  for (const auto& [host, fence] : board_.fences())
+    if (host != self && board_.decided_fence(host, fence.boot) != nullptr)
+      list.push_back({"host-storage-fenced"_problem, about(host)});
+  const auto& own = board_.table(self).record;
+  if (!lease_.ready() || !offers_fence(board_, self) || own.access_of != lease_.incarnation())
+    return;
+  if (const auto why = fence_obstacle(board_, self, own.access_of); !why.empty())
+    list.push_back({"storage-fence-unusable"_problem, about(self), {{"why", Phrase{why}}}});
+}
+
+}  // namespace wardom::core

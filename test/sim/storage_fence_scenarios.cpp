@@ -1,0 +1,176 @@
+// Hosts without BMC or watchdog, on a Ceph that may fence them.
+#include "test/sim/site.hpp"
+
+namespace wardom::sim {
+namespace {
+
+constexpr std::uint64_t kFenceSeeds = 3;
+
+// Host 0 decides, and host i has guest i.
+struct OnCeph : Site {
+  static Options options(std::uint64_t seed, std::size_t hosts, std::set<std::string> off_ceph) {
+    auto options = fast_options(seed, hosts, hosts);
+    options.ceph = true;
+    options.off_ceph = std::move(off_ceph);
+    return options;
+  }
+  explicit OnCeph(const Options& options) : Site(options) {
+    for (auto& one : d.hosts) one->bmc.reachable = false;
+    bring_up_guests(options.guests / options.hosts, ms(8000));
+    REQUIRE(owns_lock(0));
+  }
+  explicit OnCeph(std::uint64_t seed, std::size_t hosts = 3) : OnCeph(options(seed, hosts, {})) {}
+
+  Host& host(std::size_t index) { return *d.hosts[index]; }
+  bool runs_elsewhere(std::size_t guest, std::size_t home) {
+    const auto* runner = d.runner(d.guests[guest].id);
+    return runner != nullptr && runner != &host(home);
+  }
+  bool recovers(std::size_t index, Duration time) {
+    return within(time, [&] { return runs_elsewhere(index, index); });
+  }
+  void reboot(std::size_t index) {
+    d.power_off(host(index), false, kLate);
+    d.power_on(host(index), ms(1000));
+  }
+};
+
+}  // namespace
+
+TEST_CASE("a_hung_host_is_fenced_ends_its_copies_and_rejoins_only_after_a_reboot") {
+  const std::size_t victim = GENERATE(0U, 2U);
+  CAPTURE(victim);
+  for_seeds(kFenceSeeds, [&](std::uint64_t seed) {
+    OnCeph sim(seed);
+    auto& hung = sim.host(victim);
+    sim.d.freeze(hung);
+    CHECK_FALSE(sim.within(ms(3000), [&] { return hung.barred; }));
+    REQUIRE(sim.recovers(victim, ms(4000)));
+    CHECK(sim.d.verdicts.empty());
+    sim.d.thaw(hung);
+    CHECK(sim.within(ms(1500), [&] { return hung.qemus.empty(); }));
+    CHECK(sim.tells(victim, "barred from Ceph"));
+    CHECK_FALSE(sim.within(ms(60000), [&] { return !hung.barred; }));
+    sim.reboot(victim);
+    CHECK_FALSE(sim.within(kLate, [&] { return !hung.barred; }));
+    CHECK(sim.within(ms(8000), [&] { return hung.joined; }));
+    CHECK(sim.d.marks["verdicts by rebooted"] == 1);
+  });
+}
+
+TEST_CASE("a_guest_with_a_disk_elsewhere_waits_for_the_lease") {
+  for_seeds(kFenceSeeds, [](std::uint64_t seed) {
+    auto options = OnCeph::options(seed, 3, {"g5"});
+    options.guests = 6;
+    options.lease = true;
+    OnCeph sim(options);
+    sim.d.power_off(sim.host(2), true, kLateAfterOff);
+    REQUIRE(sim.within(ms(7000), [&] { return sim.runs_elsewhere(4, 2); }));
+    CHECK_FALSE(sim.within(ms(10000), [&] { return sim.runs_elsewhere(5, 2); }));
+    CHECK(sim.within(ms(15000), [&] { return sim.runs_elsewhere(5, 2); }));
+    CHECK(sim.within(ms(5000), [&] { return !sim.host(2).barred; }));
+  });
+}
+
+TEST_CASE("a_host_is_not_fenced_for_guests_that_could_not_start") {
+  OnCeph sim(OnCeph::options(1, 3, {"g2"}));
+  sim.d.freeze(sim.host(2));
+  CHECK_FALSE(sim.within(ms(30000), [&] { return sim.host(2).barred; }));
+  CHECK(sim.tells(0, "none of its guests could start elsewhere"));
+}
+
+TEST_CASE("a_power_off_comes_before_a_storage_fence") {
+  OnCeph sim(1);
+  sim.host(2).bmc.reachable = true;
+  sim.run_for(ms(10000));
+  sim.d.freeze(sim.host(2));
+  CHECK(sim.recovers(2, ms(7000)));
+  CHECK(sim.d.marks["hosts blocklisted"] == 0);
+}
+
+TEST_CASE("nothing_starts_before_the_osd_knows_of_the_fence") {
+  OnCeph sim(1);
+  sim.d.ceph.cut_osd(ms(40000));
+  sim.d.freeze(sim.host(2));
+  CHECK_FALSE(sim.recovers(2, ms(39000)));
+  CHECK(sim.d.marks["hosts blocklisted"] == 1);
+  CHECK(sim.recovers(2, ms(4000)));
+}
+
+TEST_CASE("an_intent_is_undone_if_the_host_wakes_before_the_monitors_answer") {
+  const std::size_t victim = GENERATE(0U, 2U);
+  OnCeph sim(1);
+  sim.d.ceph.monitors_answer = false;
+  sim.d.freeze(sim.host(victim));
+  sim.run_for(ms(8000));
+  CHECK(sim.d.marks["storage fences intended"] == 1);
+  CHECK(sim.tells(victim == 0 ? 1 : 0, "its storage fence cannot be set"));
+  sim.d.thaw(sim.host(victim));
+  sim.run_for(ms(4000));
+  sim.d.ceph.monitors_answer = true;
+  CHECK(sim.within(ms(10000), [&] { return sim.d.marks["storage fences lifting"] == 1; }));
+  CHECK(sim.within(ms(330'000), [&] { return sim.d.marks["storage fences lifted"] == 1; }));
+  CHECK(sim.d.marks["hosts blocklisted"] == 0);
+  CHECK(sim.d.runner(sim.d.guests[victim].id) == &sim.host(victim));
+}
+
+TEST_CASE("a_successor_finishes_what_a_decider_has_left_at_any_step") {
+  const auto stage = GENERATE(FenceStage::intended, FenceStage::fenced, FenceStage::lifting);
+  const auto later = GENERATE(0, 30, 80, 600, 1100);
+  const std::size_t victim = GENERATE(0U, 2U);
+  CAPTURE(to_text(stage), later, victim);
+  OnCeph sim(1, 5);
+  auto& fencer = sim.host(victim == 0 ? 1 : 0);
+  sim.d.ceph.on_stage = [&](const StorageFence& fence) {
+    if (fence.stage == stage) sim.d.clock.in(ms(later), [&] { sim.d.kill_daemon(fencer); });
+  };
+  sim.d.freeze(sim.host(victim));
+  REQUIRE(sim.recovers(victim, ms(25000)));
+  sim.reboot(victim);
+  CHECK(sim.within(ms(40000), [&] { return sim.host(victim).joined; }));
+  CHECK(fencer.loop == nullptr);
+}
+
+TEST_CASE("of_two_hosts_that_would_fence_each_other_no_guest_has_two_writers") {
+  const auto delay = GENERATE(0, 2000, 6000, 12000);
+  CAPTURE(delay);
+  for_seeds(kFenceSeeds, [&](std::uint64_t seed) {
+    OnCeph sim(seed, 5);
+    sim.d.ceph.command_delay = ms(delay);
+    bool swapped = false;
+    sim.d.ceph.on_order = [&](Host& asker, const core::StoreOrder&) {
+      if (std::exchange(swapped, true)) return;
+      sim.d.clock.in(ms(60), [&] { sim.d.freeze(asker); });
+      sim.d.thaw(sim.host(1));
+    };
+    sim.d.freeze(sim.host(1));
+    sim.run_for(ms(40000));
+    sim.d.ceph.command_delay = {};
+    sim.d.heal();
+    CHECK(sim.within(ms(120'000), [&] { return sim.d.unsettled_guests().empty(); }));
+  });
+}
+
+TEST_CASE("a_cleared_blocklist_is_noticed_and_set_again") {
+  OnCeph sim(1);
+  sim.d.freeze(sim.host(2));
+  REQUIRE(sim.recovers(2, ms(7000)));
+  sim.d.ceph.clear_blocklist();
+  REQUIRE(sim.within(ms(100), [&] { return !sim.host(2).barred; }));
+  CHECK(sim.within(ms(7000), [&] { return sim.host(2).barred; }));
+}
+
+TEST_CASE("a_disarmed_domain_fences_nobody") {
+  OnCeph sim(1);
+  core::OperatorAsk disarm;
+  disarm.from = sim.host(0).id;
+  disarm.request = Ticket{1ULL << 63U};
+  disarm.wish = core::Wish::disarm;
+  sim.host(0).tended.insert(disarm.request.value);
+  sim.d.to_daemon(sim.host(0), us(10), core::Input{disarm});
+  sim.run_for(ms(1000));
+  sim.d.freeze(sim.host(2));
+  CHECK_FALSE(sim.within(ms(30000), [&] { return sim.d.marks["storage fences intended"] > 0; }));
+}
+
+}  // namespace wardom::sim
