@@ -31,7 +31,6 @@ std::map<std::string, long> expiry_years(const Cluster& cluster) {
   checked(answer.result, "read the blocklist");
   boost::json::stream_parser parser;
   parser.write_some(answer.output);
-  parser.finish();
   const auto entries = parser.release();
   std::map<std::string, long> years;
   for (const auto& entry : entries.as_array())

@@ -347,10 +347,10 @@ Options planted_options(Planted planted, std::uint64_t seed) {
       options.ceph = true;
       options.duels = planted == Planted::duel_unread;
       options.lease = options.stays_up = options.pacemaker = options.migrates = false;
-      options.focus = {from(ms(0), FaultKind::bmc_unreachable, 0, ms(30000)),
-                       from(ms(500), FaultKind::hang, 0, ms(20000))};
+      options.focus = {{FaultKind::bmc_unreachable, ms(0), ms(30000), false},
+                       {FaultKind::hang, ms(500), ms(20000), false}};
       if (planted == Planted::no_barrier)
-        options.focus.push_back(from(ms(0), FaultKind::osd_cut, 0, ms(15000)));
+        options.focus.push_back({FaultKind::osd_cut, ms(0), ms(15000), false});
       break;
     case Planted::clone_believed:
       options = with_majority(options, 3, ms(0),
