@@ -91,7 +91,7 @@ def cut(lab: Lab, what: str | None) -> None:
     """Parts the OSD, or the hosts, from the monitor; None: nothing."""
     rules = "table inet ceph\ndelete table inet ceph\n"
     if what:
-        rules += ("table inet ceph {\n chain monitor {\n  type filter hook input priority 0;\n"
+        rules += ("table inet ceph {\n chain monitors {\n  type filter hook input priority 0;\n"
                   f"  ip saddr {CUTS[what]} tcp dport {MONITOR_PORTS} drop\n"
                   f"  ip daddr {CUTS[what]} tcp sport {MONITOR_PORTS} drop\n }}\n}}\n")
     run.command(run.in_netns(lab.fabric, ["nft", "-f", "-"]), stdin=rules)

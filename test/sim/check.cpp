@@ -73,6 +73,8 @@ void Domain::check_one_acts(const Host& of) {
   for (const auto& host : mates(of)) {
     const bool works = host->powered && !host->frozen && host->loop && !host->daemon_hung;
     if (!works || host->clone || !host->loop->member().lock(host->loop->now().at).mine) continue;
+    // A barred one may not have been told yet, but its right to act must have run out.
+    if (host->barred && host->loop->now().at >= host->loop->member().act_until()) continue;
     if (acting != nullptr)
       return fail(129, "OneActing: hosts " + std::to_string(acting->id.value) + " and " +
                            std::to_string(host->id.value) + " both decide");

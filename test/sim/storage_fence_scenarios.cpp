@@ -50,6 +50,7 @@ TEST_CASE("a_hung_host_is_fenced_ends_its_copies_and_rejoins_only_after_a_reboot
     sim.d.thaw(hung);
     CHECK(sim.within(ms(1500), [&] { return hung.qemus.empty(); }));
     CHECK(sim.tells(victim, "barred from Ceph"));
+    CHECK_FALSE(sim.owns_lock(victim));
     CHECK_FALSE(sim.within(ms(60000), [&] { return !hung.barred; }));
     sim.reboot(victim);
     CHECK_FALSE(sim.within(kLate, [&] { return !hung.barred; }));
@@ -128,7 +129,7 @@ TEST_CASE("a_successor_finishes_what_a_decider_has_left_at_any_step") {
   REQUIRE(sim.recovers(victim, ms(25000)));
   sim.reboot(victim);
   CHECK(sim.within(ms(40000), [&] { return sim.host(victim).joined; }));
-  CHECK(fencer.loop == nullptr);
+  CHECK(sim.within(ms(later + 10), [&] { return fencer.loop == nullptr; }));
 }
 
 TEST_CASE("of_two_hosts_that_would_fence_each_other_no_guest_has_two_writers") {

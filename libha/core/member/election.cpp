@@ -156,8 +156,10 @@ LockView Election::view_among(const Contention& candidates, Instant now) const {
   view.version = lock.version;
   view.owner = lock.value.owner.host;
   const bool held = lock.version != LockVersion{} && !lock.released && !lock.conflict;
-  if (held && !gone && !owner_silent(now)) view.decider = view.owner;
-  view.mine = domain_lock_.holds();
+  // A fenced owner never reads that the lock has passed on.
+  const bool ousted = view.owner == settings_.self && lease_.storage_fenced();
+  if (held && !gone && !ousted && !owner_silent(now)) view.decider = view.owner;
+  view.mine = domain_lock_.holds() && !ousted;
   view.owner_awaited = held && !gone && view.owner != settings_.self;
   view.backup = !view.mine && place && (*place == 0 || candidates.young);
   if (place) view.place = *place;
