@@ -1,4 +1,5 @@
 // wardom-ceph: all that Wardom does with Ceph's libraries, in a process that may hang.
+#include <cstdio>
 #include <cstdlib>
 #include <iostream>
 #include <iterator>
@@ -22,6 +23,8 @@ int answer_request() {
     std::cerr << "wardom-ceph: standard input is no request\n";
     return wardom::kUsage;
   }
+  // The caller reads both streams as one, and librados complains before it can be told not to.
+  if (std::freopen("/dev/null", "w", stderr) == nullptr) return wardom::kFailed;
   std::cout << encode(wardom::ceph::serve(*request)) << std::flush;
   std::_Exit(wardom::kDone);  // librados still has its threads
 }

@@ -6,6 +6,7 @@ Run as root: /usr/bin/python3 test/lab/test_scenarios_ceph.py
 
 from __future__ import annotations
 
+import functools
 import json
 import unittest
 
@@ -100,9 +101,9 @@ class GuestsOnRbd(CephCase):
         eventually("n2 is named", lambda: any(
             "cannot use Ceph" in problem for problem in self.cluster.problems("n1")), 60.0)
         self.assertIn("the key is wrong", self.doctor("n2"))
-        eventually("whatif avoids n2", lambda: [
-            guest["to"] for guest in self.cluster.ctl("n1", "whatif", "n1")["guests"]] == ["n3"],
-            explain=lambda: self.cluster.ctl("n1", "whatif", "n1"))
+        whatif = functools.partial(self.cluster.ctl, "n1", "whatif", "--fail", "n1")
+        eventually("whatif avoids n2", lambda: [guest["to"] for guest in whatif()["guests"]] == ["n3"],
+                   explain=whatif)
 
     def test_a_guest_whose_writes_fail_is_a_problem(self):
         locker = json.loads(self.admin("rbd", "lock", "ls", "g2", "--format", "json"))[0]
@@ -240,9 +241,13 @@ class StorageFenceFaults(FenceCase):
         victim = self.cluster.others(self.decider)[0]
         others = self.cluster.others(victim)
 
+        def find_decider():
+            return eventually("one decides", lambda: next((host for host in others if (
+                self.cluster.status(host) or {}).get("decider") == host), None))
+
         def end_the_decider():
             """The other one decides then, and this one is there for the next step."""
-            decider = self.await_decider()
+            decider = find_decider()
             version = self.cluster.status(decider)["lock_version"]
             self.cluster.kill_service(decider, "wardomd")
             eventually("the lock has passed on", lambda: all(
@@ -256,7 +261,7 @@ class StorageFenceFaults(FenceCase):
         self.assertEqual(self.barred(), [])
         self.cluster.lab("ceph", "cut-osd")
         eventually("the monitors have it", lambda: self.barred() == [victim], 60.0, self.cluster.picture)
-        self.cluster.kill_service(self.await_decider(), "wardomd")
+        self.cluster.kill_service(find_decider(), "wardomd")
         self.cluster.lab("ceph", "join")
         self.await_fence(others[0], victim, "fenced")
         end_the_decider()
@@ -319,12 +324,12 @@ class BadInput(FenceCase):
         eventually("all are alive", self.cluster.all_alive, explain=self.cluster.picture)
 
     def assert_lease_is_the_proof(self, victim):
-        self.cluster.lab("hang", victim)
+        self.cluster.lab("cut", victim)
         where = self.await_writing_elsewhere(victim, 60.0)
         self.assert_timeline(self.cluster.others(victim)[0], victim, where, "lease-expired")
 
     def test_a_missing_right_a_wrong_key_and_silent_monitors(self):
-        self.assertIn("Ceph may fence hosts", self.doctor("n3"))
+        eventually("doctor finds nothing", lambda: "Ceph may fence hosts" in self.doctor("n3"))
         self.cluster.lab("ceph", "cut-hosts")
         self.assertIn("Ceph does not answer", self.doctor("n3"))
         self.cluster.lab("ceph", "join")

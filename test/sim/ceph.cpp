@@ -48,6 +48,11 @@ Duration Ceph::stage_duel(Host& asker, const core::StoreOrder& order) {
       d_.clock.in(draw_.between(ms(2000), ms(15000)), [this, &asker] { d_.thaw(asker); });
     }
   }
+  if (order.action == StoreAction::lift && &victim == &asker) {
+    ++d_.marks["a host hangs as it lifts its own fence"];
+    d_.clock.in(ms(100), [this, &asker] { d_.freeze(asker); });
+    d_.clock.in(ms(22000), [this, &asker] { d_.thaw(asker); });
+  }
   return draw_.between(ms(0), ms(order.action == StoreAction::lift ? 20000 : 5000));
 }
 

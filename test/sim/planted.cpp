@@ -349,6 +349,8 @@ Options planted_options(Planted planted, std::uint64_t seed) {
       options.lease = options.stays_up = options.pacemaker = options.migrates = false;
       options.focus = {{FaultKind::bmc_unreachable, ms(0), ms(30000), false},
                        {FaultKind::hang, ms(500), ms(20000), false}};
+      // The owner of the lock wakes while it may still act.
+      if (options.duels) options.timing.power_off_after = ms(1500);
       if (planted == Planted::no_barrier)
         options.focus.push_back({FaultKind::osd_cut, ms(0), ms(15000), false});
       break;

@@ -18,8 +18,9 @@ Reply ask(Request request, std::chrono::milliseconds timeout, int cancel) {
                       {.max_output = kMaxReplyBytes, .isolated = true, .cancel = cancel});
   if (ran.timed_out)
     return {Fault::no_answer, "Ceph does not answer within " + wardom::to_text(Duration{timeout})};
-  if (auto reply = ran.code == 0 ? decode_reply(ran.said) : std::nullopt) return *reply;
-  return {Fault::other, std::string(kHelper) + " ended without an answer; reinstall wardom-ceph"};
+  if (auto reply = decode_reply(ran.said)) return *reply;
+  // librados can crash in a connection that fails.
+  return {Fault::no_answer, std::string(kHelper) + " ended without an answer"};
 }
 
 Result<Login> login_of(const Config::Ceph& ceph) {

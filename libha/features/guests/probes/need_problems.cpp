@@ -37,7 +37,9 @@ std::string why_not_fenceable(const GuestEntry& guest, const std::string& store)
   if (const auto why = need::names(guest.needs, need::kUnfenceable); !why.empty())
     return why.front();
   const auto stores = need::names(guest.needs, need::kFenceable);
-  if (stores.empty()) return "no disk of it is known to be on Ceph";
+  // With that need, the check of the running guest is only to come.
+  if (stores.empty())
+    return need::has_kind(guest.needs, need::kCeph) ? "" : "no disk of it is known to be on Ceph";
   return stores == std::vector{store} ? "" : "it writes to another Ceph than the state volume's";
 }
 
