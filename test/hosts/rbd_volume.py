@@ -116,7 +116,7 @@ def prepare_host(cluster: Cluster, host: Machine, package: Path, ceph: Ceph) -> 
 def require_lock_refused(host: Machine) -> None:
     host.run("rbd device map rbd/locked --id wardom")
     host.run(f"sed 's|rbd/wardom|rbd/locked|' {short_way.TOML} > locked.toml")
-    doctor = host.attempt("wardomctl doctor --config locked.toml --timeout 60s")
+    doctor = host.attempt("wardomctl doctor --config locked.toml --timeout 60")
     require(doctor.returncode != 0 and "rbd/locked has exclusive-lock" in doctor.stdout,
             f"doctor takes an image with a lock: {doctor}")
     host.run("rbd device unmap /dev/rbd/rbd/locked")

@@ -299,6 +299,21 @@ class StorageFenceFaults(FenceCase):
         eventually("it is barred again", lambda: self.barred() == [victim], 15.0)
 
 
+class WrongWord(FenceCase):
+    up_words = (*FenceCase.up_words, "--guests", "6")
+
+    def test_a_woken_host_ends_what_an_operators_word_has_freed(self):
+        victim = self.cluster.others(self.decider)[0]
+        exempt = self.guests_of(victim)[0]
+        self.cluster.must(victim, "wardomctl", "guest", "set", exempt, "--storage-fence", "no")
+        self.cluster.lab("hang", victim)
+        self.await_problem(self.decider, exempt, "cannot reach Ceph")
+        self.cluster.must(self.decider, "wardomctl", "host", "confirm-dead", victim, "--yes-i-saw-it-off",
+                          self.cluster.host_view(self.decider, victim)["incarnation"])
+        self.assert_wakes_in_vain(victim, self.await_writing_elsewhere(victim))
+        self.assert_rejoins_by_a_reboot(victim, self.decider)
+
+
 class TwoHalves(FenceCase):
     up_words = (*FenceCase.up_words, "--hosts", "4", "--guests", "4")
 

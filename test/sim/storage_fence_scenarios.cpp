@@ -67,6 +67,7 @@ TEST_CASE("a_guest_with_a_disk_elsewhere_waits_for_the_lease") {
     OnCeph sim(options);
     sim.d.power_off(sim.host(2), true, kLateAfterOff);
     REQUIRE(sim.within(ms(7000), [&] { return sim.runs_elsewhere(4, 2); }));
+    CHECK(sim.tells(0, "may not start elsewhere on that proof", "g5"));
     CHECK_FALSE(sim.within(ms(10000), [&] { return sim.runs_elsewhere(5, 2); }));
     CHECK(sim.within(ms(15000), [&] { return sim.runs_elsewhere(5, 2); }));
     CHECK(sim.within(ms(5000), [&] { return !sim.host(2).barred; }));
@@ -159,6 +160,25 @@ TEST_CASE("a_cleared_blocklist_is_noticed_and_set_again") {
   sim.d.ceph.clear_blocklist();
   REQUIRE(sim.within(ms(100), [&] { return !sim.host(2).barred; }));
   CHECK(sim.within(ms(7000), [&] { return sim.host(2).barred; }));
+}
+
+TEST_CASE("the_fence_of_a_removed_host_stays_until_a_person_ends_it") {
+  OnCeph sim(1);
+  sim.d.freeze(sim.host(2));
+  REQUIRE(sim.recovers(2, ms(7000)));
+  for (const std::size_t index : {0U, 1U}) {
+    auto file = sim.host(index).file;
+    file.members.reset(2);
+    sim.d.reconfigure(sim.host(index), file, ms(static_cast<int>(index) * 3000));
+  }
+  CHECK_FALSE(sim.within(ms(60000), [&] { return !sim.host(2).barred; }));
+  CHECK(sim.tells(0, "no longer a member, and still barred"));
+  CHECK_FALSE(sim.tells(0, "it owns"));
+  sim.d.power_off(sim.host(2), true, kLateAfterOff);
+  sim.d.ceph.clear_blocklist();
+  sim.run_for(ms(15000));
+  CHECK_FALSE(sim.host(2).barred);
+  CHECK_FALSE(sim.tells(0, "barred"));
 }
 
 TEST_CASE("a_disarmed_domain_fences_nobody") {

@@ -14,17 +14,6 @@ namespace {
 
 constexpr Duration kStoreRetryPause = std::chrono::seconds{1};
 
-// "ceph:FSID (192.0.2.7, 192.0.2.8)"
-std::string stores_text(const StorageFence& fence) {
-  std::string text;
-  for (const auto& store : fence.stores) {
-    text += (text.empty() ? "" : " and ") + store.store + " (";
-    for (const auto& key : store.keys) text += (&key == &store.keys.front() ? "" : ", ") + key;
-    text += ")";
-  }
-  return text;
-}
-
 void note_fence(const StorageFence& fence, Severity severity, Step step, std::string text,
                 Turn& turn) {
   const auto event = step == Step::storage_fenced ? Event::host_storage_fenced : Event::none;
@@ -172,6 +161,9 @@ std::optional<FenceStage> StorageFencer::advance(const StorageFence& fence, bool
     if (fence.stage == FenceStage::intended || now - *work.boot_over >= late_wait(late_writes_))
       return FenceStage::lifting;
   }
+  // Nobody sees a removed host reboot, so a person ends its fence, at the store.
+  if (deciding && fence.may_bar() && !evidence_.has(fence.host) && work.answer == StoreState::open)
+    return FenceStage::lifting;
   switch (fence.stage) {
     case FenceStage::intended:
       return pursue(fence, work, deciding, armed, turn);
@@ -257,7 +249,7 @@ void StorageFencer::on_answer(const StoreAnswer& answer, Turn& turn) {
     note_fence(*fence, Severity::error,
                work.stage == FenceStage::intended ? Step::held : Step::none,
                "storage fencing has failed, and is tried again: " + answer.error, turn);
-  if (fence != nullptr && lost)
+  if (fence != nullptr && lost && evidence_.has(asked.host))
     note_fence(*fence, Severity::error, Step::storage_fence,
                "its fence was removed by somebody else: barring it again; if it has run meanwhile, "
                "check the disks of its guests",
@@ -281,12 +273,12 @@ bool StorageFencer::has_read_since(Instant since) {
 
 // A host's or an operator's word may be wrong, and waiting for the next boot costs nothing.
 bool StorageFencer::boot_is_over(const StorageFence& fence) const {
-  const auto* member = evidence_.find(fence.host);
   const auto* verdict = board_.verdict_on(fence.host, fence.boot);
-  if (verdict == nullptr) return member == nullptr && !board_.in_directory(fence.host);
+  if (verdict == nullptr) return false;
   if (verdict->proof != Proof::operator_word && verdict->proof != Proof::released) return true;
-  return member == nullptr || liveness_.newest_boot(fence.host).number > fence.boot.number ||
-         (member->successor && member->successor->of == fence.boot);
+  const auto* member = evidence_.find(fence.host);
+  return member != nullptr && (liveness_.newest_boot(fence.host).number > fence.boot.number ||
+                               (member->successor && member->successor->of == fence.boot));
 }
 
 bool StorageFencer::is_silent(const StorageFence& fence, Instant now) const {

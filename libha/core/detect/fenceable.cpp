@@ -25,6 +25,16 @@ std::string shared_key(const Board& board, HostId host, const StoreKeys& store) 
 
 }  // namespace
 
+std::string stores_text(const StorageFence& fence) {
+  std::string text;
+  for (const auto& store : fence.stores) {
+    text += (text.empty() ? "" : " and ") + store.store + " (";
+    for (const auto& key : store.keys) text += (&key == &store.keys.front() ? "" : ", ") + key;
+    text += ")";
+  }
+  return text;
+}
+
 bool offers_fence(const Board& board, HostId host) {
   return board.table(host).record.access != StoreAccess{};
 }

@@ -7,6 +7,9 @@
 
 namespace wardom::core {
 
+// "ceph:FSID (192.0.2.7, 192.0.2.8)"
+std::string stores_text(const StorageFence& fence);
+
 // Storage fencing is switched on there.
 bool offers_fence(const Board& board, HostId host);
 

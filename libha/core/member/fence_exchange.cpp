@@ -7,6 +7,7 @@
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/base/machine_guid.hpp"
 #include "libha/core/detect/fenceable.hpp"
+#include "libha/core/guests/board_queries.hpp"
 #include "libha/core/guests/guest_orders.hpp"
 #include "libha/core/guests/target.hpp"
 #include "libha/core/member/own_lease.hpp"
@@ -77,7 +78,7 @@ FenceWord FenceExchange::word_for(HostId host, Turn& turn) {
   if (question.boot != fence->boot) question = {fence->boot, turn.random.next() | 1};
   std::vector<GuestId> ended;
   for (const auto& entry : board_.table(host).record.guests)
-    if (is_active(entry.phase) && board_.fence_over({host, &entry}) != nullptr)
+    if (is_active(entry.phase) && holder_is_dead(board_, {host, &entry}))
       ended.push_back(entry.guest);
   return {question.token, digest_of_ids({slot->boot_id}),
           ended.empty() ? GuestId{} : ended[question.turn++ % ended.size()]};
@@ -95,6 +96,23 @@ bool FenceExchange::add_words(std::vector<BeatWord>& words, Turn& turn) {
   return !told_.empty();
 }
 
+void FenceExchange::add_fence_problems(const StorageFence& fence,
+                                       std::vector<Problem>& list) const {
+  const HostId host = fence.host;
+  if (evidence_.has(host))
+    list.push_back({"host-storage-fenced"_problem, about(host)});
+  else
+    list.push_back(
+        {"host-storage-fenced/removed"_problem, about(host), {{"stores", stores_text(fence)}}});
+  std::vector<std::string> left;
+  for (const auto& entry : board_.table(host).record.guests)
+    if (is_active(entry.phase) && entry.wanted == Wanted::running &&
+        !holder_is_dead(board_, {host, &entry}))
+      left.push_back(entry.name);
+  if (!left.empty())
+    list.push_back({"guest-on-fenced-host"_problem, about_guests(left), {{"fenced", host}}});
+}
+
 void FenceExchange::add_problems(std::vector<Problem>& list, Instant now) const {
   const HostId self = settings_.self;
   const auto is_recent = [&](const auto& told) { return now - told.second.at <= kWordLasts; };
@@ -104,7 +122,7 @@ void FenceExchange::add_problems(std::vector<Problem>& list, Instant now) const 
     list.push_back({"host-storage-fenced/rebooted"_problem, about(self)});
   for (const auto& [host, fence] : board_.fences())
     if (host != self && board_.decided_fence(host, fence.boot) != nullptr)
-      list.push_back({"host-storage-fenced"_problem, about(host)});
+      add_fence_problems(fence, list);
   const auto& own = board_.table(self).record;
   if (!lease_.ready() || !offers_fence(board_, self) || own.access_of != lease_.incarnation())
     return;

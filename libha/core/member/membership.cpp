@@ -6,6 +6,7 @@
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/decider/decider.hpp"
 #include "libha/core/detect/outage.hpp"
+#include "libha/core/guests/board_queries.hpp"
 #include "libha/core/member/peers.hpp"
 #include "libha/core/model/guest_life.hpp"
 #include "libha/core/model/host_note.hpp"
@@ -127,7 +128,7 @@ void Membership::add_directory_problems(std::vector<Problem>& list, Instant now)
     if (evidence_.has(one.host)) continue;
     std::string names;
     for (const auto& entry : board_.table(one.host).record.guests)
-      if (is_active(entry.phase) && board_.verdict_on(one.host, entry.holder) == nullptr)
+      if (is_active(entry.phase) && !holder_is_dead(board_, {one.host, &entry}))
         names += (names.empty() ? "" : ", ") + entry.name;
     if (!names.empty())
       list.push_back({"removed-host-owns-guests"_problem, about(one.host), {{"names", names}}});

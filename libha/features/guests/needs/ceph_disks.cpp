@@ -16,6 +16,8 @@ using Question = CephFacts::Question;
 
 // Long enough for a monitor's death.
 constexpr std::chrono::seconds kTakeoverTimeout{24};
+constexpr std::chrono::seconds kRecheckInterval{60};
+constexpr std::chrono::seconds kRetryInterval{10};
 
 guestxml::RbdDisks rbd_disks_in(const std::string& xml) {
   if (xml.find("rbd") == std::string::npos) return {};
@@ -58,6 +60,7 @@ CephCheck check_ceph_disks(const Site& site, const Subject& subject) {
     const auto reply = site.ceph->ask(site, disk, Question::rights);
     complete = complete && reply.fault == ceph::Fault::none;
     if (reply.fault != ceph::Fault::none) {
+      check.again = reply.fault == ceph::Fault::no_helper ? kRecheckInterval : kRetryInterval;
       check.remarks.push_back(ceph_finding(
           "ceph:" + disk.image, disk, "disk " + disk.target + " is not checked: " + reply.error,
           "see docs/ceph.md; until then, a restart may wait 30 s for the image's lock"));
@@ -72,7 +75,7 @@ CephCheck check_ceph_disks(const Site& site, const Subject& subject) {
     check.needs.insert(check.needs.begin(), stores.begin(), stores.end());
   if (!found.disks.empty() && !found.writes_elsewhere.empty())
     check.needs.push_back(need::make(need::kUnfenceable, found.writes_elsewhere));
-  check.unanswered = !complete;
+  if (complete && !found.disks.empty()) check.again = kRecheckInterval;
   // What was found out about this very definition outlasts an outage of Ceph.
   if (!complete && is_checked(subject.recorded, subject.xml))
     std::ranges::copy_if(subject.recorded, std::back_inserter(check.needs), [](const auto& one) {

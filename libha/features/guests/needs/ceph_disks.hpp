@@ -14,7 +14,7 @@ struct CephCheck {
   need::Needs needs;
   std::vector<Finding> remarks;
   std::vector<Finding> stuck_locks;  // which its users cannot break
-  bool unanswered{false};
+  std::optional<Duration> again;     // as in Report
 };
 CephCheck check_ceph_disks(const Site& site, const Subject& subject);
 

@@ -282,8 +282,7 @@ class Inspector {
         report_.refusals.push_back(one);
       else
         remark(one);
-    if (check.unanswered || !check.needs.empty())
-      report_.again = std::chrono::seconds{check.unanswered ? 10 : 60};
+    report_.again = check.again;
   }
 
   // ---- images
