@@ -13,7 +13,8 @@ namespace {
 struct Administered : Cluster {
   Capacity capacity{evidence, board, cell, liveness, {}};
   Fencing fencing{evidence, board, false};
-  Investigator investigator{evidence, board, cell, liveness, fencing, {}};
+  StorageFencer storage{evidence, board, cell, liveness};
+  Investigator investigator{evidence, board, cell, liveness, fencing, storage, {}};
   Assignments assignments{evidence, board, cell, liveness};
   StartDelays delays{evidence, board, liveness};
   Scheduler scheduler{evidence, board, cell, liveness, capacity, assignments, delays};

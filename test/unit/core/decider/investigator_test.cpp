@@ -13,7 +13,8 @@ namespace {
 // Host 2 holds a guest and falls silent at 0 ms; its inquiry is open since 2000 ms.
 struct Investigation : Cluster {
   Fencing fencing{evidence, board, false};
-  Investigator investigator{evidence, board, cell, liveness, fencing, {}};
+  StorageFencer storage{evidence, board, cell, liveness};
+  Investigator investigator{evidence, board, cell, liveness, fencing, storage, {}};
   Authority authority{true, true, kNoHost};
 
   Investigation() {

@@ -73,7 +73,8 @@ TEST_CASE("audit_knows_a_new_format_level_by_its_note") {
 TEST_CASE_METHOD(Cluster, "audit_knows_the_end_of_a_disarmed_time_by_its_note") {
   Capacity capacity{evidence, board, cell, liveness, {}};
   Fencing fencing{evidence, board, false};
-  Investigator investigator{evidence, board, cell, liveness, fencing, {}};
+  StorageFencer storage{evidence, board, cell, liveness};
+  Investigator investigator{evidence, board, cell, liveness, fencing, storage, {}};
   Assignments assignments{evidence, board, cell, liveness};
   StartDelays delays{evidence, board, liveness};
   Scheduler scheduler{evidence, board, cell, liveness, capacity, assignments, delays};
