@@ -25,6 +25,7 @@ PROVIDERS = {
     "libfreeipmi": "freeipmi-devel", "liblzma": "xz-devel", "libsodium": "libsodium-devel",
     "libsystemd": "systemd-devel", "libzstd": "libzstd-devel", "ncursesw": "ncurses-devel",
     "pugixml": "pugixml-devel", "sqlite3": "sqlite-devel",
+    "RADOS_LIBRARY": "librados-devel", "RBD_LIBRARY": "librbd-devel", "RBD_HEADERS": "librbd-devel",
     **dict.fromkeys(("libvirt", "libvirt-qemu"), "libvirt-devel"),
     **dict.fromkeys(("pacemaker", "pacemaker-fencing"), "pacemaker-libs-devel"),
     **dict.fromkeys(("libcfg", "libcmap", "libcorosync_common", "libcpg", "libquorum",
@@ -65,7 +66,8 @@ class Spec(unittest.TestCase):
             ["rpmspec", "--parse", *(f"--define={one}" for one in macros), SPEC], text=True)
 
     def test_it_requires_what_cmake_does_in_the_same_versions(self):
-        required = re.findall(r"(?m)^BuildRequires: +(\S+)(?: >= (\S+))?$", self.parsed())
+        required = re.findall(r"(?m)^BuildRequires: +(\S+)(?: >= (\S+))?$",
+                              self.parsed("_with_ceph 1"))
         self.assertEqual(dict(required), wanted_by_cmake())
 
     def test_an_unpacked_boost_replaces_the_package(self):
@@ -81,7 +83,8 @@ class Spec(unittest.TestCase):
             names = re.findall('RENAME "([^"]+)"', options) or re.findall('"([^"]*)"', sources)
             installed.update(str(Path(folder, Path(name).name)) for name in names)
         installed.remove("/etc/needrestart/conf.d/wardom.conf")  # Debian's, and deleted by the spec
-        section = self.parsed().split("\n%files")[1].split("\n%changelog")[0]
+        spec = self.parsed(*["_with_ceph 1"] * ("wardom-ceph" in script))
+        section = spec.split("\n%files", 1)[1].split("\n%changelog")[0]
         listed = [(line.split()[-1], line.startswith("%dir"))
                   for line in section.splitlines() if re.search(r"(^| )/\S+$", line)]
         for path in installed:
