@@ -71,19 +71,21 @@ class Ceph:
             CLIENT_CONF + SERVER_CONF.format(own=own, network=NETWORKS["storage"]))
         self.run("ceph-authtool -C keyring --gen-key -n mon. --cap mon 'allow *'")
         for user in ("client.admin", "osd.0"):
-            self.run(f"ceph-authtool keyring --gen-key -n {user} --cap mon 'allow *' --cap osd 'allow *'")
-        self.run(f"monmaptool --create --fsid {FSID} --addv a '[v2:{MONITOR}:3300,v1:{MONITOR}:6789]' "
-                 "monmap && ceph-mon --mkfs -i a --monmap monmap --keyring keyring && ceph-mon -i a")
-        self.run(f"ceph osd create {FSID} && mkdir osd && ceph-osd --mkfs -i 0 --osd-uuid {FSID} && "
-                 "ceph-osd -i 0 && ceph osd pool create rbd 8 && rbd pool init")
+            self.run(f"ceph-authtool keyring --gen-key -n {user} "
+                     "--cap mon 'allow *' --cap osd 'allow *'")
+        self.run(f"monmaptool --create --fsid {FSID} "
+                 f"--addv a '[v2:{MONITOR}:3300,v1:{MONITOR}:6789]' monmap")
+        self.run("ceph-mon --mkfs -i a --monmap monmap --keyring keyring && ceph-mon -i a")
+        self.run(f"ceph osd create {FSID} && mkdir osd && ceph-osd --mkfs -i 0 --osd-uuid {FSID}")
+        self.run("ceph-osd -i 0 && ceph osd pool create rbd 8 && rbd pool init")
         (own / "g2").write_bytes(boot_sector.assemble().ljust(1 << 20, b"\0"))
         self.run("rbd import g2 g2 && rbd create locked --size 64M && "
                  "rbd feature disable locked deep-flatten")
 
     def run(self, command: str) -> str:
+        env = {"PATH": "/usr/sbin:/usr/bin", "CEPH_CONF": f"{self.own}/ceph.conf"}
         done = subprocess.run(command, shell=True, cwd=self.own, text=True, capture_output=True,
-                              env={"PATH": "/usr/sbin:/usr/bin", "CEPH_CONF": f"{self.own}/ceph.conf"},
-                              timeout=300, check=False)
+                              env=env, timeout=300, check=False)
         require(done.returncode == 0, f"`{command}` ended with {done.returncode}: {done.stderr}")
         return done.stdout
 
@@ -125,7 +127,8 @@ def require_lock_refused(host: Machine) -> None:
 def wait_until_all_can_fence(cluster: Cluster) -> None:
     def can(host: Machine) -> bool:
         hosts = status(host).get("hosts", [])
-        return bool(hosts) and all(one["state"] == "alive" and one["can_fence_storage"] for one in hosts)
+        return bool(hosts) and all(one["state"] == "alive" and one["can_fence_storage"]
+                                   for one in hosts)
 
     wait_for("all hosts can fence", lambda: all(map(can, cluster.hosts)), 600)
 
@@ -142,8 +145,8 @@ def hang(cluster: Cluster, ceph: Ceph) -> cases.Times:
     victim.disconnect()
     wait_for(f"{victim} has ended its copy",
              lambda: victim.attempt("test ! -e /run/libvirt/qemu/g2.pid").returncode == 0, 600)
-    require(victim.attempt(f"dd if={VOLUME} of=/dev/null iflag=direct bs=4k count=1").returncode == 1,
-            f"the kernel of {victim} still reaches the state volume")
+    read = victim.attempt(f"dd if={VOLUME} of=/dev/null iflag=direct bs=4k count=1")
+    require(read.returncode == 1, f"the kernel of {victim} still reaches the state volume")
     require(ceph.bars(victim) and ceph.holds_lock(survivor), "the fence has not held")
     began = time.monotonic()
     victim.attempt("systemctl reboot")

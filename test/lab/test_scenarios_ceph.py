@@ -44,13 +44,14 @@ class CephCase(ScenarioCase):
                 if f"{host.address('storage')}:0/0 " in listed]
 
     def doctor(self, host):
-        checks = json.loads(self.cluster.run(host, "wardomctl", "doctor", "--json").stdout)["checks"]
-        return json.dumps(next(check for check in checks if check["check"] == "ceph"))
+        found = json.loads(self.cluster.run(host, "wardomctl", "doctor", "--json").stdout)
+        return json.dumps(next(check for check in found["checks"] if check["check"] == "ceph"))
 
     def await_needs(self, kind):
         for guest in self.before:
             eventually(f"{guest} needs {kind}", lambda guest=guest: any(
-                need.startswith(kind) for need in self.cluster.ctl("n1", "guest", "show", guest)["needs"]))
+                need.startswith(kind)
+                for need in self.cluster.ctl("n1", "guest", "show", guest)["needs"]))
 
     def await_writing_elsewhere(self, victim, limit_s=30.0):
         guests = self.guests_of(victim)
@@ -86,7 +87,8 @@ class GuestsOnRbd(CephCase):
         self.assertEqual(refused.returncode, 3, refused)
         self.assertIn("client.libvirt may not blocklist", refused.stderr)
         eventually("it is protected with a waiver", lambda: self.cluster.run(
-            "n2", "wardomctl", "guest", "protect", "g2", "--waive", "ceph-lock:libvirt").returncode == 0)
+            "n2", "wardomctl", "guest", "protect", "g2", "--waive", "ceph-lock:libvirt"
+        ).returncode == 0)
         self.await_problem("n1", "g2", "may not blocklist")
         self.assertIn("may not blocklist", self.doctor("n1"))
         self.cluster.lab("power", "n3", "on")
@@ -102,15 +104,15 @@ class GuestsOnRbd(CephCase):
             "cannot use Ceph" in problem for problem in self.cluster.problems("n1")), 60.0)
         self.assertIn("the key is wrong", self.doctor("n2"))
         whatif = functools.partial(self.cluster.ctl, "n1", "whatif", "--fail", "n1")
-        eventually("whatif avoids n2", lambda: [guest["to"] for guest in whatif()["guests"]] == ["n3"],
-                   explain=whatif)
+        eventually("whatif avoids n2",
+                   lambda: [guest["to"] for guest in whatif()["guests"]] == ["n3"], explain=whatif)
 
     def test_a_guest_whose_writes_fail_is_a_problem(self):
         locker = json.loads(self.admin("rbd", "lock", "ls", "g2", "--format", "json"))[0]
         self.admin("ceph", "osd", "blocklist", "add", locker["address"])
         eventually("g2 is named", lambda: any(
-            problem.startswith("g2: requests to its disk") for problem in self.cluster.problems("n1")),
-            explain=self.cluster.picture)
+            problem.startswith("g2: requests to its disk")
+            for problem in self.cluster.problems("n1")), explain=self.cluster.picture)
 
 
 class CephOnTheHosts(CephCase):
@@ -146,7 +148,7 @@ class FenceCase(CephCase):
                    45.0, self.cluster.picture)
 
     def assert_wakes_in_vain(self, victim, where):
-        """Its QEMUs run first and alone, while the new ones are paused: the disks must not change."""
+        """Its QEMUs run first and alone, while the new ones are paused: no disk may change."""
         record = self.cluster.record
         for guest, host in where.items():
             self.cluster.must(host, "virsh", "suspend", guest)
@@ -177,7 +179,8 @@ class FenceCase(CephCase):
 
     def quiet_watch(self, seconds, also=None):
         until = run.now_ms() + 1000 * seconds
-        eventually("the watch ends", lambda: (also and also()) or run.now_ms() > until, seconds + 30)
+        eventually("the watch ends", lambda: (also and also()) or run.now_ms() > until,
+                   seconds + 30)
 
     def reboot(self, victim):
         record = self.cluster.record
@@ -200,7 +203,8 @@ class StorageFence(FenceCase):
         where = self.await_writing_elsewhere(victim)
         self.assert_untouched(set(self.before) - set(where))
         self.assert_timeline(asked, victim, where, "storage-fenced")
-        self.assertIn("it cannot write to ceph:", json.dumps(self.cluster.ctl(asked, "why", victim)))
+        self.assertIn("it cannot write to ceph:",
+                      json.dumps(self.cluster.ctl(asked, "why", victim)))
         self.assert_wakes_in_vain(victim, where)
         guest, host = next(iter(where.items()))
         refused = self.cluster.run(host, "wardomctl", "guest", "migrate", guest, victim)
@@ -251,8 +255,8 @@ class StorageFenceFaults(FenceCase):
             version = self.cluster.status(decider)["lock_version"]
             self.cluster.kill_service(decider, "wardomd")
             eventually("the lock has passed on", lambda: all(
-                (self.cluster.status(host) or {}).get("lock_version", 0) > version for host in others),
-                60.0, self.cluster.picture)
+                (self.cluster.status(host) or {}).get("lock_version", 0) > version
+                for host in others), 60.0, self.cluster.picture)
 
         self.cluster.lab("ceph", "cut-hosts")
         self.cluster.lab("hang", victim)
@@ -260,7 +264,8 @@ class StorageFenceFaults(FenceCase):
         end_the_decider()
         self.assertEqual(self.barred(), [])
         self.cluster.lab("ceph", "cut-osd")
-        eventually("the monitors have it", lambda: self.barred() == [victim], 60.0, self.cluster.picture)
+        eventually("the monitors have it", lambda: self.barred() == [victim], 60.0,
+                   self.cluster.picture)
         self.cluster.kill_service(find_decider(), "wardomd")
         self.cluster.lab("ceph", "join")
         self.await_fence(others[0], victim, "fenced")
@@ -308,7 +313,8 @@ class WrongWord(FenceCase):
         self.cluster.must(victim, "wardomctl", "guest", "set", exempt, "--storage-fence", "no")
         self.cluster.lab("hang", victim)
         self.await_problem(self.decider, exempt, "cannot reach Ceph")
-        self.cluster.must(self.decider, "wardomctl", "host", "confirm-dead", victim, "--yes-i-saw-it-off",
+        self.cluster.must(self.decider, "wardomctl", "host", "confirm-dead", victim,
+                          "--yes-i-saw-it-off",
                           self.cluster.host_view(self.decider, victim)["incarnation"])
         self.assert_wakes_in_vain(victim, self.await_writing_elsewhere(victim))
         self.assert_rejoins_by_a_reboot(victim, self.decider)
@@ -365,7 +371,8 @@ class BadInput(FenceCase):
         sources = ", ".join(record.host(name).address("storage") for name in ("n2", "n3"))
         run.command(run.in_netns(record.fabric, ["nft", "-f", "-"]), stdin=(
             "table ip shared {\n chain input {\n  type nat hook input priority 100;\n"
-            f"  ip saddr {{ {sources} }} tcp dport {ceph.MONITOR_PORTS} snat to 10.78.0.99\n }}\n}}\n"))
+            f"  ip saddr {{ {sources} }} tcp dport {ceph.MONITOR_PORTS} snat to 10.78.0.99\n"
+            " }\n}\n"))
         self.assertIn("Ceph sees it as 10.78.0.99", self.doctor("n3"))
         self.restart_daemon("n3")
         self.await_problem("n1", "n3", "can neither be fenced", "10.78.0.99")
@@ -377,7 +384,8 @@ class BadInput(FenceCase):
         guest = self.guests_of(other)[0]
         self.cluster.must(other, "virsh", "attach-device", "--config", guest, "/dev/stdin",
                           stdin=OTHER_DISK)
-        eventually("doctor names the disk", lambda: "its disk hdb is not on Ceph" in self.doctor(other))
+        eventually("doctor names the disk",
+                   lambda: "its disk hdb is not on Ceph" in self.doctor(other))
         self.cluster.must(other, "virsh", "define", GUEST_XML.format(guest))
         self.cluster.must(victim, "wardomctl", "guest", "set", self.guests_of(victim)[0],
                           "--storage-fence", "no")
