@@ -107,7 +107,8 @@ Result<std::string> load_secret(const std::filesystem::path& path) {
 
 Result<std::string> load_ceph_key(const std::filesystem::path& path) {
   auto key = load_secret(path);
-  if (!key || is_ceph_key(key.value())) return key;
+  if (!key) return key;
+  if (const auto bare = input::trim(key.value()); is_ceph_key(bare)) return std::string(bare);
   return failure(path.string() +
                  ": its first line is no cephx key; write the key alone, not a keyring, with "
                  "`ceph auth get-key client.USER`");
