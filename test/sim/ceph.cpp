@@ -132,8 +132,12 @@ void Ceph::tell_osd() {
   }
 }
 
+bool Ceph::bars(const Host& host, GuestId guest) const {
+  return host.barred && !needs_of(guest).empty();
+}
+
 bool Ceph::overtakes(const Host& host, GuestId guest) {
-  if (!host.barred || needs_of(guest).empty()) return false;
+  if (!bars(host, guest)) return false;
   if (overtaken_[host.id].insert(guest).second) ++d_.marks["guests started beside a barred copy"];
   return true;
 }

@@ -30,7 +30,9 @@ class Ceph {
   void on_heal();
 
   [[nodiscard]] std::vector<std::string> needs_of(GuestId guest) const;
-  // That host's QEMU of the guest cannot write, so the guest may start elsewhere.
+  // That host's QEMU of the guest cannot write.
+  [[nodiscard]] bool bars(const Host& host, GuestId guest) const;
+  // The same, for a guest that runs elsewhere too: the bar must then outlast that QEMU.
   bool overtakes(const Host& host, GuestId guest);
   [[nodiscard]] bool is_stale(const Host& host, GuestId guest) const;
   // A fence that has landed lets that boot's guest start elsewhere.

@@ -290,8 +290,8 @@ bool Domain::leased(HostId host, const Incarnation& incarnation) {
            std::ranges::count(owned.rbegin()->second.directory, one.id, &Proposer::host) > 0;
   };
   const bool some = std::any_of(hosts.begin(), hosts.end(), [&](const auto& one) {
-    return one->powered && one->id != host && one->file.members.test(one->index) && judges(*one) &&
-           proposes(*one);
+    return one->powered && !one->barred && one->id != host && one->file.members.test(one->index) &&
+           judges(*one) && proposes(*one);
   });
   // A daemon that began after a change of the hosts does not know whom the slot's terms have named.
   const auto has_other_hosts = [&](const auto& one) {

@@ -529,7 +529,8 @@ std::vector<port::GuestState> Domain::guests_of(const Host& host) const {
 
 // The one place where a guest begins to run, and so the place to look for a second runner.
 void Domain::run_qemu(Host& host, GuestId guest, std::uint32_t version, const char* by) {
-  if (ceph.overtakes(host, guest)) return void(host.qemus[guest] = Qemu{version, ++qemus_started});
+  if (runner(guest) != nullptr ? ceph.overtakes(host, guest) : ceph.bars(host, guest))
+    return void(host.qemus[guest] = Qemu{version, ++qemus_started});
   for (auto& other : hosts)
     if (other->qemus.contains(guest) && !ceph.overtakes(*other, guest))
       return fail(129, "OneRunner: " + truth(guest)->name + " starts on host " +
