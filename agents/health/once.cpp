@@ -8,6 +8,7 @@
 #include <memory>
 #include <string>
 #include <system_error>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -19,6 +20,10 @@
 
 namespace wardom::collector {
 namespace {
+
+constexpr std::chrono::minutes kOnceTimeout{10};
+// Between two readings, for those who wait for a session of the BMC.
+constexpr std::chrono::seconds kSessionPause{1};
 
 // All at the same time.
 Look read_all(std::vector<TimedSource> sources) {
@@ -45,6 +50,28 @@ Look read_all(std::vector<TimedSource> sources) {
   return look;
 }
 
+// A slow BMC takes several readings. Each has all parts that are known by then, but only new
+// events.
+void read_the_rest(const TimedSource& timed, core::Sample& sample, health::SourceState& state) {
+  const auto deadline = Clock::now() + kOnceTimeout;
+  while (state.is == health::SourceState::Is::ok && timed.source->has_unread_parts()) {
+    if (Clock::now() >= deadline) {
+      state.is = health::SourceState::Is::failed;
+      state.why =
+          "not all was read within 10 minutes; ask the service with `wardomctl health HOST`";
+      return;
+    }
+    std::fprintf(stderr, "wardom-health: %s: %zu parts are read, and more follow\n",
+                 state.name.c_str(), state.parts);
+    std::this_thread::sleep_for(kSessionPause);
+    auto next = read_all({timed});
+    auto& newer = next.samples.front();
+    state = next.sources.front();
+    sample.events.insert(sample.events.end(), newer.events.begin(), newer.events.end());
+    if (newer.failure.empty()) sample.parts = std::move(newer.parts);
+  }
+}
+
 std::vector<core::Sample> without(std::vector<core::Sample> samples,
                                   const std::vector<std::string>& ignored) {
   for (auto& sample : samples)
@@ -67,7 +94,10 @@ int run_once(const Options& options, bool json) {
   }
   auto apart = options;
   apart.state_dir = scratch;
-  auto look = read_all(make_sources(apart, {}));
+  const auto sources = make_sources(apart, {});
+  auto look = read_all(sources);
+  for (std::size_t i = 0; i < sources.size(); ++i)
+    read_the_rest(sources[i], look.samples[i], look.sources[i]);
   std::error_code left_to_the_system;
   std::filesystem::remove_all(scratch, left_to_the_system);
 

@@ -22,6 +22,8 @@ class HealthSource {
   // Blocks, and tries to return within `timeout`; a driver may hold it for ever. One call at a
   // time. Whatever goes wrong stands in the sample.
   virtual core::Sample read(Duration timeout) = 0;
+  // The last read had no time for some parts, and the next one goes on with them.
+  [[nodiscard]] virtual bool has_unread_parts() const { return false; }
 };
 
 }  // namespace wardom::port

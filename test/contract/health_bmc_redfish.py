@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import json
+import subprocess
 import threading
 import time
 import unittest
+from pathlib import Path
 
-from health_bmc_support import (BEGAN, LIMIT_S, OTHER_UUID, PASSWORD, UUID, HardwareCase, events,
-                                faults)
+from health_bmc_support import (BEGAN, DRIVER, LIMIT_S, OTHER_UUID, PASSWORD, UUID, HardwareCase,
+                                events, faults)
 from labkit import hardware
 from labkit import redfish_service as redfish
 
@@ -84,6 +86,23 @@ class Redfish(RedfishCase):
             reads += 1
         self.assertGreater(reads, 1)
         self.assertEqual(faults(sample), {paths[-1][-8:]: "failed"})
+
+    def test_once_reads_all_of_a_slow_inventory(self):
+        paths = [f"{SYSTEM}/Memory/{number}" for number in range(24)]
+        self.more = {path: {"Name": path[-9:], "Status": {"Health": "OK"}} for path in paths}
+        self.more[paths[-1]]["Status"]["Health"] = "Critical"
+        self.more[f"{SYSTEM}/Memory"] = {"Members": [redfish.link(path) for path in paths]}
+        self.fault = lambda request: time.sleep(0.3) if request.path in paths else None
+        places = {"config": "wardom.toml", "state-dir": "state", "run-dir": "run", "root": "root",
+                  "smartctl": "root/smartctl"}
+        done = subprocess.run(
+            [Path(DRIVER).with_name("wardom-health"), "--once", "--json", "--host=own",
+             "--libvirt-uri=test:///default",
+             *(f"--{flag}={self.folder / name}" for flag, name in places.items())],
+            capture_output=True, text=True, timeout=LIMIT_S, check=True)
+        self.assertIn("more follow", done.stderr)
+        self.assertIn(paths[-1][-9:], [one["part"] for one in json.loads(done.stdout)["findings"]])
+        self.assertEqual(self.service.sessions, {})
 
     def test_bad_answers_are_named_and_the_session_is_closed(self):
         for response, where, words in (

@@ -143,8 +143,9 @@ void judge_failing_supply(const Part& supply, int delivering, Round& round) {
 
 void judge_lost_supply(const Supply& supply, int delivering, bool redundancy_lost, Round& round) {
   const Part& part = *supply.part;
-  const bool worked = supply.worked || round.only;
   const bool no_feed = part.condition == Condition::no_feed;
+  // At a single look, one without a feed is taken for one that never had a cord.
+  const bool worked = supply.worked || (round.only && !no_feed);
   const std::string what =
       supply.removed ? subject(part) + " has worked, and is now absent" : complaint(part);
   const auto say = [&](HealthState state, const char* consequence) -> Symptom& {

@@ -19,6 +19,7 @@ class RedfishSource final : public port::HealthSource {
   RedfishSource(const BmcConfig& config, const SourceOptions& options);
   std::string name() const override { return "redfish"; }
   core::Sample read(Duration timeout) override;
+  [[nodiscard]] bool has_unread_parts() const override { return !resources_.is_complete(); }
 
  private:
   Result<void> log_in(Duration timeout);

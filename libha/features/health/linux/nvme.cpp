@@ -17,7 +17,17 @@ struct LogKeys {
   const char* life_used;
 };
 
-void judge_critical_warning(Drive& drive, Node node) {
+constexpr LogKeys kSmartctlKeys{"available_spare", "available_spare_threshold", "percentage_used"};
+constexpr LogKeys kNvmeCliKeys{"avail_spare", "spare_thresh", "percent_used"};
+
+// Some firmware calls its reliability degraded once the rated life is used, with sound media.
+bool is_only_worn(Node log, const LogKeys& keys) {
+  return log[keys.life_used].number() >= kPercent.most &&
+         log[keys.spare].number() == kPercent.most && log["media_errors"].number() == 0;
+}
+
+void judge_critical_warning(Drive& drive, Node node, bool only_worn) {
+  constexpr unsigned kReliabilityDegraded = 1U << 2U;
   using core::Condition;
   struct Bit {
     Condition condition;
@@ -37,6 +47,7 @@ void judge_critical_warning(Drive& drive, Node node) {
   if (!bits) return;
   if (*bits != std::floor(*bits)) return drive.absurd("the critical warning", node);
   drive.says(Condition::ok);
+  if (only_worn && *bits == kReliabilityDegraded) return;
   for (unsigned bit = 0; bit < kBits.size(); ++bit)
     if ((static_cast<unsigned>(*bits) >> bit & 1U) != 0)
       drive.says(kBits[bit].condition, std::string("NVMe critical warning: ") + kBits[bit].meaning);
@@ -76,9 +87,11 @@ void read_nvme_self_tests(Drive& drive, Node log) {
 
 void read_nvme(Drive& drive, Node output) {
   const auto log = output["nvme_smart_health_information_log"];
-  judge_critical_warning(drive, log["critical_warning"] ? log["critical_warning"]
-                                                        : output["smart_status"]["nvme"]["value"]);
-  read_health_log(drive, log, {"available_spare", "available_spare_threshold", "percentage_used"});
+  judge_critical_warning(
+      drive,
+      log["critical_warning"] ? log["critical_warning"] : output["smart_status"]["nvme"]["value"],
+      is_only_worn(log, kSmartctlKeys));
+  read_health_log(drive, log, kSmartctlKeys);
   const auto current = output["temperature"]["current"];
   drive.temperature(
       drive.number("the temperature", current ? current : log["temperature"], kCelsius),
@@ -88,8 +101,8 @@ void read_nvme(Drive& drive, Node output) {
 
 void read_nvme_cli(Drive& drive, Node log) {
   constexpr double kZeroCelsius = 273;  // as the standard rounds it
-  judge_critical_warning(drive, log["critical_warning"]);
-  read_health_log(drive, log, {"avail_spare", "spare_thresh", "percent_used"});
+  judge_critical_warning(drive, log["critical_warning"], is_only_worn(log, kNvmeCliKeys));
+  read_health_log(drive, log, kNvmeCliKeys);
   if (const auto groups = log["endurance_grp_critical_warning_summary"]; groups.number() > 0)
     drive.says(core::Condition::warning,
                "an endurance group has the critical warning " + groups.shown());

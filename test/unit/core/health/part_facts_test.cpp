@@ -97,7 +97,8 @@ TEST_CASE("at_a_single_look_nothing_that_says_it_fails_is_healthy", "[facts]") {
 TEST_CASE("a_supply_that_never_worked_does_not_evacuate", "[facts]") {
   JudgedHost host;
   host.part("PSU 2").condition = GENERATE(Condition::failed, Condition::no_feed);
-  CHECK(judge_once({&host.bmc, 1}).state == evacuating);
+  const bool lacks_cord = host.part("PSU 2").condition == Condition::no_feed;
+  CHECK(judge_once({&host.bmc, 1}).state == (lacks_cord ? quarantined : evacuating));
   CHECK(host.run(100) == quarantined);
   CHECK_THAT(host.gravest().what, Catch::Contains("connect or replace it"));
   host.restart();

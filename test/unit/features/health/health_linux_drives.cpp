@@ -200,6 +200,20 @@ TEST_CASE("nvme_verdicts") {
   CHECK(with_spare("255").condition == Condition::ok);
 }
 
+TEST_CASE("an_nvme_drive_that_is_degraded_only_by_its_rated_life_is_worn_and_not_failing") {
+  const auto with = [](int warning, int used, int spare, int errors) {
+    return nvme_with(R"("critical_warning":)" + std::to_string(warning) + R"(,"percentage_used":)" +
+                     std::to_string(used) + R"(,"available_spare":)" + std::to_string(spare) +
+                     R"(,"media_errors":)" + std::to_string(errors));
+  };
+  CHECK(with(4, 130, 100, 0).condition == Condition::ok);
+  CHECK(value_of(with(4, 130, 100, 0), kLifeUsed) == 130);
+  CHECK(with(4, 99, 100, 0).condition == Condition::predicts_failure);
+  CHECK(with(4, 130, 80, 0).condition == Condition::predicts_failure);
+  CHECK(with(4, 130, 100, 1).condition == Condition::predicts_failure);
+  CHECK(with(5, 130, 100, 0).condition == Condition::predicts_failure);
+}
+
 TEST_CASE("scsi_verdicts_counters_and_limits") {
   const auto with = [](int asc) {
     return drive_in(output("SCSI", R"("smart_status":{"passed":false,"scsi":{"asc":)" +
