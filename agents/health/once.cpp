@@ -57,8 +57,8 @@ void read_the_rest(const TimedSource& timed, core::Sample& sample, health::Sourc
   while (state.is == health::SourceState::Is::ok && timed.source->has_unread_parts()) {
     if (Clock::now() >= deadline) {
       state.is = health::SourceState::Is::failed;
-      state.why =
-          "not all was read within 10 minutes; ask the service with `wardomctl health HOST`";
+      state.why = "not all was read within " + std::to_string(kOnceTimeout.count()) +
+                  " minutes; ask the service with `wardomctl health HOST`";
       return;
     }
     std::fprintf(stderr, "wardom-health: %s: %zu parts are read, and more follow\n",

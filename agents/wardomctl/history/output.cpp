@@ -12,6 +12,7 @@
 
 #include "agents/wardomctl/history/times.hpp"
 #include "libha/base/text/csv.hpp"
+#include "libha/core/base/step.hpp"
 
 namespace wardom::ctl::past {
 namespace {
@@ -71,7 +72,7 @@ std::vector<std::vector<TextCell>> event_rows(const json::array& events) {
       const auto id = text_at(event, "ref");
       const auto step = text_at(field_at(event, "record"), "step");
       what += " (wardomctl timeline " + id.substr(0, kShortIdBytes) + ")";
-      const bool proves = step == "verdict" || step == "storage-fenced";
+      const bool proves = core::names_proof(step);
       const auto [known, is_new] = recoveries.try_emplace(id, rows.size(), proves);
       auto& [row, has_verdict] = known->second;
       if (!is_new) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string_view>
 
 #include "libha/core/base/enum_name.hpp"
 
@@ -58,6 +59,11 @@ enum class Step : std::uint8_t {
 
 // "last-sign": the spelling in logs, ring messages, the archive and JSON. Empty for `none`.
 const char* to_text(Step step);
+
+// Guests may start elsewhere after a step of this spelling.
+inline bool names_proof(std::string_view step) {
+  return step == to_text(Step::verdict) || step == to_text(Step::storage_fenced);
+}
 
 using StepName = EnumName<Step, to_text>;
 

@@ -101,7 +101,7 @@ std::vector<HostId> PowerOffPolicy::silent_with(HostId host, Instant now) const 
   for (HostId other : evidence_.members()) {
     if (!life || other == evidence_.self()) continue;
     // It is back already, as when a switch returns port by port. The event is the same.
-    if (const auto& gap = evidence_.of(other).beats.gap;
+    if (const auto& gap = evidence_.of(other).gap;
         other != host && gap && gap->to > *life + disk_silent_after(evidence_.timing()) &&
         std::chrono::abs(gap->from - *life) < power_off_wait(evidence_.timing())) {
       together.push_back(other);

@@ -13,6 +13,8 @@ namespace wardom::core {
 namespace {
 
 constexpr Duration kStoreRetryPause = std::chrono::seconds{1};
+// A store's entries can expire or be removed, so a fence is verified at this interval.
+constexpr Duration kFenceCheckInterval = std::chrono::seconds{5};
 
 void note_fence(const StorageFence& fence, Severity severity, Step step, std::string text,
                 Turn& turn) {

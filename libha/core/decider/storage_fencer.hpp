@@ -15,8 +15,6 @@
 
 namespace wardom::core {
 
-// A store's entries can expire or be removed, so a fence is verified at this interval.
-inline constexpr Duration kFenceCheckInterval = std::chrono::seconds{5};
 // A command whose outcome is unknown has taken effect within this time, if it ever does.
 inline constexpr Duration kStoreCommandLife = std::chrono::minutes{5};
 

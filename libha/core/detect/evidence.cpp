@@ -156,6 +156,13 @@ void Evidence::note_lost_hosts(const Beat& before, const Beat& beat, Instant now
     if (lost.test(i)) table_[i].lost_by_peer = now;
 }
 
+// A host that resumes may restart its wardomd, whose beats then cannot tell how long it was away.
+void Evidence::note_return(MemberEvidence& member, Instant now) const {
+  const auto life = member.last_life();
+  const auto silent = disk_silent_after(timing_);
+  if (life && now - *life > silent && member.disk.stood() > silent) member.gap = {*life, now};
+}
+
 void Evidence::note_lie(MemberEvidence& member) {
   auto& power = member.power;
   power.lied = true;
@@ -371,7 +378,8 @@ BeatNews Evidence::on_beat(const Beat& beat, Instant now) {
       beat.run == beats.run && last >= attentive_since_ &&
       now - *last > disk_silent_after(timing_) &&
       beat.slot_sequence.value <= beats.newest->slot_sequence.value + kGapHeartbeats)
-    beats.gap = {*last, now};
+    member.gap = {*last, now};
+  if (beat.run != beats.run && beat.incarnation == member.incarnation()) note_return(member, now);
   member.abstention.on_beat(beat, sent_after(beat, member.disk), now);
   if (beats.newest && !beats.newest->incarnation.is_none() &&
       beat.incarnation.number > beats.newest->incarnation.number)
@@ -436,6 +444,7 @@ SlotNews Evidence::on_slot(const CellSeen& cell, Instant issued, Instant now) {
   const bool first = !disk.timer_zero.has_value();
   if (first || newer_boot || (same_boot && cell.sequence > disk.sequence)) {
     member.announced.on_slot_grew();
+    if (same_boot) note_return(member, now);
     const bool same = disk.grew && same_boot && disk.twin_damaged == cell.twin_damaged &&
                       same_words(*disk.slot, *slot);
     if (!disk.slot || newer_boot || disk.slot->daemon_progress != slot->daemon_progress)

@@ -40,12 +40,6 @@ struct BeatEvidence {
     std::optional<Instant> heard{};
   };
   std::optional<EarlierBoot> earlier_boot;
-  // The last long silence on links and volume that has ended, within one run of its daemon.
-  struct Gap {
-    Instant from;
-    Instant to;
-  };
-  std::optional<Gap> gap;
 
   std::optional<Instant> last_any() const;
 };
@@ -186,6 +180,12 @@ struct MemberEvidence {
   std::optional<Instant> boots;
   std::optional<Instant> boot_seen;  // when its newest incarnation first showed
   std::optional<Instant> lost_by_peer;  // when another member last ceased to say that it hears it
+  // The last long silence on links and volume that has ended without a new boot.
+  struct Gap {
+    Instant from;
+    Instant to;
+  };
+  std::optional<Gap> gap;
   Abstention abstention;
   std::optional<Instant> dead_since;  // a verdict says that its newest boot has stopped
   bool daemon_in_ring{false};
@@ -412,6 +412,7 @@ class Evidence {
   MemberEvidence& at(HostId host);
   void note_life(MemberEvidence& member, Instant not_before, Duration late);
   void note_lost_hosts(const Beat& before, const Beat& beat, Instant now);
+  void note_return(MemberEvidence& member, Instant now) const;
   static void note_lie(MemberEvidence& member);
   static void note_released(MemberEvidence& member, const Incarnation& incarnation);
   static void new_boot(MemberEvidence& member);

@@ -44,9 +44,7 @@ bool Liveness::is_current(HostId host, const Incarnation& incarnation, DaemonEpo
 }
 
 bool Liveness::ended(const Claim& claim) const {
-  return !is_active(claim.entry->phase) ||
-         board_.verdict_on(claim.host, claim.entry->holder) != nullptr ||
-         board_.fence_over(claim) != nullptr || handed_back(claim);
+  return !is_active(claim.entry->phase) || holder_is_dead(board_, claim) || handed_back(claim);
 }
 
 bool Liveness::owned(const GuestFacts& facts) const {

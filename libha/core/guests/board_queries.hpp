@@ -18,12 +18,6 @@ inline const Claim* find_newest_claim(const Board& board, GuestId guest) {
   return facts == nullptr ? nullptr : facts->newest();
 }
 
-// A verdict covers the incarnation that wrote the claim, or a storage fence ends the claim.
-inline bool holder_is_dead(const Board& board, const Claim& claim) {
-  return board.verdict_on(claim.host, claim.entry->holder) != nullptr ||
-         board.fence_over(claim) != nullptr;
-}
-
 // Nobody would restart a guest that is given up: the domain is disarmed, or the lock changes hands.
 inline bool disarmed_or_undecided(const Board& board) {
   const auto* leading = board.leading_decision();

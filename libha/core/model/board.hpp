@@ -239,4 +239,10 @@ class Board {
   mutable std::uint64_t gathered_{0};
 };
 
+// A verdict covers the incarnation that wrote the claim, or a storage fence ends the claim.
+inline bool holder_is_dead(const Board& board, const Claim& claim) {
+  return board.verdict_on(claim.host, claim.entry->holder) != nullptr ||
+         board.fence_over(claim) != nullptr;
+}
+
 }  // namespace wardom::core

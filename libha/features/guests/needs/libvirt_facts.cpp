@@ -2,10 +2,10 @@
 
 #include <libvirt/libvirt.h>
 #include <libvirt/virterror.h>
+#include <sodium.h>
 
 #include <array>
 #include <atomic>
-#include <boost/beast/core/detail/base64.hpp>
 #include <cstdlib>
 #include <cstring>
 #include <memory>
@@ -225,9 +225,9 @@ Result<std::string> ask_ceph_key(const Site& site, const std::string& secret) {
     std::size_t size = 0;
     auto* value = found ? virSecretGetValue(found.get(), &size, 0) : nullptr;
     if (value == nullptr) return {};
-    namespace base64 = boost::beast::detail::base64;
-    std::string key(base64::encoded_size(size), '\0');
-    base64::encode(key.data(), value, size);
+    std::string key(sodium_base64_encoded_len(size, sodium_base64_VARIANT_ORIGINAL), '\0');
+    sodium_bin2base64(key.data(), key.size(), value, size, sodium_base64_VARIANT_ORIGINAL);
+    key.pop_back();  // its NUL
     std::free(value);
     return key;
   };

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "libha/core/base/ids.hpp"
+#include "libha/core/base/step.hpp"
 #include "libha/features/health/query/query.hpp"
 #include "libha/features/health/store/stored_text.hpp"
 
@@ -135,8 +136,7 @@ json::value record_of(std::string_view body) {
 
 std::string event_text(std::string_view kind, const json::value& record) {
   if (kind == "migration") return stored_text(migration_text(record));
-  if (const auto step = text_at(record, "step");
-      kind == "recovery" && (step == "verdict" || step == "storage-fenced"))
+  if (kind == "recovery" && core::names_proof(text_at(record, "step")))
     return stored_text("host " + std::to_string(whole_at(record, "host")) + ": " +
                        text_at(record, "text"));
   if (kind == "recovery" || kind == "event") return stored_text(text_at(record, "text"));

@@ -76,6 +76,22 @@ TEST_CASE("hosts_that_fall_silent_together_are_spared_for_a_while", "[power_off_
   CHECK(c.objection().empty());
 }
 
+TEST_CASE("a_host_that_returns_with_a_new_wardomd_does_not_end_a_common_silence",
+          "[power_off_policy]") {
+  SilentPeer c;
+  c.miss(kThird, 3500);
+  const auto heartbeat = [&] { c.evidence.on_slot(slot(kThird, ++c.sequence), at(3900), at(3900)); };
+  const bool keeper_first = GENERATE(false, true);
+  if (keeper_first) heartbeat();
+  for (const Link link : {Link::mgmt, Link::storage}) {
+    auto anew = beat(kThird, link, 1);
+    ++anew.run;
+    c.evidence.on_beat(anew, at(3900));
+  }
+  if (!keeper_first) heartbeat();
+  CHECK_THAT(c.objection(), Catch::Contains("at once"));
+}
+
 TEST_CASE("the_lock_owners_death_is_awaited_without_guests", "[power_off_policy]") {
   SilentPeer c;
   CHECK_FALSE(c.policy.death_awaited(kThird, c.authority));
