@@ -1,6 +1,8 @@
 #include "agents/predict/drive_history.hpp"
 
 #include <algorithm>
+#include <cmath>
+#include <limits>
 
 #include "libha/core/base/digest.hpp"
 #include "libha/core/health/disk_model.hpp"
@@ -33,18 +35,31 @@ void DriveHistory::add(const DriveSpan& span) {
     spans.push_back(span);
 }
 
-void for_each_period(const DriveHistory& drive, const std::function<void(const Period&)>& visit) {
+void for_each_period(const DriveHistory& drive, const std::function<void(const Period&)>& visit,
+                     double forget_every) {
   const auto horizon = static_cast<double>(core::kDiskHorizon.count());
   double left = 0;
   for (const auto& span : drive.spans) left += hours_of(span);
   core::DiskTrack track;
+  // Hours until it is forgotten: first at a time that has nothing to do with its state.
+  double known_for = std::numeric_limits<double>::infinity();
+  if (forget_every > 0)
+    known_for = std::fmod(static_cast<double>(mixed_bits(serial_hash(drive)) >> 32), forget_every);
   for (const auto& span : drive.spans) {
     core::DiskReading reading = span.reading;
     const double length = hours_of(span);
-    for (double from = 0; from < length;) {
+    for (double from = 0, unchanged = 0; from < length;) {
+      if (known_for <= 0) {
+        track = {};
+        known_for = forget_every;
+        unchanged = 0;
+      }
       reading.hours = span.reading.hours + from;
       track.add(reading);
-      const double to = std::min(step_after(from), length);
+      const double step = std::min(step_after(unchanged) - unchanged, known_for);
+      const double to = std::min(from + step, length);
+      known_for -= to < length ? step : to - from;
+      unchanged = step_after(unchanged);
       const double hours = regarded_hours(drive, reading.hours, to - from);
       const double spared =
           regarded_hours(drive, reading.hours, std::clamp(left - horizon, 0.0, to - from));

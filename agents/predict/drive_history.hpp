@@ -45,7 +45,9 @@ struct Period {
   double spared_hours{0};
 };
 
-void for_each_period(const DriveHistory& drive, const std::function<void(const Period&)>& visit);
+// forget_every: so often, in hours, the drive is seen as if for the first time; 0: never.
+void for_each_period(const DriveHistory& drive, const std::function<void(const Period&)>& visit,
+                     double forget_every = 0);
 
 // By the serial number alone, so a drive stays on its side however the history grows.
 std::uint64_t serial_hash(const DriveHistory& drive);

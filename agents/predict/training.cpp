@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdint>
+#include <functional>
 #include <utility>
 #include <vector>
 
@@ -17,6 +18,9 @@ constexpr double kUsualDailyRisk = 1e-4;
 constexpr std::size_t kQuietExamples = 200'000;
 constexpr std::size_t kFitMarks = 32;
 constexpr std::size_t kManyFailures = 1000;
+// A site installs Wardom on drives in any state, and the histories mostly begin with new ones. So a
+// large fit also has each drive as if it were seen for the first time at this interval.
+constexpr double kSeenAnewHours = 90 * 24;
 
 struct Recipe {
   int trees{0};
@@ -36,6 +40,16 @@ Recipe recipe_for(bool large) {
            {"colsample_bytree", large ? "0.3" : "1"}}};
 }
 
+struct FitPeriods {
+  const DriveSet& drives;
+  bool also_seen_anew{false};
+
+  void each(const DriveHistory& drive, const std::function<void(const Period&)>& visit) const {
+    for_each_period(drive, visit);
+    if (also_seen_anew) for_each_period(drive, visit, kSeenAnewHours);
+  }
+};
+
 bool is_quiet(const Period& period) {
   for (std::size_t i = 0; i < core::kDiskAttributes.size(); ++i)
     if (core::kDiskAttributes[i].damage &&
@@ -45,16 +59,16 @@ bool is_quiet(const Period& period) {
 }
 
 // A period stands for its days, of which the last may be fatal.
-Examples examples_of(const DriveSet& drives, const core::DiskModel& base) {
+Examples examples_of(const FitPeriods& fit, const core::DiskModel& base) {
   std::size_t quiet = 0;
-  for (const auto* drive : drives)
-    for_each_period(*drive, [&](const Period& period) { quiet += is_quiet(period) ? 1 : 0; });
+  for (const auto* drive : fit.drives)
+    fit.each(*drive, [&](const Period& period) { quiet += is_quiet(period) ? 1 : 0; });
   const std::uint64_t one_in = quiet / kQuietExamples + 1;
 
   Examples examples;
-  for (const auto* drive : drives) {
+  for (const auto* drive : fit.drives) {
     std::uint64_t lot = serial_hash(*drive);
-    for_each_period(*drive, [&](const Period& period) {
+    fit.each(*drive, [&](const Period& period) {
       lot = mixed_bits(lot + 1);
       const std::uint64_t stands_for = is_quiet(period) ? one_in : 1;
       if (lot % stands_for != 0) return;
@@ -78,11 +92,11 @@ struct ScoredMonths {
 // Platt scaling: logistic regression of "fails within the horizon" on the score, by Newton's
 // method. A weak pull towards a constant daily risk keeps it finite where the score separates
 // perfectly.
-void calibrate(const DriveSet& drives, core::DiskModel& model) {
+void calibrate(const FitPeriods& fit, core::DiskModel& model) {
   const auto horizon = static_cast<double>(core::kDiskHorizon.count());
   std::vector<ScoredMonths> rows;
-  for (const auto* drive : drives)
-    for_each_period(*drive, [&](const Period& period) {
+  for (const auto* drive : fit.drives)
+    fit.each(*drive, [&](const Period& period) {
       rows.push_back({core::disk_score(model, period.track.features()),
                       period.doomed_hours / horizon, period.spared_hours / horizon});
     });
@@ -135,7 +149,9 @@ std::string too_few_to_fit(const DriveSet& fit) {
 
 Result<health_model::ModelFile> train_model(const DriveSet& fit, const Training& training) {
   const bool adding = training.base != nullptr;
-  const Recipe recipe = recipe_for(!adding && failures_in(fit) >= kManyFailures);
+  const bool large = !adding && failures_in(fit) >= kManyFailures;
+  const Recipe recipe = recipe_for(large);
+  const FitPeriods periods{fit, large};
   const int trees = recipe.trees;
   health_model::ModelFile file = adding ? *training.base : health_model::ModelFile{};
   file.credit = adding ? training.credit + "; before that: " + file.credit : training.credit;
@@ -149,11 +165,11 @@ Result<health_model::ModelFile> train_model(const DriveSet& fit, const Training&
     if (done % (trees / 10) == 0)
       training.progress("tree " + std::to_string(done) + " of " + std::to_string(trees));
   };
-  const auto boosted =
-      boost_trees(examples_of(fit, file.model), recipe.parameters, trees, tree_done, file.model);
+  const auto boosted = boost_trees(examples_of(periods, file.model), recipe.parameters, trees,
+                                   tree_done, file.model);
   if (!boosted) return boosted.error();
   training.progress("calibrating");
-  calibrate(fit, file.model);
+  calibrate(periods, file.model);
   return file;
 }
 

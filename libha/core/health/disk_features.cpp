@@ -52,7 +52,7 @@ std::optional<DiskReading> disk_reading_of(const Part& part) {
 std::string disk_feature_name(std::size_t feature) {
   const std::size_t series = feature / kFeaturesPerSeries;
   const std::size_t kind = feature % kFeaturesPerSeries;
-  if (series == kDiskSeries) return "hours";
+  if (series == kDiskSeries) return kind == 0 ? "hours_watched" : "hours";
   std::string name{series < kDiskAttributes.size() ? kDiskAttributes[series].metric.name
                                                    : "damage"};
   return name.append(".").append(kSeriesFeatureNames[kind]);
@@ -128,6 +128,7 @@ DiskFeatures DiskTrack::features() const {
                                series.rises_week, series.rises_month, series.rises_ever})
       *feature++ = static_cast<float>(value);
   }
+  features[kDiskSeries * kFeaturesPerSeries] = static_cast<float>(at);
   features.back() = static_cast<float>(std::max(0.0, *hours_ - (now_ - at)));
   return features;
 }

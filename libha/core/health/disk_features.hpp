@@ -45,8 +45,8 @@ std::optional<DiskReading> disk_reading_of(const Part& part);
 // A series is an attribute, or the last one: all damage together.
 inline constexpr std::size_t kDiskSeries = kDiskAttributes.size() + 1;
 inline constexpr std::size_t kFeaturesPerSeries = 8;
-// Series by series, then the age.
-inline constexpr std::size_t kDiskFeatureCount = kDiskSeries * kFeaturesPerSeries + 1;
+// Series by series, then for how long the drive has been watched, then its age.
+inline constexpr std::size_t kDiskFeatureCount = kDiskSeries * kFeaturesPerSeries + 2;
 using DiskFeatures = std::array<float, kDiskFeatureCount>;  // NaN: not reported
 
 // Model files name their features. A feature whose meaning changes needs a new name.
@@ -62,6 +62,8 @@ class DiskTrack {
   // Oldest first, as often or as seldom as they come; changes within a day count as one.
   void add(const DiskReading& reading);
   DiskFeatures features() const;
+  // Since its first reading. What it arrived with may have grown the day before.
+  double hours_watched() const { return now_; }
 
   // For explanations. `attribute` is a position in kDiskAttributes.
   std::optional<double> level(std::size_t attribute) const;

@@ -16,18 +16,18 @@ constexpr double kQuarantineRisk = 0.15;
 constexpr double kEvacuationRisk = 0.5;
 constexpr double kWornOut = 100;  // percent
 constexpr double kManyReplacedSectors = 100;
+constexpr double kNewDriveHours = 7 * 24;
 
 struct Damage {
   Metric metric;
   std::string_view thing;
-  bool unread{false};  // data was lost, or cannot be read now
 };
 constexpr std::array kDamages{
     Damage{metric::kSmart5, "reallocated sector"},
-    Damage{metric::kSmart187, "uncorrectable error", true},
-    Damage{metric::kSmart197, "pending sector", true},
-    Damage{metric::kSmart198, "offline uncorrectable sector", true},
-    Damage{metric::kMediaErrors, "media error", true},
+    Damage{metric::kSmart187, "uncorrectable error"},
+    Damage{metric::kSmart197, "pending sector"},
+    Damage{metric::kSmart198, "offline uncorrectable sector"},
+    Damage{metric::kMediaErrors, "media error"},
     Damage{metric::kGrownDefects, "grown defect"},
 };
 
@@ -39,11 +39,11 @@ std::optional<double> damage_of(const Part& part) {
   return sum;
 }
 
-std::string damage_text(const Part& part, bool only_unread) {
+std::string damage_text(const Part& part) {
   std::string text;
   for (const Damage& damage : kDamages) {
     const Measure* measure = measure_of(part, damage.metric);
-    if (measure != nullptr && measure->value > 0 && (damage.unread || !only_unread))
+    if (measure != nullptr && measure->value > 0)
       text += (text.empty() ? "" : ", ") + counted(measure->value, damage.thing);
   }
   return text;
@@ -104,20 +104,17 @@ void DriveRules::judge(const Part& part, Round& round) {
   if (reading) drive.track.add(*reading);
   const bool modelled = reading && model_;
   if (modelled && judge_risk(part, drive.track, round)) return;
-  if (has_bad_sectors(part)) {
-    round
-        .say(part, "damage", HealthState::watch,
-             subject(part) + " counts " + damage_text(part, false))
+  // Of a drive that is new here nobody knows whether its damage is old.
+  const bool unknown = first && drive.track.hours_watched() < kNewDriveHours;
+  if (has_bad_sectors(part) || (unknown && *damage > 0))
+    round.say(part, "damage", HealthState::watch, subject(part) + " counts " + damage_text(part))
         .after(1);
-    return;
-  }
-  if (modelled || (!grew && !first)) return;
-  if (const std::string text = damage_text(part, first); !text.empty())
+  else if (grew && !modelled)
     round
         .say(part, "damage", HealthState::watch,
-             subject(part) + (grew ? " has new damage, and now counts " : " counts ") + text)
+             subject(part) + " has new damage, and now counts " + damage_text(part))
         .after(1)
-        .by(grew ? Basis::trend : Basis::fact);
+        .by(Basis::trend);
 }
 
 bool DriveRules::judge_risk(const Part& part, const DiskTrack& track, Round& round) const {

@@ -108,6 +108,22 @@ TEST_CASE("bad_sectors_are_watched_although_they_do_not_grow", "[drive]") {
   CHECK(host.health.state == state);
 }
 
+TEST_CASE("any_damage_of_a_drive_without_a_past_is_watched", "[drive]") {
+  const Metric kind = GENERATE(metric::kSmart5, metric::kSmart187, metric::kGrownDefects);
+  const bool has_past = GENERATE(false, true);
+  const auto drive_at = [&](double hours) {
+    Part drive = hard_disk(hours, 0);
+    std::erase_if(drive.measures, [&](const Measure& each) { return each.metric == kind; });
+    drive.measures.push_back({kind, 1});
+    return drive;
+  };
+  JudgedHost host;
+  host.judge.set_disk_model(stump_model(0, 0.001));
+  if (has_past) host.judge.recall(drive_at(100), {});
+  host.kernel.parts.push_back(drive_at(1000));
+  CHECK(host.run(1) == (has_past ? healthy : watch));
+}
+
 TEST_CASE("lasting_io_errors_are_grave_on_an_essential_drive", "[drive]") {
   const Need need = GENERATE(Need::essential, Need::redundant, Need::unknown);
   JudgedHost host;
