@@ -35,6 +35,8 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     add("--trace", metavar="FILE",
         help=f"CSV, plain or .xz, with the columns {balance_load.HEADER.replace(',', ', ')}; "
              "without it a load is made up")
+    add("--also", metavar="FILE", nargs="+", default=[],
+        help="further traces, of which only the comparison with the best peer is given")
     add("--days", type=within(float, 0.01, 3650), help="only the first days of the trace")
     add("--seed", type=within(int, 0, 2**32), default=1, help="of the first dealing into domains")
     add("--dealings", type=within(int, 1, 1000), default=10,
@@ -63,12 +65,12 @@ def run_program(**values: object) -> dict:
     return json.loads(done.stdout)
 
 
-def replay(options: argparse.Namespace) -> dict:
+def replay(options: argparse.Namespace, trace: str | None) -> dict:
     values = {name: getattr(options, name) for name in PASSED_ON}
     values["rules"] = ",".join(RULES + OTHER_READINGS)
-    if options.trace is not None:
-        tell(f"reading {options.trace}")
-        return run_program(trace=options.trace, **values)
+    if trace is not None:
+        tell(f"reading {trace}")
+        return run_program(trace=trace, **values)
     tell("no --trace: the load is made up, and the figures say little about real guests")
     with tempfile.NamedTemporaryFile("w", prefix="wardom-load-", suffix=".csv") as file:
         file.writelines(balance_load.lines(min(options.days or 2, balance_load.MOST_DAYS)))
@@ -94,6 +96,11 @@ def figures(runs: list[dict]) -> dict:
             **({"list": runs[0]["list"]} if "list" in runs[0] else {})}
 
 
+def figures_by_rule(played: dict) -> dict[str, dict]:
+    return {name: figures([dealing["rules"][name] for dealing in played["dealings"]])
+            for name in RULES + OTHER_READINGS}
+
+
 def against_best(names: tuple[str, ...], rules: dict[str, dict]) -> dict:
     """Wardom's figures over those of the rule that leaves least unserved; null over nothing."""
     keys = {"unserved_ratio": "unserved_percent", "moves_ratio": "moves_per_guest_day"}
@@ -117,10 +124,9 @@ def balance(options: argparse.Namespace) -> dict:
     if options.write and (options.trace is None or options.no_round or options.free_moves):
         raise RuntimeError("the manual shows the Bitbrains trace; give --write with --trace, and "
                            "without --no-round and --free-moves")
-    played = replay(options)
+    played = replay(options, options.trace)
     dealings = played["dealings"]
-    rules = {name: figures([dealing["rules"][name] for dealing in dealings])
-             for name in RULES + OTHER_READINGS}
+    rules = figures_by_rule(played)
     result = {
         "bench": "balance",
         "method": {
@@ -135,6 +141,10 @@ def balance(options: argparse.Namespace) -> dict:
         **against_best(PEERS, rules), "limit_ratio": MOST_RATIO,
         "other_readings": {"rules": {name: rules[name] for name in OTHER_READINGS},
                            **against_best(OTHER_READINGS, rules)}}
+    for trace in options.also:
+        other = figures_by_rule(replay(options, trace))
+        result.setdefault("also", {})[pathlib.Path(trace).name.split(".")[0]] = {
+            "wardom": other["wardom"], **against_best(PEERS, other)}
     if not options.no_round:
         result["round"] = large_round(options.eagerness)
     if options.write:

@@ -11,7 +11,7 @@ constexpr double kSpreads = 3;
 // And at least this share of the supply.
 constexpr double kLeastReach = 0.1;
 // An overload that may come counts for so much of one that is there.
-constexpr double kRiskWeight = 0.1;
+constexpr double kRiskWeight = 0.3;
 // Tasks queue once less than so many processors are idle, or this share of a small host.
 constexpr double kQueueingCpus = 0.75;
 constexpr double kQueueingShare = 0.375;

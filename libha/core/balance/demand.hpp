@@ -29,13 +29,32 @@ class DemandEstimator {
     double span{0};  // in intervals, as the next two
     void add(double reading, double step, double time_constant);
   };
+  // How much of a departure from the usual demand is still there a few intervals later, by least
+  // squares over this guest's past: all of it after a step, none of it in a noisy load.
+  struct Persistence {
+    struct Point {
+      double recent{0};
+      double usual{0};
+    };
+    std::optional<Point> last;
+    double since_last{0};  // in intervals
+    double departures{0};  // the sum of their squares; it fades, as the next
+    double remained{0};    // the sum of each departure times what was left of it
+    Average misses;        // the squares of the forecasts' errors
+    int far_misses{0};     // forecasts in a row that were far too low
+
+    // true: the demand has risen to another level, so what was usual says nothing any more.
+    bool add(Point now, double step);
+    [[nodiscard]] double forecast(Point from) const;
+  };
 
   Duration interval_;
   std::optional<Instant> last_;
   double seen_{0};  // intervals
   double vcpus_{0};
   double peak_{0};  // of cpu_; it decays
-  Average cpu_, steal_, memory_, disk_, network_;
+  Average cpu_, usual_cpu_, steal_, memory_, disk_, network_;
+  Persistence persistence_;
 };
 
 }  // namespace wardom::core

@@ -3,6 +3,7 @@
 #include <catch2/catch.hpp>
 #include <chrono>
 #include <limits>
+#include <random>
 
 namespace wardom::core {
 namespace {
@@ -63,6 +64,21 @@ TEST_CASE_METHOD(Readings, "a_guest_that_was_busy_keeps_a_spread_that_fades_with
   CHECK(demand().cpu_spread == Approx(575).margin(10));
   feed(0, 96h, 5min);
   CHECK(demand().cpu_spread < 20);
+}
+
+TEST_CASE_METHOD(Readings, "a_noisy_load_is_not_chased_but_a_new_level_of_it_is_followed") {
+  std::mt19937 random(1);
+  const auto feed_noise = [&](double mean, Duration length) {
+    for (const auto end = now + length; now < end;) feed(mean + (random() % 2 ? 0.5 : -0.5), 5min);
+  };
+  feed_noise(1, 12h);
+  for (const double outlier : {0.5, 1.5}) {
+    feed(outlier, 5min);
+    CHECK(demand().cpu == Approx(1000).margin(200));
+    CHECK(demand().cpu_spread == Approx(500).margin(100));
+  }
+  feed_noise(3, 30min);
+  CHECK(demand().cpu > 2400);
 }
 
 TEST_CASE_METHOD(Readings, "a_seed_counts_at_once_but_without_the_steal_of_the_last_host") {
