@@ -34,9 +34,9 @@ std::string plan_names(const json::value& plan, const char* key, std::size_t fir
 std::string plan_time(const json::value& plan) {
   const auto* seconds = find(plan, {"estimate_s"});
   if (seconds == nullptr || !seconds->is_number()) return "unknown: it would not converge";
-  const bool measured = find(plan, {"converges"}) != nullptr;
+  const auto* unsure = find(plan, {"estimate_unsure"});
   return "about " + span_text(std::llround(seconds->to_number<double>() * 1000)) +
-         (measured ? "" : ", if the guest is not busy");
+         (unsure == nullptr ? "" : "; unsure, since " + scalar(*unsure));
 }
 
 std::string plan_method(const json::value& plan) {

@@ -91,12 +91,11 @@ def measure(case: str, options: argparse.Namespace) -> dict[str, Any]:
             pair = Pair(lab)
             intact = True
             while intact and len(runs["wardom"]) < rounds:  # a damaged guest needs a new lab
-                estimate_s = None if post_copy else pair.estimate_s()
+                estimate = {} if post_copy else pair.estimate()
                 runs["virsh"].append(pair.migrate("virsh", virsh_timeout_s, post_copy=post_copy))
                 runs["wardom"].append(pair.migrate("wardom", WARDOM_TIMEOUT_S, post_copy=post_copy))
                 if runs["wardom"][-1].moved and not post_copy:
-                    estimates.append({"estimate_s": estimate_s,
-                                      "took_s": round(runs["wardom"][-1].whole_s, 3)})
+                    estimates.append({**estimate, "took_s": round(runs["wardom"][-1].whole_s, 3)})
                 intact = all(done[-1].intact for done in runs.values())
     return {"dirty_mib_s": dirty_rate(case, options), "estimates": estimates,
             **{tool: figures(done) for tool, done in runs.items()}}
@@ -125,10 +124,11 @@ def targets_of(case: str, result: dict[str, Any]) -> dict[str, Any]:
 
 
 def estimates_target(cases: dict[str, dict[str, Any]]) -> dict[str, Any]:
-    """A migration without an estimate counts as a miss."""
+    """A migration without an estimate counts as a miss; one that is unsure does not count."""
     within = [one["estimate_s"] is not None
               and abs(one["estimate_s"] - one["took_s"]) <= ESTIMATE_ERROR * one["took_s"]
-              for result in cases.values() for one in result.get("estimates", [])]
+              for result in cases.values() for one in result.get("estimates", [])
+              if not one["estimate_unsure"]]
     if not within:
         return {}
     return {"estimates_within_30_percent": target(

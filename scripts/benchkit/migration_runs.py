@@ -46,16 +46,16 @@ class Pair:
             raise RuntimeError(f"{guest} has a QEMU on {running}")
         return self.record.host(running[0]), "n2" if running[0] == "n1" else "n1"
 
-    def estimate_s(self) -> float | None:
+    def estimate(self) -> dict[str, object]:
         source, target = self.way(GUESTS["wardom"])
         done = hosts.execute(self.record, source, [
             "wardomctl", "guest", "migrate", GUESTS["wardom"], target, "--dry-run", "--json"],
             check=False)
         if done.returncode != 0:
             tell(f"no estimate: {done.stderr.strip()}")
-            return None
-        estimate = json.loads(done.stdout)["estimate_s"]
-        return None if estimate is None else float(estimate)
+            return {"estimate_s": None, "estimate_unsure": None}
+        plan = json.loads(done.stdout)
+        return {key: plan[key] for key in ("estimate_s", "estimate_unsure")}
 
     def command(self, tool: str, way: tuple[layout.Host, str], timeout_s: int,
                 post_copy: bool) -> subprocess.CompletedProcess[str]:

@@ -24,6 +24,19 @@ json::array finding_list(const std::vector<preflight::Finding>& findings) {
   return list;
 }
 
+// Why the estimate may be far off; empty: it should be within 30 %.
+std::string why_unsure(const MigrationPlan& plan, const core::MigrationEstimate& estimate) {
+  if (plan.rate_source == RateSource::interface || plan.rate_source == RateSource::assumed)
+    return "the link's rate has not been measured";
+  if (estimate.method == core::MigrationMethod::post_copy) return {};
+  const auto& dirty = plan.size.dirty_bytes_per_second;
+  if (!dirty) return "the guest may be busy";
+  // From there on QEMU slows the guest, and each pass saves little.
+  if (2 * *dirty > estimate.bytes_per_second)
+    return "the guest changes its memory at over half the link's rate";
+  return {};
+}
+
 void add_estimate(const MigrationPlan& plan, json::object& shown) {
   constexpr std::array kSources{"migrations", "probe", "configured", "interface", "assumed"};
   const bool known = plan.estimate.has_value();
@@ -35,6 +48,8 @@ void add_estimate(const MigrationPlan& plan, json::object& shown) {
   add("mode", known, estimate.method == core::MigrationMethod::pre_copy ? "pre-copy" : "post-copy");
   add("estimate_s", estimate.time.has_value(),
       static_cast<double>(whole_ms(estimate.time.value_or(Duration{}))) / 1000);
+  const auto unsure = estimate.time ? why_unsure(plan, estimate) : std::string{};
+  add("estimate_unsure", !unsure.empty(), json::value(unsure));
   add("converges", known && (dirty || estimate.method == core::MigrationMethod::post_copy),
       estimate.time.has_value());
   add("passes", estimate.time.has_value(), estimate.passes);

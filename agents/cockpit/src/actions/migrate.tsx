@@ -19,6 +19,7 @@ interface Plan {
   why_to: string | null;
   mode: string | null;
   estimate_s: number | null;
+  estimate_unsure?: string | null;
   throttle_percent: number | null;
   max_pause_ms: number | null;
   link: string | null;
@@ -38,6 +39,12 @@ interface Arrived {
   to: string;
 }
 
+function estimateText(plan: Plan) {
+  if (plan.estimate_s === null) return "unknown: it would not converge";
+  const doubt = plan.estimate_unsure ? `; unsure, since ${plan.estimate_unsure}` : "";
+  return `about ${formatDuration(plan.estimate_s * 1000)}${doubt}`;
+}
+
 function DryRun({ plan }: { plan: Plan | Arrived }) {
   if (!("refusals" in plan)) return <p>It is on {plan.to} already.</p>;
   return (
@@ -45,7 +52,7 @@ function DryRun({ plan }: { plan: Plan | Arrived }) {
       {plan.to === null ? <StateLabel state="It cannot migrate" tone="bad" /> : (
         <Facts facts={[
           ["Route", `from ${plan.from} to ${plan.to}${plan.why_to ? `: ${plan.why_to}` : ""}`],
-          ["Time", plan.estimate_s === null ? "unknown: it would not converge" : `about ${formatDuration(plan.estimate_s * 1000)}`],
+          ["Time", estimateText(plan)],
           ["Method", `${plan.mode}${plan.throttle_percent ? `, slowing the guest by up to ${plan.throttle_percent} %` : ""}`],
           ["Pause", plan.max_pause_ms !== null && `at most ${formatDuration(plan.max_pause_ms)}`],
           ["Memory to copy", formatBytes(plan.used_bytes)],

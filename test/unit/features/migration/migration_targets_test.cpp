@@ -131,7 +131,8 @@ TEST_CASE("a_refused_plan_has_every_key_and_null_for_what_is_unknown") {
   plan.refuse({"paused", "it is paused \xff", ""});
   const auto shown = to_json(plan);
   CHECK(shown.at("possible") == false);
-  for (const char* key : {"to", "mode", "estimate_s", "converges", "link", "encrypted"})
+  for (const char* key :
+       {"to", "mode", "estimate_s", "estimate_unsure", "converges", "link", "encrypted"})
     CHECK(shown.at(key).is_null());
   CHECK(boost::json::parse(boost::json::serialize(shown)) == shown);
 }
