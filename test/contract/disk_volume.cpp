@@ -254,6 +254,16 @@ TEST_CASE("format_leaves_nothing_of_an_earlier_format") {
   CHECK(found.tables.empty());
 }
 
+TEST_CASE("only_many_cells_are_worth_reading_the_long_gaps_between_them") {
+  const auto requests = [](std::size_t cells) {
+    std::vector<wire::Offset> offsets(cells);
+    for (std::size_t i = 0; i < cells; ++i) offsets[i] = i * disk::kMaxGapBytes;
+    return disk::batch_sizes(offsets).size();
+  };
+  CHECK(requests(disk::kFewCells) == disk::kFewCells);
+  CHECK(requests(disk::kFewCells + 1) == 1);
+}
+
 TEST_CASE("read_cells_batches_neighbours_and_keeps_the_order") {
   const TemporaryDirectory directory;
   const auto path = directory.file("volume");

@@ -1,6 +1,6 @@
 add_library(wardom_sim STATIC
   ailments.cpp balancing.cpp ceph.cpp clone.cpp operations.cpp outlets.cpp post_copy.cpp ring.cpp
-  bmc_sessions.cpp idle.cpp no_harm.cpp orphaned_move.cpp planned_hold.cpp site_events.cpp
+  bandwidth.cpp bmc_sessions.cpp idle.cpp no_harm.cpp orphaned_move.cpp planned_hold.cpp site_events.cpp
   check.cpp faults.cpp hold.cpp lease.cpp maintenance.cpp migration.cpp pacemaker.cpp planted.cpp
   hung_libvirt.cpp ports.cpp quorum.cpp rollback.cpp run.cpp shutdown.cpp storage.cpp wiring.cpp world.cpp)
 target_include_directories(wardom_sim PUBLIC ${CMAKE_SOURCE_DIR})
@@ -70,6 +70,7 @@ sim_scenarios(balance balance_scenarios.cpp 300)
 sim_scenarios(planner planner_scenarios.cpp 300)
 sim_scenarios(shutdown shutdown_scenarios.cpp 60)
 sim_scenarios(storage_fence storage_fence_scenarios.cpp 120)
+sim_scenarios(large large_scenarios.cpp 600)
 
 # Where no product could do better, and the checks once said that it must.
 function(sim_no_alarm name seed)

@@ -8,6 +8,7 @@
 #include "libha/wire/ballot.hpp"
 #include "libha/wire/layout.hpp"
 #include "libha/wire/slot.hpp"
+#include "test/sim/bandwidth.hpp"
 #include "test/sim/run.hpp"
 
 namespace wardom::sim {
@@ -387,7 +388,8 @@ void Domain::submit(Host& host, Region region, Care::Job job) {
              host.keeper_life, blind, std::move(job.payload), job.level,
              host.on_volume, host.clone});
   // The storage does not ask whether the host still thinks.
-  auto takes = disk.between(kIoMin, kIoMax) + host.storage_slow + storage_queue(1);
+  auto takes = disk.between(kIoMin, kIoMax) + host.storage_slow + storage_queue(1) +
+               transfer_write(*this, flight->payload.size());
   if (options.planted == Planted::late_writes && bent() && region == Region::table) {
     takes += 2 * core::kClaimTimeout;
     on_host(host, ms(1), [this, &host, flight] {
@@ -645,7 +647,7 @@ void Hands::read(Ticket ticket, std::vector<Cell> cells) {
       d.disk.between(kIoMin, kIoMax) + h.storage_slow + d.storage_queue(requests);
   const bool stuck = !h.storage_ok || h.reads_fail || h.answers_held > d.clock.now();
   const auto early = d.disk.below(reading->cells.size() + 1);  // so many cells are read at once
-  d.clock.in(us(20), [&d, &h, reading, early, latency, answer, stuck] {
+  auto served = [&d, &h, reading, early, latency, answer, stuck] {
     reading->early.reserve(reading->cells.size());
     for (std::size_t i = 0; i < early; ++i)
       reading->early.push_back(d.store_of(h).read(reading->cells[i]));
@@ -654,7 +656,9 @@ void Hands::read(Ticket ticket, std::vector<Cell> cells) {
       if (h.storage_ok && h.keeper_up && !stuck && !h.io_fails()) return answer(true);
       d.on_host(h, stuck ? us(1) : patience, [answer] { answer(false); });
     });
-  });
+  };
+  if (d.options.volume_bytes == 0 || stuck) return d.clock.in(us(20), std::move(served));
+  transfer_read(d, h, reading->cells, std::move(served));
 }
 
 void Hands::write(Ticket ticket, Cell cell, std::vector<std::uint8_t> payload, Level level) {

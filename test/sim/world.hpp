@@ -509,6 +509,7 @@ struct Options {
   std::size_t domains{1};
   bool guarded{true};            // as long as wardom.toml says so of any
   std::uint64_t volume_rate{0};  // requests that the storage serves in a second; 0: any number
+  std::uint64_t volume_bytes{0};  // that it transfers in a second; 0: any number, not counted
   std::optional<HostsFile> file;  // of every host at first
   // The wardom.toml that hosts get one after another in the first round; `taken_back`: and lose.
   std::optional<HostsFile> next_file;
@@ -815,6 +816,7 @@ struct Domain {
   struct Traffic {
     std::uint64_t reads{0};
     std::uint64_t writes{0};
+    std::uint64_t read_bytes{0};  // with Options::volume_bytes
   };
   Traffic volume;
   Time storage_free{0};  // when it has served all that came so far

@@ -209,6 +209,8 @@ void Evidence::note_reboot(MemberEvidence& member, const CellSeen& cell, const S
   if (!same_machine || slot.raw_ns == 0) return;
   // It may be a copy of the system on other hardware; a lease settles that.
   if (old.w_ms != 0 && is_placeholder_guid(slot.dmi_uuid)) return;
+  // Of a slot that is read in turn, the last heartbeat may be long after the last one seen.
+  if (member.disk.read_in_turn && member.disk.stood() == Duration::zero()) return;
   Instant last = *member.disk.timer_zero;
   for (const auto& beat : member.beats.last)
     if (beat && member.beats.newest->incarnation.number < cell.incarnation.number)
@@ -269,6 +271,12 @@ void Evidence::note_machines_known(SlotEvidence& disk) const {
 void Evidence::time_anew(MemberEvidence& member) {
   member.disk.silence = {};
   member.disk.later_boot = {};
+}
+
+void Evidence::set_read_horizon(Duration horizon, bool in_turn) {
+  read_horizon_ = horizon;
+  if (table_.front().disk.read_in_turn == in_turn) return;
+  for (auto& member : table_) member.disk.read_in_turn = in_turn;
 }
 
 void Evidence::on_observer(bool fit) {

@@ -91,6 +91,7 @@ struct SlotEvidence {
   std::optional<Earlier> earlier;  // the boot that the slot showed before this one
   Duration longest_stood{0};       // of `sequence`; a stall of this host does not reset it
   bool knows_machines{false};      // this boot's terms have named the machines that are known here
+  bool read_in_turn{false};        // with long pauses, also while its host is not heard
 
   // For how long it was seen to stand: from timer zero to the issue of a read that still showed the
   // same; zero: not at all.
@@ -232,8 +233,9 @@ struct MemberEvidence {
   bool slot_fresh(Instant now, const Timing& timing, Duration horizon) const {
     return disk.grew && !slot_stands(now, timing, horizon);
   }
-  // Its slot says that wardomd works there.
+  // Its slot says that wardomd works there; one that is read in turn, as of its last read.
   bool daemon_progresses(Instant now, const Timing& timing) const {
+    if (disk.read_in_turn && disk.shown) now = std::min(now, *disk.shown);
     return disk.progress_moved && now - *disk.progress_moved <= disk_silent_after(timing);
   }
 };
@@ -315,7 +317,7 @@ class Evidence {
   // Meanwhile nothing expires, and no timer is restarted.
   void pause_observer() { observer_fit_ = false; }
   // Within this time every slot is read again as long as reads complete.
-  void set_read_horizon(Duration horizon) { read_horizon_ = horizon; }
+  void set_read_horizon(Duration horizon, bool in_turn = false);
   // How long after a power-off a write of that host may still land: L_late_after_off.
   void set_late_after_off(Duration late) { late_after_off_ = late; }
   Duration late_after_off() const { return late_after_off_; }

@@ -11,6 +11,8 @@ namespace wardom::core {
 
 // Between the turns of two neighbouring candidates for a free lock.
 inline constexpr Duration kRankPause = std::chrono::milliseconds{500};
+// In a large domain so many places of the line read everybody's slots and ballots.
+inline constexpr std::size_t kWatchingPlaces = 2;
 // A failed ballot is retried at once, then after a random time up to this, doubled per failure.
 inline constexpr Duration kBallotBackOff = std::chrono::seconds{1};
 // A failed directory change is retried after this, doubled per failure up to the limit.

@@ -349,7 +349,8 @@ void DomainLock::idle(const LockStanding& standing, Turn& turn) {
     schedule_.forget_free();
     return;
   }
-  if (schedule_.on_free(word.version, turn.now.at))
+  const bool watches = !board_.is_large() || (standing.place && *standing.place < kWatchingPlaces);
+  if (schedule_.on_free(word.version, turn.now.at) && watches)
     board_.want_ballots();  // who stands before this host in the line may take it meanwhile
   if (!standing.fit) schedule_.restart(turn.now.at);  // the line begins anew
   if (leaving_ || !standing.fit || !may_propose()) return;

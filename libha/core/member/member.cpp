@@ -132,7 +132,8 @@ void Member::resume_after_stall(Turn& turn) {
 
 // The pace comes first: it sets how old a read of the slots may be.
 void Member::observe(Instant now) {
-  volume_->set_pace(election_->last_view(), target_->busy() || quorum_.waits_for_slots(), now);
+  volume_->set_pace(election_->last_view(), target_->busy() || quorum_.waits_for_slots(), now,
+                    quorum_.is_set());
   grants_->follow_directory(now);
   evidence_.on_tick(now);
   if (const bool fit = volume_->may_time(now); fit || !evidence_.resumes(now))

@@ -5,10 +5,12 @@
 
 #include <cstddef>
 #include <optional>
+#include <vector>
 
 #include "libha/core/detect/evidence.hpp"
 #include "libha/core/lock/lock.hpp"
 #include "libha/core/member/own_lease.hpp"
+#include "libha/core/member/read_scope.hpp"
 #include "libha/core/model/board.hpp"
 #include "libha/core/model/turn.hpp"
 
@@ -36,9 +38,10 @@ class VolumePoller {
   // The awaited read of records has been answered and stored.
   void on_records_read(Instant now);
 
-  // Chooses between watching the slots and reading them seldom. needed: a guest's start is under
-  // way here, or the quorum device's vote waits for what the slots say.
-  void set_pace(const LockView& lock, bool needed, Instant now);
+  // Chooses between watching the slots and reading them seldom. busy: a guest's start is under way
+  // here, or the quorum device's vote waits for what the slots say. votes: this host is such a
+  // device.
+  void set_pace(const LockView& lock, bool busy, Instant now, bool votes = false);
   // These two ask the board for records that may have changed although no beat says so.
   // own_decision: the newest acknowledged write of this host's decision.
   void request_unannounced(const LockView& lock, Sequence own_decision, Instant now);
@@ -72,24 +75,39 @@ class VolumePoller {
   };
 
   bool is_notable(const CellSeen& slot, SlotNews news, Instant now) const;
+  bool slot_may_tell_more(HostId host, Instant now) const;
+  std::vector<HostId> members_with_news(Instant now) const;
+  std::vector<HostId> slots_due(Instant now);
+  bool decision_due(HostId host, Instant now) const;
+  bool table_due(HostId host, Instant now) const;
+  void want_some_ballots(Instant now);
+  Duration sweep_time() const;
 
   Evidence& evidence_;
   Board& board_;
   const OwnLease& lease_;
   const Timing& timing_;
 
+  ReadScope scope_{evidence_, board_};
+
   std::optional<PendingRead> slot_read_;
   std::optional<Instant> slots_read_at_;
   std::optional<Instant> watching_since_;  // nullopt: the slots are read seldom
   Instant next_slot_read_{};
+  std::optional<Instant> whole_since_;  // nullopt: only some slots are read each time
+  Instant next_slot_sweep_{};
+  int whole_reads_due_{2};     // it takes two to see that a slot grows
+  bool slots_readable_{true};  // the newest read found one
 
   std::optional<PendingRead> record_read_;
-  Instant next_record_read_{};  // not before, so that an unreliable cell is not hammered
-  int doubtful_reads_{0};       // in a row
-  bool cut_short_{false};       // the newest read had no room for all wanted cells
+  std::vector<Cell> records_asked_;  // by that read
+  Instant next_record_read_{};       // not before, so that an unreliable cell is not hammered
+  int doubtful_reads_{0};            // in a row
+  bool cut_short_{false};            // the newest read had no room for all wanted cells
 
   Instant next_reread_{};
   Instant next_ballot_read_{};
+  Instant next_ballot_sweep_{};
   Instant next_scrub_{};
   std::size_t scrubs_{0};  // so far; selects the member whose decision is next
 };

@@ -344,7 +344,8 @@ void Board::promise(HostId host, Sequence decision, Sequence ballot, Sequence ta
   kept_decision.promised = std::max(kept_decision.promised, decision);
   if (kept_decision.behind()) {
     want_decision(host);
-    want_ballots();  // it may be the first word of a new owner
+    // It may be the first word of a new owner. In a large domain its own ballot has to tell.
+    if (!is_large()) want_ballots();
   }
   auto& kept_table = tables_[host];
   kept_table.promised = std::max(kept_table.promised, table);

@@ -88,12 +88,17 @@ class Board {
  public:
   explicit Board(std::vector<HostId> members);
 
+  // Up to this size everybody reads the cells of all members (member/read_scope.hpp).
+  static constexpr std::size_t kSmallDomain = 8;
+  bool is_large() const { return members_.size() > kSmallDomain; }
+
   // Asks for the cell to be read by a read that is issued from now on.
   void want_decision(HostId host) { wanted_.insert({Region::decision, host.value}); }
   // Of another domain's decider only the verdicts count: incarnations are nobody's of a domain.
   void set_domain(DomainId domain) { domain_ = domain; }
   void want_table(HostId host) { wanted_.insert({Region::table, host.value}); }
   void want_ballots();
+  void want(const Cell& cell) { wanted_.insert(cell); }
   void want_words();  // decisions and ballots
   void want_all();
   bool wants() const { return !wanted_.empty(); }

@@ -132,15 +132,12 @@ void read_single_blocks(BlockIo& io, const Place& place, std::span<const Cell> c
                         std::vector<Sought> wanted, std::vector<CellView>& out) {
   std::sort(wanted.begin(), wanted.end(),
             [](const Sought& a, const Sought& b) { return a.at < b.at; });
-  std::size_t from = 0;
-  while (from < wanted.size()) {
-    std::size_t to = from + 1;
-    while (to < wanted.size() &&
-           wanted[to].at - wanted[to - 1].at <= 2 * kBlockBytes + kMaxGapBytes &&
-           wanted[to].at + 2 * kBlockBytes - wanted[from].at <= kMaxBatchBytes)
-      ++to;
-    read_batch(io, place, cells, std::span(wanted).subspan(from, to - from), out);
-    from = to;
+  std::vector<Offset> offsets(wanted.size());
+  std::ranges::transform(wanted, offsets.begin(), &Sought::at);
+  std::span<const Sought> rest(wanted);
+  for (const std::size_t size : batch_sizes(offsets)) {
+    read_batch(io, place, cells, rest.first(size), out);
+    rest = rest.subspan(size);
   }
 }
 
@@ -191,6 +188,19 @@ CellView read_large(BlockIo& io, const Place& place, const Cell& cell) {
 }
 
 }  // namespace
+
+std::vector<std::size_t> batch_sizes(std::span<const Offset> offsets) {
+  const std::size_t gap = offsets.size() <= kFewCells ? kMaxGapBytesOfFew : kMaxGapBytes;
+  std::vector<std::size_t> sizes;
+  for (std::size_t from = 0, to = 0; from < offsets.size(); from = to) {
+    to = from + 1;
+    while (to < offsets.size() && offsets[to] - offsets[to - 1] <= 2 * kBlockBytes + gap &&
+           offsets[to] + 2 * kBlockBytes - offsets[from] <= kMaxBatchBytes)
+      ++to;
+    sizes.push_back(to - from);
+  }
+  return sizes;
+}
 
 CellExtents read_extents(BlockIo& io, const Bits128& volume, const wire::Layout& layout,
                          const Cell& cell) {

@@ -15,6 +15,11 @@ namespace wardom::disk {
 // as its host ids do.
 inline constexpr std::size_t kMaxBatchBytes = 1024 * 1024;
 inline constexpr std::size_t kMaxGapBytes = 128 * 1024;
+// So few cells are what every host of a large domain polls, and there the bytes count.
+inline constexpr std::size_t kFewCells = 4;
+inline constexpr std::size_t kMaxGapBytesOfFew = 32 * 1024;
+// How many of the single-block cells at these offsets, in ascending order, each request takes.
+std::vector<std::size_t> batch_sizes(std::span<const Offset> offsets);
 // Where a request fails, its cells are read one by one, until so many in a row fail again.
 inline constexpr std::size_t kBadCellsAtMost = 3;
 

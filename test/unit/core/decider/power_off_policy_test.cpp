@@ -80,7 +80,9 @@ TEST_CASE("a_host_that_returns_with_a_new_wardomd_does_not_end_a_common_silence"
           "[power_off_policy]") {
   SilentPeer c;
   c.miss(kThird, 3500);
-  const auto heartbeat = [&] { c.evidence.on_slot(slot(kThird, ++c.sequence), at(3900), at(3900)); };
+  const auto heartbeat = [&] {
+    c.evidence.on_slot(slot(kThird, ++c.sequence), at(3900), at(3900));
+  };
   const bool keeper_first = GENERATE(false, true);
   if (keeper_first) heartbeat();
   for (const Link link : {Link::mgmt, Link::storage}) {
