@@ -19,18 +19,23 @@ HOOKS = "/etc/libvirt/hooks/qemu.d"
 LEAD_S = 1.5
 
 
-def plain_start(lab: Lab, guests: set[str]) -> float:
-    """Ends the guests, and starts them together where they are, without Wardom's hook.
+def plain_start_times(lab: Lab, guests: set[str], at_a_time: int = 0) -> list[float]:
+    """Ends the guests, and starts them where they are, without Wardom's hook: so many at a time on
+    each host, or else all together.
 
-    Seconds from the request to the last one's first write."""
-    places = {host: found & guests for host, found in guests_by_host(lab).items() if found & guests}
+    Seconds from the request to each one's first write."""
+    places = {
+        host: sorted(found & guests) for host, found in guests_by_host(lab).items() if found & guests
+    }
     for host, names in places.items():
-        ends = "; ".join(f"virsh destroy {name}" for name in names)
-        lab.run("exec", host, "sh", "-c", f"mv {HOOKS}/wardom /run/wardom-hook; {ends}")
+        ends = "; ".join(f"destroy {name}" for name in names)
+        lab.run("exec", host, "sh", "-c", f"mv {HOOKS}/wardom /run/wardom-hook; virsh '{ends}'")
     asked = time.time() + LEAD_S * len(places)
     wait = f"python3 -c 'import time; time.sleep(max(0, {asked} - time.time()))'"
     for host, names in places.items():
-        starts = " ".join(f"({wait}; echo start {name}) | virsh &" for name in names)
+        lanes = min(at_a_time or len(names), len(names))
+        orders = ["; ".join(f"start {name}" for name in names[at::lanes]) for at in range(lanes)]
+        starts = " ".join(f"({wait}; echo '{order}') | virsh &" for order in orders)
         lab.run("exec", host, "sh", "-c", f"({starts}) >/dev/null 2>&1")
 
     def first_writes() -> dict[str, float]:
@@ -41,15 +46,21 @@ def plain_start(lab: Lab, guests: set[str]) -> float:
         }
 
     time.sleep(asked - time.time() + RECOVERY_LOOK_S)  # a look would slow the start down
-    wait_until("plain starts", RECOVERY_LIMIT_S, lambda: guests <= first_writes().keys())
+    wait_until(
+        "plain starts",
+        RECOVERY_LIMIT_S + len(guests),
+        lambda: guests <= first_writes().keys(),
+        look_s=RECOVERY_LOOK_S,
+    )
     for host in places:
         lab.run("exec", host, "mv", "/run/wardom-hook", f"{HOOKS}/wardom")
-    wait_until("all guests counting", RECOVERY_LIMIT_S, lambda: all_count(lab))
-    return max(first_writes().values())
+    return list(first_writes().values())
 
 
 def cut_and_plain_start(lab: Lab) -> tuple[float, float]:
     """Seconds for the recovery of the host with the most guests, and for their plain start."""
     by_host = guests_by_host(lab)
     victim = max(sorted(by_host), key=lambda host: len(by_host[host]))
-    return max(cut_host(lab, victim)), plain_start(lab, by_host[victim])
+    times = max(cut_host(lab, victim)), max(plain_start_times(lab, by_host[victim]))
+    wait_until("all guests counting", RECOVERY_LIMIT_S, lambda: all_count(lab))
+    return times

@@ -79,6 +79,10 @@ def parser() -> Parser:
                        help="seconds from power on to booting (default: 0, stock: 30)")
     start.add_argument("--disk-interval-ms", type=int, default=0, metavar="MS",
                        help="timing.disk_interval, and suspect_after to go with it")
+    start.add_argument("--beat-interval-ms", type=int, default=0, metavar="MS",
+                       help="timing.beat_interval, and suspect_after to go with it")
+    start.add_argument("--server-rate", default="off", metavar="MiB/s",
+                       help="limit of all that the storage server sends")
     start.add_argument("--token", type=int, default=layout.Lab.token_ms, metavar="MS",
                        help="corosync's totem.token")
     start.add_argument("--token-coefficient", type=int, metavar="MS",
@@ -243,6 +247,8 @@ def do_up(arguments: argparse.Namespace) -> int:
                   arguments.hosts, arguments.domains, arguments.guests, arguments.post_s,
                   arguments.spares)
     lab.disk_interval_ms, lab.log_volume = arguments.disk_interval_ms, arguments.log_volume
+    lab.beat_interval_ms = arguments.beat_interval_ms
+    lab.server_mib_s = traffic.parse_rate(arguments.server_rate, "--server-rate")
     if arguments.bmc != "ipmi" and (arguments.no_bmc or lab.stack == "stock"):
         raise errors.usage(f"{arguments.bmc} goes neither with --no-bmc nor with --stack stock",
                            "--bmc", "leave one of them out")

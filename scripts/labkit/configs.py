@@ -29,6 +29,7 @@ SSH_DIRECTORIES = ("etc/ssh", "root/.ssh")
 
 KNET_PING_INTERVAL_MS = 100
 KNET_PING_TIMEOUT_MS = 300
+KNET_QUICK_PINGS_UP_TO = 16  # hosts
 
 # As `wardomctl quorum setup` adds it.
 QUORUM_DEVICE = """\
@@ -148,7 +149,8 @@ totem {{
 """
     if lab.token_coefficient_ms is not None:
         text += f"    token_coefficient: {lab.token_coefficient_ms}\n"
-    for number in range(len(LINKS)):
+    # The quick pings of a larger ring would take both cores.
+    for number in range(len(LINKS) if len(members) <= KNET_QUICK_PINGS_UP_TO else 0):
         text += f"""\
     interface {{
         linknumber: {number}
@@ -240,9 +242,13 @@ path = "{VOLUME_PATH}"
 profile = "{lab.profile}"
 """
     if lab.disk_interval_ms:
+        text += f'disk_interval = "{lab.disk_interval_ms}ms"\n'
+    if lab.beat_interval_ms:
+        text += f'beat_interval = "{lab.beat_interval_ms}ms"\n'
+    if lab.disk_interval_ms or lab.beat_interval_ms:
         # wardom.toml wants disk_interval <= 2 x suspect_after.
-        text += (f'disk_interval = "{lab.disk_interval_ms}ms"\n'
-                 f'suspect_after = "{max(400, lab.disk_interval_ms // 2)}ms"\n')
+        suspect_ms = max(400, lab.disk_interval_ms // 2, 4 * lab.beat_interval_ms)
+        text += f'suspect_after = "{suspect_ms}ms"\n'
     if lab.power_off_after_s:
         text += f'power_off_after = "{lab.power_off_after_s}s"\n'
     if lab.hurry:

@@ -40,6 +40,8 @@ def create(lab: Lab) -> None:
         lines.append(f"address add {PDU_ADDRESS}/24 dev mgmt")
     run.ip_batch(lab.fabric, lines)
     save_faults(lab, {"links": {}, "split": []})
+    if lab.server_mib_s:  # a bridge's own queue has only what this namespace sends
+        traffic.shape_device(lab.fabric, "storage", lab.server_mib_s)
 
 
 def plug_in(lab: Lab, host: Host) -> None:

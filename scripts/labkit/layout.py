@@ -96,6 +96,8 @@ class Lab:
     watchdog: bool = False  # hosts have the lab's watchdog, and so hold leases
     post_s: float = 0.0  # from power on to the first process: the firmware's time
     disk_interval_ms: int = 0  # 0: Wardom's default
+    beat_interval_ms: int = 0  # likewise
+    server_mib_s: float = 0.0  # that the storage server sends at most; 0: no limit
     token_ms: int = 1000       # totem.token
     token_coefficient_ms: int | None = None  # None: corosync's own
     hurry: bool = False        # corosync.hurry

@@ -106,7 +106,8 @@ def wait_running(lab: Lab) -> None:
                    f'role="Started"' in last[0] for name in lab.guests)
 
     try:
-        run.wait_for("start of all guests by Pacemaker", all_run, START_LIMIT_S, poll_s=0.3)
+        run.wait_for("start of all guests by Pacemaker", all_run,
+                     START_LIMIT_S + 3 * len(lab.guests), poll_s=0.3 + 0.03 * len(lab.guests))
     except errors.LabError as error:
         status = hosts.execute(lab, first, ["crm_mon", "--one-shot"], check=False).stdout
         raise errors.LabError(f"{error.what}\n{status}", f"host {first.name}",

@@ -42,13 +42,17 @@ def rate_of(lab: Lab, host: Host, link: str) -> float:
 
 def shape(lab: Lab, host: Host, link: str, mib_s: float) -> None:
     for namespace, device in ((lab.fabric, host.port(link)), (lab.netns(host), link)):
-        tc = ["tc", "-n", namespace, "qdisc"]
-        if mib_s:
-            run.command([*tc, "replace", "dev", device, "root", "tbf", "rate",
-                         f"{round(mib_s * (8 << 20))}bit", "burst", str(BURST_BYTES),
-                         "latency", f"{QUEUE_MS}ms"])
-        elif "tbf" in run.command([*tc, "show", "dev", device]).stdout:
-            run.command([*tc, "del", "dev", device, "root"])
+        shape_device(namespace, device, mib_s)
+
+
+def shape_device(namespace: str, device: str, mib_s: float) -> None:
+    tc = ["tc", "-n", namespace, "qdisc"]
+    if mib_s:
+        run.command([*tc, "replace", "dev", device, "root", "tbf", "rate",
+                     f"{round(mib_s * (8 << 20))}bit", "burst", str(BURST_BYTES),
+                     "latency", f"{QUEUE_MS}ms"])
+    elif "tbf" in run.command([*tc, "show", "dev", device]).stdout:
+        run.command([*tc, "del", "dev", device, "root"])
 
 
 def restore_rates(lab: Lab, host: Host) -> None:

@@ -1,6 +1,7 @@
 """A real Linux guest for the lab: Debian's kernel, busybox and qemu-guest-agent in an initramfs.
 
-The packages are downloaded and unpacked, never installed.
+With a network card it serves HTTP. The packages are downloaded and unpacked, never installed.
+As a program: linux_guest.py FOLDER writes the kernel and the initramfs there.
 """
 
 from __future__ import annotations
@@ -17,12 +18,15 @@ sys.path.append(str(REPOSITORY / "test/vm"))
 import machine  # noqa: E402
 
 CACHE = REPOSITORY / "build/vm"
-MODULES = ("virtio_pci", "virtio_blk", "virtio_console")
+MODULES = ("virtio_pci", "virtio_blk", "virtio_console", "virtio_net")
 INIT = b"""#!/bin/busybox sh
 /bin/busybox --install -s /bin
 mkdir -p /proc /sys /var/run
 mount -t proc proc /proc; mount -t sysfs sysfs /sys; mount -t devtmpfs dev /dev
 for module in /mod/*; do insmod $module; done
+if [ -e /sys/class/net/eth0 ]; then
+  ifconfig eth0 10.0.2.15 && mkdir /www && echo up >/www/index.html && httpd -h /www
+fi
 until [ -e /dev/vport*p1 ]; do sleep 0.1; done
 qemu-ga --path /dev/vport*p1 &
 while :; do sleep 3600; done
@@ -72,3 +76,7 @@ def write(folder: Path) -> None:
     folder.mkdir(exist_ok=True)
     archive.write(folder / "initrd")
     shutil.copy(next(kernel.glob("boot/vmlinuz-*")), folder / "kernel")
+
+
+if __name__ == "__main__":
+    write(Path(sys.argv[1]))

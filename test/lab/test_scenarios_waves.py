@@ -86,15 +86,17 @@ class Waves(ScenarioCase):
 
 @slow
 class Crowd(ScenarioCase):
-    """Sixty guests of one host, on two hosts that start eight of them at a time."""
+    """A hundred guests of one host, on two hosts that start eight of them at a time."""
 
-    up_words = ("--hosts", "3", "--guests", "60", "--one-home", "--slow-guests")
+    up_words = ("--hosts", "3", "--guests", "100", "--one-home", "--slow-guests")
 
     def reset(self) -> None:
         """Nothing follows."""
 
-    def test_sixty_guests_of_a_dead_host(self) -> None:
-        self.cluster.must("n2", "wardomctl", "guest", "set", "g7", "--priority", "9")
+    def test_a_hundred_guests_of_a_dead_host(self) -> None:
+        urgent = {f"g{number}" for number in range(7, 100, 10)}
+        for guest in urgent:
+            self.cluster.must("n2", "wardomctl", "guest", "set", guest, "--priority", "9")
         self.cluster.lab("cut", "n1")
 
         def started() -> bool:  # that many, emulated, do not all count at each look
@@ -111,7 +113,9 @@ class Crowd(ScenarioCase):
                 self.cluster.timeline("n2")), 60.0)
         self.assertEqual({guest["result"] for guest in line["guests"]}, {"running"})
         self.assert_limits(line["steps"])
-        first = min(self.cluster.starts(self.began_ms), key=lambda start: start["t_ms"])
+        starts = sorted(self.cluster.starts(self.began_ms), key=lambda start: start["t_ms"])
+        self.assertLessEqual(urgent, {start["guest"] for start in starts[:2 * len(urgent)]})
+        first = starts[0]
         cut = self.cluster.events(self.began_ms, "power cut")[0]["t_ms"]
         asked = min(step["t_ms"] for step in line["steps"] if step["what"] == "starting")
         print(f"libvirt asked for the first after {asked / 1000:.2f} s, first guest after "

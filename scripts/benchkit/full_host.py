@@ -1,0 +1,125 @@
+"""A host with many guests dies: Wardom, stock Pacemaker, and plain libvirt as the limit."""
+
+from __future__ import annotations
+
+import argparse
+import statistics
+import time
+from typing import Any
+
+from .lab import (
+    RECOVERY_LOOK_S,
+    Lab,
+    down_times,
+    guests_by_host,
+    process_cost,
+    tell,
+    wait_until,
+)
+from .plain_start import plain_start_times
+
+VICTIM = "n1"
+LIMIT_S = 900.0
+STACKS = ("wardom", "stock")
+
+
+def add_options(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument("--hosts", type=int, default=3)
+    parser.add_argument("--guests", type=int, default=100)
+    parser.add_argument("--stacks", nargs="+", choices=STACKS, default=STACKS)
+    parser.add_argument(
+        "--at-a-time",
+        type=int,
+        nargs="+",
+        default=[1, 2, 4, 8],
+        metavar="STARTS",
+        help="on each host, for plain libvirt; the best counts",
+    )
+
+
+def spread(times: list[float]) -> dict[str, float]:
+    return {
+        "first_s": round(min(times), 2),
+        "median_s": round(statistics.median(times), 2),
+        "last_s": round(max(times), 2),
+    }
+
+
+def cut_full_host(lab: Lab) -> dict[str, float]:
+    guests = guests_by_host(lab)[VICTIM]
+    lab.run("cut", VICTIM)
+    wait_until(
+        f"recovery of {VICTIM}",
+        LIMIT_S,
+        lambda: guests <= down_times(lab, VICTIM, guests).keys(),
+        look_s=RECOVERY_LOOK_S,
+    )
+    if any(event["event"] == "two writers" for event in lab.events()):
+        raise RuntimeError("two writers: a guest ran on two hosts")
+    times = spread(list(down_times(lab, VICTIM, guests).values()))
+    tell(f"{lab.stack}: {len(guests)} guests: {times}")
+    return times
+
+
+def cut_with_cost(lab: Lab) -> dict[str, float]:
+    """Also what wardomd and wardom-keeper of the other hosts take, in all."""
+    pids = [
+        host["services"][name]["pid"]
+        for host in lab.hosts()
+        if host["name"] != VICTIM
+        for name in ("wardomd", "keeper")
+    ]
+    cpu_before = sum(process_cost(pid)[0] for pid in pids)
+    times = cut_full_host(lab)
+    return times | {
+        "own_cpu_s": round(sum(process_cost(pid)[0] for pid in pids) - cpu_before, 2),
+        "own_rss_mib": round(sum(process_cost(pid)[1] for pid in pids), 1),
+    }
+
+
+def full_lab(stack: str, hosts: int, guests: int) -> Lab:
+    tell(f"{stack}: a lab with {guests} guests on {VICTIM}")
+    words = ["--one-home", "--slow-guests", "--profile", "default"]
+    if stack == "stock":  # it powers the dead host on again
+        words += ["--post-s", "600"]
+    lab = Lab(stack, hosts, guests, *words)
+    time.sleep(RECOVERY_LOOK_S)  # what starting caused is over
+    return lab
+
+
+def with_wardom(options: argparse.Namespace) -> dict[str, Any]:
+    with full_lab("wardom", options.hosts, max(1, options.guests // 10)) as lab:
+        tenth = cut_with_cost(lab)
+    plain = {}
+    with full_lab("wardom", options.hosts, options.guests) as lab:
+        whole = cut_with_cost(lab)
+        guests = set().union(*guests_by_host(lab).values())
+        for starts in options.at_a_time:
+            plain[starts] = spread(plain_start_times(lab, guests, starts))
+            tell(f"plain libvirt, {starts} at a time: {plain[starts]}")
+    best = min(times["last_s"] for times in plain.values())
+    return {
+        "wardom": whole,
+        "wardom_with_a_tenth": tenth,
+        "ten_times_the_guests": {
+            cost: round(whole[cost] / tenth[cost], 1) for cost in ("own_cpu_s", "own_rss_mib")
+        },
+        "plain_by_starts_at_a_time": plain,
+        "last_over_plain": round(whole["last_s"] / best, 2),
+    }
+
+
+def full_host(options: argparse.Namespace) -> dict[str, Any]:
+    """A host with 100 guests loses power: Wardom, stock Pacemaker, and plain libvirt's starts."""
+    result = {
+        "bench": "full-host",
+        "hosts": options.hosts,
+        "guests": options.guests,
+        "measures": "seconds from the power cut to a guest's first write on another host",
+    }
+    if "wardom" in options.stacks:
+        result |= with_wardom(options)
+    if "stock" in options.stacks:
+        with full_lab("stock", options.hosts, options.guests) as lab:
+            result["stock"] = cut_full_host(lab)
+    return result
