@@ -141,10 +141,10 @@ def balance(options: argparse.Namespace) -> dict:
         **against_best(PEERS, rules), "limit_ratio": MOST_RATIO,
         "other_readings": {"rules": {name: rules[name] for name in OTHER_READINGS},
                            **against_best(OTHER_READINGS, rules)}}
-    for trace in options.also:
-        other = figures_by_rule(replay(options, trace))
-        result.setdefault("also", {})[pathlib.Path(trace).name.split(".")[0]] = {
-            "wardom": other["wardom"], **against_best(PEERS, other)}
+    others = {pathlib.Path(trace).name.split(".")[0]: figures_by_rule(replay(options, trace))
+              for trace in options.also}
+    result["also"] = {name: {"wardom": other["wardom"], **against_best(PEERS, other)}
+                      for name, other in others.items()}
     if not options.no_round:
         result["round"] = large_round(options.eagerness)
     if options.write:

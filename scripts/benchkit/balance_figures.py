@@ -40,7 +40,7 @@ def table(result: dict) -> str:
         f"Against the best peer {comparison(result)}",
         f"Against the best other reading {comparison(result['other_readings'])}",
         *(f"On the trace `{name}`, against its best peer {comparison(against)}"
-          for name, against in result.get("also", {}).items()),
+          for name, against in result["also"].items()),
         f"A round for {cost['hosts']} hosts and {cost['guests']:,} guests takes "
         f"{cost['median_ms']:.0f} ms and {cost['peak_mib']:.0f} MiB.", ""])
 

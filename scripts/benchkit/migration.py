@@ -85,13 +85,13 @@ def measure(case: str, options: argparse.Namespace) -> dict[str, Any]:
     rounds = options.overloaded_rounds if case == "overloaded" else options.rounds
     virsh_timeout_s = options.virsh_timeout if case == "overloaded" else WARDOM_TIMEOUT_S
     runs: Runs = {tool: [] for tool in GUESTS}
-    estimates = []
+    estimates: list[dict[str, object]] = []
     while len(runs["wardom"]) < rounds:
         with lab_for(case, options) as lab:
             pair = Pair(lab)
             intact = True
             while intact and len(runs["wardom"]) < rounds:  # a damaged guest needs a new lab
-                estimate = {} if post_copy else pair.estimate()
+                estimate: dict[str, object] = {} if post_copy else pair.estimate()
                 runs["virsh"].append(pair.migrate("virsh", virsh_timeout_s, post_copy=post_copy))
                 runs["wardom"].append(pair.migrate("wardom", WARDOM_TIMEOUT_S, post_copy=post_copy))
                 if runs["wardom"][-1].moved and not post_copy:

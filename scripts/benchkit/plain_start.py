@@ -25,7 +25,7 @@ def plain_start_times(lab: Lab, guests: set[str], at_a_time: int = 0) -> list[fl
 
     Seconds from the request to each one's first write."""
     places = {
-        host: sorted(found & guests) for host, found in guests_by_host(lab).items() if found & guests
+        host: sorted(here & guests) for host, here in guests_by_host(lab).items() if here & guests
     }
     for host, names in places.items():
         ends = "; ".join(f"destroy {name}" for name in names)

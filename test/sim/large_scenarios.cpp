@@ -24,8 +24,9 @@ Timing with_few_beats() {
 struct Large : Site {
   Large(std::size_t hosts, std::uint64_t mib_per_s, const Timing& timing = with_few_beats())
       : Site(options(hosts, mib_per_s, timing)) {
-    run_for(ms(5000));
-    bring_up_guests(1, ms(5000));
+    // Each wardomd begins by reading all cells twice, some 64 KiB for each host.
+    run_for(ms(3000 + static_cast<std::int64_t>(hosts * hosts * 64 / mib_per_s)));
+    bring_up_guests(1, ms(5000 + static_cast<std::int64_t>(hosts) * 40));
   }
   static Options options(std::size_t hosts, std::uint64_t mib_per_s, const Timing& timing) {
     auto options = fast_options(1, hosts, std::min<std::size_t>(hosts, 32));

@@ -42,7 +42,7 @@ bool DemandEstimator::Persistence::add(Point now, double step) {
   if (last) {
     const double miss = now.recent - forecast(*last);
     far_misses = miss > kFarMiss * std::sqrt(misses.value) ? far_misses + 1 : 0;
-    misses.add(miss * miss, since_last, kPeakIntervals);
+    misses.add(miss * miss, since_last, kPeakIntervals / 2);  // its root fades as the peak
     const double departure = last->recent - last->usual;
     const double fade = std::exp(-since_last / kPeakIntervals);
     departures = departures * fade + departure * departure;

@@ -61,7 +61,7 @@ TEST_CASE_METHOD(Readings, "a_guest_that_was_busy_keeps_a_spread_that_fades_with
   feed(3, 1h);
   feed(0, 1h);
   CHECK(demand().cpu == 0);
-  CHECK(demand().cpu_spread == Approx(575).margin(10));
+  CHECK(demand().cpu_spread == Approx(544).margin(10));
   feed(0, 96h, 5min);
   CHECK(demand().cpu_spread < 20);
 }
