@@ -39,7 +39,7 @@ NETWORK = """<commandline xmlns='http://libvirt.org/schemas/domain/qemu/1.0'>
 # before its guest does, so each try is a new one.
 POLLER = """
 import socket, sys, time
-end = time.time() + 180
+end = time.time() + 90
 while time.time() < end:
     for host in sys.argv[1:]:
         try:
@@ -77,7 +77,9 @@ def install_linux(lab: Lab, hosts: list[str]) -> None:
         return
     lab.run("exec", home, "wardomctl", "guest", "unprotect", GUEST)
     lab.run("exec", home, "virsh", f"destroy {GUEST}; define {DEFINITION}; start {GUEST}")
-    lab.run("exec", home, "wardomctl", "guest", "protect", GUEST, "--force")
+    # All hosts have these files, though Wardom cannot tell that of a tmpfs.
+    waivers = [f"--waive=kernel:/srv/guests/linux/{name}" for name in ("kernel", "initrd")]
+    lab.run("exec", home, "wardomctl", "guest", "protect", GUEST, *waivers)
 
 
 def cut_its_host(lab: Lab, hosts: list[str]) -> float:

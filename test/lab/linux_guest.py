@@ -25,7 +25,8 @@ mkdir -p /proc /sys /var/run
 mount -t proc proc /proc; mount -t sysfs sysfs /sys; mount -t devtmpfs dev /dev
 for module in /mod/*; do insmod $module; done
 if [ -e /sys/class/net/eth0 ]; then
-  ifconfig eth0 10.0.2.15 && mkdir /www && echo up >/www/index.html && httpd -h /www
+  ifconfig eth0 10.0.2.15 netmask 255.255.255.0 && route add default gw 10.0.2.2
+  mkdir /www && echo up >/www/index.html && httpd -h /www
 fi
 until [ -e /dev/vport*p1 ]; do sleep 0.1; done
 qemu-ga --path /dev/vport*p1 &
