@@ -37,6 +37,7 @@ LONGEST_POLL_S = 0.25
 # Deadlines of conditions. They are generous: several builds may share the machine.
 LIMIT_S = 30.0
 COMMAND_LIMIT_S = 120.0
+UP_LIMIT_S = 600.0  # a hundred guests take 80 s on an idle machine
 # What the reset between two tests should take at most, on a machine that does nothing else: a host
 # that was dead is L_late (2 s) away from its volume after it has booted.
 RESET_S = 5.0
@@ -82,9 +83,9 @@ class Cluster:
 
     # --- the lab -----------------------------------------------------------------------------
 
-    def lab(self, *words: str, code: int = 0) -> str:
+    def lab(self, *words: str, code: int = 0, limit_s: float = COMMAND_LIMIT_S) -> str:
         done = subprocess.run([LAB, "--name", self.name, *words], capture_output=True, text=True,
-                              timeout=COMMAND_LIMIT_S)
+                              timeout=limit_s)
         if done.returncode != code:
             raise AssertionError(f"lab {' '.join(words)}: exit code {done.returncode} instead of "
                                  f"{code}: {done.stdout}{done.stderr}")
@@ -92,7 +93,7 @@ class Cluster:
 
     def up(self, *words: str) -> None:
         self.up_words = words
-        self.lab("up", "--stack", "wardom", *words)
+        self.lab("up", "--stack", "wardom", *words, limit_s=UP_LIMIT_S)
         self.whole = True
 
     def down(self) -> None:
