@@ -54,7 +54,8 @@ bool VolumePoller::on_slots(const CellsRead& read, bool delayed, Instant now) {
   slots_readable_ = any_readable;
   if (!any_readable) return notable;
   slots_read_at_ = delayed ? issued : now;
-  if (whole_reads_due_ > 0 && --whole_reads_due_ > 0 && board_.is_large() && !scope_.whole())
+  whole_reads_due_ = std::max(whole_reads_due_ - 1, 0);
+  if (whole_reads_due_ > 0 && board_.is_large() && !scope_.whole())
     next_slot_read_ = now + 2 * timing_.disk_interval;
   return notable;
 }
