@@ -16,7 +16,7 @@ class LargeDomain(ScenarioCase):
     """Beats at the default interval would take both processors."""
 
     up_words = ("--hosts", "32", "--guests", "3", "--slow-guests", "--profile", "default",
-                "--server-rate", "20", "--beat-interval-ms", "250")
+                "--server-rate", "20", "--beat-interval-ms", "500")
 
     def reset(self) -> None:
         """Nothing follows."""
