@@ -7,15 +7,7 @@ import statistics
 import time
 from typing import Any
 
-from .lab import (
-    RECOVERY_LOOK_S,
-    Lab,
-    down_times,
-    guests_by_host,
-    process_cost,
-    tell,
-    wait_until,
-)
+from .lab import RECOVERY_LOOK_S, Lab, cut_and_await, guests_by_host, process_cost, tell
 from .plain_start import plain_start_times
 
 VICTIM = "n1"
@@ -46,18 +38,11 @@ def spread(times: list[float]) -> dict[str, float]:
 
 
 def cut_full_host(lab: Lab) -> dict[str, float]:
-    guests = guests_by_host(lab)[VICTIM]
-    lab.run("cut", VICTIM)
-    wait_until(
-        f"recovery of {VICTIM}",
-        LIMIT_S,
-        lambda: guests <= down_times(lab, VICTIM, guests).keys(),
-        look_s=RECOVERY_LOOK_S,
-    )
+    by_guest = cut_and_await(lab, VICTIM, LIMIT_S)
     if any(event["event"] == "two writers" for event in lab.events()):
         raise RuntimeError("two writers: a guest ran on two hosts")
-    times = spread(list(down_times(lab, VICTIM, guests).values()))
-    tell(f"{lab.stack}: {len(guests)} guests: {times}")
+    times = spread(list(by_guest.values()))
+    tell(f"{lab.stack}: {len(by_guest)} guests: {times}")
     return times
 
 

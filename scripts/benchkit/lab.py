@@ -123,17 +123,22 @@ def cut_fullest(lab: Lab) -> list[float]:
     return cut_host(lab, max(sorted(by_host), key=lambda host: len(by_host[host])))
 
 
-def cut_host(lab: Lab, victim: str) -> list[float]:
-    """Seconds until each of its guests runs elsewhere; afterwards everything is as before."""
+def cut_and_await(lab: Lab, victim: str, limit_s: float) -> dict[str, float]:
+    """Cuts its power; seconds until each of its guests runs elsewhere."""
     affected = guests_by_host(lab)[victim]
     lab.run("cut", victim)
-    wait_until(f"recovery of {victim}", RECOVERY_LIMIT_S,
+    wait_until(f"recovery of {victim}", limit_s,
                lambda: affected <= set(down_times(lab, victim, affected)), look_s=RECOVERY_LOOK_S)
-    times = down_times(lab, victim, affected)
+    return down_times(lab, victim, affected)
+
+
+def cut_host(lab: Lab, victim: str) -> list[float]:
+    """Seconds until each of its guests runs elsewhere; afterwards everything is as before."""
+    times = cut_and_await(lab, victim, RECOVERY_LIMIT_S)
     wait_until("all guests counting", RECOVERY_LIMIT_S, lambda: all_count(lab))
     if any(e["event"] == "two writers" for e in lab.events()):
         raise RuntimeError("two writers: a guest ran on two hosts")
-    tell(f"{lab.stack}: {victim} cut, {len(affected)} guests, last after {max(times.values()):.2f} s")
+    tell(f"{lab.stack}: {victim} cut, {len(times)} guests, last after {max(times.values()):.2f} s")
     lab.run("power", victim, "on")
     wait_until(f"return of {victim}", REJOIN_LIMIT_S, lambda: rejoined(lab, victim),
                SETTLE_SAMPLES)
