@@ -81,6 +81,7 @@ Result<void> Adapters::open_cluster(ReportDesk& reports) {
 void Adapters::open_libvirt(GuestNeeds& needs, MigrationTls& tls) {
   libvirt::HypervisorOptions options;
   options.uri = context_.options.libvirt_uri;
+  options.workers = std::max<std::size_t>(options.workers, parallel_starts_of(context_.config));
   options.last_check = [&needs](const GuestId& guest, const std::string& xml) {
     return needs.last_check(guest, xml);
   };

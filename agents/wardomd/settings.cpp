@@ -1,6 +1,7 @@
 #include "agents/wardomd/settings.hpp"
 
 #include <random>
+#include <thread>
 
 #include "libha/adapters/power/bmc_name.hpp"
 #include "libha/adapters/power/fence_agent/device_check.hpp"
@@ -46,6 +47,10 @@ fence_agent::SetsByHost domain_outlets(const Config& config, const HostConfig& s
   return sets;
 }
 
+unsigned parallel_starts_of(const Config& config) {
+  return config.placement.parallel_starts_on(std::thread::hardware_concurrency());
+}
+
 core::MemberSettings settings_of(const Config& config, const HostConfig& self) {
   core::MemberSettings settings;
   settings.self = self.id;
@@ -72,8 +77,8 @@ core::MemberSettings settings_of(const Config& config, const HostConfig& self) {
     settings.placing.waves.stores.push_back(path.string());
   for (const auto* host : config.members(self.domain))
     settings.placing.labels[host->id] = host->labels;
-  settings.guests = {config.isolation.response, config.guests.failures,
-                     config.placement.parallel_starts, config.migration.has_value()};
+  settings.guests = {config.isolation.response, config.guests.failures, parallel_starts_of(config),
+                     config.migration.has_value()};
   if (config.migration)
     settings.guests.migration = static_cast<const core::MigrationPolicy&>(*config.migration);
   settings.guests.health = static_cast<const core::HealthPolicy&>(config.health);

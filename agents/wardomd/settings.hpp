@@ -17,6 +17,7 @@ std::uint64_t draw();
 
 std::vector<HostId> member_ids(const Config& config, DomainId domain);
 fence_agent::SetsByHost domain_outlets(const Config& config, const HostConfig& self);
+unsigned parallel_starts_of(const Config& config);
 core::MemberSettings settings_of(const Config& config, const HostConfig& self);
 BeatOptions links_of(const Config& config, const HostConfig& self);
 libvirt::MigrationOptions migration_of(const Config& config, const HostConfig& self);

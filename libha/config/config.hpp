@@ -6,6 +6,7 @@
 // functions that open files block for as long as the file system does.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <filesystem>
@@ -134,10 +135,17 @@ struct Config {
   };
   struct Placement {
     core::PlacementPolicy policy;
-    unsigned parallel_starts{core::kMaxParallelStarts};  // on one host
+    // Each start takes one of libvirtd's 20 workers; the rest are for migrations and other clients.
+    static constexpr unsigned kMaxParallelStarts = 12;
+    std::optional<unsigned> parallel_starts;  // on one host
     unsigned store_starts{core::WaveSettings{}.store_starts};  // of one store; 0: any number
     Duration after_patience{core::WaveSettings{}.after_patience};  // with which a guest waits
     core::ColdStartSettings cold_start{};
+
+    // A start keeps a CPU busy; by default three quarters are left to the guests that run.
+    [[nodiscard]] unsigned parallel_starts_on(unsigned cpus) const {
+      return parallel_starts.value_or(std::clamp(cpus / 4, 4U, kMaxParallelStarts));
+    }
   };
   struct Guests {
     std::vector<std::filesystem::path> shared_paths;  // directories that every host has, the same

@@ -262,7 +262,7 @@ class Reader {
       }
     }
     if (const auto n = s.number(s.get("parallel_starts"), "parallel_starts", 1,
-                                core::kMaxParallelStarts))
+                                Config::Placement::kMaxParallelStarts))
       config_.placement.parallel_starts = static_cast<unsigned>(*n);
     if (const auto n = s.number(s.get("store_starts"), "store_starts", 0, core::kMaxStoreStarts))
       config_.placement.store_starts = static_cast<unsigned>(*n);

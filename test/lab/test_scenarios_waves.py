@@ -86,14 +86,21 @@ class Waves(ScenarioCase):
 
 @slow
 class Crowd(ScenarioCase):
-    """A hundred guests of one host, on two hosts that start eight of them at a time."""
+    """A hundred guests of one host, on two hosts that each start six at a time."""
 
     up_words = ("--hosts", "3", "--guests", "100", "--one-home", "--slow-guests")
+    at_a_time = 6
 
     def reset(self) -> None:
         """Nothing follows."""
 
     def test_a_hundred_guests_of_a_dead_host(self) -> None:
+        for host in self.cluster.host_names:
+            self.cluster.must(host, "tee", "-a", "/etc/wardom/wardom.toml",
+                              stdin=f"\n[placement]\nparallel_starts = {self.at_a_time}\n")
+            for action in ("stop", "start"):
+                self.cluster.lab("service", host, "wardomd", action)
+            eventually("all hosts are alive", self.cluster.all_alive)
         urgent = {f"g{number}" for number in range(7, 100, 10)}
         for guest in urgent:
             self.cluster.must("n2", "wardomctl", "guest", "set", guest, "--priority", "9")
@@ -124,14 +131,16 @@ class Crowd(ScenarioCase):
               file=sys.stderr)
 
     def assert_limits(self, steps: list[dict]) -> None:
-        """No host had more than four starts under way, as each host tells it."""
+        """So many starts were under way on a host, and never more, as each host tells it."""
         under_way: dict[str, int] = {}
+        most = 0
         for step in steps:
             if step["what"] == "starting":
                 under_way[step["on"]] = under_way.get(step["on"], 0) + 1
             elif step["what"] == "running":
                 under_way[step["on"]] -= 1
-            self.assertLessEqual(under_way.get(step["on"], 0), 4, json.dumps(step))
+            most = max(most, under_way.get(step["on"], 0))
+        self.assertEqual(most, self.at_a_time, json.dumps(steps))
 
 
 if __name__ == "__main__":

@@ -43,7 +43,7 @@ class LibvirtHypervisor::Impl : public std::enable_shared_from_this<Impl> {
   void begin() {
     const QuietSignals quiet;
     start_event_loop();
-    pool_ = std::make_unique<CallPool>(kWorkers, kStackBytes, kMaxWaitingCalls);
+    pool_ = std::make_unique<CallPool>(options_.workers, kStackBytes, kMaxWaitingCalls);
     auto migration = options_.migration;
     migration.pid_dir = options_.pid_dir;
     migrations_ = std::make_shared<Migrations>(
@@ -236,7 +236,8 @@ Result<std::shared_ptr<Session>> LibvirtHypervisor::Impl::connect(std::uint64_t 
     lifecycle_.forget();
   }
   auto session = Session::open(options_.uri, {options_.definitions_dir, options_.pid_dir},
-                               options_.give_up_after, session_events(number));
+                               options_.workers + 1, options_.give_up_after,
+                               session_events(number));
   if (session.has_error()) return session;
   auto guests = session.value()->list();
   if (guests.has_error()) return failure(guests.error().message);

@@ -1,7 +1,7 @@
 // Adapter: the guests of this host through libvirt's C API.
 //
 // Threads: one for libvirt's event loop (one per process, never stopped, see virevent.c), one that
-// connects and resynchronises, and kWorkers that make calls. All functions of the port may be
+// connects and resynchronises, and `workers` that make calls. All functions of the port may be
 // called from any thread and return at once. The functions in HypervisorEvents are called from
 // these threads, one at a time for up/down/changed; they must only hand the event on, and may call
 // the port again.
@@ -50,6 +50,8 @@ struct HypervisorOptions {
   std::string definitions_dir{"/etc/libvirt/qemu"};  // empty: not watched
   // Of libvirtd's NAME.pid and NAME.xml; empty: its guests' processes are another machine's.
   std::string pid_dir{"/run/libvirt/qemu"};
+  // Threads for calls, beside one for urgent calls. Each takes one of libvirtd's 20 workers.
+  std::size_t workers{4};
   std::chrono::milliseconds start_within{std::chrono::seconds(10)};
   MigrationOptions migration{};
   // A libvirtd that is silent for so long is `down`, and the calls in flight are given up.

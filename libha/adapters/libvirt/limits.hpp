@@ -7,8 +7,6 @@
 
 namespace wardom::libvirt {
 
-// Threads for calls, beside one for urgent calls. Each takes one of libvirtd's 20 workers.
-inline constexpr std::size_t kWorkers = 4;
 // libvirt's client code and our XML handling need about 200 KiB; a locked-memory process pays for
 // whole stacks.
 inline constexpr std::size_t kStackBytes = 768 * 1024;

@@ -81,10 +81,12 @@ void start_event_loop() {
 
 Result<std::shared_ptr<Session>> Session::open(const std::string& uri,
                                                const std::vector<std::string>& watched_folders,
+                                               std::size_t callers,
                                                std::chrono::milliseconds give_up_after,
                                                SessionEvents events) {
   std::shared_ptr<Session> session(new Session);
   session->events_ = std::make_shared<const SessionEvents>(std::move(events));
+  session->calls_.resize(callers);
   for (Connect* connection : session->connections()) {
     connection->reset(virConnectOpen(uri.c_str()));
     if (!*connection || !session->watch(connection->get(), give_up_after))

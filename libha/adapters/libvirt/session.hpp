@@ -3,7 +3,6 @@
 // threads wait.
 #pragma once
 
-#include <array>
 #include <chrono>
 #include <functional>
 #include <memory>
@@ -40,6 +39,7 @@ class Session {
   // Blocks as long as libvirtd takes. Events may come before this returns.
   static Result<std::shared_ptr<Session>> open(const std::string& uri,
                                                const std::vector<std::string>& watched_folders,
+                                               std::size_t callers,
                                                std::chrono::milliseconds give_up_after,
                                                SessionEvents events);
   ~Session();
@@ -66,7 +66,7 @@ class Session {
   std::vector<std::unique_ptr<DefinitionWatch>> files_;
   Connect watcher_;  // events and listing
   Connect probes_;
-  std::array<Connect, kWorkers + 1> calls_;
+  std::vector<Connect> calls_;
   std::mutex callers_mutex_;
   std::vector<std::thread::id> callers_;  // in the order of `calls_`
 };

@@ -9,14 +9,11 @@
 
 namespace wardom::core {
 
-// libvirtd makes so many starts of one client at a time (max_client_requests, less one).
-inline constexpr unsigned kMaxParallelStarts = 4;
-
 struct TargetSettings {
   // Of guests for which nobody has said otherwise.
   IsolationResponse isolation{IsolationResponse::leave};
   FailurePolicy failures;
-  unsigned parallel_starts{kMaxParallelStarts};
+  unsigned parallel_starts{4};
   bool migrates{false};  // wardom.toml says how hosts reach each other's libvirt
   MigrationPolicy migration{};
   HealthPolicy health{};

@@ -204,7 +204,9 @@ auto_converge = true
   CHECK(config.placement.policy.pack == 3);
   CHECK(config.placement.policy.previous == 2);
   CHECK(config.placement.policy.keep_free == 1);
-  CHECK(config.placement.parallel_starts == 2);
+  CHECK(config.placement.parallel_starts_on(64) == 2);
+  for (const auto& [cpus, starts] : {std::pair{0U, 4U}, {16, 4}, {32, 8}, {256, 12}})
+    CHECK(Config::Placement{}.parallel_starts_on(cpus) == starts);
   CHECK(config.placement.store_starts == 6);
   CHECK(config.placement.after_patience == 90s);
   CHECK(config.guests.shared_paths.size() == 2);
@@ -374,8 +376,8 @@ TEST_CASE("refuse_wrong_values") {
              "placement.memory_reserve is a bare number");
   expect_one(with("[bmc]", "[placement]\nmemory_reserve = \"512MB\"\n[bmc]"),
              "placement.memory_reserve is \"512MB\", no size");
-  expect_one(with("[bmc]", "[placement]\nparallel_starts = 5\n[bmc]"),
-             "placement.parallel_starts is 5; give a whole number from 1 to 4");
+  expect_one(with("[bmc]", "[placement]\nparallel_starts = 13\n[bmc]"),
+             "placement.parallel_starts is 13; give a whole number from 1 to 12");
   expect_one(with("[bmc]", "[placement]\nweights = { pack = 1, spread = 1 }\n[bmc]"),
              "placement.weights fills hosts up by `pack`, and levels them by");
   expect_one(with("[bmc]", "[placement]\nweights = { cpus = 1 }\n[bmc]"),
