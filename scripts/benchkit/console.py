@@ -69,8 +69,9 @@ def console(options: argparse.Namespace) -> dict[str, Any]:
     if not os.environ.get("WARDOM_CONSOLE"):
         subprocess.run([str(Path(__file__).parents[1] / "build-console")], check=True, stdout=2)
     tell(f"a site of {options.hosts} hosts and {options.guests} guests")
-    with Lab("wardom", 3, 3, "--slow-guests", "--ghost-hosts", str(options.hosts),
-             "--ghost-guests", str(options.guests - 3)) as lab:
+    # No real guest: one ghost has a damaged table, so nothing can be protected in this site.
+    with Lab("wardom", 3, 0, "--ghost-hosts", str(options.hosts),
+             "--ghost-guests", str(options.guests)) as lab:
         record = layout.load(lab.name)
         domains = ghosts.domain_count(record) + 1
         pids = {name: lab.hosts()[0]["services"][name]["pid"] for name in ("wardomd", "keeper")}

@@ -105,6 +105,9 @@ def full_host(options: argparse.Namespace) -> dict[str, Any]:
     if "wardom" in options.stacks:
         result |= with_wardom(options)
     if "stock" in options.stacks:
-        with full_lab("stock", options.hosts, options.guests) as lab:
-            result["stock"] = cut_full_host(lab)
+        try:
+            with full_lab("stock", options.hosts, options.guests) as lab:
+                result["stock"] = cut_full_host(lab)
+        except RuntimeError as wrong:  # on a small machine, its monitors alone take all CPUs
+            result["stock"] = {"error": str(wrong)}
     return result
