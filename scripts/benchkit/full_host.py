@@ -106,8 +106,9 @@ def full_host(options: argparse.Namespace) -> dict[str, Any]:
         result |= with_wardom(options)
     if "stock" in options.stacks:
         try:
-            with full_lab("stock", options.hosts, options.guests) as lab:
-                result["stock"] = cut_full_host(lab)
+            lab = full_lab("stock", options.hosts, options.guests)
         except RuntimeError as wrong:  # on a small machine, its monitors alone take all CPUs
-            result["stock"] = {"error": str(wrong)}
+            return result | {"stock": {"error": str(wrong)}}
+        with lab:
+            result["stock"] = cut_full_host(lab)
     return result
