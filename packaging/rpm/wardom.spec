@@ -48,6 +48,7 @@ BuildRequires:  npm
 %endif
 Requires:       corosync >= 3.1
 Requires:       libvirt-daemon-driver-qemu >= 7
+Requires:       iproute
 Requires:       firewalld-filesystem
 Requires(posttrans): diffutils
 Recommends:     libvirt-daemon-driver-storage-core

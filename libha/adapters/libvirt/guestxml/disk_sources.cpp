@@ -28,6 +28,8 @@ DiskSource disk_source_of(const pugi::xml_node& disk) {
   found.shareable = has("shareable");
   found.has_backing = !disk.child("backingStore").child("source").empty();
   found.special = has("encryption") || has("transient") || has("slices") || has("dataStore");
+  found.protocol = source.attribute("protocol").value();
+  found.port = source.child("host").attribute("port").as_uint();
   return found;
 }
 
