@@ -66,7 +66,8 @@ int write_backup(const std::string& socket, const BackupOptions& options) {
               << made.value().domain << ": " << made.value().guests.size() << "\n"
               << (options.with_secrets
                       ? "It holds keys and passwords: keep it where only root reads it\n"
-                      : "It holds no key or password; --with-secrets adds them\n");
+                      : "It lacks the cluster's keys and passwords, which --with-secrets adds; "
+                        "guests' definitions may hold console passwords\n");
   return kDone;
 }
 

@@ -220,6 +220,11 @@ class BuiltAgain(BareCase):
         eventually("no host has it", lambda: not cluster.ctl(
             "n1", "guest", "list", "--unprotected")["guests"])
         self.assertIn("--missing", self.stops(3, "wardomctl", "config", "restore", "/tmp/whole"))
+        self.sh("n1", "cat >/tmp/other", whole.replace('"rules":{', '"rules":{"prefer":["n9"],'))
+        foreseen = cluster.ctl("n1", "config", "restore", "--missing=define", "--dry-run",
+                               "/tmp/other")
+        self.assertEqual((foreseen["defined"], foreseen["changed"]), (["g1"], ["g1"]))
+        self.assertIn("has no host n9", foreseen["notes"][0])
         self.assertIn("guest start g1", self.sh(
             "n1", "wardomctl config restore --missing define /tmp/whole"))
         cluster.ctl("n1", "guest", "start", "g1")

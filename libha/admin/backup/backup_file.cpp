@@ -29,6 +29,8 @@ Result<json::array> guests_with_definitions(const rules::Ask& ask, json::array g
     const auto shown = ask({{"do", "guest-show"}, {"guest", text_at(guest, "/uuid")}});
     if (shown.exit_code != kDone) return failure(shown.error + "; run this again");
     guest.as_object()["xml"] = text_at(shown.result, "/xml");
+    guest.as_object()["needs"] = list_at(shown.result, "/needs");
+    guest.as_object()["disks_on"] = value_at(shown.result, "/disks_on");
   }
   return guests;
 }

@@ -27,7 +27,7 @@ struct Backup {
   std::string cluster;
   std::string domain;
   std::vector<SavedFile> files;  // wardom.toml is the first
-  boost::json::array guests;     // as "guest-export" has them, each with its "xml"
+  boost::json::array guests;     // as "guest-export" has them, with "xml", "needs" and "disks_on"
 };
 
 // Besides wardom.toml. No other file is saved, or taken from a backup.

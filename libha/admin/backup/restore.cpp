@@ -14,6 +14,7 @@
 #include "libha/base/proc/child.hpp"
 #include "libha/base/text/join.hpp"
 #include "libha/config/install_file.hpp"
+#include "libha/core/model/needs.hpp"
 
 namespace wardom::backup {
 namespace {
@@ -32,6 +33,22 @@ std::set<std::string> uuids_in(const json::value& listing) {
   std::set<std::string> uuids;
   for (const auto& guest : list_at(listing, "/guests")) uuids.insert(text_at(guest, "/uuid"));
   return uuids;
+}
+
+// What a guest had at the backup, and a definition with these needs lacks. Empty: nothing. An image
+// beneath a later snapshot is still a need.
+std::string lost_data(const json::value& saved, const json::array& needs, const Config& config) {
+  const auto has = [&](const std::string& one) {
+    return std::ranges::count(needs, one.c_str()) > 0;
+  };
+  if (const auto* host = config.find_host(text_at(saved, "/disks_on"));
+      host != nullptr && !has(need::make(need::kBound, std::to_string(host->id.value))))
+    return "its local disks on " + host->name;
+  for (const auto& had : list_at(saved, "/needs"))
+    for (const auto kind : {need::kDisk, need::kDevice, need::kVolume, need::kState})
+      if (const auto one = text_at(had, ""); one.starts_with(kind) && !has(one))
+        return input::printable(one.substr(kind.size()));
+  return {};
 }
 
 class Restorer {
@@ -53,6 +70,7 @@ class Restorer {
     if (!choose_guests(exported.result) || !define_guests()) return result_;
     auto plan = rules::plan_rules(ask_, listed_, options_.file);
     result_.outcome = std::move(plan.outcome);
+    if (result_.outcome.code == kDone) check_data(plan.changes);
     if (result_.outcome.code != kDone || !write_files()) return result_;
     if (!options_.dry_run) result_.outcome = rules::apply_rules(ask_, plan.changes, progress);
     if (result_.outcome.code == kDone) result_.changes = std::move(plan.changes);
@@ -82,6 +100,26 @@ class Restorer {
                                input::printable(backup_.domain) + ", and this host belongs to " +
                                domain + "; run this on a host of that domain");
     return true;
+  }
+
+  // A guest that runs has its current disks. One that is off may be an old copy.
+  void check_data(const std::vector<rules::GuestChange>& changes) {
+    const auto config = check_config(backup_.files.front().content).config;
+    for (const auto& saved : backup_.guests) {
+      const auto guest =
+          std::ranges::find(changes, text_at(saved, "/uuid"), &rules::GuestChange::uuid);
+      if (guest == changes.end() || !guest->protects || !guest->is_defined ||
+          running_.contains(guest->name))
+        continue;
+      const auto lost = lost_data(saved, guest->needs, config);
+      if (lost.empty()) continue;
+      result_.outcome.code = kRefused;
+      result_.outcome.errors.push_back(
+          "guest " + input::printable(guest->name) + " had " + lost +
+          " at the backup, and would now start without; correct its definition or its storage. If "
+          "it is right as it is, run `wardomctl guest protect " +
+          shell_word(guest->name) + "` first");
+    }
   }
 
   bool write_files() {
@@ -121,7 +159,8 @@ class Restorer {
       if (is_pacemakers && !recorded.contains(guest.uuid)) {
         result_.notes.push_back(input::printable(guest.name) + " is Pacemaker's; run this again " +
                                 "once Pacemaker has started it, to restore its rules");
-      } else if (!is_gone || (options_.missing == Missing::define && !options_.dry_run)) {
+      } else if (!is_gone || options_.missing == Missing::define) {
+        guest.is_defined = !is_gone || !options_.dry_run;
         if (is_gone) to_define_.push_back(&entry);
         listed_.push_back(std::move(guest));
         continue;
@@ -130,23 +169,42 @@ class Restorer {
       }
       left_out.insert({guest.name, guest.uuid});
     }
-    for (auto& guest : listed_) forget(left_out, guest.rules);
+    for (auto& guest : listed_)
+      forget(guest.rules, "after",
+             [&](const std::string& name) { return left_out.contains(name); });
+    forget_removed_hosts();
     const bool all_answer = list_at(others.result, "/silent").empty();
-    if (!all_answer && options_.missing == Missing::define &&
-        !(missing.empty() && to_define_.empty()))
+    if (!all_answer && !to_define_.empty())
       return end(kRefused,
                  "a host does not answer, and may have the guests that would be defined; start it, "
                  "or give --missing skip");
     return account_for(missing);
   }
 
-  static void forget(const std::set<std::string>& names, json::object& rules) {
-    auto* after = rules.if_contains("after");
-    if (after == nullptr || !after->is_array()) return;
-    auto& list = after->get_array();
+  template <class Test>
+  static void forget(json::object& rules, const char* key, const Test& is_gone) {
+    auto* names = rules.if_contains(key);
+    if (names == nullptr || !names->is_array()) return;
+    auto& list = names->get_array();
     const auto gone = std::ranges::remove_if(
-        list, [&](const json::value& name) { return names.contains(text_at(name, "")); });
+        list, [&](const json::value& name) { return is_gone(text_at(name, "")); });
     list.erase(gone.begin(), gone.end());
+  }
+
+  void forget_removed_hosts() {
+    const auto config = load_config(kDefaultConfigFile);
+    if (!config) return;
+    std::set<std::string> removed;
+    for (auto& guest : listed_)
+      for (const char* key : {"prefer", "avoid"})
+        forget(guest.rules, key, [&](const std::string& name) {
+          if (config.value().find_host(name) != nullptr) return false;
+          removed.insert(input::printable(name));
+          return true;
+        });
+    for (const auto& name : removed)
+      result_.notes.push_back("wardom.toml has no host " + name +
+                              ", so no guest prefers or avoids it");
   }
 
   bool account_for(const std::vector<std::string>& missing) {
@@ -155,10 +213,7 @@ class Restorer {
       return end(kRefused, "no host that answers has " + some_names(missing) +
                                "; give --missing skip to leave them out, or --missing define to "
                                "define them on this host as they were at the backup");
-    if (options_.missing == Missing::define)
-      result_.defined = missing;
-    else
-      result_.notes.push_back("left out, since no host has them: " + some_names(missing));
+    result_.notes.push_back("left out, since no host has them: " + some_names(missing));
     return true;
   }
 
@@ -166,6 +221,10 @@ class Restorer {
     constexpr std::chrono::seconds kDefineTimeout{60};
     for (const auto* guest : to_define_) {
       const auto name = input::printable(text_at(*guest, "/name"));
+      if (options_.dry_run) {
+        result_.defined.push_back(name);
+        continue;
+      }
       const auto ran = proc::run_child({"virsh", "-c", "qemu:///system", "define", "/dev/stdin"},
                                        kDefineTimeout, text_at(*guest, "/xml"));
       if (ran.code != 0)
@@ -175,7 +234,8 @@ class Restorer {
     }
     if (!result_.defined.empty())
       result_.notes.emplace_back(
-          "a guest that was defined has the disks of the backup's time; check for newer snapshots "
+          "a guest that is defined from the backup has the disks of that time; check for newer "
+          "snapshots "
           "before you start it");
     return true;
   }

@@ -86,11 +86,12 @@ json::object protection_request(const char* command, const GuestChange& guest,
   return request_for(command, guest, std::move(fields));
 }
 
-Outcome check_protections(const Ask& ask, const std::vector<GuestChange>& changes) {
+Outcome check_protections(const Ask& ask, std::vector<GuestChange>& changes) {
   Outcome outcome;
-  for (const auto& guest : changes) {
-    if (!guest.protects) continue;
+  for (auto& guest : changes) {
+    if (!guest.protects || !guest.is_defined) continue;
     const auto answer = ask(protection_request("guest-check", guest));
+    guest.needs = list_at(answer.result, "/needs");
     const auto about = "guest " + input::printable(guest.name) + " cannot be protected: ";
     if (answer.exit_code != kDone)
       outcome.errors.push_back(about + answer.error +
@@ -273,7 +274,11 @@ Plan plan_rules(const Ask& ask, const std::vector<ListedGuest>& guests, const st
   if (!list_at(answer.result, "/faults").empty()) {
     const auto others = ask({{"do", "guest-list-unprotected"}});
     if (others.exit_code != kDone) return {outcome_of(others)};
-    request["unprotected"] = list_at(others.result, "/guests");
+    auto unprotected = list_at(others.result, "/guests");
+    for (const auto& guest : guests)
+      if (!guest.is_defined)
+        unprotected.push_back(json::object{{"name", guest.name}, {"uuid", guest.uuid}});
+    request["unprotected"] = std::move(unprotected);
     answer = ask(request);
   }
   Plan plan{outcome_of(answer)};
@@ -291,7 +296,8 @@ Plan plan_rules(const Ask& ask, const std::vector<ListedGuest>& guests, const st
                        value_at(planned[at], "/protected") != true,
                        guests[at].waive,
                        object_at(planned[at], "/before"),
-                       object_at(planned[at], "/after")};
+                       object_at(planned[at], "/after"),
+                       guests[at].is_defined};
     if (change.protects || change.before != change.after) plan.changes.push_back(std::move(change));
   }
   if (plan.outcome.code == kDone) plan.outcome = check_protections(ask, plan.changes);

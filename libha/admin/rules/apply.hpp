@@ -2,6 +2,7 @@
 // none. Each change is a request of its own, so that roles and the audit trail apply as ever.
 #pragma once
 
+#include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <cstddef>
 #include <functional>
@@ -26,6 +27,8 @@ struct GuestChange {
   std::vector<std::string> waive;
   boost::json::object before;  // with every key
   boost::json::object after;
+  bool is_defined{true};
+  boost::json::array needs{};  // of the definition that would be protected
 };
 // The keys of `wanted` that `present` has otherwise.
 boost::json::object difference(const boost::json::object& present,

@@ -22,6 +22,7 @@ struct ListedGuest {
   std::vector<std::string> waive{};  // for when it is not protected yet
   boost::json::object rules{};
   std::map<std::string, unsigned> lines{};  // by key; empty: it is from no file
+  bool is_defined{true};                    // false: a dry run supposes that it were
 };
 
 // An entry of the answer to "guest-export".
