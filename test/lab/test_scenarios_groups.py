@@ -75,6 +75,10 @@ class Groups(AdminCase):
         self.await_no_problem("n3", "apart g5")
         self.assert_none_restarted()
 
+    def test_the_remedy_for_a_parted_group_migrates_its_smaller_part(self) -> None:
+        self.set("g1 g5 g2", "--together", "shop")
+        self.await_problem("n3", "`together shop` is broken", "`wardomctl guest migrate g2`")
+
     def test_a_third_host_says_who_migrated_a_guest_even_after_a_restart(self) -> None:
         self.ctl("n1", "guest", "migrate", "g1", "n2")
         eventually("n3 knows", lambda: "root" in self.ctl("n3", "why", "g1"))

@@ -60,11 +60,19 @@ struct Rank {
   friend auto operator<=>(const Rank&, const Rank&) = default;
 };
 
+bool has_group_rule(const Seeker& seeker) {
+  const auto& rules = seeker.rules;
+  return rules.apart_soft || !rules.apart_by.empty() || !rules.together.empty();
+}
+
 class Planner {
  public:
   Planner(const std::vector<Seeker>& seekers, const std::vector<Candidate>& candidates,
           const PlacementPolicy& policy, std::uint64_t steps);
   std::vector<Place> run();
+  // Packing may then part companions, and break zones: see keeps_zones().
+  void repack_groups();
+  bool keeps_zones() const;
 
  private:
   struct Turn {
@@ -73,12 +81,9 @@ class Planner {
     PackItem item;  // its size, and where it is
     bool placed{false};
     bool huge{false};  // it has huge pages, which packing does not know: once placed it stays
+    bool grouped{false};  // nor does packing know soft groups, zones and companions
 
-    // Nor does packing know soft groups, zones and companions.
-    bool fixed() const {
-      const auto& rules = seeker->rules;
-      return huge || rules.apart_soft || !rules.apart_by.empty() || !rules.together.empty();
-    }
+    bool fixed() const { return huge || grouped; }
     bool movable() const { return placed && !fixed(); }
     Footprint on(const Spot& spot) const {
       return huge ? footprint_on(*spot.host, seeker->memory_kib, seeker->needs)
@@ -129,10 +134,31 @@ Planner::Planner(const std::vector<Seeker>& seekers, const std::vector<Candidate
   for (auto& turn : turns_) {
     turn.kind = kind_of(*turn.seeker);
     turn.huge = need::has_kind(turn.seeker->needs, need::kHugePages);
+    turn.grouped = has_group_rule(*turn.seeker);
     turn.item.allowed = &turn.kind->allowed;
     turn.item.apart = &turn.kind->apart;
     if (!turn.seeker->companions.empty()) together_[turn.seeker->guest] = &turn;
   }
+}
+
+void Planner::repack_groups() {
+  for (auto& turn : turns_) turn.grouped = false;
+}
+
+// Among the guests of this plan; barred() has seen to the others.
+bool Planner::keeps_zones() const {
+  for (const auto& turn : turns_) {
+    const auto& rules = turn.seeker->rules;
+    const auto zone = [&](const Turn& one) {
+      return zone_of(spots_[one.item.bin].host->labels, rules.apart_by);
+    };
+    if (!turn.placed || zone(turn).empty()) continue;
+    for (const auto& other : turns_)
+      if (&other != &turn && other.placed && zone(other) == zone(turn) &&
+          std::ranges::find_first_of(rules.apart, other.seeker->rules.apart) != rules.apart.end())
+        return false;
+  }
+  return true;
 }
 
 void Planner::number_groups() {
@@ -394,7 +420,7 @@ bool Planner::make_room(Turn& turn, std::vector<Place>& places) {
   PackItem newcomer{turn.item.size, &allowed, turn.item.apart};
   if (turn.seeker->rules.apart_soft) newcomer.apart = &no_groups;
   for (std::size_t at = 0; at < spots_.size() && !turn.seeker->rules.apart_soft; ++at)
-    if (group_in_zone(turn, spots_[at])) allowed[at] = false;
+    if (turn.grouped && group_in_zone(turn, spots_[at])) allowed[at] = false;
   std::vector<PackItem> items;
   for (const auto& before : turns_)
     if (before.movable()) items.push_back(before.item);
@@ -487,7 +513,23 @@ std::string to_text(const Rejection& rejection, const Seeker& seeker) {
 std::vector<Place> place(const std::vector<Seeker>& seekers,
                          const std::vector<Candidate>& candidates, const PlacementPolicy& policy,
                          std::uint64_t steps) {
-  return Planner(seekers, candidates, policy, steps).run();
+  auto places = Planner(seekers, candidates, policy, steps).run();
+  const auto is_placed = [](const Place& one) { return one.target != kNoHost; };
+  if (std::ranges::all_of(places, is_placed) || std::ranges::none_of(seekers, has_group_rule))
+    return places;
+  // That a guest runs outranks every rule that is not hard.
+  auto relaxed = seekers;
+  for (auto& seeker : relaxed)
+    if (seeker.rules.apart_soft) {
+      seeker.rules.apart.clear();
+      seeker.taken_zones.clear();
+    }
+  Planner planner(relaxed, candidates, policy, steps);
+  planner.repack_groups();
+  auto repacked = planner.run();
+  const bool is_better =
+      std::ranges::lexicographical_compare(places, repacked, {}, is_placed, is_placed);
+  return is_better && planner.keeps_zones() ? repacked : places;
 }
 
 }  // namespace wardom::core

@@ -24,6 +24,7 @@ struct RuleStatus {
   std::string by{};
   std::string breach{};                 // empty: it holds
   std::vector<std::string> breakers{};  // guests
+  std::string mover{};                  // whose migration mends it; empty: that of any breaker
 };
 
 // A guest that is off breaks no rule, and one that migrates is about to be elsewhere.
@@ -68,14 +69,20 @@ RuleStatus together_status(const Sight& sight, const std::string& group,
                            const GroupedList& guests) {
   RuleStatus status{"together", group, guests};
   std::set<std::string> hosts;
+  std::map<HostId, std::vector<std::string>> by_host;
   for (const auto& guest : guests) {
     if (!guest.runs || (guest.host == kNoHost && guest.to == kNoHost)) continue;
     if (!is_settled(guest) || sight.loop.member().maintenance(guest.host)) return status;
     hosts.insert(Names(sight).host_text(guest.host));
+    by_host[guest.host].push_back(guest.name);
     status.breakers.push_back(guest.name);
   }
   std::ranges::sort(status.breakers);
-  if (hosts.size() > 1) status.breach = "they run on " + some_names({hosts.begin(), hosts.end()});
+  if (hosts.size() < 2) return status;
+  status.breach = "they run on " + some_names({hosts.begin(), hosts.end()});
+  status.mover = std::ranges::min_element(by_host, {}, [](const auto& one) {
+                   return one.second.size();
+                 })->second.back();
   return status;
 }
 
@@ -138,7 +145,7 @@ void add_rule_problems(const Sight& sight, std::vector<core::Problem>& list) {
   const auto& groups = sight.loop.member().capacity().groups();
   for (auto& rule : all_rules(sight)) {
     if (!rule.breach.empty()) {
-      const auto mover = shell_word(rule.breakers.back());
+      const auto mover = shell_word(rule.mover.empty() ? rule.breakers.back() : rule.mover);
       list.push_back({"rule-broken"_problem,
                       core::about_guests(std::move(rule.breakers)),
                       {{"kind", rule.kind},

@@ -58,6 +58,21 @@ TEST_CASE("group_is_kept_apart_by_label", "[groups]") {
   CHECK(targets({late}, hosts) == std::vector{3});
 }
 
+TEST_CASE("a_guest_with_a_group_rule_makes_room_for_another", "[groups]") {
+  GuestRules rules;
+  rules.apart = {"db"};
+  std::vector pair{member(1, rules), member(2, rules)};
+  pair[1].rules.avoid = {HostId{2}};
+  std::vector hosts{host(1, 1500, "rack-a"), host(2, 1500, "rack-b")};
+  SECTION("together") { pair[0].rules.together = "shop"; }
+  SECTION("soft") { pair[0].rules.apart_soft = true; }
+  SECTION("zones") {
+    pair[0].rules.apart_by = pair[1].rules.apart_by = "rack";
+    CHECK(targets(pair, {hosts[0], host(2, 1500, "rack-a")}) == std::vector{1, 0});
+  }
+  CHECK(targets(pair, hosts) == std::vector{2, 1});
+}
+
 TEST_CASE("companions_go_where_all_have_room_and_part_rather_than_wait", "[groups]") {
   GuestRules rules;
   rules.together = "shop";
