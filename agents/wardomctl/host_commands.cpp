@@ -62,8 +62,10 @@ void print_update(const host_admin::UpdateRecord& record, bool as_json) {
 
 int show_update(bool as_json) {
   if (::geteuid() != 0) return fail(kRefused, "host update --status needs root; run it with sudo");
-  const auto record = host_admin::load_update();
+  auto record = host_admin::load_update();
   if (!record) return fail(kFailed, "no update was run on this host; ask where it was typed");
+  if (host_admin::was_interrupted(*record))
+    record->error = "an interruption; run the command again to go on";
   print_update(*record, as_json);
   if (!as_json && !record->error.empty())
     std::cout << "stopped at " << setup::printable_lines(record->error) << "\n";
@@ -80,6 +82,7 @@ int update(const UpdateWords& words) {
   const auto run = [&] {
     host_admin::UpdateRecord record;
     const auto updated = host_admin::update_hosts(words, record);
+    if (!updated && record.error.empty()) record.error = updated.error().message;
     if (updated || words.as_json) print_update(record, words.as_json);
     return updated ? kDone : fail_at_stop(updated.error());
   };
@@ -196,12 +199,11 @@ int switch_power(const std::string& socket, const PowerWords& words) {
                              {"by", who()}},
                             kPowerTimeout);
     if (answer.exit_code != kDone) return fail(answer.exit_code, answer.error);
-    if (!words.as_json)
-      std::cout << "host " << words.host
-                << (change == "on" ? " is being powered on"
-                                   : " is off, by " + field_text(answer.result, "how"))
-                << "\n"
-                << std::flush;
+    if (words.as_json) continue;
+    const auto how = field_text(answer.result, "how");
+    std::cout << "host " << words.host << (change == "on" ? " is being powered on" : " is off, by ")
+              << (change == "on" && !how.empty() ? ": " : "") << how << "\n"
+              << std::flush;
   }
   if (words.as_json)
     std::cout << json::object{{"host", words.host}, {"power", words.change == "off" ? "off" : "on"}}
@@ -234,7 +236,7 @@ int shut_down(const ShutdownWords& words) {
   std::signal(SIGHUP, SIG_IGN);
   const auto outcome = host_admin::shut_down_domain(words);
   if (!outcome) return fail_at_stop(outcome.error());
-  const auto& [waves, hosts, errors] = outcome.value();
+  const auto& [waves, hosts, errors, stays_disarmed] = outcome.value();
   json::array order;
   std::string text;
   for (const auto& wave : waves) {
@@ -250,13 +252,16 @@ int shut_down(const ShutdownWords& words) {
     std::cout << json_text(json::object{{"dry_run", words.dry_run},
                                         {"guests", std::move(order)},
                                         {"hosts", json::value_from(hosts)},
+                                        {"stays_disarmed", stays_disarmed},
                                         {"errors", json::value_from(errors)}})
               << "\n";
   else if (words.dry_run)
     std::cout << text;
   else if (errors.empty())
-    std::cout << "the guests are off, and start again when the hosts have booted, or after "
-                 "`wardomctl arm`\n";
+    std::cout << "Wardom's guests are off, and start again "
+              << (stays_disarmed ? "only" : "when the hosts have booted, or")
+              << " after `wardomctl arm`\n"
+              << (words.guests_only ? "Unprotected guests and Pacemaker's were not stopped\n" : "");
   for (const auto& error : errors) fail(kFailed, setup::printable_lines(error));
   return errors.empty() ? kDone : kFailed;
 }

@@ -54,7 +54,9 @@ const HostConfig* member_called(const Sight& sight, const std::string& name) {
 bool has_read_all(const core::Member& member) { return member.ready() && member.reads_all(); }
 
 json::value not_yet() {
-  return reply_error(kNotYet, "wardomd has not read the state volume yet; see `wardomctl status`");
+  return reply_error(kNotYet,
+                     "wardomd has not read the state volume yet, or the volume is on hold; see "
+                     "`wardomctl status`");
 }
 
 json::value too_many() { return reply_error(kFailed, "too many requests are waiting; try again"); }

@@ -220,7 +220,7 @@ core::OperatorAsk read_ask(Reader& in, MessageKind kind) {
   core::OperatorAsk ask;
   ask.from = HostId{in.u16()};
   ask.request = Ticket{in.u64()};
-  ask.wish = in.enumeration(core::Wish::power_on);
+  ask.wish = in.enumeration(core::Wish::power_off);
   ask.host = HostId{in.u16()};
   ask.incarnation = in.incarnation();
   const auto time = in.u64();

@@ -71,6 +71,18 @@ class Update(UpdateCase):
         self.assertEqual(self.runs(), [1, 1, 1])
 
     @slow
+    def test_no_host_reboots_after_another_has_died(self) -> None:
+        boot = self.cluster.must("n2", "cat", BOOT_ID)
+        update = self.start("n1", "host", "update", "n2", "--reboot", "--run",
+                            f"{COUNT[1]}; until rm /run/may-end; do sleep 0.1; done")
+        eventually("n2 runs the command", lambda: self.runs()[1], 90.0)
+        self.cluster.lab("cut", "n3")
+        self.await_state("n3", "dead", "n1")
+        self.cluster.must("n2", "touch", "/run/may-end")
+        self.assertIn("host n3 is dead now", self.ended(update, 1))
+        self.assertEqual(self.cluster.must("n2", "cat", BOOT_ID), boot)
+
+    @slow
     def test_a_command_that_fails_stops_it_and_is_run_again(self) -> None:
         words = ("host", "update", "n2", "n3", "--run",
                  f"[ -e /run/mended ] || {{ echo no space left; exit 7; }}; {COUNT[1]}")
@@ -78,6 +90,10 @@ class Update(UpdateCase):
         said = self.ctl("n1", *words, code=1)
         self.assertIn("host n3: the command has failed with exit code 7: no space left", said)
         self.assertEqual(self.cluster.state("n1", "n3"), "maintenance")
+        self.cluster.ask_manager("n3", "stop", "sshd")
+        self.ctl("n1", *words, code=1)
+        self.assertEqual(self.cluster.state("n3", "n3"), "maintenance")
+        self.cluster.ask_manager("n3", "start", "sshd")
         self.cluster.must("n3", "touch", "/run/mended")
         self.ctl("n1", *words)
         self.assertEqual(self.runs(), [0, 1, 1])
@@ -93,11 +109,12 @@ class Update(UpdateCase):
                           self.ctl("n3", "host", *words, code=3))
         self.cluster.must("n1", "pkill", "-KILL", "-f", "^wardomctl host update")
         first.communicate()
+        self.assertIn("interruption", self.ctl("n1", "host", "update", "--status"))
         second = self.start("n3", "host", "update", "n2", "--reboot")
         eventually("the second one waits for the command", lambda: self.cluster.run(
             "n2", "pgrep", "-f", "^flock .* true").returncode == 0, 90.0)
         self.cluster.must("n2", "touch", "/run/go-on")
-        self.ended(second)
+        self.assertIn("was in maintenance before, and stays so", self.ended(second))
         self.assertEqual(self.runs(), [0, 2, 0])
 
     @slow
@@ -135,6 +152,36 @@ class Power(UpdateCase):
         self.await_started_once(["g3"], [])
         self.await_state("n3", "alive", "n1")
 
+    def test_a_dead_host_with_power_is_switched_off_only_by_force(self) -> None:
+        victim = self.cluster.others(asked := self.await_decider())[0]
+        self.cluster.must(victim, "systemctl", "disable", "wardomd", "wardom-keeper")
+        self.cluster.lab("cut", victim)
+        self.await_recovery(victim)
+        self.ctl(asked, "host", "power", "cycle", victim)
+        eventually("it has booted", self.cluster.managers_answer)
+        eventually("its BMC reads on",
+                   lambda: self.cluster.host_view(asked, victim)["power"] == "on")
+        self.cluster.must(victim, "systemctl", "enable", "wardomd", "wardom-keeper")
+        self.assertIn("unprotected guests", self.ctl(asked, "host", "power", "off", victim, code=3))
+        self.ctl(asked, "host", "power", "off", victim, "--force")
+        self.assertFalse(self.cluster.is_powered(victim))
+
+    def test_a_reset_by_the_watchdog_is_no_power_off(self) -> None:
+        victim = self.cluster.others(asked := self.await_decider())[0]
+        self.cluster.lab("bmc", victim, "down")
+        self.cluster.lab("hang", victim)
+        self.assertIn("may still have power",
+                      self.ctl(asked, "host", "power", "off", victim, "--force", code=1))
+
+    def test_a_disarmed_domain_powers_a_host_on(self) -> None:
+        victim = self.cluster.others(asked := self.await_decider())[0]
+        self.ctl(asked, "disarm")
+        self.cluster.lab("cut", victim)
+        self.await_state(victim, "suspect", asked)
+        self.ctl(asked, "host", "power", "on", victim)
+        self.ctl(asked, "arm")
+        self.await_state(victim, "alive", asked)
+
     def test_a_dead_host_boots_into_maintenance(self) -> None:
         self.cluster.lab("cut", "n3")
         self.await_recovery("n3")
@@ -150,13 +197,41 @@ class UnderPacemaker(ResourceCase, UpdateCase):
     up_words = ("--ssh", *ResourceCase.up_words)
 
     def test_its_guests_leave_by_standby(self) -> None:
-        host = self.manage("g2", live=True)
+        host = self.manage("g2")
         asked = self.cluster.others(host)[0]
+        for words in (("update", host, "--reboot"), ("remove", host, "--yes")):
+            self.assertIn("Pacemaker would restart vm-g2", self.ctl(asked, "host", *words, code=3))
+        self.cluster.must(asked, "crm_resource", "--resource", "vm-g2", "--meta",
+                          "--set-parameter", "allow-migrate", "--parameter-value", "true")
         self.ctl(asked, "host", "update", host, "--reboot", "--run",
                  '[ -z "$(virsh list --name)" ] && crm_standby --query --quiet | grep -qx on')
         self.assertNotIn("standby", self.cluster.must(asked, "crm_mon", "--one-shot"))
         self.assert_none_restarted()
         self.assertNotIn("host-dead", self.reports())
+
+
+@slow
+class CephNode(UpdateCase):
+    up_words = (*UpdateCase.up_words, "--ceph", "hosts", "--profile", "default")
+
+    def reset(self) -> None:
+        """No test follows."""
+
+    def test_it_reboots_only_while_ceph_is_whole(self) -> None:
+        words = ("host", "update", "n2", "--reboot")
+        self.assertIn("`ceph health` gives no answer", self.ctl("n1", *words, code=3))
+        self.cluster.must("n2", "cp", "/opt/wardom-lab/host/ceph/ceph.conf", "/etc/ceph/")
+        self.cluster.ask_manager("n3", "stop", "ceph-mon")
+        eventually("Ceph misses it", lambda: "mons down" in self.cluster.run(
+            "n2", "ceph", "health").stdout, 90.0)
+        boot = self.cluster.must("n2", "cat", BOOT_ID)
+        update = self.start("n1", *words)
+        self.assertTrue(any("Ceph cannot spare it" in line for line in update.stdout))
+        self.assertEqual(self.cluster.must("n2", "cat", BOOT_ID), boot)
+        self.cluster.ask_manager("n3", "start", "ceph-mon")
+        self.ended(update)
+        self.assertNotEqual(self.cluster.must("n2", "cat", BOOT_ID), boot)
+        self.assert_none_restarted()
 
 
 if __name__ == "__main__":

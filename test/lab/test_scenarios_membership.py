@@ -55,6 +55,21 @@ class Membership(AdminCase):
         self.assertNotIn("host-dead", self.reports())
 
     @slow
+    def test_what_would_go_wrong_is_said_beforehand(self) -> None:
+        self.assertIn("another id, BMC or labels", self.ctl(
+            "n1", "host", "add", "n3", "--mgmt", "10.77.0.3", "--storage", "10.78.0.3", "--label",
+            "rack-2", "--yes", code=2))
+        self.ctl("n3", "guest", "unprotect", "g3")
+        eventually("n1 knows it", lambda: "g3" in self.ctl("n1", "guest", "list", "--unprotected"))
+        remove = ("host", "remove", "n3", "--dry-run")
+        self.assertIn("unprotected guests stay on it: g3", self.ctl("n1", *remove))
+        self.cluster.must("n1", "sed", "-i.good", 's/^profile = .*/profile = "default"/', TOML)
+        done = self.cluster.run("n1", "wardomctl", *remove)
+        self.cluster.must("n1", "mv", f"{TOML}.good", TOML)
+        self.assertIn("timing.profile is not the state volume's", done.stderr)
+        self.assertNotEqual(done.returncode, 0)
+
+    @slow
     def test_certificates_are_renewed_only_when_due(self) -> None:
         def certificate() -> str:
             return self.cluster.must("n2", "cat", "/etc/pki/qemu/server-cert.pem")

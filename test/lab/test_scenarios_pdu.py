@@ -119,6 +119,16 @@ class PduLies(PduCase):
         self.assert_no_proof_comes()
 
 
+@slow
+class OnlyOutlets(PduCase):
+    up_words = (*PduCase.up_words, "--no-bmc")
+
+    def test_a_power_cycle(self) -> None:
+        self.assertIn("its outlets were told", self.cluster.must(
+            self.decider, "wardomctl", "host", "power", "cycle", self.victim, "--force"))
+        self.await_state(self.victim, "alive", self.decider)
+
+
 class OffTestCase(PduCase):
     def off_test(self, host: str, config: str = CONFIG):
         return self.cluster.run(self.decider, "wardomctl", "host", "test-outlets", host, "--config",

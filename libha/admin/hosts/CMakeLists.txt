@@ -3,4 +3,6 @@
 file(GLOB sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cpp)
 wardom_layer(host_admin
   SOURCES ${sources}
-  DEPENDS config control_client corosync_conf input json proc push remote setup text)
+  DEPENDS config control_client corosync_conf input json pacemaker proc push remote setup text)
+find_package(pugixml REQUIRED)
+target_link_libraries(wardom_host_admin PRIVATE pugixml::pugixml)

@@ -59,6 +59,10 @@ class Addition {
         if (text_at(finding, "/severity") == "failed" || text_at(check, "/check") == "watchdog")
           result_.notes.push_back("its doctor finds: " + text_at(finding, "/what") + "; " +
                                   text_at(finding, "/do"));
+    BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
+    if (text_at(host_in(status, host_.name), "/state") == "maintenance")
+      result_.notes.push_back("it is still in maintenance; run `wardomctl host maintenance off " +
+                              host_.name + "`");
     return success();
   }
 
@@ -105,6 +109,14 @@ class Addition {
                               ", or take a removed host's with --id");
   }
 
+  // In an option that was given. That of the BMC may have a scheme or a port.
+  [[nodiscard]] bool differs_from(const HostConfig& known) const {
+    return (entry_.id != 0 && entry_.id != known.id.value) ||
+           (!entry_.labels.empty() && !std::ranges::is_permutation(entry_.labels, known.labels)) ||
+           (!entry_.bmc.empty() &&
+            (!known.bmc || entry_.bmc.find(known.bmc->address) == std::string::npos));
+  }
+
   Outcome<void> make_config() {
     text_ = domain_.config_text();
     if (const auto* known = domain_.config().find_host(entry_.name)) {
@@ -112,6 +124,10 @@ class Addition {
           known->storage != canonical_address(entry_.storage))
         return stop(kUsage, "wardom.toml has " + entry_.name + " already, with other addresses " +
                                 "or in another domain; choose another name, or remove it first");
+      if (differs_from(*known))
+        return stop(kUsage, "wardom.toml has " + entry_.name +
+                                " already, with another id, BMC or labels; leave these options "
+                                "out, and change the file with `wardomctl config push`");
     } else {
       BOOST_OUTCOME_TRY(choose_id());
       entry_.domain = domain_.config().find_domain(domain_.self().domain)->name;

@@ -160,9 +160,13 @@ Outcome<std::string> LocalDomain::run(const HostConfig& host, std::vector<std::s
   return or_failure(transport_.output_of(remote(host), {std::move(words), {}, timeout}));
 }
 
+Outcome<remote::Output> LocalDomain::attempt(const HostConfig& host, std::vector<std::string> words,
+                                             std::chrono::seconds timeout) {
+  return or_failure(transport_.run(remote(host), {std::move(words), {}, timeout}));
+}
+
 Outcome<bool> LocalDomain::runs_pacemaker(const HostConfig& host) {
-  BOOST_OUTCOME_TRY(const auto ran, or_failure(transport_.run(
-                                        remote(host), {{"systemctl", "is-active", "pacemaker"}})));
+  BOOST_OUTCOME_TRY(const auto ran, attempt(host, {"systemctl", "is-active", "pacemaker"}));
   return ran.code == 0;
 }
 

@@ -88,6 +88,9 @@ class LocalDomain {
   // Its standard output.
   Outcome<std::string> run(const HostConfig& host, std::vector<std::string> words,
                            std::chrono::seconds timeout = std::chrono::minutes{5});
+  // Whatever its exit code.
+  Outcome<remote::Output> attempt(const HostConfig& host, std::vector<std::string> words,
+                                  std::chrono::seconds timeout = std::chrono::minutes{5});
   Outcome<bool> runs_pacemaker(const HostConfig& host);
 
   // Puts the host into maintenance, and waits until Wardom's guests have left it. `restart`: as for

@@ -2,6 +2,7 @@
 #include <boost/outcome/try.hpp>
 #include <utility>
 
+#include "libha/admin/hosts/leave_checks.hpp"
 #include "libha/admin/hosts/membership.hpp"
 #include "libha/admin/hosts/ring_file.hpp"
 #include "libha/base/json/lookup.hpp"
@@ -18,7 +19,7 @@ class Removal {
   Removal(LocalDomain& domain, const HostConfig& host) : domain_(domain), host_(host) {}
 
   // Changes nothing.
-  Outcome<void> prepare() {
+  Outcome<void> prepare(bool restart) {
     using json_lookup::text_at;
     if (&host_ == &domain_.self())
       return stop(kRefused, host_.name + " is this host; run the command on one that stays");
@@ -32,7 +33,9 @@ class Removal {
       if (const auto& one = host_in(status, host->name);
           !is_in_service_or_maintenance(one) && (host != &host_ || runs_))
         return stop(kRefused, "host " + host->name + " is " + text_at(one, "/state") +
-                                  "; see `wardomctl why " + host->name + "`, and repair it first");
+                                  "; see `wardomctl why " + host->name +
+                                  "`, and repair it first. Several dead hosts are removed by hand, "
+                                  "as reference/operations.md says");
     BOOST_OUTCOME_TRY(check_guests(status));
     BOOST_OUTCOME_TRY(text_, or_failure(without_host(domain_.config_text(), host_.name)));
     BOOST_OUTCOME_TRY(const auto ring, own_ring());
@@ -44,8 +47,15 @@ class Removal {
     auto reached = domain_.connect({&host_});
     if (!reached && runs_) return reached;
     is_reached_ = reached.has_value();
+    if (is_reached_ && !restart) {
+      BOOST_OUTCOME_TRY(check_guests_migrate(domain_, host_));
+    }
     BOOST_OUTCOME_TRY(uses_pacemaker_, domain_.runs_pacemaker(domain_.self()));
-    return check_ring_files(domain_, others_, ring.text, ring_text_);
+    BOOST_OUTCOME_TRY(check_ring_files(domain_, others_, ring.text, ring_text_));
+    if (!runs_) return success();
+    if (auto running = unprotected_guests(host_)) unprotected_ = std::move(running).value();
+    // The new file cannot be tried while the host runs, but this one has the same faults.
+    return domain_.push(domain_.config_text(), true);
   }
 
   Outcome<void> run(bool restart) {
@@ -78,6 +88,10 @@ class Removal {
           "it was not reached, so it keeps its files and the cluster key; disable wardomd, "
           "wardom-keeper and corosync before it joins the network again, or run `wardomctl key "
           "rotate`");
+    if (!unprotected_.empty())
+      result.notes.push_back("unprotected guests stay on it: " + some_names(unprotected_) +
+                             "; none that writes a shared disk starts there again until you remove "
+                             "the package wardom");
     if (uses_pacemaker_ && others_.size() == 2 && !setup::has_wardom_device(ring_text_))
       result.notes.emplace_back(
           "with two nodes Pacemaker has no quorum once one dies; run `wardomctl quorum setup`");
@@ -146,6 +160,7 @@ class Removal {
   const HostConfig& host_;
   std::vector<const HostConfig*> others_;
   std::string node_name_{host_.name};
+  std::vector<std::string> unprotected_;
   bool runs_{false};
   bool is_reached_{false};
   bool uses_pacemaker_{false};
@@ -160,10 +175,10 @@ Outcome<MembershipResult> remove_host(const CommonOptions& options, const std::s
   BOOST_OUTCOME_TRY(const auto domain, LocalDomain::open("host remove", options));
   BOOST_OUTCOME_TRY(const auto* host, domain->member(name));
   Removal removal(*domain, *host);
-  BOOST_OUTCOME_TRY(removal.prepare());
+  BOOST_OUTCOME_TRY(removal.prepare(restart));
   if (options.dry_run) return removal.result();
   BOOST_OUTCOME_TRY(domain->confirm(name + " is emptied and leaves the cluster. wardomd restarts " +
-                                    "on each host; guests keep running."));
+                                    "on each host. " + what_guests_notice(restart)));
   BOOST_OUTCOME_TRY(domain->lock());
   if (const auto removed = removal.run(restart); !removed)
     return stop(kFailed, removed.error().message + "\nRun the command again to go on.");

@@ -153,13 +153,13 @@ Outcome<void> stop_guests(const StopWaves& waves, Duration time, SteadyClock::ti
   return stop(kFailed, some_names(left) + " did not stop in time; see `wardomctl status`");
 }
 
-// For when this host's wardomd does not answer.
+// For when this host's wardomd cannot do it.
 Outcome<void> stop_guests_from_elsewhere(LocalDomain& domain, SteadyClock::time_point deadline) {
   using std::chrono::seconds;
   for (const auto* host : domain.members()) {
     const auto left = std::chrono::ceil<seconds>(deadline - SteadyClock::now());
     if (host == &domain.self() || left <= seconds{0}) continue;
-    tell("wardomd does not answer here; shutting the guests down from " + host->name);
+    tell("shutting the guests down from " + host->name);
     const auto time = std::max(left, kShortestShutdown);
     const auto ran = domain.ssh().run(domain.remote(*host),
                                       {{"wardomctl", "domain", "shutdown", "--guests-only", "--yes",
@@ -223,6 +223,9 @@ Outcome<ShutdownResult> shut_down_domain(const ShutdownOptions& options) {
   ShutdownResult result;
   const auto guests = running_guests();
   if (guests) result.waves = stop_waves(guests.value());
+  const auto status = guests ? ask_once({{"do", "status"}}).result : Json();
+  result.stays_disarmed = json_lookup::value_at(status, "/disarmed").is_object() &&
+                          json_lookup::value_at(status, "/disarmed/left_ms").is_null();
   const auto list_hosts = [&] {
     auto hosts = options.guests_only ? std::vector<const HostConfig*>{} : hosts_that_run(*domain);
     result.hosts.clear();
@@ -242,7 +245,10 @@ Outcome<ShutdownResult> shut_down_domain(const ShutdownOptions& options) {
   const auto deadline = began + (SteadyClock::now() - asked) + options.deadline;
   Outcome<void> stopped = guests ? stop_guests(result.waves, options.deadline, deadline)
                                  : Outcome<void>(stop(kFailed, guests.error().message));
-  if (!guests && !options.guests_only) stopped = stop_guests_from_elsewhere(*domain, deadline);
+  if (!guests && !options.guests_only) {
+    tell(guests.error().message);
+    stopped = stop_guests_from_elsewhere(*domain, deadline);
+  }
   if (!stopped && stopped.error().code == kRefused) return stopped.error();
   if (!stopped) result.errors.push_back(stopped.error().message);
   if (options.guests_only) return result;

@@ -32,6 +32,7 @@ struct ShutdownResult {
   StopWaves waves{};
   std::vector<std::string> hosts{};  // in the order in which they are powered off
   std::vector<std::string> errors{};
+  bool stays_disarmed{false};  // it was disarmed without an end
 };
 
 Outcome<ShutdownResult> shut_down_domain(const ShutdownOptions& options);

@@ -5,6 +5,7 @@
 #include <map>
 #include <utility>
 
+#include "libha/admin/hosts/leave_checks.hpp"
 #include "libha/admin/push/local_host.hpp"
 #include "libha/admin/remote/failure.hpp"
 #include "libha/admin/remote/request.hpp"
@@ -150,20 +151,23 @@ class Update {
 
   Outcome<void> check_can_leave(const HostConfig& host) {
     BOOST_OUTCOME_TRY(LocalDomain::check_room(host));
+    if (!options_.restart) {
+      BOOST_OUTCOME_TRY(check_guests_migrate(domain_, host));
+    }
+    if (record_.reboot) {  // only whether Ceph answers: its recovery is awaited before the reboot
+      BOOST_OUTCOME_TRY(why_ceph_needs(domain_, host));
+    }
     return check_no_unprotected_guest(host);
   }
 
   [[nodiscard]] Outcome<void> check_no_unprotected_guest(const HostConfig& host) const {
     if (!record_.reboot || options_.stop_unprotected) return success();
-    BOOST_OUTCOME_TRY(const auto found, LocalDomain::ask({{"do", "guest-list-unprotected"}}));
-    if (std::ranges::count(list_at(found, "/silent_hosts"), Json(host.name)) != 0)
-      return stop(kRefused, host.name + " does not say whether unprotected guests run there; see " +
-                                "`wardomctl status`, or add --stop-unprotected");
-    std::vector<std::string> running;
-    for (const auto& guest : list_at(found, "/running"))
-      if (text_at(guest, "/host") == host.name) running.push_back(text_at(guest, "/name"));
-    if (running.empty()) return success();
-    return stop(kRefused, "the reboot of " + host.name + " would end " + some_names(running) +
+    const auto running = unprotected_guests(host);
+    if (!running)
+      return stop(running.error().code, running.error().message + ", or add --stop-unprotected");
+    if (running.value().empty()) return success();
+    return stop(kRefused, "the reboot of " + host.name + " would end " +
+                              some_names(running.value()) +
                               ", which Wardom does not protect; protect them, or add " +
                               "--stop-unprotected");
   }
@@ -184,9 +188,10 @@ class Update {
       BOOST_OUTCOME_TRY(reach(UpdateStage::emptying));
     }
     if (progress.stage == UpdateStage::emptying) {
+      const bool is_untouched = progress.boot_id.empty();  // by an earlier run
       if (auto emptied = empty(*host, progress); !emptied) {
-        // Nothing was done to it yet, and the domain may need its room.
-        if (put_into_service(*host, progress)) progress = {progress.name};
+        // The domain may need its room.
+        if (is_untouched && put_into_service(*host, progress)) progress = {progress.name};
         return emptied;
       }
       BOOST_OUTCOME_TRY(reach(UpdateStage::running));
@@ -208,28 +213,44 @@ class Update {
     BOOST_OUTCOME_TRY(put_into_service(*host, progress));
     BOOST_OUTCOME_TRY(await_guests(*host, progress));
     BOOST_OUTCOME_TRY(reach(UpdateStage::done));
-    tell_of(progress, "done");
+    tell_of(progress, progress.was_in_maintenance
+                          ? "done; it was in maintenance before, and stays so until `wardomctl "
+                            "host maintenance off --return " +
+                                host->name + "`"
+                          : "done");
     BOOST_OUTCOME_TRY(bystanders_.check(host->name));
     return bystanders_.note();
   }
 
-  Outcome<void> prepare(const HostConfig& host, HostUpdate& progress) {
-    const push::Exceptions exceptions{.skipped = bystanders_.down_ids()};
-    std::string told;
-    BOOST_OUTCOME_TRY(await(kCalmWithin, [&]() -> Outcome<std::string> {
-      BOOST_OUTCOME_TRY(bystanders_.check(""));
-      const auto state = push::read_domain_state(true);
-      auto why = state ? push::why_wait(state.value(), domain_.config(), exceptions)
-                       : state.error().message;
-      if (!why.empty() && std::exchange(told, why) != why) tell_of(progress, "waits: " + why);
-      return why;
-    }));
-    BOOST_OUTCOME_TRY(check_can_leave(host));
+  // Until the domain can do without the host: before it is emptied, and again before its reboot.
+  Outcome<void> await_calm(const HostConfig& host, const HostUpdate& progress) {
+    const bool reboots = progress.stage == UpdateStage::rebooting;
+    push::Exceptions exceptions{.skipped = bystanders_.down_ids()};
+    std::erase(exceptions.skipped, host.id.value);
     BOOST_OUTCOME_TRY(const bool pacemaker, domain_.runs_pacemaker(host));
-    if (pacemaker && !exceptions.skipped.empty())
+    if ((pacemaker || progress.ends_standby) && !exceptions.skipped.empty())
       return stop(kRefused,
                   "another host is down, so Pacemaker could lose its quorum and stop "
                   "all guests; start that host first");
+    if (reboots) exceptions.stopped = {host.id.value};  // the command may have ended its services
+    std::string told;
+    return await(reboots ? timeout() : kCalmWithin, [&]() -> Outcome<std::string> {
+      BOOST_OUTCOME_TRY(bystanders_.check(reboots ? host.name : ""));
+      const auto state = push::read_domain_state(true);
+      auto why = state ? push::why_wait(state.value(), domain_.config(), exceptions)
+                       : state.error().message;
+      if (why.empty() && reboots) {
+        BOOST_OUTCOME_TRY(why, why_ceph_needs(domain_, host));
+      }
+      if (!why.empty() && std::exchange(told, why) != why) tell_of(progress, "waits: " + why);
+      return why;
+    });
+  }
+
+  Outcome<void> prepare(const HostConfig& host, HostUpdate& progress) {
+    BOOST_OUTCOME_TRY(await_calm(host, progress));
+    BOOST_OUTCOME_TRY(check_can_leave(host));
+    BOOST_OUTCOME_TRY(const bool pacemaker, domain_.runs_pacemaker(host));
     BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
     progress.was_in_maintenance = text_at(host_in(status, host.name), "/state") == "maintenance";
     if (!pacemaker) return success();
@@ -257,12 +278,10 @@ class Update {
   Outcome<void> run_command(const HostConfig& host, const HostUpdate& progress) {
     if (record_.command.empty()) return success();
     tell_of(progress, "running the command");
-    BOOST_OUTCOME_TRY(const auto ran,
-                      or_failure(domain_.ssh().run(domain_.remote(host),
-                                                   {{"flock", "--close", kCommandLock, "sh", "-c",
-                                                     "exec 2>&1\n" + record_.command},
-                                                    {},
-                                                    std::chrono::seconds{record_.timeout_s}})));
+    BOOST_OUTCOME_TRY(const auto ran, domain_.attempt(host,
+                                                      {"flock", "--close", kCommandLock, "sh", "-c",
+                                                       "exec 2>&1\n" + record_.command},
+                                                      std::chrono::seconds{record_.timeout_s}));
     if (ran.code == 0) return success();
     return stop(kFailed, "the command has failed with exit code " + std::to_string(ran.code) +
                              ": " + remote::last_words(ran.out + ran.err));
@@ -291,6 +310,7 @@ class Update {
     if (const auto boot = boot_id_of(host); boot && boot.value() == progress.boot_id) {
       BOOST_OUTCOME_TRY(domain_.run(host, {"flock", kCommandLock, "true"},
                                     std::chrono::seconds{record_.timeout_s}));
+      BOOST_OUTCOME_TRY(await_calm(host, progress));
       BOOST_OUTCOME_TRY(check_is_empty(host));
       tell_of(progress, own ? "rebooting; the update goes on after the boot, and `wardomctl host "
                               "update --status` then shows it"
@@ -319,11 +339,9 @@ class Update {
 
   // The failed findings of its doctor: their words, by what tells them apart.
   Outcome<std::map<std::string, std::string>> faults_of(const HostConfig& host) {
-    BOOST_OUTCOME_TRY(
-        const auto ran,
-        or_failure(domain_.ssh().run(
-            domain_.remote(host),
-            {{"wardomctl", "doctor", "--json", "--timeout", "45"}, {}, std::chrono::minutes{10}})));
+    BOOST_OUTCOME_TRY(const auto ran,
+                      domain_.attempt(host, {"wardomctl", "doctor", "--json", "--timeout", "45"},
+                                      std::chrono::minutes{10}));
     const auto report = remote::parse_message(ran.out);
     if (!report.is_object())
       return stop(kFailed, "`wardomctl doctor` gives no report: " + remote::last_words(ran.err));
@@ -417,8 +435,9 @@ Outcome<void> update_hosts(const UpdateOptions& options, UpdateRecord& record) {
   BOOST_OUTCOME_TRY(const auto domain, LocalDomain::open("host update", options));
   Update update(*domain, options, record);
   if (options.dry_run) return update.plan();
+  auto locked = domain->lock();
   if (options.resume) static_cast<void>(resume_update_at_boot(false));
-  BOOST_OUTCOME_TRY(domain->lock());
+  if (!locked) return locked;
   if (options.resume) {
     record = load_update().value_or(UpdateRecord{});
     return update.run();
@@ -430,7 +449,7 @@ Outcome<void> update_hosts(const UpdateOptions& options, UpdateRecord& record) {
   if (remote::at_terminal()) {
     BOOST_OUTCOME_TRY(domain->confirm(joined(left) + ": each is emptied, " +
                                       (options.reboot ? "updated and rebooted" : "and updated") +
-                                      " in turn. Guests keep running."));
+                                      " in turn. " + what_guests_notice(options.restart)));
   }
   return update.run();
 }

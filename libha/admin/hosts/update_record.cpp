@@ -11,6 +11,7 @@
 #include "libha/admin/remote/request.hpp"
 #include "libha/base/proc/replace_file.hpp"
 #include "libha/config/config.hpp"
+#include "libha/config/rollout_lock.hpp"
 
 namespace wardom::host_admin {
 namespace {
@@ -35,6 +36,17 @@ bool is_update_recent() {
   std::error_code error;
   const auto stored = std::filesystem::last_write_time(kUpdateFile, error);
   return !error && std::filesystem::file_time_type::clock::now() - stored < std::chrono::days{1};
+}
+
+// In this order: an update takes the lock before it removes the mark, and stores its end before it
+// gives the lock up.
+bool was_interrupted(const UpdateRecord& record) {
+  const auto is_open = [](const UpdateRecord& one) {
+    return !one.is_complete() && one.error.empty();
+  };
+  const auto resumes = [] { return ::access(kResumeMark, F_OK) == 0; };
+  return is_open(record) && !resumes() && check_rollout_lock_free(RolloutLock::run) && !resumes() &&
+         is_open(load_update().value_or(record));
 }
 
 Result<void> store_update(const UpdateRecord& record) {

@@ -43,6 +43,8 @@ BOOST_DESCRIBE_STRUCT(UpdateRecord, (), (command, reboot, timeout_s, hosts, erro
 std::optional<UpdateRecord> load_update();
 // It was stored within a day. After that the same command may bring newer packages.
 bool is_update_recent();
+// It has not ended, and no process goes on with it, now or after a boot.
+bool was_interrupted(const UpdateRecord& record);
 Result<void> store_update(const UpdateRecord& record);
 // Whether wardom-update.service is to go on with it at the next boot.
 Result<void> resume_update_at_boot(bool resumes);

@@ -60,6 +60,7 @@ void AdminCommands::on_command(const OperatorAsk& command, bool deciding, Turn& 
     case Wish::end_maintenance:
       return defer_maintenance(command, turn);
     case Wish::fence:
+    case Wish::power_off:
     case Wish::fence_unless_split:  // on_fence()
     case Wish::set_guest:           // set_guest_policy()
     case Wish::power_on:            // power_on()
@@ -69,9 +70,10 @@ void AdminCommands::on_command(const OperatorAsk& command, bool deciding, Turn& 
   }
 }
 
-// Not while a proof is sought: its guests would wait for the whole boot.
+// Not while a proof is sought: its guests would wait for the whole boot. A disarmed domain issues
+// no verdict that could be waited for.
 void AdminCommands::power_on(const OperatorAsk& command, Turn& turn) {
-  if (!investigator_.inquiries().contains(command.host))
+  if (cell_.wanted().disarmed || !investigator_.inquiries().contains(command.host))
     return investigator_.power_on(command, turn);
   turn.orders.operator_answers.push_back(
       {command.from, command.request, kRefused,
@@ -191,10 +193,12 @@ void AdminCommands::count_down_disarm(Turn& turn) {
 void AdminCommands::on_fence(const OperatorAsk& command, bool deciding, Turn& turn) {
   const bool kept = fencing_.take(command, turn.now.at);
   if (!deciding) return;
-  turn.note({Severity::notice, "operator", command.host, GuestId{}, RecoveryId{}, Step::none,
-             std::string("is to be fenced") +
-                 (command.wish == Wish::fence ? "" : ", unless it lives in another split group") +
-                 ", says " + command.by});
+  turn.note(
+      {Severity::notice, "operator", command.host, GuestId{}, RecoveryId{}, Step::none,
+       std::string("is to be fenced") +
+           (command.wish != Wish::fence_unless_split ? ""
+                                                     : ", unless it lives in another split group") +
+           ", says " + command.by});
   if (!kept)
     turn.orders.operator_answers.push_back(
         {command.from, command.request, kFailed, "too many hosts are to be fenced at once"});
@@ -228,8 +232,14 @@ void AdminCommands::poll_fencing(bool deciding, Turn& turn) {
     const auto& command = ended.ask;
     if (!deciding) continue;
     const auto how = ended.done ? ended.how : why_not_fenced(command, turn.now.at);
-    turn.orders.operator_answers.push_back(
-        {command.from, command.request, ended.done ? 0 : kFailed, how});
+    auto& answer = turn.orders.operator_answers.emplace_back(
+        OperatorAnswer{command.from, command.request, ended.done ? 0 : kFailed, how});
+    if (ended.done && command.wish == Wish::power_off && !ended.reads_off) {
+      answer.exit_code = kFailed;
+      answer.text = host_text(command.host) +
+                    " may still have power: its old boot is over, but no BMC or outlet reads off; "
+                    "see `wardomctl doctor`";
+    }
     turn.note({ended.done ? Severity::notice : Severity::error, "operator", command.host, GuestId{},
                RecoveryId{}, Step::none,
                (ended.done ? "is fenced, by " : "could not be fenced: ") + how});

@@ -101,7 +101,7 @@ bool Fencing::look(Asked& asked, bool decides, Instant now) {
         telling_device(evidence_.of(host), power_proof(evidence_, host, now)).asked;
     const bool again = !shows->read || (asked_power && *asked_power > *asked.shown_since);
     if (now >= due && again) {
-      ended_.push_back({asked.ask, true, shows->how});
+      ended_.push_back({asked.ask, true, shows->how, shows->reads_off});
       return true;
     }
     if (again) asked.due = due;
@@ -189,7 +189,7 @@ std::optional<Fencing::Shown> Fencing::shown(const Asked& asked, Instant now) co
   return Shown{proof,
                words(proof, host, boot,
                      by_bmc && verdict->proof != proof ? reads_off : verdict->detail),
-               late_wait(late_after_off_), {}, !all_since};
+               late_wait(late_after_off_), {}, !all_since, true};
 }
 
 std::vector<Fencing::Ended> Fencing::take_ended() { return std::exchange(ended_, {}); }

@@ -25,7 +25,8 @@ inline constexpr std::size_t kMaxFencings = 64;
 inline constexpr Duration kFencingPatienceMax = std::chrono::seconds{60};
 
 inline bool asks_to_fence(const OperatorAsk& ask) {
-  return ask.wish == Wish::fence || ask.wish == Wish::fence_unless_split;
+  return ask.wish == Wish::fence || ask.wish == Wish::fence_unless_split ||
+         ask.wish == Wish::power_off;
 }
 
 // It is heard on no link, and its slot shows that it and its daemon live: it is in another group.
@@ -55,6 +56,7 @@ class Fencing {
     OperatorAsk ask;
     bool done{false};  // false: the time is over
     std::string how;
+    bool reads_off{false};  // a power device; else the host may run a later boot
   };
   std::vector<Ended> take_ended();
   // When something is due that look() finds by time alone.
@@ -77,6 +79,7 @@ class Fencing {
     Duration stands{0};
     Instant until{};
     bool read{false};  // by its BMC: of which another reading, asked since, has to say so too
+    bool reads_off{false};
   };
   struct Said {
     Incarnation incarnation;

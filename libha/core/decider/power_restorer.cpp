@@ -40,12 +40,15 @@ bool PowerRestorer::on_answer(const PowerOffTaken& answer, Turn& turn) {
   if (const auto asked = commanded_.find(answer.host);
       asked != commanded_.end() && asked->second.sent == answer.ticket) {
     const auto& [command, sent, by_outlets] = asked->second;
-    const auto refusal =
-        "the BMC of " + host_text(answer.host) + " did not take the power-on: " + answer.error +
-        (by_outlets ? "; its outlets are being switched on, so try again if it does not boot" : "");
-    turn.orders.operator_answers.push_back({command.from, command.request,
-                                            answer.accepted ? kDone : kFailed,
-                                            answer.accepted ? std::string() : refusal});
+    auto& reply = turn.orders.operator_answers.emplace_back(
+        OperatorAnswer{command.from, command.request, kDone, {}});
+    if (!answer.accepted && by_outlets) {  // it has no BMC, or one without power
+      reply.text = "its outlets were told to switch on; run this again if it does not boot";
+    } else if (!answer.accepted) {
+      reply.exit_code = kFailed;
+      reply.text =
+          "the BMC of " + host_text(answer.host) + " did not take the power-on: " + answer.error;
+    }
     commanded_.erase(asked);
     return true;
   }

@@ -38,9 +38,9 @@ std::string OperatorDesk::objection(const OperatorAsk& ask, Instant now) const {
     return evidence_.has(ask.host) && evidence_.of(ask.host).bmc_distrusted()
                ? std::string{}
                : "the BMC of " + host_text(ask.host) + " is not distrusted";
-  if (asks_to_fence(ask)) return why_not_to_fence(ask.host);
   if (ask.wish >= Wish::shut_down && board_.level() < kThirdLevel)
     return "this needs format level 3, to which the domain rises once all hosts run this release";
+  if (asks_to_fence(ask)) return why_not_to_fence(ask.host);
   if (ask.wish == Wish::power_on && !evidence_.has(ask.host))
     return host_text(ask.host) + " is no member of this domain";
   if (ask.wish != Wish::confirm_dead) return {};

@@ -257,7 +257,8 @@ struct GuestUp {
 // One probe of a guest of this host that has a hang rule (guests/hang_detector.hpp).
 struct GuestProbed {
   enum class Result : std::uint8_t {
-    answers,  // its agent or its port
+    answers,  // its agent or its port, whichever its rule names
+    lives,    // its agent answers, but not the port that its rule names
     silent,
     excused,  // it is paused, frozen or has a job, or libvirt could not tell
   };
@@ -370,6 +371,7 @@ enum class Wish : std::uint8_t {
   // From format level 3 on.
   shut_down = 12,  // disarms the domain for `time`, or until its hosts have booted again
   power_on = 13,   // this host is to be powered on
+  power_off = 14,  // as `fence`, but it succeeds only if a power device reads off
 };
 constexpr bool is_for_one_host(Wish wish) {
   return wish >= Wish::maintain && wish <= Wish::clear_health;

@@ -27,18 +27,22 @@ std::string why_not_off(const Sight& sight, const HostConfig& host,
                         const json::value& unprotected) {
   const auto& member = sight.loop.member();
   const auto hosts = member.hosts(sight.loop.now().at);
-  const auto state = std::ranges::find(hosts, host.id, &core::HostView::host)->judged.state;
-  if (state == core::HostState::dead) return {};
+  const auto& view = *std::ranges::find(hosts, host.id, &core::HostView::host);
+  const auto state = view.judged.state;
+  // A dead host runs no protected guest, but it may have stayed up, or have booted without Wardom.
+  const bool dead = state == core::HostState::dead;
+  if (dead && view.power_known && view.power == core::Power::off) return {};
   std::vector<std::string> running;
   for (const auto& guest : guests_by_name(sight))
     if (guest.owner == host.id && guest.entry.wanted == Wanted::running)
       running.push_back(guest.entry.name);
   const auto maintenance = member.maintenance(host.id);
   const std::string or_force = "or add --force, and its guests lose their memory";
-  if (!running.empty() || !maintenance || !maintenance->on)
+  if (!dead && (!running.empty() || !maintenance || !maintenance->on))
     return host.name +
            (running.empty() ? " is not in maintenance" : " runs " + some_names(running)) +
            "; run `wardomctl host maintenance on " + host.name + "` first, " + or_force;
+  running.clear();
   for (const auto& guest : json_lookup::list_at(unprotected, "/result/running"))
     if (json_lookup::text_at(guest, "/host") == host.name)
       running.push_back(json_lookup::text_at(guest, "/name"));
@@ -136,10 +140,11 @@ void HostRequests::power(const json::value& unprotected, const json::object& req
   if (const auto why = flag_of(request, "force") ? "" : why_not_off(sight, *found, unprotected);
       !why.empty())
     return answer(reply_error(kRefused, why));
-  auto fencing = request;
-  fencing["split"] = "off";
-  fencing["patience_ms"] = kMaxFencingMs;
-  fence(fencing, answer);
+  core::OperatorAsk ask;
+  ask.wish = core::Wish::power_off;
+  ask.host = found->id;
+  ask.time = std::chrono::milliseconds{kMaxFencingMs};
+  core_.submit_for_domain(std::move(ask), request, answer);
 }
 
 // `for_ms`: the domain arms itself after this time if its hosts have not booted again.
