@@ -118,6 +118,19 @@ class HungGuest(AdminCase):
         self.keeps_running(2 * HANG_AFTER_S)
         self.assertNotIn("guest-failed", self.reports())
 
+    def test_a_port_that_never_answered_or_lost_its_route_costs_no_guest(self) -> None:
+        """n3's sshd stands for a port of g1."""
+        self.ctl("n1", "guest", "set", "g1", "--alive-when", "tcp:10.77.0.3:22")
+        self.ctl("n2", "guest", "set", "g2", "--alive-when", "tcp:10.77.0.3:5432")
+        self.keeps_running(HANG_AFTER_S)
+        for guest in HOMES:
+            self.inside(guest, "killall qemu-ga")
+        self.await_problem("n3", "g2", "has not answered")
+        self.cluster.lab("link", "n1", "mgmt", "down")
+        self.addCleanup(self.cluster.heal)
+        self.keeps_running(3 * HANG_AFTER_S)
+        self.assertNotIn("guest-failed", self.reports())
+
     def test_a_paused_or_frozen_guest_is_left_alone(self) -> None:
         self.cluster.must("n1", "virsh", "suspend", "g1")
         self.cluster.must("n2", "virsh", "domfsfreeze", "g2")

@@ -140,7 +140,7 @@ void FailureHandler::check_hangs(Turn& turn) {
     if (!guests_.responsive() || seen == nullptr || seen->running != Running::yes ||
         !idle_.is_supervised(own) || late_writes_.possible(guest, turn.now.at) ||
         late_writes_.storage_failed_within(policy_.hang_after, turn.now.at) ||
-        table_.lost_network(own) != nullptr || disarmed_or_undecided(board_))
+        table_.has_network_down(own) || disarmed_or_undecided(board_))
       hangs_.excuse(guest);
     else if (hangs_.state_of(guest) == HangDetector::State::hung && !left_hung_.contains(guest))
       respond_to_hang(own, turn);
@@ -160,7 +160,9 @@ void FailureHandler::respond_to_hang(const GuestEntry& own, Turn& turn) {
                       Event::guest_failed});
   }
   const RecoveryId recovery{turn.random.bits()};
-  auto& changed = stopper_.begin(own.guest, {"hung", recovery, kHungShutdown});
+  StopPlan plan{"hung", recovery, kHungShutdown};
+  plan.for_hang = true;
+  auto& changed = stopper_.begin(own.guest, std::move(plan));
   changed.anew = response == FailureResponse::elsewhere ? Anew::elsewhere : Anew::anywhere;
   ++changed.failures;
   hangs_.excuse(own.guest);

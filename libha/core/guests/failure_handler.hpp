@@ -41,7 +41,9 @@ class FailureHandler {
         hangs_(table, policy) {}
 
   void tick(Turn& turn);
-  void on_probed(const GuestProbed& probed, Now now) { hangs_.on_probed(probed, now); }
+  void on_probed(const GuestProbed& probed, Now now) {
+    if (hangs_.on_probed(probed, now)) stopper_.on_life_sign(probed.guest);
+  }
   // true: it was the answer to a resume that this class has ordered.
   bool on_resume_done(const ActDone& done, Turn& turn);
   void on_libvirt_disconnected();

@@ -6,12 +6,15 @@
 
 namespace wardom::core {
 
-void HangDetector::on_probed(const GuestProbed& probed, Now now) {
+bool HangDetector::on_probed(const GuestProbed& probed, Now now) {
   const auto* own = table_.loaded() ? table_.find_held(probed.guest) : nullptr;
-  if (own == nullptr || own->generation != probed.generation || !own->hang.watches()) return;
+  if (own == nullptr || own->generation != probed.generation || !own->hang.watches()) return false;
   const Watched fresh{own->generation, own->hang.alive_when, now.at};
   auto& watched = watched_.try_emplace(probed.guest, fresh).first->second;
   if (watched.generation != fresh.generation || watched.sign != fresh.sign) watched = fresh;
+  const bool lives = probed.result == GuestProbed::Result::silent
+                         ? probed.activity != watched.activity
+                         : probed.result != GuestProbed::Result::excused;
   // Counters that fall are those of a QEMU that somebody has started anew, or of a guest that has
   // rebooted or closed its agent.
   if (probed.result != GuestProbed::Result::excused && probed.activity < watched.activity)
@@ -24,6 +27,7 @@ void HangDetector::on_probed(const GuestProbed& probed, Now now) {
   if (probed.result == GuestProbed::Result::answers) watched.has_answered = true;
   if (probed.result != GuestProbed::Result::excused) watched.activity = probed.activity;
   watched.probed = now.at;
+  return lives;
 }
 
 void HangDetector::excuse(GuestId guest) {

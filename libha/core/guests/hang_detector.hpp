@@ -31,7 +31,8 @@ class HangDetector {
 
   HangDetector(OwnTable& table, const FailurePolicy& policy) : table_(table), policy_(policy) {}
 
-  void on_probed(const GuestProbed& probed, Now now);
+  // true: the probe shows that the guest lives.
+  bool on_probed(const GuestProbed& probed, Now now);
   // The guest's silence counts from its next probe.
   void excuse(GuestId guest);
   // Forgets guests that are no longer watched, and records the silences in the own table.

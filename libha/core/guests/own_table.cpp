@@ -105,6 +105,11 @@ const std::string* OwnTable::lost_network(const GuestEntry& entry) const {
   return nullptr;
 }
 
+bool OwnTable::has_network_down(const GuestEntry& entry) const {
+  return std::ranges::any_of(entry.needs,
+                             [&](const auto& one) { return networks_down_.contains(one); });
+}
+
 void OwnTable::record_resources() {
   if (offers_ && *offers_ != cell_.wanted().offers) cell_.change().offers = *offers_;
   if (missing_ && *missing_ != cell_.wanted().missing) cell_.change().missing = *missing_;

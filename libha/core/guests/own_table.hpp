@@ -55,6 +55,8 @@ class OwnTable {
   void age_missing(Instant now);
   // A network of the guest that has been down on this host for some time; nullptr: none.
   const std::string* lost_network(const GuestEntry& entry) const;
+  // For however short a time.
+  bool has_network_down(const GuestEntry& entry) const;
   // Rewrites, once, a table that is stored in a format level below the domain's.
   void keep_level(Level level);
   // Orders a write if the table has changed and none is in flight.

@@ -219,32 +219,44 @@ void Stopper::call_off(GuestId guest, StopSequence& sequence, const std::string&
   sequence.step = Recording{table_.revision()};  // until follow_table() removes it
 }
 
+// nullptr: the reason for the stop still holds.
+const char* Stopper::why_spared(const GuestEntry& own, const StopSequence& sequence) const {
+  const auto& plan = sequence.plan;
+  if (plan.for_maintenance && !maintenance_move(board_, table_, own))
+    return "the maintenance is over";
+  if (plan.for_shutdown && !shuts_down(board_)) return "the shutdown of the domain was cancelled";
+  if (!plan.for_hang || shuts_down(board_)) return nullptr;
+  if (sequence.showed_life) return "it shows signs of life again";
+  if (!own.hang.watches() || own.hang.response == FailureResponse::leave)
+    return "its rule has changed";
+  return disarmed_or_undecided(board_) ? "the domain is disarmed, or nobody decides" : nullptr;
+}
+
 void Stopper::shut_down(GuestId guest, StopSequence& sequence, ShuttingDown& step, Turn& turn) {
   const auto now = turn.now.at;
   const auto& plan = sequence.plan;
   const auto* seen = guests_.find(guest);
+  const auto& own = *table_.find(guest);
   const bool gone = guests_.connected() && (seen == nullptr || seen->running == Running::no ||
                                             seen->running == Running::crashed);
   const std::string by = plan.shutdown_timeout ? "" : " by its isolation response";
   if (gone) {
     sequence.step = Killing{"shut down" + by, std::nullopt, now};
-  } else if (plan.for_maintenance && now >= step.kill_at &&
-             !maintenance_move(board_, table_, *table_.find(guest))) {
-    asked_to_shut_down_[guest] = {plan, now + kLateShutdown};
-    call_off(guest, sequence, "the maintenance is over", turn);
+  } else if (const auto* why = why_spared(own, sequence); why != nullptr && now >= step.kill_at) {
+    asked_to_shut_down_[guest] = {plan, now + kLateShutdown, own.anew};
+    call_off(guest, sequence, why, turn);
   } else if (plan.shutdown_timeout == Duration::zero() ||
              (seen != nullptr && (seen->running == Running::io_error || seen->in_post_copy))) {
     sequence.step = Killing{"killed", std::nullopt, now};  // it cannot react to its power button
   } else if (now >= step.kill_at) {
     const auto timeout = wardom::to_text(plan.shutdown_timeout.value_or(timing_.shutdown_patience));
-    turn.note(
-        {Severity::warning, "target", table_.self(), guest, plan.recovery,
-         plan.recovery.is_zero() ? Step::none : Step::parting,
-         table_.find(guest)->name + " did not shut down within " + timeout + ": it is killed"});
+    turn.note({Severity::warning, "target", table_.self(), guest, plan.recovery,
+               plan.recovery.is_zero() ? Step::none : Step::parting,
+               own.name + " did not shut down within " + timeout + ": it is killed"});
     sequence.step =
         Killing{"asked to shut down" + by + ", killed after " + timeout, std::nullopt, now};
   } else if (guests_.connected() && !step.asked && now >= step.next) {
-    step.asked = order_act(Act::shutdown, *table_.find(guest), turn).ticket;
+    step.asked = order_act(Act::shutdown, own, turn).ticket;
   }
 }
 
@@ -275,7 +287,7 @@ void Stopper::resume_called_off_stop(const GuestSeen& seen, Instant now) {
       !own->parting && !own->hand_over && own->wanted == Wanted::running) {
     auto plan = asked.mapped().plan;
     plan.for_maintenance = false;
-    begin(seen.guest, std::move(plan));
+    begin(seen.guest, std::move(plan)).anew = asked.mapped().anew;
   }
 }
 
@@ -284,6 +296,11 @@ void Stopper::on_guest(const GuestSeen& seen, Turn& turn) {
   const auto found = sequences_.find(seen.guest);
   if (found != sequences_.end() && found->second.plan.switched && seen.running == Running::yes)
     kill_resumed_source(table_.self(), seen, turn);
+}
+
+void Stopper::on_life_sign(GuestId guest) {
+  if (const auto found = sequences_.find(guest); found != sequences_.end())
+    found->second.showed_life = true;
 }
 
 void Stopper::on_done(const ActDone& done, Instant now) {

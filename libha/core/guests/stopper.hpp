@@ -7,7 +7,8 @@
 // First the own table marks the guest as parting. Nothing is done before that is stored, and from
 // then on the sequence runs to the yield, whatever happens to the links or to this daemon.
 // Otherwise a guest that obeys its power button a minute later would count as stopped by its
-// administrator; the end of a maintenance only spares the kill of a guest that has not obeyed.
+// administrator. If the reason for a stop has passed, that only spares the kill of a guest that has
+// not obeyed.
 //
 // The yield needs libvirt's answer that no QEMU of the guest is left, so a kill is ordered even for
 // a guest that is seen to be off. Then it waits until nothing that the guest wrote can land any
@@ -45,6 +46,8 @@ struct StopPlan {
   bool for_maintenance{false};                 // since it cannot migrate
   bool keeps{false};                           // it is not yielded, but stays here, off
   bool switched{false};                        // what post-copy has left here, and must never run
+  bool for_shutdown{false};                    // of the domain
+  bool for_hang{false};
 };
 
 class Stopper {
@@ -78,6 +81,8 @@ class Stopper {
   std::vector<GuestId> tick(std::optional<Duration> isolated, Turn& turn);
   // At once, since a stop waits for the volume.
   void on_guest(const GuestSeen& seen, Turn& turn);
+  // The guest has answered a probe, completed a disk request or sent a packet.
+  void on_life_sign(GuestId guest);
   void on_done(const ActDone& done, Instant now);
   void on_libvirt_disconnected();
   // Leaves the table as it is: tick() takes up whatever that marks as parting.
@@ -112,11 +117,13 @@ class Stopper {
     StopPlan plan;
     std::variant<Recording, ShuttingDown, Killing, Draining> step;
     bool inherited{false};  // begun by an earlier daemon of this boot
+    bool showed_life{false};
   };
 
   struct CalledOff {
     StopPlan plan;
     Instant until;  // it may obey its power button
+    Anew anew{Anew::no};
   };
 
   IsolationResponse response_of(const GuestEntry& own) const {
@@ -131,6 +138,7 @@ class Stopper {
   void confirm_failure(GuestId guest, StopSequence& sequence, Turn& turn);
   void call_off(GuestId guest, StopSequence& sequence, const std::string& why, Turn& turn);
   void resume_called_off_stop(const GuestSeen& seen, Instant now);
+  const char* why_spared(const GuestEntry& own, const StopSequence& sequence) const;
   void shut_down(GuestId guest, StopSequence& sequence, ShuttingDown& step, Turn& turn);
   bool finish(GuestId guest, const StopPlan& plan, const std::string& how, Turn& turn);
 

@@ -26,20 +26,31 @@ void drop_old_screenshots(const std::filesystem::path& folder) {
     std::filesystem::remove(files[at], ignored);
 }
 
+// No other host is heard on one of the links. This host itself always counts as heard.
+bool has_link_down(const core::Member& member, Instant now) {
+  const auto hosts = member.hosts(now);
+  return std::ranges::count_if(hosts, &core::HostView::mgmt) < 2 ||
+         std::ranges::count_if(hosts, &core::HostView::storage) < 2;
+}
+
 }  // namespace
 
 void HangWatch::every_second(libvirt::LibvirtHypervisor& hypervisor, const core::Member& member,
                              Instant now) {
   for (const auto& own : member.own_table().guests) {
-    if (!own.hang.watches() || own.phase != GuestPhase::holding || own.parting ||
+    // One that is being stopped for a hang may still wake.
+    const bool leaves = own.parting && (own.anew == Anew::no || own.failures == 0);
+    if (!own.hang.watches() || own.phase != GuestPhase::holding || leaves ||
         own.holder != member.incarnation() || own.wanted != Wanted::running ||
         own.manager != Manager::wardom)
       continue;
     auto& probing = probing_[own.guest];
-    if (probing.under_way || now < probing.next) continue;
+    if (probing.under_way || (now < probing.next && !own.parting)) continue;
     probing.under_way = true;
     probing.next = now + interval_;
-    const Probe probe{&hypervisor, {own.guest, own.generation}};
+    const Probe probe{&hypervisor,
+                      {own.guest, own.generation},
+                      own.hang.alive_when.sign == UpSign::port && has_link_down(member, now)};
     hypervisor.read_life_signs(own.guest, [this, probe, sign = own.hang.alive_when](auto read) {
       boost::asio::post(io_, [this, probe, sign, read] { on_reading(probe, sign, read); });
     });
@@ -56,14 +67,17 @@ void HangWatch::on_reading(Probe probe, const UpWhen& sign, const libvirt::LifeR
   if (read.excused) return finish(probed);
   auto& probing = probing_[probed.guest];
   const bool was_reset = std::exchange(probing.resets, read.resets) != read.resets;
-  probed.result = read.agent_answers ? Probed::answers : Probed::silent;
-  if (was_reset || (read.agent_closed && sign.sign == UpSign::agent)) return finish(probed);
+  const bool by_port = sign.sign == UpSign::port;
+  probed.result = Probed::silent;
+  if (read.agent_answers) probed.result = by_port ? Probed::lives : Probed::answers;
+  if (was_reset || (read.agent_closed && !by_port)) return finish(probed);
   probed.activity = read.activity + 1;
-  if (read.agent_answers) return finish(probed);
-  if (sign.sign != UpSign::port) return on_silence(probe);
+  if (!by_port) return read.agent_answers ? finish(probed) : on_silence(probe);
   probe_port(io_, sign, [this, probe](bool answers) mutable {
-    if (!answers) return on_silence(probe);
-    probe.probed.result = Probed::answers;
+    auto& result = probe.probed.result;
+    if (answers) result = Probed::answers;
+    if (result == Probed::silent && probe.link_down) result = Probed::excused;
+    if (result == Probed::silent) return on_silence(probe);
     finish(probe.probed);
   });
 }

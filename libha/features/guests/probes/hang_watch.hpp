@@ -44,6 +44,7 @@ class HangWatch {
   struct Probe {
     libvirt::LibvirtHypervisor* hypervisor;
     core::GuestProbed probed;
+    bool link_down;  // of this host, so it may have no route to the port
   };
   void on_reading(Probe probe, const UpWhen& sign, const libvirt::LifeReading& read);
   void on_silence(Probe probe);

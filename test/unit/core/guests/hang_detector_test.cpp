@@ -48,6 +48,35 @@ TEST_CASE_METHOD(HangRig, "silent_and_idle_guest_is_restarted", "[hang_detector]
   CHECK_FALSE(entry(2).parting);
 }
 
+TEST_CASE_METHOD(HangRig, "hung_guest_is_killed_only_while_the_reason_holds", "[hang_detector]") {
+  probe(seconds{80}, Probed::silent);
+  write();
+  stopper.tick(std::nullopt, turn);
+  stopper.on_done(finish(Act::shutdown, Running::yes), now());
+  const std::string change = GENERATE("none", "answers", "works", "disarmed");
+  CAPTURE(change);
+  if (change == "works") ++activity;
+  if (change == "disarmed") decision.disarmed = Disarmed{};
+  handler.on_probed(
+      {kWeb, entry().generation, change == "answers" ? Probed::answers : Probed::silent, activity},
+      turn.now);
+  pass(seconds{21});
+  read();
+  stopper.tick(std::nullopt, turn);
+  CHECK(entry().parting == (change == "none"));
+  CHECK(orders.acts.empty() == (change != "none"));
+  // If it obeys its power button after all, it starts again.
+  stopper.on_guest(seen_as(Running::no, Stopped::by_guest), turn);
+  CHECK(entry().parting);
+  CHECK(entry().anew != Anew::no);
+}
+
+TEST_CASE("guest_whose_port_never_answered_is_not_restarted_for_its_agent", "[hang_detector]") {
+  HangRig rig(Probed::lives);
+  rig.probe(minutes{10}, Probed::silent);
+  CHECK_FALSE(rig.entry().parting);
+}
+
 TEST_CASE_METHOD(HangRig, "silent_guest_that_works_does_not_hang", "[hang_detector]") {
   probe(minutes{10}, Probed::silent, Probed::answers, 1);
   CHECK_FALSE(entry().parting);
