@@ -10,7 +10,7 @@ import functools
 import json
 import unittest
 
-from scenario_support import GUEST_XML, ScenarioCase, eventually, lab_hosts, run, views
+from scenario_support import GUEST_XML, ScenarioCase, eventually, lab_hosts, run, slow, views
 
 from labkit import ceph, ceph_config
 
@@ -318,6 +318,29 @@ class WrongWord(FenceCase):
                           self.cluster.host_view(self.decider, victim)["incarnation"])
         self.assert_wakes_in_vain(victim, self.await_writing_elsewhere(victim))
         self.assert_rejoins_by_a_reboot(victim, self.decider)
+
+
+@slow
+class UnrecordedDisk(FenceCase):
+    up_words = (*FenceCase.up_words, "--profile", "default")
+
+    def test_no_command_takes_a_guest_whose_new_disk_is_not_fenced(self):
+        cluster = self.cluster
+        victim = cluster.others(self.decider)[0]
+        guest = self.guests_of(victim)[0]
+        cluster.lab("service", victim, "volume", "hang")
+        cluster.must(victim, "virsh", "attach-device", guest, "/dev/stdin", "--config", stdin=(
+            "<disk type='network'><source protocol='nbd' name='more'><host name='10.78.0.200'/>"
+            "</source><target dev='hdb'/></disk>"))
+        eventually("it is announced", lambda: cluster.run(
+            self.decider, "grep", "-rq", "hdb", "/var/lib/wardom/unrecorded").returncode == 0)
+        cluster.lab("hang", victim)
+        eventually("its recovery is refused",
+                   lambda: "is not barred" in str(cluster.timeline(self.decider)), 60.0)
+        for verb in ("start", "stop"):
+            self.assertIn("is not barred", cluster.run(
+                self.decider, "wardomctl", "guest", verb, guest, "--timeout", "20s").stderr)
+        self.assertEqual(cluster.truth()[guest]["running_on"], [victim])
 
 
 class TwoHalves(FenceCase):

@@ -11,7 +11,7 @@ import shutil
 import unittest
 
 from migration_support import add_overlay
-from scenario_support import GUEST_XML, ScenarioCase, each, eventually, slow
+from scenario_support import GUEST_XML, ScenarioCase, each, eventually, layout, slow
 from test_scenarios_move import NEW, HeldVolume
 from test_scenarios_volume_copy import D_S, TAKEOVER_S
 
@@ -37,6 +37,10 @@ class SlipCase(ScenarioCase):
         self.cluster.lab("service", host, "wardomd", "start")
         eventually("all hosts are alive", self.cluster.all_alive, explain=self.cluster.picture)
 
+    def await_kept(self, host: str, guest: str = "g1") -> None:
+        eventually(f"{host} keeps the definition", lambda: self.cluster.run(
+            host, "grep", "-rq", f"{guest}-overlay", "/var/lib/wardom/unrecorded").returncode == 0)
+
     def await_elsewhere(self) -> str:
         return eventually("g1 runs on another host", lambda: next(
             (host for host in self.cluster.truth()["g1"]["running_on"] if host != "n1"), None),
@@ -50,10 +54,6 @@ class SlipCase(ScenarioCase):
 
 @slow
 class SnapshotUnderAHold(SlipCase):
-    def await_kept(self, host: str) -> None:
-        eventually(f"{host} keeps the definition", lambda: self.cluster.run(
-            host, "grep", "-rq", "g1-overlay", "/var/lib/wardom/unrecorded").returncode == 0)
-
     def test_the_guest_is_recovered_on_its_new_image(self) -> None:
         self.cluster.ctl("n1", "guest", "set", "g1", "--prefer", "n3")
         self.cluster.ctl("n2", "volume", "hold", "--for", "1h")
@@ -67,6 +67,84 @@ class SnapshotUnderAHold(SlipCase):
         self.assertIn("g1-overlay", self.cluster.must(host, "virsh", "domblklist", "g1"))
         eventually("the record has caught up", lambda: not self.cluster.must(
             host, "ls", "/var/lib/wardom/unrecorded"))
+
+
+@slow
+class SnapshotUnderAHoldOtherStarts(SlipCase):
+    up_words = (*SlipCase.up_words, "--guests", "2", "--one-home")
+
+    def start_by_agent(self, host: str) -> None:
+        self.cluster.must(host, "env", "OCF_RESOURCE_INSTANCE=vm",
+                          "OCF_RESKEY_config=/etc/wardom-lab/guests/g2.xml",
+                          "/usr/lib/ocf/resource.d/wardom/Guest", "start")
+
+    def test_after_a_stop_and_by_pacemakers_file(self) -> None:
+        cluster = self.cluster
+        cluster.ctl("n1", "guest", "set", "g1", "--avoid", "n2,n3")
+        cluster.ctl("n1", "guest", "stop", "g2", "--force")
+        cluster.ctl("n1", "guest", "unprotect", "g2")
+        self.start_by_agent("n1")
+        cluster.ctl("n2", "volume", "hold", "--for", "1h")
+        for guest in self.before:
+            add_overlay(cluster, "n1", guest)
+            self.await_kept("n2", guest)
+        cluster.lab("cut", "n1")
+        cluster.run("n2", "wardomctl", "volume", "resume")
+        self.await_problem("n2", "g1", "fits nowhere")
+        cluster.ctl("n2", "guest", "stop", "g1")
+        cluster.ctl("n2", "guest", "set", "g1", "--avoid", "none")
+        cluster.ctl("n2", "guest", "start", "g1", "--on", "n2")
+        self.start_by_agent("n2")
+        for guest in self.before:
+            self.assertIn(f"{guest}-overlay", cluster.must("n2", "virsh", "domblklist", guest))
+
+
+class KilledWithoutItsStorage(SlipCase):
+    """Only the path to the guest's disk fails, so the state volume shows nothing of it."""
+
+    def unsent_bytes(self) -> int:
+        return sum(int(line.split()[2]) for line in self.cluster.must(
+            "n1", "ss", "-tnH", f"dport = :{layout.GUEST_PORT}").splitlines())
+
+    def test_its_last_write_does_not_land_under_its_successor(self) -> None:
+        self.cluster.must("n1", "nft", "add table ip cut; "
+                          "add chain ip cut out { type filter hook output priority 0; }; "
+                          f"add rule ip cut out tcp dport {layout.GUEST_PORT} drop")
+        eventually("a write waits", self.unsent_bytes)
+        self.cluster.ctl("n1", "guest", "stop", "g1", "--force")
+        self.assertEqual(self.unsent_bytes(), 0)
+        self.cluster.ctl("n1", "guest", "start", "g1", "--on", "n2")
+        self.await_started_once(["g1"], [])
+        self.cluster.must("n1", "nft", "delete table ip cut")
+
+
+@slow
+class RestoreOfAnOldDefinition(SlipCase):
+    up_words = (*SlipCase.up_words, "--disks", "files")
+
+    def restore_with(self, xml: str, backup: str) -> int:
+        self.cluster.run("n1", "wardomctl", "guest", "unprotect", "g1")
+        self.cluster.must("n1", "virsh", "define", "/dev/stdin", stdin=xml)
+        eventually("it is unprotected", lambda: self.cluster.ctl(
+            "n1", "guest", "list", "--unprotected")["guests"])
+        return self.cluster.run("n1", "wardomctl", "config", "restore", backup).returncode
+
+    def test_one_from_before_the_backups_snapshot_is_refused(self) -> None:
+        overlay = "/srv/shared/g1.qcow2"
+        old = self.cluster.must("n1", "virsh", "dumpxml", "--inactive", "g1")
+        self.configure_guests('shared_paths = ["/srv"]')
+        self.cluster.ctl("n1", "config", "backup", "/tmp/before")
+        self.cluster.must("n1", "install", "-d", "-m", "777", "/srv/shared")
+        self.cluster.must("n1", "virsh", "snapshot-create-as", "g1", "--disk-only",
+                          "--no-metadata", "--diskspec", f"hda,file={overlay}")
+        eventually("it is recorded", lambda: f"disk:{overlay}" in self.cluster.ctl(
+            "n1", "guest", "show", "g1")["needs"])
+        self.cluster.ctl("n1", "config", "backup", "/tmp/after")
+        self.cluster.ctl("n1", "guest", "stop", "g1", "--force")
+        new = self.cluster.must("n1", "virsh", "dumpxml", "g1")
+        self.assertEqual(self.restore_with(old, "/tmp/after"), 3)
+        self.assert_refused("n1", f"had {overlay}", "wardomctl", "config", "restore", "/tmp/after")
+        self.assertEqual(self.restore_with(new, "/tmp/before"), 0)
 
 
 class UnrecordedDeath(SlipCase):

@@ -45,9 +45,12 @@ class Shutdown(AdminCase):
         self.ctl("n1", *SHUTDOWN, "--guests-only")
         self.assertFalse(any(self.where().values()))
         self.await_problem("n2", "shut down by", "wardomctl arm")
+        self.cluster.must("n1", "sh", "-c", "virsh dumpxml g1 | sed 's|</uuid>|&<title>edited"
+                          "</title>|' | virsh define /dev/stdin")
         self.quiet_watch(3.0)
         self.ctl("n3", "arm")
-        self.await_started_once(self.before, [])
+        host = self.await_started_once(self.before, [])["g1"]
+        self.assertIn("edited", self.cluster.must(host, "virsh", "dumpxml", "g1"))
 
     def await_hosts_off(self, *hosts: str) -> None:
         eventually(f"{hosts} are off", lambda: not any(map(self.cluster.is_powered, hosts)))
@@ -74,6 +77,8 @@ class Shutdown(AdminCase):
     def test_it_works_without_its_own_wardomd_and_keeps_a_disarm(self) -> None:
         self.ctl("n1", "guest", "migrate", "g1", "n2")
         self.ctl("n1", "disarm")
+        eventually("it is foreseen",
+                   lambda: self.cluster.ctl("n1", *SHUTDOWN, "--dry-run")["stays_disarmed"])
         self.cluster.ask_manager("n1", "stop", "wardomd")
         self.assertIn("shutting the guests down from n2", self.ctl("n1", *SHUTDOWN))
         self.await_hosts_off("n1", "n2", "n3")
@@ -91,8 +96,9 @@ class Shutdown(AdminCase):
                    != "running", explain=self.cluster.picture)
         self.ctl("n2", "arm")
         self.assertIn("the hosts stay on", self.ended(shutdown, 3))
-        self.assert_untouched(["g1"])
-        self.await_started_once(["g2", "g3"], [], 90.0)
+        eventually("no guest is being stopped", lambda: all(
+            guest["state"] == "running" for guest in self.cluster.status("n1")["guests"]), 60.0)
+        self.assert_all_untouched()
 
 
 if __name__ == "__main__":

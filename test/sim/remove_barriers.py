@@ -85,11 +85,11 @@ BARRIERS = {
     ],
     "core/guests/claim_writer.cpp": [
         ("announcement_taken",
-         "told != announced_.end() && is_newer_than(told->second, claim",
-         "!{removed} && told != announced_.end() && is_newer_than(told->second, claim"),
+         "told != nullptr && is_newer_than(*told, claim",
+         "!{removed} && told != nullptr && is_newer_than(*told, claim"),
         ("announcement_taken",
-         "  const auto told = announced_.find(record.guest);\n",
-         "  if ({removed}) return;\n  const auto told = announced_.find(record.guest);\n"),
+         "  const auto* told = board_.announced(record.guest);\n",
+         "  if ({removed}) return;\n  const auto* told = board_.announced(record.guest);\n"),
     ],
     "core/guests/starter.cpp": [
         ("pause_kept",

@@ -13,9 +13,7 @@ namespace {
 // Why a guest with this newest claim needs a host.
 Cause cause_of(const Board& board, const Claim& claim) {
   const auto& entry = *claim.entry;
-  const bool only_fenced =
-      board.fence_over(claim) != nullptr && board.verdict_on(claim.host, entry.holder) == nullptr;
-  if (is_active(entry.phase)) return only_fenced ? Cause::fenced : Cause::verdict;
+  if (is_active(entry.phase)) return is_only_fenced(board, claim) ? Cause::fenced : Cause::verdict;
   return entry.phase == GuestPhase::yielded ? Cause::yielded : Cause::retry;
 }
 
@@ -436,8 +434,12 @@ std::set<GuestId> Scheduler::unplaced(Instant now) {
 
 std::vector<GuestId> Scheduler::unplaced_by_priority(Instant now) {
   std::set<std::pair<std::int32_t, GuestId>> ranked;
-  for (const auto& guest : unplaced(now))
-    ranked.emplace(-board_.wishes_of(*newest_claim(guest)->entry).priority, guest);
+  for (const auto& guest : unplaced(now)) {
+    // Another domain sees neither announcements nor fences.
+    const auto& newest = *newest_claim(guest);
+    if (board_.unrecorded_definition(guest) == nullptr && !is_only_fenced(board_, newest))
+      ranked.emplace(-board_.wishes_of(*newest.entry).priority, guest);
+  }
   std::vector<GuestId> guests;
   guests.reserve(ranked.size());
   for (const auto& [rank, guest] : ranked) guests.push_back(guest);

@@ -64,7 +64,7 @@ class Scheduler {
 
   // Guests that found no place here, that no host here has, and of which nothing is under way.
   std::set<GuestId> unplaced(Instant now);
-  // The same, highest priority first.
+  // Those of them that another domain may take, highest priority first.
   std::vector<GuestId> unplaced_by_priority(Instant now);
   // A guest is being restarted, or is about to be. One that fits nowhere does not count.
   bool recovering() const;

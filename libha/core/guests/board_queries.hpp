@@ -2,6 +2,9 @@
 // until the board's next read.
 #pragma once
 
+#include <string>
+
+#include "libha/core/base/host_text.hpp"
 #include "libha/core/model/board.hpp"
 
 namespace wardom::core {
@@ -16,6 +19,21 @@ inline const GuestFacts* find_guest_facts(const Board& board, GuestId guest) {
 inline const Claim* find_newest_claim(const Board& board, GuestId guest) {
   const auto* facts = find_guest_facts(board, guest);
   return facts == nullptr ? nullptr : facts->newest();
+}
+
+// A host that is only fenced and has changed the guest since its record, so that its copy may write
+// to a disk that the fence does not cover. kNoHost: there is none.
+inline HostId unfenced_writer(const Board& board, GuestId guest) {
+  if (board.unrecorded_definition(guest) == nullptr) return kNoHost;
+  for (const auto& claim : find_guest_facts(board, guest)->claims)
+    if (claim.host == board.announced(guest)->host && is_only_fenced(board, claim))
+      return claim.host;
+  return kNoHost;
+}
+
+inline std::string not_barred_text(HostId host) {
+  return "its newest definition may write to storage from which " + host_text(host) +
+         " is not barred";
 }
 
 // Nobody would restart a guest that is given up: the domain is disarmed, or the lock changes hands.

@@ -38,7 +38,8 @@ std::string ClaimChecker::objection(const Assignment& assignment) const {
       return host_text(claim.host) + " has a claim of generation " +
              std::to_string(claim.entry->generation.value) + " that nothing has ended";
   }
-  return {};
+  const HostId writer = unfenced_writer(board_, assignment.guest);
+  return writer == kNoHost ? "" : not_barred_text(writer);
 }
 
 std::string ClaimChecker::fence_objection(const Assignment& assignment) const {
@@ -46,8 +47,7 @@ std::string ClaimChecker::fence_objection(const Assignment& assignment) const {
   const auto* own = table_.find(assignment.guest);
   const auto* fence = board_.fence_on(assignment.from);
   if (own != nullptr && fence != nullptr && need::is_within(own->needs, *fence)) return {};
-  return "its newest definition may write to storage from which " + host_text(assignment.from) +
-         " is not barred";
+  return not_barred_text(assignment.from);
 }
 
 MigrationOffer ClaimChecker::offer(const GuestFacts& facts, HostId source, Generation held_by,

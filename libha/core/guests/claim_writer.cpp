@@ -138,24 +138,23 @@ void ClaimWriter::refresh_definition(const Assignment& assignment, const GuestFa
     turn.note({Severity::warning, "target", table_.self(), own->guest, own->recovery,
                own->recovery.is_zero() ? Step::none : Step::claimed, own->name + text});
   };
-  const auto told = announced_.find(own->guest);
+  const auto* told = board_.announced(own->guest);
   const auto take_told = [&] {
-    copy_definition(*table_.change(own->guest), told->second.definition);
-    tell(" starts by a newer definition than its record, which " + host_text(told->second.host) +
+    copy_definition(*table_.change(own->guest), told->definition);
+    tell(" starts by a newer definition than its record, which " + host_text(told->host) +
          " could not store");
   };
   // A host that lost the volume between its claim and the start has no record of holding the guest.
   const auto* record = facts.record();
-  const bool ran_since = told != announced_.end() && record != nullptr &&
-                         had_by(*record->entry) < told->second.generation &&
-                         told->second.generation < assignment.generation;
+  const bool ran_since = told != nullptr && record != nullptr &&
+                         had_by(*record->entry) < told->generation &&
+                         told->generation < assignment.generation;
   for (const auto& claim : facts.claims) {
     if (claim.host != assignment.from || claim.entry->holder != assignment.from_incarnation ||
         claim.entry->generation >= assignment.generation || claim.entry->xml.empty())
       continue;
     const auto from = host_text(claim.host);
-    if (told != announced_.end() && is_newer_than(told->second, claim.host, *claim.entry) &&
-        !ran_since) {
+    if (told != nullptr && is_newer_than(*told, claim.host, *claim.entry) && !ran_since) {
       take_told();
     } else if (own->xml != claim.entry->xml) {
       copy_definition(*table_.change(own->guest), *claim.entry);
@@ -257,10 +256,10 @@ GuestEntry ClaimWriter::newest_record(const GuestEntry& read) const {
 
 // For a copy of a record that is about to become a claim, which no announcement names any more.
 void ClaimWriter::take_announced(GuestEntry& record) const {
-  const auto told = announced_.find(record.guest);
+  const auto* told = board_.announced(record.guest);
   // A generation is held by one host only.
-  if (told != announced_.end() && is_newer_than(told->second, told->second.host, record))
-    copy_definition(record, told->second.definition);
+  if (told != nullptr && is_newer_than(*told, told->host, record))
+    copy_definition(record, told->definition);
 }
 
 // The guest's record on the volume, if it has a definition.

@@ -1,8 +1,7 @@
 // Composes the entry of a claim and writes it, and later its outcome, into the own table. Starter
-// decides when. Keeps only what other hosts have announced.
+// decides when. Keeps no state.
 #pragma once
 
-#include <map>
 #include <optional>
 #include <string>
 
@@ -29,7 +28,6 @@ class ClaimWriter {
   // Takes the definition from the previous owner's entry, which may be newer than the one that was
   // known when the claim was written, or from its announcement. Records a doubt that remains.
   void refresh_definition(const Assignment& assignment, const GuestFacts& facts, Turn& turn);
-  void on_unrecorded(const UnrecordedDefinition& told) { announced_[told.definition.guest] = told; }
   // Takes definition and policy from the source of a migration: they may have changed on the way.
   void adopt_source_record(const GuestEntry& source);
   // Reports a delay once: to the log and the timeline, and in the claim for every host's `status`.
@@ -47,7 +45,6 @@ class ClaimWriter {
 
   const Board& board_;
   OwnTable& table_;
-  std::map<GuestId, UnrecordedDefinition> announced_;
 };
 
 }  // namespace wardom::core

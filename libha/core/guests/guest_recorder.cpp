@@ -22,6 +22,16 @@ bool may_have_switched(const Board& board, const GuestEntry& own) {
   });
 }
 
+// Yielded for the shutdown of the domain, and nobody's since: libvirt here has its only definition.
+const GuestEntry* find_parked(const Board& board, const OwnTable& table, GuestId guest) {
+  const auto* own = table.loaded() && shuts_down(board) ? table.find(guest) : nullptr;
+  const auto* newest = own == nullptr ? nullptr : find_newest_claim(board, guest);
+  const bool parked = newest != nullptr && newest->host == table.self() &&
+                      own->phase == GuestPhase::yielded && own->anew != Anew::no &&
+                      !own->xml.empty();
+  return parked ? own : nullptr;
+}
+
 }  // namespace
 
 // A stop by the guest itself or by its administrator is intended. A crash is not, nor is the
@@ -55,6 +65,7 @@ void GuestRecorder::record_definition(const GuestDefinition& definition, Turn& t
   // Only the holder's definition counts: while a claim is open, libvirt may still have a stale one
   // from an earlier stay of the guest.
   const auto* own = table_.find_held(definition.guest);
+  if (own == nullptr) own = find_parked(board_, table_, definition.guest);
   if (own == nullptr) return;
   if (definition.xml.empty()) {
     turn.note({Severity::warning, "libvirt", table_.self(), definition.guest, RecoveryId{},

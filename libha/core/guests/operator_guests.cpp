@@ -192,13 +192,18 @@ OperatorGuests::Progress OperatorGuests::stop_unheld(Pending& pending, Turn& tur
   const bool ended = !is_active(newest->entry->phase) || holder_is_dead(board_, *newest);
   if (pending.command.verb == GuestVerb::stop && ended && newest->entry->wanted == Wanted::stopped)
     return Outcome{};
+  if (const HostId writer = unfenced_writer(board_, guest); writer != kNoHost)
+    return Outcome{kFailed, record->name + " may still run: " + not_barred_text(writer) +
+                                "; power that host off"};
+  GuestEntry entry = *record;
+  if (const auto* unrecorded = board_.unrecorded_definition(guest))
+    copy_definition(entry, *unrecorded);
   if (facts.record()->host != table_.self()) {
     if (pending.defining || !state_known(guest)) return std::nullopt;
     const auto* seen = guests_.find(guest);
-    if (seen != nullptr && (seen->defined || runs(seen)) && pending.defined != record->xml)
-      return replace_stale_definition(pending, *record, turn);
+    if (seen != nullptr && (seen->defined || runs(seen)) && pending.defined != entry.xml)
+      return replace_stale_definition(pending, entry, turn);
   }
-  GuestEntry entry = *record;
   copy_policy(entry, board_.wishes_of(*record));
   entry.reason.clear();
   entry.wanted = Wanted::stopped;
@@ -264,6 +269,7 @@ void OperatorGuests::begin_stop(Pending& pending, const std::string& why, Turn& 
   StopPlan plan{why + ", says " + command.by};
   plan.shutdown_timeout = command.shutdown;
   plan.keeps = command.verb == GuestVerb::stop;
+  plan.for_shutdown = command.verb == GuestVerb::park;
   const auto text = plan.why;
   auto& own = stopper_.begin(command.guest, std::move(plan));
   // A guest that should run stays so: if the start is lost, the decider places it (StartDelays).

@@ -274,8 +274,9 @@ void Starter::check(GuestId guest, PendingStart& pending, Turn& turn) {
   const auto* record = facts.record();
   if (pending.reclaims && record != nullptr && had_by(*record->entry) > *pending.reclaims)
     return withdraw_protection(guest, host_text(record->host) + " has had it since", turn);
+  const auto* unrecorded = board_.unrecorded_definition(guest);
   if (pending.reclaims && record != nullptr && record->host != table_.self() &&
-      record->entry->xml != table_.find(guest)->xml)
+      (unrecorded != nullptr ? unrecorded->xml : record->entry->xml) != table_.find(guest)->xml)
     return withdraw_protection(guest, host_text(record->host) + " has a newer definition", turn);
   if (cause != Cause::migrate) writer_.refresh_local_disks(guest, cause);
   if (const auto* claim = table_.find(guest); claim != nullptr && cause != Cause::migrate) {

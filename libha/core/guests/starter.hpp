@@ -62,7 +62,6 @@ class Starter {
   // For any answer of libvirt that may belong to a kill or an abort.
   void on_cancel_done(const ActDone& done, Turn& turn);
   void on_images(const ImagesCreated& created, Turn& turn);
-  void on_unrecorded(const UnrecordedDefinition& told) { writer_.on_unrecorded(told); }
   void on_hook(const HookAllowed& allowed, Instant now);
   void on_libvirt_back(Instant now);
   void on_libvirt_disconnected(Instant now);

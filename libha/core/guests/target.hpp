@@ -101,7 +101,6 @@ class Target {
   void on_guest_command(const GuestCommand& command, Turn& turn) {
     operator_.on_command(command, turn);
   }
-  void on_unrecorded(const UnrecordedDefinition& told) { starter_.on_unrecorded(told); }
   void on_please(const PleaseAssign& please, Turn& turn);
   void on_migrate_guest(const MigrateGuest& migrate, Turn& turn) {
     queue_.on_request(migrate, turn);

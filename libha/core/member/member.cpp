@@ -493,7 +493,7 @@ void Member::take(const HypervisorSilent& is, Turn& turn) {
 void Member::take(const GuestDefinition& definition, Turn& turn) {
   target_->on_definition(definition, turn);
 }
-void Member::take(const UnrecordedDefinition& told, Turn&) { target_->on_unrecorded(told); }
+void Member::take(const UnrecordedDefinition& told, Turn&) { board_.on_unrecorded(told); }
 void Member::take(const HostOffers& offers, Turn&) { target_->on_offers(offers); }
 void Member::take(const HostMisses& misses, Turn& turn) {
   target_->on_missing(misses, turn.now.at);

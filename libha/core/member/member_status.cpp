@@ -22,6 +22,8 @@ GuestView view_claim(const Claim& claim, const Board& board, const Target& targe
   GuestView view;
   view.entry = *claim.entry;
   view.recorded_on = claim.host;
+  if (const auto* unrecorded = board.unrecorded_definition(claim.entry->guest))
+    view.unrecorded_xml = unrecorded->xml;
   view.last_held_on = board.guests().at(claim.entry->guest).record()->host;
   if (is_active(claim.entry->phase) && !holder_is_dead(board, claim))
     view.owner = claim.host;
@@ -182,7 +184,8 @@ void add_lease_problems(std::vector<Problem>& list, const Evidence& evidence) {
 
 void add_domain_problems(std::vector<Problem>& list, const Board& board) {
   if (const auto off = recorded_disarm(board))
-    list.push_back({off->is_shutdown() ? "disarmed/shutdown"_problem : "disarmed"_problem,
+    list.push_back({off->is_shutdown() && off->left.count() != 0 ? "disarmed/shutdown"_problem
+                                                                 : "disarmed"_problem,
                     {},
                     {{"by", off->by}}});
   if (const auto groups = recorded_split_groups(board); !groups.empty())

@@ -42,6 +42,11 @@ struct GuestView {
   HostId last_held_on{};              // the same, unless that host only claimed or refused it
   HostId arrives_on{};                // the target of a migration that is under way
   std::string refusal{};              // of its start, while nobody owns it: "host 2: REASON"
+  std::string unrecorded_xml{};       // a newer definition that its host could not store
+
+  const std::string& newest_xml() const {
+    return unrecorded_xml.empty() ? entry.xml : unrecorded_xml;
+  }
 };
 
 }  // namespace wardom::core

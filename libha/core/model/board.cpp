@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "libha/core/model/guest_life.hpp"
+#include "libha/core/model/unrecorded.hpp"
 
 namespace wardom::core {
 
@@ -378,6 +379,23 @@ const StorageFence* Board::decided_fence(HostId host, const Incarnation& boot) c
 const StorageFence* Board::fence_over(const Claim& claim) const {
   const auto* fence = decided_fence(claim.host, claim.entry->holder);
   return fence != nullptr && is_ended_by(*claim.entry, *fence) ? fence : nullptr;
+}
+
+const UnrecordedDefinition* Board::announced(GuestId guest) const {
+  const auto found = announced_.find(guest);
+  return found == announced_.end() ? nullptr : &found->second;
+}
+
+const GuestDefinition* Board::unrecorded_definition(GuestId guest) const {
+  const auto* told = announced(guest);
+  if (told == nullptr || !guests().contains(guest)) return nullptr;
+  const auto& facts = guests().at(guest);
+  const auto* record = facts.record();
+  if (record == nullptr) return nullptr;
+  // A host that lost the volume between its claim and the start has no record of holding the guest.
+  const bool ran_since = had_by(*record->entry) < told->generation && told->generation <= facts.top;
+  const bool is_newer = ran_since || is_newer_than(*told, record->host, *record->entry);
+  return is_newer ? &told->definition : nullptr;
 }
 
 Level Board::oldest_level(Level most) const {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "libha/core/base/by_host.hpp"
+#include "libha/core/model/guest_life.hpp"
 #include "libha/core/model/inputs.hpp"
 #include "libha/core/model/records.hpp"
 
@@ -194,6 +195,12 @@ class Board {
   const StorageFence* decided_fence(HostId host, const Incarnation& boot) const;
   // The same, if that fence ends this claim.
   const StorageFence* fence_over(const Claim& claim) const;
+  // Definitions that their hosts could not store (unrecorded.hpp).
+  void on_unrecorded(const UnrecordedDefinition& told) { announced_[told.definition.guest] = told; }
+  // The guest's last one, however old; nullptr: there is none.
+  const UnrecordedDefinition* announced(GuestId guest) const;
+  // The same, if it is newer than the guest's record.
+  const GuestDefinition* unrecorded_definition(GuestId guest) const;
   // The newest that is known of some guest stands in this host's table, or may stand there.
   bool has_last_word(HostId host) const;
   // Of a claim as guests() has it, which may be of a guest that was taken over from another domain.
@@ -242,12 +249,19 @@ class Board {
   mutable std::map<GuestId, GuestFacts> guests_;
   mutable std::deque<GuestEntry> made_;  // entries of these that stand in no table as they are
   mutable std::uint64_t gathered_{0};
+  std::map<GuestId, UnrecordedDefinition> announced_;
 };
 
 // A verdict covers the incarnation that wrote the claim, or a storage fence ends the claim.
 inline bool holder_is_dead(const Board& board, const Claim& claim) {
   return board.verdict_on(claim.host, claim.entry->holder) != nullptr ||
          board.fence_over(claim) != nullptr;
+}
+
+// Its holder may still run the guest, and write to whatever the fence does not cover.
+inline bool is_only_fenced(const Board& board, const Claim& claim) {
+  return is_active(claim.entry->phase) && board.fence_over(claim) != nullptr &&
+         board.verdict_on(claim.host, claim.entry->holder) == nullptr;
 }
 
 }  // namespace wardom::core

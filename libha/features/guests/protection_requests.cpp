@@ -127,7 +127,7 @@ void ProtectionRequests::check_protection(const port::ActDone& done, const Prote
   const auto sight = core_.sight();
   if (const auto view = sight.loop.member().guest_called(to_uuid(done.guest));
       view && view->last_held_on != sight.self.id && libvirt::is_off(done.state) &&
-      libvirt::follow_record(done.xml, view->entry.xml, {}) != done.xml)
+      libvirt::follow_record(done.xml, view->newest_xml(), {}) != done.xml)
     return protecting.answer(reply_error(
         kRefused, done.name + " is protected already, and its definition on " + sight.self.name +
                       " names a backing image of the disk that it last ran on; `wardomctl guest "

@@ -102,13 +102,13 @@ void PacemakerRequests::check(Ticket ticket) {
   auto& start = starts_.at(ticket).input;
   needs::Subject subject{start.entry.xml, starts_.at(ticket).waive};
   if (const auto view = core_.sight().loop.member().guest_called(to_uuid(start.entry.guest))) {
-    if (const auto why = libvirt::why_undecided(view->entry.xml))
+    if (const auto why = libvirt::why_undecided(view->newest_xml()))
       return fail(ticket, reply_error(kRefused, view->entry.name + ": " + *why));
     subject.recorded = view->entry.needs;
     if (!need::has_kind(subject.recorded, need::kChecked))
       subject.tolerance = needs::Tolerance::beyond_xml;
     // The file knows nothing of snapshots and block jobs since the last start.
-    subject.xml = libvirt::follow_record(start.entry.xml, view->entry.xml,
+    subject.xml = libvirt::follow_record(start.entry.xml, view->newest_xml(),
                                          need::names(subject.recorded, need::kNamedDisk));
   }
   std::erase_if(subject.recorded,

@@ -51,7 +51,7 @@ TEST_CASE_METHOD(GuestsRig, "claim_takes_an_announced_definition_only_if_it_is_n
   SECTION("of an earlier boot") { told.boot = 4; }
   SECTION("of an earlier stay") { told.generation = Generation{1}; }
   SECTION("of another host") { told.host = kThird; }
-  writer.on_unrecorded(told);
+  board.on_unrecorded(told);
   REQUIRE(writer.write(assigned(Cause::verdict), writer.draft_recovery(kWeb).value(), turn));
   writer.refresh_definition(assigned(Cause::verdict), board.guests().at(kWeb), turn);
   CHECK(entry().xml == expected);
@@ -62,7 +62,7 @@ TEST_CASE_METHOD(GuestsRig, "claim_that_replaces_the_own_record_takes_its_announ
                  "[claim_writer]") {
   ClaimWriter writer(board, table);
   load({held_entry()});
-  writer.on_unrecorded(
+  board.on_unrecorded(
       {kSelf, entry().holder.number, entry().generation, at(60), {kWeb, "g1", "<new/>"}});
   REQUIRE(writer.write(assigned(Cause::verdict), writer.draft_recovery(kWeb).value(), turn));
   CHECK(entry().xml == "<new/>");
