@@ -13,6 +13,8 @@ namespace {
 
 // An orderly stop waits so long for the domain lock to be released on the volume.
 constexpr std::chrono::seconds kLeaveTimeout{1};
+// To systemd; well within the unit's TimeoutStopSec.
+constexpr std::chrono::seconds kLastQuestionTimeout{4};
 constexpr int kFarewellBeats = 3;
 constexpr const char* kMoreTime = "EXTEND_TIMEOUT_USEC=10000000";  // as the unit's TimeoutStopSec
 // Readiness waits so long for the state volume, so that a first `status` shows the domain. Without
@@ -57,10 +59,17 @@ void Lifecycle::notify(const char* state) {
 // Stops once the core has left, or after a while; but waits for guests that the machine's shutdown
 // ends, and asks systemd for the time.
 void Lifecycle::leave() {
-  const bool machine_stops = proc::system_stops(kSystemdPatience).value_or(false);
-  context_.inbox.put(core::Input{core::Leaving{machine_stops}});
-  leaves_ = true;
-  await_end();
+  // systemd is busy in a shutdown, and beats go on meanwhile. Taking a shutdown for a restart would
+  // leave this host's vote standing, which can cost the others their quorum.
+  boost::asio::post(asks_systemd_, [this] {
+    const bool machine_stops =
+        proc::system_stops(kLastQuestionTimeout).value_or(::access(kNoLogin, F_OK) == 0);
+    boost::asio::post(context_.io, [this, machine_stops] {
+      context_.inbox.put(core::Input{core::Leaving{machine_stops}});
+      leaves_ = true;
+      await_end();
+    });
+  });
 }
 
 void Lifecycle::await_end() {

@@ -203,6 +203,11 @@ class UnderPacemaker(ResourceCase, UpdateCase):
             self.assertIn("Pacemaker would restart vm-g2", self.ctl(asked, "host", *words, code=3))
         self.cluster.must(asked, "crm_resource", "--resource", "vm-g2", "--meta",
                           "--set-parameter", "allow-migrate", "--parameter-value", "true")
+        # The decider withdraws its vote even if systemd is slow to say that the host stops.
+        self.cluster.make_decider(host)
+        self.cluster.must(host, "install", "/dev/stdin", "/usr/sbin/systemctl", stdin=(
+            '#!/bin/sh\n[ "$1" != is-system-running ] || sleep 1.5\n'
+            'exec /usr/bin/systemctl "$@"\n'))
         self.ctl(asked, "host", "update", host, "--reboot", "--run",
                  '[ -z "$(virsh list --name)" ] && crm_standby --query --quiet | grep -qx on')
         self.assertNotIn("standby", self.cluster.must(asked, "crm_mon", "--one-shot"))
