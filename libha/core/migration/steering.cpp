@@ -35,6 +35,7 @@ constexpr unsigned kPassesUntilThrottle = 4;
 constexpr Duration kTimeUntilThrottle = std::chrono::seconds{30};
 
 constexpr Duration kStalledWithoutBytes = std::chrono::seconds{5};
+constexpr Duration kStalledUnprepared = std::chrono::seconds{30};
 constexpr Duration kStalledWithoutGain = std::chrono::seconds{10};
 
 constexpr std::uint64_t kAssumedRateMib = 110;  // 1 Gbit/s
@@ -90,8 +91,10 @@ SteeringOrder Steering::steer(MigrationProgress& reading, std::uint64_t rate_mib
   const bool new_pass = reading.passes > std::max(previous_.passes, 1U);
   if (new_pass) note_pass(reading);
   auto order = decide(reading, new_pass, rate_mib);
+  // Nothing is sent before the target has started its QEMU.
+  const Duration quiet = reading.sent_bytes == 0 ? kStalledUnprepared : kStalledWithoutBytes;
   reading.stalled =
-      reading.elapsed - moved_at_ >= kStalledWithoutBytes ||
+      reading.elapsed - moved_at_ >= quiet ||
       (futile_passes_ >= kFutilePasses && reading.elapsed - least_at_ >= kStalledWithoutGain);
   reading.time_left = reading.stalled ? std::nullopt : time_left(reading);
   reading.action = action_;

@@ -241,8 +241,14 @@ TEST_CASE("a_job_that_sends_nothing_is_stalled_until_it_sends", "[steering]") {
     CHECK(steering.steer(reading, 0).kind == SteeringOrder::Kind::go_on);
     return reading.stalled;
   };
-  CHECK_FALSE(stalled_at(1s, 100));
-  CHECK_FALSE(stalled_at(5s, 100));
-  CHECK(stalled_at(6s, 100));
-  CHECK_FALSE(stalled_at(7s, 200));
+  SECTION("while the target is prepared") {
+    CHECK_FALSE(stalled_at(10s, 0));
+    CHECK(stalled_at(30s, 0));
+  }
+  SECTION("later") {
+    CHECK_FALSE(stalled_at(1s, 100));
+    CHECK_FALSE(stalled_at(5s, 100));
+    CHECK(stalled_at(6s, 100));
+    CHECK_FALSE(stalled_at(7s, 200));
+  }
 }
