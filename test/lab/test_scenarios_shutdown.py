@@ -90,7 +90,7 @@ class Shutdown(AdminCase):
 
     def test_arming_the_domain_ends_it(self) -> None:
         self.ctl("n1", "guest", "set", "g1", "--priority", "9")
-        shutdown = self.start("n1", *SHUTDOWN)
+        shutdown = self.start("n1", *SHUTDOWN[:-1], "10m")
         self.assertIn("shutting down g2, g3", shutdown.stdout.readline())
         eventually("g2 is asked to stop", lambda: self.cluster.guest_view("n1", "g2")["state"]
                    != "running", explain=self.cluster.picture)
@@ -99,6 +99,25 @@ class Shutdown(AdminCase):
         eventually("no guest is being stopped", lambda: all(
             guest["state"] == "running" for guest in self.cluster.status("n1")["guests"]), 60.0)
         self.assert_all_untouched()
+
+
+@slow
+class EditedMeanwhile(AdminCase):
+    def reset(self) -> None:
+        """No test follows."""
+
+    def test_a_local_disk_that_is_added_during_a_hold(self) -> None:
+        self.ctl("n1", *SHUTDOWN, "--guests-only")
+        self.ctl("n1", "volume", "hold", "--for", "1h")
+        self.cluster.must("n2", "sh", "-c", "truncate -s 1M /var/tmp/l.img && "
+                          "virsh attach-disk g2 /var/tmp/l.img hdb --config")
+        self.ctl("n1", "volume", "resume")
+        eventually("it is recorded and checked", lambda: "suspended:2" in self.cluster.run(
+            "n1", "wardomctl", "guest", "show", "g2", "--json").stdout)
+        self.await_decider()
+        self.ctl("n1", "arm")
+        self.assertEqual(self.await_started_once(self.before, [])["g2"], "n2")
+        self.assertIn("l.img", self.cluster.must("n2", "virsh", "domblklist", "g2"))
 
 
 if __name__ == "__main__":

@@ -22,11 +22,13 @@ bool may_have_switched(const Board& board, const GuestEntry& own) {
   });
 }
 
-// Yielded for the shutdown of the domain, and nobody's since: libvirt here has its only definition.
-const GuestEntry* find_parked(const Board& board, const OwnTable& table, GuestId guest) {
-  const auto* own = table.loaded() && shuts_down(board) ? table.find(guest) : nullptr;
-  const auto* newest = own == nullptr ? nullptr : find_newest_claim(board, guest);
-  const bool parked = newest != nullptr && newest->host == table.self() &&
+// The entry whose definition libvirt has here: of a held guest, or of one that was yielded for the
+// shutdown of the domain and has been nobody's since.
+const GuestEntry* find_defined(const Board& board, const OwnTable& table, GuestId guest) {
+  const auto* own = table.find(guest);
+  if (own == nullptr || table.holds(*own)) return own;
+  const auto* newest = find_newest_claim(board, guest);
+  const bool parked = shuts_down(board) && newest != nullptr && newest->host == table.self() &&
                       own->phase == GuestPhase::yielded && own->anew != Anew::no &&
                       !own->xml.empty();
   return parked ? own : nullptr;
@@ -64,15 +66,16 @@ void GuestRecorder::record_state(const GuestSeen& seen, Turn& turn) {
 void GuestRecorder::record_definition(const GuestDefinition& definition, Turn& turn) {
   // Only the holder's definition counts: while a claim is open, libvirt may still have a stale one
   // from an earlier stay of the guest.
-  const auto* own = table_.find_held(definition.guest);
-  if (own == nullptr) own = find_parked(board_, table_, definition.guest);
+  const auto* own = find_defined(board_, table_, definition.guest);
   if (own == nullptr) return;
   if (definition.xml.empty()) {
     turn.note({Severity::warning, "libvirt", table_.self(), definition.guest, RecoveryId{},
                Step::none, own->name + " has lost its definition here; the recorded one is kept"});
     return;
   }
-  std::erase_if(changes_, [&](const auto& one) { return table_.find_held(one.first) == nullptr; });
+  std::erase_if(changes_, [&](const auto& one) {
+    return find_defined(board_, table_, one.first) == nullptr;
+  });
   const auto last = changes_.find(own->guest);
   if (own->xml == definition.xml &&
       (last == changes_.end() || last->second.definition.xml == definition.xml))
@@ -108,7 +111,7 @@ std::vector<UnrecordedDefinition> GuestRecorder::unrecorded() const {
 }
 
 void GuestRecorder::record_checked_needs(const GuestDefinition& definition) {
-  const auto* own = table_.find_held(definition.guest);
+  const auto* own = find_defined(board_, table_, definition.guest);
   if (own != nullptr && own->xml == definition.xml)
     table_.change(definition.guest)->needs = definition.needs;
 }
@@ -156,7 +159,7 @@ bool GuestRecorder::can_resume() const {
 void GuestRecorder::resume(Turn& turn) {
   suspended_since_.reset();
   for (const auto& [guest, change] : changes_)
-    if (const auto* own = table_.find_held(guest);
+    if (const auto* own = find_defined(board_, table_, guest);
         own != nullptr && is_newer_than(change, table_.self(), *own))
       write_definition(change);
   for (const auto& [guest, seen] : guests_.all()) record_state(seen, turn);

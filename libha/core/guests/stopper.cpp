@@ -242,7 +242,8 @@ void Stopper::shut_down(GuestId guest, StopSequence& sequence, ShuttingDown& ste
   const std::string by = plan.shutdown_timeout ? "" : " by its isolation response";
   if (gone) {
     sequence.step = Killing{"shut down" + by, std::nullopt, now};
-  } else if (const auto* why = why_spared(own, sequence); why != nullptr && now >= step.kill_at) {
+  } else if (const auto* why = why_spared(own, sequence);
+             why != nullptr && (now >= step.kill_at || plan.for_shutdown)) {
     asked_to_shut_down_[guest] = {plan, now + kLateShutdown, own.anew};
     call_off(guest, sequence, why, turn);
   } else if (plan.shutdown_timeout == Duration::zero() ||

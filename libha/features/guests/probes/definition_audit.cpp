@@ -16,11 +16,15 @@ constexpr std::size_t kMaxWaitingAudits = 64;
 
 void DefinitionAudit::look(const core::Member& member, Instant now) {
   if (!member.ready()) return;
+  const auto disarmed = member.disarmed();
+  const bool shuts_down = disarmed && disarmed->is_shutdown();
   std::set<GuestId> held;
   for (const auto& entry : member.own_table().guests) {
-    if (entry.phase != GuestPhase::holding || entry.holder != member.incarnation() ||
-        entry.xml.empty())
-      continue;
+    const bool holds = entry.phase == GuestPhase::holding && entry.holder == member.incarnation();
+    // A guest that the shutdown has stopped may be edited here.
+    const bool edited = shuts_down && entry.phase == GuestPhase::yielded &&
+                        !needs::is_checked(entry.needs, entry.xml);
+    if ((!holds && !edited) || entry.xml.empty()) continue;
     held.insert(entry.guest);
     auto& audited = audited_[entry.guest];
     const auto& last = audited.subject;
