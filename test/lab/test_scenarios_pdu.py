@@ -123,6 +123,9 @@ class PduLies(PduCase):
 class OnlyOutlets(PduCase):
     up_words = (*PduCase.up_words, "--no-bmc")
 
+    def reset(self) -> None:
+        """No test follows."""
+
     def test_a_power_cycle(self) -> None:
         self.assertIn("its outlets were told", self.cluster.must(
             self.decider, "wardomctl", "host", "power", "cycle", self.victim, "--force"))

@@ -235,8 +235,7 @@ class Restorer {
     if (!result_.defined.empty())
       result_.notes.emplace_back(
           "a guest that is defined from the backup has the disks of that time; check for newer "
-          "snapshots "
-          "before you start it");
+          "snapshots before you start it");
     return true;
   }
 

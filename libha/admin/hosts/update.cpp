@@ -345,6 +345,7 @@ class Update {
     const auto report = remote::parse_message(ran.out);
     if (!report.is_object())
       return stop(kFailed, "`wardomctl doctor` gives no report: " + remote::last_words(ran.err));
+    BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
     std::map<std::string, std::string> faults;
     for (const auto& check : list_at(report, "/checks"))
       for (const auto& finding : list_at(check, "/findings")) {
@@ -352,7 +353,8 @@ class Update {
         const auto* about = domain_.config().find_host(where);
         // What happens to another host is for Bystanders.
         if (text_at(finding, "/severity") != "failed" ||
-            (about != nullptr && about != &host && !text_at(finding, "/id").empty()))
+            (about != nullptr && about != &host &&
+             (!text_at(finding, "/id").empty() || is_down(host_in(status, where)))))
           continue;
         faults[text_at(check, "/check") + " " + text_at(finding, "/id") + " " + where] =
             (where.empty() ? "" : where + ": ") + text_at(finding, "/what") + "; " +

@@ -42,7 +42,6 @@ std::string why_not_off(const Sight& sight, const HostConfig& host,
     return host.name +
            (running.empty() ? " is not in maintenance" : " runs " + some_names(running)) +
            "; run `wardomctl host maintenance on " + host.name + "` first, " + or_force;
-  running.clear();
   for (const auto& guest : json_lookup::list_at(unprotected, "/result/running"))
     if (json_lookup::text_at(guest, "/host") == host.name)
       running.push_back(json_lookup::text_at(guest, "/name"));

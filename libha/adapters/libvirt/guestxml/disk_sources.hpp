@@ -17,9 +17,9 @@ struct DiskSource {
   bool writable{false};
   bool shareable{false};
   bool has_backing{false};
-  bool special{false};   // encrypted, transient, a slice of a file, or with a data file
-  std::string protocol;  // of a network disk
-  unsigned port{0};      // of its first host; 0: none is given
+  bool special{false};     // encrypted, transient, a slice of a file, or with a data file
+  std::string protocol{};  // of a network disk
+  unsigned port{0};        // of its first host; 0: none is given
 };
 
 Result<std::vector<DiskSource>> disk_sources(std::string_view xml);
