@@ -89,6 +89,17 @@ def lost_items(old, new):
     return [item for item in old if all(lost_values(item, other) for other in new)]
 
 
+def stored_items(ask, host, series, until_ms):
+    """What a host's stores hold, by kind. `ask` gives the JSON of wardomctl there."""
+    points = ask("history", host, series, "--since", "1h", "--step", "1s")["points"]
+    history = ask("history", host)
+    return {"audit": ask("audit", "--limit", "10000")["entries"],
+            "points": [point for point in points if point["at_ms"] < until_ms],
+            "series": [(one["name"], one["unit"]) for one in history["series"]],
+            "events": [(event["kind"], event["at_ms"]) for event in history["events"]],
+            "migrations": ask("migration", "list")["migrations"]}
+
+
 def lost_keys(old, new, path="", optional=()):
     """Where the new answer lacks a key of the old one, or gives it another type. Values and the
     lengths of arrays may differ. The paths in `optional` may also be null or without elements."""

@@ -7,7 +7,7 @@ import os
 import time
 import unittest
 
-from compatibility import lost_items
+from compatibility import lost_items, stored_items
 from scenario_support import ScenarioCase, eventually, layout, run, storage
 
 NEW = layout.HOST_BIN_DIR / "new"
@@ -206,16 +206,8 @@ class Fromed687a8(Upgrade):
         super().upgrade(host)
 
     def read_stores(self, host, until_ms):
-        def ask(*words):
-            return self.cluster.ctl(host, *words)
-
-        points = ask("history", host, "fan/Fan 1/rpm", "--since", "1h", "--step", "1s")["points"]
-        history = ask("history", host)
-        return {"audit": ask("audit", "--limit", "10000")["entries"],
-                "points": [point for point in points if point["at_ms"] < until_ms],
-                "series": [(series["name"], series["unit"]) for series in history["series"]],
-                "events": [(event["kind"], event["at_ms"]) for event in history["events"]],
-                "migrations": ask("migration", "list")["migrations"]}
+        return stored_items(lambda *words: self.cluster.ctl(host, *words), host, "fan/Fan 1/rpm",
+                            until_ms)
 
 
 if __name__ == "__main__":
