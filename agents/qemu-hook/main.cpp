@@ -47,7 +47,8 @@ int main(int argc, char** argv) {
     return 2;
   }
   // libvirt tells nobody of a guest's end before this returns.
-  if (std::string_view(argv[2]) == "stopped") wardom::hook::drop_unsent_writes(read_stdin());
+  if (std::string_view(argv[2]) == "stopped")
+    wardom::hook::drop_unsent_writes(argv[1], read_stdin());
   const auto operation = wardom::hook::guarded(argv[2], argv[3]);
   if (!operation) return 0;
   const auto places = wardom::hook::places_from(getenv("WARDOM_RUN_DIR"));

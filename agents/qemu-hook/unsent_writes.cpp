@@ -1,5 +1,7 @@
 #include "unsent_writes.hpp"
 
+#include <syslog.h>
+
 #include <chrono>
 #include <set>
 
@@ -20,19 +22,37 @@ std::string port_filter(const guestxml::DiskSource& disk) {
   return disk.protocol == "nbd" ? "dport = :10809" : "dport = :3260";
 }
 
+proc::Ran run_ss(const char* option, const std::string& filter) {
+  return proc::run_child({"ss", option, "--tcp", "--numeric", "state", "fin-wait-1", "state",
+                          "closing", "state", "last-ack", filter},
+                         kAbortTimeout);
+}
+
+bool is_drained(const std::string& filter) {
+  const auto listed = run_ss("--no-header", filter);
+  return listed.code == 0 && listed.said.empty();
+}
+
 }  // namespace
 
-void drop_unsent_writes(const std::string& xml) {
+void drop_unsent_writes(const char* guest, const std::string& xml) {
   const auto disks = guestxml::disk_sources(xml);
   if (!disks) return;
   std::set<std::string> filters;
   for (const auto& disk : disks.value())
     if (disk.writable) filters.insert(port_filter(disk));
   filters.erase("");
-  for (const auto& filter : filters)
-    proc::run_child({"ss", "--kill", "--tcp", "--numeric", "state", "fin-wait-1", "state",
-                     "closing", "state", "last-ack", filter},
-                    kAbortTimeout);
+  for (const auto& filter : filters) {
+    if (is_drained(filter)) continue;
+    // It succeeds even where the kernel cannot abort connections.
+    run_ss("--kill", filter);
+    if (!is_drained(filter))
+      syslog(LOG_DAEMON | LOG_ERR,
+             "%s has ended, but its last write may still reach the storage: `ss --kill` failed "
+             "for %s. Check its disks if it has started elsewhere. Install iproute2, and use a "
+             "kernel with CONFIG_INET_DIAG_DESTROY",
+             guest, filter.c_str());
+  }
 }
 
 }  // namespace wardom::hook

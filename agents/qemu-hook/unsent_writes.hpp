@@ -7,7 +7,7 @@
 namespace wardom::hook {
 
 // For a guest whose QEMU has ended: aborts this host's closed connections to the ports of its
-// network disks. No guest has been told that a write in them is done.
-void drop_unsent_writes(const std::string& xml);
+// network disks. No guest has been told that a write in them is done. A failure goes to syslog.
+void drop_unsent_writes(const char* guest, const std::string& xml);
 
 }  // namespace wardom::hook
