@@ -120,5 +120,26 @@ class EditedMeanwhile(AdminCase):
         self.assertIn("l.img", self.cluster.must("n2", "virsh", "domblklist", "g2"))
 
 
+@slow
+class EditedBeforeItsHostDies(AdminCase):
+    def reset(self) -> None:
+        """No test follows."""
+
+    def test_an_edit_during_a_hold_is_kept_by_the_others(self) -> None:
+        self.ctl("n1", *SHUTDOWN, "--guests-only")
+        self.ctl("n1", "volume", "hold", "--for", "1h")
+        self.cluster.must("n2", "virsh", "desc", "g2", "--config", "edited-meanwhile")
+        for host in ("n1", "n3"):
+            eventually(f"{host} keeps the definition", lambda host=host: self.cluster.run(
+                host, "grep", "-rq", "edited-meanwhile", "/var/lib/wardom/unrecorded"
+            ).returncode == 0)
+        self.cluster.lab("cut", "n2")
+        self.cluster.run("n1", "wardomctl", "volume", "resume")
+        eventually("the domain is armed", lambda: self.cluster.run(
+            "n1", "wardomctl", "arm").returncode == 0, 60.0)
+        host = self.await_started_once(self.before, [])["g2"]
+        self.assertIn("edited-meanwhile", self.cluster.must(host, "virsh", "desc", "g2"))
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -102,7 +102,8 @@ std::vector<UnrecordedDefinition> GuestRecorder::unrecorded() const {
   if (table_.settled()) return list;
   for (const auto& stored : board_.table(table_.self()).record.guests) {
     const auto change = changes_.find(stored.guest);
-    const auto* own = change == changes_.end() ? nullptr : table_.find_held(stored.guest);
+    const auto* own =
+        change == changes_.end() ? nullptr : find_defined(board_, table_, stored.guest);
     if (own == nullptr || !is_newer_than(change->second, table_.self(), stored)) continue;
     auto& told = list.emplace_back(change->second);
     told.definition.needs = need::carry_over(own->needs, told.definition.needs, own->guest);
