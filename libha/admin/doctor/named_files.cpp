@@ -7,10 +7,11 @@
 
 namespace wardom::doctor {
 
-NamedFiles look_at_named_files(const Config& config) {
+NamedFiles look_at_named_files(const Config& config, const std::set<std::string>& ignored) {
   std::vector<ConfigProblem> problems;
   std::set<std::string> skipped;
   const auto skips = [&](const std::filesystem::path& file) {
+    if (ignored.contains(file)) return true;
     const bool denied = is_denied(file);
     if (denied) skipped.insert(file);
     return denied;
@@ -18,9 +19,7 @@ NamedFiles look_at_named_files(const Config& config) {
   const auto check = [&](const std::string& key, const auto& result) {
     if (!result) problems.push_back({0, 0, key, result.error().message});
   };
-  for (const auto& device : config.power_devices)
-    for (const auto& [name, file] : device.secret_files) skips(file);
-  problems = fence_agent::check_devices(config, skipped.empty());
+  problems = fence_agent::check_devices(config, skips);
   if (!skips(config.cluster.key_file)) check("cluster.key_file", load_key(config.cluster.key_file));
   std::set<std::pair<std::filesystem::path, BmcProtocol>> seen;
   for (const auto& host : config.hosts)

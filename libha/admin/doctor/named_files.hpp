@@ -13,7 +13,7 @@ struct NamedFiles {
   std::vector<ConfigProblem> problems;
   std::set<std::string> skipped;  // this user may not read them
 };
-// Reads them as wardomd would.
-NamedFiles look_at_named_files(const Config& config);
+// Reads them as wardomd would, but for the `ignored` paths.
+NamedFiles look_at_named_files(const Config& config, const std::set<std::string>& ignored = {});
 
 }  // namespace wardom::doctor

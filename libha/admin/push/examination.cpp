@@ -151,11 +151,9 @@ class Examination {
             file.path + " differs from the pushing host's, and stays; --replace-files replaces it");
     }
     // What is brought along was checked where it comes from.
-    for (const auto& problem : doctor::look_at_named_files(config_).problems)
-      if (std::ranges::none_of(plan_.writes, [&](const std::string& path) {
-            return problem.what.find(path + ":") != std::string::npos;
-          }))
-        plan_.faults.push_back(to_text(problem, "wardom.toml"));
+    const std::set<std::string> brought(plan_.writes.begin(), plan_.writes.end());
+    for (const auto& problem : doctor::look_at_named_files(config_, brought).problems)
+      plan_.faults.push_back(to_text(problem, "wardom.toml"));
     for (const auto& address : {self_.mgmt, self_.storage})
       if (!is_own_address(address))
         plan_.faults.push_back("no interface has the address " + address +

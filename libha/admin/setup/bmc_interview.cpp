@@ -8,6 +8,7 @@
 #include "libha/admin/setup/bmc_remedies.hpp"
 #include "libha/admin/setup/plan.hpp"
 #include "libha/base/input/text.hpp"
+#include "libha/config/redfish_keys.hpp"
 #include "libha/config/values.hpp"
 #include "libha/core/base/machine_guid.hpp"
 #include "libha/core/detect/bmc_identities.hpp"
@@ -23,6 +24,11 @@ struct BmcFault {
   std::string owner{};           // that machine, if it is a host
 };
 using BmcFaults = std::map<std::string, BmcFault>;  // by host
+
+bool is_same_bmc(const BmcConfig& a, const BmcConfig& b) {
+  return (a.address == b.address && a.port == b.port && a.system == b.system) ||
+         is_same_bmc_in_another_form(a, b);
+}
 
 // Empty: as far as anything tells, it is the host's own.
 std::string why_not_its_own(const Cluster& cluster, const Config& config, const HostConfig& host,
@@ -301,7 +307,8 @@ class BmcInterview {
   }
 
   // Such as one address for two hosts.
-  [[nodiscard]] BmcFaults faults_in(const std::vector<ConfigProblem>& problems) const {
+  [[nodiscard]] BmcFaults faults_in(const Config& config,
+                                    const std::vector<ConfigProblem>& problems) const {
     BmcFaults faults;
     for (const auto& problem : problems) {
       auto hosts = cluster_.names_of([&](const HostFacts& host) {
@@ -313,19 +320,19 @@ class BmcInterview {
             cluster_.names_of([&](const HostFacts& host) { return choices_.has_bmc(host.name); });
       for (const auto& host : hosts)
         faults[host] = {"`" + problem.key + "` " + problem.what, is_common};
-      // The file blames the second of two hosts, but the first may be the wrong one.
-      if (is_common) continue;
-      for (const auto& member : cluster_.members)
-        if (problem.what.find("that of host \"" + member.name() + '"') != std::string::npos)
-          faults.try_emplace(member.name(), BmcFault{hosts.front() + " has that address too"});
     }
+    // The file blames the second of two hosts, but the first may be the wrong one.
+    for (const auto& one : config.hosts)
+      for (const auto& other : config.hosts)
+        if (&one != &other && one.bmc && other.bmc && is_same_bmc(*one.bmc, *other.bmc))
+          faults.try_emplace(one.name, BmcFault{other.name + " has that address too"});
     return faults;
   }
 
   BmcFindings try_bmcs() {
     const auto text = config_text(cluster_, choices_);
     const auto [config, problems] = check_config(text);
-    if (!problems.empty()) return {faults_in(problems), {}};
+    if (!problems.empty()) return {faults_in(config, problems), {}};
     dialogue_.say("Reading the BMCs ...");
     std::vector<BmcQuery> queries;
     for (const auto& host : config.hosts)

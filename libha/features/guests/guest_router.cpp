@@ -246,7 +246,7 @@ void GuestRouter::to_found(const Search& search, json::object request, bool prot
             ? "; no other host of the domain has it either"
             : "; if it is on one of these, run the command there: " + joined(search.unasked);
     return relay_.ask(sight.self.id, request, kPassTimeout, [answer, elsewhere](json::value reply) {
-      if (!succeeded(reply) && text_of(reply.get_object(), "error").starts_with("libvirt on "))
+      if (!succeeded(reply) && reply.get_object().contains("lookup_failed"))
         reply.at("error").as_string() += elsewhere;
       answer(std::move(reply));
     });

@@ -22,6 +22,12 @@ namespace json = boost::json;
 using control::reply_error;
 using control::reply_with;
 
+json::value lookup_failure(const std::string& host, const std::string& error) {
+  auto reply = reply_error(kFailed, "libvirt on " + host + ": " + error);
+  reply.get_object()["lookup_failed"] = true;
+  return reply;
+}
+
 // A guest that was off when the host that has it died or was rebooted: nobody recovers what is not
 // wanted running, and who protects it anew goes on with what was recorded.
 std::optional<core::GuestView> off_with_its_host(const core::Member& member,
@@ -95,8 +101,7 @@ void ProtectionRequests::on_described(const port::ActDone& done) {
   describing_.erase(found);
   if (!protecting.checks.empty()) return answer_check(done, protecting);
   if (!done.ok) {
-    protecting.answer(
-        reply_error(kFailed, "libvirt on " + core_.sight().self.name + ": " + done.error));
+    protecting.answer(lookup_failure(core_.sight().self.name, done.error));
     return;
   }
   check_protection(done, protecting);
@@ -106,9 +111,7 @@ void ProtectionRequests::on_described(const port::ActDone& done) {
 void ProtectionRequests::answer_check(const port::ActDone& done, const Protecting& checking) {
   const auto& answer = checking.answer;
   const auto view = core_.sight().loop.member().guest_called(checking.checks);
-  if (!done.ok && !view)
-    return answer(
-        reply_error(kFailed, "libvirt on " + core_.sight().self.name + ": " + done.error));
+  if (!done.ok && !view) return answer(lookup_failure(core_.sight().self.name, done.error));
   const auto xml = done.ok ? done.xml : view->entry.xml;
   const auto guest = done.ok ? done.guest : view->entry.guest;
   const auto subject = subject_of(core_.sight(), guest, xml, checking.waive);

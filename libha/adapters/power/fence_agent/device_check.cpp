@@ -185,8 +185,15 @@ class DeviceCheck {
 }  // namespace
 
 std::vector<ConfigProblem> check_devices(const Config& config, bool with_secrets) {
+  return check_devices(config, [&](const std::filesystem::path&) { return !with_secrets; });
+}
+
+std::vector<ConfigProblem> check_devices(
+    const Config& config, const std::function<bool(const std::filesystem::path&)>& skips) {
   DeviceCheck check(config);
-  for (std::size_t i = 0; i < config.power_devices.size(); ++i) check.check(i, with_secrets);
+  const auto is_skipped = [&](const auto& secret) { return skips(secret.second); };
+  for (std::size_t i = 0; i < config.power_devices.size(); ++i)
+    check.check(i, std::ranges::count_if(config.power_devices[i].secret_files, is_skipped) == 0);
   return check.take();
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -14,6 +15,9 @@ namespace wardom::fence_agent {
 // Holds each device against its agent's metadata, for which it runs each agent once.
 // with_secrets: their files are read too.
 std::vector<ConfigProblem> check_devices(const Config& config, bool with_secrets);
+// The same with the secrets of each device of which no file is skipped.
+std::vector<ConfigProblem> check_devices(
+    const Config& config, const std::function<bool(const std::filesystem::path&)>& skips);
 // The same for the devices of one set, without their secrets.
 std::vector<ConfigProblem> check_devices(const Config& config, const OutletSet& set);
 
