@@ -11,9 +11,11 @@ import os
 import shutil
 from pathlib import Path
 
+from . import host as hosts
 from .layout import Host, Lab
 
 OF_HOST = "disk/var/cache/libvirt/qemu/capabilities"
+PROBE_LIMIT_S = 120.0
 
 
 def kept() -> Path:
@@ -21,9 +23,9 @@ def kept() -> Path:
 
 
 def give(lab: Lab, host: Host) -> None:
-    """To a host that has not booted yet."""
+    """To a host whose libvirt has not used QEMU yet."""
     if kept().is_dir():
-        shutil.copytree(kept(), lab.host_dir(host) / OF_HOST)
+        shutil.copytree(kept(), lab.host_dir(host) / OF_HOST, dirs_exist_ok=True)
 
 
 def keep(lab: Lab) -> None:
@@ -36,3 +38,11 @@ def keep(lab: Lab) -> None:
         fresh = kept() / f".{lab.name}"  # other labs may begin or end meanwhile
         shutil.copy(found, fresh)
         fresh.replace(known)
+
+
+def share(lab: Lab) -> None:
+    """Only the first host examines a QEMU that no lab has seen: 32 at once starve the machine."""
+    hosts.execute(lab, lab.hosts[0], ["virsh", "capabilities"], limit_s=PROBE_LIMIT_S)
+    keep(lab)
+    for host in lab.machines[1:]:
+        give(lab, host)

@@ -115,10 +115,10 @@ def up(lab: Lab, progress: Progress) -> None:
         ceph.wait_ready(lab)
     progress("corosync, libvirtd and the state volume on every host")
     each(lab.hosts, lambda host: base_ready(lab, host))
+    capabilities.share(lab)
     STACKS["none" if lab.bare else lab.stack](lab, progress)
     progress("guests count")
     wait_guests(lab)
-    capabilities.keep(lab)
     lab.complete = True
     lab.save()
     flight.note(lab, "up complete", took_ms=run.now_ms() - lab.started_ms)
