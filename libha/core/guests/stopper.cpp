@@ -108,6 +108,12 @@ void Stopper::begin_isolation_responses(Duration isolated, Turn& turn) {
 
 // Keeps a sequence for exactly those guests that the table marks as parting.
 void Stopper::follow_table(Turn& turn) {
+  std::erase_if(asked_to_shut_down_, [&](const auto& one) {
+    const auto* own = table_.find_held(one.first);
+    return own == nullptr || own->wanted != Wanted::running;
+  });
+  if (!asked_to_shut_down_.empty())
+    for (const auto& [guest, seen] : guests_.all()) resume_called_off_stop(seen, turn.now.at);
   std::erase_if(sequences_, [&](const auto& one) {
     const auto* own = table_.find_held(one.first);
     return own == nullptr || !own->parting;
@@ -279,16 +285,25 @@ bool Stopper::finish(GuestId guest, const StopPlan& plan, const std::string& how
   return true;
 }
 
-// A shutdown that follows a stop that was called off is not its administrator's wish.
+// A shutdown that follows a stop that was called off is not its administrator's wish. That is
+// remembered until the yield, since loading the table drops a mark that was not written.
 void Stopper::resume_called_off_stop(const GuestSeen& seen, Instant now) {
-  if (seen.running != Running::no) return;
-  const auto asked = asked_to_shut_down_.extract(seen.guest);
+  const auto found = asked_to_shut_down_.find(seen.guest);
+  if (found == asked_to_shut_down_.end()) return;
+  auto& asked = found->second;
+  const bool off = seen.running == Running::no;
+  const bool runs_again = runs(&seen) && asked.until == Instant::never();
+  if (now >= asked.until || runs_again || (off && seen.stopped != Stopped::by_guest)) {
+    asked_to_shut_down_.erase(found);
+    return;
+  }
+  if (!off) return;
+  asked.until = Instant::never();
   const auto* own = table_.loaded() ? table_.find_held(seen.guest) : nullptr;
-  if (asked && now < asked.mapped().until && seen.stopped == Stopped::by_guest && own != nullptr &&
-      !own->parting && !own->hand_over && own->wanted == Wanted::running) {
-    auto plan = asked.mapped().plan;
+  if (own != nullptr && !own->parting && !own->hand_over && own->wanted == Wanted::running) {
+    auto plan = asked.plan;
     plan.for_maintenance = false;
-    begin(seen.guest, std::move(plan)).anew = asked.mapped().anew;
+    begin(seen.guest, std::move(plan)).anew = asked.anew;
   }
 }
 

@@ -71,6 +71,25 @@ TEST_CASE_METHOD(HangRig, "hung_guest_is_killed_only_while_the_reason_holds", "[
   CHECK(entry().anew != Anew::no);
 }
 
+TEST_CASE_METHOD(HangRig, "late_shutdown_outlasts_a_hold", "[hang_detector]") {
+  probe(seconds{80}, Probed::silent);
+  write();
+  stopper.tick(std::nullopt, turn);
+  stopper.on_life_sign(kWeb);
+  pass(seconds{21});
+  stopper.tick(std::nullopt, turn);
+  const auto stored = entry();
+  REQUIRE_FALSE(stored.parting);
+  see(Running::no, Stopped::by_guest);
+  stopper.on_guest(seen_as(Running::no, Stopped::by_guest), turn);
+  pass(minutes{60});
+  *table.change(kWeb) = stored;  // as loading the table does
+  const bool started_by_hand = GENERATE(false, true);
+  if (started_by_hand) see(Running::yes);
+  stopper.tick(std::nullopt, turn);
+  CHECK(entry().parting == !started_by_hand);
+}
+
 TEST_CASE("guest_whose_port_never_answered_is_not_restarted_for_its_agent", "[hang_detector]") {
   HangRig rig(Probed::lives);
   rig.probe(minutes{10}, Probed::silent);
