@@ -106,11 +106,15 @@ class EditedMeanwhile(AdminCase):
     def reset(self) -> None:
         """No test follows."""
 
+    def before_the_resume(self) -> None:
+        pass
+
     def test_a_local_disk_that_is_added_during_a_hold(self) -> None:
         self.ctl("n1", *SHUTDOWN, "--guests-only")
         self.ctl("n1", "volume", "hold", "--for", "1h")
         self.cluster.must("n2", "sh", "-c", "truncate -s 1M /var/tmp/l.img && "
                           "virsh attach-disk g2 /var/tmp/l.img hdb --config")
+        self.before_the_resume()
         self.ctl("n1", "volume", "resume")
         eventually("it is recorded and checked", lambda: "suspended:2" in self.cluster.run(
             "n1", "wardomctl", "guest", "show", "g2", "--json").stdout)
@@ -118,6 +122,33 @@ class EditedMeanwhile(AdminCase):
         self.ctl("n1", "arm")
         self.assertEqual(self.await_started_once(self.before, [])["g2"], "n2")
         self.assertIn("l.img", self.cluster.must("n2", "virsh", "domblklist", "g2"))
+
+
+class EditedBeforeARestart(EditedMeanwhile):
+    def before_the_resume(self) -> None:
+        self.cluster.kill_service("n2", "wardomd")
+        eventually("it is back", lambda: self.cluster.status("n2"))
+
+
+@slow
+class EditedAfterTheBoot(AdminCase):
+    def reset(self) -> None:
+        """No test follows."""
+
+    def test_in_a_domain_that_stays_disarmed(self) -> None:
+        self.ctl("n1", "disarm")
+        self.ctl("n1", *SHUTDOWN, "--guests-only")
+        for host in self.cluster.host_names:
+            self.cluster.lab("cut", host)
+        self.cluster.heal()
+        self.await_decider()
+        self.quiet_watch(10.0)
+        self.cluster.must("n2", "virsh", "desc", "g2", "--config", "edited-meanwhile")
+        eventually("it is recorded", lambda: "g2: changed definition recorded" in
+                   self.cluster.log_path("n2", "wardomd").read_text())
+        self.ctl("n1", "arm")
+        host = self.await_started_once(self.before, [], 60.0)["g2"]
+        self.assertIn("edited-meanwhile", self.cluster.must(host, "virsh", "desc", "g2"))
 
 
 @slow

@@ -22,13 +22,13 @@ bool may_have_switched(const Board& board, const GuestEntry& own) {
   });
 }
 
-// The entry whose definition libvirt has here: of a held guest, or of one that was yielded for the
-// shutdown of the domain and has been nobody's since.
+// The entry whose definition libvirt has here: of a held guest, or of one that was yielded to start
+// anew, as by the shutdown of the domain, and has been nobody's since.
 const GuestEntry* find_defined(const Board& board, const OwnTable& table, GuestId guest) {
   const auto* own = table.find(guest);
   if (own == nullptr || table.holds(*own)) return own;
   const auto* newest = find_newest_claim(board, guest);
-  const bool parked = shuts_down(board) && newest != nullptr && newest->host == table.self() &&
+  const bool parked = newest != nullptr && newest->host == table.self() &&
                       own->phase == GuestPhase::yielded && own->anew != Anew::no &&
                       !own->xml.empty();
   return parked ? own : nullptr;
@@ -80,8 +80,12 @@ void GuestRecorder::record_definition(const GuestDefinition& definition, Turn& t
   if (own->xml == definition.xml &&
       (last == changes_.end() || last->second.definition.xml == definition.xml))
     return;
+  // A yielded entry may be of an earlier boot, whose clock had run further.
+  auto defined_at = std::max(turn.now.at, own->defined_at + Duration{1});
+  if (last != changes_.end())
+    defined_at = std::max(defined_at, last->second.defined_at + Duration{1});
   const auto& change = changes_[own->guest] = {table_.self(), own->holder.number, own->generation,
-                                               turn.now.at, definition};
+                                               defined_at, definition};
   if (!table_.loaded()) return;
   write_definition(change);
   turn.note({Severity::info, "libvirt", table_.self(), definition.guest, RecoveryId{}, Step::none,
@@ -131,7 +135,11 @@ void GuestRecorder::tick(Turn& turn) {
   if (!guests_.connected()) return;
   if (std::exchange(reads_all_, false))
     for (const auto& own : table_.entries()) read_definition(own.guest);
-  std::erase_if(unread_, [&](const auto& one) { return table_.find_held(one.first) == nullptr; });
+  // Not that of an earlier boot: the host may have been restored from a backup since.
+  std::erase_if(unread_, [&](const auto& one) {
+    const auto* own = find_defined(board_, table_, one.first);
+    return own == nullptr || own->holder != table_.me().incarnation;
+  });
   if (turn.now.at < next_read_) return;
   for (auto& [guest, asked] : unread_)
     if (!asked) asked = order_act(Act::describe, *table_.find(guest), turn).ticket;

@@ -12,19 +12,23 @@ constexpr Duration kAuditAgain = std::chrono::seconds{10};
 // An operator's request waits behind so many at most.
 constexpr std::size_t kMaxWaitingAudits = 64;
 
+// A guest that waits to start anew may be edited where it ran, until a host claims it.
+bool is_edited_since_yield(const core::Member& member, const GuestEntry& entry) {
+  if (entry.phase != GuestPhase::yielded || entry.anew == Anew::no ||
+      needs::is_checked(entry.needs, entry.xml))
+    return false;
+  const auto newest = member.guest_called(to_uuid(entry.guest));
+  return newest && newest->entry.generation == entry.generation;
+}
+
 }  // namespace
 
 void DefinitionAudit::look(const core::Member& member, Instant now) {
   if (!member.ready()) return;
-  const auto disarmed = member.disarmed();
-  const bool shuts_down = disarmed && disarmed->is_shutdown();
   std::set<GuestId> held;
   for (const auto& entry : member.own_table().guests) {
     const bool holds = entry.phase == GuestPhase::holding && entry.holder == member.incarnation();
-    // A guest that the shutdown has stopped may be edited here.
-    const bool edited = shuts_down && entry.phase == GuestPhase::yielded &&
-                        !needs::is_checked(entry.needs, entry.xml);
-    if ((!holds && !edited) || entry.xml.empty()) continue;
+    if (entry.xml.empty() || (!holds && !is_edited_since_yield(member, entry))) continue;
     held.insert(entry.guest);
     auto& audited = audited_[entry.guest];
     const auto& last = audited.subject;

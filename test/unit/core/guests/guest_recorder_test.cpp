@@ -50,6 +50,17 @@ TEST_CASE_METHOD(GuestsRig, "definition_is_unrecorded_until_it_is_stored", "[gue
   CHECK(recorder.unrecorded().empty());
 }
 
+TEST_CASE_METHOD(GuestsRig, "edit_of_a_yielded_guest_is_newer_whatever_the_clock",
+                 "[guest_recorder]") {
+  auto yielded = entry_in(GuestPhase::yielded);
+  yielded.anew = Anew::anywhere;
+  yielded.defined_at = now() + std::chrono::hours{1};
+  load({yielded});
+  recorder.record_definition({kWeb, "g1", "<new/>"}, turn);
+  CHECK(entry().xml == "<new/>");
+  CHECK(recorder.unrecorded().size() == 1);
+}
+
 TEST_CASE_METHOD(GuestsRig, "definition_outlasts_a_reload_of_the_table", "[guest_recorder]") {
   load_running();
   recorder.record_definition({kWeb, "g1", "<new/>"}, turn);
