@@ -89,8 +89,11 @@ std::string lease_text(const json::value& status, bool verbose) {
       !late_writes->is_number())
     return {};
   const auto seconds = std::lround(lease->to_number<double>() + late_writes->to_number<double>());
+  const bool unleased = std::ranges::any_of(field_list(status, "problems"), [](const auto& one) {
+    return text(one, {"id"}) == "no-lease";
+  });
   return "\na dead host's guests restart as soon as its BMC reads off, or by its watchdog after " +
-         std::to_string(seconds) + " s";
+         std::to_string(seconds) + (unleased ? " s if it holds a lease" : " s");
 }
 
 std::string headline(const json::value& status, bool verbose, const Paint& paint) {

@@ -194,6 +194,7 @@ class KeeperAway(ScenarioCase):
         self.await_state("n3", "storage-cut", "n1", "n2")
         self.await_problem("n3", "n3", "state volume")
         self.await_problem("n1", "n3", "holds no lease")
+        self.assertIn("if it holds a lease", self.cluster.must("n1", "wardomctl", "status"))
         self.quiet_watch(WATCH_S, also=self.assert_nobody_dead)
         self.cluster.lab("service", "n3", "keeper", back)
         eventually("all hosts alive in all eyes", self.cluster.all_alive,
