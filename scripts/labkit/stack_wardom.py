@@ -43,7 +43,9 @@ def start(lab: Lab, progress: Callable[[str], None]) -> None:
     for name in (*(("load",) if lab.balance else ()), *services.OF_STACK["wardom"]):
         for host in lab.hosts:
             services.request(lab, host, "enable", name)
-    up.each(lab.hosts, lambda host: wait_alive(lab, host))
+    # One by one: the polls of a large lab would starve each other.
+    for host in lab.hosts:
+        wait_alive(lab, host)
     if lab.health:
         progress("wardom-health")
         for host in lab.hosts:

@@ -26,6 +26,8 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 LANES = 4
+# Each fills two processors, so they run one by one after the others.
+ALONE = ("test_scenarios_full_size.LargeDomain", "test_scenarios_waves.Crowd")
 BAD = ("failures", "errors", "unexpected successes")
 KINDS = (*BAD, "skipped", "expected failures")
 RAN = re.compile(r"^Ran (\d+) tests? in ", re.MULTILINE)
@@ -105,8 +107,11 @@ def main() -> int:
     began = time.monotonic()
     totals: Counter[str] = Counter()
     with concurrent.futures.ThreadPoolExecutor(max(1, arguments.lanes)) as pool:
-        for one in pool.map(lambda job: run(*job), chosen):
+        for one in pool.map(lambda job: run(*job), [job for job in chosen if job[0] not in ALONE]):
             totals.update(one)
+    for name, tests in chosen:
+        if name in ALONE:
+            totals.update(run(name, tests))
     print(f"Ran {totals['ran']} tests in {time.monotonic() - began:.3f}s\n")
     bad = any(totals[kind] for kind in BAD)
     told = ", ".join(f"{kind}={totals[kind]}" for kind in KINDS if totals[kind])

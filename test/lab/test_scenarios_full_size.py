@@ -13,10 +13,10 @@ from scenario_support import ScenarioCase, eventually, slow
 
 @slow
 class LargeDomain(ScenarioCase):
-    """Beats at the default interval would take both processors."""
+    """Even two beats a second take most of two slow processors, which all hosts share."""
 
     up_words = ("--hosts", "32", "--guests", "3", "--slow-guests", "--profile", "default",
-                "--server-rate", "20", "--beat-interval-ms", "500")
+                "--server-rate", "20", "--beat-interval-ms", "1000")
 
     def reset(self) -> None:
         """Nothing follows."""
