@@ -95,7 +95,8 @@ def helps(*command):
 class FakeDaemon:
     """Answers one request with fixed bytes and keeps it. It has no guests to export."""
 
-    def __init__(self, reply, *, answer=True):
+    def __init__(self, reply, *, answer=True, not_yet=0):
+        self.not_yet = not_yet
         self.folder = tempfile.TemporaryDirectory(prefix="wardomctl-test-")
         self.path = os.path.join(self.folder.name, "sock")
         self.listener = socket.socket(socket.AF_UNIX)
@@ -118,6 +119,13 @@ class FakeDaemon:
                 connection.sendall(b'{"ok":true,"result":{"guests":[]}}\n')
                 connection.close()
                 self.request = b""
+                return self.serve()
+            if self.not_yet:
+                self.not_yet -= 1
+                connection.sendall(b'{"ok":false,"exit":4,"error":"not read yet"}\n')
+                connection.close()
+                self.request = b""
+                self.listener.settimeout(10)
                 return self.serve()
             try:
                 # Without an answer: wait until the client gives up.
@@ -403,6 +411,10 @@ class Failures(unittest.TestCase):
     def test_silent_daemon_meets_the_deadline(self):
         with FakeDaemon(b"", answer=False) as daemon:
             self.check(run(["status"], daemon.path), 1, "no reply in time", "journalctl")
+
+    def test_a_view_waits_for_a_read_of_the_volume(self):
+        with FakeDaemon(b'{"ok":true,"result":[]}\n', not_yet=2) as daemon:
+            self.assertEqual(run(["guest", "list", "--json"], daemon.path).returncode, 0)
 
     def test_socket_path_too_long(self):
         self.check(run(["status"], "/" + "x" * 200), 2, "too long")

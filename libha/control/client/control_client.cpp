@@ -176,8 +176,15 @@ Answer ask(const std::string& socket, const json::object& request,
   constexpr std::chrono::milliseconds kLongestRetrying{5000};
   // A request that was turned away has done nothing, so each attempt has all of its time.
   const auto last_attempt = Clock::now() + std::min(patience, kLongestRetrying);
-  for (;;) {
+  // After every write to a host's table, wardomd is behind the volume for one read.
+  constexpr std::chrono::milliseconds kLongestReadPause{400};
+  for (auto read_pause = kLeastPause;;) {
     auto answer = ask_once(socket, request, Clock::now() + patience);
+    if (answer.not_yet && read_pause <= kLongestReadPause && Clock::now() < last_attempt) {
+      std::this_thread::sleep_for(read_pause);
+      read_pause *= 2;
+      continue;
+    }
     if (!answer.retry_after) return answer;
     const auto pause = std::clamp(*answer.retry_after, kLeastPause, kLongestRetrying);
     if (Clock::now() + pause >= last_attempt) return answer;
