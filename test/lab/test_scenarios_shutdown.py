@@ -11,7 +11,7 @@ import unittest
 from admin_support import AdminCase
 from scenario_support import eventually, run, slow
 
-# The lab's guests ignore their power button, so each is killed at nine tenths of this.
+# The lab's guests ignore their power button, so each is killed 5 s before this.
 SHUTDOWN = ("domain", "shutdown", "--yes", "--deadline", "20s")
 
 

@@ -19,6 +19,7 @@ using SteadyClock = std::chrono::steady_clock;
 
 // If the hosts never go down, the domain arms itself and starts its guests so much later.
 constexpr Duration kArmsAfterDeadline = std::chrono::minutes{15};
+constexpr Duration kLeastTimeForKills = std::chrono::seconds{5};
 constexpr Duration kRepeatStopsAfter = std::chrono::seconds{3};
 constexpr Duration kDaemonAnswersWithin = std::chrono::seconds{3};
 constexpr std::size_t kGuestsInRequest = 200;
@@ -146,7 +147,7 @@ Outcome<void> stop_guests(const StopWaves& waves, Duration time, SteadyClock::ti
       {{"do", "domain-shutdown"}, {"for_ms", whole_ms(time + kArmsAfterDeadline)}}, time / 4);
   if (!recorded) return stop(kFailed, recorded.error().message);
   // The last tenth is for the kills.
-  GuestStops stops(deadline - time / 10, deadline);
+  GuestStops stops(deadline - std::max(time / 10, kLeastTimeForKills), deadline);
   const auto left = stops.run(waves);
   if (stops.is_cancelled()) return cancelled();
   if (left.empty()) return success();
