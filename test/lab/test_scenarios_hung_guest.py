@@ -50,7 +50,7 @@ class HungGuest(AdminCase):
             self.await_agent(guest)
             self.ctl(host, "guest", "protect", guest, "--alive-when", "agent", "--prefer", host)
         self.pids = self.qemus()
-        self.keeps_running(4.0)  # until Wardom has heard each agent
+        self.keeps_running(7.0)  # until Wardom has heard each agent twice
 
     def tearDown(self) -> None:
         self.assertEqual(self.where(), {guest: [host] for guest, host in HOMES.items()})

@@ -10,8 +10,11 @@ bool HangDetector::on_probed(const GuestProbed& probed, Now now) {
   const auto* own = table_.loaded() ? table_.find_held(probed.guest) : nullptr;
   if (own == nullptr || own->generation != probed.generation || !own->hang.watches()) return false;
   const Watched fresh{own->generation, own->hang.alive_when, now.at};
-  auto& watched = watched_.try_emplace(probed.guest, fresh).first->second;
-  if (watched.generation != fresh.generation || watched.sign != fresh.sign) watched = fresh;
+  const auto [at, added] = watched_.try_emplace(probed.guest, fresh);
+  auto& watched = at->second;
+  // The first probe may have begun under an earlier rule, so its answer is not that of this sign.
+  const bool first = added || watched.generation != fresh.generation || watched.sign != fresh.sign;
+  if (first) watched = fresh;
   const bool lives = probed.result == GuestProbed::Result::silent
                          ? probed.activity != watched.activity
                          : probed.result != GuestProbed::Result::excused;
@@ -24,7 +27,7 @@ bool HangDetector::on_probed(const GuestProbed& probed, Now now) {
   else if (!watched.silent_since || probed.activity != watched.activity ||
            is_stale(watched, now.at))
     watched.silent_since = now;
-  if (probed.result == GuestProbed::Result::answers) watched.has_answered = true;
+  if (probed.result == GuestProbed::Result::answers && !first) watched.has_answered = true;
   if (probed.result != GuestProbed::Result::excused) watched.activity = probed.activity;
   watched.probed = now.at;
   return lives;

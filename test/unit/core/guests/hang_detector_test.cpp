@@ -90,6 +90,14 @@ TEST_CASE_METHOD(HangRig, "late_shutdown_outlasts_a_hold", "[hang_detector]") {
   CHECK(entry().parting == !started_by_hand);
 }
 
+TEST_CASE_METHOD(HangRig, "answer_to_an_earlier_rule_is_not_the_ports", "[hang_detector]") {
+  table.change(kWeb)->hang.alive_when.sign = UpSign::port;
+  if (GENERATE(false, true)) handler.tick(turn);
+  probe(seconds{10}, Probed::answers);
+  probe(minutes{10}, Probed::silent);
+  CHECK_FALSE(entry().parting);
+}
+
 TEST_CASE("guest_whose_port_never_answered_is_not_restarted_for_its_agent", "[hang_detector]") {
   HangRig rig(Probed::lives);
   rig.probe(minutes{10}, Probed::silent);
@@ -124,7 +132,7 @@ TEST_CASE_METHOD(HangRig, "guest_that_reboots_has_to_answer_anew", "[hang_detect
 }
 
 TEST_CASE("no_guest_hangs_within_the_grace", "[hang_detector]") {
-  HangRig rig(Probed::answers, seconds{10});
+  HangRig rig(Probed::answers, seconds{20});
   rig.probe(minutes{4}, Probed::silent);
   CHECK_FALSE(rig.entry().parting);
   rig.probe(minutes{2}, Probed::silent);
