@@ -78,12 +78,12 @@ TEST_CASE_METHOD(HangRig, "late_shutdown_outlasts_a_hold", "[hang_detector]") {
   stopper.on_life_sign(kWeb);
   pass(seconds{21});
   stopper.tick(std::nullopt, turn);
-  const auto stored = entry();
-  REQUIRE_FALSE(stored.parting);
+  const auto written = entry();
+  REQUIRE_FALSE(written.parting);
   see(Running::no, Stopped::by_guest);
   stopper.on_guest(seen_as(Running::no, Stopped::by_guest), turn);
   pass(minutes{60});
-  *table.change(kWeb) = stored;  // as loading the table does
+  *table.change(kWeb) = written;  // as loading the table does
   const bool started_by_hand = GENERATE(false, true);
   if (started_by_hand) see(Running::yes);
   stopper.tick(std::nullopt, turn);
