@@ -212,7 +212,8 @@ class BindingReader {
     Image image;
     image.disk = text_at(disk.child("target"), "dev");
     image.format = disk.child("driver").attribute("type").as_string("raw");
-    image.written = !disk.child("readonly") && text_at(disk, "device") != "cdrom";
+    image.cdrom = text_at(disk, "device") == "cdrom";
+    image.written = !disk.child("readonly") && !image.cdrom;
     image.optional = text_at(disk.child("source"), "startupPolicy") == "optional";
     for (auto layer = disk; layer.child("source"); layer = layer.child("backingStore")) {
       const auto source = layer.child("source");

@@ -19,6 +19,7 @@ struct Image {
   bool written{false};   // the guest writes to it
   bool optional{false};  // the guest starts without it
   bool open_end{false};  // the XML does not say what is beneath it
+  bool cdrom{false};
 };
 
 // What libvirt compares with a host's CPU before a start. An empty `xml`: nothing.

@@ -53,13 +53,14 @@ bool holds_data(LocalKind kind) {
   return kind != LocalKind::host_device && kind != LocalKind::char_device;
 }
 
-std::string how_to_share(const LocalThing& thing) {
+std::string how_to_share(const LocalThing& thing, const std::vector<guestxml::Image>& images) {
   const std::string declare = "list it under guests.shared_paths in wardom.toml";
   if (thing.kind == LocalKind::block || thing.path.starts_with("/dev/"))
     return "if it is the same device on every host, " + declare;
   if (is_state(thing))
     return "mount " + folder_of(thing.path) + " from shared storage on every host";
-  if (thing.where.find("/disk") != std::string::npos && thing.why.starts_with("cdrom"))
+  if (std::ranges::any_of(images,
+                          [&](const auto& one) { return one.cdrom && one.path == thing.path; }))
     return "eject it, move it to shared storage, or give its <source> startupPolicy='optional'";
   return "move it to shared storage; if it is there already, " + declare;
 }
@@ -165,8 +166,9 @@ class Inspector {
                : " is on this host's " + facts.mount.type + " at " + facts.mount.point;
     const bool by_link = guestxml::is_below(thing.path, site_.shared_paths);
     refuse(thing,
-           holds_data(thing.kind) ? finding(thing, std::move(why), how_to_share(thing))
-                                  : finding(thing, thing.why, "remove it from the definition"),
+           holds_data(thing.kind)
+               ? finding(thing, std::move(why), how_to_share(thing, bindings_.images))
+               : finding(thing, thing.why, "remove it from the definition"),
            beyond_xml || by_link);
   }
 
