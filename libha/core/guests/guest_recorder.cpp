@@ -63,27 +63,54 @@ void GuestRecorder::record_state(const GuestSeen& seen, Turn& turn) {
              wanted == Wanted::stopped ? Event::guest_shut_down : Event::none});
 }
 
+GuestRecorder::Reported& GuestRecorder::note_report(const GuestDefinition& definition) {
+  const auto hash = std::hash<std::string>{}(definition.xml);
+  auto& reported = reported_.try_emplace(definition.guest, Reported{hash}).first->second;
+  if (hash != reported.first_hash) reported.edited = true;
+  return reported;
+}
+
+// This daemon's, or one that an earlier daemon or boot announced and never stored.
+const UnrecordedDefinition* GuestRecorder::last_change(const GuestEntry& own) const {
+  const auto* told = board_.announced(own.guest);
+  if (told != nullptr && !is_newer_than(*told, table_.self(), own)) told = nullptr;
+  const auto last = changes_.find(own.guest);
+  if (last == changes_.end()) return told;
+  return told != nullptr && told->defined_at > last->second.defined_at ? told : &last->second;
+}
+
 void GuestRecorder::record_definition(const GuestDefinition& definition, Turn& turn) {
   // Only the holder's definition counts: while a claim is open, libvirt may still have a stale one
   // from an earlier stay of the guest.
   const auto* own = find_defined(board_, table_, definition.guest);
-  if (own == nullptr) return;
-  if (definition.xml.empty()) {
+  const auto warn = [&](const char* text) {
     turn.note({Severity::warning, "libvirt", table_.self(), definition.guest, RecoveryId{},
-               Step::none, own->name + " has lost its definition here; the recorded one is kept"});
+               Step::none, own->name + text});
+  };
+  auto& reported = note_report(definition);
+  if (own == nullptr) {
+    if (definition.xml.empty()) reported_.erase(definition.guest);
     return;
   }
+  if (definition.xml.empty())
+    return warn(" has lost its definition here; the recorded one is kept");
   std::erase_if(changes_, [&](const auto& one) {
     return find_defined(board_, table_, one.first) == nullptr;
   });
-  const auto last = changes_.find(own->guest);
-  if (own->xml == definition.xml &&
-      (last == changes_.end() || last->second.definition.xml == definition.xml))
+  const auto* last = last_change(*own);
+  const bool is_last = last != nullptr && last->definition.xml == definition.xml;
+  if (own->xml == definition.xml && (last == nullptr || is_last)) return;
+  // Since an earlier boot the host may have been restored from a backup.
+  if (own->holder != table_.me().incarnation && !reported.edited && !is_last) {
+    if (!std::exchange(reported.warned, true))
+      warn(
+          " has another definition here than when this host last ran wardomd, perhaps from a "
+          "backup; its next start replaces it. To keep it, change it once more with `virsh edit`");
     return;
-  // A yielded entry may be of an earlier boot, whose clock had run further.
+  }
+  // That boot's clock may have run further.
   auto defined_at = std::max(turn.now.at, own->defined_at + Duration{1});
-  if (last != changes_.end())
-    defined_at = std::max(defined_at, last->second.defined_at + Duration{1});
+  if (last != nullptr) defined_at = std::max(defined_at, last->defined_at + Duration{1});
   const auto& change = changes_[own->guest] = {table_.self(), own->holder.number, own->generation,
                                                defined_at, definition};
   if (!table_.loaded()) return;
@@ -135,11 +162,8 @@ void GuestRecorder::tick(Turn& turn) {
   if (!guests_.connected()) return;
   if (std::exchange(reads_all_, false))
     for (const auto& own : table_.entries()) read_definition(own.guest);
-  // Not that of an earlier boot: the host may have been restored from a backup since.
-  std::erase_if(unread_, [&](const auto& one) {
-    const auto* own = find_defined(board_, table_, one.first);
-    return own == nullptr || own->holder != table_.me().incarnation;
-  });
+  std::erase_if(
+      unread_, [&](const auto& one) { return find_defined(board_, table_, one.first) == nullptr; });
   if (turn.now.at < next_read_) return;
   for (auto& [guest, asked] : unread_)
     if (!asked) asked = order_act(Act::describe, *table_.find(guest), turn).ticket;

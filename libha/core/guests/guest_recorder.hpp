@@ -47,6 +47,15 @@ class GuestRecorder {
   void resume(Turn& turn);
 
  private:
+  // What libvirt has reported of a guest's definition since this daemon began.
+  struct Reported {
+    std::size_t first_hash{0};
+    bool edited{false};
+    bool warned{false};
+  };
+
+  Reported& note_report(const GuestDefinition& definition);
+  const UnrecordedDefinition* last_change(const GuestEntry& own) const;
   void write_definition(const UnrecordedDefinition& change);
 
   const Board& board_;
@@ -57,6 +66,7 @@ class GuestRecorder {
   // The last change of each held guest. Loading the table drops what was not written, and libvirt
   // does not report it again.
   std::map<GuestId, UnrecordedDefinition> changes_;
+  std::map<GuestId, Reported> reported_;
   bool reads_all_{false};
   std::map<GuestId, std::optional<Ticket>> unread_;  // with the call that is under way
   Instant next_read_{};

@@ -61,6 +61,30 @@ TEST_CASE_METHOD(GuestsRig, "edit_of_a_yielded_guest_is_newer_whatever_the_clock
   CHECK(recorder.unrecorded().size() == 1);
 }
 
+TEST_CASE_METHOD(GuestsRig, "after_a_boot_only_an_edit_replaces_the_record", "[guest_recorder]") {
+  auto yielded = entry_in(GuestPhase::yielded);
+  yielded.anew = Anew::anywhere;
+  --yielded.holder.number;
+  load({yielded});
+  recorder.record_definition({kWeb, "g1", "<of-a-backup/>"}, turn);
+  recorder.record_definition({kWeb, "g1", "<of-a-backup/>"}, turn);
+  CHECK(entry().xml == "<domain/>");
+  recorder.record_definition({kWeb, "g1", "<new/>"}, turn);
+  CHECK(entry().xml == "<new/>");
+}
+
+TEST_CASE_METHOD(GuestsRig, "definition_outranks_what_an_earlier_daemon_announced",
+                 "[guest_recorder]") {
+  load_running();
+  const auto announced_at = now() + std::chrono::hours{1};
+  board.on_unrecorded(
+      {kSelf, entry().holder.number, entry().generation, announced_at, {kWeb, "g1", "<undone/>"}});
+  const std::string xml = GENERATE("<domain/>", "<new/>");
+  recorder.record_definition({kWeb, "g1", xml}, turn);
+  CHECK(entry().xml == xml);
+  CHECK(entry().defined_at > announced_at);
+}
+
 TEST_CASE_METHOD(GuestsRig, "definition_outlasts_a_reload_of_the_table", "[guest_recorder]") {
   load_running();
   recorder.record_definition({kWeb, "g1", "<new/>"}, turn);
