@@ -12,10 +12,11 @@ constexpr Duration kAuditAgain = std::chrono::seconds{10};
 // An operator's request waits behind so many at most.
 constexpr std::size_t kMaxWaitingAudits = 64;
 
-// A guest that waits to start anew may be edited where it ran, until a host claims it.
-bool is_edited_since_yield(const core::Member& member, const GuestEntry& entry) {
-  if (entry.phase != GuestPhase::yielded || entry.anew == Anew::no ||
-      needs::is_checked(entry.needs, entry.xml))
+// A guest that waits to start anew may be edited where it ran, until a host claims it. The cause
+// of a suspension may end meanwhile, too.
+bool is_due_while_yielded(const core::Member& member, const GuestEntry& entry) {
+  if (entry.phase != GuestPhase::yielded || entry.anew == Anew::no) return false;
+  if (needs::is_checked(entry.needs, entry.xml) && !need::has_kind(entry.needs, need::kSuspended))
     return false;
   const auto newest = member.guest_called(to_uuid(entry.guest));
   return newest && newest->entry.generation == entry.generation;
@@ -28,7 +29,7 @@ void DefinitionAudit::look(const core::Member& member, Instant now) {
   std::set<GuestId> held;
   for (const auto& entry : member.own_table().guests) {
     const bool holds = entry.phase == GuestPhase::holding && entry.holder == member.incarnation();
-    if (entry.xml.empty() || (!holds && !is_edited_since_yield(member, entry))) continue;
+    if (entry.xml.empty() || (!holds && !is_due_while_yielded(member, entry))) continue;
     held.insert(entry.guest);
     auto& audited = audited_[entry.guest];
     const auto& last = audited.subject;
