@@ -96,7 +96,10 @@ add_test(NAME sim.vote_of_a_new_host COMMAND wardom-sim --seed 727473 --rollouts
 # Rings form one after another, and corosync keeps the vote of a stopped daemon through all of them.
 add_test(NAME sim.vote_kept_in_sync COMMAND wardom-sim --seed 7002804 --rollouts
          --faults corosync-down/3/3/0/1103210/3075957,cut-all/1/2/0/7595770/2307000)
-set_tests_properties(sim.vote_of_a_new_host sim.vote_kept_in_sync
+# A host is upgraded while its keeper has not joined.
+add_test(NAME sim.upgrade_before_the_join COMMAND wardom-sim --seed 468432 --upgrades
+         --faults hang/3/3/0/1279153/54000,pull/2/3/0/8071110/83000)
+set_tests_properties(sim.vote_of_a_new_host sim.vote_kept_in_sync sim.upgrade_before_the_join
                      PROPERTIES LABELS "sim;fast" TIMEOUT 60)
 
 # Bounded in time; `scripts/sim` runs more.
