@@ -20,8 +20,9 @@ BOOT_ID = "/proc/sys/kernel/random/boot_id"
 
 class UpdateCase(AdminCase):
     def reset(self) -> None:
+        asked = next(filter(self.cluster.is_powered, self.cluster.host_names))
         for host in self.cluster.host_names:
-            self.cluster.run("n1", "wardomctl", "host", "maintenance", "off", host)
+            self.cluster.run(asked, "wardomctl", "host", "maintenance", "off", host)
         super().reset()
         for host in self.cluster.host_names:
             self.cluster.must(host, "rm", "-f", "/var/lib/updated", "/var/lib/wardom/update.json")
