@@ -157,21 +157,20 @@ class EditedWithAMistake(AdminCase):
         """No test follows."""
 
     def test_it_is_corrected_as_status_says(self) -> None:
-        def edit(host: str, script: str) -> None:
-            self.cluster.must(host, "sh", "-c", f"virsh dumpxml --inactive g2 | sed '{script}' "
+        def edit(script: str) -> None:
+            self.cluster.must("n2", "sh", "-c", f"virsh dumpxml --inactive g2 | sed '{script}' "
                               "| virsh define /dev/stdin")
 
         self.ctl("n1", *SHUTDOWN, "--guests-only")
-        edit("n2", r's|<vcpu |<vcpu cpuset="999" |')
+        edit('s|<vcpu |<vcpu cpuset="999" |')
         eventually("it is recorded", lambda: "g2: changed definition recorded" in
                    self.cluster.log_path("n2", "wardomd").read_text())
         self.ctl("n1", "arm")
         eventually("status says how to edit it", lambda: "wardomctl guest stop g2" in
                    self.cluster.run("n1", "wardomctl", "status", "--json").stdout, 90.0,
                    explain=self.cluster.picture)
-        self.ctl("n1", "guest", "stop", "g2")
-        host = eventually("a host has it", lambda: self.cluster.guest_view("n1", "g2")["host"])
-        edit(host, "s| cpuset=.999.||")
+        self.ctl("n2", "guest", "stop", "g2")
+        edit("s| cpuset=.999.||")
         self.ctl("n1", "guest", "start", "g2")
         self.assertEqual(len(self.where()["g2"]), 1)
 
