@@ -152,6 +152,26 @@ class EditedAfterTheBoot(AdminCase):
 
 
 @slow
+class RestoredFromABackup(AdminCase):
+    def reset(self) -> None:
+        """No test follows."""
+
+    def test_guest_stop_keeps_the_record(self) -> None:
+        self.ctl("n1", "disarm")
+        self.ctl("n1", *SHUTDOWN, "--guests-only")
+        self.cluster.must("n2", "sed", "-i", "s|</uuid>|&<description>of-a-backup</description>|",
+                          "/etc/libvirt/qemu/g2.xml")
+        self.cluster.lab("cut", "n2")
+        self.cluster.heal()
+        self.assertIn("of-a-backup", self.cluster.must("n2", "virsh", "desc", "g2"))
+        self.ctl("n2", "guest", "stop", "g2")
+        self.ctl("n1", "arm")
+        self.ctl("n1", "guest", "start", "g2")
+        [host] = self.where()["g2"]
+        self.assertNotIn("of-a-backup", self.cluster.must(host, "virsh", "desc", "g2"))
+
+
+@slow
 class EditedWithAMistake(AdminCase):
     def reset(self) -> None:
         """No test follows."""

@@ -102,7 +102,7 @@ void GuestRecorder::record_definition(const GuestDefinition& definition, Turn& t
   if (own->xml == definition.xml && (last == nullptr || is_last)) return;
   // Since an earlier boot the host may have been restored from a backup.
   if (own->holder != table_.me().incarnation && !reported.edited && !is_last) {
-    if (!std::exchange(reported.warned, true))
+    if (!std::exchange(reported.rejected, true))
       warn(
           " has another definition here than when this host last ran wardomd, perhaps from a "
           "backup; its next start replaces it. To keep it, change it once more with `virsh edit`");
@@ -140,6 +140,11 @@ std::vector<UnrecordedDefinition> GuestRecorder::unrecorded() const {
     told.definition.needs = need::carry_over(own->needs, told.definition.needs, own->guest);
   }
   return list;
+}
+
+bool GuestRecorder::has_rejected_definition(GuestId guest) const {
+  const auto found = reported_.find(guest);
+  return found != reported_.end() && found->second.rejected && !found->second.edited;
 }
 
 void GuestRecorder::record_checked_needs(const GuestDefinition& definition) {

@@ -28,6 +28,8 @@ class GuestRecorder {
   void record_up(const GuestUp& up);
   // The definitions in the own table that are newer than the stored ones.
   std::vector<UnrecordedDefinition> unrecorded() const;
+  // libvirt has a definition that is not recorded, because it may come from a backup.
+  bool has_rejected_definition(GuestId guest) const;
 
   // A definition brings no event if it changes while the guest is not held, or while libvirt or
   // this daemon is away. So it is read after each of these, and the guest is not yielded meanwhile.
@@ -51,7 +53,7 @@ class GuestRecorder {
   struct Reported {
     std::size_t first_hash{0};
     bool edited{false};
-    bool warned{false};
+    bool rejected{false};
   };
 
   Reported& note_report(const GuestDefinition& definition);

@@ -198,8 +198,9 @@ OperatorGuests::Progress OperatorGuests::stop_unheld(Pending& pending, Turn& tur
   GuestEntry entry = *record;
   if (const auto* unrecorded = board_.unrecorded_definition(guest))
     copy_definition(entry, *unrecorded);
-  if (facts.record()->host != table_.self()) {
-    if (pending.defining || !state_known(guest)) return std::nullopt;
+  if (pending.defining || recorder_.awaits_definition(guest)) return std::nullopt;
+  if (facts.record()->host != table_.self() || recorder_.has_rejected_definition(guest)) {
+    if (!state_known(guest)) return std::nullopt;
     const auto* seen = guests_.find(guest);
     if (seen != nullptr && (seen->defined || runs(seen)) && pending.defined != entry.xml)
       return replace_stale_definition(pending, entry, turn);
@@ -221,8 +222,7 @@ OperatorGuests::Progress OperatorGuests::replace_stale_definition(Pending& pendi
   if (runs(seen) || seen->stopped == Stopped::saved)
     return Outcome{kRefused, host_text(table_.self()) + " has a " +
                                  (runs(seen) ? "running" : "saved") + " copy of " + record.name +
-                                 ", which another host has had since; run the command on " +
-                                 "another host"};
+                                 " that is out of date; run the command on another host"};
   auto& act = order_act(Act::define, record, turn);
   act.xml = pending.defined = record.xml;
   pending.defining = act.ticket;

@@ -11,6 +11,7 @@
 #include <string>
 
 #include "libha/core/guests/claim_requests.hpp"
+#include "libha/core/guests/guest_recorder.hpp"
 #include "libha/core/guests/idle_guests.hpp"
 #include "libha/core/guests/local_guests.hpp"
 #include "libha/core/guests/own_table.hpp"
@@ -26,7 +27,7 @@ class OperatorGuests {
  public:
   OperatorGuests(const Board& board, OwnTable& table, const LocalGuests& guests,
                  ClaimRequests& requests, const Starter& starter, Stopper& stopper,
-                 const IdleGuests& idle, Reclaimer& reclaimer)
+                 const IdleGuests& idle, Reclaimer& reclaimer, const GuestRecorder& recorder)
       : board_(board),
         table_(table),
         guests_(guests),
@@ -34,7 +35,8 @@ class OperatorGuests {
         starter_(starter),
         stopper_(stopper),
         idle_(idle),
-        reclaimer_(reclaimer) {}
+        reclaimer_(reclaimer),
+        recorder_(recorder) {}
 
   // The newest command about a guest fails an earlier one.
   void on_command(const GuestCommand& command, Turn& turn);
@@ -87,6 +89,7 @@ class OperatorGuests {
   Stopper& stopper_;
   const IdleGuests idle_;
   Reclaimer& reclaimer_;
+  const GuestRecorder& recorder_;
   std::map<GuestId, Pending> pending_;
 };
 

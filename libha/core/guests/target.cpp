@@ -36,7 +36,8 @@ Target::Target(const Evidence& evidence, Board& board, const Capacity& capacity,
           {{evidence, board, capacity, settings}, table_, queue_, idle()}},
       relinquisher_(evidence.timing(), board, table_, guests_, starter_, stopper_, idle()),
       reclaimer_(board, table_, guests_, requests_, starter_),
-      operator_(board, table_, guests_, requests_, starter_, stopper_, idle(), reclaimer_),
+      operator_(board, table_, guests_, requests_, starter_, stopper_, idle(), reclaimer_,
+                recorder_),
       protection_(board, table_, guests_, requests_, starter_),
       commands_(table_, moves_.evacuator, health_.own) {}
 

@@ -10,7 +10,8 @@ namespace {
 
 struct OperatorRig : GuestsRig {
   Reclaimer reclaimer{board, table, guests, requests, starter};
-  OperatorGuests commands{board, table, guests, requests, starter, stopper, idle, reclaimer};
+  OperatorGuests commands{board,   table, guests,    requests, starter,
+                          stopper, idle,  reclaimer, recorder};
 
   void command(GuestVerb verb, Duration shutdown = {}) {
     commands.on_command({kRequest, kWeb, verb, std::chrono::seconds{60}, shutdown, "root"}, turn);
