@@ -144,6 +144,9 @@ class OtherNodeNames(StackCase):
         eventually("the agent lists every name", lambda: cluster.must(
             "n1", "fence_wardom", "-o", "list").split() == [
                 "n1,", "n2,", "n3,", "n2.example.org,", "gamma,"])
+        self.assertIn("gamma,", cluster.must("n1", "sh", "-c", """
+            busy=$(pidof pacemaker-controld); kill -STOP $busy
+            fence_wardom -o list & sleep 1.5; kill -CONT $busy; wait"""))
         self.assertIn('node "n2.example.org" (id 2) is n2',
                       cluster.must("n1", "wardomctl", "status"))
         cluster.must("n1", "env", "OCF_RESOURCE_INSTANCE=vm", "OCF_RESKEY_guest=g1",

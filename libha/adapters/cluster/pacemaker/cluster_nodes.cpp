@@ -1,5 +1,6 @@
 #include "libha/adapters/cluster/pacemaker/cluster_nodes.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -9,7 +10,8 @@
 namespace wardom::pacemaker {
 namespace {
 
-constexpr std::chrono::milliseconds kControllerTimeout{500};
+// The controller sleeps for a second or two while the membership changes, which is when it fences.
+constexpr std::chrono::milliseconds kControllerTimeout{3000};
 
 corosync_conf::NodeList listed_in(const std::string& file) {
   const auto text = corosync_conf::read_text(file);
@@ -18,12 +20,21 @@ corosync_conf::NodeList listed_in(const std::string& file) {
   return nodes ? std::move(nodes).value() : corosync_conf::NodeList{};
 }
 
+// Then a host's name means that host, whatever Pacemaker would answer.
+bool have_host_names(const Config& config, const corosync_conf::NodeList& nodes) {
+  return std::ranges::all_of(nodes, [&](const auto& node) {
+    const auto* host = config.find_host(node.name);
+    return host != nullptr && host->id.value == node.id;
+  });
+}
+
 }  // namespace
 
 NodeMap cluster_nodes(const Config& config, const HostConfig& self,
                       const std::string& corosync_conf_file) {
   auto nodes = listed_in(corosync_conf_file);
-  if (corosync_conf_file == corosync_conf::kCorosyncConf && NodeMap(config, self, nodes).usable()) {
+  if (corosync_conf_file == corosync_conf::kCorosyncConf && !have_host_names(config, nodes) &&
+      NodeMap(config, self, nodes).usable()) {
     auto names = node_names(kControllerTimeout);
     // The file may be the domain's while corosync still runs a ring of its own, with other ids.
     if (names.size() < 2 || !names.contains(self.id.value)) names.clear();
