@@ -18,7 +18,8 @@ DROP_LARGE_FRAMES = ("add table inet t; add chain inet t o { type filter hook ou
 
 
 class Timeline(ScenarioCase):
-    up_words = ("--hosts", "3", "--guests", "3", "--profile", "fast")
+    # A host that boots at once after its reset is back in time to get its own guests.
+    up_words = ("--hosts", "3", "--guests", "3", "--profile", "fast", "--post-s", "6")
 
     def recovery(self, cause: str) -> dict:
         """Of n2, as n1 tells it; its down times are those that the disks saw."""
