@@ -142,7 +142,8 @@ class PendingStart(RestartCase):
         return owner
 
     @staticmethod
-    def at(operation: str, stop: str = "kill -STOP $PPID") -> str:
+    def at(operation: str, stop: str = "kill -STOP $PPID; sleep 1") -> str:
+        """On a busy machine the starting thread runs on for a while after the signal."""
         return f'[ "$1 $2" = "g1 {operation}" ] || exit 0\nrm "$0"\n{stop}'
 
     def test_before_its_qemu_is_spawned(self) -> None:
