@@ -87,7 +87,7 @@ void OrphanReaper::remove_definition(const GuestSeen& seen, const Claim& owner, 
   retry_at_[seen.guest] = turn.now.at + kActRetryPause;
   order_act(Act::undefine, seen.guest, seen.name, turn);
   turn.note({Severity::notice, "target", table_.self(), seen.guest, RecoveryId{}, Step::none,
-             seen.name + ": stale definition removed, it belongs to " + host_text(owner.host) +
+             seen.name + ": removing the stale definition, it belongs to " + host_text(owner.host) +
                  " (generation " + std::to_string(owner.entry->generation.value) + ")"});
 }
 
