@@ -18,7 +18,8 @@ LEASE_LIMIT_S = 40.0
 class Divided(ScenarioCase):
     """Four hosts, one guest each."""
 
-    up_words = ("--hosts", "4", "--guests", "4")
+    # A minority waits for as long as the others could ride out a loss of the volume.
+    up_words = ("--hosts", "4", "--guests", "4", "--majority-timeout", "10")
 
     def await_decider(self, *wanted: str) -> str:
         """The one that all powered hosts name."""
