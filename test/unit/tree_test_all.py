@@ -65,6 +65,10 @@ class Resuming(unittest.TestCase):
         self.assertEqual(ran, ["fast"])
         self.assertRegex(table, r"failed once, then passed: the stage fast \(.*/fast\.1\.log")
 
+    def test_two_runs_at_once_keep_both_results(self):
+        self.run_all("lab", plan='[ "$1" != lab ] || scripts/test-all sim >&2')
+        self.assertEqual(self.run_all("lab", "sim")[0], [])
+
     def test_a_second_try_is_listed(self):
         table = self.run_all("lab", plan="echo second_try a.B.test_c")[1]
         self.assertIn("failed once, then passed: a.B.test_c", table)
