@@ -85,7 +85,7 @@ class Doctor(ScenarioCase):
         self.assert_all_untouched()
 
     @unittest.skipUnless(shutil.which("strace"), "SKIPPED: no strace here")
-    def test_it_writes_nothing_and_leaves_watchdog_and_bmcs_alone(self) -> None:
+    def test_it_writes_nothing_leaves_the_watchdog_alone_and_reads_one_bmc(self) -> None:
         calls = "%file,%network"
         self.sh(f"strace -f -o /tmp/calls -e trace={calls} wardomctl doctor || test $? = 1")
         lines = self.sh("cat /tmp/calls").splitlines()
@@ -94,7 +94,11 @@ class Doctor(ScenarioCase):
         for line in lines:
             if '"/dev/null"' not in line and '"/dev/shm/' not in line:
                 self.assertNotRegex(line, r"O_WRONLY|O_RDWR|O_CREAT|\b(unlink|rename|mkdir)\w*\(")
-            self.assertNotRegex(line, r"(open\w*|connect)\(.*watchdog|fence_wardom|htons\(623\)")
+            self.assertNotRegex(line, r"(open\w*|connect)\(.*watchdog")
+        trace = "\n".join(lines)
+        self.assertEqual(set(re.findall(r'\["fence_wardom", (.*?), "--config"', trace)),
+                         {'"--action", "status", "--plug", "n2"'})
+        self.assertEqual(len(set(re.findall(r'htons\(623\), sin_addr=([^}]*)', trace))), 1)
 
     def test_a_firewall_that_drops_only_beats_is_named(self) -> None:
         def await_remedy(host: str, state: str, words: str) -> None:
