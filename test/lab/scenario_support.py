@@ -306,11 +306,18 @@ class Cluster:
             eventually(f"{home} has cleaned its stale definition of {guest}",
                        lambda: guest not in self.defined(home) or self.at_home(guest, self.truth()),
                        explain=self.picture)
-        each(lambda host: self.run(host, "sh", "-c", f"wardomctl guest unprotect {guest}; "
-                                   f"virsh destroy {guest}; virsh undefine {guest}"),
-             self.host_names)
-        eventually(f"everybody knows that {guest} is not protected", lambda: not any(
-            self.guest_view(host, guest) for host in self.host_names), explain=self.picture)
+
+        def everywhere(script: str) -> None:
+            each(lambda host: self.run(host, "sh", "-c", script), self.host_names)
+
+        def is_unprotected() -> bool:
+            """The command is refused while a recovery starts the guest."""
+            everywhere(f"wardomctl guest unprotect {guest}")
+            return not any(self.guest_view(host, guest) for host in self.host_names)
+
+        eventually(f"everybody knows that {guest} is not protected", is_unprotected,
+                   explain=self.picture)
+        everywhere(f"virsh destroy {guest}; virsh undefine {guest}")
         self.must(home, "virsh", "define", GUEST_XML.format(guest))
         self.must(home, "virsh", "start", guest)
         # A request that is sent while corosync's ring still takes the host in may be lost.
