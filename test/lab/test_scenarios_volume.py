@@ -127,22 +127,10 @@ class AwayCase(ScenarioCase):
         self.assertEqual(self.cluster.events(self.began_ms, "watchdog resets"), [])
 
 
-class StorageAway(AwayCase):
-    """The same under the fast profile, against each rung of the lease's ladder."""
+class StartWhileAway(AwayCase):
+    """Under the fast profile `virsh start` would have only half a second between two rungs."""
 
-    up_words = (*AwayCase.up_words, "--outage", "ride-out")
-
-    def test_paused_for_less_than_half_of_t_f(self) -> None:
-        self.pause()
-        self.quiet_watch(self.t_f_s / 2 - LAST_HEARTBEAT_S, also=self.assert_nobody_dead)
-        self.resume()
-        self.assert_harmless()
-
-    def test_errors_for_less_than_half_of_t_f(self) -> None:
-        storage.set_errors(self.cluster.record, True)
-        self.quiet_watch(self.t_f_s / 2 - LAST_HEARTBEAT_S, also=self.assert_nobody_dead)
-        storage.set_errors(self.cluster.record, False)
-        self.assert_harmless()
+    up_words = (*AwayCase.up_words, "--outage", "ride-out", "--profile", "default")
 
     def test_paused_for_more_than_half_of_t_f(self) -> None:
         """Guests run on, but none is started; and then all is as before."""
@@ -164,6 +152,24 @@ class StorageAway(AwayCase):
                    explain=self.cluster.picture)
         self.assert_untouched(["g1", "g2", "g3"])
         self.assertEqual(self.cluster.events(self.began_ms, "watchdog resets"), [])
+
+
+class StorageAway(AwayCase):
+    """The same under the fast profile, against each rung of the lease's ladder."""
+
+    up_words = (*AwayCase.up_words, "--outage", "ride-out")
+
+    def test_paused_for_less_than_half_of_t_f(self) -> None:
+        self.pause()
+        self.quiet_watch(self.t_f_s / 2 - LAST_HEARTBEAT_S, also=self.assert_nobody_dead)
+        self.resume()
+        self.assert_harmless()
+
+    def test_errors_for_less_than_half_of_t_f(self) -> None:
+        storage.set_errors(self.cluster.record, True)
+        self.quiet_watch(self.t_f_s / 2 - LAST_HEARTBEAT_S, also=self.assert_nobody_dead)
+        storage.set_errors(self.cluster.record, False)
+        self.assert_harmless()
 
     def all_on_grants(self) -> bool:
         return all(self.cluster.status(host)["on_grants_ms"] is not None
