@@ -63,7 +63,13 @@ class MemoryGuest(unittest.TestCase):
         self.assertEqual((entry["running_on"], entry["damaged"]), (["n2"], 0))
 
     def check_pause(self) -> None:
-        before = self.await_growth("uptime_s", 3)
+        def settled() -> dict | None:
+            """Late interrupts prolong the last pause, which the next would be counted with."""
+            paused_ms = self.cluster.truth()["g1"]["paused_ms"]
+            entry = self.await_growth("uptime_s", 3)
+            return entry if entry["paused_ms"] == paused_ms else None
+
+        before = eventually("the migration's pause is final", settled)
         self.assertEqual(before["dirty_mib_s"], 0)
         began = time.monotonic()
         self.cluster.must("n2", "sh", "-c", f"virsh suspend g1; sleep {PAUSE_S}; virsh resume g1")
