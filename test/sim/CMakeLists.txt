@@ -99,8 +99,11 @@ add_test(NAME sim.vote_kept_in_sync COMMAND wardom-sim --seed 7002804 --rollouts
 # A host is upgraded while its keeper has not joined.
 add_test(NAME sim.upgrade_before_the_join COMMAND wardom-sim --seed 468432 --upgrades
          --faults hang/3/3/0/1279153/54000,pull/2/3/0/8071110/83000)
+# A removed host yields a guest and leaves the directory between two reads by the next decider.
+add_test(NAME sim.last_write_of_a_removed_host COMMAND wardom-sim --seed 66501718 --rollouts
+         --faults cut-all/2/2/0/1430726/12291751,pull/3/4/0/16901620/97000,pull/2/3/0/22604119/90000)
 set_tests_properties(sim.vote_of_a_new_host sim.vote_kept_in_sync sim.upgrade_before_the_join
-                     PROPERTIES LABELS "sim;fast" TIMEOUT 60)
+                     sim.last_write_of_a_removed_host PROPERTIES LABELS "sim;fast" TIMEOUT 60)
 
 # Bounded in time; `scripts/sim` runs more.
 set(SEEDS ${CMAKE_CURRENT_SOURCE_DIR}/seeds.txt)
