@@ -317,8 +317,8 @@ void Domain::start_daemon(Host& host) {
     if (take_answer(host, reply) || take_moved(host, reply) || operations.take_reply(host, reply))
       return;
     if (host.tended.erase(reply.request.value) > 0)
-      return trace("  [" + std::to_string(host.id.value) +
-                   "] reply about maintenance: " + (reply.ok ? "ok" : reply.text));
+      return trace("  [" + std::to_string(host.id.value) + "] reply about maintenance: " +
+                   (reply.ok ? "ok" : reply.text));
     const auto found = host.replies.find(reply.request.value);
     if (found == host.replies.end()) return fail(129, "a reply to nobody");
     auto* guest = truth(found->second.first);
@@ -338,14 +338,16 @@ void Domain::start_daemon(Host& host) {
   events.report_asked = [](const wire::ReportAsk&) {};
   events.report_answered = [](const wire::ReportAnswer&) {};
   host.loop = std::make_unique<runtime::Loop>(
-      runtime::LoopOptions{member, secret(), {}, {}, ids.next() | 1}, runtime::Clock{[this, &host] {
+      runtime::LoopOptions{member, secret(), {}, {}, ids.next() | 1},
+      runtime::Clock{[this, &host] {
         host.last_now = std::max(local(host, clock.now()), host.last_now + Duration{1});
-        return core::Now{
-            {host.last_now},
-            {1700000000000 + whole_ms(clock.now()) + 3 * host.id.value + host.wall_off_ms}};
+        return core::Now{{host.last_now},
+                         {1700000000000 + whole_ms(clock.now()) + 3 * host.id.value +
+                          host.wall_off_ms}};
       }},
-      runtime::Ports{*host.hands, *host.hands, *host.hands, *host.hands, *host.hands, *host.hands,
-                     *host.hands, host.hands.get(), host.hands.get(), host.hands.get()},
+      runtime::Ports{*host.hands, *host.hands, *host.hands, *host.hands, *host.hands,
+                     *host.hands, *host.hands, host.hands.get(), host.hands.get(),
+                     host.hands.get()},
       std::move(events));
   host.last_now = Duration{0};
   if (hooks) hooks->started(host);
@@ -361,8 +363,8 @@ void Domain::start_daemon(Host& host) {
       });
     });
   }
-  to_daemon(host, ms(1),
-            core::Input{Load{static_cast<std::uint32_t>(machine.below(900)), 8, 65536, 60000}});
+  to_daemon(host, ms(1), core::Input{Load{
+                             static_cast<std::uint32_t>(machine.below(900)), 8, 65536, 60000}});
   tell_ring(host);
   wake(host);
 }
@@ -390,11 +392,10 @@ void Domain::hang_daemon(Host& host, bool hung) {
 }
 
 void Domain::to_daemon(Host& host, Duration delay, runtime::Arrival arrival) {
-  on_host(host, delay,
-          [this, &host, life = host.daemon_life,
-           held = std::make_shared<runtime::Arrival>(std::move(arrival))] {
-            arrive(host, life, std::move(*held));
-          });
+  on_host(host, delay, [this, &host, life = host.daemon_life,
+                        held = std::make_shared<runtime::Arrival>(std::move(arrival))] {
+    arrive(host, life, std::move(*held));
+  });
 }
 
 void Domain::from_libvirt(Host& host, Duration delay, runtime::Arrival arrival) {
@@ -496,10 +497,10 @@ port::GuestState Domain::state_of(const Host& host, GuestId guest) const {
   const bool stopped = host.halves.contains(guest) || host.left_paused.contains(guest) ||
                        (sent != host.sending.end() && sent->second.stopped.has_value());
   state.in_post_copy = host.halves.contains(guest) || host.partial.contains(guest);
-  state.state = host.qemus.contains(guest)                 ? port::RunState::running
+  state.state = host.qemus.contains(guest)                  ? port::RunState::running
                 : host.arrivals.contains(guest) || stopped ? port::RunState::paused
-                : state.persistent                         ? port::RunState::shut_off
-                                                           : port::RunState::absent;
+                : state.persistent                          ? port::RunState::shut_off
+                                                            : port::RunState::absent;
   if (host.qemus.contains(guest) && operations.is_paused(guest))
     state.state = port::RunState::paused;
   state.paused_by_libvirt = host.left_paused.contains(guest);
@@ -585,8 +586,9 @@ void Domain::restart_libvirt(Host& host, Duration away) {
   host.libvirt_up = false;
   ++host.libvirt_life;
   wake_libvirt(host);
-  std::erase_if(host.arrivals,
-                [this](const auto& one) { return !one.second.whole || movers.chance(300); });
+  std::erase_if(host.arrivals, [this](const auto& one) {
+    return !one.second.whole || movers.chance(300);
+  });
   from_libvirt(host, us(100), port::HypervisorDown{"connection reset"});
   // A guest whose start this cuts short comes up before the new libvirtd is there, or never: that
   // one ends every QEMU that its predecessor had not set going yet.
@@ -622,9 +624,9 @@ void Domain::protect(Host& host, GuestTruth& guest) {
   protect.entry.isolation = guest.isolation;
   protect.entry.needs = ceph.needs_of(guest.id);
   protect.entry.wanted = host.qemus.contains(guest.id) ? Wanted::running : Wanted::stopped;
-  protect.entry.xml =
-      xml_of(guest.id,
-             host.definitions.contains(guest.id) ? host.definitions.at(guest.id) : guest.version);
+  protect.entry.xml = xml_of(guest.id, host.definitions.contains(guest.id)
+                                           ? host.definitions.at(guest.id)
+                                           : guest.version);
   host.replies[protect.request.value] = {guest.id, true};
   to_daemon(host, us(10), core::Input{protect});
 }
@@ -683,9 +685,9 @@ void Domain::redefine(GuestTruth& guest) {
   auto* host = runner(guest.id);
   if (host == nullptr || host->frozen || !host->libvirt_up) return;
   host->definitions[guest.id] = ++guest.version;
-  from_libvirt(*host, us(300),
-               port::GuestDefined{guest.id, guest.name, xml_of(guest.id, guest.version),
-                                  1024 * 1024, 1, ceph.needs_of(guest.id)});
+  from_libvirt(*host, us(300), port::GuestDefined{guest.id, guest.name,
+                                               xml_of(guest.id, guest.version), 1024 * 1024, 1,
+                                               ceph.needs_of(guest.id)});
 }
 
 void Domain::fence(Host& host, Host& victim, Duration patience, bool wait, bool switches_on) {
