@@ -200,8 +200,9 @@ def out_of_memory(hands: Hands, fault: Fault) -> str:
     directory, limit = group
     directory.mkdir()
     try:
-        (directory / "cgroup.procs").write_text(f"{pid}\n")
+        # While the group is empty: cgroup v1 refuses a limit below what it uses.
         (directory / limit).write_text("0\n")
+        (directory / "cgroup.procs").write_text(f"{pid}\n")
         deadline = time.monotonic() + fault.for_s
         while Path(f"/proc/{pid}").exists() and time.monotonic() < deadline:
             if fault.args["service"] in POKES:
