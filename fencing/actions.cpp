@@ -333,6 +333,7 @@ int Errand::status() {
   } else {
     why = bmcs.error().message;
   }
+  if (request_.bmc_only) return failed(why);
   if (const HostOutlets outlets(config_, *host_); !outlets.empty()) {
     const auto reading = outlets.read(Clock::now() + left() / 2);
     const bool told = reading.state == core::OutletState::on ||

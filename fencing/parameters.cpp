@@ -98,6 +98,7 @@ Result<Request> request_of(const Values& values) {
   const auto timeout = seconds_of(value("power_timeout"));
   if (!timeout) return timeout.error();
   request.power_timeout = timeout.value();
+  request.bmc_only = values.contains("bmc_only");
   request.config = value("config");
   request.socket = value("socket");
   return request;
@@ -126,6 +127,8 @@ std::span<const Parameter> parameters() {
        "", false, false, "The file whose nodelist matches node names with hosts"},
       {"socket", '\0', "socket", "PATH", Type::text, control::kDefaultSocket, {}, "", false,
        false, "Where wardomd listens"},
+      {"bmc_only", '\0', "bmc-only", "", Type::flag, "", {}, "", false, false,
+       "The action status fails if the BMC cannot be read, instead of asking outlets and wardomd"},
       {"verbose", 'v', "verbose", "", Type::flag, "", {}, "", false, false,
        "Accepted and of no effect"},
       {"version", 'V', "version", "", Type::flag, "", {}, "", false, false,

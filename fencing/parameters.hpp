@@ -54,6 +54,7 @@ struct Request {
   bool plug_is_node{false};  // the fencer has passed on Pacemaker's name of the node, unmapped
   std::string corosync_conf;
   Split split{Split::off};
+  bool bmc_only{false};  // of `status`
   std::chrono::seconds power_timeout{kPowerTimeout};  // of the whole call
   std::string config;                                 // wardom.toml
   std::string socket;                                 // of wardomd

@@ -182,6 +182,11 @@ class WithDaemon(Base):
         self.assertIn("victim is on, as wardomd sees it alive; its BMC does not tell: ",
                       result.stderr)
 
+    def test_status_by_the_bmc_only_does_not_ask_wardomd(self):
+        with self.daemon({"ok": True, "result": {"state": "alive"}}) as daemon:
+            self.assertEqual(self.fence("status", more="bmc_only=1\n").returncode, 1)
+        self.assertEqual(daemon.requests, [])
+
     def test_split_is_passed_on(self):
         with self.daemon(self.PROVED) as daemon:
             self.assertEqual(self.fence(more="split=wait\n").returncode, 0)

@@ -9,25 +9,21 @@ namespace {
 
 constexpr int kAgentSaysOn = 0;
 constexpr int kAgentSaysOff = 2;
-// The agent knows the power by other means.
-constexpr const char* kNotByBmc = "its BMC does not tell: ";
 
-// Its last line, without the agent's preamble.
+// Its last line, without the agent's name.
 std::string reason_in(std::string said) {
   while (said.ends_with('\n')) said.pop_back();
   said.erase(0, said.rfind('\n') + 1);
-  for (const std::string_view preamble : {"fence_wardom: ", " is unknown: ", kNotByBmc})
-    if (const auto at = said.find(preamble); at != std::string::npos)
-      said.erase(0, at + preamble.size());
+  constexpr std::string_view kName = "fence_wardom: ";
+  if (said.starts_with(kName)) said.erase(0, kName.size());
   return said;
 }
 
 void judge_probe(const BmcProbe& probe, CheckResult& result) {
   const std::string remedy = "check the BMC, its network, and its entry in wardom.toml";
   const auto& ran = probe.ran;
-  const bool by_bmc = ran.said.find(kNotByBmc) == std::string::npos;
-  if (by_bmc && ran.code == kAgentSaysOn) return;
-  if (by_bmc && ran.code == kAgentSaysOff) {
+  if (ran.code == kAgentSaysOn) return;
+  if (ran.code == kAgentSaysOff) {
     result.warn(probe.host, "its BMC reads off",
                 "power the host on; if it runs, correct its BMC address in wardom.toml");
   } else if (ran.start_error != 0) {
@@ -39,7 +35,7 @@ void judge_probe(const BmcProbe& probe, CheckResult& result) {
   } else {
     auto finding = failure_from(reason_in(ran.said), remedy);
     finding.where = probe.host;
-    if (!finding.what.starts_with("its BMC")) finding.what.insert(0, "its BMC cannot be read: ");
+    finding.what.insert(0, "its power cannot be read: ");
     result.findings.push_back(finding);
   }
 }
@@ -50,8 +46,7 @@ void judge_new_login(const BmcProbe& probe, const DaemonView& daemon, CheckResul
       std::ranges::find_if(daemon.hosts, [&](const auto& one) { return one.name == probe.host; });
   // What wardomd cannot read either is among its own problems.
   if (host == daemon.hosts.end() || host->power.empty() || probe.ran.start_error != 0) return;
-  const bool reads = probe.ran.code == kAgentSaysOn || probe.ran.code == kAgentSaysOff;
-  if (reads && probe.ran.said.find(kNotByBmc) == std::string::npos) return;
+  if (probe.ran.code == kAgentSaysOn || probe.ran.code == kAgentSaysOff) return;
   result.fail(probe.host,
               "its BMC answers wardomd, but a new login fails: " +
                   (probe.ran.code ? reason_in(probe.ran.said) : "no answer in time"),

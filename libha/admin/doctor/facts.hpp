@@ -89,7 +89,7 @@ struct RingFacts {
   std::string version{};  // such as "3.1.9"; empty: not known
 };
 
-// One run of `fence_wardom --action status`.
+// One run of `fence_wardom --action status --bmc-only`.
 struct BmcProbe {
   std::string host;
   proc::Ran ran;

@@ -156,10 +156,9 @@ std::vector<BmcProbe> probe_bmcs(const Setup& setup, const std::string& config_f
     hosts = {next == hosts.end() ? hosts.front() : *next};
   }
   return in_parallel(hosts, [&](const HostConfig* host) {
-    // With no wardomd at its socket, the agent goes by the BMC alone.
     return BmcProbe{host->name,
                     proc::run_child({"fence_wardom", "--action", "status", "--plug", host->name,
-                                     "--config", config_file, "--socket", "/dev/null"},
+                                     "--config", config_file, "--bmc-only"},
                                     timeout)};
   });
 }

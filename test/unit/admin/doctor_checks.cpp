@@ -188,11 +188,11 @@ TEST_CASE_METHOD(Healthy, "bmcs_are_judged_by_the_daemon_or_else_by_the_fence_ag
     return told(judge_bmcs(setup, daemon, {{"n2", ran}}));
   };
   CHECK_THAT(by({0, ""}), is("ok", "asked directly"));
-  CHECK_THAT(by({0, "fence_wardom: n2 is on; its BMC does not tell: no answer\n"}),
-             is("failed", "its BMC cannot be read: no answer"));
+  CHECK_THAT(by({1, "fence_wardom: no answer\n"}),
+             is("failed", "its power cannot be read: no answer"));
   CHECK_THAT(by({2, ""}), is("warning", "reads off"));
-  CHECK(by({1, "fence_wardom: the power of n2 is unknown: its BMC is disabled; correct it\n"}) ==
-        "failed [n2|its BMC is disabled|correct it]");
+  CHECK(by({1, "fence_wardom: its BMC is disabled; correct it\n"}) ==
+        "failed [n2|its power cannot be read: its BMC is disabled|correct it]");
   CHECK_THAT(by({std::nullopt, "", 0, true}), is("failed", "did not answer in time"));
   CHECK_THAT(by({std::nullopt, "", ENOENT}), is("failed", "fence_wardom cannot be run"));
   config.hosts[0].bmc.reset();
