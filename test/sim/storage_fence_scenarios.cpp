@@ -181,6 +181,24 @@ TEST_CASE("the_fence_of_a_removed_host_stays_until_a_person_ends_it") {
   CHECK_FALSE(sim.tells(0, "barred"));
 }
 
+TEST_CASE("the_claims_of_a_removed_host_do_not_return_when_its_fence_ends") {
+  OnCeph sim(1, 4);
+  sim.d.power_off(sim.host(3), true, kLateAfterOff);
+  REQUIRE(sim.recovers(3, ms(7000)));
+  for (const std::size_t index : {0U, 1U, 2U}) {
+    auto file = sim.host(index).file;
+    file.members.reset(3);
+    sim.d.reconfigure(sim.host(index), file, ms(static_cast<int>(index) * 3000));
+  }
+  sim.run_for(ms(30000));
+  sim.d.ceph.clear_blocklist();
+  sim.run_for(ms(15000));
+  std::size_t owner = 0;
+  while (sim.runs_elsewhere(3, owner)) ++owner;
+  sim.d.power_off(sim.host(owner), true, kLateAfterOff);
+  CHECK(sim.within(ms(15000), [&] { return sim.runs_elsewhere(3, owner); }));
+}
+
 TEST_CASE("a_disarmed_domain_fences_nobody") {
   OnCeph sim(1);
   core::OperatorAsk disarm;

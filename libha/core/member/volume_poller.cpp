@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "libha/core/member/peers.hpp"
-#include "libha/core/model/board.hpp"
 
 namespace wardom::core {
 namespace {
@@ -156,13 +155,6 @@ void VolumePoller::request_unannounced(const LockView& lock, Sequence own_decisi
     board_.want_decision(host);
     board_.want_table(host);
   }
-  // A removed host may have left the directory before its last write was read here. What it has
-  // yielded would seem to be its own for good, and never be recovered.
-  for (const auto& [guest, facts] : board_.guests())
-    for (const auto& claim : facts.claims)
-      if (!evidence_.has(claim.host) && is_active(claim.entry->phase) &&
-          !holder_is_dead(board_, claim))
-        board_.want_table(claim.host);
   if (now < next_scrub_ || !(lock.mine || lock.backup)) return;
   next_scrub_ = now + kScrubInterval;
   board_.want_decision(members[scrubs_++ % members.size()]);

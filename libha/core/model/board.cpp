@@ -617,7 +617,9 @@ std::map<GuestId, GuestFacts> Board::gather() const {
   std::map<GuestId, GuestFacts> all;
   made_.clear();
   for (const auto& [host, kept] : tables_) {
-    if (sources_.contains(host)) continue;
+    // The table of a host that has left the directory is read no more, and others have newer
+    // records of its guests. Its claims would never end.
+    if (sources_.contains(host) || !std::ranges::binary_search(proposers_, host)) continue;
     for (const auto& entry : kept.record.guests) {
       auto& facts = all[entry.guest];
       facts.claims.push_back({host, &entry});
