@@ -102,7 +102,13 @@ add_test(NAME sim.upgrade_before_the_join COMMAND wardom-sim --seed 468432 --upg
 # A removed host yields a guest and leaves the directory between two reads by the next decider.
 add_test(NAME sim.last_write_of_a_removed_host COMMAND wardom-sim --seed 66501718 --rollouts
          --faults cut-all/2/2/0/1430726/12291751,pull/3/4/0/16901620/97000,pull/2/3/0/22604119/90000)
+# The lock's owner is barred by a late command, and reboots: the fence is `intended`, or `lifting`.
+add_test(NAME sim.owner_reboots_behind_intended_fence COMMAND wardom-sim --seed 67200705 --ceph
+         --faults bmc-unreachable/1/1/0/5085149/3750000,hang/1/1/0/5085149/10803000,power-cut/3/1/0/17508755/92000)
+add_test(NAME sim.owner_reboots_behind_lifting_fence COMMAND wardom-sim --seed 67200470 --ceph
+         --faults bmc-unreachable/1/1/0/49/3750000,hang/1/1/0/49/4141000,pull/1/1/0/7050083/5407000,reset/3/3/0/8339187/92000)
 set_tests_properties(sim.vote_of_a_new_host sim.vote_kept_in_sync sim.upgrade_before_the_join
+                     sim.owner_reboots_behind_intended_fence sim.owner_reboots_behind_lifting_fence
                      sim.last_write_of_a_removed_host PROPERTIES LABELS "sim;fast" TIMEOUT 60)
 
 # Bounded in time; `scripts/sim` runs more.

@@ -36,7 +36,7 @@ void FenceExchange::on_beat(const Beat& beat, Turn& turn) {
 void FenceExchange::on_word(HostId from, const FenceWord& word, Turn& turn) {
   const auto& own = settings_.identity;
   if (own.boot_id.is_zero()) return;
-  told_[from] = {word.token, turn.now.at};
+  told_[from] = {word.token, turn.now.at, word.boot != 0};
   if (word.boot != digest_of_ids({own.boot_id})) return;
   if (!lease_.storage_fenced())
     turn.note(with_topic(NoteTopic::self_fence,
@@ -71,11 +71,18 @@ const Slot* FenceExchange::slot_of(HostId host, const Incarnation& boot) const {
 
 FenceWord FenceExchange::word_for(HostId host, Turn& turn) {
   const auto* recorded = board_.fence_on(host);
-  const auto* fence = recorded == nullptr ? nullptr : board_.decided_fence(host, recorded->boot);
-  const auto* slot = fence == nullptr ? nullptr : slot_of(host, fence->boot);
+  if (recorded == nullptr) return {};
+  const bool fenced = board_.decided_fence(host, recorded->boot) != nullptr;
+  // A fence at another stage may bar the lock's owner too. After a reboot, that host can neither
+  // lift it nor give up the lock. A word without a boot only asks for its reply.
+  const auto& owner = board_.lock().value.owner;
+  if (!fenced && (owner.host != host || recorded->stage == FenceStage::lifted)) return {};
+  const auto& boot = fenced ? recorded->boot : owner.incarnation;
+  const auto* slot = slot_of(host, boot);
   if (slot == nullptr) return {};
   auto& question = questions_[host];
-  if (question.boot != fence->boot) question = {fence->boot, turn.random.next() | 1};
+  if (question.boot != boot) question = {boot, turn.random.next() | 1};
+  if (!fenced) return {question.token, 0, GuestId{}};
   std::vector<GuestId> ended;
   for (const auto& entry : board_.table(host).record.guests)
     if (is_active(entry.phase) && holder_is_dead(board_, {host, &entry}))
@@ -115,10 +122,12 @@ void FenceExchange::add_fence_problems(const StorageFence& fence,
 
 void FenceExchange::add_problems(std::vector<Problem>& list, Instant now) const {
   const HostId self = settings_.self;
-  const auto is_recent = [&](const auto& told) { return now - told.second.at <= kWordLasts; };
+  const auto says_fenced = [&](const auto& told) {
+    return told.second.fenced && now - told.second.at <= kWordLasts;
+  };
   if (lease_.storage_fenced())
     list.push_back({"host-storage-fenced"_problem, about(self)});
-  else if (std::ranges::any_of(told_, is_recent))
+  else if (std::ranges::any_of(told_, says_fenced))
     list.push_back({"host-storage-fenced/rebooted"_problem, about(self)});
   for (const auto& [host, fence] : board_.fences())
     if (host != self && board_.decided_fence(host, fence.boot) != nullptr)

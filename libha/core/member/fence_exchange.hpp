@@ -39,6 +39,7 @@ class FenceExchange {
   struct Told {
     std::uint64_t token{0};
     Instant at;
+    bool fenced{false};  // false: it only asked
   };
 
   void on_word(HostId from, const FenceWord& word, Turn& turn);
