@@ -153,7 +153,8 @@ std::vector<BmcProbe> probe_bmcs(const Setup& setup, const std::string& config_f
   if (only_next && !hosts.empty()) {
     const auto next = std::ranges::find_if(
         hosts, [&](const HostConfig* host) { return host->id > setup.self.id; });
-    hosts = {next == hosts.end() ? hosts.front() : *next};
+    if (next != hosts.end()) hosts.front() = *next;
+    hosts.resize(1);
   }
   return in_parallel(hosts, [&](const HostConfig* host) {
     return BmcProbe{host->name,
