@@ -453,6 +453,7 @@ SlotNews Evidence::on_slot(const CellSeen& cell, Instant issued, Instant now) {
   if (first || newer_boot || (same_boot && cell.sequence > disk.sequence)) {
     member.announced.on_slot_grew();
     if (same_boot) note_return(member, now);
+    if (member.successor && member.successor->of == cell.incarnation) member.successor.reset();
     const bool same = disk.grew && same_boot && disk.twin_damaged == cell.twin_damaged &&
                       same_words(*disk.slot, *slot);
     if (!disk.slot || newer_boot || disk.slot->daemon_progress != slot->daemon_progress)

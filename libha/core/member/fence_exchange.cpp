@@ -30,7 +30,7 @@ std::uint64_t digest_of_ids(std::initializer_list<Bits128> ids) {
 void FenceExchange::on_beat(const Beat& beat, Turn& turn) {
   if (!evidence_.has(beat.from) || beat.from == settings_.self) return;
   if (beat.word.fence.token != 0) on_word(beat.from, beat.word.fence, turn);
-  if (beat.word.fence_reply.token != 0) on_reply(beat.from, beat.word.fence_reply);
+  if (beat.word.fence_reply.token != 0) on_reply(beat.from, beat.word.fence_reply, turn.now.at);
 }
 
 void FenceExchange::on_word(HostId from, const FenceWord& word, Turn& turn) {
@@ -53,12 +53,17 @@ void FenceExchange::on_word(HostId from, const FenceWord& word, Turn& turn) {
              seen->name + " is ended here: this host is barred from its disks"});
 }
 
-// The reply was made after the fenced boot had begun. A machine runs one boot at a time.
-void FenceExchange::on_reply(HostId from, const FenceReply& reply) {
+// The reply was made after the slot's boot had begun. A machine runs one boot at a time.
+void FenceExchange::on_reply(HostId from, const FenceReply& reply, Instant now) {
   const auto asked = questions_.find(from);
   if (asked == questions_.end() || asked->second.token != reply.token) return;
   const auto* slot = slot_of(from, asked->second.boot);
   if (slot == nullptr || reply.boot == digest_of_ids({slot->boot_id})) return;
+  // While a boot that has joined shows life, the reply may be a clone's.
+  const auto& member = evidence_.of(from);
+  if (!member.disk.silence.lasted(disk_silent_after(settings_.timing)) ||
+      (member.heard(now, settings_.timing) && !member.beats.newest->incarnation.is_none()))
+    return;
   const bool same_machine = !slot->machine_id.is_zero() && !is_placeholder_guid(slot->dmi_uuid) &&
                             reply.machine == digest_of_ids({slot->machine_id, slot->dmi_uuid});
   evidence_.on_successor(from, {asked->second.boot, same_machine});
@@ -71,18 +76,15 @@ const Slot* FenceExchange::slot_of(HostId host, const Incarnation& boot) const {
 
 FenceWord FenceExchange::word_for(HostId host, Turn& turn) {
   const auto* recorded = board_.fence_on(host);
-  if (recorded == nullptr) return {};
-  const bool fenced = board_.decided_fence(host, recorded->boot) != nullptr;
-  // A fence at another stage may bar the lock's owner too. After a reboot, that host can neither
-  // lift it nor give up the lock. A word without a boot only asks for its reply.
-  const auto& owner = board_.lock().value.owner;
-  if (!fenced && (owner.host != host || recorded->stage == FenceStage::lifted)) return {};
-  const auto& boot = fenced ? recorded->boot : owner.incarnation;
+  if (recorded == nullptr || recorded->stage == FenceStage::lifted) return {};
+  const auto& boot = evidence_.of(host).disk.incarnation;
   const auto* slot = slot_of(host, boot);
   if (slot == nullptr) return {};
   auto& question = questions_[host];
   if (question.boot != boot) question = {boot, turn.random.next() | 1};
-  if (!fenced) return {question.token, 0, GuestId{}};
+  // A fence at any stage may bar the host, also in a later boot, so that only a reply can show its
+  // next reboot. A word without a boot asks for just that.
+  if (board_.decided_fence(host, boot) == nullptr) return {question.token, 0, GuestId{}};
   std::vector<GuestId> ended;
   for (const auto& entry : board_.table(host).record.guests)
     if (is_active(entry.phase) && holder_is_dead(board_, {host, &entry}))

@@ -43,7 +43,7 @@ class FenceExchange {
   };
 
   void on_word(HostId from, const FenceWord& word, Turn& turn);
-  void on_reply(HostId from, const FenceReply& reply);
+  void on_reply(HostId from, const FenceReply& reply, Instant now);
   [[nodiscard]] const Slot* slot_of(HostId host, const Incarnation& boot) const;
   void add_fence_problems(const StorageFence& fence, std::vector<Problem>& list) const;
   FenceWord word_for(HostId host, Turn& turn);
