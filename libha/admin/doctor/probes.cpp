@@ -157,10 +157,9 @@ std::vector<BmcProbe> probe_bmcs(const Setup& setup, const std::string& config_f
     hosts.resize(1);
   }
   return in_parallel(hosts, [&](const HostConfig* host) {
-    return BmcProbe{host->name,
-                    proc::run_child({"fence_wardom", "--action", "status", "--plug", host->name,
-                                     "--config", config_file, "--bmc-only"},
-                                    timeout)};
+    return BmcProbe{host->name, proc::run_child({"fence_wardom", "--action", "status", "--plug",
+                                                 host->name, "--config", config_file, "--bmc-only"},
+                                                timeout)};
   });
 }
 
