@@ -141,7 +141,7 @@ TEST_CASE("a_peers_word_is_kept_and_not_passed_on", "[operator]") {
 TEST_CASE("a_bmc_is_called_mended_where_it_is_distrusted", "[operator]") {
   Desk desk;
   auto ask = asked_here(Wish::trust_bmc);
-  ask.host = GENERATE(kPeer, HostId{9});
+  ask.host = GENERATE(as<HostId>{}, kPeer, HostId{9});
   desk.take(ask, at(0));
   CHECK(refused(desk));
   ask.host = kPeer;

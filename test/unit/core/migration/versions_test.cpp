@@ -26,7 +26,7 @@ TEST_CASE("post_copy_faults_are_the_sources_qemu_and_the_targets_libvirt", "[ver
 }
 
 TEST_CASE("a_newer_or_unknown_version_gets_the_cautious_answer", "[versions]") {
-  const auto versions = GENERATE(kFuture, HypervisorVersions{});
+  const auto versions = GENERATE(as<HypervisorVersions>{}, kFuture, HypervisorVersions{});
   const auto faults = post_copy_faults(versions, versions);
   REQUIRE(faults.size() == 2);
   for (const auto& fault : faults) CHECK_THAT(fault, Catch::Contains(" may "));
