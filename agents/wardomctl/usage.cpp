@@ -74,21 +74,13 @@ bool explain_missing_command(CLI::App& app) {
   return true;
 }
 
-void remove_actions(CLI::App& app) {
-  for (std::vector pending{&app}; !pending.empty();) {
-    const auto below = commands_of(*pending.back()->callback({}));
-    pending.pop_back();
-    pending.insert(pending.end(), below.begin(), below.end());
-  }
-}
-
 }  // namespace
 
 std::optional<int> parse_and_run(CLI::App& app, std::vector<std::string> words) {
   std::ranges::reverse(words);  // as CLI11 takes them
   if (!words.empty() && words.back() == "--parse-only") {
     words.pop_back();
-    remove_actions(app);
+    app.parse_complete_callback([] { throw CLI::Success(); });  // before any command's action
   }
   if (!words.empty() && words.back() == "help") {
     words.pop_back();
