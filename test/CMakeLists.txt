@@ -14,6 +14,18 @@ include(${CMAKE_SOURCE_DIR}/cmake/changed_copies.cmake)
 
 set(IN_LANES ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/support/in_lanes.py)
 
+# For the end of a folder's list. Its tests take ten times as long under a sanitizer.
+function(scale_timeouts_for_sanitizers)
+  get_directory_property(tests TESTS)
+  foreach(name IN LISTS tests)
+    get_test_property(${name} TIMEOUT seconds)
+    if(WARDOM_SANITIZE AND seconds)
+      math(EXPR seconds "${seconds} * 10")
+      set_tests_properties(${name} PROPERTIES TIMEOUT ${seconds})
+    endif()
+  endforeach()
+endfunction()
+
 foreach(part unit golden contract fuzz vm bench)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt)
     add_subdirectory(${part})

@@ -136,3 +136,4 @@ add_test(NAME sim.replay_ceph COMMAND wardom-sim --ceph
 add_test(NAME sim.planted COMMAND wardom-sim-planted --planted)
 set_tests_properties(sim.seeds sim.five_hosts sim.many_hosts sim.rollouts sim.upgrades sim.long sim.domains sim.replay sim.replay_long sim.planted
                      sim.ceph sim.replay_ceph sim.operations sim.replay_operations PROPERTIES LABELS "sim;fast" TIMEOUT 300)
+scale_timeouts_for_sanitizers()

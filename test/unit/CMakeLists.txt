@@ -4,3 +4,4 @@ foreach(part wire core runtime proc config ipmi net libvirt corosync disk volume
              health_judge health_model health_linux health_bmc health_store health_remedies health_collector site)
   include(${CMAKE_CURRENT_SOURCE_DIR}/${part}.cmake OPTIONAL)
 endforeach()
+scale_timeouts_for_sanitizers()
