@@ -6,6 +6,7 @@ from __future__ import annotations
 import base64
 import hashlib
 import struct
+import sysconfig
 import uuid
 from pathlib import Path
 
@@ -13,6 +14,8 @@ from .layout import HOST_LAB_DIR, STORAGE_SERVER, VOLUME_PATH, Host, Lab
 
 POOL = "rbd"
 VOLUME_IMAGE = "wardom"
+# Debian 13's default is relative to the OSD's working directory.
+CLASS_DIR = f"/usr/lib/{sysconfig.get_config_var('MULTIARCH')}/rados-classes"
 # Of the one OSD beside the hosts. It differs from the monitor's, so that the two can be parted.
 OSD_ADDRESS = "10.78.0.210"
 KEY_FILE = "/etc/wardom/ceph-key"
@@ -87,6 +90,7 @@ mon data avail warn = 0
 mon data avail crit = 0
 auth allow insecure global id reclaim = false
 osd data = {folder}/osd
+osd class dir = {CLASS_DIR}
 osd objectstore = memstore
 osd pool default size = {copies}
 osd pool default pg autoscale mode = off
