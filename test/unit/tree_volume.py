@@ -107,7 +107,7 @@ class Volume(unittest.TestCase):
     def volume(self, *arguments, code=0, typed=""):
         result = subprocess.run(
             [PROGRAM, "--socket", self.folder.name + "/none", "volume", *map(str, arguments)],
-            input=typed, capture_output=True, text=True)
+            input=typed, capture_output=True, text=True, timeout=240)
         self.assertEqual(result.returncode, code, result.stdout + result.stderr)
         return result
 
