@@ -110,10 +110,10 @@ add_test(NAME sim.owner_reboots_behind_lifting_fence COMMAND wardom-sim --seed 6
 # A later boot joins before the OSD knows of the fence, and reboots.
 add_test(NAME sim.later_boot_is_barred COMMAND wardom-sim --seed 67209404 --ceph
          --faults bmc-unreachable/1/1/0/1763892/7500000,hang/1/1/0/1763892/3386236,osd-cut/1/1/0/2327620/12156004,hang/1/1/0/5356853/3654201,volume-flaps/1/1/0/9022536/79000,pull/2/3/0/11463459/12368251)
-set_tests_properties(sim.later_boot_is_barred PROPERTIES LABELS "sim;fast" TIMEOUT 60)
 set_tests_properties(sim.vote_of_a_new_host sim.vote_kept_in_sync sim.upgrade_before_the_join
                      sim.owner_reboots_behind_intended_fence sim.owner_reboots_behind_lifting_fence
-                     sim.last_write_of_a_removed_host PROPERTIES LABELS "sim;fast" TIMEOUT 60)
+                     sim.later_boot_is_barred sim.last_write_of_a_removed_host
+                     PROPERTIES LABELS "sim;fast" TIMEOUT 60)
 
 # Bounded in time; `scripts/sim` runs more.
 set(SEEDS ${CMAKE_CURRENT_SOURCE_DIR}/seeds.txt)

@@ -181,8 +181,10 @@ void Ceph::reboot_barred() {
 }
 
 std::string Ceph::unsettled() const {
+  // Only a person lifts the fence of a removed host.
   for (const auto& host : d_.hosts)
-    if (host->barred && host->powered) return core::host_text(host->id) + " is still barred";
+    if (host->barred && host->powered && d_.is_member(*host))
+      return core::host_text(host->id) + " is still barred";
   return {};
 }
 

@@ -33,6 +33,14 @@ struct OnCeph : Site {
     d.power_off(host(index), false, kLate);
     d.power_on(host(index), ms(1000));
   }
+  void remove_last_host() {
+    const std::size_t last = d.hosts.size() - 1;
+    for (std::size_t index = 0; index < last; ++index) {
+      auto file = host(index).file;
+      file.members.reset(last);
+      d.reconfigure(host(index), file, ms(static_cast<int>(index) * 3000));
+    }
+  }
 };
 
 }  // namespace
@@ -166,11 +174,7 @@ TEST_CASE("the_fence_of_a_removed_host_stays_until_a_person_ends_it") {
   OnCeph sim(1);
   sim.d.freeze(sim.host(2));
   REQUIRE(sim.recovers(2, ms(7000)));
-  for (const std::size_t index : {0U, 1U}) {
-    auto file = sim.host(index).file;
-    file.members.reset(2);
-    sim.d.reconfigure(sim.host(index), file, ms(static_cast<int>(index) * 3000));
-  }
+  sim.remove_last_host();
   CHECK_FALSE(sim.within(ms(60000), [&] { return !sim.host(2).barred; }));
   CHECK(sim.tells(0, "no longer a member, and still barred"));
   CHECK_FALSE(sim.tells(0, "it owns"));
@@ -185,11 +189,7 @@ TEST_CASE("the_claims_of_a_removed_host_do_not_return_when_its_fence_ends") {
   OnCeph sim(1, 4);
   sim.d.power_off(sim.host(3), true, kLateAfterOff);
   REQUIRE(sim.recovers(3, ms(7000)));
-  for (const std::size_t index : {0U, 1U, 2U}) {
-    auto file = sim.host(index).file;
-    file.members.reset(3);
-    sim.d.reconfigure(sim.host(index), file, ms(static_cast<int>(index) * 3000));
-  }
+  sim.remove_last_host();
   sim.run_for(ms(30000));
   sim.d.ceph.clear_blocklist();
   sim.run_for(ms(15000));
