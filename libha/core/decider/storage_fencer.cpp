@@ -128,6 +128,8 @@ void StorageFencer::tick(bool armed, Turn& turn) {
 }
 
 void StorageFencer::tick_as_candidate(const LockView& lock, bool armed, Turn& turn) {
+  // The slot of a removed host is not read, so nothing shows that it has stopped deciding.
+  if (!evidence_.has(lock.owner)) return work_.clear();
   const auto is_of_owner = [&](const StorageFence& fence) {
     return fence.host == lock.owner && fence.boot == board_.lock().value.owner.incarnation;
   };
