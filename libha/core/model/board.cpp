@@ -593,9 +593,13 @@ void Board::add_ceded(const Decision& leading, std::map<GuestId, GuestFacts>& al
   for (const auto& ceded : leading.ceded) {
     const auto found = all.find(ceded.guest);
     const auto* record = found == all.end() ? nullptr : found->second.record();
-    // A claim or a refusal that came later says nothing of where it is.
-    if (record == nullptr || had_by(*record->entry) > ceded.generation) continue;
-    auto& theirs = made_.emplace_back(*record->entry);
+    if (record == nullptr) continue;
+    // A claim or a refusal that came later says nothing of where it is. Nor does an unfinished
+    // migration, whose source drops its own record once the guest is ceded.
+    const auto& entry = *record->entry;
+    const bool incoming = entry.phase == GuestPhase::claimed_incoming && entry.hand_over;
+    if ((incoming ? entry.hand_over->generation : had_by(entry)) > ceded.generation) continue;
+    auto& theirs = made_.emplace_back(entry);
     theirs.phase = ceded.there ? GuestPhase::holding : GuestPhase::claimed;
     theirs.generation = found->second.top.next();
     theirs.holder = {std::numeric_limits<std::uint64_t>::max(), {}};

@@ -392,6 +392,18 @@ TEST_CASE("a_guest_that_was_ceded_is_another_hosts_for_good", "[board]") {
   CHECK(newest_of(board) == kPeer);
 }
 
+TEST_CASE("an_unfinished_migration_does_not_bring_a_ceded_guest_back", "[board]") {
+  Board board({kSelf, kPeer});
+  auto target = table(GuestPhase::claimed_incoming, 8);
+  target.guests[0].hand_over = HandOver{kSelf, Generation{7}};  // which has dropped its record
+  put(board, kPeer, target, 1);
+  Decision decision;
+  decision.version = LockVersion{3};
+  decision.ceded = {{guest(), Generation{7}, DomainId{2}, HostId{9}, true}};
+  decides(board, decision);
+  CHECK(newest_of(board) == HostId{9});
+}
+
 TEST_CASE("falling_sequence_is_damage", "[board]") {
   Board board({kSelf, kPeer, kThird});
   put(board, kPeer, table(GuestPhase::holding, 2), 9);
