@@ -110,9 +110,15 @@ add_test(NAME sim.owner_reboots_behind_lifting_fence COMMAND wardom-sim --seed 6
 # A later boot joins before the OSD knows of the fence, and reboots.
 add_test(NAME sim.later_boot_is_barred COMMAND wardom-sim --seed 67209404 --ceph
          --faults bmc-unreachable/1/1/0/1763892/7500000,hang/1/1/0/1763892/3386236,osd-cut/1/1/0/2327620/12156004,hang/1/1/0/5356853/3654201,volume-flaps/1/1/0/9022536/79000,pull/2/3/0/11463459/12368251)
+# The lock's owner is removed from wardom.toml while a candidate fences it.
+add_test(NAME sim.fenced_owner_is_removed COMMAND wardom-sim --seed 68000004 --rollouts --ceph)
+# A whole domain dies during a migration, and the source boots after the guardian's takeover.
+add_test(NAME sim.takeover_during_migration COMMAND wardom-sim --seed 68000004 --domains --operations
+         --faults power-cut/1/1/0/2052686/16685558,pull/2/2/0/2687278/17223506)
 set_tests_properties(sim.vote_of_a_new_host sim.vote_kept_in_sync sim.upgrade_before_the_join
                      sim.owner_reboots_behind_intended_fence sim.owner_reboots_behind_lifting_fence
                      sim.later_boot_is_barred sim.last_write_of_a_removed_host
+                     sim.fenced_owner_is_removed sim.takeover_during_migration
                      PROPERTIES LABELS "sim;fast" TIMEOUT 60)
 
 # Bounded in time; `scripts/sim` runs more.
@@ -126,6 +132,8 @@ add_test(NAME sim.operations COMMAND wardom-sim --operations --seeds 1..100000 -
 add_test(NAME sim.ceph COMMAND wardom-sim --ceph --seeds 1..100000 --seconds 15)
 add_test(NAME sim.long COMMAND wardom-sim --seeds 1..100000 --hours 0.17 --seconds 20)
 add_test(NAME sim.domains COMMAND wardom-sim --domains --seeds 1..100000 --hours 0.17 --seconds 15)
+add_test(NAME sim.domains_operations COMMAND wardom-sim --domains --operations --seeds 1..100000
+         --hours 0.17 --seconds 15)
 add_test(NAME sim.replay COMMAND wardom-sim --replay ${SEEDS})
 add_test(NAME sim.replay_long COMMAND wardom-sim --hours 0.16667
          --replay ${CMAKE_CURRENT_SOURCE_DIR}/seeds_long.txt)
@@ -135,5 +143,6 @@ add_test(NAME sim.replay_ceph COMMAND wardom-sim --ceph
          --replay ${CMAKE_CURRENT_SOURCE_DIR}/seeds_ceph.txt)
 add_test(NAME sim.planted COMMAND wardom-sim-planted --planted)
 set_tests_properties(sim.seeds sim.five_hosts sim.many_hosts sim.rollouts sim.upgrades sim.long sim.domains sim.replay sim.replay_long sim.planted
-                     sim.ceph sim.replay_ceph sim.operations sim.replay_operations PROPERTIES LABELS "sim;fast" TIMEOUT 300)
+                     sim.ceph sim.replay_ceph sim.operations sim.replay_operations sim.domains_operations
+                     PROPERTIES LABELS "sim;fast" TIMEOUT 300)
 scale_timeouts_for_sanitizers()

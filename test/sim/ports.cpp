@@ -203,12 +203,12 @@ void Hands::start(Ticket ticket, GuestId guest, std::string xml) {
     const bool runs_already = h.has_qemu(guest);
     const bool locked = d.clock.now() < d.images_locked_until;
     const bool comes_up = allowed && !fails && !locked && !h.blocked.contains(guest);
-    if (!runs_already) h.definitions[guest] = version;
+    const bool defines = !runs_already && h.definitions.insert_or_assign(guest, version).second;
     if (comes_up && !runs_already) d.operations.on_boot(h, guest, version, true);
     if (comes_up && !runs_already) d.run_qemu(h, guest, version, "its target");
     d.in_libvirt(h, StartStep::answer, [=, &d, &h] {
       if (h.libvirt_life != answer.libvirt) return answer.give(false, false, "connection broke");
-      if (comes_up && !runs_already)
+      if (defines || (comes_up && !runs_already))
         d.from_libvirt(h, us(60), port::GuestChanged{d.state_of(h, guest)});
       if (open) return answer.give(false, false, "the connection broke");
       if (runs_already) return answer.give(false, true, "the guest is active here already");

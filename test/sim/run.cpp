@@ -30,8 +30,9 @@ void repair(Domain& d) {
   for (auto& host : d.hosts) d.power_on(*host, d.machine.between(ms(300), ms(3000)));
   d.clock.in(kPause / 2, [&d] {
     for (auto& guest : d.guests) {
-      // The wish was not lost after all.
-      if (!guest.managed && d.runner(guest.id) != nullptr) guest.wanted = true;
+      // The wish was not lost after all. With operators, a stop may be under way.
+      if (!guest.managed && !d.options.operates && d.runner(guest.id) != nullptr)
+        guest.wanted = true;
       for (auto& host : d.hosts)
         if (!guest.wanted && !guest.managed && d.admin_start(*host, guest)) break;
       if (auto* host = d.runner(guest.id); host != nullptr && !guest.is_protected)
