@@ -97,6 +97,23 @@ TEST_CASE("a_dead_domains_guests_go_on_in_the_one_that_guards_it") {
   });
 }
 
+TEST_CASE("a_host_that_returns_cannot_unprotect_what_the_guardian_has_taken_over") {
+  const std::size_t first = GENERATE(0U, 1U);
+  Domains site(1);
+  site.dies(0);
+  REQUIRE(site.second_domain_has_all());
+  auto& host = *site.d.hosts[first];
+  site.d.power_on(host, ms(100));
+  if (GENERATE(false, true)) site.d.power_on(*site.d.hosts[1 - first], ms(3000));
+  for (int i = 0; i < 3000; ++i) {
+    site.run_for(ms(20));
+    for (auto& guest : site.d.guests) site.d.unprotect(host, guest);
+  }
+  CHECK(std::ranges::all_of(site.d.guests, &GuestTruth::is_protected));
+  CHECK(host.definitions.empty());
+  CHECK(site.d.table_of(host)->guests.empty());
+}
+
 // Whoever comes first, and whoever dies in the middle of it.
 TEST_CASE("guests_of_a_domain_that_is_back_at_any_moment_run_once") {
   for_seeds(150, [](std::uint64_t seed) {

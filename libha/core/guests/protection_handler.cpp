@@ -86,12 +86,25 @@ void ProtectionHandler::update_protection(const Protect& protect) {
 
 // A guest that this incarnation does not hold may be another host's by now, without any beat having
 // announced that. So all cells are read first.
-void ProtectionHandler::on_unprotect(const Unprotect& unprotect, Turn& turn) {
+void ProtectionHandler::on_unprotect(const Unprotect& unprotect, bool has_decider, Turn& turn) {
   const auto* own = table_.loaded() ? table_.find(unprotect.guest) : nullptr;
   if (own == nullptr || table_.holds(*own) || table_.declared_dead())
     return end_protection(unprotect, turn);
+  if (may_be_taken_over(*own, has_decider))
+    return reject_request(unprotect.request, 1,
+                          "the guardian of this domain may have taken it over; try again when "
+                          "this host hears a decider (`wardomctl status`)",
+                          turn);
   unread_.push_back({unprotect, turn.now.at});
   board_.want_all();
+}
+
+// Only a decider finds out what the guardian did while all hosts were dead.
+bool ProtectionHandler::may_be_taken_over(const GuestEntry& own, bool has_decider) const {
+  const auto& said = board_.decision(board_.newest_decision().host).record;
+  if (said.guardian == DomainId{} || table_.is_mine(own) || own.wanted != Wanted::running)
+    return false;
+  return !has_decider || board_.leading_decision() == nullptr || said.looks_back;
 }
 
 void ProtectionHandler::expire(Turn& turn) {

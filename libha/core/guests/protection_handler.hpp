@@ -23,7 +23,7 @@ class ProtectionHandler {
 
   // `decider`: the owner of the domain lock, or kNoHost.
   void on_protect(const Protect& protect, HostId decider, Turn& turn);
-  void on_unprotect(const Unprotect& unprotect, Turn& turn);
+  void on_unprotect(const Unprotect& unprotect, bool has_decider, Turn& turn);
   // Fails the unprotect requests that have waited too long for the other hosts' cells.
   void expire(Turn& turn);
   // Carries out those for which all cells have been read.
@@ -49,6 +49,7 @@ class ProtectionHandler {
   HostId later_holder(const GuestEntry& offered) const;
   void update_protection(const Protect& protect);
   void end_protection(const Unprotect& unprotect, Turn& turn);
+  bool may_be_taken_over(const GuestEntry& own, bool has_decider) const;
   bool has_gone_elsewhere(GuestId guest) const;
 
   Board& board_;

@@ -93,8 +93,8 @@ class Target {
   void on_protect(const Protect& protect, const LockView& lock, Turn& turn) {
     protection_.on_protect(protect, lock.decider, turn);
   }
-  void on_unprotect(const Unprotect& unprotect, Turn& turn) {
-    protection_.on_unprotect(unprotect, turn);
+  void on_unprotect(const Unprotect& unprotect, bool has_decider, Turn& turn) {
+    protection_.on_unprotect(unprotect, has_decider, turn);
   }
   void on_start_guest(const StartGuest& start, Turn& turn) { pacemaker_.on_start(start, turn); }
   void on_stop_guest(const StopGuest& stop, Turn& turn) { pacemaker_.on_stop(stop, turn); }

@@ -218,6 +218,14 @@ bool Election::owner_gone(Instant now) const {
          (proof != Proof::power_off || decider_.knows_lying_bmcs(owner.host));
 }
 
+bool Election::owner_lives(Instant now) const {
+  const auto& owner = board_.lock().value.owner;
+  if (owner.host == settings_.self) return domain_lock_.holds();
+  const auto* member = evidence_.find(owner.host);
+  return member != nullptr && member->heard(now, settings_.timing) &&
+         member->beats.newest->incarnation == owner.incarnation;
+}
+
 // The owner gives no sign of life: nobody decides until it does, or until it is proved to be gone.
 bool Election::owner_silent(Instant now) const {
   const HostId owner = board_.lock().value.owner.host;

@@ -49,6 +49,8 @@ class Election {
   bool owner_gone(Instant now) const;
   std::string why_no_decider(const Candidacy& own, Instant now) const;
   const Membership& membership() const { return membership_; }
+  // It is this daemon, or is heard in the boot that took the lock.
+  bool owner_lives(Instant now) const;
 
  private:
   Contention candidates(const Candidacy& own, Instant now) const;

@@ -516,7 +516,8 @@ void Member::take(const Protect& protect, Turn& turn) {
   if (accept_change(protect.request, turn)) target_->on_protect(protect, lock(turn.now.at), turn);
 }
 void Member::take(const Unprotect& unprotect, Turn& turn) {
-  if (accept_change(unprotect.request, turn)) target_->on_unprotect(unprotect, turn);
+  if (accept_change(unprotect.request, turn))
+    target_->on_unprotect(unprotect, election_->owner_lives(turn.now.at), turn);
 }
 void Member::take(const MigrateGuest& migrate, Turn& turn) {
   if (accept_change(migrate.request, turn)) target_->on_migrate_guest(migrate, turn);

@@ -50,7 +50,7 @@ TEST_CASE_METHOD(ProtectAgainRig, "disks_stay_recorded_across_unprotect", "[disk
   const bool shared_now = GENERATE(true, false);
   load({copied ? copied_to(kSelf) : request});
   see(Running::yes);
-  handler.on_unprotect({kRequest, kWeb}, turn);
+  handler.on_unprotect({kRequest, kWeb}, true, turn);
   write();
   REQUIRE(is_tombstone(entry()));
   const auto recorded = copied_to(kSelf).local_disks;

@@ -42,7 +42,7 @@ TEST_CASE_METHOD(ProtectionRig, "image_that_needs_no_waiver_on_its_host_is_share
 TEST_CASE_METHOD(ProtectionRig, "unprotect_leaves_a_tombstone_and_replies_when_stored",
                  "[protection_handler]") {
   load_running();
-  handler.on_unprotect({kRequest, kWeb}, turn);
+  handler.on_unprotect({kRequest, kWeb}, true, turn);
   CHECK(is_tombstone(entry()));
   CHECK(entry().generation == Generation{4});
   handler.on_table_written(turn);
@@ -58,7 +58,7 @@ TEST_CASE_METHOD(ProtectionRig, "entry_of_an_earlier_boot_is_unprotected_only_af
   own.holder = boot(4);
   load({own});
   pass(seconds{1});
-  handler.on_unprotect({kRequest, kWeb}, turn);
+  handler.on_unprotect({kRequest, kWeb}, true, turn);
   handler.tick(turn);
   CHECK(handler.awaits_reads());
   SECTION("it has gone elsewhere") {
