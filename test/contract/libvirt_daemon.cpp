@@ -312,6 +312,23 @@ TEST_CASE_METHOD(Fixture, "daemon_killed_and_restarted_leaves_the_guest_and_is_f
   remove(guest);
 }
 
+TEST_CASE_METHOD(Fixture, "a_guest_that_ends_while_the_daemon_reconnects_is_reported") {
+  const auto guest = make_guest(1, host::kIdle);
+  start(guest);
+  const pid_t qemu = host::qemu_of(guest.name);
+  REQUIRE(qemu > 0);
+  libvirtd.end(SIGKILL);
+  REQUIRE(record.down().has_value());
+  kill(qemu, SIGSTOP);
+  libvirtd = host::start_libvirtd();
+  const auto up = record.up();
+  kill(qemu, SIGKILL);
+  REQUIRE(up.has_value());
+  CHECK(up->guests.at(0).state == RunState::running);
+  CHECK(stopped(guest) == StopCause::failed);
+  remove(guest);
+}
+
 TEST_CASE("daemon_that_hangs_is_given_up_and_found_again") {
   Recorder record;
   LibvirtHypervisor hypervisor{{.give_up_after = 4s}, record.events()};

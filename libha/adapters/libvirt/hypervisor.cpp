@@ -13,6 +13,7 @@
 #include "libha/adapters/libvirt/call_pool.hpp"
 #include "libha/adapters/libvirt/definition_reader.hpp"
 #include "libha/adapters/libvirt/dump_watch.hpp"
+#include "libha/adapters/libvirt/guest_answers.hpp"
 #include "libha/adapters/libvirt/guest_calls.hpp"
 #include "libha/adapters/libvirt/life_signs.hpp"
 #include "libha/adapters/libvirt/limits.hpp"
@@ -23,6 +24,7 @@
 #include "libha/adapters/libvirt/session.hpp"
 #include "libha/adapters/libvirt/silence_watch.hpp"
 #include "libha/adapters/libvirt/states.hpp"
+#include "libha/adapters/libvirt/unreported_ends.hpp"
 #include "libha/base/proc/process.hpp"
 
 namespace wardom::libvirt {
@@ -129,6 +131,8 @@ class LibvirtHypervisor::Impl : public std::enable_shared_from_this<Impl> {
   bool on_dump(const GuestId& guest, bool dumping);
   void refresh(const GuestId& guest, Tell tell = Tell::always);
   void read_and_tell(virConnectPtr conn, const GuestId& guest, Tell tell);
+  void check_processes();
+  void check_end(virConnectPtr conn, const GuestId& guest);
   void begin_sweep();
   void continue_sweep(const GuestId& read);
 
@@ -175,6 +179,7 @@ class LibvirtHypervisor::Impl : public std::enable_shared_from_this<Impl> {
   std::map<GuestId, GuestState> known_;
   std::map<GuestId, std::size_t> told_xml_;  // its hash
   LifecycleTable lifecycle_;
+  UnreportedEnds unreported_;
 
   std::unique_ptr<CallPool> pool_;
   std::shared_ptr<Migrations> migrations_;
@@ -234,6 +239,7 @@ Result<std::shared_ptr<Session>> LibvirtHypervisor::Impl::connect(std::uint64_t 
     listed_ = false;
     early_.clear();
     lifecycle_.forget();
+    unreported_ = {};
   }
   auto session = Session::open(options_.uri, {options_.definitions_dir, options_.pid_dir},
                                options_.workers + 1, options_.give_up_after,
@@ -283,8 +289,10 @@ std::string LibvirtHypervisor::Impl::serve(const std::shared_ptr<Session>& sessi
       }
       next_offers = Clock::now() + kOffersInterval;
     }
+    check_processes();
+    const auto next_check = Clock::now() + kProcessCheckInterval;
     lock.lock();
-    wake_.wait_until(lock, std::min(next_offers, next_sweep), over);
+    wake_.wait_until(lock, std::min({next_offers, next_sweep, next_check}), over);
   }
   if (current_ == session) current_.reset();
   return closed_.value_or("stopping");
@@ -403,6 +411,7 @@ void LibvirtHypervisor::Impl::apply(const Early& event) {
   if (event.event == VIR_DOMAIN_EVENT_DEFINED || event.event == VIR_DOMAIN_EVENT_UNDEFINED)
     return apply_definition(event);
   if (!meaning) return;  // of a newer libvirt
+  unreported_.on_event(event.guest);
   const auto [at, fresh] = known_.try_emplace(event.guest);
   GuestState& state = at->second;
   state.guest = event.guest;
@@ -455,6 +464,28 @@ void LibvirtHypervisor::Impl::on_file(const std::string& name) {
   const std::lock_guard lock(emit_mutex_);
   for (const auto& [id, state] : known_)
     if (name.empty() || state.name == name) refresh(id, Tell::if_changed);
+}
+
+void LibvirtHypervisor::Impl::check_processes() {
+  std::unique_lock lock(emit_mutex_);
+  const auto guests = known_;
+  lock.unlock();
+  for (const auto& [id, state] : guests)
+    if (lacks_process(state)) refresh(id, Tell::if_changed);
+}
+
+void LibvirtHypervisor::Impl::check_end(virConnectPtr conn, const GuestId& guest) {
+  const auto is_suspect = [&] {
+    return listed_ && known_.contains(guest) && lacks_process(known_.at(guest));
+  };
+  std::unique_lock lock(emit_mutex_);
+  if (!is_suspect()) return;
+  lock.unlock();
+  if (!is_off(state_of(conn, guest))) return;
+  lock.lock();
+  if (is_suspect() && unreported_.on_off(guest))
+    apply({guest, known_.at(guest).name, VIR_DOMAIN_EVENT_STOPPED,
+           VIR_DOMAIN_EVENT_STOPPED_FAILED});
 }
 
 // One guest after another, so that a sweep holds one thread of the pool at most.
@@ -516,6 +547,7 @@ void LibvirtHypervisor::Impl::refresh(const GuestId& guest, Tell tell) {
     const auto session = current_;
     lock.unlock();
     if (stopping || !session) return;
+    check_end(session->calls(), guest);
     read_and_tell(session->calls(), guest, asked);
     continue_sweep(guest);
   });

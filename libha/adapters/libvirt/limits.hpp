@@ -30,6 +30,9 @@ inline constexpr std::chrono::seconds kOffersInterval{60};
 // watched.
 inline constexpr std::chrono::seconds kSweepInterval{60};
 inline constexpr std::chrono::seconds kUnwatchedSweepInterval{2};
+// For a guest that ends without an event (unreported_ends.hpp).
+inline constexpr std::chrono::seconds kProcessCheckInterval{3};
+inline constexpr std::chrono::seconds kEndEventTimeout{5};
 
 // The search for an unrecorded overlay: as a whole, and for files not named after the image.
 inline constexpr std::chrono::seconds kOverlayCheckWithin{3};
