@@ -269,6 +269,13 @@ def never_arrived(stop: Stop, history: History) -> bool:
                                                    f" {stop.guest} runs here", host=stop.host)
 
 
+def lost_in_reconnect(stop: Stop, history: History) -> bool:
+    """A restarted libvirtd has got QEMU's reply to its predecessor, and ends that QEMU."""
+    return history.said(stop.t_ms - NOTICED_MS, stop.t_ms + NOTICED_MS,
+                        "unexpected type returned by QEMU command", host=stop.host,
+                        service="libvirtd") is not None
+
+
 def why_restarted(boot: Qemu, earlier: Sequence[Qemu], stops: Sequence[Stop],
                   history: History) -> Cause:
     """Beside operations, where QEMUs end with each migration. `earlier`: those of its guest."""
@@ -276,12 +283,13 @@ def why_restarted(boot: Qemu, earlier: Sequence[Qemu], stops: Sequence[Stop],
     if history.act("stop", boot.guest, lived_ms - NOTICED_MS, boot.t_ms):
         return Cause(True, "stopped and started by the run's operator")
     # A copy that has not arrived may outlive the guest by far.
+    booted = {one.pid for one in earlier if not one.incoming}
     ended = [stop for stop in stops if stop.guest == boot.guest and stop.t_ms <= boot.t_ms
-             and not never_arrived(stop, history)]
+             and (stop.pid in booted or not never_arrived(stop, history))]
     faults = dataclasses.replace(history, done=[
         done for done in history.done if done.fault.kind not in OPERATIONS])
-    if not any(allowed(faults, stop.host, stop.t_ms) for stop in ended
-               if stop.t_ms >= ended[-1].t_ms - ENDING_MS):
+    if not any(allowed(faults, stop.host, stop.t_ms) or lost_in_reconnect(stop, history)
+               for stop in ended if stop.t_ms >= ended[-1].t_ms - ENDING_MS):
         return Cause(False, "no fault allowed its end")
     return why_started(boot.guest, boot.t_ms, history)
 

@@ -18,7 +18,7 @@ from labkit import procs
 PERIOD_S = 0.15
 # A sample that comes later than this is told: the machine was busy, and so were the daemons.
 LATE_S = 0.5
-LOGS = ("wardomd", "keeper")
+LOGS = ("wardomd", "keeper", "libvirtd")
 # Where own faults alone are made, a guest that stands still for so long was harmed.
 STILL_MS = 5000
 LOADING_SLICES = 50

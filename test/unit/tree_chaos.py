@@ -308,6 +308,24 @@ class Judging(unittest.TestCase):
         self.fault("link", 85_000, 115_000, link="storage")
         self.assertTrue(cause().good, cause())
 
+    def restarted_after_a_cold_start(self):
+        self.word(119_000, f"g1: libvirt starts it guest={UUID} recovery=ab12 step=starting")
+        self.word(118_000, f"g1 was yielded guest={UUID} recovery=ab12 step=yielded")
+        first, second = (chaos_judge.Qemu(t_ms, "g1", "n1", pid, False, None)
+                         for t_ms, pid in ((95_000, 77), (120_000, 79)))
+        return chaos_judge.why_restarted(second, [first], [self.stop], self.history).good
+
+    def test_a_cold_start_after_a_failed_arrival_is_no_copy(self):
+        self.word(90_000, "target: n1: g1 does not arrive here, and its QEMU")
+        self.assertFalse(self.restarted_after_a_cold_start())
+        self.fault("pull", 99_000, 104_000)
+        self.assertTrue(self.restarted_after_a_cold_start())
+
+    def test_libvirtd_excuses_only_an_end_on_its_own_host(self):
+        for host in ("n2", "n1"):
+            self.word(99_900, "unexpected type returned by QEMU command", host, "libvirtd")
+            self.assertEqual(self.restarted_after_a_cold_start(), host == "n1")
+
     def test_a_guest_that_arrived_at_the_second_attempt_has_ended_there(self):
         stop = Stop(117_000, "g1", "n3", 78)
         self.word(110_000, "target: n3: g1 does not arrive here, and its QEMU", host="n3")
