@@ -142,10 +142,11 @@ def rules(lab: Lab, faults: dict) -> str:
     for name, links in faults["links"].items():
         for link, blocked in links.items():
             port = lab.host(name).port(link)
+            # Without ARP, the other direction would fail too when a neighbour entry expires.
             if blocked == "out":
-                from_host.append(f'iifname "{port}" drop')
+                from_host.append(f'iifname "{port}" ether type != arp drop')
             elif blocked == "in":
-                to_host.append(f'oifname "{port}" drop')
+                to_host.append(f'oifname "{port}" ether type != arp drop')
     groups = [[lab.host(name).port(link) for name in group for link in LINKS]
               for group in faults["split"]]
     for one in groups:

@@ -432,10 +432,11 @@ class Faults(unittest.TestCase):
         return listener.communicate()[0] == "got it\n"
 
     def test_one_way_faults_block_one_way(self) -> None:
-        assert_reachable("n1", "10.77.0.2")  # so that both know the other's address
         for blocked, out_arrives, in_arrives in (("out", False, True), ("in", True, False)):
             with self.subTest(blocked=blocked):
                 lab("link", "n1", "mgmt", "down", "--one-way", blocked)
+                for host in ("n1", "n2"):
+                    lab("exec", host, "--", "ip", "neighbour", "flush", "all")
                 self.assertEqual(self.datagram_arrives("n1", "n2"), out_arrives)
                 self.assertEqual(self.datagram_arrives("n2", "n1"), in_arrives)
                 lab("link", "n1", "mgmt", "up")
