@@ -13,6 +13,7 @@ from .storage import L_LATE_S
 
 VOLUME_HOSTS = 8
 VOLUME_DOMAINS = 2
+RING_LIMIT_S = 90.0
 ALIVE_LIMIT_S = 30.0
 PACKAGE_LIMIT_S = 300.0
 REPOSITORY = Path(__file__).resolve().parents[2]
@@ -97,6 +98,18 @@ def protect_guests(lab: Lab, host: Host) -> None:
     run.wait_for("decider", lambda: json.loads(hosts.execute(
         lab, host, ["wardomctl", "status", "--json"], limit_s=CTL_LIMIT_S).stdout)["decider"],
         ALIVE_LIMIT_S, where=f"host {host.name}", poll_s=0.1)
-    for name in lab.guests:
-        if lab.home_of(name) == host:
-            hosts.execute(lab, host, ["wardomctl", "guest", "protect", name], limit_s=CTL_LIMIT_S)
+    names = [name for name in lab.guests if lab.home_of(name) == host]
+    if names:
+        wait_for_ring(lab, host)
+    for name in names:
+        hosts.execute(lab, host, ["wardomctl", "guest", "protect", name], limit_s=CTL_LIMIT_S)
+
+
+def wait_for_ring(lab: Lab, host: Host) -> None:
+    """Assignments travel over corosync's ring, and a large ring forms later than a decider."""
+    def whole() -> bool:
+        members = hosts.execute(lab, host, ["corosync-cmapctl", "runtime.members"],
+                                limit_s=RING_LIMIT_S, check=False).stdout
+        return members.count("= joined") >= len(lab.domains()[host.domain])
+
+    run.wait_for("whole ring", whole, RING_LIMIT_S, where=f"host {host.name}", poll_s=0.2)
