@@ -132,6 +132,11 @@ class Browser:
                 return probe()
             except REDRAWN:
                 return None
+            except exceptions.WebDriverException as error:
+                # chromedriver has no class for a query that meets the load of the next page.
+                if "aborted by navigation" in str(error.msg):
+                    return None
+                raise
 
         try:
             found: T = run.wait_for(what, tolerant, limit_s, poll_s=POLL_S)
