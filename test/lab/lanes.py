@@ -26,8 +26,9 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 LANES = 4
-# Each fills two processors, so they run one by one after the others.
-ALONE = ("test_scenarios_full_size.LargeDomain", "test_scenarios_waves.Crowd")
+# Each needs two processors, so they run one by one after the others.
+ALONE = ("slow_steering.Overloaded", "test_scenarios_full_size.LargeDomain",
+         "test_scenarios_waves.Crowd")
 BAD = ("failures", "errors", "unexpected successes")
 KINDS = (*BAD, "skipped", "expected failures")
 RAN = re.compile(r"^Ran (\d+) tests? in ", re.MULTILINE)

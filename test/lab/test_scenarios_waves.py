@@ -9,8 +9,9 @@ from __future__ import annotations
 import json
 import sys
 import unittest
+from pathlib import Path
 
-from scenario_support import ScenarioCase, eventually, slow
+from scenario_support import ScenarioCase, eventually, slow, views
 
 IMAGE = "/srv/shared/tools.iso"
 TOML = "/etc/wardom/wardom.toml"
@@ -120,15 +121,20 @@ class Crowd(ScenarioCase):
                 self.cluster.timeline("n2")), 60.0)
         self.assertEqual({guest["result"] for guest in line["guests"]}, {"running"})
         self.assert_limits(line["steps"])
-        starts = sorted(self.cluster.starts(self.began_ms), key=lambda start: start["t_ms"])
-        self.assertLessEqual(urgent, {start["guest"] for start in starts[:2 * len(urgent)]})
-        first = starts[0]
+        self.assertLessEqual(urgent, set(self.in_order_of_start()[:2 * len(urgent)]))
+        first = min(self.cluster.starts(self.began_ms), key=lambda start: start["t_ms"])
         cut = self.cluster.events(self.began_ms, "power cut")[0]["t_ms"]
         asked = min(step["t_ms"] for step in line["steps"] if step["what"] == "starting")
         print(f"libvirt asked for the first after {asked / 1000:.2f} s, first guest after "
               f"{(first['t_ms'] - cut) / 1000:.2f} s, last after "
               f"{max(s['t_ms'] - cut for s in self.cluster.starts(self.began_ms)) / 1000:.1f} s",
               file=sys.stderr)
+
+    def in_order_of_start(self) -> list[str]:
+        """By the start time of each QEMU. Which guest writes first is the scheduler's choice."""
+        ticks = {guest: int(Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[19])
+                 for guest, [(_, pid, _)] in views.qemu_processes(self.cluster.record).items()}
+        return sorted(ticks, key=ticks.__getitem__)
 
     def assert_limits(self, steps: list[dict]) -> None:
         """So many starts were under way on a host, and never more, as each host tells it."""
