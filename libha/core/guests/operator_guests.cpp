@@ -305,11 +305,14 @@ OperatorGuests::Progress OperatorGuests::taken_elsewhere(GuestId guest) const {
   return Outcome{kNotYet, newest->entry->name + " belongs to " + host_text(newest->host) + " now"};
 }
 
-// nullptr: it is not protected.
+// nullptr: it is not protected. The own table has an unprotect before the board does.
 const GuestEntry* OperatorGuests::record_of(GuestId guest) const {
   const auto* facts = find_guest_facts(board_, guest);
   const auto* record = facts == nullptr ? nullptr : facts->record();
-  return record == nullptr || record->entry->xml.empty() ? nullptr : record->entry;
+  if (record == nullptr || record->entry->xml.empty()) return nullptr;
+  const auto* own = table_.find(guest);
+  const bool unprotected = own != nullptr && is_tombstone(*own) && own->generation > facts->top;
+  return unprotected ? nullptr : record->entry;
 }
 
 bool OperatorGuests::state_known(GuestId guest) const {
