@@ -113,12 +113,19 @@ add_test(NAME sim.owner_reboots_behind_lifting_fence COMMAND wardom-sim --seed 6
 # A later boot joins before the OSD knows of the fence, and reboots.
 add_test(NAME sim.later_boot_is_barred COMMAND wardom-sim --seed 67209404 --ceph
          --faults bmc-unreachable/1/1/0/1763892/7500000,hang/1/1/0/1763892/3386236,osd-cut/1/1/0/2327620/12156004,hang/1/1/0/5356853/3654201,volume-flaps/1/1/0/9022536/79000,pull/2/3/0/11463459/12368251)
+# A host whose fence is not lifted yet reads the volume through an OSD that does not know of it.
+add_test(NAME sim.listed_host_bars_nobody COMMAND wardom-sim --seed 72109448 --ceph
+         --faults bmc-unreachable/2/2/0/1600027/7500000,hang/2/2/0/1600027/7982000,osd-cut/1/1/0/2913652/9053331,bmc-unreachable/1/1/0/8183988/7500000,hang/1/1/0/8183988/7095000,osd-cut/1/1/0/10638769/13033261,pull/3/2/0/18339594/5927000)
+# A guest is unprotected while it shuts down for a stop.
+add_test(NAME sim.unprotect_during_stop COMMAND wardom-sim --seed 72112323 --operations
+         --faults reset/4/4/0/11564893/72000,unprotect/5/3/0/12472309/58000,protect/1/3/0/13366689/91000)
 # The lock's owner is removed from wardom.toml while a candidate fences it.
 add_test(NAME sim.fenced_owner_is_removed COMMAND wardom-sim --seed 68000004 --rollouts --ceph)
 # A whole domain dies during a migration, and the source boots after the guardian's takeover.
 add_test(NAME sim.takeover_during_migration COMMAND wardom-sim --seed 68000004 --domains --operations
          --faults power-cut/1/1/0/2052686/16685558,pull/2/2/0/2687278/17223506)
 set_tests_properties(sim.vote_of_a_new_host sim.vote_kept_in_sync sim.upgrade_before_the_join
+                     sim.listed_host_bars_nobody sim.unprotect_during_stop
                      sim.owner_reboots_behind_intended_fence sim.owner_reboots_behind_lifting_fence
                      sim.later_boot_is_barred sim.last_write_of_a_removed_host
                      sim.fenced_owner_is_removed sim.takeover_during_migration

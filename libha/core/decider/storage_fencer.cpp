@@ -148,6 +148,8 @@ void StorageFencer::tick_as_candidate(const LockView& lock, bool armed, Turn& tu
     owner_fence_->version = lock.version;
   }
   if (board_.table(evidence_.self()).record.owner_fence != owner_fence_) return;
+  if (const auto* on_self = board_.fence_on(evidence_.self()); may_still_be_listed())
+    ask(*on_self, work_on(*on_self, turn.now.at), StoreAction::verify, turn);
   if (advance(*owner_fence_, false, armed, turn) != FenceStage::fenced) return;
   auto fence = *owner_fence_;
   fence.stage = FenceStage::fenced;
@@ -189,7 +191,8 @@ std::optional<FenceStage> StorageFencer::pursue(const StorageFence& fence, Work&
     return FenceStage::lifting;
   // Of two hosts that intend to fence each other, at least one reads the other's intent here.
   if (!has_read_since(*work.stored)) return std::nullopt;
-  const bool bars = wanted && is_silent(fence, now) && !may_be_fenced_itself();
+  const bool bars =
+      wanted && is_silent(fence, now) && !may_be_fenced_itself() && !may_still_be_listed();
   ask(fence, work, bars ? StoreAction::fence : StoreAction::verify, turn);
   return std::nullopt;
 }
@@ -321,6 +324,16 @@ bool StorageFencer::is_back(HostId host, Instant now) const {
 bool StorageFencer::may_be_fenced_itself() const {
   const auto* fence = board_.fence_on(evidence_.self());
   return fence != nullptr && fence->may_bar();
+}
+
+// A host reads the volume until its OSDs learn of the blocklist. If it barred another host in that
+// time, nobody might be left to lift either fence.
+bool StorageFencer::may_still_be_listed() const {
+  const auto* fence = board_.fence_on(evidence_.self());
+  if (fence == nullptr || fence->stage != FenceStage::lifting) return false;
+  const auto work = work_.find(evidence_.self());
+  return work == work_.end() || work->second.number != fence->number ||
+         work->second.stage < FenceStage::lifting || work->second.answer != StoreState::open;
 }
 
 const StorageFence* StorageFencer::find(HostId host, const Incarnation& boot) const {

@@ -84,6 +84,7 @@ class StorageFencer {
   [[nodiscard]] bool is_silent(const StorageFence& fence, Instant now) const;
   [[nodiscard]] bool is_back(HostId host, Instant now) const;
   [[nodiscard]] bool may_be_fenced_itself() const;
+  [[nodiscard]] bool may_still_be_listed() const;
 
   const Evidence& evidence_;
   Board& board_;
