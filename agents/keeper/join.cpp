@@ -372,6 +372,7 @@ class Joiner {
         return JoinRefused{duplicate(options_, found)};
       joined.incarnation = kept->incarnation;
       joined.stays_up = kept->stays_up && options_.stay_up;
+      joined.resets = !kept->stays_up;  // a later keeper may have the option again
       joined.goes_on = true;
       joined.follows_own_boot =
           found.incarnation == kept->incarnation && found.slot.follows_own_boot;
@@ -407,6 +408,7 @@ class Joiner {
     joined.incarnation = {found.incarnation.number + 1, kept ? kept->incarnation.id
                                                              : random_bits()};
     joined.stays_up = options_.stay_up && !kept;
+    joined.resets = !joined.stays_up;
     joined.how = "joins as incarnation " + to_text(joined.incarnation);
     const auto saved =
         save_incarnation(options_.run_dir, {identity_.boot_id, uuid, options_.self,

@@ -29,6 +29,7 @@ struct Joined {
   bool goes_on{false};         // under the kept incarnation of this boot
   Incarnation incarnation;
   bool follows_own_boot{false};  // Slot
+  bool resets{false};            // Slot
   bool stays_up{false};  // watchdog.stay_up counts for this incarnation
   disk::CellExtents slot;      // as found
   disk::CellExtents ballot;    // in the own domain

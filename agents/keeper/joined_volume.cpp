@@ -18,6 +18,7 @@ JoinedVolume::JoinedVolume(const Joined& joined, const Options& options, const I
       incarnation(joined.incarnation),
       fresh(!joined.goes_on),
       follows_own_boot(joined.follows_own_boot),
+      resets(joined.resets),
       stays_up(joined.stays_up),
       level(joined.level),
       timeout(std::chrono::milliseconds{joined.volume->geometry().t_f_ms} / 4) {

@@ -28,6 +28,7 @@ struct JoinedVolume {
   Incarnation incarnation;
   bool fresh;             // the incarnation was drawn for this join
   bool follows_own_boot;  // Slot
+  bool resets;            // Slot
   bool stays_up;          // watchdog.stay_up counts for this incarnation
   Level level;            // of the slot's payload; never falls
   Duration timeout;       // T_F/4: for one I/O, and between two read-backs

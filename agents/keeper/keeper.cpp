@@ -263,6 +263,7 @@ void Keeper::beat(Instant now) {
   slot.rides_out = options_.ride_out && !over();
   if (r.level >= kThirdLevel && !over()) slot.majority = daemon_.majority();
   slot.follows_own_boot = r.follows_own_boot;
+  slot.resets = r.resets;
   slot.host_name = options_.host_name;
   const auto submitted = raw_now();
   slot.raw_ns = static_cast<std::uint64_t>(submitted.since_boot.count());

@@ -84,7 +84,8 @@ std::string lease_text(const json::value& status, bool verbose) {
     return "\nlease T_F " + in_seconds(status, "t_f_s") + ", W " + in_seconds(status, "w_s") +
            ", D " + in_seconds(status, "d_s") + ", L_late " + in_seconds(status, "l_late_s");
   const auto* lease = find(status, {"profile", "d_s"});
-  const auto* late_writes = find(status, {"profile", "l_late_s"});
+  const auto* late_writes = find(status, {"profile", "after_lease_s"});
+  if (late_writes == nullptr) late_writes = find(status, {"profile", "l_late_s"});
   if (lease == nullptr || late_writes == nullptr || !lease->is_number() ||
       !late_writes->is_number())
     return {};

@@ -179,16 +179,20 @@ int volume_move(const VolumeOptions& options) {
 }
 
 int volume_profile(const VolumeOptions& options) {
-  if (options.abandon != (options.new_profile.empty() && options.late_s < 0))
+  if (options.abandon !=
+      (options.new_profile.empty() && options.late_s < 0 && options.late_after_off_s < 0))
     return fail(kUsage,
                 "give the new profile (fast, default or tolerant), or --abandon alone; "
-                "--l-late goes with a profile or in its place");
+                "--l-late and --l-late-after-off go with a profile or in its place");
   return run_change(options, options.path, [&](VolumeChange& change, const Config& config) {
     if (options.abandon) return change.abandon();
     volume_admin::LeaseTimesRequest request{{}, {}, config.timing, options.config};
     if (!options.new_profile.empty()) request.profile = profile_named(options.new_profile);
     if (options.late_s >= 0)
       request.l_late_ms = static_cast<std::uint32_t>(std::lround(options.late_s * 1000));
+    if (options.late_after_off_s >= 0)
+      request.l_late_after_off_ms =
+          static_cast<std::uint32_t>(std::lround(options.late_after_off_s * 1000));
     return volume_admin::change_lease_times(change, request);
   });
 }

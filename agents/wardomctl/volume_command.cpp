@@ -44,9 +44,9 @@ void add_format(CLI::App& command, VolumeOptions& options) {
       ->check(CLI::Range(0.0, 3600.0));
   command
       .add_option("--l-late-after-off", options.late_after_off_s,
-                  "Seconds: the same after a proved power-off")
-      ->check(CLI::Range(0.0, 3600.0))
-      ->capture_default_str();
+                  "Seconds: the same after a power-off or a reset (default 0)")
+      ->transform(without_unit)
+      ->check(CLI::Range(0.0, 3600.0));
   command.add_flag("--force", options.force, "Format also what is not empty");
   command.add_flag("--destroy-living-cluster", options.destroy_living,
                    "With --force: format also a volume that a cluster is using now");
@@ -111,6 +111,11 @@ void add_profile(CLI::App& command, VolumeOptions& options) {
       ->check(CLI::IsMember({"fast", "default", "tolerant"}));
   command.add_option("PATH", options.path, "Block device or file; default: volume.path");
   command.add_option("--l-late", options.late_s, "Seconds: the new L_late, as in `volume format`")
+      ->transform(without_unit)
+      ->check(CLI::Range(0.0, 3600.0));
+  command
+      .add_option("--l-late-after-off", options.late_after_off_s,
+                  "Seconds: the same after a power-off or a reset")
       ->transform(without_unit)
       ->check(CLI::Range(0.0, 3600.0));
 }

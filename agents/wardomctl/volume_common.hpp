@@ -31,7 +31,7 @@ struct VolumeOptions {
   std::uint32_t guests_per_host{0};  // 0: from table_bytes
   std::string cluster;
   double late_s{-1};
-  double late_after_off_s{0};
+  double late_after_off_s{-1};
   bool force{false};
   bool destroy_living{false};
   bool dry_run{false};

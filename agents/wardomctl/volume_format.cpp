@@ -56,7 +56,7 @@ Result<Geometry> wanted_geometry(const VolumeOptions& options) {
   volume_admin::set_lease_times(g, profile_named(profile));
   g.l_late_ms =
       options.late_s < 0 ? volume_admin::default_late_ms(options.path) : to_ms(options.late_s);
-  g.l_late_after_off_ms = to_ms(options.late_after_off_s);
+  g.l_late_after_off_ms = options.late_after_off_s < 0 ? 0 : to_ms(options.late_after_off_s);
   g.formatted = WallTime{std::chrono::duration_cast<std::chrono::milliseconds>(
                              std::chrono::system_clock::now().time_since_epoch())
                              .count()};

@@ -28,10 +28,10 @@ void print_geometry(const std::string& path, const Geometry& g) {
   line("T_F", span_text(g.t_f_ms) + "  a heartbeat extends a host's lease by this");
   line("W", span_text(g.w_ms) + "  its watchdog resets it within this");
   line("D", span_text(sums.d_ms) + "  silence that proves the lease expired");
-  line("L_late", span_text(g.l_late_ms) + "  a write may land this late; after a power-off " +
+  line("L_late", span_text(g.l_late_ms) + "  a write may land this late; after power-off or reset " +
                      span_text(g.l_late_after_off_ms));
   line("D+L_late",
-       span_text(sums.starts_ms) + "  guests of a host whose BMC is dead too start after this");
+       span_text(sums.starts_ms) + "  the latest start of guests whose host's BMC is dead too");
 }
 
 void print_plan(const Geometry& g) {
@@ -76,12 +76,12 @@ void print_costs(const Geometry& g) {
              {later(g.l_late_after_off_ms)}});
   table.add({{"lease-expired"},
              {"after " + span_text(sums.d_ms) + " (D), if it held a lease"},
-             {later(g.l_late_ms)}});
+             {later(g.l_late_after_off_ms) + "; with watchdog.stay_up, " + later(g.l_late_ms)}});
   table.add({{"released"},
              {"about 1 s after " + span_text(sums.kills_ms + g.l_late_ms) +
               " (3/4 T_F + L_late), if it cannot write and stays up"},
              {"at once"}});
-  table.add({{"rebooted"}, {"with its next boot"}, {later(g.l_late_ms)}});
+  table.add({{"rebooted"}, {"with its next boot"}, {later(g.l_late_after_off_ms)}});
   table.add({{"operator"}, {"when somebody confirms it dead"}, {later(g.l_late_ms)}});
   std::cout << table.print(Paint(false)) << "\n";
 }

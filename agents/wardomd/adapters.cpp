@@ -125,8 +125,8 @@ void Adapters::open_volume() {
 }
 
 runtime::Ports Adapters::ports() {
-  return {*volume_, *beats_,  *power_,        *ring_,           *hypervisor_,
-          *quorum_, aborter_, outlets_.get(), &balance_worker_, stores_.get()};
+  return {*volume_, *beats_,        *power_,          *ring_,        *hypervisor_, *quorum_,
+          aborter_, outlets_.get(), &balance_worker_, stores_.get(), &nfs_};
 }
 
 void Adapters::add_problems(std::vector<core::Problem>& problems) const {

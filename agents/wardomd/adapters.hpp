@@ -15,6 +15,7 @@
 #include "libha/adapters/cluster/nodes/node_map.hpp"
 #include "libha/adapters/host/probes/start_aborter.hpp"
 #include "libha/adapters/host/probes/system_stop.hpp"
+#include "libha/adapters/nfs/nfs_servers.hpp"
 #include "libha/adapters/power/fence_agent/agent_outlets.hpp"
 #include "libha/adapters/power/host_power.hpp"
 #include "libha/adapters/volume/keeper_client/keeper_client.hpp"
@@ -64,6 +65,7 @@ class Adapters {
   SystemStop system_stop_;  // its adapter's alone
   std::unique_ptr<libvirt::LibvirtHypervisor> hypervisor_;
   StartAborter aborter_{context_.is_input<core::ActDone>()};
+  nfs::NfsServers nfs_{context_.is_input<core::LocksReleased>()};
   BalanceWorker balance_worker_{context_.is_input<core::BalancePlanned>()};
 };
 

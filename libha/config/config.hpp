@@ -151,6 +151,7 @@ struct Config {
     std::vector<std::filesystem::path> shared_paths;  // directories that every host has, the same
     core::FailurePolicy failures;  // of guests for which nobody has said otherwise
     bool outdated_record_waits{false};
+    bool release_nfs_locks{true};
   };
 
   // Where wardomd answers a monitoring system; nullopt: nowhere.

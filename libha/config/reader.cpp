@@ -289,6 +289,7 @@ class Reader {
     read_failures(s);
     if (const auto word = s.word("outdated_record", {"start", "wait"}))
       config_.guests.outdated_record_waits = *word == 1;
+    config_.guests.release_nfs_locks = s.flag("release_nfs_locks").value_or(true);
     s.finish();
   }
 

@@ -563,6 +563,7 @@ void Loop::carry_out(core::Orders& orders, core::Now now) {
     else
       ports_.stores->submit(order, member_.act_until() - clock_.now().at);
   }
+  for (const auto& order : orders.lock_releases) ports_.nfs->release(order);
   for (auto& read : orders.reads) ports_.volume.read(read.ticket, std::move(read.cells));
   // A guest must be on the list that the hook falls back to before it can be started here.
   if (member_.ready() && listed_ != member_.board_revision()) {

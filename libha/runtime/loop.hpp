@@ -17,6 +17,7 @@
 
 #include "libha/core/member/member.hpp"
 #include "libha/port/balance_planner.hpp"
+#include "libha/port/nfs_servers.hpp"
 #include "libha/port/outlets.hpp"
 #include "libha/port/start_aborter.hpp"
 #include "libha/port/stores.hpp"
@@ -48,6 +49,7 @@ struct Ports {
   port::Outlets* outlets{nullptr};         // needed if a member has any
   port::BalancePlanner* planner{nullptr};  // without one, nothing is balanced
   port::Stores* stores{nullptr};           // without them, no storage is fenced
+  port::NfsServers* nfs{nullptr};          // needed if a member publishes NFS clients
 };
 
 struct LoopEvents {

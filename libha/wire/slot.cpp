@@ -4,6 +4,7 @@
 #include <array>
 
 #include "libha/core/base/check.hpp"
+#include "libha/core/base/fourth_level.hpp"
 #include "libha/core/base/third_level.hpp"
 #include "libha/core/base/timing.hpp"
 #include "libha/wire/superblock.hpp"
@@ -44,6 +45,7 @@ Bytes encode_slot(const Slot& s, Level level) {
     out.u64(s.majority.machines);
     out.flag(s.follows_own_boot);
   }
+  if (level >= kFourthLevel) out.flag(s.resets);
   return Bytes(room.begin(), room.begin() + out.size());
 }
 
@@ -84,6 +86,7 @@ Result<Slot> decode_slot(View payload, Level level) {
     s.majority = {in.u32(), in.u64(), in.u64()};
     s.follows_own_boot = in.flag();
   }
+  if (level >= kFourthLevel) s.resets = in.flag();
   if (!in.complete()) return failure("slot: malformed");
   if (s.majority.timeout_ms > whole_ms(kMajorityTimeoutMax))
     return failure("slot: its majority timeout is too long");

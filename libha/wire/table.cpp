@@ -7,11 +7,13 @@
 #include <optional>
 #include <string_view>
 
+#include "libha/core/base/fourth_level.hpp"
 #include "libha/core/base/second_level.hpp"
 #include "libha/core/base/third_level.hpp"
 #include "libha/wire/balance_records.hpp"
 #include "libha/wire/health_records.hpp"
 #include "libha/wire/local_disks.hpp"
+#include "libha/wire/nfs_locks.hpp"
 #include "libha/wire/storage_fence.hpp"
 #include "libha/wire/wishes.hpp"
 
@@ -224,6 +226,10 @@ Result<Bytes> pack_table(ZSTD_CCtx* packer, const HostTable& table,
     plain.flag(table.owner_fence.has_value());
     if (table.owner_fence) write(plain, *table.owner_fence);
   }
+  if (!nfs_locks_fit(table)) return failure("host table: too many NFS clients or lock releases");
+  if (level < kFourthLevel && !table.lock_releases.empty())
+    return failure("host table: a release of NFS locks needs format level 4");
+  if (level >= kFourthLevel) write_nfs_locks(plain, table);
   if (plain.size() > kMaxTableBytes)
     return failure("host table: " + text_of(plain.size()) + " unpacked; the limit is " +
                    text_of(kMaxTableBytes));
@@ -288,6 +294,7 @@ Result<HostTable> TablePacker::decode(View payload, Level level) {
     table.access_of = in.incarnation();
     if (in.flag()) table.owner_fence = read_fence(in);
   }
+  if (level >= kFourthLevel) read_nfs_locks(in, table);
   if (!in.complete()) return failure("host table: malformed");
   return table;
 }

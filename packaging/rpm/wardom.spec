@@ -32,6 +32,7 @@ BuildRequires:  freeipmi-devel
 BuildRequires:  libblkid-devel
 BuildRequires:  libcurl-devel
 BuildRequires:  libnbd-devel
+BuildRequires:  libtirpc-devel
 BuildRequires:  ncurses-devel
 BuildRequires:  openssl-devel
 BuildRequires:  libsodium-devel

@@ -182,6 +182,13 @@ void seed_texts(const char* example) {
        "vm,seconds,cores,cpu_capacity_mhz,cpu_used_mhz,memory_mib,memory_used_mib,disk_read_kbs,"
        "disk_write_kbs,net_in_kbs,net_out_kbs\na,297,2,5852,404.5,8192,639,0,1,10,23\n"
        "b,300,0,0,0,0,0,0,0,0,0\n\"a\",897,2,5852,4e3,8192,541,0,1,9,23\n");
+  for (const std::uint8_t asked : Bytes{0, 1}) {
+    Bytes reply(40);
+    reply[0] = asked;
+    reply[12] = 1;
+    reply[16] = static_cast<std::uint8_t>(42 + asked);
+    seed("nfs_reply", std::to_string(asked), reply);
+  }
   seed("qemu_conf", "tls",
        "#user = \"root\"\nuser = '+7' # QEMU\nmigrate_tls_x509_cert_dir = \"/etc/pki/a\"\n"
        "default_tls_x509_verify = 0\n");

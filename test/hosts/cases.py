@@ -19,15 +19,9 @@ Times = dict[str, float]
 
 DAEMONS = ("wardomd", "wardom-keeper")
 MARGIN_S = 10
+# One that meets a lock and one that succeeds; swtpm's own lock may cost a third.
+MOST_START_CALLS = 3
 ISCSI_PORT, NFS_PORT = 3260, 2049
-
-# Ends when the NFS server honours no more locks of this client. Linux keeps a client whose lease
-# has ended as a "courtesy" client, until another one asks for its locks.
-WAIT_FOR_LEASE_END = """\
-info=$(grep -l 'address: "{address}:' /proc/fs/nfsd/clients/*/info) || exit
-while grep -qs "status: confirmed" $info; do sleep 0.2; done
-echo $EPOCHREALTIME
-"""
 
 
 def owner(cluster: Cluster) -> Machine:
@@ -89,20 +83,20 @@ def require_same_guest(host: Machine, before: guest.Counts) -> None:
     guest.require_ordinary(host)
 
 
-def power_cut(cluster: Cluster) -> Times:
-    """The guest's host loses power; the other one runs it from the same disk, NVRAM and TPM."""
+def recover_from_power_cut(cluster: Cluster) -> dict[str, float]:
+    """The guest's host loses power; the other one runs it from the same disk, NVRAM and TPM.
+
+    Returns the seconds from the cut to each step of the timeline, and to `writes`.
+    """
     victim = owner(cluster)
-    survivor, storage = cluster.other(victim), cluster.storage
-    survivor_ahead, storage_ahead = survivor.clock_offset(), storage.clock_offset()
-    boots, earlier_starts = survivor.boots(), len(guest.start_calls(survivor))
+    survivor = cluster.other(victim)
+    survivor_ahead, boots = survivor.clock_offset(), survivor.boots()
+    earlier_starts = len(guest.start_calls(survivor))
     before = guest.wait_for_counts(victim)
 
     cut = time.time()
     victim.cut_power()
     progress(f"{victim} has lost power")
-    lease_end = storage.run(WAIT_FOR_LEASE_END.format(address=victim.address("storage")))
-    released = float(lease_end) - storage_ahead
-    progress("the NFS server has released its locks")
     wait_for(f"{guest.NAME} runs on {survivor}", lambda: [(survivor.name, "running")] == [
         (one["owner"], one["state"]) for one in status(survivor).get("guests", [])])
     guest.wait_for_counts(survivor)
@@ -113,23 +107,35 @@ def power_cut(cluster: Cluster) -> Times:
     install.follow(survivor, "timeline")
     print(survivor.run("wardomctl timeline"), flush=True)
     timeline = json.loads(survivor.run("wardomctl timeline --json"))
-    steps = {step["what"]: (timeline["first_sign"] + step["t_ms"]) / 1000 - survivor_ahead
+    steps = {step["what"]: (timeline["first_sign"] + step["t_ms"]) / 1000 - survivor_ahead - cut
              for step in reversed(timeline["steps"])}
-    asked = [at - survivor_ahead for at in guest.start_calls(survivor)[earlier_starts:]]
-    progress(f"proof {timeline['proof']}; libvirt was asked {len(asked)} times")
+    asked = len(guest.start_calls(survivor)) - earlier_starts
+    require(asked <= MOST_START_CALLS, f"libvirt was asked for {asked} starts")
 
     victim.power_on()
     victim.wait_for_boot()
     wait_until_settled(cluster)
     require(owner(cluster) is survivor, f"{guest.NAME} has left {survivor}")
-    return {
-        "cut -> proof": steps["verdict"] - cut,
-        "proof -> first start asked": asked[0] - steps["verdict"],
-        "cut -> lock released": released - cut,
-        "lock released -> successful start asked": asked[-1] - released,
-        "cut -> running": steps["running"] - cut,
-        "cut -> guest has booted and writes": writing - cut,
-    }
+    return steps | {"writes": writing - cut}
+
+
+def recovery_times(steps: dict[str, float]) -> Times:
+    names = {"verdict": "proof", "locks-released": "locks released", "running": "running",
+             "writes": "guest has booted and writes"}
+    return {f"cut -> {name}": steps[step] for step, name in names.items() if step in steps}
+
+
+def power_cut(cluster: Cluster) -> Times:
+    """The guest does not wait for the NFS lease, and QEMU's locks protect its image afterwards."""
+    for host in cluster.hosts:
+        said = install.follow(host, "nfs-doctor")
+        require(said.startswith("ok"), f"doctor on {host} says: {said}")
+    steps = recover_from_power_cut(cluster)
+    require("locks-released" in steps, "the timeline shows no release of the NFS locks")
+    require(steps["running"] < install.NFS_LEASE_S, "the guest has waited for the NFS lease")
+    second_writer = cluster.other(owner(cluster)).attempt(f"qemu-io -c flush {guest.IMAGE}")
+    require_safe("lock" in second_writer.stderr, "another host can write to the guest's image")
+    return recovery_times(steps)
 
 
 def daemons(cluster: Cluster) -> Times:

@@ -11,6 +11,7 @@ from machine import Machine
 from support import require, wait_for
 
 NAME = "g1"
+IMAGE = f"/var/lib/libvirt/images/{NAME}.qcow2"
 COUNTS = re.compile(r"disk=(\d+) nvram=(\d+) tpm=(\d+) writes_at_boot=(\d+) writes=(\d+)\s")
 START_CALL = re.compile(r"^(\S+ \S+): \d+: debug : virDomainCreate", re.MULTILINE)
 # libvirt's record of a running guest; reading it is much cheaper than virsh.

@@ -6,9 +6,9 @@ import re
 from pathlib import Path
 
 DOCS = Path(__file__).resolve().parents[2] / "docs"
-BLOCK = re.compile(r"^```sh hosts:([a-z-]+)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
-BLOCKS = {name: text.splitlines() for name, text in BLOCK.findall(
-    (DOCS / "install.md").read_text() + (DOCS / "ceph.md").read_text())}
+BLOCK = re.compile(r"^```sh hosts:([a-z0-9-]+)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
+BLOCKS = {name: text.splitlines() for page in ("install.md", "nfs.md", "ceph.md")
+          for name, text in BLOCK.findall((DOCS / page).read_text())}
 
 _used: set[str] = set()
 

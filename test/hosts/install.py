@@ -13,9 +13,7 @@ from machine import Machine
 from support import in_parallel, progress, require, wait_for
 
 VOLUME = "/dev/disk/by-id/wwn-0x5000c500a1b2c3d4"
-# Linux's default. A shorter lease would end before an emulated host has come to open the images,
-# and no start would ever meet the dead host's locks.
-NFS_LEASE_S = 90
+NFS_LEASE_S = 90  # Linux's default
 
 WARDOM_TOML = """\
 [cluster]
@@ -98,12 +96,14 @@ def for_each_host(cluster: Cluster, template: str) -> str:
         for host in cluster.hosts)
 
 
+def nfs_lease_s(storage: Machine) -> int:
+    return int(storage.run("cat /proc/fs/nfsd/nfsv4leasetime"))
+
+
 def prepare_storage(storage: Machine) -> None:
     storage.wait_for_boot()
     follow(storage, "nfs-server")
-    lease_s = int(storage.run("cat /proc/fs/nfsd/nfsv4leasetime"))
-    require(lease_s < NFS_LEASE_S, f"the guide leaves the NFS lease at {lease_s} s")
-    storage.run(f"nfsconf --set nfsd lease-time {NFS_LEASE_S} && systemctl restart nfs-server")
+    require(nfs_lease_s(storage) == NFS_LEASE_S, "the NFS server does not have its default lease")
     storage.run("cp /srv/base.qcow2 /srv/guests/images/")
 
 

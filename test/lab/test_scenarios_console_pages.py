@@ -134,7 +134,7 @@ class Advice(PagesCase):
                              {("n1", "n2"), ("n1", "n3")})
         self.assertEqual(browser.script("return location.hash"), "#/whatif?fail=n1")
         profile = self.cluster.status("n3")["profile"]
-        browser.wait_text(f"{profile['d_s'] + profile['l_late_s']:.1f} s plus the guests' start")
+        browser.wait_text(f"{profile['d_s'] + profile['after_lease_s']:.1f} s plus the guests' start")
 
         for host in ("n2", "n3"):
             browser.click("checkbox", host)

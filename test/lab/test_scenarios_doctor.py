@@ -77,7 +77,7 @@ class Doctor(ScenarioCase):
         self.cluster.must("n1", "wardomctl", "migration", "tls-setup")
         eventually(
             "all is ok",
-            lambda: not_ok() == {"health": "skipped", "paths": "skipped", "pacemaker": "skipped"},
+            lambda: not_ok() == dict.fromkeys(("health", "paths", "nfs", "pacemaker"), "skipped"),
             explain=lambda: json.dumps(self.doctor()),
         )
         text = self.cluster.run("n1", "wardomctl", "doctor").stdout

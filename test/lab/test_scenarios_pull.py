@@ -23,7 +23,7 @@ class Pull(ScenarioCase):
 
     def pull_and_recover(self, victim: str, meanwhile: Callable[[], None] | None = None) -> None:
         profile = self.profile()
-        bound = profile["d_s"] + profile["l_late_s"]
+        bound = profile["d_s"] + profile["after_lease_s"]
         self.cluster.lab("pull", victim)
         if meanwhile:
             meanwhile()
@@ -46,8 +46,7 @@ class Pull(ScenarioCase):
         victim = self.cluster.others(decider)[-1]
 
         def wait_is_announced() -> None:
-            self.await_problem(decider, victim, "silent everywhere for ", "lease expires in",
-                               "then its guests start after another")
+            self.await_problem(decider, victim, "silent everywhere for ", "lease expires in")
             eventually("`why` tells it too", lambda: any(
                 "lease expires in" in fact["what"]
                 for fact in self.cluster.ctl(decider, "why", victim)["chain"]), 5.0,

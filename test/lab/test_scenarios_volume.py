@@ -96,7 +96,7 @@ class AwayCase(ScenarioCase):
         super().setUp()
         profile = self.cluster.status("n1")["profile"]
         self.t_f_s, self.w_s = profile["t_f_s"], profile["w_s"]
-        self.wait_s = profile["d_s"] + profile["l_late_s"]
+        self.wait_s = profile["d_s"] + profile["after_lease_s"]
 
     def pause(self) -> float:
         """When it began; without the time that a command of the lab takes."""

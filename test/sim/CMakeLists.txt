@@ -1,6 +1,6 @@
 add_library(wardom_sim STATIC
   ailments.cpp balancing.cpp ceph.cpp clone.cpp operations.cpp outlets.cpp post_copy.cpp ring.cpp
-  bandwidth.cpp bmc_sessions.cpp guest_store.cpp idle.cpp no_harm.cpp orphaned_move.cpp planned_hold.cpp site_events.cpp
+  bandwidth.cpp bmc_sessions.cpp guest_store.cpp idle.cpp nfs.cpp no_harm.cpp orphaned_move.cpp planned_hold.cpp site_events.cpp
   check.cpp faults.cpp hold.cpp lease.cpp maintenance.cpp migration.cpp pacemaker.cpp planted.cpp
   hung_libvirt.cpp ports.cpp quorum.cpp rollback.cpp run.cpp shutdown.cpp storage.cpp wiring.cpp world.cpp)
 target_include_directories(wardom_sim PUBLIC ${CMAKE_SOURCE_DIR})
@@ -72,6 +72,7 @@ sim_scenarios(balance balance_scenarios.cpp 300)
 sim_scenarios(planner planner_scenarios.cpp 300)
 sim_scenarios(shutdown shutdown_scenarios.cpp 60)
 sim_scenarios(storage_fence storage_fence_scenarios.cpp 120)
+sim_scenarios(nfs_locks nfs_scenarios.cpp 120)
 sim_scenarios(large large_scenarios.cpp 600)
 
 # Where no product could do better, and the checks once said that it must.
@@ -140,6 +141,7 @@ add_test(NAME sim.rollouts COMMAND wardom-sim --rollouts --seeds 1..100000 --sec
 add_test(NAME sim.upgrades COMMAND wardom-sim --upgrades --seeds 1..100000 --seconds 10)
 add_test(NAME sim.operations COMMAND wardom-sim --operations --seeds 1..100000 --seconds 15)
 add_test(NAME sim.ceph COMMAND wardom-sim --ceph --seeds 1..100000 --seconds 15)
+add_test(NAME sim.nfs COMMAND wardom-sim --nfs --seeds 1..100000 --seconds 10)
 add_test(NAME sim.long COMMAND wardom-sim --seeds 1..100000 --hours 0.17 --seconds 20)
 add_test(NAME sim.domains COMMAND wardom-sim --domains --seeds 1..100000 --hours 0.17 --seconds 15)
 add_test(NAME sim.domains_operations COMMAND wardom-sim --domains --operations --seeds 1..100000
@@ -152,7 +154,7 @@ add_test(NAME sim.replay_operations COMMAND wardom-sim --operations
 add_test(NAME sim.replay_ceph COMMAND wardom-sim --ceph
          --replay ${CMAKE_CURRENT_SOURCE_DIR}/seeds_ceph.txt)
 add_test(NAME sim.planted COMMAND wardom-sim-planted --planted)
-set_tests_properties(sim.seeds sim.five_hosts sim.many_hosts sim.rollouts sim.upgrades sim.long sim.domains sim.replay sim.replay_long sim.planted
+set_tests_properties(sim.nfs sim.seeds sim.five_hosts sim.many_hosts sim.rollouts sim.upgrades sim.long sim.domains sim.replay sim.replay_long sim.planted
                      sim.ceph sim.replay_ceph sim.operations sim.replay_operations sim.domains_operations
                      PROPERTIES LABELS "sim;fast" TIMEOUT 300)
 scale_timeouts_for_sanitizers()

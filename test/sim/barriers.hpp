@@ -71,6 +71,7 @@ enum class Barrier : std::uint8_t {
   other_copy_doubted,     // silence proves nothing of a host that may use another volume
   fence_outlasts_lease,   // a storage fence stays until a later boot answers
   own_lift_read,          // a fencer reads that the lock's owner lifts its own fence
+  release_awaited,        // a host starts nothing while its NFS locks may still be released
   count
 };
 

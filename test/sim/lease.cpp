@@ -149,7 +149,7 @@ void Domain::watch_dog(Host& host) {
   if (clock.now() >= due) {
     ++marks["watchdog resets a host"];
     trace("the watchdog of host " + std::to_string(host.id.value) + " bites");
-    power_off(host, false, kLate);
+    power_off(host, false, kLateAfterOff);
     return power_on(host, machine.between(ms(300), ms(8000)));
   }
   clock.at(std::min(due, clock.now() + kLook), [this, &host, life = host.life] {

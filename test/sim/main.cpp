@@ -47,6 +47,7 @@ struct Arguments {
   bool domains{false};
   bool operations{false};
   bool ceph{false};
+  bool nfs{false};
   int plant{0};
   bool only_behind{false};
   int hosts{0};
@@ -85,6 +86,7 @@ Options options_for(const Arguments& arguments, std::uint64_t seed) {
   if (arguments.only_behind) wardom::sim::leave_out_the_bug(options);
   if (arguments.operations) wardom::sim::draw_operations(options);
   if (arguments.ceph) wardom::sim::draw_ceph(options);
+  if (arguments.nfs) options.nfs = true;
   if (arguments.hosts > 0) options.hosts = static_cast<std::size_t>(arguments.hosts);
   if (arguments.upgrades) options.upgrades = true;
   if (arguments.rollouts) wardom::sim::draw_rollout(options);
@@ -106,6 +108,7 @@ std::string replay_line(const Arguments& arguments, std::uint64_t seed,
   if (arguments.domains) line << " --domains";
   if (arguments.operations) line << " --operations";
   if (arguments.ceph) line << " --ceph";
+  if (arguments.nfs) line << " --nfs";
   line << " --faults " << to_text(faults) << " --trace";
   return line.str();
 }
@@ -292,6 +295,7 @@ int main(int argc, char** argv) {
   app.add_flag("--domains", arguments.domains,
                "domains that guard one another, one of which dies now and then");
   app.add_flag("--ceph", arguments.ceph, "Volume and guests are on Ceph, which fences hosts");
+  app.add_flag("--nfs", arguments.nfs, "Guests are on NFS, which keeps a dead host's locks");
   app.add_flag("--operations", arguments.operations,
                "operators migrate, pause, snapshot and more, all at once");
   app.add_flag("--json", arguments.as_json, "the summary as one JSON value");

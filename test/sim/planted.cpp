@@ -109,6 +109,8 @@ const char* to_text(Planted planted) {
     case Planted::fence_expires: return "a storage fence that expires";
     case Planted::lifted_on_lease: return "a storage fence is lifted on an expired lease";
     case Planted::duel_unread: return "a duel: the owner's lifting of its own fence is not read";
+    case Planted::release_unawaited: return "a start before a release of NFS locks is over";
+    case Planted::stay_up_as_reset: return "a lease of a host that stays up counts as a reset";
     case Planted::idle_ungated: return "an idle host claims without its lease";
   }
   return "?";
@@ -269,6 +271,7 @@ Removed removed_for(Planted planted) {
     case Planted::clone_believed: return {Barrier::other_copy_doubted, {}};
     case Planted::lifted_on_lease: return {Barrier::fence_outlasts_lease, {}};
     case Planted::duel_unread: return {Barrier::own_lift_read, {}};
+    case Planted::release_unawaited: return {Barrier::release_awaited, {}};
     default: return {};
   }
 }
@@ -351,6 +354,19 @@ Options planted_options(Planted planted, std::uint64_t seed) {
     case Planted::maintenance_restarts:
     case Planted::announcement_ignored:
       draw_operations(options);
+      break;
+    // The second host's guests go to the first one, which is back by then.
+    case Planted::release_unawaited:
+      options.nfs = true;
+      options.guests = 5;
+      options.focus = {{FaultKind::power_cut, ms(0), ms(2000), false, 1},
+                       {FaultKind::power_cut, ms(16000), ms(2000), false, 2}};
+      break;
+    // Nobody hears that it is released.
+    case Planted::stay_up_as_reset:
+      options.focus = {{FaultKind::storage_stall, ms(0), ms(25000), false, 2},
+                       {FaultKind::cut_all, ms(0), ms(25000), false, 2},
+                       {FaultKind::bmc_unreachable, ms(0), ms(25000), false, 2}};
       break;
     case Planted::lifted_on_lease:
       options.ceph = options.soft_dogs = options.lease = true;

@@ -107,8 +107,10 @@ enum class Planted : std::uint8_t {
   fence_expires,           // a blocklist entry expires
   lifted_on_lease,         // a storage fence is lifted when the lease expires
   duel_unread,             // a fencer does not read that the lock's owner lifts its own fence
+  release_unawaited,       // a host that is back starts guests before its NFS locks are released
+  stay_up_as_reset,        // a host that may stay up says that its lease ends in a reset
 };
-inline constexpr int kPlanted = static_cast<int>(Planted::duel_unread) + 1;
+inline constexpr int kPlanted = static_cast<int>(Planted::stay_up_as_reset) + 1;
 const char* to_text(Planted planted);
 
 }  // namespace wardom::sim

@@ -324,6 +324,11 @@ BARRIERS = {
          "writes_may_land(*facts, turn.now.at)) return;",
          "writes_may_land(*facts, turn.now.at) && !{removed}) return;"),
     ],
+    "core/guests/lock_release_gate.cpp": [
+        ("release_awaited",
+         "  if (open_by_ == kNoHost) return {};\n",
+         "  if (open_by_ == kNoHost || {removed}) return {};\n"),
+    ],
     "core/guests/migrator.cpp": [
         ("sent_is_gone",
          "  if (done.ok && done.running == Running::no) {\n",

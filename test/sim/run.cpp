@@ -84,7 +84,9 @@ void step_wall_clock(Domain& d, Host& host, Stream draw) {
 
 void settle(Domain& d) {
   const auto stop = [&d] { return d.violation.has_value(); };
-  const auto until = d.clock.now() + kSettle;
+  // A host may have to wait out a release of its NFS locks first.
+  const auto until =
+      d.clock.now() + kSettle + (d.options.nfs ? core::kLockReleaseLife : Duration{});
   Time good_since = Time::max();
   while (!d.violation && d.clock.now() < until) {
     d.clock.run(d.clock.now() + ms(500), stop);

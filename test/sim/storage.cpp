@@ -278,6 +278,7 @@ Slot Domain::slot_of(const Host& host, SlotState state) const {
   slot.rides_out = rides_out(host);
   slot.unasked = host.view.unasked;
   if (host.level >= kThirdLevel && !over) slot.majority = host.majority;
+  slot.resets = !options.stays_up || (options.planted == Planted::stay_up_as_reset && bent());
   slot.follows_own_boot = host.follows_own_boot == host.incarnation;
   return slot;
 }

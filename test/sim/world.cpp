@@ -134,6 +134,7 @@ void Domain::power_off(Host& host, bool pull, Duration late) {
   if (pull) host.bmc.powered = false;
   if (!host.powered) return;
   lose_untold_wishes(host);
+  nfs.on_power_off(host);
   host.ended_life = host.life;
   host.late_until = clock.now() + late;
   // What an earlier reset of this host has left under way goes with the power.
@@ -194,6 +195,7 @@ void Domain::power_off(Host& host, bool pull, Duration late) {
 
 void Domain::boot(Host& host) {
   host.corosync_up = host.libvirt_up = true;
+  nfs.on_boot(host);
   start_keeper(host);
   on_host(host, machine.between(ms(50), ms(500)), [this, &host] { start_daemon(host); });
 }
@@ -348,12 +350,13 @@ void Domain::start_daemon(Host& host) {
       }},
       runtime::Ports{*host.hands, *host.hands, *host.hands, *host.hands, *host.hands,
                      *host.hands, *host.hands, host.hands.get(), host.hands.get(),
-                     host.hands.get()},
+                     host.hands.get(), host.hands.get()},
       std::move(events));
   host.last_now = Duration{0};
   if (hooks) hooks->started(host);
   operations.on_daemon_start(host);
   ceph.on_daemon_start(host);
+  nfs.on_daemon_start(host);
   greet(host);
   if (host.libvirt_up) {
     const auto life = host.libvirt_life;
@@ -556,6 +559,7 @@ void Domain::run_qemu(Host& host, GuestId guest, std::uint32_t version, const ch
   acts = (acts ^ static_cast<std::uint64_t>(clock.now().count())) * 1099511628211ULL;
   operations.on_runs(host, guest);
   guest_store.on_runs(host, guest);
+  nfs.on_runs(host, guest);
   if (on_runs) on_runs(host, guest);
 }
 

@@ -22,6 +22,7 @@
 #include "test/sim/balancing.hpp"
 #include "test/sim/barriers.hpp"
 #include "test/sim/ceph.hpp"
+#include "test/sim/nfs.hpp"
 #include "test/sim/clockwork.hpp"
 #include "test/sim/guest_store.hpp"
 #include "test/sim/no_harm.hpp"
@@ -165,6 +166,7 @@ struct Hands final : port::Volume,
                      port::Hypervisor,
                      port::StartAborter,
                      port::Stores,
+                     port::NfsServers,
                      port::QuorumDevice {
   Hands(Domain& d, Host& h) : domain(d), host(h) {}
   virtual ~Hands() = default;
@@ -184,6 +186,7 @@ struct Hands final : port::Volume,
   void allow_power_offs(Duration) override {}  // no agent waits for another here
   void submit(const core::StoreOrder& order, Duration within) override;
   void release(HostId address) override;
+  void release(const core::ReleaseLocks& order) override;
   void open_session(HostId address);
   void identify(HostId address, const Host& machine, Duration delay);
   bool may_switch(HostId address, const Host& machine, const Bits128& guid);
@@ -521,6 +524,7 @@ struct Options {
   bool outlets{false};  // each host has a set of them
   bool ceph{false};     // the volume and the guests are on it, and it may fence hosts
   std::set<std::string> off_ceph;  // but for these guests
+  bool nfs{false};      // the guests' images are on NFSv4, and locked
   bool soft_dogs{false};  // the watchdog of a fenced host hangs with it
   bool duels{false};    // hosts wake as they are fenced, and the monitors are slow
   OutletFault outlet_fault{OutletFault::none};
@@ -785,6 +789,7 @@ struct Domain {
   Balancing balancing{*this};
   Operations operations{*this};
   Ceph ceph{*this};
+  Nfs nfs{*this};
   VolumeState use;             // as the superblocks of the present volume say
   std::uint64_t changes{0};
   std::uint64_t volumes{0};    // so many times it was moved

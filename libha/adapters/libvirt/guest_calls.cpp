@@ -95,8 +95,13 @@ ActDone start_guest(virConnectPtr conn, GuestId guest, const std::string& xml,
   if (auto saved = managed_save(defined.get())) return failed(conn, guest, *saved);
   if (auto no = refusal()) return failed(conn, guest, *no);
   if (virDomainCreateWithFlags(defined.get(), 0) == 0) return done(conn, guest);
-  ActDone answer = failed(conn, guest, "start: " + last_fault().text);
-  answer.image_locked = is_off(answer.state) && tells_of_lock(answer.error);
+  const auto error = "start: " + last_fault().text;
+  return tells_of_lock(error) ? failed_on_lock(conn, guest, error) : failed(conn, guest, error);
+}
+
+ActDone failed_on_lock(virConnectPtr conn, GuestId guest, const std::string& error) {
+  ActDone answer = failed(conn, guest, error);
+  answer.image_locked = is_off(answer.state);
   return answer;
 }
 

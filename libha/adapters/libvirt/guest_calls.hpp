@@ -30,6 +30,8 @@ port::ActDone define_guest(virConnectPtr conn, GuestId guest, const std::string&
 port::ActDone start_guest(virConnectPtr conn, GuestId guest, const std::string& xml,
                           const Archive& archive,
                           const std::function<std::optional<std::string>()>& refusal);
+// The answer to a start that would fail with this error about a lock.
+port::ActDone failed_on_lock(virConnectPtr conn, GuestId guest, const std::string& error);
 port::ActDone shut_down_guest(virConnectPtr conn, GuestId guest);
 port::ActDone kill_guest(virConnectPtr conn, GuestId guest);
 port::ActDone undefine_guest(virConnectPtr conn, GuestId guest, const Archive& archive);

@@ -19,6 +19,7 @@
 #include "libha/adapters/libvirt/limits.hpp"
 #include "libha/adapters/libvirt/migration_calls.hpp"
 #include "libha/adapters/libvirt/migrations.hpp"
+#include "libha/adapters/libvirt/image_lock_watch.hpp"
 #include "libha/adapters/libvirt/overlay_check.hpp"
 #include "libha/adapters/libvirt/probe_lanes.hpp"
 #include "libha/adapters/libvirt/quiet_signals.hpp"
@@ -160,6 +161,7 @@ class LibvirtHypervisor::Impl : public std::enable_shared_from_this<Impl> {
   const port::HypervisorEvents events_;
   const std::shared_ptr<DefinitionReader> reader_;
   OverlayCheck overlays_;
+  ImageLockWatch image_locks_;
 
   std::mutex mutex_;  // guards what follows; held only for moments
   std::condition_variable wake_;
@@ -631,7 +633,11 @@ void LibvirtHypervisor::Impl::start(Ticket ticket, const GuestId& guest, std::st
           if (kills_asked(guest) == kills) return std::nullopt;
           return "the guest is to be killed; the start was not made";
         };
-        return with_its_process(start_guest(conn, guest, xml, archive(), refusal));
+        const auto locked = image_locks_.still_locked(guest, xml);
+        const auto done = locked ? failed_on_lock(conn, guest, *locked)
+                                 : start_guest(conn, guest, xml, archive(), refusal);
+        image_locks_.on_start_done(guest, done);
+        return with_its_process(done);
       });
 }
 

@@ -66,6 +66,9 @@ CheckResult judge_health(const Setup& setup, const DaemonView& daemon, const Hea
 // paths.cpp
 CheckResult judge_paths(const std::vector<SharedPath>& paths);
 
+// nfs.cpp
+CheckResult judge_nfs(const NfsFacts& facts);
+
 // pacemaker.cpp
 Result<CibFacts> cib_facts(const std::string& cib);
 // `query`: of cibadmin. `slowest_proof`: 0 where it is not known.

@@ -13,6 +13,18 @@ using json_lookup::list_at;
 using json_lookup::text_at;
 using json_lookup::value_at;
 
+namespace {
+
+// 0: it is missing, or out of range.
+template <class Number>
+Number number_of(const boost::json::value& root, const char* pointer) {
+  boost::system::error_code error;
+  const auto number = value_at(root, pointer).to_number<Number>(error);
+  return error ? Number{0} : number;
+}
+
+}  // namespace
+
 DaemonView daemon_view(const boost::json::value& status, const boost::json::value& host_here) {
   DaemonView view;
   view.self = text_at(status, "/self");
@@ -47,6 +59,10 @@ DaemonView daemon_view(const boost::json::value& status, const boost::json::valu
   for (const auto& host : list_at(status, "/migration_tls/hosts"))
     if (value_at(host, "/fault").is_null()) ++view.hosts_with_certificates;
   view.has_keeper = value_at(host_here, "/keeper") == boost::json::value(true);
+  for (const auto& one : list_at(host_here, "/nfs_clients"))
+    view.nfs_clients[text_at(one, "/host")].push_back(
+        {text_at(one, "/server"), number_of<std::uint16_t>(one, "/port"),
+         number_of<std::uint8_t>(one, "/minor_version"), text_at(one, "/owner"), ""});
   if (const auto proof = ctl::slowest_proof_in(status); !proof.assumed)
     view.slowest_proof = proof.time;
   return view;

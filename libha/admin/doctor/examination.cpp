@@ -88,6 +88,10 @@ class Examination {
       auto result = judge_paths(paths);
       return unseen > 0 && result.findings.empty() ? needs_root() : result;
     });
+    check_with_setup("nfs", [&](const Setup& setup) {
+      if (!setup.config.guests.release_nfs_locks) return skipped("guests.release_nfs_locks is off");
+      return config_.root ? judge_nfs(probe_nfs(daemon_, timeout)) : needs_root();
+    });
     check("pacemaker", [&] {
       const auto proof =
           std::max(daemon_.slowest_proof, std::chrono::seconds{volume_.slowest_proof_s});

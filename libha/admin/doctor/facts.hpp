@@ -15,6 +15,7 @@
 #include "libha/adapters/volume/watchdog/measurement.hpp"
 #include "libha/base/proc/child.hpp"
 #include "libha/config/config.hpp"
+#include "libha/core/model/nfs_locks.hpp"
 #include "libha/features/guests/needs/path_probe.hpp"
 #include "libha/wire/shown_problem.hpp"
 
@@ -70,6 +71,8 @@ struct DaemonView {
   std::size_t hosts_with_certificates{0};  // that can be used now
   bool refuses{false};                     // it runs, and the error is its refusal of this user
 
+  std::map<std::string, std::vector<NfsClient>> nfs_clients{};  // of this host and of one other
+
   [[nodiscard]] bool answers() const { return error.empty(); }
 };
 
@@ -115,6 +118,7 @@ struct VolumeFacts {
   std::vector<std::string> still;    // hosts whose heartbeat was watched, and did not go on
   std::optional<bool> leased;        // this host's slot publishes a lease
   bool denied{false};                // it cannot be opened because this is not root
+  std::string may_split{};           // why it may become two copies; empty: nothing shows that
 };
 
 struct HookFacts {
@@ -131,6 +135,25 @@ struct SharedPath {
   std::string path;
   needs::PathFacts facts;
   bool exported{false};  // by this host
+};
+
+struct NfsFacts {
+  struct Server {
+    NfsClient own;
+    std::string error{};  // why a release does not work there
+    bool knows_own{true};
+  };
+  // The client of another host, as its server answers this one.
+  struct Peer {
+    std::string host;
+    NfsClient client;
+    std::string error{};
+    bool known{true};
+  };
+  std::vector<Server> servers;
+  std::vector<Peer> peers;
+  std::vector<std::string> mounts_of_4_0;
+  std::vector<std::string> kerberos_mounts;  // not every server shows that in a look-up
 };
 
 // Values are as the CIB spells them; nullopt: it sets none.

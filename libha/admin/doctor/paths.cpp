@@ -17,7 +17,7 @@ void judge_mount(const SharedPath& one, CheckResult& result) {
                 "mount it with `hard`");
   if (mount.lock_keeper() == "nfs3")
     result.warn(one.path, "is on NFSv3, which keeps a dead host's locks until that host returns",
-                "mount it with `vers=4.2`");
+                "mount it with `vers=4.2`, or with `nolock`");
 }
 
 }  // namespace

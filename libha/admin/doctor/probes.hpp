@@ -32,6 +32,9 @@ CephFacts probe_ceph(const Setup& setup, Timeout timeout);
 std::vector<SharedPath> probe_paths(const Config& config, Timeout timeout);
 proc::Ran probe_cib(Timeout timeout);
 
+// nfs_probe.cpp. It makes a client of its own at each server, and ends it.
+NfsFacts probe_nfs(const DaemonView& daemon, Timeout timeout);
+
 // volume_probe.cpp. Reads in a process of its own, so it does return within about `timeout`.
 // `watch_heartbeats`: also wait to see each host's slot grow.
 VolumeFacts probe_volume(const Setup& setup, bool watch_heartbeats, Timeout timeout);

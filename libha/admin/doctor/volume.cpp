@@ -12,6 +12,9 @@ CheckResult judge_volume(const Setup& setup, const VolumeFacts& facts) {
         facts.error, "check this host's path to the storage, and volume.path in wardom.toml"));
     return result;
   }
+  if (!facts.may_split.empty())
+    result.fail(path, facts.may_split,
+                "move it to a single LUN, NFS server or Ceph cluster with `wardomctl volume move`");
   if (!facts.hold.empty())
     result.warn(path, facts.hold, "see `wardomctl volume show`, and finish that work");
   for (const auto& warning : facts.warnings)

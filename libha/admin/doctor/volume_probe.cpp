@@ -4,6 +4,7 @@
 #include <thread>
 
 #include "libha/adapters/volume/disk/planned_hold.hpp"
+#include "libha/adapters/volume/disk/replication.hpp"
 #include "libha/adapters/volume/disk/survey.hpp"
 #include "libha/admin/doctor/permissions.hpp"
 #include "libha/admin/doctor/probes.hpp"
@@ -25,6 +26,7 @@ void each_field(VolumeFacts& facts, const auto& visit) {
   visit(facts.still);
   visit(facts.leased);
   visit(facts.denied);
+  visit(facts.may_split);
 }
 
 std::string hold_of(const VolumeState& state) {
@@ -70,6 +72,7 @@ VolumeFacts read_volume(const Setup& setup, bool watch_heartbeats, Timeout watch
   }
   const auto& volume = opened.value();
   const auto& geometry = volume.geometry();
+  facts.may_split = disk::why_may_split(config.volume.path.string());
   facts.warnings = volume.warnings();
   facts.hold = hold_of(volume.state());
   facts.max_host_id = geometry.hosts;

@@ -43,6 +43,7 @@ Outcome<ChangeResult> change_lease_times(VolumeChange& change, const LeaseTimesR
   auto to = change.geometry();
   if (request.profile) set_lease_times(to, *request.profile);
   if (request.l_late_ms) to.l_late_ms = *request.l_late_ms;
+  if (request.l_late_after_off_ms) to.l_late_after_off_ms = *request.l_late_after_off_ms;
   const Duration new_t_f = std::chrono::milliseconds{to.t_f_ms};
   if (found.use == VolumeUse::moved || found.use == VolumeUse::incoming)
     return refused(change.path() + ": " + describe_use(found) + "; name the one that is in use");

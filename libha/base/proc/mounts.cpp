@@ -26,6 +26,14 @@ bool Mount::has_option(std::string_view option) const {
   return options.find("," + std::string(option) + ",") != std::string::npos;
 }
 
+std::string Mount::option(std::string_view name) const {
+  const auto key = "," + std::string(name) + "=";
+  const auto at = options.find(key);
+  if (at == std::string::npos) return {};
+  const auto from = at + key.size();
+  return options.substr(from, options.find(',', from) - from);
+}
+
 bool Mount::is_network() const {
   return std::ranges::find(kNetworkTypes, type) != kNetworkTypes.end() ||
          (type == "fuse" && source.starts_with("mfs#"));

@@ -18,6 +18,8 @@ struct Mount {
   std::string options;  // of the mount and of the file system, each between commas
 
   bool has_option(std::string_view option) const;
+  // The VALUE of NAME=VALUE; empty: there is none.
+  std::string option(std::string_view name) const;
   // A network or cluster file system, which other hosts can have too. Never the host's root.
   bool is_shared() const;
   // Reached over the network, so that a write can arrive long after it was sent.
@@ -33,6 +35,7 @@ class Mounts {
   explicit Mounts(std::string_view mountinfo);
   // The mount that holds `path`, which is absolute and has no symbolic link or dots.
   Mount of(std::string_view path) const;
+  const std::vector<Mount>& all() const { return mounts_; }
 
  private:
   std::vector<Mount> mounts_;

@@ -70,6 +70,10 @@ const char* to_text(Step step) {
       return "storage-fenced";
     case Step::unfenced:
       return "unfenced";
+    case Step::locks_released:
+      return "locks-released";
+    case Step::locks_kept:
+      return "locks-kept";
     case Step::guard_stopped:
       return "guard-stopped";
   }

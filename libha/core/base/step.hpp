@@ -55,6 +55,9 @@ enum class Step : std::uint8_t {
   storage_fence,   // the storage is asked to bar a silent host
   storage_fenced,  // it does: guests that write only there may start elsewhere
   unfenced,        // it does no more
+
+  locks_released,  // an NFS server has dropped the dead host's locks
+  locks_kept,      // it has not
 };
 
 // "last-sign": the spelling in logs, ring messages, the archive and JSON. Empty for `none`.

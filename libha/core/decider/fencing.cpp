@@ -5,6 +5,7 @@
 
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/detect/proofs.hpp"
+#include "libha/core/detect/write_delay.hpp"
 
 namespace wardom::core {
 namespace {
@@ -46,7 +47,6 @@ std::string words(Proof proof, HostId host, const Incarnation& boot, const std::
 
 void Fencing::on_ready(const VolumeReady& ready) {
   late_ = ready.late_writes;
-  late_after_off_ = ready.late_writes_after_off;
 }
 
 bool Fencing::take(const OperatorAsk& ask, Instant now) {
@@ -141,7 +141,7 @@ std::optional<Fencing::Shown> Fencing::shown_by_reboot(const Asked& asked) const
   return Shown{Proof::rebooted,
                words(Proof::rebooted, asked.ask.host, asked.boot,
                      "the same machine has booted since it was to be fenced"),
-               late_wait(late_), {}};
+               late_wait(evidence_.late_after_off()), {}};
 }
 
 // Its BMC says nothing, or nothing that counts. Then a verdict that rests on the silence of a boot
@@ -157,9 +157,10 @@ std::optional<Fencing::Shown> Fencing::shown_by_silence(const Verdict& verdict,
   if (!evidence_.ring_up() || !evidence_.quorate()) return std::nullopt;
   if (member.node_in_ring || member.ring_joins != said->second.ring_joins) return std::nullopt;
   if (member.slot_fresh(now, timing, evidence_.read_horizon())) return std::nullopt;
+  const auto late = write_delay(evidence_, verdict.host, verdict.incarnation, verdict.proof, late_);
   return Shown{verdict.proof,
                words(verdict.proof, verdict.host, verdict.incarnation, verdict.detail),
-               2 * timing.bmc_timeout, said->second.at + late_wait(late_)};
+               2 * timing.bmc_timeout, said->second.at + late_wait(late)};
 }
 
 std::optional<Fencing::Shown> Fencing::shown(const Asked& asked, Instant now) const {
@@ -189,7 +190,7 @@ std::optional<Fencing::Shown> Fencing::shown(const Asked& asked, Instant now) co
   return Shown{proof,
                words(proof, host, boot,
                      by_bmc && verdict->proof != proof ? reads_off : verdict->detail),
-               late_wait(late_after_off_), {}, !all_since, true};
+               late_wait(evidence_.late_after_off()), {}, !all_since, true};
 }
 
 std::vector<Fencing::Ended> Fencing::take_ended() { return std::exchange(ended_, {}); }

@@ -97,8 +97,7 @@ class Fencing {
   const Evidence& evidence_;
   const Board& board_;
   bool stay_up_;
-  Duration late_{0};            // L_late
-  Duration late_after_off_{0};  // L_late_after_off
+  Duration late_{0};  // L_late
   std::vector<Asked> asked_;
   std::vector<Ended> ended_;
   std::map<HostId, Said> said_;  // the newest verdict on each host

@@ -9,6 +9,7 @@
 #include "libha/core/detect/fenceable.hpp"
 #include "libha/core/detect/hang.hpp"
 #include "libha/core/detect/verdict_text.hpp"
+#include "libha/core/detect/write_delay.hpp"
 #include "libha/core/model/guest_life.hpp"
 #include "libha/core/model/no_lease.hpp"
 
@@ -443,6 +444,9 @@ std::vector<Problem> Investigator::problems(Duration late_writes, Instant now) c
     const auto life = evidence_.of(host).last_life();
     const auto proof = proof_about(evidence_, host, evidence_.of(host).incarnation(), now);
     const bool same_hold = inquiry.outlets_held == inquiry.held;
+    const auto late = write_delay(evidence_, host, evidence_.of(host).incarnation(),
+                                  Proof::lease_expired, late_writes);
+    const bool waits = proof.lease_expires && late > Duration::zero();
     list.push_back({"host-not-proved-dead"_problem,
                     about(host),
                     {{"fenced_by", fence != nullptr ? fence->by : ""},
@@ -453,7 +457,7 @@ std::vector<Problem> Investigator::problems(Duration late_writes, Instant now) c
                      {"storage_held", Phrase{inquiry.storage_held}},
                      {"proof", proof.stands() ? to_text(proof.proof) : ""},
                      {"missing", Phrase{proof.stands() ? "" : proof.missing()}},
-                     {"late_writes", proof.lease_expires ? wardom::to_text(late_writes) : ""},
+                     {"late_writes", waits ? wardom::to_text(late) : ""},
                      {"bmc_error", Phrase{evidence_.of(host).power.error}}}});
   }
   return list;

@@ -5,6 +5,7 @@
 
 #include "libha/core/detect/majority.hpp"
 #include "libha/core/detect/proofs.hpp"
+#include "libha/core/detect/write_delay.hpp"
 #include "libha/core/model/guest_life.hpp"
 
 namespace wardom::core {
@@ -17,30 +18,24 @@ constexpr Duration kOperatorStartTimeout = std::chrono::seconds{10};
 
 }  // namespace
 
-void StartDelays::on_ready(const VolumeReady& ready) {
-  late_writes_ = ready.late_writes;
-  late_writes_after_off_ = ready.late_writes_after_off;
-}
+void StartDelays::on_ready(const VolumeReady& ready) { late_writes_ = ready.late_writes; }
 
-// How long a write that a dead host had issued may still be on its way through the storage.
-Duration StartDelays::late_writes_after(Proof proof) const {
-  switch (proof) {
-    case Proof::power_off:
-      return late_writes_after_off_;
-    case Proof::released:  // it drained its own I/O first; see drained_until()
-    case Proof::none:
-    case Proof::lease_expired:
-    case Proof::rebooted:
-    case Proof::operator_word:
-      break;
-  }
-  return late_writes_;
-}
-
-// A released host has waited out L_late itself. But if the storage stalled for all hosts, it may
-// still hold their writes: then L_late begins when it answers again.
+// If the storage has stalled for all hosts, it may still hold their writes: then L_late begins when
+// it answers again.
 Instant StartDelays::drained_until(Instant now) const {
   return evidence_.written_since().value_or(now) + late_wait(late_writes_);
+}
+
+Instant StartDelays::last_write_by(const Claim& claim, const Verdict& verdict, Instant now) {
+  const auto& boot = claim.entry->holder;
+  // A verdict on a later boot covers this one, but says nothing of how this one ended.
+  const auto proof = verdict.incarnation == boot ? verdict.proof : Proof::none;
+  if (proof == Proof::released) return drained_until(now);  // it has waited out L_late itself
+  const auto late = write_delay(evidence_, claim.host, boot, proof, late_writes_);
+  const auto until = late_until_.try_emplace({claim.host, boot}, now + late_wait(late)).first;
+  return shows_machine_stop(evidence_, claim.host, boot, proof)
+             ? std::max(until->second, drained_until(now))
+             : until->second;
 }
 
 bool StartDelays::writes_may_land(const GuestFacts& facts, Instant now) {
@@ -49,15 +44,7 @@ bool StartDelays::writes_may_land(const GuestFacts& facts, Instant now) {
     if (!is_active(claim.entry->phase)) continue;
     const auto* verdict = board_.verdict_on(claim.host, claim.entry->holder);
     if (verdict == nullptr) continue;
-    // A verdict on a later boot covers this one, but says nothing of how this one ended.
-    const bool own = verdict->incarnation == claim.entry->holder;
-    const bool released = own && verdict->proof == Proof::released;
-    const auto late =
-        own ? late_writes_after(verdict->proof) : std::max(late_writes_, late_writes_after_off_);
-    const auto until =
-        released ? drained_until(now)
-                 : late_until_.try_emplace({claim.host, claim.entry->holder}, now + late_wait(late))
-                       .first->second;
+    const auto until = last_write_by(claim, *verdict, now);
     if (now >= until) continue;
     next_expiry_ = next_expiry_ ? std::min(*next_expiry_, until) : until;
     wait = true;

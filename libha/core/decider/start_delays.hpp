@@ -33,16 +33,15 @@ class StartDelays {
   Duration late_writes() const { return late_writes_; }
 
  private:
-  Duration late_writes_after(Proof proof) const;
   Instant drained_until(Instant now) const;
+  Instant last_write_by(const Claim& claim, const Verdict& verdict, Instant now);
   bool proof_is_coming(const Claim& claim, Instant now) const;
   std::optional<std::int32_t> highest_pending_priority(Instant now);
 
   const Evidence& evidence_;
   const Board& board_;
   const Liveness& liveness_;
-  Duration late_writes_{VolumeReady{}.late_writes};                      // L_late
-  Duration late_writes_after_off_{VolumeReady{}.late_writes_after_off};  // L_late_after_off
+  Duration late_writes_{VolumeReady{}.late_writes};               // L_late
   std::map<std::pair<HostId, Incarnation>, Instant> late_until_;  // of boots that a verdict covers
   std::map<GuestId, std::pair<Generation, Instant>> operator_starts_;  // awaited until then
   std::optional<Instant> next_expiry_;

@@ -35,9 +35,9 @@ std::string image_lock_reason(const std::string& error);
 bool is_image_lock_reason(const std::string& reason);
 
 inline constexpr const char* kImageLockRemedy =
-    "NFSv4 drops a dead host's locks when its lease ends, usually after 90 s: lower lease-time and "
-    "grace-time in [nfsd] of the server's /etc/nfs.conf. NFSv3 keeps them until that host boots "
-    "again: power it on, or clear its locks on the server, and prefer vers=4.2. If no host has "
-    "died, end the process that has the image open";
+    "An NFSv4 server drops a dead host's locks when Wardom releases them, or else when their lease "
+    "ends, usually after 90 s; `wardomctl doctor` says which. NFSv3 keeps them until that host "
+    "boots again: power it on, and later mount with vers=4.2 or nolock. If no host has died, end "
+    "the process that has the image open";
 
 }  // namespace wardom::core

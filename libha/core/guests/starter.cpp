@@ -36,7 +36,7 @@ bool may_have_arrived(const GuestEntry* claim) {
 
 Starter::Starter(const Evidence& evidence, Board& board, OwnTable& table, LocalGuests& guests,
                  KillList& kill_list, const LateWrites& late_writes, GuestRecorder& recorder,
-                 ClaimRequests& requests, unsigned parallel_starts)
+                 ClaimRequests& requests, const LockReleaseGate& gate, unsigned parallel_starts)
     : evidence_(evidence),
       board_(board),
       table_(table),
@@ -45,6 +45,7 @@ Starter::Starter(const Evidence& evidence, Board& board, OwnTable& table, LocalG
       late_writes_(late_writes),
       recorder_(recorder),
       requests_(requests),
+      gate_(gate),
       checker_(evidence, board, table),
       writer_(board, table),
       parallel_starts_(parallel_starts) {}
@@ -299,6 +300,9 @@ void Starter::check(GuestId guest, PendingStart& pending, Turn& turn) {
     return refuse(guest, pending, "its protection has ended on " + host_text(record->host), turn);
   if (!guests_.responsive())
     return refuse(guest, pending, "libvirt does not answer on this host", turn);
+  // What has arrived has its locks, and was let in by this check.
+  if (const auto no = gate_.objection(); !no.empty() && !may_have_arrived(own))
+    return refuse(guest, pending, no, turn);
   if (cause == Cause::migrate) return await_arrival(guest, pending, turn);
   const auto* request = requests_.find(guest);
   const bool brings_xml = request != nullptr && !request->entry.xml.empty();

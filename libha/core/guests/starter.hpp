@@ -31,6 +31,7 @@
 #include "libha/core/guests/kill_list.hpp"
 #include "libha/core/guests/late_writes.hpp"
 #include "libha/core/guests/local_guests.hpp"
+#include "libha/core/guests/lock_release_gate.hpp"
 #include "libha/core/guests/own_table.hpp"
 #include "libha/core/guests/post_copy_arrival.hpp"
 #include "libha/core/guests/start_watch.hpp"
@@ -44,7 +45,7 @@ class Starter {
  public:
   Starter(const Evidence& evidence, Board& board, OwnTable& table, LocalGuests& guests,
           KillList& kill_list, const LateWrites& late_writes, GuestRecorder& recorder,
-          ClaimRequests& requests, unsigned parallel_starts);
+          ClaimRequests& requests, const LockReleaseGate& gate, unsigned parallel_starts);
 
   // Takes over the claims that an earlier daemon of this boot left unfinished. None of them is
   // started: that daemon's refusal may be on its way to the volume, and another host's start may
@@ -199,6 +200,7 @@ class Starter {
   const LateWrites& late_writes_;
   GuestRecorder& recorder_;
   ClaimRequests& requests_;
+  const LockReleaseGate& gate_;
   const ClaimChecker checker_;
   ClaimWriter writer_;
   const unsigned parallel_starts_;

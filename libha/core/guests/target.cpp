@@ -17,8 +17,10 @@ Target::Target(const Evidence& evidence, Board& board, const Capacity& capacity,
       late_writes_(evidence, table_, guests_, kill_list_),
       recorder_(board, table_, guests_, settings.failures),
       requests_(board, table_, guests_),
+      releaser_(evidence, board, table_),
+      gate_(evidence, board),
       starter_(evidence, board, table_, guests_, kill_list_, late_writes_, recorder_, requests_,
-               settings.parallel_starts),
+               gate_, settings.parallel_starts),
       stopper_(evidence.timing(), board, table_, guests_, late_writes_, starter_, recorder_,
                settings.isolation),
       pacemaker_(evidence.timing(), table_, guests_, late_writes_, requests_, starter_, stopper_),
@@ -60,6 +62,10 @@ void Target::tick(bool volume_ok, std::optional<Duration> isolated, Turn& turn) 
 
   // Before the reaper removes what an earlier boot has left in the table.
   if (!table_.declared_dead()) follow_health(turn);
+
+  // Before the claims, which the gate may refuse.
+  releaser_.tick(turn);
+  gate_.tick(turn.now.at);
 
   // The reaper comes first, since it finds a verdict on this host. After one, guests are only
   // killed.
@@ -144,6 +150,7 @@ bool Target::ensure_loaded(Turn& turn) {
   protection_.fail_unwritten(why, turn);
   commands_.fail_unwritten(why, turn);
   starter_.on_table_loaded(turn.now.at);
+  releaser_.on_table_loaded(turn.now.at);
   recorder_.suspend(turn.now.at);
   recorder_.read_all_definitions();
   health_.own.on_table_loaded(turn);
@@ -173,7 +180,7 @@ Instant Target::next_deadline() const {
   auto next = std::min({requests_.next_deadline(starter_.guests()), pacemaker_.expiry_deadline(),
                         operator_.next_deadline(), protection_.next_deadline()});
   if (!acting_) return std::min(next, pacemaker_.deadline_without_volume());
-  next = std::min(next, table_.next_deadline());
+  next = std::min({next, table_.next_deadline(), releaser_.next_deadline(), gate_.next_deadline()});
   if (table_.declared_dead()) return std::min(next, reaper_.next_deadline());
   next = std::min({next, starter_.listing_deadline(), stopper_.next_deadline(),
                    pacemaker_.next_deadline(), migrator_.next_deadline(), failures_.next_deadline(),
@@ -295,6 +302,8 @@ std::vector<Problem> Target::problems(Instant now) const {
   std::vector<Problem> list;
   table_.add_problems(list);
   guests_.add_problems(list);
+  releaser_.add_problems(list);
+  gate_.add_problems(list);
   starter_.add_problems(list);
   failures_.add_problems(list);
   resumer_.add_problems(list);

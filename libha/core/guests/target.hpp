@@ -22,6 +22,8 @@
 #include "libha/core/guests/kill_list.hpp"
 #include "libha/core/guests/late_writes.hpp"
 #include "libha/core/guests/local_guests.hpp"
+#include "libha/core/guests/lock_release_gate.hpp"
+#include "libha/core/guests/lock_releaser.hpp"
 #include "libha/core/guests/migration_queue.hpp"
 #include "libha/core/guests/migrator.hpp"
 #include "libha/core/guests/operator_guests.hpp"
@@ -75,6 +77,8 @@ class Target {
   void on_offers(const HostOffers& offers) { table_.on_offers(offers); }
   void on_access(const StoreAccess& access) { table_.on_access(access); }
   void on_owner_fence(const StorageFence& fence) { table_.on_owner_fence(fence); }
+  void on_nfs_clients(const NfsClients& own) { releaser_.on_clients(own); }
+  void on_locks(const LocksReleased& answer, Turn& turn) { releaser_.on_answer(answer, turn); }
   void on_missing(const HostMisses& misses, Instant now) { table_.on_missing(misses, now); }
   void on_probed(const GuestProbed& probed, Now now) { failures_.on_probed(probed, now); }
   void on_disks(const DisksWaiting& waiting) { guests_.on_disks(waiting); }
@@ -141,6 +145,7 @@ class Target {
 
   // As Member::may_start, without regard to the lease.
   StartAnswer may_start(GuestId guest, const std::string& name, HookOp op, Instant now) const {
+    if (auto no = gate_.objection(); !no.empty()) return {false, true, std::move(no)};
     return HookGate(table_.board(), table_, kill_list_, requests_, starter_)
         .may_start(guest, name, op, now);
   }
@@ -194,6 +199,8 @@ class Target {
   LateWrites late_writes_;
   GuestRecorder recorder_;
   ClaimRequests requests_;
+  LockReleaser releaser_;
+  LockReleaseGate gate_;
   Starter starter_;
   Stopper stopper_;
   PacemakerGuests pacemaker_;

@@ -478,6 +478,8 @@ void Member::take(const BmcIdentified& bmc, Turn& turn) { bmcs_->on_identified(b
 void Member::take(const OutletAnswer& answer, Turn& turn) { bmcs_->on_outlets(answer, turn); }
 void Member::take(const StoreAccess& access, Turn&) { target_->on_access(access); }
 void Member::take(const StoreAnswer& answer, Turn& turn) { decider_->on_store(answer, turn); }
+void Member::take(const NfsClients& own, Turn&) { target_->on_nfs_clients(own); }
+void Member::take(const LocksReleased& answer, Turn& turn) { target_->on_locks(answer, turn); }
 void Member::take(const PowerSeen& answer, Turn& turn) { bmcs_->on_power(answer, turn); }
 void Member::take(const PowerOffTaken& taken, Turn& turn) { decider_->on_power_off(taken, turn); }
 

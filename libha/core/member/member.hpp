@@ -119,6 +119,9 @@ class Member {
 
   std::vector<HostView> hosts(Instant now) const;
   const Evidence& evidence() const { return evidence_; }
+  const std::vector<NfsClient>& nfs_clients(HostId host) const {
+    return board_.table(host).record.nfs_clients;
+  }
   // nullopt: the host is in service, and no guest is to return to it.
   std::optional<Maintenance> maintenance(HostId host) const { return board_.maintenance(host); }
   // The host could not be told of its maintenance, so the decider keeps that for it.
@@ -209,6 +212,8 @@ class Member {
   void take(const OutletAnswer& answer, Turn& turn);
   void take(const StoreAccess& access, Turn& turn);
   void take(const StoreAnswer& answer, Turn& turn);
+  void take(const NfsClients& own, Turn& turn);
+  void take(const LocksReleased& answer, Turn& turn);
   void take(const PowerSeen& answer, Turn& turn);
   void take(const PowerOffTaken& taken, Turn& turn);
   void take(const RingMembers& members, Turn& turn);

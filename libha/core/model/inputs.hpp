@@ -427,7 +427,7 @@ using Input =
                  BmcIdentified, OutletAnswer, ImagesCreated, OutageCommand,
                  HypervisorSilent, PostCopyAdvanced, HostHealth, HostDemand, BalanceAdvice,
                  BalancePlanned, Leaving, UnrecordedDefinition, GuestProbed, StoreAccess,
-                 StoreAnswer, DisksWaiting>;
+                 StoreAnswer, DisksWaiting, NfsClients, LocksReleased>;
 
 // ---- orders -------------------------------------------------------------------------------------
 
@@ -559,6 +559,7 @@ struct Orders {
   std::vector<AskPower> ask_power;
   std::vector<OutletOrder> outlets;
   std::vector<StoreOrder> stores;
+  std::vector<ReleaseLocks> lock_releases;
   std::vector<HostId> release_bmcs;
   std::vector<ReadCells> reads;
   std::vector<ListStart> list_starts;
@@ -594,6 +595,7 @@ struct Orders {
     visit(ask_power);
     visit(outlets);
     visit(stores);
+    visit(lock_releases);
     visit(release_bmcs);
     visit(reads);
     visit(list_starts);

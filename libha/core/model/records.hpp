@@ -14,6 +14,7 @@
 #include "libha/core/base/time.hpp"
 #include "libha/core/model/balance_records.hpp"
 #include "libha/core/model/health_records.hpp"
+#include "libha/core/model/nfs_locks.hpp"
 #include "libha/core/model/storage_fence.hpp"
 
 namespace wardom {
@@ -256,6 +257,8 @@ struct Slot {
   // Its keeper found an earlier boot of this very machine in the slot, and saw that stand still.
   // From format level 3 on.
   bool follows_own_boot{false};
+  // This incarnation never stays up beyond a lease that it publishes. From format level 4 on.
+  bool resets{false};
   friend bool operator==(const Slot&, const Slot&) = default;
 };
 
@@ -721,6 +724,9 @@ struct HostTable {
   Incarnation access_of{};  // which has published that
   // Of the lock's owner, by a host that has no decision to write it in.
   std::optional<StorageFence> owner_fence{};
+  // Level 4.
+  std::vector<NfsClient> nfs_clients{};
+  std::vector<LockRelease> lock_releases{};
   friend bool operator==(const HostTable&, const HostTable&) = default;
 };
 

@@ -1,3 +1,4 @@
+#include "libha/core/detect/write_delay.hpp"
 #include "libha/features/status/views.hpp"
 
 #include <algorithm>
@@ -45,14 +46,23 @@ json::array problem_list(const std::vector<wire::ShownProblem>& all, bool notes,
   return list;
 }
 
+Duration delay_after_lease(const Sight& sight, HostId host) {
+  const auto& evidence = sight.loop.member().evidence();
+  return core::write_delay(evidence, host, evidence.of(host).incarnation(), Proof::lease_expired,
+                           std::chrono::milliseconds{sight.geometry.l_late_ms});
+}
+
 // All null until the state volume has told them.
-json::object profile_object(const Geometry& geometry) {
+json::object profile_object(const Sight& sight) {
+  const auto& geometry = sight.geometry;
+  const auto after_lease = whole_ms(delay_after_lease(sight, sight.self.id));
   const auto d = lease_silence(std::chrono::milliseconds{geometry.t_f_ms},
                                std::chrono::milliseconds{geometry.w_ms});
   json::object profile{{"t_f_s", seconds(geometry.t_f_ms)},
                        {"w_s", seconds(geometry.w_ms)},
                        {"d_s", static_cast<double>(whole_ms(d)) / 1000.0},
-                       {"l_late_s", seconds(geometry.l_late_ms)}};
+                       {"l_late_s", seconds(geometry.l_late_ms)},
+                       {"after_lease_s", static_cast<double>(after_lease) / 1000.0}};
   if (geometry.t_f_ms == 0)
     for (auto& time : profile) time.value() = nullptr;
   return profile;
@@ -289,9 +299,9 @@ std::string proof_text(const Sight& sight, const core::HostView& view, Instant n
                          ? "storage-fenced: it cannot write to Ceph. That it is dead lacks " +
                                proof.missing()
                          : proof.missing();
-  if (proof.lease_expires)
-    text += ", then its guests start after L_late " +
-            wardom::to_text(Duration{std::chrono::milliseconds{sight.geometry.l_late_ms}});
+  if (const auto late = delay_after_lease(sight, view.host);
+      proof.lease_expires && late > Duration::zero())
+    text += ", then its guests start after L_late " + wardom::to_text(late);
   return text;
 }
 
@@ -378,7 +388,7 @@ json::value status(const StatusContext& sight) {
       {"disarmed", disarmed_object(member)},
       {"on_grants_ms", on_grants_ms(member, now.at)},
       {"volume_outage", volume_outage(member, now.at)},
-      {"profile", profile_object(sight.geometry)},
+      {"profile", profile_object(sight)},
       {"volume_read", member.ready()},
       {"hosts", hosts_of(sight, names, now.at)},
       {"guests", guests},
@@ -601,6 +611,33 @@ json::value guest_here(const Sight& sight, const std::string& guest) {
 
 // What ocf:wardom:HostGuard asks every few seconds: what is known of this host. Nothing is asked of
 // anybody for it.
+namespace {
+
+// This host's, and those of the next host that is heard and has any: `doctor` tries them.
+json::array nfs_clients(const Sight& sight) {
+  const auto& member = sight.loop.member();
+  const auto& evidence = member.evidence();
+  const auto& hosts = evidence.members();
+  json::array list;
+  for (std::size_t step = 0; step < hosts.size(); ++step) {
+    const HostId host = hosts[(evidence.index_of(sight.self.id) + step) % hosts.size()];
+    const auto& clients = member.nfs_clients(host);
+    if (step > 0 && (clients.empty() ||
+                     !evidence.of(host).heard(sight.loop.now().at, evidence.timing())))
+      continue;
+    for (const auto& client : clients)
+      list.push_back(json::object{{"host", Names(sight).host(host)},
+                                  {"server", client.server},
+                                  {"port", client.port},
+                                  {"minor_version", client.minor_version},
+                                  {"owner", client.owner}});
+    if (step > 0) break;
+  }
+  return list;
+}
+
+}  // namespace
+
 json::value host_here(const Sight& sight) {
   constexpr std::size_t kMostProblems = 8;
   constexpr std::size_t kMostBytes = 300;
@@ -636,6 +673,7 @@ json::value host_here(const Sight& sight) {
                       {"wants_lease", sight.config.watchdog.device.has_value()},
                       {"guard", guard && guard->runs},
                       {"health", health_here(sight)},
+                      {"nfs_clients", nfs_clients(sight)},
                       {"troubles", troubles},
                       {"problems", problems}};
 }

@@ -221,12 +221,45 @@ TEST_CASE_METHOD(Healthy, "the_watchdog_must_be_measured_free_and_awake") {
   CHECK_THAT(when(false), is("warning", "names no watchdog"));
 }
 
+TEST_CASE("an_nfs_server_that_would_keep_locks_is_named_beforehand") {
+  NfsFacts facts;
+  const auto now = [&] { return told(judge_nfs(facts)); };
+  CHECK_THAT(now(), is("skipped", "nothing is mounted"));
+  const NfsClient client{"192.0.2.9", 2049, 2, "Linux NFSv4.2 n1", ""};
+  facts.servers = {{client}};
+  facts.peers = {{"n2", client}};
+  CHECK_THAT(now(), is("ok", "1 NFS server"));
+  SECTION("it refuses") {
+    facts.servers[0].error = "NFSv4 error 1";
+    CHECK_THAT(now(), is("warning", "192.0.2.9|will not release"));
+  }
+  SECTION("this host was renamed") {
+    facts.servers[0].knows_own = false;
+    CHECK_THAT(now(), is("warning", "does not know this host"));
+  }
+  SECTION("it tells clients apart by address") {
+    facts.peers[0].known = false;
+    CHECK_THAT(now(), is("warning", "release the locks of n2"));
+  }
+  SECTION("Kerberos") {
+    facts.kerberos_mounts = {"/srv"};
+    CHECK_THAT(now(), is("warning", "/srv|uses Kerberos"));
+  }
+  SECTION("4.0") {
+    facts.mounts_of_4_0 = {"/srv"};
+    CHECK_THAT(now(), is("warning", "/srv|is on NFSv4.0"));
+  }
+}
+
 TEST_CASE_METHOD(Healthy, "the_volume_must_fit_the_configuration") {
   VolumeFacts facts;
   facts.max_host_id = facts.max_domain_id = 2;
   facts.feed_window_ms = 20'000;
   const auto now = [&] { return told(judge_volume(setup, facts)); };
   CHECK_THAT(now(), is("ok", "/dev/state"));
+  facts.may_split = "lies on DRBD";
+  CHECK_THAT(now(), is("failed", "lies on DRBD"));
+  facts.may_split.clear();
   facts.still = {"n2"};
   CHECK_THAT(now(), is("failed", "n2|no heartbeat"));
   facts.hold = "held for planned work";

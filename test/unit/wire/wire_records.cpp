@@ -574,6 +574,21 @@ TEST_CASE("what_guards_data_is_stored_from_level_3") {
   CHECK(decode_decision(encode_decision(decision, kRoom).value()).value() == decision);
 }
 
+TEST_CASE("nfs_locks_and_resets_are_stored_from_level_4") {
+  HostTable table;
+  table.nfs_clients = {{"2001:db8::1", 2049, 2, "Linux NFSv4.2 n1", "2001:db8::2"}};
+  CHECK(encode_table(table, kRoom, Level{3}).value() == encode_table({}, kRoom, Level{3}).value());
+  table.lock_releases = {{HostId{2}, {7, samples::bits(3)}, DaemonEpoch{4}}};
+  CHECK(decode_table(encode_table(table, kRoom).value()).value() == table);
+  CHECK_FALSE(encode_table(table, kRoom, Level{3}));
+
+  auto slot = samples::slot();
+  slot.resets = true;
+  slot.host_name = std::string(kMaxHostNameBytes, 'n');
+  CHECK(decode_slot(encode_slot(slot)).value().resets);
+  CHECK_FALSE(decode_slot(encode_slot(slot, Level{3}), Level{3}).value().resets);
+}
+
 TEST_CASE("groups_hangs_and_planned_work_are_stored_from_level_3") {
   HostTable plain;
   plain.guests = {samples::guest(1)};

@@ -14,6 +14,7 @@
 
 #include "libha/adapters/ceph/mapped_image.hpp"
 #include "libha/adapters/volume/disk/format.hpp"
+#include "libha/adapters/volume/disk/replication.hpp"
 #include "libha/adapters/volume/disk/survey.hpp"
 #include "libha/admin/setup/host/files.hpp"
 #include "libha/admin/setup/host/volume_users.hpp"
@@ -126,6 +127,8 @@ Result<VolumeView> view_volume(const std::string& path) {
   const auto folder = fs::path(path).parent_path();
   if (proc::Descriptor(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)).get() < 0)
     return failure(folder.string() + ": " + std::strerror(errno));
+  if (const auto why = disk::why_may_split(path); !why.empty())
+    return failure(path + " " + why + "; give a single LUN, a file on NFS, or a Ceph image");
   VolumeView view;
   struct stat file{};
   view.exists = ::stat(path.c_str(), &file) == 0;

@@ -464,22 +464,17 @@ need::Needs suspend(const Report& report, HostId host) {
 
 Finding image_lock_remark(const std::string& keeper) {
   const auto id = need::make(need::kImageLock, keeper);
-  const std::string unlocked =
-      "gives up QEMU's own guard against a second writer, and leaves that to Wardom";
   if (keeper == "nfs4")
     return {id,
-            "images are on NFSv4: the server keeps a dead host's image locks until its lease ends "
-            "(90 s as a rule), and the restart waits for that",
-            "shorten the server's lease (Linux: lease-time and grace-time under [nfsd] in "
-            "/etc/nfs.conf). NFSv3 with the mount option nolock or local_lock=all has no wait, "
-            "but " +
-                unlocked};
-  return {
-      id,
-      "images are on NFSv3: the server keeps a dead host's image locks until that host "
-      "returns, and no other host can start the guest before",
-      "use NFSv4, where locks end with a lease; or mount with nolock or local_lock=all, which " +
-          unlocked};
+            "images are on NFSv4: a restart waits until the server has dropped the dead host's "
+            "image locks, which is at once where Wardom can release them, and else at the end of "
+            "their lease (90 s as a rule)",
+            "run `wardomctl doctor`, which tries the release with this server"};
+  return {id,
+          "images are on NFSv3: the server keeps a dead host's image locks until that host "
+          "returns, and no other host can start the guest before",
+          "mount with vers=4.2 or 4.1; or keep NFSv3 and mount with nolock on all hosts, which "
+          "leaves it to Wardom alone to prevent a second writer, as on a SAN"};
 }
 
 std::string refusal_text(const Report& report) {

@@ -3,12 +3,16 @@
 #include <algorithm>
 #include <boost/asio/post.hpp>
 
+#include "libha/adapters/nfs/own_clients.hpp"
+#include "libha/base/proc/process.hpp"
 #include "libha/features/guests/needs/ceph_facts.hpp"
 #include "libha/features/guests/needs/kernel_facts.hpp"
 #include "libha/features/guests/probes/need_problems.hpp"
 
 namespace wardom::daemon {
 namespace {
+
+constexpr Duration kNfsPollInterval = std::chrono::seconds{5};
 
 needs::Site site_of(const Config& config, const std::string& libvirt_uri) {
   return {{config.guests.shared_paths.begin(), config.guests.shared_paths.end()}, libvirt_uri};
@@ -31,7 +35,8 @@ GuestNeeds::GuestNeeds(boost::asio::io_context& io, const Config& config, HostId
       audit_(inspections_, self,
              {[this](core::GuestDefinition checked) { outputs_.submit(std::move(checked)); },
               outputs_.tell}),
-      disk_copies_(io, site_, state_dir / "disk-copies", self, {outputs_.submit, outputs_.tell}) {}
+      disk_copies_(io, site_, state_dir / "disk-copies", self, {outputs_.submit, outputs_.tell}),
+      releases_nfs_locks_(config.guests.release_nfs_locks) {}
 
 void GuestNeeds::every_second(const core::Member& member, const Geometry& geometry, Instant now) {
   if (auto access = ceph_.every_second(geometry, now)) {
@@ -49,6 +54,21 @@ void GuestNeeds::every_second(const core::Member& member, const Geometry& geomet
   audit_.look(member, now);
   disk_copies_.every_second(member, now);
   tell_offers();
+  if (now >= nfs_poll_at_) {
+    nfs_poll_at_ = now + kNfsPollInterval;
+    report_nfs_clients();
+  }
+}
+
+// A host that publishes none keeps its locks when it dies.
+void GuestNeeds::report_nfs_clients() {
+  std::vector<NfsClient> clients;
+  if (releases_nfs_locks_)
+    clients = nfs::clients_of(proc::Mounts(proc::read_file(site_.mountinfo).value_or("")),
+                              nfs::own_client_name(site_.sysfs));
+  if (clients == nfs_clients_) return;
+  nfs_clients_ = clients;
+  outputs_.submit(core::NfsClients{std::move(clients)});
 }
 
 void GuestNeeds::add_problems(HostId self, std::vector<core::Problem>& problems) const {

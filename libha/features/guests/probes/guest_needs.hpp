@@ -47,6 +47,7 @@ class GuestNeeds {
 
  private:
   void tell_offers();
+  void report_nfs_clients();
 
   const needs::Site site_;
   Outputs outputs_;
@@ -56,7 +57,10 @@ class GuestNeeds {
   Inspections inspections_;
   DefinitionAudit audit_;
   DiskCopies disk_copies_;
-  std::uint64_t revision_{0};  // of the board, when its guests were read
+  const bool releases_nfs_locks_;
+  Instant nfs_poll_at_;
+  std::optional<std::vector<NfsClient>> nfs_clients_;  // as reported last
+  std::uint64_t revision_{0};                          // of the board, when its guests were read
   std::uint32_t l_late_ms_{0};
   std::vector<core::Problem> problems_;
   std::optional<std::vector<std::string>> libvirt_offers_;

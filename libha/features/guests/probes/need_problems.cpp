@@ -1,5 +1,6 @@
 #include "libha/features/guests/probes/need_problems.hpp"
 
+#include <algorithm>
 #include <map>
 
 #include "libha/base/text/join.hpp"
@@ -49,7 +50,7 @@ std::vector<core::Problem> need_problems(const std::vector<core::GuestView>& gue
                                          std::chrono::milliseconds late_writes,
                                          const std::string& fenced_store) {
   std::vector<core::Problem> problems;
-  std::map<std::string, std::vector<std::string>> locked;
+  std::vector<std::string> on_nfs3;
   std::map<std::string, std::vector<std::string>> not_fenceable;  // by reason
   std::map<std::string, std::vector<std::string>> weak_users;
   std::vector<std::string> on_network;
@@ -59,22 +60,19 @@ std::vector<core::Problem> need_problems(const std::vector<core::GuestView>& gue
       not_fenceable[why].push_back(view.entry.name);
     for (const auto& user : need::names(view.entry.needs, need::kCephLock))
       weak_users[user].push_back(view.entry.name);
-    for (const auto& keeper : need::names(view.entry.needs, need::kImageLock))
-      locked[keeper].push_back(view.entry.name);
+    if (std::ranges::count(view.entry.needs, need::make(need::kImageLock, "nfs3")) != 0)
+      on_nfs3.push_back(view.entry.name);
     if (need::has_kind(view.entry.needs, need::kFileSystem)) on_network.push_back(view.entry.name);
   }
   for (const auto& [why, names] : not_fenceable)
     problems.push_back({"guest-not-fenceable"_problem, core::about_guests(names), {{"why", why}}});
   for (const auto& [user, names] : weak_users)
     problems.push_back({"ceph-user-rights"_problem, core::about_guests(names), {{"user", user}}});
-  // Under NFSv3 the restart does not come at all while the host stays dead.
-  for (const auto& [keeper, names] : locked) {
-    const auto remark = needs::image_lock_remark(keeper);
+  // The restart does not come at all while the host stays dead.
+  if (const auto remark = needs::image_lock_remark("nfs3"); !on_nfs3.empty())
     problems.push_back({"nfs-image-locks"_problem,
-                        core::about_guests(names),
-                        {{"what", remark.why}, {"remedy", remark.fix}},
-                        keeper == "nfs4"});
-  }
+                        core::about_guests(on_nfs3),
+                        {{"what", remark.why}, {"remedy", remark.fix}}});
   if (!on_network.empty() && late_writes.count() > 0 && late_writes < kNetworkLateWrites)
     problems.push_back({"late-writes-too-short"_problem,
                         core::about_guests(on_network),

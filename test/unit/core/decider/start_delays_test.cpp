@@ -8,16 +8,28 @@ using namespace wardom;
 using namespace wardom::core;
 using namespace wardom::core::sample;
 
-TEST_CASE("late_writes_are_waited_for_unless_the_power_was_seen_off", "[start_delays]") {
+TEST_CASE("late_writes_are_waited_for_unless_the_machine_has_stopped", "[start_delays]") {
   Cluster c;
   StartDelays delays{c.evidence, c.board, c.liveness};
   delays.on_ready(own_volume());
   c.give(kPeer, held_guest(1));
-  SECTION("power-off") {
-    c.bury(kPeer, Proof::power_off);
-    CHECK_FALSE(delays.writes_may_land(c.facts(1), at(0)));
+  SECTION("power-off, reset or reboot") {
+    auto last = slot(kPeer, 1);
+    std::get<Slot>(last.content).resets = true;
+    c.evidence.on_slot(last, at(0), at(0));
+    c.bury(kPeer, GENERATE(Proof::power_off, Proof::lease_expired, Proof::rebooted));
+    // The storage has only just begun to answer.
+    for (std::int64_t ms = 0; ms <= 11'000; ms += 1000) c.evidence.on_own_heartbeat(at(ms));
+    SECTION("soon") { CHECK(delays.writes_may_land(c.facts(1), at(9000))); }
+    SECTION("later") { CHECK_FALSE(delays.writes_may_land(c.facts(1), at(11'000))); }
+    SECTION("with L_late_after_off") {
+      c.evidence.set_late_after_off(seconds{3});
+      CHECK(delays.writes_may_land(c.facts(1), at(11'000)));
+      CHECK_FALSE(delays.writes_may_land(c.facts(1), at(14'100)));
+    }
   }
-  SECTION("lease-expired") {
+  SECTION("lease-expired of a host that may stay up") {
+    c.evidence.on_slot(slot(kPeer, 1), at(0), at(0));
     c.bury(kPeer, Proof::lease_expired);
     const auto end = at(500) + late_wait(delays.late_writes());
     CHECK(delays.writes_may_land(c.facts(1), at(500)));

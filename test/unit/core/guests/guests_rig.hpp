@@ -204,7 +204,9 @@ struct GuestsRig : GuestsWorld {
   LateWrites late_writes{evidence, table, guests, kill_list};
   GuestRecorder recorder{board, table, guests, policy};
   ClaimRequests requests{board, table, guests};
-  Starter starter{evidence, board, table, guests, kill_list, late_writes, recorder, requests, 1};
+  LockReleaseGate release_gate{evidence, board};
+  Starter starter{evidence,    board,    table,    guests, kill_list,
+                  late_writes, recorder, requests, release_gate, 1};
   Stopper stopper{timing,      board,   table,    guests,
                   late_writes, starter, recorder, IsolationResponse::kill};
   PacemakerGuests pacemaker{timing, table, guests, late_writes, requests, starter, stopper};

@@ -9,7 +9,7 @@ import { usualDowntime } from "./outcome";
 
 interface Status {
   /** Null until the state volume has been read. */
-  profile: { d_s: number | null; l_late_s: number | null };
+  profile: { d_s: number | null; l_late_s: number | null; after_lease_s?: number | null };
 }
 
 function Time({ figure, basis }: { figure: string; basis: string }) {
@@ -23,11 +23,13 @@ function Experience({ past, cause, byDefault }: { past: ListedRecovery[]; cause:
   return <Time figure={`about ${formatDuration(usual.ms)}`} basis={`For the last guest; the median of ${count(usual.of, "such recovery", "such recoveries")} here.`} />;
 }
 
-function Lease({ d_s, l_late_s }: Status["profile"]) {
+function Lease({ d_s, l_late_s, after_lease_s }: Status["profile"]) {
   if (d_s === null || l_late_s === null) return "Not known until the state volume has been read.";
+  const late = after_lease_s ?? l_late_s;
+  const lateWrites = late > 0 ? `, ${formatDuration(late * 1000)} for late writes` : "";
   return (
-    <Time figure={`${formatDuration((d_s + l_late_s) * 1000)} plus the guests' start`}
-      basis={`${formatDuration(d_s * 1000)} for the lease, ${formatDuration(l_late_s * 1000)} for late writes. Without a watchdog: until the host reboots or is confirmed dead.`} />
+    <Time figure={`${formatDuration((d_s + late) * 1000)} plus the guests' start`}
+      basis={`${formatDuration(d_s * 1000)} for the lease${lateWrites}. Without a watchdog: until the host reboots or is confirmed dead.`} />
   );
 }
 
