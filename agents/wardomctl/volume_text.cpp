@@ -28,7 +28,7 @@ void print_geometry(const std::string& path, const Geometry& g) {
   line("T_F", span_text(g.t_f_ms) + "  a heartbeat extends a host's lease by this");
   line("W", span_text(g.w_ms) + "  its watchdog resets it within this");
   line("D", span_text(sums.d_ms) + "  silence that proves the lease expired");
-  line("L_late", span_text(g.l_late_ms) + "  a write may land this late; after power-off or reset " +
+  line("L_late", span_text(g.l_late_ms) + "  a write may land this late; after power-off/reset " +
                      span_text(g.l_late_after_off_ms));
   line("D+L_late",
        span_text(sums.starts_ms) + "  the latest start of guests whose host's BMC is dead too");

@@ -26,15 +26,18 @@ struct OnNfs : Site {
   void cut(std::size_t index, bool with_bmc = false) {
     d.power_off(host(index), with_bmc, kLateAfterOff);
   }
-  // Host 2 dies and is back before its locks are released. Then its guest is wanted there again.
+  // Host 2 dies and is back before its locks are released. Then it is the only host that can take
+  // the guests of host 1, which dies too.
   void reboot_before_the_release() {
     cut(2);
     REQUIRE(within(ms(2000), [&] { return !d.verdicts.empty(); }));
     run_for(ms(500));
     d.power_on(host(2), ms(1000));
     REQUIRE(within(ms(20000), [&] { return host(2).joined && runner(2) != nullptr; }));
-    command(1, core::Wish::maintain_by_restart, host(1).id);
-    command(1, core::Wish::maintain_by_restart, host(0).id);
+    d.nfs.sender_delay = d.nfs.network_delay = ms(5);
+    command(1, core::Wish::maintain, host(0).id);
+    cut(1);
+    REQUIRE(within(ms(5000), [&] { return tells(0, "may still be releasing", "g1"); }));
   }
   bool released_late() { return d.marks["NFS locks released after a reboot"] == 1; }
 };
@@ -101,7 +104,6 @@ TEST_CASE("a_release_outlives_its_sender_only_for_its_own_life") {
     OnNfs sim(seed);
     sim.d.nfs.network_delay = ms(100000);
     sim.reboot_before_the_release();
-    sim.d.nfs.network_delay = ms(5);
     if (host_dies)
       sim.cut(0);
     else

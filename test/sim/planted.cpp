@@ -363,7 +363,9 @@ Options planted_options(Planted planted, std::uint64_t seed) {
                        {FaultKind::power_cut, ms(16000), ms(2000), false, 2}};
       break;
     // Nobody hears that it is released.
+    case Planted::late_writes_forgotten:
     case Planted::stay_up_as_reset:
+      options.stays_up = true;
       options.focus = {{FaultKind::storage_stall, ms(0), ms(25000), false, 2},
                        {FaultKind::cut_all, ms(0), ms(25000), false, 2},
                        {FaultKind::bmc_unreachable, ms(0), ms(25000), false, 2}};
@@ -768,7 +770,6 @@ Options planted_options(Planted planted, std::uint64_t seed) {
                        {FaultKind::bmc_unreachable, ms(0), ms(20000), false}};
       break;
     case Planted::unassigned:
-    case Planted::late_writes_forgotten:
       options.focus = {{FaultKind::hang, ms(0), ms(20000), false},
                        {FaultKind::bmc_unreachable, ms(0), ms(20000), false}};
       break;

@@ -35,7 +35,7 @@ Duration recovery_less_stalls(const Options& options, const std::vector<std::siz
 
 void stalls_cost_their_length(const Options& options, const std::vector<std::size_t>& lost) {
   const auto plain = recovery_less_stalls(options, lost, {});
-  CHECK(plain > lease_silence(options.timing));
+  CHECK(plain > lease_silence(options.timing) - options.timing.disk_interval);
   // Slots of another domain are read once in a second, and a start takes up to 0.6 s.
   CHECK(recovery_less_stalls(options, lost, {1}) < plain + ms(1600));
   CHECK(recovery_less_stalls(options, lost, {100, ms(3000)}) < plain + ms(1600));

@@ -74,9 +74,10 @@ TEST_CASE("a_guest_with_a_disk_elsewhere_waits_for_the_lease") {
     options.lease = true;
     OnCeph sim(options);
     sim.d.power_off(sim.host(2), true, kLateAfterOff);
+    const auto expires = sim.d.clock.now() + lease_silence(options.timing) - ms(500);
     REQUIRE(sim.within(ms(7000), [&] { return sim.runs_elsewhere(4, 2); }));
     CHECK(sim.tells(0, "may not start elsewhere on that proof", "g5"));
-    CHECK_FALSE(sim.within(ms(10000), [&] { return sim.runs_elsewhere(5, 2); }));
+    CHECK_FALSE(sim.within(expires - sim.d.clock.now(), [&] { return sim.runs_elsewhere(5, 2); }));
     CHECK(sim.within(ms(15000), [&] { return sim.runs_elsewhere(5, 2); }));
     CHECK_FALSE(sim.within(ms(5000), [&] { return !sim.host(2).barred; }));
   });

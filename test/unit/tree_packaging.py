@@ -25,6 +25,7 @@ PROVIDERS = {
     "libfreeipmi": "freeipmi-devel", "liblzma": "xz-devel", "libsodium": "libsodium-devel",
     "libsystemd": "systemd-devel", "libzstd": "libzstd-devel", "ncursesw": "ncurses-devel",
     "libnbd": "libnbd-devel", "pugixml": "pugixml-devel", "sqlite3": "sqlite-devel",
+    "libtirpc": "libtirpc-devel",
     "RADOS_LIBRARY": "librados-devel", "RBD_LIBRARY": "librbd-devel", "RBD_HEADERS": "librbd-devel",
     **dict.fromkeys(("libvirt", "libvirt-qemu"), "libvirt-devel"),
     **dict.fromkeys(("pacemaker", "pacemaker-fencing"), "pacemaker-libs-devel"),

@@ -179,9 +179,11 @@ class Format(Volume):
                 self.assertIn(f"From {stops}", text)
                 proofs = {line.split()[0]: line for line in text.splitlines() if line}
                 self.assertIn(f"{d} (D)", proofs["lease-expired"])
-                for proof in ("lease-expired", "rebooted", "operator"):
+                for proof in ("lease-expired", "operator"):
                     self.assertTrue(proofs[proof].endswith(f"{late} later"), proofs[proof])
-                self.assertTrue(proofs["power-off"].endswith(off), proofs["power-off"])
+                for proof in ("power-off", "rebooted"):
+                    self.assertTrue(proofs[proof].endswith(off), proofs[proof])
+                self.assertIn(f"{off}; with watchdog.stay_up", proofs["lease-expired"])
                 said = float(kills.split()[0]) + float(late.split()[0])
                 self.assertIn(f"after {said:.2f} s", proofs["released"])
         made = self.format()["profile"]

@@ -33,7 +33,7 @@ Instant StartDelays::last_write_by(const Claim& claim, const Verdict& verdict, I
   if (proof == Proof::released) return drained_until(now);  // it has waited out L_late itself
   const auto late = write_delay(evidence_, claim.host, boot, proof, late_writes_);
   const auto until = late_until_.try_emplace({claim.host, boot}, now + late_wait(late)).first;
-  return shows_machine_stop(evidence_, claim.host, boot, proof)
+  return shows_machine_stop(evidence_, claim.host, boot, proof) && evidence_.written_since()
              ? std::max(until->second, drained_until(now))
              : until->second;
 }

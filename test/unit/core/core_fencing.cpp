@@ -23,7 +23,7 @@ struct Site {
       : fencing(evidence, board, stay_up) {
     VolumeReady ready;
     ready.late_writes = kLate;
-    ready.late_writes_after_off = late_after_off;
+    evidence.set_late_after_off(late_after_off);
     fencing.on_ready(ready);
     evidence.on_quorum(true, {kSelf, kPeer, kThird});
     evidence.on_ring_members({kSelf, kPeer, kThird});
@@ -230,6 +230,7 @@ TEST_CASE("a_boot_that_began_later_is_not_shot_at", "[fencing]") {
     CHECK(site.fencing.wish(kPeer, kAlive) == nullptr);
     CHECK_FALSE(site.ended(25'000));
     site.verdict(Proof::rebooted);
+    site.evidence.set_late_after_off(kLate);
     CHECK_FALSE(site.ended(25'000));
     CHECK_FALSE(site.ended(34'900));
     CHECK(site.ended(35'200) == "rebooted");

@@ -205,7 +205,7 @@ struct GuestsRig : GuestsWorld {
   GuestRecorder recorder{board, table, guests, policy};
   ClaimRequests requests{board, table, guests};
   LockReleaseGate release_gate{evidence, board};
-  Starter starter{evidence,    board,    table,    guests, kill_list,
+  Starter starter{evidence,    board,    table,    guests,       kill_list,
                   late_writes, recorder, requests, release_gate, 1};
   Stopper stopper{timing,      board,   table,    guests,
                   late_writes, starter, recorder, IsolationResponse::kill};
