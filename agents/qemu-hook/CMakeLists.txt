@@ -1,6 +1,7 @@
 # libvirt runs this before every start, so it must be up in a millisecond: all libraries are linked
 # in where that is possible.
-add_library(wardom_qemu_hook STATIC disk_check.cpp hook.cpp unsent_writes.cpp)
+add_library(wardom_qemu_hook STATIC disk_check.cpp hook.cpp unsent_writes.cpp
+            volume_activation.cpp)
 target_include_directories(wardom_qemu_hook PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(wardom_qemu_hook PUBLIC wardom_guestdisks wardom_guestxml wardom_proc)
 

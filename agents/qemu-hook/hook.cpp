@@ -382,7 +382,7 @@ std::optional<std::string> refusal_in_doubt(const Places& places, const Guest& g
                                             const std::string& name, std::string_view operation,
                                             std::string_view xml,
                                             std::chrono::milliseconds deadline) {
-  const auto disk = shared_disk(xml, shared_paths_in(read_list(places.protected_list).text));
+  const auto disk = shared_disk(xml, shared_paths(places));
   if (!disk && !guest.mark_names_it) return std::nullopt;
   const auto line = request(guest, name, operation, true);
   const bool overridden = is_recent(places.allow_start, kOverrideLasts);
@@ -408,6 +408,10 @@ std::optional<std::string> refusal_in_doubt(const Places& places, const Guest& g
 }
 
 }  // namespace
+
+std::vector<std::string> shared_paths(const Places& places) {
+  return shared_paths_in(read_list(places.protected_list).text);
+}
 
 std::optional<std::string> refusal(const Places& places, std::string_view name,
                                    std::string_view operation, std::string_view xml,

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "libha/base/proc/abort_start.hpp"
 
@@ -69,6 +70,9 @@ std::optional<Reply> parse_reply(std::string_view line);
 // Asks wardomd; nullopt when it is away, or silent until the deadline. `why` then says which.
 std::optional<Reply> ask(const std::string& socket, const std::string& line,
                          std::chrono::milliseconds deadline, std::string& why);
+
+// guests.shared_paths, as wardomd has left them for the hook.
+std::vector<std::string> shared_paths(const Places& places);
 
 // The whole decision. nullopt: allowed. Else the sentence that libvirt shows to who asked.
 std::optional<std::string> refusal(const Places& places, std::string_view name,

@@ -10,6 +10,7 @@
 #include "hook.hpp"
 #include "libha/base/proc/hook_refusals.hpp"
 #include "unsent_writes.hpp"
+#include "volume_activation.hpp"
 
 namespace {
 
@@ -52,7 +53,11 @@ int main(int argc, char** argv) {
   const auto operation = wardom::hook::guarded(argv[2], argv[3]);
   if (!operation) return 0;
   const auto places = wardom::hook::places_from(getenv("WARDOM_RUN_DIR"));
-  const auto no = wardom::hook::refusal(places, argv[1], *operation, read_stdin());
+  const auto xml = read_stdin();
+  auto no = wardom::hook::refusal(places, argv[1], *operation, xml);
+  // libvirt asks again at `start`, so the permission is not older for the time that this takes.
+  if (!no && *operation == "prepare")
+    no = wardom::hook::activate_volumes(xml, wardom::hook::shared_paths(places));
   if (!no) {
     // libvirt has ended every earlier start of this guest, and asks again before this one spawns.
     if (*operation == "prepare") wardom::proc::unblock_start(argv[1], places.pid_dir);

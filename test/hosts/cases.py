@@ -203,8 +203,8 @@ def storage_pause(cluster: Cluster) -> Times:
 
 
 @contextmanager
-def port_blocked(host: Machine, port: int) -> Iterator[None]:
-    rule = f"ipproto tcp dport {port} blackhole"
+def port_blocked(host: Machine, port: int, to: str = "all") -> Iterator[None]:
+    rule = f"to {to} ipproto tcp dport {port} blackhole"
     host.run(f"ip rule add {rule}")
     try:
         yield

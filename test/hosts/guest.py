@@ -48,8 +48,9 @@ def wait_for_counts(host: Machine) -> Counts:
 def require_ordinary(host: Machine) -> None:
     """The running guest has all that the test is about."""
     state = ElementTree.fromstring(host.run(f"cat {STATE_FILE}"))
+    on_san = state.find("domain/devices/disk[@type='block']") is not None
     for path in ("os/nvram", "devices/tpm/backend[@type='emulator']",
-                 "devices/disk/backingStore/format[@type='qcow2']",
+                 *([] if on_san else ["devices/disk/backingStore/format[@type='qcow2']"]),
                  "devices/interface[@type='bridge']", "seclabel[@model='apparmor']"):
         require(state.find(f"domain/{path}") is not None, f"{NAME} on {host} has no {path}")
     profile = host.run(f"cat /proc/{state.get('pid')}/attr/current")

@@ -6,8 +6,8 @@ import re
 from pathlib import Path
 
 DOCS = Path(__file__).resolve().parents[2] / "docs"
-BLOCK = re.compile(r"^```sh hosts:([a-z0-9-]+)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
-BLOCKS = {name: text.splitlines() for page in ("install.md", "nfs.md", "ceph.md")
+BLOCK = re.compile(r"^```(?:sh|text) hosts:([a-z0-9-]+)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
+BLOCKS = {name: text.splitlines() for page in ("install.md", "nfs.md", "san.md", "ceph.md")
           for name, text in BLOCK.findall((DOCS / page).read_text())}
 
 _used: set[str] = set()

@@ -68,15 +68,20 @@ def prepare_host(cluster: Cluster, host: Machine) -> None:
     host.run("cat > /root/.ssh/config", "KexAlgorithms curve25519-sha256\n")
 
 
-def set_up(cluster: Cluster) -> None:
-    first = cluster.hosts[0]
-    first.run(f"install -m 600 /dev/stdin {PASSWORD_FILE}", f"{BMC_PASSWORD}\n")
-    setup, protect = guide.commands("setup")
-    answers = shlex.join([
-        "--yes", "--volume", install.VOLUME, "--profile", "tolerant", "--ssh-timeout", "60",
+def prepare_answers(cluster: Cluster) -> str:
+    """The options of `wardomctl setup` on the first host, but for the volume."""
+    cluster.hosts[0].run(f"install -m 600 /dev/stdin {PASSWORD_FILE}", f"{BMC_PASSWORD}\n")
+    return shlex.join([
+        "--yes", "--profile", "tolerant", "--ssh-timeout", "60",
         "--bmc", ",".join(f"{host}={bmc_address(host)}" for host in cluster.hosts),
         "--bmc-user", "wardom", "--bmc-password-file", PASSWORD_FILE,
         *(f"--set={setting}" for setting in SETTINGS)])
+
+
+def set_up(cluster: Cluster) -> None:
+    first = cluster.hosts[0]
+    setup, protect = guide.commands("setup")
+    answers = f"--volume {install.VOLUME} {prepare_answers(cluster)}"
     boots = [host.boots() for host in cluster.hosts]
     for command in (f"{setup} {answers}", protect):
         progress(f"{first}# {command}")

@@ -75,9 +75,10 @@ class Doctor(ScenarioCase):
 
         self.await_named({"migration": "warning .*travels in clear"})
         self.cluster.must("n1", "wardomctl", "migration", "tls-setup")
+        skipped = ("health", "paths", "san", "nfs", "pacemaker")
         eventually(
             "all is ok",
-            lambda: not_ok() == dict.fromkeys(("health", "paths", "nfs", "pacemaker"), "skipped"),
+            lambda: not_ok() == dict.fromkeys(skipped, "skipped"),
             explain=lambda: json.dumps(self.doctor()),
         )
         text = self.cluster.run("n1", "wardomctl", "doctor").stdout

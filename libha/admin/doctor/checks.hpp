@@ -66,6 +66,9 @@ CheckResult judge_health(const Setup& setup, const DaemonView& daemon, const Hea
 // paths.cpp
 CheckResult judge_paths(const std::vector<SharedPath>& paths);
 
+// san.cpp
+CheckResult judge_san(const SanFacts& facts, const VolumeFacts& volume);
+
 // nfs.cpp
 CheckResult judge_nfs(const NfsFacts& facts);
 

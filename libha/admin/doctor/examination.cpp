@@ -88,6 +88,10 @@ class Examination {
       auto result = judge_paths(paths);
       return unseen > 0 && result.findings.empty() ? needs_root() : result;
     });
+    check_with_setup("san", [&](const Setup& setup) {
+      if (!config_.root) return needs_root();
+      return judge_san(probe_san(setup.config, timeout), volume_);
+    });
     check_with_setup("nfs", [&](const Setup& setup) {
       if (!setup.config.guests.release_nfs_locks) return skipped("guests.release_nfs_locks is off");
       return config_.root ? judge_nfs(probe_nfs(daemon_, timeout)) : needs_root();

@@ -113,6 +113,7 @@ struct VolumeFacts {
   std::uint32_t max_host_id{0};
   std::uint32_t max_domain_id{0};
   std::int64_t feed_window_ms{0};
+  std::int64_t late_writes_ms{0};
   std::int64_t slowest_proof_s{0};   // D + L_late
   std::vector<std::string> damaged;  // hosts whose slot or decision is
   std::vector<std::string> still;    // hosts whose heartbeat was watched, and did not go on
@@ -135,6 +136,15 @@ struct SharedPath {
   std::string path;
   needs::PathFacts facts;
   bool exported{false};  // by this host
+};
+
+// Under the state volume and guests.shared_paths.
+struct SanFacts {
+  std::vector<std::string> groups;  // LVM's
+  proc::Ran volumes;                // of lvs: each one's full name and attributes
+  std::set<std::string> maps;       // dm-multipath's
+  proc::Ran queueing;               // of multipathd: each map's name, queueing and features
+  proc::Ran multipath_config;
 };
 
 struct NfsFacts {

@@ -32,7 +32,10 @@ CheckResult judge_paths(const std::vector<SharedPath>& paths) {
         break;
       case needs::Presence::absent:
         result.fail(one.path, "does not exist",
-                    "mount it, or correct guests.shared_paths in wardom.toml");
+                    std::string(one.path.starts_with("/dev/")
+                                    ? "attach its disks and run `pvscan --cache -aay`"
+                                    : "mount it") +
+                        ", or correct guests.shared_paths in wardom.toml");
         break;
       case needs::Presence::no_answer:
         result.fail(one.path, "its file system, " + one.facts.mount.source + ", hangs or fails",

@@ -204,8 +204,12 @@ HookFacts probe_hook() {
 }
 
 std::vector<SharedPath> probe_paths(const Config& config, Timeout timeout) {
-  return in_parallel(config.guests.shared_paths,
-                     [timeout](const auto& path) { return probe_path(path.string(), timeout); });
+  return in_parallel(config.guests.shared_paths, [timeout](const auto& path) {
+    auto found = probe_path(path.string(), timeout);
+    // A group has no folder while none of its volumes is active.
+    if (!volume_group_of(path).empty()) found.facts.presence = needs::Presence::present;
+    return found;
+  });
 }
 
 proc::Ran probe_cib(Timeout timeout) {

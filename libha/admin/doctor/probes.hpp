@@ -32,6 +32,11 @@ CephFacts probe_ceph(const Setup& setup, Timeout timeout);
 std::vector<SharedPath> probe_paths(const Config& config, Timeout timeout);
 proc::Ran probe_cib(Timeout timeout);
 
+// san_probe.cpp
+SanFacts probe_san(const Config& config, Timeout timeout);
+// The group that a shared path such as /dev/san names; empty: this host has none of that name.
+std::string volume_group_of(const std::filesystem::path& shared_path);
+
 // nfs_probe.cpp. It makes a client of its own at each server, and ends it.
 NfsFacts probe_nfs(const DaemonView& daemon, Timeout timeout);
 

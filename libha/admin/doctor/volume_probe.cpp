@@ -3,8 +3,8 @@
 #include <boost/json.hpp>
 #include <thread>
 
+#include "libha/adapters/volume/disk/device_stack.hpp"
 #include "libha/adapters/volume/disk/planned_hold.hpp"
-#include "libha/adapters/volume/disk/replication.hpp"
 #include "libha/adapters/volume/disk/survey.hpp"
 #include "libha/admin/doctor/permissions.hpp"
 #include "libha/admin/doctor/probes.hpp"
@@ -21,6 +21,7 @@ void each_field(VolumeFacts& facts, const auto& visit) {
   visit(facts.max_host_id);
   visit(facts.max_domain_id);
   visit(facts.feed_window_ms);
+  visit(facts.late_writes_ms);
   visit(facts.slowest_proof_s);
   visit(facts.damaged);
   visit(facts.still);
@@ -78,6 +79,7 @@ VolumeFacts read_volume(const Setup& setup, bool watch_heartbeats, Timeout watch
   facts.max_host_id = geometry.hosts;
   facts.max_domain_id = geometry.domains;
   facts.feed_window_ms = geometry.t_f_ms;
+  facts.late_writes_ms = geometry.l_late_ms;
   const auto proof =
       lease_silence(Timeout{geometry.t_f_ms}, Timeout{geometry.w_ms}) + Timeout{geometry.l_late_ms};
   facts.slowest_proof_s = std::chrono::round<std::chrono::seconds>(proof).count();

@@ -18,10 +18,10 @@ std::uint32_t default_late_ms(const std::string& path);
 std::uint32_t network_late_ms(const std::string& path);
 
 struct LeaseTimesRequest {
-  std::optional<Profile> profile;          // nullopt: T_F and W stay
-  std::optional<std::uint32_t> l_late_ms;  // nullopt: it stays
-  Timing configured;        // in this host's wardom.toml
-  std::string config_path;  // of that file, for messages
+  std::optional<Profile> profile;                      // nullopt: T_F and W stay
+  std::optional<std::uint32_t> l_late_ms;              // nullopt: it stays
+  Timing configured;                                   // in this host's wardom.toml
+  std::string config_path;                             // of that file, for messages
   std::optional<std::uint32_t> l_late_after_off_ms{};  // nullopt: it stays
 };
 

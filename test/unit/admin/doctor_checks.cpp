@@ -221,6 +221,32 @@ TEST_CASE_METHOD(Healthy, "the_watchdog_must_be_measured_free_and_awake") {
   CHECK_THAT(when(false), is("warning", "names no watchdog"));
 }
 
+TEST_CASE("a_san_must_fit_the_profile_and_l_late") {
+  SanFacts facts;
+  VolumeFacts volume;
+  volume.feed_window_ms = 20'000;
+  volume.late_writes_ms = 45'000;
+  const auto with = [&](const std::string& queueing) {
+    facts.queueing = {0, "root on 1 queue_if_no_path\nguests " + queueing + "\n"};
+    return told(judge_san(facts, volume));
+  };
+  CHECK_THAT(with(""), is("skipped", "no shared"));
+  facts.maps = {"guests"};
+  CHECK_THAT(with(""), is("failed", "multipathd does not answer"));
+  facts.multipath_config = {0, "defaults {\n\tmax_polling_interval 20\n\tpolling_interval 5\n}\n"};
+  CHECK_THAT(with("6 chk 1 queue_if_no_path"), is("ok", "1 multipath map"));
+  CHECK_THAT(with("12 chk 1 queue_if_no_path"), is("failed", "--l-late 75s"));
+  CHECK_THAT(with("on 1 queue_if_no_path"), is("failed", "queues for ever"));
+  CHECK_THAT(with("- 1 queue_if_no_path"), is("failed", "queues for ever"));
+  CHECK_THAT(with("7 sec 1 queue_if_no_path"), is("failed", "no working path"));
+  CHECK_THAT(with("- 0"), is("warning", "no_path_retry 2"));
+  CHECK_THAT(with("off 0"), is("warning", "pauses guests"));
+  facts.groups = {"san"};
+  CHECK_THAT(with("6 chk 0"), is("failed", "LVM cannot list"));
+  facts.volumes = {0, "  san/g1 -wi-ao----\n  san/pool twi---tz--\n"};
+  CHECK_THAT(with("6 chk 0"), is("failed", "san/pool|is thin"));
+}
+
 TEST_CASE("an_nfs_server_that_would_keep_locks_is_named_beforehand") {
   NfsFacts facts;
   const auto now = [&] { return told(judge_nfs(facts)); };

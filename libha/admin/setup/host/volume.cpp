@@ -13,8 +13,8 @@
 #include <thread>
 
 #include "libha/adapters/ceph/mapped_image.hpp"
+#include "libha/adapters/volume/disk/device_stack.hpp"
 #include "libha/adapters/volume/disk/format.hpp"
-#include "libha/adapters/volume/disk/replication.hpp"
 #include "libha/adapters/volume/disk/survey.hpp"
 #include "libha/admin/setup/host/files.hpp"
 #include "libha/admin/setup/host/volume_users.hpp"

@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "libha/base/proc/logical_volumes.hpp"
 #include "libha/core/model/needs.hpp"
 #include "libha/features/guests/needs/ceph_disks.hpp"
 #include "libha/features/guests/needs/inspection.hpp"
@@ -39,6 +40,9 @@ class HostLook {
     if (need.starts_with(need::kShared)) return lacks_mount(name);
     if (need.starts_with(need::kNewState))
       return probe_.look(std::filesystem::path(name).parent_path()).is_missing();
+    // The hook activates it.
+    if (need.starts_with(need::kDevice) && proc::logical_volume_at(name, site_.lvm_root))
+      return false;
     // A block device may come with its guest, unless need::kDevice says otherwise.
     const bool file = need.starts_with(need::kDisk) && !name.starts_with("/dev/");
     return (file || need.starts_with(need::kDevice) || need.starts_with(need::kState) ||

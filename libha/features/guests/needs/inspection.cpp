@@ -10,6 +10,7 @@
 
 #include "libha/adapters/libvirt/guestxml/bindings.hpp"
 #include "libha/base/proc/image_header.hpp"
+#include "libha/base/proc/logical_volumes.hpp"
 #include "libha/core/base/named_disk.hpp"
 #include "libha/core/base/utf8.hpp"
 #include "libha/core/model/needs.hpp"
@@ -226,6 +227,7 @@ class Inspector {
     if (waives(thing.name))
       return remark(finding(thing, "waived: other hosts are not asked whether they have it", ""));
     more_.push_back(need::make(need::kDevice, thing.path));
+    if (proc::logical_volume_at(thing.path, site_.lvm_root)) return;  // the hook activates it
     remark(finding(
         thing, thing.why + ": only a host on which it is active can take the guest",
         "keep it active on every host; if a libvirt hook activates it, --waive " + thing.name));

@@ -19,6 +19,7 @@ struct Site {
   std::string exports{"/var/lib/nfs/etab"};        // what this host's NFS server exports
   std::string pool_files{"/etc/libvirt/storage"};  // read where no libvirtd runs
   std::string sysfs{"/sys"};
+  std::string lvm_root{};  // before the /run and /dev in which LVM shows its groups
   std::shared_ptr<CephFacts> ceph{make_ceph_facts()};  // one for all copies of this site
 };
 

@@ -37,13 +37,6 @@ std::set<std::string> numeric_addresses(const std::string& host) {
   return addresses;
 }
 
-std::string mount_option(const proc::Mount& mount, const std::string& name) {
-  const auto at = mount.options.find("," + name + "=");
-  if (at == std::string::npos) return {};
-  const auto value = mount.options.substr(at + name.size() + 2);
-  return value.substr(0, value.find(','));
-}
-
 class StoreFinder {
  public:
   explicit StoreFinder(const needs::Site& site) : site_(site), paths_(site) {}
@@ -141,8 +134,8 @@ class StoreFinder {
     } else if (mount.is_network()) {
       auto& store = add(Kind::mount, mount.source + " on " + mount.point, need);
       store.paths = {mount.point};
-      store.addresses = {mount_option(mount, "addr")};
-      const auto port = std::strtoul(mount_option(mount, "port").c_str(), nullptr, 10);
+      store.addresses = {mount.option("addr")};
+      const auto port = std::strtoul(mount.option("port").c_str(), nullptr, 10);
       store.port = port != 0 ? static_cast<unsigned>(port) : usual_port(mount.type);
     } else if (mount.is_shared()) {
       add(Kind::device, mount.point, need).paths = {mount.source};

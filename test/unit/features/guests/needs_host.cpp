@@ -123,11 +123,19 @@ TEST_CASE_METHOD(Storage, "keep_an_unsafe_definition_on_its_host") {
 TEST_CASE_METHOD(Storage, "name_a_late_write_bound_that_is_too_short_for_nfs") {
   const std::vector<core::GuestView> guests{{entry_of(*this, guest(disk(nfs + "/a"))), kOwner}};
   const auto too_short = in_words(daemon::need_problems(guests, std::chrono::seconds{10}));
-  REQUIRE(too_short.size() == 2);
-  CHECK(too_short[0].is_note());  // the image lock
-  CHECK_FALSE(too_short[1].is_note());
-  CHECK_THAT(too_short[1].remedy, Catch::Contains("volume profile --l-late 30s"));
-  CHECK(daemon::need_problems(guests, std::chrono::seconds{30}).size() == 1);
+  REQUIRE(too_short.size() == 1);
+  CHECK_FALSE(too_short[0].is_note());
+  CHECK_THAT(too_short[0].remedy, Catch::Contains("volume profile --l-late 30s"));
+  CHECK(daemon::need_problems(guests, std::chrono::seconds{30}).empty());
+}
+
+TEST_CASE_METHOD(Storage, "name_guests_whose_locks_an_nfs3_server_would_keep") {
+  mount("nfs", "rw,vers=3");
+  const std::vector<core::GuestView> guests{{entry_of(*this, guest(disk(nfs + "/a"))), kOwner}};
+  const auto problems = in_words(daemon::need_problems(guests, std::chrono::seconds{30}));
+  REQUIRE(problems.size() == 1);
+  CHECK_FALSE(problems[0].is_note());
+  CHECK_THAT(problems[0].remedy, Catch::Contains("nolock"));
 }
 
 TEST_CASE_METHOD(Storage, "drop_no_need_that_does_not_fit_the_record") {
@@ -220,6 +228,15 @@ TEST_CASE_METHOD(Storage, "need_the_folder_of_a_console_log") {
   CHECK(needs::missing_needs(site, {entry}) == Words{});
   fs::remove(local);
   CHECK(needs::missing_needs(site, {entry}) == Words{"path:" + local});
+}
+
+TEST_CASE_METHOD(Storage, "a_logical_volume_need_not_be_active_where_its_group_is") {
+  site.lvm_root = root;
+  wardom::GuestEntry entry;
+  entry.needs = {"device:/dev/wardom-test/g1"};
+  CHECK(wardom::needs::missing_needs(site, {entry}) == entry.needs);
+  write(root + "/run/lvm/vgs_online/wardom-test");
+  CHECK(wardom::needs::missing_needs(site, {entry}).empty());
 }
 
 TEST_CASE_METHOD(Storage, "a_waived_device_is_needed_by_vendor_and_product") {

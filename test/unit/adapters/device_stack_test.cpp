@@ -1,4 +1,4 @@
-#include "libha/adapters/volume/disk/replication.hpp"
+#include "libha/adapters/volume/disk/device_stack.hpp"
 
 #include <sys/sysmacros.h>
 
@@ -26,6 +26,13 @@ TEST_CASE("a_volume_on_copies_that_this_host_keeps_may_split") {
   root.write("devices/md0/md0p1/partition", "1\n");
   root.write("devices/md0/md/level", "raid0\n");
   CHECK(why().empty());
+  SECTION("multipath is no copy") {
+    link("devices/dm-1/slaves/dm-0", "dm-0");
+    root.write("devices/dm-0/dm/name", "guests\n");
+    root.write("devices/dm-0/dm/uuid", "mpath-3600\n");
+    CHECK(why().empty());
+    CHECK(multipath_maps_under(volume, root / "") == std::vector<std::string>{"guests"});
+  }
   SECTION("md") {
     root.write("devices/md0/md/level", "raid1\n");
     CHECK_THAT(why(), Catch::Contains("software RAID (md0, raid1)"));

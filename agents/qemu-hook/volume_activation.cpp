@@ -1,0 +1,73 @@
+#include "volume_activation.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <set>
+#include <sstream>
+
+#include "libha/adapters/libvirt/guestxml/guest_xml.hpp"
+#include "libha/base/proc/child.hpp"
+#include "libha/core/base/result.hpp"
+#include "libha/features/guests/disks/guest_disks.hpp"
+
+namespace wardom::hook {
+namespace {
+
+using VolumeNames = std::set<std::string>;
+
+constexpr std::chrono::seconds kLvmTimeout{20};
+constexpr std::size_t kMaxLvmOutput = std::size_t{64} * 1024;
+
+Result<std::string> run_lvm(const Lvm& lvm, const std::string& command,
+                            const VolumeNames& volumes) {
+  if (volumes.empty()) return std::string();
+  std::vector<std::string> words{lvm.program};
+  std::istringstream split(command);
+  for (std::string word; split >> word;) words.push_back(word);
+  words.insert(words.end(), volumes.begin(), volumes.end());
+  auto ran = proc::run_child(words, kLvmTimeout, {},
+                             {.max_output = kMaxLvmOutput, .separate_errors = true});
+  if (ran.code == 0) return std::move(ran.said);
+  std::ranges::replace(ran.errors, '\n', ' ');
+  const auto why = ran.start_error != 0 ? lvm.program + " cannot be run" : ran.errors;
+  return failure("`" + words[1] + "` " + (ran.timed_out ? "does not end" : "fails: " + why) +
+                 "; check the volume group with `lvs` on this host");
+}
+
+Result<void> activate(const Lvm& lvm, const VolumeNames& volumes) {
+  const auto listed = run_lvm(lvm, "lvs --noheadings --options lv_full_name,lv_attr", volumes);
+  if (!listed) return listed.error();
+  VolumeNames active, inactive;
+  std::istringstream lines(listed.value());
+  for (std::string name, attributes; lines >> name >> attributes;) {
+    if (proc::is_shareable_volume(attributes))
+      (proc::is_active_volume(attributes) ? active : inactive).insert(name);
+    else if (!proc::is_active_volume(attributes))
+      return failure(name + " is thin, cached, mirrored or has a snapshot, and would be damaged " +
+                     "if it were active on two hosts; copy it to a linear volume");
+  }
+  if (auto done = run_lvm(lvm, "lvchange --refresh", active); !done) return done.error();
+  // With lvmlockd, only a shared activation lets a migration's two hosts have it.
+  if (auto done = run_lvm(lvm, "lvchange --activate sy", inactive); !done) return done.error();
+  return success();
+}
+
+}  // namespace
+
+std::optional<std::string> activate_volumes(std::string_view xml,
+                                            const std::vector<std::string>& shared_paths,
+                                            const Lvm& lvm) {
+  const auto guest = shared_paths.empty() ? std::nullopt : guestdisks::disks_of(xml);
+  if (!guest) return std::nullopt;
+  VolumeNames volumes;
+  for (const auto& disk : guest->disks)
+    if (guestxml::is_below(disk.source, shared_paths))
+      if (const auto volume = proc::logical_volume_at(disk.source, lvm.root))
+        volumes.insert(volume->full_name());
+  const auto done = activate(lvm, volumes);
+  if (done) return std::nullopt;
+  return "Wardom cannot activate the logical volumes of guest " + guest->name + ": " +
+         done.error().message;
+}
+
+}  // namespace wardom::hook

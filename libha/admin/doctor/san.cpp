@@ -1,0 +1,109 @@
+// Shared volume groups, and how long dm-multipath holds a write while it has no path.
+#include <sstream>
+
+#include "libha/admin/doctor/checks.hpp"
+#include "libha/base/proc/logical_volumes.hpp"
+
+namespace wardom::doctor {
+namespace {
+
+// From a path's failure until multipath knows of it, with the defaults of open-iscsi and
+// multipathd.
+constexpr std::chrono::seconds kPathFailureTime{15};
+
+void judge_logical_volumes(const SanFacts& facts, CheckResult& result) {
+  if (facts.volumes.code != 0)
+    return result.fail(listed(facts.groups), "LVM cannot list it",
+                       "run `lvs`, and check this host's paths to the storage");
+  std::vector<std::string> unshareable;
+  std::istringstream lines(facts.volumes.said);
+  for (std::string name, attributes; lines >> name >> attributes;)
+    if (!proc::is_shareable_volume(attributes)) unshareable.push_back(name);
+  if (!unshareable.empty())
+    result.fail(listed(unshareable),
+                "is thin, cached, mirrored, a snapshot or has one, so two hosts cannot share it",
+                "keep only linear and striped volumes in a shared group");
+}
+
+// 0: it does not say.
+std::chrono::seconds polling_interval_in(const std::string& config) {
+  std::istringstream words(config);
+  int interval = 0;
+  for (std::string word; interval == 0 && words >> word;)
+    if (word == "polling_interval") words >> interval;
+  return std::chrono::seconds{interval};
+}
+
+struct Queueing {
+  bool for_ever{false};
+  std::optional<int>
+      retries{};  // nullopt: it has no path now, and shows only the time that is left
+};
+
+// After the map's name: "on", "off", "-" for not configured, "12 chk" or "35 sec"; then its
+// features.
+Queueing queueing_in(const std::string& line) {
+  std::istringstream words(line);
+  std::string setting, unit;
+  words >> setting >> unit;
+  if (setting == "on" || (setting == "-" && line.find("queue_if_no_path") != std::string::npos))
+    return {true};
+  if (unit == "sec") return {};
+  int retries = 0;
+  std::istringstream(setting) >> retries;
+  return {false, retries};
+}
+
+void judge_map(const std::string& map, const Queueing& queueing, std::chrono::seconds polling,
+               const VolumeFacts& volume, CheckResult& result) {
+  const Duration late = std::chrono::milliseconds{volume.late_writes_ms};
+  const Duration harmless = std::chrono::milliseconds{volume.feed_window_ms / 2};
+  const auto least = std::to_string((harmless + polling - Duration{1}) / polling);
+  const auto set_retries = "set `no_path_retry " + least +
+                           "` or more under `overrides` in /etc/multipath.conf, and run " +
+                           "`multipathd reconfigure`";
+  const auto where = "multipath map " + map;
+  if (queueing.for_ever)
+    return result.fail(where,
+                       "queues for ever while it has no path, so an old write can land at any time",
+                       set_retries);
+  if (!queueing.retries) return result.fail(where, "has no working path", "see `multipath -ll`");
+  const Duration queues = *queueing.retries * polling;
+  if (queues > Duration::zero() && queues + kPathFailureTime > late)
+    result.fail(where,
+                "holds a write for " + wardom::to_text(queues) + " after its paths have failed, " +
+                    "and Wardom waits only " + wardom::to_text(late) + " for late writes",
+                "run `wardomctl volume profile --l-late " +
+                    std::to_string((queues + kPathFailureTime) / std::chrono::seconds{1}) +
+                    "s`, or lower no_path_retry");
+  if (queues < harmless)
+    result.warn(where,
+                "fails I/O after " + wardom::to_text(queues) + " without a path, which pauses " +
+                    "guests; Wardom itself bears " + wardom::to_text(harmless),
+                set_retries);
+}
+
+void judge_multipath(const SanFacts& facts, const VolumeFacts& volume, CheckResult& result) {
+  const auto polling = polling_interval_in(facts.multipath_config.said);
+  if (facts.queueing.code != 0 || polling <= Duration::zero())
+    return result.fail("", "multipathd does not answer, so a failed path is not used again",
+                       "run `systemctl enable --now multipathd`");
+  if (volume.feed_window_ms == 0) return;  // the check of the volume has failed
+  std::istringstream lines(facts.queueing.said);
+  for (std::string map, rest; lines >> map && std::getline(lines, rest);)
+    if (facts.maps.contains(map)) judge_map(map, queueing_in(rest), polling, volume, result);
+}
+
+}  // namespace
+
+CheckResult judge_san(const SanFacts& facts, const VolumeFacts& volume) {
+  if (facts.groups.empty() && facts.maps.empty())
+    return skipped("no shared volume group and no multipath device");
+  CheckResult result{counted(facts.groups.size(), "shared volume group") + " and " +
+                     counted(facts.maps.size(), "multipath map")};
+  if (!facts.groups.empty()) judge_logical_volumes(facts, result);
+  if (!facts.maps.empty()) judge_multipath(facts, volume, result);
+  return result;
+}
+
+}  // namespace wardom::doctor

@@ -1,0 +1,64 @@
+// Asks LVM and multipathd about the devices under the state volume and guests.shared_paths.
+#include <algorithm>
+#include <sstream>
+
+#include "libha/adapters/volume/disk/device_stack.hpp"
+#include "libha/admin/doctor/probes.hpp"
+#include "libha/base/proc/logical_volumes.hpp"
+
+namespace wardom::doctor {
+namespace {
+
+constexpr proc::ChildStreams kLongListing{.max_output = std::size_t{4} * 1024 * 1024,
+                                          .separate_errors = true};
+
+proc::Ran list_with_lvm(const std::string& command, const std::string& fields,
+                        const std::vector<std::string>& groups, Timeout timeout) {
+  std::vector<std::string> words{proc::kLvmProgram, command, "--noheadings", "--options", fields};
+  words.insert(words.end(), groups.begin(), groups.end());
+  return proc::run_child(words, timeout, {}, kLongListing);
+}
+
+// The path itself, and the devices in it if it is a folder of /dev.
+std::vector<std::string> devices_at(const std::filesystem::path& path) {
+  std::vector<std::string> devices{path};
+  std::error_code error;
+  if (path.native().starts_with("/dev/"))
+    for (std::filesystem::directory_iterator one(path, error), end; !error && one != end;
+         one.increment(error))
+      devices.push_back(one->path());
+  return devices;
+}
+
+}  // namespace
+
+std::string volume_group_of(const std::filesystem::path& shared_path) {
+  const auto volume = proc::logical_volume_at(shared_path / "any");
+  return volume ? volume->group : "";
+}
+
+SanFacts probe_san(const Config& config, Timeout timeout) {
+  SanFacts facts;
+  std::vector<std::string> devices{config.volume.path};
+  for (const auto& path : config.guests.shared_paths) {
+    if (auto group = volume_group_of(path); !group.empty())
+      facts.groups.push_back(std::move(group));
+    else
+      std::ranges::move(devices_at(path), std::back_inserter(devices));
+  }
+  if (!facts.groups.empty()) {
+    facts.volumes = list_with_lvm("lvs", "lv_full_name,lv_attr", facts.groups, timeout);
+    std::istringstream disks(list_with_lvm("vgs", "pv_name", facts.groups, timeout).said);
+    for (std::string disk; disks >> disk;) devices.push_back(disk);
+  }
+  for (const auto& device : devices)
+    for (auto& map : disk::multipath_maps_under(device)) facts.maps.insert(std::move(map));
+  if (facts.maps.empty()) return facts;
+  facts.queueing = proc::run_child({"multipathd", "show", "maps", "raw", "format", "%n %Q %f"},
+                                   timeout, {}, kLongListing);
+  facts.multipath_config =
+      proc::run_child({"multipathd", "show", "config", "local"}, timeout, {}, kLongListing);
+  return facts;
+}
+
+}  // namespace wardom::doctor
