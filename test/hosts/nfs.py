@@ -10,7 +10,7 @@ import guest
 import install
 from cases import Times
 from cluster import Cluster
-from support import in_parallel, require
+from support import in_parallel, require, wait_for
 
 TOML = "/etc/wardom/wardom.toml"
 
@@ -24,11 +24,8 @@ def edit_config(cluster: Cluster, sed_script: str) -> None:
 def without_release(cluster: Cluster) -> Times:
     """With the release switched off, the guest starts when the server's default lease ends."""
     edit_config(cluster, r"$a[guests]\nrelease_nfs_locks = false")
-    # A start would hang on the dead host's delegations.
-    cluster.storage.run("sysctl fs.leases-enable=0")
     steps = cases.recover_from_power_cut(cluster)
     require("locks-released" not in steps, "the locks were released")
-    cluster.storage.run("sysctl fs.leases-enable=1")
     edit_config(cluster, r"/^\[guests\]/,$d")
     return cases.recovery_times(steps)
 
@@ -41,7 +38,8 @@ def version_3(cluster: Cluster) -> Times:
     install.follow(cluster.storage, "nfs-short-lease")
     require(install.nfs_lease_s(cluster.storage) < install.NFS_LEASE_S, "the lease is not shorter")
     in_parallel(lambda one: install.follow(one, "nfs3-mounts"), cluster.hosts)
-    host.run(f"virsh start {guest.NAME}")
+    # The hook refuses for L_late if wardomd has only just started.
+    wait_for("it starts", lambda: host.attempt(f"virsh start {guest.NAME}").returncode == 0, 120)
     report = json.loads(host.run(f"wardomctl guest check --json {guest.NAME}"))
     require("image-lock" not in json.dumps(report), f"`guest check` still warns: {report}")
     host.run(f"wardomctl guest protect {guest.NAME}")

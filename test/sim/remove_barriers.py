@@ -326,8 +326,8 @@ BARRIERS = {
     ],
     "core/guests/lock_release_gate.cpp": [
         ("release_awaited",
-         "  if (open_by_ == kNoHost) return {};\n",
-         "  if (open_by_ == kNoHost || {removed}) return {};\n"),
+         "  if (sender == kNoHost) return {};\n",
+         "  if (sender == kNoHost || {removed}) return {};\n"),
     ],
     "core/guests/migrator.cpp": [
         ("sent_is_gone",

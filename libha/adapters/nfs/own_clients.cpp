@@ -43,16 +43,18 @@ std::string own_client_name(const std::string& sysfs) {
   return (unique.empty() ? "" : unique + "/") + static_cast<const char*>(machine.nodename);
 }
 
-std::vector<NfsClient> clients_of(const proc::Mounts& mounts, const std::string& client_name) {
+std::vector<NfsClient> clients_of(const proc::Mounts& mounts, const std::string& client_name,
+                                  const std::string& own_address) {
   std::vector<NfsClient> clients;
   for (const auto& mount : mounts.all()) {
     const auto version = mount.option("vers");
     if (mount.lock_keeper() != "nfs4" || !version.starts_with("4.")) continue;
     std::string owner = "Linux NFSv";
     owner.append(version).append(" ").append(client_name);
+    auto address = mount.option("clientaddr");
+    if (address.empty() || address == "0.0.0.0" || address == "::") address = own_address;
     const NfsClient client{mount.option("addr"), tcp_port(mount),
-                           number_in<std::uint8_t>(version.substr(2)), owner,
-                           mount.option("clientaddr")};
+                           number_in<std::uint8_t>(version.substr(2)), owner, address};
     const bool fits = client.server.size() <= kMaxAddressBytes &&
                       client.address.size() <= kMaxAddressBytes &&
                       client.owner.size() <= kMaxNfsOwnerBytes && clients.size() < kMaxNfsClients;

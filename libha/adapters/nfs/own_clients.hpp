@@ -13,6 +13,8 @@ namespace wardom::nfs {
 std::string own_client_name(const std::string& sysfs = "/sys");
 
 // One for each server and minor version from 1 on, within the limits of a host table.
-std::vector<NfsClient> clients_of(const proc::Mounts& mounts, const std::string& client_name);
+// `own_address` stands for that of a mount which names none.
+std::vector<NfsClient> clients_of(const proc::Mounts& mounts, const std::string& client_name,
+                                  const std::string& own_address = {});
 
 }  // namespace wardom::nfs

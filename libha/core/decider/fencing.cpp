@@ -93,7 +93,8 @@ bool Fencing::look(Asked& asked, bool decides, Instant now) {
     asked.shown_since.reset();
   } else if (!waits) {
     if (!asked.shown_since) asked.shown_since = now;
-    const auto due = std::max(*asked.shown_since + shows->stands, shows->until);
+    const auto due = std::max({*asked.shown_since + shows->stands, shows->until,
+                               stall_drained_at(evidence_, late_).value_or(shows->until)});
     // One of the readings that show it may be a slip, and those of before are not counted: it may
     // have been switched on since.
     const HostId host = asked.ask.host;

@@ -20,22 +20,16 @@ constexpr Duration kOperatorStartTimeout = std::chrono::seconds{10};
 
 void StartDelays::on_ready(const VolumeReady& ready) { late_writes_ = ready.late_writes; }
 
-// If the storage has stalled for all hosts, it may still hold their writes: then L_late begins when
-// it answers again.
-Instant StartDelays::drained_until(Instant now) const {
-  return evidence_.written_since().value_or(now) + late_wait(late_writes_);
-}
-
 Instant StartDelays::last_write_by(const Claim& claim, const Verdict& verdict, Instant now) {
   const auto& boot = claim.entry->holder;
   // A verdict on a later boot covers this one, but says nothing of how this one ended.
   const auto proof = verdict.incarnation == boot ? verdict.proof : Proof::none;
-  if (proof == Proof::released) return drained_until(now);  // it has waited out L_late itself
+  const auto drained = stall_drained_at(evidence_, late_writes_);
+  // A released host has waited out L_late itself.
+  if (proof == Proof::released) return drained.value_or(now + late_wait(late_writes_));
   const auto late = write_delay(evidence_, claim.host, boot, proof, late_writes_);
   const auto until = late_until_.try_emplace({claim.host, boot}, now + late_wait(late)).first;
-  return shows_machine_stop(evidence_, claim.host, boot, proof) && evidence_.written_since()
-             ? std::max(until->second, drained_until(now))
-             : until->second;
+  return std::max(until->second, drained.value_or(until->second));
 }
 
 bool StartDelays::writes_may_land(const GuestFacts& facts, Instant now) {

@@ -33,7 +33,6 @@ class StartDelays {
   Duration late_writes() const { return late_writes_; }
 
  private:
-  Instant drained_until(Instant now) const;
   Instant last_write_by(const Claim& claim, const Verdict& verdict, Instant now);
   bool proof_is_coming(const Claim& claim, Instant now) const;
   std::optional<std::int32_t> highest_pending_priority(Instant now);

@@ -5,13 +5,13 @@
 
 namespace wardom::core {
 
-// The proof shows that the machine has lost power or was reset, so that nothing is left in it that
-// could send or repeat a write.
-bool shows_machine_stop(const Evidence& evidence, HostId host, const Incarnation& boot,
-                        Proof proof);
-
-// L_late_after_off for such a proof, and else the longer one of that and `late`, which is L_late.
+// L_late_after_off if the proof shows that the machine has lost power or was reset, so that nothing
+// in it can repeat a write. Else the longer one of that and `late`, which is L_late.
 Duration write_delay(const Evidence& evidence, HostId host, const Incarnation& boot, Proof proof,
                      Duration late);
+
+// A storage that has stalled for all hosts may hold their writes for any time. They have landed
+// `late` after it began to answer this host without a gap; nullopt: it has not begun.
+std::optional<Instant> stall_drained_at(const Evidence& evidence, Duration late);
 
 }  // namespace wardom::core

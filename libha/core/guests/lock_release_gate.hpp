@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "libha/core/detect/evidence.hpp"
+#include "libha/core/guests/own_table.hpp"
 #include "libha/core/model/board.hpp"
 #include "libha/core/model/problem.hpp"
 
@@ -15,15 +16,16 @@ namespace wardom::core {
 
 class LockReleaseGate {
  public:
-  LockReleaseGate(const Evidence& evidence, Board& board) : evidence_(evidence), board_(board) {}
+  LockReleaseGate(const Evidence& evidence, Board& board, OwnTable& table)
+      : evidence_(evidence), board_(board), table_(table) {}
 
   // Before any claim is checked.
   void tick(Instant now);
   // Why no guest may start or arrive here; empty: it may.
-  [[nodiscard]] std::string objection() const;
+  [[nodiscard]] std::string objection(Instant now) const;
 
   [[nodiscard]] Instant next_deadline() const;
-  void add_problems(std::vector<Problem>& list) const;
+  void add_problems(std::vector<Problem>& list, Instant now) const;
 
  private:
   struct Seen {
@@ -33,13 +35,14 @@ class LockReleaseGate {
   };
 
   void find_records();
+  [[nodiscard]] HostId open_by(Instant now) const;
   [[nodiscard]] bool sender_is_gone(const Seen& seen) const;
 
   const Evidence& evidence_;
   Board& board_;
+  OwnTable& table_;
   std::uint64_t board_revision_{0};
   std::vector<Seen> seen_;
-  HostId open_by_;  // kNoHost: none is open
   Instant poll_at_{};
 };
 

@@ -29,7 +29,8 @@ void note_kept(const Verdict& verdict, const std::string& server, const std::str
 void LockReleaser::on_table_loaded(Instant now) {
   releases_.clear();
   for (const auto& record : table_.content().lock_releases)
-    releases_.push_back({.record = record, .ends = now + counted_by_clock(kLockReleaseLife)});
+    if (record.host != table_.self())
+      releases_.push_back({.record = record, .ends = now + counted_by_clock(kLockReleaseLife)});
 }
 
 void LockReleaser::tick(Turn& turn) {
@@ -71,7 +72,8 @@ bool LockReleaser::is_due(const Verdict& verdict, Instant now) const {
   if (later_boot(evidence_, verdict.host, verdict.incarnation) != LaterBoot::none) return false;
   const auto* member = evidence_.find(verdict.host);
   const auto alive = member == nullptr ? std::nullopt : member->last_activity();
-  return alive && now - *alive < kReleaseUsefulFor && releases_.size() < kMaxLockReleases &&
+  return alive && now - *alive < kReleaseUsefulFor &&
+         table_.content().lock_releases.size() < kMaxLockReleases / 2 &&
          !board_.table(verdict.host).record.nfs_clients.empty();
 }
 
@@ -139,8 +141,7 @@ void LockReleaser::on_answer(const LocksReleased& answer, Turn& turn) {
       note_release(release.verdict, Step::locks_released,
                    "NFS server " + server + " has dropped its locks", turn);
     else if (answer.outcome == ReleaseOutcome::no_client)
-      note_release(release.verdict, Step::locks_released,
-                   "NFS server " + server + " has no locks under its client name", turn);
+      note_kept(release.verdict, server, "it does not know its client name", turn);
     else
       note_kept(release.verdict, server, answer.error, turn);
   }

@@ -36,7 +36,7 @@ bool is_image_lock_reason(const std::string& reason);
 
 inline constexpr const char* kImageLockRemedy =
     "An NFSv4 server drops a dead host's locks when Wardom releases them, or else when their lease "
-    "ends, usually after 90 s; `wardomctl doctor` says which. NFSv3 keeps them until that host "
+    "ends, usually after 90 s; `wardomctl doctor` tries that. NFSv3 keeps them until that host "
     "boots again: power it on, and later mount with vers=4.2 or nolock. If no host has died, end "
     "the process that has the image open";
 

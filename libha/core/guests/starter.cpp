@@ -256,7 +256,12 @@ void Starter::check(GuestId guest, PendingStart& pending, Turn& turn) {
     return refuse(guest, pending, kInMaintenance, turn);
   // While the lock changes hands no decision leads, which says nothing against this claim. After
   // any wait the cells are read again.
-  const bool waits = board_.leading_decision() == nullptr ||
+  // A refusal would make Pacemaker ban this host, so its start waits for the gate instead.
+  const auto* claimed = table_.find(guest);
+  const auto gated = gate_.objection(turn.now.at);
+  const bool for_pacemaker =
+      cause == Cause::start && claimed != nullptr && claimed->manager == Manager::pacemaker;
+  const bool waits = board_.leading_decision() == nullptr || (for_pacemaker && !gated.empty()) ||
                      (cold && !has_turn(pending, turn.now.at)) ||
                      (may_have_arrived(table_.find(guest)) && !guests_.responsive());
   if (std::exchange(checking.waited, waits) && !waits) {
@@ -301,8 +306,7 @@ void Starter::check(GuestId guest, PendingStart& pending, Turn& turn) {
   if (!guests_.responsive())
     return refuse(guest, pending, "libvirt does not answer on this host", turn);
   // What has arrived has its locks, and was let in by this check.
-  if (const auto no = gate_.objection(); !no.empty() && !may_have_arrived(own))
-    return refuse(guest, pending, no, turn);
+  if (!gated.empty() && !may_have_arrived(own)) return refuse(guest, pending, gated, turn);
   if (cause == Cause::migrate) return await_arrival(guest, pending, turn);
   const auto* request = requests_.find(guest);
   const bool brings_xml = request != nullptr && !request->entry.xml.empty();

@@ -18,7 +18,7 @@ Target::Target(const Evidence& evidence, Board& board, const Capacity& capacity,
       recorder_(board, table_, guests_, settings.failures),
       requests_(board, table_, guests_),
       releaser_(evidence, board, table_),
-      gate_(evidence, board),
+      gate_(evidence, board, table_),
       starter_(evidence, board, table_, guests_, kill_list_, late_writes_, recorder_, requests_,
                gate_, settings.parallel_starts),
       stopper_(evidence.timing(), board, table_, guests_, late_writes_, starter_, recorder_,
@@ -303,7 +303,7 @@ std::vector<Problem> Target::problems(Instant now) const {
   table_.add_problems(list);
   guests_.add_problems(list);
   releaser_.add_problems(list);
-  gate_.add_problems(list);
+  gate_.add_problems(list, now);
   starter_.add_problems(list);
   failures_.add_problems(list);
   resumer_.add_problems(list);

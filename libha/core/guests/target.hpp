@@ -145,7 +145,7 @@ class Target {
 
   // As Member::may_start, without regard to the lease.
   StartAnswer may_start(GuestId guest, const std::string& name, HookOp op, Instant now) const {
-    if (auto no = gate_.objection(); !no.empty()) return {false, true, std::move(no)};
+    if (auto no = gate_.objection(now); !no.empty()) return {false, true, std::move(no)};
     return HookGate(table_.board(), table_, kill_list_, requests_, starter_)
         .may_start(guest, name, op, now);
   }

@@ -27,7 +27,8 @@ struct NfsClient {
 };
 
 // While this stands in a table, a request of its writer may still take the NFS locks of `host`,
-// whichever boot holds them.
+// whichever boot holds them. In the table of `host` itself it is another's, and has been waited
+// out.
 struct LockRelease {
   HostId host;
   Incarnation by;  // with `epoch`, the wardomd that may have sent it
@@ -55,7 +56,7 @@ struct ReleaseLocks {
 
 enum class ReleaseOutcome : std::uint8_t {
   released,
-  no_client,   // the server knows none by that name, so it keeps no locks of it
+  no_client,   // the server knows none by that name
   failed,      // nothing has happened, and nothing will
   unanswered,  // it may still take effect
 };

@@ -95,6 +95,16 @@ TEST_CASE("a_living_host_is_fenced_by_two_readings_and_a_verdict", "[fencing]") 
   CHECK(site.fencing.wish(kPeer, kAlive) == nullptr);
 }
 
+TEST_CASE("a_storage_that_has_only_begun_to_answer_may_still_hold_writes", "[fencing]") {
+  Site site;
+  for (std::int64_t ms = 0; ms <= 11'000; ms += 1000) site.evidence.on_own_heartbeat(at(ms));
+  site.ask(0);
+  site.goes_off(100);
+  site.verdict(Proof::power_off);
+  CHECK_FALSE(site.ended(9000));
+  CHECK(site.ended(10'200) == "power-off");
+}
+
 TEST_CASE("writes_after_a_power_off_are_waited_for", "[fencing]") {
   Site site(false, seconds{3});
   site.ask(0);

@@ -204,7 +204,7 @@ struct GuestsRig : GuestsWorld {
   LateWrites late_writes{evidence, table, guests, kill_list};
   GuestRecorder recorder{board, table, guests, policy};
   ClaimRequests requests{board, table, guests};
-  LockReleaseGate release_gate{evidence, board};
+  LockReleaseGate release_gate{evidence, board, table};
   Starter starter{evidence,    board,    table,    guests,       kill_list,
                   late_writes, recorder, requests, release_gate, 1};
   Stopper stopper{timing,      board,   table,    guests,
