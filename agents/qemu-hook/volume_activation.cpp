@@ -24,6 +24,7 @@ Result<std::string> run_lvm(const Lvm& lvm, const std::string& command,
   std::vector<std::string> words{lvm.program};
   std::istringstream split(command);
   for (std::string word; split >> word;) words.push_back(word);
+  words.emplace_back(proc::kLvmWithoutHints);
   words.insert(words.end(), volumes.begin(), volumes.end());
   auto ran = proc::run_child(words, kLvmTimeout, {},
                              {.max_output = kMaxLvmOutput, .separate_errors = true});
@@ -31,24 +32,30 @@ Result<std::string> run_lvm(const Lvm& lvm, const std::string& command,
   std::ranges::replace(ran.errors, '\n', ' ');
   const auto why = ran.start_error != 0 ? lvm.program + " cannot be run" : ran.errors;
   return failure("`" + words[1] + "` " + (ran.timed_out ? "does not end" : "fails: " + why) +
-                 "; check the volume group with `lvs` on this host");
+                 "; see `wardomctl doctor` on this host");
 }
 
+// A volume may be active only because its guest once ran here, and may have changed its kind since.
+// A thin one was never activated by this hook, and is left to whoever has.
 Result<void> activate(const Lvm& lvm, const VolumeNames& volumes) {
   const auto listed = run_lvm(lvm, "lvs --noheadings --options lv_full_name,lv_attr", volumes);
   if (!listed) return listed.error();
-  VolumeNames active, inactive;
+  VolumeNames plain, active;
   std::istringstream lines(listed.value());
-  for (std::string name, attributes; lines >> name >> attributes;) {
-    if (proc::is_shareable_volume(attributes))
-      (proc::is_active_volume(attributes) ? active : inactive).insert(name);
-    else if (!proc::is_active_volume(attributes))
+  for (std::string name, letters; lines >> name >> letters;) {
+    const proc::VolumeAttributes volume(letters);
+    if (volume.is_thin() && volume.is_active()) continue;
+    if (volume.is_being_moved())
+      return failure(name + " is being moved; let `pvmove` finish, or run `pvmove --abort`");
+    if (!volume.is_plain())
       return failure(name + " is thin, cached, mirrored or has a snapshot, and would be damaged " +
-                     "if it were active on two hosts; copy it to a linear volume");
+                     "if it were active on two hosts; make it a linear volume without snapshots");
+    plain.insert(name);
+    if (volume.is_active()) active.insert(name);
   }
   if (auto done = run_lvm(lvm, "lvchange --refresh", active); !done) return done.error();
-  // With lvmlockd, only a shared activation lets a migration's two hosts have it.
-  if (auto done = run_lvm(lvm, "lvchange --activate sy", inactive); !done) return done.error();
+  // With lvmlockd, only a shared activation lets another host have it too.
+  if (auto done = run_lvm(lvm, "lvchange --activate sy", plain); !done) return done.error();
   return success();
 }
 

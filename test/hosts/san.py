@@ -22,7 +22,7 @@ sys.path.append(str(HERE.parents[1] / "scripts"))
 
 from labkit import boot_sector
 
-TARGET = "/iscsi/iqn.2025-01.example:san/tpg1"
+TARGET = "/iscsi/iqn.2025-01.org.example:san/tpg1"
 # LIO makes the manual's ids of these serial numbers.
 LUNS = {"state": "1" * 32, "guests": "2" * 32}
 # g1 cannot migrate with Debian 12's swtpm.
@@ -72,6 +72,16 @@ def require_doctors_refusals(host: Machine) -> None:
     host.run("sed -i 's/retry 6/retry queue/' /etc/multipath.conf && multipathd reconfigure")
     wait_for("doctor refuses both", lambda: all(
         words in doctor_says(host) for words in ("san/before", "queues for ever")), 120)
+
+
+def require_old_mapping_named(first: Machine, second: Machine) -> None:
+    """One host removes a volume that the other has active."""
+    first.run("lvcreate --yes --size 8M --name gone san")
+    second.run("lvchange -ay san/gone")
+    first.run("lvremove --yes san/gone")
+    remedy = "dmsetup remove /dev/mapper/san-gone"
+    require(remedy in doctor_says(second), f"doctor says {doctor_says(second)}")
+    second.run(remedy)
 
 
 def lose_each_path(cluster: Cluster) -> None:
@@ -125,7 +135,7 @@ def run(cluster: Cluster, package: Path) -> cases.Times:
                 else install.install_package(machine, package), cluster.machines)
     in_parallel(lambda host: attach(cluster, host), cluster.hosts)
     install.follow(first, "san-group")
-    install.follow(second, "san-scan")
+    in_parallel(lambda host: install.follow(host, "san-scan"), cluster.hosts)
     (setup,) = guide.commands("san-setup")
     print(first.run(f"{setup} {short_way.prepare_answers(cluster)}"), flush=True)
     install.follow(first, "san-guest")
@@ -136,5 +146,6 @@ def run(cluster: Cluster, package: Path) -> cases.Times:
     times = cases.recovery_times(cases.recover_from_power_cut(cluster))
     require(size_mib(second, "g1") == 128, f"{second} does not have the grown volume")
     migrate_there_and_back(cluster)
+    require_old_mapping_named(second, first)
     require_doctors_refusals(first)
     return times

@@ -140,10 +140,12 @@ struct SharedPath {
 
 // Under the state volume and guests.shared_paths.
 struct SanFacts {
-  std::vector<std::string> groups;  // LVM's
-  proc::Ran volumes;                // of lvs: each one's full name and attributes
-  std::set<std::string> maps;       // dm-multipath's
-  proc::Ran queueing;               // of multipathd: each map's name, queueing and features
+  std::vector<std::string> groups;    // LVM's
+  proc::Ran volumes;                  // of lvs: each one's full name, attributes and mapping
+  std::string disks;                  // of vgs: each one's name, its size to LVM, and its size here
+  std::vector<std::string> mappings;  // in /dev/mapper, of volumes of those groups
+  std::set<std::string> maps;         // dm-multipath's
+  proc::Ran queueing;  // of multipathd: each map's name, paths, queueing and features
   proc::Ran multipath_config;
 };
 

@@ -31,11 +31,14 @@ CheckResult judge_paths(const std::vector<SharedPath>& paths) {
         judge_mount(one, result);
         break;
       case needs::Presence::absent:
-        result.fail(one.path, "does not exist",
-                    std::string(one.path.starts_with("/dev/")
-                                    ? "attach its disks and run `pvscan --cache -aay`"
-                                    : "mount it") +
-                        ", or correct guests.shared_paths in wardom.toml");
+        result.fail(
+            one.path, "does not exist",
+            std::string(
+                one.path.starts_with("/dev/")
+                    ? "attach its disks and run `pvscan --cache -aay`, with event_activation = 1 "
+                      "in lvm.conf"
+                    : "mount it") +
+                ", or correct guests.shared_paths in wardom.toml");
         break;
       case needs::Presence::no_answer:
         result.fail(one.path, "its file system, " + one.facts.mount.source + ", hangs or fails",

@@ -15,14 +15,37 @@ void judge_logical_volumes(const SanFacts& facts, CheckResult& result) {
   if (facts.volumes.code != 0)
     return result.fail(listed(facts.groups), "LVM cannot list it",
                        "run `lvs`, and check this host's paths to the storage");
-  std::vector<std::string> unshareable;
+  std::vector<std::string> unshareable, moving, partial;
+  auto stale = facts.mappings;
   std::istringstream lines(facts.volumes.said);
-  for (std::string name, attributes; lines >> name >> attributes;)
-    if (!proc::is_shareable_volume(attributes)) unshareable.push_back(name);
+  for (std::string name, letters, mapping; lines >> name >> letters >> mapping;) {
+    const proc::VolumeAttributes volume(letters);
+    if (!volume.is_plain()) unshareable.push_back(name);
+    if (volume.is_being_moved()) moving.push_back(name);
+    if (volume.lacks_a_disk()) partial.push_back(name);
+    if (volume.is_active() || !volume.is_plain()) std::erase(stale, mapping);
+  }
   if (!unshareable.empty())
     result.fail(listed(unshareable),
                 "is thin, cached, mirrored, a snapshot or has one, so two hosts cannot share it",
                 "keep only linear and striped volumes in a shared group");
+  if (!moving.empty())
+    result.warn(listed(moving), "is being moved, and its guest can neither start nor migrate",
+                "let `pvmove` finish");
+  if (!partial.empty())
+    result.fail(listed(partial), "lies on a disk that this host lacks", "attach that LUN here");
+  if (!stale.empty())
+    result.fail(listed(stale), "is left of a volume that another host has removed or renamed",
+                "run `dmsetup remove " + stale.front() + "`");
+}
+
+void judge_disk_sizes(const std::string& disks, CheckResult& result) {
+  std::istringstream lines(disks);
+  std::string disk;
+  for (std::uint64_t in_group = 0, here = 0; lines >> disk >> in_group >> here;)
+    if (here > 0 && here < in_group)
+      result.fail(disk, "has grown, and this host still has its old size",
+                  "rescan its paths and run `multipathd resize map`; see san.md in the manual");
 }
 
 // 0: it does not say.
@@ -35,23 +58,22 @@ std::chrono::seconds polling_interval_in(const std::string& config) {
 }
 
 struct Queueing {
+  bool has_path{true};
   bool for_ever{false};
-  std::optional<int>
-      retries{};  // nullopt: it has no path now, and shows only the time that is left
+  int retries{0};
 };
 
-// After the map's name: "on", "off", "-" for not configured, "12 chk" or "35 sec"; then its
-// features.
+// After the map's name: the number of working paths; "on", "off", "-" for not configured, or
+// "12 chk"; then its features.
 Queueing queueing_in(const std::string& line) {
   std::istringstream words(line);
-  std::string setting, unit;
-  words >> setting >> unit;
-  if (setting == "on" || (setting == "-" && line.find("queue_if_no_path") != std::string::npos))
-    return {true};
-  if (unit == "sec") return {};
-  int retries = 0;
-  std::istringstream(setting) >> retries;
-  return {false, retries};
+  std::string paths, setting;
+  words >> paths >> setting;
+  Queueing queueing{
+      paths != "0",
+      setting == "on" || (setting == "-" && line.find("queue_if_no_path") != std::string::npos)};
+  std::istringstream(setting) >> queueing.retries;
+  return queueing;
 }
 
 void judge_map(const std::string& map, const Queueing& queueing, std::chrono::seconds polling,
@@ -67,8 +89,8 @@ void judge_map(const std::string& map, const Queueing& queueing, std::chrono::se
     return result.fail(where,
                        "queues for ever while it has no path, so an old write can land at any time",
                        set_retries);
-  if (!queueing.retries) return result.fail(where, "has no working path", "see `multipath -ll`");
-  const Duration queues = *queueing.retries * polling;
+  if (!queueing.has_path) return result.fail(where, "has no working path", "see `multipath -ll`");
+  const Duration queues = queueing.retries * polling;
   if (queues > Duration::zero() && queues + kPathFailureTime > late)
     result.fail(where,
                 "holds a write for " + wardom::to_text(queues) + " after its paths have failed, " +
@@ -102,6 +124,7 @@ CheckResult judge_san(const SanFacts& facts, const VolumeFacts& volume) {
   CheckResult result{counted(facts.groups.size(), "shared volume group") + " and " +
                      counted(facts.maps.size(), "multipath map")};
   if (!facts.groups.empty()) judge_logical_volumes(facts, result);
+  judge_disk_sizes(facts.disks, result);
   if (!facts.maps.empty()) judge_multipath(facts, volume, result);
   return result;
 }

@@ -5,6 +5,7 @@
 #include "libha/adapters/volume/disk/device_stack.hpp"
 #include "libha/admin/doctor/probes.hpp"
 #include "libha/base/proc/logical_volumes.hpp"
+#include "libha/base/proc/process.hpp"
 
 namespace wardom::doctor {
 namespace {
@@ -14,7 +15,9 @@ constexpr proc::ChildStreams kLongListing{.max_output = std::size_t{4} * 1024 * 
 
 proc::Ran list_with_lvm(const std::string& command, const std::string& fields,
                         const std::vector<std::string>& groups, Timeout timeout) {
-  std::vector<std::string> words{proc::kLvmProgram, command, "--noheadings", "--options", fields};
+  std::vector<std::string> words{proc::kLvmProgram, command,     proc::kLvmWithoutHints,
+                                 "--noheadings",    "--units=b", "--nosuffix",
+                                 "--options",       fields};
   words.insert(words.end(), groups.begin(), groups.end());
   return proc::run_child(words, timeout, {}, kLongListing);
 }
@@ -47,14 +50,23 @@ SanFacts probe_san(const Config& config, Timeout timeout) {
       std::ranges::move(devices_at(path), std::back_inserter(devices));
   }
   if (!facts.groups.empty()) {
-    facts.volumes = list_with_lvm("lvs", "lv_full_name,lv_attr", facts.groups, timeout);
-    std::istringstream disks(list_with_lvm("vgs", "pv_name", facts.groups, timeout).said);
-    for (std::string disk; disks >> disk;) devices.push_back(disk);
+    facts.volumes = list_with_lvm("lvs", "lv_full_name,lv_attr,lv_dm_path", facts.groups, timeout);
+    facts.disks = list_with_lvm("vgs", "pv_name,pv_size,dev_size", facts.groups, timeout).said;
+    std::istringstream disks(facts.disks);
+    for (std::string disk, sizes; disks >> disk && std::getline(disks, sizes);)
+      devices.push_back(disk);
+    for (const auto& mapping : devices_at("/dev/mapper"))
+      if (const auto volume = proc::logical_volume_at(mapping);
+          volume && std::ranges::count(facts.groups, volume->group) != 0)
+        facts.mappings.push_back(mapping);
   }
+  // A look at a network file system could hang, and it has no device.
+  const proc::Mounts mounts(proc::read_file("/proc/self/mountinfo").value_or(""));
+  std::erase_if(devices, [&](const std::string& path) { return mounts.of(path).is_network(); });
   for (const auto& device : devices)
     for (auto& map : disk::multipath_maps_under(device)) facts.maps.insert(std::move(map));
   if (facts.maps.empty()) return facts;
-  facts.queueing = proc::run_child({"multipathd", "show", "maps", "raw", "format", "%n %Q %f"},
+  facts.queueing = proc::run_child({"multipathd", "show", "maps", "raw", "format", "%n %N %Q %f"},
                                    timeout, {}, kLongListing);
   facts.multipath_config =
       proc::run_child({"multipathd", "show", "config", "local"}, timeout, {}, kLongListing);

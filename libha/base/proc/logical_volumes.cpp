@@ -3,11 +3,10 @@
 #include <algorithm>
 #include <cctype>
 #include <filesystem>
+#include <string_view>
 
 namespace wardom::proc {
 namespace {
-
-constexpr std::size_t kVolumeTypeAt = 0, kVolumeStateAt = 4, kTargetTypeAt = 6;
 
 bool is_lvm_name(const std::string& name) {
   const auto allowed = [](unsigned char c) {
@@ -56,15 +55,6 @@ std::optional<LogicalVolume> logical_volume_at(const std::string& path, const st
                           : LogicalVolume{folder.filename(), normal.filename()};
   if (!is_lvm_name(volume.name) || !has_volume_group(volume.group, root)) return std::nullopt;
   return volume;
-}
-
-bool is_shareable_volume(std::string_view attributes) {
-  return attributes.size() > kTargetTypeAt && attributes[kVolumeTypeAt] == '-' &&
-         attributes[kTargetTypeAt] == '-';
-}
-
-bool is_active_volume(std::string_view attributes) {
-  return attributes.size() > kVolumeStateAt && attributes[kVolumeStateAt] == 'a';
 }
 
 }  // namespace wardom::proc

@@ -4,11 +4,13 @@
 
 #include <optional>
 #include <string>
-#include <string_view>
+#include <utility>
 
 namespace wardom::proc {
 
 inline constexpr const char* kLvmProgram = "/sbin/lvm";
+// With hints, LVM overlooks a disk that another host has added to a group.
+inline constexpr const char* kLvmWithoutHints = "--config=devices/hints=\"none\"";
 
 struct LogicalVolume {
   std::string group;
@@ -26,9 +28,23 @@ bool has_volume_group(const std::string& group, const std::string& root = "");
 std::optional<LogicalVolume> logical_volume_at(const std::string& path,
                                                const std::string& root = "");
 
-// By the `lv_attr` of lvs(8). Only a linear or striped volume without snapshots may be active on
-// two hosts: every other kind keeps state in the kernel of its host.
-bool is_shareable_volume(std::string_view attributes);
-bool is_active_volume(std::string_view attributes);
+// The `lv_attr` of lvs(8).
+class VolumeAttributes {
+ public:
+  explicit VolumeAttributes(std::string letters) : letters_(std::move(letters)) {}
+  // Linear or striped, and without snapshots. Every other kind keeps state in its host's kernel,
+  // and must not be active on two hosts.
+  [[nodiscard]] bool is_plain() const { return at(0) == '-' && at(6) == '-'; }
+  [[nodiscard]] bool is_thin() const { return at(0) == 'V'; }
+  [[nodiscard]] bool is_being_moved() const { return at(2) >= 'A' && at(2) <= 'Z'; }  // by pvmove
+  [[nodiscard]] bool is_active() const { return at(4) == 'a'; }
+  [[nodiscard]] bool lacks_a_disk() const { return at(8) == 'p'; }
+
+ private:
+  [[nodiscard]] char at(std::size_t place) const {
+    return place < letters_.size() ? letters_[place] : '?';
+  }
+  std::string letters_;
+};
 
 }  // namespace wardom::proc

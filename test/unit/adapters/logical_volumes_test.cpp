@@ -32,7 +32,7 @@ TEST_CASE("the_hook_activates_or_refreshes_shared_volumes_that_two_hosts_may_hav
   const hook::Lvm lvm{root.write("lvm",
                                  "#!/bin/sh\ncd \"${0%/*}\"\n"
                                  "[ $1 = lvs ] && exec cat listed\n"
-                                 "echo \"$*\" >>changes\n"
+                                 "echo \"$*\" | sed 's/ --config[^ ]*//' >>changes\n"
                                  "[ ! -e broken ] || { echo 'device is busy' >&2; exit 5; }\n",
                                  0700),
                       root / ""};
@@ -47,16 +47,21 @@ TEST_CASE("the_hook_activates_or_refreshes_shared_volumes_that_two_hosts_may_hav
   const auto changes = [&] { return read_file(root / "changes").value_or(""); };
   SECTION("linear") {
     CHECK(refusal("-wi-------").empty());
-    CHECK(changes() == "lvchange --refresh san/a\nlvchange --activate sy san/b\n");
+    CHECK(changes() == "lvchange --refresh san/a\nlvchange --activate sy san/a san/b\n");
   }
   SECTION("another kind") {
-    CHECK_THAT(refusal(GENERATE("Vwi---tz--", "owi---s---", "rwi---r---", "Cwi---C---")),
-               Catch::Contains("san/b is thin"));
+    CHECK_THAT(
+        refusal(GENERATE("Vwi---tz--", "owi---s---", "rwi---r---", "Cwi---C---", "owi-a-s---")),
+        Catch::Contains("san/b is thin"));
     CHECK(changes().empty());
   }
-  SECTION("another kind that its user has activated") {
+  SECTION("pvmove") {
+    CHECK_THAT(refusal(GENERATE("-wI-------", "-wI-a-----")), Catch::Contains("being moved"));
+    CHECK(changes().empty());
+  }
+  SECTION("a thin one that its user has activated") {
     CHECK(refusal("Vwi-a-tz--").empty());
-    CHECK(changes() == "lvchange --refresh san/a\n");
+    CHECK(changes() == "lvchange --refresh san/a\nlvchange --activate sy san/a\n");
   }
   SECTION("LVM fails") {
     root.write("broken", "");

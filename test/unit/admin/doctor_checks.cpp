@@ -226,8 +226,9 @@ TEST_CASE("a_san_must_fit_the_profile_and_l_late") {
   VolumeFacts volume;
   volume.feed_window_ms = 20'000;
   volume.late_writes_ms = 45'000;
+  std::string paths = "2 ";
   const auto with = [&](const std::string& queueing) {
-    facts.queueing = {0, "root on 1 queue_if_no_path\nguests " + queueing + "\n"};
+    facts.queueing = {0, "root 2 on 1 queue_if_no_path\nguests " + paths + queueing + "\n"};
     return told(judge_san(facts, volume));
   };
   CHECK_THAT(with(""), is("skipped", "no shared"));
@@ -238,13 +239,21 @@ TEST_CASE("a_san_must_fit_the_profile_and_l_late") {
   CHECK_THAT(with("12 chk 1 queue_if_no_path"), is("failed", "--l-late 75s"));
   CHECK_THAT(with("on 1 queue_if_no_path"), is("failed", "queues for ever"));
   CHECK_THAT(with("- 1 queue_if_no_path"), is("failed", "queues for ever"));
-  CHECK_THAT(with("7 sec 1 queue_if_no_path"), is("failed", "no working path"));
   CHECK_THAT(with("- 0"), is("warning", "no_path_retry 2"));
   CHECK_THAT(with("off 0"), is("warning", "pauses guests"));
   facts.groups = {"san"};
   CHECK_THAT(with("6 chk 0"), is("failed", "LVM cannot list"));
-  facts.volumes = {0, "  san/g1 -wi-ao----\n  san/pool twi---tz--\n"};
-  CHECK_THAT(with("6 chk 0"), is("failed", "san/pool|is thin"));
+  facts.volumes = {0, "  san/g1 -wi-ao---- /dev/mapper/san-g1\n"};
+  facts.mappings = {"/dev/mapper/san-g1"};
+  facts.disks = "  /dev/mapper/guests 2000 2048\n";
+  CHECK_THAT(with("6 chk 0"), is("ok", "1 shared volume group"));
+  facts.volumes.said += "  san/pool twi---tz-- /a\n  san/g2 -wi-----p- /dev/mapper/san-g2\n";
+  facts.mappings.emplace_back("/dev/mapper/san-g2");
+  facts.disks += "  /dev/mapper/more 4000 2048\n";
+  paths = "0 ";
+  for (const char* words : {"san/pool|is thin", "san/g2|lies on a disk", "more|has grown",
+                            "dmsetup remove /dev/mapper/san-g2", "no working path"})
+    CHECK_THAT(with("off 0"), is("failed", words));
 }
 
 TEST_CASE("an_nfs_server_that_would_keep_locks_is_named_beforehand") {
