@@ -77,6 +77,18 @@ TEST_CASE("hook_refuses_a_second_writer_whatever_wardomd_says") {
   CHECK(store.refusal(file_disk(store.image("own"))).empty());
 }
 
+TEST_CASE("a_device_number_of_an_inactive_volume_is_not_held_against_the_next_one") {
+  const Store store;
+  auto stored =
+      guestdisks::encode_disk_list(std::vector{disks_of("db", block_disk("/dev/san/db"))});
+  stored.insert(stored.size() - 1, "\t/dev/null");  // as /dev/dm-3, where it was once active
+  std::ofstream(store.dir + "/protected-disks") << stored;
+  CHECK(store.refuses(block_disk("/dev/san/db")));
+  CHECK_FALSE(store.refuses(block_disk("/dev/null")));
+  store.protect(block_disk("/dev/null"));
+  CHECK(store.refuses(block_disk("/dev/null")));
+}
+
 TEST_CASE("hook_knows_a_file_by_its_other_names") {
   const Store store;
   const auto image = store.image("db");

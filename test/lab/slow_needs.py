@@ -7,6 +7,7 @@ Run as root: /usr/bin/python3 test/lab/slow_needs.py
 from __future__ import annotations
 
 import json
+import time
 import unittest
 
 from scenario_support import GUEST_XML, ScenarioCase, eventually
@@ -109,6 +110,41 @@ class Needs(ScenarioCase):
         self.await_rejections({"n2": "interface:br0"})
         self.cluster.lab("cut", "n1")
         self.assertEqual(self.await_recovery("n1", 90), {"g1": "n3"})
+
+
+class ManyImages(ScenarioCase):
+    up_words = ("--hosts", "2", "--guests", "0", "--profile", "default")
+
+    def protect(self, name, image=None):
+        self.cluster.must("n1", "virsh", "define", "/dev/stdin", stdin=(
+            f"<domain type='qemu'><name>{name}</name><memory>16384</memory><os><type>hvm</type></os>"
+            "<devices><disk><driver type='qcow2'/><target dev='hda'/>"
+            f"<source file='/srv/shared/{image or name}'/></disk></devices></domain>"))
+        return self.cluster.run("n1", "wardomctl", "guest", "protect", name)
+
+    def images_read_for(self, name):
+        """By their access times, on both hosts."""
+        for host in self.cluster.host_names:
+            self.cluster.must(host, "sh", "-c", "touch -a -d @1 /srv/shared/*")
+        self.assertEqual(self.protect(name).returncode, 0)
+        time.sleep(3)
+        return {image for host in self.cluster.host_names for image in self.cluster.must(
+            host, "find", "/srv/shared", "-type", "f", "-amin", "-60", "-printf", "%f ").split()}
+
+    def test_protecting_a_guest_reads_only_its_own_image(self):
+        for host in self.cluster.host_names:
+            self.cluster.must(host, "sh", "-c", f"""
+                mkdir -p /srv/shared; cd /srv/shared
+                for name in a b c d e; do qemu-img create -q -f qcow2 $name 1M; done; ln -s a alias
+                printf '\\n[guests]\\nshared_paths = ["/srv/shared"]\\n' >>{TOML}""")
+            for action in ("stop", "start"):
+                self.cluster.lab("service", host, "wardomd", action)
+            eventually("all hosts are alive", self.cluster.all_alive, 60)
+        for name in "abc":
+            self.images_read_for(name)
+        # Once a minute all images are read.
+        self.assertTrue(any(self.images_read_for(name) == {name} for name in "de"))
+        self.assertIn("a disk of protected guest a", self.protect("twin", "alias").stderr)
 
 
 class LostNetwork(ScenarioCase):

@@ -1,6 +1,7 @@
 #include "libha/admin/rules/apply.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <boost/json.hpp>
 #include <chrono>
 #include <map>
@@ -86,11 +87,31 @@ json::object protection_request(const char* command, const GuestChange& guest,
   return request_for(command, guest, std::move(fields));
 }
 
+std::vector<control::Answer> ask_all(const Ask& ask, const std::vector<json::object>& requests) {
+  std::vector<control::Answer> answers(requests.size());
+  std::atomic<std::size_t> next{0};
+  std::vector<std::jthread> workers(std::min(kRequestsAtOnce, requests.size()));
+  for (auto& worker : workers)
+    worker = std::jthread([&] {
+      for (auto at = next++; at < requests.size(); at = next++) answers[at] = ask(requests[at]);
+    });
+  workers.clear();
+  return answers;
+}
+
 Outcome check_protections(const Ask& ask, std::vector<GuestChange>& changes) {
-  Outcome outcome;
+  std::vector<GuestChange*> guests;
+  std::vector<json::object> requests;
   for (auto& guest : changes) {
     if (!guest.protects || !guest.is_defined) continue;
-    const auto answer = ask(protection_request("guest-check", guest));
+    guests.push_back(&guest);
+    requests.push_back(protection_request("guest-check", guest));
+  }
+  const auto answers = ask_all(ask, requests);
+  Outcome outcome;
+  for (std::size_t at = 0; at < guests.size(); ++at) {
+    auto& guest = *guests[at];
+    const auto& answer = answers[at];
     guest.needs = list_at(answer.result, "/needs");
     const auto about = "guest " + input::printable(guest.name) + " cannot be protected: ";
     if (answer.exit_code != kDone)

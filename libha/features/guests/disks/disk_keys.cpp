@@ -6,6 +6,7 @@
 #include <array>
 #include <cctype>
 #include <cstdlib>
+#include <cstring>
 #include <filesystem>
 #include <map>
 #include <utility>
@@ -89,6 +90,13 @@ Disk disk_at(std::string source, Access access, bool qcow2) {
   std::vector<std::string> keys{source.starts_with('/') ? path_key(source) : source};
   if (auto key = device_key(keys.front()); !key.empty()) keys.push_back(std::move(key));
   return {std::move(source), access, qcow2, std::move(keys)};
+}
+
+void forget_numbers(Disk& disk) {
+  std::erase_if(disk.keys, [&](const std::string& key) {
+    const bool is_node = key.starts_with("/dev/") && key.rfind('/') == std::strlen("/dev");
+    return key.starts_with(kInodePrefix) || (is_node && key != path_key(disk.source));
+  });
 }
 
 }  // namespace wardom::guestdisks

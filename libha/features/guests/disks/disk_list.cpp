@@ -45,14 +45,14 @@ std::vector<std::string> fields_of(std::string_view line) {
 std::string encode_disk_list(std::span<const GuestDisks> guests) {
   std::string text = std::string(kDiskListLine) + "\n";
   for (const auto& guest : guests)
-    for (const auto& disk : guest.disks) {
+    for (auto disk : guest.disks) {
+      forget_numbers(disk);
       text += to_uuid(guest.guest);
       append_field(text, guest.name);
       append_field(text, kAccessLetters.substr(static_cast<std::size_t>(disk.access), 1));
       append_field(text, disk.qcow2 ? "qcow2" : "-");
       append_field(text, disk.source);
-      for (const auto& key : disk.keys)
-        if (!key.starts_with(kInodePrefix)) append_field(text, key);
+      for (const auto& key : disk.keys) append_field(text, key);
       text += '\n';
     }
   return text;
@@ -75,6 +75,7 @@ std::optional<std::vector<GuestDisks>> decode_disk_list(const std::string& text)
                                    static_cast<Access>(access),
                                    fields[3] == "qcow2",
                                    {fields.begin() + kFirstKeyField, fields.end()}});
+    forget_numbers(guests.back().disks.back());  // 0.2 stored them
   }
   return guests;
 }

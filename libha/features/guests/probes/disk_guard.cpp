@@ -5,12 +5,14 @@
 #include <filesystem>
 #include <map>
 #include <mutex>
+#include <set>
 #include <thread>
 #include <utility>
 
 #include "libha/base/proc/process.hpp"
 #include "libha/base/proc/replace_file.hpp"
 #include "libha/core/guests/start_problems.hpp"
+#include "libha/features/guests/disks/disk_keys.hpp"
 #include "libha/features/guests/disks/disk_list.hpp"
 #include "libha/features/guests/disks/resolve.hpp"
 
@@ -30,6 +32,10 @@ std::vector<GuestDisks> listed(const DisksByGuest& guests) {
   std::vector<GuestDisks> list;
   for (const auto& [id, guest] : guests) list.push_back(guest);
   return list;
+}
+
+void forget_numbers(GuestDisks& guest) {
+  for (auto& disk : guest.disks) guestdisks::forget_numbers(disk);
 }
 
 // `known` is `declared`, with what was found out about its disks.
@@ -56,28 +62,51 @@ std::vector<GuestDisks> running_guests(const std::string& status_dir) {
   return running;
 }
 
-std::vector<std::string> conflicts_of(std::vector<GuestDisks> running,
-                                      const std::vector<GuestDisks>& owners,
-                                      const guestdisks::Clusters& clusters) {
-  guestdisks::resolve(running, kResolveTimeout);
-  std::vector<std::string> conflicts;
-  for (const auto& guest : running) {
-    const auto found = guestdisks::conflict(guest, owners, clusters);
-    if (!found || conflicts.size() >= kMaxConflicts) continue;
-    conflicts.push_back(
-        (std::string(core::kDiskConflict) + "running guest " + guest.name + " writes " + *found)
-            .substr(0, kMaxOfferBytes));
+// The disks of the guests that run here. Each guest's are looked at when they change.
+class RunningDisks {
+ public:
+  // `anew`: all are looked at again. true: anything has changed.
+  bool update(const std::vector<GuestDisks>& running, bool anew) {
+    DisksByGuest declared;
+    std::vector<GuestDisks> changed;
+    for (const auto& guest : running) {
+      declared[guest.guest] = guest;
+      const auto before = declared_.find(guest.guest);
+      if (anew || before == declared_.end() || before->second != guest) changed.push_back(guest);
+    }
+    guestdisks::resolve(changed, kResolveTimeout);
+    for (const auto& guest : changed) resolved_[guest.guest] = guest;
+    const auto ended = [&](const auto& one) { return !declared.contains(one.first); };
+    const bool shrunk = std::erase_if(resolved_, ended) > 0;
+    declared_ = std::move(declared);
+    return shrunk || !changed.empty();
   }
-  return conflicts;
-}
 
-std::optional<std::string> why_not_protected(const GuestDisks& guest, std::vector<GuestDisks> all,
-                                             const guestdisks::Clusters& clusters) {
-  all.insert(all.begin(), guest);
-  guestdisks::resolve(all, kResolveTimeout);
+  [[nodiscard]] std::vector<std::string> conflicts(const std::vector<GuestDisks>& owners,
+                                                   const guestdisks::Clusters& clusters) const {
+    std::vector<std::string> conflicts;
+    for (const auto& [id, guest] : resolved_) {
+      const auto found = guestdisks::conflict(guest, owners, clusters);
+      if (!found || conflicts.size() >= kMaxConflicts) continue;
+      conflicts.push_back(
+          (std::string(core::kDiskConflict) + "running guest " + guest.name + " writes " + *found)
+              .substr(0, kMaxOfferBytes));
+    }
+    return conflicts;
+  }
+
+ private:
+  DisksByGuest declared_;
+  DisksByGuest resolved_;
+};
+
+// `all` begins with the guest that is to be protected.
+std::optional<std::string> conflict_with_first(const std::vector<GuestDisks>& all,
+                                               const guestdisks::Clusters& clusters) {
+  const auto& guest = all.front();
   const std::string remedy =
       "; give each guest disks of its own, or declare the disk <shareable/> in both";
-  if (const auto found = guestdisks::conflict(all.front(), std::span(all).subspan(1), clusters))
+  if (const auto found = guestdisks::conflict(guest, std::span(all).subspan(1), clusters))
     return guest.name + " writes " + *found + remedy;
   for (const auto& other : all)
     if (const auto found = guestdisks::conflict(other, std::span(all).first(1), clusters))
@@ -91,6 +120,7 @@ std::optional<std::string> why_not_protected(const GuestDisks& guest, std::vecto
 struct DiskGuard::Shared {
   void work();
   void store();
+  std::optional<std::string> why_not_protected(const GuestDisks& guest);
   void take(const std::vector<GuestDisks>& resolved, const std::set<GuestId>& incomplete);
 
   std::string list_path;
@@ -98,9 +128,10 @@ struct DiskGuard::Shared {
   std::mutex mutex;  // guards what follows
   std::condition_variable wake;
   bool over{false};
-  bool changed{false};    // `declared`, since it was resolved
-  DisksByGuest declared;  // as the recorded XML says
-  DisksByGuest known;     // the list; from an earlier daemon until the volume is read
+  bool changed{false};          // `declared`, since it was resolved
+  DisksByGuest declared;        // as the recorded XML says
+  DisksByGuest known;           // the list; from an earlier daemon until the volume is read
+  std::set<GuestId> looked_at;  // as `declared` has them, and all their disks were found
   std::optional<std::string> written;
   guestdisks::Clusters clusters;
   std::string trouble;
@@ -122,36 +153,71 @@ void DiskGuard::Shared::take(const std::vector<GuestDisks>& resolved,
     const auto now = declared.find(guest.guest);
     if (now == declared.end() || !extends(guest, now->second)) continue;
     auto& before = known[guest.guest];
-    if (!incomplete.contains(guest.guest) || before == now->second) before = guest;
+    if (!incomplete.contains(guest.guest) || before == now->second)
+      before = guest;
+    else
+      forget_numbers(before);
   }
   if (written) store();
 }
 
+// Between the rounds over all guests, only those that have changed are looked at.
 void DiskGuard::Shared::work() {
-  std::vector<GuestDisks> scanned;
+  RunningDisks running;
   auto due = std::chrono::steady_clock::now();
   std::unique_lock lock(mutex);
   while (!over) {
-    const bool all = std::exchange(changed, false) || std::chrono::steady_clock::now() >= due;
-    auto owners = all ? listed(declared) : std::vector<GuestDisks>{};
+    const bool all = std::chrono::steady_clock::now() >= due;
+    const bool news = std::exchange(changed, false) || all;
+    std::vector<GuestDisks> owners;
+    for (const auto& [id, guest] : declared)
+      if (all || (news && !looked_at.contains(id))) owners.push_back(guest);
     lock.unlock();
+    const auto asked = owners;
     const auto incomplete = guestdisks::resolve(owners, kResolveTimeout);
-    const auto running = running_guests(status_dir);
+    const bool others_run = running.update(running_guests(status_dir), all);
     if (all) due = std::chrono::steady_clock::now() + kResolveInterval;
     lock.lock();
     if (over) return;
-    if (all) take(owners, incomplete);
-    if (all || running != scanned) {
-      scanned = running;
+    if (news) take(owners, incomplete);
+    for (const auto& guest : asked)
+      if (const auto now = declared.find(guest.guest);
+          now != declared.end() && now->second == guest && !incomplete.contains(guest.guest))
+        looked_at.insert(guest.guest);
+    if (news || others_run) {
       owners = listed(known);
       const auto fsids = clusters;
       lock.unlock();
-      auto found = conflicts_of(running, owners, fsids);
+      auto found = running.conflicts(owners, fsids);
       lock.lock();
+      // It may rest on a number that is another disk's by now.
+      if (!all && found != conflicts && !found.empty()) {
+        due = std::chrono::steady_clock::now();
+        continue;
+      }
       conflicts = std::move(found);
     }
     wake.wait_for(lock, kScanInterval, [&] { return over || changed; });
   }
+}
+
+// What is known of the others is a minute old at most. A device number or an inode in it may be
+// another disk's by now, so a conflict counts only after all were looked at again.
+std::optional<std::string> DiskGuard::Shared::why_not_protected(const GuestDisks& guest) {
+  std::unique_lock lock(mutex);
+  std::vector<GuestDisks> all{guest};
+  for (const auto& [id, owner] : known)
+    if (!looked_at.contains(id)) all.push_back(owner);
+  const auto unseen = all.size();
+  for (const auto& [id, owner] : known)
+    if (looked_at.contains(id)) all.push_back(owner);
+  const auto fsids = clusters;
+  lock.unlock();
+  guestdisks::resolve(std::span(all).first(unseen), kResolveTimeout);
+  if (!conflict_with_first(all, fsids)) return std::nullopt;
+  for (auto& one : all) forget_numbers(one);
+  guestdisks::resolve(all, kResolveTimeout);
+  return conflict_with_first(all, fsids);
 }
 
 DiskGuard::DiskGuard(std::string list_path, std::string status_dir)
@@ -194,9 +260,12 @@ void DiskGuard::look(const core::Member& member) {
   for (const auto& [id, guest] : declared) {
     const auto before = shared_->declared.find(id);
     if (!extends(known[id], guest) ||
-        (before != shared_->declared.end() && before->second != guest))
+        (before != shared_->declared.end() && before->second != guest)) {
       known[id] = guest;
+      shared_->looked_at.erase(id);
+    }
   }
+  std::erase_if(shared_->looked_at, [&](GuestId id) { return !declared.contains(id); });
   shared_->declared = std::move(declared);
   shared_->changed = true;
   shared_->wake.notify_all();
@@ -223,13 +292,9 @@ std::vector<std::string> DiskGuard::conflicts() const {
 void DiskGuard::check(const std::string& xml,
                       std::function<void(std::optional<std::string>)> answer) {
   std::thread([shared = shared_, xml, answer = std::move(answer)] {
-    std::unique_lock lock(shared->mutex);
-    auto owners = listed(shared->known);
-    const auto clusters = shared->clusters;
-    lock.unlock();
     const auto guest = guestdisks::disks_of(xml);
-    auto why = guest ? why_not_protected(*guest, std::move(owners), clusters) : std::nullopt;
-    lock.lock();
+    auto why = guest ? shared->why_not_protected(*guest) : std::nullopt;
+    const std::lock_guard lock(shared->mutex);
     if (!shared->over) answer(std::move(why));
   }).detach();
 }

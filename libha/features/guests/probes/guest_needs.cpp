@@ -36,7 +36,8 @@ GuestNeeds::GuestNeeds(boost::asio::io_context& io, const Config& config, HostId
              {[this](core::GuestDefinition checked) { outputs_.submit(std::move(checked)); },
               outputs_.tell}),
       disk_copies_(io, site_, state_dir / "disk-copies", self, {outputs_.submit, outputs_.tell}),
-      releases_nfs_locks_(config.guests.release_nfs_locks) {}
+      releases_nfs_locks_(config.guests.release_nfs_locks),
+      storage_address_(config.find_host(self)->storage) {}
 
 void GuestNeeds::every_second(const core::Member& member, const Geometry& geometry, Instant now) {
   if (auto access = ceph_.every_second(geometry, now)) {
@@ -65,7 +66,7 @@ void GuestNeeds::report_nfs_clients() {
   std::vector<NfsClient> clients;
   if (releases_nfs_locks_)
     clients = nfs::clients_of(proc::Mounts(proc::read_file(site_.mountinfo).value_or("")),
-                              nfs::own_client_name(site_.sysfs));
+                              nfs::own_client_name(site_.sysfs), storage_address_);
   if (clients == nfs_clients_) return;
   nfs_clients_ = clients;
   outputs_.submit(core::NfsClients{std::move(clients)});

@@ -58,6 +58,7 @@ class GuestNeeds {
   DefinitionAudit audit_;
   DiskCopies disk_copies_;
   const bool releases_nfs_locks_;
+  const std::string storage_address_;
   Instant nfs_poll_at_;
   std::optional<std::vector<NfsClient>> nfs_clients_;  // as reported last
   std::uint64_t revision_{0};                          // of the board, when its guests were read
