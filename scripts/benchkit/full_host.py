@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import os
 import statistics
 import time
 from typing import Any
@@ -12,6 +13,7 @@ from .plain_start import plain_start_times
 
 VICTIM = "n1"
 LIMIT_S = 900.0
+PARALLEL_STARTS = max(4, (os.cpu_count() or 1) // 4)  # the default of placement.parallel_starts
 STACKS = ("wardom", "stock")
 
 
@@ -19,14 +21,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--hosts", type=int, default=3)
     parser.add_argument("--guests", type=int, default=100)
     parser.add_argument("--stacks", nargs="+", choices=STACKS, default=STACKS)
-    parser.add_argument(
-        "--at-a-time",
-        type=int,
-        nargs="+",
-        default=[1, 2, 4, 8],
-        metavar="STARTS",
-        help="on each host, for plain libvirt; the best counts",
-    )
+    parser.add_argument("--rounds", type=int, default=3, help="labs, each with one cut")
 
 
 def spread(times: list[float]) -> dict[str, float]:
@@ -72,25 +67,31 @@ def full_lab(stack: str, hosts: int, guests: int) -> Lab:
     return lab
 
 
+def medians(runs: list[dict[str, float]]) -> dict[str, float]:
+    return {key: round(statistics.median(run[key] for run in runs), 2) for key in runs[0]}
+
+
 def with_wardom(options: argparse.Namespace) -> dict[str, Any]:
+    """After each cut, plain libvirt starts the same guests on the same hosts, as many at a time."""
     with full_lab("wardom", options.hosts, max(1, options.guests // 10)) as lab:
         tenth = cut_with_cost(lab)
-    plain = {}
-    with full_lab("wardom", options.hosts, options.guests) as lab:
-        whole = cut_with_cost(lab)
-        guests = set().union(*guests_by_host(lab).values())
-        for starts in options.at_a_time:
-            plain[starts] = spread(plain_start_times(lab, guests, starts))
-            tell(f"plain libvirt, {starts} at a time: {plain[starts]}")
-    best = min(times["last_s"] for times in plain.values())
+    cuts, plain_starts = [], []
+    for _ in range(options.rounds):
+        with full_lab("wardom", options.hosts, options.guests) as lab:
+            cuts.append(cut_with_cost(lab))
+            guests = set().union(*guests_by_host(lab).values())
+            plain_starts.append(spread(plain_start_times(lab, guests, PARALLEL_STARTS)))
+            tell(f"plain libvirt: {plain_starts[-1]}")
+    whole, plain = medians(cuts), medians(plain_starts)
     return {
+        "rounds": options.rounds,
         "wardom": whole,
         "wardom_with_a_tenth": tenth,
         "ten_times_the_guests": {
             cost: round(whole[cost] / tenth[cost], 1) for cost in ("own_cpu_s", "own_rss_mib")
         },
-        "plain_by_starts_at_a_time": plain,
-        "last_over_plain": round(whole["last_s"] / best, 2),
+        "plain": plain,
+        "last_over_plain": round(whole["last_s"] / plain["last_s"], 2),
     }
 
 

@@ -10,8 +10,8 @@ The counter says that the guest lives; a new boot number is a restart; two boot 
 are two running copies of one guest. The sector drives the ATA ports itself: the BIOS would spin while
 the storage stalls, here the processor halts between ticks and while it waits for a write.
 
-A slow guest counts at one tick of SLOW_TICKS, and sleeps again at the others. A busy one spins
-between ticks.
+Every guest writes once at boot. A slow one then counts at one tick of SLOW_TICKS, and sleeps again
+at the others. A busy one spins between ticks.
 
 The code stands here already assembled, one instruction a line, so that nobody needs an assembler.
 `@name` defines a label; `>name` is an 8-bit jump distance to it; `=name` is its 16-bit address; `*mask`
@@ -56,6 +56,7 @@ CODE = """
                 ee                          ; out dx, al
                 48                          ; dec ax
                 89 c5                       ; mov bp, ax          the tick seen last
+                eb >now                     ; jmp now
 @tick           fa                          ; cli                 no tick between look and sleep
                 a1 6c 04                    ; mov ax, [0x46c]
                 39 e8                       ; cmp ax, bp
@@ -67,7 +68,7 @@ CODE = """
                 89 c5                       ; mov bp, ax
                 a8 *mask                    ; test al, mask       not at this tick
                 75 >tick                    ; jnz tick
-                ba f7 01                    ; mov dx, 0x1f7       status
+@now            ba f7 01                    ; mov dx, 0x1f7       status
 @busy           ec                          ; in al, dx
                 a8 80                       ; test al, 0x80       the last write is under way
                 74 >write                   ; jz write
