@@ -81,7 +81,9 @@ Result<void> Adapters::open_cluster(ReportDesk& reports) {
 void Adapters::open_libvirt(GuestNeeds& needs, MigrationTls& tls) {
   libvirt::HypervisorOptions options;
   options.uri = context_.options.libvirt_uri;
-  options.workers = std::max<std::size_t>(options.workers, parallel_starts_of(context_.config));
+  constexpr std::size_t kBesideStarts = 2;  // so that no start waits for a reading
+  options.workers =
+      std::max(options.workers, std::size_t{parallel_starts_of(context_.config)} + kBesideStarts);
   options.last_check = [&needs](const GuestId& guest, const std::string& xml) {
     return needs.last_check(guest, xml);
   };

@@ -138,7 +138,7 @@ struct Config {
     // Each start takes one of libvirtd's 20 workers; the rest are for migrations and other clients.
     static constexpr unsigned kMaxParallelStarts = 12;
     std::optional<unsigned> parallel_starts;  // on one host
-    unsigned store_starts{core::WaveSettings{}.store_starts};  // of one store; 0: any number
+    std::optional<unsigned> store_starts;     // of one store; 0: any number
     Duration after_patience{core::WaveSettings{}.after_patience};  // with which a guest waits
     core::ColdStartSettings cold_start{};
 

@@ -9,6 +9,7 @@ import time
 from typing import Any
 
 from .lab import RECOVERY_LOOK_S, Lab, cut_and_await, guests_by_host, process_cost, tell
+from .libvirt_calls import log_calls, logged_calls
 from .plain_start import plain_start_times
 
 VICTIM = "n1"
@@ -73,8 +74,14 @@ def medians(runs: list[dict[str, float]]) -> dict[str, float]:
 
 def with_wardom(options: argparse.Namespace) -> dict[str, Any]:
     """After each cut, plain libvirt starts the same guests on the same hosts, as many at a time."""
-    with full_lab("wardom", options.hosts, max(1, options.guests // 10)) as lab:
+    few = max(1, options.guests // 10)
+    with full_lab("wardom", options.hosts, few) as lab:
+        survivors = [host["name"] for host in lab.hosts() if host["name"] != VICTIM]
+        log_calls(lab, survivors)
         tenth = cut_with_cost(lab)
+        time.sleep(RECOVERY_LOOK_S)  # the readings that follow a start
+        calls = logged_calls(lab, survivors)
+        tell(f"calls to libvirt: {dict(calls)}")
     cuts, plain_starts = [], []
     for _ in range(options.rounds):
         with full_lab("wardom", options.hosts, options.guests) as lab:
@@ -90,6 +97,7 @@ def with_wardom(options: argparse.Namespace) -> dict[str, Any]:
         "ten_times_the_guests": {
             cost: round(whole[cost] / tenth[cost], 1) for cost in ("own_cpu_s", "own_rss_mib")
         },
+        "libvirt_calls_per_start": round(calls.total() / few, 1),
         "plain": plain,
         "last_over_plain": round(whole["last_s"] / plain["last_s"], 2),
     }

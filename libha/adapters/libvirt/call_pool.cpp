@@ -45,12 +45,13 @@ bool CallPool::add(const std::string& key, Job job, Urgency urgency) {
 
 // All are woken, since the one that wakes might be the thread that may not take it.
 void CallPool::make_ready(const std::string& key, Urgency urgency) {
-  (urgency == Urgency::urgent ? urgent_ : ready_).push_back(key);
+  auto& to = urgency == Urgency::urgent ? urgent_ : urgency == Urgency::first ? first_ : ready_;
+  to.push_back(key);
   wake_.notify_all();
 }
 
 bool CallPool::take(bool urgent_only, std::string& key) {
-  auto& from = urgent_only || !urgent_.empty() ? urgent_ : ready_;
+  auto& from = urgent_only || !urgent_.empty() ? urgent_ : first_.empty() ? ready_ : first_;
   if (from.empty()) return false;
   key = std::move(from.front());
   from.pop_front();

@@ -17,7 +17,8 @@
 
 namespace wardom::libvirt {
 
-enum class Urgency { normal, urgent };
+// `first` is taken before `normal`, but leaves the thread for urgent jobs alone.
+enum class Urgency { normal, first, urgent };
 
 class CallPool {
  public:
@@ -52,6 +53,7 @@ class CallPool {
   std::map<std::string, std::deque<Waiting>> waiting_;  // a key stays here while its job runs
   // Keys with jobs, none of them running, by the urgency of their first job.
   std::deque<std::string> ready_;
+  std::deque<std::string> first_;
   std::deque<std::string> urgent_;
   std::size_t count_{0};
   bool stopping_{false};

@@ -2,6 +2,7 @@
 
 #include <filesystem>
 #include <fstream>
+#include <limits>
 #include <string_view>
 #include <utility>
 
@@ -28,10 +29,12 @@ struct BothXml {
 // libvirt gives each by a call of its own. A snapshot between the two would look like a guest that
 // has left its definition, so the definition is read before and after.
 std::optional<BothXml> read_both(virDomainPtr domain) {
+  constexpr auto kNoId = std::numeric_limits<unsigned>::max();  // it was off at the look-up
   constexpr int kTries = 8;  // every further change causes a reading of its own
   BothXml xml{CText(virDomainGetXMLDesc(domain, kDefinedXml)), nullptr};
-  for (int tried = 0; xml.defined && tried < kTries; ++tried) {
-    int active = virDomainIsActive(domain);
+  const bool ran = virDomainGetID(domain) != kNoId;
+  for (int tried = 0; ran && xml.defined && tried < kTries; ++tried) {
+    int active = tried == 0 ? 1 : virDomainIsActive(domain);
     if (active == 1) {
       xml.running.reset(virDomainGetXMLDesc(domain, kRunningXml));
       // Of a guest that has stopped meanwhile, libvirt has given the definition instead.
@@ -53,7 +56,8 @@ Definition DefinitionReader::read(virConnectPtr conn, const GuestId& guest) {
   Definition out;
   out.now.guest = guest;
   const Found found = find(conn, guest);
-  const auto xml = found.guest ? recorded_xml(found.guest.get()) : std::nullopt;
+  const auto xml =
+      found.guest ? read_xml(found.guest.get(), Purpose::record, out.autostart) : std::nullopt;
   if (!xml) {
     out.known = found.guest ? last_fault().code == VIR_ERR_NO_DOMAIN : found.answered;
     // The last run stays: an older XML may be defined next.
@@ -65,8 +69,8 @@ Definition DefinitionReader::read(virConnectPtr conn, const GuestId& guest) {
     return out;
   }
   out.known = true;
-  if (mark_of(*xml, guest) != Mark::none) keep_tpm_state(found.guest.get());
-  out.autostart = has_autostart(found.guest.get());
+  if (mark_of(*xml, guest) != Mark::none && has_emulated_tpm(*xml))
+    keep_tpm_state(found.guest.get());
   // Too large to record: the name goes out with the XML all the same, and its reader refuses it.
   out.now.xml = *xml;
   out.now.name = virDomainGetName(found.guest.get());
@@ -79,6 +83,12 @@ Definition DefinitionReader::read(virConnectPtr conn, const GuestId& guest) {
 }
 
 std::optional<std::string> DefinitionReader::recorded_xml(virDomainPtr domain, Purpose purpose) {
+  bool autostart = false;
+  return read_xml(domain, purpose, autostart);
+}
+
+std::optional<std::string> DefinitionReader::read_xml(virDomainPtr domain, Purpose purpose,
+                                                      bool& autostart) {
   const GuestId guest = id_of(domain);
   const auto xml = read_both(domain);
   if (!xml) return std::nullopt;
@@ -100,7 +110,8 @@ std::optional<std::string> DefinitionReader::recorded_xml(virDomainPtr domain, P
   } else {
     followed = follow_stopped(last_run(guest), defined.get());
   }
-  if (has_autostart(domain))
+  autostart = has_autostart(domain);
+  if (autostart)
     followed.findings.push_back(
         {"libvirt's autostart is on: should the guest be recovered elsewhere and then unprotected, "
          "this host would start a second copy when it boots",

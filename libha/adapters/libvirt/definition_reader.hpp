@@ -31,6 +31,7 @@ class DefinitionReader {
   // marked protected and has an emulated TPM (keep_tpm_state).
   Definition read(virConnectPtr conn, const GuestId& guest);
   // The XML alone; nullopt: libvirt's last error says why. For a migration: definition_for_target.
+  // `domain` has just been looked up: whether it runs is taken from that.
   enum class Purpose { record, migration };
   std::optional<std::string> recorded_xml(virDomainPtr domain, Purpose purpose = Purpose::record);
   // When Wardom itself defines or undefines the guest, or ends its protection.
@@ -43,6 +44,7 @@ class DefinitionReader {
   std::set<GuestId> take_unmarked();
 
  private:
+  std::optional<std::string> read_xml(virDomainPtr domain, Purpose purpose, bool& autostart);
   std::string file_of(const GuestId& guest) const;
   LastRun last_run(const GuestId& guest) const;
   Result<void> remember(const GuestId& guest, const LastRun& run);

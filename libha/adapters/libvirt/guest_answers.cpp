@@ -17,23 +17,29 @@ Condition condition_of(virConnectPtr conn, const GuestId& id) {
   const Found found = find(conn, id);
   if (!found.answered) return {};
   if (!found.guest) return {{RunState::absent, {}}, 0};
+  return condition_of(found.guest.get());
+}
+
+Condition condition_of(virDomainPtr guest) {
   int state = 0;
   int reason = 0;
-  if (virDomainGetState(found.guest.get(), &state, &reason, 0) == 0)
-    return {from_state(state, reason), reason};
+  if (virDomainGetState(guest, &state, &reason, 0) == 0) return {from_state(state, reason), reason};
   if (last_fault().code == VIR_ERR_NO_DOMAIN) return {{RunState::absent, {}}, 0};
   return {};
 }
 
-ActDone done(virConnectPtr conn, const GuestId& guest) {
+ActDone done(const GuestId& guest, const Condition& condition) {
   ActDone answer;
   answer.guest = guest;
   answer.ok = true;
-  const auto now = condition_of(conn, guest).now;
-  answer.state = now.state;
-  answer.cause = now.cause;
-  answer.paused_by_libvirt = now.paused_by_libvirt;
+  answer.state = condition.now.state;
+  answer.cause = condition.now.cause;
+  answer.paused_by_libvirt = condition.now.paused_by_libvirt;
   return answer;
+}
+
+ActDone done(virConnectPtr conn, const GuestId& guest) {
+  return done(guest, condition_of(conn, guest));
 }
 
 ActDone failed(virConnectPtr conn, const GuestId& guest, std::string error) {

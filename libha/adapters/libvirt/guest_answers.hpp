@@ -22,11 +22,13 @@ struct Condition {
   int reason{0};      // of virDomainGetState
 };
 Condition condition_of(virConnectPtr conn, const GuestId& id);
+Condition condition_of(virDomainPtr guest);
 inline port::RunState state_of(virConnectPtr conn, const GuestId& id) {
   return condition_of(conn, id).now.state;
 }
 
 // `act` is set by who carries the order out.
+port::ActDone done(const GuestId& guest, const Condition& condition);
 port::ActDone done(virConnectPtr conn, const GuestId& guest);
 // Settled where the state can be read: then libvirt has answered the call itself.
 port::ActDone failed(virConnectPtr conn, const GuestId& guest, std::string error);

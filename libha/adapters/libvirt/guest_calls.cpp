@@ -38,11 +38,13 @@ std::optional<std::string> managed_save(virDomainPtr guest) {
 // Defined and without autostart, or the reason why not. Not validated by libvirt's schema, which
 // refuses things that its drivers take, and that it has written into the XML itself.
 std::optional<std::string> define_quietly(virConnectPtr conn, const std::string& xml,
-                                          Domain& out) {
+                                          const Found& before, Domain& out) {
   out.reset(virDomainDefineXMLFlags(conn, with_persistent_tpm(xml).c_str(), 0));
   if (!out) return "define: " + last_fault().text;
-  // libvirt's autostart on a host that returns is a way to run a guest twice.
-  if (virDomainSetAutostart(out.get(), 0) != 0) return "autostart off: " + last_fault().text;
+  // libvirt's autostart on a host that returns is a way to run a guest twice. A new one has none.
+  const bool is_new = before.answered && !before.guest;
+  if (!is_new && virDomainSetAutostart(out.get(), 0) != 0)
+    return "autostart off: " + last_fault().text;
   refresh_pools(conn, xml);
   return std::nullopt;
 }
@@ -65,10 +67,11 @@ bool tells_of_lock(const std::string& error) {
 ActDone define_guest(virConnectPtr conn, GuestId guest, const std::string& xml,
                      const Archive& archive) {
   if (auto wrong = wrong_xml(guest, xml)) return failed(conn, guest, *wrong);
-  if (const Found before = find(conn, guest); before.guest)
+  const Found before = find(conn, guest);
+  if (before.guest)
     archive_definition(before.guest.get(), archive.definitions, xml);  // as in start_guest
   Domain defined;
-  if (auto error = define_quietly(conn, xml, defined)) return failed(conn, guest, *error);
+  if (auto error = define_quietly(conn, xml, before, defined)) return failed(conn, guest, *error);
   return done(conn, guest);
 }
 
@@ -79,7 +82,7 @@ ActDone start_guest(virConnectPtr conn, GuestId guest, const std::string& xml,
   const Found before = find(conn, guest);
   if (!before.answered) return failed(conn, guest, "look-up: " + before.fault.text);
   if (before.guest) {
-    const RunState state = state_of(conn, guest);
+    const RunState state = condition_of(before.guest.get()).now.state;
     if (is_active(state)) return failed(conn, guest, "the guest is active here already");
     if (state == RunState::unknown) return failed(conn, guest, "the guest's state is unknown");
     if (auto saved = managed_save(before.guest.get())) return failed(conn, guest, *saved);
@@ -90,11 +93,12 @@ ActDone start_guest(virConnectPtr conn, GuestId guest, const std::string& xml,
       if (auto removed = undefine_guest(conn, guest, archive); !removed.ok) return removed;
   }
   Domain defined;
-  if (auto error = define_quietly(conn, xml, defined)) return failed(conn, guest, *error);
+  if (auto error = define_quietly(conn, xml, before, defined)) return failed(conn, guest, *error);
   // Asked again: an image can outlast the definition that it belonged to.
   if (auto saved = managed_save(defined.get())) return failed(conn, guest, *saved);
   if (auto no = refusal()) return failed(conn, guest, *no);
-  if (virDomainCreateWithFlags(defined.get(), 0) == 0) return done(conn, guest);
+  if (virDomainCreateWithFlags(defined.get(), 0) == 0)
+    return done(guest, condition_of(defined.get()));
   const auto error = "start: " + last_fault().text;
   return tells_of_lock(error) ? failed_on_lock(conn, guest, error) : failed(conn, guest, error);
 }

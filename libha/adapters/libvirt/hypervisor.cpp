@@ -584,7 +584,9 @@ void LibvirtHypervisor::Impl::submit(Act act, Ticket ticket, const GuestId& gues
     result.error = why;
     answer(std::move(result));
   };
-  const auto urgency = act == Act::kill ? Urgency::urgent : Urgency::normal;
+  const auto urgency = act == Act::kill    ? Urgency::urgent
+                       : act == Act::start ? Urgency::first
+                                           : Urgency::normal;
   const auto session = current();
   const bool taken = pool_->add(
       key,

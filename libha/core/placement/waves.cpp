@@ -40,7 +40,7 @@ std::vector<std::string> Waves::stores_of(const GuestEntry& entry) const {
 }
 
 std::optional<std::string> Waves::full_store(const GuestEntry& entry, Instant now) {
-  if (settings_.store_starts == 0) return std::nullopt;
+  if (limit() == 0) return std::nullopt;
   std::erase_if(starts_, [&](const auto& one) { return now - one.second.since >= kStartBurdens; });
   for (const auto& store : stores_of(entry)) {
     Instant first = Instant::never();
@@ -51,7 +51,7 @@ std::optional<std::string> Waves::full_store(const GuestEntry& entry, Instant no
       ++count;
       first = std::min(first, start.since);
     }
-    if (count < settings_.store_starts) continue;
+    if (count < limit()) continue;
     next_ = std::min(next_, first + kStartBurdens);
     return store;
   }
@@ -70,7 +70,7 @@ std::optional<Waves::Wait> Waves::wait(const GuestEntry& entry, const GuestEntry
     why = "waits for " + awaited->name + " to be up, for " +
           wardom::to_text(settings_.after_patience) + " at most";
   } else if (const auto store = full_store(entry, now)) {
-    why = "waits for its turn: " + std::to_string(settings_.store_starts) +
+    why = "waits for its turn: " + std::to_string(limit()) +
           " guests are starting from " + *store;
   }
   if (why.empty()) {
@@ -84,7 +84,8 @@ std::optional<Waves::Wait> Waves::wait(const GuestEntry& entry, const GuestEntry
 
 void Waves::begins(const GuestEntry& entry, Instant now) {
   waits_no_more(entry.guest);
-  starts_[entry.guest] = {now, stores_of(entry)};
+  if (settings_.store_starts || entry.up_when.sign != UpSign::started)
+    starts_[entry.guest] = {now, stores_of(entry)};
 }
 
 void Waves::settled(GuestId guest) { starts_.erase(guest); }

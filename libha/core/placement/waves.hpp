@@ -13,6 +13,7 @@
 
 namespace wardom::core {
 
+inline constexpr unsigned kDefaultStoreStarts = 16;
 inline constexpr unsigned kMaxStoreStarts = 1000;
 inline constexpr Duration kAfterPatienceMax = std::chrono::hours{1};
 // A guest that is not up by then burdens its stores no more.
@@ -20,7 +21,9 @@ inline constexpr Duration kStartBurdens = std::chrono::minutes{1};
 
 struct WaveSettings {
   std::vector<std::string> stores{};  // folders that hosts share; other disks: by their folder
-  unsigned store_starts{16};          // at a time, of one store; 0: any number
+  // At a time, of one store; 0: any number. Unset: kDefaultStoreStarts, and a guest that is up as
+  // soon as it runs is not counted. It has read nothing by then, so the store would gain nothing.
+  std::optional<unsigned> store_starts{};
   Duration after_patience{std::chrono::minutes{5}};
 };
 
@@ -70,6 +73,7 @@ class Waves {
     Instant since;
     std::vector<std::string> stores;
   };
+  unsigned limit() const { return settings_.store_starts.value_or(kDefaultStoreStarts); }
   std::vector<std::string> stores_of(const GuestEntry& entry) const;
   std::optional<std::string> full_store(const GuestEntry& entry, Instant now);
 

@@ -69,6 +69,19 @@ TEST_CASE("waves_let_no_more_start_from_a_store_than_it_bears") {
   CHECK_FALSE(waves.wait(c, nullptr, at(20)).has_value());
 }
 
+TEST_CASE("waves_count_only_guests_with_a_sign_of_being_up_by_default") {
+  Waves waves({});
+  const auto last = needing(99, {"pool:fast"});
+  for (const auto sign : {UpSign::started, UpSign::agent}) {
+    for (std::uint8_t number = 1; number <= kDefaultStoreStarts; ++number) {
+      auto one = needing(number, {"pool:fast"});
+      one.up_when.sign = sign;
+      waves.begins(one, at(0));
+    }
+    CHECK(waves.wait(last, nullptr, at(10)).has_value() == (sign == UpSign::agent));
+  }
+}
+
 TEST_CASE("waves_forget_a_start_that_is_never_up") {
   auto waves = two_of_a_store();
   const auto a = needing(1, {"pool:fast"}), b = needing(2, {"pool:fast"}),
