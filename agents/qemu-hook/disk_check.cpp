@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <fstream>
 #include <sstream>
+#include <utility>
 #include <vector>
 
 #include "libha/adapters/libvirt/guestxml/guest_xml.hpp"
@@ -31,16 +32,27 @@ std::optional<std::vector<GuestDisks>> read_disk_list(const std::string& path) {
   return guestdisks::decode_disk_list(text.str());
 }
 
+// Each guest with only its disks below /dev, and such that no image's header is read.
+std::vector<GuestDisks> devices_of(std::vector<GuestDisks> guests) {
+  for (auto& guest : guests) {
+    std::erase_if(guest.disks, [](const auto& disk) { return !guestdisks::is_device(disk); });
+    for (auto& disk : guest.disks) disk.qcow2 = false;
+  }
+  return guests;
+}
+
 // A protected guest was compared in depth when it was protected, and its recovery is not to wait
-// for the storage of all others: only its own disks are looked at.
+// for the storage of all others: only its own disks are looked at, and the others' device nodes.
 std::optional<std::string> resolved_conflict(const GuestDisks& guest, std::vector<GuestDisks> all,
                                              const guestdisks::Clusters& clusters,
                                              std::chrono::milliseconds timeout) {
   const bool is_protected =
       std::ranges::any_of(all, [&](const GuestDisks& one) { return one.guest == guest.guest; });
-  all.insert(all.begin(), guest);
-  guestdisks::resolve(std::span(all).first(is_protected ? 1 : all.size()), timeout);
-  return guestdisks::conflict(all.front(), std::span(all).subspan(1), clusters);
+  auto first = is_protected ? devices_of(all) : std::exchange(all, {});
+  first.insert(first.begin(), guest);
+  guestdisks::resolve(first, timeout);
+  all.insert(all.end(), first.begin() + 1, first.end());
+  return guestdisks::conflict(first.front(), all, clusters);
 }
 
 std::optional<std::string> conflict_by_child(const GuestDisks& guest,

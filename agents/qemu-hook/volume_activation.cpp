@@ -8,7 +8,7 @@
 #include "libha/adapters/libvirt/guestxml/guest_xml.hpp"
 #include "libha/base/proc/child.hpp"
 #include "libha/core/base/result.hpp"
-#include "libha/features/guests/disks/guest_disks.hpp"
+#include "libha/features/guests/disks/resolve.hpp"
 
 namespace wardom::hook {
 namespace {
@@ -36,7 +36,6 @@ Result<std::string> run_lvm(const Lvm& lvm, const std::string& command,
 }
 
 // A volume may be active only because its guest once ran here, and may have changed its kind since.
-// A thin one was never activated by this hook, and is left to whoever has.
 Result<void> activate(const Lvm& lvm, const VolumeNames& volumes) {
   const auto listed = run_lvm(lvm, "lvs --noheadings --options lv_full_name,lv_attr", volumes);
   if (!listed) return listed.error();
@@ -44,7 +43,6 @@ Result<void> activate(const Lvm& lvm, const VolumeNames& volumes) {
   std::istringstream lines(listed.value());
   for (std::string name, letters; lines >> name >> letters;) {
     const proc::VolumeAttributes volume(letters);
-    if (volume.is_thin() && volume.is_active()) continue;
     if (volume.is_being_moved())
       return failure(name + " is being moved; let `pvmove` finish, or run `pvmove --abort`");
     if (!volume.is_plain())
@@ -59,22 +57,35 @@ Result<void> activate(const Lvm& lvm, const VolumeNames& volumes) {
   return success();
 }
 
+guestdisks::GuestDisks with_backing_images(guestdisks::GuestDisks guest) {
+  guestdisks::resolve(std::span(&guest, 1), kLvmTimeout);
+  return guest;
+}
+
 }  // namespace
 
 std::optional<std::string> activate_volumes(std::string_view xml,
                                             const std::vector<std::string>& shared_paths,
                                             const Lvm& lvm) {
-  const auto guest = shared_paths.empty() ? std::nullopt : guestdisks::disks_of(xml);
+  const auto has_devices = std::ranges::any_of(
+      shared_paths, [](const std::string& path) { return path.starts_with("/dev"); });
+  const auto guest = has_devices ? guestdisks::disks_of(xml) : std::nullopt;
   if (!guest) return std::nullopt;
-  VolumeNames volumes;
-  for (const auto& disk : guest->disks)
-    if (guestxml::is_below(disk.source, shared_paths))
-      if (const auto volume = proc::logical_volume_at(disk.source, lvm.root))
-        volumes.insert(volume->full_name());
-  const auto done = activate(lvm, volumes);
-  if (done) return std::nullopt;
-  return "Wardom cannot activate the logical volumes of guest " + guest->name + ": " +
-         done.error().message;
+  // An image names its backing volume in a header, which can be read only once it is active.
+  VolumeNames seen;
+  for (;;) {
+    const auto known = with_backing_images(*guest);
+    VolumeNames volumes;
+    for (const auto& disk : known.disks)
+      if (guestxml::is_below(disk.source, shared_paths))
+        if (const auto volume = proc::logical_volume_at(disk.source, lvm.root);
+            volume && seen.insert(volume->full_name()).second)
+          volumes.insert(volume->full_name());
+    if (volumes.empty()) return std::nullopt;
+    if (const auto done = activate(lvm, volumes); !done)
+      return "Wardom cannot activate the logical volumes of guest " + guest->name + ": " +
+             done.error().message;
+  }
 }
 
 }  // namespace wardom::hook

@@ -89,6 +89,15 @@ TEST_CASE("a_device_number_of_an_inactive_volume_is_not_held_against_the_next_on
   CHECK(store.refuses(block_disk("/dev/null")));
 }
 
+TEST_CASE("hook_knows_a_device_by_its_other_names_for_a_protected_guest_too") {
+  const Store store;
+  const auto own = block_disk("/dev/../proc/self/root/dev/null");
+  std::vector all{disks_of("db", own), disks_of("twin", block_disk("/dev/zero"))};
+  std::ofstream(store.dir + "/protected-disks") << guestdisks::encode_disk_list(all);
+  CHECK(store.refuses(block_disk("/dev/null")));
+  CHECK(store.refusal(block_disk("/dev/zero")).empty());
+}
+
 TEST_CASE("hook_knows_a_file_by_its_other_names") {
   const Store store;
   const auto image = store.image("db");

@@ -126,6 +126,7 @@ def migrate_there_and_back(cluster: Cluster) -> None:
         if target is second:
             second.run("lvextend --size 16M san/g2 && virsh blockresize g2 /dev/san/g2 16M")
             require(size_mib(first, "g2") == 8, f"the volume has grown on {first} by itself")
+            require('"outcome": "ok"' in doctor_says(first), f"doctor says {doctor_says(first)}")
     require(size_mib(first, "g2") == 16, f"the volume was not refreshed on {first}")
 
 

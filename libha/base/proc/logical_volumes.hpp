@@ -35,9 +35,9 @@ class VolumeAttributes {
   // Linear or striped, and without snapshots. Every other kind keeps state in its host's kernel,
   // and must not be active on two hosts.
   [[nodiscard]] bool is_plain() const { return at(0) == '-' && at(6) == '-'; }
-  [[nodiscard]] bool is_thin() const { return at(0) == 'V'; }
   [[nodiscard]] bool is_being_moved() const { return at(2) >= 'A' && at(2) <= 'Z'; }  // by pvmove
-  [[nodiscard]] bool is_active() const { return at(4) == 'a'; }
+  // Also in the state X, unknown, as after another host has resized it.
+  [[nodiscard]] bool is_active() const { return at(4) != '-'; }
   [[nodiscard]] bool lacks_a_disk() const { return at(8) == 'p'; }
 
  private:

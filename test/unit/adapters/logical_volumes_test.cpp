@@ -49,19 +49,26 @@ TEST_CASE("the_hook_activates_or_refreshes_shared_volumes_that_two_hosts_may_hav
     CHECK(refusal("-wi-------").empty());
     CHECK(changes() == "lvchange --refresh san/a\nlvchange --activate sy san/a san/b\n");
   }
+  SECTION("grown elsewhere") {
+    CHECK(refusal("-wi-XX--X-").empty());
+    CHECK_THAT(changes(), Catch::StartsWith("lvchange --refresh san/a san/b\n"));
+  }
   SECTION("another kind") {
-    CHECK_THAT(
-        refusal(GENERATE("Vwi---tz--", "owi---s---", "rwi---r---", "Cwi---C---", "owi-a-s---")),
-        Catch::Contains("san/b is thin"));
+    CHECK_THAT(refusal(GENERATE("Vwi---tz--", "Vwi-a-tz--", "owi---s---", "rwi---r---",
+                                "Cwi---C---", "owi-a-s---")),
+               Catch::Contains("san/b is thin"));
     CHECK(changes().empty());
   }
   SECTION("pvmove") {
     CHECK_THAT(refusal(GENERATE("-wI-------", "-wI-a-----")), Catch::Contains("being moved"));
     CHECK(changes().empty());
   }
-  SECTION("a thin one that its user has activated") {
-    CHECK(refusal("Vwi-a-tz--").empty());
-    CHECK(changes() == "lvchange --refresh san/a\nlvchange --activate sy san/a\n");
+  SECTION("a backing volume that only an image's header names") {
+    const std::string header("QFI\xfb\0\0\0\3\0\0\0\0\0\0\0\x14\0\0\0\x0a", 20);
+    xml = "<domain><name>g</name><devices><disk type='file'><driver type='qcow2'/><source file='" +
+          root.write("image", header + "/dev/san/b") + "'/></disk></devices></domain>";
+    CHECK(refusal("-wi-------").empty());
+    CHECK_THAT(changes(), Catch::EndsWith("san/b\n"));
   }
   SECTION("LVM fails") {
     root.write("broken", "");

@@ -23,6 +23,8 @@ std::string network_key(const std::string& protocol, const std::string& host,
 // With the keys that follow from the text alone, such as the LUN behind /dev/disk/by-path.
 Disk disk_at(std::string source, Access access, bool qcow2);
 
+inline bool is_device(const Disk& disk) { return disk.source.starts_with("/dev/"); }
+
 // Removes the keys that hold only while this file or device exists: its inode, and a name such as
 // /dev/dm-3 that the kernel gives to the next device. One that the definition itself has stays.
 void forget_numbers(Disk& disk);

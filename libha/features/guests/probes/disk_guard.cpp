@@ -38,6 +38,25 @@ void forget_numbers(GuestDisks& guest) {
   for (auto& disk : guest.disks) guestdisks::forget_numbers(disk);
 }
 
+// Both begin with the same `declared` disks.
+void renew_keys(GuestDisks& known, const GuestDisks& fresh, std::size_t declared) {
+  forget_numbers(known);
+  for (std::size_t at = 0; at < std::min(declared, known.disks.size()); ++at)
+    for (const auto& key : fresh.disks[at].keys)
+      if (std::ranges::count(known.disks[at].keys, key) == 0) known.disks[at].keys.push_back(key);
+}
+
+// A device that is not found is gone. A file that is not found may only be out of reach, and keeps
+// its numbers.
+GuestDisks looked_at_again(const GuestDisks& known) {
+  auto fresh = known;
+  forget_numbers(fresh);
+  if (!guestdisks::resolve(std::span(&fresh, 1), kResolveTimeout).empty())
+    std::ranges::remove_copy_if(known.disks, std::back_inserter(fresh.disks),
+                                guestdisks::is_device);
+  return fresh;
+}
+
 // `known` is `declared`, with what was found out about its disks.
 bool extends(const GuestDisks& known, const GuestDisks& declared) {
   const auto same = [](const guestdisks::Disk& a, const guestdisks::Disk& b) {
@@ -100,18 +119,15 @@ class RunningDisks {
   DisksByGuest resolved_;
 };
 
-// `all` begins with the guest that is to be protected.
-std::optional<std::string> conflict_with_first(const std::vector<GuestDisks>& all,
-                                               const guestdisks::Clusters& clusters) {
-  const auto& guest = all.front();
+// `guest` is to be protected.
+std::optional<std::string> conflict_between(const GuestDisks& guest, const GuestDisks& other,
+                                            const guestdisks::Clusters& clusters) {
   const std::string remedy =
       "; give each guest disks of its own, or declare the disk <shareable/> in both";
-  if (const auto found = guestdisks::conflict(guest, std::span(all).subspan(1), clusters))
+  if (const auto found = guestdisks::conflict(guest, std::span(&other, 1), clusters))
     return guest.name + " writes " + *found + remedy;
-  for (const auto& other : all)
-    if (const auto found = guestdisks::conflict(other, std::span(all).first(1), clusters))
-      return "protected guest " + other.name + " writes " + *found + ", were that protected" +
-             remedy;
+  if (const auto found = guestdisks::conflict(other, std::span(&guest, 1), clusters))
+    return "protected guest " + other.name + " writes " + *found + ", were that protected" + remedy;
   return std::nullopt;
 }
 
@@ -153,10 +169,11 @@ void DiskGuard::Shared::take(const std::vector<GuestDisks>& resolved,
     const auto now = declared.find(guest.guest);
     if (now == declared.end() || !extends(guest, now->second)) continue;
     auto& before = known[guest.guest];
+    if (incomplete.contains(guest.guest)) looked_at.erase(guest.guest);
     if (!incomplete.contains(guest.guest) || before == now->second)
       before = guest;
     else
-      forget_numbers(before);
+      renew_keys(before, guest, now->second.disks.size());
   }
   if (written) store();
 }
@@ -202,7 +219,7 @@ void DiskGuard::Shared::work() {
 }
 
 // What is known of the others is a minute old at most. A device number or an inode in it may be
-// another disk's by now, so a conflict counts only after all were looked at again.
+// another disk's by now, so a conflict counts only after that guest was looked at again.
 std::optional<std::string> DiskGuard::Shared::why_not_protected(const GuestDisks& guest) {
   std::unique_lock lock(mutex);
   std::vector<GuestDisks> all{guest};
@@ -214,10 +231,10 @@ std::optional<std::string> DiskGuard::Shared::why_not_protected(const GuestDisks
   const auto fsids = clusters;
   lock.unlock();
   guestdisks::resolve(std::span(all).first(unseen), kResolveTimeout);
-  if (!conflict_with_first(all, fsids)) return std::nullopt;
-  for (auto& one : all) forget_numbers(one);
-  guestdisks::resolve(all, kResolveTimeout);
-  return conflict_with_first(all, fsids);
+  for (const auto& other : std::span(all).subspan(1))
+    if (conflict_between(all.front(), other, fsids))
+      if (auto found = conflict_between(all.front(), looked_at_again(other), fsids)) return found;
+  return std::nullopt;
 }
 
 DiskGuard::DiskGuard(std::string list_path, std::string status_dir)
