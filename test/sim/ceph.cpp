@@ -180,7 +180,7 @@ void Ceph::reboot_barred() {
       continue;
     }
     ++d_.marks["barred hosts rebooted"];
-    d_.power_off(*host, false, kLate);
+    d_.power_off(*host, false, kLateAfterOff);
     d_.power_on(*host, ms(2000));
   }
   d_.clock.in(ms(20000), [this] { reboot_barred(); });

@@ -67,7 +67,7 @@ void strike_machine(Domain& d, Host& h, const Fault& fault) {
       return;
     case FaultKind::reset:
       if (!h.powered) return;
-      d.power_off(h, false, kLate);
+      d.power_off(h, false, kLateAfterOff);
       return d.power_on(h, fault.lasts);
     case FaultKind::hang:
       d.freeze(h);

@@ -363,6 +363,9 @@ Options planted_options(Planted planted, std::uint64_t seed) {
                        {FaultKind::power_cut, ms(16000), ms(2000), false, 2}};
       break;
     // Nobody hears that it is released.
+    case Planted::start_unwaited:
+      options.pacemaker = true;
+      [[fallthrough]];
     case Planted::late_writes_forgotten:
     case Planted::stay_up_as_reset:
       options.stays_up = true;
@@ -763,11 +766,6 @@ Options planted_options(Planted planted, std::uint64_t seed) {
       options.post_copies = false;
       options.focus = {{FaultKind::daemon_hang, ms(1000), ms(9000), false, 0},
                        {FaultKind::power_cut, ms(3000), ms(9000), false, 0}};
-      break;
-    case Planted::start_unwaited:
-      options.pacemaker = true;
-      options.focus = {{FaultKind::hang, ms(0), ms(20000), false},
-                       {FaultKind::bmc_unreachable, ms(0), ms(20000), false}};
       break;
     case Planted::unassigned:
       options.focus = {{FaultKind::hang, ms(0), ms(20000), false},

@@ -38,7 +38,7 @@ void Domain::go_down(Host& host, Duration off, Time until) {
       stop_qemu(host, guest.first, port::StopCause::host_signal);
     leave(host);
     on_host(host, ms(1500), [this, &host, off] {
-      power_off(host, false, kLate);
+      power_off(host, false, kLateAfterOff);
       power_on(host, off);
     });
   });

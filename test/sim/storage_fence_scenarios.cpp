@@ -30,7 +30,7 @@ struct OnCeph : Site {
     return within(time, [&] { return runs_elsewhere(index, index); });
   }
   void reboot(std::size_t index) {
-    d.power_off(host(index), false, kLate);
+    d.power_off(host(index), false, kLateAfterOff);
     d.power_on(host(index), ms(1000));
   }
   void remove_last_host() {

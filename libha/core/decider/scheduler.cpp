@@ -489,6 +489,8 @@ std::vector<Problem> Scheduler::problems(bool acting) const {
           {"guest-waits"_problem, about_guest(waiting.name), {{"why", Phrase{waiting.why}}}});
   if (const auto priority = delays_.given_way_to(); priority && acting)
     list.push_back({"guest-waits/priority"_problem, {}, {{"priority", *priority}}});
+  if (acting && delays_.awaits_drain())
+    list.push_back({"guest-waits/stall"_problem, {}, {{"late", delays_.late_writes()}}});
   return list;
 }
 

@@ -26,9 +26,13 @@ Instant StartDelays::last_write_by(const Claim& claim, const Verdict& verdict, I
   const auto proof = verdict.incarnation == boot ? verdict.proof : Proof::none;
   const auto drained = stall_drained_at(evidence_, late_writes_);
   // A released host has waited out L_late itself.
-  if (proof == Proof::released) return drained.value_or(now + late_wait(late_writes_));
+  if (proof == Proof::released) {
+    if (drained > now) awaits_drain_ = true;
+    return drained.value_or(now + late_wait(late_writes_));
+  }
   const auto late = write_delay(evidence_, claim.host, boot, proof, late_writes_);
   const auto until = late_until_.try_emplace({claim.host, boot}, now + late_wait(late)).first;
+  if (drained > std::max(until->second, now)) awaits_drain_ = true;
   return std::max(until->second, drained.value_or(until->second));
 }
 
@@ -78,6 +82,7 @@ std::optional<std::int32_t> StartDelays::highest_pending_priority(Instant now) {
 
 void StartDelays::begin_round(Instant now) {
   given_way_to_.reset();
+  awaits_drain_ = false;
   pending_priority_ = highest_pending_priority(now);
 }
 

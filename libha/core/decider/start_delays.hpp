@@ -30,6 +30,8 @@ class StartDelays {
   std::optional<Instant> next_expiry() const { return next_expiry_; }
   // The priority to which guests gave way in the last round.
   std::optional<std::int32_t> given_way_to() const { return given_way_to_; }
+  // A guest waits only because the volume has not been written for L_late without a stall.
+  bool awaits_drain() const { return awaits_drain_; }
   Duration late_writes() const { return late_writes_; }
 
  private:
@@ -46,6 +48,7 @@ class StartDelays {
   std::optional<Instant> next_expiry_;
   std::optional<std::int32_t> pending_priority_;  // as of this round
   std::optional<std::int32_t> given_way_to_;
+  bool awaits_drain_{false};
 };
 
 }  // namespace wardom::core

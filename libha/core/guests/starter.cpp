@@ -256,13 +256,14 @@ void Starter::check(GuestId guest, PendingStart& pending, Turn& turn) {
     return refuse(guest, pending, kInMaintenance, turn);
   // While the lock changes hands no decision leads, which says nothing against this claim. After
   // any wait the cells are read again.
-  // A refusal would make Pacemaker ban this host, so its start waits for the gate instead.
+  // A refusal would make Pacemaker ban this host, so its claims wait for the gate instead.
   const auto* claimed = table_.find(guest);
   const auto gated = gate_.objection(turn.now.at);
-  const bool for_pacemaker =
-      cause == Cause::start && claimed != nullptr && claimed->manager == Manager::pacemaker;
+  const bool for_pacemaker = (cause == Cause::start || cause == Cause::migrate) &&
+                             claimed != nullptr && claimed->manager == Manager::pacemaker &&
+                             !may_have_arrived(claimed);
   const bool waits = board_.leading_decision() == nullptr || (for_pacemaker && !gated.empty()) ||
-                     (cold && !has_turn(pending, turn.now.at)) ||
+                     (cold && gated.empty() && !has_turn(pending, turn.now.at)) ||
                      (may_have_arrived(table_.find(guest)) && !guests_.responsive());
   if (std::exchange(checking.waited, waits) && !waits) {
     checking.since = turn.now.at;

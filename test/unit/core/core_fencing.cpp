@@ -101,8 +101,10 @@ TEST_CASE("a_storage_that_has_only_begun_to_answer_may_still_hold_writes", "[fen
   site.ask(0);
   site.goes_off(100);
   site.verdict(Proof::power_off);
+  CHECK_FALSE(site.ended(2000));
+  site.power(Power::off, 2100);
   CHECK_FALSE(site.ended(9000));
-  CHECK(site.ended(10'200) == "power-off");
+  CHECK(site.ended(10'500) == "power-off");
 }
 
 TEST_CASE("writes_after_a_power_off_are_waited_for", "[fencing]") {

@@ -20,7 +20,12 @@ TEST_CASE("late_writes_are_waited_for_unless_the_machine_has_stopped", "[start_d
     c.bury(kPeer, GENERATE(Proof::power_off, Proof::lease_expired, Proof::rebooted));
     // The storage has only just begun to answer.
     for (std::int64_t ms = 0; ms <= 11'000; ms += 1000) c.evidence.on_own_heartbeat(at(ms));
-    SECTION("soon") { CHECK(delays.writes_may_land(c.facts(1), at(9000))); }
+    SECTION("soon") {
+      CHECK(delays.writes_may_land(c.facts(1), at(9000)));
+      CHECK(delays.awaits_drain());
+      delays.begin_round(at(11'000));
+      CHECK_FALSE(delays.awaits_drain());
+    }
     SECTION("later") { CHECK_FALSE(delays.writes_may_land(c.facts(1), at(11'000))); }
     SECTION("with L_late_after_off") {
       c.evidence.set_late_after_off(seconds{3});
