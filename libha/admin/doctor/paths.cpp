@@ -33,11 +33,11 @@ CheckResult judge_paths(const std::vector<SharedPath>& paths) {
       case needs::Presence::absent:
         result.fail(
             one.path, "does not exist",
-            std::string(
-                one.path.starts_with("/dev/")
-                    ? "attach its disks and run `pvscan --cache -aay`, with event_activation = 1 "
-                      "in lvm.conf"
-                    : "mount it") +
+            std::string(one.path.starts_with("/dev/")
+                            ? "attach all its disks and run `pvscan --cache -aay`, with "
+                              "event_activation = 1 "
+                              "in lvm.conf; if one is lost, `lvchange -ay` a volume on the others"
+                            : "mount it") +
                 ", or correct guests.shared_paths in wardom.toml");
         break;
       case needs::Presence::no_answer:

@@ -45,7 +45,9 @@ void judge_disk_sizes(const std::string& disks, CheckResult& result) {
   for (std::uint64_t in_group = 0, here = 0; lines >> disk >> in_group >> here;)
     if (here > 0 && here < in_group)
       result.fail(disk, "has grown, and this host still has its old size",
-                  "rescan its paths and run `multipathd resize map`; see san.md in the manual");
+                  "run `iscsiadm --mode session --rescan` or rescan its paths otherwise, then "
+                  "`multipathd resize map " +
+                      disk.substr(disk.rfind('/') + 1) + "`");
 }
 
 // 0: it does not say.
@@ -100,8 +102,8 @@ void judge_map(const std::string& map, const Queueing& queueing, std::chrono::se
                     "s`, or lower no_path_retry");
   if (queues < harmless)
     result.warn(where,
-                "fails I/O after " + wardom::to_text(queues) + " without a path, which pauses " +
-                    "guests; Wardom itself bears " + wardom::to_text(harmless),
+                "fails I/O after " + wardom::to_text(queues) + " without a path, and guests " +
+                    "pause or get errors; Wardom itself bears " + wardom::to_text(harmless),
                 set_retries);
 }
 

@@ -36,7 +36,8 @@ std::vector<std::string> devices_at(const std::filesystem::path& path) {
 }  // namespace
 
 std::string volume_group_of(const std::filesystem::path& shared_path) {
-  const auto volume = proc::logical_volume_at(shared_path / "any");
+  auto volume = proc::logical_volume_at(shared_path / "any");
+  if (!volume) volume = proc::logical_volume_at(shared_path);
   return volume ? volume->group : "";
 }
 
@@ -44,10 +45,10 @@ SanFacts probe_san(const Config& config, Timeout timeout) {
   SanFacts facts;
   std::vector<std::string> devices{config.volume.path};
   for (const auto& path : config.guests.shared_paths) {
-    if (auto group = volume_group_of(path); !group.empty())
-      facts.groups.push_back(std::move(group));
-    else
+    if (auto group = volume_group_of(path); group.empty())
       std::ranges::move(devices_at(path), std::back_inserter(devices));
+    else if (std::ranges::count(facts.groups, group) == 0)
+      facts.groups.push_back(std::move(group));
   }
   if (!facts.groups.empty()) {
     facts.volumes = list_with_lvm("lvs", "lv_full_name,lv_attr,lv_dm_path", facts.groups, timeout);

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <filesystem>
 
+#include "libha/adapters/volume/disk/device_stack.hpp"
 #include "libha/adapters/volume/disk/hold.hpp"
 #include "libha/admin/volume/describe.hpp"
 #include "libha/admin/volume/lease_times.hpp"
@@ -34,6 +35,8 @@ Outcome<Geometry> target_geometry(const Geometry& from, const MoveRequest& reque
 Outcome<void> check_target(const VolumeChange& change, const MoveRequest& request,
                            const Geometry& to) {
   const auto& target = request.target;
+  if (const auto why = disk::why_may_split(target); !why.empty() && !request.force)
+    return refused(target + " " + why + "; give a single LUN, a file on NFS, or a Ceph image");
   if (const auto room = disk::check_room(target, wire::Layout(to).size());
       request.space != disk::Space::sparse && !room)
     return failed(room.error().message);

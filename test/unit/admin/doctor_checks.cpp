@@ -240,7 +240,7 @@ TEST_CASE("a_san_must_fit_the_profile_and_l_late") {
   CHECK_THAT(with("on 1 queue_if_no_path"), is("failed", "queues for ever"));
   CHECK_THAT(with("- 1 queue_if_no_path"), is("failed", "queues for ever"));
   CHECK_THAT(with("- 0"), is("warning", "no_path_retry 2"));
-  CHECK_THAT(with("off 0"), is("warning", "pauses guests"));
+  CHECK_THAT(with("off 0"), is("warning", "guests pause"));
   facts.groups = {"san"};
   CHECK_THAT(with("6 chk 0"), is("failed", "LVM cannot list"));
   facts.volumes = {0, "  san/g1 -wi-ao---- /dev/mapper/san-g1\n"};
