@@ -98,7 +98,8 @@ class Proxy:
         self.thread.start()
 
     def serve(self, meddle):
-        with (self.listener, self.listener.accept()[0] as near, contextlib.suppress(ConnectionError),
+        with (self.listener, self.listener.accept()[0] as near,
+              contextlib.suppress(ConnectionError),
               socket.create_connection(("127.0.0.1", PORT)) as far):
             while request := read_record(near):
                 after_credentials = 32 + struct.unpack(">I", request[28:32])[0]

@@ -31,7 +31,7 @@ def without_release(cluster: Cluster) -> Times:
 
 
 def version_3(cluster: Cluster) -> Times:
-    """The hosts change to NFSv3 with nolock. It leaves them so, and the server with a short lease."""
+    """The hosts change to NFSv3 with nolock and stay so; the server keeps a short lease."""
     host = cases.owner(cluster)
     host.run(f"wardomctl guest unprotect {guest.NAME} && virsh destroy {guest.NAME}")
     cluster.storage.run("systemctl start rpcbind")

@@ -117,7 +117,8 @@ class ManyImages(ScenarioCase):
 
     def protect(self, name, image=None):
         self.cluster.must("n1", "virsh", "define", "/dev/stdin", stdin=(
-            f"<domain type='qemu'><name>{name}</name><memory>16384</memory><os><type>hvm</type></os>"
+            f"<domain type='qemu'><name>{name}</name><memory>16384</memory>"
+            "<os><type>hvm</type></os>"
             "<devices><disk><driver type='qcow2'/><target dev='hda'/>"
             f"<source file='/srv/shared/{image or name}'/></disk></devices></domain>"))
         return self.cluster.run("n1", "wardomctl", "guest", "protect", name)

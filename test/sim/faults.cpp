@@ -68,6 +68,7 @@ void strike_machine(Domain& d, Host& h, const Fault& fault) {
     case FaultKind::reset:
       if (!h.powered) return;
       d.power_off(h, false, kLateAfterOff);
+      h.late_until = d.clock.now() + kLate;  // the next boot's keeper bears that of its own cells
       return d.power_on(h, fault.lasts);
     case FaultKind::hang:
       d.freeze(h);

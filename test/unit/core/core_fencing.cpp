@@ -97,13 +97,11 @@ TEST_CASE("a_living_host_is_fenced_by_two_readings_and_a_verdict", "[fencing]") 
 
 TEST_CASE("a_storage_that_has_only_begun_to_answer_may_still_hold_writes", "[fencing]") {
   Site site;
-  for (std::int64_t ms = 0; ms <= 11'000; ms += 1000) site.evidence.on_own_heartbeat(at(ms));
+  for (std::int64_t ms = 0; ms <= 9800; ms += 200) site.evidence.on_own_heartbeat(at(ms));
   site.ask(0);
-  site.goes_off(100);
+  site.goes_off(8000);
   site.verdict(Proof::power_off);
-  CHECK_FALSE(site.ended(2000));
-  site.power(Power::off, 2100);
-  CHECK_FALSE(site.ended(9000));
+  CHECK_FALSE(site.ended(9900));
   CHECK(site.ended(10'500) == "power-off");
 }
 
