@@ -91,7 +91,7 @@ class WholeDomain(ScenarioCase):
     def setUp(self) -> None:
         super().setUp()
         profile = self.cluster.status("n1")["profile"]
-        self.wait_s = profile["d_s"] + profile["after_lease_s"]
+        self.wait_s = profile["d_s"] + profile["l_late_s"]
 
     def cut_all(self) -> None:
         record = self.cluster.record

@@ -50,9 +50,8 @@ std::optional<LogicalVolume> logical_volume_at(const std::string& path, const st
   const auto normal = std::filesystem::path(path).lexically_normal();
   const auto folder = normal.parent_path();
   if (folder.parent_path() != "/dev") return std::nullopt;
-  const auto volume = folder.filename() == "mapper"
-                          ? split_mapping_name(normal.filename())
-                          : LogicalVolume{folder.filename(), normal.filename()};
+  auto volume = folder.filename() == "mapper" ? split_mapping_name(normal.filename())
+                                              : LogicalVolume{folder.filename(), normal.filename()};
   if (!is_lvm_name(volume.name) || !has_volume_group(volume.group, root)) return std::nullopt;
   return volume;
 }
