@@ -30,13 +30,17 @@ class Watch:
         self.thread = threading.Thread(target=self.look, daemon=True)
 
     def look(self) -> None:
-        cluster = self.case.cluster
         while not self.ending:
-            for asked in cluster.host_names:
-                status = cluster.status(asked)
-                for host in status["hosts"] if status else []:
-                    self.seen.add((asked, host["name"], host["state"]))
+            self.ask_all()
             time.sleep(0.05)
+        self.ask_all()   # the last round may have begun while a wardomd was away
+
+    def ask_all(self) -> None:
+        cluster = self.case.cluster
+        for asked in cluster.host_names:
+            status = cluster.status(asked)
+            for host in status["hosts"] if status else []:
+                self.seen.add((asked, host["name"], host["state"]))
 
     def __enter__(self) -> Watch:
         self.thread.start()
