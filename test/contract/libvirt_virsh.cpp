@@ -426,6 +426,17 @@ TEST_CASE_METHOD(Site, "mark_copied_by_a_clone_is_not_the_clones") {
   CHECK(libvirt::mark_of(described(), id) == libvirt::Mark::own);
 }
 
+TEST_CASE_METHOD(Site, "mark_is_written_only_where_it_is_missing") {
+  run(xml());
+  require_ok(call(&LibvirtHypervisor::mark, Generation{2}));
+  CHECK_THAT(sh("virsh metadata g urn:wardom:guest:1"), Contains("generation=\"1\""));
+
+  const std::string where = GENERATE("--live", "--config");
+  sh("virsh metadata g urn:wardom:guest:1 --remove " + where);
+  require_ok(call(&LibvirtHypervisor::mark, Generation{3}));
+  CHECK_THAT(sh("virsh metadata g urn:wardom:guest:1 " + where), Contains("generation=\"3\""));
+}
+
 TEST_CASE_METHOD(Site, "mark_is_not_restored_after_unmark") {
   run(xml());
   require_ok(call(&LibvirtHypervisor::unmark));

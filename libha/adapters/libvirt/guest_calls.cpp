@@ -2,10 +2,11 @@
 
 #include <algorithm>
 #include <array>
+#include <string_view>
 
-#include "libha/adapters/libvirt/guestxml/guest_xml.hpp"
 #include "libha/adapters/libvirt/guest_answers.hpp"
 #include "libha/adapters/libvirt/guest_state_files.hpp"
+#include "libha/adapters/libvirt/guestxml/guest_xml.hpp"
 #include "libha/adapters/libvirt/storage_pools.hpp"
 #include "libha/adapters/libvirt/xml_facts.hpp"
 
@@ -53,9 +54,12 @@ std::optional<std::string> define_quietly(virConnectPtr conn, const std::string&
 
 // libvirt passes the messages of QEMU, swtpm, virtlockd and sanlock on as text.
 bool tells_of_lock(const std::string& error) {
-  constexpr std::array kPhrases{"Is another process using the image", "Failed to lock byte",
-                                "Failed to get \"", "Failed to get shared \"",
-                                "Could not lock access to lockfile", "Lockspace resource",
+  constexpr std::array kPhrases{"Is another process using the image",
+                                "Failed to lock byte",
+                                "Failed to get \"",
+                                "Failed to get shared \"",
+                                "Could not lock access to lockfile",
+                                "Lockspace resource",
                                 "Failed to acquire lock"};
   // This host cannot lock at all (no rpc.statd, a lockspace that it has not joined): another may.
   constexpr std::array kOwnFaults{"No locks available", "Operation not supported",
@@ -213,6 +217,16 @@ int set_mark(virDomainPtr guest, const char* element) {
                               metadata_flags(guest));
 }
 
+// In the running guest and in its definition, as after a start from its record.
+bool has_own_mark(virDomainPtr guest, const std::string& uuid) {
+  return std::ranges::all_of(
+      std::array{VIR_DOMAIN_AFFECT_CURRENT, VIR_DOMAIN_AFFECT_CONFIG}, [&](unsigned where) {
+        const CText mark(virDomainGetMetadata(guest, VIR_DOMAIN_METADATA_ELEMENT,
+                                              guestxml::kMarkUri.data(), where));
+        return mark && std::string_view(mark.get()).find(uuid) != std::string_view::npos;
+      });
+}
+
 }  // namespace
 
 ActDone mark_guest(virConnectPtr conn, GuestId guest, Generation generation) {
@@ -221,10 +235,13 @@ ActDone mark_guest(virConnectPtr conn, GuestId guest, Generation generation) {
   // A clone copies the mark; the UUID in it tells the hook that it is not the clone's.
   std::string element = guestxml::mark_element(generation);
   element.insert(element.rfind("/>"), " uuid='" + to_uuid(guest) + "'");
-  if (set_mark(found.guest.get(), element.c_str()) != 0)
+  // A write costs libvirt two files with their syncs, and Wardom one more reading of the
+  // definition.
+  if (!has_own_mark(found.guest.get(), to_uuid(guest)) &&
+      set_mark(found.guest.get(), element.c_str()) != 0)
     return failed(conn, guest, "mark: " + last_fault().text);
   virDomainSetAutostart(found.guest.get(), 0);  // as in define_quietly; a transient guest has none
-  return done(conn, guest);
+  return done(guest, condition_of(found.guest.get()));
 }
 
 ActDone unmark_guest(virConnectPtr conn, GuestId guest) {
@@ -265,10 +282,16 @@ std::optional<port::GuestState> read_guest(virDomainPtr guest) {
   const auto meaning = from_state(state, reason);
   int autostart = 0;
   virDomainGetAutostart(guest, &autostart);  // a transient guest has none
-  return port::GuestState{id_of(guest),  virDomainGetName(guest),
-                          meaning.state, meaning.cause,
-                          virDomainIsPersistent(guest) == 1, autostart != 0, {},
-                          meaning.in_post_copy, meaning.paused_by_libvirt, meaning.asleep};
+  return port::GuestState{id_of(guest),
+                          virDomainGetName(guest),
+                          meaning.state,
+                          meaning.cause,
+                          virDomainIsPersistent(guest) == 1,
+                          autostart != 0,
+                          {},
+                          meaning.in_post_copy,
+                          meaning.paused_by_libvirt,
+                          meaning.asleep};
 }
 
 }  // namespace wardom::libvirt
