@@ -58,6 +58,7 @@ DaemonView daemon_view(const boost::json::value& status, const boost::json::valu
       value_at(status, "/migration_tls/required") == boost::json::value(true);
   for (const auto& host : list_at(status, "/migration_tls/hosts"))
     if (value_at(host, "/fault").is_null()) ++view.hosts_with_certificates;
+  view.is_quorum_device = !value_at(status, "/quorum_device").is_null();
   view.has_keeper = value_at(host_here, "/keeper") == boost::json::value(true);
   for (const auto& one : list_at(host_here, "/nfs_clients"))
     view.nfs_clients[text_at(one, "/host")].push_back(

@@ -72,6 +72,7 @@ struct DaemonView {
   bool refuses{false};                     // it runs, and the error is its refusal of this user
 
   std::map<std::string, std::vector<NfsClient>> nfs_clients{};  // of this host and of one other
+  bool is_quorum_device{false};
 
   [[nodiscard]] bool answers() const { return error.empty(); }
 };
@@ -184,6 +185,7 @@ struct CibFacts {
   };
   Value fencing_enabled;
   Value fencing_timeout;
+  Value no_quorum_policy;
   std::vector<FenceDevice> devices;  // of fence_wardom
   std::size_t other_devices{0};
   std::vector<GuestResource> guests;

@@ -1,5 +1,6 @@
-// Pacemaker's timeouts for fence_wardom and Guest, against the slowest proof.
+// Pacemaker's properties, and its timeouts for fence_wardom and Guest against the slowest proof.
 #include <algorithm>
+#include <boost/algorithm/string/case_conv.hpp>
 #include <cerrno>
 #include <cstring>
 #include <utility>
@@ -75,7 +76,19 @@ void judge_guests(const CibFacts& cib, seconds proof, CheckResult& result) {
   }
 }
 
-CheckResult judge_cib(const CibFacts& cib, seconds proof) {
+// The quorum device has no vote without the state volume, while the guests' own disks may work.
+void judge_quorum_policy(const CibFacts& cib, CheckResult& result) {
+  const auto policy = boost::to_lower_copy(cib.no_quorum_policy.value_or("stop"));
+  if (cib.guests.empty() || policy == "freeze" || policy == "ignore") return;
+  result.warn(
+      "",
+      "no-quorum-policy is " + policy +
+          ": if a host is down while the state volume is away or held, the others can "
+          "lose quorum, and Pacemaker then stops their guests",
+      "`pcs property set no-quorum-policy=freeze`, unless another resource needs " + policy);
+}
+
+CheckResult judge_cib(const CibFacts& cib, seconds proof, bool is_quorum_device) {
   if (cib.devices.empty() && cib.guests.empty())
     return skipped("Pacemaker has no fence_wardom device and no Guest resource");
   if (proof.count() == 0) return skipped("D + L_late is not known without the state volume");
@@ -86,6 +99,7 @@ CheckResult judge_cib(const CibFacts& cib, seconds proof) {
     judge_device(device, timeout_or(cib.fencing_timeout, pacemaker::kDefaultFencingTimeout), proof,
                  result);
   judge_guests(cib, proof, result);
+  if (is_quorum_device) judge_quorum_policy(cib, result);
   if (!pacemaker::is_true(cib.fencing_enabled.value_or("true")))
     result.warn("", "fencing is disabled in Pacemaker", "`pcs property set stonith-enabled=true`");
   else if (cib.devices.empty() && cib.other_devices == 0)
@@ -104,6 +118,7 @@ Result<CibFacts> cib_facts(const std::string& cib) {
   CibFacts facts;
   facts.fencing_enabled = fencing_property(index, "enabled");
   facts.fencing_timeout = fencing_property(index, "timeout");
+  facts.no_quorum_policy = index.property("no-quorum-policy");
   ctl::each_below(configuration.child("resources"), [&](const pugi::xml_node& node) {
     if (std::string_view(node.name()) != "primitive") return;
     const auto agent = index.agent_of(node);
@@ -131,7 +146,7 @@ CheckResult judge_pacemaker(const proc::Ran& query, bool pacemaker_runs, const D
     const auto cib =
         cib_facts(query.said.substr(std::min(query.said.find("<cib"), query.said.size())));
     if (!cib) return failed("", "Pacemaker's CIB cannot be read: " + cib.error().message, remedy);
-    return judge_cib(cib.value(), slowest_proof);
+    return judge_cib(cib.value(), slowest_proof, daemon.is_quorum_device);
   }
   if (pacemaker_runs)
     return failed("",

@@ -20,12 +20,12 @@ std::string fence_device(const std::string& parameters = "") {
 }
 
 std::string judged(const std::string& resources, int proof_s, const std::string& properties = "",
-                   const std::string& op_defaults = "") {
+                   const std::string& op_defaults = "", const DaemonView& daemon = {}) {
   const auto cib = "a warning\n<cib><configuration><crm_config><cluster_property_set>" +
                    properties + "</cluster_property_set></crm_config><resources>" + resources +
                    "</resources><op_defaults><meta_attributes>" + op_defaults +
                    "</meta_attributes></op_defaults></configuration></cib>";
-  return told(judge_pacemaker({0, cib}, true, {}, std::chrono::seconds{proof_s}));
+  return told(judge_pacemaker({0, cib}, true, daemon, std::chrono::seconds{proof_s}));
 }
 
 }  // namespace
@@ -56,6 +56,17 @@ TEST_CASE("guest_timeouts_come_from_templates_and_defaults") {
   const auto enough = nvpair("timeout", "90s");
   CHECK_THAT(judged(fence_device() + guests, 42, "", enough), is("ok", "2 guests"));
   CHECK_THAT(judged(guests, 42, "", enough), is("failed", "no fence device"));
+}
+
+TEST_CASE("with_the_quorum_device_a_loss_of_quorum_should_freeze_the_guests") {
+  const auto guest = fence_device() + "<primitive id='g' provider='wardom' type='Guest'/>";
+  const auto enough = nvpair("timeout", "90s");
+  DaemonView daemon;
+  CHECK_THAT(judged(guest, 42, "", enough, daemon), is("ok", ""));
+  daemon.is_quorum_device = true;
+  CHECK_THAT(judged(guest, 42, "", enough, daemon), is("warning", "no-quorum-policy is stop"));
+  CHECK_THAT(judged(guest, 42, nvpair("no-quorum-policy", "Freeze"), enough, daemon), is("ok", ""));
+  CHECK_THAT(judged(fence_device(), 42, "", enough, daemon), is("ok", ""));
 }
 
 TEST_CASE("pacemaker_is_skipped_only_with_a_reason") {
