@@ -120,6 +120,9 @@ add_test(NAME sim.listed_host_bars_nobody COMMAND wardom-sim --seed 72109448 --c
 # A guest is unprotected while it shuts down for a stop.
 add_test(NAME sim.unprotect_during_stop COMMAND wardom-sim --seed 72112323 --operations
          --faults reset/4/4/0/11564893/72000,unprotect/5/3/0/12472309/58000,protect/1/3/0/13366689/91000)
+# Two hosts refuse a guest for a while, and a rule keeps it from the third.
+add_test(NAME sim.refusing_hosts_are_asked_again COMMAND wardom-sim --seed 257 --nfs
+         --faults power-cut/2/5/0/3207310/62000,power-cut/3/1/0/6670929/62000,power-cut/1/3/0/7053165/62000,power-cut/2/2/0/8507344/4596915,power-cut/5/4/0/14346003/6989000,power-cut/4/1/0/15098038/7569380)
 # The lock's owner is removed from wardom.toml while a candidate fences it.
 add_test(NAME sim.fenced_owner_is_removed COMMAND wardom-sim --seed 68000004 --rollouts --ceph)
 # A whole domain dies during a migration, and the source boots after the guardian's takeover.
@@ -127,6 +130,7 @@ add_test(NAME sim.takeover_during_migration COMMAND wardom-sim --seed 68000004 -
          --faults power-cut/1/1/0/2052686/16685558,pull/2/2/0/2687278/17223506)
 set_tests_properties(sim.vote_of_a_new_host sim.vote_kept_in_sync sim.upgrade_before_the_join
                      sim.listed_host_bars_nobody sim.unprotect_during_stop
+                     sim.refusing_hosts_are_asked_again
                      sim.owner_reboots_behind_intended_fence sim.owner_reboots_behind_lifting_fence
                      sim.later_boot_is_barred sim.last_write_of_a_removed_host
                      sim.fenced_owner_is_removed sim.takeover_during_migration

@@ -1,6 +1,7 @@
 #include "libha/core/decider/scheduler.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "libha/core/base/host_text.hpp"
@@ -30,6 +31,25 @@ std::string refusals_text(const GuestFacts& facts) {
       text += "; " + host_text(claim.host) + ": " + entry.reason;
   }
   return text;
+}
+
+// The hosts that have refused the guest as last recorded, the latest refusal first.
+std::vector<HostId> refusing_hosts(const GuestFacts& facts, bool recovers) {
+  std::vector<const Claim*> refusals;
+  for (const auto& claim : facts.claims) {
+    const auto& entry = *claim.entry;
+    if (entry.phase != GuestPhase::refused ||
+        entry.generation < recorded_by(*facts.newest()->entry))
+      continue;
+    // The target of a migration that was called off has refused no start of this recovery.
+    if (!recovers || !entry.recovery.is_zero()) refusals.push_back(&claim);
+  }
+  std::ranges::stable_sort(refusals, std::greater{},
+                           [](const Claim* claim) { return claim->entry->generation; });
+  std::vector<HostId> hosts;
+  hosts.reserve(refusals.size());
+  for (const auto* claim : refusals) hosts.push_back(claim->host);
+  return hosts;
 }
 
 // A host that may run the guests by another copy of the state volume, also those that this copy
@@ -219,34 +239,29 @@ std::optional<Seeker> Scheduler::placement_request(GuestId guest, const GuestFac
     return std::nullopt;
   }
   auto request = capacity_.recovery_seeker(facts);
-  const bool recovers = !recovery_of(newest).is_zero();
-  const Claim* last_refusal = nullptr;
-  for (const auto& claim : facts.claims) {
-    if (claim.entry->phase != GuestPhase::refused || claim.entry->generation < recorded_by(entry))
-      continue;
-    // The target of a migration that was called off has refused no start of this recovery.
-    if (recovers && claim.entry->recovery.is_zero()) continue;
-    request.tried.push_back(claim.host);
-    if (last_refusal == nullptr || claim.entry->generation > last_refusal->entry->generation)
-      last_refusal = &claim;
-  }
   for (std::size_t i = 0; i < evidence_.members().size(); ++i)
     if (attempt != attempts_.end() && attempt->second.silent.test(i))
       request.tried.push_back(evidence_.members()[i]);
+  const auto refused = refusing_hosts(facts, !recovery_of(newest).is_zero());
+  request.tried.insert(request.tried.end(), refused.begin(), refused.end());
   if (entry.anew == Anew::elsewhere && failed_in_this_boot(newest)) request.failed_on = newest.host;
-  const bool exhausted =
-      !fit.empty() && std::all_of(fit.begin(), fit.end(), [&](const Candidate& candidate) {
-        return std::find(request.tried.begin(), request.tried.end(), candidate.host) !=
-               request.tried.end();
-      });
-  if (!exhausted || returns_to_its_host(newest, request, turn.now.at)) return request;
-  // Every fit host has refused: all may be asked again, one per round.
+  if (request.tried.empty() || returns_to_its_host(newest, request, turn.now.at)) return request;
+  const auto place_without = [&](std::vector<HostId> hosts) {
+    auto alone = request;
+    alone.tried = std::move(hosts);
+    return place({alone}, fit, capacity_.settings().policy).front();
+  };
+  const auto untried = place_without(request.tried);
+  if (untried.target != kNoHost || place_without({}).target == kNoHost) return request;
+  // Every host that could take it has refused. Each round asks the earliest of them again.
+  const bool all_tried = std::ranges::all_of(
+      fit, [&](const Candidate& one) { return std::ranges::count(request.tried, one.host) != 0; });
   const bool first = attempt == attempts_.end() || attempt->second.rounds == 0;
-  back_off(guest, entry.name, "every fit host has refused it or not answered", recovery_of(newest),
-           turn);
+  back_off(guest, entry.name,
+           all_tried ? "every fit host has refused it or not answered" : untried.why,
+           recovery_of(newest), turn);
   if (first) return std::nullopt;
-  request.tried.clear();
-  if (fit.size() > 1 && last_refusal != nullptr) request.tried.push_back(last_refusal->host);
+  while (place_without(request.tried).target == kNoHost) request.tried.pop_back();
   return request;
 }
 
