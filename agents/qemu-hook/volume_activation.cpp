@@ -7,6 +7,7 @@
 
 #include "libha/adapters/libvirt/guestxml/guest_xml.hpp"
 #include "libha/base/proc/child.hpp"
+#include "libha/base/proc/forked.hpp"
 #include "libha/core/base/result.hpp"
 #include "libha/features/guests/disks/resolve.hpp"
 
@@ -16,6 +17,7 @@ namespace {
 using VolumeNames = std::set<std::string>;
 
 constexpr std::chrono::seconds kLvmTimeout{20};
+constexpr std::chrono::seconds kHeaderTimeout{10};
 constexpr std::size_t kMaxLvmOutput = std::size_t{64} * 1024;
 
 Result<std::string> run_lvm(const Lvm& lvm, const std::string& command,
@@ -57,9 +59,22 @@ Result<void> activate(const Lvm& lvm, const VolumeNames& volumes) {
   return success();
 }
 
-guestdisks::GuestDisks with_backing_images(guestdisks::GuestDisks guest) {
-  guestdisks::resolve(std::span(&guest, 1), kLvmTimeout);
-  return guest;
+// With backing images, where their headers can be read. That may hang, so a child process does it.
+std::vector<std::string> sources_of(guestdisks::GuestDisks guest) {
+  std::vector<std::string> sources;
+  sources.reserve(guest.disks.size());
+  for (const auto& disk : guest.disks) sources.push_back(disk.source);
+  const auto resolved = proc::run_forked(
+      [&] {
+        guestdisks::resolve(std::span(&guest, 1), kHeaderTimeout);
+        std::string text;
+        for (const auto& disk : guest.disks) text += disk.source + '\n';
+        return text;
+      },
+      kHeaderTimeout + std::chrono::seconds{1});
+  std::istringstream lines(resolved.text);
+  for (std::string source; std::getline(lines, source);) sources.push_back(source);
+  return sources;
 }
 
 }  // namespace
@@ -74,11 +89,10 @@ std::optional<std::string> activate_volumes(std::string_view xml,
   // An image names its backing volume in a header, which can be read only once it is active.
   VolumeNames seen;
   for (;;) {
-    const auto known = with_backing_images(*guest);
     VolumeNames volumes;
-    for (const auto& disk : known.disks)
-      if (guestxml::is_below(disk.source, shared_paths))
-        if (const auto volume = proc::logical_volume_at(disk.source, lvm.root);
+    for (const auto& source : sources_of(*guest))
+      if (guestxml::is_below(source, shared_paths))
+        if (const auto volume = proc::logical_volume_at(source, lvm.root);
             volume && seen.insert(volume->full_name()).second)
           volumes.insert(volume->full_name());
     if (volumes.empty()) return std::nullopt;
