@@ -137,6 +137,17 @@ TEST_CASE_METHOD(ApiFixture, "protect_reaches_the_core_only_without_a_disk_confl
     CHECK_THAT(std::string(last_answer.at("error").as_string()),
                Catch::Contains("a disk of protected guest g2"));
   }
+  SECTION("it is protected already, and another guest only reads its disk") {
+    const auto own = *guestdisks::disks_of(xml);
+    auto reader = own;
+    reader.guest.bytes[0] ^= 1U;
+    for (auto& disk : reader.disks) disk.access = guestdisks::Access::views;
+    needs_test::Storage::write(disk_list_path(),
+                               guestdisks::encode_disk_list(std::vector{own, reader}));
+    protect();
+    CAPTURE(last_answer);
+    CHECK(submitted.size() == 1);
+  }
 }
 
 }  // namespace wardom::daemon

@@ -119,12 +119,15 @@ class RunningDisks {
   DisksByGuest resolved_;
 };
 
-// `guest` is to be protected.
-std::optional<std::string> conflict_between(const GuestDisks& guest, const GuestDisks& other,
+// `guest` is to be protected. `owners`: the other guest, and perhaps the record of this one, which
+// keeps a disk that the other only reads.
+std::optional<std::string> conflict_between(const GuestDisks& guest,
+                                            std::span<const GuestDisks> owners,
                                             const guestdisks::Clusters& clusters) {
+  const auto& other = owners.front();
   const std::string remedy =
       "; give each guest disks of its own, or declare the disk <shareable/> in both";
-  if (const auto found = guestdisks::conflict(guest, std::span(&other, 1), clusters))
+  if (const auto found = guestdisks::conflict(guest, owners, clusters))
     return guest.name + " writes " + *found + remedy;
   if (const auto found = guestdisks::conflict(other, std::span(&guest, 1), clusters))
     return "protected guest " + other.name + " writes " + *found + ", were that protected" + remedy;
@@ -231,9 +234,15 @@ std::optional<std::string> DiskGuard::Shared::why_not_protected(const GuestDisks
   const auto fsids = clusters;
   lock.unlock();
   guestdisks::resolve(std::span(all).first(unseen), kResolveTimeout);
-  for (const auto& other : std::span(all).subspan(1))
-    if (conflict_between(all.front(), other, fsids))
-      if (auto found = conflict_between(all.front(), looked_at_again(other), fsids)) return found;
+  const auto others = std::span(all).subspan(1);
+  for (const auto& other : others) {
+    if (!conflict_between(all.front(), std::span(&other, 1), fsids)) continue;
+    std::vector owners{looked_at_again(other)};
+    if (const auto own = std::ranges::find(others, guest.guest, &GuestDisks::guest);
+        own != others.end())
+      owners.push_back(*own);
+    if (auto found = conflict_between(all.front(), owners, fsids)) return found;
+  }
   return std::nullopt;
 }
 
