@@ -169,6 +169,7 @@ int volume_move(const VolumeOptions& options) {
     return fail(kUsage, "give the new volume's path, or --abandon alone");
   return run_change(options, options.from, [&](VolumeChange& change, const Config&) {
     if (options.abandon) return change.abandon();
+    if (options.force) warn_if_it_may_split(options.path);
     return volume_admin::move_volume(
         change, {.target = options.path,
                  .hosts = options.hosts,

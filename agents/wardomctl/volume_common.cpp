@@ -5,6 +5,7 @@
 #include <iostream>
 #include <memory>
 
+#include "libha/adapters/volume/disk/device_stack.hpp"
 #include "libha/admin/doctor/permissions.hpp"
 #include "libha/core/base/timing.hpp"
 #include "libha/wire/layout.hpp"
@@ -63,6 +64,12 @@ volume_admin::AuditLog audit_log(const VolumeOptions& options) {
 
 void print_notice(volume_admin::Notice notice, const std::string& text) {
   std::cerr << (notice == volume_admin::Notice::status ? "" : "wardomctl: ") << text << "\n";
+}
+
+void warn_if_it_may_split(const std::string& path) {
+  if (const auto why = disk::why_may_split(path); !why.empty())
+    std::cerr << "wardomctl: warning: " << path << " " << why
+              << "; use a single LUN, a file on NFS, or a Ceph image\n";
 }
 
 int fail_with(const volume_admin::AdminError& error) {

@@ -74,6 +74,8 @@ Profile profile_named(const std::string& name);
 volume_admin::AuditLog audit_log(const VolumeOptions& options);
 // On standard error.
 void print_notice(volume_admin::Notice notice, const std::string& text);
+// Likewise, where the volume is put on such a device all the same.
+void warn_if_it_may_split(const std::string& path);
 // Prints the message on standard error. Returns the exit code.
 int fail_with(const volume_admin::AdminError& error);
 // Prints the audit entry for --json, or else `text`. Returns the exit code.

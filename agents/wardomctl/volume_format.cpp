@@ -10,7 +10,6 @@
 #include "agents/wardomctl/volume_json.hpp"
 #include "agents/wardomctl/volume_text.hpp"
 #include "libha/core/base/check.hpp"
-#include "libha/adapters/volume/disk/device_stack.hpp"
 #include "libha/adapters/volume/disk/format.hpp"
 #include "libha/base/text/table.hpp"
 #include "libha/admin/volume/lease_times.hpp"
@@ -112,9 +111,7 @@ int volume_format(const VolumeOptions& options) {
   const auto found = disk::inspect(options.path);
   if (!found) return fail(kFailed, found.error().message);
   if (const int code = may_format(options, found.value()); code != kDone) return code;
-  if (const auto why = disk::why_may_split(options.path); !why.empty())
-    std::cerr << "wardomctl: warning: " << options.path << " " << why
-              << "; use a single LUN, a file on NFS, or a Ceph image\n";
+  warn_if_it_may_split(options.path);
   if (options.dry_run) return report(options, geometry.value());
   if (auto done = disk::format_volume(options.path, geometry.value(), space); !done)
     return fail(kFailed, done.error().message);
