@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <ranges>
 #include <utility>
 
 #include "libha/core/base/host_text.hpp"
@@ -261,7 +262,11 @@ std::optional<Seeker> Scheduler::placement_request(GuestId guest, const GuestFac
            all_tried ? "every fit host has refused it or not answered" : untried.why,
            recovery_of(newest), turn);
   if (first) return std::nullopt;
-  while (place_without(request.tried).target == kNoHost) request.tried.pop_back();
+  const auto too_many = *std::ranges::partition_point(
+      std::views::iota(std::ptrdiff_t{1}, std::ssize(request.tried) + 1), [&](std::ptrdiff_t n) {
+        return place_without({request.tried.begin(), request.tried.begin() + n}).target != kNoHost;
+      });
+  request.tried.resize(too_many - 1);
   return request;
 }
 
