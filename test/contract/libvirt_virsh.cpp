@@ -426,15 +426,17 @@ TEST_CASE_METHOD(Site, "mark_copied_by_a_clone_is_not_the_clones") {
   CHECK(libvirt::mark_of(described(), id) == libvirt::Mark::own);
 }
 
-TEST_CASE_METHOD(Site, "mark_is_written_only_where_it_is_missing") {
+TEST_CASE_METHOD(Site, "mark_is_left_alone_only_in_a_guest_that_has_booted_with_it") {
   run(xml());
   require_ok(call(&LibvirtHypervisor::mark, Generation{2}));
   CHECK_THAT(sh("virsh metadata g urn:wardom:guest:1"), Contains("generation=\"1\""));
 
-  const std::string where = GENERATE("--live", "--config");
-  sh("virsh metadata g urn:wardom:guest:1 --remove " + where);
+  sh(GENERATE(as<std::string>{}, "virsh metadata g urn:wardom:guest:1 --remove --live",
+              "virsh metadata g urn:wardom:guest:1 --remove --config",
+              "virsh suspend g; virsh resume g"));  // as at the end of a migration
   require_ok(call(&LibvirtHypervisor::mark, Generation{3}));
-  CHECK_THAT(sh("virsh metadata g urn:wardom:guest:1 " + where), Contains("generation=\"3\""));
+  for (const std::string where : {"--live", "--config"})
+    CHECK_THAT(sh("virsh metadata g urn:wardom:guest:1 " + where), Contains("generation=\"3\""));
 }
 
 TEST_CASE_METHOD(Site, "mark_is_not_restored_after_unmark") {

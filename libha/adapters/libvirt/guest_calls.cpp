@@ -235,13 +235,16 @@ ActDone mark_guest(virConnectPtr conn, GuestId guest, Generation generation) {
   // A clone copies the mark; the UUID in it tells the hook that it is not the clone's.
   std::string element = guestxml::mark_element(generation);
   element.insert(element.rfind("/>"), " uuid='" + to_uuid(guest) + "'");
-  // A write costs libvirt two files with their syncs, and Wardom one more reading of the
-  // definition.
-  if (!has_own_mark(found.guest.get(), to_uuid(guest)) &&
+  // A write costs libvirt two synced files, and has the definition read again. A guest that has
+  // booted from its record needs neither; one that has arrived may have been edited meanwhile.
+  const Condition condition = condition_of(found.guest.get());
+  const bool booted =
+      condition.now.state == RunState::running && condition.reason == VIR_DOMAIN_RUNNING_BOOTED;
+  if (!(booted && has_own_mark(found.guest.get(), to_uuid(guest))) &&
       set_mark(found.guest.get(), element.c_str()) != 0)
     return failed(conn, guest, "mark: " + last_fault().text);
   virDomainSetAutostart(found.guest.get(), 0);  // as in define_quietly; a transient guest has none
-  return done(guest, condition_of(found.guest.get()));
+  return done(guest, condition);
 }
 
 ActDone unmark_guest(virConnectPtr conn, GuestId guest) {
