@@ -4,9 +4,9 @@
 #include <array>
 #include <string_view>
 
+#include "libha/adapters/libvirt/guestxml/guest_xml.hpp"
 #include "libha/adapters/libvirt/guest_answers.hpp"
 #include "libha/adapters/libvirt/guest_state_files.hpp"
-#include "libha/adapters/libvirt/guestxml/guest_xml.hpp"
 #include "libha/adapters/libvirt/storage_pools.hpp"
 #include "libha/adapters/libvirt/xml_facts.hpp"
 
@@ -54,12 +54,9 @@ std::optional<std::string> define_quietly(virConnectPtr conn, const std::string&
 
 // libvirt passes the messages of QEMU, swtpm, virtlockd and sanlock on as text.
 bool tells_of_lock(const std::string& error) {
-  constexpr std::array kPhrases{"Is another process using the image",
-                                "Failed to lock byte",
-                                "Failed to get \"",
-                                "Failed to get shared \"",
-                                "Could not lock access to lockfile",
-                                "Lockspace resource",
+  constexpr std::array kPhrases{"Is another process using the image", "Failed to lock byte",
+                                "Failed to get \"", "Failed to get shared \"",
+                                "Could not lock access to lockfile", "Lockspace resource",
                                 "Failed to acquire lock"};
   // This host cannot lock at all (no rpc.statd, a lockspace that it has not joined): another may.
   constexpr std::array kOwnFaults{"No locks available", "Operation not supported",
@@ -285,16 +282,10 @@ std::optional<port::GuestState> read_guest(virDomainPtr guest) {
   const auto meaning = from_state(state, reason);
   int autostart = 0;
   virDomainGetAutostart(guest, &autostart);  // a transient guest has none
-  return port::GuestState{id_of(guest),
-                          virDomainGetName(guest),
-                          meaning.state,
-                          meaning.cause,
-                          virDomainIsPersistent(guest) == 1,
-                          autostart != 0,
-                          {},
-                          meaning.in_post_copy,
-                          meaning.paused_by_libvirt,
-                          meaning.asleep};
+  return port::GuestState{id_of(guest),  virDomainGetName(guest),
+                          meaning.state, meaning.cause,
+                          virDomainIsPersistent(guest) == 1, autostart != 0, {},
+                          meaning.in_post_copy, meaning.paused_by_libvirt, meaning.asleep};
 }
 
 }  // namespace wardom::libvirt

@@ -29,9 +29,9 @@ inline constexpr std::string_view kMarkPrefix = "wardom";
 
 struct Summary {
   std::string name;
-  GuestId uuid;                      // zero: the XML names none (libvirt would draw one)
-  std::uint64_t memory_kib{0};       // <memory>, rounded up to KiB
-  std::uint32_t vcpus{0};            // <vcpu>; 1 where the element is absent, as libvirt has it
+  GuestId uuid;                     // zero: the XML names none (libvirt would draw one)
+  std::uint64_t memory_kib{0};      // <memory>, rounded up to KiB
+  std::uint32_t vcpus{0};           // <vcpu>; 1 where the element is absent, as libvirt has it
   std::optional<Generation> marked;  // the guest is marked protected, since this generation
   // What the XML takes for granted on its host, and what another one may not have: GuestEntry.
   std::vector<std::string> needs{};
@@ -41,23 +41,23 @@ struct Summary {
 Result<Summary> summarize(std::string_view xml, std::size_t max_bytes = kMaxGuestXmlBytes);
 
 enum class LocalKind : std::uint8_t {
-  nvram,  // UEFI variables
-  vtpm,   // state of an emulated TPM
-  file,   // image, ISO, ACPI table, ROM …
+  nvram,        // UEFI variables
+  vtpm,         // state of an emulated TPM
+  file,         // image, ISO, ACPI table, ROM …
   directory,
-  block,         // a path that may or may not be shared: the operator has to declare it
-  pool_volume,   // volume of a storage pool, which each host defines for itself
-  host_device,   // PCI, USB, SCSI, mediated, SR-IOV, NVMe, TPM passthrough, input
-  kernel,        // direct kernel boot: kernel, initrd, device tree
-  secret,        // a libvirt secret, stored by each host's libvirtd
-  char_device,   // device, pipe, socket or file behind a character device
-  filesystem,    // shared folder
-  command_line,  // <qemu:commandline>
-  network,       // bridge, virtual network, interface, listen address
+  block,        // a path that may or may not be shared: the operator has to declare it
+  pool_volume,  // volume of a storage pool, which each host defines for itself
+  host_device,  // PCI, USB, SCSI, mediated, SR-IOV, NVMe, TPM passthrough, input
+  kernel,       // direct kernel boot: kernel, initrd, device tree
+  secret,       // a libvirt secret, stored by each host's libvirtd
+  char_device,  // device, pipe, socket or file behind a character device
+  filesystem,   // shared folder
+  command_line, // <qemu:commandline>
+  network,      // bridge, virtual network, interface, listen address
   cpu,
   memory,
-  loader,  // firmware image
-  other,   // a path in a place that Wardom does not know
+  loader,       // firmware image
+  other,        // a path in a place that Wardom does not know
 };
 std::string_view to_text(LocalKind kind);
 
@@ -68,9 +68,9 @@ enum class Severity : std::uint8_t { blocking, informational };
 struct LocalThing {
   LocalKind kind{LocalKind::other};
   Severity severity{Severity::blocking};
-  std::string name;    // stable, for --waive: "nvram:/var/…/g1_VARS.fd", "pci:0000:03:00.0"
-  std::string where;   // path of the element: "domain/devices/disk[vda]/source"
-  std::string why;     // a sentence for people
+  std::string name;   // stable, for --waive: "nvram:/var/…/g1_VARS.fd", "pci:0000:03:00.0"
+  std::string where;  // path of the element: "domain/devices/disk[vda]/source"
+  std::string why;    // a sentence for people
   std::string path{};  // where that is absolute: the thing is shared if this path is
   friend bool operator==(const LocalThing&, const LocalThing&) = default;
 };
