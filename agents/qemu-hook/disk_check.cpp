@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
+#include "disk_lookup.hpp"
 #include "libha/adapters/libvirt/guestxml/guest_xml.hpp"
-#include "libha/base/proc/forked.hpp"
 #include "libha/base/proc/mounts.hpp"
 #include "libha/base/proc/process.hpp"
 #include "libha/features/guests/disks/disk_keys.hpp"
@@ -18,8 +18,6 @@ namespace wardom::hook {
 namespace {
 
 using guestdisks::GuestDisks;
-
-constexpr std::chrono::milliseconds kChildSlack{1000};
 
 std::optional<std::vector<GuestDisks>> read_disk_list(const std::string& path) {
   const std::ifstream file(path);
@@ -59,12 +57,9 @@ std::optional<std::string> conflict_by_child(const GuestDisks& guest,
                                              const std::vector<GuestDisks>& owners,
                                              const guestdisks::Clusters& clusters,
                                              std::chrono::milliseconds timeout) {
-  const auto find = [&] { return resolved_conflict(guest, owners, clusters, timeout); };
-  const auto ran =
-      proc::run_forked([&] { return "=" + find().value_or(""); }, timeout + kChildSlack);
-  if (ran.timed_out || ran.text.size() == 1) return std::nullopt;
-  if (ran.text.empty()) return find();  // there was no child
-  return ran.text.substr(1);
+  auto found = look_up_in_child(
+      [&] { return resolved_conflict(guest, owners, clusters, timeout).value_or(""); }, timeout);
+  return found == "" ? std::nullopt : found;
 }
 
 // Resolved keys name the disk by each of its paths, or as a network disk.
@@ -93,14 +88,13 @@ std::optional<std::string> shared_disk(std::string_view xml,
                                        const std::vector<std::string>& declared) {
   auto guest = guestdisks::disks_of(xml);
   if (!guest || !guestdisks::writes_any(*guest)) return std::nullopt;
-  const auto resolved = proc::run_forked(
+  const auto resolved = look_up_in_child(
       [&] {
         guestdisks::resolve(std::span(&*guest, 1), kDiskLookupTimeout);
-        return "=" + first_shared(*guest, declared);
+        return first_shared(*guest, declared);
       },
-      kDiskLookupTimeout + kChildSlack);
-  const auto disk =
-      resolved.text.empty() ? first_shared(*guest, declared) : resolved.text.substr(1);
+      kDiskLookupTimeout);
+  const auto disk = resolved ? *resolved : first_shared(*guest, declared);
   return disk.empty() ? std::nullopt : std::optional(disk);
 }
 

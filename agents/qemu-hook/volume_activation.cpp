@@ -5,9 +5,9 @@
 #include <set>
 #include <sstream>
 
+#include "disk_lookup.hpp"
 #include "libha/adapters/libvirt/guestxml/guest_xml.hpp"
 #include "libha/base/proc/child.hpp"
-#include "libha/base/proc/forked.hpp"
 #include "libha/core/base/result.hpp"
 #include "libha/features/guests/disks/resolve.hpp"
 
@@ -17,7 +17,7 @@ namespace {
 using VolumeNames = std::set<std::string>;
 
 constexpr std::chrono::seconds kLvmTimeout{20};
-constexpr std::chrono::seconds kHeaderTimeout{10};
+constexpr std::chrono::seconds kHeaderTimeout{20};
 constexpr std::size_t kMaxLvmOutput = std::size_t{64} * 1024;
 
 Result<std::string> run_lvm(const Lvm& lvm, const std::string& command,
@@ -59,20 +59,21 @@ Result<void> activate(const Lvm& lvm, const VolumeNames& volumes) {
   return success();
 }
 
-// With backing images, where their headers can be read. That may hang, so a child process does it.
+// With backing images, where their headers can be read.
 std::vector<std::string> sources_of(guestdisks::GuestDisks guest) {
-  std::vector<std::string> sources;
-  sources.reserve(guest.disks.size());
-  for (const auto& disk : guest.disks) sources.push_back(disk.source);
-  const auto resolved = proc::run_forked(
+  const auto listed = [&] {
+    std::string text;
+    for (const auto& disk : guest.disks) text += disk.source + '\n';
+    return text;
+  };
+  const auto resolved = look_up_in_child(
       [&] {
         guestdisks::resolve(std::span(&guest, 1), kHeaderTimeout);
-        std::string text;
-        for (const auto& disk : guest.disks) text += disk.source + '\n';
-        return text;
+        return listed();
       },
-      kHeaderTimeout + std::chrono::seconds{1});
-  std::istringstream lines(resolved.text);
+      kHeaderTimeout);
+  std::vector<std::string> sources;
+  std::istringstream lines(resolved ? *resolved : listed());
   for (std::string source; std::getline(lines, source);) sources.push_back(source);
   return sources;
 }
