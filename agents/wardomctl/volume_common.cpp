@@ -68,8 +68,8 @@ void print_notice(volume_admin::Notice notice, const std::string& text) {
 
 void warn_if_it_may_split(const std::string& path) {
   if (const auto why = disk::why_may_split(path); !why.empty())
-    std::cerr << "wardomctl: warning: " << path << " " << why
-              << "; use a single LUN, a file on NFS, or a Ceph image\n";
+    std::cerr << "wardomctl: warning: " << path << " " << why << "; use "
+              << disk::kStorageWithOneCopy << "\n";
 }
 
 int fail_with(const volume_admin::AdminError& error) {

@@ -36,7 +36,7 @@ Outcome<void> check_target(const VolumeChange& change, const MoveRequest& reques
                            const Geometry& to) {
   const auto& target = request.target;
   if (const auto why = disk::why_may_split(target); !why.empty() && !request.force)
-    return refused(target + " " + why + "; give a single LUN, a file on NFS, or a Ceph image");
+    return refused(target + " " + why + "; give " + disk::kStorageWithOneCopy);
   if (const auto room = disk::check_room(target, wire::Layout(to).size());
       request.space != disk::Space::sparse && !room)
     return failed(room.error().message);

@@ -128,7 +128,7 @@ Result<VolumeView> view_volume(const std::string& path) {
   if (proc::Descriptor(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)).get() < 0)
     return failure(folder.string() + ": " + std::strerror(errno));
   if (const auto why = disk::why_may_split(path); !why.empty())
-    return failure(path + " " + why + "; give a single LUN, a file on NFS, or a Ceph image");
+    return failure(path + " " + why + "; give " + disk::kStorageWithOneCopy);
   VolumeView view;
   struct stat file{};
   view.exists = ::stat(path.c_str(), &file) == 0;
