@@ -146,8 +146,8 @@ class Hypervisor {
   // By name or UUID text; answers with xml, memory and state.
   virtual void describe(Ticket ticket, std::string name_or_uuid) = 0;
   // Writes into the definition, and into the running guest, that Wardom protects it since this
-  // generation, unless both say so already. The libvirt hook goes by this mark while the daemon is
-  // away.
+  // generation. A guest that has booted with its mark in both is left alone. The libvirt hook goes
+  // by this mark while the daemon is away.
   virtual void mark(Ticket ticket, GuestId guest, Generation generation) = 0;
   // Takes the mark away. Done already, or no such guest: ok.
   virtual void unmark(Ticket ticket, GuestId guest) = 0;

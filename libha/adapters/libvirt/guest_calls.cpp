@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <string_view>
 
 #include "libha/adapters/libvirt/guestxml/guest_xml.hpp"
 #include "libha/adapters/libvirt/guest_answers.hpp"
@@ -215,12 +214,12 @@ int set_mark(virDomainPtr guest, const char* element) {
 }
 
 // In the running guest and in its definition, as after a start from its record.
-bool has_own_mark(virDomainPtr guest, const std::string& uuid) {
+bool has_own_mark(virDomainPtr guest, GuestId id) {
   return std::ranges::all_of(
       std::array{VIR_DOMAIN_AFFECT_CURRENT, VIR_DOMAIN_AFFECT_CONFIG}, [&](unsigned where) {
         const CText mark(virDomainGetMetadata(guest, VIR_DOMAIN_METADATA_ELEMENT,
                                               guestxml::kMarkUri.data(), where));
-        return mark && std::string_view(mark.get()).find(uuid) != std::string_view::npos;
+        return mark && mark_of_element(mark.get(), id) == Mark::own;
       });
 }
 
@@ -237,7 +236,7 @@ ActDone mark_guest(virConnectPtr conn, GuestId guest, Generation generation) {
   const Condition condition = condition_of(found.guest.get());
   const bool booted =
       condition.now.state == RunState::running && condition.reason == VIR_DOMAIN_RUNNING_BOOTED;
-  if (!(booted && has_own_mark(found.guest.get(), to_uuid(guest))) &&
+  if (!(booted && has_own_mark(found.guest.get(), guest)) &&
       set_mark(found.guest.get(), element.c_str()) != 0)
     return failed(conn, guest, "mark: " + last_fault().text);
   virDomainSetAutostart(found.guest.get(), 0);  // as in define_quietly; a transient guest has none

@@ -12,6 +12,12 @@ PoolVolume volume_in(pugi::xml_node source) {
   return {attribute_of(source, "pool"), attribute_of(source, "volume")};
 }
 
+Mark mark_in(pugi::xml_node mark, const GuestId& guest) {
+  if (!mark) return Mark::none;
+  if (!mark.attribute("uuid")) return Mark::unnamed;
+  return attribute_of(mark, "uuid") == to_uuid(guest) ? Mark::own : Mark::none;
+}
+
 }  // namespace
 
 bool has_emulated_tpm(const std::string& xml) {
@@ -61,10 +67,12 @@ Mark mark_of(const std::string& xml, const GuestId& guest) {
   if (!parse_domain(document, xml)) return Mark::none;
   const std::string path =
       "/domain/metadata/*[namespace-uri()='" + std::string(guestxml::kMarkUri) + "']";
-  const auto mark = document.select_node(path.c_str()).node();
-  if (!mark) return Mark::none;
-  if (!mark.attribute("uuid")) return Mark::unnamed;
-  return attribute_of(mark, "uuid") == to_uuid(guest) ? Mark::own : Mark::none;
+  return mark_in(document.select_node(path.c_str()).node(), guest);
+}
+
+Mark mark_of_element(const char* element, const GuestId& guest) {
+  pugi::xml_document document;
+  return document.load_string(element) ? mark_in(document.document_element(), guest) : Mark::none;
 }
 
 }  // namespace wardom::libvirt

@@ -33,5 +33,7 @@ enum class Mark {
   own,
 };
 Mark mark_of(const std::string& xml, const GuestId& guest);
+// Of the mark alone, as virDomainGetMetadata gives it.
+Mark mark_of_element(const char* element, const GuestId& guest);
 
 }  // namespace wardom::libvirt
