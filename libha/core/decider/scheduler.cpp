@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <functional>
-#include <ranges>
 #include <utility>
 
 #include "libha/core/base/host_text.hpp"
+#include "libha/core/decider/retry_order.hpp"
 #include "libha/core/detect/proofs.hpp"
 #include "libha/core/model/guest_life.hpp"
 
@@ -247,13 +247,10 @@ std::optional<Seeker> Scheduler::placement_request(GuestId guest, const GuestFac
   request.tried.insert(request.tried.end(), refused.begin(), refused.end());
   if (entry.anew == Anew::elsewhere && failed_in_this_boot(newest)) request.failed_on = newest.host;
   if (request.tried.empty() || returns_to_its_host(newest, request, turn.now.at)) return request;
-  const auto place_without = [&](std::vector<HostId> hosts) {
-    auto alone = request;
-    alone.tried = std::move(hosts);
-    return place({alone}, fit, capacity_.settings().policy).front();
-  };
-  const auto untried = place_without(request.tried);
-  if (untried.target != kNoHost || place_without({}).target == kNoHost) return request;
+  const auto& policy = capacity_.settings().policy;
+  const auto untried = place_without(request.tried, request, fit, policy);
+  if (untried.target != kNoHost || place_without({}, request, fit, policy).target == kNoHost)
+    return request;
   // Every host that could take it has refused. Each round asks the earliest of them again.
   const bool all_tried = std::ranges::all_of(
       fit, [&](const Candidate& one) { return std::ranges::count(request.tried, one.host) != 0; });
@@ -262,11 +259,7 @@ std::optional<Seeker> Scheduler::placement_request(GuestId guest, const GuestFac
            all_tried ? "every fit host has refused it or not answered" : untried.why,
            recovery_of(newest), turn);
   if (first) return std::nullopt;
-  const auto too_many = *std::ranges::partition_point(
-      std::views::iota(std::ptrdiff_t{1}, std::ssize(request.tried) + 1), [&](std::ptrdiff_t n) {
-        return place_without({request.tried.begin(), request.tried.begin() + n}).target != kNoHost;
-      });
-  request.tried.resize(too_many - 1);
+  request.tried = still_excluded(request, fit, policy);
   return request;
 }
 
