@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "libha/core/base/check.hpp"
+#include "libha/core/base/fourth_level.hpp"
 #include "libha/core/base/second_level.hpp"
 #include "libha/core/base/third_level.hpp"
 #include "libha/wire/balance_records.hpp"
@@ -41,6 +42,7 @@ Bytes body(const StepMessage& step) {
 }
 
 Level level_of(const core::OperatorAsk& ask) {
+  if (!ask.change.named_tags.empty()) return kFourthLevel;
   if (ask.change.needs_third_level() || ask.wish > core::Wish::clear_health) return kThirdLevel;
   const bool second = ask.change.needs_second_level() || ask.wish == core::Wish::clear_health;
   return second ? kSecondLevel : kFirstLevel;
@@ -63,6 +65,7 @@ Bytes body(const core::OperatorAsk& ask) {
     else
       out.u16(static_cast<std::uint16_t>(named));
     write(out, ask.change.to, level_of(ask));
+    for (const auto tag : ask.change.named_tags) out.u8(tag);
   }
   return out.take();
 }
@@ -168,6 +171,7 @@ MessageKind kind_of(const core::PleaseAssign& please) {
 }
 MessageKind kind_of(const StepMessage&) { return kStepKind; }
 MessageKind kind_of(const core::OperatorAsk& ask) {
+  if (level_of(ask) == kFourthLevel) return kFourthOperatorAskKind;
   if (level_of(ask) == kThirdLevel) return kThirdOperatorAskKind;
   return level_of(ask) == kSecondLevel ? kSecondOperatorAskKind : kOperatorAskKind;
 }
@@ -181,6 +185,7 @@ MessageKind kind_of(const RelayRequest&) { return kRelayRequestKind; }
 MessageKind kind_of(const RelayReply&) { return kRelayReplyKind; }
 
 Level first_level_of_kind(MessageKind kind) {
+  if (kind >= kFourthOperatorAskKind) return kFourthLevel;
   if (kind >= kHostReportWithIdsKind) return kThirdLevel;
   return kind <= kLastFirstLevelKind ? kFirstLevel : kSecondLevel;
 }
@@ -229,10 +234,15 @@ core::OperatorAsk read_ask(Reader& in, MessageKind kind) {
   ask.by = in.text8(kMaxOperatorBytes);
   if (ask.wish == core::Wish::set_guest) {
     ask.guest = GuestId{in.bits()};
-    const std::uint32_t named = kind == kThirdOperatorAskKind ? in.u32() : in.u16();
+    const std::uint32_t named = kind >= kThirdOperatorAskKind ? in.u32() : in.u16();
     if (named >> core::GuestChange::kParts != 0) in.fail();
     ask.change.named = named;
     ask.change.to = read_wishes(in, first_level_of_kind(kind));
+    std::uint8_t last = 0;
+    for (const auto tag : kind == kFourthOperatorAskKind ? in.rest() : View{}) {
+      if (tag <= std::exchange(last, tag)) in.fail();
+      ask.change.named_tags.insert(tag);
+    }
   }
   if (kind_of(ask) != kind) in.fail();
   return ask;
@@ -352,7 +362,8 @@ Result<RingMessage> decode_ring_message(const Key& key, View sealed) {
     message = read_step(in);
   else if (opened.value().kind == kOperatorAskKind ||
            opened.value().kind == kSecondOperatorAskKind ||
-           opened.value().kind == kThirdOperatorAskKind)
+           opened.value().kind == kThirdOperatorAskKind ||
+           opened.value().kind == kFourthOperatorAskKind)
     message = read_ask(in, opened.value().kind);
   else if (opened.value().kind == kOperatorAnswerKind)
     message = read_operator_answer(in);

@@ -39,6 +39,8 @@ inline constexpr MessageKind kBalanceAdviceKind{33};
 inline constexpr MessageKind kHostReportWithIdsKind{34};
 // An OperatorAsk with a command or a rule of this level.
 inline constexpr MessageKind kThirdOperatorAskKind{35};
+// From format level 4 on: an OperatorAsk that names tagged settings.
+inline constexpr MessageKind kFourthOperatorAskKind{36};
 inline constexpr std::size_t kMaxStepNameBytes = 32;
 inline constexpr std::size_t kMaxStepTextBytes = 500;
 inline constexpr std::size_t kMaxAnswerBytes = 500;

@@ -230,6 +230,7 @@ Result<Bytes> pack_table(ZSTD_CCtx* packer, const HostTable& table,
   if (level < kFourthLevel && !table.lock_releases.empty())
     return failure("host table: a release of NFS locks needs format level 4");
   if (level >= kFourthLevel) write_nfs_locks(plain, table);
+  if (level >= kFourthLevel) plain.u8(table.newest_setting_tag);
   if (plain.size() > kMaxTableBytes)
     return failure("host table: " + text_of(plain.size()) + " unpacked; the limit is " +
                    text_of(kMaxTableBytes));
@@ -295,6 +296,7 @@ Result<HostTable> TablePacker::decode(View payload, Level level) {
     if (in.flag()) table.owner_fence = read_fence(in);
   }
   if (level >= kFourthLevel) read_nfs_locks(in, table);
+  if (level >= kFourthLevel) table.newest_setting_tag = in.u8();
   if (!in.complete()) return failure("host table: malformed");
   return table;
 }

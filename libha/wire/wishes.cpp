@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "libha/core/base/fourth_level.hpp"
 #include "libha/core/base/second_level.hpp"
 #include "libha/core/base/third_level.hpp"
 #include "libha/core/model/migration.hpp"
@@ -65,6 +66,23 @@ bool is_valid(const HangRule& rule) {
          rule.alive_when.address.size() <= kMaxAddressBytes;
 }
 
+void write_tagged(Writer& out, const TaggedSettings& settings) {
+  out.u8(static_cast<std::uint8_t>(settings.values.size()));
+  for (const auto& [tag, value] : settings.values) {
+    out.u8(tag);
+    out.text8(value);
+  }
+}
+TaggedSettings read_tagged(Reader& in) {
+  TaggedSettings settings;
+  for (std::uint8_t left = in.u8(), last = 0; left > 0 && !in.failed(); --left) {
+    const auto tag = in.u8();
+    const auto& value = settings.values[tag] = in.text8(kMaxTaggedValueBytes);
+    if (tag <= std::exchange(last, tag) || value.empty()) in.fail();
+  }
+  return settings;
+}
+
 }  // namespace
 
 void write_words(Writer& out, const std::vector<std::string>& words) {
@@ -104,6 +122,7 @@ void write(Writer& out, const GuestWishes& wishes, Level level) {
   write_sign(out, wishes.hang.alive_when);
   out.u8(static_cast<std::uint8_t>(wishes.hang.response));
   out.flag(wishes.storage_fence);
+  if (level >= kFourthLevel) write_tagged(out, wishes.tagged);
 }
 
 GuestWishes read_wishes(Reader& in, Level level) {
@@ -130,6 +149,7 @@ GuestWishes read_wishes(Reader& in, Level level) {
   wishes.hang.response = in.enumeration(FailureResponse::elsewhere);
   if (!is_valid(wishes.hang)) in.fail();
   wishes.storage_fence = in.flag();
+  if (level >= kFourthLevel) wishes.tagged = read_tagged(in);
   return wishes;
 }
 
@@ -163,6 +183,9 @@ std::string fault_of(const GuestWishes& wishes) {
   if (wishes.up_when.address.size() > kMaxAddressBytes) return "is up by no IP address";
   if (!within_limits(wishes.migration)) return "has a pause budget outside 10 ms to 60 s";
   if (!is_valid(wishes.hang)) return "has a rule for hangs that makes no sense";
+  for (const auto& [tag, value] : wishes.tagged.values)
+    if (tag == 0 || value.empty() || value.size() > kMaxTaggedValueBytes)
+      return "has a setting without a tag, or of more than 255 bytes";
   return {};
 }
 

@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <set>
 
+#include "libha/core/base/fourth_level.hpp"
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/base/third_level.hpp"
 #include "libha/core/model/host_note.hpp"
 #include "libha/core/model/needs.hpp"
+#include "libha/core/model/setting_tags.hpp"
 
 namespace wardom::core {
 namespace {
@@ -116,6 +118,8 @@ void OwnTable::record_resources() {
   if (link_mib_ && *link_mib_ != cell_.wanted().link_mib) cell_.change().link_mib = *link_mib_;
   if (owner_fence_ && owner_fence_ != content().owner_fence)
     cell_.change().owner_fence = owner_fence_;
+  if (board_.level() >= kFourthLevel && content().newest_setting_tag != kNewestSettingTag)
+    cell_.change().newest_setting_tag = kNewestSettingTag;
   if (!access_ || board_.level() < kThirdLevel) return;
   auto access = *access_;
   if (content().access_of == me_.incarnation) keep_keys(access, content().access);

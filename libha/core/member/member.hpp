@@ -164,6 +164,9 @@ class Member {
   HostId last_recorded_on(GuestId guest) const;
   // Of guests such as "ESXi host 2", which with_host_names() has to leave alone.
   std::vector<std::string> names_like_hosts() const;
+  std::uint8_t newest_setting_tag(HostId host) const {
+    return board_.table(host).record.newest_setting_tag;
+  }
   // Grows when the answer of guests() and protected_guests() may have changed.
   std::uint64_t board_revision() const { return board_.revision(); }
   // All that the domain's guests need of their hosts (GuestEntry::needs).

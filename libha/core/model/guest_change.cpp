@@ -25,6 +25,11 @@ void GuestChange::make(GuestWishes& wishes) const {
   take(kAliveWhen, wishes.hang.alive_when, to.hang.alive_when);
   take(kOnHang, wishes.hang.response, to.hang.response);
   take(kStorageFence, wishes.storage_fence, to.storage_fence);
+  for (const auto tag : named_tags) {
+    wishes.tagged.values.erase(tag);
+    if (const auto given = to.tagged.values.find(tag); given != to.tagged.values.end())
+      wishes.tagged.values.insert(*given);
+  }
 }
 
 }  // namespace wardom::core

@@ -4,6 +4,7 @@
 
 #include <bitset>
 #include <cstddef>
+#include <set>
 #include <utility>
 
 #include "libha/core/model/records.hpp"
@@ -34,8 +35,9 @@ struct GuestChange {
   };
   GuestWishes to;
   std::bitset<kParts> named;
+  std::set<std::uint8_t> named_tags{};  // of GuestWishes::tagged; they need format level 4
 
-  // All of them.
+  // All parts, and no tag.
   static GuestChange whole(GuestWishes to) { return {std::move(to), std::bitset<kParts>().set()}; }
   bool needs_second_level() const { return (named >> kMaxPause).any(); }
   bool needs_third_level() const { return (named >> kApartSoft).any(); }

@@ -16,6 +16,7 @@
 #include "libha/core/model/health_records.hpp"
 #include "libha/core/model/nfs_locks.hpp"
 #include "libha/core/model/storage_fence.hpp"
+#include "libha/core/model/tagged_settings.hpp"
 
 namespace wardom {
 
@@ -417,6 +418,7 @@ struct GuestWishes {
   bool pinned{false};  // balancing leaves it where it is; level 2
   HangRule hang{};
   bool storage_fence{true};  // a storage fence is proof enough to start it elsewhere; level 3
+  TaggedSettings tagged{};
   friend bool operator==(const GuestWishes&, const GuestWishes&) = default;
 };
 
@@ -727,6 +729,7 @@ struct HostTable {
   // Level 4.
   std::vector<NfsClient> nfs_clients{};
   std::vector<LockRelease> lock_releases{};
+  std::uint8_t newest_setting_tag{0};  // that its writer obeys
   friend bool operator==(const HostTable&, const HostTable&) = default;
 };
 

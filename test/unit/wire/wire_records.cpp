@@ -620,6 +620,35 @@ TEST_CASE("groups_hangs_and_planned_work_are_stored_from_level_3") {
   CHECK(std::get<core::OperatorAsk>(asked.value()).change.named == ask.change.named);
 }
 
+TEST_CASE("tagged_settings_are_kept_from_level_4_whether_known_or_not") {
+  HostTable table;
+  table.guests = {samples::guest(1)};
+  const auto plain = table;
+  auto& values = table.guests[0].tagged.values;
+  values = {{1, "7"}, {255, std::string(kMaxTaggedValueBytes, 'x')}};
+  table.newest_setting_tag = 9;
+  CHECK(decode_table(encode_table(table, kRoom).value()).value() == table);
+  CHECK(encode_table(table, kRoom, Level{3}).value() ==
+        encode_table(plain, kRoom, Level{3}).value());
+
+  const Key key(std::array<std::uint8_t, kKeyBytes>{7, 7});
+  core::OperatorAsk ask;
+  ask.wish = core::Wish::set_guest;
+  ask.change.to.tagged.values = values;
+  ask.change.named.set(core::GuestChange::kOnHang);
+  CHECK(first_level_of(ask) == Level{3});
+  ask.change.named_tags = {1, 2};
+  CHECK(first_level_of(ask) == Level{4});
+  const auto asked = decode_ring_message(key, encode_ring_message(key, ask));
+  const auto& change = std::get<core::OperatorAsk>(asked.value()).change;
+  CHECK(change.to == ask.change.to);
+  CHECK(change.named == ask.change.named);
+  CHECK(change.named_tags == ask.change.named_tags);
+
+  values[255] += 'x';
+  CHECK_FALSE(encode_table(table, kRoom));
+}
+
 TEST_CASE("storage_fences_are_stored_from_level_3") {
   const Incarnation boot = samples::guest(1).holder;
   const std::vector<StoreKeys> stores{{"ceph:1", {"192.0.2.1", "192.0.2.2"}, true}};
