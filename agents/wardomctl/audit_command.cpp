@@ -18,6 +18,7 @@
 #include "agents/wardomctl/history/times.hpp"
 #include "agents/wardomctl/json_text.hpp"
 #include "libha/base/json/lookup.hpp"
+#include "libha/base/json/mapping.hpp"
 #include "libha/features/audit/trail/query.hpp"
 #include "libha/features/audit/trail/verify.hpp"
 
@@ -170,8 +171,7 @@ void add_audit_commands(CLI::App& app, const std::string& socket, int& exit_code
   list->add_option("--user", options->user, "By this user; wardom: by Wardom itself");
   list->add_option("--subject", options->subject, "About this guest or host");
   list->add_option("--kind", options->kind, "Of this kind")
-      ->check(CLI::IsMember(
-          std::vector<std::string>(audit::kKindNames.begin(), audit::kKindNames.end())));
+      ->check(CLI::IsMember(mapping::enumerators<audit::Kind>().words));
   list->add_option("--text", options->text, "With this text anywhere, in upper or lower case");
   list->add_option("--limit", options->limit, "The newest so many")
       ->check(CLI::Range(std::size_t{1}, kMaxAuditEntries))

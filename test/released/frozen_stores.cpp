@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "frozen.hpp"
+#include "libha/base/json/mapping.hpp"
 #include "libha/features/audit/trail/messages.hpp"
 #include "libha/features/health/model/model_file.hpp"
 #include "libha/features/migration/log/migration_log.hpp"
@@ -70,7 +71,7 @@ TEST_CASE("audit_trail_version_1_is_frozen") {
   const ChainName name{"n1", "0123456789abcdef"};
   Batch batch{{name, 1, 0, "", 1'800'000'000'123, {{2, 3}}}, wire::Box{4, 5}};
   std::string text;
-  for (std::size_t i = 0; i < kKindNames.size(); ++i) {
+  for (std::size_t i = 0; i < mapping::enumerators<Kind>().words.size(); ++i) {
     const Entry entry{static_cast<Kind>(i),
                       "jürgen",
                       1000,
@@ -78,7 +79,7 @@ TEST_CASE("audit_trail_version_1_is_frozen") {
                       "guest-set",
                       "g1",
                       "apart=\"db\"",
-                      static_cast<Outcome>(i % kOutcomeNames.size()),
+                      static_cast<Outcome>(i % mapping::enumerators<Outcome>().words.size()),
                       "why",
                       i,
                       7,

@@ -1,5 +1,4 @@
-// What wardom-ceph reads on standard input, and what it answers: one JSON object each. Both ends
-// are of one release. Pure.
+// What wardom-ceph reads on standard input, and what it answers: one JSON object each. Pure.
 #pragma once
 
 #include <cstdint>

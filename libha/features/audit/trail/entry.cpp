@@ -1,12 +1,13 @@
 #include "libha/features/audit/trail/entry.hpp"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <cstddef>
 #include <ctime>
-#include <limits>
 
 #include "libha/base/json/lookup.hpp"
+#include "libha/base/json/mapping.hpp"
 #include "libha/base/text/table.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/utf8.hpp"
@@ -24,23 +25,30 @@ void clean_text(std::string& text, std::size_t most) {
                              : printable(first_bytes(text, most - kCut.size())).append(kCut);
 }
 
-template <class Enum, std::size_t size>
-std::optional<Enum> enum_named(const std::array<std::string_view, size>& names,
-                               std::string_view name) {
-  const auto found = std::ranges::find(names, name);
-  if (found == names.end()) return std::nullopt;
-  return static_cast<Enum>(found - names.begin());
-}
-
 }  // namespace
 
-std::string_view to_text(Kind kind) { return kKindNames.at(static_cast<std::size_t>(kind)); }
+BOOST_DESCRIBE_STRUCT(Entry, (),
+                      (unix_ms, host, chain, seq, kind, user, uid, role, action, subject, detail,
+                       result, error, request, count))
 
-std::string_view to_text(Outcome outcome) {
-  return kOutcomeNames.at(static_cast<std::size_t>(outcome));
+static void json_keys(mapping::Keys<Entry>& keys) {
+  keys.may_lack()
+      .tolerate_wrong_values()
+      .require(&Entry::unix_ms, &Entry::seq, &Entry::kind, &Entry::result)
+      .null_if_default(&Entry::request)
+      .limit({0, kMaxNumber}, &Entry::unix_ms, &Entry::request, &Entry::count)
+      .limit({1, kMaxNumber}, &Entry::seq)
+      .derive_before(&Entry::unix_ms, "time",
+                     [](const Entry& entry) { return utc_text(entry.unix_ms); });
 }
 
-std::optional<Kind> kind_named(std::string_view name) { return enum_named<Kind>(kKindNames, name); }
+std::string_view to_text(Kind kind) { return mapping::word_of(kind); }
+
+std::string_view to_text(Outcome outcome) { return mapping::word_of(outcome); }
+
+std::optional<Kind> kind_named(std::string_view name) {
+  return mapping::if_read(mapping::read<Kind>(boost::json::value(name)));
+}
 
 Outcome outcome_of(std::int64_t exit_code) {
   if (exit_code == kDone) return Outcome::ok;
@@ -72,26 +80,7 @@ Entry cleaned(Entry entry) {
   return entry;
 }
 
-boost::json::object to_json(const Entry& entry) {
-  using boost::json::value;
-  return {
-      {"time", utc_text(entry.unix_ms)},
-      {"unix_ms", entry.unix_ms},
-      {"host", entry.host},
-      {"chain", entry.chain},
-      {"seq", static_cast<std::int64_t>(entry.seq)},
-      {"kind", to_text(entry.kind)},
-      {"user", entry.user},
-      {"uid", entry.uid ? value(std::int64_t{*entry.uid}) : value()},
-      {"role", entry.role},
-      {"action", entry.action},
-      {"subject", entry.subject},
-      {"detail", entry.detail},
-      {"result", to_text(entry.result)},
-      {"error", entry.error},
-      {"request", entry.request == 0 ? value() : value(static_cast<std::int64_t>(entry.request))},
-      {"count", static_cast<std::int64_t>(entry.count)}};
-}
+boost::json::object to_json(const Entry& entry) { return mapping::write_object(entry); }
 
 std::optional<std::uint64_t> number_at(const boost::json::value& root, const char* pointer) {
   const auto* number = json_lookup::value_at(root, pointer).if_int64();
@@ -100,30 +89,7 @@ std::optional<std::uint64_t> number_at(const boost::json::value& root, const cha
 }
 
 std::optional<Entry> entry_from(const boost::json::value& value) {
-  using json_lookup::text_at;
-  const auto kind = kind_named(text_at(value, "/kind"));
-  const auto result = enum_named<Outcome>(kOutcomeNames, text_at(value, "/result"));
-  const auto time = number_at(value, "/unix_ms");
-  const auto seq = number_at(value, "/seq").value_or(0);
-  if (!kind || !result || !time || seq == 0) return std::nullopt;
-  Entry entry{.kind = *kind,
-              .user = text_at(value, "/user"),
-              .role = text_at(value, "/role"),
-              .action = text_at(value, "/action"),
-              .subject = text_at(value, "/subject"),
-              .detail = text_at(value, "/detail"),
-              .result = *result,
-              .error = text_at(value, "/error"),
-              .request = number_at(value, "/request").value_or(0),
-              .count = number_at(value, "/count").value_or(1),
-              .unix_ms = static_cast<std::int64_t>(*time),
-              .host = text_at(value, "/host"),
-              .chain = text_at(value, "/chain"),
-              .seq = seq};
-  if (const auto uid = number_at(value, "/uid");
-      uid && *uid <= std::numeric_limits<std::uint32_t>::max())
-    entry.uid = static_cast<std::uint32_t>(*uid);
-  return entry;
+  return mapping::if_read(mapping::read(value, Entry{.user = ""}));
 }
 
 }  // namespace wardom::audit

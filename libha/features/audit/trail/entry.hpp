@@ -1,7 +1,7 @@
 // One entry of the audit trail (docs/reference/audit.md), and its JSON form.
 #pragma once
 
-#include <array>
+#include <boost/describe/enum.hpp>
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
 #include <cstddef>
@@ -14,11 +14,9 @@ namespace wardom::audit {
 
 enum class Kind : std::uint8_t { change, refusal, wardom, direct, trail };
 enum class Outcome : std::uint8_t { requested, ok, failed, refused };
+BOOST_DESCRIBE_ENUM(Kind, change, refusal, wardom, direct, trail)
+BOOST_DESCRIBE_ENUM(Outcome, requested, ok, failed, refused)
 
-inline constexpr std::array<std::string_view, 5> kKindNames{"change", "refusal", "wardom", "direct",
-                                                            "trail"};
-inline constexpr std::array<std::string_view, 4> kOutcomeNames{"requested", "ok", "failed",
-                                                               "refused"};
 // No number in a line or message is larger, so sums of them cannot overflow.
 inline constexpr std::int64_t kMaxNumber = std::int64_t{1} << 53;
 inline constexpr std::size_t kMaxDetailBytes = 1024;

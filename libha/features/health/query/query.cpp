@@ -6,12 +6,13 @@
 #include <charconv>
 #include <utility>
 
+#include "libha/base/json/mapping.hpp"
+
 namespace wardom::health_query {
 namespace {
 
 namespace json = boost::json;
 
-constexpr std::array<std::string_view, 3> kShown{"series", "points", "events"};
 constexpr std::int64_t kMaxCount = std::int64_t{1} << 40;
 
 double number_of(const json::value& value) {
@@ -24,61 +25,27 @@ std::int64_t within(const json::value& value, std::int64_t most) {
 
 }  // namespace
 
-json::object to_json(const Query& query) {
-  return {{"show", kShown.at(static_cast<std::size_t>(query.show))},
-          {"about", query.about},
-          {"since_ms", query.since_ms},
-          {"until_ms", query.until_ms},
-          {"series", query.series},
-          {"points", query.points},
-          {"step_ms", query.step_ms},
-          {"after", query.after},
-          {"before_ms", query.before_ms},
-          {"before_id", query.before_id}};
+BOOST_DESCRIBE_ENUM(Show, series, points, events)
+BOOST_DESCRIBE_STRUCT(Query, (),
+                      (show, about, since_ms, until_ms, series, points, step_ms, after, before_ms,
+                       before_id))
+
+static void json_keys(mapping::Keys<Query>& keys) {
+  keys.may_lack()
+      .require(&Query::show)
+      .limit({0, kMaxNameBytes}, &Query::about, &Query::series, &Query::after)
+      .limit({0, kLastSecond * 1000}, &Query::since_ms, &Query::until_ms, &Query::step_ms)
+      .limit({2, kMaxPoints}, &Query::points)
+      .limit({.least = 0}, &Query::before_ms, &Query::before_id);
 }
 
+json::object to_json(const Query& query) { return mapping::write_object(query); }
+
 Result<Query> query_from(const json::object& request) {
-  std::string wrong;
-  const auto text = [&](const char* key, std::string& target) {
-    const auto* value = request.if_contains(key);
-    if (value == nullptr) return;
-    if (value->is_string() && value->get_string().size() <= kMaxNameBytes)
-      target = value->get_string().subview();
-    else
-      wrong = '"' + std::string(key) + "\" must be a text of at most " +
-              std::to_string(kMaxNameBytes) + " bytes";
-  };
-  const auto whole = [&](const char* key, std::int64_t least, std::int64_t most,
-                         std::int64_t& target) {
-    const auto* value = request.if_contains(key);
-    if (value == nullptr) return;
-    if (value->is_int64() && value->get_int64() >= least && value->get_int64() <= most)
-      target = value->get_int64();
-    else
-      wrong = '"' + std::string(key) + "\" must be a whole number from " + std::to_string(least) +
-              " to " + std::to_string(most);
-  };
-  constexpr auto kLastMs = kLastSecond * 1000;
-  constexpr auto kAny = std::numeric_limits<std::int64_t>::max();
-  Query query;
-  std::string show;
-  text("show", show);
-  text("about", query.about);
-  text("series", query.series);
-  text("after", query.after);
-  whole("since_ms", 0, kLastMs, query.since_ms);
-  whole("until_ms", 0, kLastMs, query.until_ms);
-  whole("points", 2, kMaxPoints, query.points);
-  whole("step_ms", 0, kLastMs, query.step_ms);
-  whole("before_ms", 0, kAny, query.before_ms);
-  whole("before_id", 0, kAny, query.before_id);
-  const auto* shown = std::ranges::find(kShown, show);
-  if (shown == kShown.end()) wrong = R"("show" must be "series", "points" or "events")";
-  if (wrong.empty() && query.until_ms <= query.since_ms)
-    wrong = R"("until_ms" must be after "since_ms")";
-  if (!wrong.empty()) return failure("in a request for history, " + wrong);
-  query.show = static_cast<Show>(shown - kShown.begin());
-  return query;
+  auto query = mapping::read<Query>(request);
+  if (query && query.value().until_ms > query.value().since_ms) return query;
+  return failure("in a request for history, " +
+                 (query ? R"("until_ms" must be after "since_ms")" : query.error().message));
 }
 
 std::int64_t round_step(std::int64_t least_s) {

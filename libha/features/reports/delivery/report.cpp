@@ -4,45 +4,30 @@
 #include <cstdio>
 #include <ctime>
 
-#include "libha/base/json/fields.hpp"
+#include "libha/base/json/core_values.hpp"
 #include "libha/core/base/utf8.hpp"
 #include "libha/wire/ring_messages.hpp"
 
 namespace wardom::report {
+
+BOOST_DESCRIBE_STRUCT(Report, (),
+                      (id, event, severity, at, cluster, domain, teller, host, guest, guest_id,
+                       recovery, text))
+
+static void json_keys(mapping::Keys<Report>& keys) {
+  keys.may_lack()
+      .tolerate_wrong_values()
+      .null_if_default(&Report::host, &Report::guest, &Report::guest_id, &Report::recovery)
+      .derive_before(&Report::at, "at", [](const Report& report) { return utc(report.at); })
+      .rename(&Report::at, "at_ms")
+      .rename(&Report::teller, "told_by")
+      .rename(&Report::guest_id, "guest_uuid");
+}
+
 namespace {
-
-namespace json = boost::json;
-
-json::value word(const std::string& text) {
-  return text.empty() ? json::value(nullptr) : json::value(text);
-}
-
-json::value word(const Bits128& bits, std::string (*print)(const Bits128&)) {
-  return bits.is_zero() ? json::value(nullptr) : json::value(print(bits));
-}
-
-std::string serialized(const Report& report, const std::string& text) {
-  return json::serialize(json::object{{"id", to_hex(report.id)},
-                                      {"event", report.event},
-                                      {"severity", report.severity},
-                                      {"at", utc(report.at)},
-                                      {"at_ms", report.at.ms},
-                                      {"cluster", report.cluster},
-                                      {"domain", report.domain},
-                                      {"told_by", report.teller},
-                                      {"host", word(report.host)},
-                                      {"guest", word(report.guest)},
-                                      {"guest_uuid", word(report.guest_id, to_uuid)},
-                                      {"recovery", word(report.recovery, to_hex)},
-                                      {"text", text}});
-}
 
 // Half of it, and no half of a character of UTF-8.
 void halve(std::string& text) { text.resize(first_bytes(text, text.size() / 2).size()); }
-
-Bits128 bits_of(const json::object& fields, const char* key) {
-  return parse_bits(text_of(fields, key)).value_or(Bits128{});
-}
 
 }  // namespace
 
@@ -58,35 +43,17 @@ std::string utc(WallTime at) {
 }
 
 std::string to_json(const Report& report) {
-  std::string text = report.text;
-  auto whole = serialized(report, text);
-  while (whole.size() > wire::kMaxReportBytes && !text.empty()) {
-    halve(text);
-    whole = serialized(report, text);
+  for (auto cut = report;; halve(cut.text)) {
+    auto whole = boost::json::serialize(mapping::write(cut));
+    if (whole.size() <= wire::kMaxReportBytes || cut.text.empty()) return whole;
   }
-  return whole;
 }
 
 Result<Report> from_json(std::string_view text) {
-  boost::system::error_code error;
-  const auto value = json::parse({text.data(), text.size()}, error);
-  const auto* fields = error ? nullptr : value.if_object();
-  if (fields == nullptr) return failure("not a JSON object");
-  Report report;
-  report.id = bits_of(*fields, "id");
-  const auto* at = fields->if_contains("at_ms");
-  if (at != nullptr && at->is_int64()) report.at = WallTime{at->get_int64()};
-  report.event = text_of(*fields, "event");
-  report.severity = text_of(*fields, "severity");
-  report.cluster = text_of(*fields, "cluster");
-  report.domain = text_of(*fields, "domain");
-  report.teller = text_of(*fields, "told_by");
-  report.host = text_of(*fields, "host");
-  report.guest = text_of(*fields, "guest");
-  report.guest_id = GuestId{bits_of(*fields, "guest_uuid")};
-  report.recovery = RecoveryId{bits_of(*fields, "recovery")};
-  report.text = text_of(*fields, "text");
-  if (report.id.is_zero() || report.event.empty()) return failure("a report without id or event");
+  auto report = mapping::parse<Report>(text);
+  if (!report) return failure("not a JSON object");
+  if (report.value().id.is_zero() || report.value().event.empty())
+    return failure("a report without id or event");
   return report;
 }
 
