@@ -57,9 +57,10 @@ std::optional<std::string> conflict_by_child(const GuestDisks& guest,
                                              const std::vector<GuestDisks>& owners,
                                              const guestdisks::Clusters& clusters,
                                              std::chrono::milliseconds timeout) {
-  auto found = look_up_in_child(
-      [&] { return resolved_conflict(guest, owners, clusters, timeout).value_or(""); }, timeout);
-  return found == "" ? std::nullopt : found;
+  const auto find = [&] { return resolved_conflict(guest, owners, clusters, timeout); };
+  const auto found = look_up_in_child([&] { return find().value_or(""); }, timeout);
+  if (found.hangs || found.text == "") return std::nullopt;
+  return found.text ? found.text : find();  // better to hang than to let a second writer pass
 }
 
 // Resolved keys name the disk by each of its paths, or as a network disk.
@@ -94,7 +95,7 @@ std::optional<std::string> shared_disk(std::string_view xml,
         return first_shared(*guest, declared);
       },
       kDiskLookupTimeout);
-  const auto disk = resolved ? *resolved : first_shared(*guest, declared);
+  const auto disk = resolved.text ? *resolved.text : first_shared(*guest, declared);
   return disk.empty() ? std::nullopt : std::optional(disk);
 }
 

@@ -11,14 +11,17 @@
 
 namespace wardom::hook {
 
-// What `lookup` returns, which is meant to end within `timeout`; nullopt: it hangs. Where no child
-// can be started, it runs in this process.
-inline std::optional<std::string> look_up_in_child(const std::function<std::string()>& lookup,
-                                                   std::chrono::milliseconds timeout) {
+struct LookedUp {
+  std::optional<std::string> text;  // nullopt: the child hangs, has died, or could not be started
+  bool hangs{false};
+};
+
+// `lookup` is meant to end within `timeout`.
+inline LookedUp look_up_in_child(const std::function<std::string()>& lookup,
+                                 std::chrono::milliseconds timeout) {
   constexpr std::chrono::milliseconds kChildSlack{1000};
   const auto ran = proc::run_forked([&] { return "=" + lookup(); }, timeout + kChildSlack);
-  if (ran.timed_out) return std::nullopt;
-  return ran.text.empty() ? lookup() : ran.text.substr(1);
+  return {ran.text.empty() ? std::nullopt : std::optional(ran.text.substr(1)), ran.timed_out};
 }
 
 }  // namespace wardom::hook

@@ -73,7 +73,7 @@ std::vector<std::string> sources_of(guestdisks::GuestDisks guest) {
       },
       kHeaderTimeout);
   std::vector<std::string> sources;
-  std::istringstream lines(resolved ? *resolved : listed());
+  std::istringstream lines(resolved.text.value_or(listed()));
   for (std::string source; std::getline(lines, source);) sources.push_back(source);
   return sources;
 }
