@@ -18,7 +18,7 @@
 #include "fencing/metadata.hpp"
 #include "fencing/outlets.hpp"
 #include "fencing/said.hpp"
-#include "libha/control/client/control_client.hpp"
+#include "libha/control/client/call.hpp"
 #include "libha/adapters/power/fence_agent/device_check.hpp"
 #include "libha/adapters/cluster/pacemaker/cluster_nodes.hpp"
 #include "libha/features/status/catalogue/speaker.hpp"
@@ -344,16 +344,13 @@ int Errand::status() {
     if (reading.state == core::OutletState::off) return kOff;
     why += "; " + reading.error;
   }
-  const auto answer = control::ask(request_.socket,
-                                   {{"do", "host-show"}, {"host", host_->name}},
-                                   std::min<milliseconds>(kViewPatience, left()));
-  constexpr std::array<std::string_view, 7> kLives{
-      "alive", "maintenance", "mgmt-lost", "storage-lost", "isolated", "split", "storage-cut"};
-  const auto* host = answer.result.if_object();
-  const auto* state = host == nullptr ? nullptr : host->if_contains("state");
-  if (answer.exit_code == kDone && state != nullptr && state->is_string() &&
-      std::find(kLives.begin(), kLives.end(), std::string_view(state->get_string())) !=
-          kLives.end()) {
+  const auto answer = control::call<api::ShowHost>(request_.socket, {host_->name},
+                                                   std::min<milliseconds>(kViewPatience, left()));
+  using State = api::HostState;
+  constexpr std::array kLives{State::alive,        State::maintenance, State::mgmt_lost,
+                              State::storage_lost, State::isolated,    State::split,
+                              State::storage_cut};
+  if (answer.reply && std::ranges::count(kLives, answer.reply->state) != 0) {
     warned(host_->name + " is on, as wardomd sees it alive; its BMC does not tell: " + why);
     return kDone;
   }
@@ -398,7 +395,7 @@ int Errand::list(bool with_status) {
 
 // It can fence: by wardomd, or, while none runs here, by itself.
 int Errand::monitor() {
-  const auto answer = control::ask(request_.socket, {{"do", "host-list"}},
+  const auto answer = control::ask(request_.socket, control::request_of<api::ListHosts>({}),
                                    std::min<milliseconds>(kViewPatience, left()));
   if (answer.exit_code == kDone) return kDone;
   if (answer.heard != control::Heard::nobody) return failed(answer.error);

@@ -11,14 +11,13 @@
 #include <sstream>
 #include <thread>
 
-#include "libha/control/client/control_client.hpp"
+#include "libha/control/client/call.hpp"
 #include "libha/core/base/digest.hpp"
 #include "libha/core/base/local_formats.hpp"
 #include "libha/adapters/libvirt/guestxml/guest_xml.hpp"
 #include "libha/base/proc/child.hpp"
 #include "libha/base/proc/process.hpp"
 #include "libha/features/migration/resource/overrides_json.hpp"
-#include "ocf/answer.hpp"
 #include "ocf/guest_migration.hpp"
 #include "ocf/guest_note.hpp"
 
@@ -26,6 +25,8 @@ namespace wardom::ocf {
 namespace {
 
 namespace json = boost::json;
+using api::GuestHere;
+using api::GuestState;
 using control::Heard;
 using std::chrono::milliseconds;
 
@@ -77,7 +78,7 @@ std::string socket_path() {
 
 // What a monitor says of a guest whose QEMU is there and does not run it.
 struct Standstill {
-  const char* here;  // as wardomd calls it
+  GuestState here;
   const char* parameter;
   Code unless_said;
   const char* reason;
@@ -97,11 +98,11 @@ struct Standstill {
   }
 };
 constexpr Standstill kStandstills[] = {
-    {"paused-ioerror", "on_io_error", failed,
+    {GuestState::paused_ioerror, "on_io_error", failed,
      "paused by an error of its disks; `virsh domblkerror` names them"},
-    {"crashed", "on_crash", failed,
+    {GuestState::crashed, "on_crash", failed,
      "its system has crashed, or its watchdog has fired; QEMU is left"},
-    {"paused", "on_pause", degraded,
+    {GuestState::paused, "on_pause", degraded,
      "paused, and not by an error, or asleep; `virsh resume` or `virsh dompmwakeup` goes on"}};
 
 // What is wrong with the parameters, and the exit code for that.
@@ -177,21 +178,21 @@ control::Answer ask(const json::object& request, milliseconds patience) {
 }
 
 // What wardomd knows of the guest on this host.
-control::Answer ask_here(const Call& call, const Named& named) {
-  return ask({{"do", "guest-here"}, {"guest", named.guest}},
-             std::min(kMonitorPatience, call.left()));
+control::Called<GuestHere> ask_here(const Call& call, const Named& named) {
+  return control::call<api::GetGuestHere>(socket_path(), {named.guest},
+                                          std::min(kMonitorPatience, call.left()));
 }
 
-GuestProcess process_in(const json::object& shown) {
+GuestProcess process_in(const GuestHere& shown) {
   GuestProcess process;
-  const auto* found = shown.if_contains("process");
-  if (found == nullptr || !found->is_object()) return process;
-  const auto& fields = found->get_object();
-  if (const auto* pid = fields.if_contains("pid")) process.pid = pid->to_number<std::int32_t>();
-  if (const auto* start = fields.if_contains("start_time"))
-    process.start_time = start->to_number<std::uint64_t>();
+  if (!shown.process) return process;
+  process.pid = shown.process->pid;
+  process.start_time = shown.process->start_time;
   return process;
 }
+
+// Empty: not known.
+std::string uuid_in(const GuestHere& shown) { return shown.uuid ? to_uuid(*shown.uuid) : ""; }
 
 // It is the same process.
 bool lives(const GuestProcess& process) {
@@ -232,24 +233,23 @@ int look_for_process(const Call& call, const Named& named, const std::string& wh
 
 int monitor(const Call& call, const Named& named) {
   const auto answer = ask_here(call, named);
-  const auto* shown = shown_in(answer);
-  if (shown == nullptr) return look_for_process(call, named, answer.error);
-  const auto here = text_of(*shown, "here");
+  const auto& shown = answer.reply;
+  if (!shown) return look_for_process(call, named, answer.error);
+  const auto here = shown->here;
   const auto process = process_in(*shown);
-  if (here != "stopped" && process.pid > 0) remember(call, text_of(*shown, "uuid"), process);
+  if (here != GuestState::stopped && process.pid > 0) remember(call, uuid_in(*shown), process);
   // Pacemaker has found it running: from now on Wardom's recovery leaves it to Pacemaker.
-  if (here == "running" && !call.probe && flag_of(*shown, "to_adopt"))
-    ask({{"do", "guest-start"}, {"guest", text_of(*shown, "uuid")}, {"patience_ms", 1000}},
+  if (here == GuestState::running && !call.probe && shown->to_adopt)
+    ask({{"do", "guest-start"}, {"guest", uuid_in(*shown)}, {"patience_ms", 1000}},
         std::min(kMonitorPatience, call.left()));
-  if (here == "running") return success;
-  if (here == "stopped") return not_running;
+  if (here == GuestState::running) return success;
+  if (here == GuestState::stopped) return not_running;
   // It is on its way here, live, and its source still has it.
-  if (here == "paused" && call.probe && text_of(*shown, "owner") != text_of(*shown, "host"))
-    return not_running;
+  if (here == GuestState::paused && call.probe && shown->owner != shown->host) return not_running;
   for (const auto& one : kStandstills)
     if (here == one.here) return one.tell();
   Named known = named;
-  if (known.uuid.empty()) known.uuid = text_of(*shown, "uuid");
+  if (known.uuid.empty()) known.uuid = uuid_in(*shown);
   if (process.pid > 0 && lives(process)) return success;
   return look_for_process(call, known, "libvirt does not answer on this host");
 }
@@ -297,9 +297,8 @@ int start(const Call& call, const Named& named) {
   const int code = ask_until_done(call, named, start_request);
   if (code != success) return code;
   // Recorded for a monitor or a stop while wardomd is away.
-  const auto here = ask_here(call, named);
-  if (const auto* shown = shown_in(here))
-    remember(call, text_of(*shown, "uuid"), process_in(*shown));
+  if (const auto shown = ask_here(call, named).reply)
+    remember(call, uuid_in(*shown), process_in(*shown));
   return success;
 }
 
@@ -314,8 +313,8 @@ json::object stop_request(const Call& call, const Named& named, milliseconds pat
 }
 
 // wardomd knows that it does not run here, and all that is recorded of it.
-bool is_known_stopped(const json::object& shown) {
-  return text_of(shown, "here") == "stopped" && flag_of(shown, "recorded");
+bool is_known_stopped(const GuestHere& shown) {
+  return shown.here == GuestState::stopped && shown.recorded;
 }
 
 // The guest that a stop is about. wardomd is asked about it once at most: a silent one costs each
@@ -333,8 +332,8 @@ class StopTarget {
   bool is_surely_not_here() {
     if (!named_.uuid.empty() && !has_qemu(named_.uuid)) return true;
     if (shown() != nullptr && is_known_stopped(*shown())) return true;
-    const auto here = shown() == nullptr ? "unknown" : text_of(*shown(), "here");
-    return named_.uuid.empty() && (here == "unknown" || here == "stopped") &&
+    const auto here = shown() == nullptr ? GuestState::unknown : shown()->here;
+    return named_.uuid.empty() && (here == GuestState::unknown || here == GuestState::stopped) &&
            !runs_by_name(named_.guest) && !has_qemu_called(named_.guest);
   }
 
@@ -350,17 +349,17 @@ class StopTarget {
   }
 
  private:
-  const json::object* shown() {
+  const GuestHere* shown() {
     if (!answer_) answer_ = ask_here(call_, named_);
-    return shown_in(*answer_);
+    return answer_->reply ? &*answer_->reply : nullptr;
   }
   std::string uuid() {
-    return named_.uuid.empty() && shown() != nullptr ? text_of(*shown(), "uuid") : named_.uuid;
+    return named_.uuid.empty() && shown() != nullptr ? uuid_in(*shown()) : named_.uuid;
   }
 
   const Call& call_;
   Named named_;
-  std::optional<control::Answer> answer_;
+  std::optional<control::Called<GuestHere>> answer_;
 };
 
 // Pacemaker stops what did not start, and fences the host where that fails. So faulty parameters
@@ -404,10 +403,6 @@ int stop(const Call& call, const Named& named, const std::optional<Fault>& fault
   const int code = fault ? stop_faulty(call, target, *fault) : target.stop();
   if (code == success) remove_note(call);
   return code;
-}
-
-bool is_on(const json::object& shown, const std::string& host) {
-  return text_of(shown, "owner") == host && text_of(shown, "state") == "running";
 }
 
 // Where `config` alone names the guest, the target of a migration may lack that file. It could then
@@ -466,11 +461,10 @@ int migrate_to(const Call& call, const Named& named) {
   while (call.left() > reserve + kAskAgain) {
     if (asked) {
       // Its answer was lost with the wardomd that was asked. The next one ends what was under way.
-      const auto here = ask_here(call, named);
-      const auto* shown = shown_in(here);
+      const auto shown = ask_here(call, named).reply;
       // The target's host may be called otherwise than its node; migrate_from checks it there.
-      const auto owner = shown == nullptr ? "" : text_of(*shown, "owner");
-      if (!owner.empty() && owner != text_of(*shown, "host") && is_on(*shown, owner))
+      if (shown && shown->owner && shown->owner != shown->host &&
+          shown->state == GuestState::running)
         return success;
     } else {
       const auto time = call.left() - reserve;
@@ -495,15 +489,15 @@ int migrate_from(const Call& call, const Named& named) {
   std::string why = "there was no time to ask wardomd";
   while (call.left() > milliseconds{0}) {
     const auto answer = ask_here(call, named);
-    const auto* shown = shown_in(answer);
-    if (shown != nullptr && text_of(*shown, "here") == "running" &&
-        is_on(*shown, text_of(*shown, "host"))) {
-      remember(call, text_of(*shown, "uuid"), process_in(*shown));
+    const auto& shown = answer.reply;
+    if (shown && shown->here == GuestState::running && shown->owner == shown->host &&
+        shown->state == GuestState::running) {
+      remember(call, uuid_in(*shown), process_in(*shown));
       return success;
     }
-    why = shown == nullptr ? answer.error
-                           : "it is " + text_of(*shown, "here") + " here, and belongs to " +
-                                 text_of(*shown, "owner");
+    why = !shown ? answer.error
+                 : "it is " + api::word_of(shown->here) + " here, and belongs to " +
+                       shown->owner.value_or("no host");
     std::this_thread::sleep_for(std::min(kLookAgain, call.left()));
   }
   return fail(failed, "it did not arrive: " + why);

@@ -15,16 +15,16 @@
 
 #include "libha/base/proc/clock.hpp"
 #include "libha/config/config.hpp"
-#include "libha/control/client/control_client.hpp"
+#include "libha/control/client/call.hpp"
 #include "libha/base/proc/child.hpp"
 #include "libha/base/proc/replace_file.hpp"
-#include "ocf/answer.hpp"
 #include "ocf/supervisor.hpp"
 
 namespace wardom::ocf {
 namespace {
 
 namespace json = boost::json;
+using api::HostState;
 using control::Heard;
 using proc::process_called;
 using proc::run_child;
@@ -143,19 +143,15 @@ control::Answer ask(const Settings& settings, const json::object& request, milli
   return control::ask(settings.socket, request, patience);
 }
 
-// The first of a list of sentences.
-std::string first_of(const json::object& shown, const char* key) {
-  const auto* value = shown.if_contains(key);
-  if (value == nullptr || !value->is_array() || value->get_array().empty()) return {};
-  const auto& one = value->get_array().front();
-  return one.is_string() ? std::string(one.get_string()) : "";
+std::string first_of(const std::vector<std::string>& sentences) {
+  return sentences.empty() ? "" : sentences.front();
 }
 
 // What a look at the host has found.
 struct Seen {
   Colour colour{Colour::green};
   bool always{false};     // told by every monitor, not only by deep ones
-  std::string state;      // wardomd's word for this host
+  HostState state{HostState::unknown};
   std::string what;       // the worst of it
   bool guard_told{true};  // wardomd knows that HostGuard runs here
   std::optional<bool> health_wanted;  // nullopt: wardomd has not said
@@ -174,7 +170,7 @@ void look_without_keeper(Note& note, Seen& seen, const std::string& why) {
   const auto now = boot_ms();
   if (note.away_since_ms == 0) note.away_since_ms = now;
   const auto away = now - note.away_since_ms;
-  seen.state = "storage-cut";
+  seen.state = HostState::storage_cut;
   const bool ends = note.leased && away >= note.window_ms / 2;
   seen.add(ends ? Colour::red : Colour::yellow, true,
            ends ? "no heartbeat for " + std::to_string(away / 1000) +
@@ -184,52 +180,47 @@ void look_without_keeper(Note& note, Seen& seen, const std::string& why) {
 }
 
 // lease: what it is, while the keeper is there.
-void look_at_lease(const json::object& shown, Note& note, Seen& seen) {
-  const auto lease = text_of(shown, "lease");
-  note.leased = lease == "held";
-  if (const auto* window = shown.if_contains("t_f_ms"); window != nullptr && window->is_int64())
-    note.window_ms = window->get_int64();
-  else if (window != nullptr && window->is_uint64())
-    note.window_ms = static_cast<std::int64_t>(window->get_uint64());
-  if (lease == "ending" || lease == "ended")
+void look_at_lease(const api::HostHere& shown, Note& note, Seen& seen) {
+  const auto lease = shown.lease;
+  note.leased = lease == LeaseState::held;
+  note.window_ms = shown.t_f_ms;
+  if (lease == LeaseState::ending || lease == LeaseState::ended)
     seen.add(Colour::red, true, "its lease ends: the guests here are killed; " +
-                                    first_of(shown, "problems"));
-  if (lease == "released")
+                                    first_of(shown.problems));
+  if (lease == LeaseState::released)
     seen.add(Colour::red, true, "its lease has ended: its guests are gone, and start elsewhere");
-  if (lease == "none" && flag_of(shown, "wants_lease"))
+  if (lease == LeaseState::none && shown.wants_lease)
     seen.add(Colour::yellow, false, "holds no lease although wardom.toml names a watchdog; see "
                                     "wardom-keeper's log");
 }
 
 // Health reaches the node attribute alone, and wardom-health's absence the exit code alone, as
 // `degraded`: so no monitor fails by the one, and no resource moves by the other.
-void look_at_health(const json::object& shown, Note& note, Seen& seen) {
+void look_at_health(const api::HostHere& shown, Note& note, Seen& seen) {
   note.health = Colour::green;
-  const auto* given = shown.if_contains("health");
-  if (given == nullptr || !given->is_object()) return;
-  const auto& health = given->get_object();
-  const auto state = text_of(health, "for_pacemaker");
-  if (state == "quarantined") note.health = Colour::yellow;
-  if (state == "evacuating") note.health = Colour::red;
-  seen.health_wanted = flag_of(health, "wanted");
-  const auto collector = text_of(health, "collector");
-  if (!*seen.health_wanted || collector == "running") return;
+  if (!shown.health) return;
+  const auto& health = *shown.health;
+  if (health.for_pacemaker == api::HealthState::quarantined) note.health = Colour::yellow;
+  if (health.for_pacemaker == api::HealthState::evacuating) note.health = Colour::red;
+  seen.health_wanted = health.wanted;
+  if (!health.wanted || health.collector == api::Collector::running) return;
   // A wardomd that has just started has had no report yet.
   if (!process_called("wardom-health"))
     seen.collector_missing = "wardom-health does not run: no failure is foreseen here";
-  else if (collector == "silent")
+  else if (health.collector == api::Collector::silent)
     seen.collector_missing = "wardom-health has stopped reporting: no failure is foreseen here";
 }
 
 Seen look(const Settings& settings, const Call& call, Note& note) {
   Seen seen;
-  const auto answer = ask(settings, {{"do", "host-here"}}, std::min(kPatience, call.left()));
-  const auto* shown = shown_in(answer);
-  if (shown == nullptr) {
+  const auto answer =
+      control::call<api::GetHostHere>(settings.socket, {}, std::min(kPatience, call.left()));
+  const auto& shown = answer.reply;
+  if (!shown) {
     // One that answers, and does not know the question, is of another release.
     if (answer.heard == Heard::answer || process_called("wardom-keeper")) {
       note.away_since_ms = 0;
-      seen.state = "daemon-down";
+      seen.state = HostState::daemon_down;
       seen.add(Colour::yellow, true, answer.error);
     } else {
       look_without_keeper(note, seen, answer.heard == Heard::nobody
@@ -238,26 +229,26 @@ Seen look(const Settings& settings, const Call& call, Note& note) {
     }
     return seen;
   }
-  seen.guard_told = flag_of(*shown, "guard");
-  seen.state = text_of(*shown, "state");
+  seen.guard_told = shown->guard;
+  seen.state = shown->state.value_or(HostState::unknown);
   look_at_health(*shown, note, seen);
-  if (!flag_of(*shown, "keeper")) {
-    look_without_keeper(note, seen, first_of(*shown, "problems"));
+  if (!shown->keeper) {
+    look_without_keeper(note, seen, first_of(shown->problems));
     return seen;
   }
   note.away_since_ms = 0;
   look_at_lease(*shown, note, seen);
-  if (seen.state == "dead")
+  if (seen.state == HostState::dead)
     seen.add(Colour::red, true, "this host's incarnation was declared dead: reboot it");
-  if (!flag_of(*shown, "reads_volume"))
+  if (!shown->reads_volume)
     seen.add(Colour::yellow, false, "reads of the state volume do not complete");
-  if (!flag_of(*shown, "libvirt"))
+  if (!shown->libvirt)
     seen.add(Colour::yellow, false, "libvirt does not answer: guests run on, none starts here");
-  if (!flag_of(*shown, "ring"))
+  if (!shown->ring)
     seen.add(Colour::yellow, false, "no corosync ring here");
-  const bool fine = seen.state == "alive" || seen.state == "left" || seen.state == "maintenance";
-  if (!fine) seen.add(Colour::yellow, false, seen.state + ": " + first_of(*shown, "problems"));
-  if (const auto trouble = first_of(*shown, "troubles"); !trouble.empty())
+  if (!api::is_alive_or_in_maintenance(seen.state) && seen.state != HostState::left)
+    seen.add(Colour::yellow, false, api::word_of(seen.state) + ": " + first_of(shown->problems));
+  if (const auto trouble = first_of(shown->troubles); !trouble.empty())
     seen.add(Colour::yellow, false, trouble);
   return seen;
 }
@@ -293,7 +284,7 @@ const char* word_of(Colour colour) {
 // Transient attributes of this node. What cannot be told is told by the next call; no exit code
 // depends on it.
 void publish(const Settings& settings, const Call& call, const Seen& seen, bool anew, Note& note) {
-  const auto state = seen.state.empty() ? "unknown" : seen.state;
+  const auto& state = api::word_of(seen.state);
   const char* colour = word_of(std::max(seen.colour, note.health));
   const auto wanted = state + " " + colour;
   if (!settings.attributes || (!anew && note.published == wanted)) return;
@@ -365,7 +356,7 @@ int start(const Settings& settings, const Call& call) {
     note = {};
     const auto seen = look(settings, call, note);
     // A daemon that is being started is waited for, and so is its first heartbeat.
-    const bool waits = note.away_since_ms != 0 || seen.state == "daemon-down";
+    const bool waits = note.away_since_ms != 0 || seen.state == HostState::daemon_down;
     if (!waits && seen.colour != Colour::red) {
       if (!keep(call, note))
         return fail(failed,

@@ -29,6 +29,9 @@ install(FILES ../README.md ../CHANGELOG.md ../HACKING.md DESTINATION /usr/share/
 install(DIRECTORY ../docs DESTINATION /usr/share/doc/wardom)
 install(DIRECTORY ansible/ansible_collections DESTINATION /usr/share/ansible/collections
         PATTERN __pycache__ EXCLUDE)
+add_custom_command(OUTPUT schema.json COMMAND wardomctl schema > schema.json DEPENDS wardomctl)
+add_custom_target(interface-schema ALL DEPENDS schema.json)
+install(FILES ${CMAKE_CURRENT_BINARY_DIR}/schema.json DESTINATION /usr/share/wardom)
 install(FILES monitoring/wardom.rules.yml monitoring/wardom-dashboard.json
         DESTINATION /usr/share/wardom/monitoring)
 install(FILES systemd/wardom-keeper.service systemd/wardomd.service systemd/wardom-health.service

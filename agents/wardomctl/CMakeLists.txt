@@ -14,5 +14,5 @@ target_include_directories(wardomctl PRIVATE ${root})
 target_compile_definitions(wardomctl PRIVATE WARDOM_VERSION="${PROJECT_VERSION}")
 target_link_libraries(wardomctl PRIVATE wardom_audit wardom_backup wardom_doctor wardom_health_store
                       wardom_host_admin wardom_import wardom_outlets wardom_push wardom_quorum_rollout
-                      wardom_setup wardom_site wardom_tls wardom_volume_admin
+                      wardom_schema wardom_setup wardom_site wardom_tls wardom_volume_admin
                       CLI11::CLI11 ${ncursesw_LIBRARIES})

@@ -11,12 +11,12 @@
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/guest_batch.hpp"
 #include "agents/wardomctl/guest_check_command.hpp"
-#include "agents/wardomctl/guest_wishes.hpp"
 #include "agents/wardomctl/kept_rules.hpp"
 #include "agents/wardomctl/migration_commands.hpp"
 #include "agents/wardomctl/print.hpp"
 #include "agents/wardomctl/print_details.hpp"
 #include "agents/wardomctl/rules_commands.hpp"
+#include "agents/wardomctl/setting_options.hpp"
 #include "libha/admin/remote/transport.hpp"
 #include "libha/config/values.hpp"
 
@@ -31,7 +31,7 @@ constexpr std::chrono::seconds kTimeForTheAnswer{20};
 // Each subcommand has its own.
 struct GuestOptions {
   GuestChoice guests;
-  WishOptions wishes;
+  json::object settings;  // that were given
   std::vector<std::string> waived;
   std::string on;        // a host
   std::string disks_on;  // a host
@@ -138,7 +138,7 @@ int show_guests(const std::string& socket, const CLI::App& /*command*/, GuestOpt
   return for_each_guest(socket, options.guests, action);
 }
 
-int protect_guests(const std::string& socket, const CLI::App& command, GuestOptions& options) {
+int protect_guests(const std::string& socket, const CLI::App& /*command*/, GuestOptions& options) {
   // --waive takes several words, so also the guest's name if that comes last.
   if (options.guests.names.empty() && !options.guests.all && options.waived.size() > 1) {
     options.guests.names.push_back(std::move(options.waived.back()));
@@ -151,7 +151,7 @@ int protect_guests(const std::string& socket, const CLI::App& command, GuestOpti
     request["disks_on"] = options.disks_on;
   }
   if (options.guests.all) request["one_of_all"] = true;
-  put_wishes(command, options.wishes, request);
+  request.insert(options.settings.begin(), options.settings.end());
   auto action = change_of_guest(std::move(request), "protected");
   action.all = AllGuests::unprotected;
   if (!options.guests.all)
@@ -160,9 +160,9 @@ int protect_guests(const std::string& socket, const CLI::App& command, GuestOpti
   return for_each_guest(socket, options.guests, action);
 }
 
-int set_guests(const std::string& socket, const CLI::App& command, GuestOptions& options) {
+int set_guests(const std::string& socket, const CLI::App& /*command*/, GuestOptions& options) {
   json::object request{{"do", "guest-set"}};
-  put_wishes(command, options.wishes, request);
+  request.insert(options.settings.begin(), options.settings.end());
   const bool changes = request.size() > 1;
   auto action = change_of_guest(std::move(request), "set");
   if (!changes)
@@ -242,21 +242,11 @@ void add_protection_commands(GuestSubcommands& commands) {
   protect.command.add_option("--waive", protect.options.waived,
                              "Accept a host-local thing that the guest needs, by the name that the "
                              "refusal gives it; may be repeated");
-  protect.command
-      .add_option("--isolation", protect.options.wishes.isolation,
-                  "What becomes of it while its host is cut off from a larger group of hosts, "
-                  "which decides: it is left running, or it is shut down or killed and started "
-                  "elsewhere; default: isolation.response of wardom.toml")
-      ->check(CLI::IsMember({"leave", "shutdown", "kill"}));
-  add_wish_options(protect.command, protect.options.wishes);
+  add_setting_options(protect.command, protect.options.settings);
 
   const auto set = commands.add("set", "Change protected guests' priority and rules",
                                 "Every protected guest", set_guests);
-  set.command
-      .add_option("--isolation", set.options.wishes.isolation,
-                  "As for protect; default: as isolation.response of wardom.toml says")
-      ->check(CLI::IsMember({"leave", "shutdown", "kill", "default"}));
-  add_wish_options(set.command, set.options.wishes);
+  add_setting_options(set.command, set.options.settings);
 
   commands.add("unprotect", "Stop protecting guests; they keep running",
                "Every guest that Wardom manages", unprotect_guests);

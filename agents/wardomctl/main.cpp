@@ -30,6 +30,7 @@
 #include "agents/wardomctl/push_command.hpp"
 #include "agents/wardomctl/quorum_command.hpp"
 #include "agents/wardomctl/report_command.hpp"
+#include "agents/wardomctl/schema_command.hpp"
 #include "agents/wardomctl/setup_command.hpp"
 #include "agents/wardomctl/tls_command.hpp"
 #include "agents/wardomctl/top/command.hpp"
@@ -154,6 +155,7 @@ int main(int argc, char** argv) {
   app.add_option("--socket", options.socket, "Where wardomd listens")->capture_default_str();
   add_views(app, options, exit_code);
   add_explain_command(app, exit_code);
+  add_schema_command(app, exit_code);
   add_top_command(app, options.socket, exit_code);
   add_health_command(app, options.socket, exit_code);
   add_balance_commands(app, options.socket, exit_code);

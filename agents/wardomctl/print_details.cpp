@@ -21,7 +21,7 @@ std::string detail_value(const boost::json::value& value, const std::string& ind
                          Numbers numbers, const Paint& paint) {
   std::string out = "\n";
   if (const auto* object = value.if_object())
-    return out + detail_lines(*object, indent, numbers, paint);
+    return object->empty() ? " none\n" : out + detail_lines(*object, indent, numbers, paint);
   if (const auto* items = value.if_array()) {
     for (const auto& item : *items)
       out += item.is_object() && !item.get_object().empty()

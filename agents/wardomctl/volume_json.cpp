@@ -7,6 +7,8 @@
 #include "libha/core/model/failures.hpp"
 #include "libha/core/model/guest_life.hpp"
 #include "libha/adapters/volume/disk/planned_hold.hpp"
+#include "libha/api/policy/guest_settings.hpp"
+#include "libha/base/text/table.hpp"
 #include "libha/wire/ballot.hpp"
 #include "libha/wire/decision.hpp"
 #include "libha/wire/slot.hpp"
@@ -227,6 +229,17 @@ json::object decision_json(const Decision& d) {
           {"assignments", std::move(assignments)}};
 }
 
+// With hosts by id and guests by UUID. A setting of a later release stands under its tag.
+json::object settings_json(const GuestWishes& policy) {
+  auto settings = api::own_settings(
+      policy, {.host_name = [](HostId host) { return std::to_string(host.value); },
+               .guest_name = [](GuestId guest) { return to_uuid(guest); }});
+  for (const auto& [tag, value] : policy.tagged.values)
+    if (std::ranges::count(api::guest_settings(), tag, &api::GuestSetting::tag) == 0)
+      settings["tag_" + std::to_string(tag)] = printable(value);
+  return settings;
+}
+
 json::object table_json(const HostTable& table) {
   json::array guests;
   for (const auto& g : table.guests) {
@@ -238,6 +251,7 @@ json::object table_json(const HostTable& table) {
     guest["since_ms"] = g.since.ms;
     guest["reason"] = g.reason;
     guest["waived"] = json::value_from(g.waived);
+    guest["settings"] = settings_json(g);
     guest["xml"] = g.xml;
     guests.push_back(std::move(guest));
   }

@@ -5,6 +5,6 @@ wardom_layer(features
   SOURCES ${sources}
   DEPENDS audit catalogue config control control_client corosync_conf disk_copy guest_probes guestdisks
           guestxml health_protocol health_query history host_files host_probes input json libvirt
-          migration_log needs nodes preflight proc relay report resource_migration runtime site text
+          migration_log needs nodes policy preflight proc relay report resource_migration runtime site text
           tls
   LIBRARIES Threads::Threads)

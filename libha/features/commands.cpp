@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <boost/json.hpp>
+#include <boost/mp11/algorithm.hpp>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -57,24 +58,8 @@ View timeline_view(const Sight& sight, const json::object& request) {
   return timeline(sight, id.empty() ? std::nullopt : std::optional(id));
 }
 
-View host_show_view(const StatusContext& sight, const json::object& request) {
-  return host_show(sight, text_of(request, "host"));
-}
-
 View own_health_view(const Sight& sight, const json::object& /*request*/) {
   return own_health(sight, true);
-}
-
-View guest_list_view(const Sight& sight, const json::object& /*request*/) {
-  return guest_list(sight);
-}
-
-View guest_show_view(const StatusContext& sight, const json::object& request) {
-  return guest_show(sight, text_of(request, "guest"));
-}
-
-View guest_here_view(const Sight& sight, const json::object& request) {
-  return guest_here(sight, text_of(request, "guest"));
 }
 
 // --- The kinds of handler. A view only reads the daemon's state and answers at once.
@@ -100,8 +85,31 @@ void view(const CommandHandlers& handlers, [[maybe_unused]] const json::object& 
   }
 }
 
+template <class Reply>
+json::value reply_of(const Result<Reply>& shown) {
+  return shown ? control::reply_with(mapping::write(shown.value()))
+               : control::reply_error(kFailed, shown.error().message);
+}
+
+// `render` returns the command's reply, or a Result of it. It takes the request if there is one.
+template <class Typed, auto render>
+void typed_view(const CommandHandlers& handlers, [[maybe_unused]] const json::object& request,
+                const control::Answer& answer) {
+  static_assert(boost::mp11::mp_contains<api::Commands, Typed>::value, "add it to api::Commands");
+  using Request = typename Typed::Request;
+  if constexpr (std::is_same_v<Request, api::NoArguments>) {
+    answer(reply_of<typename Typed::Reply>(rendered<render>(handlers)));
+  } else {
+    const auto arguments = mapping::read<Request>(request);
+    if (!arguments)
+      return answer(control::reply_error(kUsage, "in the request \"" + std::string(Typed::kName) +
+                                                     "\", " + arguments.error().message));
+    answer(reply_of<typename Typed::Reply>(rendered<render>(handlers, arguments.value())));
+  }
+}
+
 // A name that several protected guests have is refused, unless a host has it too.
-template <auto render>
+template <Command::Handler show>
 void view_of_guest(const CommandHandlers& handlers, const json::object& request,
                    const control::Answer& answer) {
   const auto sight = handlers.sight();
@@ -113,7 +121,7 @@ void view_of_guest(const CommandHandlers& handlers, const json::object& request,
   if (any_kind && member_called(sight, name) == nullptr && recorded_as(sight, name).empty() &&
       !has_read_all(sight.loop.member()))
     return answer(not_yet());
-  view<render>(handlers, request, answer);
+  show(handlers, request, answer);
 }
 
 // An answer by some of the guests would pass for one by all.
@@ -299,14 +307,18 @@ constexpr auto kReads = Effect::reads;
 constexpr auto kInforms = Effect::informs;
 constexpr auto kChanges = Effect::changes;
 
+// For any viewer.
+template <class Typed, auto render>
+constexpr Command kView{Typed::kName, kViewer, kReads, typed_view<Typed, render>};
+
 constexpr auto kCommands = std::to_array<Command>({
     // The caller.
     {"whoami", kAnybody, kReads, whoami},
     {"roles", kAnybody, kReads, roles},
 
     // The domain.
-    {"status", kViewer, kReads, view<status>},
-    {"why", kViewer, kReads, view_of_guest<why_view>},
+    kView<api::GetStatus, status>,
+    {"why", kViewer, kReads, view_of_guest<view<why_view>>},
     {"timeline", kViewer, kReads, view<timeline_view>},
     {"timeline-list", kViewer, kReads, view<timeline_list>},
     {"whatif", kViewer, kReads, if_served<&CommandHandlers::what_if, &WhatIfDesk::ask>},
@@ -323,9 +335,9 @@ constexpr auto kCommands = std::to_array<Command>({
     {"domain-list", kViewer, kReads, live_view<&LiveViews::domain_list>},
 
     // Hosts.
-    {"host-list", kViewer, kReads, view<host_list>},
-    {"host-show", kViewer, kReads, view<host_show_view>},
-    {"host-here", kViewer, kReads, view<host_here>},
+    kView<api::ListHosts, host_list>,
+    kView<api::ShowHost, host_show>,
+    kView<api::GetHostHere, host_here>,
     {"host-confirm-dead", kAdmin, kChanges, for_hosts<&HostRequests::confirm_dead>},
     {"host-trust-bmc", kAdmin, kChanges, for_hosts<&HostRequests::trust_bmc>},
     {"host-fence", kRoot, kChanges, for_hosts<&HostRequests::fence>},
@@ -352,12 +364,12 @@ constexpr auto kCommands = std::to_array<Command>({
      if_served<&CommandHandlers::applier, &BalanceApplier::stop>},
 
     // Guests.
-    {"guest-list", kViewer, kReads, view<guest_list_view>},
-    {"guest-show", kViewer, kReads, view_of_guest<guest_show_view>},
+    kView<api::ListGuests, guest_list>,
+    {api::ShowGuest::kName, kViewer, kReads, view_of_guest<typed_view<api::ShowGuest, guest_show>>},
     {"guest-export", kViewer, kReads, view_of_all_guests<export_rules>},
     {"guest-rules", kViewer, kReads, view_of_all_guests<rule_list>},
     {"guest-plan", kViewer, kReads, view_of_all_guests<plan_rules>},
-    {"guest-here", kViewer, kReads, view<guest_here_view>},
+    kView<api::GetGuestHere, guest_here>,
     between_hosts({"guest-find", kRoot, kReads, view<find_guests>}),
     between_hosts({"guest-copy", kRoot, kReads, for_protection<&ProtectionRequests::show_copy>}),
     routed_here({"guest-list-unprotected", kViewer, kReads, nullptr},
@@ -401,7 +413,7 @@ constexpr auto kCommands = std::to_array<Command>({
                    for_migrations<&Migrations::verifier, &MigrationVerifier::probe>}),
 
     // The cluster key.
-    {"key-status", kViewer, kReads, view<key_status>},
+    kView<api::GetKeyStatus, key_status>,
     {"key-rotate", kAdmin, kChanges, action<&Requests::keys, &KeyRequests::change_key>},
     {"key-give-up", kAdmin, kChanges, action<&Requests::keys, &KeyRequests::give_up_key>},
 

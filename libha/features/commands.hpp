@@ -1,7 +1,7 @@
 // The table of all commands that wardomd serves, and the dispatch of a request by that table.
 //
-// To add a command, write its handler and add one row in commands.cpp, with the least role that may
-// give it and its effect. Names are a released interface: none is ever removed or changed.
+// A row has the least role that may give the command, and its effect; HACKING.md says how to add
+// one. Names are a released interface: none is ever removed or changed.
 #pragma once
 
 #include <boost/json/object.hpp>

@@ -18,6 +18,8 @@ import time
 import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "scripts"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+from fake_daemon import released_result
 from labkit import pdu_service
 
 FENCE_WARDOM = sys.argv.pop(1)
@@ -296,13 +298,14 @@ class OffTest(Base):
             def gone(sign):
                 return (name, sign) in stops and (self.folder / "off").exists()
 
-            return {"name": name, "state": "alive", "disk": "silent" if gone("disk") else "ok",
-                    "links": {"mgmt": "down" if gone("links") else "up"}}
+            links = {"mgmt": "down" if gone("links") else "up", "storage": "down"}
+            return released_result("host-show", name=name, state="alive", links=links,
+                                   disk="silent" if gone("disk") else "ok")
 
         class Status(socketserver.StreamRequestHandler):
             def handle(self):
                 self.rfile.readline()
-                result = {"hosts": [host("victim"), host("other")]}
+                result = released_result("status", hosts=[host("victim"), host("other")], guests=[])
                 self.wfile.write(json.dumps({"ok": True, "result": result}).encode() + b"\n")
 
         daemon = socketserver.UnixStreamServer(str(self.folder / "sock"), Status)

@@ -19,7 +19,7 @@ import time
 import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
-from fake_daemon import FakeDaemon  # noqa: E402
+from fake_daemon import FakeDaemon, released_result  # noqa: E402
 
 PROGRAM = sys.argv.pop(1) if len(sys.argv) > 1 else "fence_wardom"
 RNG = pathlib.Path("/usr/share/cluster/relaxng/metadata.rng")
@@ -176,14 +176,14 @@ class WithDaemon(Base):
                                    "by": "fence_wardom", "version": 1})
 
     def test_status_tells_when_it_is_not_the_bmc_that_answers(self):
-        with self.daemon({"ok": True, "result": {"state": "alive"}}):
+        with self.daemon({"ok": True, "result": released_result("host-show", state="alive")}):
             result = self.fence("status")
         self.assertEqual(result.returncode, 0, result.stderr)
         self.assertIn("victim is on, as wardomd sees it alive; its BMC does not tell: ",
                       result.stderr)
 
     def test_status_by_the_bmc_only_does_not_ask_wardomd(self):
-        with self.daemon({"ok": True, "result": {"state": "alive"}}) as daemon:
+        with self.daemon({"ok": True, "result": released_result("host-show", state="alive")}) as daemon:
             self.assertEqual(self.fence("status", more="bmc_only=1\n").returncode, 1)
         self.assertEqual(daemon.requests, [])
 

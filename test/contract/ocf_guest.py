@@ -27,6 +27,7 @@ cat "$0.$2"
 
 def here(running, **more):
     return {"ok": True, "result": {"host": "n1", "here": running, "owner": "n1", "state": running,
+                                   "recorded": False, "to_adopt": False,
                                    "uuid": UUID, "name": "g1", **more}}
 
 

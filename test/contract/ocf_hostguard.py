@@ -24,7 +24,8 @@ address = "127.0.0.1"
 user = "u"
 password_file = "/nowhere"
 """
-HEALTH = {"state": "healthy", "for_pacemaker": "unknown", "collector": "running", "wanted": True}
+HEALTH = {"state": "healthy", "for_pacemaker": "unknown", "collector": "running", "wanted": True,
+          "in_force": False, "why": ""}
 
 
 def until(what, probe, limit_s=15):

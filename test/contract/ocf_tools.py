@@ -58,7 +58,7 @@ class Tools(OcfTest):
         result = {"done": True}
         if what == "guest-here":
             result = {"here": "running" if self.runs else "stopped", "owner": None, "state": None,
-                      "recorded": True, "uuid": UUID, "name": "g1"}
+                      "host": "n1", "to_adopt": False, "recorded": True, "uuid": UUID, "name": "g1"}
         if what == "host-here":
             result = WELL
         return {"ok": True, "result": result}

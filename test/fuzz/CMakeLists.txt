@@ -56,7 +56,7 @@ target_link_libraries(fuzz_redfish_health PRIVATE wardom_health_bmc)
 target_sources(fuzz_volume_dump PRIVATE ${CMAKE_SOURCE_DIR}/agents/wardomctl/volume_json.cpp)
 target_include_directories(fuzz_volume_dump PRIVATE ${CMAKE_BINARY_DIR}/layers/wardomctl
                                                     ${CMAKE_SOURCE_DIR})
-target_link_libraries(fuzz_volume_dump PRIVATE wardom_disk wardom_json)
+target_link_libraries(fuzz_volume_dump PRIVATE wardom_disk wardom_json wardom_policy wardom_text)
 
 # Coverage is wanted of the code under test, not of the targets alone.
 if(WARDOM_FUZZ)

@@ -1,5 +1,6 @@
 """A wardomd that is none: for tests of the programs that ask it over its control socket."""
 import json
+import pathlib
 import socket
 import threading
 
@@ -61,3 +62,9 @@ class FakeDaemon:
         self.thread.join()
         for connection in self.open:
             connection.close()
+
+
+def released_result(command, **changed):
+    """A whole result of that command, as a released wardomd has given it."""
+    sample = pathlib.Path(__file__).resolve().parents[1] / f"released/a3aa4e31/json/{command}.json"
+    return {**json.loads(sample.read_text()), **changed}

@@ -13,7 +13,7 @@ import unittest
 from html import escape
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
-from fake_daemon import FakeDaemon
+from fake_daemon import FakeDaemon, released_result
 
 PROGRAM = sys.argv.pop(1) if len(sys.argv) > 1 else "wardomctl"
 AGENT = 'class="ocf" provider="heartbeat" type="VirtualDomain"'
@@ -113,7 +113,8 @@ class ImportChecks(unittest.TestCase):
             self.assertEqual("start timeout" in said, short, defaults)
 
     def test_the_cluster_tells_its_slowest_proof(self):
-        status = {"ok": True, "result": {"profile": {"t_f_s": 60, "d_s": 72.8, "l_late_s": 30}}}
+        status = {"ok": True, "result": released_result("status")}
+        status["result"]["profile"].update(t_f_s=60, d_s=72.8, l_late_s=30)
         with FakeDaemon(self.folder / "sock", lambda _: status):
             said = self.warnings(self.resource(more=operation("start", "90s")))
         self.assertIn("D + L_late = 103 s for a proof", said)

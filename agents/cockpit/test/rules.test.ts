@@ -1,13 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { changesOf, conflictsOf, formOf, priorityError, type RuleForm } from "../src/pages/guest/rule-changes";
+import { changesOf, conflictsOf, errorOf, formOf, type RuleForm } from "../src/pages/guest/rule-changes";
 
-const before = formOf({
-  name: "web", uuid: "", since_ms: 0, reason: "", failures: 0, home: null, disks_on: null, waived: [], priority: 5,
-  prefer: ["n1", "n2"], avoid: [], apart: ["a", "b"], labels: [], after: ["db"], up_when: "30s", isolation: "kill",
-  isolation_from: "wardom.toml", on_crash: "restart", on_io_error: "resume", on_shutdown: "leave", max_pause_ms: null,
-  post_copy: null, pinned: false, soft: false, apart_by: null, together: "shop", alive_when: "none", on_hang: "restart",
-});
+const before = formOf({ priority: 5, prefer: ["n1", "n2"], apart: ["a", "b"], after: ["db"], up_when: "30s", together: "shop" });
 const sent = (edits: Partial<RuleForm>) => changesOf(before, { ...before, ...edits }).map(({ rule, to }) => [rule, to]);
 
 test("another spelling or order is no change", () => {
@@ -18,6 +13,7 @@ test("only what was changed is sent, and an emptied rule is taken back", () => {
   assert.deepEqual(sent({ priority: "-7", apart: "", after: [], up_when: "" }), [["priority", -7], ["apart", []], ["after", []], ["up_when", "started"]]);
   assert.deepEqual(sent({ together: " ", alive_when: "" }), [["together", "none"]]);
   assert.deepEqual(sent({ isolation: "kill", pinned: true }), [["isolation", "kill"], ["pinned", true]]);
+  assert.deepEqual(sent({ on_crash: "restart", storage_fence: false }), [["on_crash", "restart"], ["storage_fence", false]]);
 });
 
 test("a rule that someone else has changed meanwhile is not overwritten", () => {
@@ -28,6 +24,6 @@ test("a rule that someone else has changed meanwhile is not overwritten", () => 
 });
 
 test("a priority is a whole number within its limits", () => {
-  const refused = ["", "1.5", "1e2", "x", "1001", "-1000", "0"].filter((priority) => priorityError({ ...before, priority }));
+  const refused = ["", "1.5", "1e2", "x", "1001", "-1000", "0"].filter((priority) => errorOf({ ...before, priority }, "priority"));
   assert.deepEqual(refused, ["", "1.5", "1e2", "x", "1001"]);
 });

@@ -45,7 +45,7 @@ void judge_new_login(const BmcProbe& probe, const DaemonView& daemon, CheckResul
   const auto host =
       std::ranges::find_if(daemon.hosts, [&](const auto& one) { return one.name == probe.host; });
   // What wardomd cannot read either is among its own problems.
-  if (host == daemon.hosts.end() || host->power.empty() || probe.ran.start_error != 0) return;
+  if (host == daemon.hosts.end() || !host->power || probe.ran.start_error != 0) return;
   if (probe.ran.code == kAgentSaysOn || probe.ran.code == kAgentSaysOff) return;
   result.fail(probe.host,
               "its BMC answers wardomd, but a new login fails: " +
@@ -77,7 +77,7 @@ CheckResult judge_bmcs(const Setup& setup, const DaemonView& daemon,
   std::vector<std::string> unread;
   for (const auto& host : daemon.hosts)
     if (const auto* entry = setup.config.find_host(host.name);
-        entry != nullptr && entry->bmc && host.power.empty())
+        entry != nullptr && entry->bmc && !host.power)
       unread.push_back(host.name);
   if (!unread.empty())
     result.warn(listed(unread), "wardomd has no reading from the BMC just now",

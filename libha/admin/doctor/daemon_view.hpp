@@ -1,12 +1,11 @@
-// Reads wardomd's answers to `status` and `host-here`. Pure; a missing key is an unknown value.
+// Reads wardomd's answers to `status` and `host-here`. Pure.
 #pragma once
 
-#include <boost/json/value.hpp>
-
 #include "libha/admin/doctor/facts.hpp"
+#include "libha/api/status.hpp"
 
 namespace wardom::doctor {
 
-DaemonView daemon_view(const boost::json::value& status, const boost::json::value& host_here);
+DaemonView daemon_view(const api::Status& status, const api::HostHere& here);
 
 }  // namespace wardom::doctor

@@ -13,6 +13,7 @@
 #include "libha/adapters/cluster/corosync_conf/node_list.hpp"
 #include "libha/adapters/volume/watchdog/holder.hpp"
 #include "libha/adapters/volume/watchdog/measurement.hpp"
+#include "libha/api/words.hpp"
 #include "libha/base/proc/child.hpp"
 #include "libha/config/config.hpp"
 #include "libha/core/model/nfs_locks.hpp"
@@ -53,10 +54,10 @@ struct CephFacts {
 struct DaemonView {
   struct Host {
     std::string name;
-    std::string state;
+    api::HostState state{api::HostState::unknown};
     bool mgmt{false};  // it is heard there
     bool storage{false};
-    std::string power;  // empty: not known
+    std::optional<api::Power> power;
   };
   std::string error;  // not empty: it does not answer, and nothing else is known
   std::string self;

@@ -38,7 +38,8 @@ CheckResult judge_links(const Setup& setup, const OwnLinks& own, const DaemonVie
   for (const auto& host : daemon.hosts) {
     if ((host.mgmt && host.storage) || status_names_link_of(daemon, host.name)) continue;
     const std::string where = host.mgmt ? "the storage" : host.storage ? "the mgmt" : "either";
-    result.warn(host.name, "is not heard on " + where + " network; its state is " + host.state,
+    result.warn(host.name,
+                "is not heard on " + where + " network; its state is " + api::word_of(host.state),
                 "see `wardomctl why " + host.name + "`; " + check_beat_port_text(port));
   }
   return result;

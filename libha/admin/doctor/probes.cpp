@@ -21,7 +21,7 @@
 #include "libha/admin/import/cib.hpp"
 #include "libha/base/proc/process.hpp"
 #include "libha/base/proc/within.hpp"
-#include "libha/control/client/control_client.hpp"
+#include "libha/control/client/call.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/features/guests/needs/kernel_facts.hpp"
 
@@ -80,14 +80,16 @@ SharedPath probe_path(const std::string& path, Timeout timeout) {
 }  // namespace
 
 DaemonView probe_daemon(const std::string& socket, Timeout timeout) {
-  const auto status = control::ask(socket, {{"do", "status"}}, timeout);
-  const auto here =
-      status.exit_code == 0 ? control::ask(socket, {{"do", "host-here"}}, timeout) : status;
-  if (here.exit_code == 0) return daemon_view(status.result, here.result);
-  DaemonView silent;
-  silent.error = here.error;
-  silent.refuses = here.exit_code == kRefused;
-  return silent;
+  const auto unanswered = [](const control::Answer& answer) {
+    DaemonView silent;
+    silent.error = answer.error;
+    silent.refuses = answer.exit_code == kRefused;
+    return silent;
+  };
+  const auto status = control::call<api::GetStatus>(socket, {}, timeout);
+  if (!status.reply) return unanswered(status);
+  const auto here = control::call<api::GetHostHere>(socket, {}, timeout);
+  return here.reply ? daemon_view(*status.reply, *here.reply) : unanswered(here);
 }
 
 bool is_running(const std::string& program) {

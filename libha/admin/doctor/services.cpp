@@ -29,7 +29,8 @@ CheckResult judge_services(const DaemonView& daemon, bool keeper_runs) {
 CheckResult judge_domain(const DaemonView& daemon) {
   if (daemon.refuses) return skipped(kNeedsViewer);
   if (!daemon.answers()) return skipped("only wardomd can tell; try another host");
-  const auto alive = std::ranges::count(daemon.hosts, "alive", &DaemonView::Host::state);
+  const auto alive =
+      std::ranges::count(daemon.hosts, api::HostState::alive, &DaemonView::Host::state);
   CheckResult result{daemon.decider + " decides; " + std::to_string(alive) + " of " +
                      counted(daemon.hosts.size(), "host") + " alive; " +
                      counted(daemon.guests, "protected guest")};
@@ -37,7 +38,7 @@ CheckResult judge_domain(const DaemonView& daemon) {
     result.fail("", "no host is known to decide, so no guest would be recovered",
                 "mend what the other checks name; an election takes a few seconds");
   for (const auto& host : daemon.hosts)
-    if (host.state == "maintenance")
+    if (host.state == api::HostState::maintenance)
       result.warn(host.name, "is in maintenance, and takes no guests",
                   "`wardomctl host maintenance off " + host.name + "` when the work is done");
   return result;

@@ -17,7 +17,6 @@ namespace {
 using boost::json::value_from;
 using json_lookup::list_at;
 using json_lookup::text_at;
-using json_lookup::value_at;
 
 class Addition {
  public:
@@ -62,7 +61,7 @@ class Addition {
           result_.notes.push_back("its doctor finds: " + text_at(finding, "/what") + "; " +
                                   text_at(finding, "/do"));
     BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
-    if (text_at(host_in(status, host_.name), "/state") == "maintenance")
+    if (status.state_of(host_.name) == api::HostState::maintenance)
       result_.notes.push_back("it is still in maintenance; run `wardomctl host maintenance off " +
                               host_.name + "`");
     return success();
@@ -87,8 +86,8 @@ class Addition {
     for (const auto* host : domain_.members()) {
       if (host->name == entry_.name) continue;
       members_.push_back(host);
-      if (const auto& seen = host_in(status, host->name); !is_in_service_or_maintenance(seen))
-        return stop(kRefused, "host " + host->name + " is " + text_at(seen, "/state") +
+      if (const auto state = status.state_of(host->name); !api::is_alive_or_in_maintenance(state))
+        return stop(kRefused, "host " + host->name + " is " + api::word_of(state) +
                                   ", and would miss the change; repair or remove it first");
     }
     return success();
@@ -256,7 +255,7 @@ class Addition {
       result_.notes.push_back("migrations use " + migration->uri + ", so root must be able to " +
                               "log in between it and all other hosts without a question");
     BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
-    if (value_at(status, "/migration_tls/by_setup") == true) {
+    if (status.migration_tls && status.migration_tls->by_setup) {
       BOOST_OUTCOME_TRY(ask<bool>(domain_.self(), "certificates", true));
     } else if (migration->tls) {
       result_.notes.emplace_back("install a certificate of your CA on it, for migrations");

@@ -34,12 +34,11 @@ Outcome<std::vector<std::string>> guest_resources(LocalDomain& domain, const Hos
 }  // namespace
 
 Outcome<void> check_guests_migrate(LocalDomain& domain, const HostConfig& host) {
-  using json_lookup::text_at;
   if (!domain.config().migration) {
     BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
-    for (const auto& guest : json_lookup::list_at(status, "/guests"))
-      if (text_at(guest, "/owner") == host.name && text_at(guest, "/wanted") == "running")
-        return stop(kRefused, "wardom.toml has no [migration], so " + text_at(guest, "/name") +
+    for (const auto& guest : status.guests)
+      if (guest.owner == host.name && guest.wanted == Wanted::running)
+        return stop(kRefused, "wardom.toml has no [migration], so " + guest.name +
                                   " cannot leave " + host.name +
                                   " live; add that table, or --restart");
   }

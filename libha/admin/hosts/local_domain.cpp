@@ -40,23 +40,6 @@ Outcome<void> await(Duration timeout, const std::function<Outcome<std::string>()
   }
 }
 
-const Json& host_in(const Json& status, const std::string& name) {
-  static const Json kNobody;
-  for (const auto& host : list_at(status, "/hosts"))
-    if (text_at(host, "/name") == name) return host;
-  return kNobody;
-}
-
-bool is_in_service_or_maintenance(const Json& host) {
-  const auto state = text_at(host, "/state");
-  return state == "alive" || state == "maintenance";
-}
-
-bool is_down(const Json& host) {
-  const auto state = text_at(host, "/state");
-  return state == "dead" || state == "left" || state == "unknown";
-}
-
 Outcome<std::unique_ptr<LocalDomain>> LocalDomain::open(const std::string& command,
                                                         const CommonOptions& options) {
   if (::geteuid() != 0) return stop(kRefused, command + " needs root; run it with sudo");
@@ -114,7 +97,7 @@ Outcome<void> LocalDomain::lock() {
   lock_ = std::move(taken).value();
   BOOST_OUTCOME_TRY(const auto now, status());
   for (const auto* host : members()) {
-    if (host == self_ || is_down(host_in(now, host->name))) continue;
+    if (host == self_ || api::is_down(now.state_of(host->name))) continue;
     const auto other = setup::call_host(transport_, remote(*host), {0, "other-run"});
     if (const auto said = other ? text_at(other.value(), "") : ""; !said.empty())
       return stop(kRefused, said);
@@ -180,10 +163,10 @@ Outcome<void> LocalDomain::stand_by(const HostConfig& host, Duration timeout) {
   const auto seconds = std::chrono::ceil<std::chrono::seconds>(timeout);
   BOOST_OUTCOME_TRY(run(host, {"crm_standby", "--update", "on"}));
   BOOST_OUTCOME_TRY(run(host, {"crm_resource", "--wait"}, seconds));
-  BOOST_OUTCOME_TRY(const auto shown, ask({{"do", "host-show"}, {"host", host.name}}));
+  BOOST_OUTCOME_TRY(const auto shown, call<api::ShowHost>({host.name}));
   std::vector<std::string> left;
-  for (const auto& guest : list_at(shown, "/maintenance/leaving"))
-    left.push_back(text_at(guest, "/name"));
+  if (shown.maintenance)
+    for (const auto& guest : shown.maintenance->leaving) left.push_back(guest.name);
   if (left.empty()) return success();
   return stop(kFailed, "Pacemaker has left " + some_names(left) + " on " + host.name +
                            " in spite of its standby; see `pcs status`");

@@ -4,6 +4,7 @@
 
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
+#include <boost/outcome/try.hpp>
 #include <chrono>
 #include <functional>
 #include <memory>
@@ -16,6 +17,7 @@
 #include "libha/admin/setup/stop.hpp"
 #include "libha/base/proc/descriptor.hpp"
 #include "libha/config/config.hpp"
+#include "libha/control/client/call.hpp"
 
 namespace wardom::host_admin {
 
@@ -45,12 +47,6 @@ Outcome<T> or_failure(Result<T> result) {
     return boost::outcome_v2::success(std::move(result).value());
 }
 
-// Of a result of `status`; null: there is no such host.
-const Json& host_in(const Json& status, const std::string& name);
-bool is_in_service_or_maintenance(const Json& host);
-// Dead, left or never heard.
-bool is_down(const Json& host);
-
 class LocalDomain {
  public:
   // `command`: for messages. Only root can do this.
@@ -69,7 +65,13 @@ class LocalDomain {
   // Waits some seconds for a wardomd that restarts.
   [[nodiscard]] static Outcome<Json> ask(boost::json::object request,
                                          Duration within = std::chrono::seconds{30});
-  [[nodiscard]] static Outcome<Json> status() { return ask({{"do", "status"}}); }
+  template <class Command>
+  [[nodiscard]] static Outcome<typename Command::Reply> call(
+      const typename Command::Request& request) {
+    BOOST_OUTCOME_TRY(const auto result, ask(control::request_of<Command>(request)));
+    return or_failure(control::reply_in<Command>(result));
+  }
+  [[nodiscard]] static Outcome<api::Status> status() { return call<api::GetStatus>({}); }
   // Runs this program with these words. It prints its own progress and errors.
   [[nodiscard]] Outcome<void> wardomctl(std::vector<std::string> words, Duration timeout) const;
   // Keeps every other update, addition, removal and push of the domain away, until this object

@@ -5,7 +5,6 @@
 #include "libha/admin/hosts/leave_checks.hpp"
 #include "libha/admin/hosts/membership.hpp"
 #include "libha/admin/hosts/ring_file.hpp"
-#include "libha/base/json/lookup.hpp"
 #include "libha/config/install_file.hpp"
 
 namespace wardom::host_admin {
@@ -20,19 +19,17 @@ class Removal {
 
   // Changes nothing.
   Outcome<void> prepare(bool restart) {
-    using json_lookup::text_at;
     if (&host_ == &domain_.self())
       return stop(kRefused, host_.name + " is this host; run the command on one that stays");
     others_ = domain_.members();
     std::erase(others_, &host_);
     if (others_.size() < 2) return stop(kRefused, "a domain needs two hosts; add another first");
     BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
-    const auto& seen = host_in(status, host_.name);
-    runs_ = !is_down(seen);
+    runs_ = !api::is_down(status.state_of(host_.name));
     for (const auto* host : domain_.members())
-      if (const auto& one = host_in(status, host->name);
-          !is_in_service_or_maintenance(one) && (host != &host_ || runs_))
-        return stop(kRefused, "host " + host->name + " is " + text_at(one, "/state") +
+      if (const auto state = status.state_of(host->name);
+          !api::is_alive_or_in_maintenance(state) && (host != &host_ || runs_))
+        return stop(kRefused, "host " + host->name + " is " + api::word_of(state) +
                                   "; see `wardomctl why " + host->name +
                                   "`, and repair it first. Several dead hosts are removed by hand, "
                                   "as reference/operations.md says");
@@ -100,17 +97,16 @@ class Removal {
 
  private:
   // Only a running guest can migrate, and nobody takes over from a host that has left.
-  [[nodiscard]] Outcome<void> check_guests(const Json& status) const {
-    using json_lookup::text_at;
-    for (const auto& guest : json_lookup::list_at(status, "/guests")) {
-      const auto name = text_at(guest, "/name");
-      if (text_at(guest, "/owner") != host_.name) continue;
+  [[nodiscard]] Outcome<void> check_guests(const api::Status& status) const {
+    for (const auto& guest : status.guests) {
+      const auto& name = guest.name;
+      if (guest.owner != host_.name) continue;
       if (!runs_)
         return guest_stays(name,
                            "if it is off for good, run `wardomctl host "
                            "confirm-dead " +
                                host_.name + "`");
-      if (text_at(guest, "/wanted") != "running")
+      if (guest.wanted != Wanted::running)
         return guest_stays(name, "it is off, so start it elsewhere with `wardomctl guest start " +
                                      shell_word(name) + " --on HOST`, or unprotect it");
     }
@@ -142,8 +138,8 @@ class Removal {
                                           "wardomd", "wardom-keeper", "corosync"}));
     return await(kLeftWithin, [&]() -> Outcome<std::string> {
       BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
-      const auto& seen = host_in(status, host_.name);
-      return is_down(seen) ? "" : host_.name + " is still " + json_lookup::text_at(seen, "/state");
+      const auto state = status.state_of(host_.name);
+      return api::is_down(state) ? "" : host_.name + " is still " + api::word_of(state);
     });
   }
 

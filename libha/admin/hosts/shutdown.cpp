@@ -29,6 +29,12 @@ control::Answer ask_once(boost::json::object request) {
   return control::ask(control::kDefaultSocket, request, ctl::kAskPatience);
 }
 
+// nullopt: wardomd does not say.
+template <class Command>
+std::optional<typename Command::Reply> view_once() {
+  return control::call<Command>(control::kDefaultSocket, {}, ctl::kAskPatience).reply;
+}
+
 Outcome<std::vector<StoppedGuest>> running_guests() {
   using json_lookup::text_at;
   BOOST_OUTCOME_TRY(const auto exported,
@@ -72,10 +78,10 @@ class GuestStops {
 
   // Somebody has armed the domain. A host that has lost the state volume never sees it disarmed.
   bool is_cancelled() {
-    const auto status = ask_once({{"do", "status"}}).result;
-    const auto& armed = json_lookup::value_at(status, "/armed");
-    was_disarmed_ = was_disarmed_ || armed == false;
-    return was_disarmed_ && armed == true && !json_lookup::value_at(status, "/decider").is_null();
+    const auto status = view_once<api::GetStatus>();
+    if (!status) return false;
+    was_disarmed_ = was_disarmed_ || !status->armed;
+    return was_disarmed_ && status->armed && status->decider;
   }
 
  private:
@@ -96,17 +102,15 @@ class GuestStops {
 
   // The UUIDs of the guests that were asked for and still have a host; nullopt: not known.
   std::optional<ByHost> look() {
-    using json_lookup::text_at;
-    const auto listed = ask_once({{"do", "guest-list"}});
-    if (listed.exit_code != kDone) return std::nullopt;
+    const auto listed = view_once<api::ListGuests>();
+    if (!listed) return std::nullopt;
     ByHost by_host;
     running_.clear();
-    for (const auto& guest : json_lookup::list_at(listed.result, "")) {
-      if (!asked_.contains(text_at(guest, "/uuid")) || text_at(guest, "/owner").empty() ||
-          text_at(guest, "/wanted") != "running")
-        continue;
-      by_host[text_at(guest, "/owner")].push_back(text_at(guest, "/uuid"));
-      running_.push_back(text_at(guest, "/name"));
+    for (const auto& guest : *listed) {
+      const auto uuid = to_uuid(guest.uuid);
+      if (!asked_.contains(uuid) || !guest.owner || guest.wanted != Wanted::running) continue;
+      by_host[*guest.owner].push_back(uuid);
+      running_.push_back(guest.name);
     }
     return by_host;
   }
@@ -175,11 +179,11 @@ Outcome<void> stop_guests_from_elsewhere(LocalDomain& domain, SteadyClock::time_
 
 // This host last.
 std::vector<const HostConfig*> hosts_that_run(const LocalDomain& domain) {
-  const auto status = ask_once({{"do", "status"}});
+  const auto status = view_once<api::GetStatus>();
   auto hosts = domain.members();
   std::erase_if(hosts, [&](const HostConfig* host) {
-    const auto state = json_lookup::text_at(host_in(status.result, host->name), "/state");
-    return host == &domain.self() || state == "dead";
+    return host == &domain.self() ||
+           (status && status->state_of(host->name) == api::HostState::dead);
   });
   hosts.push_back(&domain.self());
   return hosts;
@@ -224,9 +228,8 @@ Outcome<ShutdownResult> shut_down_domain(const ShutdownOptions& options) {
   ShutdownResult result;
   const auto guests = running_guests();
   if (guests) result.waves = stop_waves(guests.value());
-  const auto status = guests ? ask_once({{"do", "status"}}).result : Json();
-  result.stays_disarmed = json_lookup::value_at(status, "/disarmed").is_object() &&
-                          json_lookup::value_at(status, "/disarmed/left_ms").is_null();
+  const auto status = guests ? view_once<api::GetStatus>() : std::nullopt;
+  result.stays_disarmed = status && status->disarmed && !status->disarmed->left_ms;
   const auto list_hosts = [&] {
     auto hosts = options.guests_only ? std::vector<const HostConfig*>{} : hosts_that_run(*domain);
     result.hosts.clear();

@@ -12,13 +12,13 @@
 #include "libha/base/input/text.hpp"
 #include "libha/base/json/lookup.hpp"
 #include "libha/core/base/ocf_boolean.hpp"
+#include "libha/core/model/problem.hpp"
 
 namespace wardom::host_admin {
 namespace {
 
 using json_lookup::list_at;
 using json_lookup::text_at;
-using json_lookup::value_at;
 
 constexpr Duration kCalmWithin = std::chrono::minutes{10};
 constexpr Duration kHealthyWithin = std::chrono::minutes{5};
@@ -43,16 +43,15 @@ class Bystanders {
   // Error: a host other than `updated` has died, booted or entered maintenance since.
   [[nodiscard]] Outcome<void> check(const std::string& updated) const {
     BOOST_OUTCOME_TRY(const auto now, LocalDomain::status());
-    for (const auto& before : list_at(status_, "/hosts")) {
-      const auto name = text_at(before, "/name");
-      const auto& host = host_in(now, name);
-      const auto state = text_at(host, "/state");
+    using enum api::HostState;
+    for (const auto& before : status_.hosts) {
+      const auto& name = before.name;
+      const auto state = now.state_of(name);
       // A wardomd that has just started has heard of nobody.
-      if (name == updated || is_down(before) || state == "unknown") continue;
-      if (state == "dead" || state == "left" ||
-          (state == "maintenance" && text_at(before, "/state") != state))
-        return changed(name, "is " + state + " now");
-      if (value_at(host, "/incarnation") != value_at(before, "/incarnation"))
+      if (name == updated || api::is_down(before.state) || state == unknown) continue;
+      if (state == dead || state == left || (state == maintenance && before.state != state))
+        return changed(name, "is " + api::word_of(state) + " now");
+      if (now.find_host(name)->incarnation != before.incarnation)
         return changed(name, "has restarted");
     }
     return success();
@@ -63,7 +62,7 @@ class Bystanders {
     return stop(kFailed, "host " + name + " " + how + "; see `wardomctl why " + name + "`");
   }
 
-  Json status_;
+  api::Status status_;
 };
 
 class Update {
@@ -80,8 +79,8 @@ class Update {
     });
     BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
     for (const auto* host : hosts)
-      if (const auto& seen = host_in(status, host->name); !is_in_service_or_maintenance(seen))
-        return stop(kRefused, "host " + host->name + " is " + text_at(seen, "/state") +
+      if (const auto state = status.state_of(host->name); !api::is_alive_or_in_maintenance(state))
+        return stop(kRefused, "host " + host->name + " is " + api::word_of(state) +
                                   "; repair it first, or name only the other hosts");
     BOOST_OUTCOME_TRY(domain_.connect(hosts));
     // While one host is half done, the others lack the room that it will give back.
@@ -252,7 +251,7 @@ class Update {
     BOOST_OUTCOME_TRY(check_can_leave(host));
     BOOST_OUTCOME_TRY(const bool pacemaker, domain_.runs_pacemaker(host));
     BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
-    progress.was_in_maintenance = text_at(host_in(status, host.name), "/state") == "maintenance";
+    progress.was_in_maintenance = status.state_of(host.name) == api::HostState::maintenance;
     if (!pacemaker) return success();
     BOOST_OUTCOME_TRY(const auto standby, domain_.run(host, {"crm_standby", "--query", "--quiet"}));
     progress.ends_standby = !ocf_boolean(input::trim(standby)).value_or(false);
@@ -293,10 +292,8 @@ class Update {
 
   // A person may have ended the maintenance, or started a guest there, while the command ran.
   [[nodiscard]] Outcome<void> check_is_empty(const HostConfig& host) const {
-    BOOST_OUTCOME_TRY(const auto shown,
-                      LocalDomain::ask({{"do", "host-show"}, {"host", host.name}}));
-    if (value_at(shown, "/maintenance/on") == true &&
-        list_at(shown, "/maintenance/leaving").empty())
+    BOOST_OUTCOME_TRY(const auto shown, LocalDomain::call<api::ShowHost>({host.name}));
+    if (shown.maintenance && shown.maintenance->on && shown.maintenance->leaving.empty())
       return check_no_unprotected_guest(host);
     return stop(kFailed,
                 "it is not rebooted, since it has guests again or is not in maintenance; "
@@ -328,8 +325,8 @@ class Update {
     }
     BOOST_OUTCOME_TRY(await(timeout(), [&]() -> Outcome<std::string> {
       BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
-      if (const auto& seen = host_in(status, host.name); !is_in_service_or_maintenance(seen))
-        return "it is still " + text_at(seen, "/state") + "; look at its console";
+      if (const auto state = status.state_of(host.name); !api::is_alive_or_in_maintenance(state))
+        return "it is still " + api::word_of(state) + "; look at its console";
       const auto boot = boot_id_of(host);
       if (!boot) return boot.error().message;
       return std::string(boot.value() == progress.boot_id ? "it has not rebooted" : "");
@@ -354,7 +351,7 @@ class Update {
         // What happens to another host is for Bystanders.
         if (text_at(finding, "/severity") != "failed" ||
             (about != nullptr && about != &host &&
-             (!text_at(finding, "/id").empty() || is_down(host_in(status, where)))))
+             (!text_at(finding, "/id").empty() || api::is_down(status.state_of(where)))))
           continue;
         faults[text_at(check, "/check") + " " + text_at(finding, "/id") + " " + where] =
             (where.empty() ? "" : where + ": ") + text_at(finding, "/what") + "; " +
@@ -367,8 +364,8 @@ class Update {
     tell_of(progress, "waiting for `wardomctl doctor`");
     return await(std::min(kHealthyWithin, timeout()), [&]() -> Outcome<std::string> {
       BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
-      if (const auto& seen = host_in(status, host.name); !is_in_service_or_maintenance(seen))
-        return "it is " + text_at(seen, "/state");
+      if (const auto state = status.state_of(host.name); !api::is_alive_or_in_maintenance(state))
+        return "it is " + api::word_of(state);
       const auto faults = faults_of(host);
       if (!faults) return faults.error().message;
       for (const auto& [key, text] : faults.value())
@@ -381,11 +378,10 @@ class Update {
 
   Outcome<void> put_into_service(const HostConfig& host, const HostUpdate& progress) {
     if (!progress.was_in_maintenance) {
-      BOOST_OUTCOME_TRY(const auto shown,
-                        LocalDomain::ask({{"do", "host-show"}, {"host", host.name}}));
+      BOOST_OUTCOME_TRY(const auto shown, LocalDomain::call<api::ShowHost>({host.name}));
       // A host that is away can only have its maintenance taken back.
-      const char* change = is_down(shown) ? "off" : "return";
-      if (value_at(shown, "/maintenance/on") == true) {
+      const char* change = api::is_down(shown.state) ? "off" : "return";
+      if (shown.maintenance && shown.maintenance->on) {
         BOOST_OUTCOME_TRY(LocalDomain::ask(
             {{"do", "host-maintenance"}, {"host", host.name}, {"change", change}}));
       }
@@ -403,12 +399,11 @@ class Update {
     const auto back = await(std::min(kCalmWithin, timeout()), [&]() -> Outcome<std::string> {
       BOOST_OUTCOME_TRY(bystanders_.check(host.name));
       BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
-      for (const auto& problem : list_at(status, "/problems"))
-        if (text_at(problem, "/id") == "guest-cannot-return")
-          return stop(kFailed, text_at(problem, "/where") + " " + text_at(problem, "/what"));
-      BOOST_OUTCOME_TRY(const auto shown,
-                        LocalDomain::ask({{"do", "host-show"}, {"host", host.name}}));
-      return std::string(value_at(shown, "/maintenance").is_null() ? "" : "some are still away");
+      for (const auto& problem : status.problems)
+        if (problem.id == ("guest-cannot-return"_problem).name)
+          return stop(kFailed, problem.where + " " + problem.what);
+      BOOST_OUTCOME_TRY(const auto shown, LocalDomain::call<api::ShowHost>({host.name}));
+      return std::string(shown.maintenance ? "some are still away" : "");
     });
     if (!back) tell_of(progress, "not all its guests are back: " + back.error().message);
     if (progress.ends_standby) {

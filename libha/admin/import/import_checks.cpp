@@ -8,6 +8,7 @@
 
 #include "libha/adapters/cluster/pacemaker/values.hpp"
 #include "libha/adapters/libvirt/guestxml/guest_xml.hpp"
+#include "libha/control/client/call.hpp"
 #include "libha/control/client/client.hpp"
 #include "libha/core/base/timing.hpp"
 
@@ -76,19 +77,18 @@ GuestFile inspect_guest_file(const std::string& path) {
 }
 
 SlowestProof slowest_proof(const std::string& socket) {
-  return slowest_proof_in(ask(socket, {{"do", "status"}}, kAskPatience).result);
+  const auto status = control::call<api::GetStatus>(socket, {}, kAskPatience).reply;
+  return slowest_proof_in(status ? status->profile : api::Profile{});
 }
 
-SlowestProof slowest_proof_in(const boost::json::value& status) {
-  const auto of_profile = [&](const std::string& key) {
-    boost::system::error_code error;
-    const auto* value = status.find_pointer("/profile/" + key, error);
-    return std::chrono::duration<double>(value == nullptr ? 0 : value->to_number<double>(error));
-  };
+SlowestProof slowest_proof_in(const api::Profile& profile) {
   using std::chrono::round;
   // Without the volume wardomd knows no profile.
-  if (of_profile("t_f_s").count() > 0)
-    return {round<std::chrono::seconds>(of_profile("d_s") + of_profile("l_late_s")), false};
+  if (profile.t_f_s > 0.0) {
+    const std::chrono::duration<double> time{profile.d_s.value_or(0) +
+                                             profile.l_late_s.value_or(0)};
+    return {round<std::chrono::seconds>(time), false};
+  }
   return {round<std::chrono::seconds>(lease_silence(Timing{}) + kUsualLateWrites), true};
 }
 

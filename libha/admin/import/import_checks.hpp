@@ -2,10 +2,11 @@
 // the operations' timeouts.
 #pragma once
 
-#include <boost/json/value.hpp>
 #include <chrono>
 #include <optional>
 #include <string>
+
+#include "libha/api/status.hpp"
 
 namespace wardom::ctl {
 
@@ -24,7 +25,7 @@ struct SlowestProof {
   bool assumed{false};  // wardomd did not tell it
 };
 SlowestProof slowest_proof(const std::string& socket);
-SlowestProof slowest_proof_in(const boost::json::value& status);
+SlowestProof slowest_proof_in(const api::Profile& profile);
 
 // Each returns a warning, or nothing. `timeout`: as the CIB spells it; nullopt: it sets none.
 std::string check_start_timeout(const std::optional<std::string>& timeout,

@@ -7,15 +7,12 @@
 #include <optional>
 #include <thread>
 
-#include "libha/base/json/lookup.hpp"
 #include "libha/base/text/table.hpp"
+#include "libha/control/client/call.hpp"
 #include "libha/control/client/client.hpp"
 
 namespace wardom::ctl {
 namespace {
-
-using json_lookup::list_at;
-using json_lookup::text_at;
 
 using OffTestClock = fence_agent::BlockingOutlets::Clock;
 
@@ -25,8 +22,8 @@ constexpr std::chrono::seconds kStaysSilentFor{2};
 constexpr std::chrono::milliseconds kBetweenLooks{100};
 constexpr int kRunsToSwitch = 4;  // of an agent: an order and its readings
 
-bool is_heard_host(const boost::json::value& host) {
-  return text_at(host, "/links/mgmt") == "up" || text_at(host, "/links/storage") == "up";
+bool is_heard_host(const api::Host& host) {
+  return host.links.mgmt == api::LinkState::up || host.links.storage == api::LinkState::up;
 }
 
 void hold_back_signals() {
@@ -47,36 +44,31 @@ Result<void> OffTest::check() const {
   const auto* self = own_host(config_, own_name());
   if (self == nullptr || self == &host_ || self->domain != host_.domain)
     return failure("run it on another host of the domain of " + host_.name);
-  const auto status = ask(socket_, {{"do", "status"}}, kAskPatience);
-  if (status.exit_code != kDone) return failure(status.error);
-  bool known = false;
-  for (const auto& host : list_at(status.result, "/hosts")) {
-    const auto name = text_at(host, "/name");
-    const auto state = text_at(host, "/state");
-    const bool runs = state == "alive" || state == "maintenance";
-    known = known || name == host_.name;
-    if (!runs && (name == host_.name || (state != "dead" && state != "left")))
-      return failure(("host " + name)
-                         .append(" is ")
-                         .append(state)
-                         .append(", so its silence would tell nothing; see `wardomctl status`"));
-  }
-  if (!known) return failure("this wardomd does not know " + host_.name + " yet; restart it");
-  for (const auto& guest : list_at(status.result, "/guests"))
-    if (text_at(guest, "/owner") == host_.name &&
-        (text_at(guest, "/wanted") == "running" || text_at(guest, "/state") != "stopped"))
-      return failure("guest " + printable(text_at(guest, "/name")) + " is on " + host_.name +
+  const auto status = control::call<api::GetStatus>(socket_, {}, kAskPatience);
+  if (!status.reply) return failure(status.error);
+  using enum api::HostState;
+  for (const auto& host : status.reply->hosts)
+    if (!api::is_alive_or_in_maintenance(host.state) &&
+        (host.name == host_.name || (host.state != dead && host.state != left)))
+      return failure("host " + host.name + " is " + api::word_of(host.state) +
+                     ", so its silence would tell nothing; see `wardomctl status`");
+  if (status.reply->find_host(host_.name) == nullptr)
+    return failure("this wardomd does not know " + host_.name + " yet; restart it");
+  for (const auto& guest : status.reply->guests)
+    if (guest.owner == host_.name &&
+        (guest.wanted == Wanted::running || guest.state != api::GuestState::stopped))
+      return failure("guest " + printable(guest.name) + " is on " + host_.name +
                      "; empty that host first with `wardomctl host maintenance on " + host_.name +
                      "`");
   return success();
 }
 
 Result<OffTest::Heard> OffTest::look() const {
-  const auto status = ask(socket_, {{"do", "status"}}, kAskPatience);
-  if (status.exit_code != kDone) return failure(status.error);
+  const auto status = control::call<api::GetStatus>(socket_, {}, kAskPatience);
+  if (!status.reply) return failure(status.error);
   Heard heard;
-  for (const auto& host : list_at(status.result, "/hosts"))
-    heard[text_at(host, "/name")] = {is_heard_host(host), text_at(host, "/disk") == "ok"};
+  for (const auto& host : status.reply->hosts)
+    heard[host.name] = {is_heard_host(host), host.disk == api::DiskState::ok};
   return heard;
 }
 

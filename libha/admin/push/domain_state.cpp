@@ -1,130 +1,103 @@
 #include "libha/admin/push/domain_state.hpp"
 
 #include <algorithm>
+#include <array>
 #include <initializer_list>
-#include <string_view>
 
 #include "libha/base/json/lookup.hpp"
 
 namespace wardom::push {
 namespace {
 
+using api::Status;
 using json_lookup::list_at;
 using json_lookup::text_at;
 using json_lookup::value_at;
-using Json = boost::json::value;
 
 // A recovery whose decider died may never be marked as finished. Its guests' states still count.
 constexpr double kRecoveryLastsS = 300;
 
-double number_at(const Json& root, const char* pointer) {
-  const auto& value = value_at(root, pointer);
-  return value.is_number() ? value.to_number<double>() : 0;
+bool state_is(const api::Host& host, std::initializer_list<api::HostState> states) {
+  return std::ranges::count(states, host.state) != 0;
 }
 
-bool flag_at(const Json& root, const char* pointer) { return value_at(root, pointer) == true; }
-
-bool state_is(const Json& of, std::initializer_list<std::string_view> states) {
-  return std::ranges::find(states, text_at(of, "/state")) != states.end();
+bool among(const std::vector<unsigned>& ids, const api::Host& host) {
+  return std::ranges::count(ids, host.id.value) != 0;
 }
 
-HostId id_of(const Json& host) {
-  return HostId{static_cast<decltype(HostId::value)>(number_at(host, "/id"))};
+// nullptr: it has none.
+const api::Guest* first_guest_of(const Status& status, const std::string& host) {
+  for (const auto& guest : status.guests)
+    if (guest.owner == host) return &guest;
+  return nullptr;
 }
 
-bool among(const std::vector<unsigned>& ids, const Json& host) {
-  return std::ranges::find(ids, id_of(host).value) != ids.end();
+std::string state_text(const api::Host& host) {
+  return "host " + host.name + " is " + api::word_of(host.state);
 }
 
-bool is_down(const Json& host) { return state_is(host, {"left", "dead", "unknown"}); }
-
-template <class Test>
-const Json& host_where(const Json& status, const Test& test) {
-  static const Json kNobody;
-  const auto& hosts = list_at(status, "/hosts");
-  const auto* found = std::ranges::find_if(hosts, test);
-  return found == hosts.end() ? kNobody : *found;
-}
-
-// pointer: to a host's name in the status.
-const Json& host_at(const Json& status, const char* pointer) {
-  const auto name = text_at(status, pointer);
-  return host_where(status, [&](const Json& host) { return text_at(host, "/name") == name; });
-}
-
-std::string first_guest_of(const Json& status, const std::string& host) {
-  for (const auto& guest : list_at(status, "/guests"))
-    if (text_at(guest, "/owner") == host) return text_at(guest, "/name");
+std::string why_unhealthy(const api::Host& host, const Exceptions& exceptions) {
+  const auto& link = exceptions.changing_link;
+  const bool expected = (host.state == api::HostState::mgmt_lost && link == "mgmt") ||
+                        (host.state == api::HostState::storage_lost && link == "storage");
+  if (!api::is_alive_or_in_maintenance(host.state) && !expected) return state_text(host);
+  if (host.disk != api::DiskState::ok) return "no disk heartbeat of host " + host.name + " is seen";
   return {};
 }
 
-std::string state_text(const Json& host) {
-  return "host " + text_at(host, "/name") + " is " + text_at(host, "/state");
-}
-
-std::string why_unhealthy(const Json& host, const Exceptions& exceptions) {
-  if (!state_is(host, {"alive", "maintenance", exceptions.changing_link + "-lost"}))
-    return state_text(host);
-  if (text_at(host, "/disk") != "ok")
-    return "no disk heartbeat of host " + text_at(host, "/name") + " is seen";
-  return {};
-}
-
-std::string why_undecided(const Json& status) {
-  if (!flag_at(status, "/volume_read") || !value_at(status, "/on_grants_ms").is_null())
-    return "the state volume cannot be used";
-  if (!list_at(status, "/split_groups").empty()) return "the domain is split";
+std::string why_undecided(const Status& status) {
+  if (!status.volume_read || status.on_grants_ms) return "the state volume cannot be used";
+  if (!status.split_groups.empty()) return "the domain is split";
   return decider_id(status) == 0 ? "the domain has no decider" : "";
 }
 
-std::string why_hosts_unsettled(const Json& status, const Config& after,
+std::string why_hosts_unsettled(const Status& status, const Config& after,
                                 const Exceptions& exceptions) {
-  const auto& unreported = list_at(status, "/unreported");
-  for (const auto& host : list_at(status, "/hosts")) {
+  using enum api::HostState;
+  for (const auto& host : status.hosts) {
     if (among(exceptions.skipped, host) || among(exceptions.stopped, host) ||
-        after.find_host(id_of(host)) == nullptr) {
-      if (state_is(host, {"suspect", "storage-cut", "isolated", "split"})) return state_text(host);
+        after.find_host(host.id) == nullptr) {
+      if (state_is(host, {suspect, storage_cut, isolated, split})) return state_text(host);
       continue;
     }
     if (auto why = why_unhealthy(host, exceptions); !why.empty()) return why;
     // Below format level 2 no host reports.
-    if (number_at(status, "/level") > 1 &&
-        std::ranges::find(unreported, value_at(host, "/name")) != unreported.end())
-      return "host " + text_at(host, "/name") + " does not report over Corosync's ring";
+    if (status.level > 1 && std::ranges::count(status.unreported, host.name) != 0)
+      return "host " + host.name + " does not report over Corosync's ring";
   }
   return {};
 }
 
 std::string why_guests_unsettled(const DomainState& state) {
+  using enum api::GuestState;
   const auto& status = state.status;
   const double lasts_s =
-      number_at(status, "/profile/d_s") + number_at(status, "/profile/l_late_s") + kRecoveryLastsS;
-  for (const auto& recovery : list_at(state.recoveries, ""))
-    if (!flag_at(recovery, "/finished") &&
-        number_at(status, "/now_ms") - number_at(recovery, "/first_sign") < 1000 * lasts_s)
+      status.profile.d_s.value_or(0) + status.profile.l_late_s.value_or(0) + kRecoveryLastsS;
+  for (const auto& recovery : list_at(state.recoveries, "")) {
+    const auto* first_sign = value_at(recovery, "/first_sign").if_int64();
+    if (value_at(recovery, "/finished") != true && first_sign != nullptr &&
+        static_cast<double>(status.now_ms.ms - *first_sign) < 1000 * lasts_s)
       return "the recovery of host " + text_at(recovery, "/host") + " is under way";
-  for (const auto& guest : list_at(status, "/guests"))
-    if (state_is(guest, {"assigned", "claimed", "starting", "yielding"}))
-      return "guest " + text_at(guest, "/name") + " is " + text_at(guest, "/state");
-  const auto self = text_at(status, "/self");
-  for (const auto& migration : list_at(state.migrations, "/migrations"))
-    if (state_is(migration, {"checking", "queued", "running", "verifying"}) &&
-        (text_at(migration, "/from") == self || text_at(migration, "/to") == self))
-      return "the migration of guest " + text_at(migration, "/guest") + " is " +
-             text_at(migration, "/state");
+  }
+  for (const auto& guest : status.guests)
+    if (std::ranges::count(std::array{assigned, claimed, starting, yielding}, guest.state) != 0)
+      return "guest " + guest.name + " is " + api::word_of(guest.state);
+  for (const auto& migration : list_at(state.migrations, "/migrations")) {
+    const auto stage = text_at(migration, "/state");
+    if ((stage == "checking" || stage == "queued" || stage == "running" || stage == "verifying") &&
+        (text_at(migration, "/from") == status.self || text_at(migration, "/to") == status.self))
+      return "the migration of guest " + text_at(migration, "/guest") + " is " + stage;
+  }
   return {};
 }
 
 std::string what_is_lost(const DomainState& before, const DomainState& now) {
-  const auto lost = [&](const char* pointer) {
-    return flag_at(before.here, pointer) && !flag_at(now.here, pointer);
-  };
-  if (!flag_at(now.here, "/keeper")) return "wardomd has no working wardom-keeper";
-  if (lost("/libvirt")) return "wardomd does not reach libvirt";
-  if (lost("/ring")) return "wardomd is not in Corosync's ring";
+  if (!now.here.keeper) return "wardomd has no working wardom-keeper";
+  if (before.here.libvirt && !now.here.libvirt) return "wardomd does not reach libvirt";
+  if (before.here.ring && !now.here.ring) return "wardomd is not in Corosync's ring";
   // A host without guests may turn idle, and needs no lease then.
-  if (text_at(before.here, "/lease") == "held" && text_at(now.here, "/lease") != "held" &&
-      !first_guest_of(now.status, text_at(now.status, "/self")).empty())
+  if (before.here.lease == LeaseState::held && now.here.lease != LeaseState::held &&
+      first_guest_of(now.status, now.status.self) != nullptr)
     return "it holds no lease";
   if (casts_vote(before.status) && !casts_vote(now.status))
     return "its quorum device casts no vote";
@@ -133,37 +106,39 @@ std::string what_is_lost(const DomainState& before, const DomainState& now) {
 
 }  // namespace
 
-std::set<HostId> down_hosts(const Json& status) {
+std::set<HostId> down_hosts(const Status& status) {
   std::set<HostId> down;
-  for (const auto& host : list_at(status, "/hosts"))
-    if (is_down(host)) down.insert(id_of(host));
+  for (const auto& host : status.hosts)
+    if (api::is_down(host.state)) down.insert(host.id);
   return down;
 }
 
-unsigned decider_id(const Json& status) { return id_of(host_at(status, "/decider")).value; }
+unsigned decider_id(const Status& status) {
+  const auto* decider = status.decider ? status.find_host(*status.decider) : nullptr;
+  return decider == nullptr ? 0 : decider->id.value;
+}
 
-std::vector<std::string> membership_refusals(const Json& status, const Config& after,
+std::vector<std::string> membership_refusals(const Status& status, const Config& after,
                                              const Exceptions& exceptions,
                                              const std::vector<std::uint32_t>& ring_nodes) {
   std::vector<std::string> refusals;
-  for (const auto& host : list_at(status, "/hosts")) {
-    const auto name = text_at(host, "/name");
-    if (among(exceptions.skipped, host) && !is_down(host) && !state_is(host, {"suspect"}))
+  for (const auto& host : status.hosts) {
+    const bool down = api::is_down(host.state);
+    if (among(exceptions.skipped, host) && !down && host.state != api::HostState::suspect)
       refusals.push_back(state_text(host) +
                          ", and --skip is for a host that is down; repair its ssh access instead");
-    if (after.find_host(id_of(host)) != nullptr) continue;
+    if (after.find_host(host.id) != nullptr) continue;
     std::string still;
-    if (!is_down(host))
-      still = "is " + text_at(host, "/state");
-    else if (const auto guest = first_guest_of(status, name); !guest.empty())
-      still = "owns guest " + guest;
-    else if (!value_at(status, "/quorum_device").is_null() &&
-             std::ranges::find(ring_nodes, id_of(host).value) != ring_nodes.end())
+    if (!down)
+      still = "is " + api::word_of(host.state);
+    else if (const auto* guest = first_guest_of(status, host.name))
+      still = "owns guest " + guest->name;
+    else if (status.quorum_device && std::ranges::count(ring_nodes, host.id.value) != 0)
       still = "is in corosync.conf, so the quorum device would stop voting";
     if (still.empty()) continue;
-    refusals.push_back("host " + name);
+    refusals.push_back("host " + host.name);
     refusals.back()
-        .append(after.find_host(name) == nullptr ? " is removed" : " gets another id")
+        .append(after.find_host(host.name) == nullptr ? " is removed" : " gets another id")
         .append(", but still ")
         .append(still)
         .append("; first follow \"Remove a host\" in hosts.md");
@@ -171,17 +146,19 @@ std::vector<std::string> membership_refusals(const Json& status, const Config& a
   return refusals;
 }
 
-bool casts_vote(const Json& status) { return flag_at(status, "/quorum_device/casts"); }
+bool casts_vote(const Status& status) {
+  return status.quorum_device && status.quorum_device->casts;
+}
 
-std::string host_missing_for_quorum(const Json& status, const RingMembers& ring) {
+std::string host_missing_for_quorum(const Status& status, const RingMembers& ring) {
   if (!casts_vote(status)) return {};
-  const auto is_missing = [&](const Json& host) {
-    const auto id = id_of(host).value;
-    if (std::ranges::count(ring.nodes, id) == 0) return false;
-    if (is_down(host) || state_is(host, {"suspect"})) return true;
-    return ring.joined ? !ring.joined->contains(id) : !state_is(host, {"alive", "maintenance"});
-  };
-  return text_at(host_where(status, is_missing), "/name");
+  const auto missing = std::ranges::find_if(status.hosts, [&](const api::Host& host) {
+    if (std::ranges::count(ring.nodes, host.id.value) == 0) return false;
+    if (api::is_down(host.state) || host.state == api::HostState::suspect) return true;
+    return ring.joined ? !ring.joined->contains(host.id.value)
+                       : !api::is_alive_or_in_maintenance(host.state);
+  });
+  return missing == status.hosts.end() ? "" : missing->name;
 }
 
 QuorumRisk quorum_risk(const std::string& missing, Duration timeout, bool pacemaker_runs) {
@@ -207,19 +184,21 @@ std::string why_wait(const DomainState& state, const Config& after, const Except
 std::string why_not_back(const DomainState& before, const DomainState& now,
                          const Exceptions& exceptions) {
   if (auto why = what_is_lost(before, now); !why.empty()) return why;
-  for (const auto& old : list_at(before.status, "/hosts")) {
+  using enum api::HostState;
+  for (const auto& old : before.status.hosts) {
     if (!why_unhealthy(old, exceptions).empty()) continue;
-    const auto& host =
-        host_where(now.status, [&](const Json& one) { return id_of(one) == id_of(old); });
+    const auto host = std::ranges::find(now.status.hosts, old.id, &api::Host::id);
     // Another host's failure is not the new file's doing. The next restart waits for it.
-    if (host.is_null() || state_is(host, {"suspect", "dead", "left", "storage-cut"})) continue;
-    if (auto why = why_unhealthy(host, exceptions); !why.empty()) return "as it sees it, " + why;
+    if (host == now.status.hosts.end() || state_is(*host, {suspect, dead, left, storage_cut}))
+      continue;
+    if (auto why = why_unhealthy(*host, exceptions); !why.empty()) return "as it sees it, " + why;
   }
   return why_undecided(now.status);
 }
 
-bool is_cut_off(const Json& status) {
-  return state_is(host_at(status, "/self"), {"isolated", "split"});
+bool is_cut_off(const Status& status) {
+  const auto state = status.state_of(status.self);
+  return state == api::HostState::isolated || state == api::HostState::split;
 }
 
 }  // namespace wardom::push

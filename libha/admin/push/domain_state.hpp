@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "libha/admin/push/messages.hpp"
+#include "libha/api/status.hpp"
 #include "libha/config/config.hpp"
 #include "libha/core/base/time.hpp"
 
@@ -16,20 +17,20 @@ namespace wardom::push {
 
 // Results of the control socket's commands.
 struct DomainState {
-  boost::json::value status;
-  boost::json::value here{};        // host-here
+  api::Status status;
+  api::HostHere here{};
   boost::json::value recoveries{};  // timeline-list
   boost::json::value migrations{};  // migration-list
 };
 
 // Left, proved dead, or never heard.
-std::set<HostId> down_hosts(const boost::json::value& status);
+std::set<HostId> down_hosts(const api::Status& status);
 // 0: there is none.
-unsigned decider_id(const boost::json::value& status);
+unsigned decider_id(const api::Status& status);
 
 // Hosts that `after` drops or the push leaves out although they are still needed. ring_nodes: the
 // node ids of corosync.conf.
-std::vector<std::string> membership_refusals(const boost::json::value& status, const Config& after,
+std::vector<std::string> membership_refusals(const api::Status& status, const Config& after,
                                              const Exceptions& exceptions,
                                              const std::vector<std::uint32_t>& ring_nodes);
 
@@ -40,8 +41,8 @@ struct RingMembers {
 };
 // With the device's votes, a ring that lacks a node has quorum only while this host's wardomd
 // votes. Returns the name of a host that it lacks or may be about to lose, or nothing.
-std::string host_missing_for_quorum(const boost::json::value& status, const RingMembers& ring);
-bool casts_vote(const boost::json::value& status);
+std::string host_missing_for_quorum(const api::Status& status, const RingMembers& ring);
+bool casts_vote(const api::Status& status);
 
 // Of a restart while that host is missing. For `timeout`, a vote outlives its daemon.
 struct QuorumRisk {
@@ -56,6 +57,6 @@ std::string why_not_back(const DomainState& before, const DomainState& now,
                          const Exceptions& exceptions);
 
 // Its guests' isolation responses are about to begin.
-bool is_cut_off(const boost::json::value& status);
+bool is_cut_off(const api::Status& status);
 
 }  // namespace wardom::push

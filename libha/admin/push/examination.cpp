@@ -24,7 +24,6 @@
 #include "libha/admin/push/local_host.hpp"
 #include "libha/admin/push/volume_check.hpp"
 #include "libha/base/input/toml_source.hpp"
-#include "libha/base/json/lookup.hpp"
 #include "libha/base/proc/child.hpp"
 #include "libha/base/proc/descriptor.hpp"
 #include "libha/config/changed_tables.hpp"
@@ -203,7 +202,7 @@ class Examination {
   }
 
   void look_at_daemon(const std::optional<Config>& before) {
-    const auto status = ask_daemon("status");
+    const auto status = ask_daemon<api::GetStatus>();
     if (!status) return plan_.refusals.push_back(status.error().message);
     plan_.decider = decider_id(status.value());
     for (auto& refusal :
@@ -220,16 +219,16 @@ class Examination {
 
   // A daemon that restarts with another key is isolated, and the pushing host's is copied.
   void look_at_key() {
-    const auto status = ask_daemon("key-status");
+    const auto status = ask_daemon<api::GetKeyStatus>();
     if (!status) return plan_.refusals.push_back(status.error().message);
-    const auto stage = json_lookup::text_at(status.value(), "/stage");
-    if (stage != "none" && stage != "held") {
+    const auto stage = status.value().stage;
+    if (stage != api::KeyStage::none && stage != api::KeyStage::held) {
       plan_.refusals.emplace_back(
           "the cluster key is being changed; wait for that, see `wardomctl key status`");
       return;
     }
     const auto& path = config_.cluster.key_file;
-    const auto present = json_lookup::text_at(status.value(), "/present");
+    const auto present = status.value().present.value_or("");
     plan_.keys = {.path = path,
                   .brought = key_id(brought_key()),
                   .in_use = std::strtoull(present.c_str(), nullptr, 16)};
@@ -257,7 +256,7 @@ class Examination {
                   .next = key_id(load_key(next))};
   }
 
-  void look_at_quorum(const boost::json::value& status) {
+  void look_at_quorum(const api::Status& status) {
     const auto missing = host_missing_for_quorum(status, corosync_ring());
     if (missing.empty()) return;
     const auto [what, remedy] =

@@ -2,9 +2,9 @@
 
 #include <sys/stat.h>
 
+#include <boost/outcome/try.hpp>
 #include <ratio>
 #include <sstream>
-#include <tuple>
 #include <utility>
 
 #include "libha/adapters/cluster/corosync_conf/device_file.hpp"
@@ -12,16 +12,15 @@
 #include "libha/admin/doctor/probes.hpp"
 #include "libha/admin/remote/failure.hpp"
 #include "libha/base/proc/child.hpp"
-#include "libha/control/client/control_client.hpp"
 #include "libha/core/base/exit_codes.hpp"
 
 namespace wardom::push {
 namespace {
 
-constexpr std::chrono::seconds kAnswerTimeout{15};
-
-control::Answer answer_to(const char* command) {
-  return control::ask(control::kDefaultSocket, {{"do", command}}, kAnswerTimeout);
+Result<boost::json::value> result_of(const char* command) {
+  auto answer = control::ask(control::kDefaultSocket, {{"do", command}}, kAnswerTimeout);
+  if (answer.exit_code != kDone) return failure(answer.error);
+  return std::move(answer.result);
 }
 
 }  // namespace
@@ -85,26 +84,20 @@ Result<void> restart_unit(const std::string& unit, Duration timeout) {
                  (ran.timed_out ? "timeout" : remote::last_words(ran.said)) + ")");
 }
 
-Result<boost::json::value> ask_daemon(const char* command) {
-  auto answer = answer_to(command);
-  if (answer.exit_code != kDone) return failure(answer.error);
-  return std::move(answer.result);
+bool daemon_listens() {
+  return control::call<api::GetHostHere>(control::kDefaultSocket, {}, kAnswerTimeout).heard !=
+         control::Heard::nobody;
 }
-
-bool daemon_listens() { return answer_to("host-here").heard != control::Heard::nobody; }
 
 Result<DomainState> read_domain_state(bool with_activity) {
   DomainState state;
-  // The status last: it is the newest when a restart is decided by it.
-  for (const auto& [command, result, wanted] :
-       {std::tuple{"migration-list", &state.migrations, with_activity},
-        std::tuple{"timeline-list", &state.recoveries, with_activity},
-        std::tuple{"host-here", &state.here, true}, std::tuple{"status", &state.status, true}}) {
-    if (!wanted) continue;
-    auto answer = ask_daemon(command);
-    if (!answer) return failure(answer.error().message);
-    *result = std::move(answer).value();
+  if (with_activity) {
+    BOOST_OUTCOME_TRY(state.migrations, result_of("migration-list"));
+    BOOST_OUTCOME_TRY(state.recoveries, result_of("timeline-list"));
   }
+  BOOST_OUTCOME_TRY(state.here, ask_daemon<api::GetHostHere>());
+  // The status last: it is the newest when a restart is decided by it.
+  BOOST_OUTCOME_TRY(state.status, ask_daemon<api::GetStatus>());
   return state;
 }
 

@@ -10,6 +10,7 @@
 
 #include "libha/admin/push/domain_state.hpp"
 #include "libha/admin/setup/host/files.hpp"
+#include "libha/control/client/call.hpp"
 #include "libha/core/base/result.hpp"
 #include "libha/core/base/time.hpp"
 
@@ -18,6 +19,7 @@ namespace wardom::push {
 inline constexpr const char* kKeeperUnit = "wardom-keeper";
 inline constexpr const char* kHealthUnit = "wardom-health";
 inline constexpr const char* kDaemonUnit = "wardomd";
+inline constexpr std::chrono::seconds kAnswerTimeout{15};
 
 // nullopt: it cannot be read, or is larger than a wardom.toml may be.
 std::optional<std::string> content_of(const std::string& path);
@@ -40,7 +42,12 @@ Result<std::set<std::string>> active_units();
 Result<void> restart_unit(const std::string& unit, Duration timeout);
 
 // Error: wardomd does not answer.
-Result<boost::json::value> ask_daemon(const char* command);
+template <class Command>
+Result<typename Command::Reply> ask_daemon() {
+  auto answer = control::call<Command>(control::kDefaultSocket, {}, kAnswerTimeout);
+  if (!answer.reply) return failure(answer.error);
+  return std::move(*answer.reply);
+}
 bool daemon_listens();
 // with_activity: also the recoveries and migrations.
 Result<DomainState> read_domain_state(bool with_activity);

@@ -265,7 +265,8 @@ Reply run_step(const Request& request, Recorder record) {
     if (reply.outcome == Outcome::done) return success();
     return failure((reply.outcome == Outcome::rolled_back ? "rolled back: " : "") + reply.why);
   });
-  if (const auto status = ask_daemon("status")) reply.plan.decider = decider_id(status.value());
+  if (const auto status = ask_daemon<api::GetStatus>())
+    reply.plan.decider = decider_id(status.value());
   return reply;
 }
 

@@ -4,6 +4,7 @@
 #include <boost/json.hpp>
 #include <utility>
 
+#include "libha/api/policy/guest_settings.hpp"
 #include "libha/base/json/fields.hpp"
 #include "libha/config/section.hpp"
 
@@ -12,30 +13,25 @@ namespace {
 
 using toml_text::Section;
 
-void read_rules(Section& section, boost::json::object& rules) {
-  constexpr std::int64_t kMaxPriority = 1000;
-  if (const auto number =
-          section.number(section.get("priority"), "priority", -kMaxPriority, kMaxPriority))
-    rules["priority"] = *number;
-  for (const char* key :
-       {"isolation", "on_crash", "on_io_error", "on_shutdown", "up_when", "max_pause", "post_copy",
-        "apart_by", "together", "alive_when", "on_hang"}) {
-    const auto* node = section.get(key);
-    if (node != nullptr && node->is_boolean() && std::string_view(key) == "post_copy") {
-      rules[key] = node->as_boolean()->get() ? "on" : "off";
-    } else if (const auto word = section.text(node, key); word && word->empty()) {
-      section.report(*node, key, "is empty; give a value, or leave the key out for its default");
-    } else if (word) {
-      rules[key] = *word;
-    }
-  }
-  for (const char* key : {"prefer", "avoid", "apart", "labels", "after"}) {
+void read_setting(Section& section, const api::GuestSetting& setting, boost::json::object& rules) {
+  using Kind = api::ValueForm::Kind;
+  const char* key = setting.key;
+  const auto& form = setting.form;
+  if (form.is_list()) {
     boost::json::array names;
     if (section.strings(key, [&](const auto&, const auto& name) { names.emplace_back(name); }))
       rules[key] = std::move(names);
-  }
-  for (const char* key : {"pinned", "soft", "storage_fence"})
+  } else if (form.kind == Kind::flag) {
     if (const auto set = section.flag(key)) rules[key] = *set;
+  } else if (const auto* node = section.get(key); form.kind == Kind::number) {
+    if (const auto number = section.number(node, key, form.least, form.most)) rules[key] = *number;
+  } else if (node != nullptr && node->is_boolean() && form.is_on_or_off()) {
+    rules[key] = node->as_boolean()->get() ? "on" : "off";
+  } else if (const auto word = section.text(node, key); word && word->empty()) {
+    section.report(*node, key, "is empty; give a value, or leave the key out for its default");
+  } else if (word) {
+    rules[key] = *word;
+  }
 }
 
 ListedGuest read_guest(const toml::table& table, toml_text::Problems& problems) {
@@ -45,7 +41,7 @@ ListedGuest read_guest(const toml::table& table, toml_text::Problems& problems) 
   guest.name = section.text(section.need("name", "\"web1\""), "name").value_or("");
   guest.uuid = section.text(section.get("uuid"), "uuid").value_or("");
   section.strings("waive", [&](const auto&, const auto& thing) { guest.waive.push_back(thing); });
-  read_rules(section, guest.rules);
+  for (const auto& setting : api::guest_settings()) read_setting(section, setting, guest.rules);
   section.finish();
   for (const auto& [key, node] : table)
     guest.lines[std::string(key.str())] = key.source().begin.line;

@@ -1,1 +1,1 @@
-wardom_layer(control_client SOURCES client.cpp control_client.cpp DEPENDS core json proc)
+wardom_layer(control_client SOURCES client.cpp control_client.cpp DEPENDS api core json proc)

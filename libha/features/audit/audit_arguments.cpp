@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "libha/api/policy/guest_settings.hpp"
 #include "libha/base/json/fields.hpp"
 #include "libha/core/base/utf8.hpp"
 #include "libha/features/audit/trail/entry.hpp"
@@ -21,10 +22,6 @@ constexpr std::string_view kNamedFields = "guests moves overrides passes xml";
 constexpr std::string_view kMigrationFields =
     "to to_node copy_storage mode bandwidth_mib max_pause_ms timeout_ms detach in_window balance "
     "id";
-constexpr std::string_view kGuestFields =
-    "disks_on on priority isolation on_crash on_io_error on_shutdown pinned prefer avoid apart "
-    "soft apart_by together labels after up_when alive_when on_hang max_pause post_copy "
-    "shutdown_ms to drops storage_fence";
 constexpr std::string_view kOtherFields =
     "change confirm eagerness epoch for for_ms force goal gone id incarnation now prepared replace "
     "split step sync_timeout_ms timeout_ms";
@@ -41,7 +38,14 @@ const char* subject_field(std::string_view action) {
   return "";
 }
 
+std::string guest_fields() {
+  std::string names = "disks_on on ";
+  for (const auto& setting : api::guest_settings()) names.append(setting.key).append(" ");
+  return names + "shutdown_ms to drops";
+}
+
 std::string_view recorded_fields(std::string_view action) {
+  static const std::string kGuestFields = guest_fields();
   if (action == "guest-migrate") return kMigrationFields;
   return action.starts_with("guest-") ? kGuestFields : kOtherFields;
 }

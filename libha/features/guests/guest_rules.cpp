@@ -5,15 +5,11 @@
 #include <boost/outcome/try.hpp>
 #include <set>
 
-#include "libha/base/json/fields.hpp"
-#include "libha/core/base/third_level.hpp"
+#include "libha/base/input/text.hpp"
+#include "libha/core/model/setting_tags.hpp"
 #include "libha/core/placement/capacity.hpp"
 #include "libha/core/placement/filters.hpp"
 #include "libha/features/guests/guest_names.hpp"
-#include "libha/features/migration/migration_settings.hpp"
-#include "libha/config/values.hpp"
-#include "libha/core/base/second_level.hpp"
-#include "libha/core/model/failures.hpp"
 #include "libha/core/model/guest_life.hpp"
 #include "libha/base/text/join.hpp"
 
@@ -22,50 +18,7 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::int64_t kMaxPriority = 1000;
-
 using core::has;
-
-// none: the request says nothing of it.
-Result<std::optional<std::vector<std::string>>> words_of(const json::object& request,
-                                                         const char* key, std::size_t most) {
-  const auto* list = request.if_contains(key);
-  if (list == nullptr || list->is_null()) return std::optional<std::vector<std::string>>();
-  std::vector<std::string> words;
-  if (!list->is_array()) return failure(std::string(key) + " is a list of names");
-  for (const auto& one : list->get_array()) {
-    const std::string word(one.is_string() ? std::string_view(one.get_string()) : "");
-    if (!is_name(word, true))
-      return failure(std::string(key) + " has \"" + word +
-                     "\"; give names of 1 to 64 of A-Z a-z 0-9 . -, with a letter or digit first");
-    if (!has(words, word)) words.push_back(word);
-  }
-  if (words.size() > most)
-    return failure(std::string(key) + " has more than " + std::to_string(most) + " names");
-  return std::optional(std::move(words));
-}
-
-Result<void> change_words(const json::object& request, const char* key,
-                          std::vector<std::string>& target) {
-  BOOST_OUTCOME_TRY(auto words, words_of(request, key, kMaxRuleWords));
-  if (words) target = std::move(*words);
-  return success();
-}
-
-Result<void> change_hosts(const Sight& sight, const json::object& request, const char* key,
-                          std::vector<HostId>& target) {
-  BOOST_OUTCOME_TRY(auto words, words_of(request, key, kMaxDomainHosts));
-  if (!words) return success();
-  target.clear();
-  for (const auto& name : *words) {
-    const auto* host = sight.config.find_host(name);
-    if (host == nullptr || host->domain != sight.self.domain)
-      return failure(std::string(key) + " names " + name +
-                     ", and no host of this domain is called so; `wardomctl host list`");
-    target.push_back(host->id);
-  }
-  return success();
-}
 
 bool has_zones(const Sight& sight, const GuestRules& rules) {
   return std::ranges::any_of(sight.config.members(sight.self.domain), [&](const auto* host) {
@@ -117,45 +70,6 @@ std::string group_fault(const Sight& sight, const std::string& guest, const Gues
   return {};
 }
 
-// What becomes of it, and how soon.
-Result<void> change_standing(const json::object& request, GuestWishes& wishes) {
-  if (const auto* value = request.if_contains("priority"); value != nullptr && !value->is_null()) {
-    const auto* number = value->if_int64();
-    if (number == nullptr || *number < -kMaxPriority || *number > kMaxPriority)
-      return failure("priority is a number from -1000 to 1000");
-    wishes.priority = static_cast<std::int32_t>(*number);
-  }
-  if (const auto* word = request.if_contains("isolation"); word != nullptr && !word->is_null()) {
-    const auto response = text_of(request, "isolation");
-    wishes.isolation = core::isolation_response(response);
-    if (!wishes.isolation && response != "default")
-      return failure("isolation is leave, shutdown, kill or default");
-  }
-  for (auto kind : core::kFailureKinds) {
-    const auto word = text_of(request, core::key_of(kind));
-    if (word.empty()) continue;
-    auto& response = wishes.on_failure[static_cast<std::size_t>(kind)];
-    response = core::failure_response(kind, word);
-    if (response || word == "default") continue;
-    std::string words;
-    for (const auto& one : core::failure_words(kind)) words += one + ", ";
-    return failure(std::string(core::key_of(kind)) + " is one of " + words + "default");
-  }
-  return success();
-}
-
-Result<void> change_pinned(const json::object& request, Level level, GuestWishes& wishes) {
-  const auto* pinned = request.if_contains("pinned");
-  if (pinned == nullptr || pinned->is_null()) return success();
-  if (!pinned->is_bool()) return failure("pinned is true or false");
-  if (level < kSecondLevel)
-    return failure(
-        "pinning needs format level 2, to which the domain rises once all hosts run this release; "
-        "until then nothing is balanced");
-  wishes.pinned = pinned->get_bool();
-  return success();
-}
-
 // The guests that would wait for each other, in that order, were `first` to start after `next`;
 // empty: none.
 std::vector<std::string> circle(const core::Member& member, GuestId first, GuestId next) {
@@ -174,123 +88,58 @@ std::vector<std::string> circle(const core::Member& member, GuestId first, Guest
   return {};
 }
 
-Result<void> change_up_when(const json::object& request, GuestWishes& wishes) {
-  const auto word = text_of(request, "up_when");
-  if (word.empty()) return success();
-  const auto when = parse_up_when(word);
-  if (!when)
-    return failure("up_when is started, agent, a time such as 30s, or tcp:ADDRESS:PORT, with an "
-                   "IP address");
-  wishes.up_when = *when;
-  return success();
-}
-
-// "none" stands for no name.
-Result<void> change_name(const json::object& request, const char* key, std::string& target) {
-  const auto word = text_of(request, key);
-  if (word.empty()) return success();
-  if (!is_name(word, true))
-    return failure(std::string(key) + " is \"" + word +
-                   "\"; give none, or 1 to 64 of A-Z a-z 0-9 " +
-                   ". -, with a letter or digit first");
-  target = word == "none" ? "" : word;
-  return success();
-}
-
-Result<void> change_hang_rule(const json::object& request, HangRule& rule) {
-  if (const auto word = text_of(request, "alive_when"); !word.empty()) {
-    const auto when = word == "none" ? UpWhen{} : parse_up_when(word);
-    if (word != "none" && (!when || (when->sign != UpSign::agent && when->sign != UpSign::port)))
-      return failure("alive_when is none, agent, or tcp:ADDRESS:PORT, with an IP address");
-    rule.alive_when = when.value_or(UpWhen{});
-  }
-  if (const auto word = text_of(request, "on_hang"); !word.empty()) {
-    const auto response = core::failure_response(Failure::crash, word);
-    if (!response) return failure("on_hang is restart, elsewhere or leave");
-    rule.response = *response;
-  }
-  return success();
-}
-
-Result<void> change_placement(const Sight& sight, const std::string& guest, GuestRules& rules,
-                              const json::object& request) {
-  BOOST_OUTCOME_TRY(change_hosts(sight, request, "prefer", rules.prefer));
-  BOOST_OUTCOME_TRY(change_hosts(sight, request, "avoid", rules.avoid));
-  BOOST_OUTCOME_TRY(change_words(request, "apart", rules.apart));
-  BOOST_OUTCOME_TRY(change_words(request, "labels", rules.labels));
-  BOOST_OUTCOME_TRY(change_name(request, "apart_by", rules.apart_by));
-  BOOST_OUTCOME_TRY(change_name(request, "together", rules.together));
-  if (const auto* soft = request.if_contains("soft"); soft != nullptr && !soft->is_null()) {
-    if (!soft->is_bool()) return failure("soft is true or false");
-    rules.apart_soft = soft->get_bool();
-  }
-  if (const auto fault = contradiction(sight, rules); !fault.empty())
-    return failure(guest + " " + fault);
-  return success();
-}
-
-Result<void> change_order(const Sight& sight, const std::string& guest, GuestWishes& wishes,
-                          const json::object& request) {
-  const auto* list = request.if_contains("after");
-  if (list == nullptr || list->is_null()) return success();
-  if (!list->is_array()) return failure("after is a list of guests");
-  if (list->get_array().size() > kMaxAfter)
-    return failure("after has more than " + std::to_string(kMaxAfter) + " guests");
+// A guest that `guest` can start after. Error: completes "after ".
+Result<GuestId> predecessor(const Sight& sight, const std::string& guest, const std::string& name) {
   const auto& member = sight.loop.member();
   const auto itself = member.guest_called(guest);
-  wishes.after.clear();
-  for (const auto& one : list->get_array()) {
-    const std::string name(one.is_string() ? std::string_view(one.get_string()) : "");
-    const auto before = member.guest_called(name);
-    if (!before)
-      return failure("after names " + name + ", and no protected guest is called so; `wardomctl "
-                     "guest list`");
-    if (auto more = ambiguity(sight, name, recorded_as(sight, name)); !more.empty())
-      return failure("after: " + more);
-    const auto id = before->entry.guest;
-    if (name == guest || (itself && itself->entry.guest == id))
-      return failure("after names the guest itself");
-    if (itself)
-      if (const auto way = circle(member, itself->entry.guest, id); !way.empty()) {
-        std::string text = itself->entry.name;
-        for (const auto& next : way) text += " after " + next;
-        return failure("after names " + name + ", and they would wait for each other: " + text);
-      }
-    if (!has(wishes.after, id)) wishes.after.push_back(id);
-  }
-  return success();
+  const auto before = member.guest_called(name);
+  if (!before)
+    return failure("names " + name +
+                   ", and no protected guest is called so; `wardomctl guest list`");
+  if (auto more = ambiguity(sight, name, recorded_as(sight, name)); !more.empty())
+    return failure("is ambiguous: " + more);
+  const auto id = before->entry.guest;
+  if (name == guest || (itself && itself->entry.guest == id))
+    return failure("names the guest itself");
+  if (itself)
+    if (const auto way = circle(member, itself->entry.guest, id); !way.empty()) {
+      std::string text = itself->entry.name;
+      for (const auto& next : way) text += " after " + next;
+      return failure("names " + name + ", and they would wait for each other: " + text);
+    }
+  return id;
+}
+
+api::Understood understood_by_all(const core::Member& member) {
+  api::Understood understood{member.level(), kNewestSettingTag};
+  for (const HostId host : member.evidence().members())
+    understood.newest_tag = std::min(understood.newest_tag, member.newest_setting_tag(host));
+  return understood;
 }
 
 }  // namespace
 
-std::string to_text(const UpWhen& when) {
-  switch (when.sign) {
-    case UpSign::started: return "started";
-    case UpSign::lasts: return std::to_string(when.number) + "s";
-    case UpSign::agent: return "agent";
-    case UpSign::port: {
-      const bool v6 = when.address.find(':') != std::string::npos;
-      return "tcp:" + (v6 ? "[" + when.address + "]" : when.address) + ":" +
-             std::to_string(when.number);
-    }
-  }
-  return "?";
-}
-
-std::optional<UpWhen> parse_up_when(std::string_view text) {
-  constexpr std::string_view kTcp = "tcp:";
-  constexpr std::chrono::hours kMost{1};
-  if (text == "started") return UpWhen{};
-  if (text == "agent") return UpWhen{UpSign::agent, 0, {}};
-  if (text.starts_with(kTcp)) {
-    const auto at = parse_host_port(text.substr(kTcp.size()));
-    const auto address = at ? canonical_address(at->host) : std::nullopt;
-    if (!address || !at->port || *at->port == 0) return std::nullopt;
-    return UpWhen{UpSign::port, *at->port, *address};
-  }
-  const auto time = parse_duration(text);
-  if (!time || *time > kMost || *time < std::chrono::seconds{1}) return std::nullopt;
-  return UpWhen{UpSign::lasts, static_cast<std::uint16_t>(whole_ms(*time) / 1000), {}};
+api::Directory directory_of(const Sight& sight) {
+  const auto is_member = [&sight](const HostConfig* host) {
+    return host != nullptr && host->domain == sight.self.domain;
+  };
+  api::Directory directory;
+  directory.host = [&sight, is_member](const std::string& name) -> Result<HostId> {
+    if (const auto* host = sight.config.find_host(name); is_member(host)) return host->id;
+    return failure("names " + name +
+                   ", and no host of this domain is called so; `wardomctl host list`");
+  };
+  directory.host_name = [&sight, is_member](HostId id) {
+    const auto* host = sight.config.find_host(id);
+    return is_member(host) ? std::optional(host->name) : std::nullopt;
+  };
+  directory.guest_name = [&sight](GuestId id) -> std::optional<std::string> {
+    const auto view = sight.loop.member().guest_called(to_uuid(id));
+    if (!view || view->entry.guest != id) return std::nullopt;
+    const auto& name = view->entry.name;
+    return recorded_as(sight, name).size() == 1 && input::is_utf8(name) ? name : to_uuid(id);
+  };
+  return directory;
 }
 
 std::string overfull_group(const Sight& sight, const std::string& group, std::size_t guests,
@@ -313,87 +162,24 @@ std::string with_and_apart_text(const std::string& other, const std::string& tog
          apart + "; take one of the two out of a group";
 }
 
-std::string alive_when_text(const HangRule& rule) {
-  return rule.watches() ? to_text(rule.alive_when) : "none";
-}
-
-Result<GuestWishes> changed_own_wishes(const Sight& sight, const std::string& guest,
-                                       GuestWishes wishes, const json::object& request) {
-  BOOST_OUTCOME_TRY(change_standing(request, wishes));
-  BOOST_OUTCOME_TRY(change_placement(sight, guest, wishes.rules, request));
-  BOOST_OUTCOME_TRY(change_up_when(request, wishes));
-  BOOST_OUTCOME_TRY(change_migration(request, sight.loop.member().level(), wishes.migration));
-  BOOST_OUTCOME_TRY(change_pinned(request, sight.loop.member().level(), wishes));
-  BOOST_OUTCOME_TRY(change_hang_rule(request, wishes.hang));
-  const auto* fence = request.if_contains("storage_fence");
-  if (fence != nullptr && !fence->is_null()) {
-    if (!fence->is_bool()) return failure("storage_fence is true or false");
-    wishes.storage_fence = fence->get_bool();
-  }
-  const auto& rules = wishes.rules;
-  if (sight.loop.member().level() < kThirdLevel &&
-      (rules.apart_soft || !rules.apart_by.empty() || !rules.together.empty() ||
-       wishes.hang != HangRule{} || !wishes.storage_fence))
-    return failure(
-        "together, soft, apart_by, alive_when, on_hang and storage_fence need format level 3, to "
-        "which the domain rises once all hosts run this release");
-  return wishes;
-}
-
-Result<GuestWishes> changed_wishes(const Sight& sight, const std::string& guest, GuestWishes wishes,
-                                   const json::object& request) {
-  BOOST_OUTCOME_TRY(auto changed, changed_own_wishes(sight, guest, std::move(wishes), request));
-  if (const auto fault = group_fault(sight, guest, changed.rules); !fault.empty())
+Result<core::GuestChange> own_change(const Sight& sight, const std::string& guest,
+                                     GuestWishes wishes, const json::object& request,
+                                     const api::Directory& directory) {
+  BOOST_OUTCOME_TRY(auto change, api::change_of(std::move(wishes), request, directory,
+                                                understood_by_all(sight.loop.member())));
+  if (const auto fault = contradiction(sight, change.to.rules); !fault.empty())
     return failure(guest + " " + fault);
-  BOOST_OUTCOME_TRY(change_order(sight, guest, changed, request));
-  return changed;
+  return change;
 }
 
-std::bitset<core::GuestChange::kParts> named_parts(const json::object& request, Level level) {
-  using core::GuestChange;
-  std::bitset<GuestChange::kParts> named;
-  const auto look = [&](std::size_t part, const char* key) {
-    const auto* value = request.if_contains(key);
-    const bool empty = value == nullptr || value->is_null() ||
-                       (value->is_string() && value->get_string().empty());
-    if (!empty) named.set(part);
-  };
-  look(GuestChange::kPriority, "priority");
-  look(GuestChange::kIsolation, "isolation");
-  for (auto kind : core::kFailureKinds)
-    look(GuestChange::kOnFailure + static_cast<std::size_t>(kind), core::key_of(kind));
-  look(GuestChange::kPrefer, "prefer");
-  look(GuestChange::kAvoid, "avoid");
-  look(GuestChange::kApart, "apart");
-  look(GuestChange::kLabels, "labels");
-  look(GuestChange::kAfter, "after");
-  look(GuestChange::kUpWhen, "up_when");
-  look(GuestChange::kMaxPause, "max_pause");
-  look(GuestChange::kPostCopy, "post_copy");
-  look(GuestChange::kPinned, "pinned");
-  if (level < kThirdLevel) return named;  // where they have their defaults anyway
-  look(GuestChange::kApartSoft, "soft");
-  look(GuestChange::kApartBy, "apart_by");
-  look(GuestChange::kTogether, "together");
-  look(GuestChange::kAliveWhen, "alive_when");
-  look(GuestChange::kOnHang, "on_hang");
-  look(GuestChange::kStorageFence, "storage_fence");
-  return named;
-}
-
-json::object rules_object(const Names& names, const GuestRules& rules) {
-  const auto hosts = [&](const std::vector<HostId>& ids) {
-    json::array list;
-    for (const HostId host : ids) list.push_back(names.host(host));
-    return list;
-  };
-  return {{"prefer", hosts(rules.prefer)},
-          {"avoid", hosts(rules.avoid)},
-          {"apart", json::value_from(rules.apart)},
-          {"soft", rules.apart_soft},
-          {"apart_by", rules.apart_by.empty() ? json::value() : json::value(rules.apart_by)},
-          {"together", rules.together.empty() ? json::value() : json::value(rules.together)},
-          {"labels", json::value_from(rules.labels)}};
+Result<core::GuestChange> checked_change(const Sight& sight, const std::string& guest,
+                                         GuestWishes wishes, const json::object& request) {
+  auto directory = directory_of(sight);
+  directory.guest = [&](const std::string& name) { return predecessor(sight, guest, name); };
+  BOOST_OUTCOME_TRY(auto change, own_change(sight, guest, std::move(wishes), request, directory));
+  if (const auto fault = group_fault(sight, guest, change.to.rules); !fault.empty())
+    return failure(guest + " " + fault);
+  return change;
 }
 
 }  // namespace wardom::daemon

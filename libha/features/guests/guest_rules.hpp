@@ -5,36 +5,27 @@
 #include <boost/json/object.hpp>
 #include <string>
 
+#include "libha/api/policy/guest_settings.hpp"
 #include "libha/features/status/views.hpp"
 
 namespace wardom::daemon {
 
-// `wishes` with what the request names in their place: prefer, avoid, apart, labels and after, each
-// a list; priority, isolation, the responses to failures by their keys in wardom.toml, up_when,
-// max_pause, post_copy, pinned, soft, apart_by, together, alive_when and on_hang. Error: a host
-// that there is not, or rules by which the guest could never run; and why. `guest`: its name or
-// UUID.
-Result<GuestWishes> changed_wishes(const Sight& sight, const std::string& guest, GuestWishes wishes,
-                                   const boost::json::object& request);
+// The domain's hosts, and the names of its protected guests. It refers to `sight`.
+api::Directory directory_of(const Sight& sight);
 
-// Without `after`, and without the checks against other guests.
-Result<GuestWishes> changed_own_wishes(const Sight& sight, const std::string& guest,
-                                       GuestWishes wishes, const boost::json::object& request);
+// `wishes` with the settings that the request gives. Error: a host that there is not, or rules by
+// which the guest could never run; and why. `guest`: its name or UUID.
+Result<core::GuestChange> checked_change(const Sight& sight, const std::string& guest,
+                                         GuestWishes wishes, const boost::json::object& request);
+// Without the checks against other guests.
+Result<core::GuestChange> own_change(const Sight& sight, const std::string& guest,
+                                     GuestWishes wishes, const boost::json::object& request,
+                                     const api::Directory& directory);
+
 // Both complete "GUEST ...". The first is empty if so many guests of the group can run by `rules`.
 std::string overfull_group(const Sight& sight, const std::string& group, std::size_t guests,
                            const GuestRules& rules);
 std::string with_and_apart_text(const std::string& other, const std::string& together,
                                 const std::string& apart);
-
-// Which of them the request names.
-std::bitset<core::GuestChange::kParts> named_parts(const boost::json::object& request,
-                                                   Level level);
-
-// The same lists, for people and programs.
-boost::json::object rules_object(const Names& names, const GuestRules& rules);
-// "started", "30s", "agent", "tcp:10.0.0.5:5432"
-std::string to_text(const UpWhen& when);
-std::string alive_when_text(const HangRule& rule);
-std::optional<UpWhen> parse_up_when(std::string_view text);
 
 }  // namespace wardom::daemon

@@ -63,11 +63,11 @@ void ProtectionRequests::protect(const json::object& request, const control::Ans
   const auto here = member.guest_here(guest);
   // By its UUID: another guest may have its name by now.
   const auto before = here ? off_with_its_host(member, to_uuid(here->guest)) : std::nullopt;
-  auto wishes = changed_wishes(
+  auto change = checked_change(
       sight, guest, before ? static_cast<const GuestWishes&>(before->entry) : GuestWishes{},
       request);
-  if (!wishes) return answer(reply_error(kUsage, "guest protect: " + wishes.error().message));
-  protecting.wishes = std::move(wishes).value();
+  if (!change) return answer(reply_error(kUsage, "guest protect: " + change.error().message));
+  protecting.wishes = std::move(change).value().to;
   protecting.host_is_chosen = !text_of(request, "on").empty();
   const auto disks_on = text_of(request, "disks_on");
   protecting.declares_disks = !disks_on.empty();
@@ -231,16 +231,17 @@ void ProtectionRequests::set(const json::object& request, const control::Answer&
   if (!view) return answer(reply_error(kFailed, no_guest(guest)));
   if (auto more = namesakes_here(sight, guest); !more.empty())
     return answer(reply_error(kUsage, "guest set: " + more));
-  auto wishes = changed_wishes(sight, guest, static_cast<const GuestWishes&>(view->entry), request);
-  if (!wishes) return answer(reply_error(kUsage, "guest set: " + wishes.error().message));
+  auto change = checked_change(sight, guest, static_cast<const GuestWishes&>(view->entry), request);
+  if (!change) return answer(reply_error(kUsage, "guest set: " + change.error().message));
   core::OperatorAsk ask;
   ask.wish = core::Wish::set_guest;
   ask.host = view->owner;  // it takes the change over, or, where there is none, who decides
   ask.guest = view->entry.guest;
-  const auto doubt = request.contains("apart") || request.contains("together")
-                         ? doubt_about_groups(sight, view->entry.guest, wishes.value().rules)
+  ask.change = std::move(change).value();
+  const auto& named = ask.change.named;
+  const auto doubt = named[core::GuestChange::kApart] || named[core::GuestChange::kTogether]
+                         ? doubt_about_groups(sight, view->entry.guest, ask.change.to.rules)
                          : "";
-  ask.change = {std::move(wishes).value(), named_parts(request, member.level())};
   core_.submit_for_domain(std::move(ask), request,
                           doubt.empty() ? answer : with_field(answer, "warning", doubt.c_str()));
 }

@@ -11,8 +11,6 @@
 
 #include "libha/base/input/text.hpp"
 #include "libha/base/json/fields.hpp"
-#include "libha/core/model/failures.hpp"
-#include "libha/core/model/guest_life.hpp"
 #include "libha/features/guests/guest_rules.hpp"
 
 namespace wardom::daemon {
@@ -59,7 +57,7 @@ class GuestDirectory {
   std::multimap<std::string, GuestId> by_name_;
 };
 
-GuestDirectory directory_of(const std::vector<core::GuestView>& views) {
+GuestDirectory guests_of(const std::vector<core::GuestView>& views) {
   GuestDirectory directory;
   for (const auto& view : views)
     directory.add(view.entry.guest,
@@ -67,51 +65,21 @@ GuestDirectory directory_of(const std::vector<core::GuestView>& views) {
   return directory;
 }
 
-// Hosts and guests that are gone are left out: no request can name them.
-json::object rules_json(const Sight& sight, const GuestDirectory& directory,
-                        const GuestWishes& policy) {
-  const auto hosts = [&](const std::vector<HostId>& ids) {
-    json::array names;
-    for (const HostId id : ids)
-      if (const auto* host = sight.config.find_host(id);
-          host != nullptr && host->domain == sight.self.domain)
-        names.emplace_back(host->name);
-    return names;
+// It refers to both.
+api::Directory names_of(const Sight& sight, const GuestDirectory& guests) {
+  auto names = directory_of(sight);
+  names.guest_name = [&guests](GuestId id) {
+    return guests.all().contains(id) ? std::optional(guests.unique_name(id)) : std::nullopt;
   };
-  json::array after;
-  for (const auto& id : policy.after)
-    if (directory.all().contains(id)) after.emplace_back(directory.unique_name(id));
-  const auto& migration = policy.migration;
-  json::object rules{
-      {"priority", policy.priority},
-      {"isolation", policy.isolation ? core::to_text(*policy.isolation) : "default"}};
-  for (const auto kind : core::kFailureKinds) {
-    const auto& response = policy.on_failure[static_cast<std::size_t>(kind)];
-    rules[core::key_of(kind)] = response ? core::to_text(*response) : "default";
-  }
-  rules["prefer"] = hosts(policy.rules.prefer);
-  rules["avoid"] = hosts(policy.rules.avoid);
-  rules["apart"] = json::value_from(policy.rules.apart);
-  rules["soft"] = policy.rules.apart_soft;
-  rules["apart_by"] = policy.rules.apart_by.empty() ? "none" : policy.rules.apart_by;
-  rules["together"] = policy.rules.together.empty() ? "none" : policy.rules.together;
-  rules["labels"] = json::value_from(policy.rules.labels);
-  rules["after"] = std::move(after);
-  rules["up_when"] = to_text(policy.up_when);
-  rules["alive_when"] = alive_when_text(policy.hang);
-  rules["on_hang"] = core::to_text(policy.hang.response);
-  rules["max_pause"] = migration.max_pause ? wardom::to_text(*migration.max_pause) : "default";
-  rules["post_copy"] = "default";
-  if (migration.post_copy) rules["post_copy"] = *migration.post_copy ? "on" : "off";
-  rules["pinned"] = policy.pinned;
-  rules["storage_fence"] = policy.storage_fence;
-  return rules;
+  return names;
 }
 
 class RulesPlanner {
  public:
   RulesPlanner(const Sight& sight, const json::object& request)
-      : sight_(sight), directory_(directory_of(sight.loop.member().guests())) {
+      : sight_(sight),
+        directory_(guests_of(sight.loop.member().guests())),
+        names_(names_of(sight, directory_)) {
     for (const auto& one : list_of(request, "unprotected"))
       if (const auto* guest = one.if_object())
         if (const auto bits = parse_bits(text_of(*guest, "uuid")))
@@ -128,14 +96,14 @@ class RulesPlanner {
     for (const auto& [index, id] : in_order_) {
       auto& guest = directory_.all().at(id);
       const auto* rules = entry(index).if_contains("rules");
-      auto before = rules_json(sight_, directory_, guest.policy);
+      auto before = api::all_settings(guest.policy, names_);
       guest.policy = policy_of(
           index, id, rules != nullptr && rules->is_object() ? rules->get_object() : nothing);
       guests.push_back(json::object{{"name", directory_.unique_name(id)},
                                     {"uuid", to_uuid(id)},
                                     {"protected", guest.is_protected},
                                     {"before", std::move(before)},
-                                    {"after", rules_json(sight_, directory_, guest.policy)}});
+                                    {"after", api::all_settings(guest.policy, names_)}});
     }
     check_groups();
     check_start_order();
@@ -161,7 +129,7 @@ class RulesPlanner {
 
   // Key by key, so that a fault has its place.
   GuestWishes policy_of(std::size_t index, GuestId id, const json::object& rules) {
-    const auto defaults = rules_json(sight_, directory_, {});
+    const auto defaults = api::all_settings({}, names_);
     GuestWishes policy;
     for (const auto& [key, value] : rules) {
       if (const auto* usual = defaults.if_contains(key); usual != nullptr && *usual == value)
@@ -170,9 +138,9 @@ class RulesPlanner {
         take_after(index, id, value.get_array(), policy);
         continue;
       }
-      auto changed = changed_own_wishes(sight_, directory_.unique_name(id), policy, {{key, value}});
+      auto changed = own_change(sight_, directory_.unique_name(id), policy, {{key, value}}, names_);
       if (changed)
-        policy = std::move(changed).value();
+        policy = std::move(changed).value().to;
       else
         report(index, key, changed.error().message);
     }
@@ -260,6 +228,7 @@ class RulesPlanner {
 
   const Sight& sight_;
   GuestDirectory directory_;
+  const api::Directory names_;
   std::map<GuestId, std::size_t> indexes_;  // of the listed guests, in the request
   std::vector<std::pair<std::size_t, GuestId>> in_order_;
   json::array faults_;
@@ -269,15 +238,11 @@ class RulesPlanner {
 
 json::value export_rules(const Sight& sight, const json::object& /*request*/) {
   const auto views = guests_by_name(sight);
-  const auto directory = directory_of(views);
-  const auto defaults = rules_json(sight, directory, {});
+  const auto directory = guests_of(views);
+  const auto names = names_of(sight, directory);
   json::array guests;
   for (const auto& view : views) {
     const auto& entry = view.entry;
-    json::object rules;
-    for (const auto& [key, value] :
-         rules_json(sight, directory, directory.all().at(entry.guest).policy))
-      if (value != defaults.at(key)) rules[key] = value;
     guests.push_back(
         json::object{{"name", input::as_utf8(entry.name)},
                      {"uuid", to_uuid(entry.guest)},
@@ -285,7 +250,7 @@ json::value export_rules(const Sight& sight, const json::object& /*request*/) {
                      {"wanted", entry.wanted == Wanted::running ? "running" : "stopped"},
                      {"has_owner", view.owner != kNoHost},
                      {"waive", json::value_from(entry.waived)},
-                     {"rules", std::move(rules)}});
+                     {"rules", api::own_settings(entry, names)}});
   }
   return json::object{{"cluster", sight.config.cluster.name},
                       {"domain", sight.config.find_domain(sight.self.domain)->name},

@@ -25,9 +25,9 @@ json::value text_or_null(const std::string& text) {
   return text.empty() ? json::value(nullptr) : json::value(text);
 }
 
-const char* collector_word(wire::Collector collector) {
-  if (collector == wire::Collector::running) return "running";
-  return collector == wire::Collector::silent ? "silent" : "absent";
+api::Collector collector_word(wire::Collector collector) {
+  if (collector == wire::Collector::running) return api::Collector::running;
+  return collector == wire::Collector::silent ? api::Collector::silent : api::Collector::absent;
 }
 
 core::DomainHealth judged_health(const Sight& sight) {
@@ -86,7 +86,7 @@ json::object health_object(const Sight& sight, const core::HealthView& view) {
           {"sheds", view.sheds},
           {"why", text_or_null(names.in_text(view.why))},
           {"brake", text_or_null(names.in_text(view.brake))},
-          {"collector", summary ? json::value(collector_word(summary->collector)) : nullptr},
+          {"collector", summary ? mapping::write(collector_word(summary->collector)) : nullptr},
           {"findings", findings_list(summary.value_or(wire::HealthSummary{}).findings)},
           {"findings_omitted", summary ? summary->omitted : 0}};
 }
@@ -210,27 +210,22 @@ void show_health(const Sight& sight, Relay* relay, const json::object& request,
              });
 }
 
-void add_health(const Sight& sight, std::span<json::value> hosts) {
-  const auto judged = judged_health(sight).hosts;
-  for (auto& host : hosts) {
-    const HostId id{host.at("id").to_number<std::uint16_t>()};
-    const auto view = std::ranges::find(judged, id, &core::HealthView::host);
-    if (view == judged.end()) continue;
-    host.get_object()["health"] = to_text(view->state);
-    host.get_object()["health_in_force"] = view->in_force;
-  }
+std::map<HostId, core::HealthView> health_by_host(const Sight& sight) {
+  std::map<HostId, core::HealthView> by_host;
+  for (const auto& view : judged_health(sight).hosts) by_host[view.host] = view;
+  return by_host;
 }
 
-json::object health_here(const Sight& sight) {
+api::HealthHere health_here(const Sight& sight) {
   const auto view = view_of(sight, sight.self.id);
   const auto& wanted = sight.config.health;
-  return {{"state", to_text(view.state)},
-          {"in_force", view.in_force},
-          {"for_pacemaker", to_text(state_for_pacemaker(sight, view))},
-          {"why", Names(sight.config, sight.loop.member()).in_text(view.why)},
-          {"collector", collector_word(sight.health == nullptr ? wire::Collector::absent
-                                                               : sight.health->collector())},
-          {"wanted", wanted.given && wanted.mode != core::HealthMode::off}};
+  return {.state = view.state,
+          .in_force = view.in_force,
+          .for_pacemaker = state_for_pacemaker(sight, view),
+          .why = Names(sight.config, sight.loop.member()).in_text(view.why),
+          .collector = sight.health == nullptr ? api::Collector::absent
+                                               : collector_word(sight.health->collector()),
+          .wanted = wanted.given && wanted.mode != core::HealthMode::off};
 }
 
 void add_health_problems(const Sight& sight, std::vector<core::Problem>& list) {

@@ -4,7 +4,7 @@
 
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
-#include <span>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -21,10 +21,9 @@ boost::json::value own_health(const Sight& sight, bool with_plan = false);
 void show_health(const Sight& sight, Relay* relay, const boost::json::object& request,
                  const control::Answer& answer);
 
-// Adds "health" to each host of `status`, `host list` or `host show`.
-void add_health(const Sight& sight, std::span<boost::json::value> hosts);
+std::map<HostId, core::HealthView> health_by_host(const Sight& sight);
 // For HostGuard.
-boost::json::object health_here(const Sight& sight);
+api::HealthHere health_here(const Sight& sight);
 // Hosts that are ill, with what is done or would be, and the causes that hosts share.
 void add_health_problems(const Sight& sight, std::vector<core::Problem>& list);
 // For `why`; none of a host that is healthy or unknown.

@@ -28,14 +28,14 @@ void KeyRequests::change_key(const json::object& request, const control::Answer&
   if (!begun)
     return answer(reply_error(
         kFailed, Names(sight.config, sight.loop.member()).in_text(begun.error().message)));
-  answer(reply_with(key_status(sight)));
+  answer(reply_with(mapping::write(key_status(sight))));
 }
 
 void KeyRequests::give_up_key(const json::object& request, const control::Answer& answer) {
   const bool too_late = sight_().loop.keys().stage() == runtime::KeyChange::Stage::sending;
   if (const auto asked = key_.give_up(asker(sight_(), request)); !asked)
     return answer(reply_error(too_late ? kRefused : kFailed, asked.error().message));
-  answer(reply_with(key_status(sight_())));
+  answer(reply_with(mapping::write(key_status(sight_()))));
 }
 
 }  // namespace wardom::daemon

@@ -4,9 +4,9 @@
 #include <boost/json.hpp>
 #include <chrono>
 
+#include "libha/api/policy/syntax.hpp"
 #include "libha/base/json/fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
-#include "libha/features/guests/guest_rules.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -49,7 +49,7 @@ void MigrationVerifier::verify(GuestId guest, HostId to, std::optional<WallTime>
                                               : core::MigrationPolicy{}.verify_timeout;
   auto& pending = pending_.emplace_back(
       Pending{guest, to, paused_at ? paused_at : pauses_.paused_at(guest),
-              probes ? to_text(view->entry.up_when) : "", view && view->entry.up,
+              probes ? api::to_text(view->entry.up_when) : "", view && view->entry.up,
               sight.loop.now().at + timeout, std::move(then)});
   const auto& own = sight.loop.member().own_table().guests;
   if (const auto sent = std::ranges::find(own, guest, &GuestEntry::guest);

@@ -1,6 +1,5 @@
 #include "libha/features/migration/tls_views.hpp"
 
-#include <boost/json.hpp>
 #include <map>
 
 #include "libha/base/text/join.hpp"
@@ -106,23 +105,21 @@ void add_tls_problems(const Sight& sight, std::vector<core::Problem>& list) {
   if (!strangers.empty()) list.push_back(of_another_ca(sight, strangers));
 }
 
-boost::json::value tls_status(const Sight& sight) {
-  if (!migrates(sight)) return nullptr;
-  boost::json::array hosts;
+std::optional<api::MigrationTls> tls_status(const Sight& sight) {
+  if (!migrates(sight)) return std::nullopt;
+  api::MigrationTls shown{.required = sight.tls->required(),
+                          .by_setup = wire::requires_tls(sight.tls->own.epoch)};
   for (const auto* host : sight.config.members(sight.self.domain)) {
     const auto* found = certificates_of(sight, host->id);
     if (found == nullptr) continue;
-    const auto why = tls::why_unusable(*found, seconds_now(sight));
-    const boost::json::value none;
-    hosts.push_back(boost::json::object{
-        {"name", host->name},
-        {"expires_ms", found->fault.empty() ? boost::json::value(found->not_after * 1000) : none},
-        {"issued_ms", found->fault.empty() ? boost::json::value(found->not_before * 1000) : none},
-        {"fault", why.empty() ? none : boost::json::value(why)}});
+    auto& listed = shown.hosts.emplace_back(api::HostCertificates{host->name});
+    if (auto why = tls::why_unusable(*found, seconds_now(sight)); !why.empty())
+      listed.fault = std::move(why);
+    if (!found->fault.empty()) continue;
+    listed.expires_ms = found->not_after * 1000;
+    listed.issued_ms = found->not_before * 1000;
   }
-  return boost::json::object{{"required", sight.tls->required()},
-                             {"by_setup", wire::requires_tls(sight.tls->own.epoch)},
-                             {"hosts", std::move(hosts)}};
+  return shown;
 }
 
 }  // namespace wardom::daemon

@@ -2,7 +2,6 @@
 // state and the others' reports. Changes nothing.
 #pragma once
 
-#include <boost/json/value.hpp>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -29,7 +28,7 @@ std::int64_t seconds_now(const Sight& sight);
 // Why no guest can be migrated from this host to `target` as encryption demands.
 std::optional<wire::ShownProblem> tls_obstacle(const Sight& sight, HostId target);
 void add_tls_problems(const Sight& sight, std::vector<core::Problem>& list);
-// null: no guest is migrated.
-boost::json::value tls_status(const Sight& sight);
+// nullopt: no guest is migrated.
+std::optional<api::MigrationTls> tls_status(const Sight& sight);
 
 }  // namespace wardom::daemon

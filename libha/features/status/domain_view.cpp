@@ -71,10 +71,10 @@ RenderedDomain DomainView::render(const StatusContext& sight) {
                       {"lock_version", member.version().value},
                       {"level", member.level().value},
                       {"armed", !member.disarmed().has_value()},
-                      {"disarmed", disarmed_object(member)},
+                      {"disarmed", mapping::write(disarmed_object(member))},
                       {"hold", rendered.hold},
                       {"volume_read", member.ready()},
-                      {"split_groups", split_groups(names, member)},
+                      {"split_groups", mapping::write(split_groups(names, member))},
                       {"tolerate", sight.config.placement.policy.tolerate},
                       {"tolerated", sight.tolerated ? json::value(*sight.tolerated) : nullptr},
                       {"migrations", migrations_},
@@ -134,6 +134,7 @@ void DomainView::keep_loads(const Sight& sight, const std::vector<core::HostView
 
 // As a field that follows others.
 std::string DomainView::guest_list(const Sight& sight, LostGuests& lost) {
+  using api::GuestState;
   std::string list = R"(,"guests":[)";
   list.reserve(guests_.empty() ? 0 : guests_.size() * (guests_.front().head.size() + 32));
   for (auto& guest : guests_) {
@@ -143,12 +144,12 @@ std::string DomainView::guest_list(const Sight& sight, LostGuests& lost) {
       view.running = seen == nullptr ? core::Running::unknown : seen->running;
     }
     auto state = guest_state(sight, view);
-    if (state == core::to_text(GuestPhase::claimed_incoming)) state = "migrating";
+    if (state == GuestState::incoming) state = GuestState::migrating;
     lost.note(view, state);
-    guest.down = view.entry.wanted == Wanted::running && state != "running" &&
-                 state != "migrating" && state != "unknown";
+    guest.down = view.entry.wanted == Wanted::running && state != GuestState::running &&
+                 state != GuestState::migrating && state != GuestState::unknown;
     list.append(&guest == &guests_.front() ? "" : ",").append(guest.head);
-    list.append(state).append("\"}");
+    list.append(api::word_of(state)).append("\"}");
   }
   list += "]";
   return list;
@@ -158,6 +159,7 @@ json::array DomainView::host_list(const Sight& sight,
                                   const std::vector<core::HostView>& hosts) const {
   const auto& member = sight.loop.member();
   const Names names(sight.config, member);
+  auto health = health_by_host(sight);
   json::array list;
   for (const auto& view : hosts) {
     const auto state = view.judged.state;
@@ -172,14 +174,13 @@ json::array DomainView::host_list(const Sight& sight,
                                 {"links", json::object{{"mgmt", view.mgmt ? "up" : "down"},
                                                        {"storage", view.storage ? "up" : "down"}}},
                                 {"disk", view.disk ? "ok" : "silent"},
-                                {"power", power_word(power_of(sight, view))},
-                                {"health", "unknown"},
-                                {"health_in_force", false},
+                                {"power", mapping::write(power_word(power_of(sight, view)))},
+                                {"health", api::word_of(health[view.host].state)},
+                                {"health_in_force", health[view.host].in_force},
                                 {"maintenance", shown_maintenance(member.maintenance(view.host))},
                                 {"load", heard ? shown_load(load->second) : nullptr},
                                 {"guests", guests == guest_counts_.end() ? 0 : guests->second}});
   }
-  add_health(sight, {list.data(), list.size()});
   return list;
 }
 

@@ -38,68 +38,68 @@ std::string one(const std::string& name, const char* help, double value) {
   return head(name, "gauge", help) + name + " " + number(value) + "\n";
 }
 
+std::string host_name(const json::value& host) { return text_of(host.get_object(), "name"); }
+template <class Host>
+std::string host_name(const Host& host) { return host.name; }
+
 // One line for each host: `figure` gives the labels beside the host's name, and the value.
-template <class Figure>
-std::string each_host(const json::array& hosts, const std::string& name, const char* help,
+template <class Hosts, class Figure>
+std::string each_host(const Hosts& hosts, const std::string& name, const char* help,
                       Figure figure) {
   std::string text = head(name, "gauge", help);
   for (const auto& host : hosts) {
-    const auto& object = host.get_object();
     const auto line = [&](const std::string& labels, double value) {
-      text += name + "{" + label("host", text_of(object, "name")) + labels + "} " + number(value) +
-              "\n";
+      text += name + "{" + label("host", host_name(host)) + labels + "} " + number(value) + "\n";
     };
-    figure(object, line);
+    figure(host, line);
   }
   return text;
 }
 
-std::string hosts_text(const json::array& hosts) {
+double in_seconds(std::int64_t ms) { return static_cast<double>(ms) / 1000; }
+
+std::string hosts_text(const std::vector<api::Host>& hosts) {
+  const auto mgmt = "," + label("link", "mgmt");
+  const auto storage = "," + label("link", "storage");
   std::string text = each_host(hosts, "wardom_host_state", "1 for the state that a host is in.",
-                               [](const json::object& host, const auto& line) {
-                                 line("," + label("state", text_of(host, "state")), 1);
+                               [](const api::Host& host, const auto& line) {
+                                 line("," + label("state", api::word_of(host.state)), 1);
                                });
   text += each_host(hosts, "wardom_link_up", "Whether a host is heard on a link.",
-                    [](const json::object& host, const auto& line) {
-                      for (const char* link : {"mgmt", "storage"})
-                        line("," + label("link", link),
-                             text_of(host.at("links").get_object(), link) == "up" ? 1 : 0);
+                    [&](const api::Host& host, const auto& line) {
+                      line(mgmt, host.links.mgmt == api::LinkState::up ? 1 : 0);
+                      line(storage, host.links.storage == api::LinkState::up ? 1 : 0);
                     });
   text += each_host(hosts, "wardom_disk_heartbeat_up", "Whether a host's disk heartbeat moves.",
-                    [](const json::object& host, const auto& line) {
-                      line("", text_of(host, "disk") == "ok" ? 1 : 0);
+                    [](const api::Host& host, const auto& line) {
+                      line("", host.disk == api::DiskState::ok ? 1 : 0);
                     });
   text += each_host(hosts, "wardom_last_seen_seconds", "Since a host's last sign of life.",
-                    [](const json::object& host, const auto& line) {
-                      const auto& seen = host.at("last_seen_ms");
-                      if (seen.is_number()) line("", seen.to_number<double>() / 1000);
+                    [](const api::Host& host, const auto& line) {
+                      if (host.last_seen_ms) line("", in_seconds(*host.last_seen_ms));
                     });
   text += each_host(hosts, "wardom_slot_age_seconds",
                     "Since a host's heartbeat on the state volume was seen to move.",
-                    [](const json::object& host, const auto& line) {
-                      const auto& age = host.at("slot_age_ms");
-                      if (age.is_number()) line("", age.to_number<double>() / 1000);
+                    [](const api::Host& host, const auto& line) {
+                      if (host.slot_age_ms) line("", in_seconds(*host.slot_age_ms));
                     });
   text += each_host(hosts, "wardom_link_longest_gap_seconds",
                     "Longest silence between two heartbeats of the last minute or two.",
-                    [](const json::object& host, const auto& line) {
-                      for (const char* link : {"mgmt", "storage"}) {
-                        const auto& gap = host.at("longest_gap_ms").get_object().at(link);
-                        if (gap.is_number())
-                          line("," + label("link", link), gap.to_number<double>() / 1000);
-                      }
+                    [&](const api::Host& host, const auto& line) {
+                      const auto& gaps = host.longest_gap_ms;
+                      if (gaps.mgmt) line(mgmt, in_seconds(*gaps.mgmt));
+                      if (gaps.storage) line(storage, in_seconds(*gaps.storage));
                     });
   return text;
 }
 
-std::string guests_text(const json::array& guests) {
+std::string guests_text(const std::vector<api::Guest>& guests) {
   std::map<std::string, std::uint64_t> states;
   std::uint64_t down = 0;
   for (const auto& guest : guests) {
-    const auto state = text_of(guest.get_object(), "state");
-    ++states[state];
-    if (text_of(guest.get_object(), "wanted") == "running" && state != "running" &&
-        state != "migrating")
+    ++states[api::word_of(guest.state)];
+    if (guest.wanted == Wanted::running && guest.state != api::GuestState::running &&
+        guest.state != api::GuestState::migrating)
       ++down;
   }
   std::string text = head("wardom_guests", "gauge", "Protected guests of the domain by state.");
@@ -109,35 +109,31 @@ std::string guests_text(const json::array& guests) {
                     static_cast<double>(down));
 }
 
-std::string tls_text(const json::object& status) {
-  const auto* tls = status.if_contains("migration_tls");
-  if (tls == nullptr || !tls->is_object()) return {};
+std::string tls_text(const api::Status& status) {
+  const auto& tls = status.migration_tls;
+  if (!tls) return {};
   return one("wardom_migration_tls_required", "Whether migrations must be encrypted.",
-             tls->at("required").get_bool() ? 1 : 0) +
-         each_host(tls->at("hosts").get_array(), "wardom_migration_certificate_expiry_seconds",
+             tls->required ? 1 : 0) +
+         each_host(tls->hosts, "wardom_migration_certificate_expiry_seconds",
                    "When a host's certificates for migration expire, since 1970.",
-                   [](const json::object& host, const auto& line) {
-                     const auto& expires = host.at("expires_ms");
-                     if (expires.is_number()) line("", expires.to_number<double>() / 1000);
+                   [](const api::HostCertificates& host, const auto& line) {
+                     if (host.expires_ms) line("", in_seconds(*host.expires_ms));
                    });
 }
 
-std::string unprotected_text(const json::object& status) {
-  const auto* list = status.if_contains("unprotected");
-  const bool known = list != nullptr && list->is_array();
+std::string unprotected_text(const api::Status& status) {
   return one("wardom_guests_unprotected_now",
              "Guests that would find no place if their host died now.",
-             known ? static_cast<double>(list->get_array().size()) : 0);
+             static_cast<double>(status.unprotected.size()));
 }
 
-std::string tolerance_text(const json::object& status) {
-  const auto* tolerated = status.if_contains("tolerated");
-  if (tolerated == nullptr || !tolerated->is_number()) return {};
+std::string tolerance_text(const api::Status& status) {
+  if (!status.tolerated) return {};
   return one("wardom_host_failures_to_tolerate", "placement.tolerate of wardom.toml.",
-             status.at("tolerate").to_number<double>()) +
+             status.tolerate) +
          one("wardom_host_failures_tolerated",
              "Hosts that may die with room for all guests, up to placement.tolerate.",
-             tolerated->to_number<double>());
+             *status.tolerated);
 }
 
 }  // namespace
@@ -175,33 +171,29 @@ void Metrics::on_step(const wire::StepMessage& step, WallTime first_sign, HostId
   if (step.step == core::Step::running) down_.add(since);
 }
 
-std::string Metrics::text(const json::value& status) const {
-  const auto& all = status.get_object();
+std::string Metrics::text(const api::Status& all) const {
   // A series of its own: one more label on the others would break queries that match them with
   // series of other exporters, such as `up`.
   std::string text = head("wardom_domain_info", "gauge", "This host's detection domain.");
-  text += "wardom_domain_info{" + label("domain", text_of(all, "domain")) + "} 1\n";
+  text += "wardom_domain_info{" + label("domain", all.domain) + "} 1\n";
   text += one("wardom_decides", "Whether this host decides for its domain.",
-                         text_of(all, "decider") == text_of(all, "self") ? 1 : 0);
-  text += one("wardom_decider_known", "Whether any host decides.",
-              text_of(all, "decider").empty() ? 0 : 1);
+                         all.decider == all.self ? 1 : 0);
+  text += one("wardom_decider_known", "Whether any host decides.", all.decider ? 1 : 0);
   text += one("wardom_lock_version", "How often the domain lock has changed hands.",
-              all.at("lock_version").to_number<double>());
-  text += one("wardom_armed", "0 while the domain only observes.",
-              all.at("armed").get_bool() ? 1 : 0);
+              static_cast<double>(all.lock_version.value));
+  text += one("wardom_armed", "0 while the domain only observes.", all.armed ? 1 : 0);
   text += one("wardom_problems", "What `wardomctl status` names on this host.",
-              static_cast<double>(all.at("problems").get_array().size()));
-  if (const auto& write = all.at("volume_write_ms"); write.is_number())
+              static_cast<double>(all.problems.size()));
+  if (all.volume_write_ms)
     text += one("wardom_volume_write_seconds",
                 "Median of this host's newest heartbeats on the state volume.",
-                write.to_number<double>() / 1000);
+                in_seconds(*all.volume_write_ms));
   text += head("wardom_reports_waiting", "gauge", "Reports that their sink has not taken yet.");
-  for (const auto& sink : all.at("reports_waiting").get_object())
-    text += "wardom_reports_waiting{" + label("sink", std::string(sink.key())) + "} " +
-            number(sink.value().to_number<double>()) + "\n";
-  text += hosts_text(all.at("hosts").get_array());
+  for (const auto& [sink, count] : all.reports_waiting)
+    text += "wardom_reports_waiting{" + label("sink", sink) + "} " + std::to_string(count) + "\n";
+  text += hosts_text(all.hosts);
   text += tls_text(all) + tolerance_text(all);
-  text += guests_text(all.at("guests").get_array()) + unprotected_text(all);
+  text += guests_text(all.guests) + unprotected_text(all);
   text += head("wardom_recoveries_total", "counter",
                "Deaths that this host has decided, by proof.");
   for (const auto& [proof, count] : recoveries_)
@@ -222,11 +214,11 @@ std::string health_metrics(const json::value& health, const json::value& own) {
   std::string text = head("wardom_health_mode", "gauge", "1 for this host's [health] mode.");
   text += "wardom_health_mode{" + label("mode", text_of(health.get_object(), "mode")) + "} 1\n";
   text += each_host(hosts, "wardom_host_health", "1 for the health state that a host is in.",
-                    [](const json::object& host, const auto& line) {
-                      line("," + label("state", text_of(host, "state")), 1);
+                    [](const json::value& host, const auto& line) {
+                      line("," + label("state", text_of(host.get_object(), "state")), 1);
                     });
   text += each_host(hosts, "wardom_host_health_in_force", "0 where that state is only advice.",
-                    [](const json::object& host, const auto& line) {
+                    [](const json::value& host, const auto& line) {
                       line("", host.at("in_force").get_bool() ? 1 : 0);
                     });
   text += one("wardom_health_shared_causes", "Faults that many hosts show at once.",

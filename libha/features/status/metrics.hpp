@@ -12,6 +12,7 @@
 #include <map>
 #include <string>
 
+#include "libha/api/status.hpp"
 #include "libha/core/base/ids.hpp"
 #include "libha/features/migration/log/migration_record.hpp"
 #include "libha/wire/ring_messages.hpp"
@@ -40,8 +41,7 @@ class Metrics {
  public:
   // A step of a recovery, by whomever it was taken. `first_sign`: that recovery's.
   void on_step(const wire::StepMessage& step, WallTime first_sign, HostId self);
-  // status: what status() of views.hpp returns.
-  std::string text(const boost::json::value& status) const;
+  std::string text(const api::Status& status) const;
 
  private:
   std::map<std::string, std::uint64_t> recoveries_;  // by proof

@@ -205,9 +205,10 @@ std::vector<ShownProblem> domain_problems(const StatusContext& sight) {
   return std::move(merge).sorted();
 }
 
-void LostGuests::note(const core::GuestView& view, std::string_view state) {
+void LostGuests::note(const core::GuestView& view, api::GuestState state) {
   const auto& entry = view.entry;
-  if (state == "lost" && entry.wanted == Wanted::running && entry.manager == Manager::wardom)
+  if (state == api::GuestState::lost && entry.wanted == Wanted::running &&
+      entry.manager == Manager::wardom)
     names_[view.recorded_on].push_back(entry.name);
 }
 

@@ -18,7 +18,7 @@ std::vector<wire::ShownProblem> domain_problems(const StatusContext& sight);
 // Guests that Wardom is to run and whose state is `lost`, by the host whose boot is over.
 class LostGuests {
  public:
-  void note(const core::GuestView& view, std::string_view state);
+  void note(const core::GuestView& view, api::GuestState state);
   // One problem for each host that is no problem any more, with those of its guests that
   // `problems` does not name.
   void add_problems(const Sight& sight, std::vector<wire::ShownProblem>& problems) const;

@@ -1,5 +1,5 @@
-// What the daemon knows, as JSON: the shapes that `wardomctl --json` prints (interfaces of status,
-// hosts and guests). Reads the loop's state; changes nothing.
+// What the daemon knows, as the replies about the domain, its hosts and its guests.
+// Reads the loop's state; changes nothing.
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -12,6 +12,7 @@
 #include "libha/config/config.hpp"
 #include "libha/core/base/result.hpp"
 #include "libha/adapters/cluster/nodes/node_map.hpp"
+#include "libha/api/commands.hpp"
 #include "libha/features/status/catalogue/speaker.hpp"
 #include "libha/runtime/loop.hpp"
 
@@ -25,6 +26,8 @@ class Names {
   Names(const Config& config, const core::Member& member) : config_(config), member_(member) {}
   explicit Names(const Sight& sight);
   boost::json::value host(HostId id) const;  // null for no host
+  std::optional<std::string> host_name(HostId id) const;
+  std::vector<std::string> host_names(const std::vector<HostId>& ids) const;
   std::string host_text(HostId id) const;
   std::string guest(const GuestId& id) const;
   // Replaces "host 3" by the host's name, and stored phrases by those for people.
@@ -67,30 +70,30 @@ struct StatusContext : Sight {
   std::map<std::string, std::size_t> reports_waiting{};   // by [[report]]
 };
 
-boost::json::value power_word(core::Power power);
+std::optional<api::Power> power_word(core::Power power);
 std::vector<core::GuestView> guests_by_name(const Sight& sight);
-boost::json::array split_groups(const Names& names, const core::Member& member);
-boost::json::value disarmed_object(const core::Member& member);
+std::vector<std::vector<std::string>> split_groups(const Names& names, const core::Member& member);
+std::optional<api::Disarmed> disarmed_object(const core::Member& member);
 // One word for people, with what the guest's host reports of it.
-std::string guest_state(const Sight& sight, const core::GuestView& view);
+api::GuestState guest_state(const Sight& sight, const core::GuestView& view);
 // For whoever acts on it: as libvirt says for own guests, as the tables say for others'.
-std::string state_known_here(const Sight& sight, const core::GuestView& view);
+api::GuestState state_known_here(const Sight& sight, const core::GuestView& view);
 // Nothing is heard of a host in this state, and no verdict stands.
 bool silent(core::HostState state);
 // Which proof of its death is waited for, or stands, while nothing is heard of a host.
 std::string proof_text(const Sight& sight, const core::HostView& view, Instant now);
 
-boost::json::value status(const StatusContext& sight);
-boost::json::value key_status(const Sight& sight);
+api::Status status(const StatusContext& sight);
+api::KeyStatus key_status(const Sight& sight);
 // What every host said of its corosync.conf, or that it did not.
 boost::json::value device_round(const Sight& sight, const runtime::DeviceRounds::Ended& ended);
-boost::json::value host_list(const Sight& sight);
-Result<boost::json::value> host_show(const StatusContext& sight, const std::string& host);
-Result<boost::json::value> guest_list(const Sight& sight);
+std::vector<api::Host> host_list(const Sight& sight);
+Result<api::HostDetails> host_show(const StatusContext& sight, const api::AboutHost& request);
+Result<std::vector<api::ListedGuest>> guest_list(const Sight& sight);
 // Why nothing is shown or done: none is called so.
 std::string no_guest(const std::string& name);
-Result<boost::json::value> guest_show(const StatusContext& sight, const std::string& guest);
-boost::json::value guest_here(const Sight& sight, const std::string& guest);
-boost::json::value host_here(const Sight& sight);
+Result<api::GuestDetails> guest_show(const StatusContext& sight, const api::AboutGuest& request);
+api::GuestHere guest_here(const Sight& sight, const api::AboutGuest& request);
+api::HostHere host_here(const Sight& sight);
 
 }  // namespace wardom::daemon

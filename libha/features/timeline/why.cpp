@@ -131,7 +131,7 @@ Result<json::value> why(const Sight& sight, const std::string& about) {
                      {"chain", chain_of(sight, names, facts_about(sight, view.host), present)}});
   }
   if (const auto view = member.guest_called(about)) {
-    const auto state = guest_state(sight, *view);
+    const auto& state = api::word_of(guest_state(sight, *view));
     std::string text = "now: " + state;
     text += view->owner == kNoHost ? ", and no host has it" : " on " + core::host_text(view->owner);
     if (!view->entry.reason.empty()) text += ": " + view->entry.reason;

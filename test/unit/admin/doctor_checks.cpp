@@ -40,11 +40,17 @@ storage = "10.0.1.2"
 bmc = "10.0.0.102"
 )";
 
-constexpr const char* kStatus = R"({"self": "n1", "decider": "n1", "problems": [], "notes": [],
-  "profile": {"t_f_s": 20, "d_s": 32.0, "l_late_s": 10}, "guests": [{"manager": "pacemaker"}],
-  "hosts": [
-    {"name": "n1", "state": "alive", "power": "on", "links": {"mgmt": "up", "storage": "up"}},
-    {"name": "n2", "state": "alive", "power": "on", "links": {"mgmt": "up", "storage": "up"}}]})";
+api::Status healthy_status() {
+  api::Status status{.self = "n1", .decider = "n1"};
+  status.profile = {.t_f_s = 20, .d_s = 32, .l_late_s = 10};
+  status.guests = {{.manager = Manager::pacemaker}};
+  for (const char* name : {"n1", "n2"})
+    status.hosts.push_back({.name = name,
+                            .state = api::HostState::alive,
+                            .links = {api::LinkState::up, api::LinkState::up},
+                            .power = api::Power::on});
+  return status;
+}
 
 constexpr const char* kCmap = R"(nodelist.local_node_pos (u32) = 0
 nodelist.node.0.name (str) = n1
@@ -65,7 +71,7 @@ stats.knet.node2.link0.down_count (u32) = 0
 struct Healthy {
   Config config = parse_config(kTwoHosts, "wardom.toml").value();
   Setup setup{config, config.hosts.front()};
-  DaemonView daemon = daemon_view(boost::json::parse(kStatus), {{"keeper", true}});
+  DaemonView daemon = daemon_view(healthy_status(), {.keeper = true});
 
   void stop_daemon() {
     daemon = {};
@@ -75,10 +81,10 @@ struct Healthy {
 
 }  // namespace
 
-TEST_CASE_METHOD(Healthy, "status_is_read_whatever_it_lacks") {
+TEST_CASE_METHOD(Healthy, "a_daemon_without_the_volume_knows_no_proof_and_no_decider") {
   CHECK(daemon.slowest_proof == std::chrono::seconds{42});
   CHECK(daemon.pacemaker_guests == 1);
-  const auto odd = daemon_view(boost::json::parse(R"({"hosts": [7], "problems": 1})"), nullptr);
+  const auto odd = daemon_view({}, {});
   CHECK(odd.slowest_proof.count() == 0);
   CHECK_FALSE(odd.has_keeper);
   CHECK_THAT(told(judge_domain(odd)), is("failed", "no host is known to decide"));
@@ -181,7 +187,7 @@ TEST_CASE_METHOD(Healthy, "names_are_checked_in_the_ring_and_in_the_file") {
 
 TEST_CASE_METHOD(Healthy, "bmcs_are_judged_by_the_daemon_or_else_by_the_fence_agent") {
   CHECK(judge_bmcs(setup, daemon, {}).outcome() == Outcome::ok);
-  daemon.hosts[1].power.clear();
+  daemon.hosts[1].power.reset();
   CHECK_THAT(told(judge_bmcs(setup, daemon, {})), is("warning", "n2|wardomd has no reading"));
   stop_daemon();
   const auto by = [&](const proc::Ran& ran) {
@@ -383,8 +389,8 @@ TEST_CASE_METHOD(Healthy, "every_problem_of_an_earlier_release_fails_a_check") {
        {"reads of the state volume do not complete", "volume"},
        {"is down and fits nowhere: each host is without the state volume", "domain"},
        {"something that a later release names", "domain"}}));
-  const boost::json::object problem{{"what", what}, {"where", "n2"}, {"do", "mend it"}};
-  daemon.problems = daemon_view({{"problems", boost::json::array{problem}}}, nullptr).problems;
+  const api::Problem problem{.what = what, .where = "n2", .do_ = "mend it"};
+  daemon.problems = daemon_view({.problems = {problem}}, {}).problems;
   CheckResult result;
   add_status_problems("secrets", daemon, result);
   CHECK(result.outcome() == Outcome::ok);

@@ -14,15 +14,24 @@ using Catch::Contains;
 namespace {
 
 DomainState calm_domain() {
-  return {boost::json::parse(R"({
-      "self": "n1", "decider": "n2", "level": 2, "now_ms": 9000000, "volume_read": true,
-      "on_grants_ms": null, "split_groups": [], "unreported": [], "quorum_device": null,
-      "profile": {"d_s": 12.4, "l_late_s": 2.0},
-      "hosts": [{"name": "n1", "id": 1, "state": "alive", "disk": "ok"},
-                {"name": "n2", "id": 2, "state": "maintenance", "disk": "ok"},
-                {"name": "n3", "id": 3, "state": "alive", "disk": "ok"}],
-      "guests": [{"name": "g1", "owner": "n1", "state": "running"}]})"),
-          boost::json::parse(R"({"keeper": true, "libvirt": true, "ring": true, "lease": "held"})"),
+  const auto host = [](std::uint16_t id, api::HostState state) {
+    return api::Host{.name = "n" + std::to_string(id),
+                     .id = HostId{id},
+                     .state = state,
+                     .disk = api::DiskState::ok};
+  };
+  const api::Status status{
+      .self = "n1",
+      .now_ms = {9'000'000},
+      .decider = "n2",
+      .level = 2,
+      .profile = {.d_s = 12.4, .l_late_s = 2.0},
+      .volume_read = true,
+      .hosts = {host(1, api::HostState::alive), host(2, api::HostState::maintenance),
+                host(3, api::HostState::alive)},
+      .guests = {{.name = "g1", .owner = "n1", .state = api::GuestState::running}}};
+  return {status,
+          {.keeper = true, .lease = LeaseState::held, .libvirt = true, .ring = true},
           boost::json::parse(R"([{"host": "n3", "finished": false, "first_sign": 1000}])"),
           boost::json::parse(R"({"migrations": [
       {"guest": "g2", "from": "n2", "to": "n3", "state": "running"},
@@ -33,6 +42,15 @@ DomainState domain_with(boost::json::value DomainState::* part, const char* poin
                         const char* value) {
   auto state = calm_domain();
   (state.*part).at_pointer(pointer) = boost::json::parse(value);
+  return state;
+}
+
+template <class Part>
+DomainState domain_with(Part DomainState::* part, const char* pointer, const char* value) {
+  auto state = calm_domain();
+  auto written = mapping::write(state.*part);
+  written.at_pointer(pointer) = boost::json::parse(value);
+  state.*part = mapping::read<Part>(written).value();
   return state;
 }
 
@@ -91,16 +109,16 @@ TEST_CASE("a_host_leaves_the_file_only_once_nothing_depends_on_it") {
   CHECK_THAT(refusal(calm_domain()), Contains("n3 is removed, but still is alive"));
   auto left = status_with("/hosts/2/state", R"("left")");
   CHECK(refusal(left, {1, 2, 3}).empty());
-  left.status.at("quorum_device") = boost::json::object{{"casts", true}};
+  left.status.quorum_device = {.casts = true};
   CHECK_THAT(refusal(left, {1, 2, 3}), Contains("corosync.conf"));
   CHECK(refusal(left, {1, 2}).empty());
-  left.status.at_pointer("/guests/0/owner") = "n3";
+  left.status.guests.at(0).owner = "n3";
   CHECK_THAT(refusal(left), Contains("owns guest g1"));
 }
 
 TEST_CASE("quorum_depends_on_the_vote_while_a_node_is_down") {
   const auto missing = [](DomainState state, bool casts, const std::vector<std::uint32_t>& ring) {
-    state.status.at("quorum_device") = boost::json::object{{"casts", casts}};
+    state.status.quorum_device = {.casts = casts};
     return host_missing_for_quorum(state.status, {ring});
   };
   const auto dead = status_with("/hosts/2/state", R"("dead")");
@@ -113,7 +131,7 @@ TEST_CASE("quorum_depends_on_the_vote_while_a_node_is_down") {
 
 TEST_CASE("quorum_depends_on_the_vote_while_corosync_lacks_a_living_host") {
   const auto missing = [](DomainState state, const std::optional<std::set<std::uint32_t>>& joined) {
-    state.status.at("quorum_device") = boost::json::object{{"casts", true}};
+    state.status.quorum_device = {.casts = true};
     return host_missing_for_quorum(state.status, {{1, 2, 3}, joined});
   };
   const auto keeper_only = status_with("/hosts/2/state", R"("daemon-down")");

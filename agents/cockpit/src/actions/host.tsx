@@ -8,7 +8,7 @@ import { StateLabel } from "../parts/state";
 import { View } from "../parts/view";
 import { formatDuration } from "../text/format";
 import { useDomain, type Host } from "../views/domain";
-import type { HostDetails } from "../views/details";
+import type { HostDetails } from "../views/interface";
 import { Placement, told } from "./outcome";
 import { useUnprotected } from "./protect";
 

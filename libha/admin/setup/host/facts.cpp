@@ -20,11 +20,10 @@
 #include "libha/admin/remote/failure.hpp"
 #include "libha/admin/setup/host/files.hpp"
 #include "libha/base/input/text.hpp"
-#include "libha/base/json/lookup.hpp"
 #include "libha/base/proc/child.hpp"
 #include "libha/base/proc/mounts.hpp"
 #include "libha/config/values.hpp"
-#include "libha/control/client/control_client.hpp"
+#include "libha/control/client/call.hpp"
 #include "libha/features/migration/tls/epoch_files.hpp"
 
 namespace wardom::setup {
@@ -168,12 +167,11 @@ std::vector<std::string> libvirt_transports() {
 }
 
 bool has_certificate_fault(const std::string& host) {
-  const auto status = control::ask(control::kDefaultSocket, {{"do", "status"}}, kProbeTimeout);
-  return std::ranges::any_of(json_lookup::list_at(status.result, "/migration_tls/hosts"),
-                             [&](const boost::json::value& one) {
-                               return json_lookup::text_at(one, "/name") == host &&
-                                      !json_lookup::text_at(one, "/fault").empty();
-                             });
+  const auto status =
+      control::call<api::GetStatus>(control::kDefaultSocket, {}, kProbeTimeout).reply;
+  return status && status->migration_tls &&
+         std::ranges::any_of(status->migration_tls->hosts,
+                             [&](const auto& one) { return one.name == host && one.fault; });
 }
 
 }  // namespace

@@ -15,14 +15,13 @@
 #include "libha/base/proc/child.hpp"
 #include "libha/base/text/firewall.hpp"
 #include "libha/config/config.hpp"
-#include "libha/control/client/control_client.hpp"
+#include "libha/control/client/call.hpp"
 
 namespace wardom::setup {
 namespace {
 
 using json_lookup::list_at;
 using json_lookup::text_at;
-using json_lookup::value_at;
 
 constexpr std::chrono::seconds kProgramTimeout{240};
 constexpr std::chrono::seconds kSettlesWithin{120};
@@ -60,35 +59,29 @@ Result<void> await(const std::function<std::string()>& what_is_missing) {
   }
 }
 
-auto ask_daemon(const char* command) {
-  return control::ask(control::kDefaultSocket, {{"do", command}}, kDaemonTimeout);
-}
-
 // Empty: the domain is whole.
 std::string why_not_whole(std::uint16_t beat_port) {
-  const auto status = ask_daemon("status");
-  if (status.exit_code != kDone) return status.error;
+  const auto status = control::call<api::GetStatus>(control::kDefaultSocket, {}, kDaemonTimeout);
+  if (!status.reply) return status.error;
   std::vector<std::string> missing;
   bool unheard = false;
-  for (const auto& host : list_at(status.result, "/hosts")) {
-    unheard =
-        unheard || text_at(host, "/links/mgmt") != "up" || text_at(host, "/links/storage") != "up";
-    const auto state = text_at(host, "/state");
-    if (state != "alive" && state != "maintenance")
-      missing.push_back(text_at(host, "/name") + " is " + state);
-    else if (state == "alive" && text_at(host, "/disk") != "ok")
-      missing.push_back(text_at(host, "/name") + " is not seen on the state volume, of which it " +
-                        "may have a copy");
+  for (const auto& host : status.reply->hosts) {
+    unheard = unheard || host.links.mgmt != api::LinkState::up ||
+              host.links.storage != api::LinkState::up;
+    if (!api::is_alive_or_in_maintenance(host.state))
+      missing.push_back(host.name + " is " + api::word_of(host.state));
+    else if (host.state == api::HostState::alive && host.disk != api::DiskState::ok)
+      missing.push_back(host.name +
+                        " is not seen on the state volume, of which it may have a copy");
   }
   if (!missing.empty())
     return joined(missing) +
            (unheard ? "; if the networks work, " + open_beat_port_text(beat_port) : "");
-  if (text_at(status.result, "/decider").empty()) return "no host decides";
-  const auto ring = ask_daemon("key-status");
-  if (ring.exit_code != kDone) return ring.error;
-  for (const auto& host : list_at(ring.result, "/hosts"))
-    if (value_at(host, "/in_ring") != boost::json::value(true))
-      missing.push_back(text_at(host, "/name"));
+  if (!status.reply->decider) return "no host decides";
+  const auto ring = control::call<api::GetKeyStatus>(control::kDefaultSocket, {}, kDaemonTimeout);
+  if (!ring.reply) return ring.error;
+  for (const auto& host : ring.reply->hosts)
+    if (!host.in_ring) missing.push_back(host.name);
   return missing.empty() ? ""
                          : "corosync's ring lacks " + joined(missing) +
                                ", perhaps for a firewall or another /etc/corosync/authkey";
@@ -96,7 +89,8 @@ std::string why_not_whole(std::uint16_t beat_port) {
 
 // A new domain begins at format level 1, and tls-setup needs level 2.
 std::string why_no_certificates_yet() {
-  const auto answer = ask_daemon("migration-tls-hosts");
+  const auto answer =
+      control::ask(control::kDefaultSocket, {{"do", "migration-tls-hosts"}}, kDaemonTimeout);
   if (answer.exit_code != kDone) return answer.error;
   for (const auto& host : list_at(answer.result, "/hosts"))
     if (const auto why = text_at(host, "/unreachable"); !why.empty())

@@ -10,7 +10,8 @@ TEST_CASE("hosts_that_refuse_a_guest_are_asked_again_in_turn", "[scheduler]") {
   std::vector<Candidate> fit(4);
   for (std::uint16_t i = 0; i < 4; ++i) {
     fit[i].host = HostId{static_cast<std::uint16_t>(i + 1)};
-    fit[i].load.memory_total_mib = fit[i].load.memory_free_mib = i == 1 ? 64 : 8192;  // host 2 has no room
+    fit[i].load.memory_total_mib = fit[i].load.memory_free_mib =
+        i == 1 ? 64 : 8192;  // host 2 has no room
   }
   Seeker request;
   request.memory_kib = std::uint64_t{1024} * 1024;

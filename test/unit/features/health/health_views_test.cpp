@@ -68,7 +68,9 @@ struct Examined {
       intake.every_second(host().loop->now().at);
     }
   }
-  std::string shown(const char* key) { return boost::json::serialize(status(sight()).at(key)); }
+  std::string shown(const char* key) {
+    return boost::json::serialize(mapping::write(status(sight())).at(key));
+  }
 };
 
 }  // namespace
@@ -92,7 +94,7 @@ TEST_CASE_METHOD(Examined, "missing_collector_is_a_problem_only_where_it_is_want
   CHECK_THAT(shown("problems") + shown("notes"), !Contains("health"));
   config.health.given = true;
   CHECK_THAT(shown("problems"), Contains("wardom-health does not run"));
-  CHECK(host_here(sight()).at("health").at("wanted") == true);
+  CHECK(host_here(sight()).health->wanted);
   send(memory_fault());
   CHECK_THAT(shown("problems"), !Contains("wardom-health"));
   CHECK_THAT(shown("notes"), Contains("source ipmi cannot be read: no answer"));

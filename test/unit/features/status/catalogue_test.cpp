@@ -109,8 +109,9 @@ TEST_CASE("a_host_of_an_earlier_release_has_its_problems_shown_and_filed") {
   CHECK_THAT(decided(hosts, 0),
              Catch::VectorContains(std::string("held")) &&
                  Catch::VectorContains(std::string("volume-held: volume failed")));
-  CHECK_THAT(boost::json::serialize(guest_show(hosts.sight(0), guest).value().at("problems")),
-             Contains("is to be stopped on n2") && Contains("unidentified"));
+  CHECK_THAT(
+      boost::json::serialize(mapping::write(guest_show(hosts.sight(0), {guest}).value().problems)),
+      Contains("is to be stopped on n2") && Contains("unidentified"));
 }
 
 TEST_CASE("a_guests_name_files_no_problem_and_is_not_taken_for_a_host") {
@@ -122,7 +123,7 @@ TEST_CASE("a_guests_name_files_no_problem_and_is_not_taken_for_a_host") {
                      {{"name", name}, {"reason", "is slow"}}}};
   hosts.local[1] = {{"guest-failed"_problem, core::about_guest(name)}};
   hosts.run(2);
-  const auto seen = doctor::daemon_view(status(hosts.sight(0)), nullptr);
+  const auto seen = doctor::daemon_view(status(hosts.sight(0)), {});
   doctor::CheckResult result;
   for (const char* check : {"ring", "bmc"}) doctor::add_status_problems(check, seen, result);
   CHECK(result.findings.empty());

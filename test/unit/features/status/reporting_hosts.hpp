@@ -66,7 +66,7 @@ struct Reporting {
     }
   }
   std::string shown(std::size_t i, const char* key = "problems") const {
-    return boost::json::serialize(status(sight(i)).at(key));
+    return boost::json::serialize(mapping::write(status(sight(i))).at(key));
   }
   void tell(std::size_t i, const runtime::Arrival& arrival) {
     two.domain.to_daemon(*two.domain.hosts[i], sim::us(10), arrival);

@@ -59,7 +59,7 @@ TEST_CASE("both_hosts_tell_the_same_problems_once_and_by_name") {
   CHECK_THAT(all,
              Contains("is odd on n1") && Contains("look on n1") && Contains("`wardomctl x n2`"));
   CHECK(all.find("n2's disk is full") < all.find("is odd"));
-  CHECK_THAT(boost::json::serialize(host_show(r.sight(0), "n2").value().at("problems")),
+  CHECK_THAT(boost::json::serialize(mapping::write(host_show(r.sight(0), {"n2"}).value().problems)),
              Contains("disk is full") && !Contains("is odd"));
   r.local[0].clear();
   r.run(1);
@@ -157,11 +157,11 @@ TEST_CASE("a_guests_state_is_the_same_on_both_hosts_but_agents_get_the_recorded_
   r.run(1);
   CHECK(r.shown(0, "guests") == r.shown(1, "guests"));
   const auto other = r.sight(1);
-  CHECK(guest_show(other, guest.entry.name).value().at("state") == "paused");
-  CHECK(guest_here(other, guest.entry.name).at("state") == "running");
+  CHECK(guest_show(other, {guest.entry.name}).value().state == api::GuestState::paused);
+  CHECK(guest_here(other, {guest.entry.name}).state == api::GuestState::running);
   auto switched = r.loop(1).member().guest_called(guest.entry.name).value();
   switched.entry.hand_over = HandOver{other.self.id, {}, false, PostCopy::committed};
-  CHECK(guest_state(other, switched) == "migrating");
+  CHECK(guest_state(other, switched) == api::GuestState::migrating);
 }
 
 TEST_CASE("a_missing_report_is_named_once_and_asked_for") {
@@ -271,11 +271,11 @@ TEST_CASE("without_the_volume_nobody_is_told_that_there_are_no_guests") {
   two.run(sim::ms(5000));
   auto& host = *two.domain.hosts[0];
   const StatusContext sight{config, *config.find_host(host.id), *host.loop, {}};
-  CHECK(guest_list(sight).value().as_array().empty());
+  CHECK(guest_list(sight).value().empty());
   two.domain.to_daemon(host, sim::us(10), port::VolumeLost{"the keeper is gone"});
   two.run(sim::ms(1));
   CHECK_THAT(guest_list(sight).error().message, Contains("guests are not known"));
-  CHECK_THAT(guest_show(sight, "g1").error().message, Contains("guests are not known"));
+  CHECK_THAT(guest_show(sight, {"g1"}).error().message, Contains("guests are not known"));
 }
 
 TEST_CASE("the_keeper_is_to_be_started_only_when_it_does_not_run") {
@@ -285,7 +285,7 @@ TEST_CASE("the_keeper_is_to_be_started_only_when_it_does_not_run") {
   r.tell(0, port::VolumeLost{"/dev/san: No such device",
                              wire::fault_of_refusal("no volume yet: /dev/san")});
   CHECK_THAT(r.shown(0), Contains("wardom-keeper runs") && !Contains("start wardom-keeper"));
-  const auto told = status(r.sight(0));
+  const auto told = mapping::write(status(r.sight(0)));
   CHECK(told.at("volume_read") == false);
   CHECK(told.at("profile").at("t_f_s").is_null());
 }

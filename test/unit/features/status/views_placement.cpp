@@ -2,11 +2,9 @@
 #include <boost/json.hpp>
 #include <catch2/catch.hpp>
 
-#include "libha/core/base/third_level.hpp"
 #include "libha/features/status/foresight.hpp"
 #include "libha/features/guests/guest_rules.hpp"
 #include "libha/features/status/metrics.hpp"
-#include "libha/features/migration/migration_settings.hpp"
 #include "libha/features/status/what_if.hpp"
 #include "libha/adapters/host/probes/load.hpp"
 #include "test/unit/features/status/views_fixture.hpp"
@@ -55,9 +53,9 @@ struct Guests {
 Result<GuestRules> changed_rules(Guests& g, GuestRules before, const json::object& request) {
   GuestWishes wishes;
   wishes.rules = std::move(before);
-  const auto changed = daemon::changed_wishes(g.sight(), g.name(0), wishes, request);
+  const auto changed = daemon::checked_change(g.sight(), g.name(0), wishes, request);
   if (!changed) return changed.error();
-  return changed.value().rules;
+  return changed.value().to.rules;
 }
 
 std::string fault(Guests& g, const json::object& request, GuestRules before = {}) {
@@ -110,15 +108,15 @@ TEST_CASE("a_group_is_refused_more_guests_than_there_are_hosts") {
 TEST_CASE("guests_start_after_others_and_never_in_a_circle") {
   Guests g;
   const auto wishes = [&](std::size_t i, const json::object& request) {
-    return daemon::changed_wishes(g.sight(), g.name(i), {}, request);
+    return daemon::checked_change(g.sight(), g.name(i), {}, request);
   };
   const auto after = [&](std::size_t i) {
     return json::object{{"after", json::array{json::value(g.name(i))}}};
   };
   const auto first = wishes(1, after(0));
   REQUIRE(first.has_value());
-  CHECK(first.value().after == std::vector{g.two.domain.guests[0].id});
-  g.change(1, core::GuestChange::whole(first.value()));
+  CHECK(first.value().to.after == std::vector{g.two.domain.guests[0].id});
+  g.change(1, first.value());
   g.two.run(sim::ms(1000));
   CHECK(wishes(0, after(1)).error().message ==
         "after names " + g.name(1) + ", and they would wait for each other: " + g.name(0) +
@@ -131,11 +129,11 @@ TEST_CASE("guests_start_after_others_and_never_in_a_circle") {
 TEST_CASE("migration_settings_are_recorded_shown_and_reset") {
   Guests g;
   const auto set = [&](const json::object& request) {
-    const auto wishes = daemon::changed_wishes(g.sight(), g.name(0), {}, request);
+    const auto wishes = daemon::checked_change(g.sight(), g.name(0), {}, request);
     REQUIRE(wishes.has_value());
-    g.change(0, {wishes.value(), daemon::named_parts(request, kThirdLevel)});
+    g.change(0, wishes.value());
     g.two.run(sim::ms(1000));
-    const auto shown = daemon::guest_show(g.sight(), g.name(0)).value();
+    const auto shown = mapping::write(daemon::guest_show(g.sight(), {g.name(0)}).value());
     return json::array{shown.at("max_pause_ms"), shown.at("post_copy")};
   };
   CHECK(set({{"max_pause", "300ms"}}) == json::array{300, nullptr});
@@ -147,37 +145,24 @@ TEST_CASE("migration_settings_are_recorded_shown_and_reset") {
 TEST_CASE("pin_is_recorded_shown_and_kept_by_other_changes") {
   Guests g;
   const auto pinned_after = [&](const json::object& request) {
-    const auto wishes = daemon::changed_wishes(g.sight(), g.name(0), {}, request);
-    g.change(0, {wishes.value(), daemon::named_parts(request, kThirdLevel)});
+    const auto wishes = daemon::checked_change(g.sight(), g.name(0), {}, request);
+    g.change(0, wishes.value());
     g.two.run(sim::ms(1000));
-    return daemon::guest_show(g.sight(), g.name(0)).value().at("pinned") == true;
+    return daemon::guest_show(g.sight(), {g.name(0)}).value().pinned;
   };
   CHECK(pinned_after({{"pinned", true}}));
   CHECK(pinned_after({{"priority", 5}}));
   CHECK_FALSE(pinned_after({{"pinned", false}}));
-  CHECK(daemon::changed_wishes(g.sight(), g.name(0), {}, {{"pinned", "yes"}}).error().message ==
+  CHECK(daemon::checked_change(g.sight(), g.name(0), {}, {{"pinned", "yes"}}).error().message ==
         "pinned is true or false");
-}
-
-TEST_CASE("bad_migration_settings_are_refused_with_the_reason") {
-  const auto refusal = [](const json::object& request, Level level = Level{2}) {
-    MigrationSettings settings;
-    const auto changed = daemon::change_migration(request, level, settings);
-    return changed ? "" : changed.error().message;
-  };
-  for (const auto& pause : json::array{"0ms", "9ms", "61s", "soon", 300})
-    CHECK(refusal({{"max_pause", pause}}).starts_with("max_pause is a time from 10"));
-  CHECK(refusal({{"post_copy", "yes"}}) == "post_copy is on, off or default");
-  CHECK(refusal({{"post_copy", "on"}}, Level{1}).find("format level 2") != std::string::npos);
-  CHECK(refusal({{"priority", 1}}, Level{1}).empty());
 }
 
 TEST_CASE("of_two_changes_at_a_time_both_come_to_stand") {
   Guests g;
   const auto change = [&](const json::object& request) {
-    const auto wishes = daemon::changed_wishes(g.sight(), g.name(0), {}, request);
+    const auto wishes = daemon::checked_change(g.sight(), g.name(0), {}, request);
     REQUIRE(wishes.has_value());
-    g.change(0, {wishes.value(), daemon::named_parts(request, kThirdLevel)});
+    g.change(0, wishes.value());
   };
   change({{"priority", 7}, {"isolation", "kill"}});
   change({{"avoid", json::array{"n2"}}, {"on_crash", "leave"}, {"after", nullptr}});
@@ -210,25 +195,14 @@ TEST_CASE("start_that_fails_before_its_definition_leaves_the_guest_undefined") {
         (done.state == port::RunState::shut_off));
 }
 
-TEST_CASE("a_guest_is_up_by_a_sign_that_can_be_looked_for") {
-  for (const auto* text :
-       {"started", "agent", "30s", "tcp:10.0.0.5:5432", "tcp:[2001:db8::5]:22"}) {
-    const auto when = daemon::parse_up_when(text);
-    REQUIRE(when.has_value());
-    CHECK(daemon::to_text(*when) == text);
-  }
-  for (const auto* text : {"", "tcp:db:5432", "tcp:10.0.0.5", "tcp:10.0.0.5:0", "0s", "2s5", "61m"})
-    CHECK_FALSE(daemon::parse_up_when(text).has_value());
-}
-
 TEST_CASE("what_if_tells_each_guests_place_and_why_not_elsewhere") {
   Guests g;
   g.set(1, {{}, {HostId{2}}, {"db"}, {}});
-  const auto shown = daemon::guest_show(g.sight(), g.name(1));
-  REQUIRE(shown.has_value());
-  CHECK(shown.value().at("priority") == 7);
-  CHECK(shown.value().at("avoid") == json::array{"n2"});
-  CHECK(shown.value().at("apart") == json::array{"db"});
+  const auto shown = mapping::write(daemon::guest_show(g.sight(), {g.name(1)}).value());
+  CHECK(shown.at("priority") == 7);
+  CHECK(shown.at("avoid") == json::array{"n2"});
+  CHECK(shown.at("apart") == json::array{"db"});
+  CHECK(shown.at("settings") == json::parse(R"({"priority":7,"avoid":["n2"],"apart":["db"]})"));
   const auto foreseen = daemon::what_if(g.sight(), {"n1"});
   REQUIRE(foreseen.has_value());
   const auto& guests = foreseen.value().at("guests").as_array();
@@ -254,7 +228,7 @@ TEST_CASE("status_names_guests_that_would_find_no_place") {
     auto sight = g.sight();
     sight.unplaced = foresight.unplaced();
     std::string told;
-    const auto status = daemon::status(sight);
+    const auto status = mapping::write(daemon::status(sight));
     for (const auto& one : status.at("problems").as_array())
       if (one.at("what").as_string().find("would find no place") != std::string::npos)
         told += json::serialize(one);
@@ -272,17 +246,17 @@ TEST_CASE("status_names_guests_that_would_find_no_place") {
 
 TEST_CASE("status_and_metrics_tell_how_many_deaths_are_tolerated") {
   Guests g;
-  CHECK(daemon::status(g.sight()).at("tolerated").is_null());
+  CHECK(!daemon::status(g.sight()).tolerated);
   g.config.placement.policy.tolerate = 1;
   for (const unsigned tolerated : {0U, 1U}) {
     auto sight = g.sight();
     sight.tolerated = tolerated;
-    const auto status = daemon::status(sight);
+    const auto status = mapping::write(daemon::status(sight));
     CHECK(status.at("tolerated").to_number<unsigned>() == tolerated);
     const auto problems = json::serialize(status.at("problems"));
     const bool named = problems.find("tolerates the death of 0 hosts") != std::string::npos;
     CHECK(named == (tolerated == 0));
-    CHECK_THAT(daemon::Metrics{}.text(status),
+    CHECK_THAT(daemon::Metrics{}.text(daemon::status(sight)),
                Catch::Contains("\nwardom_host_failures_tolerated " + std::to_string(tolerated)));
   }
 }

@@ -14,7 +14,7 @@ namespace {
 std::vector<boost::json::object> problems(const daemon::StatusContext& sight,
                                           const std::string& text) {
   std::vector<boost::json::object> found;
-  const auto status = daemon::status(sight);
+  const auto status = mapping::write(daemon::status(sight));
   for (const auto& one : status.at("problems").as_array())
     if (std::string(one.at("what").as_string()).find(text) != std::string::npos)
       found.push_back(one.as_object());
@@ -39,7 +39,7 @@ TEST_CASE("status_lists_notes_apart_from_problems") {
   CHECK(problems(sight, "a risk").empty());
   const auto note = boost::json::parse(R"({"id": "keeper-trouble", "check": "services",
       "what": "a risk", "where": "n2", "do": "know it", "hosts": ["n2"], "guests": []})");
-  const auto notes = daemon::status(sight).at("notes").as_array();
+  const auto notes = mapping::write(daemon::status(sight)).at("notes").as_array();
   CHECK(std::count(notes.begin(), notes.end(), note) == 1);
 }
 
@@ -83,7 +83,7 @@ TEST_CASE("status_names_a_lost_guest_of_a_host_that_is_up_again") {
   two.run(sim::ms(1000));
   two.power_on();
   two.run(sim::ms(20'000));  // without leases, nothing proves the earlier boots over
-  const auto status = daemon::status(sight());
+  const auto status = mapping::write(daemon::status(sight()));
   CHECK(status.at("hosts").at(1).at("state") == "alive");
   CHECK(status.at("guests").at(0).at("state") == "lost");
   const auto told = problems(sight(), "lost: it ran in an earlier boot of n2");

@@ -12,7 +12,7 @@ import { Empty, View } from "../../parts/view";
 import { Why } from "../../parts/why";
 import { href, useRoute } from "../../router";
 import { count, formatMib, formatTime } from "../../text/format";
-import type { GuestDetails } from "../../views/details";
+import type { GuestDetails } from "../../views/interface";
 import { useDomain, type Domain, type Guest } from "../../views/domain";
 import { Whereabouts } from "../domain/guests";
 import { HereOrElsewhere } from "../site/elsewhere";

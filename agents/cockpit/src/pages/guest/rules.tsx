@@ -3,43 +3,36 @@ import { useMemo, useState } from "react";
 import { told, type Outcome } from "../../actions/outcome";
 import { ask } from "../../link/daemon";
 import { ACTION_TIMEOUT_MS, ActionButton, Confirm } from "../../parts/action";
-import { CheckField, NamesField, SelectField, TextField } from "../../parts/fields";
+import { CheckField, NamesField, SelectField, TextField, type Choice } from "../../parts/fields";
 import { Facts } from "../../parts/layout";
-import type { GuestDetails } from "../../views/details";
 import { distinctName, type Domain } from "../../views/domain";
-import { changesOf, conflictsOf, formOf, priorityError, ruleText, TITLES, type Rule, type RuleForm } from "./rule-changes";
+import { SETTINGS, type GuestDetails } from "../../views/interface";
+import { changesOf, conflictsOf, errorOf, formOf, RULES, ruleText, type Rule } from "./rule-changes";
+
+const MAIN_RULES: Rule[] = ["priority", "apart", "prefer", "avoid", "after"];
+const MORE_RULES = RULES.filter((rule) => !MAIN_RULES.includes(rule));
+const titleOf = (rule: Rule) => SETTINGS[rule].title;
 
 export function RuleFacts({ guest }: { guest: GuestDetails }) {
-  const form = formOf(guest);
-  const fact = (rule: Rule): [string, string] => [TITLES[rule], ruleText(form[rule]) || "none"];
-  const unusual = (rule: Rule, usual: unknown) => (form[rule] === usual ? [] : [fact(rule)]);
+  // These are shown as they are in force, also where wardom.toml or a default decides.
+  const { priority, prefer, avoid, apart, after, on_crash, on_io_error, on_shutdown, isolation, on_hang } = guest;
+  const shown = {
+    ...guest.settings,
+    ...{ priority, prefer, avoid, apart, after, on_crash, on_io_error, on_shutdown, isolation },
+    ...(guest.alive_when && guest.alive_when !== "none" ? { on_hang } : {}),
+  };
   return (
-    <Facts facts={[
-      ...(["priority", "prefer", "avoid", "apart", "after"] as const).map(fact),
-      ...unusual("soft", false),
-      ...unusual("apart_by", ""),
-      ...unusual("together", ""),
-      ...unusual("labels", ""),
-      ...unusual("up_when", "started"),
-      ...(form.alive_when === "none" ? [] : [fact("alive_when"), fact("on_hang")]),
-      ...(["on_crash", "on_io_error", "on_shutdown"] as const).map(fact),
-      [TITLES.isolation, guest.isolation],
-      ...unusual("max_pause", "default"),
-      ...unusual("post_copy", "default"),
-      ...unusual("pinned", false),
-    ]} />
+    <Facts facts={[...MAIN_RULES, ...MORE_RULES].flatMap((rule): [string, string][] => {
+      const value = shown[rule];
+      return value === undefined ? [] : [[titleOf(rule), ruleText(value)]];
+    })} />
   );
 }
 
 function RulesDialog({ guest, domain }: { guest: GuestDetails; domain: Domain }) {
-  const before = formOf(guest);
+  const before = formOf(guest.settings);
   const [form, setForm] = useState(before);
-  const field = <R extends Rule>(rule: R) => ({
-    label: TITLES[rule],
-    value: form[rule],
-    onChange: (value: RuleForm[R]) => setForm({ ...form, [rule]: value }),
-  });
-  const error = priorityError(form);
+  const error = RULES.some((rule) => errorOf(form, rule));
   const changes = error ? [] : changesOf(before, form);
   const hosts = domain.hosts.map(({ name }) => name);
   // wardomd refuses a name that several guests have.
@@ -51,44 +44,39 @@ function RulesDialog({ guest, domain }: { guest: GuestDetails; domain: Domain })
   };
   const name = distinctName(guest, domain.guests);
   const save = async () => {
-    const conflicts = conflictsOf(before, form, formOf(await ask<GuestDetails>({ do: "guest-show", guest: guest.uuid })));
+    const conflicts = conflictsOf(before, form, formOf((await ask<GuestDetails>({ do: "guest-show", guest: guest.uuid })).settings));
     if (conflicts.length > 0) {
-      const news = conflicts.map(({ rule, to }) => `${TITLES[rule]} is now ${ruleText(to)}`).join("; ");
+      const news = conflicts.map(({ rule, to }) => `${titleOf(rule)} is now ${ruleText(to)}`).join("; ");
       throw new Error(`Nothing is saved, because the rules have changed meanwhile: ${news}. Close this and edit them again.`);
     }
     return ask<Outcome>({ do: "guest-set", guest: guest.uuid, ...Object.fromEntries(changes.map(({ rule, to }) => [rule, to])) }, ACTION_TIMEOUT_MS);
   };
-  const usual: [string, string] = ["default", "as wardom.toml says"];
+  const field = (rule: Rule) => {
+    const [setting, value] = [SETTINGS[rule], form[rule]];
+    const common = {
+      label: setting.title,
+      help: `${setting.description}.`,
+      onChange: (changed: typeof value) => setForm({ ...form, [rule]: changed }),
+    };
+    if (typeof value === "boolean") return <CheckField key={rule} {...common} value={value} />;
+    if (typeof value === "object") {
+      const names = setting.kind === "hosts" ? { names: hosts } : { names: others, labelOf };
+      return <NamesField key={rule} {...common} value={[...value]} {...names} />;
+    }
+    if (setting.kind !== "choice") return <TextField key={rule} {...common} value={value} error={errorOf(form, rule)} />;
+    const choices = setting.enum.map((word): Choice => (word === "default" ? [word, "as wardom.toml says"] : word));
+    return <SelectField key={rule} {...common} value={value} choices={choices} />;
+  };
   return (
     <Confirm title={`Rules of ${name}`} confirm="Save" guest={guest} ready={changes.length > 0} action={save} done={told(`The rules of ${name} are saved`)}>
-      <div className="wd-fields">
-        <TextField {...field("priority")} error={error} help="Higher starts first; -1000 to 1000." />
-        <TextField {...field("apart")} help="Groups of guests of which no two share a host, with commas between." />
-        <NamesField {...field("prefer")} names={hosts} help="It goes to these hosts before all others." />
-        <NamesField {...field("avoid")} names={hosts} help="It never goes to these hosts." />
-      </div>
-      <NamesField {...field("after")} names={others} labelOf={labelOf} help="When they start anew too, these guests are up before it starts." />
+      <div className="wd-fields">{MAIN_RULES.filter((rule) => rule !== "after").map(field)}</div>
+      {field("after")}
       <ExpandableSection toggleText="More rules">
-        <div className="wd-fields">
-          <TextField {...field("together")} help="A group of guests that share a host where there is room." />
-          <TextField {...field("apart_by")} help="A prefix of host labels, such as rack: its groups keep to different racks." />
-          <CheckField {...field("soft")} help="It runs beside its group rather than waits." />
-          <TextField {...field("alive_when")} help="none, agent or tcp:ADDRESS:PORT. Silent there and idle, it counts as hung." />
-          <SelectField {...field("on_hang")} choices={["restart", "elsewhere", "leave"]} />
-          <TextField {...field("labels")} help="Labels that its host must have, with commas between." />
-          <TextField {...field("up_when")} help="started, agent, tcp:ADDRESS:PORT, or a time such as 30s." />
-          <SelectField {...field("on_crash")} choices={["leave", "restart", "elsewhere", usual]} />
-          <SelectField {...field("on_io_error")} choices={["leave", "resume", "elsewhere", usual]} />
-          <SelectField {...field("on_shutdown")} choices={["leave", "restart", "elsewhere", usual]} />
-          <SelectField {...field("isolation")} choices={["leave", "shutdown", "kill", usual]} />
-          <TextField {...field("max_pause")} help="In a live migration: a time such as 300ms, or default." />
-          <SelectField {...field("post_copy")} choices={["on", "off", usual]} />
-          <CheckField {...field("pinned")} help="Balancing leaves it where it is." />
-        </div>
+        <div className="wd-fields">{MORE_RULES.map(field)}</div>
       </ExpandableSection>
       <div role="status" aria-label="Changes">
         {changes.length === 0 ? <p className="wd-quiet">Nothing is changed yet.</p> : (
-          <Facts facts={changes.map(({ rule, from, to }) => [TITLES[rule], `from ${ruleText(from)} to ${ruleText(to)}`])} />
+          <Facts facts={changes.map(({ rule, from, to }) => [titleOf(rule), `from ${ruleText(from)} to ${ruleText(to)}`])} />
         )}
       </div>
     </Confirm>
@@ -96,5 +84,7 @@ function RulesDialog({ guest, domain }: { guest: GuestDetails; domain: Domain })
 }
 
 export function EditRulesButton({ guest, domain }: { guest: GuestDetails; domain: Domain }) {
+  // After an upgrade, a wardomd of an earlier release may still answer.
+  if (!Object.hasOwn(guest, "settings")) return <span className="wd-quiet">Restart wardomd on this host to edit rules.</span>;
   return <ActionButton label="Edit rules" small command="guest-set" dialog={<RulesDialog guest={guest} domain={domain} />} />;
 }

@@ -10,7 +10,7 @@ import { Empty, View } from "../../parts/view";
 import { Why } from "../../parts/why";
 import { href } from "../../router";
 import { count, formatDuration, formatMib, formatTime } from "../../text/format";
-import type { HostDetails } from "../../views/details";
+import type { HostDetails } from "../../views/interface";
 import { useDomain, type Domain, type Host } from "../../views/domain";
 import { GuestTable } from "../domain/guests";
 import { Health } from "../domain/hosts";

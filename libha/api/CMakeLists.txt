@@ -1,0 +1,1 @@
+wardom_layer(api DEPENDS core json)

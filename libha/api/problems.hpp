@@ -1,0 +1,25 @@
+// A problem or a note, as `status`, `host show` and `guest show` list it.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "libha/base/json/mapping.hpp"
+
+namespace wardom::api {
+
+struct Problem {
+  std::string id{};     // of the catalogue; empty: from a release that had only the words
+  std::string check{};  // of `doctor`
+  std::string what{};
+  std::string where{};
+  std::string do_{};
+  std::vector<std::string> hosts{};
+  std::vector<std::string> guests{};
+};
+BOOST_DESCRIBE_STRUCT(Problem, (), (id, check, what, where, do_, hosts, guests))
+inline void json_keys(mapping::Keys<Problem>& keys) {
+  keys.may_lack().require(&Problem::what, &Problem::where);
+}
+
+}  // namespace wardom::api

@@ -1,0 +1,1 @@
+wardom_layer(schema SOURCES schema.cpp DEPENDS api json policy)

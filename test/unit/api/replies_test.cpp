@@ -1,0 +1,66 @@
+// The reply types, against what released programs have answered.
+#include <boost/json.hpp>
+#include <catch2/catch.hpp>
+#include <fstream>
+#include <iterator>
+
+#include "libha/control/client/call.hpp"
+#include "libha/core/model/failures.hpp"
+#include "libha/core/model/guest_life.hpp"
+
+namespace wardom::api {
+namespace {
+
+// Each key of `old` is in `now`, with the same value.
+void check_is_within(const boost::json::value& old, const boost::json::value& now) {
+  if (const auto* object = old.if_object()) {
+    for (const auto& field : *object) {
+      INFO(field.key());
+      REQUIRE(now.as_object().contains(field.key()));
+      check_is_within(field.value(), now.at(field.key()));
+    }
+  } else if (const auto* list = old.if_array()) {
+    REQUIRE(now.as_array().size() == list->size());
+    for (std::size_t i = 0; i < list->size(); ++i) check_is_within(list->at(i), now.at(i));
+  } else {
+    CHECK(old == now);
+  }
+}
+
+template <class Enum>
+void check_words_are_the_cores() {
+  std::size_t count = 0;
+  for (; std::string_view(core::to_text(static_cast<Enum>(count))) != "?"; ++count)
+    CHECK(word_of(static_cast<Enum>(count)) == core::to_text(static_cast<Enum>(count)));
+  CHECK(count == mapping::enumerators<Enum>().words.size());
+}
+
+}  // namespace
+
+TEMPLATE_TEST_CASE("a_released_answer_is_read_whole", "", GetStatus, GetKeyStatus, ListHosts,
+                   ShowHost, ListGuests, ShowGuest) {
+  const std::string release = GENERATE("212e04c", "ed687a8", "a3aa4e31");
+  CAPTURE(release);
+  std::ifstream file(RELEASED + release + "/json/" + std::string(TestType::kName) + ".json");
+  const auto old = boost::json::parse(std::string(std::istreambuf_iterator<char>(file), {}));
+  const auto reply = control::reply_in<TestType>(old);
+  INFO((reply ? "" : reply.error().message));
+  REQUIRE(reply.has_value());
+  check_is_within(old, mapping::write(reply.value()));
+}
+
+TEST_CASE("a_status_without_a_key_is_not_taken_for_a_calm_one") {
+  auto status = mapping::write_object(Status{});
+  status.erase("split_groups");
+  CHECK_THAT(control::reply_in<GetStatus>(status).error().message,
+             Catch::Contains(R"("split_groups" is missing)"));
+}
+
+TEST_CASE("every_state_of_the_core_has_its_word") {
+  check_words_are_the_cores<HostState>();
+  check_words_are_the_cores<HealthState>();
+  check_words_are_the_cores<FailureResponse>();
+  check_words_are_the_cores<IsolationResponse>();
+}
+
+}  // namespace wardom::api
