@@ -14,7 +14,7 @@ void add_setting_option(CLI::App& command, const api::GuestSetting& setting,
   using Kind = api::ValueForm::Kind;
   using Words = std::vector<std::string>;
   const auto& form = setting.form;
-  const auto put = [&given, key = setting.key](auto value) { given[key] = std::move(value); };
+  const auto put = [&given, key = setting.key](const auto& value) { given[key] = value; };
   if (form.is_list()) {
     const auto put_list = [put](const Words& words) {
       put(words == Words{"none"} ? boost::json::array()
