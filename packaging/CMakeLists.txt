@@ -31,6 +31,7 @@ install(DIRECTORY ansible/ansible_collections DESTINATION /usr/share/ansible/col
         PATTERN __pycache__ EXCLUDE)
 add_custom_command(OUTPUT schema.json COMMAND wardomctl schema > schema.json DEPENDS wardomctl)
 add_custom_target(interface-schema ALL DEPENDS schema.json)
+add_dependencies(installed interface-schema)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/schema.json DESTINATION /usr/share/wardom)
 install(FILES monitoring/wardom.rules.yml monitoring/wardom-dashboard.json
         DESTINATION /usr/share/wardom/monitoring)
