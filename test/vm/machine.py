@@ -10,6 +10,7 @@ import shutil
 import socket
 import stat
 import subprocess
+import tempfile
 import threading
 import time
 from pathlib import Path
@@ -127,8 +128,10 @@ def initramfs(path: Path, root: Path, init: Path, programs: list[Path],
 
 
 def stripped(program: Path) -> bytes:
-    done = subprocess.run(["strip", "-o", "/dev/stdout", program], capture_output=True)
-    return done.stdout if done.returncode == 0 and done.stdout else program.read_bytes()
+    """With their symbols the programs do not fit into the guest's memory."""
+    with tempfile.NamedTemporaryFile() as copy:
+        subprocess.run(["strip", "-o", copy.name, program], check=True)
+        return Path(copy.name).read_bytes()
 
 
 # --- the disk
