@@ -18,6 +18,7 @@ from migration_support import post_copy_faults
 from scenario_support import ScenarioCase, eventually, slow, views
 
 LIMIT_S = 120.0
+SLOW_START_S = 35  # longer than a job may send before its switch
 SLOW_LINK_MIB_S = "2"
 CUT_S = 12.0  # longer than the keepalive of the job's connection to the target
 
@@ -80,6 +81,18 @@ class PostCopy(ScenarioCase):
         self.await_held(self.target)
         self.assertIn("has switched here by post-copy",
                       self.cluster.log_path(self.target, "wardomd").read_text())
+
+    @slow
+    def test_target_is_slow_to_start_its_qemu(self) -> None:
+        hook = "/etc/libvirt/hooks/qemu.d/zz-slow"
+        self.cluster.must(self.target, "sh", "-c", f"cat >{hook} && chmod +x {hook}",
+                          stdin=f'#!/bin/sh\n[ "$2" != started ] || sleep {SLOW_START_S}\n')
+        self.addCleanup(self.cluster.run, self.target, "rm", hook)
+        done = self.migrate()
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assert_arrived()
+        record = self.cluster.ctl(self.source, "migration", "show", "g1")
+        self.assertEqual(len(record["attempts"]), 1)
 
     @slow
     def test_is_not_cancelled(self) -> None:

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <thread>
+#include <utility>
 
 #include "libha/adapters/libvirt/guest_answers.hpp"
 #include "libha/adapters/libvirt/limits.hpp"
@@ -19,8 +20,13 @@ namespace {
 
 // From the first reading in which QEMU sends. The switch needs about 100 ms.
 constexpr std::chrono::seconds kSwitchTimeout{5};
-// From the call. The core has the same limit, but acts only while it has the volume.
+// From the call, or from the last reading that showed nothing sent: this bounds what a job can send
+// before its switch. The core has the same limit, but acts only while it has the volume.
 constexpr std::chrono::seconds kBeginTimeout{30};
+// From the call: so long such readings count, while the target starts its QEMU.
+constexpr std::chrono::seconds kPrepareTimeout{120};
+// A reading that took longer does not count, since QEMU may have begun to send meanwhile.
+constexpr std::chrono::seconds kFreshReading{2};
 constexpr std::chrono::seconds kPostCopyStallsAfter{2};
 constexpr std::chrono::seconds kTargetKeepAlive{10};
 // So long one call of continue_post_copy() tries, at this interval.
@@ -44,7 +50,10 @@ class PostCopyPilot {
   void on_reading(virDomainPtr guest, core::MigrationProgress& reading) {
     const auto now = std::chrono::steady_clock::now();
     if (!switched_) request_switch(guest, now, reading.passes > 0);
-    if (reading.passes == 0) return;
+    if (reading.passes == 0) {
+      reading.advances = still_prepares(reading);
+      return;
+    }
     reading.advances = switched_ && remaining_ && reading.remaining_bytes < *remaining_;
     if (reading.advances || !switched_) advanced_at_ = now;
     remaining_ = reading.remaining_bytes;
@@ -68,6 +77,17 @@ class PostCopyPilot {
  private:
   using Moment = std::chrono::steady_clock::time_point;
 
+  // The reading was taken after the previous one had been dealt with.
+  bool still_prepares(const core::MigrationProgress& reading) {
+    const auto now = std::chrono::steady_clock::now();
+    const auto taken_after = std::exchange(last_reading_at_, now);
+    if (switched_ || asked_at_ || !given_up_.empty() || reading.sent_bytes > 0 ||
+        now - taken_after > kFreshReading || now - began_ >= kPrepareTimeout)
+      return false;
+    unsent_at_ = taken_after;
+    return true;
+  }
+
   // A guest that is paused for another reason must not switch. But QEMU may have switched it since
   // it took the request, and then an abort would have libvirt resume it after it ran at the target.
   void request_switch(virDomainPtr guest, Moment now, bool sends) {
@@ -84,7 +104,7 @@ class PostCopyPilot {
       given_up_ = "it was paused before the switch to post-copy";
     else if (!requested_ && job_->aborted())
       given_up_ = kCalledOff;
-    else if (now - began_ >= kBeginTimeout || (asked_at_ && now - *asked_at_ >= kSwitchTimeout))
+    else if (now - unsent_at_ >= kBeginTimeout || (asked_at_ && now - *asked_at_ >= kSwitchTimeout))
       given_up_ = "QEMU did not switch to post-copy in time";
     else if (sends && given_up_.empty())  // QEMU forgets a request that precedes its job
       send_request(guest);
@@ -100,6 +120,8 @@ class PostCopyPilot {
 
   const MigrationJob* job_;  // it outlives its watching thread
   const Moment began_{std::chrono::steady_clock::now()};
+  Moment last_reading_at_{began_};
+  Moment unsent_at_{began_};  // QEMU had sent nothing by then
   bool switched_;
   bool requested_{false};
   bool halted_{false};

@@ -13,7 +13,8 @@
 namespace wardom::core {
 namespace {
 
-// A post-copy job that has not switched by then is aborted, long before it could converge.
+// A post-copy job that has not switched by then is aborted, long before it could converge. It
+// counts from the order, or from the last word that the target prepares and nothing is sent.
 constexpr Duration kPostCopySwitchTimeout = std::chrono::seconds{30};
 // One that has switched, and then sends nothing for so long, is ended with its guest.
 constexpr Duration kPostCopyStallTimeout = std::chrono::seconds{60};
@@ -259,8 +260,12 @@ Migrator::Outcome Migrator::lose_guest(GuestId guest, const std::string& why, Tu
 
 void Migrator::on_advanced(GuestId guest, Instant now) {
   const auto found = migrations_.find(guest);
-  if (found != migrations_.end() && found->second.stalls_at)
-    found->second.stalls_at = now + kPostCopyStallTimeout;
+  if (found == migrations_.end()) return;
+  auto& migration = found->second;
+  if (migration.stalls_at) migration.stalls_at = now + kPostCopyStallTimeout;
+  auto* sending = std::get_if<Sending>(&migration.step);
+  if (sending != nullptr && now < sending->switch_by && sending->switch_by != Instant::never())
+    sending->switch_by = now + kPostCopySwitchTimeout;
 }
 
 Migrator::Outcome Migrator::on_done(const ActDone& done, Turn& turn) {

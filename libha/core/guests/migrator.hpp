@@ -86,7 +86,7 @@ class Migrator {
   // At once, since libvirt's next event may hide this one before advance() is called, and that
   // needs the volume.
   void on_guest(const GuestSeen& seen, Turn& turn);
-  // Its post-copy job has sent more memory.
+  // Its post-copy job waits for the target with nothing sent, or has switched and sent more.
   void on_advanced(GuestId guest, Instant now);
   // The table is loaded again: where a guest is that may have been sent has to be found out.
   void on_table_reset(Instant now);

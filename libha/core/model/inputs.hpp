@@ -181,7 +181,7 @@ struct GuestSeen {
   bool paused_by_libvirt{false};  // for a migration, or since libvirt could not resume it
   bool asleep{false};             // paused, since it has suspended itself to RAM
 };
-// The guest's post-copy job has sent more of its memory.
+// The guest's post-copy job waits for the target with nothing sent, or has switched and sent more.
 struct PostCopyAdvanced {
   GuestId guest;
 };

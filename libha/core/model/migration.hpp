@@ -170,7 +170,7 @@ struct MigrationProgress {
   std::optional<WallTime> paused_at{};  // when the guest's processors stopped at the source
   std::optional<Duration> downtime{};   // libvirt's own figure, without the hand-over
   std::string action{};                 // the steering's last step, for people
-  bool advances{false};  // post-copy has switched, and sent memory since the last reading
+  bool advances{false};                 // see PostCopyAdvanced
 };
 
 }  // namespace wardom::core

@@ -336,6 +336,19 @@ TEST_CASE_METHOD(MigrationRig, "post_copy_is_aborted_in_time_after_a_table_reset
   CHECK(orders.acts.at(0).act == Act::abort_migration);
 }
 
+TEST_CASE_METHOD(MigrationRig, "post_copy_waits_while_its_target_prepares", "[migrator]") {
+  send(MigrationMethod::post_copy);
+  pass(seconds{20});
+  migrator.on_advanced(kWeb, now());
+  pass(seconds{29});
+  CHECK_FALSE(migrator.advance(kWeb, turn));
+  CHECK(orders.acts.empty());
+  pass(seconds{1});
+  migrator.on_advanced(kWeb, now());  // too late
+  CHECK_FALSE(migrator.advance(kWeb, turn));
+  CHECK(orders.acts.at(0).act == Act::abort_migration);
+}
+
 TEST_CASE_METHOD(MigrationRig, "isolation_spares_a_guest_that_has_switched", "[migrator]") {
   send(MigrationMethod::post_copy);
   auto seen = seen_as(GENERATE(Running::yes, Running::paused, Running::no));
