@@ -104,9 +104,10 @@ struct HealthHere {
   bool wanted{false};  // wardom-health is to run
 };
 BOOST_DESCRIBE_STRUCT(HealthHere, (), (state, in_force, for_pacemaker, why, collector, wanted))
-// A state of a later release must not degrade HostGuard.
+// A word of a later release must not degrade HostGuard.
 inline void json_keys(mapping::Keys<HealthHere>& keys) {
-  keys.may_lack(&HealthHere::state, &HealthHere::for_pacemaker).tolerate_wrong_values();
+  keys.may_lack(&HealthHere::state, &HealthHere::for_pacemaker, &HealthHere::collector)
+      .tolerate_wrong_values();
 }
 
 struct NfsClientOf {

@@ -11,8 +11,10 @@ namespace {
 
 Level level_of(const GuestSetting& setting) {
   if (setting.tag != 0) return kFourthLevel;
-  if (setting.part >= core::GuestChange::kApartSoft) return kThirdLevel;
-  return setting.part >= core::GuestChange::kMaxPause ? kSecondLevel : kFirstLevel;
+  core::GuestChange change;
+  change.named.set(setting.part);
+  if (change.needs_third_level()) return kThirdLevel;
+  return change.needs_second_level() ? kSecondLevel : kFirstLevel;
 }
 
 // Empty: all hosts would obey it.

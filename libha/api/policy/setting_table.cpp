@@ -5,6 +5,7 @@
 #include "libha/core/model/failures.hpp"
 #include "libha/core/model/migration.hpp"
 #include "libha/core/model/setting_tags.hpp"
+#include "libha/wire/wishes.hpp"
 
 namespace wardom::api {
 namespace {
@@ -30,7 +31,8 @@ GuestSetting response_to(Failure failure, const char* title, const char* help) {
 std::vector<GuestSetting> table_of_settings() {
   using namespace syntax;
   return {
-      setting({"priority", "Priority", "Higher starts first"}, Whole{-1000, 1000}, Part::kPriority,
+      setting({"priority", "Priority", "Higher starts first"},
+              Whole{-wire::kMaxPriority, wire::kMaxPriority}, Part::kPriority,
               [](auto& policy) -> auto& { return policy.priority; }),
       setting({"isolation", "When isolated",
                "While its host is cut off from a larger group of hosts, it is left running, or is "

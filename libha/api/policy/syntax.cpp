@@ -4,6 +4,7 @@
 #include <boost/outcome/try.hpp>
 #include <chrono>
 
+#include "libha/base/text/join.hpp"
 #include "libha/config/values.hpp"
 
 namespace wardom::api {
@@ -97,12 +98,7 @@ Result<bool> YesNo::parse(const Json& given, const Directory& /*directory*/) {
 Result<std::size_t> parse_choice(const Json& given, const std::vector<std::string>& words) {
   const auto found = std::ranges::find(words, word_in(given));
   if (found != words.end()) return static_cast<std::size_t>(found - words.begin());
-  std::string text = "is ";
-  for (const auto& word : words) {
-    if (&word != &words.front()) text += &word == &words.back() ? " or " : ", ";
-    text += word;
-  }
-  return failure(text);
+  return failure("is " + alternatives(words));
 }
 
 Result<std::string> NameOrNone::parse(const Json& given, const Directory& /*directory*/) {

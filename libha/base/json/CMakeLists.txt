@@ -1,1 +1,1 @@
-wardom_layer(json SOURCES json_library.cpp shapes.cpp DEPENDS core)
+wardom_layer(json SOURCES json_library.cpp shapes.cpp DEPENDS core text)

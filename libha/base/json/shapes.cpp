@@ -5,6 +5,7 @@
 #include <boost/json.hpp>
 #include <utility>
 
+#include "libha/base/text/join.hpp"
 #include "libha/core/base/check.hpp"
 
 namespace wardom::mapping {
@@ -161,12 +162,7 @@ Reading read_word(const json::value& from, std::span<const std::string> words, s
   if (const auto* text = from.if_string())
     for (index = 0; index < words.size(); ++index)
       if (words[index] == std::string_view(*text)) return {};
-  Fault fault{"must be "};
-  for (const auto& word : words) {
-    if (&word != &words.front()) fault.what += &word == &words.back() ? " or " : ", ";
-    fault.what += '"' + word + '"';
-  }
-  return fault;
+  return Fault{"must be " + alternatives(words, "\"")};
 }
 
 json::object schema_of_words(std::span<const std::string> words) {

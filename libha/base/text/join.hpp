@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -11,6 +12,16 @@ namespace wardom {
 inline std::string joined(const std::vector<std::string>& words, const char* between = ", ") {
   std::string all;
   for (const auto& word : words) all += (all.empty() ? "" : between) + word;
+  return all;
+}
+
+// "a, b or c", each word between two `quote`.
+inline std::string alternatives(std::span<const std::string> words, const char* quote = "") {
+  std::string all;
+  for (const auto& word : words) {
+    if (&word != &words.front()) all += &word == &words.back() ? " or " : ", ";
+    all.append(quote).append(word).append(quote);
+  }
   return all;
 }
 

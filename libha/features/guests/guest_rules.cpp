@@ -5,10 +5,10 @@
 #include <boost/outcome/try.hpp>
 #include <set>
 
-#include "libha/base/input/text.hpp"
 #include "libha/core/model/setting_tags.hpp"
 #include "libha/core/placement/capacity.hpp"
 #include "libha/core/placement/filters.hpp"
+#include "libha/features/guests/guest_directory.hpp"
 #include "libha/features/guests/guest_names.hpp"
 #include "libha/core/model/guest_life.hpp"
 #include "libha/base/text/join.hpp"
@@ -133,11 +133,10 @@ api::Directory directory_of(const Sight& sight) {
     const auto* host = sight.config.find_host(id);
     return is_member(host) ? std::optional(host->name) : std::nullopt;
   };
-  directory.guest_name = [&sight](GuestId id) -> std::optional<std::string> {
-    const auto view = sight.loop.member().guest_called(to_uuid(id));
-    if (!view || view->entry.guest != id) return std::nullopt;
-    const auto& name = view->entry.name;
-    return recorded_as(sight, name).size() == 1 && input::is_utf8(name) ? name : to_uuid(id);
+  // Most answers name no other guest, so the index is made when it is first needed.
+  directory.guest_name = [&sight, guests = std::optional<GuestDirectory>()](GuestId id) mutable {
+    if (!guests) guests.emplace(sight.loop.member().guests());
+    return guests->name_if_known(id);
   };
   return directory;
 }

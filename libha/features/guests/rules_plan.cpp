@@ -11,6 +11,7 @@
 
 #include "libha/base/input/text.hpp"
 #include "libha/base/json/fields.hpp"
+#include "libha/features/guests/guest_directory.hpp"
 #include "libha/features/guests/guest_rules.hpp"
 
 namespace wardom::daemon {
@@ -18,59 +19,10 @@ namespace {
 
 namespace json = boost::json;
 
-// The guests that rules may name.
-class GuestDirectory {
- public:
-  struct Guest {
-    std::string name;
-    GuestWishes policy{};
-    bool is_protected{false};
-  };
-
-  void add(GuestId id, Guest guest) {
-    const auto [added, is_new] = guests_.emplace(id, std::move(guest));
-    if (is_new) by_name_.emplace(added->second.name, id);
-  }
-
-  Result<GuestId> find(const std::string& name_or_uuid) const {
-    if (const auto bits = parse_bits(name_or_uuid); bits && guests_.contains(GuestId{*bits}))
-      return GuestId{*bits};
-    const auto count = by_name_.count(name_or_uuid);
-    if (count == 1) return by_name_.find(name_or_uuid)->second;
-    return failure(count == 0
-                       ? "no host of this domain has a guest " + input::printable(name_or_uuid) +
-                             "; see `wardomctl guest list`, and `guest list --unprotected`"
-                       : "several guests are called " + input::printable(name_or_uuid) +
-                             "; give the UUID");
-  }
-
-  std::string unique_name(GuestId id) const {
-    const auto& name = guests_.at(id).name;
-    return by_name_.count(name) == 1 && input::is_utf8(name) ? name : to_uuid(id);
-  }
-
-  std::map<GuestId, Guest>& all() { return guests_; }
-  const std::map<GuestId, Guest>& all() const { return guests_; }
-
- private:
-  std::map<GuestId, Guest> guests_;
-  std::multimap<std::string, GuestId> by_name_;
-};
-
-GuestDirectory guests_of(const std::vector<core::GuestView>& views) {
-  GuestDirectory directory;
-  for (const auto& view : views)
-    directory.add(view.entry.guest,
-                  {view.entry.name, static_cast<const GuestWishes&>(view.entry), true});
-  return directory;
-}
-
 // It refers to both.
 api::Directory names_of(const Sight& sight, const GuestDirectory& guests) {
   auto names = directory_of(sight);
-  names.guest_name = [&guests](GuestId id) {
-    return guests.all().contains(id) ? std::optional(guests.unique_name(id)) : std::nullopt;
-  };
+  names.guest_name = [&guests](GuestId id) { return guests.name_if_known(id); };
   return names;
 }
 
@@ -78,7 +30,7 @@ class RulesPlanner {
  public:
   RulesPlanner(const Sight& sight, const json::object& request)
       : sight_(sight),
-        directory_(guests_of(sight.loop.member().guests())),
+        directory_(sight.loop.member().guests()),
         names_(names_of(sight, directory_)) {
     for (const auto& one : list_of(request, "unprotected"))
       if (const auto* guest = one.if_object())
@@ -129,7 +81,7 @@ class RulesPlanner {
 
   // Key by key, so that a fault has its place.
   GuestWishes policy_of(std::size_t index, GuestId id, const json::object& rules) {
-    const auto defaults = api::all_settings({}, names_);
+    static const auto defaults = api::all_settings({}, {});
     GuestWishes policy;
     for (const auto& [key, value] : rules) {
       if (const auto* usual = defaults.if_contains(key); usual != nullptr && *usual == value)
@@ -238,7 +190,7 @@ class RulesPlanner {
 
 json::value export_rules(const Sight& sight, const json::object& /*request*/) {
   const auto views = guests_by_name(sight);
-  const auto directory = guests_of(views);
+  const GuestDirectory directory(views);
   const auto names = names_of(sight, directory);
   json::array guests;
   for (const auto& view : views) {
