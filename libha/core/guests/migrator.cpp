@@ -529,7 +529,7 @@ Migrator::Obstacle Migrator::why_given_up(const GuestEntry& own, const Migration
   if (now >= migration.deadline) return {"it did not arrive at " + there + " in time"};
   if (is_being_stopped(own)) return {"it is being ended here"};
   if (const auto why = why_disks_stall(own); !why.empty()) return {"it " + why};
-  if (offering && is_committed(own) && starter_.machine_stops())
+  if (is_committed(own) && starter_.machine_stops())
     return {"this host shuts down, and post-copy would need it to the end"};
   if (offering && is_committed(own) && !migration.spec.copy_disks.empty())
     return {"post-copy cannot copy disks; migrate it by pre-copy"};

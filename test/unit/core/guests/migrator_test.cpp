@@ -349,6 +349,13 @@ TEST_CASE_METHOD(MigrationRig, "post_copy_waits_while_its_target_prepares", "[mi
   CHECK(orders.acts.at(0).act == Act::abort_migration);
 }
 
+TEST_CASE_METHOD(MigrationRig, "a_shutdown_aborts_post_copy_before_its_switch", "[migrator]") {
+  send(MigrationMethod::post_copy);
+  starter.on_machine_stops();
+  CHECK_FALSE(migrator.advance(kWeb, turn));
+  CHECK(orders.acts.at(0).act == Act::abort_migration);
+}
+
 TEST_CASE_METHOD(MigrationRig, "isolation_spares_a_guest_that_has_switched", "[migrator]") {
   send(MigrationMethod::post_copy);
   auto seen = seen_as(GENERATE(Running::yes, Running::paused, Running::no));

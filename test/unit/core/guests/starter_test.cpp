@@ -176,4 +176,22 @@ TEST_CASE_METHOD(GuestsRig, "refused_arrival_records_whether_its_copy_has_run", 
   CHECK(entry().up == resumed);
 }
 
+TEST_CASE_METHOD(GuestsRig, "a_shutdown_refuses_post_copy_until_its_qemu_is_here", "[starter]") {
+  stored[kPeer].guests.emplace_back(held_entry()).hand_over =
+      HandOver{kSelf, Generation{4}, false, PostCopy::committed};
+  decision.assignments = {assigned(Cause::migrate)};
+  load();
+  starter.tick(turn);
+  starter.on_start_listed(grant_listing(), turn);
+  check_claims();
+  starter.tick(turn);
+  write();
+  REQUIRE(starter.may_arrive(kWeb, "g1").allowed);
+  const bool has_qemu = GENERATE(false, true);
+  if (has_qemu) see(Running::paused);
+  starter.on_machine_stops();
+  starter.tick(turn);
+  CHECK((std::ranges::count(orders.acts, Act::kill, &GuestAct::act) == 0) == has_qemu);
+}
+
 }  // namespace wardom::core::sample
