@@ -21,6 +21,7 @@ from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 from typing import Any, TypeVar
 
+import answers
 import no_harm
 import safety
 
@@ -84,6 +85,7 @@ class Cluster:
         self.name = name
         self.up_words: tuple[str, ...] = ()
         self.whole = False
+        self.answers = answers.AnswerCheck()
 
     # --- the lab -----------------------------------------------------------------------------
 
@@ -109,6 +111,7 @@ class Cluster:
         try:
             with contextlib.suppress(errors.LabError, FileNotFoundError):  # it never came up
                 self.check_flight(0)
+            self.answers.assert_none()
         finally:
             self.down()
 
@@ -174,8 +177,11 @@ class Cluster:
         """A command on the host, to its end, whatever its exit code."""
         record = self.record
         command = lab_hosts.enter_command(record, record.host(host), list(argv))
-        return subprocess.run(command, capture_output=True, text=True, timeout=COMMAND_LIMIT_S,
+        done = subprocess.run(command, capture_output=True, text=True, timeout=COMMAND_LIMIT_S,
                               input=stdin, env=run.CLEAN_ENV)
+        if done.returncode == 0:
+            self.answers.take(record.wardom_bin, argv, done.stdout)
+        return done
 
     def must(self, host: str, *argv: str, stdin: str | None = None) -> str:
         done = self.run(host, *argv, stdin=stdin)
