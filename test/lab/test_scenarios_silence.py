@@ -10,6 +10,7 @@ import os
 import signal
 import unittest
 
+import safety
 from scenario_support import ScenarioCase, bmc, eventually, lab_hosts, slow, views
 
 WATCH_S = 10.0
@@ -17,6 +18,7 @@ WATCH_S = 10.0
 LIE_WATCH_S = 3.0
 # As above, where a host is powered off first.
 SILENT_WATCH_S = 5.0
+STAYS_OFF_MS = 10_000  # after its verdict, a host that Wardom has powered off
 
 
 def waiting_bytes(responder: int, address: str) -> int:
@@ -30,14 +32,21 @@ def waiting_bytes(responder: int, address: str) -> int:
 class SilenceCase(ScenarioCase):
     def assert_powered_off_and_recovered(self, victim: str) -> None:
         where = self.await_recovery(victim)
-        self.assertFalse(self.cluster.is_powered(victim), "its guests start only when it is off")
+
+        def times_of(what: str) -> list[int]:
+            return [e["t_ms"] for e in self.cluster.events(self.began_ms, what)
+                    if e["host"] == victim]
+
+        # By the record, since Wardom may have powered it on again by now.
+        with safety.checking(safety.Rule.NO_EARLY_START):
+            self.assertTrue(times_of("host dead"), "its guests start only when it is off")
+            for event in self.cluster.starts(self.began_ms):
+                self.assertGreater(event["t_ms"], times_of("host dead")[0])
+        cut = times_of("power cut")[-1]
+        self.assertFalse([on for on in times_of("power on") if cut < on < cut + STAYS_OFF_MS])
         asked = self.cluster.others(victim)[0]
         line = self.assert_timeline(asked, victim, where)
         self.assertIn("power-off", [step["what"] for step in line["steps"]])
-        off = next(e["t_ms"] for e in self.cluster.events(self.began_ms, "host dead")
-                   if e["host"] == victim)
-        for event in self.cluster.starts(self.began_ms):
-            self.assertGreater(event["t_ms"], off)
 
     def one_way(self, blocked: str) -> None:
         for link in ("storage", "mgmt"):
