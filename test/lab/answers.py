@@ -29,7 +29,7 @@ def command_of(schema: dict, argv: Sequence[str]) -> str | None:
 
 
 class AnswerCheck:
-    """Collects the faults, since a wait would take an exception for a reason to ask again."""
+    """Collects the faults, so that a test which catches an error cannot hide one."""
 
     def __init__(self) -> None:
         self.faults: list[str] = []

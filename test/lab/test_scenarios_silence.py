@@ -38,10 +38,12 @@ class SilenceCase(ScenarioCase):
                     if e["host"] == victim]
 
         # By the record, since Wardom may have powered it on again by now.
+        starts = self.cluster.starts(self.began_ms)
+        deaths = times_of("host dead")
         with safety.checking(safety.Rule.NO_EARLY_START):
-            self.assertTrue(times_of("host dead"), "its guests start only when it is off")
-            for event in self.cluster.starts(self.began_ms):
-                self.assertGreater(event["t_ms"], times_of("host dead")[0])
+            self.assertTrue(deaths, "its guests start only when it is off")
+            for event in starts:
+                self.assertGreater(event["t_ms"], deaths[0])
         cut = times_of("power cut")[-1]
         self.assertFalse([on for on in times_of("power on") if cut < on < cut + STAYS_OFF_MS])
         asked = self.cluster.others(victim)[0]
