@@ -13,6 +13,10 @@ the storage stalls, here the processor halts between ticks and while it waits fo
 Every guest writes once at boot. A slow one then counts at one tick of SLOW_TICKS, and sleeps again
 at the others. A busy one spins between ticks.
 
+It handles its two interrupts itself. The BIOS would switch to a stack of its own, and a migration
+under TCG can lose stores to that page (see memory_guest.s), so a guest that was stopped inside the
+BIOS would return to nowhere. No store is lost on a page that holds code, as this stack's page does.
+
 The code stands here already assembled, one instruction a line, so that nobody needs an assembler.
 `@name` defines a label; `>name` is an 8-bit jump distance to it; `=name` is its 16-bit address; `*mask`
 and `*wait` are bytes.
@@ -51,6 +55,8 @@ CODE = """
                 66 a3 10 7e                 ; mov [buffer + 16], eax
                 66 a1 6c 04                 ; mov eax, [0x46c]    BIOS ticks since midnight
                 66 a3 14 7e                 ; mov [buffer + 20], eax
+                66 c7 06 20 00 =timer 00 00 ; mov dword [0x20], timer     the vectors of IRQ 0
+                66 c7 06 d8 01 =disk 00 00  ; mov dword [0x1d8], disk     and of IRQ 14
                 ba f6 03                    ; mov dx, 0x3f6       device control:
                 31 c0                       ; xor ax, ax          interrupts on
                 ee                          ; out dx, al
@@ -94,6 +100,13 @@ CODE = """
                 ba f0 01                    ; mov dx, 0x1f0
                 f3 6f                       ; rep outsw
                 eb >tick                    ; jmp tick
+@timer          ff 06 6c 04                 ; inc word [0x46c]
+@disk           50                          ; push ax
+                b0 20                       ; mov al, 0x20        end of interrupt,
+                e6 a0                       ; out 0xa0, al        to both controllers
+                e6 20                       ; out 0x20, al
+                58                          ; pop ax
+                cf                          ; iret
 @parameters     01 01 00 00 e0 30           ; one sector, LBA 1, master, WRITE SECTORS
 """
 

@@ -10,9 +10,12 @@ from __future__ import annotations
 import functools
 import json
 import os
+import re
 import signal
+import struct
 import subprocess
 import sys
+import tempfile
 import time
 import unittest
 from collections.abc import Callable
@@ -167,6 +170,34 @@ class Pure(unittest.TestCase):
             code = boot_sector.assemble(slow)
             self.assertEqual(len(code), 512)
             self.assertEqual(code[510:], b"\x55\xaa")
+
+    def test_a_booted_guest_never_enters_the_bios(self) -> None:
+        """A migration under TCG can lose the BIOS's stack, and the guest then stands still."""
+        with tempfile.TemporaryDirectory() as folder:
+            disk, log = Path(folder, "disk"), Path(folder, "log")
+            disk.write_bytes(boot_sector.assemble().ljust(1 << 20, b"\0"))
+
+            def count() -> int:
+                return struct.unpack_from(boot_sector.STATE_FORMAT, disk.read_bytes(),
+                                          boot_sector.STATE_OFFSET)[1]
+
+            def await_count(wanted: int) -> None:
+                deadline = time.monotonic() + 60
+                while count() < wanted:
+                    self.assertLess(time.monotonic(), deadline, "the guest does not count")
+                    time.sleep(0.05)
+
+            with subprocess.Popen(
+                    ["qemu-system-x86_64", "-accel", "tcg", "-nodefaults", "-display", "none",
+                     "-drive", f"file={disk},format=raw,if=ide", "-monitor", "stdio", "-D", log],
+                    stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, text=True) as qemu:
+                try:
+                    await_count(2)
+                    print("log cpu,nochain", file=qemu.stdin, flush=True)
+                    await_count(count() + 20)
+                finally:
+                    qemu.terminate()
+            self.assertEqual(set(re.findall(r"^CS =(\w{4}) ", log.read_text(), re.M)), {"0000"})
 
     def test_recorder_calls_two_boots_taking_turns_two_writers(self) -> None:
         watch = recorder.Watch("g1")
