@@ -33,7 +33,10 @@ from labkit import (bmc, errors, fabric, flight, host as lab_hosts, layout, reco
 
 LAB = str(REPOSITORY / "scripts" / "lab")
 GUEST_XML = "/etc/wardom-lab/guests/{}.xml"
+TEST_HOOK = "/etc/libvirt/hooks/qemu.d/zz-test"
 KEPT_LOGS = Path(os.environ.get("WARDOM_SCENARIO_LOGS", "/tmp/wardom-scenario-logs"))
+
+STAYS_OFF_MS = 10_000  # after its verdict, a host that Wardom has powered off
 
 POLL_S = 0.03
 # A probe starts processes on the hosts. A long wait pauses for a twentieth of its length so far, at
@@ -132,6 +135,11 @@ class Cluster:
 
     def is_powered(self, host: str) -> bool:
         return (self.record.host_dir(self.record.host(host)) / "power").read_text().strip() == "1"
+
+    def install_script(self, host: str, path: str, text: str) -> None:
+        """It appears whole: a program of the host may run it at any moment."""
+        new = f"{os.path.dirname(path)}.new"  # libvirt would run it in a folder of hooks
+        self.must(host, "sh", "-ec", f"cat >{new}; chmod +x {new}; mv {new} {path}", stdin=text)
 
     def service_pid(self, host: str, service: str) -> int:
         answer = json.loads(self.lab("service", host, service, "status", "--json"))
@@ -567,6 +575,26 @@ class ScenarioCase(unittest.TestCase):
         self.assertNotIn(victim, where.values())
         self.assert_untouched(set(self.before) - set(guests))
         return where
+
+    def assert_off_before_starts(self, victim: str) -> None:
+        """By the record, since Wardom may have powered it on again by now."""
+        def times_of(what: str) -> list[int]:
+            return [e["t_ms"] for e in self.cluster.events(self.began_ms, what)
+                    if e["host"] == victim]
+
+        starts = self.cluster.starts(self.began_ms)
+        deaths = times_of("host dead")
+        with safety.checking(safety.Rule.NO_EARLY_START):
+            self.assertTrue(deaths, "its guests start only when it is off")
+            for event in starts:
+                self.assertGreater(event["t_ms"], deaths[0])
+        cut = times_of("power cut")[-1]
+        self.assertFalse([on for on in times_of("power on") if cut < on < cut + STAYS_OFF_MS])
+
+    def add_hook(self, host: str, script: str) -> None:
+        """A shell script that libvirt runs after Wardom's hook, until the test ends."""
+        self.cluster.install_script(host, TEST_HOOK, f"#!/bin/sh\n{script}\n")
+        self.addCleanup(self.cluster.run, host, "rm", "-f", TEST_HOOK)
 
     def await_proof(self, victim: str, *proofs: str) -> str:
         """The decider tells by which of them the victim was proved dead. (A timeline tells it too,

@@ -10,9 +10,8 @@ import re
 import time
 import unittest
 
-from scenario_support import ScenarioCase, eventually
+from scenario_support import TEST_HOOK, ScenarioCase, eventually
 
-STOPPER = "/etc/libvirt/hooks/qemu.d/zz-stop"
 IMAGE = "/var/tmp/locked.img"
 # No disk, so nothing to boot.
 EMPTY = """<domain type='qemu'><name>{name}</name><memory unit='MiB'>16</memory>
@@ -45,11 +44,10 @@ class Starts(ScenarioCase):
     def recover_into_hang(self, operation: str) -> None:
         """n1 dies, n2 is chosen, and its libvirtd stops once Wardom's hook has allowed that."""
         self.cluster.must("n1", "wardomctl", "guest", "set", "g1", "--prefer", "n2")
-        self.sh("n2", f"cat > {STOPPER} && chmod +x {STOPPER}",
-                f'#!/bin/sh\n[ "$2" = {operation} ] || exit 0\nrm "$0"\nkill -STOP $PPID\n')
+        self.add_hook("n2", f'[ "$2" = {operation} ] || exit 0\nrm "$0"\nkill -STOP $PPID')
         self.cluster.lab("cut", "n1")
         eventually("libvirtd of n2 is stopped",
-                   lambda: self.cluster.run("n2", "test", "-e", STOPPER).returncode != 0)
+                   lambda: self.cluster.run("n2", "test", "-e", TEST_HOOK).returncode != 0)
 
     def await_on(self, host: str, limit_s: float) -> None:
         def runs() -> bool:

@@ -100,10 +100,8 @@ class FromAnyHost(GuestCommands):
         self.assert_all_untouched()
 
     def test_a_host_that_refused_a_start_is_not_the_guests_last_host(self) -> None:
-        hook = "/etc/libvirt/hooks/qemu.d/refuse"
         self.does("n3", "stop", "g1", "--force")
-        self.cluster.must("n2", "ln", "-s", "/bin/false", hook)
-        self.addCleanup(self.cluster.run, "n2", "rm", hook)
+        self.add_hook("n2", "exit 1")
         self.refused(1, "n3", "start", "g1", "--on", "n2")
         eventually(
             "n3 has read the refusal",

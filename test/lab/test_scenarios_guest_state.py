@@ -17,8 +17,7 @@ BACKUP = """<domainbackup mode='pull'>
   <server transport='unix' socket='/tmp/g1-backup.sock'/>
   <disks><disk name='hda' type='file'><scratch file='/tmp/g1-scratch'/></disk></disks>
 </domainbackup>"""
-HOOK = "/etc/libvirt/hooks/qemu.d/refuses-late"
-REFUSES_LATE = """#!/bin/sh
+REFUSES_LATE = """
 [ "$2" = prepare ] || exit 0
 touch /tmp/preparing
 sleep 4
@@ -98,9 +97,8 @@ class Paused(StateCase):
         self.assert_paused_and_resume(self.source)
 
     def test_a_guest_that_is_paused_while_its_target_is_prepared_stays_paused(self) -> None:
-        self.cluster.must(self.target, "sh", "-ec", f"cat >{HOOK}; chmod +x {HOOK}",
-                          stdin=REFUSES_LATE)
-        self.addCleanup(self.cluster.run, self.target, "rm", "-f", HOOK, "/tmp/preparing")
+        self.add_hook(self.target, REFUSES_LATE)
+        self.addCleanup(self.cluster.run, self.target, "rm", "-f", "/tmp/preparing")
         self.cluster.ctl(self.source, "guest", "migrate", "g1", self.target, "--detach")
         eventually("the target is being prepared", lambda: self.cluster.run(
             self.target, "test", "-e", "/tmp/preparing").returncode == 0)

@@ -43,7 +43,7 @@ class HangCase(ScenarioCase):
         """Milliseconds from the hang until nothing of the host was left."""
         self.cluster.lab("hang", victim)
         self.await_recovery(victim)
-        self.assertFalse(self.cluster.is_powered(victim))
+        self.assert_off_before_starts(victim)
         hung, off = (self.cluster.events(self.began_ms, event)[0]["t_ms"]
                      for event in ("hang", "host dead"))
         return off - hung

@@ -11,7 +11,6 @@ import unittest
 from scenario_support import REPOSITORY, ScenarioCase, eventually, slow
 
 SYSTEMCTL = "/usr/sbin/systemctl"  # found before the real one
-STOPPER = "/etc/libvirt/hooks/qemu.d/zz-stop"
 LIMIT_S = 90.0
 
 
@@ -23,12 +22,9 @@ class RestartCase(ScenarioCase):
 
     def setUp(self) -> None:
         super().setUp()
-        self.install(SYSTEMCTL, (REPOSITORY / "test/lab/systemctl_for_libvirtd.py").read_text())
+        self.cluster.install_script(
+            "n2", SYSTEMCTL, (REPOSITORY / "test/lab/systemctl_for_libvirtd.py").read_text())
         self.hung = self.cluster.service_pid("n2", "libvirtd")
-
-    def install(self, path: str, text: str) -> None:
-        self.cluster.must("n2", "sh", "-c", f"cat >{path}.new && chmod +x {path}.new && "
-                          f"mv {path}.new {path}", stdin=text)
 
     def restarts(self) -> int:
         return self.cluster.log_path("n2", "wardomd").read_text().count("restarted libvirtd")
@@ -91,11 +87,8 @@ class JobsBarTheRestart(RestartCase):
     def migrate_slowly(self, name: str, source: str, target: str) -> None:
         """A hook of the target holds the job up, with the target's QEMU there."""
         self.create(source, name)
-        hook = "/etc/libvirt/hooks/qemu.d/zz-hold"
-        self.cluster.must(target, "sh", "-c", f"cat >{hook} && chmod +x {hook}", stdin=(
-            '#!/bin/sh\n[ "$2" = started ] || exit 0\ntouch /run/held\n'
-            'while [ -e "$0" ]; do sleep 0.1; done\nrm /run/held\n'))
-        self.addCleanup(self.cluster.run, target, "rm", hook)
+        self.add_hook(target, '[ "$2" = started ] || exit 0\ntouch /run/held\n'
+                              'while [ -e "$0" ]; do sleep 0.1; done\nrm /run/held')
         self.cluster.must(source, "sh", "-c", f"virsh migrate --live --p2p {name} "
                           f"qemu+tcp://{target}/system >/dev/null 2>&1 &")
         eventually("the migration is held",
@@ -120,7 +113,7 @@ class PendingStart(RestartCase):
         """n1 dies, n2 is chosen, and its libvirtd stops in the start. Returns where g1 runs."""
         earlier = self.restarts()
         self.cluster.must("n1", "wardomctl", "guest", "set", "g1", "--prefer", "n2")
-        self.install(STOPPER, f"#!/bin/sh\n{stop}\n")
+        self.add_hook("n2", stop)
         self.cluster.lab("cut", "n1")
         self.await_restart(earlier + 1)
         log = self.cluster.log_path("n2", "wardomd").read_text()

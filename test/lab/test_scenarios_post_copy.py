@@ -84,10 +84,7 @@ class PostCopy(ScenarioCase):
 
     @slow
     def test_target_is_slow_to_start_its_qemu(self) -> None:
-        hook = "/etc/libvirt/hooks/qemu.d/zz-slow"
-        self.cluster.must(self.target, "sh", "-c", f"cat >{hook} && chmod +x {hook}",
-                          stdin=f'#!/bin/sh\n[ "$2" != started ] || sleep {SLOW_START_S}\n')
-        self.addCleanup(self.cluster.run, self.target, "rm", hook)
+        self.add_hook(self.target, f'[ "$2" != started ] || sleep {SLOW_START_S}')
         done = self.migrate()
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assert_arrived()

@@ -34,7 +34,7 @@ class RedfishCase(ScenarioCase):
     def assert_recovered_by_power(self, victim: str) -> list[str]:
         """Returns the steps of the recovery."""
         where = self.await_recovery(victim)
-        self.assertFalse(self.cluster.is_powered(victim))
+        self.assert_off_before_starts(victim)
         line = self.assert_timeline(self.cluster.others(victim)[0], victim, where, "power-off")
         return [step["what"] for step in line["steps"]]
 

@@ -10,7 +10,6 @@ import os
 import signal
 import unittest
 
-import safety
 from scenario_support import ScenarioCase, bmc, eventually, lab_hosts, slow, views
 
 WATCH_S = 10.0
@@ -18,7 +17,6 @@ WATCH_S = 10.0
 LIE_WATCH_S = 3.0
 # As above, where a host is powered off first.
 SILENT_WATCH_S = 5.0
-STAYS_OFF_MS = 10_000  # after its verdict, a host that Wardom has powered off
 
 
 def waiting_bytes(responder: int, address: str) -> int:
@@ -32,20 +30,7 @@ def waiting_bytes(responder: int, address: str) -> int:
 class SilenceCase(ScenarioCase):
     def assert_powered_off_and_recovered(self, victim: str) -> None:
         where = self.await_recovery(victim)
-
-        def times_of(what: str) -> list[int]:
-            return [e["t_ms"] for e in self.cluster.events(self.began_ms, what)
-                    if e["host"] == victim]
-
-        # By the record, since Wardom may have powered it on again by now.
-        starts = self.cluster.starts(self.began_ms)
-        deaths = times_of("host dead")
-        with safety.checking(safety.Rule.NO_EARLY_START):
-            self.assertTrue(deaths, "its guests start only when it is off")
-            for event in starts:
-                self.assertGreater(event["t_ms"], deaths[0])
-        cut = times_of("power cut")[-1]
-        self.assertFalse([on for on in times_of("power on") if cut < on < cut + STAYS_OFF_MS])
+        self.assert_off_before_starts(victim)
         asked = self.cluster.others(victim)[0]
         line = self.assert_timeline(asked, victim, where)
         self.assertIn("power-off", [step["what"] for step in line["steps"]])
