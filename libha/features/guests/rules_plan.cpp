@@ -19,19 +19,17 @@ namespace {
 
 namespace json = boost::json;
 
-// It refers to both.
-api::Directory names_of(const Sight& sight, const GuestDirectory& guests) {
-  auto names = directory_of(sight);
-  names.guest_name = [&guests](GuestId id) { return guests.name_if_known(id); };
-  return names;
+bool is_default(std::string_view key, const json::value& value) {
+  return std::ranges::any_of(api::guest_settings(), [&](const api::GuestSetting& setting) {
+    return setting.key == key && setting.default_value == value;
+  });
 }
 
 class RulesPlanner {
  public:
   RulesPlanner(const Sight& sight, const json::object& request)
-      : sight_(sight),
-        directory_(sight.loop.member().guests()),
-        names_(names_of(sight, directory_)) {
+      : sight_(sight), directory_(sight.loop.member().guests()), names_(directory_of(sight)) {
+    names_.guest_name = [this](GuestId id) { return directory_.name_if_known(id); };
     for (const auto& one : list_of(request, "unprotected"))
       if (const auto* guest = one.if_object())
         if (const auto bits = parse_bits(text_of(*guest, "uuid")))
@@ -81,11 +79,9 @@ class RulesPlanner {
 
   // Key by key, so that a fault has its place.
   GuestWishes policy_of(std::size_t index, GuestId id, const json::object& rules) {
-    static const auto defaults = api::all_settings({}, {});
     GuestWishes policy;
     for (const auto& [key, value] : rules) {
-      if (const auto* usual = defaults.if_contains(key); usual != nullptr && *usual == value)
-        continue;
+      if (is_default(key, value)) continue;
       if (key == "after" && value.is_array()) {
         take_after(index, id, value.get_array(), policy);
         continue;
@@ -180,7 +176,7 @@ class RulesPlanner {
 
   const Sight& sight_;
   GuestDirectory directory_;
-  const api::Directory names_;
+  api::Directory names_;
   std::map<GuestId, std::size_t> indexes_;  // of the listed guests, in the request
   std::vector<std::pair<std::size_t, GuestId>> in_order_;
   json::array faults_;
@@ -189,11 +185,9 @@ class RulesPlanner {
 }  // namespace
 
 json::value export_rules(const Sight& sight, const json::object& /*request*/) {
-  const auto views = guests_by_name(sight);
-  const GuestDirectory directory(views);
-  const auto names = names_of(sight, directory);
+  const auto names = directory_of(sight);
   json::array guests;
-  for (const auto& view : views) {
+  for (const auto& view : guests_by_name(sight)) {
     const auto& entry = view.entry;
     guests.push_back(
         json::object{{"name", input::as_utf8(entry.name)},
