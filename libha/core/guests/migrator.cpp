@@ -529,7 +529,8 @@ Migrator::Obstacle Migrator::why_given_up(const GuestEntry& own, const Migration
   if (now >= migration.deadline) return {"it did not arrive at " + there + " in time"};
   if (is_being_stopped(own)) return {"it is being ended here"};
   if (const auto why = why_disks_stall(own); !why.empty()) return {"it " + why};
-  if (is_committed(own) && starter_.machine_stops())
+  // Pacemaker stops before this daemon, and waits for its own migrations.
+  if (is_committed(own) && starter_.machine_stops() && own.manager == Manager::wardom)
     return {"this host shuts down, and post-copy would need it to the end"};
   if (offering && is_committed(own) && !migration.spec.copy_disks.empty())
     return {"post-copy cannot copy disks; migrate it by pre-copy"};

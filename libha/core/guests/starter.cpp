@@ -510,8 +510,8 @@ void Starter::follow_post_copy(GuestId guest, PendingStart& pending, const Migra
   const auto finding = arrival.judge(seen, switched, yielded, turn.now.at);
   if (finding.kind == PostCopyArrival::Finding::Kind::lost)
     return refuse(guest, pending, finding.why, turn);
-  // Until its QEMU is here, the guest is whole at its source.
-  if (machine_stops_ && !switched && !yielded && !runs(seen))
+  // The job cannot switch before its QEMU is here. Pacemaker holds the shutdown up for its own job.
+  if (machine_stops_ && own->manager == Manager::wardom && !switched && !yielded && !runs(seen))
     return refuse(guest, pending, "this host shuts down", turn);
   if (finding.kind != PostCopyArrival::Finding::Kind::whole) return;
   writer_.adopt_source_record(*offer.claim->entry);

@@ -356,6 +356,14 @@ TEST_CASE_METHOD(MigrationRig, "a_shutdown_aborts_post_copy_before_its_switch", 
   CHECK(orders.acts.at(0).act == Act::abort_migration);
 }
 
+TEST_CASE_METHOD(MigrationRig, "a_shutdown_lets_pacemakers_post_copy_go_on", "[migrator]") {
+  send(MigrationMethod::post_copy);
+  table.change(kWeb)->manager = Manager::pacemaker;
+  starter.on_machine_stops();
+  CHECK_FALSE(migrator.advance(kWeb, turn));
+  CHECK(orders.acts.empty());
+}
+
 TEST_CASE_METHOD(MigrationRig, "isolation_spares_a_guest_that_has_switched", "[migrator]") {
   send(MigrationMethod::post_copy);
   auto seen = seen_as(GENERATE(Running::yes, Running::paused, Running::no));

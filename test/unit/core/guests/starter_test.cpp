@@ -188,10 +188,13 @@ TEST_CASE_METHOD(GuestsRig, "a_shutdown_refuses_post_copy_until_its_qemu_is_here
   write();
   REQUIRE(starter.may_arrive(kWeb, "g1").allowed);
   const bool has_qemu = GENERATE(false, true);
+  const bool is_pacemakers = GENERATE(false, true);
   if (has_qemu) see(Running::paused);
+  if (is_pacemakers) table.change(kWeb)->manager = Manager::pacemaker;
   starter.on_machine_stops();
   starter.tick(turn);
-  CHECK((std::ranges::count(orders.acts, Act::kill, &GuestAct::act) == 0) == has_qemu);
+  const bool is_spared = std::ranges::count(orders.acts, Act::kill, &GuestAct::act) == 0;
+  CHECK(is_spared == (has_qemu || is_pacemakers));
 }
 
 }  // namespace wardom::core::sample
