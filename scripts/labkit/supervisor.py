@@ -148,6 +148,8 @@ class Service:
 
     def signal(self, number: int) -> None:
         with self.changed:
+            if not self.process and number == signal.SIGCONT:
+                return  # it may have ended since the caller looked, and then hangs no more
             if not self.process:
                 raise ValueError(f"service {self.name} does not run")
             self.process.send_signal(number)
