@@ -16,7 +16,7 @@ from .configs import GUEST_XML_DIR, wardom_toml
 from .layout import Host, Lab
 
 BASE_LIMIT_S = 40.0
-GUEST_LIMIT_S = 30.0
+GUEST_LIMIT_S = 90.0  # beside three other labs, libvirt can take 20 s for one guest
 
 # Lab hosts boot in two seconds, real ones in minutes. The stock stack powers a dead host on again
 # while it fences; if that host came back in the middle of the recovery, it would slow the peer

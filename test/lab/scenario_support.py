@@ -568,6 +568,11 @@ class ScenarioCase(unittest.TestCase):
         self.assertEqual(len(found), count, f"starts of {guest}: {found}")
         return found
 
+    def await_problem_id(self, asked: str, wanted: str) -> dict:
+        return eventually(f"{asked} has the problem {wanted}", lambda: next(
+            (problem for problem in (self.cluster.status(asked) or {}).get("problems", [])
+             if problem["id"] == wanted), None), explain=self.cluster.picture)
+
     def await_recovery(self, victim: str, limit_s: float = LIMIT_S) -> dict[str, str]:
         """Until every guest of the victim counts elsewhere and everybody agrees; where each is."""
         guests = self.guests_of(victim)

@@ -41,11 +41,6 @@ class HarmCase(ScenarioCase):
         self.assert_untouched(guest for guest, entry in self.before.items()
                               if not set(entry["running_on"]) & set(lost))
 
-    def await_problem_id(self, asked: str, wanted: str) -> dict:
-        return eventually(f"{asked} has the problem {wanted}", lambda: next(
-            (problem for problem in (self.cluster.status(asked) or {}).get("problems", [])
-             if problem["id"] == wanted), None), explain=self.cluster.picture)
-
     def await_all_started(self) -> None:
         eventually("all guests run again", lambda: all(
             entry["counting"] and entry["boot"] != self.before[guest]["boot"]

@@ -15,6 +15,7 @@ RECOVERY_S = 90.0
 CLOSE_MS = 5000  # the disk also sees the guest boot, on a machine that may be busy
 DROP_LARGE_FRAMES = ("add table inet t; add chain inet t o { type filter hook output priority 0; };"
                      " add rule inet t o oifname storage meta length gt 1000 drop")
+DROP_BEATS = "add rule inet t o meta l4proto udp drop"
 
 
 class Timeline(ScenarioCase):
@@ -62,8 +63,15 @@ class Timeline(ScenarioCase):
 
     @slow
     def test_large_frames_are_dropped_on_the_storage_link(self) -> None:
-        """Heartbeats are too large, the guest's writes are not: it works until it is killed."""
+        """Heartbeats are too large, the guest's writes are not. So n2 keeps it while it is heard,
+        and after that it works until it is killed."""
+        self.cluster.lab("bmc", "n2", "down")  # or the decider would power n2 off first
         self.cluster.must("n2", "nft", DROP_LARGE_FRAMES)
+        self.await_problem_id("n1", "host-lacks-volume")
+        self.quiet_watch(self.cluster.status("n1")["profile"]["d_s"])
+        self.assert_all_untouched()
+        self.cluster.note_own_fault("n2", "without the volume, and not heard")
+        self.cluster.must("n2", "nft", DROP_BEATS)
         line = self.recovery("storage-loss")
         steps = [step["what"] for step in line["steps"]]
         self.assertEqual([what for what in steps if what in ("storage-lost", "last-io", "kill")],
