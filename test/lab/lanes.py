@@ -39,7 +39,8 @@ MOST_SECOND_TRIES = 3
 # Each needs two processors, or bounds the time of a guest's start. So they run one by one after the
 # others.
 ALONE = ("slow_steering.Overloaded", "test_scenarios_full_size.LargeDomain",
-         "test_scenarios_waves.Crowd", "test_scenarios_pull.Pull")
+         "test_scenarios_waves.Crowd", "test_scenarios_pull.Pull",
+         "test_scenarios_power.WholeDomain")
 BAD = ("failures", "errors", "unexpected successes", "safety violations")
 KINDS = (*BAD, "skipped", "expected failures")
 RAN = re.compile(r"^Ran (\d+) tests? in ", re.MULTILINE)

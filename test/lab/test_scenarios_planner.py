@@ -54,8 +54,10 @@ class DryRuns(SlipCase):
             guest = draw.choice(("g1", "g2"))
             here = self.cluster.truth()[guest]["running_on"][0]
             # Loads change by themselves, so a preference decides where no host is named.
-            self.cluster.ctl("n1", "guest", "set", guest, "--prefer",
-                             ",".join(draw.sample(self.cluster.host_names, 4)))
+            unable = (here, "n4", "n3" if step < 6 else None)
+            preferred = next(host for host in draw.sample(self.cluster.host_names, 4)
+                             if host not in unable)
+            self.cluster.ctl("n1", "guest", "set", guest, "--prefer", preferred)
             named = draw.choice([[], *([host] for host in self.cluster.others(here))])
             said = self.migrate(guest, *named, "--dry-run")
             self.assertEqual(self.migrate(guest, *named), said, (guest, here, named))
