@@ -117,6 +117,9 @@ add_test(NAME sim.later_boot_is_barred COMMAND wardom-sim --seed 67209404 --ceph
 # A host whose fence is not lifted yet reads the volume through an OSD that does not know of it.
 add_test(NAME sim.listed_host_bars_nobody COMMAND wardom-sim --seed 72109448 --ceph
          --faults bmc-unreachable/2/2/0/1600027/7500000,hang/2/2/0/1600027/7982000,osd-cut/1/1/0/2913652/9053331,bmc-unreachable/1/1/0/8183988/7500000,hang/1/1/0/8183988/7095000,osd-cut/1/1/0/10638769/13033261,pull/3/2/0/18339594/5927000)
+# A blocklisted host ends its stale copy while its store stalls, and the guest starts once more.
+add_test(NAME sim.last_write_of_a_blocklisted_host COMMAND wardom-sim --seed 286001116 --ceph
+         --faults bmc-unreachable/2/2/0/1486679/15000000,hang/2/2/0/1486679/11581649,store-stall/1/3/0/3717392/4728000,libvirt-away/3/1/0/4140249/1355000,store-stall/2/2/0/5303926/13802000)
 # A guest is unprotected while it shuts down for a stop.
 add_test(NAME sim.unprotect_during_stop COMMAND wardom-sim --seed 72112323 --operations
          --faults reset/4/4/0/11564893/72000,unprotect/5/3/0/12472309/58000,protect/1/3/0/13366689/91000)
@@ -130,7 +133,7 @@ add_test(NAME sim.takeover_during_migration COMMAND wardom-sim --seed 68000004 -
          --faults power-cut/1/1/0/2052686/16685558,pull/2/2/0/2687278/17223506)
 set_tests_properties(sim.vote_of_a_new_host sim.vote_kept_in_sync sim.upgrade_before_the_join
                      sim.listed_host_bars_nobody sim.unprotect_during_stop
-                     sim.refusing_hosts_are_asked_again
+                     sim.refusing_hosts_are_asked_again sim.last_write_of_a_blocklisted_host
                      sim.owner_reboots_behind_intended_fence sim.owner_reboots_behind_lifting_fence
                      sim.later_boot_is_barred sim.last_write_of_a_removed_host
                      sim.fenced_owner_is_removed sim.takeover_during_migration

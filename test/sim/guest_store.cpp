@@ -110,12 +110,14 @@ void GuestStore::on_kill(const Host& host, GuestId guest) {
   if (auto& path = paths_[host.id]; path.keeps_writes) path.unsent[guest] = host.incarnation;
 }
 
-// A keeper that finds such a connection lets its host be reset before any verdict.
+// A keeper that finds such a connection lets its host be reset before any verdict. Ceph refuses the
+// write of a blocklisted host.
 void GuestStore::on_runs(const Host& host, GuestId guest) {
   for (const auto& other : d_.hosts) {
     const auto& unsent = paths_[other->id].unsent;
     if (other->id != host.id && other->powered && unsent.contains(guest) &&
-        unsent.at(guest) == other->incarnation && !d_.verdict_seen(other->id, other->incarnation))
+        unsent.at(guest) == other->incarnation && !d_.verdict_seen(other->id, other->incarnation) &&
+        !d_.ceph.overtakes(*other, guest))
       d_.fail(129, "OneRunner: " + d_.truth(guest)->name + " starts while host " +
                        std::to_string(other->id.value) + " holds its last write");
   }
