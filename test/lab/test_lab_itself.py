@@ -182,10 +182,7 @@ class Pure(unittest.TestCase):
                                           boot_sector.STATE_OFFSET)[1]
 
             def await_count(wanted: int) -> None:
-                deadline = time.monotonic() + 60
-                while count() < wanted:
-                    self.assertLess(time.monotonic(), deadline, "the guest does not count")
-                    time.sleep(0.05)
+                run.wait_for(f"count of {wanted}", lambda: count() >= wanted, 60)
 
             with subprocess.Popen(
                     ["qemu-system-x86_64", "-accel", "tcg", "-nodefaults", "-display", "none",

@@ -88,7 +88,8 @@ class JobsBarTheRestart(RestartCase):
         """A hook of the target holds the job up, with the target's QEMU there."""
         self.create(source, name)
         self.add_hook(target, '[ "$2" = started ] || exit 0\ntouch /run/held\n'
-                              'while [ -e "$0" ]; do sleep 0.1; done\nrm /run/held')
+                              'for _ in $(seq 3000); do [ -e "$0" ] || break; sleep 0.1; done\n'
+                              'rm /run/held')
         self.cluster.must(source, "sh", "-c", f"virsh migrate --live --p2p {name} "
                           f"qemu+tcp://{target}/system >/dev/null 2>&1 &")
         eventually("the migration is held",
