@@ -69,6 +69,13 @@ class PostCopy(ScenarioCase):
                       self.cluster.log_path(self.target, "wardomd").read_text())
         self.starts_of("g1", 0)
 
+    def assert_arrives_at_the_first_attempt(self) -> None:
+        done = self.migrate()
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assert_arrived()
+        record = self.cluster.ctl(self.source, "migration", "show", "g1")
+        self.assertEqual(len(record["attempts"]), 1)
+
     def assert_started_cold(self, *hosts: str) -> None:
         eventually("g1 boots", lambda: self.cluster.starts(self.began_ms), LIMIT_S,
                    self.cluster.picture)
@@ -85,11 +92,12 @@ class PostCopy(ScenarioCase):
     @slow
     def test_target_is_slow_to_start_its_qemu(self) -> None:
         self.add_hook(self.target, f'[ "$2" != started ] || sleep {SLOW_START_S}')
-        done = self.migrate()
-        self.assertEqual(done.returncode, 0, done.stderr)
-        self.assert_arrived()
-        record = self.cluster.ctl(self.source, "migration", "show", "g1")
-        self.assertEqual(len(record["attempts"]), 1)
+        self.assert_arrives_at_the_first_attempt()
+
+    @slow
+    def test_target_is_slow_to_prepare_its_storage(self) -> None:
+        self.add_hook(self.target, f'[ "$2" != prepare ] || sleep {SLOW_START_S}')
+        self.assert_arrives_at_the_first_attempt()
 
     @slow
     def test_is_not_cancelled(self) -> None:

@@ -68,6 +68,12 @@ StartAnswer HookGate::may_start_owned(const GuestEntry& own, const std::string& 
   const bool pending = starter_.contains(guest);
   if (pending && !starter_.expects_hook(guest, op, now)) {
     if (!own.reason.empty()) return {false, true, name + " " + own.reason};
+    if (starter_.is_prepare_overdue(guest, now))
+      return {false, true,
+              "the migration of " + name + " began here more than " +
+                  wardom::to_text(kPrepareHookTimeout) +
+                  " ago, so this start may be a person's; if it is not, this host is overloaded, " +
+                  "or another qemu hook is slow at `migrate` or `prepare`"};
     return {false, true,
             name + (starter_.is_arriving(guest)
                         ? " is to arrive here live, and runs by its source's word"

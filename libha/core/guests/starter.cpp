@@ -13,10 +13,6 @@
 namespace wardom::core {
 namespace {
 
-// After the hook has allowed a migration, libvirt asks for `prepare` at once, and for `start` when
-// storage and network are set up. A later call is somebody else's.
-constexpr Duration kPrepareHookTimeout = std::chrono::seconds{5};
-constexpr Duration kStartHookTimeout = std::chrono::seconds{20};
 constexpr int kMaxResumeAttempts = 5;
 constexpr const char* kInMaintenance = "this host is in maintenance";
 
@@ -602,6 +598,12 @@ StartAnswer Starter::may_arrive(GuestId guest, const std::string& name) const {
   return {true, true, ""};
 }
 
+bool Starter::is_prepare_overdue(GuestId guest, Instant now) const {
+  const auto* arriving = step_of<Arriving>(guest);
+  return arriving != nullptr && arriving->begun && arriving->last == HookOp::migrate &&
+         now >= *arriving->begun + kPrepareHookTimeout;
+}
+
 bool Starter::expects_hook(GuestId guest, HookOp op, Instant now) const {
   const auto found = starts_.find(guest);
   if (found == starts_.end()) return false;
@@ -610,9 +612,9 @@ bool Starter::expects_hook(GuestId guest, HookOp op, Instant now) const {
     // Each call is allowed once: a person who starts the guest here after a failed arrival causes
     // the same calls again.
     if (!arriving->begun || op == HookOp::restore) return false;
-    const auto timeout =
-        arriving->last == HookOp::migrate ? kPrepareHookTimeout : kStartHookTimeout;
-    return now < *arriving->begun + timeout && op > arriving->last;
+    // `start` needs no timeout, however long storage and network take: libvirt gets there only
+    // through a `prepare` that was allowed.
+    return op > arriving->last && !is_prepare_overdue(guest, now);
   }
   if (pending.inherited || pending.assignment.cause == Cause::migrate) return false;
   // libvirt may still be at a start whose answer was lost with the connection.

@@ -41,6 +41,10 @@
 
 namespace wardom::core {
 
+// After the hook has allowed a migration, libvirt asks for `prepare` at once. A later call may be a
+// person's start.
+inline constexpr Duration kPrepareHookTimeout = std::chrono::seconds{5};
+
 class Starter {
  public:
   Starter(const Evidence& evidence, Board& board, OwnTable& table, LocalGuests& guests,
@@ -90,6 +94,7 @@ class Starter {
   StartAnswer may_arrive(GuestId guest, const std::string& name) const;
   // This call of the hook belongs to the start or the migration in progress.
   bool expects_hook(GuestId guest, HookOp op, Instant now) const;
+  bool is_prepare_overdue(GuestId guest, Instant now) const;
 
   // When a listing that the keeper has refused is tried again.
   Instant listing_deadline() const;

@@ -67,6 +67,8 @@ std::string hook_refusal(const Sight& sight, GuestId guest, core::HookOp op,
   auto why = Names(sight.config, member).in_text(reason);
   const auto view = member.guest_called(to_uuid(guest));
   if (!view) return why;
+  if (const auto& migration = view->entry.hand_over; migration && migration->other == sight.self.id)
+    return why + "; `wardomctl migration list` shows its migration to this host";
   const bool held = view->owner == sight.self.id && !holder_has_rebooted(sight, *view);
   return (held ? why : whereabouts(sight, *view)) + "; " + command_instead(sight, *view, op);
 }

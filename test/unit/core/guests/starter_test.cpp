@@ -120,6 +120,30 @@ TEST_CASE_METHOD(GuestsRig, "incoming_guest_is_resumed_only_after_its_source_has
   CHECK(entry().up);
 }
 
+TEST_CASE_METHOD(GuestsRig, "incoming_guest_may_take_any_time_between_prepare_and_start",
+                 "[starter]") {
+  stored[kPeer].guests.emplace_back(held_entry()).hand_over = HandOver{kSelf, Generation{4}};
+  decision.assignments = {assigned(Cause::migrate)};
+  load();
+  starter.tick(turn);
+  starter.on_start_listed(grant_listing(), turn);
+  check_claims();
+  write();
+  starter.on_hook({kWeb, HookOp::migrate}, now());
+  for (const auto op : {HookOp::prepare, HookOp::start})
+    CHECK_FALSE(starter.expects_hook(kWeb, op, now() + kPrepareHookTimeout));
+  starter.on_hook({kWeb, HookOp::prepare}, now());
+  const auto later = now() + std::chrono::minutes{2};
+  CHECK(starter.expects_hook(kWeb, HookOp::start, later));
+  // A person's start would come through one of these.
+  for (const auto op : {HookOp::prepare, HookOp::restore}) {
+    CHECK_FALSE(starter.expects_hook(kWeb, op, now()));
+    CHECK_FALSE(starter.expects_hook(kWeb, op, later));
+  }
+  starter.on_hook({kWeb, HookOp::start}, later);
+  CHECK_FALSE(starter.expects_hook(kWeb, HookOp::start, later));
+}
+
 TEST_CASE_METHOD(GuestsRig, "arrived_guest_outlasts_a_libvirtd_that_ends_in_its_resume",
                  "[starter]") {
   auto& source = stored[kPeer].guests.emplace_back(held_entry());
