@@ -13,6 +13,7 @@
 namespace wardom::core {
 namespace {
 
+constexpr Duration kCancelEndsWithin = std::chrono::seconds{20};
 constexpr int kMaxResumeAttempts = 5;
 constexpr const char* kInMaintenance = "this host is in maintenance";
 
@@ -662,6 +663,7 @@ void Starter::begin_cancelling(GuestId guest, PendingStart& pending, Cancelling 
   if (pending.watch)
     cancelling.abort_at =
         turn.now.at + (guests_.responsive() ? libvirt_grace(evidence_.timing()) : Duration::zero());
+  cancelling.since = turn.now.at;
   pending.step = std::move(cancelling);
   // This cannot reach the refusal yet: a drain needs a later heartbeat.
   advance_cancelling(guest, std::get<Cancelling>(pending.step), turn);
@@ -674,6 +676,7 @@ bool Starter::advance_cancelling(GuestId guest, Cancelling& cancelling, Turn& tu
     cancelling.drain.reset();
     cancelling.kill_at = now;
   }
+  cancelling.overdue = !cancelling.drain && now - cancelling.since >= kCancelEndsWithin;
   if (cancelling.drain) {
     // An abort that is still in progress could hit the guest's next start on this host.
     if (cancelling.aborting ||
@@ -814,6 +817,11 @@ Instant Starter::next_deadline() const {
 
 void Starter::add_problems(std::vector<Problem>& list) const {
   add_start_problems(board_, evidence_, list);
+  // An arrival is not ended without libvirt, which alone knows whether the guest has run here.
+  for (const auto& own : table_.entries())
+    if (const auto* cancelling = step_of<Cancelling>(own.guest);
+        cancelling != nullptr && cancelling->overdue && own.phase == GuestPhase::claimed_incoming)
+      list.push_back({"migration-stuck/arrival"_problem, about_guest(own.name)});
 }
 
 }  // namespace wardom::core

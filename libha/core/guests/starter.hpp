@@ -141,6 +141,8 @@ class Starter {
     std::optional<WriteDrain> drain{};   // once its QEMU is gone
     Instant abort_at{Instant::never()};  // from then on it is ended without libvirt
     std::optional<Ticket> aborting{};
+    Instant since{};
+    bool overdue{false};
   };
   struct PendingStart {
     Assignment assignment;

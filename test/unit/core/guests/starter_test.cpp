@@ -120,16 +120,37 @@ TEST_CASE_METHOD(GuestsRig, "incoming_guest_is_resumed_only_after_its_source_has
   CHECK(entry().up);
 }
 
-TEST_CASE_METHOD(GuestsRig, "incoming_guest_may_take_any_time_between_prepare_and_start",
+// The hook has allowed a guest's migration to this host.
+struct ArrivalRig : GuestsRig {
+  ArrivalRig() {
+    stored[kPeer].guests.emplace_back(held_entry()).hand_over = HandOver{kSelf, Generation{4}};
+    decision.assignments = {assigned(Cause::migrate)};
+    load();
+    starter.tick(turn);
+    starter.on_start_listed(grant_listing(), turn);
+    check_claims();
+    write();
+    starter.on_hook({kWeb, HookOp::migrate}, now());
+  }
+};
+
+TEST_CASE_METHOD(ArrivalRig, "cancelled_arrival_is_a_problem_until_libvirt_ends_it", "[starter]") {
+  const auto is_named = [&] {
+    starter.tick(turn);
+    std::vector<Problem> problems;
+    starter.add_problems(problems);
+    return std::ranges::count(problems, "migration-stuck/arrival"_problem, &Problem::id) == 1;
+  };
+  starter.cancel(kWeb, "its source is dead", turn);
+  CHECK_FALSE(is_named());
+  pass(std::chrono::seconds{20});
+  CHECK(is_named());
+  starter.on_cancel_done(finish(Act::kill, Running::no), turn);
+  CHECK_FALSE(is_named());
+}
+
+TEST_CASE_METHOD(ArrivalRig, "incoming_guest_may_take_any_time_between_prepare_and_start",
                  "[starter]") {
-  stored[kPeer].guests.emplace_back(held_entry()).hand_over = HandOver{kSelf, Generation{4}};
-  decision.assignments = {assigned(Cause::migrate)};
-  load();
-  starter.tick(turn);
-  starter.on_start_listed(grant_listing(), turn);
-  check_claims();
-  write();
-  starter.on_hook({kWeb, HookOp::migrate}, now());
   for (const auto op : {HookOp::prepare, HookOp::start})
     CHECK_FALSE(starter.expects_hook(kWeb, op, now() + kPrepareHookTimeout));
   starter.on_hook({kWeb, HookOp::prepare}, now());
