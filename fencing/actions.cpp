@@ -21,7 +21,7 @@
 #include "libha/control/client/call.hpp"
 #include "libha/adapters/power/fence_agent/device_check.hpp"
 #include "libha/adapters/cluster/pacemaker/cluster_nodes.hpp"
-#include "libha/features/status/catalogue/speaker.hpp"
+#include "libha/features/problems/catalogue/speaker.hpp"
 
 namespace wardom::fencing {
 namespace {

@@ -11,7 +11,7 @@
 #include "libha/config/config.hpp"
 #include "libha/adapters/power/fence_agent/device_check.hpp"
 #include "libha/features/migration/resource/uris.hpp"
-#include "libha/features/status/catalogue/speaker.hpp"
+#include "libha/features/problems/catalogue/speaker.hpp"
 
 namespace wardom::ctl {
 namespace {

@@ -7,7 +7,7 @@
 #include "agents/wardomctl/host_commands.hpp"
 #include "agents/wardomctl/volume_common.hpp"
 #include "libha/adapters/volume/disk/cell_reader.hpp"
-#include "libha/features/status/site/site_json.hpp"
+#include "libha/features/domains/site/site_json.hpp"
 #include "libha/admin/volume/polling.hpp"
 
 namespace wardom::ctl {

@@ -8,7 +8,7 @@
 
 #include "agents/wardomctl/command.hpp"
 #include "libha/config/values.hpp"
-#include "libha/features/status/catalogue/catalogue.hpp"
+#include "libha/features/problems/catalogue/catalogue.hpp"
 
 namespace wardom::ctl {
 namespace {

@@ -4,7 +4,7 @@
 #include <map>
 
 #include "libha/adapters/volume/disk/survey.hpp"
-#include "libha/features/status/site/locks.hpp"
+#include "libha/features/domains/site/locks.hpp"
 
 namespace wardom::ctl {
 

@@ -105,6 +105,7 @@ Sight Daemon::Impl::sight() {
   sight.health = &health_;
   sight.tls = &migration_.tls().state();
   sight.overview = &status_.overview();
+  sight.reports = &sight.overview->reports();
   return sight;
 }
 
@@ -267,7 +268,7 @@ void Daemon::Impl::turn() {
   timeline_.recorder().before_turn(arrivals);
   migration_.migrations().verifier.before_turn(arrivals, read_clocks());
   loop_->turn(arrivals);
-  migration_.tls().after_turn(loop_->member(), overview, read_clocks().at);
+  migration_.tls().after_turn(loop_->member(), overview.reports(), read_clocks().at);
   if (overview.due()) overview.publish(status_context());
   guests_.needs().after_turn(loop_->member());
   handlers_->relay.tick();

@@ -2,8 +2,8 @@
 
 #include <utility>
 
+#include "libha/features/domains/site/keeper_source.hpp"
 #include "libha/features/guests/copy_search.hpp"
-#include "libha/features/status/site/keeper_source.hpp"
 
 namespace wardom::daemon {
 namespace {

@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "libha/features/status/views.hpp"
+#include "libha/features/context.hpp"
 #include "libha/base/proc/severity_log.hpp"
 
 namespace wardom::daemon {

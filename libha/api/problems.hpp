@@ -22,4 +22,12 @@ inline void json_keys(mapping::Keys<Problem>& keys) {
   keys.may_lack().require(&Problem::what, &Problem::where);
 }
 
+// About a command that has been carried out.
+struct Warning {
+  std::string id{};
+  std::string why{};
+  std::string fix{};
+};
+BOOST_DESCRIBE_STRUCT(Warning, (), (id, why, fix))
+
 }  // namespace wardom::api

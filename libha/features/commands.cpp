@@ -38,8 +38,8 @@
 #include "libha/features/status/live_views.hpp"
 #include "libha/features/status/views.hpp"
 #include "libha/features/status/what_if.hpp"
+#include "libha/features/status/why.hpp"
 #include "libha/features/timeline/timeline.hpp"
-#include "libha/features/timeline/why.hpp"
 
 namespace wardom::daemon {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/local_formats.hpp"
-#include "libha/features/status/views.hpp"
+#include "libha/features/context.hpp"
 
 namespace wardom::daemon {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "libha/features/status/views.hpp"
+#include "libha/features/context.hpp"
 
 namespace wardom::daemon {
 

@@ -8,7 +8,6 @@
 #include "libha/control/relay/relay.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/local_formats.hpp"
-#include "libha/features/guests/needs/report_json.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -66,26 +65,12 @@ json::value no_host(const std::string& name) {
                      "no host of this domain is called \"" + name + "\"; `wardomctl host list`");
 }
 
-// Storage or libvirt may answer the next time.
-json::value refusal_of(const needs::Report& report) {
-  return reply_error(report.incomplete ? kFailed : kRefused, needs::refusal_text(report));
-}
-
 control::Answer with_field(control::Answer answer, const char* key, json::value value) {
   return [answer = std::move(answer), key, value = std::move(value)](json::value reply) {
     if (auto* result = reply.as_object().if_contains("result"); result && result->is_object())
       result->get_object()[key] = value;
     answer(std::move(reply));
   };
-}
-
-void inspect(Inspections& inspections, needs::Subject subject, const control::Answer& answer,
-             std::function<void(needs::Report)> then) {
-  if (inspections.waiting() >= kMaxPending) return answer(too_many());
-  inspections.run(std::move(subject), [answer, then = std::move(then)](auto report) {
-    if (!report) return answer(reply_error(kFailed, report.error().message));
-    then(std::move(report).value());
-  });
 }
 
 }  // namespace wardom::daemon

@@ -10,8 +10,7 @@
 #include <vector>
 
 #include "libha/control/control_server.hpp"
-#include "libha/features/guests/probes/inspections.hpp"
-#include "libha/features/status/views.hpp"
+#include "libha/features/context.hpp"
 
 namespace wardom::daemon {
 
@@ -34,12 +33,7 @@ bool has_read_all(const core::Member& member);
 boost::json::value not_yet();
 boost::json::value too_many();
 boost::json::value no_host(const std::string& name);
-boost::json::value refusal_of(const needs::Report& report);
 // Adds a field to a success.
 control::Answer with_field(control::Answer answer, const char* key, boost::json::value value);
-
-// Inspects a definition; where that fails, `answer` is told so instead of `then`.
-void inspect(Inspections& inspections, needs::Subject subject, const control::Answer& answer,
-             std::function<void(needs::Report)> then);
 
 }  // namespace wardom::daemon

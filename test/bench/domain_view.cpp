@@ -67,6 +67,7 @@ int main(int argc, char** argv) {
   const daemon::Overview overview(HostId{1}, 1, options.timing, {});
   daemon::StatusContext sight{config, config.hosts[0], *domain.hosts[0]->loop, {}};
   sight.overview = &overview;
+  sight.reports = &overview.reports();
   core::Now now{};
   daemon::LiveViews views(config, config.hosts[0], [&] { return sight; }, [&] { return now; }, {});
   std::string line;

@@ -6,7 +6,7 @@
 
 #include "keeper_fixture.hpp"
 #include "libha/adapters/volume/disk/hold.hpp"
-#include "libha/features/status/site/keeper_source.hpp"
+#include "libha/features/domains/site/keeper_source.hpp"
 
 using namespace wardom;
 using namespace wardom::fixture;

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "libha/features/status/catalogue/speaker.hpp"
+#include "libha/features/problems/catalogue/speaker.hpp"
 
 namespace wardom {
 

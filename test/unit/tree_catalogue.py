@@ -16,7 +16,7 @@ import tomllib
 
 ROOT = Path(__file__).resolve().parents[2]
 WARDOMCTL = sys.argv[1]
-ENTRIES = tomllib.loads((ROOT / "libha/features/status/catalogue/problems.toml").read_text())
+ENTRIES = tomllib.loads((ROOT / "libha/features/problems/catalogue/problems.toml").read_text())
 SOURCES = {path: path.read_text() for folder in ("libha", "agents", "fencing", "ocf")
            for path in (ROOT / folder).rglob("*.[ch]pp") if "node_modules" not in path.parts}
 USE = re.compile(r'"([a-z/-]+)"_problem')

@@ -30,12 +30,17 @@ GOOD = {
     "libha/port/p.hpp": '#include <functional>\n#include "libha/core/model/a.hpp"\n',
     "libha/adapters/disk/d.cpp": '#include <fcntl.h>\n#include <thread>\n#include "libha/wire/w.hpp"\n'
                         '#include "libha/core/model/a.hpp"\nvoid g(int n) { switch (n) { default: ; } }\n',
+    "libha/features/CMakeLists.txt": "wardom_layer(features DEPENDS core)\n",
+    "libha/features/status/s.cpp": '#include "libha/features/guests/g.hpp"\n',
     "agents/x/main.cpp": '#include "libha/adapters/disk/d.hpp"\n#include <iostream>\n',
     "test/unit/t.cpp": '#include "test/unit/t.hpp"\n#include "libha/core/model/a.hpp"\n',
 }
 
 # Rule -> (file, bad text, what the finding says). The text replaces the file's.
 BAD = {
+    "features in a circle": ("libha/features/guests/g.cpp", '#include "libha/features/status/s.hpp"\n',
+                             "features/guests includes"),
+    "unknown feature": ("libha/features/other/o.cpp", "", "belongs in a folder of features"),
     "clock": ("libha/core/model/a.cpp", "auto t = std::chrono::steady_clock::now();\n", "is a clock"),
     "clock call": ("libha/wire/w.cpp", "clock_gettime(CLOCK_MONOTONIC, &t);\n", "is a clock"),
     "time(nullptr)": ("libha/core/model/a.cpp", "auto t = time(nullptr);\n", "is a clock"),

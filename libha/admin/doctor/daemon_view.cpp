@@ -1,7 +1,7 @@
 #include "libha/admin/doctor/daemon_view.hpp"
 
 #include "libha/admin/import/import_checks.hpp"
-#include "libha/features/status/catalogue/catalogue.hpp"
+#include "libha/features/problems/catalogue/catalogue.hpp"
 #include "libha/wire/released_text.hpp"
 
 namespace wardom::doctor {

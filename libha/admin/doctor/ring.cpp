@@ -8,7 +8,7 @@
 #include "libha/adapters/cluster/corosync_conf/device_file.hpp"
 #include "libha/adapters/cluster/nodes/node_map.hpp"
 #include "libha/admin/doctor/checks.hpp"
-#include "libha/features/status/catalogue/speaker.hpp"
+#include "libha/features/problems/catalogue/speaker.hpp"
 
 namespace wardom::doctor {
 namespace {

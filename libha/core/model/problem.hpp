@@ -1,5 +1,5 @@
 // Something that is wrong, or worth knowing, as `wardomctl status` lists it. It has no words: those
-// are in libha/features/status/catalogue/problems.toml, under its id.
+// are in libha/features/problems/catalogue/problems.toml, under its id.
 #pragma once
 
 #include <algorithm>

@@ -13,7 +13,7 @@
 #include "libha/features/audit/audit_entries.hpp"
 #include "libha/features/audit/trail/expiry.hpp"
 #include "libha/features/audit/trail/query.hpp"
-#include "libha/features/status/views.hpp"
+#include "libha/features/context.hpp"
 
 namespace wardom::daemon {
 namespace {

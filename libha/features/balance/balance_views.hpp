@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "libha/core/model/balance_records.hpp"
+#include "libha/features/context.hpp"
 #include "libha/features/migration/log/migration_record.hpp"
-#include "libha/features/status/views.hpp"
 
 namespace wardom::daemon {
 

@@ -11,20 +11,11 @@
 #include "libha/features/request_parts.hpp"
 
 namespace wardom::daemon {
-namespace {
-
-constexpr std::size_t kMostJudgedTargets = 8;
-
-}  // namespace
 
 core::Occupancy occupancy_of(const core::Member& member, Instant now) {
   auto occupancy = member.capacity().occupancy({}, now);
   std::erase_if(occupancy.hosts, [](const core::Candidate& host) { return host.being_emptied; });
   return occupancy;
-}
-
-boost::json::value admission_warning(const preflight::Finding& finding) {
-  return boost::json::object{{"id", finding.id}, {"why", finding.why}, {"fix", finding.fix}};
 }
 
 Admission::Admission(const Sight& sight) : config_(sight.config) {
@@ -46,54 +37,30 @@ std::string Admission::shortfall_text(const std::vector<HostId>& lost) const {
          " (placement.tolerate = " + std::to_string(config_.placement.policy.tolerate) + ")";
 }
 
-std::optional<preflight::Finding> Admission::of_guest(const GuestEntry& guest, HostId from,
-                                                      HostId to) const {
+std::optional<api::Warning> Admission::of_guest(const GuestEntry& guest, HostId from,
+                                                HostId to) const {
   const auto added = core::room_taken(occupancy_, config_.placement.policy, guest, from, to);
   if (added.mib == 0) return std::nullopt;
   const std::string other_host = from == to        ? ""
                                  : from == kNoHost ? "choose another host with --on, "
                                                    : "choose another host, ";
-  return preflight::Finding{
+  return api::Warning{
       kToleranceFinding,
       "with " + guest.name + " on " + name_of(to) + ", " + shortfall_text(added.lost),
       other_host + "stop or shrink a guest, bring up another host, or lower `tolerate` in " +
           "[placement]"};
 }
 
-std::optional<preflight::Finding> Admission::of_maintenance(HostId host) const {
+std::optional<api::Warning> Admission::of_maintenance(HostId host) const {
   auto after = occupancy_;
   if (std::erase_if(after.hosts, [&](const auto& one) { return one.host == host; }) == 0)
     return std::nullopt;
   const auto& policy = config_.placement.policy;
   const auto found = core::shortfall(after, policy, policy.tolerate);
   if (found.mib == 0) return std::nullopt;
-  return preflight::Finding{kToleranceFinding,
-                            "without " + name_of(host) + ", " + shortfall_text(found.lost),
-                            "keep the maintenance short, or stop guests meanwhile"};
-}
-
-void Admission::judge_migration(const GuestEntry& guest, HostId from, MigrationPlan& plan) const {
-  std::vector<PlannedTarget> admitted;
-  std::vector<ExcludedHost> excluded;
-  for (std::size_t i = 0; i < plan.targets.size() && i < kMostJudgedTargets; ++i) {
-    const auto& target = plan.targets[i];
-    if (auto finding = of_guest(guest, from, target.host))
-      excluded.push_back({target.name, std::move(*finding)});
-    else
-      admitted.push_back(target);
-  }
-  if (excluded.empty() && !config_.placement.policy.refuses) return;
-  if (admitted.empty() && !excluded.empty()) {
-    if (config_.placement.policy.refuses)
-      plan.refuse(excluded.front().finding, kRefused);
-    else
-      plan.findings.remarks.push_back(excluded.front().finding);
-    return;
-  }
-  if (!admitted.empty() && admitted.front().host != plan.targets.front().host)
-    plan.why_target = "the best host that leaves room for failures";
-  plan.targets = std::move(admitted);
-  plan.excluded.insert(plan.excluded.end(), excluded.begin(), excluded.end());
+  return api::Warning{kToleranceFinding,
+                      "without " + name_of(host) + ", " + shortfall_text(found.lost),
+                      "keep the maintenance short, or stop guests meanwhile"};
 }
 
 bool admit_guest(const Sight& sight, const GuestEntry& guest, HostId from, HostId to,
@@ -104,7 +71,7 @@ bool admit_guest(const Sight& sight, const GuestEntry& guest, HostId from, HostI
     answer(control::reply_error(kRefused, finding->why + "; " + finding->fix));
     return false;
   }
-  answer = with_field(std::move(answer), "admission", admission_warning(*finding));
+  answer = with_field(std::move(answer), "admission", mapping::write(*finding));
   return true;
 }
 

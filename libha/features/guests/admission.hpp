@@ -7,13 +7,15 @@
 #include <string>
 #include <vector>
 
+#include "libha/api/problems.hpp"
 #include "libha/control/control_server.hpp"
 #include "libha/core/placement/tolerance.hpp"
-#include "libha/features/migration/migration_plan.hpp"
-#include "libha/features/migration/preflight/findings.hpp"
-#include "libha/features/status/views.hpp"
+#include "libha/features/context.hpp"
 
 namespace wardom::daemon {
+
+// The id of the finding that placement.tolerate would no longer hold.
+inline constexpr const char* kToleranceFinding = "tolerate";
 
 // Made on the loop's thread; from then on it may be used on any.
 class Admission {
@@ -22,10 +24,10 @@ class Admission {
 
   // For a guest that comes to `to`; `from` as for core::relocate(). nullopt: it makes nothing
   // worse.
-  std::optional<preflight::Finding> of_guest(const GuestEntry& guest, HostId from, HostId to) const;
-  std::optional<preflight::Finding> of_maintenance(HostId host) const;
-  // Keeps the first targets of the plan that leave the room. Without any, it warns or refuses.
-  void judge_migration(const GuestEntry& guest, HostId from, MigrationPlan& plan) const;
+  std::optional<api::Warning> of_guest(const GuestEntry& guest, HostId from, HostId to) const;
+  std::optional<api::Warning> of_maintenance(HostId host) const;
+  // Else it only warns.
+  bool refuses() const { return config_.placement.policy.refuses; }
 
  private:
   std::string name_of(HostId host) const;
@@ -40,7 +42,5 @@ bool admit_guest(const Sight& sight, const GuestEntry& guest, HostId from, HostI
                  control::Answer& answer);
 // The hosts that stay in service, and the guests that need them.
 core::Occupancy occupancy_of(const core::Member& member, Instant now);
-// For the key "admission" of a result.
-boost::json::value admission_warning(const preflight::Finding& finding);
 
 }  // namespace wardom::daemon

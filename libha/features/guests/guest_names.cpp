@@ -1,8 +1,10 @@
 #include "libha/features/guests/guest_names.hpp"
 
+#include <algorithm>
 #include <boost/json.hpp>
 #include <map>
 #include <set>
+#include <tuple>
 
 #include "libha/base/json/fields.hpp"
 #include "libha/core/model/local_guest.hpp"
@@ -98,6 +100,19 @@ bool holder_has_rebooted(const Sight& sight, const core::GuestView& view) {
   if (owner == nullptr) return false;  // wardom.toml names it no more
   const auto now = view.owner == sight.self.id ? member.incarnation() : owner->incarnation();
   return now.number > view.entry.holder.number;
+}
+
+// In the order of their names: ids mean nothing to people.
+std::vector<core::GuestView> guests_by_name(const Sight& sight) {
+  auto views = sight.loop.member().guests();
+  std::ranges::sort(views, [](const auto& a, const auto& b) {
+    return std::tie(a.entry.name, a.entry.guest) < std::tie(b.entry.name, b.entry.guest);
+  });
+  return views;
+}
+
+std::string no_guest(const std::string& name) {
+  return "no protected guest is called \"" + name + "\"; `wardomctl guest list`";
 }
 
 }  // namespace wardom::daemon

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "libha/features/status/views.hpp"
+#include "libha/features/context.hpp"
 
 namespace wardom::daemon {
 
@@ -37,5 +37,9 @@ std::string unique_name(const Sight& sight, const core::GuestView& view);
 
 // Its owner has booted since it wrote that record, and no verdict on the earlier boot stands yet.
 bool holder_has_rebooted(const Sight& sight, const core::GuestView& view);
+
+std::vector<core::GuestView> guests_by_name(const Sight& sight);
+// Why nothing is shown or done: none is called so.
+std::string no_guest(const std::string& name);
 
 }  // namespace wardom::daemon

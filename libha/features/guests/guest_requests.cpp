@@ -8,6 +8,7 @@
 #include "libha/base/json/fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/local_formats.hpp"
+#include "libha/features/guests/guest_names.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -71,6 +72,13 @@ std::string use_pcs(const std::string& guest, core::GuestVerb verb) {
                                                                : "enable";
   return guest + " is managed by Pacemaker: use `pcs resource " + command +
          " RESOURCE`; `pcs resource config` shows which resource has it";
+}
+
+json::value already_on(const std::string& host) {
+  json::object result{{"done", true}, {"how", "it is there already"}, {"from", host}, {"to", host}};
+  for (const auto* key : {"mode", "total_ms", "pause_ms", "bytes", "passes", "encrypted"})
+    result[key] = nullptr;
+  return control::reply_with(std::move(result));
 }
 
 }  // namespace wardom::daemon

@@ -30,4 +30,7 @@ boost::json::value bad_times();
 // What to do instead with a guest that Pacemaker manages.
 std::string use_pcs(const std::string& guest, core::GuestVerb verb);
 
+// The reply where the guest runs on its target already.
+boost::json::value already_on(const std::string& host);
+
 }  // namespace wardom::daemon

@@ -12,8 +12,9 @@
 #include "libha/core/model/guest_life.hpp"
 #include "libha/core/model/local_disks.hpp"
 #include "libha/features/guests/admission.hpp"
+#include "libha/features/guests/guest_names.hpp"
 #include "libha/features/guests/guest_requests.hpp"
-#include "libha/features/migration/migration_request.hpp"
+#include "libha/features/proof_text.hpp"
 
 namespace wardom::daemon {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "libha/features/status/views.hpp"
+#include "libha/features/context.hpp"
 
 namespace wardom::daemon {
 

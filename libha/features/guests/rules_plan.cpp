@@ -12,6 +12,7 @@
 #include "libha/base/input/text.hpp"
 #include "libha/base/json/fields.hpp"
 #include "libha/features/guests/guest_directory.hpp"
+#include "libha/features/guests/guest_names.hpp"
 #include "libha/features/guests/guest_rules.hpp"
 
 namespace wardom::daemon {

@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "libha/control/control_server.hpp"
+#include "libha/features/context.hpp"
 #include "libha/features/health/beat_loss.hpp"
 #include "libha/features/health/protocol/messages.hpp"
-#include "libha/features/status/views.hpp"
 #include "libha/wire/health_summary.hpp"
 
 namespace wardom::daemon {

@@ -10,8 +10,8 @@
 #include "libha/base/json/fields.hpp"
 #include "libha/base/text/join.hpp"
 #include "libha/features/health/health_intake.hpp"
+#include "libha/features/host_reports.hpp"
 #include "libha/features/request_parts.hpp"
-#include "libha/features/status/overview.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -38,8 +38,8 @@ core::DomainHealth judged_health(const Sight& sight) {
 std::optional<wire::HealthSummary> summary_of(const Sight& sight, HostId host) {
   if (host == sight.self.id)
     return sight.health == nullptr ? wire::HealthSummary{} : sight.health->summary();
-  if (sight.overview == nullptr) return std::nullopt;
-  const auto* report = sight.overview->report_of(sight.loop.member(), host, sight.loop.now().at);
+  if (sight.reports == nullptr) return std::nullopt;
+  const auto* report = sight.reports->report_of(sight.loop.member(), host, sight.loop.now().at);
   return report == nullptr ? std::nullopt : std::optional(report->health);
 }
 

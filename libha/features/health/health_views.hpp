@@ -8,8 +8,9 @@
 #include <string>
 #include <vector>
 
+#include "libha/api/hosts.hpp"
 #include "libha/control/relay/relay.hpp"
-#include "libha/features/status/views.hpp"
+#include "libha/features/context.hpp"
 
 namespace wardom::daemon {
 

@@ -14,6 +14,7 @@
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/number.hpp"
 #include "libha/features/guests/admission.hpp"
+#include "libha/features/guests/guest_names.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -213,7 +214,7 @@ void HostRequests::maintain(const json::object& request, const control::Answer& 
   const auto finding = begins ? Admission(sight).of_maintenance(found->id) : std::nullopt;
   core_.submit_for_domain(
       std::move(ask), request,
-      finding ? with_field(answer, "admission", admission_warning(*finding)) : answer);
+      finding ? with_field(answer, "admission", mapping::write(*finding)) : answer);
 }
 
 void HostRequests::arm(const json::object& request, const control::Answer& answer) {

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "libha/api/commands.hpp"
 #include "libha/control/control_server.hpp"
 #include "libha/features/request_parts.hpp"
 
@@ -30,5 +31,7 @@ class KeyRequests {
   SightSource sight_;
   KeyWishes key_;
 };
+
+api::KeyStatus key_status(const Sight& sight);
 
 }  // namespace wardom::daemon

@@ -10,7 +10,7 @@
 
 #include "libha/base/json/fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
-#include "libha/features/migration/disk_copy/volumes.hpp"
+#include "libha/features/guests/disk_copy/volumes.hpp"
 #include "libha/features/migration/preflight/exchange.hpp"
 
 namespace wardom::daemon {

@@ -10,7 +10,7 @@
 #include "libha/control/control_server.hpp"
 #include "libha/core/member/member.hpp"
 #include "libha/core/model/records.hpp"
-#include "libha/features/migration/disk_copy/disk_copies.hpp"
+#include "libha/features/guests/disk_copy/disk_copies.hpp"
 
 namespace wardom::daemon {
 

@@ -8,8 +8,8 @@
 #include <string>
 
 #include "libha/core/migration/link_history.hpp"
+#include "libha/features/context.hpp"
 #include "libha/features/migration/migration_plan.hpp"
-#include "libha/features/status/views.hpp"
 
 namespace wardom::daemon {
 

@@ -10,10 +10,11 @@
 #include <vector>
 
 #include "libha/base/json/fields.hpp"
+#include "libha/core/base/exit_codes.hpp"
 #include "libha/core/migration/budget.hpp"
 #include "libha/core/model/local_disks.hpp"
 #include "libha/features/guests/admission.hpp"
-#include "libha/features/migration/disk_copy/survey.hpp"
+#include "libha/features/guests/disk_copy/survey.hpp"
 #include "libha/features/migration/image_check.hpp"
 #include "libha/features/migration/migration_targets.hpp"
 #include "libha/features/migration/migration_terms.hpp"
@@ -69,6 +70,33 @@ void take_images(Result<std::vector<DiskImage>> images, MigrationPlan& plan) {
 void refuse_for_want_of_targets(MigrationPlan& plan) {
   plan.refuse({"no-target", "no other host can take it",
                plan.excluded.empty() ? "add a host to its domain" : ""});
+}
+
+// Keeps the first targets of the plan that leave the room. Without any, it warns or refuses.
+void judge_targets(const Admission& admission, const GuestEntry& guest, HostId from,
+                   MigrationPlan& plan) {
+  constexpr std::size_t kMostJudgedTargets = 8;
+  std::vector<PlannedTarget> admitted;
+  std::vector<ExcludedHost> excluded;
+  for (std::size_t i = 0; i < plan.targets.size() && i < kMostJudgedTargets; ++i) {
+    const auto& target = plan.targets[i];
+    if (const auto warning = admission.of_guest(guest, from, target.host))
+      excluded.push_back({target.name, {warning->id, warning->why, warning->fix}});
+    else
+      admitted.push_back(target);
+  }
+  if (excluded.empty() && !admission.refuses()) return;
+  if (admitted.empty() && !excluded.empty()) {
+    if (admission.refuses())
+      plan.refuse(excluded.front().finding, kRefused);
+    else
+      plan.findings.remarks.push_back(excluded.front().finding);
+    return;
+  }
+  if (!admitted.empty() && admitted.front().host != plan.targets.front().host)
+    plan.why_target = "the best host that leaves room for failures";
+  plan.targets = std::move(admitted);
+  plan.excluded.insert(plan.excluded.end(), excluded.begin(), excluded.end());
 }
 
 }  // namespace
@@ -171,7 +199,7 @@ void MigrationCheck::judge_room(const Running& check) {
       check->ask.cause != core::MigrationCause::command)
     return ask_targets(check);
   const auto work = [admission = std::make_shared<const Admission>(sight), from = sight.self.id](
-                        Check& own) { admission->judge_migration(own.guest, from, own.plan); };
+                        Check& own) { judge_targets(*admission, own.guest, from, own.plan); };
   beside_loop(check, work, &MigrationCheck::ask_targets);
 }
 

@@ -9,6 +9,7 @@
 #include "libha/core/base/migration_id.hpp"
 #include "libha/core/migration/planner.hpp"
 #include "libha/features/guests/admission.hpp"
+#include "libha/features/guests/guest_names.hpp"
 #include "libha/features/guests/guest_requests.hpp"
 
 namespace wardom::daemon {
@@ -194,7 +195,8 @@ void MigrationDesk::begin(const MigrationRequest& request, const MigrationPlan& 
     waiter.remarks = remark_text(plan);
     for (const auto& remark : plan.findings.remarks)
       if (remark.id == kToleranceFinding)
-        waiter.answer = with_field(waiter.answer, "admission", admission_warning(remark));
+        waiter.answer = with_field(waiter.answer, "admission",
+                                   mapping::write(api::Warning{remark.id, remark.why, remark.fix}));
   }
   submitted_[order.request] = {request.id};
   core_.tell(std::move(order));

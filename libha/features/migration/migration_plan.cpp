@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "libha/base/input/text.hpp"
+#include "libha/features/guests/admission.hpp"
 #include "libha/features/timeline/history/plain_words.hpp"
 
 namespace wardom::daemon {

@@ -13,9 +13,6 @@
 
 namespace wardom::daemon {
 
-// The id of the finding that placement.tolerate would no longer hold.
-inline constexpr const char* kToleranceFinding = "tolerate";
-
 struct MigrationAsk {
   GuestId guest;
   HostId to{kNoHost};  // kNoHost: the planner chooses

@@ -110,11 +110,4 @@ Duration automatic_timeout(const MigrationRequest& request, const core::Migratio
   return std::min(own * turns, kWeek) + (request.in_window ? kWeek : seconds{0});
 }
 
-json::value already_on(const std::string& host) {
-  json::object result{{"done", true}, {"how", "it is there already"}, {"from", host}, {"to", host}};
-  for (const auto* key : {"mode", "total_ms", "pause_ms", "bytes", "passes", "encrypted"})
-    result[key] = nullptr;
-  return control::reply_with(std::move(result));
-}
-
 }  // namespace wardom::daemon

@@ -53,7 +53,4 @@ Result<MigrationRequest> read_migration_request(const boost::json::object& reque
 Duration automatic_timeout(const MigrationRequest& request, const core::MigrationPolicy& policy,
                            std::uint64_t size_mib, std::size_t under_way);
 
-// The reply where the guest runs on its target already.
-boost::json::value already_on(const std::string& host);
-
 }  // namespace wardom::daemon

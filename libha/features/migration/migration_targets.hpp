@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
+#include "libha/features/context.hpp"
 #include "libha/features/migration/migration_plan.hpp"
 #include "libha/features/migration/preflight/guest_look.hpp"
 #include "libha/features/migration/preflight/target_look.hpp"
-#include "libha/features/status/views.hpp"
 
 namespace wardom::daemon {
 

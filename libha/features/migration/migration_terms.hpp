@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "libha/core/migration/transport.hpp"
+#include "libha/features/context.hpp"
 #include "libha/features/migration/migration_plan.hpp"
-#include "libha/features/status/views.hpp"
 
 namespace wardom::daemon {
 

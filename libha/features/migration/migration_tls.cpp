@@ -12,9 +12,9 @@
 #include "libha/base/json/fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/second_level.hpp"
+#include "libha/features/host_reports.hpp"
 #include "libha/features/migration/tls/setup_host.hpp"
 #include "libha/features/request_parts.hpp"
-#include "libha/features/status/overview.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -23,7 +23,7 @@ constexpr const char* kTlsEpochFile = "migration-tls";
 constexpr Duration kTlsRefreshInterval = std::chrono::seconds{2};
 constexpr Duration kTlsStepTimeout = std::chrono::seconds{20};
 // Longer than a daemon that has just started waits for missing reports.
-constexpr Duration kTlsDecisionTimeout = 2 * Overview::kReportTimeout;
+constexpr Duration kTlsDecisionTimeout = 2 * HostReports::kReportTimeout;
 
 boost::json::value hosts_for_setup(const Sight& sight, const Relay& relay) {
   if (!sight.config.migration)
@@ -119,20 +119,20 @@ void MigrationTls::on_report(const wire::HostReport& report) { adopt(report.tls.
 
 // A host without a record may have been reinstalled, so it hears its peers once. One that a setup
 // has reached may miss the last step, so it needs a peer's report at all times.
-bool MigrationTls::has_heard_peers(const core::Member& member, const Overview& overview,
+bool MigrationTls::has_heard_peers(const core::Member& member, const HostReports& reports,
                                    Instant now) {
   if (synchronized_ && !set_up_) return true;
   const bool hears_one = std::ranges::any_of(member.evidence().members(), [&](HostId host) {
-    return overview.report_of(member, host, now) != nullptr;
+    return reports.report_of(member, host, now) != nullptr;
   });
   if (!hears_one || synchronized_) return hears_one;
   if (!first_report_) first_report_ = now;
-  synchronized_ =
-      overview.unreported(member, now).empty() || now - *first_report_ >= Overview::kReportTimeout;
+  synchronized_ = reports.unreported(member, now).empty() ||
+                  now - *first_report_ >= HostReports::kReportTimeout;
   return synchronized_;
 }
 
-void MigrationTls::after_turn(const core::Member& member, const Overview& overview, Instant now) {
+void MigrationTls::after_turn(const core::Member& member, const HostReports& reports, Instant now) {
   const bool watches = state_.configured || state_.own.epoch > 0;
   if (!next_refresh_ || (watches && now >= *next_refresh_)) {
     next_refresh_ = now + kTlsRefreshInterval;
@@ -140,7 +140,7 @@ void MigrationTls::after_turn(const core::Member& member, const Overview& overvi
   }
   // At level 1 no setup has run, and hosts send no reports.
   const bool known =
-      member.level() < kSecondLevel ? member.ready() : has_heard_peers(member, overview, now);
+      member.level() < kSecondLevel ? member.ready() : has_heard_peers(member, reports, now);
   if (std::exchange(state_.known, known) != known) publish();
 }
 

@@ -10,8 +10,8 @@
 
 #include "libha/control/control_server.hpp"
 #include "libha/control/relay/relay.hpp"
+#include "libha/features/context.hpp"
 #include "libha/features/migration/tls_views.hpp"
-#include "libha/features/status/views.hpp"
 
 namespace wardom::tls {
 class SetupHost;
@@ -38,7 +38,7 @@ class MigrationTls {
   [[nodiscard]] const TlsState& state() const { return state_; }
 
   void on_report(const wire::HostReport& report);
-  void after_turn(const core::Member& member, const Overview& overview, Instant now);
+  void after_turn(const core::Member& member, const HostReports& reports, Instant now);
 
   // Passes a step of a setup to the request's "host".
   void forward(const Sight& sight, const boost::json::object& request,
@@ -53,7 +53,7 @@ class MigrationTls {
   void adopt(wire::TlsEpoch epoch);
   void take(const tls::HostState& found);
   void refresh();
-  bool has_heard_peers(const core::Member& member, const Overview& overview, Instant now);
+  bool has_heard_peers(const core::Member& member, const HostReports& reports, Instant now);
   void publish();
 
   Hands hands_;

@@ -14,9 +14,9 @@
 
 #include "libha/control/relay/relay.hpp"
 #include "libha/features/migration/log/migration_log.hpp"
+#include "libha/features/migration/migration_metrics.hpp"
 #include "libha/features/migration/migration_verifier.hpp"
 #include "libha/features/request_parts.hpp"
-#include "libha/features/status/metrics.hpp"
 
 namespace wardom::daemon {
 

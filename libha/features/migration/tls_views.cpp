@@ -4,8 +4,8 @@
 
 #include "libha/base/text/join.hpp"
 #include "libha/core/base/second_level.hpp"
+#include "libha/features/host_reports.hpp"
 #include "libha/features/migration/tls/validity.hpp"
-#include "libha/features/status/overview.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -19,9 +19,9 @@ const wire::TlsCertificates* certificates_of(const Sight& sight, HostId host) {
   const auto* tls = &sight.tls->own;
   if (host != sight.self.id) {
     const auto* report =
-        sight.overview == nullptr
+        sight.reports == nullptr
             ? nullptr
-            : sight.overview->report_of(sight.loop.member(), host, sight.loop.now().at);
+            : sight.reports->report_of(sight.loop.member(), host, sight.loop.now().at);
     if (report == nullptr) return nullptr;
     tls = &report->tls;
   }

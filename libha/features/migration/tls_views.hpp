@@ -7,8 +7,9 @@
 #include <string>
 #include <vector>
 
+#include "libha/api/status.hpp"
 #include "libha/core/model/problem.hpp"
-#include "libha/features/status/views.hpp"
+#include "libha/features/context.hpp"
 #include "libha/wire/tls_report.hpp"
 
 namespace wardom::daemon {

@@ -9,6 +9,7 @@
 
 #include "libha/control/control_server.hpp"
 #include "libha/features/core_requests.hpp"
+#include "libha/features/guests/inspect.hpp"
 #include "libha/port/hypervisor.hpp"
 
 namespace wardom::daemon {

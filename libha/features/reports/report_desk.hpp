@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "libha/features/status/views.hpp"
+#include "libha/features/context.hpp"
 #include "libha/control/control_server.hpp"
 #include "libha/features/reports/delivery/reporter.hpp"
 

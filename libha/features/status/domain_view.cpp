@@ -9,9 +9,10 @@
 #include "libha/base/input/text.hpp"
 #include "libha/core/model/guest_life.hpp"
 #include "libha/features/access/redaction.hpp"
+#include "libha/features/domains/site/site_json.hpp"
+#include "libha/features/guests/guest_names.hpp"
 #include "libha/features/health/health_views.hpp"
 #include "libha/features/status/host_problems.hpp"
-#include "libha/features/status/site/site_json.hpp"
 
 namespace wardom::daemon {
 namespace {

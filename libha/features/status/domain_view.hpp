@@ -11,8 +11,8 @@
 #include <string>
 #include <vector>
 
+#include "libha/features/domains/site/problem.hpp"
 #include "libha/features/status/problems.hpp"
-#include "libha/features/status/site/problem.hpp"
 #include "libha/features/status/views.hpp"
 
 namespace wardom::daemon {

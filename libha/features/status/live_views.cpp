@@ -11,7 +11,7 @@
 #include "libha/control/serialized_reply.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/local_formats.hpp"
-#include "libha/features/status/site/site_json.hpp"
+#include "libha/features/domains/site/site_json.hpp"
 
 namespace wardom::daemon {
 namespace {

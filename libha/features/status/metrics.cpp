@@ -1,7 +1,5 @@
 #include "libha/features/status/metrics.hpp"
 
-#include <cstdio>
-
 #include "libha/base/json/fields.hpp"
 #include "libha/wire/step_proof.hpp"
 
@@ -9,34 +7,10 @@ namespace wardom::daemon {
 namespace {
 
 namespace json = boost::json;
-
-std::string number(double value) {
-  char text[32];
-  std::snprintf(text, sizeof text, "%.15g", value);
-  return text;
-}
-
-// As the format wants it inside quotes.
-std::string escaped(std::string_view text) {
-  std::string out;
-  for (const char c : text) {
-    if (c == '\\' || c == '"') out += '\\';
-    out += c == '\n' ? std::string("\\n") : std::string(1, c);
-  }
-  return out;
-}
-
-std::string head(const std::string& name, const char* type, const char* help) {
-  return "# HELP " + name + " " + help + "\n# TYPE " + name + " " + type + "\n";
-}
-
-std::string label(const char* name, const std::string& value) {
-  return std::string(name) + "=\"" + escaped(value) + "\"";
-}
-
-std::string one(const std::string& name, const char* help, double value) {
-  return head(name, "gauge", help) + name + " " + number(value) + "\n";
-}
+using metric_text::head;
+using metric_text::label;
+using metric_text::number;
+using metric_text::one;
 
 std::string host_name(const json::value& host) { return text_of(host.get_object(), "name"); }
 template <class Host>
@@ -137,23 +111,6 @@ std::string tolerance_text(const api::Status& status) {
 }
 
 }  // namespace
-
-void Histogram::add(double seconds) {
-  for (std::size_t i = 0; i < kBounds.size(); ++i)
-    if (seconds <= bounds_[i]) ++within_[i];
-  ++count_;
-  sum_ += seconds;
-}
-
-std::string Histogram::text(const std::string& name) const {
-  std::string text;
-  for (std::size_t i = 0; i < kBounds.size(); ++i)
-    text += name + "_bucket{le=\"" + number(bounds_[i]) + "\"} " + std::to_string(within_[i]) +
-            "\n";
-  text += name + "_bucket{le=\"+Inf\"} " + std::to_string(count_) + "\n";
-  return text + name + "_sum " + number(sum_) + "\n" + name + "_count " + std::to_string(count_) +
-         "\n";
-}
 
 void Metrics::on_step(const wire::StepMessage& step, WallTime first_sign, HostId self) {
   // The verdict that follows a storage fence is no further recovery.
@@ -264,42 +221,6 @@ std::string balance_metrics(const json::object& state) {
               advised("conflicts"));
   return text + one("wardom_balance_round_migrations", "Of the round under way.",
                     static_cast<double>(state.at("round").get_array().size()));
-}
-
-void MigrationMetrics::on_ended(const history::MigrationRecord& record) {
-  if (record.cause == core::MigrationCause::balance &&
-      record.state == history::MigrationState::done)
-    ++balanced_;
-  ++results_[record.state];
-  const auto& figures = record.figures;
-  if (figures.pause_ms) pause_.add(static_cast<double>(*figures.pause_ms) / 1000);
-  if (record.state == history::MigrationState::done && figures.total_ms && figures.waited_ms)
-    duration_.add(static_cast<double>(*figures.total_ms - *figures.waited_ms) / 1000);
-}
-
-std::string MigrationMetrics::text(std::size_t running, std::size_t queued) const {
-  using State = history::MigrationState;
-  std::string text = one("wardom_migrations_running", "Migrations from this host in progress.",
-                         static_cast<double>(running));
-  text += one("wardom_migrations_queued", "Migrations from this host that wait for their turn.",
-              static_cast<double>(queued));
-  text += head("wardom_migrations_total", "counter", "Migrations from this host, by result.");
-  for (const auto result :
-       {State::done, State::failed, State::cancelled, State::unverified, State::interrupted})
-    text += "wardom_migrations_total{" + label("result", history::to_text(result)) + "} " +
-            std::to_string(results_.contains(result) ? results_.at(result) : 0) + "\n";
-  text += head("wardom_balance_migrations_total", "counter",
-               "Guests that have left this host for balance.");
-  text += "wardom_balance_migrations_total " + std::to_string(balanced_) + "\n";
-  text += head("wardom_migration_sent_bytes_total", "counter",
-               "Bytes that migrations from this host have sent.");
-  text += "wardom_migration_sent_bytes_total " + std::to_string(bytes_) + "\n";
-  text += head("wardom_migration_pause_seconds", "histogram",
-               "From a guest's stop on this host until it ran on its target.");
-  text += pause_.text("wardom_migration_pause_seconds");
-  text += head("wardom_migration_seconds", "histogram",
-               "From a migration's first attempt until it was done.");
-  return text + duration_.text("wardom_migration_seconds");
 }
 
 }  // namespace wardom::daemon

@@ -78,7 +78,7 @@ void Overview::every_second(const core::Member& member, Instant now) {
   qemus_.look(running, now);
   std::map<HostId, Instant> missing;
   if (member.level() >= kSecondLevel && reports_.in_ring(self_))
-    for (const HostId host : unreported(member, now))
+    for (const HostId host : reports_.unreported(member, now))
       missing[host] = unreported_since_.try_emplace(host, now).first->second;
   unreported_since_ = std::move(missing);
   due_ = true;
@@ -135,36 +135,17 @@ wire::HostReport Overview::own_report(const StatusContext& sight, bool decides) 
   return report;
 }
 
-// Beats tell within a second that a host is gone, where the ring may take many.
-const wire::HostReport* Overview::report_of(const core::Member& member, HostId host,
-                                            Instant now) const {
-  const auto* report = reports_.of(host);
-  const auto* peer = member.evidence().find(host);
-  const bool current = report != nullptr && peer != nullptr && peer->beats.run == report->run &&
-                       peer->heard(now, member.evidence().timing());
-  return current ? report : nullptr;
-}
-
-std::vector<HostId> Overview::unreported(const core::Member& member, Instant now) const {
-  const auto& evidence = member.evidence();
-  std::vector<HostId> hosts;
-  for (const HostId host : evidence.members())
-    if (host != self_ && evidence.of(host).heard(now, evidence.timing()) &&
-        report_of(member, host, now) == nullptr)
-      hosts.push_back(host);
-  return hosts;
-}
-
 bool Overview::overdue(HostId host, Instant now) const {
   const auto found = unreported_since_.find(host);
-  return found != unreported_since_.end() && now - found->second >= kReportTimeout;
+  return found != unreported_since_.end() && now - found->second >= HostReports::kReportTimeout;
 }
 
 std::optional<wire::RunState> Overview::run_state(const Sight& sight,
                                                   const core::GuestView& guest) const {
   const auto& entry = guest.entry;
   if (guest.owner == self_ && qemus_.hung(entry.guest) != nullptr) return wire::RunState::hung;
-  if (const auto* report = report_of(sight.loop.member(), guest.owner, sight.loop.now().at))
+  if (const auto* report =
+          reports_.report_of(sight.loop.member(), guest.owner, sight.loop.now().at))
     for (const auto& one : report->guests)
       if (one.guest == entry.guest && one.generation == entry.generation) return one.state;
   return std::nullopt;
@@ -178,7 +159,7 @@ std::optional<core::Power> Overview::power(const Sight& sight, HostId host) cons
     return own.last;
   if (member.lock(now).decider == self_) return std::nullopt;  // shows what it would decide by
   for (const HostId observer : member.evidence().members())
-    if (const auto* report = report_of(member, observer, now))
+    if (const auto* report = reports_.report_of(member, observer, now))
       for (const auto& seen : report->observations) {
         if (seen.host != host) continue;
         if (seen.sign == wire::Sign::power_on) return core::Power::on;
@@ -198,7 +179,7 @@ std::vector<std::pair<HostId, wire::Observation>> Overview::faults_observed(
   };
   add(self_, flaps_.observations(now));
   for (const HostId host : member.evidence().members())
-    if (const auto* report = report_of(member, host, now)) add(host, report->observations);
+    if (const auto* report = reports_.report_of(member, host, now)) add(host, report->observations);
   return all;
 }
 
@@ -231,7 +212,7 @@ void Overview::add_unreported(const Sight& sight, std::vector<core::Problem>& li
   if (!member.evidence().ring_up() || !member.ready()) return;
   std::vector<HostId> missing;
   bool late = false;
-  for (const HostId host : unreported(member, now)) {
+  for (const HostId host : reports_.unreported(member, now)) {
     if (member.evidence().of(host).beats.newest->speaks.newest < member.level()) continue;
     missing.push_back(host);
     late = late || overdue(host, now);

@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "libha/adapters/host/probes/qemu_watch.hpp"
+#include "libha/features/host_reports.hpp"
 #include "libha/features/status/flap_watch.hpp"
-#include "libha/features/status/host_reports.hpp"
 #include "libha/features/status/views.hpp"
 
 namespace wardom::daemon {
@@ -24,8 +24,6 @@ core::Running running_of(wire::RunState state);
 class Overview {
  public:
   using Send = std::function<void(const wire::HostReport&)>;
-  // A report is missing for so long before that is a problem: a daemon that starts needs a moment.
-  static constexpr Duration kReportTimeout = std::chrono::seconds{4};
 
   // `run`: the number in this daemon's beats.
   Overview(HostId self, std::uint64_t run, const Timing& timing, Send send)
@@ -41,10 +39,7 @@ class Overview {
   // Sends the own report, if it has changed or somebody lacks it.
   void publish(const StatusContext& sight);
 
-  // nullptr: none of the wardomd that is heard there now.
-  const wire::HostReport* report_of(const core::Member& member, HostId host, Instant now) const;
-  // Hosts that are heard, and have none.
-  std::vector<HostId> unreported(const core::Member& member, Instant now) const;
+  const HostReports& reports() const { return reports_; }
   // Of a guest that its host holds; nullopt: nothing to add to what this host knows anyway.
   std::optional<wire::RunState> run_state(const Sight& sight, const core::GuestView& guest) const;
   // A current reading of that host's BMC, by any host.

@@ -15,7 +15,7 @@
 #include "libha/features/health/health_intake.hpp"
 #include "libha/features/health/health_views.hpp"
 #include "libha/features/migration/tls_views.hpp"
-#include "libha/features/status/catalogue/wording.hpp"
+#include "libha/features/problems/catalogue/wording.hpp"
 #include "libha/features/status/host_problems.hpp"
 #include "libha/features/status/link_problems.hpp"
 #include "libha/features/status/overview.hpp"
@@ -190,7 +190,7 @@ std::vector<ShownProblem> domain_problems(const StatusContext& sight) {
   const bool reads_volume = member.ready() && member.reads_volume(now);
   for (const HostId host : member.evidence().members()) {
     const auto* report =
-        sight.overview == nullptr ? nullptr : sight.overview->report_of(member, host, now);
+        sight.reports == nullptr ? nullptr : sight.reports->report_of(member, host, now);
     if (host == sight.self.id)
       for (const auto& problem : own)
         if (problem.scope == ProblemScope::host) merge.add(problem, host);

@@ -6,9 +6,9 @@
 
 #include "libha/base/proc/thread_priority.hpp"
 #include "libha/features/access/redaction.hpp"
-#include "libha/features/status/site/problems.hpp"
-#include "libha/features/status/site/reader.hpp"
-#include "libha/features/status/site/site_json.hpp"
+#include "libha/features/domains/site/problems.hpp"
+#include "libha/features/domains/site/reader.hpp"
+#include "libha/features/domains/site/site_json.hpp"
 
 namespace wardom::daemon {
 namespace {

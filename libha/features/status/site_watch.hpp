@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "libha/config/config.hpp"
-#include "libha/features/status/site/cell_source.hpp"
-#include "libha/features/status/site/problem.hpp"
+#include "libha/features/domains/site/cell_source.hpp"
+#include "libha/features/domains/site/problem.hpp"
 
 namespace wardom::site {
 class Reader;

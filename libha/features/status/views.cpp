@@ -1,10 +1,7 @@
-#include "libha/core/detect/write_delay.hpp"
 #include "libha/features/status/views.hpp"
 
 #include <algorithm>
 #include <boost/json.hpp>
-#include <cinttypes>
-#include <cstdio>
 #include <map>
 #include <set>
 #include <tuple>
@@ -13,11 +10,13 @@
 #include "libha/features/guests/guest_names.hpp"
 #include "libha/features/guests/guest_rules.hpp"
 #include "libha/features/health/health_views.hpp"
+#include "libha/features/pacemaker/pacemaker_desk.hpp"
+#include "libha/features/proof_text.hpp"
 #include "libha/features/status/host_problems.hpp"
 #include "libha/features/status/overview.hpp"
 #include "libha/features/status/problems.hpp"
 #include "libha/features/migration/tls_views.hpp"
-#include "libha/features/status/catalogue/wording.hpp"
+#include "libha/features/problems/catalogue/wording.hpp"
 #include "libha/core/base/host_names.hpp"
 #include "libha/core/model/local_disks.hpp"
 #include "libha/core/model/guest_life.hpp"
@@ -25,7 +24,6 @@
 namespace wardom::daemon {
 namespace {
 
-namespace json = boost::json;
 using api::GuestState;
 
 double seconds(std::uint32_t ms) { return ms / 1000.0; }
@@ -39,12 +37,6 @@ std::vector<api::Problem> problem_list(const std::vector<wire::ShownProblem>& al
                                    std::ranges::count(one.guests, about) > 0))
       list.push_back({one.id, one.check, one.what, one.where, one.remedy, one.hosts, one.guests});
   return list;
-}
-
-Duration delay_after_lease(const Sight& sight, HostId host) {
-  const auto& evidence = sight.loop.member().evidence();
-  return core::write_delay(evidence, host, evidence.of(host).incarnation(), Proof::lease_expired,
-                           std::chrono::milliseconds{sight.geometry.l_late_ms});
 }
 
 api::Profile profile_object(const Sight& sight) {
@@ -155,23 +147,6 @@ api::RefusedInput refusals_of(const runtime::Refusals& refusals) {
   return refused;
 }
 
-std::optional<std::string> key_text(wire::KeyId key) {
-  if (key == wire::kNoKey) return std::nullopt;
-  char text[17];
-  std::snprintf(text, sizeof text, "%016" PRIx64, key.value);
-  return text;
-}
-
-api::KeyStage stage_word(runtime::KeyChange::Stage stage) {
-  switch (stage) {
-    case runtime::KeyChange::Stage::none: break;
-    case runtime::KeyChange::Stage::held: return api::KeyStage::held;
-    case runtime::KeyChange::Stage::waiting: return api::KeyStage::waiting;
-    case runtime::KeyChange::Stage::sending: return api::KeyStage::sending;
-  }
-  return api::KeyStage::none;
-}
-
 std::vector<std::string> unprotected(const StatusContext& sight) {
   std::set<std::string> names;
   for (const auto& [host, guests] : sight.unplaced) names.insert(guests.begin(), guests.end());
@@ -194,15 +169,6 @@ std::optional<std::int64_t> on_grants_ms(const core::Member& member, Instant now
 std::optional<api::Power> power_word(core::Power power) {
   if (power == core::Power::unknown) return std::nullopt;
   return power == core::Power::on ? api::Power::on : api::Power::off;
-}
-
-// In the order of their names: ids mean nothing to people.
-std::vector<core::GuestView> guests_by_name(const Sight& sight) {
-  auto views = sight.loop.member().guests();
-  std::sort(views.begin(), views.end(), [](const auto& a, const auto& b) {
-    return std::tie(a.entry.name, a.entry.guest) < std::tie(b.entry.name, b.entry.guest);
-  });
-  return views;
 }
 
 std::vector<std::vector<std::string>> split_groups(const Names& names, const core::Member& member) {
@@ -252,79 +218,6 @@ GuestState state_known_here(const Sight& sight, const core::GuestView& view) {
   return unless_lost(entry.wanted == Wanted::running ? GuestState::running : GuestState::stopped);
 }
 
-std::string proof_text(const Sight& sight, const core::HostView& view, Instant now) {
-  const auto& member = sight.loop.member();
-  const auto proof = member.proof(view.host, now);
-  if (proof.stands()) return std::string(core::to_text(proof.proof)) + ": " + proof.detail;
-  std::string text = view.fence == FenceStage::fenced
-                         ? "storage-fenced: it cannot write to Ceph. That it is dead lacks " +
-                               proof.missing()
-                         : proof.missing();
-  if (const auto late = delay_after_lease(sight, view.host);
-      proof.lease_expires && late > Duration::zero())
-    text += ", then its guests start after L_late " + wardom::to_text(late);
-  return text;
-}
-
-bool silent(core::HostState state) {
-  switch (state) {
-    case core::HostState::unknown:
-    case core::HostState::suspect: return true;
-    case core::HostState::alive:
-    case core::HostState::daemon_down:
-    case core::HostState::mgmt_lost:
-    case core::HostState::storage_lost:
-    case core::HostState::isolated:
-    case core::HostState::split:
-    case core::HostState::storage_cut:
-    case core::HostState::dead:
-    case core::HostState::maintenance:
-    case core::HostState::left: break;
-  }
-  return false;
-}
-
-json::value Names::host(HostId id) const {
-  if (id == kNoHost) return nullptr;
-  return json::value(host_text(id));
-}
-
-std::optional<std::string> Names::host_name(HostId id) const {
-  return id == kNoHost ? std::nullopt : std::optional(host_text(id));
-}
-
-std::vector<std::string> Names::host_names(const std::vector<HostId>& ids) const {
-  std::vector<std::string> names;
-  for (const HostId id : ids) names.push_back(host_text(id));
-  return names;
-}
-
-std::string Names::host_text(HostId id) const {
-  if (id == kNoHost) return "-";
-  const auto* host = config_.find_host(id);
-  // One that wardom.toml names no more.
-  return host == nullptr ? "host " + std::to_string(id.value) : host->name;
-}
-
-std::string Names::guest(const GuestId& id) const {
-  const auto view = member_.guest_called(to_uuid(id));
-  return view && view->entry.guest == id ? view->entry.name : to_uuid(id);
-}
-
-Names::Names(const Sight& sight)
-    : config_(sight.config), member_(sight.loop.member()), self_(sight.self.id),
-      words_(sight.words) {}
-
-catalogue::Speaker Names::speaker() const {
-  const auto like_hosts = [this]() -> const std::vector<std::string>& {
-    if (!names_like_hosts_) names_like_hosts_ = member_.names_like_hosts();
-    return *names_like_hosts_;
-  };
-  return {config_, self_, like_hosts, words_};
-}
-
-std::string Names::in_text(const std::string& text) const { return speaker().in_text(text); }
-
 api::Status status(const StatusContext& sight) {
   const auto now = sight.loop.now();
   const auto& member = sight.loop.member();
@@ -359,58 +252,13 @@ api::Status status(const StatusContext& sight) {
           .tolerated = sight.tolerated,
           .problems = problem_list(found, false),
           .notes = problem_list(found, true),
-          .unreported = sight.overview == nullptr
+          .unreported = sight.reports == nullptr
                             ? std::vector<std::string>{}
-                            : names.host_names(sight.overview->unreported(member, now.at)),
+                            : names.host_names(sight.reports->unreported(member, now.at)),
           .migration_tls = tls_status(sight),
           .volume_write_ms = ms_of(sight.loop.pace().volume_write()),
           .reports_waiting = {sight.reports_waiting.begin(), sight.reports_waiting.end()},
           .refused = refusals_of(sight.loop.refusals())};
-}
-
-api::KeyStatus key_status(const Sight& sight) {
-  const auto& keys = sight.loop.keys();
-  const Names names(sight.config, sight.loop.member());
-  api::KeyStatus shown{.present = key_text(keys.present().id()),
-                       .next = key_text(keys.wished()),
-                       .stage = stage_word(keys.stage()),
-                       .waits_for = names.host_names(keys.waits_for()),
-                       .trouble = unless_empty(names.in_text(keys.trouble()))};
-  for (const auto& view : keys.hosts())
-    shown.hosts.push_back(
-        {names.host_text(view.host), view.in_ring, view.holds_next, view.sends_next});
-  return shown;
-}
-
-json::value device_round(const Sight& sight, const runtime::DeviceRounds::Ended& ended) {
-  const Names names(sight.config, sight.loop.member());
-  const auto number = [](std::uint64_t value) {
-    return value == 0 ? json::value(nullptr) : json::value(value);
-  };
-  json::array hosts;
-  for (const auto& row : ended.rows) {
-    json::object one{{"name", names.host(row.host)},
-                     {"heard", row.answer ? "answer" : row.in_ring ? "silence" : "away"}};
-    if (row.answer) {
-      const auto& said = *row.answer;
-      json::value device = nullptr;
-      if (!said.model.empty())
-        device = json::object{{"model", said.model},
-                              {"timeout_ms", number(said.timeout_ms)},
-                              {"sync_timeout_ms", number(said.sync_timeout_ms)}};
-      one["ok"] = said.ok;
-      one["device"] = std::move(device);
-      one["changes"] = said.changes;
-      one["in_force"] = said.in_force;
-      one["digest"] = said.digest == 0 ? json::value(nullptr)
-                                       : json::value(std::to_string(said.digest));
-      one["pass"] = said.pass == 0 ? json::value(nullptr)
-                                   : json::value(std::to_string(said.pass));
-      one["text"] = names.in_text(said.text);
-    }
-    hosts.push_back(std::move(one));
-  }
-  return json::object{{"hosts", std::move(hosts)}};
 }
 
 std::vector<api::Host> host_list(const Sight& sight) {
@@ -482,10 +330,6 @@ Result<std::vector<api::ListedGuest>> guest_list(const Sight& sight) {
     guests.push_back({guest_object(sight, names, view), view.entry.memory_kib / 1024,
                       view.entry.vcpus, names.in_text(view.entry.reason)});
   return guests;
-}
-
-std::string no_guest(const std::string& name) {
-  return "no protected guest is called \"" + name + "\"; `wardomctl guest list`";
 }
 
 Result<api::GuestDetails> guest_show(const StatusContext& sight, const api::AboutGuest& request) {

@@ -11,6 +11,7 @@
 #include "libha/control/serialized_reply.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/features/access/redaction.hpp"
+#include "libha/features/guests/guest_names.hpp"
 #include "libha/features/timeline/history/plain_words.hpp"
 
 namespace wardom::daemon {

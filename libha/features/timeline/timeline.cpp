@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "libha/features/pacemaker/pacemaker_desk.hpp"
 #include "libha/features/timeline/history/incident.hpp"
 #include "libha/features/timeline/history/plain_words.hpp"
 

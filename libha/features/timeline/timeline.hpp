@@ -6,7 +6,7 @@
 #include <string>
 
 #include "libha/core/base/result.hpp"
-#include "libha/features/status/views.hpp"
+#include "libha/features/context.hpp"
 
 namespace wardom::daemon {
 

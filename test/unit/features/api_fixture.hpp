@@ -11,6 +11,7 @@
 #include "libha/adapters/libvirt/hypervisor.hpp"
 #include "libha/features/commands.hpp"
 #include "libha/features/guests/probes/disk_guard.hpp"
+#include "libha/features/pacemaker/pacemaker_desk.hpp"
 #include "libha/features/reports/report_desk.hpp"
 #include "libha/features/requests.hpp"
 #include "test/unit/features/guests/needs_fixture.hpp"

@@ -6,12 +6,12 @@
 #include <functional>
 
 #include "libha/config/config.hpp"
+#include "libha/features/guests/disk_copy/disk_copies.hpp"
 #include "libha/features/guests/probes/ceph_watch.hpp"
 #include "libha/features/guests/probes/definition_audit.hpp"
 #include "libha/features/guests/probes/inspections.hpp"
 #include "libha/features/guests/probes/need_sight.hpp"
 #include "libha/features/guests/probes/start_guard.hpp"
-#include "libha/features/migration/disk_copy/disk_copies.hpp"
 
 namespace wardom::daemon {
 

@@ -10,7 +10,7 @@
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/features/health/health_intake.hpp"
 #include "libha/features/status/metrics.hpp"
-#include "libha/features/timeline/why.hpp"
+#include "libha/features/status/why.hpp"
 #include "libha/wire/host_report.hpp"
 #include "test/unit/features/status/views_fixture.hpp"
 

@@ -54,6 +54,7 @@ struct Reporting {
     sight.words = words;
     sight.tls = &tls[i];
     sight.overview = overviews[i].get();
+    sight.reports = &overviews[i]->reports();
     return sight;
   }
   void run(int seconds) {

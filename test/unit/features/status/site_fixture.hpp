@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "libha/features/status/site/cell_source.hpp"
+#include "libha/features/domains/site/cell_source.hpp"
 #include "libha/wire/layout.hpp"
 #include "test/bench/ghost_site.hpp"
 

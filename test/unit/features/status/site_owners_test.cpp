@@ -1,7 +1,7 @@
 // Which other domain protects a guest.
 #include <catch2/catch.hpp>
 
-#include "libha/features/status/site/owners.hpp"
+#include "libha/features/domains/site/owners.hpp"
 #include "test/unit/features/status/site_fixture.hpp"
 
 namespace wardom::site {

@@ -5,8 +5,8 @@
 #include <map>
 #include <string>
 
-#include "libha/features/status/site/problems.hpp"
-#include "libha/features/status/site/site_json.hpp"
+#include "libha/features/domains/site/problems.hpp"
+#include "libha/features/domains/site/site_json.hpp"
 #include "test/unit/features/status/site_fixture.hpp"
 
 namespace wardom::site {

@@ -9,7 +9,7 @@
 #include "libha/core/base/second_level.hpp"
 #include "libha/core/base/third_level.hpp"
 #include "libha/features/migration/migration_tls.hpp"
-#include "libha/features/status/catalogue/wording.hpp"
+#include "libha/features/problems/catalogue/wording.hpp"
 #include "libha/features/status/host_problems.hpp"
 #include "libha/features/status/overview.hpp"
 #include "libha/features/status/problems.hpp"
@@ -123,7 +123,7 @@ TEST_CASE("a_host_without_a_record_sends_nothing_in_clear_before_it_has_heard_a_
   MigrationTls host(r.config, *r.config.find_host(r.id(0)), "/nonexistent",
                     {[](const auto&) {}, [](const auto&) {}, {}});
   const auto turn = [&] {
-    host.after_turn(r.loop(0).member(), *r.overviews[0], r.loop(0).now().at);
+    host.after_turn(r.loop(0).member(), r.overviews[0]->reports(), r.loop(0).now().at);
   };
   turn();
   CHECK_FALSE(host.state().known);
@@ -185,8 +185,9 @@ TEST_CASE("the_report_of_a_silent_host_is_dropped_before_the_ring_notices") {
   r.run(2);
   const auto now = r.loop(0).now().at;
   const auto& member = r.loop(0).member();
-  CHECK(r.overviews[0]->report_of(member, r.id(1), now) != nullptr);
-  CHECK(r.overviews[0]->report_of(member, r.id(1), now + std::chrono::seconds{1}) == nullptr);
+  CHECK(r.overviews[0]->reports().report_of(member, r.id(1), now) != nullptr);
+  CHECK(r.overviews[0]->reports().report_of(member, r.id(1), now + std::chrono::seconds{1}) ==
+        nullptr);
 }
 
 TEST_CASE("reports_are_paced_by_change_by_time_and_by_their_echo") {

@@ -3,7 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "libha/features/timeline/timeline.hpp"
-#include "libha/features/timeline/why.hpp"
+#include "libha/features/status/why.hpp"
 #include "test/unit/features/api_fixture.hpp"
 
 using namespace wardom;

@@ -1,0 +1,152 @@
+#include "libha/features/problems/catalogue/speaker.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <string_view>
+#include <utility>
+
+#include "libha/base/input/text.hpp"
+#include "libha/base/text/join.hpp"
+#include "libha/core/base/host_names.hpp"
+#include "libha/core/base/host_text.hpp"
+#include "libha/features/problems/catalogue/wording.hpp"
+
+namespace wardom::catalogue {
+namespace {
+
+// Where the brace at the start of `text` closes.
+std::size_t end_of_braces(std::string_view text) {
+  int depth = 0;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    depth += static_cast<int>(text[at] == '{') - static_cast<int>(text[at] == '}');
+    if (depth == 0) return at;
+  }
+  return text.size() - 1;
+}
+
+class Sentences {
+ public:
+  Sentences(const Speaker& speaker, const core::Problem& problem, const wire::ShownProblem& shown)
+      : speaker_(speaker), problem_(problem), shown_(shown) {}
+
+  [[nodiscard]] std::string text_of(const Wording& wording, std::string Wording::* field) {
+    std::vector<std::string> parts;
+    parts.reserve(problem_.parts.size());
+    for (const auto part : problem_.parts)
+      parts.push_back(fill(speaker_.words->wording(part).*field, false).text);
+    parts_ = joined(parts, "; ");
+    return input::as_utf8(fill(wording.*field, false).text);
+  }
+
+ private:
+  using Kind = core::Argument::Kind;
+  struct Filled {
+    std::string text{};
+    bool complete{true};  // every argument was given
+  };
+
+  // `in_command`: between backticks, where a name has to be one word for a shell.
+  // NOLINTNEXTLINE(misc-no-recursion): as deep as the catalogue nests its braces
+  [[nodiscard]] Filled fill(std::string_view pattern, bool in_command) const {
+    Filled filled;
+    while (!pattern.empty()) {
+      const auto length = pattern.front() == '{' ? end_of_braces(pattern) + 1 : 1;
+      if (length == 1) {
+        in_command = in_command != (pattern.front() == '`');
+        filled.text += pattern.front();
+      } else if (pattern[1] == '?') {
+        if (const auto part = fill(pattern.substr(2, length - 3), in_command); part.complete)
+          filled.text += part.text;
+      } else if (const auto value = value_of(pattern.substr(1, length - 2))) {
+        filled.text += in_command && !value->empty() ? shell_word(*value) : *value;
+      } else {
+        filled.complete = false;
+      }
+      pattern.remove_prefix(length);
+    }
+    return filled;
+  }
+
+  // A flag that is set has an empty text.
+  [[nodiscard]] std::optional<std::string> value_of(std::string_view name) const {
+    const auto given = std::ranges::find(problem_.arguments, name, &core::Argument::name);
+    const bool is_subject = given == problem_.arguments.end();
+    if (!is_subject && given->kind == Kind::set_flag) return std::string();
+    auto text = is_subject ? subject(name) : argument(*given);
+    return text.empty() ? std::nullopt : std::optional(std::move(text));
+  }
+
+  [[nodiscard]] std::string subject(std::string_view name) const {
+    const auto& about = problem_.about;
+    if (name == "host") return some_names(host_names(about.hosts));
+    if (name == "guest") return some_names(about.guests);
+    if (name == "self") return speaker_.host_name(speaker_.self);
+    if (name == "parts") return parts_;
+    if (name != "domain") return {};
+    const auto* domain = speaker_.config.find_domain(about.domain);
+    return domain == nullptr ? std::to_string(about.domain.value) : domain->name;
+  }
+
+  [[nodiscard]] std::string argument(const core::Argument& given) const {
+    if (given.kind == Kind::verbatim) return given.text;
+    if (given.kind == Kind::hosts) return joined(host_names(given.hosts));
+    auto text = given.kind == Kind::phrase ? given.text : speaker_.in_text(given.text);
+    if (shown_.scope != wire::ProblemScope::host) return text;
+    // Other hosts show it too.
+    const auto self = speaker_.host_name(speaker_.self);
+    return naming_hosts(text, shown_.hosts.size() == 1 ? shown_.hosts.front() : self, self);
+  }
+
+  [[nodiscard]] std::vector<std::string> host_names(const std::vector<HostId>& hosts) const {
+    std::vector<std::string> names;
+    names.reserve(hosts.size());
+    for (const HostId host : hosts) names.push_back(speaker_.host_name(host));
+    return names;
+  }
+
+  const Speaker& speaker_;
+  const core::Problem& problem_;
+  const wire::ShownProblem& shown_;
+  std::string parts_;
+};
+
+}  // namespace
+
+std::string Speaker::host_name(HostId host) const {
+  const auto* known = config.find_host(host);
+  return known == nullptr ? core::host_text(host) : known->name;
+}
+
+std::string Speaker::in_text(const std::string& text) const {
+  const auto name_of = [this](HostId id) {
+    const auto* host = config.find_host(id);
+    return host == nullptr ? nullptr : &host->name;
+  };
+  if (!names_like_hosts || !core::refers_to_host(text))
+    return core::with_host_names(reworded(text), name_of);
+  return core::with_host_names(reworded(text), name_of, names_like_hosts());
+}
+
+wire::ShownProblem Speaker::show(const core::Problem& problem) const {
+  auto wording = words->wording(problem.id);
+  const auto& about = problem.about;
+  wire::ShownProblem shown{
+      .severity = problem.note ? wire::ProblemSeverity::note : wording.severity,
+      .scope = wording.scope,
+      .id = std::string(problem.id.name),
+      .check = wording.check};
+  for (const HostId host : about.hosts)
+    if (shown.hosts.size() < wire::kMaxNamedSubjects) shown.hosts.push_back(host_name(host));
+  for (const auto& guest : about.guests)
+    if (shown.guests.size() < wire::kMaxNamedSubjects)
+      shown.guests.push_back(input::as_utf8(guest));
+  shown.more_guests = static_cast<std::uint32_t>(about.guests.size() - shown.guests.size());
+  if (wording.where.empty()) wording.where = about.guests.empty() ? "{host}" : "{guest}";
+  Sentences sentences(*this, problem, shown);
+  shown.what = sentences.text_of(wording, &Wording::what);
+  shown.where = sentences.text_of(wording, &Wording::where);
+  shown.remedy = sentences.text_of(wording, &Wording::remedy);
+  return shown;
+}
+
+}  // namespace wardom::catalogue
