@@ -10,7 +10,7 @@
 #include "libha/core/placement/capacity.hpp"
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::balance_cases {
 namespace {
 
 using core::BalanceHold;
@@ -317,4 +317,4 @@ TEST_CASE("a_guest_whose_migration_has_failed_rests_twice_as_long") {
   CHECK(crowd.comes_to(0, 0));
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::balance_cases

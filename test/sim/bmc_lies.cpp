@@ -4,7 +4,7 @@
 #include "libha/wire/layout.hpp"
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::bmc_lies_cases {
 namespace {
 
 constexpr std::uint64_t kSeeds = 6;
@@ -240,4 +240,4 @@ TEST_CASE("an_operator_calls_a_bmc_mended") {
   });
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::bmc_lies_cases

@@ -8,7 +8,7 @@
 
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::budgets_cases {
 namespace {
 
 constexpr std::uint64_t kBudgetSeeds = 4;
@@ -119,4 +119,4 @@ TEST_CASE("two_hosts_are_emptied_for_maintenance_within_the_budgets") {
   });
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::budgets_cases

@@ -4,7 +4,7 @@
 #include "test/sim/run.hpp"
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::clocks_cases {
 
 TEST_CASE("wall_clocks_that_are_set_change_nothing_that_is_done") {
   std::uint64_t written_otherwise = 0, starts = 0;
@@ -27,4 +27,4 @@ TEST_CASE("wall_clocks_that_are_set_change_nothing_that_is_done") {
   CHECK(starts > 20);
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::clocks_cases

@@ -6,7 +6,7 @@
 
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::cold_start_cases {
 namespace {
 
 constexpr std::uint64_t kSeeds = 3;
@@ -168,4 +168,4 @@ TEST_CASE("guests_that_start_one_after_the_other_are_spread") {
   });
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::cold_start_cases

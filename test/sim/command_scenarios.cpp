@@ -3,7 +3,7 @@
 
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::commands_cases {
 namespace {
 
 using core::GuestVerb;
@@ -164,4 +164,4 @@ TEST_CASE("commands_to_any_host_beside_faults_never_run_a_guest_twice") {
   });
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::commands_cases

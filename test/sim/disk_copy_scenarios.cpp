@@ -8,7 +8,7 @@
 #include "libha/core/model/local_disks.hpp"
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::disk_copy_cases {
 namespace {
 
 constexpr std::size_t kCopyHosts = 3;
@@ -155,4 +155,4 @@ TEST_CASE("after_a_copy_the_guest_waits_for_the_host_that_has_its_disk") {
   });
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::disk_copy_cases

@@ -15,7 +15,7 @@
 #include "libha/features/timeline/history/recorder.hpp"
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::down_time_cases {
 namespace {
 
 using history::Bound;
@@ -304,4 +304,4 @@ TEST_CASE("a_stall_of_the_storage_is_on_record_everywhere_and_not_held_against_a
   site.check(site.recovered(), IncidentCause::power_loss, Bound::exact);
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::down_time_cases

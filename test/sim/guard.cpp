@@ -3,7 +3,7 @@
 #include "libha/wire/decision.hpp"
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::guard_cases {
 namespace {
 
 constexpr std::size_t kEach = 3;  // hosts in each domain
@@ -651,4 +651,4 @@ TEST_CASE("a_guest_that_is_asked_back_runs_once_whenever_its_guardian_is_back") 
   });
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::guard_cases

@@ -1,7 +1,7 @@
 // The guests' store stalls while the state volume works.
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::guest_store_cases {
 namespace {
 
 struct StalledStore : Site {
@@ -57,4 +57,4 @@ TEST_CASE("a_write_that_cannot_be_taken_back_keeps_its_guest_down") {
   CHECK(site.within(ms(25000), [&] { return site.d.runner(site.d.guests[1].id) != nullptr; }));
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::guest_store_cases

@@ -5,7 +5,7 @@
 
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::hang_cases {
 namespace {
 
 constexpr std::uint64_t kHangSeeds = 3;
@@ -220,4 +220,4 @@ TEST_CASE("a_third_hung_host_within_ten_minutes_is_left_on") {
   CHECK(sim.tells(0, "2 other hosts were powered off"));
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::hang_cases

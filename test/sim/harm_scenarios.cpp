@@ -6,7 +6,7 @@
 
 #include "test/sim/harm_site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::harm_cases {
 
 TEST_CASE("a_minority_that_fails_in_an_outage_harms_nobody_else") {
   const auto kind = GENERATE(FaultKind::power_cut, FaultKind::pull);
@@ -283,4 +283,4 @@ TEST_CASE("guests_run_again_although_the_last_survivor_stays_off") {
   CHECK(site.within(ms(60000), [&] { return site.all_run(); }) == identified);
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::harm_cases

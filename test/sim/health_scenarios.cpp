@@ -7,7 +7,7 @@
 
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::health_cases {
 namespace {
 
 using core::Component;
@@ -370,4 +370,4 @@ TEST_CASE("reports_that_change_all_the_time_delay_no_recovery") {
   });
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::health_cases

@@ -1,7 +1,7 @@
 // Hosts that are cut off from the rest, and what becomes of their guests.
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::isolation_cases {
 namespace {
 
 constexpr Duration kDelay = ms(3000);
@@ -160,4 +160,4 @@ TEST_CASE("hosts_that_are_all_alone_end_no_guest") {
   for (std::size_t host = 0; host < 3; ++host) CHECK(sim.all_at_home(host));
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::isolation_cases

@@ -6,7 +6,7 @@
 
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::large_cases {
 namespace {
 
 constexpr std::uint64_t kMebibyte = 1024ULL * 1024;
@@ -147,4 +147,4 @@ TEST_CASE("reads_of_the_volume_grow_in_proportion_to_the_domain") {
   CHECK(of_48 < 3.5 * of_16);
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::large_cases

@@ -4,7 +4,7 @@
 
 #include "test/sim/harm_site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::lone_host_cases {
 namespace {
 
 using Verb = core::OutageCommand::Verb;
@@ -260,4 +260,4 @@ TEST_CASE("an_operator_who_keeps_a_host_off_stops_the_countdown") {
   CHECK_FALSE(site.harmed());
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::lone_host_cases

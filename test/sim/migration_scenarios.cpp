@@ -10,7 +10,7 @@
 #include "libha/core/model/guest_life.hpp"
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::migrations_cases {
 namespace {
 
 enum class Method : std::uint8_t { pre_copy, post_copy, hybrid };
@@ -312,4 +312,4 @@ TEST_CASE("post_copy_ends_both_halves_when_either_qemu_dies") {
   CHECK(site.cold_starts() == 1);
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::migrations_cases

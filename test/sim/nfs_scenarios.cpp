@@ -1,7 +1,7 @@
 // Guests on an NFS server with Linux's lease, and releases of locks that come early or late.
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::nfs_locks_cases {
 namespace {
 
 constexpr std::uint64_t kNfsSeeds = 3;
@@ -113,4 +113,4 @@ TEST_CASE("a_release_outlives_its_sender_only_for_its_own_life") {
   });
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::nfs_locks_cases

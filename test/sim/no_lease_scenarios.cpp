@@ -3,7 +3,7 @@
 #include "libha/wire/slot.hpp"
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::no_lease_cases {
 namespace {
 
 Options leased_options(std::uint64_t seed, std::size_t hosts, std::size_t guests) {
@@ -161,4 +161,4 @@ TEST_CASE("an_idle_host_holds_up_no_guardian") {
   });
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::no_lease_cases

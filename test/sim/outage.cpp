@@ -1,7 +1,7 @@
 // Outages of the volume that all hosts see, for longer than every lease.
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::outage_cases {
 namespace {
 
 struct Outage : Site {
@@ -302,4 +302,4 @@ TEST_CASE("a_guest_that_is_refused_in_a_stall_starts_elsewhere_after_its_last_wr
   CHECK(struck > 12);
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::outage_cases

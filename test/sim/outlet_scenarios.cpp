@@ -2,7 +2,7 @@
 // by the same outlets' "on" proves anything.
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::outlets_cases {
 namespace {
 
 constexpr std::uint64_t kOutletSeeds = 2;
@@ -146,4 +146,4 @@ TEST_CASE("drawn_faults_break_no_rule_where_hosts_have_outlets") {
   });
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::outlets_cases

@@ -8,7 +8,7 @@
 #include "libha/core/placement/arrivals.hpp"
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::planner_cases {
 namespace {
 
 constexpr std::uint64_t kPlannerSeeds = 20;
@@ -128,4 +128,4 @@ TEST_CASE("a_recovery_goes_where_whatif_said_on_any_host") {
   });
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::planner_cases

@@ -4,7 +4,7 @@
 #include "libha/wire/decision.hpp"
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::quiet_cases {
 namespace {
 
 constexpr std::size_t kHosts = 5;
@@ -78,4 +78,4 @@ TEST_CASE("a_target_that_waits_for_an_offer_does_not_read_without_pause") {
   });
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::quiet_cases

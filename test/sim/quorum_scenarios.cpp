@@ -1,7 +1,7 @@
 // Which hosts have quorum while the domain lock passes on, the ring parts, or hosts are lost.
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::quorum_cases {
 namespace {
 
 struct Quorum : Site {
@@ -258,4 +258,4 @@ TEST_CASE("hung_owner_is_powered_off_by_the_others") {
   });
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::quorum_cases

@@ -1,7 +1,7 @@
 // The state volume goes back to a snapshot under a living domain.
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::rollback_cases {
 namespace {
 
 Options with_rollbacks(std::uint64_t seed) {
@@ -58,4 +58,4 @@ TEST_CASE("a_guest_that_only_a_dead_hosts_lost_table_names_is_recovered_after_a_
   });
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::rollback_cases

@@ -2,7 +2,7 @@
 // domain lock while hosts have different files, and what `status` says meanwhile.
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::rollout_cases {
 namespace {
 
 HostsFile all_but(std::size_t host) {
@@ -249,4 +249,4 @@ TEST_CASE("host_that_dies_in_the_middle_is_recovered") {
   });
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::rollout_cases

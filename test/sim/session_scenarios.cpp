@@ -6,7 +6,7 @@
 #include "libha/core/base/second_level.hpp"
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::sessions_cases {
 namespace {
 
 constexpr std::uint64_t kSessionSeeds = 2;
@@ -147,4 +147,4 @@ TEST_CASE("every_host_knows_the_guids_of_bmcs_that_it_does_not_poll") {
   CHECK(sim.d.most_sessions == 2);
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::sessions_cases

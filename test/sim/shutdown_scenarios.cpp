@@ -1,7 +1,7 @@
 // Hosts are rebooted in good order: their guests go elsewhere, and nobody takes them for dead.
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::shutdown_cases {
 namespace {
 
 constexpr std::uint64_t kSeeds = 12;
@@ -97,4 +97,4 @@ TEST_CASE("a_guest_that_was_off_is_its_hosts_again_after_a_reboot") {
   });
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::shutdown_cases

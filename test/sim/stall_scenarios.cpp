@@ -2,7 +2,7 @@
 #include "libha/core/detect/proofs.hpp"
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::stalls_cases {
 namespace {
 
 constexpr std::uint64_t kStallSeeds = 3;
@@ -64,4 +64,4 @@ TEST_CASE("stalls_of_a_guardian_cost_their_own_length") {
   });
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::stalls_cases

@@ -1,7 +1,7 @@
 // Starts that hang, are slow, lose their answer, or meet an image lock.
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::starts_cases {
 namespace {
 
 constexpr std::uint64_t kStartSeeds = 3;
@@ -136,4 +136,4 @@ TEST_CASE("a_guest_that_waits_for_an_image_lock_can_be_unprotected") {
   CHECK(site.runner() == nullptr);
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::starts_cases

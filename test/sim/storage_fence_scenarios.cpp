@@ -1,7 +1,7 @@
 // Hosts without BMC or watchdog, on a Ceph that may fence them.
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::storage_fence_cases {
 namespace {
 
 constexpr std::uint64_t kFenceSeeds = 3;
@@ -242,4 +242,4 @@ TEST_CASE("a_disarmed_domain_fences_nobody") {
   CHECK_FALSE(sim.within(ms(30000), [&] { return sim.d.marks["storage fences intended"] > 0; }));
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::storage_fence_cases

@@ -3,7 +3,7 @@
 
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::takeover_cases {
 namespace {
 
 constexpr std::uint64_t kSeeds = 9;
@@ -131,4 +131,4 @@ TEST_CASE("an_owners_guests_wait_little_longer_than_those_of_another_host") {
   CHECK(median(owners) - median(others) < kTakeover);
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::takeover_cases

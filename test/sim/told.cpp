@@ -2,7 +2,7 @@
 // know.
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::told_cases {
 namespace {
 
 using core::Event;
@@ -119,4 +119,4 @@ TEST_CASE("a_guest_that_is_shut_down_or_crashes_is_told_by_its_host") {
   CHECK(site.times(Event::guest_shut_down, crashed) == 0);
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::told_cases

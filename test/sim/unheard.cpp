@@ -2,7 +2,7 @@
 #include "libha/core/member/volume_poller.hpp"
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::unheard_cases {
 
 TEST_CASE("a_guest_runs_where_it_has_arrived_though_its_source_is_not_heard_again") {
   for_seeds(6, [](std::uint64_t seed) {
@@ -125,4 +125,4 @@ TEST_CASE("a_last_heartbeat_that_is_read_late_does_not_discredit_the_bmc") {
   });
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::unheard_cases

@@ -2,7 +2,7 @@
 // hung host is called dead where they do not.
 #include "test/sim/site.hpp"
 
-namespace wardom::sim {
+namespace wardom::sim::wiring_cases {
 namespace {
 
 constexpr std::uint64_t kWiringSeeds = 3;
@@ -123,4 +123,4 @@ TEST_CASE("a_power_cut_waits_for_no_witness") {
   });
 }
 
-}  // namespace wardom::sim
+}  // namespace wardom::sim::wiring_cases
