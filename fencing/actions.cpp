@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <array>
-#include <boost/json.hpp>
 #include <cstdio>
 #include <cstring>
 #include <optional>
@@ -26,7 +25,6 @@
 namespace wardom::fencing {
 namespace {
 
-namespace json = boost::json;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
@@ -77,7 +75,7 @@ class Errand {
   int list(bool with_status);
   int monitor();
   int validate();
-  std::optional<bool> done(const control::Answer& answer);
+  std::optional<bool> done(const control::Called<api::Done>& answer);
   bool gives_up(const std::string& why) {
     failed(request_.plug + " is not fenced: " + why);
     return false;
@@ -121,15 +119,12 @@ Result<void> Errand::look_up(bool host_wanted) {
 }
 
 // nullopt: not yet.
-std::optional<bool> Errand::done(const control::Answer& answer) {
+std::optional<bool> Errand::done(const control::Called<api::Done>& answer) {
   constexpr int kUsage = 2;
   constexpr int kRefused = 3;
-  if (answer.exit_code == kDone) {
-    const auto* result = answer.result.if_object();
-    const auto* how = result == nullptr ? nullptr : result->if_contains("how");
+  if (answer.reply) {
     said(request_.plug + " is fenced, by " +
-         (how != nullptr && how->is_string() ? std::string(how->get_string())
-                                             : std::string("what wardomd does not tell")));
+         answer.reply->how.value_or("what wardomd does not tell"));
     return true;
   }
   if (answer.exit_code == kRefused || answer.exit_code == kUsage)
@@ -139,28 +134,27 @@ std::optional<bool> Errand::done(const control::Answer& answer) {
 
 // Until wardomd has a proof, refuses, or the time is over.
 bool Errand::off() {
-  std::optional<Clock::time_point> nobody_since;
+  bool nobody = false;
+  Clock::time_point nobody_since;
   bool heard = false;  // a wardomd that could not prove it is not passed by when it goes
   std::string why = "no time was left to ask wardomd";
-  while (left() >= (nobody_since ? milliseconds{0} : kAnswerSlack + kPatienceMin)) {
+  while (left() >= (nobody ? milliseconds{0} : kAnswerSlack + kPatienceMin)) {
     const auto patience =
         std::clamp<milliseconds>(left() - kAnswerSlack, kPatienceMin / 2, kPatience);
-    const auto answer = control::ask(request_.socket,
-                                     {{"do", "host-fence"},
-                                      {"host", host_->name},
-                                      {"split", request_.split == Split::off ? "off" : "wait"},
-                                      {"patience_ms", patience.count()},
-                                      {"by", "fence_wardom"}},
-                                     std::min<milliseconds>(patience + kAnswerSlack, left()));
+    const auto split = request_.split == Split::off ? api::OnSplit::off : api::OnSplit::wait;
+    const auto answer = control::call<api::FenceHost>(
+        request_.socket, {host_->name, split, patience},
+        std::min<milliseconds>(patience + kAnswerSlack, left()), "fence_wardom");
     if (answer.heard == control::Heard::answer) {
-      nobody_since.reset();
+      nobody = false;
       heard = true;
       if (const auto over = done(answer)) return *over;
     } else if (answer.heard == control::Heard::nobody) {
-      if (!nobody_since) nobody_since = Clock::now();
-      if (!heard && Clock::now() - *nobody_since >= kNobodyFor) return off_without_daemon();
+      if (!nobody) nobody_since = Clock::now();
+      nobody = true;
+      if (!heard && Clock::now() - nobody_since >= kNobodyFor) return off_without_daemon();
     } else {
-      nobody_since.reset();
+      nobody = false;
     }
     why = answer.error;
     pause(kTryAgain);
@@ -395,7 +389,7 @@ int Errand::list(bool with_status) {
 
 // It can fence: by wardomd, or, while none runs here, by itself.
 int Errand::monitor() {
-  const auto answer = control::ask(request_.socket, control::request_of<api::ListHosts>({}),
+  const auto answer = control::ask(request_.socket, api::request_of<api::ListHosts>({}),
                                    std::min<milliseconds>(kViewPatience, left()));
   if (answer.exit_code == kDone) return kDone;
   if (answer.heard != control::Heard::nobody) return failed(answer.error);

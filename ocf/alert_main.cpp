@@ -10,11 +10,11 @@
 #include <optional>
 #include <string>
 
-#include "libha/control/client/control_client.hpp"
+#include "libha/control/client/call.hpp"
 
 namespace {
 
-namespace json = boost::json;
+namespace api = wardom::api;
 
 constexpr const char* kSocket = "/run/wardom-alerts/socket";
 constexpr std::chrono::milliseconds kPatience{2000};
@@ -38,14 +38,18 @@ std::optional<std::int64_t> number(const char* name) {
   return *end == '\0' ? std::optional<std::int64_t>(value) : std::nullopt;
 }
 
-json::object request_of(const std::string& kind) {
-  json::object request{{"do", "pacemaker-alert"}, {"kind", kind}};
-  for (const char* name : {"node", "desc", "task", "rsc"})
-    if (const auto text = field(name); !text.empty()) request[name] = text;
-  for (const char* name : {"nodeid", "rc", "target_rc", "interval"})
-    if (const auto value = number(name)) request[name] = *value;
+api::AlertReport request_of(api::AlertKind kind) {
+  api::AlertReport request{.kind = kind,
+                           .node = field("node"),
+                           .desc = field("desc"),
+                           .task = field("task"),
+                           .rsc = field("rsc"),
+                           .nodeid = number("nodeid"),
+                           .rc = number("rc"),
+                           .target_rc = number("target_rc"),
+                           .interval = number("interval")};
   if (const auto seconds = number("timestamp_epoch"); seconds && *seconds < 1'000'000'000'000)
-    request["at_ms"] = *seconds * 1000 + number("timestamp_usec").value_or(0) / 1000;
+    request.at_ms = *seconds * 1000 + number("timestamp_usec").value_or(0) / 1000;
   return request;
 }
 
@@ -61,10 +65,11 @@ int main(int argc, char** argv) {
                "wardom-alert(8)\n", stderr);
     return 2;
   }
-  if (kind != "node" && kind != "fencing" && kind != "resource") return 0;
+  const auto known = wardom::mapping::read<api::AlertKind>(kind.c_str());
+  if (!known) return 0;
   const auto recipient = field("recipient");
-  const auto answer = wardom::control::ask(recipient.starts_with('/') ? recipient : kSocket,
-                                           request_of(kind), kPatience);
+  const auto answer = wardom::control::call<api::ReportAlert>(
+      recipient.starts_with('/') ? recipient : kSocket, request_of(known.value()), kPatience);
   if (answer.exit_code != 0) std::fprintf(stderr, "wardom-alert: %s\n", answer.error.c_str());
   return 0;
 }

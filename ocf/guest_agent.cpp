@@ -32,8 +32,6 @@ using std::chrono::milliseconds;
 
 // wardomd answers from what it knows; it may be busy, and libvirt is not waited for.
 constexpr milliseconds kMonitorPatience{2000};
-// As wardomd takes it at most in one request (libha/features/requests.cpp).
-constexpr milliseconds kMostPatience{50000};
 constexpr milliseconds kAskAgain{500};
 // Of a stop's time, for the kill that follows when the guest has not shut down.
 constexpr milliseconds kKillReserve{20000};
@@ -240,7 +238,7 @@ int monitor(const Call& call, const Named& named) {
   if (here != GuestState::stopped && process.pid > 0) remember(call, uuid_in(*shown), process);
   // Pacemaker has found it running: from now on Wardom's recovery leaves it to Pacemaker.
   if (here == GuestState::running && !call.probe && shown->to_adopt)
-    ask({{"do", "guest-start"}, {"guest", uuid_in(*shown)}, {"patience_ms", 1000}},
+    ask(api::request_of<api::StartResource>({uuid_in(*shown), milliseconds{1000}}),
         std::min(kMonitorPatience, call.left()));
   if (here == GuestState::running) return success;
   if (here == GuestState::stopped) return not_running;
@@ -255,15 +253,13 @@ int monitor(const Call& call, const Named& named) {
 }
 
 json::object start_request(const Call&, const Named& named, milliseconds patience) {
-  json::object request{{"do", "guest-start"}, {"guest", named.guest},
-                       {"patience_ms", patience.count()}};
-  if (!named.xml.empty()) request["xml"] = named.xml;
-  if (const auto isolation = parameter("isolation")) request["isolation"] = *isolation;
-  json::array waive;
+  api::ResourceStart request{.guest = named.guest,
+                             .patience_ms = patience,
+                             .xml = named.xml,
+                             .isolation = parameter("isolation").value_or("")};
   std::istringstream words(parameter("waive").value_or(""));
-  for (std::string word; words >> word;) waive.emplace_back(word);
-  request["waive"] = waive;
-  return request;
+  for (std::string word; words >> word;) request.waive.push_back(word);
+  return api::request_of<api::StartResource>(request);
 }
 
 // Asks until it is done, is refused, or there is no time left. A wardomd that is being restarted
@@ -272,7 +268,7 @@ int ask_until_done(const Call& call, const Named& named,
                    json::object (*request)(const Call&, const Named&, milliseconds)) {
   std::string why = "there was no time to ask wardomd";
   while (call.left() > kAskAgain) {
-    const auto patience = std::min(kMostPatience, call.left() - kAskAgain / 2);
+    const auto patience = std::min(api::kLongestAgentWait, call.left() - kAskAgain / 2);
     const auto asked = Clock::now();
     const auto answer = ask(request(call, named, patience), patience + kAskAgain / 4);
     if (answer.heard == Heard::answer && answer.exit_code == 0) return success;
@@ -306,10 +302,10 @@ json::object stop_request(const Call& call, const Named& named, milliseconds pat
   const bool force = flag("force_stop", false).value_or(false);
   const auto until = call.deadline() - std::min(kKillReserve, call.timeout / 2);
   const auto left = std::chrono::floor<milliseconds>(until - Clock::now());
-  return {{"do", "guest-stop"},
-          {"guest", named.uuid.empty() ? named.guest : named.uuid},
-          {"shutdown_ms", force ? 0 : std::clamp(left, milliseconds{0}, kLongestShutdown).count()},
-          {"patience_ms", patience.count()}};
+  return api::request_of<api::StopResource>(
+      {.guest = named.uuid.empty() ? named.guest : named.uuid,
+       .shutdown_ms = force ? milliseconds{0} : std::clamp(left, milliseconds{0}, kLongestShutdown),
+       .patience_ms = patience});
 }
 
 // wardomd knows that it does not run here, and all that is recorded of it.
@@ -435,8 +431,7 @@ control::Answer ask_to_migrate(const Call& call, const json::object& plain,
   if (request != plain) {
     request["do"] = "migration-request";
     auto answer = ask(request, call.left());
-    if (answer.heard != Heard::answer || !answer.error.starts_with("unknown request"))
-      return answer;
+    if (answer.error_id != ErrorId::unknown_request) return answer;
     std::fputs("ignored: all migration parameters, --tls too: wardomd is of an older release; "
                "restart it\n",
                stderr);

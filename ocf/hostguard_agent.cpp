@@ -3,7 +3,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <boost/json.hpp>
 #include <cerrno>
 #include <cstdio>
 #include <cstdlib>
@@ -23,7 +22,6 @@
 namespace wardom::ocf {
 namespace {
 
-namespace json = boost::json;
 using api::HostState;
 using control::Heard;
 using proc::process_called;
@@ -139,8 +137,8 @@ int validate(const Settings& settings) {
   return success;
 }
 
-control::Answer ask(const Settings& settings, const json::object& request, milliseconds patience) {
-  return control::ask(settings.socket, request, patience);
+void report_guard(const Settings& settings, const Call& call, bool runs) {
+  control::call<api::ReportGuard>(settings.socket, {runs}, std::min(kPatience, call.left()));
 }
 
 std::string first_of(const std::vector<std::string>& sentences) {
@@ -339,7 +337,7 @@ int monitor(const Settings& settings, const Call& call, Note note) {
   publish(settings, call, seen, call.probe || level >= kDeep, note);
   if (note != before) keep(call, note);
   if (!seen.guard_told)
-    ask(settings, {{"do", "guard"}, {"runs", true}}, std::min(kPatience, call.left()));
+    report_guard(settings, call, true);
   if (seen.colour == Colour::red) return fail(failed, seen.what);
   const bool told = seen.colour == Colour::yellow && (seen.always || level >= kDeep);
   if (told) return fail(degraded, seen.what);
@@ -361,7 +359,7 @@ int start(const Settings& settings, const Call& call) {
       if (!keep(call, note))
         return fail(failed,
                     note_path(call, kAgent) + ": cannot be written: " + std::strerror(errno));
-      ask(settings, {{"do", "guard"}, {"runs", true}}, std::min(kPatience, call.left()));
+      report_guard(settings, call, true);
       publish(settings, call, seen, true, note);
       keep(call, note);
       tell_supervisor(settings, seen);
@@ -383,7 +381,7 @@ int start(const Settings& settings, const Call& call) {
 // fenced.
 int stop(const Settings& settings, const Call& call) {
   ::unlink(note_path(call, kAgent).c_str());
-  ask(settings, {{"do", "guard"}, {"runs", false}}, std::min(kPatience, call.left()));
+  report_guard(settings, call, false);
   unpublish(settings, call);
   return success;
 }

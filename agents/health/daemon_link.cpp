@@ -42,7 +42,7 @@ void DaemonLink::take(const control::Answer& answer, std::size_t actions_sent) {
   if (answer.heard != control::Heard::answer) return tell(Severity::warning, answer.error);
   if (answer.exit_code != 0)
     return tell(Severity::warning,
-                answer.error.starts_with("unknown request")
+                answer.error_id == ErrorId::unknown_request
                     ? "wardomd is of an older release, and takes no reports; upgrade and restart it"
                     : "wardomd refuses the report: " + answer.error);
   actions_.erase(actions_.begin(), actions_.begin() + static_cast<std::ptrdiff_t>(actions_sent));

@@ -71,8 +71,12 @@ int show(const std::string& socket, bool as_json, const boost::json::object& req
          const Printer& print, std::chrono::milliseconds patience,
          const std::function<void(boost::json::value&)>& amend) {
   auto answer = ask(socket, request, patience);
+  if (answer.exit_code == kDone && amend != nullptr) amend(answer.result);
+  return show_answer(answer, as_json, print);
+}
+
+int show_answer(const control::Answer& answer, bool as_json, const Printer& print) {
   if (answer.exit_code != kDone) return fail(answer.exit_code, answer.error);
-  if (amend != nullptr) amend(answer.result);
   if (as_json)
     std::cout << json_text(answer.result) << "\n";
   else

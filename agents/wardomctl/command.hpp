@@ -10,12 +10,15 @@
 #include <string>
 #include <vector>
 
+#include "libha/control/client/call.hpp"
 #include "libha/control/client/client.hpp"
 #include "libha/core/base/time.hpp"
 #include "libha/base/text/table.hpp"
 #include "libha/base/text/join.hpp"
 
 namespace wardom::ctl {
+
+using control::call;
 
 void add_json_flag(CLI::App& command, bool& as_json);
 
@@ -41,7 +44,18 @@ const boost::json::array& field_list(const boost::json::value& of, const char* k
 // A result of wardomd as text for people.
 using Printer = std::function<std::string(const boost::json::value&, const Paint&)>;
 
-// Asks, and prints the result: as JSON, or else as `print` puts it. Returns the exit code.
+// Prints the result, as JSON or else as `print` puts it, or the error. Returns the exit code.
+int show_answer(const control::Answer& answer, bool as_json, const Printer& print);
+
+// The same with `print(reply, paint)`. The JSON is wardomd's own, with any key of a later release.
+template <class Reply, class Print>
+int show(const control::Called<Reply>& called, bool as_json, const Print& print) {
+  return show_answer(called, as_json, [&](const boost::json::value&, const Paint& paint) {
+    return print(*called.reply, paint);
+  });
+}
+
+// Asks, and shows the answer.
 // amend: adds to the result what wardomd does not know.
 int show(const std::string& socket, bool as_json, const boost::json::object& request,
          const Printer& print, std::chrono::milliseconds patience = kAskPatience,

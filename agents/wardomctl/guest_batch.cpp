@@ -30,45 +30,36 @@ struct ChosenGuests {
   int exit_code{kDone};  // not 0: the list may be incomplete
 };
 
-ChosenGuest chosen_from(const json::value& guest) {
-  const auto* priority = guest.is_object() ? guest.get_object().if_contains("priority") : nullptr;
-  return {field_text(guest, "name"), field_text(guest, "uuid"),
-          priority != nullptr && priority->is_int64() ? priority->get_int64() : 0};
-}
-
 // A cell that is read while it is written is in doubt for a moment.
-control::Answer ask_for_list(const std::string& socket, const char* command,
-                             std::chrono::milliseconds timeout) {
+template <class Command>
+typename Command::Reply ask_for_list(const std::string& socket, std::chrono::milliseconds timeout,
+                                     ChosenGuests& chosen) {
   const auto deadline = std::chrono::steady_clock::now() + kListWait;
-  for (;;) {
-    auto answer = ask(socket, {{"do", command}}, timeout);
-    if (!answer.not_yet || std::chrono::steady_clock::now() >= deadline) return answer;
-    std::this_thread::sleep_for(kAskAgainPause);
+  for (;; std::this_thread::sleep_for(kAskAgainPause)) {
+    const auto answer = call<Command>(socket, {}, timeout);
+    if (answer.reply) return *answer.reply;
+    if (answer.not_yet && std::chrono::steady_clock::now() < deadline) continue;
+    chosen.exit_code = fail(answer.exit_code, answer.error);
+    return {};
   }
 }
 
 void add_protected_guests(const std::string& socket, AllGuests all, ChosenGuests& chosen) {
-  const auto answer = ask_for_list(socket, "guest-list", kAskPatience);
-  if (answer.exit_code != kDone) chosen.exit_code = fail(answer.exit_code, answer.error);
-  if (!answer.result.is_array()) return;
   const bool only_wardoms = all == AllGuests::wardoms || all == AllGuests::running;
-  for (const auto& guest : answer.result.get_array()) {
-    if (only_wardoms && field_text(guest, "manager") == "pacemaker") continue;
-    if (all == AllGuests::running && field_text(guest, "wanted") != "running") continue;
-    chosen.guests.push_back(chosen_from(guest));
+  for (const auto& guest : ask_for_list<api::ListGuests>(socket, kAskPatience, chosen)) {
+    if (only_wardoms && guest.manager == Manager::pacemaker) continue;
+    if (all == AllGuests::running && guest.wanted != Wanted::running) continue;
+    chosen.guests.push_back({printable(guest.name), to_uuid(guest.uuid), guest.priority});
   }
 }
 
 void add_unprotected_guests(const std::string& socket, ChosenGuests& chosen) {
-  const auto answer = ask_for_list(socket, "guest-list-unprotected", kProtectPatience);
-  if (answer.exit_code != kDone) chosen.exit_code = fail(answer.exit_code, answer.error);
-  for (const auto& guest : field_list(answer.result, "guests"))
-    chosen.guests.push_back(chosen_from(guest));
-  for (const auto& host : field_list(answer.result, "silent"))
-    if (host.is_string())
-      chosen.exit_code =
-          fail(kFailed, "left out are the unprotected guests of " + printable(host.get_string()) +
-                            "; run the command there");
+  const auto found = ask_for_list<api::ListUnprotected>(socket, kProtectPatience, chosen);
+  for (const auto& guest : found.guests)
+    chosen.guests.push_back({printable(guest.name), to_uuid(guest.uuid)});
+  for (const auto& host : found.silent)
+    chosen.exit_code = fail(kFailed, "left out are the unprotected guests of " + printable(host) +
+                                         "; run the command there");
 }
 
 ChosenGuests choose_guests(const std::string& socket, const GuestChoice& choice,
@@ -172,10 +163,9 @@ int run_batch(const std::string& socket, const ChosenGuests& chosen, bool as_jso
 }  // namespace
 
 void warn_of_admission(const json::value& result) {
-  const auto* warning = result.is_object() ? result.get_object().if_contains("admission") : nullptr;
-  if (warning != nullptr)
-    std::cerr << "wardomctl: warning: " + field_text(*warning, "why") + "; " +
-                     field_text(*warning, "fix") + "\n";
+  if (const auto done = mapping::if_read(mapping::read<api::Done>(result)); done && done->admission)
+    std::cerr << "wardomctl: warning: " +
+                     printable(done->admission->why + "; " + done->admission->fix) + "\n";
 }
 
 CLI::Option* add_guest_choice(CLI::App& command, GuestChoice& choice, const std::string& all_help) {

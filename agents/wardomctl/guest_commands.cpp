@@ -112,19 +112,18 @@ GuestAction change_of_guest(json::object request, const char* done) {
           }};
 }
 
-std::string print_unprotected(const json::value& result, const Paint& paint) {
+std::string print_unprotected(const api::UnprotectedGuests& found, const Paint& paint) {
   std::map<std::string, std::vector<std::string>> runs_on;
-  for (const auto& guest : field_list(result, "running"))
-    runs_on[field_text(guest, "name")].push_back(field_text(guest, "host"));
+  for (const auto& guest : found.running)
+    runs_on[printable(guest.name)].push_back(printable(guest.host));
   std::multimap<std::string, std::string> uuids;
-  for (const auto& guest : field_list(result, "guests"))
-    uuids.emplace(field_text(guest, "name"), field_text(guest, "uuid"));
+  for (const auto& guest : found.guests) uuids.emplace(printable(guest.name), to_uuid(guest.uuid));
   TextTable table({"GUEST", "RUNS ON", "UUID"});
   for (const auto& [name, uuid] : uuids)
     table.add({{name}, {runs_on.contains(name) ? joined(runs_on[name]) : "-"}, {uuid}});
   auto text = table.empty() ? "no unprotected guest was found\n" : table.print(paint);
-  for (const auto& host : field_list(result, "silent"))
-    text += "not listed are the guests of " + printable(host.as_string()) + "\n";
+  for (const auto& host : found.silent)
+    text += "not listed are the guests of " + printable(host) + "\n";
   return text;
 }
 
@@ -282,8 +281,8 @@ void add_guest_commands(CLI::App& app, const std::string& socket, int& exit_code
   list->add_flag("--unprotected", *unprotected,
                  "The guests of the domain's hosts that are not protected");
   list->callback([as_json, unprotected, &socket, &exit_code] {
-    exit_code = *unprotected ? show(socket, *as_json, {{"do", "guest-list-unprotected"}},
-                                    print_unprotected, kProtectPatience)
+    exit_code = *unprotected ? show(call<api::ListUnprotected>(socket, {}, kProtectPatience),
+                                    *as_json, print_unprotected)
                              : show(socket, *as_json, {{"do", "guest-list"}}, print_guests);
   });
 

@@ -189,20 +189,16 @@ struct PowerWords {
 
 int switch_power(const std::string& socket, const PowerWords& words) {
   constexpr std::chrono::seconds kPowerTimeout{70};
-  for (const std::string change : {"off", "on"}) {
-    if (words.change != change && words.change != "cycle") continue;
-    const auto answer = ask(socket,
-                            {{"do", "host-power"},
-                             {"host", words.host},
-                             {"change", change},
-                             {"force", words.force},
-                             {"by", who()}},
-                            kPowerTimeout);
+  for (const auto power : {api::Power::off, api::Power::on}) {
+    if (words.change != api::word_of(power) && words.change != "cycle") continue;
+    const auto answer =
+        call<api::SwitchPower>(socket, {words.host, power, words.force}, kPowerTimeout, who());
     if (answer.exit_code != kDone) return fail(answer.exit_code, answer.error);
     if (words.as_json) continue;
-    const auto how = field_text(answer.result, "how");
-    std::cout << "host " << words.host << (change == "on" ? " is being powered on" : " is off, by ")
-              << (change == "on" && !how.empty() ? ": " : "") << how << "\n"
+    const auto how = printable(answer.reply->how.value_or(""));
+    const bool on = power == api::Power::on;
+    std::cout << "host " << words.host << (on ? " is being powered on" : " is off, by ")
+              << (on && !how.empty() ? ": " : "") << how << "\n"
               << std::flush;
   }
   if (words.as_json)

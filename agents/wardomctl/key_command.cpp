@@ -10,7 +10,7 @@
 namespace wardom::ctl {
 namespace {
 
-namespace json = boost::json;
+using api::KeyStage;
 using Clock = std::chrono::steady_clock;
 
 constexpr std::chrono::milliseconds kKeyLookInterval{200};
@@ -26,33 +26,20 @@ struct KeyOptions {
   bool as_json{false};
 };
 
-std::string waits_for(const json::value& status) {
-  std::string names;
-  const auto* object = status.if_object();
-  const auto* list = object == nullptr ? nullptr : object->if_contains("waits_for");
-  if (list != nullptr && list->is_array())
-    for (const auto& name : list->get_array())
-      if (name.is_string())
-        names += (names.empty() ? "" : ", ") + printable(name.get_string());
-  return names;
-}
-
 // One line: what is going on, and what it waits for.
-std::string progress(const json::value& status) {
-  const auto stage = field_text(status, "stage");
-  const auto waits = waits_for(status);
-  std::string line = stage == "sending"   ? "sends with the next key"
-                     : stage == "waiting" ? "hands out the next key"
-                                          : "has one key";
-  if (!waits.empty()) line += ", waits for " + waits;
-  if (const auto trouble = field_text(status, "trouble"); !trouble.empty()) line += ": " + trouble;
-  return line;
+std::string progress(const api::KeyStatus& status) {
+  std::string line = status.stage == KeyStage::sending   ? "sends with the next key"
+                     : status.stage == KeyStage::waiting ? "hands out the next key"
+                                                         : "has one key";
+  if (!status.waits_for.empty()) line += ", waits for " + joined(status.waits_for);
+  if (status.trouble) line += ": " + *status.trouble;
+  return printable(line);
 }
 
-int ended(const KeyOptions& options, const json::value& status, const std::string& was,
-          const std::string& target) {
-  const auto now = field_text(status, "present");
-  if (options.as_json) std::cout << status << "\n";
+int ended(const KeyOptions& options, const control::Called<api::KeyStatus>& status,
+          const std::string& was, const std::string& target) {
+  const auto now = status.reply->present.value_or("");
+  if (options.as_json) std::cout << status.result << "\n";
   if (options.give_up) {
     if (now != was) return fail(kFailed, "the change had come too far: the key is " + now + " now");
     if (!options.as_json) std::cout << "given up; the key is " << now << ", as before\n";
@@ -69,9 +56,8 @@ int ended(const KeyOptions& options, const json::value& status, const std::strin
 }
 
 // It is written, or waits for its turn to be: no word of its end yet.
-bool goes_on(const json::value& status) {
-  const auto stage = field_text(status, "stage");
-  return stage == "waiting" || stage == "sending";
+bool goes_on(const api::KeyStatus& status) {
+  return status.stage == KeyStage::waiting || status.stage == KeyStage::sending;
 }
 
 // The change goes on by itself: this only looks until it has ended.
@@ -79,9 +65,8 @@ int watch(const KeyOptions& options, const std::string& was, const std::string& 
   const auto until = Clock::now() + std::chrono::seconds(options.wait_s);
   std::string told;
   while (true) {
-    const auto answer = ask(options.socket, {{"do", "key-status"}}, kAskPatience);
-    if (answer.exit_code == kDone && !goes_on(answer.result))
-      return ended(options, answer.result, was, target);
+    const auto answer = call<api::GetKeyStatus>(options.socket, {}, kAskPatience);
+    if (answer.reply && !goes_on(*answer.reply)) return ended(options, answer, was, target);
     if (options.wait_s == 0) {
       if (options.as_json)
         std::cout << answer.result << "\n";
@@ -90,12 +75,12 @@ int watch(const KeyOptions& options, const std::string& was, const std::string& 
                   << "; `wardomctl key status` tells how far it is\n";
       return kDone;
     }
-    const auto line = answer.exit_code == kDone ? progress(answer.result) : answer.error;
+    const auto line = answer.reply ? progress(*answer.reply) : answer.error;
     if (line != told) std::cerr << (told = line) << "\n";
     if (Clock::now() >= until)
       return fail(kFailed, "not ended within " + std::to_string(options.wait_s) +
                                " s; it goes on by itself: `wardomctl key status`" +
-                               (field_text(answer.result, "stage") == "sending"
+                               (answer.reply && answer.reply->stage == KeyStage::sending
                                     ? ""
                                     : "; `wardomctl key rotate --give-up` takes it back, as long "
                                       "as it waits"));
@@ -104,42 +89,34 @@ int watch(const KeyOptions& options, const std::string& was, const std::string& 
 }
 
 int rotate(const KeyOptions& options) {
-  const auto before = ask(options.socket, {{"do", "key-status"}}, kAskPatience);
+  const auto before = call<api::GetKeyStatus>(options.socket, {}, kAskPatience);
   if (before.exit_code != kDone) return fail(before.exit_code, before.error);
-  const auto was = field_text(before.result, "present");
+  const auto was = before.reply->present.value_or("");
   const auto answer =
       options.give_up
-          ? ask(options.socket, {{"do", "key-give-up"}, {"by", who()}}, kAskPatience)
-          : ask(options.socket,
-                {{"do", "key-rotate"}, {"prepared", options.prepared}, {"by", who()}},
-                kAskPatience);
+          ? call<api::GiveUpKey>(options.socket, {}, kAskPatience, who())
+          : call<api::RotateKey>(options.socket, {options.prepared}, kAskPatience, who());
   if (answer.exit_code != kDone) return fail(answer.exit_code, answer.error);
-  return watch(options, was, field_text(answer.result, "next"));
+  return watch(options, was, answer.reply->next.value_or(""));
 }
 
-std::string print_key(const json::value& status, const Paint& paint) {
-  const auto stage = field_text(status, "stage");
-  std::string out = "present  " + field_text(status, "present") + "\n";
-  const auto trouble = field_text(status, "trouble");
-  if (stage == "none")
-    return out + (trouble.empty() ? "no change is under way here\n" : "trouble  " + trouble + "\n");
-  out += "next     " + field_text(status, "next") + "\n";
-  out += stage == "held" ? "state    a next key is stored, and nobody wants it; `wardomctl key "
-                           "rotate` changes to it, with --prepared if it was put there by hand\n"
-                         : "state    " + progress(status) + "\n";
-  if (stage == "held" && !trouble.empty()) out += "trouble  " + trouble + "\n";
+std::string print_key(const api::KeyStatus& status, const Paint& paint) {
+  std::string out = "present  " + status.present.value_or("") + "\n";
+  const auto trouble = status.trouble ? "trouble  " + printable(*status.trouble) + "\n" : "";
+  if (status.stage == KeyStage::none)
+    return out + (trouble.empty() ? "no change is under way here\n" : trouble);
+  out += "next     " + status.next.value_or("") + "\n";
+  out += status.stage == KeyStage::held
+             ? "state    a next key is stored, and nobody wants it; `wardomctl key rotate` "
+               "changes to it, with --prepared if it was put there by hand\n" + trouble
+             : "state    " + progress(status) + "\n";
   TextTable table({"HOST", "IN RING", "HOLDS NEXT", "SENDS NEXT"});
-  const auto* hosts = status.get_object().if_contains("hosts");
-  const auto yes = [](const json::value& host, const char* key) -> TextCell {
-    return field_text(host, key) == "true" ? TextCell{"yes", Colour::good}
-                                           : TextCell{"no", Colour::warning};
+  const auto yes = [](bool is) {
+    return is ? TextCell{"yes", Colour::good} : TextCell{"no", Colour::warning};
   };
-  if (hosts != nullptr && hosts->is_array())
-    for (const auto& host : hosts->get_array())
-      table.add({{field_text(host, "name")},
-                 yes(host, "in_ring"),
-                 yes(host, "holds_next"),
-                 yes(host, "sends_next")});
+  for (const auto& host : status.hosts)
+    table.add(
+        {{printable(host.name)}, yes(host.in_ring), yes(host.holds_next), yes(host.sends_next)});
   return out + "\n" + table.print(paint);
 }
 
@@ -153,8 +130,8 @@ void add_key_commands(CLI::App& app, const std::string& socket, int& exit_code) 
       key->add_subcommand("status", "Show the key in use, and the progress of a rotation");
   add_json_flag(*status, options->as_json);
   status->callback([options] {
-    options->exit_code =
-        show(options->socket, options->as_json, {{"do", "key-status"}}, print_key);
+    options->exit_code = show(call<api::GetKeyStatus>(options->socket, {}, kAskPatience),
+                              options->as_json, print_key);
   });
   auto* rotate_ = key->add_subcommand(
       "rotate", "Change the key on every host of the domain while everything runs");

@@ -36,6 +36,7 @@
 #include "agents/wardomctl/top/command.hpp"
 #include "agents/wardomctl/usage.hpp"
 #include "agents/wardomctl/volume_command.hpp"
+#include "agents/wardomctl/what_if_command.hpp"
 #include "libha/base/text/help.hpp"
 
 namespace {
@@ -57,16 +58,6 @@ struct Options {
 
 int view(const Options& options, const json::object& request, const Printer& print) {
   return show(options.socket, options.as_json, request, print);
-}
-
-// The guests that run on the failing hosts, and that nobody would restart. Left out if not known.
-void add_unprotected(const Options& options, json::value& foreseen) {
-  if (!foreseen.is_object()) return;
-  const auto found = ask(options.socket, {{"do", "guest-list-unprotected"}}, kAskPatience);
-  json::array lost;
-  for (const auto& guest : field_list(found.result, "running"))
-    if (std::ranges::count(options.hosts, field_text(guest, "host")) != 0) lost.push_back(guest);
-  if (found.exit_code == kDone) foreseen.get_object()["unprotected"] = std::move(lost);
 }
 
 void add_views(CLI::App& app, Options& options, int& exit_code) {
@@ -101,9 +92,7 @@ void add_views(CLI::App& app, Options& options, int& exit_code) {
       ->allow_extra_args(false)
       ->required();
   whatif->callback([&] {
-    exit_code = show(options.socket, options.as_json,
-                     {{"do", "whatif"}, {"fail", json::value_from(options.hosts)}}, print_what_if,
-                     kAskPatience, [&](json::value& shown) { add_unprotected(options, shown); });
+    exit_code = show_what_if(options.socket, options.hosts, options.as_json);
   });
 
   auto* timeline = app.add_subcommand("timeline", "One recovery, step by step; default: the last");

@@ -11,7 +11,6 @@
 #include "agents/wardomctl/guest_batch.hpp"
 #include "agents/wardomctl/print.hpp"
 #include "agents/wardomctl/print_details.hpp"
-#include "libha/base/json/lookup.hpp"
 #include "libha/config/values.hpp"
 
 namespace wardom::ctl {
@@ -36,27 +35,27 @@ struct WordOptions {
   bool stays_off{false};
 };
 
-std::string known(const json::object& from, const char* key) {
-  return field_text(from, key, "unknown");
-}
-
-int say(const WordOptions& options, json::object request, const std::string& done) {
-  request["by"] = who();
-  const auto print = [&](const json::value& result, const Paint&) {
-    return field_text(result, "how", done.c_str()) + "\n";
+template <class Command>
+int say(const WordOptions& options, const typename Command::Request& request,
+        const std::string& done) {
+  const auto print = [&](const api::Done& reply, const Paint&) {
+    return (reply.how ? printable(*reply.how) : done) + "\n";
   };
-  return show(options.socket, options.as_json, request, print, kOperatorPatience);
+  return show(call<Command>(options.socket, request, kOperatorPatience, who()), options.as_json,
+              print);
 }
 
 // Shows what is at stake, and has the host's name and incarnation typed. nullopt: not confirmed.
-std::optional<std::string> confirmed(const WordOptions& options, const json::object& host) {
-  const auto boot = known(host, "incarnation");
+std::optional<std::string> confirmed(const WordOptions& options, const api::HostDetails& host) {
+  const auto boot = printable(*host.incarnation);
+  const auto seen = host.last_seen_ms ? std::to_string(*host.last_seen_ms) : "unknown";
   std::cerr << "host         " << options.host << "\n"
             << "incarnation  " << boot << "\n"
-            << "state        " << known(host, "state") << ": " << known(host, "because") << "\n"
-            << "power        " << known(host, "power") << "\n"
-            << "last seen    " << known(host, "last_seen_ms") << " ms ago\n"
-            << "proof        " << known(host, "proof") << "\n\n"
+            << "state        " << api::word_of(host.state) << ": " << printable(host.because)
+            << "\n"
+            << "power        " << (host.power ? api::word_of(*host.power) : "unknown") << "\n"
+            << "last seen    " << seen << " ms ago\n"
+            << "proof        " << printable(host.proof.value_or("unknown")) << "\n\n"
             << "Its guests are then started on other hosts. Should this boot of " << options.host
             << " still run, two\nmachines write to the same disks. Go and see that it is off.\n\n"
             << "Type \"" << options.host << " " << boot << "\" to confirm: " << std::flush;
@@ -68,62 +67,51 @@ std::optional<std::string> confirmed(const WordOptions& options, const json::obj
 
 int confirm_dead(const WordOptions& options) {
   if (options.stays_off)
-    return say(options, {{"do", "host-confirm-dead"}, {"host", options.host}, {"stays_off", true}},
-               "the other hosts keep their guests without " + options.host +
-                   "\nkeep it off while `wardomctl status` says so, or run `wardomctl volume "
-                   "resume --no-wait` first; else guests can run twice");
+    return say<api::ConfirmDead>(
+        options, {.host = options.host, .stays_off = true},
+        "the other hosts keep their guests without " + options.host +
+            "\nkeep it off while `wardomctl status` says so, or run `wardomctl volume "
+            "resume --no-wait` first; else guests can run twice");
   std::string boot = options.seen_off;
   if (boot.empty()) {
     if (::isatty(STDIN_FILENO) != 1)
       return fail(kRefused, "host confirm-dead: standard input is no terminal, so nothing can be "
                             "confirmed; a script says --yes-i-saw-it-off INCARNATION");
-    const auto answer =
-        ask(options.socket, {{"do", "host-show"}, {"host", options.host}}, kAskPatience);
-    if (answer.exit_code == kUsage)
-      return fail(kUsage, answer.error + ". For a host of a domain that this one waits for, "
-                                         "`wardomctl status` shows the whole command");
+    const auto answer = call<api::ShowHost>(options.socket, {options.host}, kAskPatience);
+    if (answer.error_id == ErrorId::no_such_host)
+      return fail(kFailed, answer.error + ". For a host of a domain that this one waits for, "
+                                          "`wardomctl status` shows the whole command");
     if (answer.exit_code != kDone) return fail(answer.exit_code, answer.error);
-    const auto* host = answer.result.if_object();
-    if (host == nullptr) return fail(kFailed, "wardomd's reply makes no sense");
-    if (field_text(*host, "incarnation").empty())
+    if (!answer.reply->incarnation)
       return fail(kRefused, "host confirm-dead: " + options.host +
                                 " has never run Wardom, so no boot of it can be confirmed dead; "
                                 "start it, or remove it from wardom.toml");
-    const auto typed = confirmed(options, *host);
+    const auto typed = confirmed(options, *answer.reply);
     if (!typed) return fail(kRefused, "not confirmed; nothing was done");
     boot = *typed;
   }
-  return say(options,
-             {{"do", "host-confirm-dead"}, {"host", options.host}, {"incarnation", boot}},
-             "host " + options.host + ", incarnation " + boot +
-                 ", is recorded as dead; its guests start elsewhere after L_late");
+  return say<api::ConfirmDead>(
+      options, {.host = options.host, .incarnation = boot},
+      "host " + options.host + ", incarnation " + boot +
+          ", is recorded as dead; its guests start elsewhere after L_late");
 }
 
 int disarm(const WordOptions& options) {
-  json::object request{{"do", "disarm"}};
+  api::DisarmRequest request;
   if (!options.time.empty()) {
     const auto time = parse_up_to_a_day(options.time);
     if (!time)
       return fail(kUsage, "disarm --for " + options.time +
                               ": give a time of at most a day, such as 90s, 30m or 2h");
-    request["for_ms"] = whole_ms(*time);
+    request.for_ms = api::Milliseconds{whole_ms(*time)};
   }
-  return say(options, std::move(request),
-             (options.time.empty() ? "disarmed until `wardomctl arm`"
-                                   : "disarmed for " + options.time) +
-                 ": what happens is reported, nothing is acted on\n"
-                 "not covered: leases run on, so a host that loses the storage of the state "
-                 "volume, or whose wardom-keeper is stopped, can still be reset with its guests. "
-                 "Before such work run `wardomctl volume hold --for 1h`");
-}
-
-int clear_health(const WordOptions& options) {
-  const auto print = [&](const json::value& done, const Paint&) {
-    return field_text(done, "how", (options.host + " is cleared").c_str()) + "\n";
-  };
-  return show(options.socket, options.as_json,
-              {{"do", "host-clear"}, {"host", options.host}, {"by", who()}}, print,
-              kOperatorPatience);
+  return say<api::Disarm>(
+      options, request,
+      (options.time.empty() ? "disarmed until `wardomctl arm`" : "disarmed for " + options.time) +
+          ": what happens is reported, nothing is acted on\n"
+          "not covered: leases run on, so a host that loses the storage of the state "
+          "volume, or whose wardom-keeper is stopped, can still be reset with its guests. "
+          "Before such work run `wardomctl volume hold --for 1h`");
 }
 
 // What is left on a host in maintenance, as `host show` has it.
@@ -135,25 +123,19 @@ struct Leaving {
   std::vector<std::string> others; // Pacemaker's
 };
 
-Leaving leaving_of(const json::value& host) {
+Leaving leaving_of(const api::HostDetails& host) {
   Leaving left;
-  const auto* object = host.if_object();
-  const auto* word = object == nullptr ? nullptr : object->if_contains("maintenance");
-  if (word == nullptr || !word->is_object()) return left;
-  const auto* on = word->get_object().if_contains("on");
-  const auto* list = word->get_object().if_contains("leaving");
-  left.known = on != nullptr && on->is_bool() && on->get_bool();
-  left.restart = known(word->get_object(), "restart") == "true";
-  if (list == nullptr || !list->is_array()) return left;
-  for (const auto& guest : list->get_array()) {
-    const auto& one = guest.as_object();
-    const auto name = known(one, "name");
-    if (known(one, "manager") == "pacemaker")
+  if (!host.maintenance) return left;
+  left.known = host.maintenance->on;
+  left.restart = host.maintenance->restart;
+  for (const auto& guest : host.maintenance->leaving) {
+    const auto name = printable(guest.name);
+    if (guest.manager == Manager::pacemaker)
       left.others.push_back(name);
-    else if (known(one, "stays").empty())
+    else if (guest.stays.empty())
       left.go.push_back(name);
     else
-      left.stay.push_back(name + ": " + known(one, "stays"));
+      left.stay.push_back(name + ": " + printable(guest.stays));
   }
   return left;
 }
@@ -163,19 +145,14 @@ struct LeftBehind {
   std::optional<std::vector<std::string>> names;  // nullopt: that host could not be asked
 
   LeftBehind(const std::string& socket, const std::string& host) {
-    const auto answer = ask(socket, {{"do", "guest-list-unprotected"}}, kOperatorPatience);
-    if (answer.exit_code != kDone) return;
-    for (const auto& silent : field_list(answer.result, "silent_hosts"))
-      if (silent == json::value(host)) return;
-    names.emplace();
-    for (const auto& guest : field_list(answer.result, "running"))
-      if (field_text(guest, "host") == host) names->push_back(field_text(guest, "name"));
+    if (const auto found = call<api::ListUnprotected>(socket, {}, kOperatorPatience).reply)
+      names = found->running_on(host);
   }
   // Empty, or a line break and a line.
   std::string text() const {
     if (!names) return "\nunprotected guests may be left on it; see `virsh list` there";
     if (names->empty()) return {};
-    return "\nnot protected, so left running on it: " + joined(*names, ", ") +
+    return "\nnot protected, so left running on it: " + printable(joined(*names, ", ")) +
            "; protect them, and they leave too, or shut them down";
   }
   json::value added_to(json::value result) const {
@@ -187,7 +164,7 @@ struct LeftBehind {
 
 // Tells on standard error who is still there, until nobody is, or nobody goes any more.
 // `begun`: the result of the command.
-int wait_until_left(const WordOptions& options, const std::string& host, const json::value& begun) {
+int wait_until_left(const WordOptions& options, const std::string& host, const api::Done& begun) {
   constexpr std::chrono::milliseconds kPause{500};
   // An obstacle can pass by itself: a wardomd that has just started knows no other host yet.
   constexpr int kLooksAtObstacles = 8;
@@ -195,9 +172,9 @@ int wait_until_left(const WordOptions& options, const std::string& host, const j
   std::string told;
   int looks_stuck = 0;
   for (;;) {
-    const auto answer = ask(options.socket, {{"do", "host-show"}, {"host", host}}, kAskPatience);
+    const auto answer = call<api::ShowHost>(options.socket, {host}, kAskPatience);
     if (answer.exit_code != kDone) return fail(answer.exit_code, answer.error);
-    const auto left = leaving_of(answer.result);
+    const auto left = leaving_of(*answer.reply);
     if (!left.known || left.restart != options.restart) {  // as it was before this word
       if (std::chrono::steady_clock::now() >= known_by)
         return fail(kFailed, "host " + host + " has taken the word, and this host has not read it "
@@ -224,8 +201,7 @@ int wait_until_left(const WordOptions& options, const std::string& host, const j
     if (left.go.empty()) {
       const LeftBehind behind(options.socket, host);
       auto shown = behind.added_to(answer.result);
-      if (begun.is_object() && begun.get_object().contains("admission"))
-        shown.as_object()["admission"] = begun.at("admission");
+      if (begun.admission) shown.as_object()["admission"] = mapping::write(begun.admission);
       if (options.as_json)
         std::cout << shown << "\n";
       else
@@ -241,37 +217,40 @@ int wait_until_left(const WordOptions& options, const std::string& host, const j
   }
 }
 
+// A living host is `unknown` too, to a wardomd that has just started.
+bool is_away(const api::HostDetails& host) {
+  return host.state == api::HostState::dead || host.state == api::HostState::left ||
+         (host.maintenance && host.maintenance->deferred);
+}
+
 int maintain(const WordOptions& options) {
   const bool on = options.change == "on";
   if (on && options.comes_home)
     return fail(kUsage, "host maintenance on --return: guests come home when it is off");
   if (!on && options.restart)
     return fail(kUsage, "host maintenance off --restart: that is said with `on`");
-  const auto status = ask(options.socket, {{"do", "host-here"}}, kAskPatience);
+  const auto status = call<api::GetHostHere>(options.socket, {}, kAskPatience);
   if (status.exit_code != kDone) return fail(status.exit_code, status.error);
-  const auto host = options.host.empty() ? known(status.result.as_object(), "self") : options.host;
-  const json::object request{{"do", "host-maintenance"},
-                             {"host", host},
-                             {"change", on ? (options.restart ? "restart" : "on")
-                                           : (options.comes_home ? "return" : "off")},
-                             {"by", who()}};
-  const auto answer = ask(options.socket, request, kOperatorPatience);
+  const auto host = options.host.empty() ? status.reply->self : options.host;
+  using Change = api::MaintenanceChange;
+  const auto change = on ? (options.restart ? Change::restart : Change::on)
+                         : (options.comes_home ? Change::return_ : Change::off);
+  const auto answer =
+      call<api::ChangeMaintenance>(options.socket, {host, change}, kOperatorPatience, who());
   if (answer.exit_code != kDone) return fail(answer.exit_code, answer.error);
   warn_of_admission(answer.result);
   const auto shown = on && !options.no_wait
-                         ? ask(options.socket, {{"do", "host-show"}, {"host", host}}, kAskPatience)
-                         : control::Answer{};
-  const auto state = field_text(shown.result, "state");
-  // A living host is `unknown` too, to a wardomd that has just started.
-  const bool deferred = json_lookup::value_at(shown.result, "/maintenance/deferred") == true;
-  if (state == "dead" || state == "left" || deferred) {
+                         ? call<api::ShowHost>(options.socket, {host}, kAskPatience)
+                         : control::Called<api::HostDetails>{};
+  if (shown.reply && is_away(*shown.reply)) {
     if (options.as_json)
       std::cout << shown.result << "\n";
     else
-      std::cout << "host " << host << " is " << state << ", and will come back in maintenance\n";
+      std::cout << "host " << host << " is " << api::word_of(shown.reply->state)
+                << ", and will come back in maintenance\n";
     return kDone;
   }
-  if (on && !options.no_wait) return wait_until_left(options, host, answer.result);
+  if (on && !options.no_wait) return wait_until_left(options, host, *answer.reply);
   const auto behind = on ? std::optional(LeftBehind(options.socket, host)) : std::nullopt;
   if (options.as_json)
     std::cout << (behind ? behind->added_to(answer.result) : answer.result) << "\n";
@@ -330,13 +309,14 @@ void add_hosts(CLI::App& host, const std::shared_ptr<WordOptions>& options) {
   dead->callback([options] { options->exit_code = confirm_dead(*options); });
   add("clear", "Clear a repaired host's health findings and end its probation", true)
       ->callback([options] {
-        options->exit_code = clear_health(*options);
+        options->exit_code =
+            say<api::ClearHealth>(*options, {options->host}, options->host + " is cleared");
       });
   add("trust-bmc", "Trust a BMC again after it reported a wrong power state", true)
       ->callback([options] {
-        options->exit_code = say(*options, {{"do", "host-trust-bmc"}, {"host", options->host}},
-                                 "the BMC of " + options->host +
-                                     " is trusted again, until it is seen to lie once more");
+        options->exit_code = say<api::TrustBmc>(
+            *options, {options->host},
+            "the BMC of " + options->host + " is trusted again, until it is seen to lie once more");
       });
 }
 
@@ -356,8 +336,7 @@ void add_operator_commands(CLI::App& app, const std::string& socket, int& exit_c
     return command;
   };
   add("arm", "Resume fencing and recovery in the domain")->callback([options] {
-    options->exit_code =
-        say(*options, {{"do", "arm"}}, "armed: Wardom acts on what it sees");
+    options->exit_code = say<api::Arm>(*options, {}, "armed: Wardom acts on what it sees");
   });
   auto* off =
       add("disarm", "Stop all fencing and recovery in the domain; problems are still reported");

@@ -188,43 +188,6 @@ std::string print_guests(const json::value& guests, const Paint& paint) {
                        : table.print(paint);
 }
 
-std::string print_what_if(const json::value& foreseen, const Paint& paint) {
-  std::string out;
-  if (text(foreseen, {"armed"}) == "no")
-    out += paint(Colour::warning,
-                 "the domain is disarmed: nothing is restarted before `wardomctl arm`") + "\n";
-  for (const auto& name : field_list(foreseen, "placed_by_pacemaker"))
-    out += "guest " + scalar(name) + " is placed by Pacemaker\n";
-  const auto& unprotected = field_list(foreseen, "unprotected");
-  for (const auto& guest : unprotected)
-    out += paint(Colour::bad, "guest " + text(guest, {"name"}) + " on " + text(guest, {"host"}) +
-                                  " is not protected, and would stay down") + "\n";
-  TextTable table({"GUEST", "FROM", "TO", "WHY", "NOT TO"});
-  const auto& guests = field_list(foreseen, "guests");
-  std::size_t unplaced = 0;
-  for (const auto& guest : guests) {
-    const bool placed = find(guest, {"to"}) != nullptr;
-    if (!placed) ++unplaced;
-    std::string rejected;
-    for (const auto& one : field_list(guest, "rejected"))
-      rejected += (rejected.empty() ? "" : "; ") + text(one, {"host"}) + " " + text(one, {"why"});
-    if (find(guest, {"more_rejected"}) != nullptr)
-      rejected += "; and " + text(guest, {"more_rejected"}) + " more";
-    table.add({{text(guest, {"name"})},
-               {text(guest, {"from"})},
-               {placed ? text(guest, {"to"}) : "nowhere", placed ? Colour::none : Colour::bad},
-               {text(guest, {"why"})},
-               {placed ? rejected : ""}});
-  }
-  if (table.empty()) return out + "no guest that Wardom recovers is there\n";
-  const auto total = std::to_string(guests.size());
-  return out + table.print(paint) + "\n" +
-         (unplaced == 0 ? "all " + total + (unprotected.empty() ? "" : " protected guests") +
-                              " would find a place\n"
-                        : paint(Colour::bad, std::to_string(unplaced) + " of " + total +
-                                                 " would find no place") + "\n");
-}
-
 std::string print_hosts(const json::value& hosts, const Paint& paint) {
   static const json::array kNone;
   return host_table(hosts.is_array() ? hosts.get_array() : kNone, nullptr, true).print(paint);

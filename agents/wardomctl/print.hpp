@@ -12,7 +12,6 @@ namespace wardom::ctl {
 // `verbose`: also the lease times, and the numbers of lock, boots and starts.
 std::string print_status(const boost::json::value& status, bool verbose, const Paint& paint);
 std::string print_guests(const boost::json::value& guests, const Paint& paint);
-std::string print_what_if(const boost::json::value& foreseen, const Paint& paint);
 std::string print_hosts(const boost::json::value& hosts, const Paint& paint);
 // Any result that has no form of its own: "key: value" lines, lists one item per line.
 std::string print_plain(const boost::json::value& value, const Paint& paint);

@@ -47,7 +47,7 @@ std::string remark(const Row& row) {
   return row.text;
 }
 
-std::string print_quorum(const json::value& result, const Paint& paint) {
+std::string print_quorum(const api::DeviceRound& result, const Paint& paint) {
   const auto rows = quorum::rows_of(result);
   TextTable table({"HOST", "IN ITS FILE", "TIMEOUT", "SYNC_TIMEOUT", "IN FORCE", ""});
   const auto ms = [](const Row& row, const std::string& text) -> TextCell {
@@ -109,7 +109,7 @@ int show_quorum_of_all(const QuorumOptions& options) {
   if (options.as_json)
     std::cout << answer.result << "\n";
   else
-    std::cout << print_quorum(answer.result, Paint(stdout_takes_colours()));
+    std::cout << print_quorum(*answer.reply, Paint(stdout_takes_colours()));
   return kDone;
 }
 

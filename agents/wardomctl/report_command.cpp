@@ -5,12 +5,10 @@
 #include <thread>
 
 #include "agents/wardomctl/command.hpp"
-#include "agents/wardomctl/result_fields.hpp"
 
 namespace wardom::ctl {
 namespace {
 
-namespace json = boost::json;
 using Clock = std::chrono::steady_clock;
 
 constexpr std::chrono::milliseconds kLookInterval{100};
@@ -24,58 +22,49 @@ struct ReportOptions {
   bool as_json{false};
 };
 
-std::string shown(const json::value& of, const char* key) { return field_text(of, key, "-"); }
-
-TextCell state_of(const json::value& sink) {
-  const auto* failing = find(sink, {"failing_ms"});
-  if (failing == nullptr || !failing->is_int64()) return {"good", Colour::good};
-  return {"failing for " + span_text(failing->get_int64()) + ": " + shown(sink, "why"),
+TextCell state_of(const api::ReportSink& sink) {
+  if (!sink.failing_ms) return {"good", Colour::good};
+  return {"failing for " + span_text(sink.failing_ms->count()) + ": " + printable(sink.why),
           Colour::bad};
 }
 
-std::string print_reports(const json::value& reports, const Paint& paint) {
+std::string print_reports(const api::ReportSinks& reports, const Paint& paint) {
   TextTable table({"SINK", "ARRIVED", "WAITING", "LOST", "STATE"});
-  for (const auto& sink : field_list(reports, "sinks"))
-    table.add({{shown(sink, "name")},
-               {shown(sink, "delivered"), Colour::none, true},
-               {shown(sink, "waiting"), Colour::none, true},
-               {shown(sink, "lost"), Colour::none, true},
+  for (const auto& sink : reports.sinks)
+    table.add({{printable(sink.name)},
+               {std::to_string(sink.delivered), Colour::none, true},
+               {std::to_string(sink.waiting), Colour::none, true},
+               {std::to_string(sink.lost), Colour::none, true},
                state_of(sink)});
   return table.empty() ? "nobody is told: wardom.toml has no [[report]]\n" : table.print(paint);
 }
 
 // Why a report has not arrived at the sinks that it waits for.
-std::string reasons(const json::value& reports) {
-  std::string reasons;
-  for (const auto& name : field_list(reports, "waits_for"))
-    for (const auto& sink : field_list(reports, "sinks"))
-      if (name.is_string() && shown(sink, "name") == printable(name.get_string())) {
-        const auto why = shown(sink, "why");
-        reasons += (reasons.empty() ? "" : "; ") + shown(sink, "name") + ": " +
-                   (why.empty() ? "under way" : why);
-      }
-  return reasons;
+std::string reasons(const api::ReportSinks& reports) {
+  std::vector<std::string> reasons;
+  for (const auto& sink : reports.sinks)
+    if (std::ranges::count(reports.waits_for, sink.name) > 0)
+      reasons.push_back(sink.name + ": " + (sink.why.empty() ? "under way" : sink.why));
+  return printable(joined(reasons, "; "));
 }
 
 int test(const ReportOptions& options) {
-  const auto sent = ask(options.socket, {{"do", "report-test"}, {"by", who()}}, kAskPatience);
+  const auto sent = call<api::TestReports>(options.socket, {}, kAskPatience, who());
   if (sent.exit_code != kDone) return fail(sent.exit_code, sent.error);
-  const json::object look{{"do", "report-list"}, {"id", shown(sent.result, "id")}};
   const auto until = Clock::now() + std::chrono::seconds(options.wait_s);
   while (true) {
-    const auto answer = ask(options.socket, look, kAskPatience);
+    const auto answer = call<api::ListReports>(options.socket, *sent.reply, kAskPatience);
     if (answer.exit_code != kDone) return fail(answer.exit_code, answer.error);
-    if (field_list(answer.result, "waits_for").empty()) {
+    if (answer.reply->waits_for.empty()) {
       if (options.as_json)
         std::cout << answer.result << "\n";
       else
-        std::cout << "the test has arrived at " << field_list(answer.result, "sinks").size()
-                  << " sinks\n";
+        std::cout << "the test has arrived at " << answer.reply->sinks.size() << " sinks\n";
       return kDone;
     }
     if (Clock::now() >= until)
       return fail(kFailed,
-                  "the test has not arrived yet, and is tried again: " + reasons(answer.result));
+                  "the test has not arrived yet, and is tried again: " + reasons(*answer.reply));
     std::this_thread::sleep_for(kLookInterval);
   }
 }
@@ -90,8 +79,8 @@ void add_report_commands(CLI::App& app, const std::string& socket, int& exit_cod
       report->add_subcommand("list", "List the receivers in wardom.toml, and what waits for them");
   add_json_flag(*all, options->as_json);
   all->callback([options] {
-    options->exit_code =
-        show(options->socket, options->as_json, {{"do", "report-list"}}, print_reports);
+    options->exit_code = show(call<api::ListReports>(options->socket, {}, kAskPatience),
+                              options->as_json, print_reports);
   });
   auto* test_ = report->add_subcommand("test", "Send a test notification to every receiver");
   add_json_flag(*test_, options->as_json);

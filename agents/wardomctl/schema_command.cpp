@@ -18,21 +18,10 @@ struct SchemaOptions {
 };
 
 int print_schema(const std::vector<std::string>& words) {
-  auto schema = api::interface_schema();
-  if (!words.empty()) {
-    const auto commands = schema.at("commands").as_object();
-    const auto name = joined(words, "-");
-    if (!commands.contains(name)) {
-      std::vector<std::string> names;
-      for (const auto& command : commands) names.emplace_back(command.key());
-      return fail(kUsage,
-                  "no schema is called \"" + printable(name) + "\"; give one of " + joined(names));
-    }
-    schema.erase("commands");
-    const auto& reply = commands.at(name).at("reply").as_object();
-    schema.insert(reply.begin(), reply.end());
-  }
-  std::cout << boost::json::serialize(schema) << "\n";
+  const auto schema = words.empty() ? boost::outcome_v2::success(api::interface_schema())
+                                    : api::schema_printed_by(joined(words, " "));
+  if (!schema) return fail(kUsage, printable(schema.error().message));
+  std::cout << boost::json::serialize(schema.value()) << "\n";
   return kDone;
 }
 

@@ -12,7 +12,6 @@
 
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/volume_common.hpp"
-#include "libha/base/json/lookup.hpp"
 #include "libha/config/config.hpp"
 #include "libha/config/values.hpp"
 #include "libha/admin/volume/lease_times.hpp"
@@ -109,16 +108,17 @@ auto open_or_say_why(const std::string& path) {
 constexpr std::chrono::seconds kDaemonTimeout{2};
 
 // Its slot is silent, but it may live on with its guests, and would lose them by the change.
-std::optional<std::string> gone_host_that_is_heard(const VolumeOptions& options) {
-  if (options.gone.empty()) return std::nullopt;
-  const auto answer = ask(options.socket, {{"do", "host-list"}}, kDaemonTimeout);
-  for (const auto& host : json_lookup::list_at(answer.result, ""))
-    for (const auto id : options.gone)
-      if (const auto state = field_text(host, "state");
-          field_text(host, "id") == std::to_string(id) &&
-          (state == "storage-cut" || state == "storage-lost" || state == "mgmt-lost"))
-        return field_text(host, "name");
-  return std::nullopt;
+Result<void> check_no_gone_host_is_heard(const VolumeOptions& options) {
+  if (options.gone.empty()) return success();
+  using enum api::HostState;
+  const auto hosts = hosts_by_daemon(options, kDaemonTimeout);
+  if (!hosts) return hosts.error();
+  for (const auto& host : hosts.value())
+    if (std::ranges::count(options.gone, host.id.value) > 0 &&
+        (host.state == storage_cut || host.state == storage_lost || host.state == mgmt_lost))
+      return failure(printable(host.name) + " is not gone, it is heard; restore its path to the " +
+                     "state volume, or power it off");
+  return success();
 }
 
 using ChangeProtocol =
@@ -130,9 +130,8 @@ int run_change(const VolumeOptions& options, const std::string& named_path,
   const auto config = load_config(options.config);
   if (!config) return fail(kUsage, config.error().message);
   const auto path = named_path.empty() ? config.value().volume.path.string() : named_path;
-  if (const auto host = gone_host_that_is_heard(options))
-    return fail(kRefused, "--gone: " + *host + " is not gone, it is heard; restore its path to the "
-                          "state volume, or power it off");
+  if (const auto silent = check_no_gone_host_is_heard(options); !silent)
+    return fail(kRefused, "--gone: " + silent.error().message);
   const auto lock = volume_admin::ChangeLock::acquire(volume_admin::kChangeLockFile);
   if (!lock) return fail_with(lock.error());
   auto volume = open_or_say_why(path);
@@ -152,7 +151,7 @@ int run_change(const VolumeOptions& options, const std::string& named_path,
 // refuses if there is no such host. Returns the exit code if the command ends with that.
 std::optional<int> hold_over_network(const VolumeOptions& options, std::chrono::milliseconds length,
                                      const std::string& done) {
-  const json::object request{{"do", "outage-hold"}, {"for_ms", length.count()}};
+  const auto request = api::request_of<api::HoldInOutage>({length});
   if (options.no_wait)
     return show(options.socket, options.as_json, request,
                 [&](const json::value&, const Paint&) { return done + "\n"; });

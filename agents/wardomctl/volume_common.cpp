@@ -93,4 +93,11 @@ int print_repaired(const VolumeOptions& options, const boost::json::object& audi
   return kDone;
 }
 
+Result<std::vector<api::Host>> hosts_by_daemon(const VolumeOptions& options,
+                                               std::chrono::milliseconds timeout) {
+  const auto answer = ask(options.socket, api::request_of<api::ListHosts>({}), timeout);
+  if (answer.exit_code != kDone) return std::vector<api::Host>{};
+  return api::reply_in<api::ListHosts>(answer.result);
+}
+
 }  // namespace wardom::ctl

@@ -85,6 +85,11 @@ int print_repaired(const VolumeOptions& options, const boost::json::object& audi
 // Where no two superblocks say the same. nullopt: they do not contradict each other.
 std::optional<int> settle_contradiction(const VolumeOptions& options);
 
+// The hosts as the local wardomd sees them; none if it does not answer. Error: it answers, and may
+// hear a host, but is not understood.
+Result<std::vector<api::Host>> hosts_by_daemon(const VolumeOptions& options,
+                                               std::chrono::milliseconds timeout);
+
 int volume_format(const VolumeOptions& options);
 int volume_show(const VolumeOptions& options);
 int volume_check(const VolumeOptions& options);

@@ -9,19 +9,11 @@ namespace wardom::ctl {
 namespace {
 
 // What the local wardomd hears of the host: life on either link or on disk.
-std::string heard_state(const VolumeOptions& options, HostId host) {
-  const auto answer = ask(options.socket, {{"do", "status"}}, kAskPatience);
-  if (answer.exit_code != kDone || !answer.result.is_object()) return {};
-  const auto* hosts = answer.result.get_object().if_contains("hosts");
-  if (hosts == nullptr || !hosts->is_array()) return {};
-  for (const auto& one : hosts->get_array()) {
-    if (!one.is_object()) continue;
-    const auto* id = one.get_object().if_contains("id");
-    const auto* state = one.get_object().if_contains("state");
-    if (id == nullptr || state == nullptr || !id->is_number() || !state->is_string()) continue;
-    if (id->to_number<std::uint64_t>() == host.value) return std::string(state->get_string());
-  }
-  return {};
+Result<std::string> heard_state(const VolumeOptions& options, HostId host) {
+  const auto hosts = hosts_by_daemon(options, kAskPatience);
+  if (!hosts) return hosts.error();
+  const auto found = std::ranges::find(hosts.value(), host, &api::Host::id);
+  return found == hosts.value().end() ? std::string() : api::word_of(found->state);
 }
 
 bool typed(const std::string& words) {

@@ -1,1 +1,1 @@
-wardom_layer(api DEPENDS core json)
+wardom_layer(api SOURCES error_reply.cpp DEPENDS core json)

@@ -5,61 +5,58 @@
 // since after an upgrade a wardomd of an earlier release may still answer.
 #pragma once
 
-#include <string>
 #include <string_view>
 #include <tuple>
 #include <vector>
 
+#include "libha/api/guest_search.hpp"
+#include "libha/api/host_commands.hpp"
+#include "libha/api/pacemaker.hpp"
+#include "libha/api/quorum.hpp"
+#include "libha/api/reports.hpp"
 #include "libha/api/status.hpp"
+#include "libha/api/what_if.hpp"
 
 namespace wardom::api {
 
-template <class ItsRequest, class ItsReply>
-struct Command {
-  using Request = ItsRequest;
-  using Reply = ItsReply;
-};
-
-struct NoArguments {};
-BOOST_DESCRIBE_STRUCT(NoArguments, (), ())
-
-struct AboutHost {
-  std::string host{};
-};
-BOOST_DESCRIBE_STRUCT(AboutHost, (), (host))
-
-struct AboutGuest {
-  std::string guest{};  // its name or UUID
-};
-BOOST_DESCRIBE_STRUCT(AboutGuest, (), (guest))
-
 struct GetStatus : Command<NoArguments, Status> {
   static constexpr std::string_view kName = "status";
+  static constexpr std::string_view kPrintedBy = "status";
 };
 struct GetKeyStatus : Command<NoArguments, KeyStatus> {
   static constexpr std::string_view kName = "key-status";
+  static constexpr std::string_view kPrintedBy = "key status";
 };
 struct ListHosts : Command<NoArguments, std::vector<Host>> {
   static constexpr std::string_view kName = "host-list";
+  static constexpr std::string_view kPrintedBy = "host list";
 };
 struct ShowHost : Command<AboutHost, HostDetails> {
   static constexpr std::string_view kName = "host-show";
+  static constexpr std::string_view kPrintedBy = "host show";
 };
 struct GetHostHere : Command<NoArguments, HostHere> {
   static constexpr std::string_view kName = "host-here";
 };
 struct ListGuests : Command<NoArguments, std::vector<ListedGuest>> {
   static constexpr std::string_view kName = "guest-list";
+  static constexpr std::string_view kPrintedBy = "guest list";
 };
 struct ShowGuest : Command<AboutGuest, GuestDetails> {
   static constexpr std::string_view kName = "guest-show";
+  static constexpr std::string_view kPrintedBy = "guest show";
 };
 struct GetGuestHere : Command<AboutGuest, GuestHere> {
   static constexpr std::string_view kName = "guest-here";
 };
 
 // For the schema. wardomd serves no typed command that is missing here.
-using Commands = std::tuple<GetStatus, GetKeyStatus, ListHosts, ShowHost, GetHostHere, ListGuests,
-                            ShowGuest, GetGuestHere>;
+using Commands =
+    std::tuple<GetStatus, GetKeyStatus, ListHosts, ShowHost, GetHostHere, ListGuests, ShowGuest,
+               GetGuestHere, Arm, Disarm, ShutDownDomain, StopGuestsOfHost, HoldInOutage,
+               ConfirmDead, TrustBmc, ClearHealth, FenceHost, SwitchPower, ChangeMaintenance,
+               RotateKey, GiveUpKey, FindGuests, ShowCopy, ListUnprotected, AskWhatIf,
+               StartResource, StopResource, ReportGuard, ReportAlert, ReadDevices, TryDevices,
+               WriteDevices, TestReports, ListReports>;
 
 }  // namespace wardom::api

@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <utility>
 
 #include "libha/base/json/fields.hpp"
@@ -81,31 +82,51 @@ void view(const CommandHandlers& handlers, [[maybe_unused]] const json::object& 
   } else {
     auto shown = rendered<render>(handlers, request);
     answer(shown ? control::reply_with(std::move(shown).value())
-                 : control::reply_error(kFailed, shown.error().message));
+                 : api::error_reply(kFailed, shown.error()));
   }
 }
 
-template <class Reply>
-json::value reply_of(const Result<Reply>& shown) {
-  return shown ? control::reply_with(mapping::write(shown.value()))
-               : control::reply_error(kFailed, shown.error().message);
+// Reads the request of a command of libha/api for `serve`, or refuses it.
+template <class Typed, void (*serve)(const CommandHandlers&, const Call<Typed>&)>
+void typed(const CommandHandlers& handlers, const json::object& line,
+           const control::Answer& answer) {
+  static_assert(boost::mp11::mp_contains<api::Commands, Typed>::value, "add it to api::Commands");
+  const auto request = mapping::read<typename Typed::Request>(line);
+  if (request) return serve(handlers, {request.value(), line, answer});
+  answer(api::error_reply(
+      kUsage, {"in the request \"" + std::string(Typed::kName) + "\", " + request.error().message,
+               ErrorId::bad_request}));
 }
 
 // `render` returns the command's reply, or a Result of it. It takes the request if there is one.
 template <class Typed, auto render>
-void typed_view(const CommandHandlers& handlers, [[maybe_unused]] const json::object& request,
-                const control::Answer& answer) {
-  static_assert(boost::mp11::mp_contains<api::Commands, Typed>::value, "add it to api::Commands");
-  using Request = typename Typed::Request;
-  if constexpr (std::is_same_v<Request, api::NoArguments>) {
-    answer(reply_of<typename Typed::Reply>(rendered<render>(handlers)));
-  } else {
-    const auto arguments = mapping::read<Request>(request);
-    if (!arguments)
-      return answer(control::reply_error(kUsage, "in the request \"" + std::string(Typed::kName) +
-                                                     "\", " + arguments.error().message));
-    answer(reply_of<typename Typed::Reply>(rendered<render>(handlers, arguments.value())));
-  }
+void serve_view(const CommandHandlers& handlers, const Call<Typed>& call) {
+  const auto shown = [&]() -> Result<typename Typed::Reply> {
+    if constexpr (std::is_same_v<typename Typed::Request, api::NoArguments>)
+      return rendered<render>(handlers);
+    else
+      return rendered<render>(handlers, call.request);
+  }();
+  if (shown) return call.reply(shown.value());
+  call.answer(api::error_reply(kFailed, shown.error()));
+}
+
+template <class Typed, auto render>
+constexpr Command::Handler typed_view = typed<Typed, serve_view<Typed, render>>;
+
+template <class Method, class Part>
+Part* part_with(Method Part::* /*method*/, const CommandHandlers& handlers) {
+  auto& requests = handlers.requests;
+  return std::get<Part*>(std::tuple(&requests.hosts, &requests.guests, &requests.protection,
+                                    &requests.pacemaker, &requests.keys, &requests.quorum,
+                                    &handlers.pacemaker, &handlers.reports, handlers.what_if));
+}
+
+template <class Typed, auto method>
+void serve_by(const CommandHandlers& handlers, const Call<Typed>& call) {
+  auto* part = part_with(method, handlers);
+  if (part == nullptr) return call.fail(kFailed, "not served here");
+  (part->*method)(call);
 }
 
 // A name that several protected guests have is refused, unless a host has it too.
@@ -140,32 +161,22 @@ void action(const CommandHandlers& handlers, const json::object& request,
 }
 
 // Only the hosts' libvirts know of unprotected guests, which a power-off would end too.
-void switch_power(const CommandHandlers& handlers, const json::object& request,
-                  const control::Answer& answer) {
+void switch_power(const CommandHandlers& handlers, const Call<api::SwitchPower>& call) {
   auto& hosts = handlers.requests.hosts;
-  if (handlers.router == nullptr || text_of(request, "change") != "off" ||
-      flag_of(request, "force"))
-    return hosts.power(nullptr, request, answer);
-  handlers.router->list_unprotected(request, [&hosts, request, answer](const json::value& found) {
-    hosts.power(found, request, answer);
-  });
+  if (handlers.router == nullptr || call.request.change == api::Power::on || call.request.force)
+    return hosts.power(std::nullopt, call);
+  const auto then = [&hosts, request = call.request, line = call.line,
+                     answer = call.answer](const json::value& found) {
+    hosts.power(mapping::if_read(api::reply_of_line<api::ListUnprotected>(found)),
+                {request, line, answer});
+  };
+  handlers.router->list_unprotected(call.line, then);
 }
 
-template <auto method>
-constexpr Command::Handler for_hosts = action<&Requests::hosts, method>;
 template <auto method>
 constexpr Command::Handler for_protection = action<&Requests::protection, method>;
-template <wire::DeviceStep step>
-constexpr Command::Handler for_quorum =
-    action<&Requests::quorum, &QuorumRequests::ask_devices, step>;
 template <core::GuestVerb verb>
 constexpr Command::Handler guest_verb = action<&Requests::guests, &GuestRequests::command, verb>;
-
-template <auto method>
-void for_pacemaker(const CommandHandlers& handlers, const json::object& request,
-                   const control::Answer& answer) {
-  (handlers.pacemaker.*method)(request, answer);
-}
 
 template <auto method>
 void for_tls(const CommandHandlers& handlers, const json::object& request,
@@ -196,12 +207,6 @@ void balance_status(const CommandHandlers& handlers, const json::object& request
 
 template <auto method>
 constexpr Command::Handler for_audit = if_served<&CommandHandlers::audit, method>;
-
-template <auto method>
-void for_reports(const CommandHandlers& handlers, const json::object& request,
-                 const control::Answer& answer) {
-  (handlers.reports.*method)(request, answer);
-}
 
 template <auto part, auto method>
 void for_migrations(const CommandHandlers& handlers, const json::object& request,
@@ -307,6 +312,12 @@ constexpr auto kReads = Effect::reads;
 constexpr auto kInforms = Effect::informs;
 constexpr auto kChanges = Effect::changes;
 
+// `method` takes a Call of that command, and belongs to one of the parts in part_with().
+template <class Typed, auto method>
+constexpr Command row(control::Role role, Effect effect) {
+  return {Typed::kName, role, effect, typed<Typed, serve_by<Typed, method>>};
+}
+
 // For any viewer.
 template <class Typed, auto render>
 constexpr Command kView{Typed::kName, kViewer, kReads, typed_view<Typed, render>};
@@ -321,13 +332,12 @@ constexpr auto kCommands = std::to_array<Command>({
     {"why", kViewer, kReads, view_of_guest<view<why_view>>},
     {"timeline", kViewer, kReads, view<timeline_view>},
     {"timeline-list", kViewer, kReads, view<timeline_list>},
-    {"whatif", kViewer, kReads, if_served<&CommandHandlers::what_if, &WhatIfDesk::ask>},
-    {"arm", kAdmin, kChanges, for_hosts<&HostRequests::arm>},
-    {"disarm", kAdmin, kChanges, for_hosts<&HostRequests::disarm>},
-    {"domain-shutdown", kAdmin, kChanges, for_hosts<&HostRequests::shut_down_domain>},
-    routed(
-        {"domain-stop-guests", kAdmin, kChanges, action<&Requests::guests, &GuestRequests::park>},
-        &GuestRouter::to_host),
+    row<api::AskWhatIf, &WhatIfDesk::ask>(kViewer, kReads),
+    row<api::Arm, &HostRequests::arm>(kAdmin, kChanges),
+    row<api::Disarm, &HostRequests::disarm>(kAdmin, kChanges),
+    row<api::ShutDownDomain, &HostRequests::shut_down_domain>(kAdmin, kChanges),
+    routed(row<api::StopGuestsOfHost, &GuestRequests::park>(kAdmin, kChanges),
+           &GuestRouter::to_host),
 
     // Views that are polled.
     {"domain", kViewer, kReads, live_view<&LiveViews::domain>},
@@ -338,11 +348,11 @@ constexpr auto kCommands = std::to_array<Command>({
     kView<api::ListHosts, host_list>,
     kView<api::ShowHost, host_show>,
     kView<api::GetHostHere, host_here>,
-    {"host-confirm-dead", kAdmin, kChanges, for_hosts<&HostRequests::confirm_dead>},
-    {"host-trust-bmc", kAdmin, kChanges, for_hosts<&HostRequests::trust_bmc>},
-    {"host-fence", kRoot, kChanges, for_hosts<&HostRequests::fence>},
-    {"host-power", kAdmin, kChanges, switch_power},
-    {"host-maintenance", kOperator, kChanges, for_hosts<&HostRequests::maintain>},
+    row<api::ConfirmDead, &HostRequests::confirm_dead>(kAdmin, kChanges),
+    row<api::TrustBmc, &HostRequests::trust_bmc>(kAdmin, kChanges),
+    row<api::FenceHost, &HostRequests::fence>(kRoot, kChanges),
+    {api::SwitchPower::kName, kAdmin, kChanges, typed<api::SwitchPower, switch_power>},
+    row<api::ChangeMaintenance, &HostRequests::maintain>(kOperator, kChanges),
 
     // Health.
     {"health", kViewer, kReads, health_of_hosts},
@@ -350,7 +360,7 @@ constexpr auto kCommands = std::to_array<Command>({
     {"health-report", kRoot, kInforms, health_report},
     {"history", kViewer, kReads, history_of_hosts},
     between_hosts({"history-here", kRoot, kReads, own_history}),
-    {"host-clear", kOperator, kChanges, for_hosts<&HostRequests::clear_health>},
+    row<api::ClearHealth, &HostRequests::clear_health>(kOperator, kChanges),
 
     // Balancing. Its migrations are asked for as any other.
     {"balance-plan", kViewer, kReads, for_balance<&BalanceDesk::plan>},
@@ -370,9 +380,10 @@ constexpr auto kCommands = std::to_array<Command>({
     {"guest-rules", kViewer, kReads, view_of_all_guests<rule_list>},
     {"guest-plan", kViewer, kReads, view_of_all_guests<plan_rules>},
     kView<api::GetGuestHere, guest_here>,
-    between_hosts({"guest-find", kRoot, kReads, view<find_guests>}),
-    between_hosts({"guest-copy", kRoot, kReads, for_protection<&ProtectionRequests::show_copy>}),
-    routed_here({"guest-list-unprotected", kViewer, kReads, nullptr},
+    between_hosts(
+        {api::FindGuests::kName, kRoot, kReads, typed_view<api::FindGuests, find_guests>}),
+    between_hosts(row<api::ShowCopy, &ProtectionRequests::show_copy>(kRoot, kReads)),
+    routed_here({api::ListUnprotected::kName, kViewer, kReads, nullptr},
                 &GuestRouter::list_unprotected),
     routed({"guest-check", kOperator, kReads, for_protection<&ProtectionRequests::check>},
            &GuestRouter::check),
@@ -414,15 +425,15 @@ constexpr auto kCommands = std::to_array<Command>({
 
     // The cluster key.
     kView<api::GetKeyStatus, key_status>,
-    {"key-rotate", kAdmin, kChanges, action<&Requests::keys, &KeyRequests::change_key>},
-    {"key-give-up", kAdmin, kChanges, action<&Requests::keys, &KeyRequests::give_up_key>},
+    row<api::RotateKey, &KeyRequests::change_key>(kAdmin, kChanges),
+    row<api::GiveUpKey, &KeyRequests::give_up_key>(kAdmin, kChanges),
 
     // The state volume.
     {"volume-show", kAdmin, kReads, for_volume},
     {"volume-check", kAdmin, kReads, for_volume},
     {"volume-hold", kAdmin, kChanges, for_volume},
     {"volume-resume", kAdmin, kChanges, for_volume},
-    {"outage-hold", kRoot, kInforms, for_hosts<&HostRequests::hold_in_outage>},
+    row<api::HoldInOutage, &HostRequests::hold_in_outage>(kRoot, kInforms),
 
     // The certificates for migrations.
     {"migration-tls-hosts", kRoot, kReads, for_tls<&MigrationTls::list_hosts>},
@@ -430,13 +441,13 @@ constexpr auto kCommands = std::to_array<Command>({
     between_hosts({"migration-tls-step", kRoot, kChanges, for_tls<&MigrationTls::step>}),
 
     // The quorum device.
-    {"quorum-look", kRoot, kReads, for_quorum<wire::DeviceStep::look>},
-    {"quorum-try", kRoot, kReads, for_quorum<wire::DeviceStep::trial>},
-    {"quorum-write", kRoot, kChanges, for_quorum<wire::DeviceStep::write>},
+    row<api::ReadDevices, &QuorumRequests::read>(kRoot, kReads),
+    row<api::TryDevices, &QuorumRequests::try_change>(kRoot, kReads),
+    row<api::WriteDevices, &QuorumRequests::write>(kRoot, kChanges),
 
     // Reports.
-    {"report-list", kViewer, kReads, for_reports<&ReportDesk::list>},
-    {"report-test", kAdmin, kChanges, for_reports<&ReportDesk::test>},
+    row<api::ListReports, &ReportDesk::list>(kViewer, kReads),
+    row<api::TestReports, &ReportDesk::test>(kAdmin, kChanges),
 
     // The audit trail.
     {"audit", kViewer, kReads, for_audit<&AuditDesk::list>},
@@ -446,10 +457,10 @@ constexpr auto kCommands = std::to_array<Command>({
     between_hosts({"audit-fetch", kRoot, kReads, for_audit<&AuditDesk::fetch>}),
 
     // Pacemaker's agents.
-    {"guest-start", kRoot, kChanges, action<&Requests::pacemaker, &PacemakerRequests::start>},
-    {"guest-stop", kRoot, kChanges, action<&Requests::pacemaker, &PacemakerRequests::stop>},
-    {"guard", kRoot, kInforms, for_pacemaker<&PacemakerDesk::take_guard>},
-    for_alerts({"pacemaker-alert", kRoot, kInforms, for_pacemaker<&PacemakerDesk::take_alert>}),
+    row<api::StartResource, &PacemakerRequests::start>(kRoot, kChanges),
+    row<api::StopResource, &PacemakerRequests::stop>(kRoot, kChanges),
+    row<api::ReportGuard, &PacemakerDesk::take_guard>(kRoot, kInforms),
+    for_alerts(row<api::ReportAlert, &PacemakerDesk::take_alert>(kRoot, kInforms)),
 });
 
 std::optional<json::value> quota_refusal(const CommandWatch* watch, const Command& command,
@@ -508,8 +519,10 @@ void dispatch(const CommandHandlers& handlers, Socket socket, const json::object
   const bool routes =
       known && socket == Socket::control && command->route != nullptr && handlers.router != nullptr;
   if (!known || (!routes && command->handler == nullptr))
-    return answer(control::reply_error(
-        kUsage, "unknown request \"" + name + "\"; is wardomctl of another release?"));
+    // Released agents go by the first two words.
+    return answer(api::error_reply(
+        kUsage, {"unknown request \"" + name + "\"; is wardomctl of another release?",
+                 ErrorId::unknown_request}));
   // Only where a request enters: the steps that a host asks of others for it are root's.
   const auto caller = control::caller_of(request);
   const bool by_user = socket == Socket::control && caller.role != kRoot;

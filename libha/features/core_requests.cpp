@@ -86,9 +86,9 @@ void CoreRequests::on_reply(const core::Reply& reply) {
   const auto sight = sight_();
   const auto text = Names(sight.config, sight.loop.member()).in_text(reply.text);
   if (!reply.ok) return answer(reply_error(reply.exit_code, text));
-  json::object done{{"done", true}};
-  if (!text.empty()) done["how"] = text;
-  answer(reply_with(std::move(done)));
+  api::Done done;
+  if (!text.empty()) done.how = text;
+  answer(reply_with(mapping::write(done)));
 }
 
 }  // namespace wardom::daemon

@@ -15,8 +15,6 @@ namespace {
 namespace json = boost::json;
 using control::reply_error;
 
-constexpr std::size_t kMaxWaives = 64;
-
 }  // namespace
 
 std::optional<Duration> time_of(const json::object& request, const char* key, Duration most,
@@ -60,9 +58,13 @@ json::value not_yet() {
 
 json::value too_many() { return reply_error(kFailed, "too many requests are waiting; try again"); }
 
+Error unknown_host(const std::string& name) {
+  return {"no host of this domain is called \"" + name + "\"; `wardomctl host list`",
+          ErrorId::no_such_host};
+}
+
 json::value no_host(const std::string& name) {
-  return reply_error(kUsage,
-                     "no host of this domain is called \"" + name + "\"; `wardomctl host list`");
+  return api::error_reply(kUsage, unknown_host(name));
 }
 
 control::Answer with_field(control::Answer answer, const char* key, json::value value) {

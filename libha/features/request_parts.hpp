@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "libha/api/commands.hpp"
 #include "libha/control/control_server.hpp"
 #include "libha/features/context.hpp"
 
@@ -19,6 +20,23 @@ using StatusSource = std::function<StatusContext()>;
 
 // Of each kind of request that waits for something.
 inline constexpr std::size_t kMaxPending = 256;
+inline constexpr std::size_t kMaxWaives = 64;
+
+// A request of a command of libha/api, for the time of its handler's call. A handler that answers
+// later copies `answer`.
+template <class Command>
+struct Call {
+  const typename Command::Request& request;
+  const boost::json::object& line;  // as it has come, with who asks
+  const control::Answer& answer;
+
+  void reply(const typename Command::Reply& result) const {
+    answer(control::reply_with(mapping::write(result)));
+  }
+  void fail(int exit_code, std::string why) const {
+    answer(control::reply_error(exit_code, std::move(why)));
+  }
+};
 
 // nullopt: not a number of milliseconds up to `most`; `otherwise` where there is none.
 std::optional<Duration> time_of(const boost::json::object& request, const char* key, Duration most,
@@ -32,6 +50,7 @@ bool has_read_all(const core::Member& member);
 
 boost::json::value not_yet();
 boost::json::value too_many();
+Error unknown_host(const std::string& name);
 boost::json::value no_host(const std::string& name);
 // Adds a field to a success.
 control::Answer with_field(control::Answer answer, const char* key, boost::json::value value);

@@ -11,6 +11,7 @@ from pathlib import Path
 
 import jsonschema
 
+SAME_ANSWER = {"--json", "--fail", "--for", "--stays-off", "--yes-i-saw-it-off"}
 NUMBER = re.compile(r"\d+")
 
 
@@ -21,11 +22,12 @@ def schema_of(programs: str) -> dict:
 
 def command_of(schema: dict, argv: Sequence[str]) -> str | None:
     """None if it has no schema, or an option that may change what is printed."""
-    words = [word for word in argv[1:] if word != "--json"]
+    words = [word for word in argv[1:] if word not in SAME_ANSWER]
     if argv[0] != "wardomctl" or "--json" not in argv or any(w.startswith("-") for w in words):
         return None
-    named = ("-".join(words[:count]) for count in (2, 1))
-    return next((name for name in named if name in schema["commands"]), None)
+    named = [" ".join(words[:count]) for count in (2, 1)]
+    return next((name for name, command in schema["commands"].items()
+                 if command.get("printed_by") in named), None)
 
 
 class AnswerCheck:

@@ -308,8 +308,9 @@ class Operators(unittest.TestCase):
         self.assertIn("--yes-i-saw-it-off", result.stderr)
 
     def test_confirm_dead_wants_name_and_incarnation_typed(self):
-        shown = {"ok": True, "result": {"name": "n3", "incarnation": "5/1f0c52aa",
-                                        "state": "suspect", "power": None}}
+        released = GOLDEN.parents[1] / "released/212e04c/json/host-show.json"
+        shown = {"ok": True, "result": json.loads(released.read_text()) | {
+            "name": "n3", "incarnation": "5/1f0c52aa", "state": "suspect", "power": None}}
         for typed in (b"yes\n", b"n3\n", b"n3 4/1f0c52aa\n", b"\n"):
             master, slave = pty.openpty()
             os.write(master, typed)
@@ -324,6 +325,15 @@ class Operators(unittest.TestCase):
             self.assertIn("nothing was done", result.stderr)
             os.close(slave)
             os.close(master)
+
+    def test_confirm_dead_of_another_domains_host_says_where_its_command_is(self):
+        master, slave = pty.openpty()
+        with FakeDaemon(b'{"ok":false,"exit":1,"error":"x","id":"no-such-host"}') as daemon:
+            result = subprocess.run([PROGRAM, "--socket", daemon.path, "host", "confirm-dead", "n9"],
+                                    stdin=slave, capture_output=True, text=True, timeout=60)
+        os.close(slave)
+        os.close(master)
+        self.assertIn("`wardomctl status` shows the whole command", result.stderr)
 
     def test_a_refusal_for_safety_ends_with_3(self):
         reply = b'{"ok":false,"exit":3,"error":"n3 may be alive: its heartbeats arrive here"}'

@@ -14,6 +14,7 @@
 #include "libha/base/proc/child.hpp"
 #include "libha/base/text/join.hpp"
 #include "libha/config/install_file.hpp"
+#include "libha/control/client/call.hpp"
 #include "libha/core/model/needs.hpp"
 
 namespace wardom::backup {
@@ -144,12 +145,13 @@ class Restorer {
   }
 
   bool choose_guests(const json::value& exported) {
-    const auto others = ask_({{"do", "guest-list-unprotected"}});
+    const auto others =
+        control::with_reply<api::ListUnprotected>(ask_(api::request_of<api::ListUnprotected>({})));
     if (others.exit_code != kDone) return end(kFailed, others.error);
-    for (const auto& guest : list_at(others.result, "/running"))
-      running_.insert(text_at(guest, "/name"));
+    for (const auto& guest : others.reply->running) running_.insert(guest.name);
     const auto recorded = uuids_in(exported);
-    const auto defined = uuids_in(others.result);
+    std::set<std::string> defined;
+    for (const auto& guest : others.reply->guests) defined.insert(to_uuid(guest.uuid));
     std::set<std::string> left_out;
     std::vector<std::string> missing;
     for (const auto& entry : backup_.guests) {

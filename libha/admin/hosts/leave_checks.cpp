@@ -60,17 +60,11 @@ Outcome<void> check_guests_migrate(LocalDomain& domain, const HostConfig& host) 
 }
 
 Outcome<std::vector<std::string>> unprotected_guests(const HostConfig& host) {
-  using json_lookup::list_at;
-  using json_lookup::text_at;
-  BOOST_OUTCOME_TRY(const auto found, LocalDomain::ask({{"do", "guest-list-unprotected"}}));
-  if (std::ranges::count(list_at(found, "/silent_hosts"), Json(host.name)) != 0)
-    return stop(
-        kRefused,
-        host.name + " does not say whether unprotected guests run there; see `wardomctl status`");
-  std::vector<std::string> running;
-  for (const auto& guest : list_at(found, "/running"))
-    if (text_at(guest, "/host") == host.name) running.push_back(text_at(guest, "/name"));
-  return running;
+  BOOST_OUTCOME_TRY(const auto found, LocalDomain::call<api::ListUnprotected>({}));
+  if (const auto running = found.running_on(host.name)) return *running;
+  return stop(
+      kRefused,
+      host.name + " does not say whether unprotected guests run there; see `wardomctl status`");
 }
 
 const char* what_guests_notice(bool restart) {

@@ -9,7 +9,6 @@
 
 #include "libha/admin/setup/host/services.hpp"
 #include "libha/admin/setup/ssh_hosts.hpp"
-#include "libha/base/json/lookup.hpp"
 #include "libha/base/proc/child.hpp"
 #include "libha/base/proc/replace_file.hpp"
 #include "libha/base/text/table.hpp"
@@ -18,10 +17,6 @@
 
 namespace wardom::host_admin {
 namespace {
-
-using json_lookup::list_at;
-using json_lookup::text_at;
-using json_lookup::value_at;
 
 constexpr std::chrono::milliseconds kPollPause{500};
 constexpr std::chrono::hours kPushTimeout{12};
@@ -173,12 +168,11 @@ Outcome<void> LocalDomain::stand_by(const HostConfig& host, Duration timeout) {
 }
 
 Outcome<void> LocalDomain::check_room(const HostConfig& host) {
-  BOOST_OUTCOME_TRY(const auto foreseen,
-                    ask({{"do", "whatif"}, {"fail", boost::json::array{host.name.c_str()}}}));
-  for (const auto& guest : list_at(foreseen, "/guests"))
-    if (value_at(guest, "/to").is_null())
-      return stop(kRefused, "guest " + text_at(guest, "/name") + " of " + host.name +
-                                " would find no other host: " + text_at(guest, "/why") +
+  BOOST_OUTCOME_TRY(const auto foreseen, call<api::AskWhatIf>({{host.name}}));
+  for (const auto& guest : foreseen.guests)
+    if (!guest.to)
+      return stop(kRefused, "guest " + guest.name + " of " + host.name +
+                                " would find no other host: " + guest.why +
                                 "; make room, or stop guests meanwhile");
   return success();
 }

@@ -62,14 +62,15 @@ class LocalDomain {
     return config_.members(self_->domain);
   }
 
+  static constexpr Duration kRestartTime = std::chrono::seconds{30};
   // Waits some seconds for a wardomd that restarts.
   [[nodiscard]] static Outcome<Json> ask(boost::json::object request,
-                                         Duration within = std::chrono::seconds{30});
+                                         Duration within = kRestartTime);
   template <class Command>
   [[nodiscard]] static Outcome<typename Command::Reply> call(
-      const typename Command::Request& request) {
-    BOOST_OUTCOME_TRY(const auto result, ask(control::request_of<Command>(request)));
-    return or_failure(control::reply_in<Command>(result));
+      const typename Command::Request& request, Duration within = kRestartTime) {
+    BOOST_OUTCOME_TRY(const auto result, ask(api::request_of<Command>(request), within));
+    return or_failure(api::reply_in<Command>(result));
   }
   [[nodiscard]] static Outcome<api::Status> status() { return call<api::GetStatus>({}); }
   // Runs this program with these words. It prints its own progress and errors.

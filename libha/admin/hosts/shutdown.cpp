@@ -24,11 +24,6 @@ constexpr Duration kRepeatStopsAfter = std::chrono::seconds{3};
 constexpr Duration kDaemonAnswersWithin = std::chrono::seconds{3};
 constexpr std::size_t kGuestsInRequest = 200;
 
-control::Answer ask_once(boost::json::object request) {
-  request["by"] = ctl::who();
-  return control::ask(control::kDefaultSocket, request, ctl::kAskPatience);
-}
-
 // nullopt: wardomd does not say.
 template <class Command>
 std::optional<typename Command::Reply> view_once() {
@@ -98,7 +93,7 @@ class GuestStops {
     }
   }
 
-  using ByHost = std::map<std::string, std::vector<std::string>>;
+  using ByHost = std::map<std::string, std::vector<GuestId>>;
 
   // The UUIDs of the guests that were asked for and still have a host; nullopt: not known.
   std::optional<ByHost> look() {
@@ -107,9 +102,9 @@ class GuestStops {
     ByHost by_host;
     running_.clear();
     for (const auto& guest : *listed) {
-      const auto uuid = to_uuid(guest.uuid);
-      if (!asked_.contains(uuid) || !guest.owner || guest.wanted != Wanted::running) continue;
-      by_host[*guest.owner].push_back(uuid);
+      if (!asked_.contains(to_uuid(guest.uuid)) || !guest.owner || guest.wanted != Wanted::running)
+        continue;
+      by_host[*guest.owner].push_back(guest.uuid);
       running_.push_back(guest.name);
     }
     return by_host;
@@ -121,14 +116,14 @@ class GuestStops {
     std::vector<std::jthread> senders;
     for (const auto& [host, guests] : by_host)
       senders.emplace_back([time, &host = host, &guests = guests] {
-        boost::json::array some;
+        std::vector<GuestId> some;
         for (const auto& guest : guests) {
           some.emplace_back(guest);
           if (some.size() == kGuestsInRequest || &guest == &guests.back())
-            ask_once({{"do", "domain-stop-guests"},
-                      {"host", host},
-                      {"guests", std::exchange(some, {})},
-                      {"shutdown_ms", whole_ms(time)}});
+            control::call<api::StopGuestsOfHost>(
+                control::kDefaultSocket,
+                {host, std::exchange(some, {}), api::Milliseconds{whole_ms(time)}},
+                ctl::kAskPatience, ctl::who());
         }
       });
   }
@@ -147,8 +142,8 @@ Outcome<void> cancelled() {
 
 // Only the error kRefused keeps the hosts from being powered off.
 Outcome<void> stop_guests(const StopWaves& waves, Duration time, SteadyClock::time_point deadline) {
-  const auto recorded = LocalDomain::ask(
-      {{"do", "domain-shutdown"}, {"for_ms", whole_ms(time + kArmsAfterDeadline)}}, time / 4);
+  const auto recorded = LocalDomain::call<api::ShutDownDomain>(
+      {api::Milliseconds{whole_ms(time + kArmsAfterDeadline)}}, time / 4);
   if (!recorded) return stop(kFailed, recorded.error().message);
   // The last tenth is for the kills.
   GuestStops stops(deadline - std::max(time / 10, kLeastTimeForKills), deadline);

@@ -380,10 +380,10 @@ class Update {
     if (!progress.was_in_maintenance) {
       BOOST_OUTCOME_TRY(const auto shown, LocalDomain::call<api::ShowHost>({host.name}));
       // A host that is away can only have its maintenance taken back.
-      const char* change = api::is_down(shown.state) ? "off" : "return";
+      const auto change =
+          api::is_down(shown.state) ? api::MaintenanceChange::off : api::MaintenanceChange::return_;
       if (shown.maintenance && shown.maintenance->on) {
-        BOOST_OUTCOME_TRY(LocalDomain::ask(
-            {{"do", "host-maintenance"}, {"host", host.name}, {"change", change}}));
+        BOOST_OUTCOME_TRY(LocalDomain::call<api::ChangeMaintenance>({host.name, change}));
       }
     }
     if (progress.ends_standby) {

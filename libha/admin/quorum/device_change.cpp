@@ -1,13 +1,10 @@
 #include "libha/admin/quorum/device_change.hpp"
 
 #include <algorithm>
-#include <boost/json.hpp>
 #include <cstring>
 #include <thread>
 #include <utility>
 
-#include "libha/base/json/fields.hpp"
-#include "libha/base/json/lookup.hpp"
 #include "libha/base/proc/child.hpp"
 #include "libha/base/text/table.hpp"
 #include "libha/control/client/client.hpp"
@@ -15,7 +12,6 @@
 namespace wardom::quorum {
 namespace {
 
-namespace json = boost::json;
 using Clock = std::chrono::steady_clock;
 
 // A round of wardomd takes at most 6 s.
@@ -37,14 +33,9 @@ class DeviceChange {
   }
 
  private:
-  json::object request(const char* what) const {
-    json::object request{
-        {"do", what}, {"change", remove_ ? "remove" : "setup"}, {"by", ctl::who()}};
-    if (!remove_) {
-      request["timeout_ms"] = options_.wish->timeout_ms;
-      request["sync_timeout_ms"] = options_.wish->sync_timeout_ms;
-    }
-    return request;
+  api::DeviceRequest request() const {
+    if (remove_) return {api::DeviceChange::remove};
+    return {api::DeviceChange::setup, options_.wish->timeout_ms, options_.wish->sync_timeout_ms};
   }
 
   // Of those who have to be with it. One that was called away and answers after all is one of them.
@@ -70,23 +61,23 @@ class DeviceChange {
 
   // All look, then all write.
   Obstacle both_rounds() {
-    const auto answer = control::ask(options_.socket, request("quorum-try"), kRoundPatience);
+    const auto answer =
+        control::call<api::TryDevices>(options_.socket, request(), kRoundPatience, ctl::who());
     if (answer.exit_code != kDone)
       return {answer.exit_code, answer.error +
                                     "\nWithout wardomd: --this-host on every host, then "
                                     "`corosync-cfgtool -R` on one"};
-    const auto tried = rows_of(answer.result);
+    const auto tried = rows_of(*answer.reply);
     if (auto unknown = no_such_host(tried); unknown.code != kDone) return unknown;
     if (auto found = obstacle_in(tried); found.code != kDone) return found;
-    json::object passes;
+    auto write = request();
     for (const auto& row : tried)
-      if (row.answers()) passes[row.name] = row.pass;
-    auto write = request("quorum-write");
-    write["passes"] = std::move(passes);
-    const auto wrote = control::ask(options_.socket, write, kRoundPatience);
+      if (row.answers()) write.passes[row.name] = row.pass;
+    const auto wrote =
+        control::call<api::WriteDevices>(options_.socket, write, kRoundPatience, ctl::who());
     written_ = written_ || wrote.exit_code != kRefused;
     if (wrote.exit_code != kDone) return {wrote.exit_code, wrote.error};
-    const auto rows = rows_of(wrote.result);
+    const auto rows = rows_of(*wrote.reply);
     auto found = obstacle_in(rows);
     if (found.code == kDone) options_.on_written(tried, rows);
     return found;
@@ -122,9 +113,11 @@ class DeviceChange {
     const auto until = Clock::now() + options_.wait;
     while (true) {
       const auto answer = look(options_.socket);
-      const auto missing = names(rows_of(answer.result), [&](const Row& row) {
-        return !named(options_.without, row.name) && (!row.answers() || row.in_force == remove_);
-      });
+      const auto missing =
+          names(rows_of(answer.reply.value_or(api::DeviceRound{})), [&](const Row& row) {
+            return !named(options_.without, row.name) &&
+                   (!row.answers() || row.in_force == remove_);
+          });
       if (answer.exit_code == kDone && missing.empty()) return {};
       if (Clock::now() >= until)
         return {kFailed, "the files are written and corosync was told, but it is not in force" +
@@ -141,33 +134,28 @@ class DeviceChange {
 
 }  // namespace
 
-Rows rows_of(const json::value& result) {
+Rows rows_of(const api::DeviceRound& round) {
+  const auto number = [](const auto& ms) { return ms ? std::to_string(*ms) : ""; };
   Rows rows;
-  for (const auto& one : json_lookup::list_at(result, "/hosts")) {
-    const auto* host = one.if_object();
-    if (host == nullptr) continue;
-    const auto text = [&](const char* pointer) {
-      const auto& value = json_lookup::value_at(one, pointer);
-      return value.is_number() ? json::serialize(value)
-                               : printable(json_lookup::text_at(one, pointer));
-    };
-    rows.push_back({text("/name"), text("/heard"), flag_of(*host, "ok"), flag_of(*host, "changes"),
-                    flag_of(*host, "in_force"), text("/device/model"), text("/device/timeout_ms"),
-                    text("/device/sync_timeout_ms"), text("/digest"), text("/pass"),
-                    text("/text")});
+  for (const auto& host : round.hosts) {
+    const auto device = host.device.value_or(api::DeviceInFile{});
+    rows.push_back({printable(host.name), host.heard, host.ok == true, host.changes == true,
+                    host.in_force == true, printable(device.model), number(device.timeout_ms),
+                    number(device.sync_timeout_ms), host.digest.value_or(""),
+                    host.pass.value_or(""), printable(host.text.value_or(""))});
   }
   return rows;
 }
 
 const char* why_unheard(const Row& row) {
-  return row.heard == "away"
+  return row.heard == api::HeardInRound::away
              ? "its wardomd is not in the ring: start it"
              : "its wardomd does not answer this: it hangs, or is of an older release, which has "
                "to be restarted after an upgrade";
 }
 
-control::Answer look(const std::string& socket) {
-  return control::ask(socket, {{"do", "quorum-look"}}, kRoundPatience);
+control::Called<api::DeviceRound> look(const std::string& socket) {
+  return control::call<api::ReadDevices>(socket, {}, kRoundPatience);
 }
 
 Obstacle change_on_all(const Change& change) { return DeviceChange(change).run(); }

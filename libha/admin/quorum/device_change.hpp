@@ -3,22 +3,21 @@
 // promises: docs/internals/decisions/0018.
 #pragma once
 
-#include <boost/json/value.hpp>
 #include <chrono>
 #include <functional>
 #include <string>
 #include <vector>
 
 #include "libha/adapters/cluster/corosync_conf/device_file.hpp"
-#include "libha/control/client/control_client.hpp"
+#include "libha/control/client/call.hpp"
 #include "libha/core/base/exit_codes.hpp"
 
 namespace wardom::quorum {
 
-// A host's answer in a round.
+// A host's answer in a round, fit for a terminal.
 struct Row {
   std::string name;
-  std::string heard;
+  api::HeardInRound heard{};
   bool ok{false};
   bool changes{false};
   bool in_force{false};
@@ -29,11 +28,11 @@ struct Row {
   std::string pass;
   std::string text;
 
-  [[nodiscard]] bool answers() const { return heard == "answer"; }
+  [[nodiscard]] bool answers() const { return heard == api::HeardInRound::answer; }
 };
 using Rows = std::vector<Row>;
 
-Rows rows_of(const boost::json::value& result);
+Rows rows_of(const api::DeviceRound& round);
 const char* why_unheard(const Row& row);
 
 template <class Which>
@@ -45,7 +44,7 @@ std::string names(const Rows& rows, Which which) {
 }
 
 // The round that changes nothing.
-control::Answer look(const std::string& socket);
+control::Called<api::DeviceRound> look(const std::string& socket);
 
 struct Change {
   std::string socket;

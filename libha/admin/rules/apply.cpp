@@ -14,6 +14,7 @@
 #include "libha/base/json/fields.hpp"
 #include "libha/base/json/lookup.hpp"
 #include "libha/base/text/join.hpp"
+#include "libha/control/client/call.hpp"
 #include "libha/control/client/client.hpp"
 
 namespace wardom::rules {
@@ -293,9 +294,10 @@ Plan plan_rules(const Ask& ask, const std::vector<ListedGuest>& guests, const st
   auto answer = ask(request);
   // Only now are all hosts asked for their guests.
   if (!list_at(answer.result, "/faults").empty()) {
-    const auto others = ask({{"do", "guest-list-unprotected"}});
+    const auto others =
+        control::with_reply<api::ListUnprotected>(ask(api::request_of<api::ListUnprotected>({})));
     if (others.exit_code != kDone) return {outcome_of(others)};
-    auto unprotected = list_at(others.result, "/guests");
+    auto unprotected = mapping::write(others.reply->guests).as_array();
     for (const auto& guest : guests)
       if (!guest.is_defined)
         unprotected.push_back(json::object{{"name", guest.name}, {"uuid", guest.uuid}});

@@ -110,7 +110,9 @@ Result<std::string> check_owner(const disk::VolumeFile& volume, const RepairRequ
   if (auto readable = check_versions(volume, host); !readable) return readable.error();
   const auto gone = check_gone(volume, host, request.config_path);
   if (!gone) return gone.error();
-  const auto silent = check_silent(volume, host, request.observed_state(host), progress);
+  const auto state = request.observed_state(host);
+  if (!state) return state.error();
+  const auto silent = check_silent(volume, host, state.value(), progress);
   if (!silent) return silent.error();
   return gone.value() + "; " + silent.value();
 }

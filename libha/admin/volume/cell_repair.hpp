@@ -21,7 +21,7 @@ struct RepairRequest {
   HostId owner;              // not for the superblock
   std::string config_path;
   // A host's state according to the local wardomd, such as "alive"; empty: unknown.
-  std::function<std::string(HostId)> observed_state;
+  std::function<Result<std::string>(HostId)> observed_state;
 };
 
 class CellRepair {

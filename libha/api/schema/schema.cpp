@@ -5,6 +5,7 @@
 
 #include "libha/api/commands.hpp"
 #include "libha/api/policy/guest_settings.hpp"
+#include "libha/base/text/join.hpp"
 
 namespace wardom::api {
 namespace {
@@ -37,6 +38,7 @@ json::object schema_of_settings() {
 template <class Command>
 void add_command(json::object& commands, json::object& definitions) {
   auto& added = commands[Command::kName].emplace_object();
+  if (!Command::kPrintedBy.empty()) added["printed_by"] = Command::kPrintedBy;
   added["request"] = mapping::shape_of<typename Command::Request>().schema(definitions);
   added["reply"] = mapping::shape_of<typename Command::Reply>().schema(definitions);
 }
@@ -54,6 +56,21 @@ json::object interface_schema() {
   return {{"$schema", "https://json-schema.org/draft/2020-12/schema"},
           {"commands", std::move(commands)},
           {"$defs", std::move(definitions)}};
+}
+
+Result<json::object> schema_printed_by(const std::string& words) {
+  auto schema = interface_schema();
+  const auto commands = schema.at("commands").as_object();
+  schema.erase("commands");
+  std::vector<std::string> known;
+  for (const auto& command : commands) {
+    const auto* printed_by = command.value().as_object().if_contains("printed_by");
+    if (printed_by == nullptr || known.emplace_back(printed_by->as_string()) != words) continue;
+    const auto& reply = command.value().at("reply").as_object();
+    schema.insert(reply.begin(), reply.end());
+    return boost::outcome_v2::success(std::move(schema));
+  }
+  return failure("no schema is called \"" + words + "\"; give one of " + joined(known));
 }
 
 }  // namespace wardom::api

@@ -24,6 +24,16 @@ struct WrittenAs<WallTime> {
   static std::optional<WallTime> from(As ms) { return WallTime{ms}; }
 };
 
+template <>
+struct WrittenAs<std::chrono::milliseconds> {
+  using As = std::int64_t;
+  static constexpr const char* kMustBe = "must be a whole number";
+  static As to(std::chrono::milliseconds time) { return time.count(); }
+  static std::optional<std::chrono::milliseconds> from(As ms) {
+    return std::chrono::milliseconds{ms};
+  }
+};
+
 // A guest's as a UUID, and any other as 32 hex digits.
 template <std::derived_from<Bits128> Id>
 struct WrittenAs<Id> {

@@ -17,35 +17,26 @@ struct Called : Answer {
   std::optional<Reply> reply;  // exactly if exit_code is kDone
 };
 
-template <class Command>
-boost::json::object request_of(const typename Command::Request& request) {
-  auto object = mapping::write_object(request);
-  object["do"] = Command::kName;
-  return object;
-}
-
-template <class Command>
-Result<typename Command::Reply> reply_in(const boost::json::value& result) {
-  auto reply = mapping::read<typename Command::Reply>(result);
-  if (reply) return reply;
-  return failure("in wardomd's answer to \"" + std::string(Command::kName) + "\", " +
-                 reply.error().message + "; if Wardom has been upgraded, restart wardomd");
-}
-
 // A result that is not of the command's type makes the answer a failure.
 template <class Command>
-Called<typename Command::Reply> call(const std::string& socket,
-                                     const typename Command::Request& request,
-                                     std::chrono::milliseconds timeout) {
-  Called<typename Command::Reply> called{ask(socket, request_of<Command>(request), timeout), {}};
+Called<typename Command::Reply> with_reply(Answer answer) {
+  Called<typename Command::Reply> called{std::move(answer), {}};
   if (called.exit_code != kDone) return called;
-  if (auto reply = reply_in<Command>(called.result)) {
+  if (auto reply = api::reply_in<Command>(called.result)) {
     called.reply = std::move(reply).value();
   } else {
     called.exit_code = kFailed;
     called.error = reply.error().message;
   }
   return called;
+}
+
+// `by`: who asks, for the record.
+template <class Command>
+Called<typename Command::Reply> call(const std::string& socket,
+                                     const typename Command::Request& request,
+                                     std::chrono::milliseconds timeout, std::string_view by = {}) {
+  return with_reply<Command>(ask(socket, api::request_of<Command>(request, by), timeout));
 }
 
 }  // namespace wardom::control

@@ -13,6 +13,7 @@
 #include <thread>
 #include <utility>
 
+#include "libha/api/error_reply.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/local_formats.hpp"
 #include "libha/base/proc/daemon_socket.hpp"
@@ -114,17 +115,13 @@ Answer read_reply(const std::string& socket, const std::string& reply) {
     answer.exit_code = kDone;
     return answer;
   }
-  const auto* code = object->if_contains("exit");
-  const auto* why = object->if_contains("error");
-  if (code != nullptr && code->is_int64() && code->get_int64() >= kFailed &&
-      code->get_int64() <= kRefused)
-    answer.exit_code = static_cast<int>(code->get_int64());
-  answer.not_yet = code != nullptr && code->is_int64() && code->get_int64() == kNotYet;
-  answer.host_silent = object->contains("silent");
-  if (const auto* after = object->if_contains("retry_after_ms"); after && after->is_int64())
-    answer.retry_after = std::chrono::milliseconds{after->get_int64()};
-  answer.error = why != nullptr && why->is_string() ? std::string(why->get_string())
-                                                    : "wardomd gives no reason";
+  auto failed = api::error_in(value);
+  if (failed.exit >= kFailed && failed.exit <= kRefused) answer.exit_code = failed.exit;
+  answer.not_yet = failed.exit == kNotYet;
+  answer.host_silent = failed.silent;
+  answer.retry_after = failed.retry_after_ms;
+  answer.error = std::move(failed.error);
+  answer.error_id = failed.id;
   return answer;
 }
 

@@ -8,6 +8,8 @@
 #include <optional>
 #include <string>
 
+#include "libha/core/base/error_id.hpp"
+
 namespace wardom::control {
 
 inline constexpr const char* kDefaultSocket = "/run/wardom/wardomd.sock";
@@ -29,6 +31,7 @@ struct Answer {
   std::string error;          // otherwise: what is wrong, where, what to do
   // It was turned away for a limit on users who are not root, and nothing was done.
   std::optional<std::chrono::milliseconds> retry_after{};
+  ErrorId error_id{ErrorId::none};
 };
 
 // The words of the command that a person has given, such as "quorum status". Unless this is root,

@@ -2,12 +2,16 @@
 #pragma once
 
 #include <boost/outcome/result.hpp>
+#include <cstdint>
 #include <string>
 
 namespace wardom {
 
+enum class ErrorId : std::uint8_t;  // error_id.hpp
+
 struct Error {
   std::string message;
+  ErrorId id{};
 };
 
 template <class T>
@@ -15,6 +19,9 @@ using Result = boost::outcome_v2::basic_result<T, Error, boost::outcome_v2::poli
 
 inline auto failure(std::string message) {
   return boost::outcome_v2::failure(Error{std::move(message)});
+}
+inline auto failure(ErrorId id, std::string message) {
+  return boost::outcome_v2::failure(Error{std::move(message), id});
 }
 inline auto success() { return boost::outcome_v2::success(); }
 

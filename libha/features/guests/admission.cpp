@@ -63,6 +63,10 @@ std::optional<api::Warning> Admission::of_maintenance(HostId host) const {
                       "keep the maintenance short, or stop guests meanwhile"};
 }
 
+control::Answer with_admission(control::Answer answer, const api::Warning& warning) {
+  return with_field(std::move(answer), "admission", mapping::write(warning));
+}
+
 bool admit_guest(const Sight& sight, const GuestEntry& guest, HostId from, HostId to,
                  control::Answer& answer) {
   const auto finding = Admission(sight).of_guest(guest, from, to);
@@ -71,7 +75,7 @@ bool admit_guest(const Sight& sight, const GuestEntry& guest, HostId from, HostI
     answer(control::reply_error(kRefused, finding->why + "; " + finding->fix));
     return false;
   }
-  answer = with_field(std::move(answer), "admission", mapping::write(*finding));
+  answer = with_admission(std::move(answer), *finding);
   return true;
 }
 

@@ -40,6 +40,8 @@ class Admission {
 // As Admission::of_guest(). false: `answer` has the refusal. Otherwise it will carry any warning.
 bool admit_guest(const Sight& sight, const GuestEntry& guest, HostId from, HostId to,
                  control::Answer& answer);
+// Adds the warning to a success.
+control::Answer with_admission(control::Answer answer, const api::Warning& warning);
 // The hosts that stay in service, and the guests that need them.
 core::Occupancy occupancy_of(const core::Member& member, Instant now);
 

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "libha/adapters/libvirt/states.hpp"
-#include "libha/base/json/lookup.hpp"
 #include "libha/base/text/join.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/second_level.hpp"
@@ -23,17 +22,15 @@ constexpr Duration kCopyTimeout = std::chrono::seconds{3};
 
 // `listed`: as "guest-find" has it, which is all that a host of an earlier release can tell.
 void take_copy_reply(GuestCopy listed, const json::value& reply, FoundCopies& found) {
-  using json_lookup::text_at;
-  using json_lookup::value_at;
-  if (value_at(reply, "/ok") == true) {
-    if (value_at(reply, "/result/absent") == true) return;
-    listed.runs = value_at(reply, "/result/runs") == true;
-    listed.saved = value_at(reply, "/result/saved") == true;
-    listed.digest = text_at(reply, "/result/digest");
-    for (const auto& disk : json_lookup::list_at(reply, "/result/written"))
-      listed.written.insert(text_at(disk, ""));
-  } else if (value_at(reply, "/exit") != static_cast<int>(kUsage)) {
-    found.unreadable[listed.host] = text_at(reply, "/error");
+  if (const auto shown = api::reply_of_line<api::ShowCopy>(reply)) {
+    const auto& copy = shown.value();
+    if (copy.absent) return;
+    listed.runs = copy.runs;
+    listed.saved = copy.saved;
+    listed.digest = copy.digest;
+    listed.written.insert(copy.written.begin(), copy.written.end());
+  } else if (api::error_in(reply).exit != kUsage) {
+    found.unreadable[listed.host] = shown.error().message;
   }
   found.copies.push_back(std::move(listed));
 }
@@ -58,13 +55,14 @@ std::string file_remedy(const GuestCopy& other) {
 
 json::value copy_reply(const port::ActDone& described) {
   if (described.state == port::RunState::absent)
-    return control::reply_with(json::object{{"absent", true}});
+    return control::reply_with(mapping::write(api::CopyOfGuest{.absent = true}));
   if (!described.ok) return control::reply_error(kFailed, described.error);
   const auto copy = guestdisks::copy_of("", described.xml);
-  return control::reply_with(json::object{{"runs", !libvirt::is_off(described.state)},
-                                          {"saved", described.cause == port::StopCause::saved},
-                                          {"digest", copy.digest.value_or("")},
-                                          {"written", json::value_from(copy.written)}});
+  return control::reply_with(
+      mapping::write(api::CopyOfGuest{.runs = !libvirt::is_off(described.state),
+                                      .saved = described.cause == port::StopCause::saved,
+                                      .digest = copy.digest.value_or(""),
+                                      .written = {copy.written.begin(), copy.written.end()}}));
 }
 
 std::optional<CopyObstacle> copy_obstacle(const Newcomer& guest, const FoundCopies& found) {
@@ -132,19 +130,19 @@ void search_copies(const Sight& sight, Relay& relay, const Newcomer& guest, Copi
     if (listed.host == search->found.self && search->guest.source != Newcomer::Source::file)
       return search->found.copies.push_back(listed);
     ++search->open;
-    relay.ask(one.host, {{"do", "guest-copy"}, {"guest", uuid}}, kCopyTimeout,
+    relay.ask(one.host, api::request_of<api::ShowCopy>({uuid}), kCopyTimeout,
               [search, listed](const json::value& reply) {
                 take_copy_reply(listed, reply, search->found);
                 search->on_answer();
               });
   };
-  relay.ask_all({{"do", "guest-find"}, {"guest", uuid}}, kCopyTimeout,
+  relay.ask_all(api::request_of<api::FindGuests>({uuid}), kCopyTimeout,
                 [search, describe, last](const Relay::Replies& replies) {
                   search->found.last_host_is_silent = replies.silent.contains(last);
                   for (const auto& [host, reply] : replies.by_host) {
-                    const auto& listed = json_lookup::value_at(reply, "/result");
-                    if (host == last) search->found.last_host_is_silent = listed.is_null();
-                    std::ranges::for_each(read_found(host, listed), describe);
+                    const auto listed = read_found(host, reply);
+                    if (host == last) search->found.last_host_is_silent = !listed;
+                    if (listed) std::ranges::for_each(listed.value(), describe);
                   }
                   search->on_answer();
                 });

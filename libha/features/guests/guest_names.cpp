@@ -1,18 +1,14 @@
 #include "libha/features/guests/guest_names.hpp"
 
 #include <algorithm>
-#include <boost/json.hpp>
 #include <map>
 #include <set>
 #include <tuple>
 
-#include "libha/base/json/fields.hpp"
 #include "libha/core/model/local_guest.hpp"
 
 namespace wardom::daemon {
 namespace {
-
-namespace json = boost::json;
 
 // `guest`: empty for all.
 std::vector<FoundGuest> in_libvirt_as(const Sight& sight, const std::string& guest) {
@@ -27,32 +23,24 @@ std::vector<FoundGuest> in_libvirt_as(const Sight& sight, const std::string& gue
 
 }  // namespace
 
-Result<json::value> find_guests(const Sight& sight, const json::object& request) {
+Result<api::FindGuests::Reply> find_guests(const Sight& sight, const api::FindRequest& request) {
   const auto& member = sight.loop.member();
   if (!member.hypervisor_answers()) return failure("libvirt does not answer on " + sight.self.name);
-  const auto guest = text_of(request, "guest");
+  const auto& guest = request.guest;
   std::set<GuestId> left_out;
   if (guest.empty())
     for (const auto& id : member.protected_guests()) left_out.insert(id);
-  json::array list;
+  api::FindGuests::Reply list;
   for (const auto& one : in_libvirt_as(sight, guest))
-    if (!left_out.contains(one.guest))
-      list.push_back(
-          json::object{{"uuid", to_uuid(one.guest)}, {"name", one.name}, {"runs", one.runs}});
-  return json::value(std::move(list));
+    if (!left_out.contains(one.guest)) list.push_back({{one.guest, one.name}, one.runs});
+  return list;
 }
 
-std::vector<FoundGuest> read_found(HostId host, const json::value& result) {
+Result<std::vector<FoundGuest>> read_found(HostId host, const boost::json::value& line) {
+  const auto listed = api::reply_of_line<api::FindGuests>(line);
+  if (!listed) return listed.error();
   std::vector<FoundGuest> found;
-  if (!result.is_array()) return found;
-  for (const auto& one : result.get_array()) {
-    const auto* fields = one.if_object();
-    const auto uuid = fields == nullptr ? std::nullopt : parse_bits(text_of(*fields, "uuid"));
-    if (!uuid) continue;
-    const auto* runs = fields->if_contains("runs");
-    found.push_back(
-        {GuestId{*uuid}, text_of(*fields, "name"), host, runs != nullptr && *runs == true});
-  }
+  for (const auto& one : listed.value()) found.push_back({one.uuid, one.name, host, one.runs});
   return found;
 }
 
@@ -111,8 +99,9 @@ std::vector<core::GuestView> guests_by_name(const Sight& sight) {
   return views;
 }
 
-std::string no_guest(const std::string& name) {
-  return "no protected guest is called \"" + name + "\"; `wardomctl guest list`";
+Error no_guest(const std::string& name) {
+  return {"no protected guest is called \"" + name + "\"; `wardomctl guest list`",
+          ErrorId::no_such_guest};
 }
 
 }  // namespace wardom::daemon

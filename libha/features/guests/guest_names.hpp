@@ -1,11 +1,11 @@
 // Which guest a name stands for, and which host has it. Pure.
 #pragma once
 
-#include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
 #include <string>
 #include <vector>
 
+#include "libha/api/guest_search.hpp"
 #include "libha/features/context.hpp"
 
 namespace wardom::daemon {
@@ -18,11 +18,9 @@ struct FoundGuest {
   bool runs{false};
 };
 
-// The view "guest-find": the guests of this host's libvirt that have the request's `guest` as
-// their name or UUID; without one, all that are not protected.
-Result<boost::json::value> find_guests(const Sight& sight, const boost::json::object& request);
-// Reads that view. What makes no sense is left out.
-std::vector<FoundGuest> read_found(HostId host, const boost::json::value& result);
+Result<api::FindGuests::Reply> find_guests(const Sight& sight, const api::FindRequest& request);
+// Reads that host's answer to it. Error: the host cannot say.
+Result<std::vector<FoundGuest>> read_found(HostId host, const boost::json::value& line);
 // The protected guests with that name or UUID.
 std::vector<FoundGuest> recorded_as(const Sight& sight, const std::string& guest);
 
@@ -40,6 +38,6 @@ bool holder_has_rebooted(const Sight& sight, const core::GuestView& view);
 
 std::vector<core::GuestView> guests_by_name(const Sight& sight);
 // Why nothing is shown or done: none is called so.
-std::string no_guest(const std::string& name);
+Error no_guest(const std::string& name);
 
 }  // namespace wardom::daemon

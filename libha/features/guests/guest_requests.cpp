@@ -29,7 +29,7 @@ void GuestRequests::command(core::GuestVerb verb, const json::object& request,
   if (!has_read_all(member)) return answer(not_yet());
   const auto guest = text_of(request, "guest");
   const auto view = member.guest_called(guest);
-  if (!view) return answer(reply_error(kFailed, no_guest(guest)));
+  if (!view) return answer(api::error_reply(kFailed, no_guest(guest)));
   if (view->entry.manager == Manager::pacemaker &&
       (verb != core::GuestVerb::adopt || view->entry.wanted == Wanted::running))
     return answer(reply_error(kRefused, use_pcs(view->entry.name, verb)));
@@ -43,22 +43,17 @@ void GuestRequests::command(core::GuestVerb verb, const json::object& request,
       answer);
 }
 
-void GuestRequests::park(const json::object& request, const control::Answer& answer) {
+void GuestRequests::park(const Call<api::StopGuestsOfHost>& call) {
   constexpr Duration kTimeToBegin = std::chrono::seconds{5};
-  const auto shutdown = time_of(request, "shutdown_ms", kMostGuestCommand, Duration::zero());
-  if (!shutdown) return answer(bad_times());
   const auto sight = core_.sight();
-  std::set<std::string> named;
-  for (const auto& one : list_of(request, "guests"))
-    if (one.is_string()) named.emplace(one.get_string());
+  const std::set<GuestId> named(call.request.guests.begin(), call.request.guests.end());
   std::vector<GuestId> guests;
   for (const auto& own : sight.loop.member().own_table().guests)
-    if (own.manager == Manager::wardom && named.contains(to_uuid(own.guest)))
-      guests.push_back(own.guest);
+    if (own.manager == Manager::wardom && named.contains(own.guest)) guests.push_back(own.guest);
   for (const GuestId guest : guests)
     core_.tell(core::GuestCommand{core_.ticket(), guest, core::GuestVerb::park, kTimeToBegin,
-                                  *shutdown, asker(sight, request)});
-  answer(control::reply_with(json::object{{"done", true}}));
+                                  call.request.shutdown_ms, asker(sight, call.line)});
+  call.reply({});
 }
 
 json::value bad_times() {

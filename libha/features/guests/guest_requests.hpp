@@ -19,8 +19,7 @@ class GuestRequests {
 
   void command(core::GuestVerb verb, const boost::json::object& request,
                const control::Answer& answer);
-  // Begins to stop this host's `guests` for a shutdown of the domain, and answers at once.
-  void park(const boost::json::object& request, const control::Answer& answer);
+  void park(const Call<api::StopGuestsOfHost>& call);
 
  private:
   CoreRequests& core_;

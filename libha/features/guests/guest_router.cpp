@@ -164,15 +164,15 @@ auto runs_on(HostId host) {
 // ---- guests that need not be protected ----------------------------------------------------------
 
 void GuestRouter::search(const std::string& guest, std::function<void(const Search&)> then) {
-  relay_.ask_all({{"do", "guest-find"}, {"guest", guest}}, kSearchTimeout,
+  relay_.ask_all(api::request_of<api::FindGuests>({guest}), kSearchTimeout,
                  [this, then = std::move(then)](Relay::Replies replies) {
                    Search search;
                    for (const auto& [host, reply] : replies.by_host) {
-                     if (!succeeded(reply))
-                       replies.silent[host] = text_of(reply.get_object(), "error");
+                     if (const auto found = read_found(host, reply))
+                       search.found.insert(search.found.end(), found.value().begin(),
+                                           found.value().end());
                      else
-                       for (auto& one : read_found(host, reply.at("result")))
-                         search.found.push_back(std::move(one));
+                       replies.silent[host] = found.error().message;
                    }
                    for (const auto& [host, why] : replies.silent) {
                      search.unasked.push_back(name_of_host(sight_(), host) + " (" + why + ")");
@@ -185,23 +185,16 @@ void GuestRouter::search(const std::string& guest, std::function<void(const Sear
 void GuestRouter::list_unprotected(const json::object& /*request*/, const control::Answer& answer) {
   if (!has_read_all(sight_().loop.member())) return answer(not_yet());
   search("", [this, answer](const Search& search) {
-    json::array running;
-    for (const auto& one : search.found)
-      if (one.runs)
-        running.push_back(
-            json::object{{"name", one.name}, {"host", name_of_host(sight_(), one.host)}});
+    const Names names(sight_());
+    api::UnprotectedGuests listed{.silent_hosts = names.host_names(search.unasked_ids),
+                                  .silent = search.unasked};
     std::map<GuestId, std::string> distinct;
-    for (const auto& one : search.found) distinct.emplace(one.guest, one.name);
-    json::array guests;
-    for (const auto& [guest, name] : distinct)
-      guests.push_back(json::object{{"uuid", to_uuid(guest)}, {"name", name}});
-    json::array silent_hosts;
-    for (const HostId host : search.unasked_ids)
-      silent_hosts.emplace_back(name_of_host(sight_(), host));
-    answer(reply_with(json::object{{"guests", std::move(guests)},
-                                   {"silent_hosts", std::move(silent_hosts)},
-                                   {"running", std::move(running)},
-                                   {"silent", json::value_from(search.unasked)}}));
+    for (const auto& one : search.found) {
+      if (one.runs) listed.running.push_back({one.name, names.host_text(one.host)});
+      distinct.emplace(one.guest, one.name);
+    }
+    for (const auto& [guest, name] : distinct) listed.guests.push_back({guest, name});
+    answer(reply_with(mapping::write(listed)));
   });
 }
 
@@ -303,7 +296,7 @@ GuestRouter::Record GuestRouter::resolve(const json::object& request,
     return std::nullopt;
   }
   auto view = member.guest_called(guest);
-  if (!view) answer(has_read_all(member) ? reply_error(kFailed, no_guest(guest)) : not_yet());
+  if (!view) answer(has_read_all(member) ? api::error_reply(kFailed, no_guest(guest)) : not_yet());
   return view;
 }
 

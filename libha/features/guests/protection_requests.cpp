@@ -99,11 +99,11 @@ void ProtectionRequests::check(const json::object& request, const control::Answe
   hypervisor_.describe(asked, guest);
 }
 
-void ProtectionRequests::show_copy(const json::object& request, const control::Answer& answer) {
-  if (showing_.size() >= kMaxPending) return answer(too_many());
+void ProtectionRequests::show_copy(const Call<api::ShowCopy>& call) {
+  if (showing_.size() >= kMaxPending) return call.answer(too_many());
   const auto asked = core_.ticket();
-  showing_.emplace(asked, answer);
-  hypervisor_.describe(asked, text_of(request, "guest"));
+  showing_.emplace(asked, call.answer);
+  hypervisor_.describe(asked, call.request.guest);
 }
 
 void ProtectionRequests::on_described(const port::ActDone& done) {
@@ -228,7 +228,7 @@ void ProtectionRequests::set(const json::object& request, const control::Answer&
   const auto sight = core_.sight();
   const auto& member = sight.loop.member();
   const auto view = member.guest_called(guest);
-  if (!view) return answer(reply_error(kFailed, no_guest(guest)));
+  if (!view) return answer(api::error_reply(kFailed, no_guest(guest)));
   if (auto more = namesakes_here(sight, guest); !more.empty())
     return answer(reply_error(kUsage, "guest set: " + more));
   auto change = checked_change(sight, guest, static_cast<const GuestWishes&>(view->entry), request);
@@ -250,7 +250,7 @@ void ProtectionRequests::unprotect(const json::object& request, const control::A
   const auto guest = text_of(request, "guest");
   const auto sight = core_.sight();
   const auto view = sight.loop.member().guest_called(guest);
-  if (!view) return answer(reply_error(kFailed, no_guest(guest)));
+  if (!view) return answer(api::error_reply(kFailed, no_guest(guest)));
   core_.submit(core::Unprotect{{}, view->entry.guest}, answer);
 }
 

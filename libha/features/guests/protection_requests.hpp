@@ -34,7 +34,7 @@ class ProtectionRequests {
   void set(const boost::json::object& request, const control::Answer& answer);
   void unprotect(const boost::json::object& request, const control::Answer& answer);
   // For a host that is about to protect the guest (copy_search.hpp).
-  void show_copy(const boost::json::object& request, const control::Answer& answer);
+  void show_copy(const Call<api::ShowCopy>& call);
   void on_described(const port::ActDone& done);
 
  private:

@@ -3,8 +3,6 @@
 #include <boost/json.hpp>
 #include <chrono>
 
-#include "libha/base/json/lookup.hpp"
-
 namespace wardom::daemon {
 namespace {
 
@@ -25,9 +23,10 @@ void SecondCopyWatch::every_second() {
       unprotected_.erase(host);
       continue;
     }
-    relay_.ask(host, {{"do", "guest-find"}}, kSecondCopyPoll,
+    relay_.ask(host, api::request_of<api::FindGuests>({}), kSecondCopyPoll,
                [this, host](const boost::json::value& reply) {
-                 unprotected_[host] = read_found(host, json_lookup::value_at(reply, "/result"));
+                 const auto found = read_found(host, reply);
+                 unprotected_[host] = found ? found.value() : std::vector<FoundGuest>{};
                });
   }
 }

@@ -2,7 +2,7 @@
 // concerned, or to the decider.
 #pragma once
 
-#include <boost/json/object.hpp>
+#include <optional>
 
 #include "libha/control/control_server.hpp"
 #include "libha/features/core_requests.hpp"
@@ -13,22 +13,26 @@ class HostRequests {
  public:
   explicit HostRequests(CoreRequests& core) : core_(core) {}
 
-  void confirm_dead(const boost::json::object& request, const control::Answer& answer);
-  void hold_in_outage(const boost::json::object& request, const control::Answer& answer);
-  void trust_bmc(const boost::json::object& request, const control::Answer& answer);
-  void clear_health(const boost::json::object& request, const control::Answer& answer);
-  void fence(const boost::json::object& request, const control::Answer& answer);
-  // `unprotected`: the reply to `guest-list-unprotected`, or null.
-  void power(const boost::json::value& unprotected, const boost::json::object& request,
-             const control::Answer& answer);
-  void shut_down_domain(const boost::json::object& request, const control::Answer& answer);
-  void maintain(const boost::json::object& request, const control::Answer& answer);
-  void arm(const boost::json::object& request, const control::Answer& answer);
-  void disarm(const boost::json::object& request, const control::Answer& answer);
+  void confirm_dead(const Call<api::ConfirmDead>& call);
+  void hold_in_outage(const Call<api::HoldInOutage>& call);
+  void trust_bmc(const Call<api::TrustBmc>& call);
+  void clear_health(const Call<api::ClearHealth>& call);
+  void fence(const Call<api::FenceHost>& call);
+  // `unprotected`: nullopt if they are not known.
+  void power(const std::optional<api::UnprotectedGuests>& unprotected,
+             const Call<api::SwitchPower>& call);
+  void shut_down_domain(const Call<api::ShutDownDomain>& call);
+  void maintain(const Call<api::ChangeMaintenance>& call);
+  void arm(const Call<api::Arm>& call);
+  void disarm(const Call<api::Disarm>& call);
 
  private:
-  void ask_about_host(core::Wish wish, const boost::json::object& request,
-                      const control::Answer& answer);
+  template <class Command>
+  void submit(const Call<Command>& call, core::Wish wish, api::Milliseconds time = {},
+              HostId host = {});
+  // About the request's host.
+  template <class Command>
+  void submit_about_host(const Call<Command>& call, core::Wish wish, api::Milliseconds time = {});
 
   CoreRequests& core_;
 };

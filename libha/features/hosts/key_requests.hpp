@@ -1,7 +1,6 @@
 // An operator's requests about the cluster's key.
 #pragma once
 
-#include <boost/json/object.hpp>
 #include <functional>
 #include <optional>
 #include <string>
@@ -24,8 +23,8 @@ class KeyRequests {
  public:
   KeyRequests(SightSource sight, KeyWishes key) : sight_(std::move(sight)), key_(std::move(key)) {}
 
-  void change_key(const boost::json::object& request, const control::Answer& answer);
-  void give_up_key(const boost::json::object& request, const control::Answer& answer);
+  void change_key(const Call<api::RotateKey>& call);
+  void give_up_key(const Call<api::GiveUpKey>& call);
 
  private:
   SightSource sight_;

@@ -1,88 +1,64 @@
 #include "libha/features/hosts/quorum_requests.hpp"
 
-#include <boost/json.hpp>
-#include <chrono>
+#include <algorithm>
 #include <cstdlib>
 #include <string>
 #include <utility>
 
 #include "libha/adapters/cluster/corosync_conf/device_section.hpp"
-#include "libha/base/json/fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
 
 namespace wardom::daemon {
 namespace {
 
-namespace json = boost::json;
 using control::reply_error;
-using control::reply_with;
 
-json::value device_round(const Sight& sight, const runtime::DeviceRounds::Ended& ended) {
+api::DeviceRound device_round(const Sight& sight, const runtime::DeviceRounds::Ended& ended) {
+  using enum api::HeardInRound;
   const Names names(sight.config, sight.loop.member());
-  const auto number = [](std::uint64_t value) {
-    return value == 0 ? json::value(nullptr) : json::value(value);
+  const auto unless_zero = [](std::uint32_t ms) {
+    return ms == 0 ? std::nullopt : std::optional(ms);
   };
-  json::array hosts;
+  api::DeviceRound round;
   for (const auto& row : ended.rows) {
-    json::object one{{"name", names.host(row.host)},
-                     {"heard", row.answer    ? "answer"
-                               : row.in_ring ? "silence"
-                                             : "away"}};
-    if (row.answer) {
-      const auto& said = *row.answer;
-      json::value device = nullptr;
-      if (!said.model.empty())
-        device = json::object{{"model", said.model},
-                              {"timeout_ms", number(said.timeout_ms)},
-                              {"sync_timeout_ms", number(said.sync_timeout_ms)}};
-      one["ok"] = said.ok;
-      one["device"] = std::move(device);
-      one["changes"] = said.changes;
-      one["in_force"] = said.in_force;
-      one["digest"] =
-          said.digest == 0 ? json::value(nullptr) : json::value(std::to_string(said.digest));
-      one["pass"] = said.pass == 0 ? json::value(nullptr) : json::value(std::to_string(said.pass));
-      one["text"] = names.in_text(said.text);
-    }
-    hosts.push_back(std::move(one));
+    auto& host = round.hosts.emplace_back();
+    host.name = names.host_text(row.host);
+    host.heard = row.answer ? answer : row.in_ring ? silence : away;
+    if (!row.answer) continue;
+    const auto& said = *row.answer;
+    host.ok = said.ok;
+    if (!said.model.empty())
+      host.device = {said.model, unless_zero(said.timeout_ms), unless_zero(said.sync_timeout_ms)};
+    host.changes = said.changes;
+    host.in_force = said.in_force;
+    if (said.digest != 0) host.digest = std::to_string(said.digest);
+    if (said.pass != 0) host.pass = std::to_string(said.pass);
+    host.text = names.in_text(said.text);
   }
-  return json::object{{"hosts", std::move(hosts)}};
+  return round;
 }
 
 }  // namespace
 
-// `change`: "setup" with `timeout_ms` and `sync_timeout_ms`, or "remove"; for quorum-write also
-// `passes`, by host name, as quorum-try gave them.
-void QuorumRequests::ask_devices(wire::DeviceStep step, const json::object& request,
-                                 const control::Answer& answer) {
-  constexpr const char* kUse =
-      "quorum: change is setup, with timeout_ms and sync_timeout_ms, or "
-      "remove";
+void QuorumRequests::begin(wire::DeviceStep step, const api::DeviceRequest& request,
+                           const boost::json::object& line, const control::Answer& answer) {
+  if (std::max(request.timeout_ms, request.sync_timeout_ms) > corosync_conf::kSyncTimeoutMaxMs)
+    return answer(reply_error(kUsage, "quorum: timeout_ms and sync_timeout_ms are at most " +
+                                          std::to_string(corosync_conf::kSyncTimeoutMaxMs)));
   wire::DeviceAsk ask;
   const auto sight = core_.sight();
   ask.from = sight.self.id;
   ask.request = core_.ticket();
   ask.step = step;
-  ask.by = asker(sight, request);
-  if (step != wire::DeviceStep::look) {
-    const auto change = text_of(request, "change");
-    ask.remove = change == "remove";
-    if (!ask.remove && change != "setup") return answer(reply_error(kUsage, kUse));
-    constexpr std::chrono::milliseconds kMost{corosync_conf::kSyncTimeoutMaxMs};
-    const auto timeout = time_of(request, "timeout_ms", kMost, Duration::zero());
-    const auto sync = time_of(request, "sync_timeout_ms", kMost, Duration::zero());
-    if (!timeout || !sync) return answer(reply_error(kUsage, kUse));
-    ask.timeout_ms = static_cast<std::uint32_t>(whole_ms(*timeout));
-    ask.sync_timeout_ms = static_cast<std::uint32_t>(whole_ms(*sync));
-  }
-  if (const auto* passes = request.if_contains("passes");
-      passes != nullptr && passes->is_object() && step == wire::DeviceStep::write)
-    for (const auto& [name, pass] : passes->get_object()) {
-      const auto* found = member_called(sight, std::string(name));
-      if (found == nullptr) return answer(no_host(std::string(name)));
-      if (!pass.is_string()) return answer(reply_error(kUsage, "quorum: a pass is a text"));
-      ask.passes.push_back(
-          {found->id, std::strtoull(std::string(pass.get_string()).c_str(), nullptr, 10)});
+  ask.by = asker(sight, line);
+  ask.remove = request.change == api::DeviceChange::remove;
+  ask.timeout_ms = request.timeout_ms;
+  ask.sync_timeout_ms = request.sync_timeout_ms;
+  if (step == wire::DeviceStep::write)
+    for (const auto& [name, pass] : request.passes) {
+      const auto* found = member_called(sight, name);
+      if (found == nullptr) return answer(no_host(name));
+      ask.passes.push_back({found->id, std::strtoull(pass.c_str(), nullptr, 10)});
     }
   if (waiting_.size() >= kMaxPending) return answer(too_many());
   const auto request_id = ask.request;
@@ -99,7 +75,7 @@ void QuorumRequests::on_device_round(const runtime::DeviceRounds::Ended& ended) 
   if (found == waiting_.end()) return;
   const auto answer = std::move(found->second);
   waiting_.erase(found);
-  answer(reply_with(device_round(core_.sight(), ended)));
+  answer(control::reply_with(mapping::write(device_round(core_.sight(), ended))));
 }
 
 }  // namespace wardom::daemon

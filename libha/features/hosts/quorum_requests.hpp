@@ -18,11 +18,21 @@ class QuorumRequests {
  public:
   QuorumRequests(CoreRequests& core, AskDevices ask) : core_(core), ask_devices_(std::move(ask)) {}
 
-  void ask_devices(wire::DeviceStep step, const boost::json::object& request,
-                   const control::Answer& answer);
+  void read(const Call<api::ReadDevices>& call) {
+    begin(wire::DeviceStep::look, {}, call.line, call.answer);
+  }
+  void try_change(const Call<api::TryDevices>& call) {
+    begin(wire::DeviceStep::trial, call.request, call.line, call.answer);
+  }
+  void write(const Call<api::WriteDevices>& call) {
+    begin(wire::DeviceStep::write, call.request, call.line, call.answer);
+  }
   void on_device_round(const runtime::DeviceRounds::Ended& ended);
 
  private:
+  void begin(wire::DeviceStep step, const api::DeviceRequest& request,
+             const boost::json::object& line, const control::Answer& answer);
+
   CoreRequests& core_;
   AskDevices ask_devices_;
   std::map<Ticket, control::Answer> waiting_;

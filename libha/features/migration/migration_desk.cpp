@@ -111,7 +111,7 @@ void MigrationDesk::migrate(const json::object& request, const control::Answer& 
   const auto& member = sight.loop.member();
   const auto view = member.guest_called(asked.guest);
   if (!view && !has_read_all(member)) return answer(not_yet());
-  if (!view) return answer(reply_error(kFailed, no_guest(asked.guest)));
+  if (!view) return answer(api::error_reply(kFailed, no_guest(asked.guest)));
   const auto target = named_target(sight, asked);
   if (!target) return answer(reply_error(kUsage, target.error().message));
   if (auto reply = early_reply(sight, *view, target.value(), asked.dry_run))
@@ -195,8 +195,7 @@ void MigrationDesk::begin(const MigrationRequest& request, const MigrationPlan& 
     waiter.remarks = remark_text(plan);
     for (const auto& remark : plan.findings.remarks)
       if (remark.id == kToleranceFinding)
-        waiter.answer = with_field(waiter.answer, "admission",
-                                   mapping::write(api::Warning{remark.id, remark.why, remark.fix}));
+        waiter.answer = with_admission(waiter.answer, {remark.id, remark.why, remark.fix});
   }
   submitted_[order.request] = {request.id};
   core_.tell(std::move(order));

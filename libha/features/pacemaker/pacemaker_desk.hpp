@@ -10,7 +10,7 @@
 #include <string>
 
 #include "libha/config/config.hpp"
-#include "libha/control/control_server.hpp"
+#include "libha/features/request_parts.hpp"
 #include "libha/core/model/inputs.hpp"
 #include "libha/adapters/cluster/nodes/node_map.hpp"
 #include "libha/wire/ring_messages.hpp"
@@ -30,7 +30,7 @@ struct Alert {
 };
 
 // Error: what is wrong with the request.
-Result<Alert> alert_of(const boost::json::object& request, const Config& config, WallTime now,
+Result<Alert> alert_of(const api::AlertReport& request, const Config& config, WallTime now,
                        const NodeMap* nodes = nullptr);
 
 class PacemakerDesk {
@@ -55,8 +55,8 @@ class PacemakerDesk {
   void match_nodes_by(const NodeMap& nodes) { nodes_ = &nodes; }
 
   // The handlers of commands (commands.cpp).
-  void take_alert(const boost::json::object& request, const control::Answer& answer);
-  void take_guard(const boost::json::object& request, const control::Answer& answer);
+  void take_alert(const Call<api::ReportAlert>& call);
+  void take_guard(const Call<api::ReportGuard>& call);
   // One that this host or another has taken, now or before this daemon's start.
   void on_step(const wire::StepMessage& step);
 

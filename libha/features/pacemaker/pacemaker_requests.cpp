@@ -1,13 +1,11 @@
 #include "libha/features/pacemaker/pacemaker_requests.hpp"
 
 #include <boost/json.hpp>
-#include <chrono>
 #include <utility>
 
 #include "libha/adapters/libvirt/guestxml/guest_xml.hpp"
 #include "libha/adapters/libvirt/running_disks.hpp"
 #include "libha/adapters/libvirt/states.hpp"
-#include "libha/base/json/fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/named_disk.hpp"
 #include "libha/core/model/guest_life.hpp"
@@ -18,64 +16,57 @@ namespace {
 namespace json = boost::json;
 using control::reply_error;
 
-// The agent asks again where its own deadline is later.
-constexpr Duration kMostPatience = std::chrono::seconds{50};
-
 }  // namespace
 
-// For ocf:wardom:Guest: with the XML that the guest is to have from now on, or, without one, as it
-// is recorded.
-void PacemakerRequests::start(const json::object& request, const control::Answer& answer) {
+void PacemakerRequests::start(const Call<api::StartResource>& call) {
   core::StartGuest start;
   auto& entry = start.entry;
-  const auto patience = time_of(request, "patience_ms", kMostPatience, kMostPatience);
-  if (!patience)
-    return answer(reply_error(kUsage, "guest start: patience_ms is a number from 0 to 50000"));
-  start.patience = *patience;
-  if (const auto word = text_of(request, "isolation"); !word.empty()) {
+  start.patience = call.request.patience_ms;
+  if (const auto& word = call.request.isolation; !word.empty()) {
     entry.isolation = core::isolation_response(word);
     if (!entry.isolation)
-      return answer(reply_error(kUsage, "guest start: isolation is leave, shutdown or kill"));
+      return call.fail(kUsage, "guest start: isolation is leave, shutdown or kill");
   }
-  const auto guest = text_of(request, "guest");
-  if (const auto xml = text_of(request, "xml"); !xml.empty()) {
+  const auto& guest = call.request.guest;
+  if (const auto& xml = call.request.xml; !xml.empty()) {
     const auto summary = guestxml::summarize(xml);
-    if (!summary) return answer(reply_error(kUsage, "guest XML: " + summary.error().message));
+    if (!summary) return call.fail(kUsage, "guest XML: " + summary.error().message);
     if (summary.value().uuid.is_zero())
-      return answer(reply_error(kUsage, summary.value().name +
-                                            ": its XML has no <uuid>; "
-                                            "`virsh dumpxml --inactive` writes one"));
+      return call.fail(kUsage, summary.value().name +
+                                   ": its XML has no <uuid>; "
+                                   "`virsh dumpxml --inactive` writes one");
     if (!guest.empty() && guest != summary.value().name && guest != to_uuid(summary.value().uuid))
-      return answer(reply_error(kUsage, "guest start: the XML is of " + summary.value().name +
-                                            ", and " + guest + " is asked for"));
+      return call.fail(kUsage, "guest start: the XML is of " + summary.value().name + ", and " +
+                                   guest + " is asked for");
     entry.guest = summary.value().uuid;
     entry.name = summary.value().name;
     entry.memory_kib = summary.value().memory_kib;
     entry.vcpus = summary.value().vcpus;
     entry.xml = xml;
-    if (starts_.size() >= kMaxPending) return answer(too_many());
-    return check(add(std::move(start), request, answer));
+    if (starts_.size() >= kMaxPending) return call.answer(too_many());
+    return check(add(std::move(start), call));
   }
   const auto found = known_guest(guest);
   // What libvirt has of it here may be an old definition.
   if ((!found || !found->recorded) && !has_read_all(core_.sight().loop.member()))
-    return answer(not_yet());
+    return call.answer(not_yet());
   if (!found)
-    return answer(reply_error(kUsage, "no guest called \"" + guest +
-                                          "\" is on record; name its "
-                                          "XML"));
+    return call.fail(kUsage, "no guest called \"" + guest +
+                                 "\" is on record; name its "
+                                 "XML");
   entry.guest = found->guest;
   entry.name = found->name;
-  if (found->recorded) return core_.submit(std::move(start), answer);
+  if (found->recorded) return core_.submit(std::move(start), call.answer);
   // By the definition that libvirt has of it on this host.
-  if (starts_.size() >= kMaxPending) return answer(too_many());
-  hypervisor_.describe(add(std::move(start), request, answer), to_uuid(found->guest));
+  if (starts_.size() >= kMaxPending) return call.answer(too_many());
+  hypervisor_.describe(add(std::move(start), call), to_uuid(found->guest));
 }
 
-Ticket PacemakerRequests::add(core::StartGuest start, const json::object& request,
-                              const control::Answer& answer) {
+Ticket PacemakerRequests::add(core::StartGuest start, const Call<api::StartResource>& call) {
   const auto ticket = core_.ticket();
-  starts_.emplace(ticket, Start{std::move(start), waives_of(request), answer});
+  auto waive = call.request.waive;
+  if (waive.size() > kMaxWaives) waive.resize(kMaxWaives);
+  starts_.emplace(ticket, Start{std::move(start), std::move(waive), call.answer});
   return ticket;
 }
 
@@ -137,19 +128,13 @@ void PacemakerRequests::check(Ticket ticket) {
   });
 }
 
-void PacemakerRequests::stop(const json::object& request, const control::Answer& answer) {
+void PacemakerRequests::stop(const Call<api::StopResource>& call) {
   core::StopGuest stop;
-  const auto patience = time_of(request, "patience_ms", kMostPatience, kMostPatience);
-  const auto shutdown = time_of(request, "shutdown_ms", std::chrono::hours{1}, Duration::zero());
-  if (!patience || !shutdown)
-    return answer(reply_error(kUsage,
-                              "guest stop: patience_ms is a number from 0 to 50000, "
-                              "shutdown_ms one from 0 to 3600000"));
-  const auto found = known_guest(text_of(request, "guest"));
-  if (!found && !has_read_all(core_.sight().loop.member())) return answer(not_yet());
+  const auto found = known_guest(call.request.guest);
+  if (!found && !has_read_all(core_.sight().loop.member())) return call.answer(not_yet());
   if (!found)
-    return answer(reply_error(kUsage, "no guest called \"" + text_of(request, "guest") +
-                                          "\" is known here; give its UUID"));
+    return call.fail(kUsage,
+                     "no guest called \"" + call.request.guest + "\" is known here; give its UUID");
   std::erase_if(starts_, [&](const auto& one) {
     const bool same = one.second.input.entry.guest == found->guest;
     if (same)
@@ -159,9 +144,9 @@ void PacemakerRequests::stop(const json::object& request, const control::Answer&
   });
   stop.guest = found->guest;
   stop.name = found->name;
-  stop.patience = *patience;
-  stop.shutdown = *shutdown;
-  core_.submit(std::move(stop), answer);
+  stop.patience = call.request.patience_ms;
+  stop.shutdown = call.request.shutdown_ms;
+  core_.submit(std::move(stop), call.answer);
 }
 
 // By name, as it is recorded or as libvirt has it here; a UUID always names one.

@@ -19,8 +19,8 @@ class PacemakerRequests {
   PacemakerRequests(CoreRequests& core, port::Hypervisor& hypervisor, Inspections& inspections)
       : core_(core), hypervisor_(hypervisor), inspections_(inspections) {}
 
-  void start(const boost::json::object& request, const control::Answer& answer);
-  void stop(const boost::json::object& request, const control::Answer& answer);
+  void start(const Call<api::StartResource>& call);
+  void stop(const Call<api::StopResource>& call);
   void on_described(const port::ActDone& done);
 
  private:
@@ -36,8 +36,7 @@ class PacemakerRequests {
     Newcomer::Source source{Newcomer::Source::file};
   };
 
-  Ticket add(core::StartGuest start, const boost::json::object& request,
-             const control::Answer& answer);
+  Ticket add(core::StartGuest start, const Call<api::StartResource>& call);
   void check(Ticket ticket);
   void fail(Ticket ticket, boost::json::value error);
   std::optional<Known> known_guest(const std::string& guest) const;

@@ -1,6 +1,5 @@
 #include "libha/features/reports/report_desk.hpp"
 
-#include <boost/json.hpp>
 #include <random>
 #include <utility>
 
@@ -10,10 +9,6 @@
 
 namespace wardom::daemon {
 namespace {
-
-namespace json = boost::json;
-using control::reply_error;
-using control::reply_with;
 
 constexpr std::chrono::seconds kTroublePatience{30};
 
@@ -59,30 +54,24 @@ void ReportDesk::on_note(const core::Note& note, WallTime at, const Names& names
   reporter_.add(report);
 }
 
-void ReportDesk::test(const json::object& request, const control::Answer& answer) {
+void ReportDesk::test(const Call<api::TestReports>& call) {
   if (config_.reports.empty())
-    return answer(reply_error(kUsage, "wardom.toml names nobody who is told: add a [[report]]"));
+    return call.fail(kUsage, "wardom.toml names nobody who is told: add a [[report]]");
   auto report = new_report(core::Event::test, core::Severity::notice, wall_());
   report.host = self_.name;
-  report.text = "A test by " + text_of(request, "by") + " on " + self_.name + ": nothing happened.";
+  report.text =
+      "A test by " + text_of(call.line, "by") + " on " + self_.name + ": nothing happened.";
   reporter_.add(report);
-  answer(reply_with(json::object{{"id", to_hex(report.id)}}));
+  call.reply({to_hex(report.id)});
 }
 
-void ReportDesk::list(const json::object& request, const control::Answer& answer) const {
-  json::array sinks;
+void ReportDesk::list(const Call<api::ListReports>& call) const {
+  api::ReportSinks shown;
   for (const auto& view : reporter_.views())
-    sinks.push_back(json::object{
-        {"name", view.sink},
-        {"waiting", view.waiting},
-        {"delivered", view.delivered},
-        {"lost", view.lost},
-        {"failing_ms", view.failing ? json::value(view.failing->count()) : json::value(nullptr)},
-        {"why", view.why}});
-  json::array waits;
-  if (const auto id = parse_bits(text_of(request, "id")))
-    for (const auto& sink : reporter_.waits_for(*id)) waits.emplace_back(sink);
-  answer(reply_with(json::object{{"sinks", std::move(sinks)}, {"waits_for", std::move(waits)}}));
+    shown.sinks.push_back(
+        {view.sink, view.waiting, view.delivered, view.lost, view.failing, view.why});
+  if (const auto id = parse_bits(call.request.id)) shown.waits_for = reporter_.waits_for(*id);
+  call.reply(shown);
 }
 
 void ReportDesk::add_problems(std::vector<core::Problem>& list) const {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "libha/features/context.hpp"
+#include "libha/features/request_parts.hpp"
 #include "libha/control/control_server.hpp"
 #include "libha/features/reports/delivery/reporter.hpp"
 
@@ -25,8 +25,8 @@ class ReportDesk {
   // One without an event stays in the log.
   void on_note(const core::Note& note, WallTime at, const Names& names);
   // The handlers of commands (commands.cpp).
-  void list(const boost::json::object& request, const control::Answer& answer) const;
-  void test(const boost::json::object& request, const control::Answer& answer);
+  void list(const Call<api::ListReports>& call) const;
+  void test(const Call<api::TestReports>& call);
   // Of sinks that take nothing, or ignore what they take.
   void add_problems(std::vector<core::Problem>& list) const;
   report::Reporter& reporter() { return reporter_; }

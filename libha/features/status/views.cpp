@@ -12,6 +12,7 @@
 #include "libha/features/health/health_views.hpp"
 #include "libha/features/pacemaker/pacemaker_desk.hpp"
 #include "libha/features/proof_text.hpp"
+#include "libha/features/request_parts.hpp"
 #include "libha/features/status/host_problems.hpp"
 #include "libha/features/status/overview.hpp"
 #include "libha/features/status/problems.hpp"
@@ -319,7 +320,7 @@ Result<api::HostDetails> host_show(const StatusContext& sight, const api::AboutH
       shown.fenced_says_pacemaker = {alert->at, alert->text};
     return shown;
   }
-  return failure("no host of this domain is called \"" + host + "\"; `wardomctl host list`");
+  return unknown_host(host);
 }
 
 Result<std::vector<api::ListedGuest>> guest_list(const Sight& sight) {
@@ -336,7 +337,7 @@ Result<api::GuestDetails> guest_show(const StatusContext& sight, const api::Abou
   const Names names(sight.config, sight.loop.member());
   const auto view = sight.loop.member().guest_called(request.guest);
   if (!view)
-    return failure(guests_unknown(sight.loop.member()) ? kGuestsUnknown : no_guest(request.guest));
+    return guests_unknown(sight.loop.member()) ? Error{kGuestsUnknown} : no_guest(request.guest);
   const auto& entry = view->entry;
   api::GuestDetails shown{guest_object(sight, names, *view)};
   shown.phase = core::to_text(entry.phase);

@@ -19,16 +19,8 @@ namespace {
 
 namespace json = boost::json;
 
-std::vector<std::string> failing_hosts(const json::object& request) {
-  std::vector<std::string> hosts;
-  if (const auto* fail = request.if_contains("fail"); fail != nullptr && fail->is_array())
-    for (const auto& host : fail->get_array())
-      if (host.is_string()) hosts.emplace_back(host.get_string());
-  return hosts;
-}
-
 json::value what_if_reply(const WhatIfScene& scene, const Names& names, bool for_root) {
-  auto result = what_if(scene, names, for_root);
+  auto result = mapping::write(what_if(scene, names, for_root));
   if (!for_root) redact_reply(result);
   return control::reply_with_serialized(json::serialize(result));
 }
@@ -41,8 +33,7 @@ Result<WhatIfScene> what_if_scene(const Sight& sight, const std::vector<std::str
   std::set<HostId> lost;
   for (const auto& name : hosts) {
     const auto* host = sight.config.find_host(name);
-    if (host == nullptr || host->domain != sight.self.domain)
-      return failure("no host of this domain is called \"" + name + "\"; `wardomctl host list`");
+    if (host == nullptr || host->domain != sight.self.domain) return unknown_host(name);
     lost.insert(host->id);
   }
   if (!member.ready()) return failure("the state volume is not read yet; see `wardomctl status`");
@@ -54,47 +45,43 @@ Result<WhatIfScene> what_if_scene(const Sight& sight, const std::vector<std::str
   return scene;
 }
 
-json::value what_if(const WhatIfScene& scene, const Names& names, bool in_full) {
+api::WhatIf what_if(const WhatIfScene& scene, const Names& names, bool in_full) {
   const auto foreseen = core::foresee(scene.recovery);
   const auto share = std::max(kLeastRejectionsOfGuest,
                               kRejectionsForUsers / std::max<std::size_t>(foreseen.size(), 1));
-  json::array guests;
+  api::WhatIf result{.failed = scene.failed,
+                     .armed = scene.armed,
+                     .placed_by_pacemaker = scene.placed_by_pacemaker};
   for (const auto& [seeker, from, place] : foreseen) {
     const auto listed = in_full ? place.rejected.size() : std::min(share, place.rejected.size());
-    json::array rejected;
+    api::Placement guest{.name = seeker.name,
+                         .from = names.host_text(from),
+                         .to = names.host_name(place.target),
+                         .why = history::in_plain_words(names.in_text(place.why)),
+                         .more_rejected = place.rejected.size() - listed};
     for (const auto& no : std::span(place.rejected).first(listed))
-      rejected.push_back(
-          json::object{{"host", names.host(no.host)}, {"why", core::to_text(no, seeker)}});
-    json::object guest{{"name", seeker.name},
-                       {"from", names.host(from)},
-                       {"to", names.host(place.target)},
-                       {"why", history::in_plain_words(names.in_text(place.why))},
-                       {"rejected", std::move(rejected)}};
-    if (listed < place.rejected.size()) guest["more_rejected"] = place.rejected.size() - listed;
-    guests.push_back(std::move(guest));
+      guest.rejected.push_back({names.host_text(no.host), core::to_text(no, seeker)});
+    result.guests.push_back(std::move(guest));
   }
-  return json::object{{"failed", json::value_from(scene.failed)},
-                      {"armed", scene.armed},
-                      {"guests", std::move(guests)},
-                      {"placed_by_pacemaker", json::value_from(scene.placed_by_pacemaker)}};
+  return result;
 }
 
-Result<json::value> what_if(const Sight& sight, const std::vector<std::string>& hosts) {
+Result<api::WhatIf> what_if(const Sight& sight, const std::vector<std::string>& hosts) {
   const auto scene = what_if_scene(sight, hosts);
   if (!scene) return scene.error();
   return what_if(scene.value(), Names(sight.config, sight.loop.member()), true);
 }
 
-void WhatIfDesk::ask(const json::object& request, const control::Answer& answer) {
+void WhatIfDesk::ask(const Call<api::AskWhatIf>& call) {
   const auto sight = sight_();
-  auto scene = what_if_scene(sight, failing_hosts(request));
-  if (!scene) return answer(control::reply_error(kFailed, scene.error().message));
+  auto scene = what_if_scene(sight, call.request.fail);
+  if (!scene) return call.answer(api::error_reply(kFailed, scene.error()));
   if (!worker_) worker_.emplace(1);
   // Hosts' names come from the configuration, which never changes. The answer belongs to the
   // loop's thread, and is only carried here.
-  boost::asio::post(*worker_, [this, scene = std::move(scene).value(), to = answer,
+  boost::asio::post(*worker_, [this, scene = std::move(scene).value(), to = call.answer,
                                names = Names(sight.config, sight.loop.member()),
-                               role = control::caller_of(request).role]() mutable {
+                               role = control::caller_of(call.line).role]() mutable {
     proc::run_in_background("whatif");
     boost::asio::post(loop_, [reply = what_if_reply(scene, names, role == control::Role::root),
                               to = std::move(to)]() mutable { to(std::move(reply)); });

@@ -4,8 +4,6 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/thread_pool.hpp>
-#include <boost/json/object.hpp>
-#include <boost/json/value.hpp>
 #include <cstddef>
 #include <optional>
 #include <string>
@@ -31,16 +29,16 @@ struct WhatIfScene {
 
 Result<WhatIfScene> what_if_scene(const Sight& sight, const std::vector<std::string>& hosts);
 // On any thread. Unless `in_full`, a guest's `more_rejected` counts the hosts that are left out.
-boost::json::value what_if(const WhatIfScene& scene, const Names& names, bool in_full);
+api::WhatIf what_if(const WhatIfScene& scene, const Names& names, bool in_full);
 // Both at once, and in full.
-Result<boost::json::value> what_if(const Sight& sight, const std::vector<std::string>& hosts);
+Result<api::WhatIf> what_if(const Sight& sight, const std::vector<std::string>& hosts);
 
 class WhatIfDesk {
  public:
   WhatIfDesk(boost::asio::io_context& loop, SightSource sight)
       : loop_(loop), sight_(std::move(sight)) {}
 
-  void ask(const boost::json::object& request, const control::Answer& answer);
+  void ask(const Call<api::AskWhatIf>& call);
 
  private:
   boost::asio::io_context& loop_;

@@ -4,7 +4,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "libha/control/client/call.hpp"
+#include "libha/api/commands.hpp"
 #include "libha/core/model/failures.hpp"
 #include "libha/core/model/guest_life.hpp"
 
@@ -38,12 +38,14 @@ void check_words_are_the_cores() {
 }  // namespace
 
 TEMPLATE_TEST_CASE("a_released_answer_is_read_whole", "", GetStatus, GetKeyStatus, ListHosts,
-                   ShowHost, ListGuests, ShowGuest) {
+                   ShowHost, ListGuests, ShowGuest, AskWhatIf, ListReports, ReadDevices) {
   const std::string release = GENERATE("212e04c", "ed687a8", "a3aa4e31");
   CAPTURE(release);
-  std::ifstream file(RELEASED + release + "/json/" + std::string(TestType::kName) + ".json");
+  std::string name(TestType::kPrintedBy);
+  std::ranges::replace(name, ' ', '-');
+  std::ifstream file(RELEASED + release + "/json/" + name + ".json");
   const auto old = boost::json::parse(std::string(std::istreambuf_iterator<char>(file), {}));
-  const auto reply = control::reply_in<TestType>(old);
+  const auto reply = reply_in<TestType>(old);
   INFO((reply ? "" : reply.error().message));
   REQUIRE(reply.has_value());
   check_is_within(old, mapping::write(reply.value()));
@@ -52,8 +54,16 @@ TEMPLATE_TEST_CASE("a_released_answer_is_read_whole", "", GetStatus, GetKeyStatu
 TEST_CASE("a_status_without_a_key_is_not_taken_for_a_calm_one") {
   auto status = mapping::write_object(Status{});
   status.erase("split_groups");
-  CHECK_THAT(control::reply_in<GetStatus>(status).error().message,
+  CHECK_THAT(reply_in<GetStatus>(status).error().message,
              Catch::Contains(R"("split_groups" is missing)"));
+}
+
+TEST_CASE("a_silent_host_is_not_taken_for_one_without_guests") {
+  UnprotectedGuests found{.silent_hosts = {"n1"}, .running = {{"g5", "n2"}}, .silent = {"n1 (x)"}};
+  CHECK_FALSE(found.running_on("n1"));
+  CHECK(found.running_on("n2") == std::vector<std::string>{"g5"});
+  found.silent_hosts.clear();
+  CHECK_FALSE(found.running_on("n1"));
 }
 
 TEST_CASE("every_state_of_the_core_has_its_word") {

@@ -58,6 +58,55 @@ TEST_CASE_METHOD(ApiFixture, "unknown_command_is_a_usage_error") {
   CHECK(ask({}).at("exit") == kUsage);
 }
 
+TEST_CASE_METHOD(ApiFixture, "errors_have_ids") {
+  CHECK(ask({{"do", "guest-clone"}}).at("id") == "unknown-request");
+  CHECK(ask({{"do", "guest-show"}, {"guest", "g7"}}).at("id") == "no-such-guest");
+  for (const auto* name : {"host-show", "host-clear"})
+    CHECK(api::error_in(ask({{"do", name}, {"host", "n7"}})).id == ErrorId::no_such_host);
+}
+
+TEST_CASE("error_with_an_id_of_a_later_release_is_read_without_it") {
+  const auto failed = api::error_in(boost::json::parse(R"({"exit":3,"error":"no","id":"new"})"));
+  CHECK(failed.exit == kRefused);
+  CHECK(failed.error == "no");
+  CHECK(failed.id == ErrorId::none);
+}
+
+TEST_CASE_METHOD(ApiFixture, "request_with_a_wrong_value_is_refused_by_its_key") {
+  const auto refuses = [&](const std::string& key, const char* request) {
+    const auto failed = api::error_in(ask(boost::json::parse(request).as_object()));
+    CHECK(failed.exit == kUsage);
+    CHECK(failed.id == ErrorId::bad_request);
+    CHECK_THAT(failed.error, Catch::Contains('"' + key + '"'));
+  };
+  refuses("for_ms", R"({"do":"disarm","for_ms":0})");
+  refuses("for_ms", R"({"do":"disarm","for_ms":86400001})");
+  refuses("for_ms", R"({"do":"domain-shutdown"})");
+  refuses("for_ms", R"({"do":"outage-hold","for_ms":-1})");
+  refuses("split", R"({"do":"host-fence","host":"n2","patience_ms":1})");
+  refuses("patience_ms", R"({"do":"host-fence","host":"n2","split":"off","patience_ms":55001})");
+  refuses("force", R"({"do":"host-power","host":"n2","change":"off","force":"yes"})");
+  refuses("change", R"({"do":"host-maintenance","change":"of"})");
+  refuses("host", R"({"do":"host-maintenance","change":"on","host":2})");
+  refuses("prepared", R"({"do":"key-rotate","prepared":1})");
+  refuses("shutdown_ms", R"({"do":"guest-stop","guest":"g1","shutdown_ms":3600001})");
+  CHECK(submitted.empty());
+}
+
+TEST_CASE_METHOD(ApiFixture, "released_words_reach_the_core") {
+  const auto asked = [&](const char* request) {
+    REQUIRE(ask(boost::json::parse(request).as_object()).is_null());
+    const auto command = std::get<core::OperatorAsk>(submitted.back());
+    return std::tuple(command.wish, command.host.value, command.time.count());
+  };
+  using enum core::Wish;
+  CHECK(asked(R"({"do":"disarm","for_ms":null})") == std::tuple(disarm, 0, 0));
+  CHECK(asked(R"({"do":"domain-shutdown","for_ms":9})") == std::tuple(shut_down, 0, 9));
+  CHECK(asked(R"({"do":"host-maintenance","change":"return"})") == std::tuple(bring_home, 1, 0));
+  CHECK(asked(R"({"do":"host-fence","host":"n2","split":"wait","patience_ms":55000})") ==
+        std::tuple(fence_unless_split, 2, 55000));
+}
+
 TEST_CASE_METHOD(ApiFixture, "alert_socket_accepts_only_alerts") {
   for (const auto& command : commands()) {
     const std::string name(command.name);

@@ -5,6 +5,7 @@ import { Words } from "../parts/layout";
 import { StateLabel } from "../parts/state";
 import { DataTable, type Column } from "../parts/table";
 import { View } from "../parts/view";
+import type { Placement as Placed, WhatIf } from "../views/interface";
 import type { Finding } from "../views/problems";
 
 export interface Outcome {
@@ -30,12 +31,6 @@ export function Findings({ findings, variant }: { findings: (Finding & { host?: 
   ));
 }
 
-interface Placed {
-  name: string;
-  to: string | null;
-  why: string;
-}
-
 const COLUMNS: Column<Placed>[] = [
   { title: "Guest", value: (row) => row.name },
   { title: "Goes to", value: (row) => row.to ?? "", render: (row) => row.to ?? <StateLabel state="no host" tone="bad" /> },
@@ -44,7 +39,7 @@ const COLUMNS: Column<Placed>[] = [
 
 /** Where the guests of `host` would go without it. */
 export function Placement({ host }: { host: string }) {
-  const poll = usePoll<{ guests: Placed[]; placed_by_pacemaker: string[] }>({ do: "whatif", fail: [host] }, 0);
+  const poll = usePoll<WhatIf>({ do: "whatif", fail: [host] }, 0);
   return (
     <View poll={poll}>
       {({ guests, placed_by_pacemaker: others }) => (

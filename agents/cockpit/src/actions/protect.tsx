@@ -6,6 +6,7 @@ import { CheckField, SelectField, type Choice } from "../parts/fields";
 import { Empty, View } from "../parts/view";
 import { compare } from "../text/rows";
 import { distinctName, type Domain } from "../views/domain";
+import type { UnprotectedGuests } from "../views/interface";
 import type { Finding } from "../views/problems";
 import { Findings, told } from "./outcome";
 
@@ -14,13 +15,7 @@ const SEARCH_TIMEOUT_MS = 30_000;
 
 const NOT_WAIVABLE = "disk-conflict";
 
-interface Unprotected {
-  guests: { uuid: string; name: string }[];
-  running: { name: string; host: string }[];
-  silent: string[];
-}
-
-export function useUnprotected(everyMs = 0, cue?: string): Poll<Unprotected> {
+export function useUnprotected(everyMs = 0, cue?: string): Poll<UnprotectedGuests> {
   return usePoll({ do: "guest-list-unprotected" }, everyMs, SEARCH_TIMEOUT_MS, { cue });
 }
 

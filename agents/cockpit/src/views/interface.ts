@@ -322,6 +322,202 @@ export interface GuestHere {
   reason?: string | null;
 }
 
+export interface Warning {
+  id: string;
+  why: string;
+  fix: string;
+}
+
+export interface Done {
+  done: boolean;
+  how?: string | null;
+  admission?: Warning | null;
+}
+
+export interface DisarmRequest {
+  for_ms?: number | null;
+}
+
+export interface ShutdownRequest {
+  for_ms: number;
+}
+
+export interface StopGuestsRequest {
+  host: string;
+  guests: string[];
+  shutdown_ms: number;
+}
+
+export interface OutageHoldRequest {
+  for_ms: number;
+}
+
+export interface ConfirmDeadRequest {
+  host: string;
+  incarnation?: string;
+  stays_off?: boolean;
+}
+
+export interface FenceRequest {
+  host: string;
+  split: "off" | "wait";
+  patience_ms: number;
+}
+
+export interface PowerRequest {
+  host: string;
+  change: "on" | "off";
+  force: boolean;
+}
+
+export interface MaintenanceRequest {
+  host?: string;
+  change: "on" | "restart" | "off" | "return";
+}
+
+export interface RotateKeyRequest {
+  prepared: boolean;
+}
+
+export interface FindRequest {
+  guest?: string;
+}
+
+export interface GuestInLibvirt {
+  uuid: string;
+  name: string;
+  runs: boolean;
+}
+
+export interface CopyOfGuest {
+  absent: boolean;
+  runs: boolean;
+  saved: boolean;
+  digest: string;
+  written: string[];
+}
+
+export interface NamedGuest {
+  uuid: string;
+  name: string;
+}
+
+export interface GuestOnHost {
+  name: string;
+  host: string;
+}
+
+export interface UnprotectedGuests {
+  guests: NamedGuest[];
+  silent_hosts: string[];
+  running: GuestOnHost[];
+  silent: string[];
+}
+
+export interface WhatIfRequest {
+  fail: string[];
+}
+
+export interface Rejection {
+  host: string;
+  why: string;
+}
+
+export interface Placement {
+  name: string;
+  from: string;
+  to: string | null;
+  why: string;
+  rejected: Rejection[];
+  more_rejected?: number;
+}
+
+export interface WhatIf {
+  failed: string[];
+  armed: boolean;
+  guests: Placement[];
+  placed_by_pacemaker: string[];
+  unprotected?: GuestOnHost[] | null;
+}
+
+export interface ResourceStart {
+  guest: string;
+  patience_ms: number;
+  xml?: string;
+  isolation?: string;
+  waive: string[];
+}
+
+export interface ResourceStop {
+  guest: string;
+  shutdown_ms: number;
+  patience_ms: number;
+}
+
+export interface GuardReport {
+  runs: boolean;
+}
+
+export interface AlertReport {
+  kind: "node" | "fencing" | "resource";
+  node?: string;
+  desc?: string;
+  task?: string;
+  rsc?: string;
+  nodeid?: number | null;
+  rc?: number | null;
+  target_rc?: number | null;
+  interval?: number | null;
+  at_ms?: number | null;
+}
+
+export interface DeviceInFile {
+  model: string;
+  timeout_ms: number | null;
+  sync_timeout_ms: number | null;
+}
+
+export interface DeviceOfHost {
+  name: string;
+  heard: "answer" | "silence" | "away";
+  ok?: boolean | null;
+  device: DeviceInFile | null;
+  changes?: boolean | null;
+  in_force?: boolean | null;
+  digest: string | null;
+  pass: string | null;
+  text?: string | null;
+}
+
+export interface DeviceRound {
+  hosts: DeviceOfHost[];
+}
+
+export interface DeviceRequest {
+  change: "setup" | "remove";
+  timeout_ms?: number;
+  sync_timeout_ms?: number;
+  passes?: Record<string, string>;
+}
+
+export interface AboutReport {
+  id?: string;
+}
+
+export interface ReportSink {
+  name: string;
+  waiting: number;
+  delivered: number;
+  lost: number;
+  failing_ms: number | null;
+  why: string;
+}
+
+export interface ReportSinks {
+  sinks: ReportSink[];
+  waits_for: string[];
+}
+
 export interface GuestSettings {
   priority?: number;
   isolation?: "leave" | "shutdown" | "kill" | "default";

@@ -205,7 +205,7 @@ TEST_CASE("what_if_tells_each_guests_place_and_why_not_elsewhere") {
   CHECK(shown.at("settings") == json::parse(R"({"priority":7,"avoid":["n2"],"apart":["db"]})"));
   const auto foreseen = daemon::what_if(g.sight(), {"n1"});
   REQUIRE(foreseen.has_value());
-  const auto& guests = foreseen.value().at("guests").as_array();
+  const auto guests = mapping::write(foreseen.value()).at("guests").as_array();
   REQUIRE(guests.size() == 2);  // the higher priority first
   CHECK(guests[0].at("name") == json::value(g.name(1)));
   CHECK(guests[0].at("to").is_null());
@@ -215,7 +215,7 @@ TEST_CASE("what_if_tells_each_guests_place_and_why_not_elsewhere") {
   CHECK(guests[1].at("from") == "n1");
   CHECK(guests[1].at("to") == "n2");
   CHECK(json::serialize(guests[1].at("why")).find("permille") == std::string::npos);
-  CHECK(daemon::what_if(g.sight(), {"n2"}).value().at("guests").as_array().empty());
+  CHECK(daemon::what_if(g.sight(), {"n2"}).value().guests.empty());
   CHECK(daemon::what_if(g.sight(), {"n9"}).error().message.find("no host of this domain") == 0);
 }
 

@@ -39,8 +39,8 @@ TEST_CASE_METHOD(ApiFixture, "what_if_is_worked_out_off_the_loop") {
   hosts->protect_all_on(*hosts->domain.hosts[0]);
   WhatIfDesk what_ifs(io, [this] { return sight(); });
   std::string line;
-  what_ifs.ask({{"fail", boost::json::array{"n1"}}},
-               [&](const auto& reply) { line = control::reply_line(reply); });
+  what_ifs.ask(
+      {{.fail = {"n1"}}, {}, [&](const auto& reply) { line = control::reply_line(reply); }});
   CHECK(line.empty());
   run_until([&] { return !line.empty(); });
   const auto guests = boost::json::parse(line).at("result").at("guests").as_array();
@@ -57,7 +57,8 @@ TEST_CASE_METHOD(ApiFixture, "only_root_gets_every_rejected_host_of_a_large_what
   const auto large = ghosts::numbered_hosts(1, 128);
   const Names names(large, sight().loop.member());
   const auto first_guest = [&](unsigned guests, bool in_full) {
-    return what_if(half_of_a_full_domain(guests), names, in_full).at("guests").at(0).as_object();
+    return mapping::write_object(
+        what_if(half_of_a_full_domain(guests), names, in_full).guests.at(0));
   };
   const auto in_full = first_guest(200, true);
   CHECK(in_full.at("rejected").as_array().size() == 64);
@@ -75,7 +76,7 @@ TEST_CASE_METHOD(ApiFixture, "what_if_at_128_hosts_is_measured", "[.]") {
   const auto scene = half_of_a_full_domain(2560);
   for (const bool in_full : {true, false}) {
     const auto began = std::clock();
-    const auto bytes = serialize(what_if(scene, names, in_full)).size();
+    const auto bytes = serialize(mapping::write(what_if(scene, names, in_full))).size();
     WARN(bytes << " bytes, " << (std::clock() - began) * 1000 / CLOCKS_PER_SEC << " ms");
     CHECK(bytes < (in_full ? 10'000'000 : 2'000'000));
   }

@@ -7,7 +7,8 @@ import { Empty, View } from "../../parts/view";
 import { go, useRoute } from "../../router";
 import { count } from "../../text/format";
 import { useDomain } from "../../views/domain";
-import { arrivals, obstacles, type Placement, type WhatIf } from "./outcome";
+import type { Placement, WhatIf } from "../../views/interface";
+import { arrivals, obstacles } from "./outcome";
 import { HostPicker } from "./picker";
 import { ExpectedTimes } from "./times";
 

@@ -1,29 +1,7 @@
-// The result of `whatif`, and what the page derives from it.
+// What the page derives from the result of `whatif`.
 
+import type { Placement, Rejection } from "../../views/interface";
 import type { ListedRecovery } from "../recovery/types";
-
-export interface Rejection {
-  host: string;
-  why: string;
-}
-
-export interface Placement {
-  name: string;
-  from: string;
-  /** null: it fits nowhere. */
-  to: string | null;
-  why: string;
-  rejected: Rejection[];
-  /** Hosts that a very large result leaves out of `rejected`. */
-  more_rejected?: number;
-}
-
-export interface WhatIf {
-  failed: string[];
-  armed: boolean;
-  guests: Placement[];
-  placed_by_pacemaker: string[];
-}
 
 function grouped<T>(items: T[], keyOf: (item: T) => string | null, nameOf: (item: T) => string) {
   const groups = new Map<string, string[]>();

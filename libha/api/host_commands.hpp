@@ -1,0 +1,145 @@
+// An operator's commands about a host or the whole domain.
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "libha/api/command.hpp"
+#include "libha/api/status.hpp"
+
+namespace wardom::api {
+
+struct Arm : Command<NoArguments, Done> {
+  static constexpr std::string_view kName = "arm";
+  static constexpr std::string_view kPrintedBy = "arm";
+};
+
+struct DisarmRequest {
+  std::optional<Milliseconds> for_ms{};  // none: until somebody arms the domain
+};
+BOOST_DESCRIBE_STRUCT(DisarmRequest, (), (for_ms))
+inline void json_keys(mapping::Keys<DisarmRequest>& keys) {
+  keys.omit_default().limit({1, kMaxDisarmedMs}, &DisarmRequest::for_ms);
+}
+struct Disarm : Command<DisarmRequest, Done> {
+  static constexpr std::string_view kName = "disarm";
+  static constexpr std::string_view kPrintedBy = "disarm";
+};
+
+struct ShutdownRequest {
+  Milliseconds for_ms{};  // then the domain arms itself, if its hosts have not booted again
+};
+BOOST_DESCRIBE_STRUCT(ShutdownRequest, (), (for_ms))
+inline void json_keys(mapping::Keys<ShutdownRequest>& keys) {
+  keys.limit({1, kDayMs}, &ShutdownRequest::for_ms);
+}
+struct ShutDownDomain : Command<ShutdownRequest, Done> {
+  static constexpr std::string_view kName = "domain-shutdown";
+};
+
+struct StopGuestsRequest {
+  std::string host{};
+  std::vector<GuestId> guests{};
+  Milliseconds shutdown_ms{};
+};
+BOOST_DESCRIBE_STRUCT(StopGuestsRequest, (), (host, guests, shutdown_ms))
+inline void json_keys(mapping::Keys<StopGuestsRequest>& keys) {
+  keys.may_lack().limit({0, kHourMs}, &StopGuestsRequest::shutdown_ms);
+}
+// Begins to stop guests of that host for a shutdown of the domain, and answers at once.
+struct StopGuestsOfHost : Command<StopGuestsRequest, Done> {
+  static constexpr std::string_view kName = "domain-stop-guests";
+};
+
+struct OutageHoldRequest {
+  Milliseconds for_ms{};  // 0 ends the hold
+};
+BOOST_DESCRIBE_STRUCT(OutageHoldRequest, (), (for_ms))
+inline void json_keys(mapping::Keys<OutageHoldRequest>& keys) {
+  keys.limit({0, kDayMs}, &OutageHoldRequest::for_ms);
+}
+struct HoldInOutage : Command<OutageHoldRequest, Done> {
+  static constexpr std::string_view kName = "outage-hold";
+};
+
+struct ConfirmDeadRequest {
+  std::string host{};
+  std::string incarnation{};  // as `host show` prints it
+  bool stays_off{false};      // instead, during an outage of the volume
+};
+BOOST_DESCRIBE_STRUCT(ConfirmDeadRequest, (), (host, incarnation, stays_off))
+inline void json_keys(mapping::Keys<ConfirmDeadRequest>& keys) {
+  keys.omit_default().require(&ConfirmDeadRequest::host);
+}
+struct ConfirmDead : Command<ConfirmDeadRequest, Done> {
+  static constexpr std::string_view kName = "host-confirm-dead";
+  static constexpr std::string_view kPrintedBy = "host confirm-dead";
+};
+
+struct TrustBmc : Command<AboutHost, Done> {
+  static constexpr std::string_view kName = "host-trust-bmc";
+  static constexpr std::string_view kPrintedBy = "host trust-bmc";
+};
+struct ClearHealth : Command<AboutHost, Done> {
+  static constexpr std::string_view kName = "host-clear";
+  static constexpr std::string_view kPrintedBy = "host clear";
+};
+
+inline constexpr Milliseconds kLongestFencing = std::chrono::seconds{55};
+BOOST_DEFINE_ENUM_CLASS(OnSplit, off, wait)
+struct FenceRequest {
+  std::string host{};
+  OnSplit split{OnSplit::wait};
+  Milliseconds patience_ms{};  // for the proof
+};
+BOOST_DESCRIBE_STRUCT(FenceRequest, (), (host, split, patience_ms))
+inline void json_keys(mapping::Keys<FenceRequest>& keys) {
+  keys.limit({1, kLongestFencing.count()}, &FenceRequest::patience_ms);
+}
+struct FenceHost : Command<FenceRequest, Done> {
+  static constexpr std::string_view kName = "host-fence";
+};
+
+struct PowerRequest {
+  std::string host{};
+  Power change{Power::on};
+  bool force{false};
+};
+BOOST_DESCRIBE_STRUCT(PowerRequest, (), (host, change, force))
+inline void json_keys(mapping::Keys<PowerRequest>& keys) { keys.may_lack(&PowerRequest::force); }
+// Off is a fencing, which is answered once there is proof.
+struct SwitchPower : Command<PowerRequest, Done> {
+  static constexpr std::string_view kName = "host-power";
+};
+
+// `restart`: on, and guests that cannot migrate may be shut down. `return`: off, and the host's
+// guests come home.
+BOOST_DEFINE_ENUM_CLASS(MaintenanceChange, on, restart, off, return_)
+struct MaintenanceRequest {
+  std::string host{};  // empty: this one
+  MaintenanceChange change{MaintenanceChange::on};
+};
+BOOST_DESCRIBE_STRUCT(MaintenanceRequest, (), (host, change))
+inline void json_keys(mapping::Keys<MaintenanceRequest>& keys) {
+  keys.omit_default(&MaintenanceRequest::host);
+}
+struct ChangeMaintenance : Command<MaintenanceRequest, Done> {
+  static constexpr std::string_view kName = "host-maintenance";
+};
+
+struct RotateKeyRequest {
+  bool prepared{false};  // the next key is on every host already
+};
+BOOST_DESCRIBE_STRUCT(RotateKeyRequest, (), (prepared))
+inline void json_keys(mapping::Keys<RotateKeyRequest>& keys) { keys.may_lack(); }
+struct RotateKey : Command<RotateKeyRequest, KeyStatus> {
+  static constexpr std::string_view kName = "key-rotate";
+};
+struct GiveUpKey : Command<NoArguments, KeyStatus> {
+  static constexpr std::string_view kName = "key-give-up";
+};
+
+}  // namespace wardom::api
