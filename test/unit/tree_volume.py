@@ -13,6 +13,10 @@ import sys
 import tempfile
 import unittest
 
+TESTS = pathlib.Path(__file__).resolve().parents[1]
+sys.path.insert(0, str(TESTS / "support"))
+from fake_daemon import FakeDaemon
+
 PROGRAM = sys.argv[1] if len(sys.argv) > 1 else "wardomctl"
 BLOCK = 4096
 SIDE_BY_SIDE = 8
@@ -520,6 +524,16 @@ class Repair(Volume):
         self.audit = pathlib.Path(self.folder.name, "none", "audit.jsonl")
         self.assertIn("on record", self.repair("slot", 3, code=1).stderr)
         self.json("check", self.path, code=1)
+
+    def test_a_host_that_wardomd_may_hear_is_life(self):
+        self.dead_host_with_a_damaged_table()
+        self.write(self.offset(DECISION, 3, 1) + 100, b"rot")
+        host = json.loads((TESTS / "released/212e04c/json/host-list.json").read_text())[0]
+        daemon = FakeDaemon(self.folder.name + "/none", lambda _: {"ok": True, "result": [host]})
+        self.addCleanup(daemon.close)
+        for state, why in (("storage-lost", "gives life signs"), ("dozing", "restart wardomd")):
+            host.update(id=3, state=state)
+            self.assertIn(why, self.repair("decision", 3, code=3).stderr)
 
     def test_a_slot_that_moves_is_life(self):
         self.dead_host_with_a_damaged_table()
