@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <chrono>
 #include <condition_variable>
+#include <map>
 #include <mutex>
 #include <thread>
+#include <utility>
 
 #include "libha/features/guests/needs/host_check.hpp"
 
@@ -15,6 +17,17 @@ namespace {
 constexpr std::chrono::milliseconds kShortestPause{5000};
 constexpr std::chrono::milliseconds kLongestPause{15000};
 constexpr int kPausePerWork = 20;
+
+std::vector<GuestEntry> changed_guests(const std::vector<GuestEntry>& before,
+                                       const std::vector<GuestEntry>& now) {
+  std::map<GuestId, const GuestEntry*> known;
+  for (const auto& guest : before) known[guest.guest] = &guest;
+  std::vector<GuestEntry> changed;
+  for (const auto& guest : now)
+    if (const auto* old = known[guest.guest]; old == nullptr || *old != guest)
+      changed.push_back(guest);
+  return changed;
+}
 
 }  // namespace
 
@@ -28,20 +41,24 @@ struct NeedSight::Shared {
   std::vector<std::string> missing;
 };
 
+// Between the rounds over all guests, and while nothing is missing, only changed ones are checked.
 void NeedSight::Shared::work(const needs::Site& site) {
+  using std::chrono::steady_clock;
   std::unique_lock lock(mutex);
   wake.wait(lock, [&] { return over || guests; });
-  while (!over) {
-    const auto watched = guests;
+  auto due = steady_clock::now();
+  for (auto watched = guests; !over;) {
+    const auto before = std::exchange(watched, guests);
+    const auto began = steady_clock::now();
+    const bool all = began >= due || !missing.empty();
     lock.unlock();
-    const auto began = std::chrono::steady_clock::now();
-    auto found = needs::missing_needs(site, *watched);
-    const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(
-        std::chrono::steady_clock::now() - began);
+    auto found = all ? needs::missing_needs(site, *watched)
+                     : needs::missing_needs(site, changed_guests(*before, *watched));
+    const auto took = std::chrono::ceil<std::chrono::milliseconds>(steady_clock::now() - began);
+    if (all) due = began + took + std::clamp(took * kPausePerWork, kShortestPause, kLongestPause);
     lock.lock();
     missing = std::move(found);
-    wake.wait_for(lock, std::clamp(took * kPausePerWork, kShortestPause, kLongestPause),
-                  [&] { return over || guests != watched; });
+    wake.wait_until(lock, due, [&] { return over || guests != watched; });
   }
 }
 

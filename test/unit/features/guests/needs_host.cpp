@@ -1,8 +1,11 @@
 // What a host finds missing, what it refuses to start, and what placement and `status` make of it.
+#include <thread>
+
 #include "libha/core/placement/placement.hpp"
 #include "libha/features/guests/needs/host_check.hpp"
 #include "libha/features/guests/needs/kernel_facts.hpp"
 #include "libha/features/guests/probes/need_problems.hpp"
+#include "libha/features/guests/probes/need_sight.hpp"
 #include "test/support/problem_words.hpp"
 #include "test/unit/features/guests/needs_fixture.hpp"
 
@@ -45,6 +48,32 @@ core::Seeker seeker_with(const char* name, std::uint64_t mib, const Words& needs
 }
 
 }  // namespace
+
+TEST_CASE_METHOD(Storage, "a_change_has_only_that_guest_checked_until_the_next_round") {
+  std::vector<core::GuestView> views(2);
+  const Words files{nfs + "/a", nfs + "/b"};
+  const Words wanted{"state:" + files[0], "state:" + files[1]};
+  for (std::uint8_t at = 0; at < 2; ++at) {
+    views[at].entry.guest.bytes[0] = at;
+    views[at].entry.needs = {wanted[at]};
+  }
+  daemon::NeedSight sight(site);
+  const auto comes_to_miss = [&](const Words& expected) {
+    const auto end = std::chrono::steady_clock::now() + std::chrono::seconds{20};
+    while (sight.missing() != expected && std::chrono::steady_clock::now() < end)
+      std::this_thread::sleep_for(std::chrono::milliseconds{10});
+    REQUIRE(sight.missing() == expected);
+  };
+  write(files[0]);
+  sight.watch(views);
+  comes_to_miss({wanted[1]});
+  sight.watch({views[0]});
+  comes_to_miss({});
+  fs::remove(files[0]);
+  sight.watch(views);
+  comes_to_miss({wanted[1]});
+  comes_to_miss(wanted);
+}
 
 TEST_CASE_METHOD(Storage, "never_start_with_new_tpm_state_or_nvram") {
   const auto state = nfs + "/tpm/tpm2-00.permall";
