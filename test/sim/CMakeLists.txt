@@ -91,6 +91,8 @@ sim_no_alarm(definition_lands_late 101000005 volume-outage/1/1/0/1000000/1800000
   redefine/1/1/0/1100000/100000 storage-stall/2/1/0/1200000/500000
   start-slow/2/1/0/12000000/8000000)
 sim_no_alarm(stop_as_the_volume_returns 72108570 volume-outage/3/1/0/12212038/3492024)
+sim_no_alarm(thaw_as_a_stall_is_reported_over 287004008 storage-stall/1/3/0/1879822/3894695
+  storage-stall/2/3/0/1879822/4180000 storage-stall/3/1/0/1879822/16118135 hang/1/1/0/3825429/3054264)
 sim_no_alarm(wish_lost_in_shutdown 101000020 admin-shutdown/1/1/0/1000000/1000000
   admin-start/1/1/0/2100000/100000 io-errors/1/1/0/2000000/6000000 shutdown/1/1/0/2300000/2000000)
 # The only hosts left are one that was proved dead and one that is not in the directory yet.

@@ -50,12 +50,15 @@ void GuestStore::probe(Host& host, bool reported) {
                                     path.unsent.contains(guest.id) ? Writes::queued : Writes::sent};
     }
   const bool waits = !waiting.guests.empty();
-  if (host.loop && (waits || reported)) d_.to_daemon(host, us(50), core::Input{std::move(waiting)});
-  // A frozen host gets its reports in any order, so it is told of the end once it runs again.
-  const bool untold = reported && host.frozen;
-  path.probed = path.lost || untold;
-  if (path.probed)
-    d_.clock.in(kInterval, [this, &host, due = waits || untold] { probe(host, due); });
+  // A host that thaws gets its events in any order, but StallWatch's reports never overtake each
+  // other.
+  const auto report = [this, &host, waiting, life = host.daemon_life, made = d_.clock.now()] {
+    const bool outdated = paths_[host.id].back > made;
+    d_.arrive(host, life, core::Input{outdated ? core::DisksWaiting{} : waiting});
+  };
+  if (host.loop && (waits || reported)) d_.on_host(host, us(50), report);
+  path.probed = path.lost.has_value();
+  if (path.probed) d_.clock.in(kInterval, [this, &host, waits] { probe(host, waits); });
 }
 
 Duration GuestStore::waited(const Host& host) {
