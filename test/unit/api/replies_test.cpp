@@ -35,20 +35,31 @@ void check_words_are_the_cores() {
   CHECK(count == mapping::enumerators<Enum>().words.size());
 }
 
-}  // namespace
-
-TEMPLATE_TEST_CASE("a_released_answer_is_read_whole", "", GetStatus, GetKeyStatus, ListHosts,
-                   ShowHost, ListGuests, ShowGuest, AskWhatIf, ListReports, ReadDevices) {
-  const std::string release = GENERATE("212e04c", "ed687a8", "a3aa4e31");
+template <class Command>
+void check_is_read_whole(const std::string& release) {
   CAPTURE(release);
-  std::string name(TestType::kPrintedBy);
+  std::string name(Command::kPrintedBy);
   std::ranges::replace(name, ' ', '-');
   std::ifstream file(RELEASED + release + "/json/" + name + ".json");
   const auto old = boost::json::parse(std::string(std::istreambuf_iterator<char>(file), {}));
-  const auto reply = reply_in<TestType>(old);
+  const auto reply = reply_in<Command>(old);
   INFO((reply ? "" : reply.error().message));
   REQUIRE(reply.has_value());
   check_is_within(old, mapping::write(reply.value()));
+}
+
+}  // namespace
+
+TEMPLATE_TEST_CASE("a_released_answer_is_read_whole", "", GetStatus, GetKeyStatus, ListHosts,
+                   ShowHost, ListGuests, ShowGuest, ListReports) {
+  for (const auto* release : {"212e04c", "ed687a8", "a3aa4e31"})
+    check_is_read_whole<TestType>(release);
+}
+
+TEST_CASE("an_answer_that_only_some_releases_have_recorded_is_read_whole") {
+  check_is_read_whole<AskWhatIf>("212e04c");
+  check_is_read_whole<AskWhatIf>("a3aa4e31");
+  check_is_read_whole<ReadDevices>("212e04c");
 }
 
 TEST_CASE("a_status_without_a_key_is_not_taken_for_a_calm_one") {

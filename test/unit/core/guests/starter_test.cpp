@@ -121,8 +121,8 @@ TEST_CASE_METHOD(GuestsRig, "incoming_guest_is_resumed_only_after_its_source_has
 }
 
 // The hook has allowed a guest's migration to this host.
-struct ArrivalRig : GuestsRig {
-  ArrivalRig() {
+struct IncomingRig : GuestsRig {
+  IncomingRig() {
     stored[kPeer].guests.emplace_back(held_entry()).hand_over = HandOver{kSelf, Generation{4}};
     decision.assignments = {assigned(Cause::migrate)};
     load();
@@ -134,7 +134,7 @@ struct ArrivalRig : GuestsRig {
   }
 };
 
-TEST_CASE_METHOD(ArrivalRig, "cancelled_arrival_is_a_problem_until_libvirt_ends_it", "[starter]") {
+TEST_CASE_METHOD(IncomingRig, "cancelled_arrival_is_a_problem_until_libvirt_ends_it", "[starter]") {
   const auto is_named = [&] {
     starter.tick(turn);
     std::vector<Problem> problems;
@@ -149,7 +149,7 @@ TEST_CASE_METHOD(ArrivalRig, "cancelled_arrival_is_a_problem_until_libvirt_ends_
   CHECK_FALSE(is_named());
 }
 
-TEST_CASE_METHOD(ArrivalRig, "incoming_guest_may_take_any_time_between_prepare_and_start",
+TEST_CASE_METHOD(IncomingRig, "incoming_guest_may_take_any_time_between_prepare_and_start",
                  "[starter]") {
   for (const auto op : {HookOp::prepare, HookOp::start})
     CHECK_FALSE(starter.expects_hook(kWeb, op, now() + kPrepareHookTimeout));
