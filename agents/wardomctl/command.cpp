@@ -5,6 +5,7 @@
 
 #include <clocale>
 #include <iostream>
+#include <map>
 #include <string_view>
 
 #include "agents/wardomctl/json_text.hpp"
@@ -14,12 +15,18 @@ namespace wardom::ctl {
 namespace {
 
 thread_local std::string last_failure_message;
+std::map<const CLI::App*, std::vector<ShapeSource>> declared_outputs;
 
 }  // namespace
 
-void add_json_flag(CLI::App& command, bool& as_json) {
+void add_json_flag(CLI::App& command, bool& as_json, std::vector<ShapeSource> outputs) {
   command.add_flag("--json", as_json, "One JSON value on standard output, nothing else");
+  declared_outputs[&command] = std::move(outputs);
 }
+
+std::vector<ShapeSource> outputs_of(const CLI::App& command) { return declared_outputs[&command]; }
+
+void print_json(const boost::json::value& value) { std::cout << json_text(value) << "\n"; }
 
 bool locale_is_utf8() {
   locale_t locale = ::newlocale(LC_CTYPE_MASK, "", nullptr);
@@ -78,7 +85,7 @@ int show(const std::string& socket, bool as_json, const boost::json::object& req
 int show_answer(const control::Answer& answer, bool as_json, const Printer& print) {
   if (answer.exit_code != kDone) return fail(answer.exit_code, answer.error);
   if (as_json)
-    std::cout << json_text(answer.result) << "\n";
+    print_json(answer.result);
   else
     std::cout << print(answer.result, Paint(stdout_takes_colours()));
   return kDone;

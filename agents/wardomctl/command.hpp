@@ -20,7 +20,18 @@ namespace wardom::ctl {
 
 using control::call;
 
-void add_json_flag(CLI::App& command, bool& as_json);
+using ShapeSource = const mapping::Shape& (*)();
+void add_json_flag(CLI::App& command, bool& as_json, std::vector<ShapeSource> outputs);
+// `Output`: each type that the command may print then; `wardomctl schema` lists them.
+template <class... Output>
+void add_json_flag(CLI::App& command, bool& as_json) {
+  add_json_flag(command, as_json, {&mapping::shape_of<Output>...});
+}
+// Empty for a command without the flag.
+std::vector<ShapeSource> outputs_of(const CLI::App& command);
+
+// One line on standard output.
+void print_json(const boost::json::value& value);
 
 // Whether output for people may go beyond ASCII.
 bool locale_is_utf8();

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "libha/api/envelope.hpp"
 #include "libha/api/error_reply.hpp"
 #include "libha/api/problems.hpp"
 #include "libha/base/json/core_values.hpp"
@@ -21,8 +22,6 @@ template <class ItsRequest, class ItsReply>
 struct Command {
   using Request = ItsRequest;
   using Reply = ItsReply;
-  // The command of wardomctl whose --json prints just this reply; empty: none does.
-  static constexpr std::string_view kPrintedBy{};
 };
 
 struct NoArguments {};
@@ -49,10 +48,8 @@ inline void json_keys(mapping::Keys<Done>& keys) { keys.omit_default().may_lack(
 // `by`: who asks, for the record.
 template <class Command>
 boost::json::object request_of(const typename Command::Request& request, std::string_view by = {}) {
-  auto object = mapping::write_object(request);
-  object["do"] = Command::kName;
-  if (!by.empty()) object["by"] = by;
-  return object;
+  return with_envelope(mapping::write_object(request),
+                       {.do_ = std::string(Command::kName), .by = std::string(by)});
 }
 
 template <class Command>

@@ -21,30 +21,24 @@ namespace wardom::api {
 
 struct GetStatus : Command<NoArguments, Status> {
   static constexpr std::string_view kName = "status";
-  static constexpr std::string_view kPrintedBy = "status";
 };
 struct GetKeyStatus : Command<NoArguments, KeyStatus> {
   static constexpr std::string_view kName = "key-status";
-  static constexpr std::string_view kPrintedBy = "key status";
 };
 struct ListHosts : Command<NoArguments, std::vector<Host>> {
   static constexpr std::string_view kName = "host-list";
-  static constexpr std::string_view kPrintedBy = "host list";
 };
 struct ShowHost : Command<AboutHost, HostDetails> {
   static constexpr std::string_view kName = "host-show";
-  static constexpr std::string_view kPrintedBy = "host show";
 };
 struct GetHostHere : Command<NoArguments, HostHere> {
   static constexpr std::string_view kName = "host-here";
 };
 struct ListGuests : Command<NoArguments, std::vector<ListedGuest>> {
   static constexpr std::string_view kName = "guest-list";
-  static constexpr std::string_view kPrintedBy = "guest list";
 };
 struct ShowGuest : Command<AboutGuest, GuestDetails> {
   static constexpr std::string_view kName = "guest-show";
-  static constexpr std::string_view kPrintedBy = "guest show";
 };
 struct GetGuestHere : Command<AboutGuest, GuestHere> {
   static constexpr std::string_view kName = "guest-here";

@@ -11,7 +11,7 @@ BOOST_DESCRIBE_ENUM(ErrorId, none, unknown_request, bad_request, no_such_host, n
 
 namespace api {
 
-BOOST_DESCRIBE_STRUCT(ErrorReply, (), (exit, error, id, silent, retry_after_ms))
+BOOST_DESCRIBE_STRUCT(ErrorReply, (), (exit, error, id, silent, retry_after_ms, result))
 void json_keys(mapping::Keys<ErrorReply>& keys) {
   keys.omit_default()
       .may_lack(&ErrorReply::exit, &ErrorReply::error)
@@ -22,6 +22,8 @@ void json_keys(mapping::Keys<ErrorReply>& keys) {
 boost::json::value error_reply(int exit_code, Error error) {
   return mapping::write(ErrorReply{exit_code, std::move(error.message), error.id});
 }
+
+boost::json::value error_reply(const ErrorReply& failed) { return mapping::write(failed); }
 
 ErrorReply error_in(const boost::json::value& line) {
   auto reply = mapping::if_read(mapping::read<ErrorReply>(line)).value_or(ErrorReply{});

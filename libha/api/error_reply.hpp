@@ -17,9 +17,11 @@ struct ErrorReply {
   ErrorId id{ErrorId::none};
   bool silent{false};  // another host was asked, and has not answered
   std::optional<std::chrono::milliseconds> retry_after_ms{};
+  boost::json::value result{};  // of a failed migration, say
 };
 
 boost::json::value error_reply(int exit_code, Error error);
+boost::json::value error_reply(const ErrorReply& failed);
 // What is missing or unknown in `line` keeps its default.
 ErrorReply error_in(const boost::json::value& line);
 // nullptr: the request has failed.

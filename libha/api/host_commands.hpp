@@ -14,7 +14,6 @@ namespace wardom::api {
 
 struct Arm : Command<NoArguments, Done> {
   static constexpr std::string_view kName = "arm";
-  static constexpr std::string_view kPrintedBy = "arm";
 };
 
 struct DisarmRequest {
@@ -26,7 +25,6 @@ inline void json_keys(mapping::Keys<DisarmRequest>& keys) {
 }
 struct Disarm : Command<DisarmRequest, Done> {
   static constexpr std::string_view kName = "disarm";
-  static constexpr std::string_view kPrintedBy = "disarm";
 };
 
 struct ShutdownRequest {
@@ -76,16 +74,13 @@ inline void json_keys(mapping::Keys<ConfirmDeadRequest>& keys) {
 }
 struct ConfirmDead : Command<ConfirmDeadRequest, Done> {
   static constexpr std::string_view kName = "host-confirm-dead";
-  static constexpr std::string_view kPrintedBy = "host confirm-dead";
 };
 
 struct TrustBmc : Command<AboutHost, Done> {
   static constexpr std::string_view kName = "host-trust-bmc";
-  static constexpr std::string_view kPrintedBy = "host trust-bmc";
 };
 struct ClearHealth : Command<AboutHost, Done> {
   static constexpr std::string_view kName = "host-clear";
-  static constexpr std::string_view kPrintedBy = "host clear";
 };
 
 inline constexpr Milliseconds kLongestFencing = std::chrono::seconds{55};

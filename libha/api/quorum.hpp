@@ -61,7 +61,6 @@ BOOST_DESCRIBE_STRUCT(DeviceRound, (), (hosts))
 
 struct ReadDevices : Command<NoArguments, DeviceRound> {
   static constexpr std::string_view kName = "quorum-look";
-  static constexpr std::string_view kPrintedBy = "quorum status";
 };
 struct TryDevices : Command<DeviceRequest, DeviceRound> {
   static constexpr std::string_view kName = "quorum-try";

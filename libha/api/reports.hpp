@@ -37,7 +37,6 @@ struct ReportSinks {
 BOOST_DESCRIBE_STRUCT(ReportSinks, (), (sinks, waits_for))
 struct ListReports : Command<AboutReport, ReportSinks> {
   static constexpr std::string_view kName = "report-list";
-  static constexpr std::string_view kPrintedBy = "report list";
 };
 
 }  // namespace wardom::api

@@ -50,7 +50,6 @@ inline void json_keys(mapping::Keys<WhatIf>& keys) {
 }
 struct AskWhatIf : Command<WhatIfRequest, WhatIf> {
   static constexpr std::string_view kName = "whatif";
-  static constexpr std::string_view kPrintedBy = "whatif";
 };
 
 }  // namespace wardom::api

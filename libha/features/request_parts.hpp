@@ -22,20 +22,27 @@ using StatusSource = std::function<StatusContext()>;
 inline constexpr std::size_t kMaxPending = 256;
 inline constexpr std::size_t kMaxWaives = 64;
 
-// A request of a command of libha/api, for the time of its handler's call. A handler that answers
-// later copies `answer`.
+// Answers a request whose reply is a `Reply`. A copy serves a handler that answers later.
+template <class Reply>
+struct Responder {
+  control::Answer answer;
+
+  void reply(const Reply& result) const { answer(control::reply_with(mapping::write(result))); }
+  void fail(int exit_code, std::string why) const {
+    answer(control::reply_error(exit_code, std::move(why)));
+  }
+};
+
+// A request of a command of libha/api, for the time of its handler's call.
 template <class Command>
 struct Call {
   const typename Command::Request& request;
   const boost::json::object& line;  // as it has come, with who asks
   const control::Answer& answer;
 
-  void reply(const typename Command::Reply& result) const {
-    answer(control::reply_with(mapping::write(result)));
-  }
-  void fail(int exit_code, std::string why) const {
-    answer(control::reply_error(exit_code, std::move(why)));
-  }
+  [[nodiscard]] Responder<typename Command::Reply> later() const { return {answer}; }
+  void reply(const typename Command::Reply& result) const { later().reply(result); }
+  void fail(int exit_code, std::string why) const { later().fail(exit_code, std::move(why)); }
 };
 
 // nullopt: not a number of milliseconds up to `most`; `otherwise` where there is none.
@@ -52,7 +59,8 @@ boost::json::value not_yet();
 boost::json::value too_many();
 Error unknown_host(const std::string& name);
 boost::json::value no_host(const std::string& name);
-// Adds a field to a success.
+// Adds these keys to a success: `with_keys(answer, mapping::write_object(Struct{…}))`.
+control::Answer with_keys(control::Answer answer, boost::json::object keys);
 control::Answer with_field(control::Answer answer, const char* key, boost::json::value value);
 
 }  // namespace wardom::daemon

@@ -16,6 +16,7 @@
 #include <type_traits>
 #include <typeinfo>
 #include <utility>
+#include <variant>
 
 #include "libha/base/json/shapes.hpp"
 #include "libha/core/base/result.hpp"
@@ -98,15 +99,15 @@ class Keys {
     return *this;
   }
 
-  // Adds a key that is only written, before that member's.
+  // Adds a key that is only written: before that member's, or last.
   template <class Member, class Make>
   Keys& derive_before(Member member, const char* key, Make make) {
-    const auto& shape = shape_of<std::invoke_result_t<Make, const Struct&>>();
-    const auto derive = [make, &shape](const void* from) {
-      const auto value = make(*static_cast<const Struct*>(from));
-      return shape.write(&value);
-    };
-    fields_.insert(find(member), Field{.key = key, .shape = &shape, .derive = derive});
+    fields_.insert(find(member), derived(key, make));
+    return *this;
+  }
+  template <class Make>
+  Keys& derive(const char* key, Make make) {
+    fields_.push_back(derived(key, make));
     return *this;
   }
 
@@ -119,9 +120,26 @@ class Keys {
     return *this;
   }
 
+  // The same for keys that stand or lack together. They are read if the first is there.
+  template <class Inner>
+  Keys& flatten(std::optional<Inner> Struct::* member) {
+    find(member)->group = &static_cast<const StructShape&>(shape_of<Inner>());
+    return *this;
+  }
+
   std::vector<Field> take() { return std::move(fields_); }
 
  private:
+  template <class Make>
+  static Field derived(const char* key, Make make) {
+    const auto& shape = shape_of<std::decay_t<std::invoke_result_t<Make, const Struct&>>>();
+    const auto write = [make, &shape](const void* from) {
+      const auto value = make(*static_cast<const Struct*>(from));
+      return shape.write(&value);
+    };
+    return {.key = key, .shape = &shape, .derive = write};
+  }
+
   template <class Value>
   [[nodiscard]] std::size_t offset_of(const Value& member) const {
     return reinterpret_cast<const char*>(&member) - reinterpret_cast<const char*>(&defaults_);
@@ -173,7 +191,7 @@ class TypedShape : public Shape {
 template <class T>
 struct ShapeFor;
 
-// Numbers are read up to 2^63 - 1. An enum without a description is its number.
+// An enum without a description is its number.
 template <class T>
   requires(std::is_integral_v<T> ||
            (std::is_enum_v<T> && !boost::describe::has_describe_enumerators<T>::value))
@@ -189,6 +207,10 @@ struct ShapeFor<T> final : TypedShape<T, ShapeFor<T>> {
     using Range = std::numeric_limits<Number>;
     constexpr Limits kOfType{
         Range::min(), Range::digits < 64 ? static_cast<std::int64_t>(Range::max()) : Limits{}.most};
+    if (Range::digits == 64 && limits.most == Limits{}.most && from.is_uint64()) {
+      to = static_cast<T>(from.get_uint64());
+      return {};
+    }
     std::int64_t number = 0;
     auto fault = read_whole(from, kOfType, limits, number);
     if (!fault) to = static_cast<T>(number);
@@ -297,6 +319,24 @@ struct ShapeFor<std::map<std::string, T>> final
   }
 };
 
+// Read as the first alternative that fits; the fault is that of the last.
+template <class... T>
+struct ShapeFor<std::variant<T...>> final
+    : TypedShape<std::variant<T...>, ShapeFor<std::variant<T...>>> {
+  static boost::json::value write_value(const std::variant<T...>& from) {
+    return std::visit([]<class One>(const One& one) { return shape_of<One>().write(&one); }, from);
+  }
+  static Reading read_value(const boost::json::value& from, std::variant<T...>& to,
+                            const Limits& limits) {
+    Reading fault;
+    (void)((fault = shape_of<T>().read(from, &to.template emplace<T>(), limits)) && ...);
+    return fault;
+  }
+  static boost::json::object schema_with(boost::json::object& definitions) {
+    return any_of({shape_of<T>().schema(definitions)...});
+  }
+};
+
 template <class Struct>
 std::vector<Field> fields_of() {
   Keys<Struct> keys;
@@ -316,6 +356,8 @@ const Shape& shape_of() {
     return text_shape();
   } else if constexpr (std::is_same_v<T, boost::json::object>) {
     return free_shape();
+  } else if constexpr (std::is_same_v<T, boost::json::value>) {
+    return any_shape();
   } else if constexpr (boost::describe::has_describe_members<T>::value) {
     static const StructShape shape(typeid(T).name(), detail::fields_of<T>());
     return shape;
@@ -333,6 +375,14 @@ boost::json::value write(const T& value) {
 template <class Struct>
 boost::json::object write_object(const Struct& value) {
   return std::move(write(value).as_object());
+}
+
+// `object` with the keys of `value`. Its other keys stay, as those of a later release must where a
+// request or reply is passed on.
+template <class Struct>
+boost::json::object overlaid(boost::json::object object, const Struct& value) {
+  for (auto& field : write_object(value)) object[field.key()] = std::move(field.value());
+  return object;
 }
 
 // What `from` may lack, and lacks, stays as `value` has it. Error: names the key that is wrong.

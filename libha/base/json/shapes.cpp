@@ -1,8 +1,11 @@
 #include "libha/base/json/shapes.hpp"
 
 #include <algorithm>
+#include <boost/algorithm/string/erase.hpp>
 #include <boost/core/demangle.hpp>
 #include <boost/json.hpp>
+#include <cctype>
+#include <stdexcept>
 #include <utility>
 
 #include "libha/base/text/join.hpp"
@@ -73,6 +76,50 @@ class FreeShape final : public Shape {
   }
 };
 
+class AnyShape final : public Shape {
+ public:
+  json::value write(const void* from) const override {
+    return *static_cast<const json::value*>(from);
+  }
+  Reading read(const json::value& from, void* to, const Limits& /*limits*/) const override {
+    *static_cast<json::value*>(to) = from;
+    return {};
+  }
+  json::object schema(json::object& /*definitions*/) const override { return {}; }
+};
+
+std::string definition_name(const char* type) {
+  auto full = boost::core::demangle(type);
+  for (const auto* part : {"wardom::", "api::", "ctl::", "(anonymous namespace)::"})
+    boost::erase_all(full, part);
+  std::string name;
+  bool starts_word = true;
+  for (const unsigned char letter : full) {
+    if (std::isalnum(letter) != 0)
+      name += static_cast<char>(starts_word ? std::toupper(letter) : letter);
+    starts_word = std::isalnum(letter) == 0;
+  }
+  return name;
+}
+
+void add_properties(const StructShape& shape, json::object& properties, json::object& definitions) {
+  for (const auto& field : shape.fields()) {
+    if (field.group != nullptr) {
+      add_properties(*field.group, properties, definitions);
+      continue;
+    }
+    auto one = field.shape->schema(definitions);
+    properties[field.key] =
+        field.presence == Presence::null_if_default ? or_null(std::move(one)) : std::move(one);
+  }
+}
+
+Reading read_group(const Field& field, const json::value& from, void* to) {
+  if (!from.get_object().contains(field.group->fields().front().key)) return {};
+  auto fault = field.shape->read(from, static_cast<char*>(to) + field.offset, {});
+  return field.tolerant ? Reading{} : fault;
+}
+
 Reading read_field(const Field& field, const json::object& from, void* to) {
   const auto* value = from.if_contains(field.key);
   const bool required = field.presence == Presence::required;
@@ -119,6 +166,11 @@ const Shape& free_shape() {
   return shape;
 }
 
+const Shape& any_shape() {
+  static const AnyShape shape;
+  return shape;
+}
+
 json::object schema_of_type(const char* type) {
   json::object schema;
   schema["type"] = type;
@@ -137,13 +189,15 @@ json::object schema_of_map(json::object item) {
   return schema;
 }
 
-json::object or_null(json::object schema) {
-  json::array either;
-  either.emplace_back(std::move(schema));
-  either.emplace_back(schema_of_type("null"));
+json::object any_of(const std::vector<json::object>& schemas) {
+  if (schemas.size() == 1) return schemas.front();
   json::object result;
-  result["anyOf"] = std::move(either);
+  result["anyOf"] = json::array(schemas.begin(), schemas.end());
   return result;
+}
+
+json::object or_null(json::object schema) {
+  return any_of({std::move(schema), schema_of_type("null")});
 }
 
 Reading read_whole(const json::value& from, const Limits& of_type, const Limits& limits,
@@ -202,6 +256,11 @@ json::value StructShape::write(const void* from) const {
   for (const auto& field : fields_) {
     const void* at = static_cast<const char*>(from) + field.offset;
     auto value = field.derive ? field.derive(at) : field.shape->write(at);
+    if (field.group != nullptr) {
+      if (const auto* keys = value.if_object())
+        for (const auto& one : *keys) object.emplace(one.key(), one.value());
+      continue;
+    }
     if (field.presence == Presence::omit_default && value == field.default_value) continue;
     if (field.presence == Presence::null_if_default && value == field.default_value)
       value = nullptr;
@@ -212,30 +271,30 @@ json::value StructShape::write(const void* from) const {
 
 Reading StructShape::read(const json::value& from, void* to, const Limits& /*limits*/) const {
   if (!from.is_object()) return Fault{"must be an object"};
-  for (const auto& field : fields_)
-    if (auto fault = field.derive ? Reading{} : read_field(field, from.get_object(), to))
+  for (const auto& field : fields_) {
+    if (field.group != nullptr) {
+      if (auto fault = read_group(field, from, to)) return fault;
+    } else if (auto fault = field.derive ? Reading{} : read_field(field, from.get_object(), to)) {
       return inside(std::move(*fault), field.key);
+    }
+  }
   return {};
 }
 
 // As this release writes it: a key that only earlier ones lack is required.
 json::object StructShape::schema(json::object& definitions) const {
-  auto name = boost::core::demangle(type_);
-  name.erase(0, name.rfind(':') + 1);
-  if (!definitions.contains(name)) {
-    json::object properties;
-    json::array required;
-    for (const auto& field : fields_) {
-      auto one = field.shape->schema(definitions);
-      properties[field.key] =
-          field.presence == Presence::null_if_default ? or_null(std::move(one)) : std::move(one);
-      if (field.presence != Presence::omit_default) required.emplace_back(field.key);
-    }
-    auto whole = schema_of_type("object");
-    whole["properties"] = std::move(properties);
-    whole["required"] = std::move(required);
-    definitions[name] = std::move(whole);
-  }
+  json::object properties;
+  add_properties(*this, properties, definitions);
+  json::array required;
+  for (const auto& field : fields_)
+    if (field.presence != Presence::omit_default && field.group == nullptr)
+      required.emplace_back(field.key);
+  auto whole = schema_of_type("object");
+  whole["properties"] = std::move(properties);
+  whole["required"] = std::move(required);
+  const auto name = definition_name(type_);
+  if (definitions.emplace(name, whole).first->value() != whole)
+    throw std::logic_error("two types of the schema are called " + name);
   json::object reference;
   reference["$ref"] = "#/$defs/" + name;
   return reference;

@@ -40,7 +40,8 @@ class Shape {
   virtual ~Shape() = default;
   virtual boost::json::value write(const void* from) const = 0;
   virtual Reading read(const boost::json::value& from, void* to, const Limits& limits) const = 0;
-  // JSON Schema. A struct is added to `definitions`, and referred to as "#/$defs/NAME".
+  // JSON Schema. A struct is added to `definitions`, and referred to as "#/$defs/NAME". Outside
+  // wardom::api and wardom::ctl its namespace is part of that name, as in DoctorReport.
   virtual boost::json::object schema(boost::json::object& definitions) const = 0;
 };
 
@@ -48,11 +49,13 @@ const Shape& flag_shape();  // bool
 const Shape& real_shape();  // double
 const Shape& text_shape();  // std::string
 const Shape& free_shape();  // boost::json::object, with any keys
+const Shape& any_shape();   // boost::json::value
 
 // For the shapes of mapping.hpp that depend on a type.
 boost::json::object schema_of_type(const char* type);
 boost::json::object schema_of_list(boost::json::object item);
 boost::json::object schema_of_map(boost::json::object item);
+boost::json::object any_of(const std::vector<boost::json::object>& schemas);
 boost::json::object or_null(boost::json::object schema);
 Reading read_whole(const boost::json::value& from, const Limits& of_type, const Limits& limits,
                    std::int64_t& to);
@@ -71,6 +74,8 @@ enum class Presence : std::uint8_t {
   null_if_default,  // the same, and the default is written as null
 };
 
+class StructShape;
+
 struct Field {
   std::string key;
   std::size_t offset{0};
@@ -81,6 +86,8 @@ struct Field {
   boost::json::value default_value{};
   // Not empty: the key is no member. It is made of the struct at `offset`, and never read.
   std::function<boost::json::value(const void*)> derive{};
+  // Not nullptr: the member is an optional of this struct, whose keys stand in its place.
+  const StructShape* group{nullptr};
 };
 
 void add_field(std::vector<Field>& fields, const char* name, std::size_t offset, const Shape& shape,
