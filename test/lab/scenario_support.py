@@ -16,6 +16,7 @@ import signal
 import subprocess
 import sys
 import time
+import tomllib
 import unittest
 from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
@@ -35,6 +36,11 @@ LAB = str(REPOSITORY / "scripts" / "lab")
 GUEST_XML = "/etc/wardom-lab/guests/{}.xml"
 TEST_HOOK = "/etc/libvirt/hooks/qemu.d/zz-test"
 KEPT_LOGS = Path(os.environ.get("WARDOM_SCENARIO_LOGS", "/tmp/wardom-scenario-logs"))
+
+CATALOGUE = REPOSITORY / "libha/features/problems/catalogue/problems.toml"
+PROBLEM_IDS = frozenset(tomllib.loads(CATALOGUE.read_text(encoding="utf-8")))
+ANY_ID = "*"
+ProblemIds = str | tuple[str, ...]  # a tuple means any of them
 
 STAYS_OFF_MS = 10_000  # after its verdict, a host that Wardom has powered off
 
@@ -79,6 +85,26 @@ def each(action: Callable[[T], object], items: Iterable[T]) -> None:
     """At once for all of them; the first error is the answer."""
     with concurrent.futures.ThreadPoolExecutor() as pool:
         list(pool.map(action, items))
+
+
+def line_of(problem: dict) -> str:
+    return f"{problem['where']}: {problem['what']} ({problem['do']})"
+
+
+def matching(problems: Iterable[dict], ids: ProblemIds, *values: str,
+             where: str | None = None) -> list[dict]:
+    """The problems or notes with that id whose text has all the values.
+
+    Values are arguments, such as hosts, paths and commands. All cases of an entry of the catalogue
+    have its id, so a test gives a phrase if nothing else tells one case from another.
+    """
+    if ids != ANY_ID:
+        wanted = {ids} if isinstance(ids, str) else set(ids)
+        if unknown := wanted - PROBLEM_IDS:
+            raise ValueError(f"{CATALOGUE.name} has no id {sorted(unknown)}")
+        problems = [one for one in problems if one["id"] in wanted]
+    return [one for one in problems
+            if where in (None, one["where"]) and all(value in line_of(one) for value in values)]
 
 
 class Cluster:
@@ -221,8 +247,16 @@ class Cluster:
 
     def problems(self, asked: str) -> list[str]:
         status = self.status(asked)
-        return [f"{p['where']}: {p['what']} ({p['do']})" for p in status["problems"]] \
-            if status else ["wardomd does not answer"]
+        return list(map(line_of, status["problems"])) if status else ["wardomd does not answer"]
+
+    def find_problems(self, asked: str, ids: ProblemIds, *values: str,
+                      where: str | None = None) -> list[dict]:
+        """See `matching`. Empty while the host's daemon does not answer."""
+        return matching((self.status(asked) or {}).get("problems", []), ids, *values, where=where)
+
+    def find_notes(self, asked: str, ids: ProblemIds, *values: str,
+                   where: str | None = None) -> list[dict]:
+        return matching((self.status(asked) or {}).get("notes", []), ids, *values, where=where)
 
     def decider(self) -> str | None:
         """On whom all agree that answer. Which host it is says nothing: it stays where it is."""
@@ -519,18 +553,25 @@ class ScenarioCase(unittest.TestCase):
         return eventually("all agree on who decides", self.cluster.decider,
                           explain=self.cluster.picture)
 
-    def await_problem(self, asked: str, *words: str) -> str:
-        """Until `status` on the host names a problem that contains all the words."""
-        return eventually(f"{asked} names a problem with {words}",
-                          lambda: next((p for p in self.cluster.problems(asked)
-                                        if all(word in p for word in words)), None),
-                          explain=self.cluster.picture)
+    def await_problem(self, asked: str, ids: ProblemIds, *values: str, where: str | None = None,
+                      limit_s: float = LIMIT_S) -> dict:
+        """Until `status` on the host has such a problem (see `matching`); the first of them."""
+        about = f" about {where}" if where else ""
+        return eventually(f"{asked} has the problem {ids}{about} with {values}",
+                          lambda: self.cluster.find_problems(asked, ids, *values, where=where),
+                          limit_s, self.cluster.picture)[0]
 
-    def await_no_problem(self, asked: str, word: str) -> None:
-        """Until no problem contains the word: those of other hosts end a moment later."""
-        eventually(f"{asked} names no problem with {word}",
-                   lambda: not any(word in p for p in self.cluster.problems(asked)),
+    def await_no_problem(self, asked: str, ids: ProblemIds, *values: str) -> None:
+        """Until it has no such problem: those of other hosts end a moment later."""
+        eventually(f"{asked} has no problem {ids} with {values}",
+                   lambda: not self.cluster.find_problems(asked, ids, *values),
                    explain=self.cluster.picture)
+
+    def await_note(self, asked: str, ids: ProblemIds, *values: str,
+                   limit_s: float = LIMIT_S) -> dict:
+        return eventually(f"{asked} has the note {ids} with {values}",
+                          lambda: self.cluster.find_notes(asked, ids, *values), limit_s,
+                          lambda: self.cluster.find_notes(asked, ANY_ID))[0]
 
     def await_started_once(self, guests: Iterable[str], asked: Sequence[str],
                            limit_s: float = LIMIT_S, known_there: bool = False) -> dict[str, str]:
@@ -567,11 +608,6 @@ class ScenarioCase(unittest.TestCase):
             safety.violate(safety.Rule.NO_HARM, f"{guest} started more than {count} times: {found}")
         self.assertEqual(len(found), count, f"starts of {guest}: {found}")
         return found
-
-    def await_problem_id(self, asked: str, wanted: str) -> dict:
-        return eventually(f"{asked} has the problem {wanted}", lambda: next(
-            (problem for problem in (self.cluster.status(asked) or {}).get("problems", [])
-             if problem["id"] == wanted), None), explain=self.cluster.picture)
 
     def await_recovery(self, victim: str, limit_s: float = LIMIT_S) -> dict[str, str]:
         """Until every guest of the victim counts elsewhere and everybody agrees; where each is."""

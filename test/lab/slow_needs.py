@@ -66,14 +66,14 @@ class Needs(ScenarioCase):
         for host in ("n2", "n3"):
             self.sh(host, f"grep -v '<uuid>' {GUEST_XML.format('g1')} | virsh define /dev/stdin")
         self.await_rejections(dict.fromkeys(("n2", "n3"), "has another guest called g1"))
-        self.await_problem("n2", "would find no place", "g1")
+        self.await_problem("n2", "no-room-after-failure", "g1")
         for host in ("n2", "n3"):
             self.sh(host, "virsh undefine g1")
 
     def test_2_an_unsafe_change_suspends_recovery_until_it_is_waived(self):
         self.define("<serial type='dev'><source path='/dev/ttyS7'/></serial>")
         for host in self.cluster.host_names:
-            self.await_problem(host, "g1", "recovery is suspended", "chardev:/dev/ttyS7")
+            self.await_problem(host, "recovery-suspended", "g1", "chardev:/dev/ttyS7")
         self.assertIn("ttyS7", self.cluster.ctl("n2", "guest", "show", "g1")["xml"])
         self.await_rejections(dict.fromkeys(("n2", "n3"), "suspended"))
         for host in ("n1", "n2"):
@@ -83,7 +83,7 @@ class Needs(ScenarioCase):
         said = self.sh("n1", "wardomctl guest protect g1 --waive chardev:/dev/ttyS7")
         self.assertIn("remark  chardev:/dev/ttyS7: waived", said)
         self.await_rejections({})
-        eventually("n2 notes it", lambda: "ttyS7" in str(self.cluster.status("n2")["notes"]))
+        self.await_note("n2", "guest-has-waivers", "ttyS7")
 
     def test_3_an_address_a_device_and_nvram_are_needs(self):
         self.define("<graphics type='vnc' autoport='yes' listen='192.0.2.11'/>")

@@ -48,7 +48,7 @@ class NoLease(ScenarioCase):
         held = self.volume("hold", "--for", "1h")
         self.assertEqual((held["state"], held["by"]), ("held", "n1"))
         self.assertEqual(self.volume("show")["use"]["until"], held["until"])
-        self.await_problem("n2", "held for planned work by n1", held["until"], "unprotected")
+        self.await_problem("n2", "volume-held", "by n1", held["until"])
         moved = self.cluster.run("n2", "wardomctl", "volume", "profile", "tolerant")
         self.assertEqual(moved.returncode, 3)
         self.assertIn("wardomctl volume resume", moved.stderr)
@@ -60,7 +60,7 @@ class NoLease(ScenarioCase):
         self.quiet_watch(wait_s)
         self.cluster.lab("storage", "resume")
         eventually("the hold ends", lambda: self.volume("show")["use"]["state"] == "in-use", SLOW_S)
-        self.await_problem("n2", "n1", "has not come back from a planned hold")
+        self.await_problem("n2", "hold-not-ended", "n1")
         for service in ("keeper", "wardomd"):
             self.cluster.lab("service", "n1", service, "start")
         self.await_leases()
@@ -79,7 +79,8 @@ class NoLease(ScenarioCase):
 
     def test_idle_host_outlives_the_loss_of_its_storage(self) -> None:
         self.await_idle()
-        self.await_no_problem("n1", "lease")
+        self.await_no_problem("n1", ("no-lease", "lease-ended"))
+        self.await_no_problem("n1", ("keeper-trouble", "watchdog-unmeasured"), "lease")
         wait_s = self.longer_than_a_lease()
         before = self.cluster.incarnation("n1", "n3")
         self.cluster.lab("link", "n3", "storage", "down")

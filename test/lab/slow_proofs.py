@@ -44,9 +44,7 @@ class SwappedBmcs(ScenarioCase):
         return str(bmc.machine_uuid(self.cluster.record, self.cluster.record.host(host)))
 
     def notes(self, asked):
-        status = self.cluster.status(asked) or {"notes": []}
-        return [f"{note['where']}: {note['what']}" for note in status["notes"]
-                if "BMC" in note["what"]]
+        return self.cluster.find_notes(asked, "bmc-unverified")
 
     def without_guids(self):
         for host in ("n2", "n3"):
@@ -63,10 +61,11 @@ class SwappedBmcs(ScenarioCase):
         self.assertEqual(self.notes("n1"), [])
         self.swap()
         for asked in self.cluster.host_names:
-            self.await_problem(asked, "n2: its BMC is disabled", self.uuid("n2"), self.uuid("n3"),
-                               "belongs to n3", "correct the host's BMC address")
+            self.await_problem(asked, "bmc-of-another-host", self.uuid("n2"), self.uuid("n3"),
+                               "belongs to n3", where="n2")
         self.cluster.lab("hang", "n2")
-        self.await_problem("n1", "n2: silent everywhere", "is disabled")
+        self.await_problem("n1", "host-not-proved-dead", "silent everywhere", "is disabled",
+                           where="n2")
         self.quiet_watch(6)
         self.cluster.lab("service", "n1", "wardomd", "stop")
         fenced = self.fence_n2()
@@ -78,7 +77,7 @@ class SwappedBmcs(ScenarioCase):
     def test_without_guids_the_silenced_host_stops_the_verdict(self):
         self.without_guids()
         self.cluster.lab("hang", "n2")
-        self.await_problem("n1", "n2: n3 fell silent when")
+        self.await_problem("n1", "power-off-hit-another-host", "n3", where="n2")
         self.assertFalse(self.cluster.is_powered("n3"))
         self.quiet_watch(4)
         self.assert_nobody_dead()
@@ -99,9 +98,8 @@ class UnverifiedBmc(ScenarioCase):
     def test_a_bmc_without_guid_proves_a_hung_host(self):
         victim = self.cluster.others(self.await_decider())[-1]
         self.cluster.lab("bmc", victim, "anonymous")
-        eventually("its new session is noticed", lambda: any(
-            "reports no system GUID" in note["what"]
-            for note in self.cluster.status(self.await_decider())["notes"]))
+        eventually("its new session is noticed", lambda: self.cluster.find_notes(
+            self.await_decider(), "bmc-unverified", "no system GUID"))
         self.cluster.lab("hang", victim)
         self.await_proof(victim, "power-off")
         self.await_recovery(victim)

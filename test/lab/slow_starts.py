@@ -81,7 +81,7 @@ class Starts(ScenarioCase):
 
     def test_a_slow_start_goes_on(self) -> None:
         self.recover_into_hang("prepare")
-        self.await_problem("n2", "libvirt does not answer")
+        self.await_problem("n2", "libvirt-silent")
         time.sleep(8)  # the fault's length
         self.cluster.lab("service", "n2", "libvirtd", "resume")
         self.assertEqual(self.await_recovery("n1"), {"g1": "n2"})
@@ -89,7 +89,7 @@ class Starts(ScenarioCase):
     def test_a_host_whose_libvirtd_hangs_is_not_chosen(self) -> None:
         self.cluster.must("n1", "wardomctl", "guest", "set", "g1", "--prefer", "n2")
         self.cluster.lab("service", "n2", "libvirtd", "hang")
-        self.await_problem("n2", "libvirt does not answer")
+        self.await_problem("n2", "libvirt-silent")
         self.cluster.lab("cut", "n1")
         self.assertEqual(self.await_recovery("n1"), {"g1": "n3"})
 
@@ -111,10 +111,9 @@ class Starts(ScenarioCase):
         self.sh("n3", "cat > /tmp/disk.xml; virsh start other; virsh attach-device other "
                 "/tmp/disk.xml", disk + "<target dev='vdb' bus='virtio'/></disk>")
         for host in self.cluster.host_names:
-            self.await_problem(host, "running guest other writes", "protected guest g1")
+            self.await_problem(host, "disk-has-two-writers", "guest other", "g1")
         self.cluster.must("n3", "virsh", "destroy", "other")
-        eventually("it is named no more",
-                   lambda: not any("other" in one for one in self.cluster.problems("n1")))
+        self.await_no_problem("n1", "disk-has-two-writers")
 
     def test_a_host_that_boots_without_the_volume_hinders_only_protected_guests(self) -> None:
         self.define("n3", "twin", self.twin_xml("twin"))
@@ -136,7 +135,7 @@ class Starts(ScenarioCase):
                 ">/dev/null 2>&1")
         self.cluster.lab("cut", "n1")
         for host in ("n2", "n3"):
-            self.await_problem(host, "locked waits for an image lock", IMAGE)
+            self.await_problem(host, "guest-start-delayed", "locked", "image lock", IMAGE)
         self.assertIn("image lock", self.cluster.must("n3", "wardomctl", "why", "locked"))
         time.sleep(45)  # the lock outlasts the deadline of a start
         self.sh("n2", "kill $(cat /tmp/holder)")

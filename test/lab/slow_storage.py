@@ -28,7 +28,7 @@ class LongPause(DefaultSettings):
     def test_ten_minutes_restart_no_guest_and_reset_no_host(self):
         storage.control(self.cluster.record, "pause")
         self.quiet_watch(LONG_PAUSE_S, also=lambda: time.sleep(2))
-        self.await_problem("n1", "lived on grants")
+        self.await_problem("n1", "volume-outage")
         storage.control(self.cluster.record, "resume")
         self.assert_harmless()
         self.cluster.lab("cut", "n3")
@@ -48,11 +48,7 @@ class LostWrites(DefaultSettings):
         return before
 
     def await_rollback_note(self, host):
-        def noted():
-            status = self.cluster.status(host)
-            return status and any("rolled back" in note["what"] for note in status["notes"])
-
-        eventually(f"{host} tells of the rollback", noted, T_F_S)
+        self.await_note(host, "keeper-trouble", "rolled back", limit_s=T_F_S)
 
     def test_a_rollback_is_mended_and_the_next_death_is_recovered(self):
         snapshot = self.volume()
@@ -75,7 +71,7 @@ class LostWrites(DefaultSettings):
     def test_a_wipe_is_named_and_one_command_mends_it(self):
         self.volume(bytes(len(self.volume())))
         for host in self.cluster.host_names:
-            self.await_problem(host, "was wiped")
+            self.await_problem(host, ("keeper-trouble", "volume-unusable"), "was wiped")
         for action in ("stop", "start"):
             self.cluster.lab("service", "n2", "wardomd", action)
         self.quiet_watch(T_F_S)

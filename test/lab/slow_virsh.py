@@ -73,7 +73,7 @@ class Virsh(VirshCase):
         older = older[:older.index("<metadata>")] + older.split("</metadata>")[1]
         self.snapshot("g4")
         self.virsh("n1", "define", "/dev/stdin", stdin=older)
-        self.await_problem("n1", "g4", "g4-top", "virsh start")
+        self.await_problem("n1", "guest-definition", "g4", "g4-top", "virsh start")
         eventually("g4 has its mark again",
                    lambda: "urn:wardom" in self.virsh("n1", "dumpxml", "--inactive", "g4"))
         self.hot_plug("g4")
@@ -104,10 +104,9 @@ class UnknownImage(VirshCase):
         self.virsh("n1", "define", "/dev/stdin", stdin=older)
         self.cluster.must("n1", "sh", "-c", "kill -9 $(cat /run/libvirt/qemu/g1.pid)")
         self.cluster.ask_manager("n1", "start", "wardomd")
-        eventually("every host has refused it",
-                   lambda: any("g1" in p and "has refused" in p
-                               for host in self.cluster.host_names
-                               for p in self.cluster.problems(host)), explain=self.cluster.picture)
+        eventually("every host has refused it", lambda: any(
+            self.cluster.find_problems(host, "guest-fits-nowhere", "g1", "has refused")
+            for host in self.cluster.host_names), explain=self.cluster.picture)
         self.assertIn("not known which is current",
                       self.cluster.must("n1", "wardomctl", "why", "g1"))
         self.assertEqual(self.cluster.truth()["g1"]["running_on"], [])

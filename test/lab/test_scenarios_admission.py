@@ -54,7 +54,7 @@ class Admission(ScenarioCase):
         self.await_decider()
         self.ask("n1", "guest", "set", g1, g2, g3, "--apart", "db")
         self.await_tolerated(0)
-        self.await_problem("n1", "tolerates the death of 0 hosts, and placement.tolerate is 1")
+        self.await_problem("n1", "tolerance-lost", "0 hosts", "placement.tolerate is 1")
         self.assertIn("without n3, ", self.warned("host", "maintenance", "on", "n3", "--no-wait"))
         self.ask("n1", "host", "maintenance", "off", "n3")
 
@@ -103,7 +103,7 @@ class Spread(ScenarioCase):
         eventually("n1 decides", lambda: (self.cluster.status("n1") or {}).get("decider"), 120)
         each(lambda host: self.cluster.lab("power", host, "on"), ["n2", "n3"])
         self.await_counts(n1=2)
-        self.await_problem("n1", "to come up after the outage")
+        self.await_problem("n1", "guest-waits", "placement.cold_start_wait")
         self.await_counts(n1=2, n2=2, n3=2)
 
         self.cluster.lab("cut", "n2")

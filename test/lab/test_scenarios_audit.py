@@ -173,8 +173,8 @@ class AuditTroubles(AuditCase):
         self.await_entry("n3", host="n1", subject="while-away", result="failed")
 
     def test_a_broken_disk_is_a_problem_and_holds_up_nothing(self) -> None:
-        def told() -> bool:
-            return any("audit trail is not written" in one for one in self.cluster.problems("n2"))
+        def told() -> list[dict]:
+            return self.cluster.find_problems("n2", "audit-not-written", "not written")
         self.cluster.must("n2", "sh", "-c",
                           f"mount --bind {TRAIL} {TRAIL} && mount -o remount,ro,bind {TRAIL}")
         try:
@@ -198,8 +198,8 @@ class AuditFlooded(AuditCase):
         return before
 
     def test_a_copy_at_its_limit_is_a_problem_and_is_named_as_behind(self) -> None:
-        def told() -> bool:
-            return any("has reached 1024 MiB" in one for one in self.cluster.problems("n2"))
+        def told() -> list[dict]:
+            return self.cluster.find_problems("n2", "audit-not-written", "1024 MiB")
 
         def behind() -> list[str]:
             return self.cluster.ctl("n2", "audit", "--host", "n2")["behind"]
@@ -226,7 +226,7 @@ class AuditFlooded(AuditCase):
             done = cluster.run("n1", *users.as_user("operator1", "sh", "-c", loop))
             return "audit trail has room for" in done.stderr
         eventually("the operator is refused", refused, limit_s=180)
-        self.assertTrue(any("operator1 makes more" in one for one in cluster.problems("n1")))
+        self.assertTrue(cluster.find_problems("n1", "audit-flooded", "operator1"))
         cluster.must("n1", "wardomctl", "arm")
         cluster.must("n1", *users.as_user("admin1", "wardomctl", "arm"))
         cluster.must("n1", "truncate", "-s", size, file)

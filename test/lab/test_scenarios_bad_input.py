@@ -104,7 +104,7 @@ for size in (0, 1, 50, 96, 100, 128, 150, 200, 256, 512, 1400):
         self.addCleanup(self.cluster.run, "n3", *put, stdin=good)
         self.cluster.must("n3", *put, stdin=good + "[nonsense]\n")
         self.cluster.kill_service("n3", "keeper")
-        self.await_problem("n3", "goes on with the wardom.toml", "nonsense")
+        self.await_problem("n3", "keeper-trouble", "wardomctl config check", "nonsense")
         self.cluster.must("n3", *put, stdin=good)
         self.cluster.kill_service("n3", "keeper")
         eventually("nothing is wrong any more", lambda: self.cluster.problems("n3") == [],
@@ -180,7 +180,7 @@ for size in (0, 1, 50, 96, 100, 128, 150, 200, 256, 512, 1400):
         named = self.cluster.run("n1", "wardomctl", "volume", "check").stdout
         self.assertIn("table 3", named)
         self.cluster.lab("cut", "n3")
-        self.await_problem("n1", "cannot be relied upon", "table 3")
+        self.await_problem("n1", "volume-damaged", "table 3")
         self.quiet_watch(5.0)
         for offset in offsets:
             self.assertEqual(self.read_at(offset), GARBAGE)
@@ -208,7 +208,7 @@ for size in (0, 1, 50, 96, 100, 128, 150, 200, 256, 512, 1400):
             self.write_at(offset, GARBAGE)
         try:
             self.assertIn(("decision", 1, offsets[0]), self.damages())
-            self.await_problem("n2", "cannot be relied upon", "decision 1")
+            self.await_problem("n2", "volume-damaged", "decision 1")
             self.quiet_watch(3.0, also=self.assert_nobody_dead)
             self.assert_all_untouched()
         finally:
@@ -227,7 +227,8 @@ class OtherVolume(Refusals):
         self.cluster.ask_manager("n3", "stop", "keeper")
         self.assert_refuses("n3", ("timeout", "10", "wardom-keeper", "--config", path,
                                    "--run-dir", "/run/wardom"), wrong, VOLUME_PATH)
-        self.await_problem("n3", "n3: ", "wardom-keeper has ended", wrong)
+        self.await_problem("n3", "volume-unusable", "systemctl restart wardom-keeper", wrong,
+                           where="n3")
         self.cluster.ask_manager("n3", "start", "keeper")
         eventually("all hosts alive in all eyes", self.cluster.all_alive,
                    explain=self.cluster.picture)
@@ -238,7 +239,8 @@ class OtherVolume(Refusals):
         self.cluster.ask_manager("n3", "stop", "keeper")
         self.assert_refuses("n3", ("timeout", "20", "wardom-keeper", "--host", "n2", "--run-dir",
                                    "/run/other-boot", "--socket", "/run/wardom/keeper.sock"))
-        self.await_problem("n3", "slot 2 is being written by another machine", "give each its own")
+        self.await_problem("n3", "volume-unusable", "slot 2", "another machine",
+                           "give each its own")
         self.assertEqual(self.cluster.state("n1", "n2"), "alive")
         self.assert_all_untouched()
 

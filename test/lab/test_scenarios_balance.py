@@ -10,7 +10,7 @@ import json
 import time
 import unittest
 
-from scenario_support import ScenarioCase, eventually, slow
+from scenario_support import ScenarioCase, eventually, matching, slow
 
 LIMIT_S = 120.0
 # Three guests that ask for a processor each, on a host that has two.
@@ -38,8 +38,8 @@ class BalanceCase(ScenarioCase):
     def moves(self):
         return self.cluster.ctl("n3", "balance", "plan")["moves"]
 
-    def notes(self, host):
-        return " ".join(note["what"] for note in self.cluster.status(host)["notes"])
+    def notes(self, host, wanted, *values):
+        return matching(self.cluster.status(host)["notes"], wanted, *values)
 
     def is_spread(self):
         return sorted(self.places().values()) == [["n1"], ["n2"], ["n3"]]
@@ -84,7 +84,7 @@ class Acts(BalanceCase):
 
     def test_busy_guests_are_spread_live_and_then_stay(self):
         self.assert_spread_and_still(3)
-        self.await_that("status tells", lambda: "balanced in the last hour" in self.notes("n2"))
+        self.await_that("status tells", lambda: self.notes("n2", "balanced-lately", "balanced in"))
 
 
 @slow
@@ -115,7 +115,7 @@ class Advises(BalanceCase):
     up_words = (*CROWD, "--balance", "advise")
 
     def test_only_apply_moves_and_a_pinned_guest_stays(self):
-        self.await_that("status has the advice", lambda: "would migrate" in self.notes("n3"))
+        self.await_that("status has the advice", lambda: self.notes("n3", "balance-advice"))
         first = self.await_that("there is a plan", self.moves)[0]["guest"]
         self.cluster.must("n2", "wardomctl", "guest", "set", first, "--pinned", "yes")
         self.await_that("n3 knows",
@@ -135,7 +135,7 @@ class Advises(BalanceCase):
              for one in self.cluster.ctl("n1", "balance", "status")["moved"]},
             {(move["guest"], move["reason"], "root on n3") for move in applied})
         self.assertTrue(all(move["reason"] and move["cause"] == "balance" for move in applied))
-        self.await_that("status tells", lambda: "balanced by hand" in self.notes("n2"))
+        self.await_that("status tells", lambda: self.notes("n2", "balanced-lately", "by hand"))
         self.assert_none_restarted()
 
         self.cluster.lab("service", "n2", "health", "stop")
@@ -155,7 +155,7 @@ class OutsideTheWindows(BalanceCase):
         self.assertEqual(refused.returncode, 3, refused)
         self.assertIn("--now", refused.stderr)
         self.assertEqual(self.migrations(), [])
-        self.assertNotIn("would migrate", self.notes("n2"))
+        self.assertEqual(self.notes("n2", "balance-advice"), [])
         self.cluster.must("n2", "wardomctl", "balance", "apply", "--now")
         self.assertTrue(self.migrations())
         self.assert_none_restarted()

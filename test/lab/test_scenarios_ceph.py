@@ -90,7 +90,7 @@ class GuestsOnRbd(CephCase):
         eventually("it is protected with a waiver", lambda: self.cluster.run(
             "n2", "wardomctl", "guest", "protect", "g2", "--waive", "ceph-lock:libvirt"
         ).returncode == 0)
-        self.await_problem("n1", "g2", "may not blocklist")
+        self.await_problem("n1", "ceph-user-rights", "g2")
         self.assertIn("may not blocklist", self.doctor("n1"))
         self.cluster.lab("power", "n3", "on")
         self.await_state("n3", "alive", "n1")
@@ -101,8 +101,7 @@ class GuestsOnRbd(CephCase):
         self.await_needs("ceph:")
         self.cluster.must("n2", "virsh", "secret-set-value", str(ceph_config.SECRET_UUID),
                           "--base64", ceph_config.key(self.cluster.record, "client.wardom"))
-        eventually("n2 is named", lambda: any(
-            "cannot use Ceph" in problem for problem in self.cluster.problems("n1")), 60.0)
+        self.await_problem("n1", "ceph-unusable", limit_s=60.0)
         self.assertIn("the key is wrong", self.doctor("n2"))
         whatif = functools.partial(self.cluster.ctl, "n1", "whatif", "--fail", "n1")
         eventually("whatif avoids n2",
@@ -111,9 +110,7 @@ class GuestsOnRbd(CephCase):
     def test_a_guest_whose_writes_fail_is_a_problem(self):
         locker = json.loads(self.admin("rbd", "lock", "ls", "g2", "--format", "json"))[0]
         self.admin("ceph", "osd", "blocklist", "add", locker["address"])
-        eventually("g2 is named", lambda: any(
-            problem.startswith("g2: requests to its disk")
-            for problem in self.cluster.problems("n1")), explain=self.cluster.picture)
+        self.await_problem("n1", "guest-io-errors", where="g2")
 
 
 class CephOnTheHosts(CephCase):
@@ -174,7 +171,7 @@ class FenceCase(CephCase):
             victim in self.cluster.truth()[guest]["running_on"] for guest in where),
             explain=self.cluster.picture)
         unchanged()
-        self.await_problem(victim, "barred from Ceph", "reboot it")
+        self.await_problem(victim, "host-storage-fenced", "reboot it")
         for guest, host in where.items():
             self.cluster.must(host, "virsh", "resume", guest)
 
@@ -322,7 +319,7 @@ class WatchdogDoesNotFire(FenceCase):
         eventually("its lease expires", lambda: self.cluster.state(self.decider, victim) == "dead",
                    90.0, self.cluster.picture)
         self.quiet_watch(2 * FENCE_WATCH_S, lambda: self.assertEqual(self.barred(), [victim]))
-        self.await_problem(self.decider, victim, "until it boots again", "host remove")
+        self.await_problem(self.decider, "host-storage-fenced", f"wardomctl host remove {victim}")
         self.assert_wakes_in_vain(victim, where)
         self.cluster.must(self.decider, "wardomctl", "disarm")
         self.assert_rejoins_by_a_reboot(victim, self.decider)
@@ -336,7 +333,7 @@ class WrongWord(FenceCase):
         exempt = self.guests_of(victim)[0]
         self.cluster.must(victim, "wardomctl", "guest", "set", exempt, "--storage-fence", "no")
         self.cluster.lab("hang", victim)
-        self.await_problem(self.decider, exempt, "cannot reach Ceph")
+        self.await_problem(self.decider, "guest-on-fenced-host", exempt)
         self.cluster.must(self.decider, "wardomctl", "host", "confirm-dead", victim,
                           "--yes-i-saw-it-off",
                           self.cluster.host_view(self.decider, victim)["incarnation"])
@@ -409,7 +406,7 @@ class BadInput(FenceCase):
         self.assertIn("the key is wrong", self.doctor("n3"))
         self.assertNotIn(wrong, self.doctor("n3"))
         self.restart_daemon("n3")
-        self.await_problem("n1", "n3", "can neither be fenced", "the key is wrong")
+        self.await_problem("n1", "storage-fence-unusable", "n3", "the key is wrong")
         self.assert_lease_is_the_proof("n3")
         self.assertEqual(self.barred(), [])
 
@@ -422,7 +419,7 @@ class BadInput(FenceCase):
             " }\n}\n"))
         self.assertIn("Ceph sees it as 10.78.0.99", self.doctor("n3"))
         self.restart_daemon("n3")
-        self.await_problem("n1", "n3", "can neither be fenced", "10.78.0.99")
+        self.await_problem("n1", "storage-fence-unusable", "n3", "10.78.0.99")
         self.assert_lease_is_the_proof("n3")
         self.assertNotIn(":0/0 ", self.admin("ceph", "osd", "blocklist", "ls"))
 

@@ -71,9 +71,9 @@ class StartWithoutTheVolume(CopiesCase):
 
         self.define("n3", self.g1_xml("disk"))
         cluster.must("n3", "virsh", "start", "g1")
-        self.await_problem("n2", "g1", "a copy of it runs on n3")
+        self.await_problem("n2", "guest-second-copy", "`virsh destroy g1` on n3")
         cluster.must("n3", "virsh", "destroy", "g1")
-        self.await_no_problem("n2", "a copy of it")
+        self.await_no_problem("n2", "guest-second-copy")
 
 
 class ProtectBesideACopy(CopiesCase):

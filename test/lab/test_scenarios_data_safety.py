@@ -90,7 +90,7 @@ class SnapshotUnderAHoldOtherStarts(SlipCase):
             self.await_kept("n2", guest)
         cluster.lab("cut", "n1")
         cluster.run("n2", "wardomctl", "volume", "resume")
-        self.await_problem("n2", "g1", "fits nowhere")
+        self.await_problem("n2", "guest-fits-nowhere", "g1")
         cluster.ctl("n2", "guest", "stop", "g1")
         cluster.ctl("n2", "guest", "set", "g1", "--avoid", "none")
         cluster.ctl("n2", "guest", "start", "g1", "--on", "n2")
@@ -156,8 +156,7 @@ class UnrecordedDeath(SlipCase):
         self.cluster.lab("cut", "n1")
 
     def doubts(self, asked: str) -> list[dict]:
-        return [note for note in (self.cluster.status(asked) or {}).get("notes", [])
-                if note["where"] == "g1" and "outdated" in note["what"]]
+        return self.cluster.find_notes(asked, "guest-record-outdated", where="g1")
 
 
 @slow
@@ -177,7 +176,7 @@ class OutdatedRecordWaits(UnrecordedDeath):
     def test_the_guest_waits_for_the_command_that_status_names(self) -> None:
         self.configure_guests('outdated_record = "wait"')
         self.die_without_wardomd()
-        self.await_problem("n2", "may be outdated", "wardomctl guest start g1")
+        self.await_problem("n2", "guest-record-outdated", "wardomctl guest start g1")
         self.quiet_watch(3.0)
         self.cluster.ctl("n2", "guest", "start", "g1")
         self.await_elsewhere()
@@ -201,7 +200,7 @@ class OldFileBeneathAMount(SlipCase):
         self.cluster.ctl("n1", "guest", "protect", "g1")
         self.cluster.lab("cut", "n1")
         self.await_state("n1", "dead", "n2")
-        self.await_problem("n2", "g1", "/srv/guests")
+        self.await_problem("n2", "guest-fits-nowhere", "g1", "/srv/guests")
         self.quiet_watch(5.0)
         self.assertEqual(self.cluster.truth()["g1"]["running_on"], [])
 
@@ -272,12 +271,12 @@ class StartWithoutWardomd(SlipCase):
         self.cluster.must("n3", "sh", "-ec", "virsh detach-disk g1 hda --config; "
                           "touch /var/lib/wardom/allow-start; virsh start g1")
         self.cluster.lab("service", "n3", "wardomd", "start")
-        self.await_problem("n2", "g1", "has run on n3 and on n1 at once")
+        self.await_problem("n2", "guest-ran-twice", "g1", "n1", "wardomctl host clear n3")
         self.assert_untouched(["g1"])
         self.restart_wardomd("n3")
-        self.await_problem("n3", "g1", "wardomctl host clear n3")
+        self.await_problem("n3", "guest-ran-twice", "g1", "wardomctl host clear n3")
         self.cluster.ctl("n2", "host", "clear", "n3")
-        self.await_no_problem("n2", "at once")
+        self.await_no_problem("n2", "guest-ran-twice")
 
 
 @slow

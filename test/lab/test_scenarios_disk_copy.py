@@ -95,17 +95,14 @@ class DiskCopyCase(ScenarioCase):
                     and (shown["owner"], shown["disks_on"]) == (host, host))
         eventually(f"g1 runs on {host}", runs, explain=self.cluster.picture)
 
-    def await_note(self, words: str) -> dict:
-        def notes() -> list[dict]:
-            return self.cluster.status("n3")["notes"]
-        return eventually(f"a note with {words}", explain=notes,
-                          probe=lambda: next((n for n in notes() if words in n["what"]), None))
+    def stale_images_remedy(self, host: str) -> str:
+        return self.await_note("n3", "stale-images", f"images on {host}")["do"]
 
     def cut(self, host: str) -> None:
         lab_hosts.cut(self.cluster.record, self.cluster.record.host(host))
 
     def assert_waits_for(self, host: str) -> None:
-        self.await_problem("n3", "g1", f"its disks are on {host} alone;")
+        self.await_problem("n3", "guest-fits-nowhere", "g1", f"on {host} alone", "--copy-storage")
         for other in self.cluster.others(host):
             self.assert_refused(
                 self.cluster.run("n3", "wardomctl", "guest", "start", "g1", "--on", other),
@@ -167,14 +164,14 @@ class DiskCopy(DiskCopyCase):
         self.copy_to("n2")
         self.assertEqual(self.cluster.must("n2", *access), before)
         self.assertEqual(self.contents("n1"), self.content)
-        self.await_note("cannot be restarted after its host's death")
-        self.assertIn(f"on n1: rm '{self.paths[0]}'", self.await_note("stale images on n1")["do"])
+        self.await_note("n3", "guest-has-local-disks")
+        self.assertIn(f"on n1: rm '{self.paths[0]}'", self.stale_images_remedy("n1"))
 
         self.assert_refused(self.migrate("n1", "--copy-storage"), "remove it on that host")
         self.cluster.must("n1", "sh", "-c", f"echo other >{IMAGES}/new && "
                           f"mv {IMAGES}/new {self.paths[0]}")
-        eventually("only the guest's own file is named", lambda: self.await_note(
-            "stale images on n1")["do"].endswith(f"on n1: rm '{self.paths[1]}'"))
+        eventually("only the guest's own file is named",
+                   lambda: self.stale_images_remedy("n1").endswith(f"on n1: rm '{self.paths[1]}'"))
         self.cluster.must("n1", "rm", *self.paths)
         self.copy_to("n1")
         self.assertEqual(self.cluster.truth()["g1"]["boot"], self.before["g1"]["boot"])
@@ -182,7 +179,7 @@ class DiskCopy(DiskCopyCase):
 
         self.cluster.ctl("n3", "guest", "stop", "g1", "--force")
         eventually("the stale images are to be kept",
-                   lambda: self.await_note("stale images on n2")["do"].startswith("keep them"))
+                   lambda: self.stale_images_remedy("n2").startswith("keep them"))
         self.assertIn("its current disks are on n1; a copy on n2",
                       self.cluster.must("n3", "wardomctl", "guest", "unprotect", "g1"))
 

@@ -124,7 +124,7 @@ class Doctor(ScenarioCase):
                 await_remedy(host, "isolated", "corosync gets through, so open UDP port 5415")
         finally:
             self.cluster.must("n3", "nft", "delete table inet t")
-        self.await_no_problem("n1", "isolated")
+        self.await_no_problem("n1", ("host-isolated", "heartbeats-blocked"))
         self.assert_all_untouched()
 
     def test_faults_beside_a_running_daemon_are_named(self) -> None:

@@ -59,16 +59,16 @@ class WardWithoutLeases(ScenarioCase):
         self.cluster.lab("cut", "n2")
         self.await_started_once(self.guests_of("n2"), ["n1"])
         self.cluster.lab("pull", "n1")
-        problem = self.await_problem(asked, "d1", "until n1 is proved dead")
-        self.await_no_problem(asked, "until n2")
+        problem = self.await_problem(asked, "takeover-waits", "d1", "until n1")
+        self.await_no_problem(asked, "takeover-waits", "wardomctl host confirm-dead n2")
         self.assertIn("its last boot is", self.cluster.run(asked, *confirm, "9/0123abcd").stderr)
         self.assertIn("has no incarnation", self.cluster.run(asked, *confirm, "1/x").stderr)
-        done = self.cluster.run(asked, *shlex.split(re.findall("`(.*?)`", problem)[0]))
+        done = self.cluster.run(asked, *shlex.split(re.findall("`(.*?)`", problem["do"])[0]))
         self.assertIn("n1 counts as dead", done.stdout, done.stderr)
         eventually("the guardian runs both guests", lambda: all(
             guest["counting"] and guest["running_on"] in (["n3"], ["n4"])
             for guest in self.cluster.truth().values()), 60.0, self.cluster.picture)
-        self.await_no_problem(asked, "guests wait")
+        self.await_no_problem(asked, ("takeover-waits", "guests-wait-for-host", "guest-waits"))
 
 
 class FourDomains(ScenarioCase):

@@ -9,7 +9,7 @@ from __future__ import annotations
 import json
 import unittest
 
-from scenario_support import ScenarioCase, eventually, slow
+from scenario_support import ScenarioCase, eventually, matching, slow
 
 LIMIT_S = 60.0
 
@@ -41,8 +41,7 @@ class DryRunCase(ScenarioCase):
         self.assertIn(remedy, done.stderr)
 
     def stuck(self, asked: str) -> list[dict]:
-        return [note for note in self.cluster.status(asked)["notes"]
-                if "could not leave" in note["what"]]
+        return matching(self.cluster.status(asked)["notes"], "guest-could-not-migrate")
 
 
 class DryRun(DryRunCase):
@@ -74,7 +73,7 @@ class DryRun(DryRunCase):
         note = eventually("n2 names g1", lambda: next(
             (note for note in self.stuck("n2") if note["where"] == "g1"), None), LIMIT_S)
         self.assertIn("could not leave n1 live: n3 is in maintenance", note["what"])
-        self.assertFalse([one for one in self.cluster.problems("n2") if "not leave" in one])
+        self.assertFalse(self.cluster.find_problems("n2", "guest-could-not-migrate"))
         self.cluster.ctl("n1", "host", "maintenance", "off", "n3")
         named = self.cluster.ctl("n1", "guest", "migrate", "g1", "n2")
         self.assertEqual(named["to"], "n2")

@@ -96,7 +96,7 @@ class Acting(HealthCase):
             self.cluster.guest_view("n1", guest)["owner"] in ("n1", "n3") and
             self.cluster.guest_view("n1", guest)["state"] == "running" for guest in guests))
         self.await_finding("n2", what)
-        self.await_problem("n3", "n2: health: is being evacuated")
+        self.await_problem("n3", "host-unhealthy", "is being evacuated", where="n2")
         self.assertEqual(self.for_pacemaker("n2"), "evacuating")
         self.cluster.lab("cut", "n2")
         self.await_state("n2", "dead", "n1", "n3")
@@ -181,13 +181,13 @@ class Harmless(Acting):
     def test_a_room_that_gets_warm(self):
         self.ail("all", "room")
         self.assert_nobody_evacuates()
-        self.await_problem("n3", "health: ", "room")
+        self.await_problem("n3", ("host-unhealthy", "shared-health-problem"), "room")
 
     def test_most_hosts_ill_at_once_are_only_told_of(self):
         """The host that reports first may begin to be emptied."""
         self.ail("all", "psu")
         for host in self.cluster.host_names:
-            self.await_problem("n3", f"{host}: health: ", "over a third")
+            self.await_problem("n3", "host-unhealthy", "over a third", where=host)
         self.await_health(self.cluster.host_names, "watch")
         self.assertEqual(self.for_pacemaker("n2"), "unknown")
         self.assert_none_restarted()
@@ -203,7 +203,8 @@ class Advising(HealthCase):
         self.await_finding("n2", what)
         self.assertFalse(self.health("n2")["in_force"])
         self.assertEqual(self.for_pacemaker("n2"), "unknown")
-        self.await_problem("n3", "n2: health: would be evacuated", *guests, "would migrate to")
+        self.await_problem("n3", "host-unhealthy", "would be evacuated", *guests,
+                           "would migrate to", where="n2")
         self.quiet_watch(3)
         self.assertEqual(self.cluster.ctl("n2", "migration", "list")["migrations"], [])
         self.assert_all_untouched()
@@ -218,7 +219,7 @@ class AdviceOnly(Advising):
         self.cluster.lab("service", "n3", "health", "stop")
         self.cluster.lab("service", "n2", "health", "hang")
         for host in ("n1", "n2", "n3"):
-            self.await_problem("n1", f"{host}: health: wardom-health has stopped reporting")
+            self.await_problem("n1", "health-collector-down", "stopped reporting", where=host)
         self.assertTrue(self.cluster.all_alive())
         self.cluster.lab("cut", "n2")
         self.await_recovery("n2")

@@ -68,16 +68,16 @@ class Groups(AdminCase):
     def test_a_broken_rule_is_a_problem_whose_remedy_works(self) -> None:
         self.assertIn("names a group, not a guest",
                       self.ctl("n2", "guest", "set", "g1", "--apart", "g5"))
-        self.await_problem("n3", "g1", "does nothing")
+        self.await_problem("n3", "rule-has-no-effect", "g1")
         self.set("g5", "--apart", "g5")
-        problem = self.await_problem("n3", "`apart g5` is broken", "g1, g5 run on n1")
-        self.ctl("n3", *re.search(r"`wardomctl (.*?)`", problem)[1].split())
-        self.await_no_problem("n3", "apart g5")
+        problem = self.await_problem("n3", "rule-broken", "`apart g5`", "g1, g5", "on n1")
+        self.ctl("n3", *re.search(r"`wardomctl (.*?)`", problem["do"])[1].split())
+        self.await_no_problem("n3", ("rule-broken", "rule-has-no-effect"), "apart g5")
         self.assert_none_restarted()
 
     def test_the_remedy_for_a_parted_group_migrates_its_smaller_part(self) -> None:
         self.set("g1 g5 g2", "--together", "shop")
-        self.await_problem("n3", "`together shop` is broken", "`wardomctl guest migrate g2`")
+        self.await_problem("n3", "rule-broken", "`together shop`", "`wardomctl guest migrate g2`")
 
     def test_a_third_host_says_who_migrated_a_guest_even_after_a_restart(self) -> None:
         self.ctl("n1", "guest", "migrate", "g1", "n2")

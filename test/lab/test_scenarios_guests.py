@@ -114,7 +114,7 @@ class Guests(ScenarioCase):
         there = self.counts_elsewhere("g2", "n2")
         self.cluster.must(there, *protect, "leave")
         self.crash(there, "g2")
-        self.await_problem(there, "has crashed", "so its response to that says")
+        self.await_problem(there, "guest-failed", "crashed", "its response")
         self.assertEqual(self.cluster.truth()["g2"]["running_on"], [])
         self.cluster.must(there, "virsh", "start", "g2")
         eventually("nothing is wrong with it any more",

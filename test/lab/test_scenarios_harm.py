@@ -124,7 +124,7 @@ class OnlyTheVolume(HarmCase):
         survivor, victim = self.cluster.others(lone)
         self.cluster.lab("service", lone, "volume", "hang")
         self.quiet_watch(LONGER_THAN_T_F_S)
-        self.assertEqual(self.await_problem_id(survivor, "host-lacks-volume")["hosts"], [lone])
+        self.assertEqual(self.await_problem(survivor, "host-lacks-volume")["hosts"], [lone])
         self.cluster.lab("cut", victim)
         self.await_started_once(self.guests_of(victim), [survivor])
         self.cluster.lab("service", lone, "volume", "resume")
@@ -140,13 +140,13 @@ class StorageReturnsHostByHost(HarmCase):
         each(lambda host: self.cluster.lab("link", host, "storage", "down"), ["n1", "n2", "n3"])
         self.quiet_watch(10.0)
         each(lambda host: self.cluster.lab("link", host, "storage", "up"), ["n1", "n2"])
-        self.await_problem_id("n3", "host-lacks-volume")
+        self.await_problem("n3", "host-lacks-volume")
         self.quiet_watch(LONGER_THAN_T_F_S)
-        remedy = self.await_problem_id("n3", "host-lacks-volume")["do"].split("`")[1]
+        remedy = self.await_problem("n3", "host-lacks-volume")["do"].split("`")[1]
         self.cluster.must("n3", *remedy.split())
         self.assertIn("n3 is not gone", self.cluster.run(
             "n1", "wardomctl", "volume", "profile", "tolerant", "--gone", "3").stderr)
-        self.await_problem_id("n1", "outage-held")
+        self.await_problem("n1", "outage-held")
         self.quiet_watch(2 * LONGER_THAN_T_F_S)
         self.assert_no_harm("n3")
         self.assert_no_start(self.began_ms)
@@ -165,9 +165,9 @@ class HostStaysOff(HarmCase):
         storage.control(self.cluster.record, "pause")
         self.cluster.lab("pull", "n3")
         self.quiet_watch(12.0)
-        remedy = self.await_problem_id("n1", "volume-outage")["do"].split("`")[1]
+        remedy = self.await_problem("n1", "volume-outage")["do"].split("`")[1]
         self.cluster.must("n1", *remedy.split())
-        self.assertEqual(self.await_problem_id("n2", "host-stays-off")["hosts"], ["n3"])
+        self.assertEqual(self.await_problem("n2", "host-stays-off")["hosts"], ["n3"])
         self.stall_storage(2 * LONGER_THAN_T_F_S)
         self.assert_no_harm()
 

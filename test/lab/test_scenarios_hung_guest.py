@@ -93,9 +93,7 @@ class HungGuest(AdminCase):
         for guest in HOMES:
             self.inside(guest, PANIC)
         for guest in HOMES:
-            eventually(f"{guest} is held back", lambda guest=guest: any(
-                guest in one and "at the same time" in one for one in self.cluster.problems("n3")),
-                90.0, self.cluster.picture)
+            self.await_problem("n3", "guest-silent", guest, "at the same time", limit_s=90.0)
         self.keeps_running(3 * HANG_AFTER_S)
         self.assertNotIn("guest-failed", self.reports())
 
@@ -114,7 +112,7 @@ class HungGuest(AdminCase):
 
     def test_an_idle_one_whose_agent_has_exited_is_named_and_left_alone(self) -> None:
         self.inside("g1", "killall qemu-ga")
-        self.await_problem("n3", "g1", "guest agent does not run")
+        self.await_problem("n3", "guest-silent", "g1", "qemu-guest-agent")
         self.keeps_running(2 * HANG_AFTER_S)
         self.assertNotIn("guest-failed", self.reports())
 
@@ -125,7 +123,7 @@ class HungGuest(AdminCase):
         self.keeps_running(HANG_AFTER_S)
         for guest in HOMES:
             self.inside(guest, "killall qemu-ga")
-        self.await_problem("n3", "g2", "has not answered")
+        self.await_problem("n3", "guest-silent", "wardomctl guest set g2 --alive-when none")
         self.cluster.lab("link", "n1", "mgmt", "down")
         self.addCleanup(self.cluster.heal)
         self.keeps_running(3 * HANG_AFTER_S)
@@ -138,18 +136,14 @@ class HungGuest(AdminCase):
         time.sleep(3)
         self.cluster.must("n1", "sh", "-c", "virsh qemu-agent-command g1 --block "
                           """'{"execute":"guest-shutdown"}' </dev/null >/dev/null 2>&1 &""")
-        eventually("g1 is named", lambda: any(
-            "g1" in one and "another program" in one for one in self.cluster.problems("n3")),
-            120.0, self.cluster.picture)
+        self.await_problem("n3", "guest-unwatched", "g1", "another program", limit_s=120.0)
         self.assertEqual(self.qemus(), self.pids)
 
     def test_a_silent_one_with_a_device_without_counters_is_named_and_left_alone(self) -> None:
         self.cluster.must("n1", "virsh", "attach-device", "g1", "/dev/stdin",
                           stdin="<interface type='user'><model type='virtio'/></interface>")
         self.inside("g1", "killall -STOP qemu-ga")
-        eventually("g1 is named", lambda: any(
-            "g1" in one and "no counters" in one for one in self.cluster.problems("n3")),
-            120.0, self.cluster.picture)
+        self.await_problem("n3", "guest-unwatched", "g1", "no counters", limit_s=120.0)
         self.assertEqual(self.qemus(), self.pids)
 
     def test_a_paused_or_frozen_guest_is_left_alone(self) -> None:

@@ -88,7 +88,7 @@ class Keys(ScenarioCase):
         said = self.rotate("n2", "--wait", "2", code=1)
         self.assertIn("n3", said)
         self.assertIn("goes on by itself", said)
-        self.await_problem("n1", "key", "n3")
+        self.await_problem("n1", "key-change-stuck", "n3")
         self.assertEqual(set(self.files().values()), {f"600\n{before}\n"})
         self.cluster.lab("cut", "n1")
         self.await_recovery("n1")
@@ -115,7 +115,7 @@ class Keys(ScenarioCase):
         for host in ("n1", "n2"):
             self.cluster.must(host, "sh", "-c", f"umask 077; cat > {KEY}.next", stdin=own + "\n")
         self.assertIn("n3", self.rotate("n1", "--prepared", "--wait", "2", code=1))
-        self.await_problem("n3", "key")
+        self.await_problem("n3", "key-change-stuck")
         self.assertEqual(self.the_key_of("n3"), before)
         self.cluster.must("n3", "sh", "-c", f"umask 077; cat > {KEY}.next", stdin=own + "\n")
         self.assertEqual(self.await_one_key(), own)

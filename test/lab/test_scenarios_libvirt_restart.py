@@ -33,7 +33,7 @@ class RestartCase(ScenarioCase):
         eventually(f"libvirtd was restarted {count} times", lambda: self.restarts() == count,
                    LIMIT_S, self.cluster.picture)
         eventually("it answers", lambda: self.cluster.run("n2", "virsh", "list").returncode == 0)
-        self.await_no_problem("n2", "libvirt does not answer")
+        self.await_no_problem("n2", "libvirt-silent")
         self.assertNotEqual(self.cluster.service_pid("n2", "libvirtd"), self.hung)
 
 
@@ -53,7 +53,7 @@ class RestartsAreBounded(RestartCase):
             self.await_restart(count)
             self.cluster.kill_service("n2", "health")
         self.cluster.lab("service", "n2", "libvirtd", "hang")
-        self.await_problem("n2", "is not restarted again")
+        self.await_problem("n2", "health-collector-trouble", "not restarted again")
         self.assertEqual(self.restarts(), 3)
         self.assert_all_untouched()
 
@@ -64,9 +64,9 @@ class JobsBarTheRestart(RestartCase):
 
     def assert_barred(self, reason: str) -> None:
         self.cluster.lab("service", "n2", "libvirtd", "hang")
-        self.await_problem("n2", f"is not restarted while {reason}")
+        self.await_problem("n2", "health-collector-trouble", f"while {reason}")
         self.cluster.lab("service", "n2", "libvirtd", "resume")
-        self.await_no_problem("n2", "is not restarted")
+        self.await_no_problem("n2", "health-collector-trouble", "not restarted")
         self.assertEqual(self.cluster.service_pid("n2", "libvirtd"), self.hung)
 
     def create(self, host: str, name: str, devices: str = "") -> None:

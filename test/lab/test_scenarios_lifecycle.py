@@ -15,8 +15,7 @@ from labkit import configs
 
 TOML = "/etc/wardom/wardom.toml"
 COROSYNC = "/etc/corosync/corosync.conf"
-OTHER_FILE = "names other hosts or addresses"
-NOT_YET = "may not own the domain lock yet"
+OTHER_MEMBERS = "other hosts or addresses"  # the case config-differs/members
 
 
 class Lifecycle(ScenarioCase):
@@ -60,14 +59,6 @@ class Lifecycle(ScenarioCase):
             eventually(f"{host} sees no problem", lambda: self.cluster.problems(host) == [],
                        explain=lambda: self.cluster.problems(host))
 
-    def tells(self, asked: str, about: str, *words: str) -> bool:
-        return any(problem.startswith(f"{about}: ") and all(word in problem for word in words)
-                   for problem in self.cluster.problems(asked))
-
-    def await_told(self, asked: str, about: str, *words: str) -> None:
-        eventually(f"{asked} says of {about}: {words}", lambda: self.tells(asked, about, *words),
-                   explain=lambda: self.cluster.problems(asked))
-
     def host_table(self, name: str) -> str:
         record = self.cluster.record
         return configs.host_table(record, record.host(name))
@@ -93,15 +84,15 @@ class AddHost(Lifecycle):
         corosync = self.corosync.replace(
             "}\nquorum {", configs.corosync_node(record.host("n4")) + "}\nquorum {")
         self.roll_out("n1", toml)
-        self.await_told("n1", "n2", OTHER_FILE, "restart wardomd")
-        self.await_told("n1", "n3", OTHER_FILE)
-        self.await_told("n1", "n4", NOT_YET, "not heard", "same wardom.toml and key")
-        self.await_told("n2", "n1", OTHER_FILE)
+        self.await_problem("n1", "config-differs", OTHER_MEMBERS, where="n2")
+        self.await_problem("n1", "config-differs", OTHER_MEMBERS, where="n3")
+        self.await_problem("n1", "host-not-admitted", "not heard", where="n4")
+        self.await_problem("n2", "config-differs", OTHER_MEMBERS, where="n1")
         self.quiet_watch(2.0, also=self.assert_nobody_dead)
         self.boot_spare(toml, corosync)
         self.reload_corosync(corosync, "n1", "n2", "n3")
-        self.await_told("n1", "n4", NOT_YET, "n2", "n3")
-        self.await_told("n2", "n2", "heartbeats come from 10.77.0.4 (mgmt)")
+        self.await_problem("n1", "host-not-admitted", "n2", "n3", where="n4")
+        self.await_problem("n2", "unknown-sender", "10.77.0.4 (mgmt)", where="n2")
         self.await_state("n4", "alive", "n1")
         refused = self.cluster.run("n4", "wardomctl", "guest", "protect", "g1", "--on", "n4")
         self.assertNotEqual(refused.returncode, 0)
@@ -218,7 +209,7 @@ class ChangeAddress(Lifecycle):
         self.second_address("add", link)
         self.roll_out("n3", toml)
         for asked in ("n1", "n2"):
-            self.await_told(asked, "n3", OTHER_FILE)
+            self.await_problem(asked, "config-differs", OTHER_MEMBERS, where="n3")
             self.await_state("n3", f"{link}-lost", asked)
         self.assert_nobody_dead()
         for asked in ("n1", "n2"):
@@ -254,7 +245,7 @@ class ChangeAddress(Lifecycle):
         self.roll_out("n3", toml)
         self.await_state("n3", "isolated", "n1", "n2")
         for link, new in self.MOVED.items():
-            self.await_told("n1", "n1", f"heartbeats come from {new} ({link})")
+            self.await_problem("n1", "unknown-sender", f"{new} ({link})", where="n1")
         self.quiet_watch(5.0, also=self.assert_nobody_dead)
         for host in ("n1", "n2"):
             self.roll_out(host, toml)
@@ -292,8 +283,8 @@ class RemoveHost(Lifecycle):
         self.cluster.make_decider("n4")
         for host in ("n1", "n2", "n3"):
             self.roll_out(host, toml)
-        self.await_told("n1", "host 4", "names it no more", "g4", "name it in wardom.toml")
-        self.await_told("n1", "n1", "heartbeats come from 10.78.0.4 (storage)")
+        self.await_problem("n1", "removed-host-owns-guests", "g4", where="host 4")
+        self.await_problem("n1", "unknown-sender", "10.78.0.4 (storage)", where="n1")
         self.quiet_watch(5.0, also=self.assert_nobody_dead)
         # Taken back.
         for host in ("n1", "n2", "n3"):
@@ -338,7 +329,7 @@ class ChangeName(Lifecycle):
         for service in ("keeper", "wardomd"):
             self.cluster.kill_service("n3", service)
         eventually("n3 knows its new name", lambda: self.names("n3") == ["n1", "n2", "web3"])
-        self.await_told("n1", "n3", "not the same file", "config push", "restart wardomd")
+        self.await_problem("n1", "config-differs", "the same hosts", "config push", where="n3")
         for host in ("n1", "n2"):
             self.roll_out(host, toml)
         self.cluster.must("n3", "hostname", "web3")

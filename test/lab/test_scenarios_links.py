@@ -32,7 +32,7 @@ class LinkDown(Cables):
         self.cluster.lab("link", "n3", "mgmt", "down")
         self.await_state("n3", "mgmt-lost", "n1", "n2")
         self.await_state("n1", "mgmt-lost", "n3")
-        self.await_problem("n1", "n3", "mgmt-lost")
+        self.await_problem("n1", "link-down", "n3", "mgmt-lost")
         self.assertEqual(self.cluster.host_view("n1", "n3")["links"],
                          {"mgmt": "down", "storage": "up"})
         self.watch()
@@ -78,8 +78,8 @@ class StorageLinkDown(Cables):
         self.cluster.lab("link", "n3", "storage", "down")
         self.await_state("n3", "storage-lost", "n1", "n2")
         self.await_state("n1", "storage-lost", "n3")
-        self.await_problem("n1", "n3", "storage-lost")
-        self.await_problem("n3", "n3", "reads of the state volume do not complete")
+        self.await_problem("n1", "link-down", "n3", "storage-lost")
+        self.await_problem("n3", "volume-reads-stall", "n3")
         self.assert_waits_for_its_disk("g3")
         self.watch()
         self.assert_untouched(["g1", "g2", "g4"])
@@ -118,7 +118,7 @@ class Split(ScenarioCase):
         eventually("one decides among the two, in all eyes",
                    lambda: [self.cluster.status(host)["decider"] for host in (alone, *pair)]
                    in ([pair[0]] * 3, [pair[1]] * 3), explain=self.cluster.picture)
-        self.await_problem(pair[0], alone, "isolated")
+        self.await_problem(pair[0], "host-isolated", alone)
         self.quiet_watch(3.0, also=self.assert_nobody_dead)
         self.assert_all_untouched()
         self.cluster.lab("heal")

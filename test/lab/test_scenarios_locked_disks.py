@@ -107,10 +107,10 @@ class LockedDisks(LockedDisksCase):
         self.assertEqual(pending.result().returncode, 1)
         self.stop_dropping(self.source)
         if "paused" in self.cluster.must(self.source, "virsh", "domstate", GUEST):
-            self.await_problem(self.source, GUEST, "is paused by a migration")
+            self.await_problem(self.source, "guest-left-paused", GUEST)
         self.cluster.lab("service", self.target, "wardomd", "resume")
         self.assert_stays()
-        self.await_no_problem(self.source, "is paused")
+        self.await_no_problem(self.source, ("guest-left-paused", "guest-failed"))
 
 
 class CopyResumedByHand(LockedDisksCase):
@@ -135,11 +135,11 @@ class CopyResumedByHand(LockedDisksCase):
             cluster.ask_manager(self.source, "start", "libvirtd")
             self.assertEqual(pending.result().returncode, 1)
             self.stop_dropping(self.source)
-            self.await_problem(self.source, GUEST, "is paused by a migration")
+            self.await_problem(self.source, "guest-left-paused", GUEST)
             cluster.lab("service", self.target, "wardomd", "resume")
             eventually("the copy is gone", lambda: self.qemu_hosts(GUEST) == [self.source])
-            eventually("the source has decided", lambda: cluster.truth()[GUEST]["counting"] or any(
-                "guest stop --force" in problem for problem in cluster.problems(self.source)))
+            eventually("the source has decided", lambda: cluster.truth()[GUEST]["counting"] or (
+                cluster.find_problems(self.source, "guest-left-paused", "guest stop --force")))
         self.assertEqual(watched.second_writer(), "")
         self.assertIn("paused", cluster.must(self.source, "virsh", "domstate", GUEST))
 

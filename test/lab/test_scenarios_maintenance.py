@@ -57,7 +57,7 @@ class Maintenance(ScenarioCase):
                       self.maintenance("on", "n2"))
         self.assertEqual(self.cluster.ctl("n1", "host", "maintenance", "on", "n2")["left_behind"],
                          [guest])
-        self.await_problem("n3", guest, "is not protected, so the maintenance of")
+        self.await_problem("n3", "unprotected-guest-stays", guest, "maintenance")
         self.cluster.must("n2", "wardomctl", "guest", "protect", guest)
         eventually(f"{guest} has left", lambda: self.on(guest) not in ([], ["n2"]), LIMIT_S,
                    self.cluster.picture)
@@ -86,7 +86,7 @@ class Maintenance(ScenarioCase):
         self.cluster.must("n2", "virsh", "destroy", guest)
         self.cluster.must("n2", "virsh", "start", guest)
         eventually(f"{guest} counts", lambda: self.cluster.truth()[guest]["counting"])
-        self.await_problem("n1", guest, "recovery is suspended", SCRATCH)
+        self.await_problem("n1", "recovery-suspended", guest, SCRATCH)
         self.cluster.must("n2", "wardomctl", "guest", "protect", guest,
                           "--waive", f"file:{SCRATCH}", "--waive", f"identity:{SCRATCH}")
         eventually("other hosts can take it", lambda: all(
@@ -97,7 +97,7 @@ class Maintenance(ScenarioCase):
         self.assertIn("--restart", told)
         self.assertEqual(self.on(guest), ["n2"])
         self.assertNotIn("n2", self.on(other))
-        self.await_problem("n2", guest, "is to leave for maintenance, and stays")
+        self.await_problem("n2", "guest-cannot-leave", guest, "for maintenance")
 
         # No guest of the lab knows a power button: each is killed once the patience has ended.
         self.cluster.must("n2", "sh", "-c", f"cat >> {CONFIG}",

@@ -83,7 +83,7 @@ class Membership(AdminCase):
         timers()
         self.assertEqual(certificate(), first)
         self.cluster.must("n2", "rm", "/etc/pki/qemu/client-cert.pem")
-        self.await_problem(self.await_decider(), "n2", "certificate")
+        self.await_problem(self.await_decider(), "certificates-unusable", "n2")
         timers()
         self.assertNotEqual(certificate(), first)
         self.assertTrue(self.cluster.ctl("n2", "guest", "migrate", "g2", "n3")["encrypted"])

@@ -12,7 +12,7 @@ import subprocess
 import time
 import unittest
 
-from scenario_support import REPOSITORY, LAB, ScenarioCase, each, eventually, layout, slow
+from scenario_support import ANY_ID, LAB, REPOSITORY, ScenarioCase, each, eventually, layout, slow
 
 NEW = "/var/lib/wardom/volume-new"
 # Held for longer than this on a storage that is well, a domain of the profile `fast` is without
@@ -87,7 +87,7 @@ class Moved(HeldVolume):
         self.assert_all_untouched()
         self.assertEqual((self.use_of(layout.VOLUME_PATH), self.use_of(NEW)), ("moved", "in-use"))
         for host in self.cluster.host_names:
-            self.await_problem(host, "volume.path", NEW)
+            self.await_problem(host, "keeper-trouble", "volume.path", NEW)
         # A keeper that starts anew is led on by what the old volume says.
         self.cluster.kill_service("n2", "keeper")
         self.await_protection()
@@ -97,7 +97,7 @@ class Moved(HeldVolume):
             self.cluster.kill_service(host, "keeper")
             self.await_protection()
         self.assert_all_untouched()
-        self.await_no_problem("n1", "volume.path")
+        self.await_no_problem("n1", ANY_ID, "volume.path")
         self.cluster.lab("cut", "n3")
         self.await_recovery("n3")
         # Whoever boots with the old path finds the new volume, once that can be reached again.
@@ -123,7 +123,7 @@ class Interrupted(HeldVolume):
             if state == "moved":
                 break
             if state == "held":
-                self.await_problem("n1", "is held while an operator moves it")
+                self.await_problem("n1", "volume-held", "`wardomctl volume move`")
                 if after < 3:
                     self.cluster.must("n1", "wardomctl", "volume", "move", "--abandon")
                     self.assertEqual(self.use_of(layout.VOLUME_PATH), "in-use")
@@ -152,7 +152,7 @@ class CommandsHostDies(HeldVolume):
         tool = self.start_tool("move", NEW)
         self.addCleanup(tool.communicate, timeout=30)
         for host in self.cluster.host_names:
-            self.await_problem(host, "is held while an operator moves it")
+            self.await_problem(host, "volume-held", "`wardomctl volume move`")
         self.cluster.lab(fault, "n1")
 
     def test_its_bmc_reads_off(self) -> None:
@@ -162,7 +162,7 @@ class CommandsHostDies(HeldVolume):
     def test_it_boots_again(self) -> None:
         self.lose_n1_in_a_move("pull")
         self.quiet_watch(HELD_S)
-        self.await_problem("n2", "is held while an operator moves it")  # silence is no proof
+        self.await_problem("n2", "volume-held", "`wardomctl volume move`")  # silence is no proof
         eventually("n1 is back", self.cluster.managers_answer, explain=self.cluster.picture)
         self.await_started_once(self.guests_of("n1"), self.cluster.host_names, 90.0)
         self.assert_untouched(set(self.before) - set(self.guests_of("n1")))
@@ -240,8 +240,8 @@ class Profile(HeldVolume):
             self.assert_all_untouched()
             if name == "default":
                 for host in self.cluster.host_names:
-                    self.await_problem(host, "timing.profile", "20s")
-        self.await_no_problem("n1", "timing.profile")
+                    self.await_problem(host, "keeper-trouble", "timing.profile", "20s")
+        self.await_no_problem("n1", "keeper-trouble", "timing.profile")
         # And a host that dies is proved dead by the new times.
         guests = self.guests_of("n3")
         self.cluster.lab("bmc", "n3", "down")

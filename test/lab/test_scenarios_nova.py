@@ -52,7 +52,7 @@ class NovaEmpties(ScenarioCase):
         eventually("web migrates", lambda: self.nova()["migrating"] == ["web"], LIMIT_S,
                    self.cluster.picture)
         self.assertRegex(self.nova(finish=True)["disabled_reason"], "(?i)^Wardom: .*power")
-        self.await_problem("n1", "cannot leave n1 live: old (SHUTOFF)")
+        self.await_problem("n1", "health-collector-trouble", "cannot leave n1", "old (SHUTOFF)")
         log = self.cluster.log_path("n1", "wardomd")
         eventually("it is told", lambda: "Nova has live-migrated web" in log.read_text())
         self.cluster.lab("ail", "n1", "psu", "clear")

@@ -192,18 +192,16 @@ class ForeignRing(StackCase):
         cluster = self.cluster
         whole = cluster.must("n1", "cat", CONF)
         self.restart_corosync(FRESH_RING)
-        self.await_problem("n1", "ring is not this domain", 'only node "node1"')
+        self.await_problem("n1", "ring-is-not-domain", 'node "node1"')
         self.put("n1", CONF, whole)  # what runs counts, not the file
         self.assertIn("ring is not this domain", cluster.must("n1", "wardomctl", "status"))
 
         self.restart_corosync(re.sub(r"node \{\s*name: n3[^}]*\}", "", whole))
-        self.await_problem("n1", "ring is not this domain", "lacks n3 (id 3)")
+        self.await_problem("n1", "ring-is-not-domain", "n3 (id 3)")
         self.put("n1", CONF, whole)
         eventually("corosync reloads", lambda: cluster.run(
             "n1", "corosync-cfgtool", "-R").returncode == 0)
-        eventually("the ring is the domain again", lambda: not any(
-            "not this domain" in problem for problem in cluster.problems("n1")),
-                   explain=cluster.picture)
+        self.await_no_problem("n1", "ring-is-not-domain")
 
 
 if __name__ == "__main__":

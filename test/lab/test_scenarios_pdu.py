@@ -96,7 +96,8 @@ class PduDecider(PduCase):
 class PduFaults(PduCase):
     def test_a_pdu_that_hangs_proves_nothing(self) -> None:
         self.cluster.lab("pdu", self.victim, "hang", "--only", "b")
-        self.await_problem(self.decider, self.victim, "cannot be read: pdu-b:", "fence_netio")
+        self.await_problem(self.decider, "outlets-unreadable", self.victim, ": pdu-b:",
+                           "fence_netio")
         self.hang_without_bmc()
         self.assert_no_proof_comes()
         self.cluster.lab("resume", self.victim)
@@ -114,7 +115,7 @@ class PduFaults(PduCase):
 class PduLies(PduCase):
     def test_pdus_that_lie_prove_nothing(self) -> None:
         self.cluster.lab("pdu", self.victim, "lie")
-        self.await_problem(self.decider, self.victim, "its outlets pdu-a:", "distrusted")
+        self.await_problem(self.decider, "bmc-distrusted", self.victim, "pdu-a:")
         self.hang_without_bmc()
         self.assert_no_proof_comes()
 
@@ -158,7 +159,7 @@ class OffTest(OffTestCase):
     def test_outlets_act_only_after_they_have_passed(self) -> None:
         victim, cluster = self.victim, self.cluster
         for host in cluster.host_names:
-            self.await_problem(host, victim, "not confirmed", f"test-outlets {victim}")
+            self.await_problem(host, "outlets-unconfirmed", f"test-outlets {victim}")
         self.hang_without_bmc()
         self.assert_no_proof_comes()
         self.assertEqual(self.outlets(victim), ["on", "on"])
@@ -183,8 +184,7 @@ class OffTest(OffTestCase):
             cluster.lab("service", host, "wardomd", "start")
             self.await_all_alive()
         self.await_decider()
-        self.assertEqual([one for one in cluster.problems(victim)
-                          if one.startswith(victim) and "not confirmed" in one], [])
+        self.assertEqual(cluster.find_problems(victim, "outlets-unconfirmed", where=victim), [])
         cluster.must(victim, "wardomctl", "host", "maintenance", "off", victim)
         eventually("all hosts alive", cluster.all_alive, explain=cluster.picture)
         cluster.lab("bmc", victim, "down")

@@ -76,9 +76,9 @@ class LocalDisk(SlipCase):
         waiver = ("--waive", f"file:{LOCAL_DISK}")
         self.assertIn(f"--waive identity:{LOCAL_DISK}",
                       self.cluster.must("n1", "wardomctl", "guest", "protect", "g1", *waiver))
-        self.await_problem("n2", "would find no place if this host died", "g1")
+        self.await_problem("n2", "no-room-after-failure", "g1")
         self.cluster.lab("cut", "n1")
-        self.await_problem("n2", "g1", "its disks are on n1 alone")
+        self.await_problem("n2", "guest-fits-nowhere", "g1", "on n1 alone")
         self.cluster.must("n2", "virsh", "define", "/dev/stdin", stdin=xml)
         self.cluster.run("n2", "wardomctl", "guest", "protect", "g1", *waiver)
         self.assert_refused("n2", "its disks are on n1",
@@ -106,13 +106,13 @@ class WrongClock(SlipCase):
         self.restart_wardomd("n3")
         self.cluster.ctl("n1", "guest", "set", "g1", "--prefer", "n3")
         self.cluster.must("n3", "touch", "/etc/clock-ahead")
-        self.await_problem("n1", "n3: its clock is 7200 s ahead")
+        self.await_problem("n1", "clock-differs", " 7200 s ahead", where="n3")
         self.cluster.lab("cut", "n1")
         for asked in ("n2", "n3"):
             line = self.assert_timeline(asked, "n1", {"g1": "n3"})
             self.assertLess(line["guests"][0]["down_ms"], 30_000)
         self.cluster.must("n3", "rm", "/etc/clock-ahead")
-        self.await_no_problem("n2", "its clock")
+        self.await_no_problem("n2", "clock-differs")
 
 
 if __name__ == "__main__":

@@ -46,7 +46,8 @@ class Pull(ScenarioCase):
         victim = self.cluster.others(decider)[-1]
 
         def wait_is_announced() -> None:
-            self.await_problem(decider, victim, "silent everywhere for ", "lease expires in")
+            self.await_problem(decider, "host-not-proved-dead", victim, "silent everywhere for ",
+                               "lease expires in")
             eventually("`why` tells it too", lambda: any(
                 "lease expires in" in fact["what"]
                 for fact in self.cluster.ctl(decider, "why", victim)["chain"]), 5.0,
@@ -70,7 +71,7 @@ class Pull(ScenarioCase):
         eventually("every host says so", lambda: not any(
             self.cluster.status(host)["armed"] for host in self.cluster.host_names))
         self.cluster.lab("pull", "n3")
-        self.await_problem("n1", "the whole domain", "disarmed by")
+        self.await_problem("n1", "disarmed", "disarmed by")
         self.quiet_watch(profile["d_s"] + profile["l_late_s"] + BEYOND_THE_LEASE_S,
                          also=self.assert_nobody_dead)
         self.cluster.ctl("n2", "arm")

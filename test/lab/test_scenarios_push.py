@@ -12,7 +12,8 @@ import unittest
 from typing import Any
 
 from migration_support import MemoryCase
-from scenario_support import COMMAND_LIMIT_S, ScenarioCase, each, eventually, lab_hosts, run, slow
+from scenario_support import (ANY_ID, COMMAND_LIMIT_S, ScenarioCase, each, eventually, lab_hosts,
+                              run, slow)
 from test_scenarios_move import NEW, HeldVolume
 from test_scenarios_setup import Terminal
 
@@ -105,7 +106,7 @@ class PushCase(ScenarioCase):
         for host in self.cluster.answering():
             self.assertEqual(self.read(host), text, host)
             self.assertEqual(self.read(host, "/run/wardom/wardomd.toml"), text, host)
-            self.await_no_problem(host, "wardom.toml")
+            self.await_no_problem(host, ANY_ID, "wardom.toml")
 
     def assert_harmless(self) -> None:
         self.assert_all_untouched()

@@ -178,7 +178,7 @@ class SetUp(ScenarioCase):
         self.cluster.lab("service", "n3", "wardomd", "start")
         eventually("n3 is back", lambda: self.rows()["n3"]["heard"] == "answer")
         self.assertIsNone(self.rows()["n3"]["device"])
-        self.await_problem("n1", "corosync's quorum device here, and not there")
+        self.await_problem("n1", "quorum-device-differs", "wardomctl quorum status")
         self.assertIn("changed on n3", self.set_up())
         self.assert_in_force(*self.cluster.host_names)
 

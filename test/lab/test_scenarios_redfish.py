@@ -55,7 +55,7 @@ class Redfish(RedfishCase):
 class RedfishFaults(RedfishCase):
     def test_dead_bmc_is_named_and_used_again(self) -> None:
         self.cluster.lab("bmc", self.victim, "down")
-        self.await_problem(self.decider, self.victim, "Redfish at https://")
+        self.await_problem(self.decider, "bmc-unreachable", self.victim, "Redfish", "https://")
         self.cluster.lab("bmc", self.victim, "up")
         self.await_reading("on")
         self.assert_all_untouched()
@@ -63,7 +63,7 @@ class RedfishFaults(RedfishCase):
     def test_lying_bmc_proves_nothing(self) -> None:
         self.cluster.lab("bmc", self.victim, "lie")
         self.await_reading("off")
-        self.await_problem(self.decider, self.victim, "distrusted")
+        self.await_problem(self.decider, "bmc-distrusted", self.victim)
         self.cluster.lab("hang", self.victim)
         self.await_state(self.victim, "suspect", self.decider)
         self.quiet_watch(LIE_WATCH_S, also=self.assert_nobody_dead)

@@ -293,7 +293,7 @@ class GuestResources(ResourceCase):
         self.cluster.must(target, "crm_resource", "--resource", "vm-g1", "--move", "--node", target)
         eventually("Pacemaker has stopped g1", lambda: self.located("g1", target) != host, LIMIT_S,
                    self.explain)
-        self.await_problem(target, "g1", "may be down")
+        self.await_problem(target, "guest-awaits-volume", "g1", "may be down")
         self.assertEqual(self.cluster.truth()["g1"]["running_on"], [])
         self.cluster.lab("service", host, "volume", "resume")
         self.await_on("g1", target)

@@ -99,14 +99,14 @@ class RulesFile(ScenarioCase):
         xml = self.cluster.must(host, "virsh", "dumpxml", "--inactive", guest)
         self.cluster.must("n1", "virsh", "define", "/dev/stdin", stdin=xml)
         self.cluster.ask_manager(host, "stop", "libvirtd")
-        self.await_problem("n1", host, "libvirt does not answer")
+        self.await_problem("n1", "libvirt-silent", host)
         self.assertIn(f"may run on {host}", self.refused(3, f'[[guest]]\nname = "{guest}"\n'))
         for words in ((guest,), ("--all",)):
             done = self.cluster.run("n1", "wardomctl", "guest", "protect", *words)
             self.assertIn(f"may run on {host}", done.stderr)
         self.cluster.must("n1", "virsh", "undefine", guest)
         self.cluster.heal()
-        self.await_no_problem("n1", "libvirt does not answer")
+        self.await_no_problem("n1", "libvirt-silent")
         self.assertEqual(self.cluster.truth()[guest]["boot"], self.before[guest]["boot"])
 
     def test_an_unprotected_guest_is_listed_and_then_protected(self) -> None:

@@ -61,7 +61,7 @@ class Services(ScenarioCase):
     def test_wardomd_hung(self) -> None:
         self.service("n3", "wardomd", "hang")
         self.await_state("n3", "daemon-down", "n1", "n2")
-        self.await_problem("n1", "n3", "daemon-down")
+        self.await_problem("n1", "host-daemon-down", "n3")
         self.watch()
         self.service("n3", "wardomd", "resume")
         self.healed()
@@ -132,7 +132,7 @@ class Services(ScenarioCase):
 
     def test_corosync_killed(self) -> None:
         self.service("n3", "corosync", "kill")
-        self.await_problem("n3", "no corosync ring here")
+        self.await_problem("n3", "no-ring")
         self.watch()
         self.await_state("n3", "alive", "n1", "n2")
         self.service("n3", "corosync", "start")
@@ -142,7 +142,7 @@ class Services(ScenarioCase):
 
     def test_libvirtd_killed_and_started(self) -> None:
         self.service("n3", "libvirtd", "kill")
-        self.await_problem("n3", "libvirt does not answer")
+        self.await_problem("n3", "libvirt-silent")
         self.watch()
         self.service("n3", "libvirtd", "start")
         self.healed()
@@ -153,7 +153,7 @@ class Services(ScenarioCase):
 
     def test_libvirtd_stopped_and_started(self) -> None:
         self.service("n1", "libvirtd", "stop")
-        self.await_problem("n1", "libvirt does not answer")
+        self.await_problem("n1", "libvirt-silent")
         self.watch()
         self.service("n1", "libvirtd", "start")
         self.healed()
@@ -192,8 +192,8 @@ class KeeperAway(ScenarioCase):
     def keeper_away(self, verb: str, back: str) -> None:
         self.cluster.lab("service", "n3", "keeper", verb)
         self.await_state("n3", "storage-cut", "n1", "n2")
-        self.await_problem("n3", "n3", "state volume")
-        self.await_problem("n1", "n3", "holds no lease")
+        self.await_problem("n3", ("volume-unusable", "volume-reads-stall"), "n3")
+        self.await_problem("n1", "no-lease", "n3")
         self.assertIn("if it holds a lease", self.cluster.must("n1", "wardomctl", "status"))
         self.quiet_watch(WATCH_S, also=self.assert_nobody_dead)
         self.cluster.lab("service", "n3", "keeper", back)

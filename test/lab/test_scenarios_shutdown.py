@@ -44,7 +44,7 @@ class Shutdown(AdminCase):
     def test_guests_start_again_when_the_power_never_fails(self) -> None:
         self.ctl("n1", *SHUTDOWN, "--guests-only")
         self.assertFalse(any(self.where().values()))
-        self.await_problem("n2", "shut down by", "wardomctl arm")
+        self.await_problem("n2", "disarmed", "shut down by", "wardomctl arm")
         self.cluster.must("n1", "sh", "-c", "virsh dumpxml g1 | sed 's|</uuid>|&<title>edited"
                           "</title>|' | virsh define /dev/stdin")
         self.quiet_watch(3.0)
@@ -60,7 +60,7 @@ class Shutdown(AdminCase):
         self.await_recovery("n3")
         since_ms = run.now_ms()
         shutdown = self.start("n1", *SHUTDOWN)
-        self.await_problem("n2", "shut down by")
+        self.await_problem("n2", "disarmed", "shut down by")
         self.cluster.lab("power", "n3", "on")
         self.ended(shutdown)
         self.await_hosts_off("n1", "n2", "n3")
@@ -83,7 +83,7 @@ class Shutdown(AdminCase):
         self.assertIn("shutting the guests down from n2", self.ctl("n1", *SHUTDOWN))
         self.await_hosts_off("n1", "n2", "n3")
         self.cluster.heal()
-        self.await_problem("n1", "disarmed by")
+        self.await_problem("n1", "disarmed", "disarmed by")
         self.assertFalse(any(self.where().values()))
         self.ctl("n1", "arm")
         self.await_started_once(self.before, [], 90.0, known_there=True)

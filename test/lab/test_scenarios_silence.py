@@ -43,7 +43,7 @@ class SilenceCase(ScenarioCase):
         """Nothing starts, the state stays, the problem is named."""
         asked = self.cluster.others(victim)
         self.await_state(victim, "suspect", *asked)
-        self.await_problem(asked[0], victim, "not proved dead")
+        self.await_problem(asked[0], "host-not-proved-dead", victim, "missing:")
 
         def still_suspect() -> None:
             for host in asked:
@@ -176,7 +176,7 @@ class WithoutWatchdog(SilenceCase):
                   if host == "n3"}
         self.assertEqual(len(frozen), len(guests))
         lab_hosts.resume(record, record.host("n3"), but=frozen)
-        self.await_problem("n3", "declared this boot of this host dead", "reboot it")
+        self.await_problem("n3", "host-declared-dead")
         # libvirt waits ten seconds for a QEMU to end by itself, and then kills it.
         eventually("n3 has ended its guests", lambda: not any(
             "n3" in self.cluster.truth()[guest]["running_on"] for guest in guests),
@@ -236,7 +236,7 @@ class LyingBmc(ScenarioCase):
 
     def distrusting(self) -> list[str]:
         return [host for host in self.cluster.host_names
-                if any("distrusted" in problem for problem in self.cluster.problems(host))]
+                if self.cluster.find_problems(host, "bmc-distrusted")]
 
     def await_reading(self, power: str) -> None:
         """Until the decider's newest reading of the BMC is this one."""
@@ -362,7 +362,7 @@ class LyingBmc(ScenarioCase):
         self.cluster.lab("link", self.victim, "mgmt", "down")
         self.await_state(self.victim, "suspect", *self.others)
         self.quiet_watch(SILENT_WATCH_S, also=self.assert_nobody_dead)
-        self.await_problem(self.decider, self.victim, "not proved dead")
+        self.await_problem(self.decider, "host-not-proved-dead", self.victim, "missing:")
         self.cluster.lab("heal")
         eventually("all hosts alive in all eyes", self.cluster.all_alive,
                    explain=self.cluster.picture)

@@ -55,7 +55,7 @@ class Divided(ScenarioCase):
         for asked, about in (("n1", "n3"), ("n3", "n1"), ("n2", "n4"), ("n4", "n2")):
             self.await_state(about, "split", asked)
         self.await_decider("n3")
-        self.await_problem("n3", "split")
+        self.await_problem("n3", ("host-split", "domain-split"))
         self.quiet_watch(3.0, also=self.assert_nobody_dead)
         self.assert_all_untouched()
         self.cluster.lab("cut", "n1")

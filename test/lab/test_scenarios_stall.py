@@ -13,7 +13,7 @@ import time
 import unittest
 
 from admin_support import AdminCase
-from scenario_support import eventually, slow
+from scenario_support import ANY_ID, eventually, slow
 
 # isort: split
 from labkit import storage
@@ -47,16 +47,16 @@ class StallCase(AdminCase):
         super().setUp()
         self.ctl("n1", "guest", "set", "g2", "--on-io-error", "elsewhere")
 
-    def check_that_a_stopped_server_restarts_nothing(self, *words):
+    def check_that_a_stopped_server_restarts_nothing(self, store):
         server = storage.recorded_pid(self.cluster.record, "guests")
         time.sleep(3)  # for a first probe
         os.kill(server, signal.SIGSTOP)
         try:
-            self.await_problem("n1", "g2", "n2", *words)
+            self.await_problem("n1", "guest-disks-stalled", "g2", "n2", store)
             time.sleep(2 * STALL_AFTER_S)
         finally:
             os.kill(server, signal.SIGCONT)
-        self.await_no_problem("n1", "waits for its disks")
+        self.await_no_problem("n1", "guest-disks-stalled")
         self.assert_none_restarted()
 
 
@@ -64,14 +64,14 @@ class StallCase(AdminCase):
 class NetworkDisks(StallCase):
     def test_a_guest_restarts_on_the_one_host_that_reaches_its_store(self):
         with store_blocked(self.cluster, "n1", "n2"):
-            self.await_problem("n3", "g1", "n1", STORE)
+            self.await_problem("n3", "guest-disks-stalled", "g1", "n1", STORE)
             self.assertIn(STORE, self.cluster.run("n3", "wardomctl", "guest", "migrate", "g1",
                                                   "n3").stderr)
             eventually("g2 works on n3", lambda: self.where()["g2"] == ["n3"]
                        and self.cluster.truth()["g2"]["counting"], 120.0, self.cluster.picture)
             self.assertEqual(self.cluster.must("n2", "ss", "-Htn", "state", "fin-wait-1",
                                                f"dport = :{GUEST_PORT}").strip(), "")
-        self.await_no_problem("n3", STORE)
+        self.await_no_problem("n3", ANY_ID, STORE)
         eventually("g1 goes on", lambda: self.cluster.truth()["g1"]["counting"], 130.0)
         self.assert_untouched(["g1", "g3"])
         self.assert_no_two_writers()
@@ -85,7 +85,7 @@ class DiskFiles(StallCase):
     up_words = (*StallCase.up_words, "--disks", "files")
 
     def test_a_guest_whose_file_stalls_is_named_and_lives(self):
-        self.check_that_a_stopped_server_restarts_nothing("/srv/guests/g2/disk", "waits for")
+        self.check_that_a_stopped_server_restarts_nothing("/srv/guests/g2/disk")
 
 
 @slow
@@ -94,9 +94,9 @@ class EmptyStandby(StallCase):
 
     def test_no_host_fences_itself_for_one_that_lacks_the_disks_too(self):
         self.cluster.lab("service", "n1", "volume", "hang")
-        self.await_problem("n2", "at least one of them still works")
+        self.await_problem("n2", "host-lacks-volume", "still works")
         with store_blocked(self.cluster, "n2", "n1"):
-            self.await_problem("n2", "no other host could take them")
+            self.await_problem("n2", "host-lacks-volume", "no other host")
             self.quiet_watch(STALL_AFTER_S + 25.0)
         self.cluster.lab("service", "n1", "volume", "resume")
         self.assert_no_reset()
@@ -120,13 +120,11 @@ class TwoStores(StallCase):
         time.sleep(10)  # for its record, and a first probe
         self.before = self.cluster.truth()
         self.cluster.lab("link", "n2", "storage", "down")
-        self.await_problem("n2", "at least one of them still works")
+        self.await_problem("n2", "host-lacks-volume", "still works")
         self.quiet_watch(30.0)
         self.assert_untouched(["g2"])
-        eventually("n2 gives up for the store that stays away",
-                   lambda: any("for a restart elsewhere" in problem
-                               for problem in self.cluster.problems("n2")),
-                   explain=self.cluster.picture)
+        # n2 gives up for the store that stays away.
+        self.await_problem("n2", "host-lacks-volume", "for a restart elsewhere")
         self.cluster.lab("link", "n2", "storage", "up")
         self.assert_no_reset()
 

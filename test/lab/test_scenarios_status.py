@@ -3,20 +3,23 @@
 import json
 import unittest
 
-from scenario_support import ScenarioCase, eventually, slow
+from scenario_support import ANY_ID, ScenarioCase, eventually, line_of, matching, slow
 
 
 class StatusCase(ScenarioCase):
     up_words = ("--hosts", "3", "--guests", "3")
 
-    def await_everywhere(self, *words, hosts=None):
-        """Until the hosts list the same problems, and exactly one has all the words."""
+    def await_everywhere(self, where, wanted, *values, hosts=None):
+        """Until the hosts list the same problems, and exactly one of them matches."""
         def agreed():
-            first, *rest = map(self.cluster.problems, hosts or self.cluster.host_names)
-            found = [one for one in first if all(word in one for word in words)]
-            return len(found) == 1 and all(other == first for other in rest) and found[0]
+            asked, *rest = hosts or self.cluster.host_names
+            listed = self.cluster.find_problems(asked, ANY_ID)
+            found = matching(listed, wanted, *values, where=where)
+            alike = all(self.cluster.problems(host) == list(map(line_of, listed)) for host in rest)
+            return len(found) == 1 and alike and found[0]
 
-        return eventually(f"all hosts name {words} alike", agreed, explain=self.cluster.picture)
+        return eventually(f"all hosts name {wanted} about {where} with {values} alike", agreed,
+                          explain=self.cluster.picture)
 
     def await_guest(self, guest, state):
         for host in self.cluster.host_names:
@@ -40,7 +43,7 @@ class OneView(StatusCase):
         self.signal_qemu("n2", "g2", "STOP")
         try:
             self.await_guest("g3", "paused")
-            self.await_everywhere("g2: is hung", "on n2", "kill -CONT")
+            self.await_everywhere("g2", "guest-hung", "on n2", "kill -CONT")
             self.await_guest("g2", "hung")
             self.assertIn("is hung", self.cluster.must("n1", "wardomctl", "guest", "show", "g2"))
         finally:
@@ -51,18 +54,18 @@ class OneView(StatusCase):
 
     def test_a_hung_libvirtd_is_told_to_a_daemon_that_starts_later(self):
         self.cluster.lab("service", "n2", "libvirtd", "hang")
-        told = self.await_everywhere("n2: libvirt does not answer", "hangs", "on n2")
+        told = self.await_everywhere("n2", "libvirt-silent", "on n2")
         for verb in ("stop", "start"):
             self.cluster.lab("service", "n3", "wardomd", verb)
-        self.await_problem("n3", told)
+        self.await_problem("n3", "libvirt-silent", line_of(told))
 
     def test_a_link_that_is_down_is_put_on_its_host(self):
         self.cluster.lab("link", "n3", "mgmt", "down")
-        self.await_everywhere("n3: mgmt-lost", "to n1, n2 is down")
+        self.await_everywhere("n3", "link-down", "mgmt-lost", "n1, n2")
 
     def test_a_host_outside_the_ring_is_not_taken_for_well(self):
         self.cluster.lab("service", "n3", "corosync", "stop")
-        self.await_everywhere("n3: no report", hosts=("n1", "n2"))
+        self.await_everywhere("n3", "report-missing", hosts=("n1", "n2"))
         self.assertEqual(self.cluster.status("n1")["unreported"], ["n3"])
         self.cluster.lab("service", "n3", "corosync", "start")
         self.await_all_well()
@@ -77,8 +80,8 @@ class DownGuest(StatusCase):
         guest = self.guests_of(victim)[0]
         self.cluster.must(victim, "wardomctl", "guest", "set", guest, "--avoid", ",".join(others))
         self.cluster.lab("cut", victim)
-        self.await_everywhere(f"{guest}: is down and fits nowhere", hosts=others)
-        self.await_everywhere(f"{victim}: dead", "(proof: power-off)", "power it on", hosts=others)
+        self.await_everywhere(guest, "guest-fits-nowhere", hosts=others)
+        self.await_everywhere(victim, "host-dead", "power-off", "power it on", hosts=others)
         self.assertNotIn("verdict", json.dumps(self.cluster.status(others[0])))
 
 
@@ -91,9 +94,9 @@ class DownGuestWithLocalImage(StatusCase):
         self.cluster.must("n1", "sh", "-c", "truncate -s 1M /var/lib/libvirt/tools.iso; virsh "
                           "attach-disk g1 /var/lib/libvirt/tools.iso hdc --type cdrom --mode "
                           "readonly --config")
-        self.await_everywhere("g1: recovery is suspended")
+        self.await_everywhere("g1", "recovery-suspended")
         self.cluster.lab("cut", "n1")
-        self.await_everywhere("g1: is down and fits nowhere", hosts=("n2", "n3"))
+        self.await_everywhere("g1", "guest-fits-nowhere", hosts=("n2", "n3"))
 
 
 @slow
@@ -101,8 +104,8 @@ class SilentBmc(StatusCase):
     def test_it_is_named_once_on_hosts_that_do_not_poll_it_too(self):
         self.cluster.lab("bmc", "n3", "down")
         for host in self.cluster.host_names:
-            self.await_problem(host, "n3: ", "BMC", "not answered")
-            self.assertEqual(sum("not answered" in p for p in self.cluster.problems(host)), 1)
+            self.await_problem(host, "bmc-unreachable", "not answered", where="n3")
+            self.assertEqual(len(self.cluster.find_problems(host, "bmc-unreachable")), 1)
 
 
 class Flapping(StatusCase):
@@ -114,12 +117,11 @@ class Flapping(StatusCase):
             self.await_state("n2", "mgmt-lost", "n1", "n3")
             self.cluster.lab("link", "n2", "mgmt", "up")
             self.await_state("n2", "alive", "n1", "n3")
-            return any("n2: its management link" in p and "flapping" in p
-                       for p in self.cluster.problems("n1"))
+            return self.cluster.find_problems("n1", "link-flapping", "management", where="n2")
 
         self.assertFalse(flapped(), "one outage is no flapping")
         eventually("n1 names the link", flapped, 60, self.cluster.picture)
-        self.await_everywhere("n2: its management link to n1, n3 is flapping", "clears 5 min")
+        self.await_everywhere("n2", "link-flapping", "management", "n1, n3", "5 min")
         self.assert_all_untouched()
 
 
@@ -129,7 +131,7 @@ class CrashingDaemon(StatusCase):
         for _ in range(5):
             self.cluster.ask_manager("n3", "kill", "wardomd")
             eventually("all are alive again", self.cluster.all_alive, explain=self.cluster.picture)
-        self.await_everywhere("n3: wardomd keeps restarting")
+        self.await_everywhere("n3", "service-restarts", "journalctl -u wardomd")
         self.assert_all_untouched()
 
 

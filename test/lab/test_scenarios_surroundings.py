@@ -75,7 +75,7 @@ class Surroundings(ScenarioCase):
         self.cluster.lab("cut", "n1")
         where = self.await_recovery("n1")
         self.assert_timeline("n2", "n1", where)
-        self.await_problem("n2", ARCHIVE)
+        self.await_problem("n2", "host-disk-full", ARCHIVE)
 
     def test_a_full_run_directory(self) -> None:
         """Nothing new fits into /run: heartbeats go on, and the host is not reset."""
@@ -112,7 +112,7 @@ class Surroundings(ScenarioCase):
             self.cluster.lab("bmc", host, "down")
         decider = self.await_decider()
         for host in self.cluster.others(decider):
-            self.await_problem(decider, host, "BMC")
+            self.await_problem(decider, "bmc-unreachable", host)
         self.quiet_watch(3.0, also=self.assert_nobody_dead)
         self.assert_all_untouched()
         victim = self.cluster.others(decider)[0]

@@ -155,7 +155,7 @@ class Takeover(ScenarioCase):
     def test_libvirtd_of_the_target_killed_at_starting(self) -> None:
         """Its word is missing: the start stays open, until libvirt tells or another host may."""
         target = self.strike_and_cut(["n1", "n2"], "starting", service="libvirtd")
-        self.await_problem(target, "libvirt does not answer")
+        self.await_problem(target, "libvirt-silent")
         self.assert_no_two_writers()
         self.cluster.ask_manager(target, "start", "libvirtd")
         self.assert_each_runs_once()

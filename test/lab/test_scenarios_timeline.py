@@ -67,7 +67,7 @@ class Timeline(ScenarioCase):
         and after that it works until it is killed."""
         self.cluster.lab("bmc", "n2", "down")  # or the decider would power n2 off first
         self.cluster.must("n2", "nft", DROP_LARGE_FRAMES)
-        self.await_problem_id("n1", "host-lacks-volume")
+        self.await_problem("n1", "host-lacks-volume")
         self.quiet_watch(self.cluster.status("n1")["profile"]["d_s"])
         self.assert_all_untouched()
         self.cluster.note_own_fault("n2", "without the volume, and not heard")

@@ -10,7 +10,7 @@ import re
 import subprocess
 import unittest
 
-from scenario_support import ScenarioCase, eventually, slow
+from scenario_support import ANY_ID, ScenarioCase, eventually, line_of, matching, slow
 
 # isort: split
 from labkit import memory_guest
@@ -53,18 +53,12 @@ class TlsCase(ScenarioCase):
         eventually("all report", reported, explain=self.cluster.picture)
         return self.cluster.ctl(host, "migration", "tls-setup", *words)
 
-    def await_problem(self, host: str, words: str) -> None:
-        eventually(
-            f"{host} names the problem: {words}",
-            lambda: any(words in one for one in self.cluster.problems(host)),
-            explain=self.cluster.picture,
-        )
-
     def await_valid(self) -> None:
         def valid(host: str) -> bool:
             tls = (self.cluster.status(host) or {}).get("migration_tls", {"hosts": []})
             return [one["fault"] for one in tls["hosts"]] == [None] * 3 and not any(
-                "another CA" in one or "libvirt" in one for one in self.cluster.problems(host)
+                one["id"] == "certificates-unusable" or "libvirt" in line_of(one)
+                for one in self.cluster.find_problems(host, ANY_ID)
             )
 
         for host in self.cluster.host_names:
@@ -111,13 +105,13 @@ class TlsCase(ScenarioCase):
 
 class Encryption(TlsCase):
     def test_the_link_shows_memory_only_before_the_setup(self) -> None:
-        self.assertIn("travels in clear", str(self.cluster.status("n3")["notes"]))
+        self.assertTrue(matching(self.cluster.status("n3")["notes"], "migration-in-clear"))
         self.assertGreater(self.patterns_in_migration("n2"), 1000)
 
         result = self.set_up("n3", "--days", "29")
         self.assertEqual([one["name"] for one in result["hosts"]], ["n1", "n2", "n3"])
-        self.assertNotIn("travels in clear", str(self.cluster.status("n1")["notes"]))
-        self.await_problem("n1", "n1, n2, n3: the migration certificates expire at")
+        self.assertFalse(matching(self.cluster.status("n1")["notes"], "migration-in-clear"))
+        self.await_problem("n1", "certificates-expire", where="n1, n2, n3")
         self.assertIn(
             'wardom_migration_certificate_expiry_seconds{host="n2"} '
             f"{result['hosts'][1]['expires_ms'] // 1000}\n",
@@ -179,7 +173,7 @@ class NoWayBack(TlsCase):
 
     def check_expired_and_renewed(self) -> None:
         self.cluster.must("n1", "sh", "-ec", EXPIRE)
-        self.await_problem("n2", "of n1 cannot be used: a certificate expired")
+        self.await_problem("n2", "certificates-unusable", "expired", where="n1")
         self.assert_refused("n1", "(?s)of n1 cannot be used: a certificate expired.*tls-setup")
         self.assertIn("--replace", self.tls_setup("n2").stderr)
         backups = [one["backup"] for one in self.set_up("n2", "--replace")["hosts"]]
@@ -194,21 +188,21 @@ class NoWayBack(TlsCase):
         self.cluster.must("n2", "sh", "-ec", f"{copy}; rm {PKI}/server-cert.pem")
         self.assert_refused("n2", "(?s)credentials.*server-cert.pem")
         self.cluster.must("n2", "sed", "-i", "$d", conf)
-        self.await_problem("n1", "server-cert.pem is missing")
+        self.await_problem("n1", "certificates-unusable", "server-cert.pem is missing")
         self.assert_refused("n2", "of n2 cannot be used: .*server-cert.pem is missing")
 
     def check_a_reinstalled_host(self) -> None:
         self.wardomd("stop", "n1")
         self.cluster.must("n1", "sh", "-ec", f"rm -r {PKI} {EPOCH_FILES}")
         self.cluster.heal()
-        self.await_problem("n1", "ca-cert.pem is missing")
+        self.await_problem("n1", "certificates-unusable", "ca-cert.pem is missing")
         self.assert_refused("n2", "of n1 cannot be used: .*ca-cert.pem is missing")
         self.set_up("n1")
         self.await_valid()
 
     def check_a_skipped_host(self) -> None:
         self.set_up("n1", "--skip", "n3")
-        self.await_problem("n1", "of n3 are of another CA")
+        self.await_problem("n1", "certificates-unusable", "another CA", where="n3")
         self.assert_refused("n3", "of n3 are of another CA")
         self.set_up("n3")
 

@@ -124,9 +124,9 @@ class Upgrade(TwoReleases):
         self.cluster.must("n2", "ln", "-sfT", f"{layout.HOST_BIN_DIR}/wardomd", "/usr/sbin/wardomd")
         self.cluster.ask_manager("n2", "stop", "wardomd")
         self.cluster.ask_manager("n2", "start", "wardomd")
-        self.await_problem("n2", "n2", "older release than the domain", "install the release")
+        self.await_problem("n2", "older-release", "n2", "wardomd here")
         for host in ("n1", "n3"):
-            self.await_problem(host, "n2", "runs an older release", "install the release")
+            self.await_problem(host, "older-release", "n2", "runs an older")
         self.assertIn(f"the domain is at format level {NEXT}", self.log("n2", "wardomd"))
         self.quiet_watch(5.0, also=self.assert_nobody_dead)
         self.install("n2", "-next", ("wardomd",))
@@ -157,7 +157,7 @@ class SetBack(TwoReleases):
                    f"(format level {NEXT}; this wardom-keeper speaks 1 to {LEVEL})" in
                    self.log("n3", "keeper"))
         for host in ("n1", "n2"):
-            self.await_problem(host, "n3", "runs an older release", "install the release")
+            self.await_problem(host, "older-release", "n3", "runs an older")
         where = self.await_started_once(guests, ["n1", "n2"], 60.0)
         self.assertNotIn("n3", where.values())
         eventually("n3 answers", self.cluster.managers_answer)

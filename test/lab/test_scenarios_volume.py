@@ -71,7 +71,7 @@ class StoragePause(ScenarioCase):
         never falls back, and nobody takes the host for another one or for dead."""
         before = self.cluster.incarnation("n1", "n3")
         self.pause()
-        self.await_problem("n3", "do not complete")
+        self.await_problem("n3", "volume-reads-stall")
         self.cluster.kill_service("n3", "keeper")
         self.resume()
         self.assertEqual(self.cluster.incarnation("n1", "n3"), before,
@@ -183,7 +183,7 @@ class StorageAway(AwayCase):
         self.assertLess(time.monotonic() - began, 0.75 * self.t_f_s)
         away_s = self.t_f_s + self.w_s + AWAY_WATCH_S - (time.monotonic() - began)
         self.quiet_watch(away_s, also=self.assert_nobody_dead)
-        self.await_problem("n1", "lived on grants")
+        self.await_problem("n1", "volume-outage")
         self.resume()
         eventually("no host lives on grants", lambda: all(
             self.cluster.status(host)["on_grants_ms"] is None for host in self.cluster.host_names),
@@ -289,7 +289,7 @@ class VolumeOfOneHost(ScenarioCase):
         # Its lease counts from a heartbeat before the fault.
         self.assertLess(took_s, by_lease_s - LAST_HEARTBEAT_S)
         self.assertGreater(took_s, 0.75 * profile["t_f_s"] + profile["l_late_s"] - LAST_HEARTBEAT_S)
-        self.await_problem("n3", "is released")
+        self.await_problem("n3", "lease-ended")
         self.cluster.lab("service", "n3", "volume", "resume")
         eventually("all hosts alive in all eyes", self.cluster.all_alive,
                    explain=self.cluster.picture)

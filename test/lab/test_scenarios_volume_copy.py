@@ -10,7 +10,7 @@ from __future__ import annotations
 import shutil
 import unittest
 
-from scenario_support import eventually, slow
+from scenario_support import ANY_ID, eventually, matching, slow
 from test_scenarios_move import NEW, HeldVolume
 
 from labkit.layout import VOLUME_PATH
@@ -69,7 +69,7 @@ class HostOnACopy(HeldVolume):
             self.await_state(host, "storage-cut", "n3")
         # Afterwards only their beats keep n3 from taking the leases for expired.
         self.quiet_watch(D_S)
-        heard = self.cluster.problems("n3")
+        heard = self.cluster.find_problems("n3", ANY_ID)
 
         self.cluster.lab("split", "n1,n2|n3")
         for host in RUNNING:
@@ -78,7 +78,7 @@ class HostOnACopy(HeldVolume):
         self.assert_nobody_dead()
         self.assert_all_untouched()
         for host in RUNNING:
-            self.assertTrue(any(host in p and "not to a copy" in p for p in heard), heard)
+            self.assertTrue(matching(heard, "host-storage-cut", host, "volume.path"), heard)
             eventually(f"n3 says that {host} may use a copy", lambda: self.why_names_a_copy(host),
                        explain=lambda: self.cluster.must("n3", "wardomctl", "why", host))
 
@@ -88,7 +88,7 @@ class HostOnACopy(HeldVolume):
         self.cluster.lab("cut", dead)
         for host in (other, "n3"):
             self.await_state(dead, "dead", host)
-            self.await_problem(host, "state volume", "uses a copy of the volume")
+            self.await_problem(host, "volume-damaged", "uses a copy")
         self.quiet_watch(TAKEOVER_S)
 
         self.cluster.lab("heal")

@@ -54,7 +54,7 @@ class Waves(ScenarioCase):
         self.cluster.lab("cut", "n2")
         self.await_started_once([other], ["n1", "n3"])
         decider = self.await_decider()
-        self.await_problem(decider, guest, "fits nowhere", "is to be avoided")
+        self.await_problem(decider, "guest-fits-nowhere", guest, "avoided")
         self.guest_set(guest, "--avoid", "n1")
         self.assertEqual(self.await_started_once([guest], ["n1", "n3"]), {guest: "n3"})
         self.assertEqual(self.cluster.ctl("n1", "guest", "show", guest)["avoid"], ["n1"])
@@ -68,7 +68,7 @@ class Waves(ScenarioCase):
         xml = self.cluster.must("n2", "virsh", "dumpxml", "--inactive", guest)
         self.cluster.must("n2", "virsh", "define", "/dev/stdin",
                           stdin=xml.replace("<devices>", f"<devices>{disk}", 1))
-        self.await_problem("n1", guest, "recovery is suspended", IMAGE)
+        self.await_problem("n1", "recovery-suspended", guest, IMAGE)
         self.cluster.must("n2", "wardomctl", "guest", "protect", guest, "--waive", f"file:{IMAGE}")
 
         def foreseen() -> dict:
@@ -81,7 +81,7 @@ class Waves(ScenarioCase):
         self.assertEqual(foreseen()["to"], "n3")
         self.cluster.must("n3", "rm", IMAGE)
         eventually("nobody else sees it", lambda: foreseen()["to"] is None, explain=foreseen)
-        self.await_problem("n1", "n2", "would find no place if this host died", guest)
+        self.await_problem("n1", "no-room-after-failure", "n2", guest)
         self.assertIn(guest, self.cluster.status("n1")["unprotected"])
 
 
